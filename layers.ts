@@ -60,6 +60,11 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: ['packages/wire', 'packages/world'],
     class: 'pure',
   },
+  'packages/schemas': {
+    purpose: 'Avro, JSON Schema and Protobuf: parsing, compatibility, and the encoding of values.',
+    imports: ['packages/world/src/text'],
+    class: 'deterministic',
+  },
   'packages/log': {
     purpose: "One partition's log in Kafka's on-disk format.",
     imports: ['packages/wire', 'packages/world'],
@@ -296,27 +301,8 @@ export const layers: Readonly<Record<string, Layer>> = {
   },
   'packages/schema-registry': {
     purpose: 'Schemas of records, and which versions of them can read each other.',
-    imports: packages(
-      'schema-registry/src/formats/avro',
-      'schema-registry/src/formats',
-      'schema-registry/src/rules',
-    ),
+    imports: packages('schemas'),
     class: 'deterministic',
-  },
-  'packages/schema-registry/src/formats': {
-    purpose: 'What all formats of schemas have in common.',
-    imports: [],
-    class: 'pure',
-  },
-  'packages/schema-registry/src/formats/avro': {
-    purpose: 'Avro: reads schemas, compares them, and names them by a fingerprint.',
-    imports: packages('schema-registry/src/formats', 'world/src/text'),
-    class: 'deterministic',
-  },
-  'packages/schema-registry/src/rules': {
-    purpose: 'Which versions of a schema must fit each other, whatever their format.',
-    imports: packages('schema-registry/src/formats'),
-    class: 'pure',
   },
   'packages/cli': {
     purpose: 'The one command.',

@@ -23,3 +23,15 @@ export type Compare<Schema> = (
   writer: Schema,
   newSide: NewSide,
 ) => readonly Incompatibility[];
+
+export function wholeSchemaFault(type: string, message: string, advice: string): Incompatibility {
+  return { type, path: '/', place: 'schema', message, advice, causes: [] };
+}
+
+export function differentFormats(reader: string, writer: string): Incompatibility {
+  return wholeSchemaFault(
+    'SCHEMA_TYPE_CHANGED',
+    `a schema of type ${reader} cannot read records of type ${writer}`,
+    'Keep the schema type, or use another subject.',
+  );
+}

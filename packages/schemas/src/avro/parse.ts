@@ -1,13 +1,14 @@
-/**
- * Reads the JSON text of an Avro schema (Avro 1.12, "Schema Declaration"). Like Java's library it takes
- * comments. References to schemas in other texts are not known here.
- */
+/** Parses the JSON text of an Avro schema (Avro 1.12, "Schema Declaration"). */
 import { nearestName } from '@odradek/world/text';
-import { SchemaError } from '../schema-error.ts';
-import { isObject, isValidDefault } from './defaults.ts';
+import type { FormatOptions } from '../model/format.ts';
+import { isObject, type JsonObject, parseSchemaJson, plainJson } from '../model/json-text.ts';
+import { Budget, NAME_LENGTH_MAX, withinLimits } from '../model/limits.ts';
+import { inReference, SchemaError } from '../model/schema-error.ts';
+import { isValidDefault } from './defaults.ts';
 import { logicalTypeOf } from './logical-types.ts';
-import { namespaceOf, qualified, simple } from './names.ts';
+import { namespaceOf, qualified, simple, withoutNamespace } from './names.ts';
 import {
+  type AvroDocument,
   type AvroSchema,
   type EnumSchema,
   type FixedSchema,
@@ -30,54 +31,56 @@ export function parseAvro(
   text: string,
   options: ParseOptions = { defaults: 'checked' },
 ): AvroSchema {
-  const parser = new Parser();
-  const schema = parser.parse(jsonOf(text), { path: '', namespace: '', depth: 0 });
-  if (options.defaults === 'checked') parser.checkDefaults();
-  return schema;
+  return parseDocument(text, { isNew: options.defaults === 'checked' }).root;
 }
 
-const commentOrText = /"(?:[^"\\]|\\.)*"|\/\/.*|\/\*[^]*?\*\//g;
-
-function jsonOf(text: string): unknown {
-  // What is left of comments keeps the numbers of the lines right.
-  const json = text.replace(commentOrText, (part) =>
-    part.startsWith('"') ? part : part.replace(/./g, ' '),
-  );
-  try {
-    return JSON.parse(json);
-  } catch (error) {
-    const { message } = error as SyntaxError;
-    // It quotes the text around the fault, with its line ends.
-    throw new SchemaError('', `this is not JSON: ${message.replace(/\s+/g, ' ')}`);
-  }
+/** Parses a schema with its references. Throws a `SchemaError`. */
+export function parseDocument(text: string, { references, isNew = false }: FormatOptions): AvroDocument {
+  return withinLimits(() => {
+    const parser = new Parser();
+    for (const [name, referenced] of references ?? []) {
+      inReference(name, () => parser.document(referenced, { isNew: false }));
+    }
+    return parser.document(text, { isNew });
+  });
 }
 
-type Json = Readonly<Record<string, unknown>>;
 
 interface Place {
   readonly path: string;
   readonly namespace: string;
-  readonly depth: number;
+  /** Registries hold old schemas with namespaces such as `my-server`, which new ones may not have. */
+  readonly isNew: boolean;
 }
 
-/** Java's library ends there, too. */
-const DEPTH_MAX = 1000;
+/** The search for a similar name takes time in proportion to its length. */
+const SUGGESTION_LENGTH_MAX = 100;
 
-const below = (place: Place, step: string | number): Place => ({
-  path: `${place.path}/${step}`,
-  namespace: place.namespace,
-  depth: place.depth + 1,
-});
+const below = (place: Place, step: string | number): Place => ({ ...place, path: `${place.path}/${step}` });
 
 class Parser {
   readonly #named = new Map<string, NamedSchema>();
-  readonly #defaults: { readonly path: string; readonly field: RecordField }[] = [];
+  readonly #declarations = new Map<AvroSchema | RecordField, JsonObject>();
+  #ownTypes = new Set<NamedSchema>();
+  #defaults: { readonly path: string; readonly field: RecordField }[] = [];
 
-  parse(json: unknown, place: Place): AvroSchema {
-    if (place.depth > DEPTH_MAX) throw new SchemaError(place.path, 'types are nested too deeply');
+  /** The types of earlier documents can be used by name. */
+  document(text: string, { isNew }: { readonly isNew: boolean }): AvroDocument {
+    this.#ownTypes = new Set();
+    this.#defaults = [];
+    const root = this.#parse(parseSchemaJson(text), { path: '', namespace: '', isNew });
+    if (isNew) this.#checkDefaults();
+    return { root, ownTypes: this.#ownTypes, declarations: this.#declarations };
+  }
+
+  #parse(json: unknown, place: Place): AvroSchema {
     if (typeof json === 'string') return this.#reference(json, place);
     if (Array.isArray(json)) return this.#union(json, place);
-    if (isObject(json)) return this.#declaration(json, place);
+    if (isObject(json)) {
+const schema = this.#declaration(json, place);
+// `{"type": "Name"}` only uses a type.
+if (!this.#declarations.has(schema)) this.#declarations.set(schema, json);
+return schema; }
     throw new SchemaError(
       place.path,
       `${JSON.stringify(json) ?? 'nothing'} is no type: a name, an object or a list is`,
@@ -85,9 +88,10 @@ class Parser {
   }
 
   /** Types may be used in defaults before all of them is known. */
-  checkDefaults(): void {
+  #checkDefaults(): void {
+const budget = new Budget();
     for (const { path, field } of this.#defaults) {
-      if (!isValidDefault(field.default, field.schema)) {
+      if (!isValidDefault(field.default, field.schema, budget)) {
         throw new SchemaError(
           path,
           `${JSON.stringify(field.default)} is no value of the type of "${field.name}"`,
@@ -98,9 +102,9 @@ class Parser {
 
   #reference(name: string, { path, namespace }: Place): AvroSchema {
     if (isPrimitive(name)) return { type: name };
-    const type = this.#named.get(qualified(name, namespace, path)) ?? this.#named.get(name);
+    const type = this.#named.get(qualified(name, namespace)) ?? this.#named.get(name);
     if (type !== undefined) return type;
-    const meant = nearestName(name, [...primitiveTypes, ...this.#named.keys()], 3);
+    const meant = name.length > SUGGESTION_LENGTH_MAX ? undefined : nearestName(name, [...primitiveTypes, ...this.#named.keys()], 3);
     const advice = meant === undefined ? '' : ` Did you mean "${meant}"?`;
     throw new SchemaError(path, `no type "${name}" is declared before this place.${advice}`);
   }
@@ -109,7 +113,7 @@ class Parser {
     const seen = new Set<string>();
     const branches = list.map((json, index) => {
       const at = below(place, index);
-      const branch = this.parse(json, at);
+      const branch = this.#parse(json, at);
       const name = isNamed(branch) ? branch.name : branch.type;
       if (branch.type === 'union') throw new SchemaError(at.path, 'a union in a union');
       if (seen.has(name)) throw new SchemaError(at.path, `the union has "${name}" twice`);
@@ -119,7 +123,7 @@ class Parser {
     return { type: 'union', branches };
   }
 
-  #declaration(json: Json, place: Place): AvroSchema {
+  #declaration(json: JsonObject, place: Place): AvroSchema {
     const { type } = json;
     switch (type) {
       case 'record':
@@ -130,9 +134,9 @@ class Parser {
       case 'fixed':
         return this.#fixed(json, place);
       case 'array':
-        return { type, items: this.parse(json['items'], below(place, 'items')) };
+        return { type, items: this.#parse(json['items'], below(place, 'items')) };
       case 'map':
-        return { type, values: this.parse(json['values'], below(place, 'values')) };
+        return { type, values: this.#parse(json['values'], below(place, 'values')) };
       default: {
         const at = below(place, 'type');
         if (typeof type !== 'string') {
@@ -144,11 +148,12 @@ class Parser {
     }
   }
 
-  #record(json: Json, place: Place): RecordSchema {
+  #record(json: JsonObject, place: Place): RecordSchema {
     const fields: RecordField[] = [];
     const record: RecordSchema = { type: 'record', ...nameOf(json, place), fields };
     // Before its fields, which may contain it.
     this.#declare(record, place);
+this.#declarations.set(record, json);
     const inside = { ...place, namespace: namespaceOf(record.name) };
     const names = new Set<string>();
     for (const [index, each] of listOf(json, 'fields', place).entries()) {
@@ -168,15 +173,16 @@ class Parser {
       throw new SchemaError(place.path, 'a field is an object with name and type');
     const field = {
       name: simple(json['name'], `${place.path}/name`),
-      aliases: aliasesOf(json, place).map((alias) => simple(alias, `${place.path}/aliases`)),
-      schema: this.parse(json['type'], below(place, 'type')),
-      default: json['default'],
+      aliases: aliasesOf(json, place),
+      schema: this.#parse(json['type'], below(place, 'type')),
+      default: plainJson(json['default']),
     };
+this.#declarations.set(field, json);
     if (field.default !== undefined) this.#defaults.push({ path: `${place.path}/default`, field });
     return field;
   }
 
-  #enum(json: Json, place: Place): EnumSchema {
+  #enum(json: JsonObject, place: Place): EnumSchema {
     const path = `${place.path}/symbols`;
     const symbols = listOf(json, 'symbols', place).map((symbol) => simple(symbol, path));
     const rest = new Set(symbols);
@@ -193,13 +199,13 @@ class Parser {
         type: 'enum',
         ...name,
         symbols,
-        default: byDefault === undefined ? undefined : `${byDefault}`,
+        default: byDefault === undefined ? undefined : String(byDefault),
       },
       place,
     );
   }
 
-  #fixed(json: Json, place: Place): FixedSchema {
+  #fixed(json: JsonObject, place: Place): FixedSchema {
     const { size } = json;
     if (typeof size !== 'number' || !Number.isInteger(size) || size < 0) {
       throw new SchemaError(`${place.path}/size`, 'the size is a whole number of bytes');
@@ -212,30 +218,42 @@ class Parser {
     if (isPrimitive(schema.name)) {
       throw new SchemaError(`${path}/name`, `"${schema.name}" is a type of Avro's own`);
     }
-    if (this.#named.has(schema.name)) {
+    // Several references may each bring a copy of a type that they share.
+const earlier = this.#named.get(schema.name);
+if (earlier !== undefined && this.#ownTypes.has(earlier)) {
       const advice = 'Write its name alone where it is used again.';
       throw new SchemaError(path, `"${schema.name}" is declared already. ${advice}`);
     }
     this.#named.set(schema.name, schema);
+this.#ownTypes.add(schema);
     return schema;
   }
 }
 
-function nameOf(json: Json, place: Place): { name: string; aliases: readonly string[] } {
-  const { namespace: own = place.namespace } = json;
-  const namespace = own === '' ? '' : qualified(own, '', `${place.path}/namespace`);
-  const name = qualified(json['name'], namespace, `${place.path}/name`);
-  const aliases = aliasesOf(json, place).map((alias) =>
-    qualified(alias, namespaceOf(name), `${place.path}/aliases`),
-  );
-  return { name, aliases };
+function nameOf(json: JsonObject, place: Place): { name: string; aliases: readonly string[] } {
+  const own = json['namespace'];
+  const namespace = typeof own === 'string' ? own : place.namespace;
+  const path = `${place.path}/name`;
+  const name = qualified(typeof json['name'] === 'string' ? json['name'] : simple(json['name'], path), namespace);
+  if (name.length > NAME_LENGTH_MAX) {
+    throw new SchemaError(path, `the full name is longer than ${NAME_LENGTH_MAX} characters`);
+  }
+  simple(withoutNamespace(name), path);
+  if (place.isNew) {
+    const at = name === json['name'] ? path : `${place.path}/namespace`;
+    for (const part of name.split('.')) simple(part, at);
+  }
+  return { name, aliases: aliasesOf(json, place).map((alias) => qualified(alias, namespaceOf(name))) };
 }
 
-function aliasesOf(json: Json, place: Place): readonly unknown[] {
-  return json['aliases'] === undefined ? [] : listOf(json, 'aliases', place);
+/** Any string is allowed, so that an invalid name can be corrected. */
+function aliasesOf(json: JsonObject, place: Place): readonly string[] {
+  const aliases = json['aliases'] === undefined ? [] : listOf(json, 'aliases', place);
+  if (aliases.every((alias) => typeof alias === 'string')) return aliases;
+  throw new SchemaError(`${place.path}/aliases`, 'must be a list of names');
 }
 
-function listOf(json: Json, key: string, { path }: Place): readonly unknown[] {
+function listOf(json: JsonObject, key: string, { path }: Place): readonly unknown[] {
   const list = json[key];
   if (Array.isArray(list)) return list;
   throw new SchemaError(`${path}/${key}`, list === undefined ? 'is missing' : 'must be a list');

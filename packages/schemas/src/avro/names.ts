@@ -1,5 +1,5 @@
 /** Names of Avro's types, fields and symbols. */
-import { SchemaError } from '../schema-error.ts';
+import { SchemaError } from '../model/schema-error.ts';
 
 /** The specification has Latin letters alone; Java's library, and so Confluent's registry, has all. */
 const simpleName = /^[\p{L}_][\p{L}\p{Nd}_]*$/u;
@@ -13,10 +13,9 @@ export function simple(name: unknown, path: string): string {
   );
 }
 
-/** Adds the namespace to a name that has none of its own. Throws a `SchemaError`. */
-export function qualified(name: unknown, namespace: string, path: string): string {
-  if (typeof name !== 'string') return simple(name, path);
-  for (const part of name.split('.')) simple(part, path);
+/** Adds the namespace to a name that has none. A leading dot stands for the empty namespace. */
+export function qualified(name: string, namespace: string): string {
+  if (name.lastIndexOf('.') === 0) return name.slice(1);
   return name.includes('.') || namespace === '' ? name : `${namespace}.${name}`;
 }
 

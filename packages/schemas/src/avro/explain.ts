@@ -2,7 +2,7 @@
  * What is wrong between two Avro schemas, in words, and how to change the new one. `type` and `path` are
  * for programs that know Confluent's registry.
  */
-import type { Incompatibility, NewSide } from '../incompatibility.ts';
+import type { Incompatibility, NewSide } from '../model/incompatibility.ts';
 import { withoutNamespace } from './names.ts';
 import {
   type AvroSchema,

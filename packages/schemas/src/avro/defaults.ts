@@ -1,10 +1,13 @@
 /** Whether a default, as JSON, is a value of its type. */
+import { isObject } from '../model/json-text.ts';
+import type { Budget } from '../model/limits.ts';
 import type { AvroSchema, FixedSchema, RecordSchema } from './schema.ts';
 
 const INT_MAX = 2 ** 31 - 1;
 const LONG_MAX = 2 ** 63;
 
-export function isValidDefault(value: unknown, schema: AvroSchema): boolean {
+export function isValidDefault(value: unknown, schema: AvroSchema, budget: Budget): boolean {
+budget.spend(1 + (typeof value === 'string' ? value.length >> 6 : 0));
   switch (schema.type) {
     case 'null':
       return value === null;
@@ -17,7 +20,7 @@ export function isValidDefault(value: unknown, schema: AvroSchema): boolean {
       return Number.isInteger(value) && Math.abs(Number(value)) <= LONG_MAX;
     case 'float':
     case 'double':
-      return typeof value === 'number';
+      return typeof value === 'number' || value === 'NaN' || value === 'Infinity' || value === '-Infinity';
     case 'string':
       return typeof value === 'string';
     case 'bytes':
@@ -25,18 +28,19 @@ export function isValidDefault(value: unknown, schema: AvroSchema): boolean {
     case 'fixed':
       return isBytes(value) && isOfSize(value, schema);
     case 'enum':
+budget.spend(schema.symbols.length >> 6);
       return typeof value === 'string' && schema.symbols.includes(value);
     case 'array':
-      return Array.isArray(value) && value.every((each) => isValidDefault(each, schema.items));
+      return Array.isArray(value) && value.every((each) => isValidDefault(each, schema.items, budget));
     case 'map':
       return (
-        isObject(value) && Object.values(value).every((each) => isValidDefault(each, schema.values))
+        isObject(value) && Object.values(value).every((each) => isValidDefault(each, schema.values, budget))
       );
     case 'record':
-      return isObject(value) && isRecord(value, schema);
+      return isObject(value) && isRecord(value, schema, budget);
     case 'union':
       // Once it had to be the first; now any will do.
-      return schema.branches.some((branch) => isValidDefault(value, branch));
+      return schema.branches.some((branch) => isValidDefault(value, branch, budget));
   }
 }
 
@@ -50,14 +54,11 @@ function isOfSize(value: string, { size }: FixedSchema): boolean {
 }
 
 /** Fields that are not there have a default of their own. */
-function isRecord(value: Readonly<Record<string, unknown>>, { fields }: RecordSchema): boolean {
+function isRecord(value: Readonly<Record<string, unknown>>, { fields }: RecordSchema, budget: Budget): boolean {
+budget.spend(fields.length);
   return fields.every((field) =>
     Object.hasOwn(value, field.name)
-      ? isValidDefault(value[field.name], field.schema)
+      ? isValidDefault(value[field.name], field.schema, budget)
       : field.default !== undefined,
   );
-}
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -3,7 +3,8 @@
  * Confluent's registry judges it: types, places and verdicts are those of Java's `SchemaCompatibility`.
  * `explain.ts` has the words.
  */
-import type { Compare, Incompatibility, NewSide } from '../incompatibility.ts';
+import type { Compare, Incompatibility, NewSide } from '../model/incompatibility.ts';
+import { Budget, compareWithinLimits } from '../model/limits.ts';
 import { Explanation } from './explain.ts';
 import { withoutNamespace } from './names.ts';
 import {
@@ -17,10 +18,10 @@ import {
 } from './schema.ts';
 
 export const compareAvro: Compare<AvroSchema> = (reader, writer, newSide) =>
-  new Comparison(newSide).compare(reader, writer, {
+  compareWithinLimits(() => new Comparison(newSide).compare(reader, writer, {
     path: '',
     place: isNamed(reader) ? withoutNamespace(reader.name) : reader.type,
-  });
+  }));
 
 type Faults = readonly Incompatibility[];
 
@@ -44,6 +45,7 @@ const promotions: Readonly<Record<string, readonly string[]>> = {
 };
 
 class Comparison {
+  readonly #budget = new Budget();
   readonly #explain: Explanation;
   /** Of records, by reader and writer: they may contain themselves, and be used in many places. */
   readonly #known = new Map<RecordSchema, Map<RecordSchema, Faults>>();
@@ -53,6 +55,7 @@ class Comparison {
   }
 
   compare(reader: AvroSchema, writer: AvroSchema, at: At): Faults {
+this.#budget.spend(sizeOf(reader) + sizeOf(writer));
     if (writer.type === 'union') {
       return writer.branches.flatMap((branch, index) =>
         reader.type === 'union'
@@ -87,6 +90,8 @@ class Comparison {
   #byUnion(reader: UnionSchema, writer: AvroSchema, at: At, path: string): Faults {
     let causes: Faults = [];
     for (const [index, branch] of reader.branches.entries()) {
+this.#budget.spend();
+if (isNamed(branch) && !isSameKind(branch, writer)) continue;
       const faults = this.compare(branch, writer, below(at, `${index}`));
       if (faults.length === 0) return [];
       if (isSameKind(branch, writer)) causes = faults;
@@ -98,11 +103,13 @@ class Comparison {
     const ofReader = this.#known.get(reader) ?? new Map<RecordSchema, Faults>();
     this.#known.set(reader, ofReader);
     const known = ofReader.get(writer);
-    if (known !== undefined) return known;
+    this.#budget.spend(known?.length ?? reader.fields.length + writer.fields.length);
+if (known !== undefined) return known;
     // Where a record contains itself, nothing is wrong that is not wrong elsewhere in it.
     ofReader.set(writer, []);
+const written = new Map(writer.fields.map((field) => [field.name, field]));
     const fields = reader.fields.flatMap((field, index) =>
-      this.#field(field, reader, writer, {
+      this.#field(field, reader, written, {
         path: `${at.path}/fields/${index}`,
         place: `${at.place}.${field.name}`,
       }),
@@ -113,9 +120,10 @@ class Comparison {
     return faults;
   }
 
-  #field(field: RecordField, reader: RecordSchema, writer: RecordSchema, at: At): Faults {
+  #field(field: RecordField, reader: RecordSchema, written: ReadonlyMap<string, RecordField>, at: At): Faults {
     const names = new Set([field.name, ...field.aliases]);
-    const [source, ...others] = writer.fields.filter(({ name }) => names.has(name));
+this.#budget.spend(names.size);
+const [source, ...others] = [...names].flatMap((name) => written.get(name) ?? []);
     if (source === undefined) {
       return field.default === undefined ? [this.#explain.missingField(field, reader, at)] : [];
     }
@@ -133,6 +141,10 @@ class Comparison {
   #names(reader: NamedSchema, writer: NamedSchema, at: At): Faults {
     return hasNameOf(reader, writer) ? [] : [this.#explain.name(reader, writer, below(at, 'name'))];
   }
+}
+
+function sizeOf(schema: AvroSchema): number {
+  return schema.type === 'enum' ? 1 + (schema.symbols.length >> 2) : 1;
 }
 
 /** Namespaces count in aliases alone. */

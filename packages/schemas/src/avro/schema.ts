@@ -2,7 +2,17 @@
  * An Avro schema as a tree. Types that contain themselves make it a graph: whoever walks it remembers
  * the records that it has seen.
  */
+import type { JsonObject } from '../model/json-text.ts';
 import type { LogicalType } from './logical-types.ts';
+
+/** A parsed text: its type, and what is needed to write it as text again. */
+export interface AvroDocument {
+  readonly root: AvroSchema;
+  /** The named types that do not come from a reference. */
+  readonly ownTypes: ReadonlySet<NamedSchema>;
+  /** The JSON that declared a type or field, with its documentation and custom properties. */
+  readonly declarations: ReadonlyMap<AvroSchema | RecordField, JsonObject>;
+}
 
 export type AvroSchema =
   | PrimitiveSchema

@@ -2,7 +2,7 @@
  * The levels of compatibility that Confluent's registry has: which earlier versions count, and who has to
  * read what the other has written.
  */
-import type { Compare, Incompatibility, NewSide } from '../formats/incompatibility.ts';
+import type { Compare, Incompatibility, NewSide } from './incompatibility.ts';
 
 export const compatibilityLevels = [
   'NONE',

@@ -9,3 +9,13 @@ export class SchemaError extends Error {
     this.path = path;
   }
 }
+
+/** Says in a `SchemaError` that the mistake is in a referenced schema. */
+export function inReference<Result>(name: string, parse: () => Result): Result {
+  try {
+    return parse();
+  } catch (error) {
+    if (!(error instanceof SchemaError)) throw error;
+    throw new SchemaError('', `in the reference "${name}": ${error.message}`);
+  }
+}

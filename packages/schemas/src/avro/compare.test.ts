@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import type { Incompatibility } from '../incompatibility.ts';
+import type { Incompatibility } from '../model/incompatibility.ts';
 import { compareAvro } from './compare.ts';
 import { parseAvro } from './parse.ts';
 import { primitiveTypes } from './schema.ts';

@@ -1,0 +1,80 @@
+/** Avro behind the interface that all formats share. */
+import { asBuffer } from '../model/bytes.ts';
+import type { Format, FormatOptions, ParsedSchema } from '../model/format.ts';
+import { differentFormats, type Incompatibility, type NewSide } from '../model/incompatibility.ts';
+import { editTags, listTags, type SchemaTags, type Taggable, taggableJson } from '../model/tags.ts';
+import { payloadFault } from '../model/value-error.ts';
+import { compareAvro } from './compare.ts';
+import { Input } from './input.ts';
+import { parseDocument } from './parse.ts';
+import { printAvro } from './print.ts';
+import type { AvroDocument } from './schema.ts';
+import { skip } from './skip.ts';
+
+export const avro: Format = { parse: (text, options = {}) => new ParsedAvro(text, options) };
+
+class ParsedAvro implements ParsedSchema {
+  readonly type = 'AVRO';
+  readonly name: string | undefined;
+  readonly text: string;
+  readonly #document: AvroDocument;
+  readonly #references: FormatOptions['references'];
+
+  constructor(text: string, options: FormatOptions) {
+    this.#document = parseDocument(text, options);
+    this.#references = options.references;
+    const { root } = this.#document;
+    this.name = root.type === 'record' ? root.name : undefined;
+    this.text = printAvro(this.#document, 'canonical');
+  }
+
+  normalizedText(): string {
+    return printAvro(this.#document, 'normalized');
+  }
+
+  formatted(format: string): string {
+    return format === 'resolved' ? printAvro(this.#document, 'resolved') : this.text;
+  }
+
+  incompatibilities(writer: ParsedSchema, newSide: NewSide): readonly Incompatibility[] {
+    if (!(writer instanceof ParsedAvro)) return [differentFormats(this.type, writer.type)];
+    return compareAvro(this.#document.root, writer.#document.root, newSide);
+  }
+
+  fieldNames(): readonly string[] {
+    const { root } = this.#document;
+    return root.type === 'record' ? root.fields.map(({ name }) => name) : [];
+  }
+
+  tags(): readonly SchemaTags[] {
+    return listTags(taggables(this.#document));
+  }
+
+  withTags(add: readonly SchemaTags[], remove: readonly SchemaTags[]): string {
+    const copy = parseDocument(this.text, { references: this.#references });
+    editTags(taggables(copy), add, remove);
+    return printAvro(copy, 'canonical');
+  }
+
+  checkPayload(payload: Uint8Array): string | undefined {
+    const { root } = this.#document;
+    // Confluent's serializers write a top-level `bytes` value without its length.
+    if (root.type === 'bytes') return undefined;
+    try {
+      const input = new Input(asBuffer(payload), 0);
+      skip(root, input);
+      input.expectEnd();
+      return undefined;
+    } catch (error) {
+      return payloadFault(error);
+    }
+  }
+}
+
+function taggables({ ownTypes, declarations }: AvroDocument): Taggable[] {
+  return [...ownTypes].filter((type) => type.type === 'record').flatMap((record) => [
+    taggableJson(declarations.get(record) ?? {}, { entityPath: record.name, entityType: 'sr_record' }),
+    ...record.fields.map((field) =>
+      taggableJson(declarations.get(field) ?? {}, { entityPath: `${record.name}.${field.name}`, entityType: 'sr_field' })),
+  ]);
+}

@@ -1,0 +1,44 @@
+/** What Avro, JSON Schema and Protobuf have in common, for the registry, serdes and commands. */
+import type { Incompatibility, NewSide } from './incompatibility.ts';
+import type { SchemaTags } from './tags.ts';
+
+export const schemaTypes = ['AVRO', 'JSON', 'PROTOBUF'] as const;
+
+export type SchemaType = (typeof schemaTypes)[number];
+
+export interface Format {
+  /** Throws a `SchemaError`. Never reads a file or fetches a URL. */
+  parse(text: string, options?: FormatOptions): ParsedSchema;
+}
+
+export interface FormatOptions {
+  /** All texts that the schema needs, transitively, by reference name, dependencies first. */
+  readonly references?: ReadonlyMap<string, string> | undefined;
+  /** Applies the stricter checks for a schema that is being registered. */
+  readonly isNew?: boolean | undefined;
+}
+
+export interface ParsedSchema {
+  readonly type: SchemaType;
+  /** The record name, for subject strategies. */
+  readonly name: string | undefined;
+  /** The canonical text, which a registry stores and returns. */
+  readonly text: string;
+  /** A text that is the same for schemas that differ only in order or spelling. */
+  normalizedText(): string;
+  /** `resolved` (Avro), `serialized` or `ignore_extensions` (Protobuf); otherwise `text`. */
+  formatted(format: string): string;
+  /** Why this schema cannot read what `writer` wrote; empty if it can. */
+  incompatibilities(writer: ParsedSchema, newSide: NewSide): readonly Incompatibility[];
+  /** The names of the top-level fields. */
+  fieldNames(): readonly string[];
+  /** The tags that are written in the schema itself. */
+  tags(): readonly SchemaTags[];
+  /** The text with changed tags. Throws a `SchemaError` for a path that does not exist. */
+  withTags(add: readonly SchemaTags[], remove: readonly SchemaTags[]): string;
+  /**
+   * Why a record is invalid, or `undefined`. `payload` is what follows the schema id; in Protobuf
+   * it starts with the message indexes. The work is bounded by the size of the payload.
+   */
+  checkPayload(payload: Uint8Array): string | undefined;
+}

@@ -1,0 +1,90 @@
+/** JSON as people save it (byte order mark, comments), and numbers that keep all their digits. */
+import { SchemaError } from './schema-error.ts';
+
+export type JsonObject = Record<string, unknown>;
+
+/** A number as it was written. `JSON.stringify` writes it unchanged. */
+interface RawNumber {
+  readonly rawJSON: string;
+}
+
+/** Node has these since version 21; TypeScript's library for that version lacks them. */
+const { rawJSON, isRawJSON } = JSON as unknown as {
+  rawJSON(text: string): RawNumber;
+  isRawJSON(value: unknown): value is RawNumber;
+};
+
+/** The limit of Java's JSON parser. */
+const DEPTH_MAX = 1000;
+
+/** Only such numbers can change on their way through a JavaScript number. */
+const mayBeInexact = /\d[.eE]|\d{16}/;
+
+/** Parses a schema. Numbers such as `1.0` or 2^63 - 1 stay raw: see `plainJson`. */
+export function parseSchemaJson(text: string): unknown {
+  const json = withoutComments(text.replace(/^\uFEFF/, ''));
+  try {
+    return JSON.parse(json, mayBeInexact.test(json) ? keepDigits : undefined);
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    // The message quotes the text around the mistake, with its line ends.
+    throw new SchemaError('', `this is not JSON: ${error.message.replace(/\s+/g, ' ')}`);
+  }
+}
+
+/** A copy with ordinary numbers in place of raw ones. */
+export function plainJson(json: unknown): unknown {
+  return typeof json === 'object' && json !== null ? JSON.parse(JSON.stringify(json)) : json;
+}
+
+/** A copy in which the keys of all objects are sorted. */
+export function sortedJson(json: unknown): unknown {
+  if (Array.isArray(json)) return json.map(sortedJson);
+  if (!isObject(json)) return json;
+  return Object.fromEntries(Object.keys(json).sort().map((key) => [key, sortedJson(json[key])]));
+}
+
+export function isObject(value: unknown): value is JsonObject {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !isRawJSON(value);
+}
+
+function keepDigits(_key: string, value: unknown, context?: { source: string }): unknown {
+  if (typeof value !== 'number' || context === undefined) return value;
+  const isExact = String(value) === context.source && Math.abs(value) <= Number.MAX_SAFE_INTEGER;
+  return isExact ? value : rawJSON(context.source);
+}
+
+/** Replaces comments by spaces, so that positions in errors stay right. Also checks the depth. */
+function withoutComments(text: string): string {
+  let result = '';
+  let depth = 0;
+  for (let index = 0; index < text.length; index++) {
+    const character = text[index];
+    if (character === '"') index = closingQuote(text, index);
+    else if (character === '}' || character === ']') depth--;
+    else if (character === '{' || character === '[') depth++;
+    else if (character === '/') {
+      const end = commentEnd(text, index);
+      if (end === undefined) break;
+      result += text.slice(result.length, index) + text.slice(index, end).replace(/[^\r\n]/g, ' ');
+      index = end - 1;
+    }
+    if (depth > DEPTH_MAX) {
+      throw new SchemaError('', `types are nested too deeply: more than ${DEPTH_MAX} levels`);
+    }
+  }
+  return result + text.slice(result.length);
+}
+
+function closingQuote(text: string, start: number): number {
+  let index = start + 1;
+  while (index < text.length && text[index] !== '"') index += text[index] === '\\' ? 2 : 1;
+  return index;
+}
+
+const comment = /\/\/[^\r\n]*|\/\*[^]*?\*\//y;
+
+function commentEnd(text: string, start: number): number | undefined {
+  comment.lastIndex = start;
+  return comment.test(text) ? comment.lastIndex : undefined;
+}
