@@ -1,2 +1,27 @@
 /** `@odradek/schema-registry`: schemas of records, and which versions of them can read each other. */
-export { type ArraySchema, type AvroSchema, canonicalForm, type Compare, compareAvro, type CompatibilityLevel, compatibilityLevels, type Conflict, conflicts, type EnumSchema, fingerprint, type FixedSchema, type Incompatibility, type LogicalType, type MapSchema, type NewSide, parseAvro, type ParseOptions, type PrimitiveSchema, type PrimitiveType, type RecordField, type RecordSchema, SchemaError, type UnionSchema } from '@odradek/schemas';
+export {
+  type ArraySchema,
+  type AvroSchema,
+  type Compare,
+  type CompatibilityLevel,
+  type Conflict,
+  canonicalForm,
+  compareAvro,
+  compatibilityLevels,
+  conflicts,
+  type EnumSchema,
+  type FixedSchema,
+  fingerprint,
+  type Incompatibility,
+  type LogicalType,
+  type MapSchema,
+  type NewSide,
+  type ParseOptions,
+  type PrimitiveSchema,
+  type PrimitiveType,
+  parseAvro,
+  type RecordField,
+  type RecordSchema,
+  SchemaError,
+  type UnionSchema,
+} from '@odradek/schemas';

@@ -1,8 +1,9 @@
 /** `@odradek/schemas`: schemas of records, and which versions of them can read each other. */
-export { canonicalForm, fingerprint } from './avro/canonical-form.ts';
-export { compareAvro } from './avro/compare.ts';
-export type { LogicalType } from './avro/logical-types.ts';
-export { type ParseOptions, parseAvro } from './avro/parse.ts';
+
+export { compareAvro } from './avro/comparison/compare.ts';
+export { canonicalForm, fingerprint } from './avro/schema/canonical-form.ts';
+export type { LogicalType } from './avro/schema/logical-types.ts';
+export { type ParseOptions, parseAvro } from './avro/schema/parse.ts';
 export type {
   ArraySchema,
   AvroSchema,
@@ -14,15 +15,26 @@ export type {
   RecordField,
   RecordSchema,
   UnionSchema,
-} from './avro/schema.ts';
-export type { Compare, Incompatibility, NewSide } from './model/incompatibility.ts';
-export { SchemaError } from './model/schema-error.ts';
+} from './avro/schema/schema.ts';
+export { loadFormat } from './load-format.ts';
+export type { Codec, JsonStyle } from './model/codec.ts';
 export {
   type CompatibilityLevel,
   type Conflict,
   compatibilityLevels,
   conflicts,
 } from './model/compatibility.ts';
-export { loadFormat } from './load-format.ts';
-export { type Format, type FormatOptions, type ParsedSchema, type SchemaType, schemaTypes } from './model/format.ts';
+export {
+  type CodecOptions,
+  type CompatibilityPolicy,
+  type Format,
+  type FormatOptions,
+  type ParsedSchema,
+  type SchemaType,
+  schemaTypes,
+} from './model/format.ts';
+export type { Compare, Incompatibility, NewSide } from './model/incompatibility.ts';
+export { parseJson } from './model/json-text.ts';
+export { SchemaError } from './model/schema-error.ts';
 export type { SchemaTags } from './model/tags.ts';
+export { ValueError } from './model/value-error.ts';

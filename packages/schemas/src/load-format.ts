@@ -6,6 +6,8 @@ export async function loadFormat(type: SchemaType): Promise<Format> {
   switch (type) {
     case 'AVRO':
       return (await import('./avro/format.ts')).avro;
+    case 'JSON':
+      return (await import('./json/format.ts')).jsonSchema;
     default:
       throw new SchemaError('', `the schema type ${type} is not supported`);
   }

@@ -1,17 +1,24 @@
 /** Avro behind the interface that all formats share. */
 import { asBuffer } from '../model/bytes.ts';
-import type { Format, FormatOptions, ParsedSchema } from '../model/format.ts';
+import type { Codec } from '../model/codec.ts';
+import type { CodecOptions, Format, FormatOptions, ParsedSchema } from '../model/format.ts';
 import { differentFormats, type Incompatibility, type NewSide } from '../model/incompatibility.ts';
+import { withinLimits } from '../model/limits.ts';
+import { SchemaError } from '../model/schema-error.ts';
 import { editTags, listTags, type SchemaTags, type Taggable, taggableJson } from '../model/tags.ts';
-import { payloadFault } from '../model/value-error.ts';
-import { compareAvro } from './compare.ts';
-import { Input } from './input.ts';
-import { parseDocument } from './parse.ts';
-import { printAvro } from './print.ts';
-import type { AvroDocument } from './schema.ts';
-import { skip } from './skip.ts';
+import { asValueError } from '../model/value-error.ts';
+import { compareAvro } from './comparison/compare.ts';
+import { parseDocument } from './schema/parse.ts';
+import { printAvro } from './schema/print.ts';
+import type { AvroDocument } from './schema/schema.ts';
+import { avroCodec } from './values/codec.ts';
+import { Input } from './values/input.ts';
+import { skip } from './values/skip.ts';
 
-export const avro: Format = { parse: (text, options = {}) => new ParsedAvro(text, options) };
+export const avro: Format = {
+  parse: (text, options = {}) => new ParsedAvro(text, options),
+  imports: () => [],
+};
 
 class ParsedAvro implements ParsedSchema {
   readonly type = 'AVRO';
@@ -56,6 +63,13 @@ class ParsedAvro implements ParsedSchema {
     return printAvro(copy, 'canonical');
   }
 
+  codec({ writer = this }: CodecOptions = {}): Codec {
+    if (!(writer instanceof ParsedAvro)) {
+      throw new SchemaError('', differentFormats(this.type, writer.type).message);
+    }
+    return withinLimits(() => avroCodec(this.#document, writer.#document.root));
+  }
+
   checkPayload(payload: Uint8Array): string | undefined {
     const { root } = this.#document;
     // Confluent's serializers write a top-level `bytes` value without its length.
@@ -66,15 +80,24 @@ class ParsedAvro implements ParsedSchema {
       input.expectEnd();
       return undefined;
     } catch (error) {
-      return payloadFault(error);
+      return asValueError(error).message;
     }
   }
 }
 
 function taggables({ ownTypes, declarations }: AvroDocument): Taggable[] {
-  return [...ownTypes].filter((type) => type.type === 'record').flatMap((record) => [
-    taggableJson(declarations.get(record) ?? {}, { entityPath: record.name, entityType: 'sr_record' }),
-    ...record.fields.map((field) =>
-      taggableJson(declarations.get(field) ?? {}, { entityPath: `${record.name}.${field.name}`, entityType: 'sr_field' })),
-  ]);
+  return [...ownTypes]
+    .filter((type) => type.type === 'record')
+    .flatMap((record) => [
+      taggableJson(declarations.get(record) ?? {}, {
+        entityPath: record.name,
+        entityType: 'sr_record',
+      }),
+      ...record.fields.map((field) =>
+        taggableJson(declarations.get(field) ?? {}, {
+          entityPath: `${record.name}.${field.name}`,
+          entityType: 'sr_field',
+        }),
+      ),
+    ]);
 }

@@ -5,6 +5,8 @@ import { ValueError } from './value-error.ts';
 /** Up to this size, a loop is faster than a call into Node. */
 const SHORT_BYTES = 64;
 
+export const noBytes: Uint8Array = new Uint8Array(0);
+
 export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Compare } from './incompatibility.ts';
 import { type CompatibilityLevel, compatibilityLevels, conflicts } from './compatibility.ts';
+import type { Compare } from './incompatibility.ts';
 
 /** Schemas are texts here, and read what was written with those that are parts of them. */
 const compare: Compare<string> = (reader, writer) => {

@@ -1,4 +1,5 @@
 /** What Avro, JSON Schema and Protobuf have in common, for the registry, serdes and commands. */
+import type { Codec } from './codec.ts';
 import type { Incompatibility, NewSide } from './incompatibility.ts';
 import type { SchemaTags } from './tags.ts';
 
@@ -9,6 +10,8 @@ export type SchemaType = (typeof schemaTypes)[number];
 export interface Format {
   /** Throws a `SchemaError`. Never reads a file or fetches a URL. */
   parse(text: string, options?: FormatOptions): ParsedSchema;
+  /** The files that a text imports, without built-in ones. Avro refers to types, not to files. */
+  imports(text: string): readonly string[];
 }
 
 export interface FormatOptions {
@@ -29,7 +32,11 @@ export interface ParsedSchema {
   /** `resolved` (Avro), `serialized` or `ignore_extensions` (Protobuf); otherwise `text`. */
   formatted(format: string): string;
   /** Why this schema cannot read what `writer` wrote; empty if it can. */
-  incompatibilities(writer: ParsedSchema, newSide: NewSide): readonly Incompatibility[];
+  incompatibilities(
+    writer: ParsedSchema,
+    newSide: NewSide,
+    policy?: CompatibilityPolicy,
+  ): readonly Incompatibility[];
   /** The names of the top-level fields. */
   fieldNames(): readonly string[];
   /** The tags that are written in the schema itself. */
@@ -41,4 +48,18 @@ export interface ParsedSchema {
    * it starts with the message indexes. The work is bounded by the size of the payload.
    */
   checkPayload(payload: Uint8Array): string | undefined;
+  /** Building a codec takes time: keep it for many records. Throws a `SchemaError`. */
+  codec(options?: CodecOptions): Codec;
+}
+
+/** `LENIENT` lets JSON schemas add and remove optional properties in any content model. */
+export type CompatibilityPolicy = 'STRICT' | 'LENIENT';
+
+export interface CodecOptions {
+  /** Protobuf: the message, by name or by its indexes. The default is the first in the file. */
+  readonly message?: string | readonly number[] | undefined;
+  /** Avro: the schema that wrote the bytes to decode, if it is another one. */
+  readonly writer?: ParsedSchema | undefined;
+  /** JSON Schema: whether values are validated. The default is true. */
+  readonly validate?: boolean | undefined;
 }

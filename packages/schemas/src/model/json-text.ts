@@ -32,6 +32,45 @@ export function parseSchemaJson(text: string): unknown {
   }
 }
 
+/** Like `JSON.parse`, but integers past 2^53 stay raw, so that no digit is lost. */
+export function parseJson(text: string): unknown {
+  if (!/\d{16}/.test(text)) return JSON.parse(text);
+  return JSON.parse(text, (key, value, context?: { source: string }) =>
+    /^-?\d{16,20}$/.test(context?.source ?? '') ? keepDigits(key, value, context) : value,
+  );
+}
+
+export function rawInteger(value: bigint): unknown {
+  return rawJSON(String(value));
+}
+
+/** A raw number as a bigint or a number; anything else unchanged. */
+export function exactNumber(json: unknown): unknown {
+  if (!isRawJSON(json)) return json;
+  return /^-?\d{16,20}$/.test(json.rawJSON) ? BigInt(json.rawJSON) : Number(json.rawJSON);
+}
+
+/** Like an assignment, but `__proto__` is a key like any other. */
+export function setProperty(object: JsonObject, key: string, value: unknown): void {
+  if (key !== '__proto__') object[key] = value;
+  else
+    Object.defineProperty(object, key, {
+      value,
+      enumerable: true,
+      writable: true,
+      configurable: true,
+    });
+}
+
+export function mapValues(
+  object: JsonObject,
+  convert: (value: unknown, key: string) => unknown,
+): JsonObject {
+  return Object.fromEntries(
+    Object.entries(object).map(([key, value]) => [key, convert(value, key)]),
+  );
+}
+
 /** A copy with ordinary numbers in place of raw ones. */
 export function plainJson(json: unknown): unknown {
   return typeof json === 'object' && json !== null ? JSON.parse(JSON.stringify(json)) : json;
@@ -41,7 +80,11 @@ export function plainJson(json: unknown): unknown {
 export function sortedJson(json: unknown): unknown {
   if (Array.isArray(json)) return json.map(sortedJson);
   if (!isObject(json)) return json;
-  return Object.fromEntries(Object.keys(json).sort().map((key) => [key, sortedJson(json[key])]));
+  return Object.fromEntries(
+    Object.keys(json)
+      .sort()
+      .map((key) => [key, sortedJson(json[key])]),
+  );
 }
 
 export function isObject(value: unknown): value is JsonObject {

@@ -50,7 +50,9 @@ export function withinLimits<Result>(task: () => Result): Result {
 }
 
 /** Schemas that cannot be compared within the limits count as incompatible. */
-export function compareWithinLimits(compare: () => readonly Incompatibility[]): readonly Incompatibility[] {
+export function compareWithinLimits(
+  compare: () => readonly Incompatibility[],
+): readonly Incompatibility[] {
   try {
     return compare();
   } catch (error) {

@@ -23,7 +23,11 @@ export function listTags(entities: readonly Taggable[]): SchemaTags[] {
 }
 
 /** Adds first, then removes. Throws a `SchemaError` for a path that does not exist. */
-export function editTags(entities: readonly Taggable[], add: readonly SchemaTags[], remove: readonly SchemaTags[]): void {
+export function editTags(
+  entities: readonly Taggable[],
+  add: readonly SchemaTags[],
+  remove: readonly SchemaTags[],
+): void {
   const byKey = new Map(entities.map((entity) => [keyOf(entity), entity]));
   const edited = new Map<Taggable, Set<string>>();
   const tagsOf = (edit: SchemaTags): Set<string> => {
@@ -42,7 +46,10 @@ export function editTags(entities: readonly Taggable[], add: readonly SchemaTags
 }
 
 /** Avro and JSON Schema keep tags in a property of the declaration. */
-export function taggableJson(json: Record<string, unknown>, schemaEntity: SchemaTags['schemaEntity']): Taggable {
+export function taggableJson(
+  json: Record<string, unknown>,
+  schemaEntity: SchemaTags['schemaEntity'],
+): Taggable {
   return {
     schemaEntity,
     tags: tagsIn(json),
@@ -53,7 +60,7 @@ export function taggableJson(json: Record<string, unknown>, schemaEntity: Schema
   };
 }
 
-function tagsIn(json: Readonly<Record<string, unknown>>): string[] {
+export function tagsIn(json: Readonly<Record<string, unknown>>): string[] {
   const tags = json[TAGS_KEY];
   return Array.isArray(tags) ? tags.filter((tag) => typeof tag === 'string') : [];
 }

@@ -23,8 +23,20 @@ export class ValueError extends Error {
   }
 }
 
-/** What `checkPayload` returns for an error. Throws errors that are not the payload's fault. */
-export function payloadFault(error: unknown): string {
-  if (error instanceof ValueError) return error.message;
-  return `the record cannot be checked: ${exceededLimit(error)}`;
+export function mismatch(expected: string, value: unknown): ValueError {
+  return new ValueError(`expected ${expected}, found ${kindOf(value)}`);
+}
+
+/** Errors end up in logs, so they name the kind of a text or an object, not its content. */
+export function kindOf(value: unknown): string {
+  if (value === undefined) return 'nothing';
+  if (typeof value === 'string' || typeof value === 'function') return `a ${typeof value}`;
+  if (typeof value !== 'object' || value === null) return String(value);
+  return Array.isArray(value) ? 'an array' : 'an object';
+}
+
+/** An exceeded limit is the value's fault too. Throws any other error again. */
+export function asValueError(error: unknown): ValueError {
+  if (error instanceof ValueError) return error;
+  return new ValueError(`the value cannot be processed: ${exceededLimit(error)}`);
 }

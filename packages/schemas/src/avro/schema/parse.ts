@@ -1,9 +1,9 @@
 /** Parses the JSON text of an Avro schema (Avro 1.12, "Schema Declaration"). */
 import { nearestName } from '@odradek/world/text';
-import type { FormatOptions } from '../model/format.ts';
-import { isObject, type JsonObject, parseSchemaJson, plainJson } from '../model/json-text.ts';
-import { Budget, NAME_LENGTH_MAX, withinLimits } from '../model/limits.ts';
-import { inReference, SchemaError } from '../model/schema-error.ts';
+import type { FormatOptions } from '../../model/format.ts';
+import { isObject, type JsonObject, parseSchemaJson, plainJson } from '../../model/json-text.ts';
+import { Budget, NAME_LENGTH_MAX, withinLimits } from '../../model/limits.ts';
+import { inReference, SchemaError } from '../../model/schema-error.ts';
 import { isValidDefault } from './defaults.ts';
 import { logicalTypeOf } from './logical-types.ts';
 import { namespaceOf, qualified, simple, withoutNamespace } from './names.ts';
@@ -35,7 +35,10 @@ export function parseAvro(
 }
 
 /** Parses a schema with its references. Throws a `SchemaError`. */
-export function parseDocument(text: string, { references, isNew = false }: FormatOptions): AvroDocument {
+export function parseDocument(
+  text: string,
+  { references, isNew = false }: FormatOptions,
+): AvroDocument {
   return withinLimits(() => {
     const parser = new Parser();
     for (const [name, referenced] of references ?? []) {
@@ -44,7 +47,6 @@ export function parseDocument(text: string, { references, isNew = false }: Forma
     return parser.document(text, { isNew });
   });
 }
-
 
 interface Place {
   readonly path: string;
@@ -56,7 +58,10 @@ interface Place {
 /** The search for a similar name takes time in proportion to its length. */
 const SUGGESTION_LENGTH_MAX = 100;
 
-const below = (place: Place, step: string | number): Place => ({ ...place, path: `${place.path}/${step}` });
+const below = (place: Place, step: string | number): Place => ({
+  ...place,
+  path: `${place.path}/${step}`,
+});
 
 class Parser {
   readonly #named = new Map<string, NamedSchema>();
@@ -77,10 +82,11 @@ class Parser {
     if (typeof json === 'string') return this.#reference(json, place);
     if (Array.isArray(json)) return this.#union(json, place);
     if (isObject(json)) {
-const schema = this.#declaration(json, place);
-// `{"type": "Name"}` only uses a type.
-if (!this.#declarations.has(schema)) this.#declarations.set(schema, json);
-return schema; }
+      const schema = this.#declaration(json, place);
+      // `{"type": "Name"}` only uses a type.
+      if (!this.#declarations.has(schema)) this.#declarations.set(schema, json);
+      return schema;
+    }
     throw new SchemaError(
       place.path,
       `${JSON.stringify(json) ?? 'nothing'} is no type: a name, an object or a list is`,
@@ -89,7 +95,7 @@ return schema; }
 
   /** Types may be used in defaults before all of them is known. */
   #checkDefaults(): void {
-const budget = new Budget();
+    const budget = new Budget();
     for (const { path, field } of this.#defaults) {
       if (!isValidDefault(field.default, field.schema, budget)) {
         throw new SchemaError(
@@ -104,7 +110,10 @@ const budget = new Budget();
     if (isPrimitive(name)) return { type: name };
     const type = this.#named.get(qualified(name, namespace)) ?? this.#named.get(name);
     if (type !== undefined) return type;
-    const meant = name.length > SUGGESTION_LENGTH_MAX ? undefined : nearestName(name, [...primitiveTypes, ...this.#named.keys()], 3);
+    const meant =
+      name.length > SUGGESTION_LENGTH_MAX
+        ? undefined
+        : nearestName(name, [...primitiveTypes, ...this.#named.keys()], 3);
     const advice = meant === undefined ? '' : ` Did you mean "${meant}"?`;
     throw new SchemaError(path, `no type "${name}" is declared before this place.${advice}`);
   }
@@ -153,7 +162,7 @@ const budget = new Budget();
     const record: RecordSchema = { type: 'record', ...nameOf(json, place), fields };
     // Before its fields, which may contain it.
     this.#declare(record, place);
-this.#declarations.set(record, json);
+    this.#declarations.set(record, json);
     const inside = { ...place, namespace: namespaceOf(record.name) };
     const names = new Set<string>();
     for (const [index, each] of listOf(json, 'fields', place).entries()) {
@@ -177,7 +186,7 @@ this.#declarations.set(record, json);
       schema: this.#parse(json['type'], below(place, 'type')),
       default: plainJson(json['default']),
     };
-this.#declarations.set(field, json);
+    this.#declarations.set(field, json);
     if (field.default !== undefined) this.#defaults.push({ path: `${place.path}/default`, field });
     return field;
   }
@@ -219,13 +228,13 @@ this.#declarations.set(field, json);
       throw new SchemaError(`${path}/name`, `"${schema.name}" is a type of Avro's own`);
     }
     // Several references may each bring a copy of a type that they share.
-const earlier = this.#named.get(schema.name);
-if (earlier !== undefined && this.#ownTypes.has(earlier)) {
+    const earlier = this.#named.get(schema.name);
+    if (earlier !== undefined && this.#ownTypes.has(earlier)) {
       const advice = 'Write its name alone where it is used again.';
       throw new SchemaError(path, `"${schema.name}" is declared already. ${advice}`);
     }
     this.#named.set(schema.name, schema);
-this.#ownTypes.add(schema);
+    this.#ownTypes.add(schema);
     return schema;
   }
 }
@@ -234,7 +243,10 @@ function nameOf(json: JsonObject, place: Place): { name: string; aliases: readon
   const own = json['namespace'];
   const namespace = typeof own === 'string' ? own : place.namespace;
   const path = `${place.path}/name`;
-  const name = qualified(typeof json['name'] === 'string' ? json['name'] : simple(json['name'], path), namespace);
+  const name = qualified(
+    typeof json['name'] === 'string' ? json['name'] : simple(json['name'], path),
+    namespace,
+  );
   if (name.length > NAME_LENGTH_MAX) {
     throw new SchemaError(path, `the full name is longer than ${NAME_LENGTH_MAX} characters`);
   }
@@ -243,7 +255,10 @@ function nameOf(json: JsonObject, place: Place): { name: string; aliases: readon
     const at = name === json['name'] ? path : `${place.path}/namespace`;
     for (const part of name.split('.')) simple(part, at);
   }
-  return { name, aliases: aliasesOf(json, place).map((alias) => qualified(alias, namespaceOf(name))) };
+  return {
+    name,
+    aliases: aliasesOf(json, place).map((alias) => qualified(alias, namespaceOf(name))),
+  };
 }
 
 /** Any string is allowed, so that an invalid name can be corrected. */

@@ -1,6 +1,6 @@
 /** Reads the primitives of Avro's binary encoding. No length in the payload is trusted. */
-import { LimitError, VALUE_DEPTH_MAX } from '../model/limits.ts';
-import { ValueError } from '../model/value-error.ts';
+import { LimitError, VALUE_DEPTH_MAX } from '../../model/limits.ts';
+import { ValueError } from '../../model/value-error.ts';
 
 /** Nulls and empty records take no bytes, so the size of a payload alone does not bound the work. */
 const VALUES_MIN = 1024;

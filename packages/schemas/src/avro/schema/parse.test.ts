@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import { SchemaError } from '../model/schema-error.ts';
+import { SchemaError } from '../../model/schema-error.ts';
 import { parseAvro } from './parse.ts';
 import type { AvroSchema, RecordSchema } from './schema.ts';
 

@@ -2,10 +2,16 @@
  * Writes an Avro schema as text, with the order of properties that Java's library uses. Registries
  * identify schemas by this text.
  */
-import { type JsonObject, sortedJson } from '../model/json-text.ts';
-import { withinLimits } from '../model/limits.ts';
+import { type JsonObject, sortedJson } from '../../model/json-text.ts';
+import { withinLimits } from '../../model/limits.ts';
 import { namespaceOf, withoutNamespace } from './names.ts';
-import { type AvroDocument, type AvroSchema, isNamed, type NamedSchema, type RecordField } from './schema.ts';
+import {
+  type AvroDocument,
+  type AvroSchema,
+  isNamed,
+  type NamedSchema,
+  type RecordField,
+} from './schema.ts';
 
 /** `normalized` sorts properties and aliases; `resolved` declares referenced types in place. */
 type Style = 'canonical' | 'normalized' | 'resolved';
@@ -14,7 +20,18 @@ export function printAvro(document: AvroDocument, style: Style): string {
   return withinLimits(() => JSON.stringify(new Printer(document, style).type(document.root, '')));
 }
 
-const typeKeys = new Set(['doc', 'fields', 'items', 'name', 'namespace', 'size', 'symbols', 'values', 'type', 'aliases']);
+const typeKeys = new Set([
+  'doc',
+  'fields',
+  'items',
+  'name',
+  'namespace',
+  'size',
+  'symbols',
+  'values',
+  'type',
+  'aliases',
+]);
 const fieldKeys = new Set(['default', 'doc', 'name', 'order', 'type', 'aliases']);
 
 class Printer {
@@ -52,7 +69,8 @@ class Printer {
       ...this.#body(schema, namespace),
       ...this.#properties(schema, typeKeys),
       aliases: this.#aliases(schema)?.map((alias) =>
-        namespace !== '' && !alias.includes('.') ? `.${alias}` : relative(alias, namespace)),
+        namespace !== '' && !alias.includes('.') ? `.${alias}` : relative(alias, namespace),
+      ),
     };
   }
 

@@ -2,8 +2,8 @@
  * What is wrong between two Avro schemas, in words, and how to change the new one. `type` and `path` are
  * for programs that know Confluent's registry.
  */
-import type { Incompatibility, NewSide } from '../model/incompatibility.ts';
-import { withoutNamespace } from './names.ts';
+import type { Incompatibility, NewSide } from '../../model/incompatibility.ts';
+import { withoutNamespace } from '../schema/names.ts';
 import {
   type AvroSchema,
   type EnumSchema,
@@ -13,7 +13,7 @@ import {
   type RecordField,
   type RecordSchema,
   type UnionSchema,
-} from './schema.ts';
+} from '../schema/schema.ts';
 
 interface At {
   readonly path: string;

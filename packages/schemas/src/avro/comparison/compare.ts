@@ -3,10 +3,9 @@
  * Confluent's registry judges it: types, places and verdicts are those of Java's `SchemaCompatibility`.
  * `explain.ts` has the words.
  */
-import type { Compare, Incompatibility, NewSide } from '../model/incompatibility.ts';
-import { Budget, compareWithinLimits } from '../model/limits.ts';
-import { Explanation } from './explain.ts';
-import { withoutNamespace } from './names.ts';
+import type { Compare, Incompatibility, NewSide } from '../../model/incompatibility.ts';
+import { Budget, compareWithinLimits } from '../../model/limits.ts';
+import { withoutNamespace } from '../schema/names.ts';
 import {
   type AvroSchema,
   type EnumSchema,
@@ -15,13 +14,16 @@ import {
   type RecordField,
   type RecordSchema,
   type UnionSchema,
-} from './schema.ts';
+} from '../schema/schema.ts';
+import { Explanation } from './explain.ts';
 
 export const compareAvro: Compare<AvroSchema> = (reader, writer, newSide) =>
-  compareWithinLimits(() => new Comparison(newSide).compare(reader, writer, {
-    path: '',
-    place: isNamed(reader) ? withoutNamespace(reader.name) : reader.type,
-  }));
+  compareWithinLimits(() =>
+    new Comparison(newSide).compare(reader, writer, {
+      path: '',
+      place: isNamed(reader) ? withoutNamespace(reader.name) : reader.type,
+    }),
+  );
 
 type Faults = readonly Incompatibility[];
 
@@ -36,7 +38,7 @@ const below = ({ path, place }: At, step: string, placeStep = ''): At => ({
 });
 
 /** The types that can also be read as others. */
-const promotions: Readonly<Record<string, readonly string[]>> = {
+export const promotions: Readonly<Record<string, readonly string[]>> = {
   int: ['long', 'float', 'double'],
   long: ['float', 'double'],
   float: ['double'],
@@ -55,7 +57,7 @@ class Comparison {
   }
 
   compare(reader: AvroSchema, writer: AvroSchema, at: At): Faults {
-this.#budget.spend(sizeOf(reader) + sizeOf(writer));
+    this.#budget.spend(sizeOf(reader) + sizeOf(writer));
     if (writer.type === 'union') {
       return writer.branches.flatMap((branch, index) =>
         reader.type === 'union'
@@ -90,8 +92,8 @@ this.#budget.spend(sizeOf(reader) + sizeOf(writer));
   #byUnion(reader: UnionSchema, writer: AvroSchema, at: At, path: string): Faults {
     let causes: Faults = [];
     for (const [index, branch] of reader.branches.entries()) {
-this.#budget.spend();
-if (isNamed(branch) && !isSameKind(branch, writer)) continue;
+      this.#budget.spend();
+      if (isNamed(branch) && !isSameKind(branch, writer)) continue;
       const faults = this.compare(branch, writer, below(at, `${index}`));
       if (faults.length === 0) return [];
       if (isSameKind(branch, writer)) causes = faults;
@@ -104,10 +106,10 @@ if (isNamed(branch) && !isSameKind(branch, writer)) continue;
     this.#known.set(reader, ofReader);
     const known = ofReader.get(writer);
     this.#budget.spend(known?.length ?? reader.fields.length + writer.fields.length);
-if (known !== undefined) return known;
+    if (known !== undefined) return known;
     // Where a record contains itself, nothing is wrong that is not wrong elsewhere in it.
     ofReader.set(writer, []);
-const written = new Map(writer.fields.map((field) => [field.name, field]));
+    const written = new Map(writer.fields.map((field) => [field.name, field]));
     const fields = reader.fields.flatMap((field, index) =>
       this.#field(field, reader, written, {
         path: `${at.path}/fields/${index}`,
@@ -120,10 +122,15 @@ const written = new Map(writer.fields.map((field) => [field.name, field]));
     return faults;
   }
 
-  #field(field: RecordField, reader: RecordSchema, written: ReadonlyMap<string, RecordField>, at: At): Faults {
+  #field(
+    field: RecordField,
+    reader: RecordSchema,
+    written: ReadonlyMap<string, RecordField>,
+    at: At,
+  ): Faults {
     const names = new Set([field.name, ...field.aliases]);
-this.#budget.spend(names.size);
-const [source, ...others] = [...names].flatMap((name) => written.get(name) ?? []);
+    this.#budget.spend(names.size);
+    const [source, ...others] = [...names].flatMap((name) => written.get(name) ?? []);
     if (source === undefined) {
       return field.default === undefined ? [this.#explain.missingField(field, reader, at)] : [];
     }
@@ -154,7 +161,7 @@ function hasNameOf(reader: NamedSchema, writer: NamedSchema): boolean {
 }
 
 /** Whether this is the type in the union that somebody has meant. */
-function isSameKind(reader: AvroSchema, writer: AvroSchema): boolean {
+export function isSameKind(reader: AvroSchema, writer: AvroSchema): boolean {
   if (reader.type !== writer.type) return false;
   return !isNamed(reader) || !isNamed(writer) || hasNameOf(reader, writer);
 }

@@ -2,7 +2,7 @@
  * An Avro schema as a tree. Types that contain themselves make it a graph: whoever walks it remembers
  * the records that it has seen.
  */
-import type { JsonObject } from '../model/json-text.ts';
+import type { JsonObject } from '../../model/json-text.ts';
 import type { LogicalType } from './logical-types.ts';
 
 /** A parsed text: its type, and what is needed to write it as text again. */

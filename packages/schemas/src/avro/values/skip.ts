@@ -1,25 +1,38 @@
 /** Moves past an encoded value and checks it, without building it. */
-import { checkUtf8 } from '../model/bytes.ts';
-import { ValueError } from '../model/value-error.ts';
+import { checkUtf8 } from '../../model/bytes.ts';
+import { ValueError } from '../../model/value-error.ts';
+import type { ArraySchema, AvroSchema, MapSchema, RecordSchema } from '../schema/schema.ts';
 import type { Input } from './input.ts';
-import type { ArraySchema, AvroSchema, MapSchema, RecordSchema } from './schema.ts';
 
 export function skip(schema: AvroSchema, input: Input): void {
   switch (schema.type) {
-    case 'string': return skipString(input);
-    case 'union': return skip(input.choice(schema.branches), input);
-    case 'record': return skipRecord(schema, input);
+    case 'string':
+      return skipString(input);
+    case 'union':
+      return skip(input.choice(schema.branches), input);
+    case 'record':
+      return skipRecord(schema, input);
     case 'array':
-    case 'map': return skipBlocks(schema, input);
-    case 'null': return;
-    case 'boolean': return void input.boolean();
-    case 'int': return void input.int();
-    case 'long': return void input.long();
-    case 'float': return void input.take(4);
-    case 'double': return void input.take(8);
-    case 'bytes': return void input.take(input.int());
-    case 'fixed': return void input.take(schema.size);
-    case 'enum': return void input.choice(schema.symbols);
+    case 'map':
+      return skipBlocks(schema, input);
+    case 'null':
+      return;
+    case 'boolean':
+      return void input.boolean();
+    case 'int':
+      return void input.int();
+    case 'long':
+      return void input.long();
+    case 'float':
+      return void input.take(4);
+    case 'double':
+      return void input.take(8);
+    case 'bytes':
+      return void input.take(input.int());
+    case 'fixed':
+      return void input.take(schema.size);
+    case 'enum':
+      return void input.choice(schema.symbols);
   }
 }
 

@@ -1,5 +1,5 @@
 /** Names of Avro's types, fields and symbols. */
-import { SchemaError } from '../model/schema-error.ts';
+import { SchemaError } from '../../model/schema-error.ts';
 
 /** The specification has Latin letters alone; Java's library, and so Confluent's registry, has all. */
 const simpleName = /^[\p{L}_][\p{L}\p{Nd}_]*$/u;

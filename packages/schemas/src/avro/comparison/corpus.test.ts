@@ -9,8 +9,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import avsc from 'avsc';
 import fc from 'fast-check';
+import { parseAvro } from '../schema/parse.ts';
 import { compareAvro } from './compare.ts';
-import { parseAvro } from './parse.ts';
 
 const PAIRS = 600;
 const SEED = 7;

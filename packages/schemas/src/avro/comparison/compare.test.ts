@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import type { Incompatibility } from '../model/incompatibility.ts';
+import type { Incompatibility } from '../../model/incompatibility.ts';
+import { parseAvro } from '../schema/parse.ts';
+import { primitiveTypes } from '../schema/schema.ts';
 import { compareAvro } from './compare.ts';
-import { parseAvro } from './parse.ts';
-import { primitiveTypes } from './schema.ts';
 
 function compare(reader: unknown, writer: unknown): readonly Incompatibility[] {
   const [read, written] = [reader, writer].map((json) => parseAvro(JSON.stringify(json)));

@@ -1,0 +1,68 @@
+/** Puts Avro's encoder, decoder and JSON conversion together. */
+import { noBytes } from '../../model/bytes.ts';
+import type { Codec } from '../../model/codec.ts';
+import { output } from '../../model/output.ts';
+import { asValueError, mismatch } from '../../model/value-error.ts';
+import type { AvroDocument, AvroSchema } from '../schema/schema.ts';
+import { conversionOf } from './conversions.ts';
+import { Decoders } from './decoder.ts';
+import { Encoders } from './encoder.ts';
+import { Input } from './input.ts';
+import { JsonReader, toJson } from './json-values.ts';
+import { valueTypeOf } from './value-type.ts';
+
+export function avroCodec(document: AvroDocument, writer: AvroSchema): Codec {
+  const { root } = document;
+  // Confluent's serializers write a top-level `bytes` value without its length.
+  const write =
+    root.type === 'bytes'
+      ? (value: unknown) => writeUnsized(root, value)
+      : new Encoders(document).of(root);
+  const read =
+    writer.type === 'bytes'
+      ? (input: Input) => readUnsized(root, input)
+      : new Decoders(document).of(root, writer);
+  return {
+    name: root.type === 'record' ? root.name : undefined,
+    messageIndexes: noBytes,
+    encode: (value, prefix = noBytes) => {
+      try {
+        output.begin(prefix);
+        write(value);
+        return output.end();
+      } catch (error) {
+        throw asValueError(error);
+      }
+    },
+    decode: (bytes, start = 0) => {
+      try {
+        const input = new Input(bytes, start);
+        const value = read(input);
+        input.expectEnd();
+        return value;
+      } catch (error) {
+        throw asValueError(error);
+      }
+    },
+    toJson: (value, style = 'plain') => toJson(root, value, style),
+    fromJson: (json, style = 'plain') => {
+      try {
+        return new JsonReader(document, style).value(root, json);
+      } catch (error) {
+        throw asValueError(error);
+      }
+    },
+    valueType: () => valueTypeOf(document),
+  };
+}
+
+function writeUnsized(schema: AvroSchema, value: unknown): void {
+  const raw = conversionOf(schema)?.toRaw(value) ?? value;
+  if (!(raw instanceof Uint8Array)) throw mismatch('bytes', value);
+  output.raw(raw);
+}
+
+function readUnsized(schema: AvroSchema, input: Input): unknown {
+  const raw = Buffer.from(input.bytes.subarray(input.take(input.bytes.length - input.position)));
+  return schema.type === 'string' ? raw.toString() : (conversionOf(schema)?.fromRaw(raw) ?? raw);
+}

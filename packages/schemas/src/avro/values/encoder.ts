@@ -1,0 +1,184 @@
+/** Builds a tree of closures that write values in Avro's binary encoding. */
+import type { JsonObject } from '../../model/json-text.ts';
+import { output } from '../../model/output.ts';
+import { mismatch, ValueError } from '../../model/value-error.ts';
+import type {
+  AvroDocument,
+  AvroSchema,
+  EnumSchema,
+  FixedSchema,
+  PrimitiveType,
+  RecordField,
+  RecordSchema,
+  UnionSchema,
+} from '../schema/schema.ts';
+import { conversionOf } from './conversions.ts';
+import { defaultOf } from './json-values.ts';
+import { Union } from './unions.ts';
+
+type Write = (value: unknown) => void;
+
+export class Encoders {
+  readonly #document: AvroDocument;
+  readonly #known = new Map<AvroSchema, Write>();
+
+  constructor(document: AvroDocument) {
+    this.#document = document;
+  }
+
+  of(schema: AvroSchema): Write {
+    const write = this.#known.get(schema) ?? this.#build(schema);
+    this.#known.set(schema, write);
+    const conversion = conversionOf(schema);
+    return conversion === undefined ? write : (value) => write(conversion.toRaw(value));
+  }
+
+  #build(schema: AvroSchema): Write {
+    switch (schema.type) {
+      case 'record':
+        return this.#record(schema);
+      case 'union':
+        return this.#union(schema);
+      case 'array':
+        return arrayWriter(this.of(schema.items));
+      case 'map':
+        return mapWriter(this.of(schema.values));
+      case 'enum':
+        return enumWriter(schema);
+      case 'fixed':
+        return fixedWriter(schema);
+      default:
+        return primitives[schema.type];
+    }
+  }
+
+  #record(schema: RecordSchema): Write {
+    const fields: { name: string; write: Write; field: RecordField }[] = [];
+    const writeRecord: Write = (value) => {
+      if (!isRecord(value)) throw mismatch(`the record ${schema.name}`, value);
+      for (const { name, write, field } of fields) {
+        const given = value[name];
+        try {
+          // A function is inherited, as for a field named `constructor`.
+          write(given === undefined || typeof given === 'function' ? this.#missing(field) : given);
+        } catch (error) {
+          throw ValueError.within(name, error);
+        }
+      }
+    };
+    // Before its fields, which may contain it.
+    this.#known.set(schema, writeRecord);
+    for (const field of schema.fields)
+      fields.push({ name: field.name, write: this.of(field.schema), field });
+    return writeRecord;
+  }
+
+  #missing(field: RecordField): unknown {
+    return field.default === undefined || field.default === null
+      ? undefined
+      : defaultOf(this.#document, field);
+  }
+
+  #union(schema: UnionSchema): Write {
+    const union = Union.of(schema);
+    const writers = schema.branches.map((branch) => this.of(branch));
+    return (value) => {
+      const branch = union.branchOf(value);
+      output.zigzag(branch.index);
+      writers[branch.index]?.(union.unwrap(value, branch));
+    };
+  }
+}
+
+const primitives: Readonly<Record<PrimitiveType, Write>> = {
+  null: (value) => {
+    if (value !== null && value !== undefined) throw mismatch('null', value);
+  },
+  boolean: (value) => {
+    if (typeof value !== 'boolean') throw mismatch('a boolean', value);
+    output.byte(value ? 1 : 0);
+  },
+  int: (value) => {
+    if (typeof value !== 'number' || (value | 0) !== value) throw mismatch('an int', value);
+    output.zigzag(value);
+  },
+  long: (value) => {
+    if (typeof value === 'number' && Number.isSafeInteger(value)) output.zigzag(value);
+    else if (typeof value === 'bigint' && BigInt.asIntN(64, value) === value)
+      output.zigzag64(value);
+    else throw mismatch('a long (a safe integer, or a bigint of 64 bits)', value);
+  },
+  float: (value) => {
+    if (typeof value !== 'number') throw mismatch('a float', value);
+    output.float(value);
+  },
+  double: (value) => {
+    if (typeof value !== 'number') throw mismatch('a double', value);
+    output.double(value);
+  },
+  string: (value) => {
+    if (typeof value !== 'string') throw mismatch('a string', value);
+    output.sizedText(value);
+  },
+  bytes: (value) => {
+    if (!(value instanceof Uint8Array)) throw mismatch('bytes', value);
+    output.zigzag(value.length);
+    output.raw(value);
+  },
+};
+
+function arrayWriter(write: Write): Write {
+  return (value) => {
+    if (!Array.isArray(value)) throw mismatch('an array', value);
+    if (value.length > 0) output.zigzag(value.length);
+    for (let index = 0; index < value.length; index++) {
+      try {
+        write(value[index]);
+      } catch (error) {
+        throw ValueError.within(index, error);
+      }
+    }
+    output.byte(0);
+  };
+}
+
+function mapWriter(write: Write): Write {
+  return (value) => {
+    if (!isRecord(value)) throw mismatch('a map as a plain object', value);
+    const keys = Object.keys(value);
+    if (keys.length > 0) output.zigzag(keys.length);
+    for (const key of keys) {
+      output.sizedText(key);
+      try {
+        write(value[key]);
+      } catch (error) {
+        throw ValueError.within(key, error);
+      }
+    }
+    output.byte(0);
+  };
+}
+
+function enumWriter({ symbols }: EnumSchema): Write {
+  const indexes = new Map<unknown, number>(symbols.map((symbol, index) => [symbol, index]));
+  return (value) => {
+    const index = indexes.get(value);
+    if (index === undefined) throw new ValueError(`expected one of ${symbols.join(', ')}`);
+    output.zigzag(index);
+  };
+}
+
+function fixedWriter({ size }: FixedSchema): Write {
+  return (value) => {
+    if (!(value instanceof Uint8Array)) throw mismatch(`${size} bytes`, value);
+    if (value.length !== size) throw mismatch(`${size} bytes`, value.length);
+    output.raw(value);
+  };
+}
+
+/** A `Map` has no properties, and would silently be written as empty. */
+function isRecord(value: unknown): value is JsonObject {
+  return (
+    typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Map)
+  );
+}

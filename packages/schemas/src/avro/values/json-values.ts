@@ -1,0 +1,159 @@
+/** Avro values as JSON, and back. What has the wrong type passes, so that the encoder reports it. */
+import { asBuffer } from '../../model/bytes.ts';
+import type { JsonStyle } from '../../model/codec.ts';
+import {
+  exactNumber,
+  isObject,
+  type JsonObject,
+  mapValues,
+  plainJson,
+  rawInteger,
+  setProperty,
+} from '../../model/json-text.ts';
+import { Budget } from '../../model/limits.ts';
+import { mismatch, ValueError } from '../../model/value-error.ts';
+import { isValidDefault } from '../schema/defaults.ts';
+import type {
+  AvroDocument,
+  AvroSchema,
+  RecordField,
+  RecordSchema,
+  UnionSchema,
+} from '../schema/schema.ts';
+import { conversionOf } from './conversions.ts';
+import { Union } from './unions.ts';
+
+export function toJson(schema: AvroSchema, value: unknown, style: JsonStyle): unknown {
+  if (value === undefined || value === null) return value;
+  if (schema.type === 'union') {
+    const union = Union.of(schema);
+    const branch = union.branchOf(value);
+    const json = toJson(branch.schema, union.unwrap(value, branch), style);
+    return union.isWrapped || style === 'standard' ? { [branch.name]: json } : json;
+  }
+  if (schema.type === 'record' && isObject(value)) {
+    return Object.fromEntries(
+      schema.fields.map((field) => [field.name, toJson(field.schema, value[field.name], style)]),
+    );
+  }
+  if (schema.type === 'map' && isObject(value))
+    return mapValues(value, (item) => toJson(schema.values, item, style));
+  if (schema.type === 'array' && Array.isArray(value))
+    return value.map((item) => toJson(schema.items, item, style));
+  const scalar = style === 'standard' ? (conversionOf(schema)?.toRaw(value) ?? value) : value;
+  if (scalar instanceof Date)
+    return schema.type === 'int' ? scalar.toISOString().split('T')[0] : scalar.toISOString();
+  if (scalar instanceof Uint8Array) return asBuffer(scalar).toString('latin1');
+  if (typeof scalar === 'bigint') return rawInteger(scalar);
+  return typeof scalar === 'number' && !Number.isFinite(scalar) ? String(scalar) : scalar;
+}
+
+/** A fresh copy of a field's default. */
+export function defaultOf(
+  document: AvroDocument,
+  field: RecordField,
+  budget = new Budget(),
+): unknown {
+  const json = document.declarations.get(field)?.['default'];
+  return new JsonReader(document, 'default', budget).value(field.schema, json);
+}
+
+/** A time without a zone would depend on the machine. */
+const isoDate = /^(?:\d{4}|[+-]\d{6})-\d\d-\d\d(?:T[\d:.]+(?:Z|[+-]\d\d:\d\d))?$/;
+
+const nonFinite = new Set<unknown>(['NaN', 'Infinity', '-Infinity']);
+
+export class JsonReader {
+  readonly #document: AvroDocument;
+  /** Defaults are in the standard style, but their unions are not wrapped. */
+  readonly #style: JsonStyle | 'default';
+  readonly #budget: Budget;
+
+  constructor(document: AvroDocument, style: JsonStyle | 'default', budget = new Budget()) {
+    this.#document = document;
+    this.#style = style;
+    this.#budget = budget;
+  }
+
+  value(schema: AvroSchema, json: unknown): unknown {
+    // Defaults can contain defaults, and so grow exponentially.
+    if (this.#style === 'default') this.#budget.spend();
+    switch (schema.type) {
+      case 'union':
+        return this.#union(schema, json);
+      case 'record':
+        return isObject(json) ? this.#record(schema, json) : json;
+      case 'map':
+        return isObject(json) ? mapValues(json, (item) => this.value(schema.values, item)) : json;
+      case 'array':
+        return Array.isArray(json) ? json.map((item) => this.value(schema.items, item)) : json;
+      default:
+        return this.#scalar(schema, exactNumber(json));
+    }
+  }
+
+  #record({ fields }: RecordSchema, json: JsonObject): JsonObject {
+    const record: JsonObject = {};
+    for (const field of fields) {
+      try {
+        const given = Object.hasOwn(json, field.name) ? json[field.name] : undefined;
+        const isDefault = given === undefined && field.default !== undefined;
+        setProperty(
+          record,
+          field.name,
+          isDefault
+            ? defaultOf(this.#document, field, this.#budget)
+            : this.value(field.schema, given),
+        );
+      } catch (error) {
+        throw ValueError.within(field.name, error);
+      }
+    }
+    return record;
+  }
+
+  #union(schema: UnionSchema, json: unknown): unknown {
+    if (json === null || json === undefined) return null;
+    const union = Union.of(schema);
+    const direct = union.taking(exactNumber(json))?.schema;
+    const mayBeWrapper =
+      this.#style === 'standard' || (this.#style === 'plain' && !hasKeysOf(direct, json));
+    const named = mayBeWrapper ? union.namedBy(json) : undefined;
+    if (named !== undefined && isObject(json))
+      return union.wrap(this.value(named.schema, json[named.name]), named.schema);
+    const branch = direct ?? this.#firstFitting(schema, plainJson(json));
+    return branch === undefined ? json : union.wrap(this.value(branch, json), branch);
+  }
+
+  #firstFitting({ branches }: UnionSchema, json: unknown): AvroSchema | undefined {
+    return (
+      branches.find((branch) => isValidDefault(json, branch, this.#budget)) ??
+      branches.find((branch) => conversionOf(branch) !== undefined)
+    );
+  }
+
+  #scalar(schema: AvroSchema, json: unknown): unknown {
+    const conversion = conversionOf(schema);
+    const isNumber = typeof json === 'number' || typeof json === 'bigint';
+    if (schema.type === 'float' || schema.type === 'double')
+      return isNumber || nonFinite.has(json) ? Number(json) : json;
+    if (conversion?.kind === 'date') {
+      if (typeof json === 'string' && isoDate.test(json)) return new Date(json);
+      if (isNumber) return conversion.fromRaw(json);
+      throw mismatch('a number, or a date such as "2026-12-01" or "2026-12-01T09:30:00Z"', json);
+    }
+    if (conversion !== undefined && this.#style === 'plain') return isNumber ? String(json) : json;
+    if ((schema.type !== 'bytes' && schema.type !== 'fixed') || typeof json !== 'string')
+      return json;
+    if (/[\u0100-\uffff]/.test(json))
+      throw new ValueError('bytes are written as characters from U+0000 to U+00FF');
+    const bytes = Buffer.from(json, 'latin1');
+    return conversion?.fromRaw(bytes) ?? bytes;
+  }
+}
+
+/** Whether an object is the record or map itself, and not a wrapper around it. */
+function hasKeysOf(schema: AvroSchema | undefined, json: unknown): boolean {
+  if (schema?.type !== 'record') return schema?.type === 'map';
+  return isObject(json) && schema.fields.some(({ name }) => Object.hasOwn(json, name));
+}

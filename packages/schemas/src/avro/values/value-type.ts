@@ -1,0 +1,60 @@
+/** Describes the JavaScript values of an Avro schema. */
+import { tagsIn } from '../../model/tags.ts';
+import { NamedTypes, type Property, type ValueType } from '../../model/value-type.ts';
+import type { AvroDocument, AvroSchema, RecordField, RecordSchema } from '../schema/schema.ts';
+import { conversionOf } from './conversions.ts';
+import { branchName, Union } from './unions.ts';
+
+export function valueTypeOf({ root, declarations }: AvroDocument): ValueType {
+  const named = new NamedTypes();
+  return describe(root);
+
+  function describe(schema: AvroSchema): ValueType {
+    const doc = declarations.get(schema)?.['doc'];
+    switch (schema.type) {
+      case 'record':
+        return named.of(schema, { name: schema.name, doc }, () => ({
+          kind: 'object',
+          properties: schema.fields.map((field) => property(schema, field)),
+        }));
+      case 'enum':
+        return named.of(schema, { name: schema.name, doc }, () => ({
+          kind: 'union',
+          members: schema.symbols.map((value) => ({ kind: 'literal', value })),
+        }));
+      case 'union':
+        return {
+          kind: 'union',
+          members: schema.branches.map(Union.of(schema).isWrapped ? wrapped : describe),
+        };
+      case 'array':
+        return { kind: 'array', items: describe(schema.items) };
+      case 'map':
+        return { kind: 'map', items: describe(schema.values) };
+      case 'fixed':
+        return { kind: conversionOf(schema)?.kind ?? 'bytes' };
+      default:
+        return { kind: conversionOf(schema)?.kind ?? schema.type };
+    }
+  }
+
+  function wrapped(branch: AvroSchema): ValueType {
+    const type = describe(branch);
+    if (branch.type === 'null') return type;
+    return {
+      kind: 'object',
+      properties: [{ key: branchName(branch), type, presence: 'required' }],
+    };
+  }
+
+  function property(record: RecordSchema, field: RecordField): Property {
+    const json = declarations.get(field) ?? {};
+    return {
+      key: field.name,
+      type: describe(field.schema),
+      presence: field.default === undefined ? 'required' : 'defaulted',
+      doc: json['doc'],
+      field: { name: field.name, fullName: `${record.name}.${field.name}`, tags: tagsIn(json) },
+    };
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * The JavaScript values of a schema, whatever its format. Generated types and rules on fields are
+ * written once, against this description.
+ */
+
+export type ValueType =
+  | { readonly kind: ScalarKind }
+  | { readonly kind: 'literal'; readonly value: string | number | boolean | null }
+  | { readonly kind: 'array' | 'map'; readonly items: ValueType }
+  | { readonly kind: 'union' | 'intersection'; readonly members: readonly ValueType[] }
+  | ObjectType
+  | NamedType;
+
+/** A `long` is a number or a bigint, whichever holds it exactly. */
+type ScalarKind =
+  | 'unknown'
+  | 'null'
+  | 'boolean'
+  | 'int'
+  | 'long'
+  | 'bigint'
+  | 'float'
+  | 'double'
+  | 'string'
+  | 'bytes'
+  | 'date';
+
+interface ObjectType {
+  readonly kind: 'object';
+  readonly properties: readonly Property[];
+}
+
+export interface Property {
+  readonly key: string;
+  readonly type: ValueType;
+  /** A `defaulted` property may be left out when writing, and is always there when reading. */
+  readonly presence: 'required' | 'defaulted' | 'optional';
+  readonly doc?: unknown;
+  /** The field in the schema. The wrapper of a union or a oneof has none. */
+  readonly field?: SchemaField;
+}
+
+interface SchemaField {
+  readonly name: string;
+  readonly fullName: string;
+  readonly tags: readonly string[];
+}
+
+/** All cycles pass through a named type. */
+interface NamedType {
+  readonly kind: 'named';
+  readonly name: string;
+  readonly doc: unknown;
+  type: ValueType;
+}
+
+/** Describes each named type once, also if it contains itself. */
+export class NamedTypes {
+  readonly #known = new Map<object, NamedType>();
+
+  of(
+    source: object,
+    { name, doc }: { name: string; doc?: unknown },
+    describe: () => ValueType,
+  ): NamedType {
+    const known = this.#known.get(source);
+    if (known !== undefined) return known;
+    const named: NamedType = { kind: 'named', name, doc, type: { kind: 'unknown' } };
+    this.#known.set(source, named);
+    named.type = describe();
+    return named;
+  }
+}
