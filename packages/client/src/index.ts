@@ -99,7 +99,13 @@ export type {
 } from './consumer/group/assignors.ts';
 export type { GroupLeadership } from './consumer/group/participant.ts';
 export type { Subscription } from './consumer/group/protocol.ts';
-export type { StreamsSubtopology, StreamsTopic } from './consumer/group/streams-dialect.ts';
+export type {
+  StreamsEndpoint,
+  StreamsGroupView,
+  StreamsMemberOptions,
+  StreamsSubtopology,
+  StreamsTopic,
+} from './consumer/group/streams-dialect.ts';
 export type { ConsumerOptions, OffsetReset, PartitionsListener } from './consumer/options.ts';
 export type { ReadRecord as ConsumerRecord } from './consumer/record.ts';
 export * from './errors/errors.ts';

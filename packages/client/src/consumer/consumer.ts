@@ -187,11 +187,11 @@ export class Consumer<Key = Buffer, Value = Buffer>
 
   /**
    * The number of committed records after the position, as of the last fetch; undefined before
-   * that.
+   * that. With `read_committed`, it counts up to the first open transaction.
    */
   lag(partition: TopicPartition): number | undefined {
-    const { position, highWatermark } = this.#assigned(partition);
-    return position < 0 || highWatermark < 0 ? undefined : Math.max(0, highWatermark - position);
+    const { position, readableEnd } = this.#assigned(partition);
+    return position < 0 || readableEnd < 0 ? undefined : Math.max(0, readableEnd - position);
   }
 
   /** The current metrics, including what the consumer is waiting for. This is a cheap call. */

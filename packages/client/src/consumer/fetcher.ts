@@ -314,6 +314,8 @@ export class Fetcher {
     if (part.divergingEpoch.endOffset >= 0) return this.#onDiverged(partition, part);
     partition.failureCount = 0;
     partition.highWatermark = part.highWatermark;
+    const isStable = this.#settings.isolationLevel === 1 && part.lastStableOffset >= 0;
+    partition.readableEnd = isStable ? part.lastStableOffset : part.highWatermark;
     partition.logStartOffset = part.logStartOffset;
     if (part.preferredReadReplica >= 0) {
       const untilMs = this.#world.clock.monotonicMs() + this.#cluster.settings.metadataAgeMsMax;

@@ -7,7 +7,7 @@ import type { TopicPartition } from '../cluster/topic-partition.ts';
 import { UsageError } from '../errors/errors.ts';
 import { type Assignor, type AssignorName, assignorNamed } from './group/assignors.ts';
 import type { GroupSettings } from './group/join.ts';
-import type { StreamsSubtopology } from './group/streams-dialect.ts';
+import type { StreamsMemberOptions, StreamsSubtopology } from './group/streams-dialect.ts';
 
 /** Where to start if there is no committed offset, or if it is out of range. */
 export type OffsetReset = 'earliest' | 'latest' | 'none';
@@ -26,6 +26,7 @@ export interface ConsumerOptions {
    */
   readonly groupProtocol?: 'classic' | 'consumer' | 'streams';
   readonly streamsTopology?: readonly StreamsSubtopology[];
+  readonly streamsMember?: StreamsMemberOptions;
   /** The coordinator's assignor: `uniform` or `range`; the broker's default if not set. */
   readonly remoteAssignor?: string;
   /** Keeps the membership and its partitions over a restart of this process: KIP-345. */
@@ -65,6 +66,7 @@ export interface ConsumerSettings extends GroupSettings {
   readonly groupId: string | undefined;
   readonly groupProtocol: 'classic' | 'consumer' | 'streams';
   readonly streamsTopology: readonly StreamsSubtopology[] | undefined;
+  readonly streamsMember: StreamsMemberOptions;
   readonly autoOffsetReset: (topic: string) => OffsetReset;
   /** As in the protocol. */
   readonly isolationLevel: 0 | 1;
@@ -101,6 +103,7 @@ export function consumerSettings(
     groupInstanceId: options.groupInstanceId ?? null,
     groupProtocol: options.groupProtocol ?? 'classic',
     streamsTopology: options.streamsTopology,
+    streamsMember: options.streamsMember ?? {},
     remoteAssignor: options.remoteAssignor ?? null,
     autoOffsetReset: resetOf(options.autoOffsetReset ?? 'latest'),
     isolationLevel: options.isolation === 'read_committed' ? 1 : 0,
@@ -152,8 +155,8 @@ function checkProtocol(options: ConsumerOptions): void {
 }
 
 const unsupportedOptions = {
-  classic: ['remoteAssignor'],
-  consumer: ['assignors', 'sessionTimeoutMs', 'heartbeatIntervalMs'],
+  classic: ['remoteAssignor', 'streamsMember'],
+  consumer: ['assignors', 'sessionTimeoutMs', 'heartbeatIntervalMs', 'streamsMember'],
   streams: [
     ...(['assignors', 'sessionTimeoutMs', 'heartbeatIntervalMs', 'remoteAssignor'] as const),
     'groupInstanceId',

@@ -42,6 +42,8 @@ export class AssignedPartition implements TopicPartition {
   readonly blocks = new Fifo<RecordBlock>();
   bufferedBytes = 0;
   highWatermark = NO_OFFSET;
+  /** The last stable offset with `read_committed`, else the high watermark. */
+  readableEnd = NO_OFFSET;
   logStartOffset = NO_OFFSET;
   /** No fetches before this time, after a failure. */
   notBeforeMs = 0;
@@ -118,6 +120,7 @@ export class AssignedPartition implements TopicPartition {
     this.processedEpoch = -1;
     this.committed = NO_OFFSET;
     this.highWatermark = NO_OFFSET;
+    this.readableEnd = NO_OFFSET;
     this.logStartOffset = NO_OFFSET;
     this.startedAtZero = false;
     this.lookUp(wanted);

@@ -329,13 +329,14 @@ export class Reader {
         await onLost(partitions);
       },
     };
-    const { groupProtocol, streamsTopology } = this.#settings;
+    const { groupProtocol, streamsTopology, streamsMember } = this.#settings;
     if (groupProtocol === 'classic') this.#member = new ClassicMember(parts, host);
     else if (streamsTopology === undefined) {
       this.#member = new ConsumerMember(parts, host, consumerDialect);
     } else {
-      const dialect = streamsDialect(streamsTopology, this.#world.random.uuid());
-      this.#member = new ConsumerMember(parts, host, dialect);
+      const { processId = this.#world.random.uuid() } = streamsMember;
+      const dialect = streamsDialect(streamsTopology, { ...streamsMember, processId });
+      this.#member = new ConsumerMember(parts, host, dialect, processId);
     }
   }
 

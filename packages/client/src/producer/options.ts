@@ -5,6 +5,7 @@
 import { Compression, type CompressionId } from '@odradek/wire/records';
 import type { PartitionMetadata } from '../cluster/topology.ts';
 import { UsageError } from '../errors/errors.ts';
+import type { RangeAcknowledgement } from './delivery.ts';
 import type { ProducerRecord } from './record.ts';
 
 /** Returns the partition of a record that does not name one. */
@@ -60,6 +61,8 @@ export interface ProducerOptions {
   readonly transactionTimeoutMs?: number;
   /** Lets the broker create missing topics, if it has auto.create.topics.enable. */
   readonly createTopics?: boolean;
+  /** Called for each batch that was written, also for records of `enqueue`. It must not throw. */
+  readonly onWritten?: (batch: RangeAcknowledgement) => void;
 }
 
 export interface ProducerSettings {
@@ -80,6 +83,7 @@ export interface ProducerSettings {
   readonly transactionalId: string | undefined;
   readonly transactionTimeoutMs: number;
   readonly createTopics: boolean;
+  readonly onWritten: ProducerOptions['onWritten'];
 }
 
 /** A broker remembers the last five batches of a producer, to detect duplicates. */
@@ -129,5 +133,6 @@ export function producerSettings(
     transactionalId,
     transactionTimeoutMs: options.transactionTimeoutMs ?? 60_000,
     createTopics: options.createTopics ?? true,
+    onWritten: options.onWritten,
   };
 }

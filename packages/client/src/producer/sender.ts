@@ -384,6 +384,12 @@ export class Sender {
   ): void {
     this.#accumulator.release(batch);
     batch.acknowledge(baseOffset, appendTimeMs, logStartOffset);
+    const {
+      delivery: { topic, partition },
+      recordCount,
+    } = batch;
+    const { onWritten } = this.#settings;
+    onWritten?.({ topic, partition, baseOffset, recordCount, appendTimeMs, logStartOffset });
   }
 
   #fail(batch: ProducerBatch, why: Refusal | Error): void {

@@ -71,11 +71,16 @@ export class ConsumerMember<Target> implements Participant {
   #isReaderWaiting = false;
   #readerSeenMs: number;
 
-  constructor(parts: GroupParts, host: MemberHost, dialect: GroupDialect<Target>) {
+  constructor(
+    parts: GroupParts,
+    host: MemberHost,
+    dialect: GroupDialect<Target>,
+    memberId: string = parts.cluster.world.random.uuid(),
+  ) {
     this.#parts = parts;
     this.#host = host;
     this.#dialect = dialect;
-    this.#memberId = parts.cluster.world.random.uuid();
+    this.#memberId = memberId;
     this.#readerSeenMs = this.#nowMs();
   }
 
