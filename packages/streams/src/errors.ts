@@ -13,11 +13,13 @@ interface ProcessingPlace {
   /** The node that failed, as `describe()` names it. */
   readonly node: string;
   /** What was being processed; undefined for a punctuation, which belongs to no record. */
-  readonly record?: {
-    readonly topic: string;
-    readonly partition: number;
-    readonly offset: number;
-  };
+  readonly record?:
+    | {
+        readonly topic: string;
+        readonly partition: number;
+        readonly offset: number;
+      }
+    | undefined;
 }
 
 /** A function of the application, or a serde, threw. `cause` is what it threw. */
@@ -34,6 +36,16 @@ export class ProcessingError extends Error implements ProcessingPlace {
     super(`${node} failed ${what}: ${said}`, { cause });
     this.name = 'ProcessingError';
     this.node = node;
-    if (record !== undefined) this.record = record;
+    if (record === undefined) return;
+    const { topic, partition, offset } = record;
+    this.record = { topic, partition, offset };
+  }
+}
+
+/** A store or the producer failed. The record is not the cause, so no error handler can skip it. */
+export class InfrastructureError extends Error {
+  constructor(what: string, cause: unknown) {
+    super(`${what}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    this.name = 'InfrastructureError';
   }
 }

@@ -31,13 +31,19 @@ export type {
   SessionWindowedCogroupedKStream,
   TimeWindowedCogroupedKStream,
 } from './dsl/windowed-cogrouped-k-stream.ts';
-export { ProcessingError, TopologyError } from './errors.ts';
+export { InfrastructureError, ProcessingError, TopologyError } from './errors.ts';
+export type { AsyncFunction } from './operators/async.ts';
 export type { EmitStrategy } from './operators/windowed-table.ts';
 export { count } from './records/counts.ts';
 export type { Headers } from './records/headers.ts';
 export { KafkaStreams, type StreamsOptions } from './runtime/kafka-streams.ts';
 export type { Store, StoreDefinition } from './stores/definition.ts';
-export { type KeyRange, type KeyValueStore, keyValueStore } from './stores/key-value-store.ts';
+export {
+  type KeyRange,
+  type KeyValueStore,
+  type KeyValueStoreOptions,
+  keyValueStore,
+} from './stores/key-value-store.ts';
 export { type Session, type SessionStore, sessionStore } from './stores/session-store.ts';
 export {
   type KeyValueOptions,
@@ -56,6 +62,14 @@ export {
   type WindowStoreOptions,
   windowStore,
 } from './stores/window-store.ts';
+export type {
+  ErrorHandler,
+  ErrorOptions,
+  ErrorResponse,
+  FailedRecord,
+  FailureStage,
+  RecordFailure,
+} from './task/failures.ts';
 export { type TestInputTopic, type TestRecord } from './test-driver/test-input-topic.ts';
 export type {
   OutputRecord,
@@ -76,7 +90,7 @@ export type {
   TimestampExtractor,
   TopicNameExtractor,
 } from './topology/nodes.ts';
-export type { Cancellable, Punctuation } from './topology/operator.ts';
+export type { AsyncLimits, Cancellable, Punctuation } from './topology/operator.ts';
 export type {
   ForwardedRecord,
   Processor,

@@ -5,6 +5,8 @@
  * Functions are given the value first, and the key after it: most need nothing else. Types say where a
  * key or a value may be null: topics may have such records, and operators pass them on, as Java's do.
  */
+
+import { type AsyncFunction, filteredAsync, mappedAsync } from '../operators/async.ts';
 import {
   type Branch,
   branched,
@@ -21,7 +23,7 @@ import {
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import type { JoinWindows } from '../time/windows.ts';
 import type { TopicNameExtractor } from '../topology/nodes.ts';
-import type { OperatorSupplier } from '../topology/operator.ts';
+import type { AsyncLimits, OperatorSupplier } from '../topology/operator.ts';
 import { operatorOf, type ProcessorSupplier } from '../topology/processor.ts';
 import type { GlobalKTable } from './global-k-table.ts';
 import type { GraphNode } from './graph.ts';
@@ -78,6 +80,26 @@ export class KStream<Key, Value> {
   ): KStream<Key, Result> {
     const node = this.#add('KSTREAM-MAPVALUES-', mappedValues(mapper), options);
     return this.#revalued<Result>(node);
+  }
+
+  /**
+   * Like `mapValues`, for a function that returns a promise. Calls for different keys run
+   * concurrently; the results keep the order of the input.
+   */
+  mapAsync<Result>(
+    mapper: AsyncFunction<Key, Value, Result>,
+    options?: Named & Partial<AsyncLimits>,
+  ): KStream<Key, Result> {
+    const node = this.#add('KSTREAM-MAPVALUES-', mappedAsync(mapper, options), options);
+    return this.#revalued<Result>(node);
+  }
+
+  /** Like `filter`, for a predicate that returns a promise. See `mapAsync`. */
+  filterAsync(
+    predicate: AsyncFunction<Key, Value, boolean>,
+    options?: Named & Partial<AsyncLimits>,
+  ): KStream<Key, Value> {
+    return this.#same(this.#add('KSTREAM-FILTER-', filteredAsync(predicate, options), options));
   }
 
   flatMapValues<Result>(

@@ -32,6 +32,7 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value |
   ) {
     this.#context = context;
     this.#store = context.store(table.store);
+    this.#store.useCache?.(context, table);
     this.#aggregation = aggregation;
     this.#sendsOldValues = table.sendsOldValues;
   }
@@ -49,7 +50,7 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value |
     const aggregate = this.#aggregation.add(old, value, key);
     // Without a history, what removes a key is logged with the time of its record, as in Java.
     const putAt = aggregate === null && !store.hasHistory ? timestamp : time;
-    const outcome = store.put(key, aggregate, putAt);
+    const outcome = store.put(key, aggregate, putAt, headers);
     const before = this.#sendsOldValues ? old : null;
     this.#context.forwardUpdate(outcome, key, aggregate, time, headers, before);
   }

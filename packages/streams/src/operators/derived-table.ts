@@ -84,6 +84,7 @@ class Deriving<Key, Value, Result> implements Operator<Key, Value | null> {
     this.#context = context;
     const { store } = table.derivation;
     this.#store = store === undefined ? undefined : context.store(store);
+    this.#store?.useCache?.(context, table);
   }
 
   process(
@@ -104,7 +105,7 @@ class Deriving<Key, Value, Result> implements Operator<Key, Value | null> {
       this.#context.forward(key, result, timestamp, headers, old);
       return;
     }
-    const outcome = this.#store.put(key, result, timestamp);
+    const outcome = this.#store.put(key, result, timestamp, headers);
     this.#context.forwardUpdate(outcome, key, result, timestamp, headers, old);
   }
 

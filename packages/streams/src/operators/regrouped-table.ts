@@ -122,6 +122,7 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key, Change<Value>>
   ) {
     this.#context = context;
     this.#store = context.store(table.store);
+    this.#store.useCache?.(context, table);
     this.#aggregation = aggregation;
     this.#sendsOldValues = table.sendsOldValues;
   }
@@ -137,7 +138,7 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key, Change<Value>>
     }
     // Without a history, what removes a key is logged with the time of its record, as in Java.
     const putAt = aggregate === null && !store.hasHistory ? timestamp : time;
-    const outcome = store.put(key, aggregate, putAt);
+    const outcome = store.put(key, aggregate, putAt, headers);
     const known = this.#sendsOldValues ? before : null;
     this.#context.forwardUpdate(outcome, key, aggregate, time, headers, known);
   }

@@ -30,7 +30,7 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value> 
   readonly #sendsOldValues: boolean;
   #observedMs = -1;
   #nextLookMs = 0;
-  #emittedMs = -1;
+  #emittedMs: number;
 
   constructor(
     table: SessionTable<Key, Aggregate>,
@@ -44,6 +44,8 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value> 
     this.#aggregation = aggregation;
     this.#waitsForClose = table.emit === 'on-window-close';
     this.#sendsOldValues = table.sendsOldValues;
+    this.#emittedMs = context.marks.get(table.store.name) ?? -1;
+    if (!this.#waitsForClose) this.#store.useCache(context, table);
   }
 
   process(key: Key | null, value: Value, timestamp: number, headers: Headers): void {
@@ -87,7 +89,7 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value> 
 
   /** As in Java, updates of sessions have no headers. */
   #update(window: Windowed<Key>, value: Aggregate | null, old: Aggregate | null): void {
-    if (this.#waitsForClose) return;
+    if (this.#waitsForClose || this.#store.isCached) return;
     const sentOld = this.#sendsOldValues ? old : null;
     this.#context.forward(window, value, window.endMs, NO_HEADERS, sentOld);
   }
@@ -104,5 +106,6 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value> 
       this.#context.forward(window, value, window.endMs, headers, null);
     }
     this.#emittedMs = closeTimeMs;
+    this.#context.marks.set(this.#store.name, closeTimeMs);
   }
 }

@@ -158,7 +158,7 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value |
   #createAfter({ key, timestamp, headers }: Incoming<Key, Value>, after: Known<Aggregate>): void {
     if (after.timestamp <= timestamp) return;
     const startMs = timestamp + 1;
-    this.#store.put(key, startMs, after.value, after.timestamp);
+    this.#store.put(key, startMs, after.value, after.timestamp, headers);
     this.#results.updated(key, startMs, after.value, after.timestamp, headers, null);
   }
 
@@ -180,7 +180,7 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value |
     const old = known.value;
     const aggregate = this.#aggregation.add(old, value, key);
     const time = old === null ? timestamp : Math.max(timestamp, known.timestamp);
-    this.#store.put(key, startMs, aggregate, aggregate === null ? timestamp : time);
+    this.#store.put(key, startMs, aggregate, aggregate === null ? timestamp : time, headers);
     this.#results.updated(key, startMs, aggregate, time, headers, old);
   }
 }

@@ -122,9 +122,10 @@ export class JoinedTable<Key, Left, Right, Result> implements TableSource<Key, R
   operator(): OperatorSupplier<Key, Result | null, Key, Result | null> {
     return (context) => {
       const store = this.store === undefined ? undefined : context.store(this.store);
+      store?.useCache?.(context, this);
       return {
         process: (key, value, timestamp, headers, old) => {
-          const outcome = store?.put(key, value, timestamp) ?? 'last';
+          const outcome = store?.put(key, value, timestamp, headers) ?? 'last';
           const known = this.sendsOldValues ? old : null;
           context.forwardUpdate(outcome, key, value, timestamp, headers, known);
         },

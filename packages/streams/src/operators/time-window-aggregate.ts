@@ -61,7 +61,7 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value> 
     const time = found === null ? timestamp : Math.max(timestamp, store.foundTimestamp);
     const old = found ?? this.#aggregation.initial();
     const aggregate = this.#aggregation.add(old, value, key);
-    store.put(key, startMs, aggregate, aggregate === null ? timestamp : time);
+    store.put(key, startMs, aggregate, aggregate === null ? timestamp : time, headers);
     this.#results.updated(key, startMs, aggregate, time, headers, old);
   }
 }

@@ -49,6 +49,7 @@ class Keeping<Key, Value> implements Operator<Key | null, Value | null> {
   constructor(table: TopicTable<Key, Value>, context: OperatorContext<Key, Value | null>) {
     this.#context = context;
     this.#store = context.store(table.store);
+    this.#store.useCache?.(context, table);
     this.#sendsOldValues = table.sendsOldValues;
   }
 
@@ -58,7 +59,7 @@ class Keeping<Key, Value> implements Operator<Key | null, Value | null> {
       return;
     }
     const old = this.#sendsOldValues ? this.#store.get(key) : null;
-    const outcome = this.#store.put(key, value, timestamp);
+    const outcome = this.#store.put(key, value, timestamp, headers);
     this.#context.forwardUpdate(outcome, key, value, timestamp, headers, old);
   }
 }

@@ -25,7 +25,7 @@ export class WindowResults<Key, Value> {
   readonly #closed: ClosedWindows;
   #nextLookMs = 0;
   /** Up to where windows were emitted; -1 before the first time. */
-  #emittedMs = -1;
+  #emittedMs: number;
 
   constructor(
     table: WindowedTable<Key, Value>,
@@ -36,6 +36,8 @@ export class WindowResults<Key, Value> {
     this.#store = context.store(table.store);
     this.#waitsForClose = table.emit === 'on-window-close';
     this.#sendsOldValues = table.sendsOldValues;
+    this.#emittedMs = context.marks.get(table.store.name) ?? -1;
+    if (!this.#waitsForClose) this.#store.useCache(context, table, windows.sizeMs);
     this.#sizeMs = windows.sizeMs;
     this.#closed = windows.closed;
   }
@@ -48,7 +50,7 @@ export class WindowResults<Key, Value> {
     headers: Headers,
     old: Value | null,
   ): void {
-    if (this.#waitsForClose) return;
+    if (this.#waitsForClose || this.#store.isCached) return;
     const windowed = { key, startMs, endMs: startMs + this.#sizeMs };
     const sentOld = this.#sendsOldValues ? old : null;
     this.#context.forward(windowed, value, timestamp, headers, sentOld);
@@ -69,5 +71,6 @@ export class WindowResults<Key, Value> {
       this.#context.forward(windowed, value, timestamp, headers, null);
     }
     this.#emittedMs = closeTimeMs;
+    this.#context.marks.set(this.#store.name, closeTimeMs);
   }
 }

@@ -1,6 +1,5 @@
 /** The tasks of one member of the group: made, filled and closed as partitions come and go. */
 import type { OffsetToCommit, RecordBlock, TopicPartition } from '@odradek/client/any-world';
-import { MemoryByteStores } from '../stores/byte-store.ts';
 import type { TaskEnvironment } from '../task/environment.ts';
 import { Task } from '../task/task.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -43,7 +42,7 @@ export class AssignedTasks {
       const subtopology = this.#subtopologyOf.get(topic);
       const tasks = subtopology === undefined ? undefined : this.#tasks.get(subtopology);
       if (subtopology === undefined || tasks === undefined || tasks.has(partition)) return [];
-      const environment = { ...this.#environment, partition, bytes: new MemoryByteStores() };
+      const environment = { ...this.#environment, partition };
       const task = new Task(this.#topology, subtopology.nodes, environment, this.#global);
       tasks.set(partition, { task, processed: new Map() });
       return subtopology.stores.map((store) => ({

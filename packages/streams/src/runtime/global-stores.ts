@@ -1,6 +1,5 @@
 /** Fills the stores that every task can read from all partitions of their topics, and goes on doing so. */
 import type { Client, Consumer, RecordBlock } from '@odradek/client/any-world';
-import { MemoryByteStores } from '../stores/byte-store.ts';
 import { Task } from '../task/task.ts';
 import { groupsOf } from '../topology/groups.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -16,7 +15,7 @@ export class GlobalStores {
   constructor(client: Client, topology: Topology, environment: SharedEnvironment) {
     const groups = groupsOf(topology.nodes.values()).filter(({ isGlobal }) => isGlobal);
     const nodes = groups.flatMap((group) => group.nodes);
-    const own = { ...environment, partition: 0, bytes: new MemoryByteStores() };
+    const own = { ...environment, partition: 0 };
     this.task = new Task(topology, nodes, own);
     this.#topics = Array.from(this.task.topics);
     this.#client = client;

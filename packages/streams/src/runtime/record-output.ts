@@ -2,7 +2,7 @@
 import type { Content, Producer, ProducerOptions, ProducerRecord } from '@odradek/client/any-world';
 import { partitionForKey } from '@odradek/wire/records';
 import type { Headers } from '../records/headers.ts';
-import type { PartitionChoice, TaskOutput } from '../task/environment.ts';
+import type { PartitionChoice, TaskOutput } from '../task/output.ts';
 
 /** A record whose partition is chosen when it is known how many its topic has. */
 interface ChoosingRecord extends ProducerRecord {

@@ -1,6 +1,6 @@
 /**
- * What all stores stand on: bytes by their keys, in the order of Java's `Bytes`. The one here lives
- * in memory.
+ * What all stores are built on: bytes by key, in the order of Java's `Bytes`. This file has the
+ * implementation in memory, and `disk/` the one on disk.
  */
 import type { ByteString } from '../records/bytes.ts';
 import { SortedKeys } from './sorted-keys.ts';
@@ -18,14 +18,22 @@ export interface ByteStore {
   keyBefore(key: ByteString | undefined): ByteString | undefined;
 }
 
-/** Opens stores by name. One that is opened again is the same. */
+/** The storage of one store in one task. Opening a name again returns the same object. */
 export interface ByteStores {
+  /** The byte stores that exist, including those of an earlier run. */
+  readonly names: readonly string[];
   open(name: string): ByteStore;
-  /** Removes a store with all that is in it. */
+  /** Deletes a byte store with its content. */
   drop(name: string): void;
+  /** A number that is saved with the content, such as the latest timestamp. */
+  number(name: string, initial: number): SavedNumber;
 }
 
-class MemoryByteStore implements ByteStore {
+export interface SavedNumber {
+  value: number;
+}
+
+export class MemoryByteStore implements ByteStore {
   readonly #values = new Map<ByteString, ByteString>();
   /** Made when somebody first asks for it: many stores are only asked for single keys. */
   #sorted: SortedKeys | undefined;
@@ -67,6 +75,17 @@ class MemoryByteStore implements ByteStore {
 
 export class MemoryByteStores implements ByteStores {
   readonly #stores = new Map<string, MemoryByteStore>();
+  readonly #numbers = new Map<string, SavedNumber>();
+
+  get names(): readonly string[] {
+    return Array.from(this.#stores.keys());
+  }
+
+  number(name: string, initial: number): SavedNumber {
+    const number = this.#numbers.get(name) ?? { value: initial };
+    this.#numbers.set(name, number);
+    return number;
+  }
 
   open(name: string): ByteStore {
     const known = this.#stores.get(name);

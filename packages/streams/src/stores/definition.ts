@@ -35,6 +35,11 @@ export interface StoreContext {
   changelogOf(definition: StoreDefinition<Store>): Changelog;
 }
 
+/** A task, as the owner of stores. */
+export interface StoreHost {
+  contextOf(store: string): StoreContext;
+}
+
 /** How the topic that keeps the changes of a store is to be made. */
 interface ChangelogTopic {
   /** How long records must be kept; undefined for stores that forget nothing. */
@@ -49,23 +54,25 @@ interface ChangelogTopic {
 export class StoreDefinition<Kind extends Store> {
   readonly name: string;
   readonly isLogged: boolean;
+  readonly isPersistent: boolean;
   readonly changelog: ChangelogTopic;
   readonly #open: (context: StoreContext) => Kind;
-  readonly #opened = new WeakMap<StoreContext, Kind>();
+  readonly #opened = new WeakMap<StoreHost, Kind>();
 
   constructor(options: StoreOptions & { readonly open: (context: StoreContext) => Kind }) {
     this.name = options.name;
     this.isLogged = options.isLogged;
+    this.isPersistent = options.isPersistent ?? false;
     this.changelog = options.changelog ?? { retentionMs: undefined, isCompacted: true };
     this.#open = options.open;
   }
 
   /** The store of this task. */
-  in(context: StoreContext): Kind {
-    const known = this.#opened.get(context);
+  in(task: StoreHost): Kind {
+    const known = this.#opened.get(task);
     if (known !== undefined) return known;
-    const made = this.#open(context);
-    this.#opened.set(context, made);
+    const made = this.#open(task.contextOf(this.name));
+    this.#opened.set(task, made);
     return made;
   }
 }
@@ -73,5 +80,7 @@ export class StoreDefinition<Kind extends Store> {
 interface StoreOptions {
   readonly name: string;
   readonly isLogged: boolean;
+  /** Whether all its state is in `context.bytes` after a flush. Only then can it be on disk. */
+  readonly isPersistent?: boolean;
   readonly changelog?: ChangelogTopic;
 }

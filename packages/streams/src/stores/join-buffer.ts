@@ -14,7 +14,7 @@ import {
 } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { NO_HEADERS } from '../records/headers.ts';
-import type { ByteStore } from './byte-store.ts';
+import type { ByteStore, SavedNumber } from './byte-store.ts';
 import {
   type Changelog,
   type CurrentRecord,
@@ -45,8 +45,8 @@ export class JoinBuffer<Key, Value> implements Store {
   readonly #values: Codec<Value>;
   readonly #bytes: ByteStore;
   readonly #changelog: Changelog;
-  #number = 0;
-  #observedMs = -1;
+  readonly #number: SavedNumber;
+  readonly #observedMs: SavedNumber;
 
   constructor(
     definition: StoreDefinition<JoinBuffer<Key, Value>>,
@@ -54,6 +54,8 @@ export class JoinBuffer<Key, Value> implements Store {
     context: StoreContext,
   ) {
     this.name = definition.name;
+    this.#observedMs = context.bytes.number('observedMs', -1);
+    this.#number = context.bytes.number('sequence', 0);
     this.#graceMs = graceMs;
     this.#bytes = context.bytes.open(definition.name);
     this.#changelog = context.changelogOf(definition);
@@ -64,12 +66,12 @@ export class JoinBuffer<Key, Value> implements Store {
   /** Says whether it waits now: one that comes later than the grace does not. */
   put(key: Key, value: Value, record: CurrentRecord): boolean {
     const { timestamp } = record;
-    if (timestamp < this.#observedMs - this.#graceMs) return false;
-    this.#observedMs = Math.max(this.#observedMs, timestamp);
-    this.#number = (this.#number + 1) & NUMBER_MAX;
+    if (timestamp < this.#observedMs.value - this.#graceMs) return false;
+    this.#observedMs.value = Math.max(this.#observedMs.value, timestamp);
+    this.#number.value = (this.#number.value + 1) & NUMBER_MAX;
     const written = this.#values.writeBytes(value);
     const stored =
-      TIME_FIRST + longBytes(timestamp) + this.#keys.write(key) + intBytes(this.#number);
+      TIME_FIRST + longBytes(timestamp) + this.#keys.write(key) + intBytes(this.#number.value);
     const held = writeHeldBack({ timeMs: 0, prior: null, old: null, value: written, record });
     this.#bytes.set(stored, byteString(held));
     this.#changelog.log(bufferOf(stored), held, undefined, NO_HEADERS);
@@ -78,7 +80,7 @@ export class JoinBuffer<Key, Value> implements Store {
 
   /** Hands out those that have waited long enough, the earliest first. */
   takeDue(take: (key: Key, value: Value, record: CurrentRecord) => void): void {
-    const dueMs = this.#observedMs - this.#graceMs;
+    const dueMs = this.#observedMs.value - this.#graceMs;
     for (
       let stored = this.#bytes.keyFrom('');
       stored !== undefined && longAt(stored, 1) <= dueMs;
@@ -94,9 +96,9 @@ export class JoinBuffer<Key, Value> implements Store {
 
   restore(key: Buffer, value: Buffer | null): void {
     const stored: ByteString = byteString(key);
-    this.#observedMs = Math.max(this.#observedMs, longAt(stored, 1));
+    this.#observedMs.value = Math.max(this.#observedMs.value, longAt(stored, 1));
     // Records that are still to come must not get the number of one that waits.
-    this.#number = Math.max(this.#number, intAt(stored, stored.length - NUMBER_SIZE));
+    this.#number.value = Math.max(this.#number.value, intAt(stored, stored.length - NUMBER_SIZE));
     if (value === null) this.#bytes.delete(stored);
     else this.#bytes.set(stored, byteString(value));
   }
@@ -109,6 +111,7 @@ export function joinBuffer<Key, Value>(
   const definition: StoreDefinition<JoinBuffer<Key, Value>> = new StoreDefinition({
     name,
     isLogged: true,
+    isPersistent: true,
     open: (context) => new JoinBuffer(definition, options, context),
   });
   return definition;

@@ -6,6 +6,7 @@ import type { Serde } from '@odradek/client/any-world';
 import { bufferOf, byteString } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import type { Headers } from '../records/headers.ts';
+import type { SavedNumber } from './byte-store.ts';
 import { type Changelog, type Store, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';
 import { partsOf, WindowBytes, type WindowEntry, windowKey } from './window-bytes.ts';
@@ -19,7 +20,7 @@ export class JoinWindowStore<Key, Value> implements Store {
   readonly #values: Codec<Value>;
   readonly #bytes: WindowBytes;
   readonly #changelog: Changelog;
-  #number = 0;
+  readonly #number: SavedNumber;
 
   constructor(
     definition: StoreDefinition<JoinWindowStore<Key, Value>>,
@@ -27,6 +28,7 @@ export class JoinWindowStore<Key, Value> implements Store {
     context: StoreContext,
   ) {
     this.name = definition.name;
+    this.#number = context.bytes.number('sequence', 0);
     this.#bytes = new WindowBytes(definition.name, context.bytes, { retentionMs });
     this.#changelog = context.changelogOf(definition);
     this.#keys = new KeyCodec(key, this.#changelog.topic);
@@ -39,8 +41,8 @@ export class JoinWindowStore<Key, Value> implements Store {
 
   /** A record without a value is logged and not kept, as in Java. */
   add(key: Key, value: Value | null, timestamp: number, headers: Headers): void {
-    this.#number = (this.#number + 1) & NUMBER_MAX;
-    const stored = windowKey(this.#keys.write(key), timestamp, this.#number);
+    this.#number.value = (this.#number.value + 1) & NUMBER_MAX;
+    const stored = windowKey(this.#keys.write(key), timestamp, this.#number.value);
     const written = value === null ? null : this.#values.write(value);
     if (written !== null) this.#bytes.put(stored, timestamp, byteString(written));
     this.#changelog.log(bufferOf(stored), written, timestamp, headers);
@@ -58,7 +60,7 @@ export class JoinWindowStore<Key, Value> implements Store {
   restore(key: Buffer, value: Buffer | null): void {
     const stored = byteString(key);
     // Records of the same key and time that are still to come must not get the number of one before.
-    this.#number = Math.max(this.#number, partsOf(stored).number);
+    this.#number.value = Math.max(this.#number.value, partsOf(stored).number);
     if (value !== null) this.#bytes.put(stored, partsOf(stored).startMs, byteString(value));
   }
 }
@@ -74,6 +76,7 @@ export function joinWindowStore<Key, Value>(options: {
     name,
     isLogged: true,
     changelog: { retentionMs, isCompacted: false },
+    isPersistent: true,
     open: (context) => new JoinWindowStore(definition, options, context),
   });
   return definition;

@@ -1,10 +1,11 @@
 /** Values by keys, for processors: without a time of their own. */
-import { type ByteString, byteString } from '../records/bytes.ts';
+import { type ByteString, bufferOf, byteString } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { NO_HEADERS } from '../records/headers.ts';
 import type { ByteStore } from './byte-store.ts';
 import { type Changelog, type Store, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';
+import { RecentKeys } from './recent-keys.ts';
 import type { KeyValueOptions } from './timestamped-key-value-store.ts';
 
 /** A part of a store: from one key on, up to another one, both of them included. */
@@ -14,6 +15,11 @@ export interface KeyRange<Key> {
   readonly isReversed?: boolean;
 }
 
+export interface KeyValueStoreOptions<Key, Value> extends KeyValueOptions<Key, Value> {
+  /** Makes it an LRU store in memory: beyond this size, the least recently used key is deleted. */
+  readonly entriesMax?: number;
+}
+
 export class KeyValueStore<Key, Value> implements Store {
   readonly name: string;
   readonly #context: StoreContext;
@@ -21,14 +27,16 @@ export class KeyValueStore<Key, Value> implements Store {
   readonly #values: Codec<Value>;
   readonly #bytes: ByteStore;
   readonly #changelog: Changelog;
+  readonly #recent: RecentKeys | undefined;
 
   constructor(
     definition: StoreDefinition<KeyValueStore<Key, Value>>,
-    { key, value }: KeyValueOptions<Key, Value>,
+    { key, value, entriesMax }: KeyValueStoreOptions<Key, Value>,
     context: StoreContext,
   ) {
     this.name = definition.name;
     this.#context = context;
+    this.#recent = entriesMax === undefined ? undefined : new RecentKeys(entriesMax);
     this.#bytes = context.bytes.open(definition.name);
     this.#changelog = context.changelogOf(definition);
     this.#keys = new KeyCodec(key, this.#changelog.topic);
@@ -40,17 +48,24 @@ export class KeyValueStore<Key, Value> implements Store {
   }
 
   get(key: Key): Value | null {
-    const found = this.#bytes.get(this.#keys.write(key));
-    return found === undefined ? null : this.#values.readBytes(found);
+    const bytes = this.#keys.write(key);
+    const found = this.#bytes.get(bytes);
+    if (found === undefined) return null;
+    this.#recent?.use(bytes);
+    return this.#values.readBytes(found);
   }
 
   /** Null removes the key. */
   put(key: Key, value: Value | null): void {
     const bytes = this.#keys.write(key);
     const written = value === null ? null : this.#values.write(value);
-    if (written === null) this.#bytes.delete(bytes);
-    else this.#bytes.set(bytes, byteString(written));
-    this.#changelog.log(this.#keys.content, written, this.#context.current.timestamp, NO_HEADERS);
+    const { timestamp } = this.#context.current;
+    this.#write(bytes, written === null ? undefined : byteString(written));
+    this.#changelog.log(this.#keys.content, written, timestamp, NO_HEADERS);
+    for (let oldest = this.#recent?.surplus; oldest !== undefined; oldest = this.#recent?.surplus) {
+      this.#write(oldest, undefined);
+      this.#changelog.log(bufferOf(oldest), null, timestamp, NO_HEADERS);
+    }
   }
 
   /** Tells what was there before, and changes nothing if something was. */
@@ -80,9 +95,19 @@ export class KeyValueStore<Key, Value> implements Store {
     }
   }
 
+  /** Evicts nothing: the changelog has a tombstone for each evicted key. */
   restore(key: Buffer, value: Buffer | null): void {
-    if (value === null) this.#bytes.delete(byteString(key));
-    else this.#bytes.set(byteString(key), byteString(value));
+    this.#write(byteString(key), value === null ? undefined : byteString(value));
+  }
+
+  #write(key: ByteString, value: ByteString | undefined): void {
+    if (value === undefined) {
+      this.#bytes.delete(key);
+      this.#recent?.remove(key);
+    } else {
+      this.#bytes.set(key, value);
+      this.#recent?.use(key);
+    }
   }
 
   #lastKey(last: ByteString | undefined): ByteString | undefined {
@@ -93,12 +118,18 @@ export class KeyValueStore<Key, Value> implements Store {
 
 /** For `StreamsBuilder.addStateStore`, `Topology.addStateStore` and `context.store`. */
 export function keyValueStore<Key, Value>(
-  options: KeyValueOptions<Key, Value>,
+  options: KeyValueStoreOptions<Key, Value>,
 ): StoreDefinition<KeyValueStore<Key, Value>> {
-  const { name, isLogged = true } = options;
+  const { name, isLogged = true, entriesMax } = options;
+  if (entriesMax !== undefined && !(Number.isSafeInteger(entriesMax) && entriesMax >= 1)) {
+    throw new RangeError(
+      `entriesMax of ${name} is ${entriesMax}; it must be an integer of at least 1`,
+    );
+  }
   const definition: StoreDefinition<KeyValueStore<Key, Value>> = new StoreDefinition({
     name,
     isLogged,
+    isPersistent: entriesMax === undefined,
     open: (context) => new KeyValueStore(definition, options, context),
   });
   return definition;

@@ -3,7 +3,7 @@
  * dropped as a whole once the time of the stream has left it behind by the retention.
  */
 import type { ByteString } from '../records/bytes.ts';
-import type { ByteStore, ByteStores } from './byte-store.ts';
+import type { ByteStore, ByteStores, SavedNumber } from './byte-store.ts';
 
 /** As Java has it: half of the retention, and a minute at least. */
 const INTERVAL_MS_MIN = 60_000;
@@ -31,19 +31,24 @@ export class Segments {
   /** By time, without gaps being filled. */
   readonly #segments: Segment[] = [];
   /** The latest time that something was put at. */
-  #observedMs = -1;
+  readonly #observedMs: SavedNumber;
 
   constructor(name: string, stores: ByteStores, { retentionMs, showsLast = false }: Retention) {
     this.#name = name;
     this.#stores = stores;
+    this.#observedMs = stores.number(`${name}.observedMs`, -1);
     this.#retentionMs = retentionMs;
     this.#showsLast = showsLast;
     this.#intervalMs = Math.max(Math.floor(retentionMs / 2), INTERVAL_MS_MIN);
+    for (const saved of stores.names) {
+      if (saved.startsWith(`${name}.`))
+        this.#open(this.#idOf(Number(saved.slice(name.length + 1))));
+    }
   }
 
   /** Nothing before it is to be found any more, though it may be there until its segment is dropped. */
   get oldestMs(): number {
-    return this.#observedMs - this.#retentionMs + (this.#showsLast ? 0 : 1);
+    return this.#observedMs.value - this.#retentionMs + (this.#showsLast ? 0 : 1);
   }
 
   get size(): number {
@@ -52,8 +57,8 @@ export class Segments {
 
   /** Where an entry of this time is put; undefined when it is too old to be kept. */
   toPutAt(timestamp: number): ByteStore | undefined {
-    if (timestamp > this.#observedMs) {
-      this.#observedMs = timestamp;
+    if (timestamp > this.#observedMs.value) {
+      this.#observedMs.value = timestamp;
       this.#forget();
     }
     const id = this.#idOf(timestamp);
@@ -95,7 +100,7 @@ export class Segments {
   }
 
   get #oldestId(): number {
-    return this.#idOf(this.#observedMs - this.#retentionMs);
+    return this.#idOf(this.#observedMs.value - this.#retentionMs);
   }
 
   #idOf(timestamp: number): number {

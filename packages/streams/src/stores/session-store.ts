@@ -6,6 +6,7 @@ import { NO_HEADERS } from '../records/headers.ts';
 import type { Windowed } from '../time/windowed.ts';
 import { type Changelog, type Store, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';
+import type { CacheOptions, CacheOwner, RecordCache } from './record-cache.ts';
 import { forEachSuffix, Segments } from './segments.ts';
 import type { WindowStoreOptions } from './window-store.ts';
 
@@ -25,6 +26,7 @@ export class SessionStore<Key, Value> implements Store {
   readonly #values: Codec<Value>;
   readonly #segments: Segments;
   readonly #changelog: Changelog;
+  #cache: RecordCache | undefined;
 
   constructor(
     definition: StoreDefinition<SessionStore<Key, Value>>,
@@ -37,6 +39,10 @@ export class SessionStore<Key, Value> implements Store {
     this.#changelog = context.changelogOf(definition);
     this.#keys = new KeyCodec(key, this.#changelog.topic);
     this.#values = new Codec(value, { topic: this.#changelog.topic, part: 'value' });
+  }
+
+  get isCached(): boolean {
+    return this.#cache !== undefined;
   }
 
   get size(): number {
@@ -58,9 +64,24 @@ export class SessionStore<Key, Value> implements Store {
     const stored = sessionKey(this.#keys.write(key), startMs, endMs);
     const written = value === null ? null : this.#values.write(value);
     const bytes = this.#segments.toPutAt(endMs);
-    if (written === null) bytes?.delete(stored);
-    else bytes?.set(stored, byteString(written));
+    const content = written === null ? undefined : byteString(written);
+    this.#cache?.add(bytes, stored, content, timestamp);
+    if (content === undefined) bytes?.delete(stored);
+    else bytes?.set(stored, content);
+    if (this.#cache !== undefined) return;
     this.#changelog.log(bufferOf(stored), written, timestamp, NO_HEADERS);
+  }
+
+  /** Sends updates through the record cache, if the application has one. */
+  useCache(owner: CacheOwner<Windowed<Key>, Value>, { sendsOldValues }: CacheOptions): void {
+    this.#cache = owner.openCache(({ key, value, old, timestamp, headers }) => {
+      const logged = value === undefined ? null : bufferOf(value);
+      this.#changelog.log(bufferOf(key), logged, timestamp, NO_HEADERS);
+      const before = sendsOldValues && old !== undefined ? this.#values.readBytes(old) : null;
+      const now = value === undefined ? null : this.#values.readBytes(value);
+      const { key: inner, startMs, endMs } = partsOf(key);
+      owner.forward({ key: this.#keys.read(inner), startMs, endMs }, now, endMs, headers, before);
+    });
   }
 
   /** Those of a key that end at this time or later, and start at that time or earlier. */
@@ -130,6 +151,7 @@ export function sessionStore<Key, Value>(options: {
     name,
     isLogged,
     changelog: { retentionMs, isCompacted: true },
+    isPersistent: true,
     open: (context) => new SessionStore(definition, options, context),
   });
   return definition;

@@ -57,6 +57,7 @@ export function subscriptionStore(name: string): StoreDefinition<SubscriptionSto
   const definition: StoreDefinition<SubscriptionStore> = new StoreDefinition({
     name,
     isLogged: true,
+    isPersistent: true,
     open: (context) => new SubscriptionStore(definition, context),
   });
   return definition;

@@ -3,12 +3,13 @@
  * Java's, a value follows its time; in the changelog, the time is that of the record.
  */
 import type { Serde } from '@odradek/client/any-world';
-import { type ByteString, byteString, longAt, longBytes } from '../records/bytes.ts';
+import { type ByteString, bufferOf, byteString, longAt, longBytes } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
-import { NO_HEADERS } from '../records/headers.ts';
+import { type Headers, NO_HEADERS } from '../records/headers.ts';
 import type { ByteStore } from './byte-store.ts';
 import { type Changelog, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';
+import type { CacheOptions, CacheOwner, RecordCache } from './record-cache.ts';
 import type { PutOutcome, TableValues } from './table-values.ts';
 
 const TIME_SIZE = 8;
@@ -33,6 +34,7 @@ export class TimestampedKeyValueStore<Key, Value> implements TableValues<Key, Va
   readonly #values: Codec<Value>;
   readonly #bytes: ByteStore;
   readonly #changelog: Changelog;
+  #cache: RecordCache | undefined;
   /** Of the value that `get` found last: an object for both would cost more than finding it. */
   foundTimestamp = -1;
 
@@ -58,18 +60,27 @@ export class TimestampedKeyValueStore<Key, Value> implements TableValues<Key, Va
   }
 
   /** Null removes the key. */
-  put(key: Key, value: Value | null, timestamp: number): PutOutcome {
+  put(key: Key, value: Value | null, timestamp: number, headers?: Headers): PutOutcome {
     const bytes = this.#keys.write(key);
-    const { content } = this.#keys;
-    if (value === null) {
-      this.#bytes.delete(bytes);
-      this.#changelog.log(content, null, timestamp, NO_HEADERS);
-      return 'last';
-    }
-    const written = this.#values.write(value);
-    this.#bytes.set(bytes, longBytes(timestamp) + byteString(written));
-    this.#changelog.log(content, written, timestamp, NO_HEADERS);
+    const written = value === null ? null : this.#values.write(value);
+    const stored = written === null ? undefined : longBytes(timestamp) + byteString(written);
+    this.#cache?.add(this.#bytes, bytes, stored, timestamp, headers);
+    if (stored === undefined) this.#bytes.delete(bytes);
+    else this.#bytes.set(bytes, stored);
+    if (this.#cache !== undefined) return 'cached';
+    this.#changelog.log(this.#keys.content, written, timestamp, NO_HEADERS);
     return 'last';
+  }
+
+  /** Sends updates through the record cache, if the application has one. */
+  useCache(owner: CacheOwner<Key, Value>, { sendsOldValues }: CacheOptions): void {
+    this.#cache = owner.openCache(({ key, value, old, timestamp, headers }) => {
+      const logged = value === undefined ? null : bufferOf(value.slice(TIME_SIZE));
+      this.#changelog.log(bufferOf(key), logged, timestamp, NO_HEADERS);
+      const before = sendsOldValues && old !== undefined ? this.#read(old) : null;
+      const now = value === undefined ? null : this.#read(value);
+      owner.forward(this.#keys.read(key), now, timestamp, headers, before);
+    });
   }
 
   /** All entries, in the order of their keys' bytes. The store may change meanwhile. */
@@ -102,6 +113,7 @@ export function timestampedKeyValueStore<Key, Value>(
   const definition: StoreDefinition<TimestampedKeyValueStore<Key, Value>> = new StoreDefinition({
     name,
     isLogged,
+    isPersistent: true,
     open: (context) => new TimestampedKeyValueStore(definition, options, context),
   });
   return definition;

@@ -164,6 +164,7 @@ export function unjoinedStore<Key, Left, Right>(
   const definition: StoreDefinition<UnjoinedStore<Key, Left, Right>> = new StoreDefinition({
     name: options.name,
     isLogged: true,
+    isPersistent: true,
     open: (context) => new UnjoinedStore(definition, options, context),
   });
   return definition;

@@ -8,7 +8,7 @@
 import { type ByteString, byteString, intBytes, longAt, longBytes } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { NO_HEADERS } from '../records/headers.ts';
-import type { ByteStore } from './byte-store.ts';
+import type { ByteStore, SavedNumber } from './byte-store.ts';
 import { type Changelog, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';
 import { Segments } from './segments.ts';
@@ -35,7 +35,7 @@ export class VersionedKeyValueStore<Key, Value> implements TableValues<Key, Valu
   /** The same for those that are not the last, by key and the time at which they ended. */
   readonly #ended: Segments;
   readonly #changelog: Changelog;
-  #observedMs = -1;
+  readonly #observedMs: SavedNumber;
   foundTimestamp = -1;
 
   constructor(
@@ -44,6 +44,7 @@ export class VersionedKeyValueStore<Key, Value> implements TableValues<Key, Valu
     context: StoreContext,
   ) {
     this.name = definition.name;
+    this.#observedMs = context.bytes.number('observedMs', -1);
     this.#historyMs = historyMs;
     this.#last = context.bytes.open(definition.name);
     this.#ended = new Segments(definition.name, context.bytes, { retentionMs: historyMs });
@@ -67,7 +68,7 @@ export class VersionedKeyValueStore<Key, Value> implements TableValues<Key, Valu
     const bytes = this.#keys.write(key);
     const last = this.#last.get(bytes);
     if (last !== undefined && startOf(last) <= timestamp) return this.#read(last);
-    if (timestamp < this.#observedMs - this.#historyMs) return null;
+    if (timestamp < this.#observedMs.value - this.#historyMs) return null;
     const found = this.#endedAfter(bytes, timestamp)?.version;
     if (found === undefined || startOf(found) > timestamp || found.startsWith(NO_VALUE))
       return null;
@@ -90,9 +91,9 @@ export class VersionedKeyValueStore<Key, Value> implements TableValues<Key, Valu
   }
 
   #put(key: ByteString, version: ByteString, timestamp: number): PutOutcome {
-    if (timestamp < this.#observedMs - this.#historyMs) return 'expired';
-    const isNewest = timestamp >= this.#observedMs;
-    if (isNewest) this.#observedMs = timestamp;
+    if (timestamp < this.#observedMs.value - this.#historyMs) return 'expired';
+    const isNewest = timestamp >= this.#observedMs.value;
+    if (isNewest) this.#observedMs.value = timestamp;
     const last = this.#last.get(key);
     if (last !== undefined && startOf(last) <= timestamp) {
       if (startOf(last) < timestamp) this.#end(key, last, timestamp);
@@ -129,7 +130,7 @@ export class VersionedKeyValueStore<Key, Value> implements TableValues<Key, Valu
   ): { readonly version: ByteString; readonly endMs: number } | undefined {
     const first = endedKey(key, timestamp + 1);
     const prefix = first.slice(0, -TIME_SIZE);
-    for (const bytes of this.#ended.between(timestamp + 1, this.#observedMs)) {
+    for (const bytes of this.#ended.between(timestamp + 1, this.#observedMs.value)) {
       const found = bytes.keyFrom(first);
       if (found?.startsWith(prefix) !== true) continue;
       return { version: bytes.get(found) ?? '', endMs: longAt(found, prefix.length) };
@@ -168,6 +169,7 @@ export function versionedKeyValueStore<Key, Value>(
     name,
     isLogged,
     changelog: { retentionMs: undefined, isCompacted: true, historyMs },
+    isPersistent: true,
     open: (context) => new VersionedKeyValueStore(definition, options, context),
   });
   return definition;

@@ -3,7 +3,7 @@
  * tells entries of the same key and start apart.
  */
 import { type ByteString, intAt, intBytes, longAt, longBytes } from '../records/bytes.ts';
-import type { ByteStores } from './byte-store.ts';
+import type { ByteStore, ByteStores } from './byte-store.ts';
 import { forEachSuffix, type Retention, Segments } from './segments.ts';
 
 const TIME_SIZE = 8;
@@ -32,6 +32,11 @@ export class WindowBytes {
 
   get(key: ByteString, startMs: number): ByteString | undefined {
     return this.#segments.at(startMs)?.get(windowKey(key, startMs, 0));
+  }
+
+  /** Where entries with this start are put; undefined if they are too old. */
+  segmentFor(startMs: number): ByteStore | undefined {
+    return this.#segments.toPutAt(startMs);
   }
 
   /** Undefined removes the entry. `stored` is the whole key. */

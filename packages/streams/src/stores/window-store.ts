@@ -2,9 +2,11 @@
 import type { Serde } from '@odradek/client/any-world';
 import { type ByteString, bufferOf, byteString, longAt, longBytes } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
-import { NO_HEADERS } from '../records/headers.ts';
+import { type Headers, NO_HEADERS } from '../records/headers.ts';
+import type { Windowed } from '../time/windowed.ts';
 import { type Changelog, type Store, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';
+import type { CacheOptions, CacheOwner, RecordCache } from './record-cache.ts';
 import { partsOf, WindowBytes, type WindowEntry, windowKey } from './window-bytes.ts';
 
 const TIME_SIZE = 8;
@@ -34,6 +36,7 @@ export class WindowStore<Key, Value> implements Store {
   readonly #values: Codec<Value>;
   readonly #bytes: WindowBytes;
   readonly #changelog: Changelog;
+  #cache: RecordCache | undefined;
   /** Of the value that `get` found last. */
   foundTimestamp = -1;
 
@@ -49,6 +52,10 @@ export class WindowStore<Key, Value> implements Store {
     this.#values = new Codec(value, { topic: this.#changelog.topic, part: 'value' });
   }
 
+  get isCached(): boolean {
+    return this.#cache !== undefined;
+  }
+
   get size(): number {
     return this.#bytes.size;
   }
@@ -59,12 +66,31 @@ export class WindowStore<Key, Value> implements Store {
   }
 
   /** Null removes the window. */
-  put(key: Key, startMs: number, value: Value | null, timestamp: number): void {
+  put(key: Key, startMs: number, value: Value | null, timestamp: number, headers?: Headers): void {
     const stored = windowKey(this.#keys.write(key), startMs, 0);
     const written = value === null ? null : this.#values.write(value);
     const bytes = written === null ? undefined : longBytes(timestamp) + byteString(written);
+    this.#cache?.add(this.#bytes.segmentFor(startMs), stored, bytes, timestamp, headers);
     this.#bytes.put(stored, startMs, bytes);
+    if (this.#cache !== undefined) return;
     this.#changelog.log(bufferOf(stored), written, timestamp, NO_HEADERS);
+  }
+
+  /** Sends updates through the record cache, if the application has one. */
+  useCache(
+    owner: CacheOwner<Windowed<Key>, Value>,
+    { sendsOldValues }: CacheOptions,
+    sizeMs: number,
+  ): void {
+    this.#cache = owner.openCache(({ key, value, old, timestamp, headers }) => {
+      const logged = value === undefined ? null : bufferOf(value.slice(TIME_SIZE));
+      this.#changelog.log(bufferOf(key), logged, timestamp, NO_HEADERS);
+      const before = sendsOldValues && old !== undefined ? this.#read(old) : null;
+      const now = value === undefined ? null : this.#read(value);
+      const { key: inner, startMs } = partsOf(key);
+      const window = { key: this.#keys.read(inner), startMs, endMs: startMs + sizeMs };
+      owner.forward(window, now, timestamp, headers, before);
+    });
   }
 
   /** The windows of a key that start at these times, both included, by their start. */
@@ -104,6 +130,7 @@ export function windowStore<Key, Value>(
     name,
     isLogged,
     changelog: { retentionMs, isCompacted: true },
+    isPersistent: true,
     open: (context) => new WindowStore(definition, options, context),
   });
   return definition;

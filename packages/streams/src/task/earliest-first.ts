@@ -9,6 +9,10 @@ export interface Timed {
 export class EarliestFirst<Item extends Timed> {
   readonly #items: Item[] = [];
 
+  get size(): number {
+    return this.#items.length;
+  }
+
   get first(): Item | undefined {
     return this.#items[0];
   }

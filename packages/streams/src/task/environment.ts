@@ -1,30 +1,29 @@
-/** What a task needs of whoever runs it: a test driver, or an application with a broker. */
-import type { Content } from '@odradek/wire/records';
+/** What a task needs from its runner: the test driver, or an application with a broker. */
 import type { Headers } from '../records/headers.ts';
 import type { ByteStores } from '../stores/byte-store.ts';
+import type { CurrentRecord } from '../stores/definition.ts';
+import type { ErrorOptions } from './failures.ts';
+import type { TaskOutput } from './output.ts';
 
 export interface TaskEnvironment {
   readonly applicationId: string;
   readonly partition: number;
   readonly output: TaskOutput;
-  readonly bytes: ByteStores;
-  /** How often results are looked for that wait until their window has closed. */
+  /** How often operators that emit final results look for closed windows. */
   readonly emitEveryMs: number;
+  readonly errors?: ErrorOptions;
+  /** Whether tables hold their updates back until a flush. */
+  readonly hasRecordCache?: boolean;
+  /** The stores that are on disk, by name. All others are in memory. */
+  readonly disk?: ReadonlyMap<string, ByteStores>;
+  readonly intercept?: RecordInterceptor | undefined;
   nowMs(): number;
+  /** Called when an asynchronous call has ended, so that `process` has new work. */
+  wake?(): void;
 }
 
-/** Answers the partition of a record once it is known how many its topic has. */
-export type PartitionChoice = (partitionCount: number) => number | undefined;
-
-/** Where records go, in the order in which they are written. */
-export interface TaskOutput {
-  /** Without a partition it follows from the key; without a time it is the one of writing. */
-  write(
-    topic: string,
-    partition: number | PartitionChoice | undefined,
-    key: Content | null,
-    value: Content | null,
-    timestamp: number | undefined,
-    headers: Headers,
-  ): void;
-}
+/** Wraps the processing of each input record. It must call `process` once, before it returns. */
+export type RecordInterceptor = (
+  record: CurrentRecord,
+  process: (headers: Headers) => void,
+) => void;

@@ -8,6 +8,7 @@ import type { Headers } from '../records/headers.ts';
 import { NO_HEADERS } from '../records/headers.ts';
 import type { SourceNode } from '../topology/nodes.ts';
 import type { Timed } from './earliest-first.ts';
+import type { Failures } from './failures.ts';
 import type { NodeContext } from './node-context.ts';
 
 /** A record as it was read from a topic. */
@@ -40,10 +41,15 @@ export class Incoming implements Timed {
   readonly reader: NodeContext;
   readonly #key: Reader<unknown>;
   readonly #value: Reader<unknown>;
-  readonly #whole: WholeRecord;
+  /** The first record, as bytes. */
+  readonly whole: WholeRecord;
+  readonly #failures: Failures;
   readonly #waiting: InputRecords[] = [];
   /** The latest time of the partition so far. */
-  #partitionTimeMs = -1;
+  partitionTimeMs = -1;
+  /** The offset after all records that were added; -1 if unknown. The runtime sets it. */
+  endOffset = -1;
+  processedCount = 0;
   isEmpty = true;
   timeMs = -1;
   offset = -1;
@@ -53,14 +59,30 @@ export class Incoming implements Timed {
   /** Records whose time was below 0. */
   droppedCount = 0;
 
-  constructor(source: SourceNode, reader: NodeContext, topic: string, partition: number) {
+  constructor(
+    source: SourceNode,
+    reader: NodeContext,
+    topic: string,
+    partition: number,
+    failures: Failures,
+  ) {
+    this.#failures = failures;
     this.reader = reader;
     this.topic = topic;
     this.partition = partition;
     this.source = source;
     this.#key = new Reader(source.key, { topic, part: 'key' });
     this.#value = new Reader(source.value, { topic, part: 'value' });
-    this.#whole = new WholeRecord(topic, partition);
+    this.whole = new WholeRecord(topic, partition);
+  }
+
+  /** The offset of the next record to process; -1 if unknown. */
+  get position(): number {
+    return this.isEmpty ? this.endOffset : this.offset;
+  }
+
+  get blockCount(): number {
+    return this.#waiting.length;
   }
 
   add(records: InputRecords): void {
@@ -70,7 +92,8 @@ export class Incoming implements Timed {
 
   /** Goes on to the next record. Whoever wants something of the first has taken it. */
   advance(): void {
-    this.#partitionTimeMs = Math.max(this.#partitionTimeMs, this.timeMs);
+    this.processedCount++;
+    this.partitionTimeMs = Math.max(this.partitionTimeMs, this.timeMs);
     this.#read();
   }
 
@@ -79,27 +102,39 @@ export class Incoming implements Timed {
       const record = records.next();
       if (record === undefined) this.#waiting.shift();
       else if (this.#take(record)) return;
-      else this.droppedCount++;
     }
     this.isEmpty = true;
   }
 
+  /** Returns false if the record is skipped. */
   #take(record: InputRecord): boolean {
     const { key, value, headers, offset } = record;
     this.offset = offset;
-    this.#whole.view = record;
-    this.key = key === null ? null : this.#key.read(key, this.#whole);
-    this.value = value === null ? null : this.#value.read(value, this.#whole);
+    this.whole.view = record;
     this.headers = headers;
-    this.timeMs = this.#timeOf(record);
+    try {
+      this.key = key === null ? null : this.#key.read(key, this.whole);
+      this.value = value === null ? null : this.#value.read(value, this.whole);
+      this.timeMs = this.#timeOf(record);
+    } catch (error) {
+      this.#skipOrThrow(record, error);
+      return false;
+    }
     this.isEmpty = this.timeMs < 0;
+    if (this.isEmpty) this.droppedCount++;
     return !this.isEmpty;
+  }
+
+  #skipOrThrow({ key, value, headers, offset, timestamp }: InputRecord, error: unknown): void {
+    const { topic, partition, source } = this;
+    const record = { topic, partition, offset, timestamp, headers, key, value };
+    this.#failures.handle({ stage: 'deserialization', node: source.name, record, error });
   }
 
   #timeOf({ timestamp, headers, offset }: InputRecord): number {
     const { key, value, source } = this;
     if (source.timestamp !== undefined) {
-      return source.timestamp({ key, value, timestamp, headers }, this.#partitionTimeMs);
+      return source.timestamp({ key, value, timestamp, headers }, this.partitionTimeMs);
     }
     if (timestamp >= 0) return timestamp;
     const where = `${this.topic}-${this.partition} at offset ${offset}`;

@@ -1,10 +1,18 @@
 /** A node of a task, as its operator sees it, with the way to the nodes below. */
-import { ProcessingError, TopologyError } from '../errors.ts';
+import { TopologyError } from '../errors.ts';
 import type { Headers } from '../records/headers.ts';
 import { NO_HEADERS } from '../records/headers.ts';
 import type { CurrentRecord, Store, StoreDefinition } from '../stores/definition.ts';
+import type { CachedUpdate, RecordCache } from '../stores/record-cache.ts';
 import type { PutOutcome } from '../stores/table-values.ts';
-import type { Cancellable, Operator, OperatorContext, Punctuation } from '../topology/operator.ts';
+import type {
+  AsyncLimits,
+  AsyncWork,
+  Cancellable,
+  Operator,
+  OperatorContext,
+  Punctuation,
+} from '../topology/operator.ts';
 import type { TaskState } from './task-state.ts';
 
 interface Child {
@@ -46,6 +54,10 @@ export class NodeContext implements OperatorContext<unknown, unknown> {
     return this.#task.isLate;
   }
 
+  get marks(): Map<string, number> {
+    return this.#task.marks;
+  }
+
   get emitEveryMs(): number {
     return this.#task.environment.emitEveryMs;
   }
@@ -55,7 +67,7 @@ export class NodeContext implements OperatorContext<unknown, unknown> {
       try {
         child.operator.process(key, value, timestamp, headers, old);
       } catch (error) {
-        throw this.#located(error, child.name);
+        this.#task.fail('processing', child.name, error);
       }
     }
   }
@@ -68,6 +80,7 @@ export class NodeContext implements OperatorContext<unknown, unknown> {
     headers: Headers,
     old: unknown,
   ): void {
+    if (outcome === 'cached') return;
     const task = this.#task;
     const wasLate = task.isLate;
     if (outcome === 'expired') this.drop();
@@ -92,7 +105,7 @@ export class NodeContext implements OperatorContext<unknown, unknown> {
     try {
       child.operator.process(key, value, timestamp, headers, null);
     } catch (error) {
-      throw this.#located(error, name);
+      this.#task.fail('processing', name, error);
     }
   }
 
@@ -111,12 +124,13 @@ export class NodeContext implements OperatorContext<unknown, unknown> {
 
   schedule(punctuation: Punctuation): Cancellable {
     const run = (timestamp: number): void => {
+      this.#task.punctuationCount++;
       const record = { topic: '', partition: -1, offset: -1, timestamp, headers: NO_HEADERS };
       this.#task.during(record, () => {
         try {
           punctuation.run(timestamp);
         } catch (error) {
-          throw this.#located(error, this.name);
+          this.#task.fail('processing', this.name, error);
         }
       });
     };
@@ -131,11 +145,13 @@ export class NodeContext implements OperatorContext<unknown, unknown> {
     this.#task.droppedCount++;
   }
 
-  /** The node that failed says so; those above it pass that on. */
-  #located(error: unknown, node: string): Error {
-    if (error instanceof ProcessingError) return error;
-    const { topic, partition, offset } = this.current;
-    const record = offset < 0 ? {} : { record: { topic, partition, offset } };
-    return new ProcessingError({ node, ...record }, error);
+  openCache(emit: (update: CachedUpdate) => void): RecordCache | undefined {
+    return this.#task.openCache(this.name, emit);
+  }
+
+  openAsync(limits: AsyncLimits): (key: unknown, work: AsyncWork) => void {
+    const task = this.#task;
+    const calls = task.openAsync(this.name, limits);
+    return (key, work) => calls.add(key, task.copyCurrent(), task.streamTimeMs, work);
   }
 }

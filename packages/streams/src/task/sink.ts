@@ -1,17 +1,22 @@
 /** Writes what reaches the end of a topology to its topic. */
+
+import type { Content } from '@odradek/wire/records';
 import { Writer } from '../records/codec.ts';
 import type { Headers } from '../records/headers.ts';
 import type { SinkNode } from '../topology/nodes.ts';
 import type { Operator } from '../topology/operator.ts';
-import type { PartitionChoice, TaskOutput } from './environment.ts';
+import type { PartitionChoice, TaskOutput } from './output.ts';
+import type { TaskState } from './task-state.ts';
 
 interface Writers {
   readonly key: Writer<unknown>;
   readonly value: Writer<unknown>;
+  recordCount: number;
 }
 
 export class Sink implements Operator<unknown, unknown> {
   readonly #node: SinkNode;
+  readonly #task: TaskState;
   readonly #output: TaskOutput;
   readonly #topic: string | undefined;
   readonly #writers = new Map<string, Writers>();
@@ -19,12 +24,24 @@ export class Sink implements Operator<unknown, unknown> {
   #lastWriters: Writers;
 
   /** `wholeName` puts the application's id before the name of an internal topic. */
-  constructor(node: SinkNode, output: TaskOutput, wholeName: (topic: string) => string) {
+  constructor(node: SinkNode, task: TaskState, wholeName: (topic: string) => string) {
     this.#node = node;
-    this.#output = output;
+    this.#task = task;
+    this.#output = task.environment.output;
     this.#topic = node.topic === undefined ? undefined : wholeName(node.topic);
     this.#lastTopic = this.#topic ?? '';
     this.#lastWriters = this.#writersFor(this.#lastTopic);
+  }
+
+  /** The number of records written to each topic. */
+  get produced(): readonly { node: string; topic: string; recordCount: number }[] {
+    const node = this.#node.name;
+    const all = Array.from(this.#writers, ([topic, { recordCount }]) => ({
+      node,
+      topic,
+      recordCount,
+    }));
+    return all.filter(({ topic }) => topic !== '');
   }
 
   process(key: unknown, value: unknown, timestamp: number, headers: Headers): void {
@@ -35,9 +52,26 @@ export class Sink implements Operator<unknown, unknown> {
     }
     const writers = this.#lastWriters;
     const partition = this.#partitionOf(topic, key, value, timestamp, headers);
-    const keyContent = key === null ? null : writers.key.write(key);
-    const valueContent = value === null ? null : writers.value.write(value);
-    this.#output.write(topic, partition, keyContent, valueContent, timestamp, headers);
+    let keyContent: Content | null;
+    let valueContent: Content | null;
+    try {
+      keyContent = key === null ? null : writers.key.write(key);
+      valueContent = value === null ? null : writers.value.write(value);
+    } catch (error) {
+      this.#task.fail('production', this.#node.name, error);
+      return;
+    }
+    writers.recordCount++;
+    const onRefused = this.#task.failures.handlesProduction ? this.#refusalHandler() : undefined;
+    this.#output.write(topic, partition, keyContent, valueContent, timestamp, headers, onRefused);
+  }
+
+  /** As in Java, it leaves out key and value, which may be too large for a dead letter as well. */
+  #refusalHandler(): (error: Error) => void {
+    const { current, failures } = this.#task;
+    const record = current.offset < 0 ? undefined : { ...current, key: null, value: null };
+    return (error) =>
+      failures.handle({ stage: 'production', node: this.#node.name, record, error });
   }
 
   #choose(key: unknown, value: unknown, timestamp: number, headers: Headers): string {
@@ -63,6 +97,7 @@ export class Sink implements Operator<unknown, unknown> {
     const made = {
       key: new Writer(key, { topic, part: 'key' }),
       value: new Writer(value, { topic, part: 'value' }),
+      recordCount: 0,
     };
     this.#writers.set(topic, made);
     return made;

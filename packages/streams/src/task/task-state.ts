@@ -1,16 +1,21 @@
 /** What the nodes of a task share: the record at hand, its stores, and what they ask for. */
 
 import { type Headers, NO_HEADERS } from '../records/headers.ts';
-import type { ByteStores } from '../stores/byte-store.ts';
+import { MemoryByteStores } from '../stores/byte-store.ts';
 import type {
   Changelog,
   CurrentRecord,
   Store,
   StoreContext,
   StoreDefinition,
+  StoreHost,
 } from '../stores/definition.ts';
-import type { Cancellable, Punctuation } from '../topology/operator.ts';
+import { type CachedUpdate, RecordCache } from '../stores/record-cache.ts';
+import type { AsyncLimits, Cancellable, Punctuation } from '../topology/operator.ts';
+import type { Topology } from '../topology/topology.ts';
+import { AsyncCalls } from './async-calls.ts';
 import type { TaskEnvironment } from './environment.ts';
+import { type FailedRecord, type FailureStage, Failures } from './failures.ts';
 import { Punctuations } from './punctuations.ts';
 
 /** One object for all records, filled anew for each. */
@@ -30,17 +35,25 @@ class Current implements CurrentRecord {
   }
 }
 
-export class TaskState implements StoreContext {
+export class TaskState implements StoreHost {
   readonly environment: TaskEnvironment;
   readonly current = new Current();
-  readonly bytes: ByteStores;
+  readonly failures: Failures;
+  readonly marks = new Map<string, number>();
+  /** Both lists are in the order of the nodes, so that records flow from earlier to later entries. */
+  readonly caches: RecordCache[] = [];
+  readonly asyncCalls: AsyncCalls[] = [];
+  readonly #sourceChangelogs: ReadonlyMap<string, string>;
   readonly #opened = new Set<Store>();
-  readonly #global: StoreContext | undefined;
+  readonly #global: StoreHost | undefined;
   readonly #globalStores: ReadonlyMap<string, StoreDefinition<Store>>;
   readonly #byStreamTime = new Punctuations();
   readonly #byWallClock = new Punctuations();
   streamTimeMs = -1;
   droppedCount = 0;
+  punctuationCount = 0;
+  /** The last input record, as bytes. */
+  input: FailedRecord | undefined;
   /** Whether the update that is on its way has a later one of its key before it. */
   isLate = false;
   /** A processor wants what it did to be committed soon. */
@@ -48,11 +61,12 @@ export class TaskState implements StoreContext {
 
   constructor(
     environment: TaskEnvironment,
-    globalStores: ReadonlyMap<string, StoreDefinition<Store>>,
-    global: StoreContext | undefined,
+    { globalStores, sourceChangelogs }: Topology,
+    global: StoreHost | undefined,
   ) {
     this.environment = environment;
-    this.bytes = environment.bytes;
+    this.failures = new Failures(environment.errors ?? {}, environment.output);
+    this.#sourceChangelogs = sourceChangelogs;
     this.#globalStores = globalStores;
     this.#global = global;
   }
@@ -70,8 +84,53 @@ export class TaskState implements StoreContext {
     return this.#globalStores.has(store);
   }
 
-  changelogOf({ name, isLogged }: StoreDefinition<Store>): Changelog {
+  contextOf(store: string): StoreContext {
+    return {
+      bytes: this.environment.disk?.get(store) ?? new MemoryByteStores(),
+      current: this.current,
+      changelogOf: (definition) => this.#changelogOf(definition),
+    };
+  }
+
+  openCache(node: string, emit: (update: CachedUpdate) => void): RecordCache | undefined {
+    if (this.environment.hasRecordCache !== true) return undefined;
+    const cache = new RecordCache(this.current, (update) => {
+      this.current.set(update);
+      try {
+        emit(update);
+      } catch (error) {
+        this.fail('processing', node, error);
+      }
+    });
+    this.caches.push(cache);
+    return cache;
+  }
+
+  openAsync(node: string, limits: AsyncLimits): AsyncCalls {
+    const calls = new AsyncCalls(node, limits, this.environment);
+    this.asyncCalls.push(calls);
+    return calls;
+  }
+
+  /** The current record. It has key and value unless a cache or a buffer has held it back. */
+  copyCurrent(): FailedRecord {
+    const { input, current } = this;
+    const { topic, partition, offset, timestamp, headers } = current;
+    const isInput = input?.offset === offset && input.topic === topic;
+    const { key = null, value = null } = isInput ? input : {};
+    return { topic, partition, offset, timestamp, headers, key, value };
+  }
+
+  /** Returns if the error handler skips the current record, and throws otherwise. */
+  fail(stage: FailureStage, node: string, error: unknown): void {
+    const record = this.current.offset < 0 ? undefined : this.copyCurrent();
+    this.failures.handle({ stage, node, error, record });
+  }
+
+  #changelogOf({ name, isLogged }: StoreDefinition<Store>): Changelog {
     const { applicationId, output, partition } = this.environment;
+    const source = this.#sourceChangelogs.get(name);
+    if (source !== undefined) return { topic: source, log: () => undefined };
     const topic = `${applicationId}-${name}-changelog`;
     if (!isLogged || this.#globalStores.has(name)) return { topic, log: () => undefined };
     return {
@@ -109,6 +168,7 @@ export class TaskState implements StoreContext {
   }
 
   flush(): void {
+    for (const cache of this.caches) cache.flush();
     for (const store of this.#opened) store.flush?.();
   }
 }

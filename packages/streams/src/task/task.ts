@@ -1,9 +1,10 @@
 /**
  * A topology, or a part of one, at work on one partition: records go in, through the graph, and out,
- * one after the other, without anybody waiting. It knows no broker.
+ * synchronously and one at a time. It knows no broker.
  */
-import { ProcessingError, TopologyError } from '../errors.ts';
-import type { Store, StoreContext, StoreDefinition } from '../stores/definition.ts';
+import { TopologyError } from '../errors.ts';
+import type { Headers } from '../records/headers.ts';
+import type { Store, StoreDefinition } from '../stores/definition.ts';
 import type { SourceNode, TopologyNode } from '../topology/nodes.ts';
 import type { Operator } from '../topology/operator.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -32,11 +33,16 @@ export class Task {
     global?: Task,
   ) {
     this.#topology = topology;
-    this.#state = new TaskState(environment, topology.globalStores, global?.stores);
+    this.#state = new TaskState(environment, topology, global?.state);
+    this.addNodes(nodes);
+  }
+
+  /** Creates the operators. They may read their stores, so a restore must come first. */
+  addNodes(nodes: Iterable<TopologyNode>): void {
     for (const node of nodes) this.#add(node);
   }
 
-  get stores(): StoreContext {
+  get state(): TaskState {
     return this.#state;
   }
 
@@ -46,11 +52,33 @@ export class Task {
 
   /** Records that were left out: without a key where one is needed, too late, or without a time. */
   get droppedCount(): number {
-    let count = this.#state.droppedCount;
-    for (const queues of this.#queues.values()) {
-      for (const incoming of queues.values()) count += incoming.droppedCount;
-    }
-    return count;
+    const { droppedCount, failures } = this.#state;
+    return this.inputs.reduce(
+      (sum, input) => sum + input.droppedCount,
+      droppedCount + failures.skippedCount,
+    );
+  }
+
+  get inputs(): readonly Incoming[] {
+    return Array.from(this.#queues.values()).flatMap((queues) => Array.from(queues.values()));
+  }
+
+  get sinks(): readonly Sink[] {
+    return this.#operators.filter((operator) => operator instanceof Sink);
+  }
+
+  /** The number of inputs that have records. */
+  get readyCount(): number {
+    return this.#ready.size;
+  }
+
+  /** Whether asynchronous operators still hold records. Nothing may be committed until then. */
+  get isAwaiting(): boolean {
+    return this.#state.asyncCalls.some(({ first }) => first !== undefined);
+  }
+
+  get cacheBytes(): number {
+    return this.#state.caches.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   }
 
   /** The topics that it reads, with their whole names. */
@@ -70,16 +98,17 @@ export class Task {
   ): void {
     const incoming = this.#queueOf(topic, partition);
     const wasEmpty = incoming.isEmpty;
-    try {
-      incoming.add(records);
-    } catch (error) {
-      throw unreadable(incoming, error);
-    }
+    incoming.add(records);
     if (wasEmpty && !incoming.isEmpty) this.#ready.add(incoming);
   }
 
-  /** Processes the earliest record of those that come next. Says whether there was one. */
+  /** Processes an asynchronous result, or else the earliest input record. Returns whether it did. */
   process(): boolean {
+    const { asyncCalls, environment } = this.#state;
+    if (asyncCalls.length > 0) {
+      if (this.processResult()) return true;
+      if (asyncCalls.some(({ isFull }) => isFull)) return false;
+    }
     const incoming = this.#ready.take();
     if (incoming === undefined) return false;
     const { key, value, headers, offset, timeMs, topic, partition } = incoming;
@@ -91,23 +120,51 @@ export class Task {
     current.timestamp = timeMs;
     current.headers = headers;
     if (timeMs > state.streamTimeMs) state.streamTimeMs = timeMs;
-    incoming.reader.forward(key, value, timeMs, headers, null);
-    try {
-      incoming.advance();
-    } catch (error) {
-      throw unreadable(incoming, error);
-    }
+    state.input = incoming.whole;
+    if (environment.intercept === undefined)
+      incoming.reader.forward(key, value, timeMs, headers, null);
+    else environment.intercept(current, this.#forwardIntercepted.bind(this, incoming));
+    incoming.advance();
     if (!incoming.isEmpty) this.#ready.add(incoming);
     return true;
   }
 
-  /** Does what is due by the time of the stream. */
+  /** Forwards one result of an asynchronous operator. Returns whether there was one. */
+  processResult(): boolean {
+    const state = this.#state;
+    // Later operators come first, and a full one holds back those that may feed it.
+    for (const calls of state.asyncCalls.toReversed()) {
+      const call = calls.takeEnded();
+      if (call?.finish === undefined) {
+        if (calls.isFull) return false;
+        continue;
+      }
+      const { record, streamTimeMs, scope, finish } = call;
+      state.current.set(record);
+      state.input = record;
+      try {
+        this.#atStreamTime(streamTimeMs, () => scope.runInAsyncScope(finish));
+      } catch (error) {
+        state.fail('processing', calls.node, error);
+      }
+      return true;
+    }
+    return false;
+  }
+
   punctuateByStreamTime(): void {
-    this.#state.punctuateByStreamTime();
+    const state = this.#state;
+    if (state.asyncCalls.length === 0) state.punctuateByStreamTime();
+    else this.#punctuateBeforeCalls();
   }
 
   punctuateByWallClock(): void {
+    this.expireCalls();
     this.#state.punctuateByWallClock();
+  }
+
+  expireCalls(): void {
+    for (const calls of this.#state.asyncCalls) calls.expire();
   }
 
   /** Whether a processor has asked for a commit since the last call. */
@@ -132,7 +189,33 @@ export class Task {
   }
 
   close(): void {
+    for (const calls of this.#state.asyncCalls) calls.close();
     for (const operator of this.#operators) operator.close?.();
+  }
+
+  #forwardIntercepted({ reader, key, value, timeMs }: Incoming, headers: Headers): void {
+    this.#state.current.headers = headers;
+    reader.forward(key, value, timeMs, headers, null);
+  }
+
+  /** Stream time must not overtake records that wait for a call: they would arrive late. */
+  #punctuateBeforeCalls(): void {
+    const state = this.#state;
+    const held = state.asyncCalls.flatMap(({ first }) =>
+      first === undefined ? [] : first.streamTimeMs - 1,
+    );
+    this.#atStreamTime(Math.min(state.streamTimeMs, ...held), () => state.punctuateByStreamTime());
+  }
+
+  #atStreamTime(timeMs: number, work: () => void): void {
+    const state = this.#state;
+    const { streamTimeMs } = state;
+    state.streamTimeMs = timeMs;
+    try {
+      work();
+    } finally {
+      state.streamTimeMs = streamTimeMs;
+    }
   }
 
   #add(node: TopologyNode): void {
@@ -146,7 +229,7 @@ export class Task {
     const operator =
       node.type === 'processor'
         ? node.operator(context)
-        : new Sink(node, this.#state.environment.output, (topic) => this.#wholeName(topic));
+        : new Sink(node, this.#state, (topic) => this.#wholeName(topic));
     this.#operators.push(operator);
     for (const parent of node.parents) {
       this.#contexts.get(parent)?.addChild({ name: node.name, operator });
@@ -157,7 +240,7 @@ export class Task {
     for (const topic of node.topics) {
       const name = this.#wholeName(topic);
       const { partition } = this.#state.environment;
-      const incoming = new Incoming(node, context, name, partition);
+      const incoming = new Incoming(node, context, name, partition, this.#state.failures);
       this.#queues.set(name, new Map([[partition, incoming]]));
     }
   }
@@ -168,7 +251,7 @@ export class Task {
     if (known !== undefined) return known;
     const [first] = queues?.values() ?? [];
     if (first === undefined) throw new TopologyError(`nothing reads ${topic} in this topology`);
-    const made = new Incoming(first.source, first.reader, topic, partition);
+    const made = new Incoming(first.source, first.reader, topic, partition, this.#state.failures);
     queues?.set(partition, made);
     return made;
   }
@@ -177,11 +260,4 @@ export class Task {
     const { applicationId } = this.#state.environment;
     return this.#topology.internalTopics.has(topic) ? `${applicationId}-${topic}` : topic;
   }
-}
-
-function unreadable(
-  { source, topic, partition, offset }: Incoming,
-  error: unknown,
-): ProcessingError {
-  return new ProcessingError({ node: source.name, record: { topic, partition, offset } }, error);
 }

@@ -7,21 +7,22 @@ import type { Content } from '@odradek/wire/records';
 import { TopologyError } from '../errors.ts';
 import { contentBytes } from '../records/bytes.ts';
 import { type Headers, NO_HEADERS } from '../records/headers.ts';
-import { MemoryByteStores } from '../stores/byte-store.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import { SessionStore } from '../stores/session-store.ts';
 import { TimestampedKeyValueStore } from '../stores/timestamped-key-value-store.ts';
 import { VersionedKeyValueStore } from '../stores/versioned-key-value-store.ts';
 import { WindowStore } from '../stores/window-store.ts';
-import type { PartitionChoice, TaskEnvironment } from '../task/environment.ts';
+import type { TaskEnvironment } from '../task/environment.ts';
+import type { ErrorOptions } from '../task/failures.ts';
 import type { InputRecord } from '../task/incoming.ts';
+import type { PartitionChoice } from '../task/output.ts';
 import { Task } from '../task/task.ts';
 import { groupsOf } from '../topology/groups.ts';
 import type { Topology } from '../topology/topology.ts';
 import { TestInputTopic } from './test-input-topic.ts';
 import { TestOutputTopic, type WrittenRecord } from './test-output-topic.ts';
 
-export interface TestDriverOptions {
+export interface TestDriverOptions extends ErrorOptions {
   /** What the names of internal topics begin with. */
   readonly applicationId?: string;
   /** The time of the clock at the beginning; it only goes on when it is told to. */
@@ -37,6 +38,7 @@ export class TopologyTestDriver implements Disposable {
   #fresh: WrittenRecord[] = [];
   readonly #nextOffsets = new Map<string, number>();
   #nowMs: number;
+  #callEnded = Promise.withResolvers<void>();
 
   constructor(topology: Topology, options: TestDriverOptions = {}) {
     const { applicationId = 'test', nowMs = 0 } = options;
@@ -46,10 +48,11 @@ export class TopologyTestDriver implements Disposable {
       applicationId,
       partition: 0,
       emitEveryMs: 0,
-      bytes: new MemoryByteStores(),
+      errors: options,
+      wake: () => this.#callEnded.resolve(),
       nowMs: () => this.#nowMs,
       output: {
-        write: (...written) => this.#write(...written),
+        write: this.#write.bind(this),
       },
     });
     const groups = Map.groupBy(groupsOf(topology.nodes.values()), ({ isGlobal }) => isGlobal);
@@ -98,6 +101,14 @@ export class TopologyTestDriver implements Disposable {
     const definition = this.#definition(store);
     let offset = 0;
     for (const record of records) this.#task.restore(definition, { ...record, offset: offset++ });
+  }
+
+  /** Waits for all calls of `mapAsync` and `filterAsync`, and processes their results. */
+  async settle(): Promise<void> {
+    for (this.#complete(); this.#task.isAwaiting; this.#complete()) {
+      await this.#callEnded.promise;
+      this.#callEnded = Promise.withResolvers<void>();
+    }
   }
 
   advanceWallClock(byMs: number): void {

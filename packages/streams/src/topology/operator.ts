@@ -5,6 +5,7 @@
 
 import type { Headers } from '../records/headers.ts';
 import type { CurrentRecord, Store, StoreDefinition } from '../stores/definition.ts';
+import type { CachedUpdate, RecordCache } from '../stores/record-cache.ts';
 import type { PutOutcome } from '../stores/table-values.ts';
 
 export interface Operator<Key, Value> {
@@ -28,6 +29,8 @@ export interface OperatorContext<Key, Value> {
   readonly isLate: boolean;
   /** How often results are looked for that wait until their window has closed. */
   readonly emitEveryMs: number;
+  /** Increasing numbers by name, which are committed with the offsets and survive a restart. */
+  readonly marks: Map<string, number>;
   /** Hands a record to all nodes below this one. */
   forward(key: Key, value: Value, timestamp: number, headers: Headers, old: Value | null): void;
   /** Hands on an update of a table as its store has taken it: not at all if it was too old. */
@@ -45,11 +48,25 @@ export interface OperatorContext<Key, Value> {
   during(record: CurrentRecord, work: () => void): void;
   store<Kind extends Store>(definition: StoreDefinition<Kind>): Kind;
   schedule(punctuation: Punctuation): Cancellable;
+  /** Undefined if the application has no record cache. */
+  openCache(emit: (update: CachedUpdate) => void): RecordCache | undefined;
+  /** Returns a function that schedules work for the current record. Commits wait for that work. */
+  openAsync(limits: AsyncLimits): (key: unknown, work: AsyncWork) => void;
   /** Asks for a commit soon. */
   commit(): void;
   /** Counts a record that is left out: without a key, or too late. */
   drop(): void;
 }
+
+export interface AsyncLimits {
+  /** The maximum number of concurrent calls in each task; 16 by default. */
+  readonly concurrency: number;
+  /** A call that takes longer fails; 30 seconds by default. */
+  readonly timeoutMs: number;
+}
+
+/** Resolves to a function that forwards the results, which the task calls between two records. */
+export type AsyncWork = (signal: AbortSignal) => Promise<() => void>;
 
 export type OperatorSupplier<KeyIn, ValueIn, KeyOut, ValueOut> = (
   context: OperatorContext<KeyOut, ValueOut>,

@@ -51,6 +51,7 @@ export class Topology {
   readonly #stores = new Map<string, StoreDefinition<Store>>();
   readonly #globalStores = new Map<string, StoreDefinition<Store>>();
   readonly #internalTopics = new Map<string, InternalTopic>();
+  readonly #sourceChangelogs = new Map<string, string>();
   readonly #copartitioned: (readonly string[])[] = [];
   /** With the source that reads it: two of them would each see all records. */
   readonly #topics = new Map<string, string>();
@@ -75,6 +76,11 @@ export class Topology {
   /** Topics whose records meet in a join: they must have as many partitions as each other. */
   get copartitioned(): readonly (readonly string[])[] {
     return this.#copartitioned;
+  }
+
+  /** The stores that are restored from a source topic instead of a changelog, with that topic. */
+  get sourceChangelogs(): ReadonlyMap<string, string> {
+    return this.#sourceChangelogs;
   }
 
   addSource<Key, Value>(name: string, options: SourceOptions<Key, Value>): this {
@@ -152,6 +158,12 @@ export class Topology {
     this.#globalStores.set(store.name, store);
     const stores = new Set([store.name]);
     return this.#add({ type: 'processor', name: processor, parents: [source], operator, stores });
+  }
+
+  /** Uses a source topic as the changelog of a store, which must hold its records unchanged. */
+  connectSourceStoreAndTopic(store: string, topic: string): this {
+    this.#sourceChangelogs.set(store, topic);
+    return this;
   }
 
   addInternalTopic(name: string, topic: InternalTopic = {}): this {

@@ -1,0 +1,112 @@
+/**
+ * Decides whether a record that fails is skipped or stops the application, and writes skipped
+ * records to the dead-letter topic.
+ *
+ * Spec: KIP-161 (deserialization), KIP-1033 (processing), KIP-210 (production), KIP-1034 (dead letters).
+ */
+import { inspect } from 'node:util';
+import { InfrastructureError, ProcessingError } from '../errors.ts';
+import type { Headers } from '../records/headers.ts';
+import type { CurrentRecord } from '../stores/definition.ts';
+import type { TaskOutput } from './output.ts';
+
+export type FailureStage = 'deserialization' | 'processing' | 'production';
+
+/** An input record. Key and value are null if the original bytes are no longer in memory. */
+export interface FailedRecord extends CurrentRecord {
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+}
+
+export interface RecordFailure {
+  readonly stage: FailureStage;
+  /** What was thrown. */
+  readonly error: unknown;
+  /** The node that failed, as `describe()` names it. */
+  readonly node: string;
+  /** Undefined in a punctuation. */
+  readonly record: FailedRecord | undefined;
+}
+
+/** `continue` skips the record; `fail` stops this instance. */
+export type ErrorResponse = 'continue' | 'fail';
+export type ErrorHandler = ErrorResponse | ((failure: RecordFailure) => ErrorResponse);
+
+export interface ErrorOptions {
+  /** A key or value cannot be read. The default is `fail`, or `continue` with a `deadLetterTopic`. */
+  readonly onDeserializationError?: ErrorHandler | undefined;
+  /** A function of the topology throws. It has the same default. */
+  readonly onProcessingError?: ErrorHandler | undefined;
+  /** A result cannot be serialized, or is refused as too large or invalid. The default is `fail`. */
+  readonly onProductionError?: ErrorHandler | undefined;
+  /** Receives each skipped record, with headers that say what failed. */
+  readonly deadLetterTopic?: string | undefined;
+}
+
+/** Error messages often quote the input, and must not make the dead letter too large. */
+const HEADER_LENGTH_MAX = 8192;
+
+export class Failures {
+  readonly #handlers: Readonly<Record<FailureStage, ErrorHandler>>;
+  readonly #deadLetterTopic: string | undefined;
+  readonly #output: TaskOutput;
+  skippedCount = 0;
+  /** The last failure that was skipped, for the log. */
+  lastSkipped: RecordFailure | undefined;
+
+  constructor(options: ErrorOptions, output: TaskOutput) {
+    const fallback = options.deadLetterTopic === undefined ? 'fail' : 'continue';
+    this.#handlers = {
+      deserialization: options.onDeserializationError ?? fallback,
+      processing: options.onProcessingError ?? fallback,
+      production: options.onProductionError ?? 'fail',
+    };
+    this.#deadLetterTopic = options.deadLetterTopic;
+    this.#output = output;
+  }
+
+  get handlesProduction(): boolean {
+    return this.#handlers.production !== 'fail';
+  }
+
+  /** Returns if the record is skipped, and throws a `ProcessingError` otherwise. */
+  handle(failure: RecordFailure): void {
+    const { stage, error } = failure;
+    // A later node has decided already.
+    if (error instanceof ProcessingError) throw error;
+    const handler = error instanceof InfrastructureError ? 'fail' : this.#handlers[stage];
+    try {
+      const response = typeof handler === 'function' ? handler(failure) : handler;
+      if (response !== 'continue') throw error;
+      this.#writeDeadLetter(failure);
+    } catch (thrown) {
+      throw new ProcessingError(failure, thrown);
+    }
+    this.skippedCount++;
+    this.lastSkipped = failure;
+  }
+
+  #writeDeadLetter(failure: RecordFailure): void {
+    if (this.#deadLetterTopic === undefined) return;
+    const { key = null, value = null, timestamp = -1, headers = [] } = failure.record ?? {};
+    const time = timestamp < 0 ? undefined : timestamp;
+    const all = [...headers, ...errorHeaders(failure)];
+    this.#output.write(this.#deadLetterTopic, undefined, key, value, time, all);
+  }
+}
+
+function errorHeaders({ error, record }: RecordFailure): Headers {
+  const isError = error instanceof Error;
+  const fields = {
+    exception: isError ? error.name : typeof error,
+    message: isError ? error.message : String(error),
+    stacktrace: inspect(error),
+    topic: record?.topic,
+    partition: `${record?.partition ?? -1}`,
+    offset: `${record?.offset ?? -1}`,
+  };
+  return Object.entries(fields).map(([name, text]) => ({
+    key: `__streams.errors.${name}`,
+    value: text === undefined ? null : Buffer.from(text.slice(0, HEADER_LENGTH_MAX)),
+  }));
+}
