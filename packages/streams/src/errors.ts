@@ -49,3 +49,14 @@ export class InfrastructureError extends Error {
     this.name = 'InfrastructureError';
   }
 }
+
+/** The files of a store are corrupt. The runtime deletes them and restores the store. */
+export class DamagedStoreError extends InfrastructureError {
+  readonly directory: string;
+
+  constructor(directory: string, cause: unknown) {
+    super(`the store in ${directory} is damaged`, cause);
+    this.name = 'DamagedStoreError';
+    this.directory = directory;
+  }
+}

@@ -3,6 +3,7 @@
  * a driver for tests.
  */
 
+export type { Database, Entry, OpenDatabase, Seek, Table } from './disk/database.ts';
 export type { CogroupedKStream } from './dsl/cogrouped-k-stream.ts';
 export type { GlobalKTable } from './dsl/global-k-table.ts';
 export type { KGroupedStream } from './dsl/k-grouped-stream.ts';
@@ -31,12 +32,25 @@ export type {
   SessionWindowedCogroupedKStream,
   TimeWindowedCogroupedKStream,
 } from './dsl/windowed-cogrouped-k-stream.ts';
-export { InfrastructureError, ProcessingError, TopologyError } from './errors.ts';
+export {
+  DamagedStoreError,
+  InfrastructureError,
+  ProcessingError,
+  TopologyError,
+} from './errors.ts';
+export { prometheusText, type StreamsMetric } from './metrics/metric.ts';
 export type { AsyncFunction } from './operators/async.ts';
 export type { EmitStrategy } from './operators/windowed-table.ts';
 export { count } from './records/counts.ts';
 export type { Headers } from './records/headers.ts';
-export { KafkaStreams, type StreamsOptions } from './runtime/kafka-streams.ts';
+export { KafkaStreams } from './runtime/kafka-streams.ts';
+export type {
+  LocalStore,
+  PartitionLag,
+  PartitionPosition,
+  TaskRole,
+} from './runtime/local-state.ts';
+export type { Endpoint, RestoreProgress, StreamsOptions, StreamsState } from './runtime/options.ts';
 export type { Store, StoreDefinition } from './stores/definition.ts';
 export {
   type KeyRange,
@@ -62,6 +76,7 @@ export {
   type WindowStoreOptions,
   windowStore,
 } from './stores/window-store.ts';
+export type { RecordInterceptor } from './task/environment.ts';
 export type {
   ErrorHandler,
   ErrorOptions,

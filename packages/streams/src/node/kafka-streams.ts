@@ -2,6 +2,7 @@
 import { stderr } from 'node:process';
 import { nodeWorld, writeTo } from '@odradek/world/node';
 import { KafkaStreams as AnyKafkaStreams, type StreamsOptions, type Topology } from '../index.ts';
+import { SqliteDatabase } from './sqlite-database.ts';
 
 export interface NodeStreamsOptions extends StreamsOptions {
   /** The log level, for messages on standard error; `warn` by default. */
@@ -22,6 +23,6 @@ export interface NodeStreamsOptions extends StreamsOptions {
 export class KafkaStreams extends AnyKafkaStreams {
   constructor(topology: Topology, { logLevel = 'warn', ...options }: NodeStreamsOptions) {
     const report = { level: logLevel, name: options.applicationId, write: writeTo(stderr) };
-    super(nodeWorld({ report }), topology, options);
+    super(nodeWorld({ report }), topology, options, (directory) => new SqliteDatabase(directory));
   }
 }

@@ -1,117 +1,162 @@
-/** The tasks of one member of the group: made, filled and closed as partitions come and go. */
-import type { OffsetToCommit, RecordBlock, TopicPartition } from '@odradek/client/any-world';
-import type { TaskEnvironment } from '../task/environment.ts';
-import { Task } from '../task/task.ts';
-import type { Topology } from '../topology/topology.ts';
-import type { Changelog } from './restoration.ts';
-import { changelogName, type Subtopology, topicsOf } from './subtopologies.ts';
+/** The tasks of one instance: creates, restores and closes them as its assignment changes. */
+import type {
+  Consumer,
+  RecordBlock,
+  StreamsGroupView,
+  TopicPartition,
+} from '@odradek/client/any-world';
+import { AssignedTask, taskId } from './assigned-task.ts';
+import { ChangelogReader } from './changelog-reader.ts';
+import { GlobalStores } from './global-stores.ts';
+import { OffsetLookup } from './offset-lookup.ts';
+import type { InstanceParts } from './parts.ts';
+import type { RunningTask } from './running-task.ts';
+import { type Subtopology, topicsOf } from './subtopologies.ts';
 
-export type SharedEnvironment = Omit<TaskEnvironment, 'partition' | 'bytes'>;
-
-interface AssignedTask {
-  readonly task: Task;
-  /** The offset after the last record that was processed, by topic. */
-  readonly processed: Map<string, number>;
-}
+/** The coordinator revokes a standby task before it makes it active, so its state is kept for a while. */
+const STANDBY_LINGER_MS = 30_000;
 
 export class AssignedTasks {
-  readonly #topology: Topology;
-  readonly #environment: SharedEnvironment;
-  readonly #global: Task;
+  readonly #parts: InstanceParts;
   readonly #subtopologyOf: ReadonlyMap<string, Subtopology>;
-  readonly #tasks = new Map<Subtopology, Map<number, AssignedTask>>();
+  readonly #tasks = new Map<string, AssignedTask>();
+  readonly #lookup: OffsetLookup;
+  readonly #reader: ChangelogReader;
+  global: GlobalStores;
+  createdCount = 0;
 
-  constructor(
-    topology: Topology,
-    subtopologies: readonly Subtopology[],
-    environment: SharedEnvironment,
-    global: Task,
-  ) {
-    this.#global = global;
-    this.#topology = topology;
-    this.#environment = environment;
+  constructor(parts: InstanceParts, restoreConsumer: Consumer) {
+    this.#parts = parts;
+    this.#lookup = new OffsetLookup(parts);
+    this.#reader = new ChangelogReader(restoreConsumer, parts.world.clock);
+    this.global = new GlobalStores(parts);
     this.#subtopologyOf = new Map(
-      subtopologies.flatMap((each) => topicsOf(each.told).map((topic) => [topic, each] as const)),
-    );
-    for (const subtopology of subtopologies) this.#tasks.set(subtopology, new Map());
-  }
-
-  /** Makes the tasks of these partitions, and returns the changelogs that their stores need first. */
-  add(partitions: readonly TopicPartition[]): readonly Changelog[] {
-    return partitions.flatMap(({ topic, partition }) => {
-      const subtopology = this.#subtopologyOf.get(topic);
-      const tasks = subtopology === undefined ? undefined : this.#tasks.get(subtopology);
-      if (subtopology === undefined || tasks === undefined || tasks.has(partition)) return [];
-      const environment = { ...this.#environment, partition };
-      const task = new Task(this.#topology, subtopology.nodes, environment, this.#global);
-      tasks.set(partition, { task, processed: new Map() });
-      return subtopology.stores.map((store) => ({
-        topic: changelogName(environment.applicationId, store.name),
-        partition,
-        take: (record) => task.restore(store, record),
-      }));
-    });
-  }
-
-  /** A task has all of its partitions, or none. */
-  remove(partitions: readonly TopicPartition[]): void {
-    for (const { topic, partition } of partitions) {
-      const subtopology = this.#subtopologyOf.get(topic);
-      const tasks = subtopology === undefined ? undefined : this.#tasks.get(subtopology);
-      tasks?.get(partition)?.task.close();
-      tasks?.delete(partition);
-    }
-  }
-
-  close(): void {
-    for (const { task } of this.#all()) task.close();
-  }
-
-  /** Takes the records in. They count as processed once `process` has come to its end. */
-  take(block: RecordBlock): void {
-    const subtopology = this.#subtopologyOf.get(block.topic);
-    if (subtopology === undefined) return;
-    // The partition may have left while the next block was waited for.
-    const assigned = this.#tasks.get(subtopology)?.get(block.partition);
-    assigned?.task.add(block.topic, block.cursor());
-    assigned?.processed.set(block.topic, block.nextOffset);
-  }
-
-  /** Processes all records, task by task, and yields after each that others may have to wait for. */
-  *process(): Generator<void, void, undefined> {
-    for (const { task } of this.#all()) {
-      while (task.process()) {
-        task.punctuateByStreamTime();
-        yield;
-      }
-      task.punctuateByWallClock();
-    }
-  }
-
-  flush(): void {
-    for (const { task } of this.#all()) task.flush();
-  }
-
-  /** They are committed: only later ones are of interest. */
-  forgetOffsets(): void {
-    for (const { processed } of this.#all()) processed.clear();
-  }
-
-  /** Whether a processor has asked for a commit since the last call. */
-  takeCommitWish(): boolean {
-    const wishes = Array.from(this.#all(), ({ task }) => task.takeCommitWish());
-    return wishes.includes(true);
-  }
-
-  get offsets(): readonly OffsetToCommit[] {
-    return Array.from(this.#tasks.values()).flatMap((tasks) =>
-      Array.from(tasks).flatMap(([partition, { processed }]) =>
-        Array.from(processed, ([topic, offset]) => ({ topic, partition, offset })),
+      parts.subtopologies.flatMap((each) =>
+        topicsOf(each.told).map((topic) => [topic, each] as const),
       ),
     );
   }
 
-  *#all(): Generator<AssignedTask, void, undefined> {
-    for (const tasks of this.#tasks.values()) yield* tasks.values();
+  get all(): readonly AssignedTask[] {
+    return Array.from(this.#tasks.values());
+  }
+
+  get running(): readonly RunningTask[] {
+    return this.all.flatMap(({ running }) => running ?? []);
+  }
+
+  get isRestoring(): boolean {
+    return !this.global.isRestored || this.all.some(({ role }) => role === 'restoring');
+  }
+
+  /** The active tasks that read some of these partitions. */
+  activeFor(partitions: readonly TopicPartition[]): readonly AssignedTask[] {
+    const ids = new Set(partitions.map((partition) => this.#idOf(partition)));
+    return this.all.filter(({ id, role }) => ids.has(id) && role !== 'standby');
+  }
+
+  /** Creates the tasks that are assigned and missing, and closes standby tasks that have moved. */
+  reconcile(group: StreamsGroupView | undefined): void {
+    const { consumer, subtopologies, world, directory } = this.#parts;
+    const nowMs = world.clock.monotonicMs();
+    for (const inputs of Map.groupBy(consumer.assignment, (each) => this.#idOf(each)).values()) {
+      const [first] = inputs;
+      if (first === undefined) continue;
+      const task = this.#ensure(this.#subtopologyOf.get(first.topic), first.partition, nowMs);
+      if (task?.role !== 'standby') continue;
+      consumer.pause(inputs);
+      // Drops what was fetched for an earlier run of the task.
+      consumer.seekToBeginning(inputs);
+      task.activate(inputs);
+    }
+    for (const { subtopologyId, partitions } of group?.standbyTasks ?? []) {
+      const subtopology = subtopologies.find(({ told }) => told.id === subtopologyId);
+      for (const partition of partitions) this.#ensure(subtopology, partition, nowMs);
+    }
+    this.release(this.all.filter(({ assignedMs }) => nowMs - assignedMs > STANDBY_LINGER_MS));
+    if (group?.isReady === true) directory?.removeUnused((id) => this.#tasks.has(id));
+  }
+
+  /** Applies changelog records, and starts the tasks that are restored. Returns whether it read any. */
+  async restore(): Promise<boolean> {
+    await this.global.open();
+    const { all, global } = this;
+    this.#lookup.update(all);
+    const hasRead = await this.#reader.read(
+      [global, ...all].flatMap(({ storage }) => storage.changelogs),
+    );
+    if (global.isRestored) for (const task of all) task.startIfRestored();
+    return hasRead;
+  }
+
+  /** Takes all blocks of a poll. Those of a task that was closed during the poll are dropped. */
+  take(blocks: readonly RecordBlock[]): void {
+    for (const block of blocks) this.#tasks.get(this.#idOf(block))?.running?.take(block);
+    for (const task of this.running) task.followConsumer();
+  }
+
+  /** Pauses the inputs whose records pile up. */
+  limitInput(): void {
+    const { consumer } = this.#parts;
+    const paused = this.running.flatMap((task) => task.limitInput());
+    if (paused.length === 0 || !this.running.some(({ isStarved }) => isStarved)) return;
+    const { bufferedBytes, bufferBytesMax } = consumer.metrics();
+    if (bufferedBytes < bufferBytesMax) return;
+    // Their prefetched records would keep the consumer from fetching those that a task waits for.
+    for (const input of paused) consumer.seek(input, input.endOffset);
+  }
+
+  /** Saves the stores on disk. Only allowed directly after a commit. */
+  checkpoint(): void {
+    this.global.storage.checkpoint();
+    for (const task of this.all) {
+      task.storage.checkpoint();
+      // The committed offsets, up to which it may read, have moved on.
+      if (task.role === 'standby' && task.sourcePartitions.length > 0) task.needsOffsets = true;
+    }
+  }
+
+  /** Saves and closes tasks that have nothing uncommitted. */
+  release(tasks: readonly AssignedTask[]): void {
+    for (const { storage } of tasks) storage.checkpoint();
+    this.#close(tasks);
+  }
+
+  /** Closes the active tasks without saving them. `reconcile` starts them again from the last commit. */
+  discardActive(): void {
+    this.#close(this.all.filter(({ role }) => role !== 'standby'));
+    this.#reader.rewind();
+  }
+
+  discardAll(): void {
+    this.#close(this.all);
+    this.global.close();
+    this.global = new GlobalStores(this.#parts);
+  }
+
+  #close(tasks: readonly AssignedTask[]): void {
+    for (const task of tasks) {
+      this.#tasks.delete(task.id);
+      task.close();
+    }
+  }
+
+  #idOf({ topic, partition }: TopicPartition): string {
+    return taskId(this.#subtopologyOf.get(topic)?.told.id ?? '', partition);
+  }
+
+  /** A new task is a standby until it is activated. */
+  #ensure(
+    subtopology: Subtopology | undefined,
+    partition: number,
+    nowMs: number,
+  ): AssignedTask | undefined {
+    if (subtopology === undefined) return undefined;
+    const known = this.#tasks.get(taskId(subtopology.told.id, partition));
+    const task = known ?? new AssignedTask(this.#parts, subtopology, partition, this.global.task);
+    if (known === undefined) this.createdCount++;
+    this.#tasks.set(task.id, task);
+    task.assignedMs = nowMs;
+    return task;
   }
 }

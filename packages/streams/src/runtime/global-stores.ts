@@ -1,45 +1,75 @@
-/** Fills the stores that every task can read from all partitions of their topics, and goes on doing so. */
-import type { Client, Consumer, RecordBlock } from '@odradek/client/any-world';
+/** The stores that every task can read. They follow all partitions of their topics. */
+import type { InputRecords } from '../task/incoming.ts';
 import { Task } from '../task/task.ts';
 import { groupsOf } from '../topology/groups.ts';
-import type { Topology } from '../topology/topology.ts';
-import type { SharedEnvironment } from './assigned-tasks.ts';
-import { readToEnds } from './read-to-ends.ts';
+import type { Changelog } from './changelog.ts';
+import { findBounds, nameOf } from './log-bounds.ts';
+import type { InstanceParts } from './parts.ts';
+import { TaskStorage } from './task-storage.ts';
 
 export class GlobalStores {
   readonly task: Task;
-  readonly #client: Client;
-  readonly #consumer: Consumer;
-  readonly #topics: readonly string[];
+  readonly storage: TaskStorage;
+  readonly #parts: InstanceParts;
+  #isOpen = false;
 
-  constructor(client: Client, topology: Topology, environment: SharedEnvironment) {
+  constructor(parts: InstanceParts) {
+    const { topology, environment, directory, settings } = parts;
+    this.#parts = parts;
+    this.storage = new TaskStorage('global', directory, settings.inMemoryStores);
+    // Their only output would be dead letters, which every instance would repeat at each restore.
+    const output = { write: () => undefined };
+    const { disk } = this.storage;
+    this.task = new Task(topology, [], {
+      ...environment,
+      partition: 0,
+      disk,
+      output,
+      hasRecordCache: false,
+      intercept: undefined,
+    });
+  }
+
+  /** Tasks start only after this, because they expect the records that were there before them. */
+  get isRestored(): boolean {
+    return this.#isOpen && this.storage.changelogs.every(({ isRestored }) => isRestored);
+  }
+
+  async open(): Promise<void> {
+    if (this.#isOpen) return;
+    const {
+      topology,
+      admin,
+      signal,
+      settings: { onRestore },
+    } = this.#parts;
     const groups = groupsOf(topology.nodes.values()).filter(({ isGlobal }) => isGlobal);
-    const nodes = groups.flatMap((group) => group.nodes);
-    const own = { ...environment, partition: 0 };
-    this.task = new Task(topology, nodes, own);
-    this.#topics = Array.from(this.task.topics);
-    this.#client = client;
-    this.#consumer = client.consumer({ autoOffsetReset: 'earliest' });
+    const endOffsets = new Map<string, number>();
+    for (const { nodes } of groups) {
+      const topics = nodes.flatMap((node) => (node.type === 'source' ? node.topics : []));
+      const logs = await findBounds(admin, topics, () => true, { signal });
+      for (const log of logs) endOffsets.set(nameOf(log), log.endOffset);
+      for (const [name, store] of topology.globalStores) {
+        if (nodes.some((node) => node.type === 'processor' && node.stores.has(name)))
+          this.storage.open(store, logs);
+      }
+    }
+    this.task.addNodes(groups.flatMap(({ nodes }) => nodes));
+    for (const changelog of this.storage.changelogs) {
+      const endOffset = endOffsets.get(nameOf(changelog)) ?? 0;
+      const apply = (records: InputRecords): void => this.#apply(changelog, records);
+      changelog.readTo({ role: 'global', endOffset, follows: true, apply, onRestore });
+    }
+    this.#isOpen = true;
   }
 
-  /** To be done before any task begins: they may expect what is there already. */
-  async fill(): Promise<void> {
-    if (this.#topics.length === 0) return;
-    const topics = await this.#client.admin().describeTopics(this.#topics);
-    const partitions = topics.flatMap(({ name: topic, partitions: each }) =>
-      each.map(({ partition }) => ({ topic, partition })),
-    );
-    await readToEnds(this.#consumer, partitions, (block) => this.#take(block));
+  close(): void {
+    this.task.close();
+    this.storage.close();
   }
 
-  /** Takes in what has come since, without waiting for more. */
-  async update(): Promise<void> {
-    if (this.#topics.length === 0) return;
-    for (const block of await this.#consumer.poll({ timeoutMs: 0 })) this.#take(block);
-  }
-
-  #take(block: RecordBlock): void {
-    this.task.add(block.topic, block.cursor(), block.partition);
+  #apply({ topic, partition }: Changelog, records: InputRecords): void {
+    this.task.add(topic, records, partition);
     while (this.task.process());
   }
 }

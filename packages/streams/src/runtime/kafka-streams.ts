@@ -1,53 +1,225 @@
-/** Runs a topology against a cluster. `member.ts` does the work. */
-import { Client, type ClientOptions } from '@odradek/client/any-world';
+/** One instance of an application: its public interface and its states. `member.ts` does the work. */
+import { Client, type StreamsEndpoint, UsageError } from '@odradek/client/any-world';
 import type { World } from '@odradek/world';
+import type { OpenDatabase } from '../disk/database.ts';
+import { fileName, removeStoppedInstances, StateDirectory } from '../disk/state-directory.ts';
+import { TopologyError } from '../errors.ts';
+import type { StreamsMetric } from '../metrics/metric.ts';
+import type { Store, StoreDefinition } from '../stores/definition.ts';
+import type { RecordInterceptor } from '../task/environment.ts';
 import type { Topology } from '../topology/topology.ts';
+import { findLag, type LocalStore, localStores, type PartitionLag } from './local-state.ts';
 import { Member } from './member.ts';
-
-export interface StreamsOptions extends ClientOptions {
-  /** The group, and what the names of the application's own topics begin with. */
-  readonly applicationId: string;
-  /** 30 seconds unless set. What is processed and not committed is done again after a crash. */
-  readonly commitIntervalMs?: number;
-}
-
-const COMMIT_INTERVAL_MS = 30_000;
+import { Monitor } from './monitor.ts';
+import {
+  type Endpoint,
+  type StreamsOptions,
+  type StreamsSettings,
+  type StreamsState,
+  streamsSettings,
+} from './options.ts';
+import { type Subtopology, subtopologiesOf, topicsOf } from './subtopologies.ts';
 
 export class KafkaStreams implements AsyncDisposable {
+  readonly topology: Topology;
+  readonly applicationId: string;
+  /** The `applicationServer` of this instance. */
+  readonly endpoint: Endpoint | undefined;
+  readonly #world: World;
+  readonly #settings: StreamsSettings;
+  readonly #subtopologies: readonly Subtopology[];
+  readonly #openDatabase: OpenDatabase | undefined;
   readonly #client: Client;
-  readonly #member: Member;
+  readonly #stop = new AbortController();
+  readonly #stateListeners = new Set<NonNullable<StreamsOptions['onStateChange']>>();
+  #intercept: RecordInterceptor | undefined;
+  #member: Member | undefined;
+  #monitor: Monitor | undefined;
   #running: Promise<void> | undefined;
-  #isClosing = false;
+  #state: StreamsState = 'created';
+  #isPaused = false;
 
-  constructor(world: World, topology: Topology, options: StreamsOptions) {
-    const { applicationId, commitIntervalMs = COMMIT_INTERVAL_MS, ...clientOptions } = options;
-    this.#client = new Client(world, { clientId: applicationId, ...clientOptions });
-    this.#member = new Member(world, this.#client, topology, { applicationId, commitIntervalMs });
+  /** `openDatabase` is needed for a `stateDir`. */
+  constructor(
+    world: World,
+    topology: Topology,
+    options: StreamsOptions,
+    openDatabase?: OpenDatabase,
+  ) {
+    const settings = streamsSettings(options, topology);
+    this.topology = topology;
+    this.applicationId = settings.applicationId;
+    this.endpoint = settings.endpoint;
+    this.#world = world;
+    this.#settings = settings;
+    this.#subtopologies = subtopologiesOf(topology, settings.applicationId, settings);
+    this.#openDatabase = openDatabase;
+    this.#client = new Client(world, settings.client);
+    if (settings.onStateChange !== undefined) this.onStateChange(settings.onStateChange);
+  }
+
+  get state(): StreamsState {
+    return this.#state;
+  }
+
+  /** Adds a listener, and returns a function that removes it. */
+  onStateChange(listener: (state: StreamsState, before: StreamsState) => void): () => void {
+    this.#stateListeners.add(listener);
+    return () => this.#stateListeners.delete(listener);
   }
 
   /** Resolves after `close`. Rejects if a record cannot be processed; it is then not committed. */
   run(): Promise<void> {
-    this.#running ??= this.#run();
+    // Deferred, so that a state listener that calls `close` finds the promise.
+    this.#running ??= Promise.resolve().then(() => this.#run());
     return this.#running;
   }
 
-  /** Processes what was read, commits, and leaves the group. */
+  /** Commits what was processed, saves the stores, and leaves the group. */
   async close(): Promise<void> {
-    this.#isClosing = true;
-    // Whoever called `run` gets its error.
-    await this.#running?.catch(() => undefined);
-    await this.#client.close();
+    this.#stop.abort();
+    if (!this.#hasEnded) this.#setState('pending-shutdown');
+    // The caller of `run` gets its error.
+    await this.run().catch(() => undefined);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  async #run(): Promise<void> {
-    try {
-      await this.#member.run(() => !this.#isClosing);
-    } finally {
-      await this.#member.leave();
+  get isPaused(): boolean {
+    return this.#isPaused;
+  }
+
+  /** Stops processing and punctuation. The instance keeps its tasks, and answers queries. */
+  pause(): void {
+    this.#isPaused = true;
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+  }
+
+  /** Deletes the application's state in `stateDir`, except that of other running instances. */
+  cleanUp(): void {
+    if (this.#running !== undefined && !this.#hasEnded)
+      throw new UsageError('call cleanUp before run, or after close');
+    if (this.#statePath !== undefined) removeStoppedInstances(this.#world.disk, this.#statePath);
+  }
+
+  /** Wraps the processing of each input record, for example in a span. */
+  intercept(interceptor: RecordInterceptor): void {
+    if (this.#running !== undefined || this.#intercept !== undefined) {
+      throw new UsageError('an application takes one interceptor, before it runs');
     }
+    this.#intercept = interceptor;
+  }
+
+  /** Empty before `run`. */
+  metrics(): readonly StreamsMetric[] {
+    return this.#monitor?.metrics(this.#state) ?? [];
+  }
+
+  /** Asks the cluster how far the tasks of this instance are behind. */
+  async lag(): Promise<readonly PartitionLag[]> {
+    const member = this.#member;
+    return member === undefined || this.#hasEnded ? [] : findLag(member.tasks, member.parts);
+  }
+
+  /** The partitions of a store that this instance has. They include uncommitted updates. */
+  localStores(store: string): readonly LocalStore[] {
+    const definition = this.#definitionOf(store);
+    return this.#member === undefined ? [] : localStores(this.#member.tasks, definition);
+  }
+
+  /** The instances that have an `applicationServer`, as of the last heartbeat. */
+  get endpoints(): readonly StreamsEndpoint[] {
+    return this.#member?.group?.endpoints ?? [];
+  }
+
+  /** The input topics of the tasks that have a store; none for a global store. */
+  sourceTopicsOf(store: string): readonly string[] {
+    const definition = this.#definitionOf(store);
+    const owner = this.#subtopologies.find(({ stores }) => stores.includes(definition));
+    return owner === undefined ? [] : topicsOf(owner.told);
+  }
+
+  /** Asks the cluster. */
+  async partitionCount(topic: string): Promise<number> {
+    const [described] = await this.#client.admin().describeTopics([topic]);
+    return described?.partitions.length ?? 0;
+  }
+
+  get #hasEnded(): boolean {
+    return this.#state === 'not-running' || this.#state === 'error';
+  }
+
+  get #statePath(): string | undefined {
+    const { stateDir } = this.#settings;
+    return stateDir === undefined ? undefined : `${stateDir}/${fileName(this.applicationId)}`;
+  }
+
+  async #run(): Promise<void> {
+    let directory: StateDirectory | undefined;
+    let end: StreamsState = 'error';
+    try {
+      if (!this.#stop.signal.aborted) {
+        this.#setState('rebalancing');
+        directory = this.#openDirectory();
+        await this.#runMember(directory);
+      }
+      end = 'not-running';
+    } finally {
+      this.#stop.abort();
+      // The directory is released last, because the next instance in it has the same member id.
+      await this.#client.close().finally(() => {
+        directory?.close();
+        this.#setState(end);
+      });
+    }
+  }
+
+  #runMember(directory: StateDirectory | undefined): Promise<void> {
+    const { signal } = this.#stop;
+    this.#member = new Member({
+      world: this.#world,
+      client: this.#client,
+      settings: this.#settings,
+      topology: this.topology,
+      subtopologies: this.#subtopologies,
+      directory,
+      signal,
+      intercept: this.#intercept,
+      isPaused: () => this.#isPaused,
+      onStep: (state) => {
+        this.#monitor?.update();
+        if (!signal.aborted) this.#setState(state);
+      },
+    });
+    this.#monitor = new Monitor(this.#member, this.#client.clientId);
+    return this.#member.run();
+  }
+
+  #openDirectory(): StateDirectory | undefined {
+    const path = this.#statePath;
+    const openDatabase = this.#openDatabase;
+    if (path === undefined) return undefined;
+    if (openDatabase === undefined)
+      throw new UsageError('a stateDir needs an openDatabase function');
+    return new StateDirectory(this.#world, { ...this.#settings, path, openDatabase });
+  }
+
+  #definitionOf(store: string): StoreDefinition<Store> {
+    const { stores, globalStores } = this.topology;
+    const definition = stores.get(store) ?? globalStores.get(store);
+    if (definition !== undefined) return definition;
+    const known = [...stores.keys(), ...globalStores.keys()].join(', ') || 'none';
+    throw new TopologyError(`there is no store ${store}; the stores are: ${known}`);
+  }
+
+  #setState(state: StreamsState): void {
+    const before = this.#state;
+    this.#state = state;
+    if (state !== before) for (const listener of this.#stateListeners) listener(state, before);
   }
 }

@@ -1,131 +1,210 @@
 /**
- * One member of an application's group: it reads, processes, writes, and commits what it has read when
- * all that followed from it is written. So each record is processed at least once.
+ * The main loop of an instance, as a member of its group: restore, poll, process, commit.
+ *
+ * There is one way to recover from fencing, timeouts and damaged stores: discard all that is not
+ * committed, and start the tasks again as if they had just been assigned.
  */
 import {
   type Client,
-  type Consumer,
-  isBrokerError,
-  type ProducerOptions,
+  ClientError,
+  type StreamsGroupView,
+  type TopicPartition,
 } from '@odradek/client/any-world';
-import type { Clock, World } from '@odradek/world';
-import type { Topology } from '../topology/topology.ts';
-import { AssignedTasks, type SharedEnvironment } from './assigned-tasks.ts';
-import { GlobalStores } from './global-stores.ts';
-import { Purge } from './purge.ts';
-import { choosingPartitioner, RecordOutput } from './record-output.ts';
-import { restore } from './restoration.ts';
-import { subtopologiesOf, topicsOf } from './subtopologies.ts';
+import { DamagedStoreError } from '../errors.ts';
+import type { RecordInterceptor } from '../task/environment.ts';
+import { AssignedTasks } from './assigned-tasks.ts';
+import { changelogOptions, inputOptions, producerOptions } from './client-options.ts';
+import type { InstanceParts } from './parts.ts';
+import { Processing } from './processing.ts';
+import { RecordOutput } from './record-output.ts';
+import { recoverableCause } from './recoverable.ts';
+import { topicsOf } from './subtopologies.ts';
 
-interface MemberOptions {
-  readonly applicationId: string;
-  readonly commitIntervalMs: number;
+interface MemberHost extends Omit<InstanceParts, 'environment' | 'admin' | 'consumer'> {
+  readonly client: Client;
+  readonly intercept: RecordInterceptor | undefined;
+  isPaused(): boolean;
+  /** Called after each step of the loop. */
+  onStep(state: 'running' | 'rebalancing'): void;
 }
 
 const POLL_MS = 100;
-/** Java's: how often closed windows are looked for that are emitted at their end. */
+const POLL_MS_MIN = 10;
+const RECOVERY_PAUSE_MS = 100;
+/** Java's interval for looking for closed windows. */
 const EMIT_EVERY_MS = 1000;
-/** After so many records, connections get their turn. */
-const RECORDS_AT_ONCE = 1000;
 
 export class Member {
-  readonly #clock: Clock;
-  readonly #commitIntervalMs: number;
-  readonly #output: RecordOutput;
-  readonly #consumer: Consumer;
-  readonly #tasks: AssignedTasks;
-  readonly #global: GlobalStores;
-  readonly #purge: Purge;
-  readonly #topics: readonly string[];
+  readonly processId: string;
+  readonly parts: InstanceParts;
+  readonly tasks: AssignedTasks;
+  readonly processing: Processing;
+  readonly #host: MemberHost;
+  #output: RecordOutput;
+  #isSubscribed = false;
+  #mustReconcile = false;
+  #isBusy = false;
+  /** What went wrong in a listener of the consumer. It is thrown after the poll. */
+  #failure: unknown;
+  group: StreamsGroupView | undefined;
+  recoveryCount = 0;
 
-  constructor(world: World, client: Client, topology: Topology, options: MemberOptions) {
-    const { applicationId, commitIntervalMs } = options;
-    const { clock } = world;
-    this.#clock = clock;
-    this.#commitIntervalMs = commitIntervalMs;
-    this.#output = new RecordOutput(client.producer(producerOptions(topology)));
-    const environment: SharedEnvironment = {
-      ...{ applicationId, output: this.#output, emitEveryMs: EMIT_EVERY_MS },
-      nowMs: () => clock.nowMs(),
-    };
-    const subtopologies = subtopologiesOf(topology, applicationId);
-    const told = subtopologies.map((each) => each.told);
-    this.#topics = told.flatMap(topicsOf);
-    const internal = told.flatMap((each) => each.repartitionSourceTopics.map(({ name }) => name));
-    this.#purge = new Purge(world, client, internal);
-    this.#global = new GlobalStores(client, topology, environment);
-    const tasks = new AssignedTasks(topology, subtopologies, environment, this.#global.task);
-    this.#tasks = tasks;
-    this.#consumer = client.consumer({
-      ...{ groupId: applicationId, groupProtocol: 'streams', streamsTopology: told },
-      ...{ autoOffsetReset: 'earliest', autoCommit: false },
-      onAssigned: (partitions) => restore(client, tasks.add(partitions)),
-      onRevoked: async (partitions) => {
-        await this.#commit();
-        tasks.remove(partitions);
+  constructor(host: MemberHost) {
+    const { world, client, settings, subtopologies, directory, intercept } = host;
+    this.#host = host;
+    this.processId = directory?.processId ?? world.random.uuid();
+    this.#output = this.#newOutput();
+    const consumer = client.consumer({
+      ...inputOptions(settings, subtopologies),
+      streamsMember: {
+        processId: this.processId,
+        endpoint: settings.endpoint,
+        onHeartbeat: (group) => {
+          this.group = group;
+          this.#mustReconcile = true;
+        },
       },
-      onLost: (partitions) => tasks.remove(partitions),
+      onAssigned: (partitions) => {
+        consumer.pause(partitions);
+        // A task whose topic has grown starts again, with all its inputs.
+        return this.#release(partitions);
+      },
+      onRevoked: (partitions) => this.#release(partitions),
+      onLost: () => {
+        this.group = undefined;
+        this.#failure ??= new ClientError('the group has removed this member', {
+          isRetriable: true,
+        });
+      },
     });
+    const environment: InstanceParts['environment'] = {
+      applicationId: settings.applicationId,
+      // The output is replaced after an error, which standby tasks survive.
+      output: { write: (...record) => this.#output.write(...record) },
+      emitEveryMs: EMIT_EVERY_MS,
+      errors: settings,
+      hasRecordCache: settings.cacheBytesMax > 0,
+      intercept,
+      nowMs: () => world.clock.nowMs(),
+      wake: () => this.processing.wake(),
+    };
+    this.parts = { ...host, environment, consumer, admin: client.admin() };
+    this.tasks = new AssignedTasks(this.parts, client.consumer(changelogOptions(settings)));
+    this.processing = new Processing(this.parts, this.tasks);
   }
 
-  async run(isWanted: () => boolean): Promise<void> {
-    await this.#global.fill();
-    this.#consumer.subscribe(this.#topics);
-    let committedMs = this.#clock.monotonicMs();
-    while (isWanted()) {
-      const blocks = await this.#consumer.poll({ timeoutMs: POLL_MS });
-      for (const block of blocks) this.#tasks.take(block);
-      await this.#global.update();
-      await this.#process();
-      const nowMs = this.#clock.monotonicMs();
-      const isDue = nowMs - committedMs >= this.#commitIntervalMs;
-      if (!this.#tasks.takeCommitWish() && !isDue) continue;
-      await this.#commit();
-      committedMs = nowMs;
-      await this.#purge.runIfDue();
-    }
-    await this.#commit();
-  }
-
-  /** Gives its tasks up, for others to take. What it has not committed, they do again. */
-  async leave(): Promise<void> {
-    this.#tasks.close();
-    this.#global.task.close();
-    await this.#consumer.close();
-  }
-
-  async #process(): Promise<void> {
-    let count = 0;
-    for (const _ of this.#tasks.process()) {
-      if (this.#output.isFull) await this.#output.drain();
-      if (++count % RECORDS_AT_ONCE > 0) continue;
-      await new Promise<void>((resolve) => this.#clock.atEndOfTurn(resolve));
-    }
-    if (this.#output.isFull) await this.#output.drain();
-  }
-
-  async #commit(): Promise<void> {
-    this.#tasks.flush();
-    await this.#output.flush();
-    const { offsets } = this.#tasks;
-    if (offsets.length === 0) return;
+  /** Works until the signal is aborted. Then it commits, and leaves the group. */
+  async run(): Promise<void> {
+    const { signal, consumer } = this.parts;
     try {
-      await this.#consumer.commit(offsets);
-    } catch (error) {
-      const isLost =
-        isBrokerError(error, 'UNKNOWN_MEMBER_ID') || isBrokerError(error, 'STALE_MEMBER_EPOCH');
-      // The next poll takes the tasks away, and another member does their work again.
-      if (isLost) return;
-      throw error;
+      while (!signal.aborted) await this.#work().catch((error: unknown) => this.#recover(error));
+    } finally {
+      this.tasks.discardAll();
+      await this.#output.close();
+      await consumer.close();
     }
-    this.#purge.note(offsets);
-    this.#tasks.forgetOffsets();
   }
-}
 
-function producerOptions({ nodes }: Topology): ProducerOptions {
-  const chooses = Array.from(nodes.values()).some(
-    (node) => node.type === 'sink' && node.choosePartition !== undefined,
-  );
-  return chooses ? { partitioner: choosingPartitioner() } : {};
+  async #work(): Promise<void> {
+    const { signal } = this.parts;
+    await this.#output.open({ signal });
+    while (!signal.aborted) await this.#step();
+    await this.processing.commit(this.#output);
+    this.tasks.checkpoint();
+  }
+
+  async #step(): Promise<void> {
+    const { tasks, processing } = this;
+    const shutdownReason = this.group?.shutdownReason;
+    if (shutdownReason !== undefined) throw new Error(shutdownReason);
+    if (this.#mustReconcile) tasks.reconcile(this.group);
+    this.#mustReconcile = false;
+    const hasRestored = await tasks.restore();
+    this.parts.directory?.limitBuffers();
+    this.#host.onStep(this.#isRunning() ? 'running' : 'rebalancing');
+    if (this.#isBusy || hasRestored) await processing.endOfTurn();
+    await this.#poll(this.#isBusy || hasRestored ? 0 : await this.#idle());
+    tasks.global.task.punctuateByWallClock();
+    this.#isBusy = await processing.process(this.#output, this.#host.isPaused);
+    await processing.commitIfDue(this.#output);
+  }
+
+  /** Returns how long the next poll may wait. It is not the only source of work. */
+  async #idle(): Promise<number> {
+    const { tasks, processing } = this;
+    if (processing.isAwaiting) {
+      await processing.waitForCall();
+      return 0;
+    }
+    if (tasks.isRestoring) return POLL_MS_MIN;
+    return Math.min(POLL_MS, Math.max(POLL_MS_MIN, processing.untilCommitMs));
+  }
+
+  async #poll(timeoutMs: number): Promise<void> {
+    const {
+      consumer,
+      subtopologies,
+      world: { clock },
+    } = this.parts;
+    if (!this.#isSubscribed) {
+      // Other instances keep the tasks until this one can run them.
+      if (!this.tasks.global.isRestored || subtopologies.length === 0)
+        return clock.sleep(timeoutMs);
+      consumer.subscribe(subtopologies.flatMap(({ told }) => topicsOf(told)));
+      this.#isSubscribed = true;
+    }
+    this.tasks.limitInput();
+    const startMs = clock.monotonicMs();
+    const blocks = await consumer.poll({ timeoutMs });
+    this.processing.timings.poll.add(clock.monotonicMs() - startMs);
+    if (this.#failure !== undefined) throw this.#failure;
+    this.tasks.take(blocks);
+  }
+
+  #isRunning(): boolean {
+    const { group, tasks } = this;
+    if (tasks.isRestoring) return false;
+    if (this.parts.subtopologies.length === 0) return true;
+    if (group?.isReady !== true) return false;
+    return (
+      group.activeTasks.flatMap(({ partitions }) => partitions).length === tasks.running.length
+    );
+  }
+
+  /** Commits, and closes the tasks of these partitions. */
+  async #release(partitions: readonly TopicPartition[]): Promise<void> {
+    this.#mustReconcile = true;
+    const leaving = this.tasks.activeFor(partitions);
+    if (leaving.length === 0 || this.#failure !== undefined) return;
+    try {
+      await this.processing.commit(this.#output);
+      this.tasks.release(leaving);
+    } catch (error) {
+      this.#failure = error;
+    }
+  }
+
+  async #recover(error: unknown): Promise<void> {
+    const { world, signal } = this.parts;
+    if (signal.aborted && error === signal.reason) return;
+    const cause = recoverableCause(error);
+    if (cause === undefined) throw error;
+    world.report.warn('discarding the work since the last commit', { reason: cause.message });
+    this.recoveryCount++;
+    if (cause instanceof DamagedStoreError) {
+      this.tasks.discardAll();
+      world.disk.removeDirectory(cause.directory);
+    } else this.tasks.discardActive();
+    this.#failure = undefined;
+    this.#mustReconcile = true;
+    this.#host.onStep('rebalancing');
+    await this.#output.close();
+    this.#output = this.#newOutput();
+    await world.clock.sleep(RECOVERY_PAUSE_MS);
+  }
+
+  #newOutput(): RecordOutput {
+    const { client, settings, topology } = this.#host;
+    return new RecordOutput(client, producerOptions(settings, topology, this.processId));
+  }
 }

@@ -3,27 +3,27 @@
  * and these topics keep records for ever otherwise.
  */
 import {
-  type Client,
-  ClientError,
+  type Admin,
+  ClosedError,
   type OffsetToCommit,
   type RecordsToDelete,
 } from '@odradek/client/any-world';
 import type { World } from '@odradek/world';
-import { nameOf } from './read-to-ends.ts';
+import { nameOf } from './log-bounds.ts';
 
 /** As often as Java does it. */
 const EVERY_MS = 30_000;
 
 export class Purge {
-  readonly #client: Client;
+  readonly #admin: Admin;
   readonly #world: World;
   readonly #topics: ReadonlySet<string>;
   readonly #processed = new Map<string, RecordsToDelete>();
   #lastMs: number;
 
-  constructor(world: World, client: Client, topics: Iterable<string>) {
+  constructor(world: World, admin: Admin, topics: Iterable<string>) {
     this.#world = world;
-    this.#client = client;
+    this.#admin = admin;
     this.#topics = new Set(topics);
     this.#lastMs = world.clock.monotonicMs();
   }
@@ -38,18 +38,16 @@ export class Purge {
   }
 
   /** Nothing depends on it: if it fails, a later one deletes as much. */
-  async runIfDue(): Promise<void> {
+  startIfDue(): void {
     const nowMs = this.#world.clock.monotonicMs();
     if (nowMs - this.#lastMs < EVERY_MS) return;
     this.#lastMs = nowMs;
     const processed = Array.from(this.#processed.values());
     this.#processed.clear();
     if (processed.length === 0) return;
-    try {
-      await this.#client.admin().deleteRecords(processed);
-    } catch (error) {
-      if (!(error instanceof ClientError)) throw error;
-      this.#world.report.warn('cannot delete processed records', { error: error.message });
-    }
+    this.#admin.deleteRecords(processed).catch((error: unknown) => {
+      if (error instanceof ClosedError) return;
+      this.#world.report.warn('cannot delete processed records', { error: String(error) });
+    });
   }
 }

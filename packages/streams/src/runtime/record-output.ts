@@ -1,51 +1,110 @@
-/** Hands what tasks write to the producer. Tasks cannot wait; whoever runs them does, while it is full. */
-import type { Content, Producer, ProducerOptions, ProducerRecord } from '@odradek/client/any-world';
+/**
+ * Passes the records of all tasks to the producer, and commits them with the input offsets. Tasks
+ * cannot wait, so their runner calls `drain` whenever `isFull` is set.
+ */
+import {
+  type Client,
+  type Consumer,
+  type Content,
+  isBrokerError,
+  type OffsetToCommit,
+  type Producer,
+  type ProducerOptions,
+  type ProducerRecord,
+  type TopicPartition,
+  UsageError,
+  type WaitOptions,
+} from '@odradek/client/any-world';
 import { partitionForKey } from '@odradek/wire/records';
+import { assert } from '@odradek/world/assert';
+import { InfrastructureError } from '../errors.ts';
 import type { Headers } from '../records/headers.ts';
 import type { PartitionChoice, TaskOutput } from '../task/output.ts';
+import { nameOf } from './log-bounds.ts';
 
-/** A record whose partition is chosen when it is known how many its topic has. */
-interface ChoosingRecord extends ProducerRecord {
-  readonly choosePartition: PartitionChoice;
+interface OutputRecord extends ProducerRecord {
+  readonly choosePartition: PartitionChoice | undefined;
+  readonly onRefused: ((error: Error) => void) | undefined;
 }
 
+/** Limits for the records whose results are awaited one by one. */
+const WATCHED_COUNT_MAX = 10_000;
+const WATCHED_BYTES_MAX = 8 * 1024 * 1024;
+const CLOSE_TIMEOUT_MS = 5000;
+
+/** After an error it cannot be used again. */
 export class RecordOutput implements TaskOutput {
   readonly #producer: Producer;
-  /** Set while the producer has no room. */
+  readonly #isTransactional: boolean;
+  /** The offset after the last written record of each partition. */
+  readonly #writtenUpTo = new Map<string, number>();
+  /** Set while the producer has no room. Further records are held until then. */
   #accepting: Promise<void> | undefined;
-  #held: ProducerRecord[] = [];
+  readonly #held: OutputRecord[] = [];
+  /** Each resolves to what has to be done about its record, if anything. */
+  readonly #watched: Promise<(() => void) | undefined>[] = [];
+  #watchedBytes = 0;
+  #failure: unknown;
+  /** Whether something was written since the last commit. */
+  isDirty = false;
 
-  constructor(producer: Producer) {
-    this.#producer = producer;
+  constructor(client: Client, options: ProducerOptions) {
+    this.#isTransactional = options.transactionalId !== undefined;
+    this.#producer = client.producer({
+      ...options,
+      onWritten: (batch) => {
+        if (batch.baseOffset >= 0)
+          this.#writtenUpTo.set(nameOf(batch), batch.baseOffset + batch.recordCount);
+      },
+    });
+  }
+
+  /** Fences the previous producer of this instance, and ends its transaction. */
+  async open(options: WaitOptions): Promise<void> {
+    if (this.#isTransactional) await this.#producer.initTransactions(options);
   }
 
   get isFull(): boolean {
-    return this.#accepting !== undefined;
+    return (
+      this.#accepting !== undefined ||
+      this.#watched.length >= WATCHED_COUNT_MAX ||
+      this.#watchedBytes >= WATCHED_BYTES_MAX
+    );
+  }
+
+  writtenUpTo(partition: TopicPartition): number {
+    return this.#writtenUpTo.get(nameOf(partition)) ?? 0;
   }
 
   write(
     topic: string,
-    partition: number | PartitionChoice | undefined,
+    choice: number | PartitionChoice | undefined,
     key: Content | null,
     value: Content | null,
     timestamp: number | undefined,
     headers: Headers,
+    onRefused?: (error: Error) => void,
   ): void {
-    const record = { topic, key, value, timestamp, headers };
-    const placed: ProducerRecord | ChoosingRecord =
-      typeof partition === 'function'
-        ? { ...record, choosePartition: partition }
-        : { ...record, partition };
-    if (this.isFull) this.#held.push(placed);
-    else this.#accepting = this.#producer.enqueue(placed);
+    const partition = typeof choice === 'function' ? undefined : choice;
+    const choosePartition = typeof choice === 'function' ? choice : undefined;
+    const record = { topic, partition, key, value, timestamp, headers, choosePartition, onRefused };
+    if (this.#accepting === undefined) this.#send(record);
+    else this.#held.push(record);
   }
 
-  /** Resolves when the producer has taken all records. Nothing may be written meanwhile. */
+  /** Resolves when the producer has accepted all records. No task may run meanwhile. */
   async drain(): Promise<void> {
-    await this.#accepting;
-    for (const record of this.#held) await this.#producer.enqueue(record);
-    this.#held = [];
-    this.#accepting = undefined;
+    while (this.#accepting !== undefined || this.#watched.length > 0) {
+      await this.#accepted();
+      for (const record of this.#held.splice(0)) {
+        this.#send(record);
+        if (this.#accepting !== undefined) await this.#accepted();
+      }
+      this.#watchedBytes = 0;
+      // A handler may write a dead letter, which needs another round.
+      for (const handle of await Promise.all(this.#watched.splice(0))) handle?.();
+    }
+    if (this.#failure !== undefined) throw this.#failure;
   }
 
   /** Resolves when all records are written. */
@@ -53,18 +112,74 @@ export class RecordOutput implements TaskOutput {
     await this.drain();
     await this.#producer.flush();
   }
+
+  /** The coordinator refuses the offsets of a member that has lost its tasks, which fences zombies. */
+  async commit(offsets: readonly OffsetToCommit[], consumer: Consumer): Promise<void> {
+    assert(offsets.length > 0, 'a commit has offsets');
+    await this.flush();
+    if (this.#isTransactional) {
+      this.#begin();
+      await this.#producer.sendOffsets(offsets, consumer.membership);
+      await this.#producer.commitTransaction();
+    } else await consumer.commit(offsets);
+    this.isDirty = false;
+  }
+
+  /** Aborts an open transaction. If that fails, the next producer or the broker's timeout does it. */
+  async close(): Promise<void> {
+    await this.#producer.close({ timeoutMs: CLOSE_TIMEOUT_MS }).catch(() => undefined);
+  }
+
+  #begin(): void {
+    if (this.#isTransactional && !this.isDirty) this.#producer.beginTransaction();
+    this.isDirty = true;
+  }
+
+  #send(record: OutputRecord): void {
+    try {
+      this.#begin();
+      if (record.onRefused !== undefined) this.#watch(record, record.onRefused);
+      else this.#accepting = this.#producer.enqueue(record)?.catch(this.#fail.bind(this, record));
+    } catch (error) {
+      // Remembered as well, because a processor could catch it.
+      this.#fail(record, error);
+      throw this.#failure;
+    }
+  }
+
+  #watch(record: OutputRecord, onRefused: (error: Error) => void): void {
+    this.#watchedBytes += (record.key?.length ?? 0) + (record.value?.length ?? 0);
+    const outcome = this.#producer.send(record).then(
+      () => undefined,
+      (error: unknown) => () =>
+        this.#maySkip(error) ? onRefused(error) : this.#fail(record, error),
+    );
+    this.#watched.push(outcome);
+  }
+
+  /** A transaction cannot be committed after the broker has refused one of its records. */
+  #maySkip(error: unknown): error is Error {
+    if (error instanceof UsageError) return true;
+    return !this.#isTransactional && isBrokerError(error, 'MESSAGE_TOO_LARGE');
+  }
+
+  async #accepted(): Promise<void> {
+    await this.#accepting;
+    this.#accepting = undefined;
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  #fail({ topic }: OutputRecord, error: unknown): void {
+    this.#failure ??= new InfrastructureError(`cannot write to ${topic}`, error);
+  }
 }
 
 /** For topologies with sinks that choose partitions. */
 export function choosingPartitioner(): NonNullable<ProducerOptions['partitioner']> {
   let turn = 0;
-  return (_topic, key, count, record) => {
-    const chosen = isChoosing(record) ? record.choosePartition(count) : undefined;
+  return (_topic, key, count, record: Partial<OutputRecord>) => {
+    const chosen = record.choosePartition?.(count);
     if (chosen !== undefined) return chosen;
     return key === null ? turn++ % count : partitionForKey(key, count);
   };
-}
-
-function isChoosing(record: ProducerRecord): record is ChoosingRecord {
-  return 'choosePartition' in record;
 }

@@ -5,7 +5,7 @@
  * It is the same as Java tells, down to the order: the coordinator lets nobody in with another one.
  */
 import type { StreamsSubtopology, StreamsTopic } from '@odradek/client/any-world';
-import type { Store, StoreDefinition } from '../stores/definition.ts';
+import { changelogName, type Store, type StoreDefinition } from '../stores/definition.ts';
 import { groupsOf } from '../topology/groups.ts';
 import { copiedHashOrderOfSets, hashOrder } from '../topology/java-collections.ts';
 import type { TopologyNode } from '../topology/nodes.ts';
@@ -17,10 +17,21 @@ const BY_COORDINATOR = 0;
 export interface Subtopology {
   readonly nodes: readonly TopologyNode[];
   readonly stores: readonly StoreDefinition<Store>[];
+  /** The topic of each store that has a changelog. */
+  readonly changelogs: ReadonlyMap<string, string>;
   readonly told: StreamsSubtopology;
 }
 
-export function subtopologiesOf(topology: Topology, applicationId: string): readonly Subtopology[] {
+interface TopicOptions {
+  readonly replicationFactor?: number;
+  readonly topicConfigs?: Readonly<Record<string, string>>;
+}
+
+export function subtopologiesOf(
+  topology: Topology,
+  applicationId: string,
+  options: TopicOptions = {},
+): readonly Subtopology[] {
   const { internalTopics } = topology;
   const isInternal = (topic: string): boolean => internalTopics.has(topic);
   const wholeName = (topic: string): string =>
@@ -31,18 +42,28 @@ export function subtopologiesOf(topology: Topology, applicationId: string): read
     const read = nodes.flatMap((node) => (node.type === 'source' ? node.topics : [])).toSorted();
     const written = nodes.flatMap((node) => (node.type === 'sink' ? (node.topic ?? []) : []));
     const stores = storesOf(topology, nodes);
+    const logged = stores.flatMap((store) => {
+      const own = store.isLogged ? changelogName(applicationId, store.name) : undefined;
+      const topic = topology.sourceChangelogs.get(store.name) ?? own;
+      return topic === undefined ? [] : { store, topic };
+    });
     const names = new Set(read.map(wholeName));
     const told: StreamsSubtopology = {
       id: `${id}`,
       sourceTopics: read.filter((topic) => !isInternal(topic)),
       repartitionSourceTopics: read
         .filter(isInternal)
-        .map((topic) => repartitionTopic(wholeName(topic), internalTopics.get(topic)?.partitions)),
+        .map((topic) =>
+          repartitionTopic(wholeName(topic), internalTopics.get(topic)?.partitions, options),
+        ),
       repartitionSinkTopics: [...new Set(written)].filter(isInternal).map(wholeName).toSorted(),
-      changelogTopics: stores.map((store) => changelogTopic(applicationId, store)),
+      changelogTopics: logged
+        .map(({ store, topic }) => changelogTopic(topic, store, options))
+        .sort((a, b) => (a.name < b.name ? -1 : 1)),
       copartitioned: groups.filter((topics) => topics.every((topic) => names.has(topic))),
     };
-    return { nodes, stores, told };
+    const changelogs = new Map(logged.map(({ store, topic }) => [store.name, topic]));
+    return { nodes, stores, changelogs, told };
   });
   return subtopologies.toSorted((a, b) => (a.told.id < b.told.id ? -1 : 1));
 }
@@ -66,11 +87,6 @@ export function topicsOf({ sourceTopics, repartitionSourceTopics }: StreamsSubto
   return [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)];
 }
 
-export function changelogName(applicationId: string, store: string): string {
-  return `${applicationId}-${store}-changelog`;
-}
-
-/** Those that are logged. */
 function storesOf(
   { stores }: Topology,
   nodes: readonly TopologyNode[],
@@ -78,36 +94,39 @@ function storesOf(
   const used = nodes.flatMap((node) => (node.type === 'processor' ? [...node.stores] : []));
   return Array.from(new Set(used))
     .toSorted()
-    .flatMap((name) => {
-      const store = stores.get(name);
-      return store?.isLogged === true ? store : [];
-    });
+    .flatMap((name) => stores.get(name) ?? []);
 }
 
-function repartitionTopic(name: string, partitions: number | undefined): StreamsTopic {
+function repartitionTopic(
+  name: string,
+  partitions: number | undefined,
+  { replicationFactor, topicConfigs }: TopicOptions,
+): StreamsTopic {
   const configs = {
     'cleanup.policy': 'delete',
     'message.timestamp.type': 'CreateTime',
     // Records are deleted as soon as they are processed, not by their age.
     'retention.ms': '-1',
     'segment.bytes': '52428800',
+    ...topicConfigs,
   };
-  return { name, partitions: partitions ?? BY_COORDINATOR, configs };
+  return { name, partitions: partitions ?? BY_COORDINATOR, replicationFactor, configs };
 }
 
 function changelogTopic(
-  applicationId: string,
-  { name: store, changelog }: StoreDefinition<Store>,
+  name: string,
+  { changelog }: StoreDefinition<Store>,
+  { replicationFactor, topicConfigs }: TopicOptions,
 ): StreamsTopic {
   const { retentionMs, isCompacted, historyMs } = changelog;
   const deletes = isCompacted ? 'compact,delete' : 'delete';
   const configs = {
     'message.timestamp.type': 'CreateTime',
-    ...(retentionMs === undefined
-      ? { 'cleanup.policy': 'compact' }
-      : // Clocks may differ, so records stay for a day more.
-        { 'cleanup.policy': deletes, 'retention.ms': `${retentionMs + DAY_MS}` }),
+    'cleanup.policy': retentionMs === undefined ? 'compact' : deletes,
+    ...topicConfigs,
+    // Clocks may differ, so records stay for a day more.
+    ...(retentionMs === undefined ? {} : { 'retention.ms': `${retentionMs + DAY_MS}` }),
     ...(historyMs === undefined ? {} : { 'min.compaction.lag.ms': `${historyMs + DAY_MS}` }),
   };
-  return { name: changelogName(applicationId, store), partitions: BY_COORDINATOR, configs };
+  return { name, partitions: BY_COORDINATOR, replicationFactor, configs };
 }

@@ -19,6 +19,10 @@ export interface Changelog {
   log(key: Content, value: Content | null, timestamp: number | undefined, headers: Headers): void;
 }
 
+export function changelogName(applicationId: string, store: string): string {
+  return `${applicationId}-${store}-changelog`;
+}
+
 /** The record that is being processed. */
 export interface CurrentRecord {
   readonly topic: string;

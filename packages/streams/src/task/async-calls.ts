@@ -66,6 +66,10 @@ export class AsyncCalls {
     );
   }
 
+  firstOffsetOf(topic: string): number | undefined {
+    return this.#pending.find(({ record }) => record.topic === topic)?.record.offset;
+  }
+
   add(key: unknown, record: FailedRecord, streamTimeMs: number, work: AsyncWork): void {
     const call: AsyncCall = {
       key: identityOf(key),

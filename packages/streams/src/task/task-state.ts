@@ -2,13 +2,14 @@
 
 import { type Headers, NO_HEADERS } from '../records/headers.ts';
 import { MemoryByteStores } from '../stores/byte-store.ts';
-import type {
-  Changelog,
-  CurrentRecord,
-  Store,
-  StoreContext,
-  StoreDefinition,
-  StoreHost,
+import {
+  type Changelog,
+  type CurrentRecord,
+  changelogName,
+  type Store,
+  type StoreContext,
+  type StoreDefinition,
+  type StoreHost,
 } from '../stores/definition.ts';
 import { type CachedUpdate, RecordCache } from '../stores/record-cache.ts';
 import type { AsyncLimits, Cancellable, Punctuation } from '../topology/operator.ts';
@@ -131,7 +132,7 @@ export class TaskState implements StoreHost {
     const { applicationId, output, partition } = this.environment;
     const source = this.#sourceChangelogs.get(name);
     if (source !== undefined) return { topic: source, log: () => undefined };
-    const topic = `${applicationId}-${name}-changelog`;
+    const topic = changelogName(applicationId, name);
     if (!isLogged || this.#globalStores.has(name)) return { topic, log: () => undefined };
     return {
       topic,
@@ -167,8 +168,11 @@ export class TaskState implements StoreHost {
     }
   }
 
-  flush(): void {
+  flushCaches(): void {
     for (const cache of this.caches) cache.flush();
+  }
+
+  flush(): void {
     for (const store of this.#opened) store.flush?.();
   }
 }

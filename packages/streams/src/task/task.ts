@@ -188,6 +188,14 @@ export class Task {
     if (key !== null) this.#state.store(definition).restore(key, value, timestamp);
   }
 
+  restoreAll(definition: StoreDefinition<Store>, records: InputRecords): void {
+    const store = this.#state.store(definition);
+    for (let record = records.next(); record !== undefined; record = records.next()) {
+      const { key, value, timestamp } = record;
+      if (key !== null) store.restore(key, value, timestamp);
+    }
+  }
+
   close(): void {
     for (const calls of this.#state.asyncCalls) calls.close();
     for (const operator of this.#operators) operator.close?.();

@@ -1,0 +1,52 @@
+/** How an instance sets up its producer and its two consumers. */
+import type { ConsumerOptions, ProducerOptions } from '@odradek/client/any-world';
+import type { Topology } from '../topology/topology.ts';
+import type { StreamsSettings } from './options.ts';
+import { choosingPartitioner } from './record-output.ts';
+import type { Subtopology } from './subtopologies.ts';
+
+/** A fetch of idle partitions delays those that get room for records in the meantime. */
+const FETCH_WAIT_MS = 100;
+
+export function producerOptions(
+  settings: StreamsSettings,
+  topology: Topology,
+  processId: string,
+): ProducerOptions {
+  const { applicationId, isExactlyOnce, transactionTimeoutMs } = settings;
+  const transactionalId = `${applicationId}-${processId}`;
+  const chooses = topology.nodes
+    .values()
+    .some((node) => node.type === 'sink' && node.choosePartition !== undefined);
+  return {
+    ...settings.producer,
+    ...(chooses ? { partitioner: choosingPartitioner() } : {}),
+    ...(isExactlyOnce ? { transactionalId, transactionTimeoutMs } : {}),
+  };
+}
+
+export function inputOptions(
+  settings: StreamsSettings,
+  subtopologies: readonly Subtopology[],
+): ConsumerOptions {
+  return {
+    isolation: settings.isExactlyOnce ? 'read_committed' : 'read_uncommitted',
+    fetchWaitMsMax: FETCH_WAIT_MS,
+    ...settings.consumer,
+    groupId: settings.applicationId,
+    groupProtocol: 'streams',
+    streamsTopology: subtopologies.map(({ told }) => told),
+    autoOffsetReset: 'earliest',
+    autoCommit: false,
+  };
+}
+
+export function changelogOptions(settings: StreamsSettings): ConsumerOptions {
+  return {
+    fetchWaitMsMax: FETCH_WAIT_MS,
+    ...settings.consumer,
+    // An earlier run may have used transactions, even if this one does not.
+    isolation: 'read_committed',
+    autoOffsetReset: 'earliest',
+  };
+}

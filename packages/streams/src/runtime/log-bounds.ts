@@ -1,0 +1,47 @@
+/** Looks up where partitions begin and end, to decide what a store has to read. */
+import {
+  type Admin,
+  SpecialTime,
+  type TopicPartition,
+  type WaitOptions,
+} from '@odradek/client/any-world';
+
+export interface LogBounds extends TopicPartition {
+  readonly topicId: string;
+  readonly startOffset: number;
+  /** The high watermark: committed records may lie behind a transaction that is still open. */
+  readonly endOffset: number;
+}
+
+export async function findBounds(
+  admin: Admin,
+  topics: readonly string[],
+  isWanted: (partition: TopicPartition) => boolean,
+  options: WaitOptions,
+): Promise<readonly LogBounds[]> {
+  if (topics.length === 0) return [];
+  const described = await admin.describeTopics([...new Set(topics)], options);
+  const partitions = described
+    .flatMap(({ name, id, partitions }) =>
+      partitions.map(({ partition }) => ({ topic: name, topicId: id, partition })),
+    )
+    .filter(isWanted);
+  const offsetsAt = async (timestamp: number): Promise<ReadonlyMap<string, number>> => {
+    const questions = partitions.map(({ topic, partition }) => ({ topic, partition, timestamp }));
+    const found = await admin.listOffsets(questions, options);
+    return new Map(found.map((each) => [nameOf(each), each.offset]));
+  };
+  const [starts, ends] = await Promise.all([
+    offsetsAt(SpecialTime.earliest),
+    offsetsAt(SpecialTime.latest),
+  ]);
+  return partitions.map((each) => ({
+    ...each,
+    startOffset: starts.get(nameOf(each)) ?? 0,
+    endOffset: ends.get(nameOf(each)) ?? 0,
+  }));
+}
+
+export function nameOf({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`;
+}

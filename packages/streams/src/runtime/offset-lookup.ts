@@ -1,0 +1,90 @@
+/**
+ * Finds where new tasks start and how far they have to restore. It works in the background, because
+ * it may have to wait for the transaction of the previous owner.
+ */
+import {
+  type CommittedOffset,
+  isRetriableError,
+  SpecialTime,
+  type TopicPartition,
+} from '@odradek/client/any-world';
+import type { AssignedTask, FoundOffsets } from './assigned-task.ts';
+import { findBounds, nameOf } from './log-bounds.ts';
+import type { InstanceParts } from './parts.ts';
+
+const RETRY_MS = 500;
+
+export class OffsetLookup {
+  readonly #parts: InstanceParts;
+  /** The tasks of the current lookup, with their inputs at its start. */
+  #asked: ReadonlyMap<AssignedTask, readonly TopicPartition[]> | undefined;
+  #result: PromiseSettledResult<FoundOffsets> | undefined;
+  #notBeforeMs = 0;
+
+  constructor(parts: InstanceParts) {
+    this.#parts = parts;
+  }
+
+  /** Gives the tasks what has been found, and starts a lookup for those that still need one. */
+  update(tasks: readonly AssignedTask[]): void {
+    if (this.#result !== undefined) this.#finish(this.#result, tasks);
+    if (this.#asked !== undefined || this.#parts.world.clock.monotonicMs() < this.#notBeforeMs)
+      return;
+    const waiting = tasks.filter(({ needsOffsets }) => needsOffsets);
+    if (waiting.length === 0) return;
+    this.#asked = new Map(waiting.map((task) => [task, task.inputs]));
+    void Promise.allSettled([this.#find(waiting)]).then(([result]) => {
+      this.#result = result;
+    });
+  }
+
+  #finish(result: PromiseSettledResult<FoundOffsets>, tasks: readonly AssignedTask[]): void {
+    // Offsets from before a task became active miss the last work of its previous owner.
+    const unchanged = tasks.filter((task) => this.#asked?.get(task) === task.inputs);
+    this.#asked = undefined;
+    this.#result = undefined;
+    if (result.status === 'fulfilled') {
+      for (const task of unchanged) task.restoreTo(result.value);
+      return;
+    }
+    const error: unknown = result.reason;
+    const { world, signal } = this.#parts;
+    if (signal.aborted) return;
+    if (!isRetriableError(error)) throw error;
+    world.report.warn('cannot find the offsets of new tasks yet', { error: error.message });
+    this.#notBeforeMs = world.clock.monotonicMs() + RETRY_MS;
+  }
+
+  /** The order matters: once the committed offsets are stable, the changelogs have all state up to them. */
+  async #find(tasks: readonly AssignedTask[]): Promise<FoundOffsets> {
+    const { admin, signal } = this.#parts;
+    const committed = await this.#startOffsets(tasks);
+    const changelogs = tasks.flatMap((task) => task.changelogPartitions);
+    const names = new Set(changelogs.map(nameOf));
+    const topics = changelogs.map(({ topic }) => topic);
+    const bounds = await findBounds(admin, topics, (each) => names.has(nameOf(each)), { signal });
+    return { committed, bounds: byName(bounds) };
+  }
+
+  /** The committed offsets. Inputs that have none start at one end of their partition. */
+  async #startOffsets(tasks: readonly AssignedTask[]): Promise<FoundOffsets['committed']> {
+    const { consumer, signal } = this.#parts;
+    const inputs = tasks.flatMap((task) => task.inputs);
+    const sources = tasks.flatMap((task) => (task.role === 'standby' ? task.sourcePartitions : []));
+    const asked = [...inputs, ...sources];
+    const offsets = byName<CommittedOffset>(
+      asked.length === 0 ? [] : await consumer.committed(asked, { signal }),
+    );
+    const questions = inputs
+      .filter((input) => !offsets.has(nameOf(input)))
+      .map((input) => ({ ...input, timestamp: SpecialTime.earliest }));
+    for (const found of await consumer.offsetsForTimes(questions, { signal })) {
+      offsets.set(nameOf(found), { ...found, metadata: '' });
+    }
+    return offsets;
+  }
+}
+
+function byName<Item extends TopicPartition>(items: readonly Item[]): Map<string, Item> {
+  return new Map(items.map((item) => [nameOf(item), item]));
+}

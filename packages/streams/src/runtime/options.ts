@@ -1,0 +1,206 @@
+/** The options of an application. The defaults are Java's, unless a comment says otherwise. */
+import {
+  type ClientOptions,
+  type ConsumerOptions,
+  type ProducerOptions,
+  type TopicPartition,
+  UsageError,
+} from '@odradek/client/any-world';
+import type { ErrorOptions } from '../task/failures.ts';
+import type { Topology } from '../topology/topology.ts';
+
+/** `rebalancing`: the instance waits for tasks, or restores some. Its other tasks keep working. */
+export type StreamsState =
+  | 'created'
+  | 'rebalancing'
+  | 'running'
+  | 'pending-shutdown'
+  | 'not-running'
+  | 'error';
+
+/** The topic and partition are those of the changelog. */
+export interface RestoreProgress extends TopicPartition {
+  readonly store: string;
+  readonly role: 'active' | 'standby' | 'global';
+  /** Standby stores have no `end`. */
+  readonly phase: 'start' | 'batch' | 'end';
+  /** The next offset to read. */
+  readonly offset: number;
+  readonly endOffset: number;
+  /** The number of records since `start`. */
+  readonly restoredCount: number;
+}
+
+export interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+}
+
+interface DefaultedOptions {
+  readonly processingGuarantee: 'at_least_once' | 'exactly_once_v2';
+  /** 30 seconds by default, or 100 ms with `exactly_once_v2`. */
+  readonly commitIntervalMs: number;
+  /** The broker aborts a transaction that is open for longer; 10 seconds by default. */
+  readonly transactionTimeoutMs: number;
+  /** The size of the record cache. By default there is none, so tables emit every update. */
+  readonly cacheBytesMax: number;
+  /** How long a task waits for records of an empty input before it processes others; -1 for never. */
+  readonly taskIdleMsMax: number;
+  /** The stores that stay in memory although there is a `stateDir`. */
+  readonly inMemoryStores: readonly string[];
+  /** The memory that buffers all stores on disk; 64 MiB by default. */
+  readonly stateBufferBytesMax: number;
+  /** How often stores on disk are saved; 30 seconds by default. Their changelogs have the rest. */
+  readonly checkpointIntervalMs: number;
+  /** How long the files of a task are kept after it has moved away; 10 minutes by default. */
+  readonly stateCleanupDelayMs: number;
+  /** Of changelog and repartition topics; -1 is the cluster's default. */
+  readonly replicationFactor: number;
+  /** Settings of changelog and repartition topics, like Java's `topic.*`. */
+  readonly topicConfigs: Readonly<Record<string, string>>;
+  readonly producer: Pick<
+    ProducerOptions,
+    | 'compression'
+    | 'compressionLevel'
+    | 'lingerMs'
+    | 'batchBytesMax'
+    | 'requestBytesMax'
+    | 'bufferBytesMax'
+    | 'deliveryTimeoutMs'
+    | 'blockMsMax'
+  >;
+  readonly consumer: Pick<
+    ConsumerOptions,
+    'isolation' | 'pollIntervalMsMax' | 'partitionBytesMax' | 'bufferBytesMax' | 'rack'
+  >;
+}
+
+interface OptionalOptions extends ErrorOptions {
+  /** The directory for stores. Without it they are in memory, and restored in full at each start. */
+  readonly stateDir?: string | undefined;
+  /** The `host:port` at which this instance answers queries. The other instances learn it. */
+  readonly applicationServer?: string | undefined;
+  readonly onStateChange?: ((state: StreamsState, before: StreamsState) => void) | undefined;
+  readonly onRestore?: ((progress: RestoreProgress) => void) | undefined;
+}
+
+export interface StreamsOptions extends ClientOptions, Partial<DefaultedOptions>, OptionalOptions {
+  /** The name of the group, and the prefix of the application's own topics. */
+  readonly applicationId: string;
+}
+
+export interface StreamsSettings extends DefaultedOptions, OptionalOptions {
+  readonly applicationId: string;
+  readonly isExactlyOnce: boolean;
+  readonly endpoint: Endpoint | undefined;
+  readonly client: ClientOptions;
+}
+
+const defaults: DefaultedOptions & Required<OptionalOptions> = {
+  processingGuarantee: 'at_least_once',
+  commitIntervalMs: 30_000,
+  transactionTimeoutMs: 10_000,
+  // Java has 10 MiB, with which results appear only every 30 seconds.
+  cacheBytesMax: 0,
+  taskIdleMsMax: 0,
+  inMemoryStores: [],
+  stateBufferBytesMax: 64 * 1024 * 1024,
+  checkpointIntervalMs: 30_000,
+  stateCleanupDelayMs: 600_000,
+  replicationFactor: -1,
+  topicConfigs: {},
+  producer: {},
+  consumer: {},
+  stateDir: undefined,
+  applicationServer: undefined,
+  deadLetterTopic: undefined,
+  onStateChange: undefined,
+  onRestore: undefined,
+  onDeserializationError: undefined,
+  onProcessingError: undefined,
+  onProductionError: undefined,
+};
+
+const EXACTLY_ONCE_COMMIT_INTERVAL_MS = 100;
+
+const minimums = [
+  ['commitIntervalMs', 0],
+  ['transactionTimeoutMs', 1],
+  ['cacheBytesMax', 0],
+  ['taskIdleMsMax', -1],
+  ['stateBufferBytesMax', 0],
+  ['checkpointIntervalMs', 0],
+  ['stateCleanupDelayMs', 0],
+  ['replicationFactor', -1],
+] as const;
+
+export function streamsSettings(
+  { applicationId, ...options }: StreamsOptions,
+  topology: Topology,
+): StreamsSettings {
+  const { bootstrapServers, applicationServer, processingGuarantee } = options;
+  const isExactlyOnce = processingGuarantee === 'exactly_once_v2';
+  const given = Object.entries(options).filter(([, value]) => value !== undefined);
+  // The client warns about the names that it does not know either.
+  const { own = [], others = [] } = Object.groupBy(given, ([name]) =>
+    name in defaults ? 'own' : 'others',
+  );
+  const settings = {
+    ...defaults,
+    ...(isExactlyOnce ? { commitIntervalMs: EXACTLY_ONCE_COMMIT_INTERVAL_MS } : {}),
+    ...Object.fromEntries(own),
+    applicationId,
+    isExactlyOnce,
+    endpoint: applicationServer === undefined ? undefined : endpointOf(applicationServer),
+    client: { clientId: applicationId, bootstrapServers, ...Object.fromEntries(others) },
+  };
+  const [problem] = problemsOf(settings, topology);
+  if (problem !== undefined) throw new UsageError(problem);
+  return settings;
+}
+
+function* problemsOf(settings: StreamsSettings, topology: Topology): Generator<string, void> {
+  const { applicationId, processingGuarantee, isExactlyOnce, deadLetterTopic } = settings;
+  if (typeof applicationId !== 'string' || applicationId === '') yield 'applicationId is missing';
+  if (settings.stateDir === '') yield 'stateDir is empty; leave it out to keep stores in memory';
+  if (!isExactlyOnce && processingGuarantee !== 'at_least_once') {
+    yield `processingGuarantee is "${processingGuarantee}"; use at_least_once or exactly_once_v2`;
+  }
+  for (const [name, minimum] of minimums) {
+    const value = settings[name];
+    if (typeof value === 'number' && value >= minimum) continue;
+    yield `${name} is ${value}; it must be a number of at least ${minimum}`;
+  }
+  if (isExactlyOnce && settings.commitIntervalMs >= settings.transactionTimeoutMs) {
+    yield `commitIntervalMs must be below transactionTimeoutMs (${settings.transactionTimeoutMs})`;
+  }
+  if (isExactlyOnce && settings.consumer.isolation === 'read_uncommitted') {
+    yield 'exactly_once_v2 needs the isolation read_committed';
+  }
+  for (const name of [
+    'onDeserializationError',
+    'onProcessingError',
+    'onProductionError',
+  ] as const) {
+    const handler = settings[name] ?? 'fail';
+    if (typeof handler === 'function' || ['continue', 'fail'].includes(handler)) continue;
+    yield `${name} is "${handler}"; use "continue", "fail" or a function that returns one of them`;
+  }
+  const stores = [...topology.stores.keys(), ...topology.globalStores.keys()];
+  for (const name of settings.inMemoryStores) {
+    if (!stores.includes(name))
+      yield `inMemoryStores names ${name}; the stores are: ${stores.join(', ')}`;
+  }
+  for (const node of topology.nodes.values()) {
+    if (node.type !== 'source' || !node.topics.some((topic) => topic === deadLetterTopic)) continue;
+    yield `deadLetterTopic ${deadLetterTopic} is an input, so a bad record would circulate forever`;
+  }
+}
+
+function endpointOf(text: string): Endpoint {
+  const [, bracketed, plain, digits] = /^(?:\[(.+)\]|([^\s:/]+)):(\d+)$/.exec(text) ?? [];
+  const host = bracketed ?? plain;
+  const port = Number(digits);
+  if (host !== undefined && port >= 1 && port <= 0xffff) return { host, port };
+  throw new UsageError(`applicationServer is "${text}"; it must have the form host:port`);
+}

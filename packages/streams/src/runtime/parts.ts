@@ -1,0 +1,22 @@
+/** What all tasks of a running instance share. */
+import type { Admin, Consumer } from '@odradek/client/any-world';
+import type { World } from '@odradek/world';
+import type { StateDirectory } from '../disk/state-directory.ts';
+import type { TaskEnvironment } from '../task/environment.ts';
+import type { Topology } from '../topology/topology.ts';
+import type { StreamsSettings } from './options.ts';
+import type { Subtopology } from './subtopologies.ts';
+
+export interface InstanceParts {
+  readonly world: World;
+  readonly settings: StreamsSettings;
+  readonly topology: Topology;
+  readonly subtopologies: readonly Subtopology[];
+  readonly environment: Omit<TaskEnvironment, 'partition' | 'disk'>;
+  readonly admin: Admin;
+  /** The member of the group, which reads the input. */
+  readonly consumer: Consumer;
+  readonly directory: StateDirectory | undefined;
+  /** Aborted when the instance is to stop. */
+  readonly signal: AbortSignal;
+}

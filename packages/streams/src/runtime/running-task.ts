@@ -1,0 +1,165 @@
+/**
+ * Feeds a restored task from the consumer, and knows which offsets it may commit.
+ *
+ * Spec: KIP-695 (a task waits for an empty input that has records on the broker).
+ */
+import type {
+  CommittedOffset,
+  OffsetToCommit,
+  RecordBlock,
+  TopicPartition,
+} from '@odradek/client/any-world';
+import type { Incoming } from '../task/incoming.ts';
+import type { Task } from '../task/task.ts';
+import { nameOf } from './log-bounds.ts';
+import { decodeOffsetMetadata, encodeOffsetMetadata } from './offset-metadata.ts';
+import type { InstanceParts } from './parts.ts';
+import type { Subtopology } from './subtopologies.ts';
+
+interface RestoredTask {
+  readonly task: Task;
+  readonly subtopology: Subtopology;
+  readonly inputs: readonly TopicPartition[];
+}
+
+/** A partition is paused while this many of its blocks are not processed. */
+const BLOCKS_MAX = 2;
+/** After this time or this many records, connections and other tasks get their turn. */
+const TURN_MS = 10;
+const TURN_RECORDS = 8192;
+
+export class RunningTask {
+  readonly task: Task;
+  readonly inputs: readonly Incoming[];
+  readonly #parts: InstanceParts;
+  readonly #committed = new Map<Incoming, number>();
+  readonly #paused = new Set<Incoming>();
+  /** Since when an empty input has had no records on the broker either. */
+  readonly #idleSinceMs = new Map<Incoming, number>();
+  /** The records that were processed while another input was empty. */
+  enforcedCount = 0;
+
+  constructor(
+    parts: InstanceParts,
+    { task, subtopology, inputs }: RestoredTask,
+    committed: ReadonlyMap<string, CommittedOffset>,
+  ) {
+    this.#parts = parts;
+    this.task = task;
+    const { state } = task;
+    const metadataOf = (input: TopicPartition) =>
+      decodeOffsetMetadata(committed.get(nameOf(input))?.metadata ?? '');
+    for (const { partitionTimeMs, marks } of inputs.map(metadataOf)) {
+      state.streamTimeMs = Math.max(state.streamTimeMs, partitionTimeMs);
+      for (const [name, mark] of marks)
+        state.marks.set(name, Math.max(mark, state.marks.get(name) ?? mark));
+    }
+    task.addNodes(subtopology.nodes);
+    this.inputs = task.inputs.filter((input) => inputs.some(({ topic }) => topic === input.topic));
+    for (const input of this.inputs) {
+      const start = committed.get(nameOf(input));
+      input.partitionTimeMs = metadataOf(input).partitionTimeMs;
+      input.endOffset = start?.offset ?? 0;
+      parts.consumer.seek(input, input.endOffset);
+    }
+    parts.consumer.resume(this.inputs);
+  }
+
+  /** Whether it has moved on since the last commit. */
+  get hasAdvanced(): boolean {
+    return this.inputs.some((input) => input.position !== this.#committed.get(input));
+  }
+
+  get isStarved(): boolean {
+    return this.inputs.some(({ isEmpty }) => isEmpty);
+  }
+
+  /** The first record of each input that has not gone through the whole topology. */
+  get position(): readonly OffsetToCommit[] {
+    const { asyncCalls } = this.task.state;
+    return this.inputs.map(({ topic, partition, position }) => {
+      const held = asyncCalls.map((calls) => calls.firstOffsetOf(topic) ?? position);
+      return { topic, partition, offset: Math.min(position, ...held) };
+    });
+  }
+
+  /** Only valid while no asynchronous call is pending. */
+  get offsets(): readonly OffsetToCommit[] {
+    const { marks } = this.task.state;
+    return this.inputs.map(({ topic, partition, position, partitionTimeMs }) => {
+      const metadata = encodeOffsetMetadata({ partitionTimeMs, marks });
+      return { topic, partition, offset: position, metadata };
+    });
+  }
+
+  noteCommit(): void {
+    for (const input of this.inputs) this.#committed.set(input, input.position);
+  }
+
+  take(block: RecordBlock): void {
+    this.task.add(block.topic, block.cursor());
+    for (const input of this.inputs) {
+      if (input.topic !== block.topic) continue;
+      input.endOffset = block.nextOffset;
+      this.#idleSinceMs.delete(input);
+    }
+  }
+
+  /** Moves past transaction markers. Only allowed when all polled blocks have been taken. */
+  followConsumer(): void {
+    for (const input of this.inputs)
+      input.endOffset = this.#parts.consumer.position(input) ?? input.endOffset;
+  }
+
+  /** Pauses the inputs whose records pile up, and resumes the others. Returns the paused ones. */
+  limitInput(): readonly Incoming[] {
+    const { consumer } = this.#parts;
+    for (const input of this.inputs) {
+      if (input.blockCount >= BLOCKS_MAX) {
+        this.#paused.add(input);
+        consumer.pause([input]);
+      } else if (this.#paused.delete(input)) consumer.resume([input]);
+    }
+    return Array.from(this.#paused);
+  }
+
+  /** Processes records for one turn, and returns how many. */
+  process(output: { readonly isFull: boolean }): number {
+    const { task, inputs } = this;
+    const { clock } = this.#parts.world;
+    const untilMs = clock.monotonicMs() + TURN_MS;
+    let readyCount = inputs.length;
+    let isIdling = false;
+    let count = 0;
+    // Reading the clock costs as much as a cheap record, so the gaps between checks grow.
+    let checkAt = 1;
+    while (count < TURN_RECORDS && !output.isFull) {
+      if (task.readyCount !== readyCount) {
+        readyCount = task.readyCount;
+        isIdling = this.#mustWait();
+      }
+      if (!(isIdling ? task.processResult() : task.process())) break;
+      if (!isIdling && readyCount > 0 && readyCount < inputs.length) this.enforcedCount++;
+      task.punctuateByStreamTime();
+      if (++count < checkAt) continue;
+      if (clock.monotonicMs() >= untilMs) break;
+      checkAt += Math.min(count, 64);
+    }
+    return count;
+  }
+
+  /** Whether an empty input may still get records that are earlier than those at hand. */
+  #mustWait(): boolean {
+    const { consumer, settings, world } = this.#parts;
+    if (settings.taskIdleMsMax < 0 || this.task.readyCount === 0) return false;
+    const nowMs = world.clock.monotonicMs();
+    const awaited = this.inputs.filter((input) => {
+      if (!input.isEmpty) return false;
+      if (consumer.lag(input) !== 0) return true;
+      const sinceMs = this.#idleSinceMs.get(input) ?? nowMs;
+      this.#idleSinceMs.set(input, sinceMs);
+      return nowMs - sinceMs < settings.taskIdleMsMax;
+    });
+    return awaited.length > 0;
+  }
+}

@@ -1,0 +1,72 @@
+/** The files of a task's stores and their positions in the changelogs, which are saved together. */
+import type { DiskStore } from '../disk/disk-store.ts';
+import type { StateDirectory } from '../disk/state-directory.ts';
+import type { Store, StoreDefinition } from '../stores/definition.ts';
+import { Changelog } from './changelog.ts';
+import { type LogBounds, nameOf } from './log-bounds.ts';
+
+/** Increase it when a store changes its layout on disk. Older files are then restored again. */
+const FORMAT_VERSION = 1;
+
+export class TaskStorage {
+  /** By the name of the store. */
+  readonly disk = new Map<string, DiskStore>();
+  readonly changelogs: Changelog[] = [];
+  readonly #task: string;
+  readonly #directory: StateDirectory | undefined;
+  readonly #inMemory: readonly string[];
+  readonly #identities = new Map<string, string>();
+
+  constructor(task: string, directory: StateDirectory | undefined, inMemory: readonly string[]) {
+    this.#task = task;
+    this.#directory = directory;
+    this.#inMemory = inMemory;
+  }
+
+  /** Opens a store that is restored from these partitions, unless it is open already. */
+  open(
+    { name, isPersistent, changelog }: StoreDefinition<Store>,
+    logs: readonly LogBounds[],
+  ): void {
+    if (this.#identities.has(name)) return;
+    const topicIds = new Set(logs.map(({ topicId }) => topicId));
+    const identity = [
+      FORMAT_VERSION,
+      changelog.retentionMs,
+      changelog.historyMs,
+      ...topicIds,
+    ].join();
+    this.#identities.set(name, identity);
+    const directory = isPersistent && !this.#inMemory.includes(name) ? this.#directory : undefined;
+    const store = directory?.open(
+      this.#task,
+      name,
+      (saved) =>
+        saved.identity === identity &&
+        logs.every((log) => contains(log, saved.offsets[nameOf(log)])),
+    );
+    if (store !== undefined) this.disk.set(name, store);
+    for (const log of logs) {
+      const offset = store?.checkpoint?.offsets[nameOf(log)] ?? log.startOffset;
+      this.changelogs.push(new Changelog(name, log, offset));
+    }
+  }
+
+  /** Only allowed while the stores hold nothing that is not committed. */
+  checkpoint(): void {
+    for (const [name, identity] of this.#identities) {
+      const own = this.changelogs.filter(({ store }) => store === name);
+      const offsets = Object.fromEntries(own.map((each) => [nameOf(each), each.offset]));
+      this.disk.get(name)?.save({ identity, offsets });
+    }
+  }
+
+  /** Discards the changes since the last checkpoint. */
+  close(): void {
+    for (const store of this.disk.values()) this.#directory?.closeStore(store);
+  }
+}
+
+function contains({ startOffset, endOffset }: LogBounds, offset = startOffset): boolean {
+  return offset >= startOffset && offset <= endOffset;
+}
