@@ -11,7 +11,7 @@ export interface StreamsMetric {
 }
 
 /** For example `kafka.stream.task.process.total`. */
-export function dottedName({ group, name }: StreamsMetric): string {
+function dottedName({ group, name }: StreamsMetric): string {
   return `kafka-${group.replace(/-metrics$/, '')}-${name}`.replaceAll('-', '.');
 }
 

@@ -4,7 +4,6 @@
  * Calls of different keys run concurrently, and those of one key one after the other. Results are
  * taken in the order of the input, so that later operators see the same sequence on every run.
  */
-import { AsyncResource } from 'node:async_hooks';
 import type { AsyncLimits, AsyncWork } from '../topology/operator.ts';
 import type { FailedRecord } from './failures.ts';
 
@@ -13,14 +12,12 @@ const PENDING_FACTOR = 8;
 /** A commit waits for all calls, and those of one key take the sum of their times. */
 const CALLS_PER_KEY_MAX = 4;
 
-export interface AsyncCall {
+interface AsyncCall {
   readonly key: unknown;
   /** The input record, and the stream time when it reached the operator. */
   readonly record: FailedRecord;
   readonly streamTimeMs: number;
-  readonly work: AsyncWork;
-  /** Keeps the record's `AsyncLocalStorage` context, such as its span, for a call that starts later. */
-  readonly scope: AsyncResource;
+  readonly start: () => void;
   readonly controller: AbortController;
   deadlineMs: number;
   /** Forwards the result, or throws the error of the call. Undefined until it has ended. */
@@ -71,16 +68,23 @@ export class AsyncCalls {
   }
 
   add(key: unknown, record: FailedRecord, streamTimeMs: number, work: AsyncWork): void {
+    const started = Promise.withResolvers<void>();
     const call: AsyncCall = {
       key: identityOf(key),
       record,
       streamTimeMs,
-      work,
-      scope: new AsyncResource('StreamsAsyncCall'),
+      start: started.resolve,
       controller: new AbortController(),
       deadlineMs: Number.POSITIVE_INFINITY,
       finish: undefined,
     };
+    // Chained here, so that the call has the `AsyncLocalStorage` context of its record, such as its span.
+    started.promise
+      .then(() => work(call.controller.signal))
+      .then(
+        (finish) => this.#end(call, finish),
+        (error: unknown) => this.#end(call, throwing(error)),
+      );
     this.#pending.push(call);
     const ofKey = this.#byKey.get(call.key);
     if (ofKey === undefined) {
@@ -118,10 +122,7 @@ export class AsyncCalls {
       if (call === undefined) return;
       this.#runningCount++;
       call.deadlineMs = this.#runner.nowMs() + this.#limits.timeoutMs;
-      call.scope.runInAsyncScope(call.work, undefined, call.controller.signal).then(
-        (finish) => this.#end(call, finish),
-        (error: unknown) => this.#end(call, throwing(error)),
-      );
+      call.start();
     }
   }
 

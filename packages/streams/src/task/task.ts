@@ -139,11 +139,11 @@ export class Task {
         if (calls.isFull) return false;
         continue;
       }
-      const { record, streamTimeMs, scope, finish } = call;
+      const { record, streamTimeMs, finish } = call;
       state.current.set(record);
       state.input = record;
       try {
-        this.#atStreamTime(streamTimeMs, () => scope.runInAsyncScope(finish));
+        this.#atStreamTime(streamTimeMs, finish);
       } catch (error) {
         state.fail('processing', calls.node, error);
       }
