@@ -35,6 +35,7 @@ export {
 } from './model/format.ts';
 export type { Compare, Incompatibility, NewSide } from './model/incompatibility.ts';
 export { parseJson } from './model/json-text.ts';
+export { decodeMessageIndexes } from './model/message-indexes.ts';
 export { SchemaError } from './model/schema-error.ts';
 export type { SchemaTags } from './model/tags.ts';
 export { ValueError } from './model/value-error.ts';

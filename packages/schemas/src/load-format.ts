@@ -8,6 +8,8 @@ export async function loadFormat(type: SchemaType): Promise<Format> {
       return (await import('./avro/format.ts')).avro;
     case 'JSON':
       return (await import('./json/format.ts')).jsonSchema;
+    case 'PROTOBUF':
+      return (await import('./protobuf/format.ts')).protobuf;
     default:
       throw new SchemaError('', `the schema type ${type} is not supported`);
   }

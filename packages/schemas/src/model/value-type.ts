@@ -12,7 +12,7 @@ export type ValueType =
   | NamedType;
 
 /** A `long` is a number or a bigint, whichever holds it exactly. */
-type ScalarKind =
+export type ScalarKind =
   | 'unknown'
   | 'null'
   | 'boolean'
