@@ -9,6 +9,7 @@ import { Cluster } from './cluster/cluster.ts';
 import { type ClientOptions, clientSettings } from './cluster/options.ts';
 import { Consumer } from './consumer/consumer.ts';
 import type { ConsumerOptions } from './consumer/options.ts';
+import { GroupMember, type GroupMemberOptions } from './coordination/group-member.ts';
 import { warnOfUnknown } from './option-names.ts';
 import type { ProducerOptions } from './producer/options.ts';
 import { Producer as BytesProducer } from './producer/producer.ts';
@@ -74,6 +75,11 @@ export class Client {
   ): ShareConsumer<unknown, unknown> {
     warnOfUnknown(this.#world.report, 'share consumer', options);
     return new ShareConsumer(this.#cluster, options, typedShareRecords(options));
+  }
+
+  /** Joins a group with a protocol of your own, for example to elect a leader. */
+  groupMember(options: GroupMemberOptions): GroupMember {
+    return new GroupMember(this.#cluster, options);
   }
 
   admin(): Admin {

@@ -9,6 +9,7 @@ export {
   type AclPatternType,
   type AclPermission,
   type AclResourceType,
+  aclCreation,
   aclWords,
 } from './admin/acls.ts';
 export { Admin } from './admin/admin.ts';
@@ -108,6 +109,7 @@ export type {
 } from './consumer/group/streams-dialect.ts';
 export type { ConsumerOptions, OffsetReset, PartitionsListener } from './consumer/options.ts';
 export type { ReadRecord as ConsumerRecord } from './consumer/record.ts';
+export type { Generation, GroupMember, GroupMemberOptions } from './coordination/group-member.ts';
 export * from './errors/errors.ts';
 export type {
   ConsumerMetrics,
@@ -152,3 +154,4 @@ export type {
 } from './share-consumer/results.ts';
 export { ShareConsumer } from './share-consumer/share-consumer.ts';
 export type { WaitOptions } from './waiting/abort.ts';
+export { SharedTask } from './waiting/shared-task.ts';

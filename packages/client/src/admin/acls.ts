@@ -83,15 +83,7 @@ export async function createAcls(
   entries: readonly AclEntry[],
   options: AskOptions,
 ): Promise<void> {
-  const creations = entries.map((entry) => ({
-    resourceType: resourceTypes[entry.resourceType],
-    resourceName: entry.resourceName,
-    resourcePatternType: patternTypes[entry.patternType],
-    principal: entry.principal,
-    host: entry.host,
-    operation: operations[entry.operation],
-    permissionType: permissions[entry.permission],
-  }));
+  const creations = entries.map(aclCreation);
   const answer = await cluster.retry('adding access', options, (attempt) =>
     cluster.any(wire.createAcls, { creations }, attempt),
   );
@@ -173,4 +165,17 @@ function wordOf<Words extends Readonly<Record<string, number>>>(
 ): (keyof Words & string) | 'any' {
   for (const word in words) if (words[word] === number) return word;
   return 'any';
+}
+
+/** The entry with the protocol's numbers. */
+export function aclCreation(entry: AclEntry) {
+  return {
+    resourceType: resourceTypes[entry.resourceType],
+    resourceName: entry.resourceName,
+    resourcePatternType: patternTypes[entry.patternType],
+    principal: entry.principal,
+    host: entry.host,
+    operation: operations[entry.operation],
+    permissionType: permissions[entry.permission],
+  };
 }

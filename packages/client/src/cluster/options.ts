@@ -44,9 +44,9 @@ export interface ClientOptions {
   /** The maximum size of an answer. */
   readonly responseBytesMax?: number;
   /** Enables TLS. `{}` trusts the certificate authorities of the machine. Off by default. */
-  readonly tls?: TlsSettings;
+  readonly tls?: TlsSettings | undefined;
   /** The client's credentials. No authentication by default. */
-  readonly sasl?: SaslSettings;
+  readonly sasl?: SaslSettings | undefined;
   /** Is called for each request and its result. */
   readonly observer?: RequestObserver;
 }

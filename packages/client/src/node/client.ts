@@ -9,6 +9,8 @@ import {
   type ConsumerOptions,
   type Content,
   type Deserializers,
+  type GroupMember,
+  type GroupMemberOptions,
   type Producer,
   type ProducerOptions,
   type Serializers,
@@ -81,6 +83,11 @@ export class Client {
     options: ShareConsumerOptions & ShareDeserializers<unknown, unknown>,
   ): ShareConsumer<unknown, unknown> {
     return this.#client.shareConsumer(options);
+  }
+
+  /** Joins a group with a protocol of your own, for example to elect a leader. */
+  groupMember(options: GroupMemberOptions): GroupMember {
+    return this.#client.groupMember(options);
   }
 
   /** Inspects and changes the cluster. */
