@@ -1,0 +1,63 @@
+/** Reads the JSON bodies of requests, with limits for each one and for all together. */
+import type { IncomingMessage } from 'node:http';
+import { decodeText } from '@odradek/world/text';
+import { HttpError } from './http-error.ts';
+
+const BODY_BYTES_MAX = 4 * 1024 * 1024;
+const ALL_BYTES_MAX = 64 * 1024 * 1024;
+const jsonType = /^application\/(?:(?:[\w.-]+\+)?json|octet-stream)\s*(?:;|$)/i;
+
+export class Bodies {
+  #heldBytes = 0;
+
+  /** The bytes count against the limit until they are given to `release`. */
+  read(request: IncomingMessage): Promise<Buffer> {
+    const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
+    const chunks: Buffer[] = [];
+    let size = 0;
+    const fail = (code: number, message: string): void => {
+      // The rest is read and dropped, so that the client gets to see the response.
+      request.off('data', onData).off('end', onEnd).off('close', onClose);
+      this.#heldBytes -= size;
+      reject(new HttpError(code, message));
+    };
+    const onData = (chunk: Buffer): void => {
+      chunks.push(chunk);
+      size += chunk.length;
+      this.#heldBytes += chunk.length;
+      if (size > BODY_BYTES_MAX) fail(413, `The body is larger than ${BODY_BYTES_MAX} bytes.`);
+      else if (this.#heldBytes > ALL_BYTES_MAX) fail(503, 'Too many large requests. Try again.');
+    };
+    const onEnd = (): void => {
+      request.off('close', onClose);
+      resolve(Buffer.concat(chunks));
+    };
+    const onClose = (): void => fail(400, 'The connection was closed before the body had ended.');
+    if (request.destroyed) onClose();
+    else request.on('data', onData).on('end', onEnd).on('close', onClose);
+    return promise;
+  }
+
+  release(bytes: Buffer): void {
+    this.#heldBytes -= bytes.length;
+  }
+}
+
+/** Accepts files as editors save them, since people send those with `curl --data-binary`. */
+export function parseBody(bytes: Buffer, contentType = 'application/json'): unknown {
+  if (bytes.length === 0) return undefined;
+  if (!jsonType.test(contentType)) {
+    throw new HttpError(
+      415,
+      `HTTP 415 Unsupported Media Type: send "Content-Type: application/json", not ${contentType}`,
+    );
+  }
+  try {
+    return JSON.parse(decodeText(bytes));
+  } catch (error) {
+    throw new HttpError(
+      400,
+      `The body is not JSON: ${error instanceof Error ? error.message : ''}`,
+    );
+  }
+}

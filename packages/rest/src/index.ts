@@ -1,0 +1,19 @@
+/** `@odradek/rest`: routes, validation and access control for the services that speak HTTP. */
+export type {
+  AccessControl,
+  AuditedRequest,
+  Caller,
+  Credentials,
+  Identity,
+  Login,
+  Permission,
+  Sender,
+} from './access.ts';
+export { type ForwardOptions, forward, isForwarded } from './forward.ts';
+export { HttpError } from './http-error.ts';
+export { HttpListener, type HttpListenerOptions, type HttpService } from './listener.ts';
+export { openApi } from './open-api.ts';
+export { flag, integer, type Parameter, text, texts } from './parameters.ts';
+export { Reply } from './reply.ts';
+export { type DefineRoute, type Route, type RouteRequest, routeFor } from './route.ts';
+export { Router, type RouterOptions } from './router.ts';

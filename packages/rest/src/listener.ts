@@ -1,0 +1,78 @@
+/**
+ * `@odradek/rest/listener`: the port of a service. Until a client connects it is a listening socket
+ * and nothing else; not even Node's HTTP modules are loaded. The first request loads the service.
+ */
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import type { Address } from '@odradek/world';
+import type { HttpServer, HttpServerOptions } from './http-server.ts';
+
+export type { HttpService } from './http-server.ts';
+
+/** An empty host means all interfaces, and port 0 a free port. */
+export interface HttpListenerOptions extends Address, HttpServerOptions {}
+
+const CONNECTIONS_MAX = 4096;
+
+export class HttpListener {
+  readonly port: number;
+  readonly url: string;
+  readonly #options: HttpListenerOptions;
+  readonly #listener: Server;
+  readonly #sockets = new Set<Socket>();
+  #server: Promise<HttpServer> | undefined;
+
+  /** Rejects if the address cannot be used. */
+  static async open(options: HttpListenerOptions): Promise<HttpListener> {
+    const listener = createServer({ pauseOnConnect: true, noDelay: true });
+    listener.maxConnections = CONNECTIONS_MAX;
+    listener.listen({ port: options.port, host: options.host || undefined });
+    await once(listener, 'listening');
+    return new HttpListener(listener, options);
+  }
+
+  private constructor(listener: Server, options: HttpListenerOptions) {
+    const { host, tls, report } = options;
+    this.#listener = listener;
+    this.#options = options;
+    this.port = (listener.address() as AddressInfo).port;
+    const name = host.includes(':') ? `[${host}]` : host || 'localhost';
+    this.url = `${tls === undefined ? 'http' : 'https'}://${name}:${this.port}`;
+    const warn = (error: unknown): void =>
+      report.warn('cannot accept a connection', { url: this.url, error: String(error) });
+    listener.on('error', warn).on('connection', (socket) => {
+      this.#accept(socket).catch((error: unknown) => {
+        socket.destroy();
+        warn(error);
+      });
+    });
+  }
+
+  /** Loads the service without waiting for a request. Rejects if it cannot start. */
+  async load(): Promise<void> {
+    await (await this.#httpServer()).service();
+  }
+
+  async close(): Promise<void> {
+    this.#listener.close();
+    try {
+      await (await this.#server)?.stop();
+    } finally {
+      for (const socket of this.#sockets) socket.destroy();
+    }
+  }
+
+  async #accept(socket: Socket): Promise<void> {
+    this.#sockets.add(socket);
+    socket.on('error', () => socket.destroy()).on('close', () => this.#sockets.delete(socket));
+    const server = await this.#httpServer();
+    if (!socket.destroyed) server.accept(socket);
+  }
+
+  #httpServer(): Promise<HttpServer> {
+    this.#server ??= import('./http-server.ts').then(
+      ({ HttpServer }) => new HttpServer(this.#options, this.port),
+    );
+    return this.#server;
+  }
+}
