@@ -1,0 +1,37 @@
+/** A version as the API shows it. */
+import { text, texts } from '@odradek/rest';
+import type { SchemaTags } from '@odradek/schemas';
+import type { SchemaVersion } from '../model/schema.ts';
+import { relativeTo } from '../model/subjects.ts';
+import type { Catalog } from '../rules/catalog.ts';
+import { asInvalidSchema } from '../rules/schema-parser.ts';
+
+export const showing = { format: text, referenceFormat: text, findTags: texts };
+
+interface ShowOptions {
+  readonly format?: string | undefined;
+  readonly referenceFormat?: string | undefined;
+  readonly findTags?: readonly string[];
+}
+
+export async function show(
+  { parser }: Catalog,
+  version: SchemaVersion,
+  { format = '', referenceFormat, findTags = [] }: ShowOptions,
+): Promise<SchemaVersion & { readonly schemaTags?: readonly SchemaTags[] }> {
+  let shown = version;
+  if (referenceFormat === 'qualified') {
+    const references = version.references?.map((each) => ({
+      ...each,
+      subject: relativeTo(version.subject, each.subject),
+    }));
+    shown = { ...shown, references };
+  }
+  if (format === '' && findTags.length === 0) return shown;
+  const parsed = await parser.parse(version);
+  if (format !== '')
+    shown = { ...shown, schema: asInvalidSchema(() => parsed.formatted(format.toLowerCase())) };
+  const isWanted = (tag: string): boolean => findTags.includes(tag) || findTags.includes('*');
+  const schemaTags = parsed.tags().filter(({ tags }) => tags.some(isWanted));
+  return schemaTags.length === 0 ? shown : { ...shown, schemaTags };
+}

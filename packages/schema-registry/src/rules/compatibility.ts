@@ -1,0 +1,73 @@
+/** Says why a schema may not follow the earlier versions of its subject. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { conflicts, type Incompatibility } from '@odradek/schemas';
+import { reservedFields } from '../model/metadata.ts';
+import type { Schema, SchemaVersion } from '../model/schema.ts';
+import type { Candidate } from './candidate.ts';
+import type { Catalog } from './catalog.ts';
+import { type ConfigInForce, configInForce } from './config.ts';
+import { asInvalidSchema } from './schema-parser.ts';
+
+const FAULTS_MAX = 100;
+
+/** A sentence for each fault; none if the candidate is compatible. `earlier` has the oldest first. */
+export async function faultsOf(
+  catalog: Catalog,
+  candidate: Candidate,
+  earlier: readonly SchemaVersion[],
+): Promise<readonly string[]> {
+  const config = configInForce(catalog, candidate.subject);
+  const level = config.compatibilityLevel;
+  let faults = config.validateFields === true ? reservationFaults(candidate, earlier.at(-1)) : [];
+  for (const version of versionsToCompare(candidate, earlier, config)) {
+    if (faults.length >= FAULTS_MAX) break;
+    if (version.schemaType !== candidate.schemaType) {
+      faults.push(
+        `Version ${version.version} is ${version.schemaType}, and the new schema ${candidate.schemaType}.`,
+      );
+      continue;
+    }
+    const parsed = await catalog.parser.parse(version);
+    const found = asInvalidSchema(() =>
+      conflicts(candidate.parsed, [parsed], level, (reader, writer, side) =>
+        reader.incompatibilities(writer, side, config.compatibilityPolicy),
+      ),
+    );
+    faults = faults.concat(
+      found.flatMap(({ incompatibilities }) => sentences(incompatibilities, version.version)),
+    );
+    // A subject can have thousands of versions, and a broker may share this thread.
+    await nextTurn();
+  }
+  if (faults.length === 0) return [];
+  return [...faults.slice(0, FAULTS_MAX), `The compatibility level is ${level}.`];
+}
+
+/** The latest first. */
+function versionsToCompare(
+  candidate: Schema,
+  earlier: readonly SchemaVersion[],
+  { compatibilityLevel: level, compatibilityGroup: property }: ConfigInForce,
+): readonly SchemaVersion[] {
+  if (level === 'NONE') return [];
+  const groupOf = ({ metadata }: Schema) => property && metadata?.properties?.[property];
+  const group = earlier.filter((version) => groupOf(version) === groupOf(candidate)).reverse();
+  return level.endsWith('_TRANSITIVE') ? group : group.slice(0, 1);
+}
+
+function sentences(faults: readonly Incompatibility[], version: number): string[] {
+  return faults.flatMap(({ type, path, place, message, advice, causes }) => [
+    `${type} at ${path} (${place}), compared with version ${version}: ${message}. To fix it, ${advice}.`,
+    ...sentences(causes, version),
+  ]);
+}
+
+function reservationFaults(candidate: Candidate, previous: Schema | undefined): string[] {
+  const reserved = new Set(reservedFields(candidate.metadata));
+  const dropped = reservedFields(previous?.metadata).filter((name) => !reserved.has(name));
+  const used = candidate.parsed.fieldNames().filter((name) => reserved.has(name));
+  return [
+    ...dropped.map((name) => `The name '${name}' was reserved: keep it in confluent:reserved.`),
+    ...used.map((name) => `The name '${name}' is reserved: give the field another one.`),
+  ];
+}
