@@ -82,6 +82,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'api',
         'audit',
         'config',
+        'contracts',
         'coordination',
         'jobs',
         'main.ts',
@@ -235,6 +236,11 @@ export const layers: Readonly<Record<string, Layer>> = {
     ],
     class: 'deterministic',
   },
+  'packages/broker/src/contracts': {
+    purpose: 'Checks that produced records have the schemas that their topic asks for.',
+    imports: [...broker('config'), ...packages('log', 'wire', 'world')],
+    class: 'deterministic',
+  },
   'packages/broker/src/jobs': {
     purpose: 'What happens by itself, from time to time: retention, checkpoints.',
     imports: [...broker('config', 'replicas'), ...packages('log', 'world')],
@@ -246,6 +252,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       ...broker(
         'audit',
         'config',
+        'contracts',
         'coordination',
         'hosting',
         'metadata',
@@ -299,10 +306,15 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: packages('streams', 'client/src/node', 'world/src/node'),
     class: 'outside',
   },
+  'packages/rest': {
+    purpose: 'HTTP for the services: routes, validation, access control.',
+    imports: packages('world', 'world/src/node', 'world/src/text'),
+    class: 'outside',
+  },
   'packages/schema-registry': {
-    purpose: 'Schemas of records, and which versions of them can read each other.',
-    imports: packages('schemas'),
-    class: 'deterministic',
+    purpose: "The schema registry: subjects and ids in a topic, behind Confluent's REST API.",
+    imports: packages('client', 'rest', 'schemas', 'world', 'world/src/node'),
+    class: 'outside',
   },
   'packages/cli': {
     purpose: 'The one command.',
@@ -314,7 +326,9 @@ export const layers: Readonly<Record<string, Layer>> = {
         'client/src/connection.ts',
         'client/src/node',
         'log',
+        'rest',
         'schema-registry',
+        'schemas',
         'wire',
         'world',
         'world/src/text',

@@ -16,6 +16,8 @@ import { configuredAudit, openAuditFile } from './audit/configured-audit.ts';
 import { levelled } from './config/log-levels.ts';
 import { NodeConfig } from './config/node-config.ts';
 import { startedProcesses } from './config/process-count.ts';
+import { Contracts } from './contracts/contracts.ts';
+import type { SchemaSource } from './contracts/schema-source.ts';
 import { GroupCoordinator } from './coordination/group-coordinator.ts';
 import { makeTransactions, type TransactionParts } from './coordination/transactions.ts';
 import { Compactions } from './jobs/compaction.ts';
@@ -44,6 +46,7 @@ import { RequestMetrics } from './report/request-metrics.ts';
 import { type Authorizer, configuredAuthorizer } from './security/authorization.ts';
 import { AuthorizerMetrics } from './security/authorizer-metrics.ts';
 import { type ListenerSecurity, Security, type SecurityParts } from './security/security.ts';
+import { ServiceHost } from './service-host.ts';
 import { Shares } from './shares/shares.ts';
 import { openStorage, type Storage } from './storage/open-storage.ts';
 import { ClientTelemetry } from './telemetry/client-telemetry.ts';
@@ -63,6 +66,8 @@ export interface BrokerOptions {
   readonly lookUp?: LookUp;
   /** Where the world's disk is one that other threads see. */
   readonly compactInThread?: BeginCompaction | undefined;
+  /** Without it, topics with a schema contract refuse all records. */
+  readonly schemas?: SchemaSource | undefined;
 }
 
 /** What a node has before it is made. */
@@ -236,6 +241,17 @@ export class Broker {
     return address === undefined ? undefined : `http://${address.host}:${address.port}/metrics`;
   }
 
+  /** For HTTP services in the process of a broker that has started. Throws `ConfigError`. */
+  serviceHost(): ServiceHost {
+    return new ServiceHost(this.#world, {
+      settings: this.config.static,
+      listeners: this.#listeners,
+      security: this.#security,
+      authorizer: this.#authorizer,
+      audit: this.#audit,
+    });
+  }
+
   /** Rejects when the node is stopped meanwhile. */
   async start(): Promise<void> {
     await this.#report.start(this.config.get('metrics.http.listener'));
@@ -346,6 +362,7 @@ export class Broker {
         watch: this.#watch,
         forwarding: this.#forwarding,
         replicas: this.#replicas,
+        contracts: new Contracts(this.#world.report, this.#options.schemas),
         groups: this.#groups,
         shares: this.#shares,
         ...this.#transactions,

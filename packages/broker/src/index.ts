@@ -10,11 +10,13 @@ export {
 export { metadataVersionOf, placeReplicas } from '@odradek/machines/cluster';
 export { parseProperties } from '@odradek/world/text';
 export { Broker, type BrokerInsides, type BrokerOptions } from './broker.ts';
+export { type ServiceListener, servicePorts } from './config/broker-configs/services.ts';
 export { ConfigError } from './config/config-error.ts';
 export {
   type DevelopmentClusterOptions,
   developmentClusterSettings,
 } from './config/development-cluster.ts';
+export { parseServiceAddress } from './config/http-listener.ts';
 export { PROCESSES_MAX, parseProcessCount } from './config/process-count.ts';
 export { type NodeOfHost, NUM_PROCESSES, nodesOfHost } from './config/processes.ts';
 export { gatherSettings, type SettingSources } from './config/sources.ts';
@@ -24,6 +26,7 @@ export {
   standaloneSettings,
   standaloneWith,
 } from './config/standalone.ts';
+export type { SchemaSource } from './contracts/schema-source.ts';
 export {
   type RunningBroker,
   type StartBrokerOptions,
@@ -31,6 +34,7 @@ export {
   startBroker,
   startNode,
 } from './main.ts';
+export type { ServiceHost } from './service-host.ts';
 export { partitionsIn, processFolders } from './storage/process-folders.ts';
 export { StorageError } from './storage/storage-error.ts';
 export { runStorageTool, type ToolOutput } from './storage/tool.ts';

@@ -15,7 +15,7 @@ import { NUM_PROCESSES } from './config/processes.ts';
 import { standaloneWith } from './config/standalone.ts';
 import type { ProcessUsage } from './report/process-metrics.ts';
 
-export interface StartBrokerOptions {
+export interface StartBrokerOptions extends Pick<BrokerOptions, 'schemas'> {
   /** The port for clients; a free one by default. */
   readonly port?: number;
   /** Where data is kept; without it, in memory, and gone with the broker. */
@@ -60,6 +60,7 @@ export async function startBroker(options: StartBrokerOptions = {}): Promise<Run
   const isInMemory = options.dataDirectory === undefined;
   const broker = await Broker.open(isInMemory ? inMemory(machine) : machine, settings, {
     hostName: host,
+    schemas: options.schemas,
     ...(isInMemory ? ofMachine : withDisk),
   });
   await startUnlessAborted(broker);
@@ -71,7 +72,7 @@ export async function startBroker(options: StartBrokerOptions = {}): Promise<Run
   };
 }
 
-export interface StartNodeOptions {
+export interface StartNodeOptions extends Pick<BrokerOptions, 'schemas'> {
   /** From `gatherSettings`. */
   readonly settings: ReadonlyMap<string, string>;
   readonly inMemory?: boolean;
@@ -93,6 +94,7 @@ export async function startNode(options: StartNodeOptions): Promise<Broker> {
   const broker = await Broker.open(isInMemory ? inMemory(machine) : machine, options.settings, {
     hostName: hostname(),
     clusterId: options.clusterId,
+    schemas: options.schemas,
     ...(isInMemory ? ofMachine : withDisk),
   });
   await startUnlessAborted(broker, options.signal);

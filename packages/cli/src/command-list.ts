@@ -98,6 +98,10 @@ export const commands: CommandList = {
     'Lists the API versions that a broker supports',
     async () => (await import('./commands/api-versions.ts')).apiVersions,
   ],
+  registry: [
+    'Runs a schema registry for any Kafka cluster',
+    async () => (await import('./commands/registry.ts')).registry,
+  ],
   'schemas check': [
     'Checks whether a new version of a schema fits the earlier ones',
     async () => (await import('./commands/schemas/check.ts')).schemasCheck,

@@ -78,7 +78,7 @@ export class Appender {
     const nowMs = this.#world.clock.nowMs();
     const isClients = options.origin === 'client';
     const error = isClients
-      ? validateClientBatch(records, this.config, nowMs, this.#valid)
+      ? validateClientBatch(records, this.config, nowMs, this.#valid, options.inspector)
       : validateOwnBatch(records, this.config, nowMs, this.#valid);
     if (error !== undefined) return this.#refused(error);
     const batch = this.#valid.records;

@@ -34,6 +34,7 @@ export type {
   LogOptions,
   ReadOptions,
   ReadResult,
+  RecordInspector,
   TimestampOffset,
 } from './options.ts';
 export type { ProducerState } from './producer-state.ts';

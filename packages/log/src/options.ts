@@ -1,7 +1,7 @@
 /** The options, arguments and answers of a log. */
 import type { DiskFile } from '@odradek/world';
 import type { LogConfig } from './config.ts';
-import type { RecordError } from './errors.ts';
+import type { LogError, RecordError } from './errors.ts';
 import type { AppendOrigin, ProducerRules, VerificationGuard } from './producers.ts';
 import type { Segment } from './segment.ts';
 
@@ -43,9 +43,17 @@ export interface AppendOptions {
   /** Written into the batch; with `replication`, the epoch of the leader that was fetched from. */
   readonly leaderEpoch: number;
   /** From `startTransactionVerification`. */
-  readonly guard?: VerificationGuard;
+  readonly guard?: VerificationGuard | undefined;
+  /** A further check of a client's batch. */
+  readonly inspector?: RecordInspector | undefined;
   /** The version of the transaction that a marker ends: from 2 on, each has a new epoch. */
   readonly transactionVersion?: number;
+}
+
+export interface RecordInspector {
+  /** Gets well-formed, decompressed records, and sets `refusal`. */
+  inspect(records: Buffer, start: number, end: number): void;
+  readonly refusal: LogError | undefined;
 }
 
 export interface AppendResult {

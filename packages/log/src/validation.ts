@@ -26,6 +26,7 @@ import {
 import { isIntact, lastOffsetOf, leaderEpochOf } from './batch-walk.ts';
 import type { LogConfig } from './config.ts';
 import { ErrorCode, type LogError, type RecordError } from './errors.ts';
+import type { RecordInspector } from './options.ts';
 import { rebuild, recompress, targetCompression } from './recompression.ts';
 
 /** The largest size of a batch when it is decompressed for validation. */
@@ -45,6 +46,7 @@ export function validateClientBatch(
   config: LogConfig,
   nowMs: number,
   valid: ValidRecords,
+  inspector?: RecordInspector,
 ): LogError | undefined {
   const size = wholeBatchSize(records, 0, records.length);
   if (size <= 0) return notOneBatch(size);
@@ -74,6 +76,7 @@ export function validateClientBatch(
       timestampMin: nowMs - config.timestampBeforeMaxMs,
       timestampMax: nowMs + config.timestampAfterMaxMs,
       decompressedBytesMax: DECOMPRESSED_BYTES_MAX,
+      inspector,
     },
     check,
   );
@@ -81,6 +84,7 @@ export function validateClientBatch(
   if (recordsFault !== RecordsFault.none && !isOutOfOrder) {
     return recordsRefused(recordsFault, config, nowMs);
   }
+  if (inspector?.refusal !== undefined) return inspector.refusal;
   const maxTimestamp = createTime ? check.maxTimestamp : nowMs;
   const source = batchCompression(records, 0);
   const target = targetCompression(config, source);

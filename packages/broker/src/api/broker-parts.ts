@@ -5,6 +5,7 @@
 import type { World } from '@odradek/world';
 import type { Audit } from '../audit/audit.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import type { Contracts } from '../contracts/contracts.ts';
 import type { GroupCoordinator } from '../coordination/group-coordinator.ts';
 import type { TransactionParts } from '../coordination/transactions.ts';
 import type { BrokerWatch } from '../metadata/broker-watch.ts';
@@ -33,6 +34,8 @@ export interface BrokerParts extends TransactionParts {
   readonly answerForwarded: Dispatcher['answerForwarded'];
   /** All partitions that this node holds. */
   readonly replicas: ReplicaSet;
+  /** Checks the schemas of produced records, for topics that ask for it. */
+  readonly contracts: Contracts;
   readonly groups: GroupCoordinator;
   /** The share partitions of this node. */
   readonly shares: Shares;

@@ -23,7 +23,7 @@ interface AuditedClient {
   readonly clientAddress: string;
   readonly listenerName: string;
   /** Contains both addresses of the connection and its number. */
-  readonly connectionId: string;
+  readonly connectionId?: string;
 }
 
 export type AuditDetail = Readonly<Record<string, unknown>>;

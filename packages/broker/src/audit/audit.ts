@@ -185,6 +185,12 @@ export class Audit {
     });
   }
 
+  /** For what does not come in Kafka's protocol. */
+  record(fields: AuditFields): void {
+    if (fields.allowed === true && this.#isExcluded(fields.client?.principal ?? '')) return;
+    this.#write(fields);
+  }
+
   /** The line about dropped lines. */
   missing(count: number, sinceMs: number): AuditLine {
     const since = new Date(sinceMs).toISOString();

@@ -1,6 +1,6 @@
 /** Parses an HTTP address: `http://host:port`. An empty host means all interfaces. */
 import type { Address } from '@odradek/world';
-import { ConfigError } from './config-error.ts';
+import { invalidValue } from './config-error.ts';
 import type { Validator } from './validators.ts';
 
 const PORT_MAX = 65_535;
@@ -13,13 +13,23 @@ export function parseHttpAddress(text: string): Address | undefined {
   return { host: parts[1] ?? parts[2] ?? '', port };
 }
 
-export const httpListener: Validator = {
-  text: 'http://host:port, or empty',
-  removesDuplicates: false,
-  check: (name, value) => {
-    if (value === '' || (typeof value === 'string' && parseHttpAddress(value) !== undefined))
-      return;
-    const rule = 'must be http://host:port, or empty';
-    throw new ConfigError(`Invalid value ${String(value)} for configuration ${name}: ${rule}`);
-  },
-};
+/** Also takes `https://`. */
+export function parseServiceAddress(text: string): (Address & { hasTls: boolean }) | undefined {
+  const address = parseHttpAddress(text.replace(/^https?:/i, 'http:'));
+  return address && { ...address, hasTls: /^https:/i.test(text) };
+}
+
+export const httpListener = addressOrEmpty('http://host:port', parseHttpAddress);
+export const serviceListener = addressOrEmpty('http(s)://host:port', parseServiceAddress);
+
+function addressOrEmpty(form: string, parse: (text: string) => Address | undefined): Validator {
+  const text = `${form}, or empty`;
+  return {
+    text,
+    removesDuplicates: false,
+    check: (name, value) => {
+      if (value === '' || (typeof value === 'string' && parse(value) !== undefined)) return;
+      throw invalidValue(name, String(value), `must be ${text}`);
+    },
+  };
+}

@@ -9,6 +9,7 @@
  * - directories: `processes/2` and so on in each log directory;
  * - the audit log file, whose name ends with the node id.
  */
+import { servicePorts } from './broker-configs/services.ts';
 import { BrokerValues } from './broker-values.ts';
 import { ConfigError } from './config-error.ts';
 import { parseHttpAddress } from './http-listener.ts';
@@ -71,6 +72,7 @@ const oneCopy: readonly (readonly [name: string, text: string])[] = [
   ['transaction.state.log.min.isr', '1'],
   ['share.coordinator.state.topic.replication.factor', '1'],
   ['share.coordinator.state.topic.min.isr', '1'],
+  ['schema.registry.topic.replication.factor', '1'],
   ['audit.log.topic.replication.factor', '1'],
 ];
 
@@ -92,7 +94,8 @@ function ofProcess(
   ports: Ports,
 ): NodeOfHost {
   const settings = new Map(first);
-  for (const name of [...ofControllers, 'broker.id', 'log.dir']) settings.delete(name);
+  const onlyOfFirst = [...ofControllers, ...Object.keys(servicePorts), 'broker.id', 'log.dir'];
+  for (const name of onlyOfFirst) settings.delete(name);
   const nodeId = values.nodeId + ID_STEP * (process - 1);
   const own = (path: string): string => processDirectory(path, process);
   settings.set('node.id', String(nodeId));

@@ -1,5 +1,6 @@
 /** The settings of a topic. */
 import { boolean, double, int, list, long, longMax, string } from './definition.ts';
+import { schemaContractConfigs } from './schema-contract.ts';
 import { atLeast, between, gzipLevel, listOf, oneOf, throttledReplicas } from './validators.ts';
 
 export const topicConfigs = {
@@ -189,6 +190,7 @@ export const topicConfigs = {
     internal: true,
     documentation: 'Whether groups may send their dead letters to this topic. As in Kafka 4.4.',
   }),
+  ...schemaContractConfigs,
   'internal.segment.bytes': int(null, 'MEDIUM', {
     update: 'cluster-wide',
     internal: true,

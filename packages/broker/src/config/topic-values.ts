@@ -5,6 +5,7 @@
 import type { CompressionPolicy, LogConfig } from '@odradek/log';
 import type { BrokerValues } from './broker-values.ts';
 import { type ConfigValue, type Definitions, required, type ValueOf } from './definition.ts';
+import { type SchemaContract, schemaContractOf } from './schema-contract.ts';
 import { topicToBroker } from './synonyms.ts';
 import { type TopicConfigName, topicConfigs } from './topic-configs.ts';
 import { type ReadValue, readValue, valueText } from './values.ts';
@@ -13,6 +14,7 @@ type TopicConfigs = typeof topicConfigs;
 const definitions: Definitions = topicConfigs;
 
 export class TopicValues {
+  readonly contract: SchemaContract | undefined;
   readonly #broker: BrokerValues;
   readonly #own: ReadonlyMap<string, ReadValue>;
   #logConfig: LogConfig | undefined;
@@ -26,6 +28,7 @@ export class TopicValues {
       if (definition !== undefined) own.set(name, readValue(name, definition, text));
     }
     this.#own = own;
+    this.contract = schemaContractOf(this);
   }
 
   get<Name extends TopicConfigName>(name: Name): ValueOf<TopicConfigs[Name]> {

@@ -321,6 +321,7 @@ export class ReplicaSet {
       const log = directory.logs.openLog(this.logOptions(identity));
       const replica = new Replica(identity, partition.leaderEpoch, log, turn);
       replica.restoreHighWatermark(watermark);
+      replica.contract = this.#parts.config.topic(topic.name).contract;
       replica.traffic = this.traffic.of(topic.name);
       replica.onDiskFailed = (error) => this.diskFailures.ofReplica(replica, error);
       directory.replicas.add(replica);
@@ -384,9 +385,11 @@ export class ReplicaSet {
     const { config } = this.#parts;
     const names = topic === undefined ? this.#replicas.topicNames : [topic];
     for (const name of names) {
-      const logConfig = config.logConfig(name);
+      const { logConfig, contract } = config.topic(name);
       for (const replica of this.#replicas.ofTopic(name)) {
-        if (replica !== undefined) replica.log.config = logConfig;
+        if (replica === undefined) continue;
+        replica.log.config = logConfig;
+        replica.contract = contract;
       }
     }
     this.roles.configure(topic);

@@ -6,12 +6,14 @@
  * the death of the process, which is what Kafka promises for an acknowledged record.
  * `roles.ts` decides which replica has which role.
  */
+
 import type { AppendOptions, AppendResult, Log } from '@odradek/log';
 import { isInternalTopic } from '@odradek/machines/cluster';
 import type { FollowerFetch } from '@odradek/machines/replication';
 import { errorCode } from '@odradek/wire/errors';
 import { DiskError, isShortage } from '@odradek/world';
 import { assert } from '@odradek/world/assert';
+import type { SchemaContract } from '../config/schema-contract.ts';
 import { OffsetWaiters } from '../hosting/offset-waiters.ts';
 import type { Flushable, Turn } from '../net/turn.ts';
 import type { Leadership } from './leadership.ts';
@@ -40,6 +42,8 @@ export class Replica implements Flushable {
   readonly internal: boolean;
   /** The options for a client's batch: the same object for each. */
   clientAppend: AppendOptions;
+  /** The schemas that the topic's records must have. */
+  contract: SchemaContract | undefined;
   /** Nothing is served any more: the partition is not here, or the log's disk has failed. */
   closed = false;
   /** The error that requests get once it is closed. */

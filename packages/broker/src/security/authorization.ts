@@ -17,12 +17,18 @@ import {
 } from '@odradek/machines/cluster';
 import type { BrokerValues } from '../config/broker-values.ts';
 import { ConfigError } from '../config/config-error.ts';
-import { AclIndex, type Asker } from './acl-index.ts';
+import { type AclEntry, AclIndex, type Asker } from './acl-index.ts';
 
 type AclChange = ClusterEntryOf<'accessControlEntryRecord' | 'removeAccessControlEntryRecord'>;
 
 type OperationName = keyof typeof operationCode;
 type ResourceTypeName = keyof typeof resourceTypeCode;
+
+export interface Permission {
+  readonly operation: OperationName;
+  readonly resourceType: ResourceTypeName;
+  readonly resourceName: string;
+}
 
 const operationCode = {
   Read: aclOperation.READ,
@@ -96,7 +102,11 @@ export class Authorizer {
   allowedCount = 0;
   deniedCount = 0;
 
-  constructor({ superUsers, allowsWithoutEntry }: AuthorizerRules) {
+  constructor(
+    { superUsers, allowsWithoutEntry }: AuthorizerRules,
+    entries: Iterable<AclEntry> = [],
+  ) {
+    for (const entry of entries) this.#index.add(entry);
     this.#superUsers = superUsers;
     this.#allowsWithoutEntry = allowsWithoutEntry;
   }
@@ -134,6 +144,17 @@ export class Authorizer {
     return isAllowed;
   }
 
+  /** Without a connection that caches the decision. */
+  allowsOnce(asker: Asker, { operation, resourceType, resourceName }: Permission): boolean {
+    if (this.#superUsers.has(asker.principal)) return true;
+    const action = {
+      operation: operationCode[operation],
+      resourceType: resourceTypeCode[resourceType],
+      resourceName,
+    };
+    return this.#index.decide(asker, action) ?? this.#allowsWithoutEntry;
+  }
+
   #decide(
     asker: AskingConnection,
     operation: OperationName,
@@ -164,10 +185,7 @@ export class Authorizer {
       last.isAllowed = known;
       return known;
     }
-    const action = { operation: code, resourceType: type, resourceName };
-    const isAllowed =
-      this.#superUsers.has(asker.principal) ||
-      (this.#index.decide(asker, action) ?? this.#allowsWithoutEntry);
+    const isAllowed = this.allowsOnce(asker, { operation, resourceType, resourceName });
     decisions.set(resourceName, isAllowed);
     last.isAllowed = isAllowed;
     remembered.count++;

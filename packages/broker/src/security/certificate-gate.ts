@@ -36,7 +36,7 @@ export class CertificateGate implements Gate {
   takes(): boolean {
     if (this.#isKnown) return false;
     const [certificate] = this.#connection.tls?.peerCertificates ?? [];
-    const principal = this.#principalOf(certificate);
+    const principal = principalOf(certificate, this.#options.mapping);
     if (principal === undefined) return true;
     this.#connection.principal = principal;
     this.#isKnown = true;
@@ -54,12 +54,16 @@ export class CertificateGate implements Gate {
     const reason = handshakeFailure(this.#connection, error);
     if (reason !== undefined) this.#options.onKnown(this.#connection, reason);
   }
+}
 
-  #principalOf(certificate: Uint8Array | undefined): string | undefined {
-    if (certificate === undefined) return ANONYMOUS;
-    const distinguishedName = subjectOf(certificate);
-    if (distinguishedName === undefined) return undefined;
-    const name = this.#options.mapping.nameOf(distinguishedName);
-    return name === undefined ? undefined : `User:${name}`;
-  }
+/** `undefined` if no rule of the mapping matches. */
+export function principalOf(
+  certificate: Uint8Array | undefined,
+  mapping: PrincipalMapping,
+): string | undefined {
+  if (certificate === undefined) return ANONYMOUS;
+  const distinguishedName = subjectOf(certificate);
+  if (distinguishedName === undefined) return undefined;
+  const name = mapping.nameOf(distinguishedName);
+  return name === undefined ? undefined : `User:${name}`;
 }

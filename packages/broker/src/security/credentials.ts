@@ -40,6 +40,17 @@ export class Credentials {
     return this.#state().scramCredentials.get(scramKey({ name, mechanism }));
   }
 
+  /** Unknown users cost a derivation too, so that the time does not tell them apart. */
+  async isPassword(hash: ScramHash, name: string, password: string): Promise<boolean> {
+    const known = this.ofUser(hash, name);
+    const { salt = Buffer.alloc(SALT_SIZE), iterations = ITERATIONS_MIN } = known ?? {};
+    const how = { hash, salt, iterations, size: keySizes[hash] };
+    const salted = await this.#world.pool.deriveKey({ ...how, password: Buffer.from(password) });
+    return (
+      known !== undefined && timingSafeEqual(scramKeys(hash, salted).storedKey, known.storedKey)
+    );
+  }
+
   async ofToken(hash: ScramHash, tokenId: string): Promise<TokenCredential | undefined> {
     const token = this.#state().delegationTokens.get(tokenId);
     const key = this.#tokenKey;

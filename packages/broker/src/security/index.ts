@@ -6,6 +6,7 @@
 export { ConfigError } from '../config/config-error.ts';
 export { loginFileIn } from '../config/sources.ts';
 export { resolveVariables } from '../config/variables.ts';
+export { Authorizer } from './authorization.ts';
 export * from './certificate-authority.ts';
 export { cipherName } from './ciphers.ts';
 export { clientTls } from './client-tls.ts';

@@ -7,7 +7,7 @@
  */
 import type { Immutable } from '@odradek/machines';
 import { type ClusterState, newClusterState } from '@odradek/machines/cluster';
-import type { FetchText, ServerTls, Timer, TlsIdentity, World } from '@odradek/world';
+import type { FetchText, ServerTls, Timer, World } from '@odradek/world';
 import type { BrokerValues } from '../config/broker-values.ts';
 import { ConfigError } from '../config/config-error.ts';
 import type { Endpoint, SecurityProtocol } from '../config/listeners.ts';
@@ -16,8 +16,9 @@ import type { ClientConnection } from '../net/connection.ts';
 import type { Gate } from '../net/gate.ts';
 import { Authentication, type AuthenticationRules } from './authentication.ts';
 import type { AuthenticationListener, AuthenticationResult } from './authentication-result.ts';
-import { CertificateGate } from './certificate-gate.ts';
+import { CertificateGate, principalOf } from './certificate-gate.ts';
 import { Credentials } from './credentials.ts';
+import { type Login, logIn } from './direct-login.ts';
 import { checkSameName } from './key-changes.ts';
 import { expiryMsOf } from './key-stores.ts';
 import { ListenerSettings } from './listener-settings.ts';
@@ -62,7 +63,8 @@ export class Security {
   readonly #keySets: Pick<KeySet, 'start' | 'stop'>[] = [];
   /** The settings and files that each listener's keys were read from, to detect changes. */
   readonly #keys = new Map<string, string>();
-  readonly #identities = new Map<string, TlsIdentity>();
+  readonly #tls = new Map<string, ServerTls>();
+  readonly #mechanisms = new Map<string, AuthenticationRules['mechanisms']>();
   readonly #protocols = new Map<string, SecurityProtocol>();
   /** Called after each successful, failed or expired authentication. */
   onAuthentication: AuthenticationListener | undefined;
@@ -113,6 +115,28 @@ export class Security {
     for (const keys of this.#keySets) keys.stop();
   }
 
+  /** The same object until the keys are renewed. */
+  tlsOf(listener: string): ServerTls | undefined {
+    return this.#tls.get(listener);
+  }
+
+  /** Who a client of the listener would be with this login and this verified certificate. */
+  async identify(
+    listener: string,
+    login: Login | undefined,
+    certificate: Uint8Array | undefined,
+  ): Promise<{ principal: string; expiresAtMs?: number | undefined } | undefined> {
+    const needsCertificate = this.#tls.get(listener)?.clientCertificate === 'required';
+    if (needsCertificate && certificate === undefined) return undefined;
+    const mechanisms = this.#mechanisms.get(listener);
+    if (mechanisms === undefined) {
+      const principal = principalOf(certificate, this.#mappingOf(listener));
+      return principal === undefined ? undefined : { principal };
+    }
+    const identity = login && (await logIn(login, mechanisms, this.credentials));
+    return identity && { principal: `User:${identity.name}`, expiresAtMs: identity.expiresAtMs };
+  }
+
   #settingsOf(listener: string): ListenerSettings {
     let settings = this.#settings.get(listener);
     if (settings === undefined) {
@@ -130,14 +154,16 @@ export class Security {
   #use(listener: string, tls: ServerTls): void {
     this.#keys.set(listener, keyText(tls));
     if (tls.identity === undefined) return;
-    this.#identities.set(listener, tls.identity);
+    this.#tls.set(listener, tls);
     this.counts.keysExpireAt(listener, expiryMsOf(tls.identity));
   }
 
+  #mappingOf(listener: string): PrincipalMapping {
+    return new PrincipalMapping(this.#settingsOf(listener).get('ssl.principal.mapping.rules'));
+  }
+
   #certificateGate(listener: string): (connection: ClientConnection) => Gate {
-    const mapping = new PrincipalMapping(
-      this.#settingsOf(listener).get('ssl.principal.mapping.rules'),
-    );
+    const mapping = this.#mappingOf(listener);
     const onKnown = (connection: ClientConnection, reason: string | undefined): void => {
       const type = reason === undefined ? 'succeeded' : 'failed';
       this.#authenticated(connection, {
@@ -160,6 +186,7 @@ export class Security {
       readFile: this.#parts.readFile,
       keep: (keys) => this.#keySets.push(keys),
     });
+    this.#mechanisms.set(listener, mechanisms);
     return (connection) => {
       const rules = this.#rules(listener, mechanisms);
       return new Authentication(this.#world.clock, connection, rules, this.#authenticated);
@@ -190,10 +217,10 @@ export class Security {
 
   /** After a change, each listener must still have valid keys, with the same names. */
   #checkKeys(values: BrokerValues): void {
-    for (const [name, before] of this.#identities) {
+    for (const [name, { identity: before }] of this.#tls) {
       const settings = new ListenerSettings(values, name, this.#parts.readFile);
       const { identity } = this.#read(settings);
-      if (identity !== undefined) checkSameName(before, identity, settings);
+      if (before !== undefined && identity !== undefined) checkSameName(before, identity, settings);
     }
   }
 

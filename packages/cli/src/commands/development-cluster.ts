@@ -3,8 +3,9 @@ import {
   type DevelopmentClusterOptions,
   developmentClusterSettings,
   type StartNodeOptions,
-  startNode,
 } from '@odradek/broker';
+import { NodeWithServices } from '../services/node-with-services.ts';
+import { defaultServices } from '../services/service.ts';
 import { knownClusterId, newClusterId } from '../starting/cluster-id.ts';
 import type { StartedNodes } from '../starting/until-stopped.ts';
 
@@ -17,10 +18,13 @@ export async function startDevelopmentCluster(
   const { dataDirectory, nodeCount } = cluster;
   const directories = Array.from({ length: nodeCount }, (_, i) => `${dataDirectory}/node-${i + 1}`);
   const clusterId = knownClusterId(directories) ?? options.clusterId ?? newClusterId();
+  const services = defaultServices(cluster.port);
   const nodes = await Promise.all(
-    developmentClusterSettings(cluster).map((settings) =>
-      startNode({ ...options, clusterId, settings: new Map([...settings, ...overrides]) }),
-    ),
+    developmentClusterSettings(cluster).map((own, index) => {
+      const settings = new Map([...own, ...services, ...overrides]);
+      if (index > 0) for (const [name] of services) settings.delete(name);
+      return NodeWithServices.start({ ...options, clusterId, settings });
+    }),
   );
   const started: StartedNodes = {
     bootstrapServers: nodes.map(({ bootstrapServers }) => bootstrapServers).join(','),

@@ -65,6 +65,8 @@ export const securityQuickstart = command({
   },
 });
 
+const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule required';
+
 interface Files {
   readonly directory: string;
   readonly port: number;
@@ -99,6 +101,8 @@ ssl.truststore.location=${trust}
 # Users have passwords in the cluster: odradek users set NAME.
 sasl.enabled.mechanisms=SCRAM-SHA-512
 sasl.mechanism.inter.broker.protocol=SCRAM-SHA-512
+listener.name.secure.scram-sha-512.sasl.jaas.config=${SCRAM_MODULE} \\
+  username="admin" password="${passwords.admin}";
 listener.name.controller.sasl.enabled.mechanisms=PLAIN
 sasl.mechanism.controller.protocol=PLAIN
 listener.name.controller.plain.sasl.jaas.config=${plain} username="node" \\
@@ -112,18 +116,20 @@ super.users=User:admin;User:node
 audit.log.file=${join(directory, 'audit', 'audit.log')}
 audit.log.topic.enable=true
 
+# HTTP services, with the same keys, users and permissions.
+schema.registry.listener=https://localhost:8081
+
 # Delegation tokens: odradek tokens create.
 delegation.token.secret.key=${newPassword()}
 `;
 }
 
 function clientSettings(trust: string, port: number, password: string): string {
-  const scram = 'org.apache.kafka.common.security.scram.ScramLoginModule required';
   return `# For clients of the node, Apache Kafka's tools included.
 bootstrap.servers=localhost:${port}
 security.protocol=SASL_SSL
 sasl.mechanism=SCRAM-SHA-512
-sasl.jaas.config=${scram} username="admin" password="${password}";
+sasl.jaas.config=${SCRAM_MODULE} username="admin" password="${password}";
 ssl.truststore.type=PEM
 ssl.truststore.location=${trust}
 `;

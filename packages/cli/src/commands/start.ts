@@ -13,7 +13,6 @@ import {
   standaloneDefaults,
   standaloneSettings,
   standaloneWith,
-  startNode,
 } from '@odradek/broker';
 import { NodeReport, watchOpenFiles } from '@odradek/world/node';
 import { command } from '../command-line/command.ts';
@@ -21,6 +20,8 @@ import { UsageMistake } from '../process/failure.ts';
 import { Interrupted } from '../process/interruption.ts';
 import { readText, readTextIfThere } from '../process/read-text.ts';
 import { letYoungGenerationGrow } from '../process/young-generation.ts';
+import { NodeWithServices } from '../services/node-with-services.ts';
+import { defaultServices } from '../services/service.ts';
 import { asFailure, failureOf } from '../starting/start-failure.ts';
 import { type StartedNodes, untilStopped } from '../starting/until-stopped.ts';
 import { startDevelopmentCluster } from './development-cluster.ts';
@@ -90,7 +91,7 @@ export const start = command({
             }
             const how = { inMemory, report, signal, ...clusterIdTold() };
             if ((settings.get(NUM_PROCESSES) ?? '1') === '1')
-              return startNode({ settings, ...how });
+              return NodeWithServices.start({ settings, ...how });
             const { startProcesses } = await import('../starting/several-processes.ts');
             const interrupt = (by?: string): void => interruption.interrupt(by);
             return startProcesses(settings, { ...how, interrupt });
@@ -180,7 +181,10 @@ function gathered(
   const typed =
     port === undefined ? [] : [`listeners=${standaloneSettings(options).get('listeners')}`];
   if (data !== undefined) typed.push(`log.dirs=${data}`);
-  return standaloneWith(told([...typed, ...overrides]), options);
+  return standaloneWith(
+    new Map([...defaultServices(client), ...told([...typed, ...overrides])]),
+    options,
+  );
 }
 
 /** As for Kafka's container image: the cluster that new directories are for. */

@@ -31,6 +31,10 @@ export function openClient(
   choice: ConnectionChoice,
   extra: Partial<NodeClientOptions> = {},
 ): Client {
+  return new Client({ ...clientOptionsOf(choice), ...extra });
+}
+
+export function clientOptionsOf(choice: ConnectionChoice): NodeClientOptions {
   const settings = settingsOf(choice);
   for (const line of misspelt(settings.keys())) process.stderr.write(`odradek: ${line}\n`);
   const controllers = choice['bootstrap-controller'];
@@ -40,7 +44,7 @@ export function openClient(
     settings.get('bootstrap.servers') ??
     BOOTSTRAP_DEFAULT;
   const clientId = settings.get('client.id') ?? 'odradek-cli';
-  return new Client({
+  return {
     bootstrapServers,
     endpoints: controllers === undefined ? 'brokers' : 'controllers',
     clientId,
@@ -50,8 +54,7 @@ export function openClient(
     ...milliseconds(settings, 'request.timeout.ms', 'requestTimeoutMs'),
     ...milliseconds(settings, 'default.api.timeout.ms', 'callTimeoutMs'),
     ...milliseconds(settings, 'socket.connection.setup.timeout.ms', 'connectTimeoutMs'),
-    ...extra,
-  });
+  };
 }
 
 /** Kafka's client configs from the file, overridden by those of the command line. */

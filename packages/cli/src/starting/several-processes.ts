@@ -11,10 +11,10 @@ import {
   partitionsIn,
   processFolders,
   type StartNodeOptions,
-  startNode,
 } from '@odradek/broker';
 import { NodeDisk, NodeReport } from '@odradek/world/node';
 import { UsageMistake } from '../process/failure.ts';
+import { NodeWithServices } from '../services/node-with-services.ts';
 import { knownClusterId, newClusterId } from './cluster-id.ts';
 import { coreCount } from './core-count.ts';
 import { SupervisedNode } from './supervised-node.ts';
@@ -37,7 +37,10 @@ export async function startProcesses(
 ): Promise<StartedNodes> {
   const count = wantedProcesses(settings);
   if (count === 1) {
-    return startNode({ ...options, settings: new Map([...settings, [NUM_PROCESSES, '1']]) });
+    return NodeWithServices.start({
+      ...options,
+      settings: new Map([...settings, [NUM_PROCESSES, '1']]),
+    });
   }
   if (options.inMemory === true) {
     throw new UsageMistake('--in-memory goes with one process: each has a memory of its own');

@@ -47,6 +47,8 @@ export interface RecordsBounds {
   readonly timestampMin: number;
   readonly timestampMax: number;
   readonly decompressedBytesMax: number;
+  /** Is shown the records, decompressed, if they are well formed. */
+  readonly inspector?: { inspect(records: Buffer, start: number, end: number): void } | undefined;
 }
 
 export const ANY_RECORDS: RecordsBounds = {
@@ -172,6 +174,7 @@ function walk(
   }
   check.recordsSize = end - start;
   const { isInOrder } = walked;
+  bounds.inspector?.inspect(records, start, end);
   if (isWithin(batch, batchAt, bounds, check)) {
     check.fault = isInOrder ? RecordsFault.none : RecordsFault.offsetOrder;
     return check.fault;

@@ -268,17 +268,53 @@ class Production {
     options: AppendOptions,
     listed?: PartitionResponse,
   ): PartitionResponse {
-    const { traffic } = replica;
-    const bytes = records.length;
-    if (this.#request.acks === ALL && replica.lacksInSync) {
-      this.#failed = true;
-      traffic.failedProduceRequests++;
-      return into(listed, failure(index, errorCode.NOT_ENOUGH_REPLICAS));
+    if (replica.contract !== undefined || this.#broker.contracts.holds(this.#context.connection)) {
+      return this.#appendChecked(replica, records, options, listed ?? failure(index, 0));
     }
-    const result = replica.append(records, options);
-    if (result.errorCode !== 0) {
+    const result = this.#tryAppend(replica, records, options);
+    return this.#respond(replica, index, records.length, result, listed);
+  }
+
+  #appendChecked(
+    replica: Replica,
+    records: Buffer,
+    { origin, guard }: AppendOptions,
+    response: PartitionResponse,
+  ): PartitionResponse {
+    this.#awaited++;
+    this.#broker.contracts.append(this.#context.connection, {
+      replica,
+      append: (inspector) => {
+        if (isGone(replica)) return errorCode.NOT_LEADER_OR_FOLLOWER;
+        const { leaderEpoch } = replica;
+        return this.#tryAppend(replica, records, { origin, leaderEpoch, guard, inspector });
+      },
+      done: (result) => {
+        this.#respond(replica, response.index, records.length, result, response);
+        this.#settled();
+      },
+    });
+    return response;
+  }
+
+  /** Returns an error code if the batch does not get as far as the log. */
+  #tryAppend(replica: Replica, records: Buffer, options: AppendOptions): AppendResult | number {
+    if (this.#request.acks === ALL && replica.lacksInSync) return errorCode.NOT_ENOUGH_REPLICAS;
+    return replica.append(records, options);
+  }
+
+  #respond(
+    replica: Replica,
+    index: number,
+    bytes: number,
+    result: AppendResult | number,
+    listed: PartitionResponse | undefined,
+  ): PartitionResponse {
+    const { traffic } = replica;
+    if (typeof result === 'number' || result.errorCode !== 0) {
       this.#failed = true;
       traffic.failedProduceRequests++;
+      if (typeof result === 'number') return into(listed, failure(index, result));
       if (result.errorCode === errorCode.MESSAGE_TOO_LARGE) traffic.bytesRejected += bytes;
       return into(listed, failedAppend(index, result));
     }

@@ -7,9 +7,11 @@ import { httpListener } from '../http-listener.ts';
 import { processCount } from '../process-count.ts';
 import { atLeast } from '../validators.ts';
 import { auditConfigs } from './audit.ts';
+import { serviceConfigs } from './services.ts';
 
 export const ownConfigs = {
   ...auditConfigs,
+  ...serviceConfigs,
   'metrics.http.listener': string('', 'MEDIUM', {
     valid: httpListener,
     internal: true,

@@ -1,0 +1,49 @@
+/** The settings of the HTTP services that `odradek start` runs beside a broker. */
+import { boolean, int, string } from '../definition.ts';
+import { serviceListener } from '../http-listener.ts';
+import { atLeast, oneOf } from '../validators.ts';
+
+export const serviceConfigs = {
+  'http.security.listener.name': string(null, 'MEDIUM', {
+    internal: true,
+    documentation:
+      'The Kafka listener whose keys, users and tokens the HTTP services use. By default the first ' +
+      'with SASL, or else with TLS; that between brokers comes last.',
+  }),
+  'schema.registry.listener': string('', 'HIGH', {
+    valid: serviceListener,
+    internal: true,
+    documentation:
+      'Where the schema registry answers, such as http://localhost:8081. Empty: nowhere.',
+  }),
+  'schema.registry.topic': string('_schemas', 'LOW', {
+    internal: true,
+    documentation: 'The topic in which schemas are stored.',
+  }),
+  'schema.registry.topic.replication.factor': int(3, 'LOW', {
+    valid: atLeast(1),
+    internal: true,
+    documentation: 'Of that topic when it is created; at most the number of brokers.',
+  }),
+  'schema.registry.group.id': string('schema-registry', 'LOW', {
+    internal: true,
+    documentation: 'The group in which the registries of one topic elect their leader.',
+  }),
+  'schema.registry.leader.eligibility': boolean(true, 'LOW', {
+    internal: true,
+    documentation: "Whether this node's registry may be the leader.",
+  }),
+  'schema.registry.compatibility.level': string('BACKWARD', 'MEDIUM', {
+    valid: oneOf(
+      'NONE',
+      ...['BACKWARD', 'FORWARD', 'FULL'].flatMap((each) => [each, `${each}_TRANSITIVE`]),
+    ),
+    internal: true,
+    documentation: 'The compatibility level of subjects for which none was set.',
+  }),
+} as const;
+
+/** The ports without a settings file. Of several nodes on a machine, only the first has services. */
+export const servicePorts = { 'schema.registry.listener': 8081 } as const;
+
+export type ServiceListener = keyof typeof servicePorts;

@@ -1,0 +1,137 @@
+/**
+ * What a node offers to the HTTP services in its process: a way to reach the cluster as a client,
+ * and its security. A service lets in whom one of the node's listeners lets in, and uses the node's
+ * ACLs and audit log. The node knows nothing of the services.
+ */
+import type { Report, ServerTls, World } from '@odradek/world';
+import type { Audit } from './audit/audit.ts';
+import type { BrokerValues } from './config/broker-values.ts';
+import { ConfigError } from './config/config-error.ts';
+import { type Endpoint, listenerName } from './config/listeners.ts';
+import { addressText, type Listeners } from './listeners.ts';
+import type { Asker } from './security/acl-index.ts';
+import type { Authorizer, Permission } from './security/authorization.ts';
+import type { Login } from './security/direct-login.ts';
+import type { OutgoingSecurity } from './security/outgoing.ts';
+import type { Security } from './security/security.ts';
+
+interface HostParts {
+  readonly settings: BrokerValues;
+  readonly listeners: Listeners;
+  readonly security: Security;
+  readonly authorizer: Authorizer | undefined;
+  readonly audit: Audit | undefined;
+}
+
+interface Credentials {
+  readonly clientAddress: string;
+  readonly login: Login | undefined;
+  readonly certificate: Uint8Array | undefined;
+}
+
+interface HttpRequest {
+  readonly sender: Asker;
+  readonly api: string;
+  readonly url: string;
+  readonly permission: Permission | undefined;
+  readonly status: number;
+}
+
+const ANONYMOUS = 'User:ANONYMOUS';
+const SETTING = 'http.security.listener.name';
+
+export class ServiceHost {
+  readonly world: World;
+  readonly settings: BrokerValues;
+  /** The listener whose security applies. */
+  readonly listener: Endpoint;
+  readonly #parts: HostParts;
+
+  /** Throws `ConfigError`. */
+  constructor(world: World, parts: HostParts) {
+    this.world = world;
+    this.settings = parts.settings;
+    this.#parts = parts;
+    this.listener = securityListener(parts.settings);
+  }
+
+  get report(): Report {
+    return this.world.report;
+  }
+
+  /** Under this name other nodes reach this one. */
+  get advertisedHost(): string {
+    return this.#interBroker?.host ?? 'localhost';
+  }
+
+  /** Connects with the node's own identity. Throws `ConfigError` if it has none. */
+  get clientOptions(): OutgoingSecurity & { readonly bootstrapServers: string } {
+    const bootstrapServers = addressText(this.advertisedHost, this.#interBroker?.port ?? 0);
+    return { bootstrapServers, ...this.#parts.security.outgoing.securityFor('broker') };
+  }
+
+  /** The listener's current keys. Throws `ConfigError` if it has none. */
+  readonly tls = (): ServerTls => {
+    const { name } = this.listener;
+    const tls = this.#parts.security.tlsOf(name);
+    if (tls !== undefined) return tls;
+    throw new ConfigError(
+      `https needs the keys of a listener, and ${name} has none: see ${SETTING}`,
+    );
+  };
+
+  async authenticate({ clientAddress, login, certificate }: Credentials) {
+    if (this.listener.protocol === 'PLAINTEXT') return { principal: ANONYMOUS };
+    const identity = await this.#parts.security.identify(this.listener.name, login, certificate);
+    // Browsers first ask without credentials.
+    if (login === undefined && certificate === undefined) return identity;
+    this.#parts.audit?.record({
+      event: 'authentication',
+      client: overHttp({ principal: identity?.principal ?? ANONYMOUS, clientAddress }),
+      allowed: identity !== undefined,
+      detail: {
+        outcome: identity === undefined ? 'failed' : 'succeeded',
+        mechanism: login?.type ?? 'SSL',
+        claimed: login?.type === 'password' ? login.username : undefined,
+      },
+    });
+    return identity;
+  }
+
+  allows(sender: Asker, permission: Permission): boolean {
+    return this.#parts.authorizer?.allowsOnce(sender, permission) ?? true;
+  }
+
+  audit({ sender, api, url, permission, status }: HttpRequest): void {
+    this.#parts.audit?.record({
+      event: status === 403 ? 'refusal' : 'administration',
+      client: overHttp(sender),
+      api,
+      ...permission,
+      allowed: status !== 403,
+      detail: { url, status },
+    });
+  }
+
+  get #interBroker(): Endpoint | undefined {
+    return this.#parts.listeners.advertised.find(
+      ({ name }) => name === this.settings.interBroker.name,
+    );
+  }
+}
+
+function overHttp({ principal, clientAddress }: Asker) {
+  return { principal, clientAddress, listenerName: 'HTTP' };
+}
+
+function securityListener(settings: BrokerValues): Endpoint {
+  const named = settings.get(SETTING);
+  const rank = ({ name, protocol }: Endpoint): number =>
+    2 * ['SASL_SSL', 'SASL_PLAINTEXT', 'SSL', 'PLAINTEXT'].indexOf(protocol) +
+    Number(name === settings.interBroker.name);
+  const [listener] = settings.brokerEndpoints
+    .filter(({ name }) => named === null || name === listenerName(named))
+    .sort((a, b) => rank(a) - rank(b));
+  if (listener !== undefined) return listener;
+  throw new ConfigError(`${SETTING}=${named} is none of this broker's listeners`);
+}

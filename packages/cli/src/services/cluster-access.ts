@@ -1,0 +1,136 @@
+/**
+ * Access control for a service that runs by itself, in front of any Kafka cluster. A caller is who
+ * the cluster accepts with the same credentials, and may do what the cluster's ACLs allow. Audit
+ * lines go to the service's log.
+ */
+import { Authorizer } from '@odradek/broker/security';
+import {
+  type AclEntry,
+  AuthenticationError,
+  aclCreation,
+  Client,
+  isBrokerError,
+  type NodeClientOptions,
+  type SaslSettings,
+} from '@odradek/client';
+import {
+  type AccessControl,
+  type AuditedRequest,
+  type Credentials,
+  HttpError,
+  type Identity,
+  type Login,
+  type Permission,
+  type Sender,
+} from '@odradek/rest';
+import type { Report } from '@odradek/world';
+
+interface ClusterAccessOptions {
+  /** Its user needs Describe on the cluster, to read the ACLs. */
+  readonly client: NodeClientOptions;
+  /** The cluster does not tell these three, so they repeat its settings. */
+  readonly superUsers: ReadonlySet<string>;
+  readonly allowsWithoutEntry: boolean;
+  readonly subjectClaim: string;
+}
+
+const REFRESH_MS = 5000;
+const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const;
+
+export class ClusterAccess implements AccessControl {
+  readonly #options: ClusterAccessOptions;
+  readonly #report: Report;
+  readonly #client: Client;
+  /** `undefined` if the cluster has no authorizer. */
+  #authorizer: Authorizer | undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  static async start(options: ClusterAccessOptions, report: Report): Promise<ClusterAccess> {
+    const access = new ClusterAccess(options, report);
+    await access.#readAcls().catch(async (error: unknown) => {
+      await access.stop();
+      throw error;
+    });
+    const warn = (error: unknown): void =>
+      report.warn('cannot read ACLs', { error: String(error) });
+    access.#timer = setInterval(() => void access.#readAcls().catch(warn), REFRESH_MS);
+    return access;
+  }
+
+  private constructor(options: ClusterAccessOptions, report: Report) {
+    this.#options = options;
+    this.#report = report;
+    this.#client = new Client(options.client);
+  }
+
+  async authenticate({ login, clientAddress }: Credentials): Promise<Identity | undefined> {
+    if (login === undefined) return undefined;
+    for (const sasl of this.#attemptsFor(login)) {
+      if (await this.#accepts(sasl)) return this.#identityOf(login);
+    }
+    const claimed = login.type === 'password' ? login.username : undefined;
+    this.#report.info('audit: a login failed', { clientAddress, claimed });
+    return undefined;
+  }
+
+  allows(sender: Sender, permission: Permission): boolean {
+    return this.#authorizer?.allowsOnce(sender, permission) ?? true;
+  }
+
+  audit({ sender: { principal, clientAddress }, permission, ...request }: AuditedRequest): void {
+    this.#report.info('audit', { principal, clientAddress, ...request, ...permission });
+  }
+
+  stop(): Promise<void> {
+    clearInterval(this.#timer);
+    return this.#client.close();
+  }
+
+  /** The service's own mechanism comes first, since it is known to be enabled. */
+  #attemptsFor(login: Login): readonly SaslSettings[] {
+    if (login.type === 'token') return [{ mechanism: 'OAUTHBEARER', token: () => login.token }];
+    const own = this.#options.client.sasl?.mechanism;
+    return passwordMechanisms
+      .toSorted((a, b) => Number(b === own) - Number(a === own))
+      .map((mechanism) => ({ mechanism, username: login.username, password: login.password }));
+  }
+
+  async #accepts(sasl: SaslSettings): Promise<boolean> {
+    await using client = new Client({ ...this.#options.client, sasl });
+    try {
+      await client.admin().describeVersions();
+      return true;
+    } catch (error) {
+      if (error instanceof AuthenticationError) return false;
+      throw new HttpError(503, 'The credentials cannot be checked: the cluster does not answer.');
+    }
+  }
+
+  /** The cluster has verified the token, so its claims can be trusted. */
+  #identityOf(login: Login): Identity | undefined {
+    if (login.type === 'password') return { principal: `User:${login.username}` };
+    const payload = Buffer.from(login.token.split('.')[1] ?? '', 'base64url').toString();
+    const claims: Record<string, unknown> = payload.startsWith('{') ? JSON.parse(payload) : {};
+    const { [this.#options.subjectClaim]: name, exp } = claims;
+    if (typeof name !== 'string') return undefined;
+    return {
+      principal: `User:${name}`,
+      expiresAtMs: typeof exp === 'number' ? exp * 1000 : undefined,
+    };
+  }
+
+  async #readAcls(): Promise<void> {
+    try {
+      const entries = await this.#client.admin().describeAcls({}, { timeoutMs: REFRESH_MS });
+      this.#authorizer = new Authorizer(this.#options, entries.map(stored));
+    } catch (error) {
+      if (!isBrokerError(error, 'SECURITY_DISABLED')) throw error;
+      this.#authorizer = undefined;
+    }
+  }
+}
+
+function stored(entry: AclEntry, index: number) {
+  const { resourcePatternType: patternType, ...rest } = aclCreation(entry);
+  return { type: 'accessControlEntryRecord', id: String(index), patternType, ...rest } as const;
+}

@@ -1,0 +1,61 @@
+/** The schema registry of a node. It starts with its first request, or the broker's first question. */
+import type { SchemaSource, ServiceHost } from '@odradek/broker';
+import type { HttpService } from '@odradek/rest/listener';
+import type { SchemaAnswer, SchemaQuestion, SchemaRegistry } from '@odradek/schema-registry/server';
+import type { Service, ServicePlace } from './service.ts';
+
+export class NodeRegistry implements Service, SchemaSource {
+  readonly name = 'schema registry';
+  readonly setting = 'schema.registry.listener';
+  readonly #host: () => Promise<ServiceHost>;
+  readonly #stopping = new AbortController();
+  #starting: Promise<SchemaRegistry> | undefined;
+  #registry: SchemaRegistry | undefined;
+
+  /** `host` resolves when the node has started. */
+  constructor(host: () => Promise<ServiceHost>) {
+    this.#host = host;
+  }
+
+  get revision(): number {
+    return this.#registry?.revision ?? 0;
+  }
+
+  async ask(question: SchemaQuestion): Promise<SchemaAnswer> {
+    return (await this.#started()).ask(question);
+  }
+
+  async load({ host, advertisedHost, port, tls }: ServicePlace): Promise<HttpService> {
+    const groupId = host.settings.get('schema.registry.group.id');
+    const isLeaderEligible = host.settings.get('schema.registry.leader.eligibility');
+    const registry = await this.#started();
+    return registry.serve({ advertisedHost, port, tls, groupId, isLeaderEligible, access: host });
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort(new Error('the node is stopping'));
+    await this.#registry?.stop();
+  }
+
+  #started(): Promise<SchemaRegistry> {
+    this.#starting ??= this.#start().catch((error: unknown) => {
+      this.#starting = undefined;
+      throw error;
+    });
+    return this.#starting;
+  }
+
+  async #start(): Promise<SchemaRegistry> {
+    const { SchemaRegistry } = await import('@odradek/schema-registry/server');
+    const { compatibilityLevels } = await import('@odradek/schemas');
+    const { world, settings, clientOptions } = await this.#host();
+    const level = settings.get('schema.registry.compatibility.level');
+    this.#registry = await SchemaRegistry.start(world, clientOptions, {
+      topic: settings.get('schema.registry.topic'),
+      replicationFactor: settings.get('schema.registry.topic.replication.factor'),
+      compatibilityLevel: compatibilityLevels.find((each) => each === level),
+      signal: this.#stopping.signal,
+    });
+    return this.#registry;
+  }
+}

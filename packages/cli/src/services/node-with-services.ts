@@ -1,0 +1,101 @@
+/** Starts a node, and opens the ports of its services. Until it is used, a service is only a port. */
+import {
+  type Broker,
+  parseServiceAddress,
+  type ServiceHost,
+  type ServiceListener,
+  type StartNodeOptions,
+  startNode,
+} from '@odradek/broker';
+import { HttpListener } from '@odradek/rest/listener';
+import { NodeRegistry } from './node-registry.ts';
+import type { Service } from './service.ts';
+
+export class NodeWithServices {
+  readonly urls = new Map<ServiceListener, string>();
+  onFailure: ((error: Error) => void) | undefined;
+  readonly #broker: Broker;
+  readonly #registry: NodeRegistry;
+  readonly #listeners: HttpListener[] = [];
+  #failure: Error | undefined;
+
+  static async start(options: StartNodeOptions): Promise<NodeWithServices> {
+    const registry = new NodeRegistry(async () => (await starting).serviceHost());
+    const starting: Promise<Broker> = startNode({ ...options, schemas: registry });
+    const broker = await starting;
+    const node = new NodeWithServices(broker, registry);
+    if (!broker.config.static.roles.includes('broker')) return node;
+    try {
+      const host = broker.serviceHost();
+      const services: readonly Service[] = [registry];
+      await Promise.all(services.map((service) => node.#open(service, host)));
+      if (node.#failure !== undefined) throw node.#failure;
+      return node;
+    } catch (error) {
+      await node.stop();
+      throw error;
+    }
+  }
+
+  private constructor(broker: Broker, registry: NodeRegistry) {
+    this.#broker = broker;
+    this.#registry = registry;
+    broker.onFailure = (error) => {
+      this.#failure = error;
+      this.onFailure?.(error);
+    };
+  }
+
+  get bootstrapServers(): string {
+    return this.#broker.bootstrapServers;
+  }
+
+  get listeningAddresses(): string {
+    return this.#broker.listeningAddresses;
+  }
+
+  /** The services first, since they need the broker to finish their work. */
+  async stop(): Promise<void> {
+    await Promise.allSettled([
+      this.#registry.stop(),
+      ...this.#listeners.map((each) => each.close()),
+    ]);
+    await this.#broker.stop();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  async #open(service: Service, host: ServiceHost): Promise<void> {
+    const { name, setting } = service;
+    const { report } = host;
+    const address = parseServiceAddress(host.settings.get(setting));
+    if (address === undefined) return;
+    const tls = address.hasTls ? host.tls : undefined;
+    // Missing keys should fail the start, not the first request.
+    tls?.();
+    const isOnAll = ['', '0.0.0.0', '::'].includes(address.host);
+    const place = {
+      host,
+      tls,
+      urls: this.urls,
+      advertisedHost: isOnAll ? host.advertisedHost : address.host,
+    };
+    try {
+      const listener = await HttpListener.open({
+        ...address,
+        tls,
+        report,
+        load: (opened) => service.load({ ...place, ...opened }),
+      });
+      this.#listeners.push(listener);
+      this.urls.set(setting, listener.url);
+      report.info(`${name} listens`, { url: listener.url });
+    } catch (error) {
+      // Serving Kafka's clients is more important.
+      const reason = error instanceof Error ? error.message : String(error);
+      report.warn(`${name} is off, because its address cannot be used`, { setting, reason });
+    }
+  }
+}

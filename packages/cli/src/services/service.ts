@@ -1,0 +1,33 @@
+/** A service that runs beside a broker, on a port of its own. */
+import { type ServiceHost, type ServiceListener, servicePorts } from '@odradek/broker';
+import type { HttpService } from '@odradek/rest/listener';
+import type { ServerTls } from '@odradek/world';
+
+export interface Service {
+  /** For the log, such as `schema registry`. */
+  readonly name: string;
+  /** The setting that has its address. */
+  readonly setting: ServiceListener;
+  /** Called with the first request. All that the service needs is imported here, not before. */
+  load(place: ServicePlace): Promise<HttpService>;
+}
+
+export interface ServicePlace {
+  readonly host: ServiceHost;
+  /** Where the same service of other nodes reaches this one. */
+  readonly advertisedHost: string;
+  readonly port: number;
+  readonly tls: (() => ServerTls) | undefined;
+  /** The URLs of the services that this node has. */
+  readonly urls: ReadonlyMap<ServiceListener, string>;
+  /** Aborted when the node stops. */
+  readonly signal: AbortSignal;
+}
+
+/** The settings of a node without a file. If Kafka's port is any free one, so are these. */
+export function defaultServices(kafkaPort: number): [name: string, url: string][] {
+  return Object.entries(servicePorts).map(([name, port]) => [
+    name,
+    `http://localhost:${kafkaPort === 0 ? 0 : port}`,
+  ]);
+}
