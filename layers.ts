@@ -384,6 +384,8 @@ export const layers: Readonly<Record<string, Layer>> = {
         'world',
         'world/src/node',
         'log',
+        'streams',
+        'streams/src/node',
         'broker',
         'client',
         'client/src/connection.ts',

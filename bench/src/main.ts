@@ -21,6 +21,7 @@ import { manyTopics } from './many-topics.ts';
 import type { BenchRun, Section } from './measuring/bench-run.ts';
 import { Measurements } from './measuring/measurements.ts';
 import { partitions } from './partitions.ts';
+import { patterns } from './patterns/patterns.ts';
 import { rawLoads } from './raw-loads.ts';
 import { scramStorm } from './scram-storm.ts';
 import { shareQueue } from './share-queue.ts';
@@ -43,6 +44,7 @@ const sections: readonly Section[] = [
   groupMembers,
   shareQueue,
   transactions,
+  patterns,
   cluster,
   cores,
   growth,

@@ -22,6 +22,7 @@ export {
 export { createTopics, type TopicOptions } from './brokers/topics.ts';
 export { cacheFolder, fillOnce, temporaryFolder } from './programs/cache.ts';
 export { type CommandOptions, type CommandResult, run, runOrThrow } from './programs/command.ts';
+export { flinkProgram } from './programs/flink.ts';
 export { apacheClassPath } from './programs/java.ts';
 export { freePort } from './programs/ports.ts';
 export type { Properties } from './programs/properties.ts';

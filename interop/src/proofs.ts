@@ -2,8 +2,10 @@
  * Suites in their own folders that compare something with Apache Kafka's code and return a list of
  * checks: messages, configs, log files and the metadata log.
  */
+
 import { runClient } from '../client/run.ts';
 import { runConfigs } from '../configs/run.ts';
+import { runFlinkCep } from '../flink-cep/run.ts';
 import { runJavaMessages } from '../java-messages/run.ts';
 import { runLogFormat } from '../log-format/run.ts';
 import { runMetadataLog } from '../metadata-log/run.ts';
@@ -47,6 +49,11 @@ export const streamsEquivalence: Suite = proof(
   'streams-equivalence',
   'topologies of Kafka Streams write here what they write in Java, record for record',
   () => runStreamsEquivalence(),
+);
+export const flinkCep: Suite = proof(
+  'flink-cep',
+  'random patterns over random events have the same matches and timeouts as in Flink CEP',
+  () => runFlinkCep(),
 );
 
 function proof(name: string, proves: string, run: () => Promise<readonly Check[]>): Suite {

@@ -22,6 +22,7 @@ import { packages } from './packages.ts';
 import {
   client,
   configs,
+  flinkCep,
   javaMessages,
   logFormat,
   metadataLog,
@@ -60,6 +61,7 @@ export const suites: readonly Suite[] = [
   failover,
   smoke,
   metrics,
+  flinkCep,
   streamsEquivalence,
   javaMessages,
   kafkajsCompat,

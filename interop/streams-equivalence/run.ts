@@ -20,7 +20,7 @@ import { versioned } from './pairs/versioned.ts';
 import { windows } from './pairs/windows.ts';
 import { inputTopicsOf, type Outcome, runJavas, runOurs, topologyOf } from './twin.ts';
 
-interface Check {
+export interface Check {
   readonly name: string;
   readonly passed: boolean;
   readonly detail: string;

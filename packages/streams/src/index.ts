@@ -24,6 +24,7 @@ export type {
   StreamJoined,
   WithHistory,
 } from './dsl/options.ts';
+export type { Matched, PatternStreams } from './dsl/pattern-matches.ts';
 export type { SessionWindowedKStream } from './dsl/session-windowed-k-stream.ts';
 export { type ConsumedTable, StreamsBuilder } from './dsl/streams-builder.ts';
 export type { Suppressed } from './dsl/suppressed.ts';
@@ -41,6 +42,8 @@ export {
 export { prometheusText, type StreamsMetric } from './metrics/metric.ts';
 export type { AsyncFunction } from './operators/async.ts';
 export type { EmitStrategy } from './operators/windowed-table.ts';
+export type { Match, StepType, TimedOutMatch } from './pattern/match-types.ts';
+export { type Pattern, type PatternStart, pattern } from './pattern/pattern.ts';
 export { count } from './records/counts.ts';
 export type { Headers } from './records/headers.ts';
 export { KafkaStreams } from './runtime/kafka-streams.ts';
@@ -92,6 +95,7 @@ export type {
   WrittenRecord,
 } from './test-driver/test-output-topic.ts';
 export { type TestDriverOptions, TopologyTestDriver } from './test-driver/topology-test-driver.ts';
+export type { Duration } from './time/duration.ts';
 export {
   sessionWindowed,
   timeWindowed,

@@ -60,6 +60,10 @@ export class Graph {
     return Array.from(this.#places.get(node)?.parents ?? []);
   }
 
+  childrenOf(node: GraphNode): readonly GraphNode[] {
+    return Array.from(this.#places.get(node)?.children ?? []);
+  }
+
   /** Whether records without a key matter somewhere below. */
   needsNullKeys(node: GraphNode): boolean {
     const children = Array.from(this.#places.get(node)?.children ?? []);

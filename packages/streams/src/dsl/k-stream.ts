@@ -20,6 +20,12 @@ import {
   peeked,
   selectedKey,
 } from '../operators/stateless.ts';
+import type { StepType } from '../pattern/match-types.ts';
+import {
+  type PatternOver,
+  type PatternStart,
+  pattern as startPattern,
+} from '../pattern/pattern.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import type { JoinWindows } from '../time/windows.ts';
 import type { TopicNameExtractor } from '../topology/nodes.ts';
@@ -39,6 +45,7 @@ import type {
   StreamJoined,
 } from './options.ts';
 import { needed, type StreamParts, type Workshop } from './parts.ts';
+import { type Matched, matchPattern, type PatternStreams } from './pattern-matches.ts';
 import { repartitionNode } from './repartition.ts';
 import { joinStreams } from './stream-joins.ts';
 import { joinGlobalTable, joinTable } from './stream-table-joins.ts';
@@ -302,6 +309,17 @@ export class KStream<Key, Value> {
   ): KStream<Key, Result> {
     const join = { tableKey, joiner, isLeft: true };
     return joinGlobalTable(this.#workshop, this.parts, table, join, options);
+  }
+
+  /** Finds a pattern in the events of each key. A function is given a typed `pattern` to start with. */
+  match<Steps extends StepType>(
+    pattern:
+      | PatternOver<NonNullable<Value>, Steps>
+      | ((start: PatternStart<NonNullable<Value>>) => PatternOver<NonNullable<Value>, Steps>),
+    options: Matched<Key, Value> = {},
+  ): PatternStreams<NonNullable<Key>, NonNullable<Value>, Steps> {
+    const { definition } = typeof pattern === 'function' ? pattern(startPattern) : pattern;
+    return matchPattern(this.#workshop, this.parts, definition, options);
   }
 
   /** A processor of the application. */

@@ -90,12 +90,12 @@ interface JoinWindowsOptions {
   readonly graceMs?: number;
 }
 
-function atLeast(least: number, name: string, value: number): number {
+export function atLeast(least: number, name: string, value: number): number {
   if (whole(name, value) >= least) return value;
   throw new RangeError(`${name} is ${value}; at least ${least}`);
 }
 
 function whole(name: string, value: number): number {
   if (Number.isSafeInteger(value)) return value;
-  throw new RangeError(`${name} is ${value}; whole milliseconds are needed`);
+  throw new RangeError(`${name} is ${value}; it must be an integer`);
 }

@@ -1,0 +1,96 @@
+/** Adds a pattern to the topology: one processor with its store, and a child for each output. */
+import { TopologyError } from '../errors.ts';
+import { passedOn } from '../operators/stateless.ts';
+import type { Match, StepType, TimedOutMatch } from '../pattern/match-types.ts';
+import { type PatternLimits, PatternOperator } from '../pattern/pattern-operator.ts';
+import { patternStore } from '../pattern/pattern-store.ts';
+import { checkPattern, type PatternDefinition } from '../pattern/steps.ts';
+import { atLeast } from '../time/windows.ts';
+import type { GraphNode } from './graph.ts';
+import { GroupNode } from './group-node.ts';
+import type { KStream } from './k-stream.ts';
+import type { Materialized } from './options.ts';
+import { needed, type StreamParts, type Workshop } from './parts.ts';
+
+export interface Matched<Key, Value>
+  extends Pick<Materialized<Key, Value>, 'name' | 'key' | 'value' | 'store' | 'isLogged'>,
+    Partial<PatternLimits> {}
+
+export interface PatternStreams<Key, Event, Steps extends StepType> {
+  readonly matches: KStream<Key, Match<Event, Steps>>;
+  /** Partial matches that reached the time limit of `within`. */
+  readonly timeouts: KStream<Key, TimedOutMatch<Event, Steps>>;
+  /** Events that arrived after the grace period and were not matched. */
+  readonly late: KStream<Key, Event>;
+}
+
+export function matchPattern<Key, Value, Steps extends StepType>(
+  workshop: Workshop,
+  stream: StreamParts<Key, Value>,
+  pattern: PatternDefinition,
+  options: Matched<Key, Value>,
+): PatternStreams<NonNullable<Key>, NonNullable<Value>, Steps> {
+  type Event = NonNullable<Value>;
+  checkPattern(pattern);
+  const limits = limitsOf(options);
+  const { graph } = workshop;
+  const name = graph.name(options.name, 'KSTREAM-PATTERN-');
+  const key = needed(options.key ?? stream.key, 'key', name);
+  const value = needed(options.value ?? stream.value, 'value', name);
+  const { store: storeName = `${name}-store`, isLogged = true } = options;
+  const store = patternStore({ name: storeName, key, value, isLogged, pattern });
+
+  const nameIfRead = (output: GraphNode): string | undefined =>
+    graph.childrenOf(output).length > 0 ? output.name : undefined;
+  const node: GraphNode = {
+    name,
+    write: (topology, parents) => {
+      const outputs = {
+        matches: nameIfRead(matches.node),
+        timeouts: nameIfRead(timeouts.node),
+        late: nameIfRead(late.node),
+      };
+      const settings = { ...limits, pattern, store, outputs };
+      topology.addOperator(name, (context) => new PatternOperator(context, settings), parents);
+      topology.addStateStore(store, [name]);
+    },
+  };
+  const grouped = new GroupNode<Key, Value>(workshop, { ...stream, key, value }, options.name);
+  graph.add(node, [grouped.parentFor(storeName)]);
+
+  const addOutput = (suffix: string) => {
+    const output: GraphNode = {
+      name: `${name}-${suffix}`,
+      write: (topology, parents) => {
+        if (nameIfRead(output) !== undefined)
+          topology.addOperator(output.name, passedOn(), parents);
+      },
+    };
+    graph.add(output, [node]);
+    return { name: output.name, node: output, key, value: undefined, isRekeyed: false };
+  };
+  const [matches, timeouts, late] = [
+    addOutput('matches'),
+    addOutput('timeouts'),
+    addOutput('late'),
+  ];
+  return {
+    matches: workshop.stream<NonNullable<Key>, Match<Event, Steps>>(matches),
+    timeouts: workshop.stream<NonNullable<Key>, TimedOutMatch<Event, Steps>>(timeouts),
+    late: workshop.stream<NonNullable<Key>, Event>({ ...late, value }),
+  };
+}
+
+function limitsOf(options: Partial<PatternLimits>): PatternLimits {
+  const { onOverflow = 'fail' } = options;
+  if (!['fail', 'drop'].includes(onOverflow)) {
+    throw new TopologyError(`onOverflow is ${onOverflow}; it must be 'fail' or 'drop'`);
+  }
+  return {
+    graceMs: atLeast(0, 'graceMs', options.graceMs ?? 0),
+    partialMatchesMax: atLeast(1, 'partialMatchesMax', options.partialMatchesMax ?? 1_000),
+    eventsMax: atLeast(1, 'eventsMax', options.eventsMax ?? 20_000),
+    waitingMax: atLeast(1, 'waitingMax', options.waitingMax ?? 1_000_000),
+    onOverflow,
+  };
+}

@@ -1,0 +1,191 @@
+/**
+ * Runs a pattern in event time. The watermark is the highest timestamp seen, minus the grace period.
+ * Events and time limits take effect in the order of their times as the watermark reaches them, so
+ * the results do not depend on how the events were shuffled within the grace period.
+ */
+import { type ByteString, bufferOf } from '../records/bytes.ts';
+import { type Headers, NO_HEADERS } from '../records/headers.ts';
+import type { StoreDefinition } from '../stores/definition.ts';
+import type { Operator, OperatorContext } from '../topology/operator.ts';
+import { type KeyState, NONE } from './key-state.ts';
+import { Matcher } from './matcher.ts';
+import { matchOf, type PatternEvent, type Trail } from './partial-match.ts';
+import type { PatternStore } from './pattern-store.ts';
+import type { PatternDefinition } from './steps.ts';
+
+export interface PatternLimits {
+  /** How far an event may be behind the latest one; 0 by default. Results are delayed by as much. */
+  readonly graceMs: number;
+  /** Partial matches of one key; 1,000 by default. */
+  readonly partialMatchesMax: number;
+  /** The sum of the lengths of a key's partial matches; 20,000 by default. */
+  readonly eventsMax: number;
+  /** Events of one task that wait out the grace period; 1,000,000 by default. */
+  readonly waitingMax: number;
+  /**
+   * Beyond a limit, `fail` (the default) throws. `drop` discards the oldest partial matches of the
+   * key, or the event that has no room to wait, and counts them as dropped records.
+   */
+  readonly onOverflow: 'fail' | 'drop';
+}
+
+interface PatternOperatorOptions extends PatternLimits {
+  readonly pattern: PatternDefinition;
+  readonly store: StoreDefinition<PatternStore>;
+  /** The names of the child nodes; undefined for an output that nothing reads. */
+  readonly outputs: Readonly<Record<'matches' | 'timeouts' | 'late', string | undefined>>;
+}
+
+export class PatternOperator implements Operator<unknown, unknown> {
+  readonly #context: OperatorContext<unknown, unknown>;
+  readonly #options: PatternOperatorOptions;
+  readonly #store: PatternStore;
+  readonly #matcher: Matcher;
+
+  constructor(context: OperatorContext<unknown, unknown>, options: PatternOperatorOptions) {
+    this.#context = context;
+    this.#options = options;
+    this.#store = context.store(options.store);
+    this.#store.finishRestore();
+    this.#matcher = new Matcher(options.pattern.steps);
+  }
+
+  process(key: unknown, value: unknown, timestamp: number, headers: Headers): void {
+    const store = this.#store;
+    const { graceMs, outputs } = this.#options;
+    // The test driver restores stores after it has created the operators.
+    store.finishRestore();
+    store.watermarkMs = Math.max(store.watermarkMs, timestamp - graceMs);
+    try {
+      this.#catchUp();
+    } finally {
+      // An error above belongs to an earlier event. If a handler skips it, this one must not be lost.
+      if (key !== null && value !== null && timestamp > store.watermarkMs)
+        this.#wait(key, value, timestamp);
+    }
+    if (key === null || value === null) this.#context.drop();
+    else if (timestamp === store.watermarkMs) {
+      this.#match(key, store.keys.write(key), store.newEvent(value, timestamp));
+    } else if (timestamp < store.watermarkMs) {
+      if (outputs.late === undefined) this.#context.drop();
+      else this.#context.forwardTo(outputs.late, key, value, timestamp, headers);
+    }
+  }
+
+  #wait(key: unknown, value: unknown, timestamp: number): void {
+    const store = this.#store;
+    const { waitingMax, onOverflow } = this.#options;
+    if (store.waitingCount < waitingMax) store.addWaiting(key, value, timestamp);
+    else if (onOverflow === 'drop') this.#context.drop();
+    else {
+      const advice = "Shorten graceMs, raise waitingMax, or set onOverflow: 'drop'";
+      throw new RangeError(`more than ${waitingMax} events are within the grace period. ${advice}`);
+    }
+  }
+
+  #catchUp(): void {
+    const store = this.#store;
+    for (;;) {
+      const { nextTimerMs, nextWaitingMs } = store;
+      if (Math.min(nextTimerMs, nextWaitingMs) > store.watermarkMs) return;
+      // Timers first: an event exactly at the time limit is outside it.
+      if (nextTimerMs <= nextWaitingMs) {
+        const state = store.takeTimer();
+        if (state !== undefined) this.#expire(state, nextTimerMs);
+      } else {
+        const waiting = store.takeWaiting();
+        if (waiting !== undefined) this.#match(waiting.key, waiting.keyBytes, waiting);
+      }
+    }
+  }
+
+  #match(key: unknown, keyBytes: ByteString, event: PatternEvent): void {
+    const known = this.#store.get(keyBytes);
+    if (this.#store.isReplayed(keyBytes, event)) return;
+    const before = known?.partials ?? NONE;
+    const partials = this.#matcher.advance(before, event);
+    const { completed } = this.#matcher;
+    if (partials === before && completed.length === 0) return;
+
+    const state = known ?? this.#store.create(key, keyBytes);
+    const { held } = state;
+    const { pattern, onOverflow } = this.#options;
+    state.partials = partials;
+    let matches = state.settle(completed, pattern.skip);
+    if (this.#exceedsLimits(state.matchCount, state.eventCount)) {
+      if (onOverflow === 'fail') {
+        const error = this.#overflowError(state);
+        // An error handler may skip the record, and the state must stay bounded then.
+        state.partials = before;
+        state.held = held;
+        this.#store.schedule(state);
+        throw error;
+      }
+      matches = [...matches, ...this.#dropOldest(state)];
+    }
+    this.#store.markChanged(state);
+    this.#emit(this.#options.outputs.matches, state, matches, event.timestamp);
+  }
+
+  #expire(state: KeyState, nowMs: number): void {
+    const { pattern, outputs } = this.#options;
+    const completed: Trail[] = [];
+    const timedOut: Trail[] = [];
+    for (const partial of state.partials) {
+      if (partial.first.timestamp + pattern.withinMs > nowMs) break;
+      (this.#matcher.awaitsAbsence(partial) ? completed : timedOut).push(partial);
+    }
+    const expiredCount = completed.length + timedOut.length;
+    if (expiredCount === 0) {
+      this.#store.schedule(state);
+      return;
+    }
+    state.partials = state.partials.slice(expiredCount);
+    const matches = state.settle(completed, pattern.skip);
+    this.#store.markChanged(state);
+    this.#emit(outputs.matches, state, matches, nowMs);
+    this.#emit(outputs.timeouts, state, timedOut, nowMs);
+  }
+
+  /** Returns the complete matches that the dropped ones were holding back. */
+  #dropOldest(state: KeyState): readonly Trail[] {
+    let { matchCount, eventCount } = state;
+    let droppedCount = 0;
+    for (const trail of state.partials) {
+      if (!this.#exceedsLimits(matchCount, eventCount)) break;
+      matchCount--;
+      eventCount -= trail.length;
+      droppedCount++;
+      this.#context.drop();
+    }
+    state.partials = state.partials.slice(droppedCount);
+    return state.settle(NONE, this.#options.pattern.skip);
+  }
+
+  #exceedsLimits(matchCount: number, eventCount: number): boolean {
+    return matchCount > this.#options.partialMatchesMax || eventCount > this.#options.eventsMax;
+  }
+
+  #overflowError({ keyBytes, matchCount, eventCount }: KeyState): RangeError {
+    const { partialMatchesMax, eventsMax } = this.#options;
+    const key = JSON.stringify(bufferOf(keyBytes.slice(0, 100)).toString());
+    return new RangeError(
+      `key ${key} has ${matchCount} partial matches with ${eventCount} events ` +
+        `(partialMatchesMax is ${partialMatchesMax}, eventsMax is ${eventsMax}). Narrow the pattern ` +
+        "with within(), until() or a skip strategy, raise the limit, or set onOverflow: 'drop'",
+    );
+  }
+
+  #emit(
+    output: string | undefined,
+    { key }: KeyState,
+    trails: readonly Trail[],
+    timeMs: number,
+  ): void {
+    if (output === undefined) return;
+    const { steps } = this.#options.pattern;
+    for (const trail of trails) {
+      this.#context.forwardTo(output, key, matchOf(steps, trail), timeMs, NO_HEADERS);
+    }
+  }
+}

@@ -1,0 +1,253 @@
+/**
+ * The state of a pattern in one task: matches by key, their timers, and the events that wait.
+ *
+ * It lives on the heap as objects and is serialized only at a commit, so a match that starts and
+ * ends between two commits never reaches the changelog.
+ */
+import type { Serde } from '@odradek/client/any-world';
+import type { Content } from '@odradek/wire/records';
+import { type ByteString, byteString } from '../records/bytes.ts';
+import { Codec } from '../records/codec.ts';
+import { NO_HEADERS } from '../records/headers.ts';
+import {
+  type Changelog,
+  type Store,
+  type StoreContext,
+  StoreDefinition,
+} from '../stores/definition.ts';
+import { KeyCodec } from '../stores/key-codec.ts';
+import {
+  decodeKey,
+  decodeMatches,
+  decodeTask,
+  encodeMatches,
+  eventKey,
+  matchesKey,
+  outlineOf,
+  TASK_KEY,
+  type TaskRecord,
+  waitingKey,
+} from './changelog-format.ts';
+import { KeyState } from './key-state.ts';
+import { compareEvents, type PatternEvent, type WaitingEvent } from './partial-match.ts';
+import type { PatternDefinition } from './steps.ts';
+import { TimeQueue } from './time-queue.ts';
+
+interface PatternStoreOptions {
+  readonly name: string;
+  readonly key: Serde<unknown>;
+  readonly value: Serde<unknown>;
+  readonly isLogged: boolean;
+  readonly pattern: PatternDefinition;
+}
+
+export function patternStore(options: PatternStoreOptions): StoreDefinition<PatternStore> {
+  const definition: StoreDefinition<PatternStore> = new StoreDefinition({
+    name: options.name,
+    isLogged: options.isLogged,
+    open: (context: StoreContext) => new PatternStore(options, context.changelogOf(definition)),
+  });
+  return definition;
+}
+
+export class PatternStore implements Store {
+  readonly name: string;
+  readonly keys: KeyCodec<unknown>;
+  readonly #values: Codec<unknown>;
+  readonly #changelog: Changelog;
+  readonly #withinMs: number;
+  readonly #outline: string;
+  readonly #states = new Map<ByteString, KeyState>();
+  /** One timer for each key. It may be early: the match that set it may have ended since. */
+  readonly #timers = new TimeQueue<KeyState>();
+  readonly #waiting = new TimeQueue<WaitingEvent>();
+  /** Records refer to each other, so they are decoded when all have been read. */
+  readonly #restored = new Map<ByteString, { value: ByteString; timestamp: number }>();
+  /** The watermarks of keys whose record was written by a flush that a crash cut short. */
+  readonly #aheadMs = new Map<ByteString, number>();
+  #dirty: KeyState[] = [];
+  #obsoleteKeys: Content[] = [];
+  /** Restored events that no match refers to. */
+  readonly #orphans: PatternEvent[] = [];
+  #nextId = 0;
+  #firstUnloggedId = 0;
+  #loggedWatermarkMs = -Infinity;
+  /** Events up to this time have been matched; earlier ones are late. */
+  watermarkMs = -Infinity;
+
+  constructor({ name, key, value, pattern }: PatternStoreOptions, changelog: Changelog) {
+    this.name = name;
+    this.keys = new KeyCodec(key, changelog.topic);
+    this.#values = new Codec(value, { topic: changelog.topic, part: 'value' });
+    this.#changelog = changelog;
+    this.#withinMs = pattern.withinMs;
+    this.#outline = outlineOf(pattern.steps);
+  }
+
+  get waitingCount(): number {
+    return this.#waiting.size;
+  }
+
+  get nextWaitingMs(): number {
+    return this.#waiting.earliestMs;
+  }
+
+  get nextTimerMs(): number {
+    return this.#timers.earliestMs;
+  }
+
+  newEvent(value: unknown, timestamp: number): PatternEvent {
+    return { id: this.#nextId++, timestamp, value };
+  }
+
+  /** Without transactions, a crash can replay events that the state of a key already contains. */
+  isReplayed(keyBytes: ByteString, { timestamp }: PatternEvent): boolean {
+    return this.#aheadMs.size > 0 && timestamp < (this.#aheadMs.get(keyBytes) ?? 0);
+  }
+
+  get(keyBytes: ByteString): KeyState | undefined {
+    return this.#states.get(keyBytes);
+  }
+
+  create(key: unknown, keyBytes: ByteString): KeyState {
+    const state = new KeyState(key, keyBytes);
+    this.#states.set(keyBytes, state);
+    return state;
+  }
+
+  markChanged(state: KeyState): void {
+    if (!state.isDirty) this.#dirty.push(state);
+    state.isDirty = true;
+    this.schedule(state);
+  }
+
+  /** Sets the timer of a key that has none, or forgets a key that has nothing left. */
+  schedule(state: KeyState): void {
+    if (state.hasTimer) return;
+    const oldest = state.partials[0];
+    if (oldest !== undefined && this.#withinMs !== Infinity) {
+      state.hasTimer = true;
+      this.#timers.add(oldest.first.timestamp + this.#withinMs, state);
+    } else if (state.matchCount === 0 && !state.isDirty) this.#states.delete(state.keyBytes);
+  }
+
+  takeTimer(): KeyState | undefined {
+    const state = this.#timers.take();
+    if (state !== undefined) state.hasTimer = false;
+    return state;
+  }
+
+  addWaiting(key: unknown, value: unknown, timestamp: number): void {
+    const keyBytes = this.keys.write(key);
+    this.#waiting.add(timestamp, { id: this.#nextId++, timestamp, value, key, keyBytes });
+  }
+
+  takeWaiting(): WaitingEvent | undefined {
+    const waiting = this.#waiting.take();
+    if (waiting !== undefined && waiting.id < this.#firstUnloggedId) {
+      this.#obsoleteKeys.push(waitingKey(waiting));
+    }
+    return waiting;
+  }
+
+  /** Deletes last: a changelog that a crash has cut short still has all events it refers to. */
+  flush(): void {
+    // These go first, because one that was also waiting may be logged again below.
+    for (const event of this.#orphans.splice(0)) this.#log(eventKey(event), null);
+    for (const waiting of this.#waiting.recent(({ id }) => id >= this.#firstUnloggedId)) {
+      this.#logEvent(waitingKey(waiting), waiting);
+    }
+    this.#firstUnloggedId = this.#nextId;
+    for (const state of this.#dirty) this.#logMatches(state);
+    this.#dirty = [];
+    if (this.watermarkMs !== this.#loggedWatermarkMs) {
+      const task: TaskRecord = { watermarkMs: this.watermarkMs, outline: this.#outline };
+      this.#log(TASK_KEY, JSON.stringify(task));
+      this.#loggedWatermarkMs = this.watermarkMs;
+    }
+    for (const key of this.#obsoleteKeys) this.#log(key, null);
+    this.#obsoleteKeys = [];
+  }
+
+  restore(key: Buffer, value: Buffer | null, timestamp: number): void {
+    if (value === null) this.#restored.delete(byteString(key));
+    else this.#restored.set(byteString(key), { value: byteString(value), timestamp });
+  }
+
+  /** Must be called between `restore` and any other use. */
+  finishRestore(): void {
+    if (this.#restored.size === 0) return;
+    try {
+      this.#decodeRestored();
+    } catch (cause) {
+      const reason = cause instanceof Error ? cause.message : String(cause);
+      const advice = 'Give the store a new name (`store`), or reset the application';
+      throw new Error(`cannot restore ${this.#changelog.topic}: ${reason}. ${advice}`, { cause });
+    }
+    this.#restored.clear();
+  }
+
+  #decodeRestored(): void {
+    const events = new Map<number, PatternEvent>();
+    const matches = new Map<ByteString, ByteString>();
+    const waiting: WaitingEvent[] = [];
+    for (const [bytes, { value, timestamp }] of this.#restored) {
+      const key = decodeKey(bytes);
+      if (key.type === 'task') this.#restoreTask(decodeTask(value));
+      else if (key.type === 'matches') matches.set(key.keyBytes, value);
+      else {
+        const event = { id: key.id, timestamp, value: this.#values.readBytes(value) };
+        this.#nextId = Math.max(this.#nextId, key.id + 1);
+        if (key.type === 'event') events.set(key.id, event);
+        else waiting.push({ ...event, key: this.keys.read(key.keyBytes), keyBytes: key.keyBytes });
+      }
+    }
+    this.#firstUnloggedId = this.#nextId;
+    const matched = new Set<number>();
+    for (const [keyBytes, value] of matches) {
+      const state = this.create(this.keys.read(keyBytes), keyBytes);
+      const watermarkMs = decodeMatches(value, events, state);
+      if (watermarkMs > this.watermarkMs) this.#aheadMs.set(keyBytes, watermarkMs);
+      for (const { id } of state.logged) matched.add(id);
+      this.schedule(state);
+    }
+    // A crash during a flush leaves records behind that the flush would have deleted.
+    for (const each of waiting.sort(compareEvents)) {
+      if (matched.has(each.id)) this.#obsoleteKeys.push(waitingKey(each));
+      else this.#waiting.add(each.timestamp, each);
+    }
+    for (const event of events.values()) {
+      if (!matched.has(event.id)) this.#orphans.push(event);
+    }
+  }
+
+  #restoreTask({ watermarkMs, outline }: TaskRecord): void {
+    if (outline !== this.#outline) {
+      throw new RangeError(`it was written for the steps "${outline}", not "${this.#outline}"`);
+    }
+    this.watermarkMs = watermarkMs;
+    this.#loggedWatermarkMs = watermarkMs;
+  }
+
+  #logMatches(state: KeyState): void {
+    const events = new Set<PatternEvent>();
+    const value = state.matchCount === 0 ? null : encodeMatches(state, this.watermarkMs, events);
+    const before = state.logged;
+    state.logged = Array.from(events);
+    for (const event of before) {
+      if (!events.delete(event)) this.#obsoleteKeys.push(eventKey(event));
+    }
+    for (const added of events) this.#logEvent(eventKey(added), added);
+    if (value !== null || before.length > 0) this.#log(matchesKey(state), value);
+    state.isDirty = false;
+    this.schedule(state);
+  }
+
+  #logEvent(key: Content, { value, timestamp }: PatternEvent): void {
+    this.#changelog.log(key, this.#values.write(value), timestamp, NO_HEADERS);
+  }
+
+  #log(key: Content, value: Content | null): void {
+    this.#changelog.log(key, value, undefined, NO_HEADERS);
+  }
+}
