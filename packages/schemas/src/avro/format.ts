@@ -48,6 +48,13 @@ class ParsedAvro implements ParsedSchema {
     return compareAvro(this.#document.root, writer.#document.root, newSide);
   }
 
+  recordNames(): readonly string[] {
+    const { root } = this.#document;
+    return (root.type === 'union' ? root.branches : [root]).flatMap((type) =>
+      type.type === 'record' ? type.name : [],
+    );
+  }
+
   fieldNames(): readonly string[] {
     const { root } = this.#document;
     return root.type === 'record' ? root.fields.map(({ name }) => name) : [];

@@ -59,6 +59,10 @@ class ParsedJsonSchema implements ParsedSchema {
     return compareJson(this.#root, writer.#root, newSide, policy);
   }
 
+  recordNames(): readonly string[] {
+    return this.name === undefined ? [] : [this.name];
+  }
+
   fieldNames(): readonly string[] {
     return [...(this.#root.properties?.keys() ?? [])];
   }

@@ -37,6 +37,8 @@ export interface ParsedSchema {
     newSide: NewSide,
     policy?: CompatibilityPolicy,
   ): readonly Incompatibility[];
+  /** Every name that a record of this schema can have; `name` is the first. */
+  recordNames(): readonly string[];
   /** The names of the top-level fields. */
   fieldNames(): readonly string[];
   /** The tags that are written in the schema itself. */

@@ -11,10 +11,11 @@ import { compareProtobuf } from './compare.ts';
 import { META_PATH } from './linking/built-in.ts';
 import { importsOf, LinkedFile } from './linking/linked-file.ts';
 import { normalized } from './normalize.ts';
+import { isMapEntry } from './syntax/options.ts';
 import { parseProto } from './syntax/parse.ts';
 import { printProto } from './syntax/print.ts';
 import { taggables } from './syntax/tags.ts';
-import { joined } from './syntax/tree.ts';
+import { joined, type Scope } from './syntax/tree.ts';
 import { checkMessage } from './values/check-payload.ts';
 import { messageAt, protobufCodec } from './values/codec.ts';
 
@@ -52,6 +53,11 @@ class ParsedProtobuf implements ParsedSchema {
     return compareProtobuf(this.#linked, writer.#linked, newSide);
   }
 
+  recordNames(): readonly string[] {
+    const file = this.#linked.indexedFile;
+    return messageNames(file, file.package);
+  }
+
   fieldNames(): readonly string[] {
     return this.#linked.file.messages.flatMap(({ fields }) => fields.map(({ name }) => name));
   }
@@ -81,4 +87,13 @@ class ParsedProtobuf implements ParsedSchema {
       return (error instanceof SchemaError ? error : asValueError(error)).message;
     }
   }
+}
+
+function messageNames({ messages }: Scope, scope: string): string[] {
+  return messages
+    .filter((message) => !isMapEntry(message))
+    .flatMap((message) => {
+      const name = joined(scope, message.name);
+      return [name, ...messageNames(message, name)];
+    });
 }
