@@ -58,6 +58,8 @@ public class StreamsTwin {
     Versioned.define();
     ForeignKeys.define();
     Processors.define();
+    Optimized.define();
+    CustomState.define();
     try (BufferedReader in = Files.newBufferedReader(Path.of(args[0]));
         BufferedWriter out = Files.newBufferedWriter(Path.of(args[1]))) {
       Twin twin = null;

@@ -2,7 +2,7 @@
  * The same topologies in Java and here, over the same records: their texts, and all that they write,
  * changelogs too, must be equal, record for record.
  *
- * `node interop/streams-equivalence/run.ts [--seed N] [--only NAME]` runs it alone.
+ * `node interop/streams-equivalence/run.ts [--seed N] [--only PREFIX]` runs it alone.
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,8 +10,10 @@ import { parseArgs } from 'node:util';
 import { jarsOf, java, javaClasses } from '../src/programs/toolchains.ts';
 import { inputsOf } from './inputs.ts';
 import { aggregations } from './pairs/aggregations.ts';
+import { customState } from './pairs/custom-state.ts';
 import { foreignKeys } from './pairs/foreign-keys.ts';
 import { joins } from './pairs/joins.ts';
+import { optimized } from './pairs/optimized.ts';
 import type { Pair } from './pairs/pair.ts';
 import { processors } from './pairs/processors.ts';
 import { stateless } from './pairs/stateless.ts';
@@ -43,6 +45,8 @@ const all: readonly Pair[] = [
   ...versioned,
   ...foreignKeys,
   ...processors,
+  ...optimized,
+  ...customState,
 ];
 
 export async function runStreamsEquivalence(options: Options = {}): Promise<readonly Check[]> {
@@ -52,7 +56,7 @@ export async function runStreamsEquivalence(options: Options = {}): Promise<read
     return [{ name: 'Kafka Streams', passed: false, detail: classes, missing: classes }];
   }
   const twins = all
-    .filter(({ name }) => only === undefined || name === only)
+    .filter(({ name }) => only === undefined || name.startsWith(only))
     .map((pair, index) => {
       const topology = topologyOf(pair);
       const steps = inputsOf(inputTopicsOf(topology), RECORDS, seed * 1_000 + index);

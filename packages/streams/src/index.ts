@@ -6,9 +6,10 @@
 export type { Database, Entry, OpenDatabase, Seek, Table } from './disk/database.ts';
 export type { CogroupedKStream } from './dsl/cogrouped-k-stream.ts';
 export type { GlobalKTable } from './dsl/global-k-table.ts';
+export type { Optimization } from './dsl/graph.ts';
 export type { KGroupedStream } from './dsl/k-grouped-stream.ts';
 export type { KGroupedTable } from './dsl/k-grouped-table.ts';
-export type { KStream, ProcessorOptions } from './dsl/k-stream.ts';
+export type { KStream } from './dsl/k-stream.ts';
 export type { KTable } from './dsl/k-table.ts';
 export type {
   Consumed,
@@ -19,6 +20,8 @@ export type {
   Materialized,
   MaterializedWindows,
   Named,
+  Printed,
+  ProcessorOptions,
   Produced,
   Repartitioned,
   StreamJoined,
@@ -26,7 +29,7 @@ export type {
 } from './dsl/options.ts';
 export type { Matched, PatternStreams } from './dsl/pattern-matches.ts';
 export type { SessionWindowedKStream } from './dsl/session-windowed-k-stream.ts';
-export { type ConsumedTable, StreamsBuilder } from './dsl/streams-builder.ts';
+export { type BuildOptions, type ConsumedTable, StreamsBuilder } from './dsl/streams-builder.ts';
 export type { Suppressed } from './dsl/suppressed.ts';
 export type { TimeWindowedKStream } from './dsl/time-windowed-k-stream.ts';
 export type {
@@ -88,6 +91,7 @@ export type {
   FailureStage,
   RecordFailure,
 } from './task/failures.ts';
+export { MockProcessorContext } from './test-driver/mock-processor-context.ts';
 export { type TestInputTopic, type TestRecord } from './test-driver/test-input-topic.ts';
 export type {
   OutputRecord,
@@ -102,25 +106,36 @@ export {
   type Windowed,
   type WindowedSerde,
 } from './time/windowed.ts';
-export { JoinWindows, SessionWindows, SlidingWindows, TimeWindows } from './time/windows.ts';
+export {
+  JoinWindows,
+  SessionWindows,
+  SlidingWindows,
+  TimeWindows,
+  UnlimitedWindows,
+} from './time/windows.ts';
 export type {
+  OffsetReset,
   RecordContent,
   StreamPartitioner,
   TimestampExtractor,
   TopicNameExtractor,
 } from './topology/nodes.ts';
 export type { AsyncLimits, Cancellable, Punctuation } from './topology/operator.ts';
+export type { NodeDescription, TopologyDescription } from './topology/picture.ts';
 export type {
   ForwardedRecord,
   Processor,
   ProcessorContext,
   ProcessorSupplier,
+  ProcessorWrapper,
   RecordMetadata,
   StreamRecord,
+  ValueTransformerSupplier,
 } from './topology/processor.ts';
 export {
   type GlobalStoreOptions,
   type SinkOptions,
   type SourceOptions,
+  type StoreSettings,
   Topology,
 } from './topology/topology.ts';

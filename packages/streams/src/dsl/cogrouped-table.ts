@@ -1,8 +1,9 @@
 /** The nodes of a cogroup: an aggregation for each stream, one store, and where they come together. */
-import type { Serde } from '@odradek/client/any-world';
+
 import { MergedTable } from '../operators/merged-table.ts';
 import { passedOn } from '../operators/stateless.ts';
 import type { TableSource } from '../operators/table.ts';
+import type { Serde } from '../records/serde.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import type { OperatorSupplier } from '../topology/operator.ts';
 import type { Member } from './cogrouped-k-stream.ts';

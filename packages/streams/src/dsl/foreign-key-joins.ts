@@ -2,7 +2,7 @@
  * Joins of two tables by a key that follows from the rows of the first: with the nodes, stores and
  * topics that Java has for them, under its names.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import {
   type Answer,
   type Subscription,
@@ -12,6 +12,7 @@ import {
 import { answeredOnce, kept, toldToAll } from '../operators/foreign-key-others.ts';
 import { answered, type ForeignKeyJoin, subscribed } from '../operators/foreign-key-rows.ts';
 import { TopicTable } from '../operators/topic-table.ts';
+import type { Serde } from '../records/serde.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import { subscriptionStore } from '../stores/subscription-store.ts';
 import type { OperatorSupplier } from '../topology/operator.ts';

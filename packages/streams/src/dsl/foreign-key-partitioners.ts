@@ -1,7 +1,8 @@
 /** Where the two tables of a join by foreign keys find each other. */
-import type { Serde } from '@odradek/client/any-world';
+
 import type { Answer, Subscription } from '../operators/foreign-key-format.ts';
 import { Codec } from '../records/codec.ts';
+import type { Serde } from '../records/serde.ts';
 import type { StreamPartitioner } from '../topology/nodes.ts';
 import { withoutNull } from './parts.ts';
 import { partitionerOf } from './windowed-partitioner.ts';

@@ -5,14 +5,26 @@
  * Names have the numbers that Java gives them. Stores and topics are called after them, so that an
  * application finds its state again, in either language.
  */
+import type { Serde } from '../records/serde.ts';
 import type { Topology } from '../topology/topology.ts';
 
 const NUMBER_DIGITS = 10;
+
+/** The names are those of Java's `topology.optimization`. */
+export const OPTIMIZATIONS = [
+  'reuse.ktable.source.topics',
+  'merge.repartition.topics',
+  'single.store.self.join',
+] as const;
+
+export type Optimization = (typeof OPTIMIZATIONS)[number];
 
 export interface GraphNode {
   readonly name: string;
   /** Adds to the topology what this node stands for. */
   readonly write: (topology: Topology, parents: readonly string[]) => void;
+  /** Asked when the graph is complete. */
+  readonly isOmitted?: () => boolean;
   /** Of sources: those that read the same topics are one. */
   readonly topics?: readonly string[];
   /** Where records come in, if they do here: a table's topic, or those by which they are handed on. */
@@ -21,6 +33,14 @@ export interface GraphNode {
   readonly graceMs?: number;
   /** A left or outer join: records without a key go on, too. */
   readonly takesNullKeys?: boolean;
+  /** What the optimizer may assume. `passes` and `merges` leave keys and values as they are. */
+  readonly effect?: 'passes' | 'merges' | 'changes-keys' | undefined;
+  /** Set on a repartition that the application did not ask for explicitly. */
+  readonly mergeable?: {
+    readonly topic: string;
+    readonly key: Serde<unknown> | undefined;
+    readonly value: Serde<unknown> | undefined;
+  };
 }
 
 interface Place {
@@ -34,6 +54,14 @@ export class Graph {
   readonly #places = new Map<GraphNode, Place>();
   #nextNumber = 0;
   #nextOrder = 0;
+  /** The former parents of nodes that were optimized away. Joins still refer to such nodes. */
+  readonly #bypassed = new Map<GraphNode, readonly GraphNode[]>();
+  /** Set before the topology is written. */
+  optimizations: ReadonlySet<Optimization> = new Set();
+
+  get nodes(): readonly GraphNode[] {
+    return Array.from(this.#places.keys());
+  }
 
   /** The name that was given, else one with the next number. That is used up in any case, as in Java. */
   name(given: string | undefined, prefix: string): string {
@@ -50,10 +78,25 @@ export class Graph {
     const place = this.#places.get(node) ?? { order: 0, parents: new Set(), children: new Set() };
     place.order = this.#nextOrder++;
     this.#places.set(node, place);
-    for (const parent of parents) {
-      place.parents.add(parent);
-      this.#places.get(parent)?.children.add(node);
+    for (const parent of parents) this.#link(parent, node);
+  }
+
+  /** Puts a new node between a parent and some of its children. It is written right after the parent. */
+  insert(node: GraphNode, parent: GraphNode, children: readonly GraphNode[]): void {
+    const order = this.#places.get(parent)?.order ?? 0;
+    this.#places.set(node, { order, parents: new Set(), children: new Set() });
+    this.#link(parent, node);
+    for (const child of children) {
+      this.#unlink(parent, child);
+      this.#link(node, child);
     }
+  }
+
+  /** Removes a node, and connects its children to its parents. */
+  bypass(node: GraphNode): void {
+    const parents = this.parentsOf(node);
+    this.#bypassed.set(node, parents);
+    this.#replace(node, parents);
   }
 
   parentsOf(node: GraphNode): readonly GraphNode[] {
@@ -72,6 +115,8 @@ export class Graph {
 
   /** The topics that the records of a node are from, the nearest ones. */
   topicsOf(node: GraphNode): readonly string[] {
+    const replacements = this.#bypassed.get(node);
+    if (replacements !== undefined) return replacements.flatMap((each) => this.topicsOf(each));
     if (node.reads !== undefined) return node.reads;
     return node.topics ?? this.parentsOf(node).flatMap((parent) => this.topicsOf(parent));
   }
@@ -87,33 +132,44 @@ export class Graph {
       }
       if (next === undefined) return;
       const [node, place] = next;
-      node.write(
-        topology,
-        Array.from(place.parents, ({ name }) => name),
-      );
+      if (node.isOmitted?.() !== true)
+        node.write(
+          topology,
+          Array.from(place.parents, ({ name }) => name),
+        );
       waiting.delete(node);
     }
   }
 
   /** A topic is read once, however many streams were made of it. */
   #uniteSources(): void {
-    const byTopics = new Map<string, [GraphNode, Place]>();
-    for (const [node, place] of this.#places) {
+    const byTopics = new Map<string, GraphNode>();
+    for (const node of this.nodes) {
       if (node.topics === undefined) continue;
       const topics = node.topics.toSorted().join('\n');
-      const [first, firstPlace] = byTopics.get(topics) ?? [];
-      if (first === undefined || firstPlace === undefined) {
-        byTopics.set(topics, [node, place]);
-        continue;
-      }
-      for (const child of place.children) {
-        firstPlace.children.add(child);
-        const parents = this.#places.get(child)?.parents;
-        parents?.delete(node);
-        parents?.add(first);
-      }
-      this.#places.delete(node);
+      const first = byTopics.get(topics);
+      if (first === undefined) byTopics.set(topics, node);
+      else this.#replace(node, [first]);
     }
+  }
+
+  #replace(node: GraphNode, replacements: readonly GraphNode[]): void {
+    for (const parent of this.parentsOf(node)) this.#unlink(parent, node);
+    for (const child of this.childrenOf(node)) {
+      this.#unlink(node, child);
+      for (const replacement of replacements) this.#link(replacement, child);
+    }
+    this.#places.delete(node);
+  }
+
+  #link(parent: GraphNode, child: GraphNode): void {
+    this.#places.get(parent)?.children.add(child);
+    this.#places.get(child)?.parents.add(parent);
+  }
+
+  #unlink(parent: GraphNode, child: GraphNode): void {
+    this.#places.get(parent)?.children.delete(child);
+    this.#places.get(child)?.parents.delete(parent);
   }
 
   #numbered(prefix: string): string {

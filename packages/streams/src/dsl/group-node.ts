@@ -2,8 +2,9 @@
  * A grouped stream, as its aggregations see it. Where keys have changed, each goes through a topic of
  * its own; those of a group with a name share one.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import type { TableSource } from '../operators/table.ts';
+import type { Serde } from '../records/serde.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import type { OperatorSupplier } from '../topology/operator.ts';
 import type { GraphNode } from './graph.ts';

@@ -1,5 +1,5 @@
 /** A table whose keys are in groups. An aggregation takes old values out, and new ones in. */
-import type { Serde } from '@odradek/client/any-world';
+
 import {
   aggregatedTable,
   changeSerde,
@@ -7,6 +7,7 @@ import {
 } from '../operators/regrouped-table.ts';
 import { StoredTable } from '../operators/table-store.ts';
 import { count } from '../records/counts.ts';
+import type { Serde } from '../records/serde.ts';
 import type { GraphNode } from './graph.ts';
 import type { KTable } from './k-table.ts';
 import { materializedStore } from './materialized-store.ts';

@@ -18,6 +18,7 @@ import {
   mappedValues,
   passedOn,
   peeked,
+  printed,
   selectedKey,
 } from '../operators/stateless.ts';
 import type { StepType } from '../pattern/match-types.ts';
@@ -26,7 +27,6 @@ import {
   type PatternStart,
   pattern as startPattern,
 } from '../pattern/pattern.ts';
-import type { Store, StoreDefinition } from '../stores/definition.ts';
 import type { JoinWindows } from '../time/windows.ts';
 import type { TopicNameExtractor } from '../topology/nodes.ts';
 import type { AsyncLimits, OperatorSupplier } from '../topology/operator.ts';
@@ -35,11 +35,14 @@ import type { GlobalKTable } from './global-k-table.ts';
 import type { GraphNode } from './graph.ts';
 import { KGroupedStream } from './k-grouped-stream.ts';
 import type { KTable } from './k-table.ts';
+import { operatorNode } from './operator-node.ts';
 import type {
   Grouped,
   JoinedTable,
   Materialized,
   Named,
+  Printed,
+  ProcessorOptions,
   Produced,
   Repartitioned,
   StreamJoined,
@@ -51,11 +54,6 @@ import { joinStreams } from './stream-joins.ts';
 import { joinGlobalTable, joinTable } from './stream-table-joins.ts';
 import { tableOf } from './stream-to-table.ts';
 import { partitionerOf } from './windowed-partitioner.ts';
-
-/** The stores that a processor may use. Those that no other has added yet are added with it. */
-export interface ProcessorOptions extends Named {
-  readonly stores?: readonly StoreDefinition<Store>[] | undefined;
-}
 
 export class KStream<Key, Value> {
   readonly #workshop: Workshop;
@@ -74,11 +72,11 @@ export class KStream<Key, Value> {
   ): KStream<Key, Kept>;
   filter(predicate: (value: Value, key: Key) => boolean, options?: Named): KStream<Key, Value>;
   filter(predicate: (value: Value, key: Key) => boolean, options?: Named): KStream<Key, Value> {
-    return this.#same(this.#add('KSTREAM-FILTER-', filtered(predicate, true), options));
+    return this.#same(this.#add('KSTREAM-FILTER-', filtered(predicate, true), options, 'passes'));
   }
 
   filterNot(predicate: (value: Value, key: Key) => boolean, options?: Named): KStream<Key, Value> {
-    return this.#same(this.#add('KSTREAM-FILTER-', filtered(predicate, false), options));
+    return this.#same(this.#add('KSTREAM-FILTER-', filtered(predicate, false), options, 'passes'));
   }
 
   mapValues<Result>(
@@ -106,7 +104,9 @@ export class KStream<Key, Value> {
     predicate: AsyncFunction<Key, Value, boolean>,
     options?: Named & Partial<AsyncLimits>,
   ): KStream<Key, Value> {
-    return this.#same(this.#add('KSTREAM-FILTER-', filteredAsync(predicate, options), options));
+    return this.#same(
+      this.#add('KSTREAM-FILTER-', filteredAsync(predicate, options), options, 'passes'),
+    );
   }
 
   flatMapValues<Result>(
@@ -121,7 +121,7 @@ export class KStream<Key, Value> {
     mapper: (value: Value, key: Key) => readonly [NewKey, NewValue],
     options?: Named,
   ): KStream<NewKey, NewValue> {
-    const node = this.#add('KSTREAM-MAP-', mapped(mapper), options);
+    const node = this.#add('KSTREAM-MAP-', mapped(mapper), options, 'changes-keys');
     return this.#rekeyed<NewKey, NewValue>(node);
   }
 
@@ -129,7 +129,7 @@ export class KStream<Key, Value> {
     mapper: (value: Value, key: Key) => Iterable<readonly [NewKey, NewValue]>,
     options?: Named,
   ): KStream<NewKey, NewValue> {
-    const node = this.#add('KSTREAM-FLATMAP-', flatMapped(mapper), options);
+    const node = this.#add('KSTREAM-FLATMAP-', flatMapped(mapper), options, 'changes-keys');
     return this.#rekeyed<NewKey, NewValue>(node);
   }
 
@@ -137,19 +137,24 @@ export class KStream<Key, Value> {
     selector: (value: Value, key: Key) => NewKey,
     options?: Named,
   ): KStream<NewKey, Value> {
-    const node = this.#add('KSTREAM-KEY-SELECT-', selectedKey(selector), options);
+    const node = this.#add('KSTREAM-KEY-SELECT-', selectedKey(selector), options, 'changes-keys');
     const { value } = this.parts;
     return this.#workshop.stream({ name: node.name, node, key: undefined, value, isRekeyed: true });
   }
 
   /** Shows each record to somebody, and passes it on. */
   peek(action: (value: Value, key: Key) => void, options?: Named): KStream<Key, Value> {
-    return this.#same(this.#add('KSTREAM-PEEK-', peeked(action), options));
+    return this.#same(this.#add('KSTREAM-PEEK-', peeked(action), options, 'passes'));
   }
 
   /** The end of a stream: nothing follows. */
   foreach(action: (value: Value, key: Key) => void, options?: Named): void {
     this.#add('KSTREAM-FOREACH-', consumed(action), options);
+  }
+
+  /** Writes `[label]: key, value` for each record, for debugging. */
+  print({ label = this.parts.name, ...options }: Printed<Key, Value> = {}): void {
+    this.#add('KSTREAM-PRINTER-', printed(label, options.format, options.write), options);
   }
 
   /** A stream for each name; a record goes to the first whose predicate takes it, or to none. */
@@ -159,13 +164,13 @@ export class KStream<Key, Value> {
   ): Record<Name, KStream<Key, Value>> {
     const { graph } = this.#workshop;
     const all: Branch<Key, Value>[] = [];
-    const splitter = this.#add('KSTREAM-BRANCH-', branched(all), options);
+    const splitter = this.#add('KSTREAM-BRANCH-', branched(all), options, 'passes');
     const streams: Partial<Record<Name, KStream<Key, Value>>> = {};
     for (const each in branches) {
       const name = splitter.name + each;
       graph.name(name, name);
       all.push({ name, predicate: branches[each] });
-      const node = operatorNode(name, passedOn<Key, Value>());
+      const node = operatorNode(name, passedOn<Key, Value>(), { effect: 'passes' });
       graph.add(node, [splitter]);
       streams[each] = this.#same(node);
     }
@@ -175,7 +180,9 @@ export class KStream<Key, Value> {
   /** The records of both, in no particular order. */
   merge(other: KStream<Key, Value>, options?: Named): KStream<Key, Value> {
     const { graph } = this.#workshop;
-    const node = operatorNode(graph.name(options?.name, 'KSTREAM-MERGE-'), passedOn<Key, Value>());
+    const node = operatorNode(graph.name(options?.name, 'KSTREAM-MERGE-'), passedOn<Key, Value>(), {
+      effect: 'merges',
+    });
     graph.add(node, [this.parts.node, other.parts.node]);
     const isRekeyed = this.parts.isRekeyed || other.parts.isRekeyed;
     const key = this.parts.key ?? other.parts.key;
@@ -224,7 +231,7 @@ export class KStream<Key, Value> {
     selector: (value: Value, key: Key) => NewKey,
     options: Grouped<NewKey, Value> = {},
   ): KGroupedStream<NewKey, Value> {
-    const node = this.#add('KSTREAM-KEY-SELECT-', selectedKey(selector), options);
+    const node = this.#add('KSTREAM-KEY-SELECT-', selectedKey(selector), options, 'changes-keys');
     const { key, value = this.parts.value } = options;
     const parts = { name: node.name, node, key, value, isRekeyed: true };
     return new KGroupedStream(this.#workshop, parts, options.name);
@@ -328,7 +335,7 @@ export class KStream<Key, Value> {
     options?: ProcessorOptions,
   ): KStream<NewKey, NewValue> {
     return this.#rekeyed<NewKey, NewValue>(
-      this.#addProcessor('KSTREAM-PROCESSOR-', supplier, options),
+      this.#addProcessor('KSTREAM-PROCESSOR-', supplier, options, 'changes-keys'),
     );
   }
 
@@ -345,20 +352,11 @@ export class KStream<Key, Value> {
     prefix: string,
     supplier: ProcessorSupplier<Key, Value, NewKey, NewValue>,
     options: ProcessorOptions = {},
+    effect?: GraphNode['effect'],
   ): GraphNode {
     const { graph } = this.#workshop;
     const name = options.name ?? graph.name(undefined, prefix);
-    const { stores = [] } = options;
-    const node: GraphNode = {
-      name,
-      write: (topology, parents) => {
-        topology.addOperator(name, operatorOf(supplier), parents);
-        for (const store of stores) {
-          if (topology.globalStores.get(store.name) !== store)
-            topology.addStateStore(store, [name]);
-        }
-      },
-    };
+    const node = operatorNode(name, operatorOf(supplier), { stores: options.stores, effect });
     graph.add(node, [this.parts.node]);
     return node;
   }
@@ -367,9 +365,10 @@ export class KStream<Key, Value> {
     prefix: string,
     operator: OperatorSupplier<Key, Value, NewKey, NewValue>,
     options?: Named,
+    effect?: GraphNode['effect'],
   ): GraphNode {
     const { graph } = this.#workshop;
-    const node = operatorNode(graph.name(options?.name, prefix), operator);
+    const node = operatorNode(graph.name(options?.name, prefix), operator, { effect });
     graph.add(node, [this.parts.node]);
     return node;
   }
@@ -388,16 +387,4 @@ export class KStream<Key, Value> {
     const serdes = { key: undefined, value: undefined };
     return this.#workshop.stream({ name: node.name, node, ...serdes, isRekeyed: true });
   }
-}
-
-function operatorNode<KeyIn, ValueIn, KeyOut, ValueOut>(
-  name: string,
-  operator: OperatorSupplier<KeyIn, ValueIn, KeyOut, ValueOut>,
-): GraphNode {
-  return {
-    name,
-    write: (topology, parents) => {
-      topology.addOperator(name, operator, parents);
-    },
-  };
 }

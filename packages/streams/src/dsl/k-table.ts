@@ -2,27 +2,32 @@
  * A table: for each key the last value, and a stream of the changes. Functions are never asked about
  * keys that a table does not have; a change that removes a key goes on as null.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import { DerivedTable } from '../operators/derived-table.ts';
 import { regrouped } from '../operators/regrouped-table.ts';
 import { mappedValues } from '../operators/stateless.ts';
 import { byteString } from '../records/bytes.ts';
+import { type Serde, serializerOf } from '../records/serde.ts';
 import type { TableStore } from '../stores/table-values.ts';
+import { processorContextOf, type ValueTransformerSupplier } from '../topology/processor.ts';
 import { joinByForeignKey } from './foreign-key-joins.ts';
-import type { GraphNode } from './graph.ts';
 import { KGroupedTable } from './k-grouped-table.ts';
 import type { KStream } from './k-stream.ts';
 import { materializedStore } from './materialized-store.ts';
+import { operatorNode } from './operator-node.ts';
 import {
   type Grouped,
   isMaterialized,
   type JoinedByForeignKey,
   type Materialized,
   type Named,
+  type ProcessorOptions,
 } from './options.ts';
 import { needed, type TableParts, type Workshop, withoutNull } from './parts.ts';
 import { type Suppressed, suppressed } from './suppressed.ts';
 import { joinTables, type TableJoin } from './table-joins.ts';
+
+const TRANSFORM_PREFIX = 'KTABLE-TRANSFORMVALUES-';
 
 export class KTable<Key, Value> {
   readonly #workshop: Workshop;
@@ -41,7 +46,10 @@ export class KTable<Key, Value> {
   ): KTable<Key, Value> {
     const { value = this.parts.value } = options;
     const derive = (each: Value, key: Key): Value | null => (predicate(each, key) ? each : null);
-    return this.#derive('KTABLE-FILTER-', derive, options, { isPart: true, value });
+    return this.#derive('KTABLE-FILTER-', () => skippingNull(derive), options, {
+      isPart: true,
+      value,
+    });
   }
 
   filterNot(
@@ -56,23 +64,34 @@ export class KTable<Key, Value> {
     options: Materialized<Key, Result> = {},
   ): KTable<Key, Result> {
     const { value } = options;
-    return this.#derive('KTABLE-MAPVALUES-', mapper, options, { isPart: false, value });
+    return this.#derive('KTABLE-MAPVALUES-', () => skippingNull(mapper), options, {
+      isPart: false,
+      value,
+    });
+  }
+
+  /**
+   * Like `mapValues`, with stores and the context of a processor. Without a `store` for the result,
+   * the function is called again for old values and for lookups by joins.
+   */
+  transformValues<Result>(
+    supplier: ValueTransformerSupplier<Key, Value, Result>,
+    options: Materialized<Key, Result> & ProcessorOptions = {},
+  ): KTable<Key, Result> {
+    return this.#derive(TRANSFORM_PREFIX, supplier, options, {
+      isPart: false,
+      value: options.value,
+    });
   }
 
   /** The changes. A key that is removed has a value of null. */
   toStream(options?: Named): KStream<Key, Value | null> {
     const { graph } = this.#workshop;
     const name = graph.name(options?.name, 'KTABLE-TOSTREAM-');
-    const node: GraphNode = {
+    const node = operatorNode(
       name,
-      write: (topology, parents) => {
-        topology.addOperator(
-          name,
-          mappedValues((value: Value | null) => value),
-          parents,
-        );
-      },
-    };
+      mappedValues((value: Value | null) => value),
+    );
     graph.add(node, [this.parts.node]);
     const serdes = { key: withoutNull(this.parts.key), value: withoutNull(this.parts.value) };
     return this.#workshop.stream<Key, Value | null>({ name, node, ...serdes, isRekeyed: false });
@@ -92,12 +111,7 @@ export class KTable<Key, Value> {
     const { key, value } = options;
     const name = graph.name(options.name, 'KTABLE-SELECT-');
     const isSame = (a: NewKey, b: NewKey): boolean => a === b || hasSameBytes(key, a, b);
-    const node: GraphNode = {
-      name,
-      write: (topology, parents) => {
-        topology.addOperator(name, regrouped(this.parts.source, selector, isSame), parents);
-      },
-    };
+    const node = operatorNode(name, regrouped(this.parts.source, selector, isSame));
     graph.add(node, [this.parts.node]);
     this.parts.source.sendOldValues({ needsStore: true });
     return new KGroupedTable(this.#workshop, { name, node, key, value }, options.name);
@@ -162,14 +176,17 @@ export class KTable<Key, Value> {
 
   #derive<Result>(
     prefix: string,
-    derive: (value: Value, key: Key) => Result | null,
-    options: Materialized<Key, Result>,
+    supplier: ValueTransformerSupplier<Key, Value, Result>,
+    options: Materialized<Key, Result> & ProcessorOptions,
     { isPart, value }: { readonly isPart: boolean; readonly value: Serde<Result> | undefined },
   ): KTable<Key, Result> {
     const { graph } = this.#workshop;
-    const { key = this.parts.key, isLogged = true } = options;
+    const { key = this.parts.key, isLogged = true, stores = [] } = options;
     const isStored = isMaterialized(options);
-    const generated = isStored && options.store === undefined ? graph.storeName(prefix) : undefined;
+    // Java uses up a number for a store without a name, except in `transformValues`.
+    const takesNumber = prefix !== TRANSFORM_PREFIX || options.historyMs !== undefined;
+    const generated =
+      isStored && takesNumber && options.store === undefined ? graph.storeName(prefix) : undefined;
     const name = graph.name(options.name, prefix);
     // Serdes that are given are no wish for a store, as in Java; a history is.
     const storeName = options.store ?? (options.historyMs === undefined ? undefined : generated);
@@ -180,25 +197,33 @@ export class KTable<Key, Value> {
       store = materializedStore({ name: storeName, ...serdes, isLogged, historyMs });
     }
     const source = new DerivedTable({
-      ...{ parent: this.parts.source, derive, store, isPart, historyMs },
+      parent: this.parts.source,
+      deriveIn: (context) => supplier(processorContextOf(context)),
+      usedStores: stores.map((each) => each.name),
+      store,
+      isPart,
+      historyMs,
     });
-    const node: GraphNode = {
-      name,
-      write: (topology, parents) => {
-        topology.addOperator(name, source.operator(), parents);
-        if (store !== undefined) topology.addStateStore(store, [name]);
-      },
-    };
+    const node = operatorNode(name, source.operator(), {
+      stores: store === undefined ? stores : [store, ...stores],
+    });
     graph.add(node, [this.parts.node]);
     return this.#workshop.table({ name, node, key, value, source });
   }
+}
+
+function skippingNull<Key, Value, Result>(
+  derive: (value: Value, key: Key) => Result | null,
+): (value: Value | null, key: Key) => Result | null {
+  return (value, key) => (value === null ? null : derive(value, key));
 }
 
 /** Objects are the same key when they are written the same. */
 function hasSameBytes<Key>(serde: Serde<NonNullable<Key>> | undefined, a: Key, b: Key): boolean {
   if (serde === undefined || typeof a !== 'object' || !a || !b) return false;
   const where = { topic: '', part: 'key' } as const;
-  const [first, second] = [serde.serialize(a, where), serde.serialize(b, where)];
+  const serializer = serializerOf(serde);
+  const [first, second] = [serializer.serialize(a, where), serializer.serialize(b, where)];
   if (first instanceof Promise || second instanceof Promise) return false;
   return byteString(first) === byteString(second);
 }

@@ -2,12 +2,27 @@
  * What operators may be told besides their functions. In Java these are objects of their own: `Named`,
  * `Consumed`, `Produced`, `Grouped`, `Materialized`, `Joined`, `StreamJoined`, `Repartitioned`.
  */
-import type { Serde } from '@odradek/client/any-world';
-import type { StreamPartitioner, TimestampExtractor } from '../topology/nodes.ts';
+
+import type { Serde } from '../records/serde.ts';
+import type { Store, StoreDefinition } from '../stores/definition.ts';
+import type { OffsetReset, StreamPartitioner, TimestampExtractor } from '../topology/nodes.ts';
 
 export interface Named {
   /** How `describe()` and errors call the node; it has a number unless set. */
   readonly name?: string | undefined;
+}
+
+export interface ProcessorOptions extends Named {
+  /** The stores that the processor uses. Those that the topology does not have yet are added. */
+  readonly stores?: readonly StoreDefinition<Store>[] | undefined;
+}
+
+export interface Printed<Key, Value> extends Named {
+  /** The name of the previous node by default. */
+  readonly label?: string;
+  readonly format?: (value: Value, key: Key) => string;
+  /** `console.log` by default. */
+  readonly write?: (line: string) => void;
 }
 
 /** How a topic is read. */
@@ -16,6 +31,8 @@ export interface Consumed<Key, Value> extends Named {
   readonly value: Serde<Value>;
   /** The time of a record; its own timestamp unless set. */
   readonly timestamp?: TimestampExtractor<Key | null, Value | null> | undefined;
+  /** `earliest` by default. */
+  readonly offsetReset?: OffsetReset | undefined;
 }
 
 /** Serdes are those of the stream or table where it still has them. */

@@ -2,9 +2,10 @@
  * What streams and tables consist of, and who makes them. They make each other, so their files meet
  * here instead of importing one another.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import { TopologyError } from '../errors.ts';
 import type { TableSource } from '../operators/table.ts';
+import type { Serde } from '../records/serde.ts';
 import type { Graph, GraphNode } from './graph.ts';
 import type { KStream } from './k-stream.ts';
 import type { KTable } from './k-table.ts';

@@ -1,4 +1,5 @@
 /** Adds a pattern to the topology: one processor with its store, and a child for each output. */
+
 import { TopologyError } from '../errors.ts';
 import { passedOn } from '../operators/stateless.ts';
 import type { Match, StepType, TimedOutMatch } from '../pattern/match-types.ts';
@@ -9,6 +10,7 @@ import { atLeast } from '../time/windows.ts';
 import type { GraphNode } from './graph.ts';
 import { GroupNode } from './group-node.ts';
 import type { KStream } from './k-stream.ts';
+import { operatorNode } from './operator-node.ts';
 import type { Materialized } from './options.ts';
 import { needed, type StreamParts, type Workshop } from './parts.ts';
 
@@ -60,11 +62,8 @@ export function matchPattern<Key, Value, Steps extends StepType>(
 
   const addOutput = (suffix: string) => {
     const output: GraphNode = {
-      name: `${name}-${suffix}`,
-      write: (topology, parents) => {
-        if (nameIfRead(output) !== undefined)
-          topology.addOperator(output.name, passedOn(), parents);
-      },
+      ...operatorNode(`${name}-${suffix}`, passedOn()),
+      isOmitted: () => nameIfRead(output) === undefined,
     };
     graph.add(output, [node]);
     return { name: output.name, node: output, key, value: undefined, isRekeyed: false };

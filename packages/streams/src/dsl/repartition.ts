@@ -1,6 +1,7 @@
 /** Hands records on by a topic, so that those with the same key come to the same task. */
-import type { Serde } from '@odradek/client/any-world';
+
 import { filtered } from '../operators/stateless.ts';
+import type { Serde } from '../records/serde.ts';
 import type { StreamPartitioner } from '../topology/nodes.ts';
 import type { InternalTopic } from '../topology/topology.ts';
 import type { Graph, GraphNode } from './graph.ts';
@@ -15,13 +16,14 @@ interface Repartition<Key, Value> {
   readonly key: Serde<NonNullable<Key>> | undefined;
   readonly value: Serde<NonNullable<Value>> | undefined;
   readonly partitioner?: StreamPartitioner<Key, Value> | undefined;
+  /** With settings, the topic is never optimized away. */
   readonly topic?: InternalTopic;
 }
 
 /** The node is not in the graph yet: several aggregations may share one. */
 export function repartitionNode<Key, Value>(
   graph: Graph,
-  { prefix, key, value, partitioner, topic: settings = {} }: Repartition<Key, Value>,
+  { prefix, key, value, partitioner, topic: settings }: Repartition<Key, Value>,
 ): GraphNode {
   const topic = prefix.endsWith(SUFFIX) ? prefix : prefix + SUFFIX;
   const isGenerated = generatedName.test(prefix);
@@ -35,6 +37,7 @@ export function repartitionNode<Key, Value>(
   const node: GraphNode = {
     name: source,
     reads: [topic],
+    ...(settings === undefined ? { mergeable: { topic, key, value } } : {}),
     write: (topology, parents) => {
       const serdes = { key: needed(key, 'key', sink), value: needed(value, 'value', sink) };
       const takesAll = graph.needsNullKeys(node);

@@ -1,13 +1,15 @@
 /** Joins of two streams: a store for each side, and one for records that have found no other yet. */
-import type { Serde } from '@odradek/client/any-world';
+
+import { joinedWithItself } from '../operators/self-join.ts';
 import { passedOn } from '../operators/stateless.ts';
 import { joinedStreams, keptForJoin } from '../operators/stream-stream-join.ts';
-import type { StoreDefinition } from '../stores/definition.ts';
-import { type JoinWindowStore, joinWindowStore } from '../stores/join-window-store.ts';
+import type { Serde } from '../records/serde.ts';
+import { joinWindowStore } from '../stores/join-window-store.ts';
 import { type JoinSide, unjoinedStore } from '../stores/unjoined-store.ts';
 import type { JoinWindows } from '../time/windows.ts';
 import type { GraphNode } from './graph.ts';
 import type { KStream } from './k-stream.ts';
+import { operatorNode } from './operator-node.ts';
 import type { StreamJoined } from './options.ts';
 import { needed, type StreamParts, type Workshop } from './parts.ts';
 import { repartitionedForJoin } from './repartition.ts';
@@ -30,7 +32,7 @@ export function joinStreams<Key, Value, Other, Result>(
   options: JoinOptions<Key, Value, Other>,
 ): KStream<Key, Result> {
   const { graph } = workshop;
-  const { name, isOuter } = options;
+  const { name } = options;
   const key = options.key ?? left.key ?? right.key;
   const own = repartitionedForJoin(graph, left, {
     prefix: name === undefined ? left.name : `${name}-left`,
@@ -42,6 +44,20 @@ export function joinStreams<Key, Value, Other, Result>(
     key,
     value: options.otherValue ?? right.value,
   });
+  return joinPartitioned(workshop, own, other, joiner, windows, options);
+}
+
+function joinPartitioned<Key, Value, Other, Result>(
+  workshop: Workshop,
+  own: StreamParts<Key, Value>,
+  other: StreamParts<Key, Other>,
+  joiner: AnyJoiner<Key, NonNullable<Value>, NonNullable<Other>, Result>,
+  windows: JoinWindows,
+  options: JoinOptions<Key, Value, Other>,
+): KStream<Key, Result> {
+  const { graph } = workshop;
+  const { isOuter } = options;
+  const { key } = own;
   const names = namesOf(workshop, options);
   const keys: Serde<Key> = needed(key, 'key', names.merge);
   const values = needed(own.value, 'value', names.merge);
@@ -61,14 +77,28 @@ export function joinStreams<Key, Value, Other, Result>(
     { windows, left: store, right: otherStore, unjoined, joiner },
     isOuter,
   );
-  graph.add(keepingNode(names.windowed, store), [own.node]);
-  graph.add(keepingNode(names.otherWindowed, otherStore), [other.node]);
+  const hasOneStore = (): boolean =>
+    graph.optimizations.has('single.store.self.join') &&
+    !isOuter.left &&
+    graph.parentsOf(node).length === 1;
+  const otherWindowed = operatorNode(names.otherWindowed, keptForJoin(otherStore), {
+    stores: [otherStore],
+  });
+  graph.add(operatorNode(names.windowed, keptForJoin(store), { stores: [store] }), [own.node]);
+  graph.add({ ...otherWindowed, isOmitted: hasOneStore }, [other.node]);
   const node: GraphNode = {
     name: names.merge,
     takesNullKeys: isOuter.left || isOuter.right,
     write: (topology) => {
       const shared = unjoined === undefined ? [] : [unjoined];
       topology.copartition([...graph.topicsOf(own.node), ...graph.topicsOf(other.node)]);
+      if (hasOneStore()) {
+        topology.addOperator(names.merge, joinedWithItself({ windows, store, joiner }), [
+          names.windowed,
+        ]);
+        topology.connect(names.merge, [store.name]);
+        return;
+      }
       topology.addOperator(names.join, sides.left, [names.windowed]);
       for (const each of [otherStore, ...shared]) topology.addStateStore(each, [names.join]);
       topology.addOperator(names.otherJoin, sides.right, [names.otherWindowed]);
@@ -78,19 +108,6 @@ export function joinStreams<Key, Value, Other, Result>(
   };
   graph.add(node, [own.node, other.node]);
   return workshop.stream({ name: names.merge, node, key, value: undefined, isRekeyed: false });
-}
-
-function keepingNode<Key, Value>(
-  name: string,
-  store: StoreDefinition<JoinWindowStore<Key, Value>>,
-): GraphNode {
-  return {
-    name,
-    write: (topology, parents) => {
-      topology.addOperator(name, keptForJoin(store), parents);
-      topology.addStateStore(store, [name]);
-    },
-  };
 }
 
 interface Names {

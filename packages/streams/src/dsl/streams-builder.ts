@@ -1,14 +1,18 @@
 /** Where a topology of streams and tables begins. */
+import { TopologyError } from '../errors.ts';
 import { StoredTable } from '../operators/table-store.ts';
 import { TopicTable } from '../operators/topic-table.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import { timestampedKeyValueStore } from '../stores/timestamped-key-value-store.ts';
+import type { OperatorSupplier } from '../topology/operator.ts';
+import { operatorOf, type ProcessorSupplier } from '../topology/processor.ts';
 import { Topology } from '../topology/topology.ts';
 import { GlobalKTable } from './global-k-table.ts';
-import { Graph, type GraphNode } from './graph.ts';
+import { Graph, type GraphNode, OPTIMIZATIONS, type Optimization } from './graph.ts';
 import { KStream } from './k-stream.ts';
 import { KTable } from './k-table.ts';
 import { materializedStore } from './materialized-store.ts';
+import { mergeRepartitions } from './merge-repartitions.ts';
 import type { Consumed, WithHistory } from './options.ts';
 import { type Workshop, withoutNull } from './parts.ts';
 import { topicTableNode } from './stream-to-table.ts';
@@ -18,6 +22,11 @@ export interface ConsumedTable<Key, Value> extends Consumed<Key, Value> {
   /** Its name, by which it can be looked into; without it there is a store only if one is needed. */
   readonly store?: string;
   readonly isLogged?: boolean;
+}
+
+export interface BuildOptions {
+  /** `none` by default. Optimizations change the internal topics of an application. */
+  readonly optimize?: 'all' | 'none' | readonly Optimization[];
 }
 
 export class StreamsBuilder {
@@ -38,13 +47,13 @@ export class StreamsBuilder {
     options: Consumed<Key, Value>,
   ): KStream<Key | null, Value | null> {
     const { graph } = this.#workshop;
-    const { key, value, timestamp } = options;
+    const { key, value, timestamp, offsetReset } = options;
     const name = graph.name(options.name, 'KSTREAM-SOURCE-');
     const node: GraphNode = {
       name,
       topics: typeof topics === 'string' ? [topics] : topics,
       write: (topology) => {
-        topology.addSource(name, { topics, key, value, timestamp });
+        topology.addSource(name, { topics, key, value, timestamp, offsetReset });
       },
     };
     graph.add(node, []);
@@ -60,7 +69,7 @@ export class StreamsBuilder {
     options: ConsumedTable<Key, Value> & WithHistory,
   ): KTable<Key, Value> {
     const { graph } = this.#workshop;
-    const { key, value, timestamp, isLogged = true, historyMs } = options;
+    const { key, value, timestamp, offsetReset, isLogged = true, historyMs } = options;
     const storeName = options.store ?? graph.storeName(`${topic}-`);
     const { source, name } = this.#tableNames(options.name);
     const store = materializedStore({ name: storeName, key, value, isLogged, historyMs });
@@ -70,8 +79,11 @@ export class StreamsBuilder {
       name,
       reads: [topic],
       write: (topology) => {
-        topology.addSource(source, { topics: topic, key, value, timestamp });
+        topology.addSource(source, { topics: topic, key, value, timestamp, offsetReset });
         keeping.write(topology, [source]);
+        if (table.hasStore && graph.optimizations.has('reuse.ktable.source.topics')) {
+          topology.connectSourceStoreAndTopic(storeName, topic);
+        }
       },
     };
     graph.add(node, []);
@@ -81,22 +93,14 @@ export class StreamsBuilder {
   /** The last value of each key of a topic, all of it in every task. */
   globalTable<Key, Value>(
     topic: string,
-    options: ConsumedTable<Key, Value>,
+    options: Omit<ConsumedTable<Key, Value>, 'offsetReset'>,
   ): GlobalKTable<Key, Value> {
     const { graph } = this.#workshop;
-    const { key, value, timestamp } = options;
+    const { key, value } = options;
     const storeName = options.store ?? graph.storeName(`${topic}-`);
-    const { source, name: processor } = this.#tableNames(options.name);
     const store = timestampedKeyValueStore({ name: storeName, key, value, isLogged: false });
     const table = new TopicTable(store, { hasStore: true });
-    const node: GraphNode = {
-      name: processor,
-      write: (topology) => {
-        const topics = { topics: topic, key, value, timestamp };
-        topology.addGlobalStore({ ...topics, store, source, processor }, table.operator());
-      },
-    };
-    graph.add(node, []);
+    this.#addGlobal(store, topic, options, table.operator());
     return new GlobalKTable(new StoredTable(store));
   }
 
@@ -112,10 +116,38 @@ export class StreamsBuilder {
     return this;
   }
 
-  build(): Topology {
+  /** A store that every task can read. The processor fills it from all partitions of a topic. */
+  addGlobalStore<Key, Value>(
+    store: StoreDefinition<Store>,
+    topic: string,
+    options: Omit<Consumed<Key, Value>, 'offsetReset'>,
+    supplier: ProcessorSupplier<Key | null, Value | null, never, never>,
+  ): this {
+    this.#addGlobal(store, topic, options, operatorOf(supplier));
+    return this;
+  }
+
+  build({ optimize = 'none' }: BuildOptions = {}): Topology {
+    const { graph } = this.#workshop;
+    graph.optimizations = optimizationsOf(optimize);
+    if (graph.optimizations.has('merge.repartition.topics')) mergeRepartitions(graph);
     const topology = new Topology();
-    this.#workshop.graph.writeTo(topology);
+    graph.writeTo(topology);
     return topology;
+  }
+
+  #addGlobal<Key, Value, KeyOut, ValueOut>(
+    store: StoreDefinition<Store>,
+    topic: string,
+    { name, key, value, timestamp }: Consumed<Key, Value>,
+    operator: OperatorSupplier<Key | null, Value | null, KeyOut, ValueOut>,
+  ): void {
+    const { source, name: processor } = this.#tableNames(name);
+    const options = { topics: topic, key, value, timestamp, store, source, processor };
+    this.#workshop.graph.add(
+      { name: processor, write: (topology) => topology.addGlobalStore(options, operator) },
+      [],
+    );
   }
 
   #tableNames(given: string | undefined): { readonly source: string; readonly name: string } {
@@ -123,4 +155,14 @@ export class StreamsBuilder {
     const source = graph.name(given && `${given}-source`, 'KSTREAM-SOURCE-');
     return { source, name: graph.name(given, 'KTABLE-SOURCE-') };
   }
+}
+
+function optimizationsOf(
+  optimize: NonNullable<BuildOptions['optimize']>,
+): ReadonlySet<Optimization> {
+  if (optimize === 'none') return new Set();
+  const chosen = optimize === 'all' ? OPTIMIZATIONS : [optimize].flat();
+  const unknown = chosen.find((name) => !OPTIMIZATIONS.includes(name));
+  if (unknown === undefined) return new Set(chosen);
+  throw new TopologyError(`there is no optimization ${unknown}; use ${OPTIMIZATIONS.join(', ')}`);
 }

@@ -1,9 +1,10 @@
 /** A grouped stream whose records are in windows too: of a fixed size, or sliding ones. */
+import { TopologyError } from '../errors.ts';
 import type { SessionAggregation } from '../operators/session-aggregate.ts';
 import type { EmitStrategy } from '../operators/windowed-table.ts';
 import { count } from '../records/counts.ts';
 import type { Windowed } from '../time/windowed.ts';
-import type { SlidingWindows, TimeWindows } from '../time/windows.ts';
+import { type SlidingWindows, type TimeWindows, UnlimitedWindows } from '../time/windows.ts';
 import { aggregating, counting, type Reducer, reducing } from './aggregations.ts';
 import type { GroupNode } from './group-node.ts';
 import type { KTable } from './k-table.ts';
@@ -28,6 +29,11 @@ export class TimeWindowedKStream<Key, Value> {
 
   /** Passes on each update, which is the default, or the result of a window once it has closed. */
   emitStrategy(emit: EmitStrategy): TimeWindowedKStream<Key, Value> {
+    if (emit === 'on-window-close' && this.#windows instanceof UnlimitedWindows) {
+      throw new TopologyError(
+        "unlimited windows never close: remove emitStrategy('on-window-close')",
+      );
+    }
     return new TimeWindowedKStream(this.#group, this.#windows, emit);
   }
 

@@ -1,11 +1,12 @@
 /** The store, the table and the operator of an aggregation by windows, whichever kind they are. */
-import type { Serde } from '@odradek/client/any-world';
+
 import { aggregatedBySession, type SessionAggregation } from '../operators/session-aggregate.ts';
 import { SessionTable } from '../operators/session-table.ts';
 import { aggregatedBySliding } from '../operators/sliding-window-aggregate.ts';
 import type { TableSource } from '../operators/table.ts';
 import { aggregatedByTime } from '../operators/time-window-aggregate.ts';
 import { type EmitStrategy, WindowedTable } from '../operators/windowed-table.ts';
+import type { Serde } from '../records/serde.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import { sessionStore } from '../stores/session-store.ts';
 import { windowStore } from '../stores/window-store.ts';

@@ -2,9 +2,10 @@
  * Keys of windows are written to the partition that their key has without its window, as in Java: all
  * windows of a key stay together, beside the records that they were made of.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import { partitionForKey } from '@odradek/wire/records';
 import { Writer } from '../records/codec.ts';
+import type { Serde } from '../records/serde.ts';
 import type { Windowed, WindowedSerde } from '../time/windowed.ts';
 import type { StreamPartitioner } from '../topology/nodes.ts';
 
@@ -23,7 +24,7 @@ export function partitionerOf<Key, Value>(
 }
 
 function isWindowed(serde: object | undefined): serde is WindowedSerde<unknown> {
-  return serde !== undefined && 'key' in serde;
+  return serde !== undefined && 'serialize' in serde && 'key' in serde;
 }
 
 function isWindow(key: unknown): key is Windowed<unknown> {

@@ -10,8 +10,12 @@ import type { TableSource, ValueGetter } from './table.ts';
 
 interface Derivation<Key, Value, Result> {
   readonly parent: TableSource<Key, Value>;
-  /** Null where the table has nothing. It is never asked about a key that its parent does not have. */
-  derive(value: Value, key: Key): Result | null;
+  /** Returns the function for one task. Null stands for a key that a table does not have. */
+  deriveIn(
+    context: OperatorContext<never, never>,
+  ): (value: Value | null, key: Key) => Result | null;
+  /** The stores that this function uses. */
+  readonly usedStores: readonly string[];
   readonly store: TableStore<Key, Result> | undefined;
   /** A part of a table says nothing about keys that it had not and has not. */
   readonly isPart: boolean;
@@ -34,21 +38,22 @@ export class DerivedTable<Key, Value, Result> implements TableSource<Key, Result
 
   stores(): readonly string[] {
     const { store, parent } = this.derivation;
-    return store === undefined ? parent.stores() : [store.name];
+    return store === undefined ? [...parent.stores(), ...this.derivation.usedStores] : [store.name];
   }
 
   getter(context: OperatorContext<never, never>): ValueGetter<Key, Result> {
     const { store, parent } = this.derivation;
     if (store !== undefined) return context.store(store);
     const getter = parent.getter(context);
+    const derive = this.derivation.deriveIn(context);
     const { getAsOf } = getter;
     return {
-      get: (key) => this.derive(getter.get(key), key),
+      get: (key) => derive(getter.get(key), key),
       ...(getAsOf === undefined
         ? {}
         : {
             getAsOf: (key: Key, timestamp: number) =>
-              this.derive(getAsOf.call(getter, key, timestamp), key),
+              derive(getAsOf.call(getter, key, timestamp), key),
           }),
       get foundTimestamp() {
         return getter.foundTimestamp;
@@ -62,10 +67,6 @@ export class DerivedTable<Key, Value, Result> implements TableSource<Key, Result
     return this.sendsOldValues;
   }
 
-  derive(value: Value | null, key: Key): Result | null {
-    return value === null ? null : this.derivation.derive(value, key);
-  }
-
   operator(): OperatorSupplier<Key, Value | null, Key, Result | null> {
     return (context) => new Deriving(this, context);
   }
@@ -73,6 +74,7 @@ export class DerivedTable<Key, Value, Result> implements TableSource<Key, Result
 
 class Deriving<Key, Value, Result> implements Operator<Key, Value | null> {
   readonly #table: DerivedTable<Key, Value, Result>;
+  readonly #derive: (value: Value | null, key: Key) => Result | null;
   readonly #context: OperatorContext<Key, Result | null>;
   readonly #store: TableValues<Key, Result> | undefined;
 
@@ -81,6 +83,7 @@ class Deriving<Key, Value, Result> implements Operator<Key, Value | null> {
     context: OperatorContext<Key, Result | null>,
   ) {
     this.#table = table;
+    this.#derive = table.derivation.deriveIn(context);
     this.#context = context;
     const { store } = table.derivation;
     this.#store = store === undefined ? undefined : context.store(store);
@@ -95,7 +98,7 @@ class Deriving<Key, Value, Result> implements Operator<Key, Value | null> {
     before: Value | null,
   ): void {
     const table = this.#table;
-    const result = table.derive(value, key);
+    const result = this.#derive(value, key);
     const old = table.sendsOldValues ? this.#before(key, before) : null;
     const { isPart, parent } = table.derivation;
     // A history has to know also that there was nothing.
@@ -110,6 +113,6 @@ class Deriving<Key, Value, Result> implements Operator<Key, Value | null> {
   }
 
   #before(key: Key, before: Value | null): Result | null {
-    return this.#store === undefined ? this.#table.derive(before, key) : this.#store.get(key);
+    return this.#store === undefined ? this.#derive(before, key) : this.#store.get(key);
   }
 }

@@ -2,11 +2,12 @@
  * The left side of a join by foreign keys: its rows subscribe to the keys that they refer to, and are
  * joined with the values that come back.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import { type ByteString, byteString } from '../records/bytes.ts';
 import { Codec, Writer } from '../records/codec.ts';
 import type { Headers } from '../records/headers.ts';
 import { murmur3 } from '../records/murmur3.ts';
+import type { Serde } from '../records/serde.ts';
 import type { Operator, OperatorContext, OperatorSupplier } from '../topology/operator.ts';
 import {
   ANSWER_ALWAYS,

@@ -2,10 +2,11 @@
  * A table that is grouped anew: each update is taken out of the group where it was, and added to the
  * one where it is. Both go through a topic, as one record when the group is the same.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import { readVarint, varintSize, writeVarint } from '@odradek/wire/records';
 import { contentBytes } from '../records/bytes.ts';
 import type { Headers } from '../records/headers.ts';
+import { type Serde, serdeOf } from '../records/serde.ts';
 import type { TableValues } from '../stores/table-values.ts';
 import type { Operator, OperatorContext, OperatorSupplier } from '../topology/operator.ts';
 import type { TableSource } from './table.ts';
@@ -22,7 +23,8 @@ const ONLY_OLD = 0;
 const ONLY_NEW = 1;
 const BOTH = 2;
 
-export function changeSerde<Value>(value: Serde<Value>): Serde<Change<Value>> {
+export function changeSerde<Value>(given: Serde<Value>): Serde<Change<Value>> {
+  const value = serdeOf(given);
   return {
     serialize: (change, where) => {
       const write = (content: Value): Buffer => {

@@ -1,4 +1,5 @@
 /** What needs no store: one record in, none, one or several out. */
+import { inspect } from 'node:util';
 import type { Headers } from '../records/headers.ts';
 import type { Operator, OperatorContext, OperatorSupplier } from '../topology/operator.ts';
 
@@ -128,4 +129,18 @@ class Branches<Key, Value> implements Operator<Key, Value> {
       return;
     }
   }
+}
+
+export function printed<Key, Value>(
+  label: string,
+  format: (value: Value, key: Key) => string = (value, key) => `${textOf(key)}, ${textOf(value)}`,
+  write: (line: string) => void = (line) => console.log(line),
+): OperatorSupplier<Key, Value, never, never> {
+  return consumed((value, key) => write(`[${label}]: ${format(value, key)}`));
+}
+
+function textOf(value: unknown): string {
+  return typeof value === 'string'
+    ? value
+    : inspect(value, { breakLength: Infinity, compact: true, depth: 5 });
 }

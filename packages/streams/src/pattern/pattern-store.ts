@@ -4,11 +4,12 @@
  * It lives on the heap as objects and is serialized only at a commit, so a match that starts and
  * ends between two commits never reaches the changelog.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import type { Content } from '@odradek/wire/records';
 import { type ByteString, byteString } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { NO_HEADERS } from '../records/headers.ts';
+import type { Serde } from '../records/serde.ts';
 import {
   type Changelog,
   type Store,

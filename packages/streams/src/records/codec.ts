@@ -2,20 +2,28 @@
  * A serde of the client, used at once: a task goes through its records without waiting, so a serde
  * that answers with a promise cannot be used here.
  */
-import type { Deserializer, RecordPart, Serde, Serializer } from '@odradek/client/any-world';
+import type * as client from '@odradek/client/any-world';
+import type { RecordPart } from '@odradek/client/any-world';
 import type { Content } from '@odradek/wire/records';
 import { type ByteString, bufferOf, byteString } from './bytes.ts';
+import {
+  type Deserializer,
+  deserializerOf,
+  type Serde,
+  type Serializer,
+  serializerOf,
+} from './serde.ts';
 
 /** What deserializers are told of a record that is none: the content of a store. */
-type WholeRecord = Parameters<Deserializer<unknown>['deserialize']>[2];
+type WholeRecord = Parameters<client.Deserializer<unknown>['deserialize']>[2];
 
 /** Writes keys or values of one topic. */
 export class Writer<Type> {
-  readonly #serializer: Serializer<Type>;
+  readonly #serializer: client.Serializer<Type>;
   readonly #where: RecordPart;
 
   constructor(serializer: Serializer<Type>, where: RecordPart) {
-    this.#serializer = serializer;
+    this.#serializer = serializerOf(serializer);
     this.#where = where;
   }
 
@@ -28,11 +36,11 @@ export class Writer<Type> {
 
 /** Reads keys or values of one topic. */
 export class Reader<Type> {
-  readonly #deserializer: Deserializer<Type>;
+  readonly #deserializer: client.Deserializer<Type>;
   readonly #where: RecordPart;
 
   constructor(deserializer: Deserializer<Type>, where: RecordPart) {
-    this.#deserializer = deserializer;
+    this.#deserializer = deserializerOf(deserializer);
     this.#where = where;
   }
 

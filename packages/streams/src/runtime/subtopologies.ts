@@ -4,14 +4,17 @@
  *
  * It is the same as Java tells, down to the order: the coordinator lets nobody in with another one.
  */
+
 import type { StreamsSubtopology, StreamsTopic } from '@odradek/client/any-world';
 import { changelogName, type Store, type StoreDefinition } from '../stores/definition.ts';
+import { FOREVER_MS } from '../time/windows.ts';
 import { groupsOf } from '../topology/groups.ts';
 import { copiedHashOrderOfSets, hashOrder } from '../topology/java-collections.ts';
 import type { TopologyNode } from '../topology/nodes.ts';
-import type { Topology } from '../topology/topology.ts';
+import type { StoreSettings, Topology } from '../topology/topology.ts';
 
 const DAY_MS = 86_400_000;
+const LONG_MAX = '9223372036854775807';
 const BY_COORDINATOR = 0;
 
 export interface Subtopology {
@@ -58,7 +61,9 @@ export function subtopologiesOf(
         ),
       repartitionSinkTopics: [...new Set(written)].filter(isInternal).map(wholeName).toSorted(),
       changelogTopics: logged
-        .map(({ store, topic }) => changelogTopic(topic, store, options))
+        .map(({ store, topic }) =>
+          changelogTopic(topic, store, options, topology.storeSettings.get(store.name)),
+        )
         .sort((a, b) => (a.name < b.name ? -1 : 1)),
       copartitioned: groups.filter((topics) => topics.every((topic) => names.has(topic))),
     };
@@ -117,6 +122,7 @@ function changelogTopic(
   name: string,
   { changelog }: StoreDefinition<Store>,
   { replicationFactor, topicConfigs }: TopicOptions,
+  own: StoreSettings = {},
 ): StreamsTopic {
   const { retentionMs, isCompacted, historyMs } = changelog;
   const deletes = isCompacted ? 'compact,delete' : 'delete';
@@ -125,8 +131,11 @@ function changelogTopic(
     'cleanup.policy': retentionMs === undefined ? 'compact' : deletes,
     ...topicConfigs,
     // Clocks may differ, so records stay for a day more.
-    ...(retentionMs === undefined ? {} : { 'retention.ms': `${retentionMs + DAY_MS}` }),
+    ...(retentionMs === undefined
+      ? {}
+      : { 'retention.ms': retentionMs === FOREVER_MS ? LONG_MAX : `${retentionMs + DAY_MS}` }),
     ...(historyMs === undefined ? {} : { 'min.compaction.lag.ms': `${historyMs + DAY_MS}` }),
+    ...own.topicConfigs,
   };
   return { name, partitions: BY_COORDINATOR, replicationFactor, configs };
 }

@@ -2,7 +2,7 @@
  * The records of a stream that wait until the table that they are joined with has had the time to
  * catch up: by their time, and all of them, also those with the same key and time.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import {
   type ByteString,
   bufferOf,
@@ -14,6 +14,7 @@ import {
 } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { NO_HEADERS } from '../records/headers.ts';
+import type { Serde } from '../records/serde.ts';
 import type { ByteStore, SavedNumber } from './byte-store.ts';
 import {
   type Changelog,

@@ -2,10 +2,11 @@
  * The records of one side of a join, by key and time: all of them, also those with the same key and
  * time. Their changelog has the headers of each record.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import { bufferOf, byteString } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import type { Headers } from '../records/headers.ts';
+import type { Serde } from '../records/serde.ts';
 import type { SavedNumber } from './byte-store.ts';
 import { type Changelog, type Store, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';

@@ -2,10 +2,11 @@
  * Keys as bytes. An aggregation asks for a key and then writes it: the last one is kept, so that it is
  * serialized once.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import type { Content } from '@odradek/wire/records';
 import { type ByteString, byteString } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
+import type { Serde } from '../records/serde.ts';
 
 export class KeyCodec<Key> {
   readonly #codec: Codec<Key>;

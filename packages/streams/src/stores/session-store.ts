@@ -1,8 +1,9 @@
 /** Aggregates of sessions: by key, end and start. Their time is the end of the session. */
-import type { Serde } from '@odradek/client/any-world';
+
 import { type ByteString, bufferOf, byteString, longAt, longBytes } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { NO_HEADERS } from '../records/headers.ts';
+import type { Serde } from '../records/serde.ts';
 import type { Windowed } from '../time/windowed.ts';
 import { type Changelog, type Store, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';

@@ -2,10 +2,11 @@
  * The updates that a suppression holds back: the last one of each key, in the order in which they may
  * go on. It logs them when the task commits, each key once.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import { type ByteString, bufferOf, byteString, longBytes } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { NO_HEADERS } from '../records/headers.ts';
+import type { Serde } from '../records/serde.ts';
 import {
   type Changelog,
   type CurrentRecord,

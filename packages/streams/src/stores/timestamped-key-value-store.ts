@@ -2,10 +2,11 @@
  * Values with the time of the record that they are from: what a table has. In the store, as in
  * Java's, a value follows its time; in the changelog, the time is that of the record.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import { type ByteString, bufferOf, byteString, longAt, longBytes } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { type Headers, NO_HEADERS } from '../records/headers.ts';
+import type { Serde } from '../records/serde.ts';
 import type { ByteStore } from './byte-store.ts';
 import { type Changelog, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';

@@ -5,7 +5,7 @@
  * As in Java, a key is the time, the side and the record's key, and has a list of values: each begins
  * with its side. Format of the list: `ListSerializer` of kafka-clients.
  */
-import type { Serde } from '@odradek/client/any-world';
+
 import {
   type ByteString,
   bufferOf,
@@ -16,6 +16,7 @@ import {
 } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { NO_HEADERS } from '../records/headers.ts';
+import type { Serde } from '../records/serde.ts';
 import type { ByteStore } from './byte-store.ts';
 import { type Changelog, type Store, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';

@@ -1,8 +1,9 @@
 /** Aggregates of windows: by key and start, with the time of the latest record that is in them. */
-import type { Serde } from '@odradek/client/any-world';
+
 import { type ByteString, bufferOf, byteString, longAt, longBytes } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { type Headers, NO_HEADERS } from '../records/headers.ts';
+import type { Serde } from '../records/serde.ts';
 import type { Windowed } from '../time/windowed.ts';
 import { type Changelog, type Store, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';

@@ -1,8 +1,9 @@
 /** A topic that a test writes records to. */
-import type { Serializer } from '@odradek/client/any-world';
+
 import { contentBytes } from '../records/bytes.ts';
 import { Writer } from '../records/codec.ts';
 import { type Headers, NO_HEADERS } from '../records/headers.ts';
+import type { Serializer } from '../records/serde.ts';
 import type { InputRecord } from '../task/incoming.ts';
 
 /** What is left out is null, the time 0, and there are no headers. */

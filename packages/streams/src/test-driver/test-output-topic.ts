@@ -1,7 +1,8 @@
 /** A topic that a test reads what a topology has written from. */
-import type { Deserializer } from '@odradek/client/any-world';
+
 import { Reader } from '../records/codec.ts';
 import type { Headers } from '../records/headers.ts';
+import type { Deserializer } from '../records/serde.ts';
 
 /** A record as it was written, in bytes. */
 export interface WrittenRecord {

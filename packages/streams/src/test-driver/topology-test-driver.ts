@@ -2,11 +2,12 @@
  * Runs a topology without a broker, for tests: records go in, and what they lead to is there when the
  * call comes back. All of the topology is one task, and each topic has one partition.
  */
-import type { Deserializer, Serializer } from '@odradek/client/any-world';
+
 import type { Content } from '@odradek/wire/records';
 import { TopologyError } from '../errors.ts';
 import { contentBytes } from '../records/bytes.ts';
 import { type Headers, NO_HEADERS } from '../records/headers.ts';
+import type { Deserializer, Serializer } from '../records/serde.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import { SessionStore } from '../stores/session-store.ts';
 import { TimestampedKeyValueStore } from '../stores/timestamped-key-value-store.ts';

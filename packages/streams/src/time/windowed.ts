@@ -2,9 +2,11 @@
  * Keys of windows, and how Java writes them: the key, then the start; of a session, the key, then
  * its end and its start.
  */
+
 import type { Deserializer, Serde, Serializer } from '@odradek/client/any-world';
 import type { Content } from '@odradek/wire/records';
 import { bufferOf, byteString, longBytes } from '../records/bytes.ts';
+import { type Serde as SerdeOrValidator, serdeOf } from '../records/serde.ts';
 
 /** A key in a window. The end of a session and of a sliding window is in it, that of others is not. */
 export interface Windowed<Key> {
@@ -17,7 +19,11 @@ const TIME_SIZE = 8;
 const WORD = 2 ** 32;
 
 /** For keys of windows with a fixed size, as `WindowedSerdes.timeWindowedSerdeFrom` has them. */
-export function timeWindowed<Key>(key: Serde<Key>, sizeMs: number): WindowedSerde<Key> {
+export function timeWindowed<Key>(
+  given: SerdeOrValidator<Key>,
+  sizeMs: number,
+): WindowedSerde<Key> {
+  const key = serdeOf(given);
   return {
     key,
     serialize: (windowed, where) =>
@@ -35,7 +41,8 @@ export function timeWindowed<Key>(key: Serde<Key>, sizeMs: number): WindowedSerd
 }
 
 /** For keys of sessions, as `WindowedSerdes.sessionWindowedSerdeFrom` has them. */
-export function sessionWindowed<Key>(key: Serde<Key>): WindowedSerde<Key> {
+export function sessionWindowed<Key>(given: SerdeOrValidator<Key>): WindowedSerde<Key> {
+  const key = serdeOf(given);
   return {
     key,
     serialize: ({ key: inner, startMs, endMs }, where) =>

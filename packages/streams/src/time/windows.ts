@@ -5,6 +5,9 @@
  * that was seen. Records that come later than that are dropped.
  */
 
+/** Stands for Java's `Long.MAX_VALUE`. */
+export const FOREVER_MS: number = Number.MAX_SAFE_INTEGER;
+
 /** Fixed windows: one after the other, or overlapping when they advance by less than their size. */
 export class TimeWindows {
   readonly type = 'time';
@@ -34,6 +37,23 @@ interface TimeWindowsOptions {
   readonly advanceMs?: number;
   /** How long after its end a window still takes records. */
   readonly graceMs?: number;
+}
+
+/** One window for each key that never ends. Records from before its start are ignored. */
+export class UnlimitedWindows implements TimeWindows {
+  readonly type = 'time';
+  readonly sizeMs: number = FOREVER_MS;
+  readonly advanceMs: number = FOREVER_MS;
+  readonly graceMs = 0;
+  readonly startMs: number;
+
+  constructor({ startMs = 0 }: { readonly startMs?: number } = {}) {
+    this.startMs = atLeast(0, 'startMs', startMs);
+  }
+
+  firstStartMs(): number {
+    return this.startMs;
+  }
 }
 
 /** A window for each set of records that lie within the difference; both of its ends are in it. */

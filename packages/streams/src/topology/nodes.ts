@@ -1,6 +1,7 @@
 /** The nodes of a topology as they are described, before any task has made them. */
-import type { Deserializer, Serializer } from '@odradek/client/any-world';
+
 import type { Headers } from '../records/headers.ts';
+import type { Deserializer, Serializer } from '../records/serde.ts';
 import type { OperatorSupplier } from './operator.ts';
 
 export type TopologyNode = SourceNode | ProcessorNode | SinkNode;
@@ -13,9 +14,13 @@ export interface SourceNode {
   readonly value: Deserializer<unknown>;
   /** A method, as those below: a topology does not know the types of its records. */
   timestamp?(record: RecordContent<unknown, unknown>, partitionTimeMs: number): number;
+  readonly offsetReset: OffsetReset | undefined;
   readonly parents: readonly [];
   readonly isGlobal: boolean;
 }
+
+/** Where a partition without a committed offset is read from. `none` makes that an error. */
+export type OffsetReset = 'earliest' | 'latest' | 'none' | { readonly agoMs: number };
 
 interface ProcessorNode {
   readonly type: 'processor';

@@ -60,6 +60,38 @@ export interface ProcessorContext<Key, Value> {
   commit(): void;
 }
 
+/** Called once for each task. The function it returns is also called for keys that are deleted. */
+export type ValueTransformerSupplier<Key, Value, Result> = (
+  context: Omit<ProcessorContext<never, never>, 'forward'>,
+) => (value: Value | null, key: Key) => Result | null;
+
+/** Runs around a processor. `process` hands the record to it, and to all that follows it. */
+export type ProcessorWrapper = (
+  processor: string,
+  record: StreamRecord<unknown, unknown>,
+  process: () => void,
+) => void;
+
+export function processorContextOf<Key, Value>(
+  context: OperatorContext<Key, Value>,
+): ProcessorContext<Key, Value> {
+  return new Context(context);
+}
+
+export function wrapOperator(
+  name: string,
+  inner: Operator<unknown, unknown>,
+  wrapper: ProcessorWrapper,
+): Operator<unknown, unknown> {
+  return {
+    process: (key, value, timestamp, headers, old) =>
+      wrapper(name, { key, value, timestamp, headers }, () =>
+        inner.process(key, value, timestamp, headers, old),
+      ),
+    close: () => inner.close?.(),
+  };
+}
+
 /** Makes an operator of a processor. */
 export function operatorOf<KeyIn, ValueIn, KeyOut, ValueOut>(
   supplier: ProcessorSupplier<KeyIn, ValueIn, KeyOut, ValueOut>,

@@ -3,18 +3,26 @@
  * topics, and stores. `StreamsBuilder` makes one of streams and tables; here nodes are added one by
  * one.
  */
-import type { Deserializer, Serializer } from '@odradek/client/any-world';
+
 import { TopologyError } from '../errors.ts';
+import type { Deserializer, Serializer } from '../records/serde.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import { describe } from './describe.ts';
 import type {
+  OffsetReset,
   StreamPartitioner,
   TimestampExtractor,
   TopicNameExtractor,
   TopologyNode,
 } from './nodes.ts';
 import type { OperatorSupplier } from './operator.ts';
-import { operatorOf, type ProcessorSupplier } from './processor.ts';
+import { descriptionOf, mermaidOf, type TopologyDescription } from './picture.ts';
+import {
+  operatorOf,
+  type ProcessorSupplier,
+  type ProcessorWrapper,
+  wrapOperator,
+} from './processor.ts';
 
 export interface SourceOptions<Key, Value> {
   readonly topics: string | readonly string[];
@@ -22,6 +30,8 @@ export interface SourceOptions<Key, Value> {
   readonly value: Deserializer<Value>;
   /** The time of a record; its own timestamp unless set. */
   readonly timestamp?: TimestampExtractor<Key | null, Value | null> | undefined;
+  /** `earliest` by default. */
+  readonly offsetReset?: OffsetReset | undefined;
 }
 
 export interface SinkOptions<Key, Value> {
@@ -34,7 +44,8 @@ export interface SinkOptions<Key, Value> {
 }
 
 /** What a global store is filled from. Every task can read it, and none write it. */
-export interface GlobalStoreOptions<Key, Value> extends SourceOptions<Key, Value> {
+export interface GlobalStoreOptions<Key, Value>
+  extends Omit<SourceOptions<Key, Value>, 'offsetReset'> {
   readonly store: StoreDefinition<Store>;
   readonly source: string;
   readonly processor: string;
@@ -46,7 +57,15 @@ export interface InternalTopic {
   readonly partitions?: number | undefined;
 }
 
+export interface StoreSettings {
+  /** Settings of the store's changelog topic. They override all others. */
+  readonly topicConfigs?: Readonly<Record<string, string>>;
+  /** With `false`, each update is passed on at once even if the application has a record cache. */
+  readonly isCached?: boolean;
+}
+
 export class Topology {
+  readonly #storeSettings = new Map<string, StoreSettings>();
   readonly #nodes = new Map<string, TopologyNode>();
   readonly #stores = new Map<string, StoreDefinition<Store>>();
   readonly #globalStores = new Map<string, StoreDefinition<Store>>();
@@ -62,6 +81,10 @@ export class Topology {
 
   get stores(): ReadonlyMap<string, StoreDefinition<Store>> {
     return this.#stores;
+  }
+
+  get storeSettings(): ReadonlyMap<string, StoreSettings> {
+    return this.#storeSettings;
   }
 
   get globalStores(): ReadonlyMap<string, StoreDefinition<Store>> {
@@ -166,6 +189,42 @@ export class Topology {
     return this;
   }
 
+  /**
+   * Adds a partitioned store whose changelog is a topic that another application writes. The processor
+   * must put each record into the store unchanged, because restoring bypasses it.
+   */
+  addReadOnlyStateStore<Key, Value>(
+    options: GlobalStoreOptions<Key, Value> & { readonly topics: string },
+    supplier: ProcessorSupplier<Key | null, Value | null, never, never>,
+  ): this {
+    const { store, source, processor, topics } = options;
+    return this.addSource(source, { ...options, offsetReset: 'earliest' })
+      .addProcessor(processor, supplier, [source])
+      .addStateStore(store, [processor])
+      .connectSourceStoreAndTopic(store.name, topics);
+  }
+
+  configureStore(store: string, settings: StoreSettings): this {
+    if (!this.#stores.has(store)) {
+      const known = Array.from(this.#stores.keys()).join(', ') || 'none';
+      throw new TopologyError(`there is no store ${store} to configure; the stores are: ${known}`);
+    }
+    this.#storeSettings.set(store, { ...this.#storeSettings.get(store), ...settings });
+    return this;
+  }
+
+  /** Wraps all processors that have been added so far, including those of the DSL. */
+  wrapProcessors(wrapper: ProcessorWrapper): this {
+    for (const [name, node] of this.#nodes) {
+      if (node.type !== 'processor') continue;
+      this.#nodes.set(name, {
+        ...node,
+        operator: (context) => wrapOperator(name, node.operator(context), wrapper),
+      });
+    }
+    return this;
+  }
+
   addInternalTopic(name: string, topic: InternalTopic = {}): this {
     this.#internalTopics.set(name, topic);
     return this;
@@ -181,9 +240,18 @@ export class Topology {
     return describe(this.#nodes.values());
   }
 
+  toJSON(): TopologyDescription {
+    return descriptionOf(this.#nodes.values(), this.#internalTopics.keys());
+  }
+
+  /** The source of a Mermaid flowchart. */
+  toMermaid(): string {
+    return mermaidOf(this.toJSON());
+  }
+
   #addSource<Key, Value>(
     name: string,
-    { topics: given, key, value, timestamp }: SourceOptions<Key, Value>,
+    { topics: given, key, value, timestamp, offsetReset }: SourceOptions<Key, Value>,
     { isGlobal }: { readonly isGlobal: boolean },
   ): this {
     const topics = typeof given === 'string' ? [given] : given;
@@ -194,7 +262,7 @@ export class Topology {
       this.#topics.set(topic, name);
     }
     return this.#add({
-      ...{ type: 'source', name, topics, key, value, parents: [], isGlobal },
+      ...{ type: 'source', name, topics, key, value, offsetReset, parents: [], isGlobal },
       ...(timestamp === undefined ? {} : { timestamp }),
     });
   }
