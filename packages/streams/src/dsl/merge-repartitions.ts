@@ -2,8 +2,9 @@
  * The optimization `merge.repartition.topics`: joins and aggregations below one change of key share
  * one repartition topic, which moves up to that change. It has the name of the first topic it replaces.
  */
-import { withoutNull } from './parts.ts';
+
 import type { Graph, GraphNode } from './graph.ts';
+import { withoutNull } from './parts.ts';
 import { repartitionNode } from './repartition.ts';
 
 interface Candidate {

@@ -146,6 +146,9 @@ export class NodeContext implements OperatorContext<unknown, unknown> {
   }
 
   openCache(emit: (update: CachedUpdate) => void): RecordCache | undefined {
+    for (const store of this.#stores) {
+      if (this.#task.storeSettings.get(store)?.isCached === false) return undefined;
+    }
     return this.#task.openCache(this.name, emit);
   }
 

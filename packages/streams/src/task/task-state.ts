@@ -38,6 +38,7 @@ class Current implements CurrentRecord {
 
 export class TaskState implements StoreHost {
   readonly environment: TaskEnvironment;
+  readonly storeSettings: Topology['storeSettings'];
   readonly current = new Current();
   readonly failures: Failures;
   readonly marks = new Map<string, number>();
@@ -62,9 +63,10 @@ export class TaskState implements StoreHost {
 
   constructor(
     environment: TaskEnvironment,
-    { globalStores, sourceChangelogs }: Topology,
+    { globalStores, sourceChangelogs, storeSettings }: Topology,
     global: StoreHost | undefined,
   ) {
+    this.storeSettings = storeSettings;
     this.environment = environment;
     this.failures = new Failures(environment.errors ?? {}, environment.output);
     this.#sourceChangelogs = sourceChangelogs;
