@@ -25,6 +25,7 @@ import { tracedConsumer } from './traced-consumer.ts';
 import { tracedProducer } from './traced-producer.ts';
 import { tracedShareConsumer } from './traced-share-consumer.ts';
 
+export { tracedProcessing } from './traced-processing.ts';
 export { contextOf } from './traced-records.ts';
 
 export interface OpenTelemetryOptions {

@@ -20,8 +20,8 @@ export interface ReadRecord {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
-  readonly key: unknown;
-  readonly value: unknown;
+  readonly key?: unknown;
+  readonly value?: unknown;
   readonly headers: ProducerHeaders;
 }
 
@@ -89,21 +89,29 @@ export class TracedRecords<Read extends ReadRecord>
   }
 
   #begin(record: Read): void {
-    const made = contextIn(record.headers);
-    const active = contexts.active();
-    this.#instruments.consumed(1, record.topic, this.#group);
-    this.#work = this.#instruments.begin({
-      name: 'process',
-      kind: SpanKind.CONSUMER,
-      topic: record.topic,
-      group: this.#group,
-      details: detailsOf(record),
-      links: linksTo(made),
-      parent: trace.getSpanContext(active) === undefined ? made : active,
-      count: 1,
-    });
+    this.#work = beginProcessing(this.#instruments, record, this.#group, contexts.active());
     processed.set(record, this.#work.context);
   }
+}
+
+export function beginProcessing(
+  instruments: Instruments,
+  record: ReadRecord,
+  group: string | undefined,
+  active: Context,
+): Operation {
+  const made = contextIn(record.headers);
+  instruments.consumed(1, record.topic, group);
+  return instruments.begin({
+    name: 'process',
+    kind: SpanKind.CONSUMER,
+    topic: record.topic,
+    group,
+    details: detailsOf(record),
+    links: linksTo(made),
+    parent: trace.getSpanContext(active) === undefined ? made : active,
+    count: 1,
+  });
 }
 
 function detailsOf({ partition, offset, key, value }: ReadRecord): Attributes {

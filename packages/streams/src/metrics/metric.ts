@@ -11,7 +11,7 @@ export interface StreamsMetric {
 }
 
 /** For example `kafka.stream.task.process.total`. */
-function dottedName({ group, name }: StreamsMetric): string {
+export function dottedName({ group, name }: StreamsMetric): string {
   return `kafka-${group.replace(/-metrics$/, '')}-${name}`.replaceAll('-', '.');
 }
 

@@ -58,6 +58,10 @@ export class KafkaStreams implements AsyncDisposable {
     if (settings.onStateChange !== undefined) this.onStateChange(settings.onStateChange);
   }
 
+  get clientId(): string {
+    return this.#client.clientId;
+  }
+
   get state(): StreamsState {
     return this.#state;
   }
@@ -196,7 +200,7 @@ export class KafkaStreams implements AsyncDisposable {
         if (!signal.aborted) this.#setState(state);
       },
     });
-    this.#monitor = new Monitor(this.#member, this.#client.clientId);
+    this.#monitor = new Monitor(this.#member, this.clientId);
     return this.#member.run();
   }
 
