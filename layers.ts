@@ -301,6 +301,11 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: packages('client', 'wire', 'world'),
     class: 'deterministic',
   },
+  'packages/streams/src/opentelemetry': {
+    purpose: 'Optional spans and metrics for a Streams application.',
+    imports: packages('streams', 'client/src/opentelemetry'),
+    class: 'outside',
+  },
   'packages/streams/src/node': {
     purpose: 'Streams with this machine under them.',
     imports: packages('streams', 'client/src/node', 'world/src/node'),
@@ -350,6 +355,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'machines',
         'broker',
         'client',
+        'streams',
       ),
     ],
     class: 'deterministic',
@@ -390,6 +396,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'client',
         'client/src/connection.ts',
         'client/src/node',
+        'streams/src/node',
       ),
       'interop',
     ],

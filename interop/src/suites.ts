@@ -1,4 +1,5 @@
 /** All suites, the longest first, because several run in parallel. */
+
 import { adminTools } from './admin-tools.ts';
 import { apacheTests } from './apache-tests.ts';
 import { apacheTools } from './apache-tools.ts';
@@ -32,6 +33,7 @@ import { security } from './security.ts';
 import { smoke } from './smoke.ts';
 import { soak } from './soak.ts';
 import { streams } from './streams.ts';
+import { streamsKills } from './streams-kills.ts';
 import type { Suite } from './suite.ts';
 import { transactions } from './transactions.ts';
 
@@ -48,6 +50,7 @@ export const suites: readonly Suite[] = [
   crash,
   largeReads,
   streams,
+  streamsKills,
   apacheTools,
   compaction,
   metadataLog,

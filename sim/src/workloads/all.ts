@@ -7,6 +7,7 @@ import { metadataChanges } from './metadata-changes.ts';
 import { plainProduce } from './plain-produce.ts';
 import { produceConsumeOrder } from './produce-consume-order.ts';
 import { shareQueue, shareQueueSynced } from './share-queue.ts';
+import { streamsApplication } from './streams-application.ts';
 import { streamsGroups, streamsGroupsSynced } from './streams-groups.ts';
 import { topicLives } from './topic-lives.ts';
 import { transactions, transactionsSynced } from './transactions.ts';
@@ -29,4 +30,5 @@ export const workloads: readonly Workload[] = [
   transactions,
   transactionsSynced,
   topicLives,
+  streamsApplication,
 ];
