@@ -26,6 +26,7 @@ import { rawLoads } from './raw-loads.ts';
 import { scramStorm } from './scram-storm.ts';
 import { shareQueue } from './share-queue.ts';
 import { starts } from './starts.ts';
+import { streams } from './streams.ts';
 import { changeTable, comparisonTable } from './table.ts';
 import { tlsLoads } from './tls-loads.ts';
 import { transactions } from './transactions.ts';
@@ -48,6 +49,7 @@ const sections: readonly Section[] = [
   cluster,
   cores,
   growth,
+  streams,
 ];
 const full = { rounds: 3, divisor: 2 };
 const quick = { rounds: 1, divisor: 20 };
