@@ -6,8 +6,6 @@
  *
  * Latency is not measured, because its noise is larger than the difference.
  */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type AclEntry, Client } from '@odradek/client';
 import {
@@ -22,9 +20,9 @@ import { aclMix } from './acl-mix.ts';
 import { type BenchRun, inTurns, type Section } from './measuring/bench-run.ts';
 import { type Load, measureLoad } from './measuring/load-generator.ts';
 import { median } from './measuring/measurements.ts';
+import { quickFolder } from './measuring/quick-folder.ts';
 import { loads } from './raw-loads.ts';
 
-const IN_MEMORY = '/dev/shm';
 const ENTRY_COUNT = 10_000;
 /** The number of ACLs in one call of the client. */
 const ENTRIES_AT_ONCE = 1000;
@@ -96,15 +94,6 @@ async function comparePairs(
   ];
   const { kind } = open;
   run.say(`${kind} ${load.name}: ${middle} % slower (${all}), ${dearer.toFixed(1)} % more CPU`);
-}
-
-/**
- * A file system in memory if there is one, because a disk adds more noise than the difference to
- * measure.
- */
-function quickFolder(): Disposable & { readonly path: string } {
-  const path = mkdtempSync(join(existsSync(IN_MEMORY) ? IN_MEMORY : tmpdir(), 'odradek-acls-'));
-  return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) };
 }
 
 /** The load generator connects as `User:ANONYMOUS`, which is allowed by some of the ACLs. */

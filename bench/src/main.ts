@@ -23,6 +23,7 @@ import { Measurements } from './measuring/measurements.ts';
 import { partitions } from './partitions.ts';
 import { patterns } from './patterns/patterns.ts';
 import { rawLoads } from './raw-loads.ts';
+import { registry } from './registry/registry.ts';
 import { scramStorm } from './scram-storm.ts';
 import { shareQueue } from './share-queue.ts';
 import { starts } from './starts.ts';
@@ -46,6 +47,7 @@ const sections: readonly Section[] = [
   shareQueue,
   transactions,
   patterns,
+  registry,
   cluster,
   cores,
   growth,

@@ -57,7 +57,7 @@ function versionsToCompare(
 
 function sentences(faults: readonly Incompatibility[], version: number): string[] {
   return faults.flatMap(({ type, path, place, message, advice, causes }) => [
-    `${type} at ${path} (${place}), compared with version ${version}: ${message}. To fix it, ${advice}.`,
+    `${type} at ${path} (${place}), compared with version ${version}: ${message}. ${advice}`,
     ...sentences(causes, version),
   ]);
 }

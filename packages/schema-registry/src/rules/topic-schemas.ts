@@ -29,8 +29,8 @@ export async function answerQuestion(
   if (first === undefined) return { refusal: `the registry has no schema ${id}` };
   const parsed = await parser.parse(first).catch((error: Error) => error);
   if (parsed instanceof Error) return { refusal: `schema ${id} cannot be used: ${parsed.message}` };
-  const subjects = subjectsFor(question, parsed.name === undefined ? [] : [parsed.name]).map(
-    (name) => resolveSubject(state, qualified(context, name)),
+  const subjects = subjectsFor(question, parsed.recordNames()).map((name) =>
+    resolveSubject(state, qualified(context, name)),
   );
   const isOfTopic = ({ subject }: SchemaVersion): boolean => subjects.includes(subject);
   if (versions.some(isOfTopic)) return { checkPayload: (payload) => parsed.checkPayload(payload) };

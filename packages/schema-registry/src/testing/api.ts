@@ -12,13 +12,17 @@ class Api {
   }
 
   /** `line` is such as `GET /subjects`. */
-  async call<Body = Record<string, unknown>>(line: string, body?: unknown): Promise<Body> {
+  send(line: string, body?: unknown): Promise<Response> {
     const [method = '', path] = line.split(' ');
-    const response = await fetch(`${this.registry.url}${path}`, {
+    return fetch(`${this.registry.url}${path}`, {
       method,
       headers: { 'content-type': 'application/vnd.schemaregistry.v1+json' },
       body: JSON.stringify(body),
     });
+  }
+
+  async call(line: string, body?: unknown): Promise<Record<string, unknown>> {
+    const response = await this.send(line, body);
     return JSON.parse((await response.text()) || 'null');
   }
 
