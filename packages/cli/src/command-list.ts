@@ -106,6 +106,22 @@ export const commands: CommandList = {
     'Checks whether a new version of a schema fits the earlier ones',
     async () => (await import('./commands/schemas/check.ts')).schemasCheck,
   ],
+  'streams run': [
+    'Runs a streams application in one or more processes',
+    async () => (await import('./commands/streams/run.ts')).streamsRun,
+  ],
+  'streams describe': [
+    'Describes a streams application, or draws its topology',
+    async () => (await import('./commands/streams/describe.ts')).streamsDescribe,
+  ],
+  'streams lag': [
+    'Shows how far the tasks of a streams application are behind',
+    async () => (await import('./commands/streams/lag.ts')).streamsLag,
+  ],
+  'streams reset': [
+    'Resets a stopped streams application, so that it starts over',
+    async () => (await import('./commands/streams/reset.ts')).streamsReset,
+  ],
   'log dump': [
     'Prints segments, indexes and snapshots of a log directory',
     async () => (await import('./commands/log/dump.ts')).logDump,

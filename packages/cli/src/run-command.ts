@@ -12,6 +12,8 @@ import { tools } from './tool-list.ts';
 
 /** The word with which `start` runs the processes of several nodes. It is not for users. */
 const NODE_PROCESS = 'node-process';
+/** The same for the processes of `streams run`. */
+const STREAMS_INSTANCE = 'streams-instance';
 
 /** Returns the exit status. Errors have been printed. */
 export async function runCommand(args: readonly string[], context: Context): Promise<number> {
@@ -38,6 +40,11 @@ async function dispatch(args: readonly string[], context: Context): Promise<numb
   if (first === NODE_PROCESS && process.send !== undefined) {
     const { runNodeProcess } = await import('./starting/node-process.ts');
     return runNodeProcess(context);
+  }
+  if (first === STREAMS_INSTANCE && process.send !== undefined) {
+    const { runInstanceProcess } = await import('./streams/instance-process.ts');
+    letYoungGenerationGrow();
+    return runInstanceProcess(args.slice(1), context);
   }
   const two = commands[`${first} ${second}`];
   const one = commands[first];

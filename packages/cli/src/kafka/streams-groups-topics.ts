@@ -2,8 +2,10 @@
  * The internal topics of a streams application: repartition and changelog topics. They are deleted
  * when the application is reset or deleted.
  */
+
 import { type Admin, type ClientError, isBrokerError, PartialError } from '@odradek/client';
 import type { Context } from '../process/context.ts';
+import { internalTopicsOf, isOwnTopic } from '../streams/application.ts';
 import { failureText, isClientError, javaText } from './java-errors.ts';
 
 /** By group; groups without internal topics are omitted. */
@@ -14,14 +16,10 @@ export async function internalTopics(
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const topics = new Map<string, readonly string[]>();
   try {
-    for (const { id, topology } of await admin.describeGroups(groupIds, { types: ['streams'] })) {
-      const subtopologies = topology?.subtopologies ?? [];
-      const sources = new Set(subtopologies.flatMap(({ sourceTopics }) => sourceTopics));
-      const names = subtopologies
-        .flatMap((each) => [...each.repartitionSourceTopics, ...each.stateChangelogTopics])
-        .map(({ name }) => name)
-        .filter((name) => !sources.has(name));
-      const own = names.filter((name) => isOwn(name, id));
+    for (const group of await admin.describeGroups(groupIds, { types: ['streams'] })) {
+      const { id } = group;
+      const names = internalTopicsOf(group);
+      const own = names.filter((name) => isOwnTopic(name, id));
       for (const name of names.filter((each) => !own.includes(each))) {
         context.print(
           `\nError: The internal topic '${name}' is not inferred as internal ` +
@@ -35,15 +33,6 @@ export async function internalTopics(
     context.print(`\nError: Retrieving internal topics failed due to ${why}`);
   }
   return topics;
-}
-
-/** Only deletes topics with a name that Kafka Streams creates, whatever the topology says. */
-function isOwn(topic: string, groupId: string): boolean {
-  const isKnown =
-    /-(changelog|repartition|subscription-registration-topic|subscription-response-topic)$/.test(
-      topic,
-    ) || /.-KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic$/.test(topic);
-  return isKnown && topic.startsWith(`${groupId}-`);
 }
 
 /** After a reset. The offsets have been committed already, so an error is only printed. */

@@ -1,4 +1,5 @@
 /** The application for Node. */
+import { channel } from 'node:diagnostics_channel';
 import { stderr } from 'node:process';
 import { nodeWorld, writeTo } from '@odradek/world/node';
 import { KafkaStreams as AnyKafkaStreams, type StreamsOptions, type Topology } from '../index.ts';
@@ -24,5 +25,7 @@ export class KafkaStreams extends AnyKafkaStreams {
   constructor(topology: Topology, { logLevel = 'warn', ...options }: NodeStreamsOptions) {
     const report = { level: logLevel, name: options.applicationId, write: writeTo(stderr) };
     super(nodeWorld({ report }), topology, options, (directory) => new SqliteDatabase(directory));
+    // `odradek streams run` finds the applications of a file this way.
+    channel('odradek.streams.created').publish(this);
   }
 }

@@ -1,0 +1,60 @@
+/** Deletes what the cluster keeps for a stopped streams application, so that it starts over. */
+import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
+import { withClient } from '../../connecting/client.ts';
+import { CommandFailure } from '../../process/failure.ts';
+import { show } from '../../process/output.ts';
+import {
+  describeApplication,
+  internalTopicsOf,
+  isOwnTopic,
+  onlyArgument,
+} from '../../streams/application.ts';
+
+export const streamsReset = command({
+  name: 'streams reset',
+  details:
+    'Deletes its changelogs, its repartition topics, and its group with the offsets and the topology.\n' +
+    'Input and output topics stay as they are. This cannot be undone.',
+  positionals: 'APPLICATION',
+  options: {
+    execute: {
+      type: 'boolean',
+      description: 'delete; by default, only show what would be deleted',
+    },
+    ...connectionOptions,
+    ...outputOptions,
+  },
+  examples: ['odradek streams reset word-count', 'odradek streams reset word-count --execute'],
+  run: async ({ options, positionals, context }) => {
+    const id = onlyArgument(positionals, 'application id');
+    const isExecuted = options.execute === true;
+    const topics = await withClient(options, async (client) => {
+      const admin = client.admin();
+      const group = await describeApplication(admin, id);
+      if (group.members.length > 0) {
+        throw new CommandFailure(
+          `${id} is running: stop its instances first. One that crashed counts until its session times out.`,
+        );
+      }
+      const existing = new Set((await admin.listTopics()).map(({ name }) => name));
+      const own = internalTopicsOf(group).filter(
+        (topic) => isOwnTopic(topic, id) && existing.has(topic),
+      );
+      if (!isExecuted) return own;
+      // The group goes last: it has the list of topics, which a second attempt needs.
+      if (own.length > 0) await admin.deleteTopics(own);
+      await admin.deleteGroups([id]);
+      return own;
+    });
+    show(
+      context,
+      options.json,
+      { group: id, topics, isExecuted },
+      {
+        titles: [isExecuted ? 'DELETED' : 'TO DELETE', 'NAME'],
+        rows: [...topics.map((topic) => ['topic', topic]), ['group', id]],
+      },
+    );
+    if (!isExecuted) context.printError('Nothing was changed: use --execute to delete them.');
+  },
+});

@@ -1,0 +1,85 @@
+/**
+ * The child process that loads an application's file. The file brings its own copy of
+ * `@odradek/streams`, which announces each `KafkaStreams` on a diagnostics channel. So the file needs
+ * no export, and may or may not call `run()` itself.
+ */
+import { subscribe } from 'node:diagnostics_channel';
+import { pathToFileURL } from 'node:url';
+import { inspect } from 'node:util';
+import type { Context } from '../process/context.ts';
+
+const CHANNEL = 'odradek.streams.created';
+
+interface Application {
+  readonly topology: { describe(): string; toMermaid(): string };
+  run(): Promise<void>;
+  close(): Promise<void>;
+}
+
+/** `action` is `run`, or the format in which to print the topology. */
+export async function runInstanceProcess(
+  [action = '', file = '']: readonly string[],
+  context: Context,
+): Promise<never> {
+  process.argv = [process.execPath, file];
+  let status = 0;
+  try {
+    await (action === 'run' ? run(file, context) : describe(file, action, context));
+  } catch (error) {
+    context.printError(error instanceof NoApplication ? error.message : inspect(error));
+    status = 1;
+  }
+  for (const stream of [process.stdout, process.stderr]) {
+    await new Promise((resolve) => stream.write('', resolve));
+  }
+  // The file may have opened servers or timers that nothing closes.
+  process.exit(status);
+}
+
+async function run(file: string, { interruption, signal }: Context): Promise<void> {
+  const applications: Application[] = [];
+  const closeAll = () => Promise.all(applications.map((application) => application.close()));
+  const runAll = () => Promise.all(applications.map((application) => application.run()));
+  const stopped = Promise.withResolvers<void>();
+  interruption.allowEnding(Number.POSITIVE_INFINITY);
+  signal.addEventListener('abort', () => stopped.resolve());
+  // The parent disconnects to stop this process, and so does its death.
+  process.once('disconnect', stopped.resolve);
+  if (signal.aborted || !process.connected) return;
+
+  const loaded = load(file, (application) => applications.push(application));
+  try {
+    await Promise.race([loaded.then(runAll), stopped.promise]);
+  } finally {
+    await closeAll();
+  }
+  // Reports a failure of the last commit, and lets the code after the file's own `run()` finish.
+  if (applications.length > 0) await Promise.all([runAll(), loaded]);
+}
+
+async function describe(file: string, format: string, context: Context): Promise<void> {
+  const { topology } = await new Promise<Application>((resolve, reject) => {
+    load(file, (application) => {
+      // Closed before the file can run it, it never joins its group.
+      void application.close();
+      resolve(application);
+    }).catch(reject);
+  });
+  if (format === 'json') context.print(JSON.stringify(topology, null, 2));
+  else context.print((format === 'mermaid' ? topology.toMermaid() : topology.describe()).trimEnd());
+}
+
+async function load(file: string, onCreated: (application: Application) => void): Promise<void> {
+  let count = 0;
+  subscribe(CHANNEL, (application) => {
+    count++;
+    onCreated(application as Application);
+  });
+  await import(pathToFileURL(file).href);
+  if (count > 0) return;
+  throw new NoApplication(
+    `${file} has no application: it must call new KafkaStreams(topology, options) when it is imported`,
+  );
+}
+
+class NoApplication extends Error {}

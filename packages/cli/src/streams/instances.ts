@@ -1,0 +1,55 @@
+/** Starts the processes of an application, and stops all of them when one fails. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { Context } from '../process/context.ts';
+import { CommandFailure } from '../process/failure.ts';
+
+const STOP_MS_MAX = 30_000;
+
+interface Instances {
+  readonly file: string;
+  /** Run the application, or print its topology in a format. */
+  readonly action: 'run' | 'text' | 'json' | 'mermaid';
+  readonly count: number;
+}
+
+/** Returns the exit status when all have ended. */
+export async function runInstances(
+  { file, action, count }: Instances,
+  context: Context,
+): Promise<number> {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
+    throw new CommandFailure(`there is no file ${file}`);
+  const children = Array.from({ length: count }, (_, index) =>
+    fork(process.argv[1] ?? '', ['streams-instance', action, resolve(file)], {
+      env: { ...process.env, ODRADEK_STREAMS_INSTANCE: `${index}` },
+    }),
+  );
+  const stopAll = (): void => children.forEach(stop);
+  context.interruption.allowEnding(Number.POSITIVE_INFINITY);
+  context.signal.addEventListener('abort', stopAll);
+  if (action === 'run') {
+    const processes = children.map(({ pid }) => pid).join(', ');
+    context.printError(
+      `Running ${file} in ${count === 1 ? 'process' : 'processes'} ${processes}. Ctrl-C stops it.`,
+    );
+  }
+  const statuses = children.map(async (child, index) => {
+    const [status, signal] = await once(child, 'exit');
+    if (status === 0) return 0;
+    if (action === 'run')
+      context.printError(`Instance ${index} ended with ${signal ?? `status ${status}`}.`);
+    stopAll();
+    return 1;
+  });
+  return Math.max(...(await Promise.all(statuses).finally(stopAll)));
+}
+
+/** Not by a signal: Ctrl-C reaches the children too, and a second signal would cut their commit short. */
+function stop(child: ChildProcess): void {
+  if (!child.connected) return;
+  child.disconnect();
+  setTimeout(() => child.kill('SIGKILL'), STOP_MS_MAX).unref();
+}
