@@ -306,6 +306,11 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: packages('streams', 'client/src/opentelemetry'),
     class: 'outside',
   },
+  'packages/streams/src/http': {
+    purpose: 'Interactive queries over HTTP, across the instances of an application.',
+    imports: packages('streams', 'client', 'rest', 'world', 'world/src/node'),
+    class: 'outside',
+  },
   'packages/streams/src/node': {
     purpose: 'Streams with this machine under them.',
     imports: packages('streams', 'client/src/node', 'world/src/node'),

@@ -47,6 +47,14 @@ export type { AsyncFunction } from './operators/async.ts';
 export type { EmitStrategy } from './operators/windowed-table.ts';
 export type { Match, StepType, TimedOutMatch } from './pattern/match-types.ts';
 export { type Pattern, type PatternStart, pattern } from './pattern/pattern.ts';
+export {
+  type Position,
+  type Query,
+  QueryError,
+  type QueryResult,
+  type QueryRow,
+} from './queries/query.ts';
+export type { StoreLocation } from './queries/store-locator.ts';
 export { count } from './records/counts.ts';
 export type { Headers } from './records/headers.ts';
 export { KafkaStreams } from './runtime/kafka-streams.ts';
@@ -58,8 +66,8 @@ export type {
 } from './runtime/local-state.ts';
 export type { Endpoint, RestoreProgress, StreamsOptions, StreamsState } from './runtime/options.ts';
 export type { Store, StoreDefinition } from './stores/definition.ts';
+export type { KeyRange } from './stores/key-range.ts';
 export {
-  type KeyRange,
   type KeyValueStore,
   type KeyValueStoreOptions,
   keyValueStore,

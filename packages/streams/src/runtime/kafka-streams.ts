@@ -1,10 +1,14 @@
 /** One instance of an application: its public interface and its states. `member.ts` does the work. */
+
 import { Client, type StreamsEndpoint, UsageError } from '@odradek/client/any-world';
 import type { World } from '@odradek/world';
 import type { OpenDatabase } from '../disk/database.ts';
 import { fileName, removeStoppedInstances, StateDirectory } from '../disk/state-directory.ts';
 import { TopologyError } from '../errors.ts';
 import type { StreamsMetric } from '../metrics/metric.ts';
+import { finalResult, queryLocally } from '../queries/local-query.ts';
+import type { Query, QueryResult } from '../queries/query.ts';
+import { type StoreLocation, StoreLocator } from '../queries/store-locator.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import type { RecordInterceptor } from '../task/environment.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -30,6 +34,7 @@ export class KafkaStreams implements AsyncDisposable {
   readonly #subtopologies: readonly Subtopology[];
   readonly #openDatabase: OpenDatabase | undefined;
   readonly #client: Client;
+  readonly #locator: StoreLocator;
   readonly #stop = new AbortController();
   readonly #stateListeners = new Set<NonNullable<StreamsOptions['onStateChange']>>();
   #intercept: RecordInterceptor | undefined;
@@ -54,6 +59,7 @@ export class KafkaStreams implements AsyncDisposable {
     this.#settings = settings;
     this.#subtopologies = subtopologiesOf(topology, settings.applicationId, settings);
     this.#openDatabase = openDatabase;
+    this.#locator = new StoreLocator(this, world.clock);
     this.#client = new Client(world, settings.client);
     if (settings.onStateChange !== undefined) this.onStateChange(settings.onStateChange);
   }
@@ -128,6 +134,16 @@ export class KafkaStreams implements AsyncDisposable {
   async lag(): Promise<readonly PartitionLag[]> {
     const member = this.#member;
     return member === undefined || this.#hasEnded ? [] : findLag(member.tasks, member.parts);
+  }
+
+  /** Reads the partitions of a store that this instance has. Throws a `QueryError`. */
+  query<Key = unknown, Value = unknown>(query: Query<Key>): QueryResult<Key, Value> {
+    return finalResult(queryLocally(this, query));
+  }
+
+  /** The instances that have each partition of a store, or only the partition of a key. */
+  locate(store: string, key?: unknown): Promise<readonly StoreLocation[]> {
+    return this.#locator.locate(store, key);
   }
 
   /** The partitions of a store that this instance has. They include uncommitted updates. */

@@ -1,6 +1,8 @@
 /** What a topology says of a store, and what a store is given by the task that it belongs to. */
+
 import type { Content } from '@odradek/wire/records';
 import type { Headers } from '../records/headers.ts';
+import type { Serde } from '../records/serde.ts';
 import type { ByteStores } from './byte-store.ts';
 
 /** What all stores have in common. */
@@ -59,6 +61,7 @@ export class StoreDefinition<Kind extends Store> {
   readonly name: string;
   readonly isLogged: boolean;
   readonly isPersistent: boolean;
+  readonly keySerde: Serde<unknown> | undefined;
   readonly changelog: ChangelogTopic;
   readonly #open: (context: StoreContext) => Kind;
   readonly #opened = new WeakMap<StoreHost, Kind>();
@@ -68,6 +71,7 @@ export class StoreDefinition<Kind extends Store> {
     this.isLogged = options.isLogged;
     this.isPersistent = options.isPersistent ?? false;
     this.changelog = options.changelog ?? { retentionMs: undefined, isCompacted: true };
+    this.keySerde = options.keySerde;
     this.#open = options.open;
   }
 
@@ -86,5 +90,7 @@ interface StoreOptions {
   readonly isLogged: boolean;
   /** Whether all its state is in `context.bytes` after a flush. Only then can it be on disk. */
   readonly isPersistent?: boolean;
+  /** Set for stores that answer interactive queries. */
+  readonly keySerde?: Serde<unknown>;
   readonly changelog?: ChangelogTopic;
 }

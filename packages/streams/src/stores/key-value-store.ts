@@ -1,19 +1,14 @@
 /** Values by keys, for processors: without a time of their own. */
+
 import { type ByteString, bufferOf, byteString } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { NO_HEADERS } from '../records/headers.ts';
 import type { ByteStore } from './byte-store.ts';
 import { type Changelog, type Store, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';
+import { type KeyRange, scanRange } from './key-range.ts';
 import { RecentKeys } from './recent-keys.ts';
 import type { KeyValueOptions } from './timestamped-key-value-store.ts';
-
-/** A part of a store: from one key on, up to another one, both of them included. */
-export interface KeyRange<Key> {
-  readonly from?: Key;
-  readonly to?: Key;
-  readonly isReversed?: boolean;
-}
 
 export interface KeyValueStoreOptions<Key, Value> extends KeyValueOptions<Key, Value> {
   /** Makes it an LRU store in memory: beyond this size, the least recently used key is deleted. */
@@ -83,15 +78,8 @@ export class KeyValueStore<Key, Value> implements Store {
 
   /** Entries in the order of their keys' bytes. The store may change meanwhile. */
   *entries(range: KeyRange<Key> = {}): Generator<readonly [Key, Value], void, undefined> {
-    const { from, to, isReversed = false } = range;
-    const first = from === undefined ? '' : this.#keys.write(from);
-    const last = to === undefined ? undefined : this.#keys.write(to);
-    let key = isReversed ? this.#lastKey(last) : this.#bytes.keyFrom(first);
-    while (key !== undefined) {
-      if (isReversed ? key < first : last !== undefined && key > last) return;
-      const found = this.#bytes.get(key);
-      if (found !== undefined) yield [this.#keys.read(key), this.#values.readBytes(found)];
-      key = isReversed ? this.#bytes.keyBefore(key) : this.#bytes.keyAfter(key);
+    for (const [key, value] of scanRange(this.#bytes, this.#keys, range)) {
+      yield [this.#keys.read(key), this.#values.readBytes(value)];
     }
   }
 
@@ -109,11 +97,6 @@ export class KeyValueStore<Key, Value> implements Store {
       this.#recent?.use(key);
     }
   }
-
-  #lastKey(last: ByteString | undefined): ByteString | undefined {
-    if (last === undefined) return this.#bytes.keyBefore(undefined);
-    return this.#bytes.get(last) === undefined ? this.#bytes.keyBefore(last) : last;
-  }
 }
 
 /** For `StreamsBuilder.addStateStore`, `Topology.addStateStore` and `context.store`. */
@@ -130,6 +113,7 @@ export function keyValueStore<Key, Value>(
     name,
     isLogged,
     isPersistent: entriesMax === undefined,
+    keySerde: options.key,
     open: (context) => new KeyValueStore(definition, options, context),
   });
   return definition;

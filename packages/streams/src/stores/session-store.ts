@@ -7,6 +7,7 @@ import type { Serde } from '../records/serde.ts';
 import type { Windowed } from '../time/windowed.ts';
 import { type Changelog, type Store, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';
+import { scanSegments } from './key-range.ts';
 import type { CacheOptions, CacheOwner, RecordCache } from './record-cache.ts';
 import { forEachSuffix, Segments } from './segments.ts';
 import type { WindowStoreOptions } from './window-store.ts';
@@ -119,6 +120,27 @@ export class SessionStore<Key, Value> implements Store {
     return found.sort(({ window: a }, { window: b }) => a.endMs - b.endMs || a.startMs - b.startMs);
   }
 
+  /** Like `find`, for all keys. It may leave out all except the `limit` sessions with the lowest keys. */
+  scan(earliestEndMs: number, latestStartMs: number, limit: number): Session<Key, Value>[] {
+    const first = Math.max(0, earliestEndMs, this.#segments.oldestMs);
+    const isWanted = (stored: ByteString): boolean => {
+      const { startMs, endMs } = partsOf(stored);
+      return endMs >= first && startMs <= latestStartMs;
+    };
+    const found = scanSegments(
+      this.#segments.between(first, Number.MAX_SAFE_INTEGER),
+      isWanted,
+      limit,
+    );
+    return Array.from(found, ([stored, value]) => {
+      const { key, startMs, endMs } = partsOf(stored);
+      return {
+        window: { key: this.#keys.read(key), startMs, endMs },
+        value: this.#values.readBytes(value),
+      };
+    });
+  }
+
   restore(key: Buffer, value: Buffer | null): void {
     const stored = byteString(key);
     const bytes = this.#segments.toPutAt(partsOf(stored).endMs);
@@ -153,6 +175,7 @@ export function sessionStore<Key, Value>(options: {
     isLogged,
     changelog: { retentionMs, isCompacted: true },
     isPersistent: true,
+    keySerde: options.key,
     open: (context) => new SessionStore(definition, options, context),
   });
   return definition;

@@ -10,6 +10,7 @@ import type { Serde } from '../records/serde.ts';
 import type { ByteStore } from './byte-store.ts';
 import { type Changelog, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';
+import { type KeyRange, scanRange } from './key-range.ts';
 import type { CacheOptions, CacheOwner, RecordCache } from './record-cache.ts';
 import type { PutOutcome, TableValues } from './table-values.ts';
 
@@ -84,11 +85,11 @@ export class TimestampedKeyValueStore<Key, Value> implements TableValues<Key, Va
     });
   }
 
-  /** All entries, in the order of their keys' bytes. The store may change meanwhile. */
-  *entries(): Generator<readonly [Key, Timestamped<Value>], void, undefined> {
-    for (let key = this.#bytes.keyFrom(''); key !== undefined; key = this.#bytes.keyAfter(key)) {
-      const found = this.#bytes.get(key);
-      if (found === undefined) continue;
+  /** Entries in the order of their keys' bytes. The store may change meanwhile. */
+  *entries(
+    range: KeyRange<Key> = {},
+  ): Generator<readonly [Key, Timestamped<Value>], void, undefined> {
+    for (const [key, found] of scanRange(this.#bytes, this.#keys, range)) {
       const value = this.#read(found);
       yield [this.#keys.read(key), { value, timestamp: this.foundTimestamp }];
     }
@@ -115,6 +116,7 @@ export function timestampedKeyValueStore<Key, Value>(
     name,
     isLogged,
     isPersistent: true,
+    keySerde: options.key,
     open: (context) => new TimestampedKeyValueStore(definition, options, context),
   });
   return definition;

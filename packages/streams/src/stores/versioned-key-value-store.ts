@@ -13,7 +13,7 @@ import { type Changelog, type StoreContext, StoreDefinition } from './definition
 import { KeyCodec } from './key-codec.ts';
 import { Segments } from './segments.ts';
 import type { PutOutcome, TableValues } from './table-values.ts';
-import type { KeyValueOptions } from './timestamped-key-value-store.ts';
+import type { KeyValueOptions, Timestamped } from './timestamped-key-value-store.ts';
 
 const TIME_SIZE = 8;
 /** Stands before the time of a version without a value. No time begins with it. */
@@ -73,6 +73,28 @@ export class VersionedKeyValueStore<Key, Value> implements TableValues<Key, Valu
     if (found === undefined || startOf(found) > timestamp || found.startsWith(NO_VALUE))
       return null;
     return this.#read(found);
+  }
+
+  /** The values that a key had between two times, oldest first. The current one has no `endMs`. */
+  *versions(
+    key: Key,
+    fromMs: number,
+    toMs: number,
+  ): Generator<Timestamped<Value> & { readonly endMs?: number }, void, undefined> {
+    const bytes = this.#keys.write(key);
+    let ended = this.#endedAfter(
+      bytes,
+      Math.max(0, fromMs, this.#observedMs.value - this.#historyMs),
+    );
+    while (ended !== undefined && startOf(ended.version) <= toMs) {
+      const { version, endMs } = ended;
+      if (!version.startsWith(NO_VALUE))
+        yield { value: this.#read(version), timestamp: startOf(version), endMs };
+      ended = this.#endedAfter(bytes, endMs);
+    }
+    const last = this.#last.get(bytes);
+    if (last !== undefined && startOf(last) <= toMs)
+      yield { value: this.#read(last), timestamp: startOf(last) };
   }
 
   put(key: Key, value: Value | null, timestamp: number): PutOutcome {
@@ -170,6 +192,7 @@ export function versionedKeyValueStore<Key, Value>(
     isLogged,
     changelog: { retentionMs: undefined, isCompacted: true, historyMs },
     isPersistent: true,
+    keySerde: options.key,
     open: (context) => new VersionedKeyValueStore(definition, options, context),
   });
   return definition;

@@ -2,8 +2,10 @@
  * Entries by key and start of a window, as Java lays them out: the key, the start, and a number that
  * tells entries of the same key and start apart.
  */
+
 import { type ByteString, intAt, intBytes, longAt, longBytes } from '../records/bytes.ts';
 import type { ByteStore, ByteStores } from './byte-store.ts';
+import { scanSegments } from './key-range.ts';
 import { forEachSuffix, type Retention, Segments } from './segments.ts';
 
 const TIME_SIZE = 8;
@@ -65,18 +67,18 @@ export class WindowBytes {
   }
 
   /** The entries of all keys that start at these times, by their start and then by key. */
-  fetchAll(fromMs: number, toMs: number): readonly WindowEntry[] {
+  fetchAll(fromMs: number, toMs: number, limitPerSegment = Infinity): readonly WindowEntry[] {
     const first = Math.max(fromMs, this.#segments.oldestMs);
-    const found: WindowEntry[] = [];
-    for (const bytes of toMs < first ? [] : this.#segments.between(first, toMs)) {
-      for (let key = bytes.keyFrom(''); key !== undefined; key = bytes.keyAfter(key)) {
-        const parts = partsOf(key);
-        if (parts.startMs < first || parts.startMs > toMs) continue;
-        found.push({ ...parts, value: bytes.get(key) ?? '' });
-      }
-    }
+    if (toMs < first) return NOTHING;
+    const isWanted = (key: ByteString): boolean => {
+      const { startMs } = partsOf(key);
+      return startMs >= first && startMs <= toMs;
+    };
+    const found = scanSegments(this.#segments.between(first, toMs), isWanted, limitPerSegment);
     // Within a segment they are by key.
-    return found.sort((a, b) => a.startMs - b.startMs);
+    return Array.from(found, ([key, value]) => ({ ...partsOf(key), value })).sort(
+      (a, b) => a.startMs - b.startMs,
+    );
   }
 }
 

@@ -104,7 +104,12 @@ export class WindowStore<Key, Value> implements Store {
 
   /** The windows of all keys that start at these times, by their start and then by key. */
   fetchAll(fromMs: number, toMs: number): StoredWindow<Key, Value>[] {
-    return this.#bytes.fetchAll(fromMs, toMs).map((entry: WindowEntry) => {
+    return this.scan(fromMs, toMs, Infinity);
+  }
+
+  /** Like `fetchAll`, but it may leave out all except the `limit` windows with the lowest keys. */
+  scan(fromMs: number, toMs: number, limit: number): StoredWindow<Key, Value>[] {
+    return this.#bytes.fetchAll(fromMs, toMs, limit).map((entry: WindowEntry) => {
       const value = this.#read(entry.value);
       const key = this.#keys.read(entry.key);
       return { key, startMs: entry.startMs, value, timestamp: this.foundTimestamp };
@@ -132,6 +137,7 @@ export function windowStore<Key, Value>(
     isLogged,
     changelog: { retentionMs, isCompacted: true },
     isPersistent: true,
+    keySerde: options.key,
     open: (context) => new WindowStore(definition, options, context),
   });
   return definition;

@@ -5,6 +5,8 @@
 
 import type { Content } from '@odradek/wire/records';
 import { TopologyError } from '../errors.ts';
+import { finalResult, queryLocally } from '../queries/local-query.ts';
+import type { Query, QueryResult } from '../queries/query.ts';
 import { contentBytes } from '../records/bytes.ts';
 import { type Headers, NO_HEADERS } from '../records/headers.ts';
 import type { Deserializer, Serializer } from '../records/serde.ts';
@@ -32,6 +34,7 @@ export interface TestDriverOptions extends ErrorOptions {
 
 export class TopologyTestDriver implements Disposable {
   readonly #topology: Topology;
+  readonly #applicationId: string;
   readonly #task: Task;
   readonly #global: Task;
   readonly #written = new Map<string, WrittenRecord[]>();
@@ -44,6 +47,7 @@ export class TopologyTestDriver implements Disposable {
   constructor(topology: Topology, options: TestDriverOptions = {}) {
     const { applicationId = 'test', nowMs = 0 } = options;
     this.#topology = topology;
+    this.#applicationId = applicationId;
     this.#nowMs = nowMs;
     const environment = (): TaskEnvironment => ({
       applicationId,
@@ -117,6 +121,24 @@ export class TopologyTestDriver implements Disposable {
     this.#task.punctuateByWallClock();
     this.#task.flush();
     this.#complete();
+  }
+
+  /** Like `KafkaStreams.query`. */
+  query<Key = unknown, Value = unknown>(query: Query<Key>): QueryResult<Key, Value> {
+    const position = [...this.#task.topics, ...this.#global.topics].map((topic) => ({
+      topic,
+      partition: 0,
+      offset: this.#nextOffsets.get(topic) ?? 0,
+    }));
+    const localStores = (name: string) => [
+      { store: this.#store(name), partition: 0, role: 'active', position } as const,
+    ];
+    return finalResult(
+      queryLocally(
+        { topology: this.#topology, applicationId: this.#applicationId, localStores },
+        query,
+      ),
+    );
   }
 
   /** The store of a table or an aggregation, by its name. */

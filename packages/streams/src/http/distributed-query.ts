@@ -1,0 +1,128 @@
+/** Answers a query from all instances: each partition is read where it is, and the rows are merged. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { type MergeableResult, mergeResults, queryLocally } from '../queries/local-query.ts';
+import { type Query, QueryError } from '../queries/query.ts';
+import type { StoreLocation } from '../queries/store-locator.ts';
+import type { KafkaStreams } from '../runtime/kafka-streams.ts';
+import type { Endpoint } from '../runtime/options.ts';
+
+const RETRY_MS = 50;
+
+export interface Forwarding {
+  /** The path and parameters of the request. */
+  readonly url: URL;
+  readonly protocol: 'http' | 'https';
+  readonly authorization: string | undefined;
+  readonly timeoutMs: number;
+}
+
+/** Until the timeout, it waits for a rebalance to end and for the bound to be reached. */
+export async function queryEverywhere(
+  streams: KafkaStreams,
+  query: Query,
+  forwarding: Forwarding,
+): Promise<MergeableResult> {
+  const timeout = Promise.withResolvers<undefined>();
+  let isOver = false;
+  const timer = setTimeout(() => {
+    isOver = true;
+    timeout.resolve(undefined);
+  }, forwarding.timeoutMs);
+  let failure = new QueryError('unavailable', `no result after ${forwarding.timeoutMs} ms`);
+  const results = new Map<number, MergeableResult>();
+  const attempt = async (): Promise<MergeableResult> => {
+    const reads = (await locationsOf(streams, query)).map(async (location) => {
+      const result =
+        results.get(location.partition) ??
+        (await readPartition(streams, query, location, forwarding));
+      results.set(location.partition, result);
+      return result;
+    });
+    // No read is still under way when the next attempt begins.
+    await Promise.allSettled(reads);
+    return mergeResults(query, await Promise.all(reads));
+  };
+  try {
+    while (!isOver) {
+      const outcome = await Promise.race([attempt().catch(retriable), timeout.promise]);
+      if (outcome instanceof QueryError) failure = outcome;
+      else if (outcome !== undefined) return outcome;
+      await delay(RETRY_MS);
+    }
+    throw failure;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+async function locationsOf(streams: KafkaStreams, query: Query): Promise<readonly StoreLocation[]> {
+  const { store, partitions } = query;
+  const key = partitions === undefined && query.type !== 'range' ? query.key : undefined;
+  const all = await streams.locate(store, key).catch((error: unknown) => {
+    throw new QueryError('unavailable', `cannot find the partitions of ${store}: ${error}`);
+  });
+  if (partitions?.some((partition) => partition >= all.length)) {
+    throw new QueryError('invalid', `${store} has the partitions 0 to ${all.length - 1}`);
+  }
+  return all.filter(({ partition }) => partitions?.includes(partition) ?? true);
+}
+
+async function readPartition(
+  streams: KafkaStreams,
+  query: Query,
+  { partition, active, standbys }: StoreLocation,
+  forwarding: Forwarding,
+): Promise<MergeableResult> {
+  const isHere = streams
+    .localStores(query.store)
+    .some((local) => local.partition === partition && local.role !== 'standby');
+  const owner = isHere ? ('here' as const) : active;
+  let failure = new QueryError(
+    'unavailable',
+    `no instance with an applicationServer has partition ${partition} of ${query.store}`,
+  );
+  const places = [owner ?? [], query.allowsStandby === true ? standbys : []].flat();
+  // An owner that hangs must leave time for its standbys.
+  const timeoutMs = Math.ceil(forwarding.timeoutMs / places.length);
+  for (const place of places) {
+    try {
+      if (place === 'here') return queryLocally(streams, { ...query, partitions: [partition] });
+      return await ask(place, partition, { ...forwarding, timeoutMs });
+    } catch (error) {
+      failure = retriable(error);
+    }
+  }
+  throw failure;
+}
+
+async function ask(
+  { host, port }: Endpoint,
+  partition: number,
+  { url, protocol, authorization, timeoutMs }: Forwarding,
+): Promise<MergeableResult> {
+  const origin = `${protocol}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+  const search = new URLSearchParams(url.search);
+  search.set('partition', `${partition}`);
+  try {
+    const response = await fetch(`${origin}${url.pathname}?${search}`, {
+      headers: { 'x-forward': 'true', ...(authorization === undefined ? {} : { authorization }) },
+      redirect: 'error',
+      signal: AbortSignal.timeout(timeoutMs),
+    });
+    const body = (await response.json()) as MergeableResult & { readonly message?: string };
+    if (response.ok) return body;
+    throw new QueryError(
+      response.status === 400 ? 'invalid' : 'unavailable',
+      `${origin}: ${body.message}`,
+    );
+  } catch (error) {
+    if (error instanceof QueryError) throw error;
+    const cause = error instanceof Error ? (error.cause ?? error) : error;
+    throw new QueryError('unavailable', `cannot query ${origin}: ${cause}`);
+  }
+}
+
+function retriable(error: unknown): QueryError {
+  if (error instanceof QueryError && error.reason !== 'invalid') return error;
+  throw error;
+}
