@@ -2,6 +2,7 @@
  * Failures of the past, which run with the fixed seeds. They include the plan of faults, because a
  * seed gives another plan whenever a new fault type is added.
  */
+
 import type { TrialRun } from './explore.ts';
 import { groupChurn } from './workloads/group-churn.ts';
 import { idempotence } from './workloads/idempotence.ts';
@@ -10,6 +11,7 @@ import { plainProduce } from './workloads/plain-produce.ts';
 import { produceConsumeOrder } from './workloads/produce-consume-order.ts';
 import { shareQueue } from './workloads/share-queue.ts';
 import { streamsGroups } from './workloads/streams-groups.ts';
+import { topicLives } from './workloads/topic-lives.ts';
 import { transactions, transactionsSynced } from './workloads/transactions.ts';
 
 export interface FoundCase extends TrialRun {
@@ -208,5 +210,12 @@ export const foundCases: readonly FoundCase[] = [
       { atMs: 2010, nodeId: 3, fault: { type: 'power off spare', ms: 3010 } },
       { atMs: 2050, nodeId: 2, fault: { type: 'restart', ms: 9000 } },
     ],
+  },
+  {
+    about: 'a streams member stopped when its topic was created again with fewer partitions',
+    seed: 23,
+    workload: topicLives,
+    faultMs: 5000,
+    plan: [],
   },
 ];

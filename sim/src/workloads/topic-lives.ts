@@ -25,6 +25,14 @@ const POLL_MS = 500;
 /** A member of a classic group notices new partitions after this time. */
 const METADATA_MS_MAX = 5000;
 const ABORTS = 0.2;
+const streamsTopology = NAMES.map((name, index) => ({
+  id: String(index),
+  sourceTopics: [name],
+  repartitionSourceTopics: [],
+  repartitionSinkTopics: [],
+  changelogTopics: [],
+  copartitioned: [],
+}));
 
 export const topicLives: Workload = {
   name: 'topic-lives',
@@ -76,6 +84,15 @@ class TopicLives implements RunningWorkload {
     this.#groups.push(
       new GroupReader('classic', consumer('classic', 'classic')),
       new GroupReader('consumer', consumer('consumer', 'consumer')),
+      new GroupReader(
+        'streams',
+        open('streams').consumer({
+          ...options,
+          groupId: 'streams',
+          groupProtocol: 'streams',
+          streamsTopology,
+        }),
+      ),
       new GroupReader(
         'sharing',
         open('sharing').shareConsumer({ topics: NAMES, groupId: 'sharing' }),

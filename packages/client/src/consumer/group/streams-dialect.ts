@@ -2,7 +2,7 @@
  * Streams groups: a member says which topology it runs, and is given tasks: a partition of each topic
  * that a subtopology reads. The coordinator makes the topics between subtopologies. Spec: KIP-1071.
  */
-import type { Decoded } from '@odradek/wire';
+import { type Decoded, errorCode } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import type { TopicPartition } from '../../cluster/topic-partition.ts';
 import type { GroupDialect } from './dialect.ts';
@@ -114,7 +114,8 @@ export function streamsDialect(
         view = updated(view, answer);
         onHeartbeat?.(view);
       }
-      return { ...answer, target: answer.activeTasks };
+      const code = hasLostTasks(answer) ? errorCode.FENCED_MEMBER_EPOCH : answer.errorCode;
+      return { ...answer, errorCode: code, target: answer.activeTasks };
     },
     partitionsOf(target, known) {
       let isWhole = true;
@@ -228,4 +229,12 @@ class Problems {
     this.#isReported = isOld;
     return isFound ? now : undefined;
   }
+}
+
+/**
+ * If a topic was created again with fewer partitions, the coordinator refuses a member that still
+ * names the old tasks. Like a fenced member, it has to give up its tasks and join again.
+ */
+function hasLostTasks({ errorCode: code, errorMessage }: Answer): boolean {
+  return code === errorCode.INVALID_REQUEST && /^Task \d+ for subtopology/.test(errorMessage ?? '');
 }
