@@ -10,7 +10,7 @@ import {
   type Listener,
   type MessageDefinition,
   skipResponseHeader,
-  zeroUuid,
+  ZERO_UUID,
 } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import type { Ask } from '../authorization/ask.ts';
@@ -64,7 +64,7 @@ async function answersOf(kind: NodeKind): Promise<Answers> {
           ask.keepsConnection && last !== undefined ? last : await enter(port, user);
         last = connection;
         open.use(connection);
-        const body = ask.body(nameAt(user, listener), (topic) => ids.get(topic) ?? zeroUuid);
+        const body = ask.body(nameAt(user, listener), (topic) => ids.get(topic) ?? ZERO_UUID);
         const { name, answer } = await answerTo(connection, ask, body);
         let key = `${listener}, ${user}: ${name}`;
         while (answers.has(key)) key += ' again';

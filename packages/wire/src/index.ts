@@ -26,7 +26,7 @@ export type {
   VersionRange,
 } from './codec/schema.ts';
 export { isIn } from './codec/schema.ts';
-export { isUuid, metadataTopicUuid, putUuid, uuidFromBytes, zeroUuid } from './codec/uuid.ts';
+export { isUuid, METADATA_TOPIC_UUID, putUuid, uuidFromBytes, ZERO_UUID } from './codec/uuid.ts';
 export { joinChunks, UnencodableValue, UnsupportedField, Writer } from './codec/writer.ts';
 export * from './definitions/index.ts';
 export {

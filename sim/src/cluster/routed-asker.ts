@@ -4,7 +4,7 @@
  *
  * Like `asker.ts`, it never retries. In a cluster with one node, no lookup is needed.
  */
-import { type Decoded, type Encodable, type MessageDefinition, zeroUuid } from '@odradek/wire';
+import { type Decoded, type Encodable, type MessageDefinition, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import type { Address, World } from '@odradek/world';
 import { Asker, NoAnswer, type Question, type Respondent } from './asker.ts';
@@ -81,7 +81,7 @@ export class RoutedAsker implements Respondent {
     throw new NoAnswer(`no node for ${routeKey(route)}`);
   }
 
-  async #leaderOf({ name = null, topicId = zeroUuid }: Topic, partition: number): Promise<number> {
+  async #leaderOf({ name = null, topicId = ZERO_UUID }: Topic, partition: number): Promise<number> {
     const wanted = { topics: [{ name, topicId }], allowAutoTopicCreation: false };
     const { topics } = await this.#asker(this.#any).ask(metadata, wanted);
     const found = topics[0]?.partitions.find(({ partitionIndex }) => partitionIndex === partition);

@@ -4,7 +4,7 @@
  *
  * It fetches by topic id, so that each record's topic is known.
  */
-import { zeroUuid } from '@odradek/wire';
+import { ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { batchLastOffset, batchPositions } from '@odradek/wire/records';
@@ -34,7 +34,7 @@ export class WaitingReader {
   readonly #askers: readonly Asker[];
   #asked = 0;
   /** The id of the topic that it reads. */
-  #topicId = zeroUuid;
+  #topicId = ZERO_UUID;
   #next = 0;
 
   constructor(context: WorkloadContext, name: string, lives: RecreatedTopics) {
@@ -62,7 +62,7 @@ export class WaitingReader {
   }
 
   async #round(asker: Asker): Promise<void> {
-    const fetching = this.#topicId === zeroUuid ? undefined : this.#fetch(asker);
+    const fetching = this.#topicId === ZERO_UUID ? undefined : this.#fetch(asker);
     // If both fail, the first error is thrown, and the other one must not be unhandled.
     fetching?.catch(() => undefined);
     const { topics } = await asker.ask(metadata, {
@@ -74,7 +74,7 @@ export class WaitingReader {
     const leader = topic?.partitions[0]?.leaderId ?? -1;
     if (leader > 0) this.#asked = leader - 1;
     if (topic === undefined || topic.errorCode !== 0 || topic.topicId === this.#topicId) return;
-    if (this.#topicId !== zeroUuid) this.#context.probes.reached('topic recreated during a fetch');
+    if (this.#topicId !== ZERO_UUID) this.#context.probes.reached('topic recreated during a fetch');
     this.#topicId = topic.topicId;
     this.#next = 0;
   }

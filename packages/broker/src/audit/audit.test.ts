@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { AUDIT_TOPIC } from '@odradek/machines/cluster';
-import { zeroUuid } from '@odradek/wire';
+import { ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { BatchBuilder, readRecords } from '@odradek/wire/records';
@@ -176,7 +176,7 @@ suite('a node with an audit log', () => {
   test('works without an authorizer, and records automatically created topics', async () => {
     await using node = await AuditedNode.start({});
     await using client = await node.connect();
-    const topics = [{ name: 'made', topicId: zeroUuid }];
+    const topics = [{ name: 'made', topicId: ZERO_UUID }];
     await client.ask(wire.metadata, 12, { topics, allowAutoTopicCreation: true });
     const [line] = find(await node.until(({ api }) => api === 'Metadata'), { api: 'Metadata' });
     assert.deepEqual(
@@ -214,7 +214,7 @@ suite('the audit topic', () => {
       ['audit', 'authentication', 'administration'],
     );
     assert.equal(await produceTo(admin, AUDIT_TOPIC), errorCode.INVALID_TOPIC_EXCEPTION);
-    const topics = [{ name: AUDIT_TOPIC, topicId: zeroUuid }];
+    const topics = [{ name: AUDIT_TOPIC, topicId: ZERO_UUID }];
     const { responses } = await admin.ask(wire.deleteTopics, 6, { topics, timeoutMs: 5000 });
     assert.equal(responses[0]?.errorCode, errorCode.POLICY_VIOLATION);
     const shown = await admin.ask(wire.metadata, 12, { topics, allowAutoTopicCreation: false });

@@ -7,7 +7,7 @@
  * Spec: KIP-595, KIP-630; the files are those of any partition's log.
  */
 import { defaultLogConfig, type EpochEnd, Log, NEVER } from '@odradek/log';
-import { metadataTopicUuid } from '@odradek/wire';
+import { METADATA_TOPIC_UUID } from '@odradek/wire';
 import {
   batchLastOffset,
   batchMaxTimestamp,
@@ -68,7 +68,7 @@ export class MetadataLog {
       directory: options.directory,
       topic: '__cluster_metadata',
       partition: 0,
-      topicId: metadataTopicUuid,
+      topicId: METADATA_TOPIC_UUID,
       config: {
         ...defaultLogConfig,
         segmentBytes: options.segmentBytes,

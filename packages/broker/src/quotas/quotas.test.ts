@@ -1,7 +1,7 @@
 /** Quotas on a whole broker: set by one client, felt by another. */
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import { zeroUuid } from '@odradek/wire';
+import { ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { BatchBuilder } from '@odradek/wire/records';
@@ -107,7 +107,7 @@ suite('client quotas', () => {
     const refused = await create(app, 'b', 1);
     assert.equal(refused.errorCode, errorCode.THROTTLING_QUOTA_EXCEEDED);
     assert.ok(refused.throttleTimeMs > 5000 && refused.throttleTimeMs <= 20_000);
-    const toDelete = { topics: [{ name: 'a', topicId: zeroUuid }], timeoutMs: 5000 };
+    const toDelete = { topics: [{ name: 'a', topicId: ZERO_UUID }], timeoutMs: 5000 };
     const tolerated = await old.ask(wire.deleteTopics, 4, { topicNames: ['a'], timeoutMs: 5000 });
     assert.equal(tolerated.responses[0]?.errorCode, 0, 'older clients are only told to wait');
     assert.ok(tolerated.throttleTimeMs > 30_000);

@@ -6,7 +6,7 @@ import {
   type FetchPartition,
   FetchSessions,
   fetchPartitionKey,
-  noTopicId,
+  NO_TOPIC_ID,
   type SessionRequest,
 } from './fetch-sessions.ts';
 
@@ -16,14 +16,14 @@ function counting(): Random {
     integer: () => next++,
     fraction: () => 0,
     bytes: (count) => new Uint8Array(count),
-    uuid: () => noTopicId,
+    uuid: () => NO_TOPIC_ID,
   };
 }
 
 function partition(number: number, fetchOffset = 0): FetchPartition {
   return {
     topic: 'orders',
-    topicId: noTopicId,
+    topicId: NO_TOPIC_ID,
     partition: number,
     currentLeaderEpoch: -1,
     fetchOffset,

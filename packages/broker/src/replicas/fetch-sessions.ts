@@ -161,11 +161,11 @@ export function fetchPartitionKey(partition: {
   topicId: string;
   partition: number;
 }): string {
-  return `${partition.topicId === noTopicId ? partition.topic : partition.topicId}/${partition.partition}`;
+  return `${partition.topicId === NO_TOPIC_ID ? partition.topic : partition.topicId}/${partition.partition}`;
 }
 
 /** Kafka's zero UUID: no id. */
-export const noTopicId = 'AAAAAAAAAAAAAAAAAAAAAA';
+export const NO_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
 
 /** Epochs go from 1 to the largest int32 and then from 1 again. */
 function nextEpoch(epoch: number): number {

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import { type Encodable, zeroUuid } from '@odradek/wire';
+import { type Encodable, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { BatchBuilder } from '@odradek/wire/records';
@@ -12,7 +12,7 @@ import { TestClient } from '../testing/test-client.ts';
 
 const name = 'orders';
 const mayCreate = {
-  topics: [{ name, topicId: zeroUuid }],
+  topics: [{ name, topicId: ZERO_UUID }],
   allowAutoTopicCreation: true,
   includeTopicAuthorizedOperations: false,
 };
@@ -48,7 +48,7 @@ suite('a topic that is deleted while it is used', () => {
       const fetched = reader.ask(wire.fetch, 13, fetchOf(topicId, round === 0 ? 0 : 1));
       // What every Java consumer does by default.
       const asked = reader.ask(wire.metadata, 12, mayCreate);
-      const topics = [{ name, topicId: zeroUuid }];
+      const topics = [{ name, topicId: ZERO_UUID }];
       await admin.ask(wire.deleteTopics, 6, { topics, topicNames: [], timeoutMs: 5000 });
       const code = (await fetched).responses[0]?.partitions[0]?.errorCode;
       assert.equal(code, errorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -72,7 +72,7 @@ suite('a topic that is deleted while it is used', () => {
     await using client = await TestClient.connect(broker.bootstrapServers);
     const topic = { name, numPartitions: 3, replicationFactor: 1, assignments: [], configs: [] };
     const wanted = { topics: [topic], timeoutMs: 5000, validateOnly: false };
-    const topics = [{ name, topicId: zeroUuid }];
+    const topics = [{ name, topicId: ZERO_UUID }];
     const removal = { topics, topicNames: [], timeoutMs: 5000 };
     await client.ask(wire.createTopics, 7, wanted);
     const answers = await Promise.all(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { zeroUuid } from '@odradek/wire';
+import { ZERO_UUID } from '@odradek/wire';
 import { errorCode } from '@odradek/wire/errors';
 import type { World } from '@odradek/world';
 import { NodeConfig } from '../config/node-config.ts';
@@ -65,7 +65,7 @@ function client(attributes: Record<string, string> = {}) {
 }
 
 /** Asks for a subscription, which must be given. */
-function subscribed(telemetry: ClientTelemetry, who = client(), id: string = zeroUuid) {
+function subscribed(telemetry: ClientTelemetry, who = client(), id: string = ZERO_UUID) {
   const answer = telemetry.subscription(id, who);
   assert.ok(typeof answer !== 'number', `error ${String(answer)}`);
   return answer;
@@ -98,7 +98,7 @@ suite('clients that push metrics', () => {
     const first = subscribed(telemetry, client(attributes));
     assert.deepEqual(first.metrics, ['a.', 'b.']);
     assert.equal(first.intervalMs, 5000);
-    assert.notEqual(first.clientInstanceId, zeroUuid);
+    assert.notEqual(first.clientInstanceId, ZERO_UUID);
     const second = subscribed(telemetry, client({ ...attributes, client_source_port: '1' }));
     assert.deepEqual(second.metrics, ['a.', 'b.', 'c.']);
     assert.equal(second.intervalMs, 2000);
@@ -168,7 +168,7 @@ suite('clients that push metrics', () => {
       [{ compressionType: 1, metrics: Buffer.from('nonsense') }, errorCode.INVALID_RECORD],
       [{ compressionType: 1, metrics: gzipSync(Buffer.alloc(100_000)) }, errorCode.INVALID_RECORD],
       [{ compressionType: 1, metrics: gzipSync(writeMetrics(metrics)) }, errorCode.NONE],
-      [{ clientInstanceId: zeroUuid }, errorCode.INVALID_REQUEST],
+      [{ clientInstanceId: ZERO_UUID }, errorCode.INVALID_REQUEST],
     ];
     for (const [changes, code] of cases) {
       const { telemetry, text } = setUp({ all });

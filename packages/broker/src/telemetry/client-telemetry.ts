@@ -5,7 +5,7 @@
  * Spec: KIP-714.
  */
 
-import { zeroUuid } from '@odradek/wire';
+import { ZERO_UUID } from '@odradek/wire';
 import { errorCode } from '@odradek/wire/errors';
 import { Compression, decompress, isKnownCompression } from '@odradek/wire/records';
 import type { World } from '@odradek/world';
@@ -86,7 +86,7 @@ export class ClientTelemetry {
     clientInstanceId: string,
     client: TelemetryClient,
   ): (Wanted & { readonly clientInstanceId: string }) | number {
-    const id = clientInstanceId === zeroUuid ? this.#world.random.uuid() : clientInstanceId;
+    const id = clientInstanceId === ZERO_UUID ? this.#world.random.uuid() : clientInstanceId;
     const nowMs = this.#world.clock.monotonicMs();
     const instance = this.#instance(id, client, nowMs);
     const lastMs = Math.max(instance.lastGetMs, instance.lastPushMs);
@@ -102,7 +102,7 @@ export class ClientTelemetry {
 
   /** Stores the metrics of a push. Returns an error code. */
   push(push: Push, client: TelemetryClient): number {
-    if (push.clientInstanceId === zeroUuid) return errorCode.INVALID_REQUEST;
+    if (push.clientInstanceId === ZERO_UUID) return errorCode.INVALID_REQUEST;
     const nowMs = this.#world.clock.monotonicMs();
     const instance = this.#instance(push.clientInstanceId, client, nowMs);
     const refused = this.#refusal(push, instance, nowMs);

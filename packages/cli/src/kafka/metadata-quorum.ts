@@ -1,6 +1,6 @@
 /** `kafka-metadata-quorum.sh describe`. */
 import type { Admin, QuorumDescription, QuorumMember } from '@odradek/client';
-import { zeroUuid } from '@odradek/wire';
+import { ZERO_UUID } from '@odradek/wire';
 import { withClient } from '../connecting/client.ts';
 import type { Context } from '../process/context.ts';
 import { bootstrap, connectionOf, ToolFailure, ToolMistake, tool } from './tool.ts';
@@ -66,7 +66,7 @@ function members({ nodes }: QuorumDescription, listed: readonly QuorumMember[]):
       const shown = host.includes(':') ? `[${host}]` : host;
       return `"${name}://${shown}:${port}"`;
     });
-    const directory = directoryId === zeroUuid ? '' : `, "directoryId": "${directoryId}"`;
+    const directory = directoryId === ZERO_UUID ? '' : `, "directoryId": "${directoryId}"`;
     const list = endpoints.length === 0 ? '' : `, "endpoints": [${endpoints.join(', ')}]`;
     return `{"id": ${id}${directory}${list}}`;
   });

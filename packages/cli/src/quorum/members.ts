@@ -1,6 +1,6 @@
 /** The members of the controller quorum: role, lag and address. */
 import type { QuorumDescription, QuorumMember } from '@odradek/client';
-import { zeroUuid } from '@odradek/wire';
+import { ZERO_UUID } from '@odradek/wire';
 import { CommandFailure } from '../process/failure.ts';
 import { tableOf } from '../process/output.ts';
 
@@ -33,7 +33,7 @@ export function membersOf(quorum: QuorumDescription): readonly Member[] {
 
 /** Without directory ids, the voters come from `controller.quorum.voters`, which is static. */
 export function checkChangeable({ voters }: QuorumDescription): void {
-  if (voters.some(({ directoryId }) => directoryId !== zeroUuid)) return;
+  if (voters.some(({ directoryId }) => directoryId !== ZERO_UUID)) return;
   throw new CommandFailure(
     'the voters are fixed by controller.quorum.voters, because kraft.version is 0',
     'Upgrade it first: kafka-features.sh … upgrade --feature kraft.version=1',
@@ -48,7 +48,7 @@ export function membersTable(members: readonly Member[], nowMs: number): string 
       id,
       role,
       address,
-      directoryId === zeroUuid ? undefined : directoryId,
+      directoryId === ZERO_UUID ? undefined : directoryId,
       logEndOffset,
       lag,
       since(times.lastFetchMs),

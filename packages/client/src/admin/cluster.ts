@@ -5,7 +5,7 @@
  * DescribeQuorum (KIP-595, KIP-836), ApiVersions and features (KIP-584).
  */
 
-import { errorCode, zeroUuid } from '@odradek/wire';
+import { errorCode, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import type { AskOptions, Cluster } from '../cluster/cluster.ts';
 import { endpointTypes } from '../cluster/controllers.ts';
@@ -337,7 +337,7 @@ function toQuorumMember(state: {
 }): QuorumMember {
   return {
     id: state.replicaId,
-    directoryId: state.replicaDirectoryId ?? zeroUuid,
+    directoryId: state.replicaDirectoryId ?? ZERO_UUID,
     logEndOffset: state.logEndOffset,
     lastFetchMs: state.lastFetchTimestamp,
     lastCaughtUpMs: state.lastCaughtUpTimestamp,

@@ -4,7 +4,7 @@
  * Spec: DeleteRecords, Metadata; KIP-4, KIP-107.
  */
 
-import { errorCode, type MetadataResponse, zeroUuid } from '@odradek/wire';
+import { errorCode, type MetadataResponse, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import type { AskOptions, Cluster } from '../cluster/cluster.ts';
 import { keyOf, type TopicPartition } from '../cluster/topic-partition.ts';
@@ -185,7 +185,7 @@ export function toWire(topic: TopicReference): {
   readonly topicId: string;
 } {
   return typeof topic === 'string'
-    ? { name: topic, topicId: zeroUuid }
+    ? { name: topic, topicId: ZERO_UUID }
     : { name: null, topicId: topic.id };
 }
 

@@ -6,7 +6,7 @@
  * Spec: Metadata (KIP-4, KIP-320); KIP-526 (unused topics are dropped); KIP-1102 (rebootstrap when
  * a broker requests it, or when no broker has answered for long).
  */
-import { errorCode, type MetadataRequest, type MetadataResponse, zeroUuid } from '@odradek/wire';
+import { errorCode, type MetadataRequest, type MetadataResponse, ZERO_UUID } from '@odradek/wire';
 import type { AbortSignalLike, World } from '@odradek/world';
 import { BrokerError, ClientError, ConnectionError } from '../errors/errors.ts';
 import { orAborted } from '../waiting/abort.ts';
@@ -194,7 +194,7 @@ export class Metadata {
     names: readonly string[],
     creation: { readonly allowAutoTopicCreation: boolean },
   ): Promise<void> {
-    const topics = names.map((name) => ({ name, topicId: zeroUuid }));
+    const topics = names.map((name) => ({ name, topicId: ZERO_UUID }));
     const answer = await this.#request({ topics, ...creation });
     for (const { name, errorCode: code } of answer.topics) {
       if (name === null) continue;

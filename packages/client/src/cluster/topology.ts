@@ -4,7 +4,7 @@
  * It sends no requests: `metadata.ts` does. Spec: KIP-320 (leader epochs: an older answer must not
  * undo a newer one), KIP-516 (topic ids), KIP-951 (Produce and Fetch answers name new leaders).
  */
-import { errorCode, type MetadataResponse, zeroUuid } from '@odradek/wire';
+import { errorCode, type MetadataResponse, ZERO_UUID } from '@odradek/wire';
 import type { Address } from '@odradek/world';
 
 interface Broker extends Address {
@@ -174,7 +174,7 @@ export class Topology {
     if (partitions.some((partition, index) => partition.index !== index)) return;
     if (known !== undefined && known.id !== topicId) this.forget(name);
     this.#topics.set(name, { name, id: topicId, isInternal: topic.isInternal, partitions });
-    if (topicId === zeroUuid) return;
+    if (topicId === ZERO_UUID) return;
     this.#namesById.set(topicId, name);
     const lastId = this.#lastIds.get(name) ?? topicId;
     if (lastId !== topicId) this.#recreated.add(name);

@@ -4,7 +4,7 @@
  *
  * Spec: KIP-227.
  */
-import { type FetchRequest, zeroUuid } from '@odradek/wire';
+import { type FetchRequest, ZERO_UUID } from '@odradek/wire';
 
 /** The fetch parameters of one partition. */
 export interface PartitionFetch {
@@ -144,7 +144,7 @@ function byTopic(fetches: readonly PartitionFetch[]): readonly TopicFetch[] {
       lastFetchedEpoch: each.lastFetchedEpoch,
       logStartOffset: -1,
       partitionMaxBytes: each.partitionMaxBytes,
-      replicaDirectoryId: zeroUuid,
+      replicaDirectoryId: ZERO_UUID,
       highWatermark: NO_HIGH_WATERMARK,
     })),
   }));

@@ -5,7 +5,7 @@
  * `positions.ts` looks up the start positions. Spec: Fetch; KIP-227 (sessions), KIP-392 (reading
  * from the closest replica), KIP-595 (diverging epochs).
  */
-import { type Decoded, errorCode, isRetriable, zeroUuid } from '@odradek/wire';
+import { type Decoded, errorCode, isRetriable, ZERO_UUID } from '@odradek/wire';
 import type { Timer, World } from '@odradek/world';
 import type { Cluster } from '../cluster/cluster.ts';
 import { backoffMs } from '../cluster/retry.ts';
@@ -141,7 +141,7 @@ export class Fetcher {
   /** Whether the topic was deleted and recreated with the same name. */
   #isRecreated(partition: AssignedPartition): boolean {
     const id = this.#cluster.metadata.topology.topic(partition.topic)?.id;
-    if (id === undefined || id === zeroUuid) return false;
+    if (id === undefined || id === ZERO_UUID) return false;
     partition.topicId ??= id;
     return partition.topicId !== id;
   }
@@ -150,7 +150,7 @@ export class Fetcher {
   #resetForNewTopic(partition: AssignedPartition): void {
     const { topic, partition: index } = partition;
     const where = `${topic}-${index}`;
-    const id = this.#cluster.metadata.topology.topic(topic)?.id ?? zeroUuid;
+    const id = this.#cluster.metadata.topology.topic(topic)?.id ?? ZERO_UUID;
     const reset = this.#settings.autoOffsetReset(topic);
     this.#world.report.info('a topic was deleted and recreated', { partition: where, reset });
     partition.resetForNewTopic(id, reset === 'none' ? undefined : reset);
@@ -269,7 +269,7 @@ export class Fetcher {
       seekCount,
       fetch: {
         topic,
-        topicId: partition.topicId ?? topology.topic(topic)?.id ?? zeroUuid,
+        topicId: partition.topicId ?? topology.topic(topic)?.id ?? ZERO_UUID,
         partition: index,
         fetchOffset: partition.fetchOffset,
         currentLeaderEpoch: topology.partition(topic, index)?.leaderEpoch ?? -1,

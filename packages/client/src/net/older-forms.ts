@@ -5,7 +5,7 @@
  * Spec: KIP-345 (leaving), KIP-447 (members in transactions), KIP-516 (topic ids), KIP-699
  * (coordinators), KIP-709 (offsets).
  */
-import { zeroUuid } from '@odradek/wire';
+import { ZERO_UUID } from '@odradek/wire';
 import type * as wire from '@odradek/wire/definitions';
 import { UnsupportedError } from '../errors/errors.ts';
 import type { OlderForm } from './call.ts';
@@ -33,7 +33,7 @@ export const fetchOffsetsOfOne: OlderForm<
     return { groupId, topics: topics ?? null };
   },
   response: (answer, { groups = [] }) => {
-    const topics = answer.topics.map((topic) => ({ ...topic, topicId: zeroUuid }));
+    const topics = answer.topics.map((topic) => ({ ...topic, topicId: ZERO_UUID }));
     return { ...answer, groups: [{ ...answer, groupId: only(groups).groupId ?? '', topics }] };
   },
 };

@@ -4,7 +4,7 @@
  * Spec: OffsetFetch, OffsetCommit; KIP-709 (groups in one request), KIP-447 (stable offsets).
  */
 
-import { type Decoded, errorCode, zeroUuid } from '@odradek/wire';
+import { type Decoded, errorCode, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import type { AskOptions, Cluster } from '../cluster/cluster.ts';
 import type { Coordinators } from '../cluster/coordinators.ts';
@@ -175,7 +175,7 @@ interface AnsweredTopic {
 function byTopic<P extends KnownPartition>(partitions: readonly P[]): readonly AskedTopic<P>[] {
   const topics = new Map<string, AskedTopic<P> & { readonly partitions: P[] }>();
   for (const each of partitions) {
-    const { topicId = zeroUuid } = each;
+    const { topicId = ZERO_UUID } = each;
     const key = `${each.topic}/${topicId}`;
     const known = topics.get(key);
     if (known !== undefined) known.partitions.push(each);
@@ -185,7 +185,7 @@ function byTopic<P extends KnownPartition>(partitions: readonly P[]): readonly A
 }
 
 function haveIds(topics: readonly AskedTopic[]): boolean {
-  return topics.every(({ topicId }) => topicId !== zeroUuid);
+  return topics.every(({ topicId }) => topicId !== ZERO_UUID);
 }
 
 function nameOf({ name, topicId }: AnsweredTopic, asked: readonly AskedTopic[]): string {
@@ -207,7 +207,7 @@ async function deletedTopics(
   await metadata.refresh();
   const gone = unknown.filter((topic) => {
     const found = metadata.topology.topic(nameOf(topic, asked));
-    return found === undefined || (topic.topicId !== zeroUuid && found.id !== topic.topicId);
+    return found === undefined || (topic.topicId !== ZERO_UUID && found.id !== topic.topicId);
   });
   return new Set(gone.map((topic) => nameOf(topic, asked)));
 }

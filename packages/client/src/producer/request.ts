@@ -6,7 +6,7 @@ import {
   type ProduceRequest,
   type ProduceResponse,
   skipResponseHeader,
-  zeroUuid,
+  ZERO_UUID,
 } from '@odradek/wire';
 import type { Topology } from '../cluster/topology.ts';
 import { produce } from '../net/calls.ts';
@@ -42,7 +42,7 @@ export function produceBody(
     timeoutMs: requestTimeoutMs,
     topicData: [...byTopic].map(([name, partitionData]) => ({
       name,
-      topicId: topology.topic(name)?.id ?? zeroUuid,
+      topicId: topology.topic(name)?.id ?? ZERO_UUID,
       partitionData,
     })),
   };

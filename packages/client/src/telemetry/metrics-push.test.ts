@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import { errorCode, zeroUuid } from '@odradek/wire';
+import { errorCode, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { Client } from '../client.ts';
 import { HOST, PORT, play, type ScriptedContext } from '../testing/scripted-broker.ts';
@@ -18,7 +18,7 @@ function serveTelemetry({ broker }: ScriptedContext, codes: readonly number[] = 
     wire.getTelemetrySubscriptions.request,
     wire.getTelemetrySubscriptions.response,
     ({ clientInstanceId }) => {
-      steps.push(clientInstanceId === zeroUuid ? 'subscribe anew' : 'subscribe');
+      steps.push(clientInstanceId === ZERO_UUID ? 'subscribe anew' : 'subscribe');
       return {
         clientInstanceId: INSTANCE,
         subscriptionId: 7,

@@ -5,7 +5,7 @@
  * It only uses connections that are open. Without one, it skips a push. Spec: KIP-714.
  */
 
-import { errorCode, zeroUuid } from '@odradek/wire';
+import { errorCode, ZERO_UUID } from '@odradek/wire';
 import type { GetTelemetrySubscriptionsResponse } from '@odradek/wire/definitions';
 import * as wire from '@odradek/wire/definitions';
 import { type CompressionId, compress, isKnownCompression } from '@odradek/wire/records';
@@ -31,7 +31,7 @@ export class MetricsPush {
   readonly #cluster: Cluster;
   readonly #lane: string;
   readonly #read: () => readonly Reading[];
-  #clientInstanceId = zeroUuid;
+  #clientInstanceId = ZERO_UUID;
   #subscription: Subscription | undefined;
   /** The last pushed value and time of each total, to push the difference. */
   #before: ReadonlyMap<string, number> = new Map();

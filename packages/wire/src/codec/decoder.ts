@@ -17,7 +17,7 @@ import {
 } from './layout.ts';
 import { MalformedMessage, type Reader, readLongVarint, readText } from './reader.ts';
 import type { Field, Fields, MessageDefinition } from './schema.ts';
-import { uuidFromBytes, zeroUuid } from './uuid.ts';
+import { uuidFromBytes, ZERO_UUID } from './uuid.ts';
 
 /** Leaves the reader behind the message. */
 export type Decoder = (reader: Reader) => unknown;
@@ -255,7 +255,7 @@ function defaultCode(field: Field): string {
     case 'int64Exact':
       return `${field.default ?? 0}n`;
     case 'uuid':
-      return quote(String(field.default ?? zeroUuid));
+      return quote(String(field.default ?? ZERO_UUID));
     default:
       return JSON.stringify(field.default);
   }

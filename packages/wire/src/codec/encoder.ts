@@ -19,7 +19,7 @@ import {
 } from './layout.ts';
 import type { Field, Fields, MessageDefinition } from './schema.ts';
 import { countUnknownTags, unknownTagsFrom } from './unknown-tags.ts';
-import { zeroUuid } from './uuid.ts';
+import { ZERO_UUID } from './uuid.ts';
 import {
   putCompactString,
   putInt64,
@@ -323,7 +323,7 @@ function defaultCode(field: Field): string {
     case 'int64Exact':
       return `${field.default ?? 0}n`;
     case 'uuid':
-      return quote(String(field.default ?? zeroUuid));
+      return quote(String(field.default ?? ZERO_UUID));
     default:
       return JSON.stringify(field.default);
   }

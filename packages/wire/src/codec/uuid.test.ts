@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import * as fc from 'fast-check';
-import { isUuid, metadataTopicUuid, putUuid, uuidFromBytes, zeroUuid } from './uuid.ts';
+import { isUuid, METADATA_TOPIC_UUID, putUuid, uuidFromBytes, ZERO_UUID } from './uuid.ts';
 
 test('the known ones', () => {
   const bytes = Buffer.alloc(16);
-  assert.equal(uuidFromBytes(bytes, 0), zeroUuid);
+  assert.equal(uuidFromBytes(bytes, 0), ZERO_UUID);
   bytes[15] = 1;
-  assert.equal(uuidFromBytes(bytes, 0), metadataTopicUuid);
+  assert.equal(uuidFromBytes(bytes, 0), METADATA_TOPIC_UUID);
 });
 
 test('bytes become text and text bytes, at any place of a buffer', () => {
@@ -32,5 +32,5 @@ test('what is none is told', () => {
     assert.equal(isUuid(text), false, text);
     assert.equal(putUuid(Buffer.alloc(16), 0, text), false, text);
   }
-  assert.equal(isUuid(metadataTopicUuid), true);
+  assert.equal(isUuid(METADATA_TOPIC_UUID), true);
 });

@@ -5,9 +5,9 @@
  * Spec: KIP-516; RFC 4648 section 5.
  */
 
-export const zeroUuid = 'AAAAAAAAAAAAAAAAAAAAAA';
+export const ZERO_UUID = 'AAAAAAAAAAAAAAAAAAAAAA';
 /** The topic id of `__cluster_metadata`. */
-export const metadataTopicUuid = 'AAAAAAAAAAAAAAAAAAAAAQ';
+export const METADATA_TOPIC_UUID = 'AAAAAAAAAAAAAAAAAAAAAQ';
 
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 const TEXT_SIZE = 22;
@@ -19,7 +19,7 @@ for (let value = 0; value < 64; value++) valueOf[ALPHABET.charCodeAt(value)] = v
 // numbers. One slot per hash; a newcomer takes the slot over.
 const SLOTS = 512;
 const recentWords = new Int32Array(SLOTS * 4);
-const recentTexts: string[] = Array.from({ length: SLOTS }, () => zeroUuid);
+const recentTexts: string[] = Array.from({ length: SLOTS }, () => ZERO_UUID);
 
 /** The caller has made sure that there are 16 bytes. */
 export function uuidFromBytes(buffer: Buffer, position: number): string {
@@ -27,7 +27,7 @@ export function uuidFromBytes(buffer: Buffer, position: number): string {
   const b = readWord(buffer, position + 4);
   const c = readWord(buffer, position + 8);
   const d = readWord(buffer, position + 12);
-  if ((a | b | c | d) === 0) return zeroUuid;
+  if ((a | b | c | d) === 0) return ZERO_UUID;
   const slot = (Math.imul(a ^ c, 31) ^ b ^ Math.imul(d, 17)) & (SLOTS - 1);
   const word = slot * 4;
   if (
@@ -36,7 +36,7 @@ export function uuidFromBytes(buffer: Buffer, position: number): string {
     recentWords[word + 2] === c &&
     recentWords[word + 3] === d
   ) {
-    return recentTexts[slot] ?? zeroUuid;
+    return recentTexts[slot] ?? ZERO_UUID;
   }
   const text = buffer.toString('base64url', position, position + 16);
   recentWords[word] = a;

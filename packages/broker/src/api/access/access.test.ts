@@ -7,7 +7,7 @@ import {
   aclPermission,
   aclResourceType,
 } from '@odradek/machines/cluster';
-import { zeroUuid } from '@odradek/wire';
+import { ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { BatchBuilder } from '@odradek/wire/records';
@@ -94,7 +94,7 @@ async function produceTo(client: TestClient, ...names: string[]) {
 }
 
 async function shownTopics(client: TestClient, names: string[] | null) {
-  const topics = names?.map((name) => ({ name, topicId: zeroUuid })) ?? null;
+  const topics = names?.map((name) => ({ name, topicId: ZERO_UUID })) ?? null;
   const answer = await client.ask(wire.metadata, 12, { topics, allowAutoTopicCreation: false });
   return Object.fromEntries(answer.topics.map((topic) => [topic.name, topic.errorCode]));
 }
@@ -120,7 +120,7 @@ suite('a node with an authorizer', () => {
       none: topicCode,
     });
     const { responses } = await ann.ask(wire.deleteTopics, 6, {
-      topics: ['orders', 'secrets'].map((name) => ({ name, topicId: zeroUuid })),
+      topics: ['orders', 'secrets'].map((name) => ({ name, topicId: ZERO_UUID })),
       timeoutMs: 5000,
     });
     assert.deepEqual(

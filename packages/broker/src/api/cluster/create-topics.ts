@@ -6,7 +6,7 @@
  */
 
 import { type ClusterReplyOf, METADATA_TOPIC } from '@odradek/machines/cluster';
-import { type Encodable, zeroUuid } from '@odradek/wire';
+import { type Encodable, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { configDetail } from '../../audit/details/config-detail.ts';
@@ -40,7 +40,7 @@ export const createTopics = handler(wire.createTopics, {
     );
     const refused = topics.refused.map(({ name }) => ({
       name,
-      topicId: zeroUuid,
+      topicId: ZERO_UUID,
       ...topicCode,
       errorMessage: 'Authorization failed.',
       numPartitions: -1,
@@ -142,7 +142,7 @@ function shownConfigs({ config }: BrokerParts, { configs }: Asked): Answered['co
 }
 
 function failed(name: string): Answered {
-  return { name, topicId: zeroUuid, numPartitions: -1, replicationFactor: -1, configs: [] };
+  return { name, topicId: ZERO_UUID, numPartitions: -1, replicationFactor: -1, configs: [] };
 }
 
 function refused(name: string, errorMessage: string): Answered {

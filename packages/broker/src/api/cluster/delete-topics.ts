@@ -6,7 +6,7 @@
  */
 
 import { AUDIT_TOPIC, type ClusterReplyOf } from '@odradek/machines/cluster';
-import { type Encodable, zeroUuid } from '@odradek/wire';
+import { type Encodable, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode, errorMessage } from '@odradek/wire/errors';
 import { codeOf } from '../../audit/outcome.ts';
@@ -66,11 +66,11 @@ class NamedTopics {
   constructor(request: wire.DeleteTopicsRequest) {
     for (const name of request.topicNames) count(this.#names, name);
     for (const { name, topicId } of request.topics) {
-      if (name === null && topicId === zeroUuid) {
+      if (name === null && topicId === ZERO_UUID) {
         this.#refuse(name, topicId, 'Neither topic name nor id were specified.');
       } else if (name === null) {
         count(this.#ids, topicId);
-      } else if (topicId === zeroUuid) {
+      } else if (topicId === ZERO_UUID) {
         count(this.#names, name);
       } else {
         this.#refuse(name, topicId, 'You may not specify both topic name and topic id.');
@@ -99,13 +99,13 @@ class NamedTopics {
     for (const [name, times] of this.#names) {
       const topic = metadata.state.topics.get(name);
       if (times > 1) {
-        this.#refuse(name, zeroUuid, 'Duplicate topic name.');
+        this.#refuse(name, ZERO_UUID, 'Duplicate topic name.');
       } else if (!maySee(name)) {
-        this.#forbid(name, zeroUuid);
+        this.#forbid(name, ZERO_UUID);
       } else if (topic === undefined) {
-        this.#unknown(name, zeroUuid, errorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        this.#unknown(name, ZERO_UUID, errorCode.UNKNOWN_TOPIC_OR_PARTITION);
       } else if (!mayDelete(name)) {
-        this.#forbid(name, zeroUuid);
+        this.#forbid(name, ZERO_UUID);
       } else if (this.#ids.has(topic.id)) {
         found.delete(topic.id);
         const reason = 'The provided topic name maps to an ID that was already supplied.';
@@ -163,6 +163,6 @@ function disabled(
   apiVersion: number,
 ): Answered[] {
   const code = apiVersion < 3 ? errorCode.INVALID_REQUEST : errorCode.TOPIC_DELETION_DISABLED;
-  const all = [...topics, ...topicNames.map((name) => ({ name, topicId: zeroUuid }))];
+  const all = [...topics, ...topicNames.map((name) => ({ name, topicId: ZERO_UUID }))];
   return all.map(({ name, topicId }) => ({ name, topicId, errorCode: code }));
 }

@@ -7,7 +7,7 @@
 
 import { type Immutable } from '@odradek/machines';
 import { type ClusterState, isInternalTopic, topicNameRefusal } from '@odradek/machines/cluster';
-import { type Encodable, zeroUuid } from '@odradek/wire';
+import { type Encodable, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { type AccessTo } from '../access/access.ts';
@@ -45,7 +45,7 @@ export const describeTopicPartitions = handler(wire.describeTopicPartitions, {
 
 const forbidden = {
   errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED,
-  topicId: zeroUuid,
+  topicId: ZERO_UUID,
   isInternal: false,
 } as const;
 
@@ -125,7 +125,7 @@ function unknown(name: string): ShownTopic {
   return {
     errorCode: isLegal ? errorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode.INVALID_TOPIC_EXCEPTION,
     name,
-    topicId: zeroUuid,
+    topicId: ZERO_UUID,
     isInternal: isInternalTopic(name),
   };
 }

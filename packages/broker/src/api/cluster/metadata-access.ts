@@ -4,7 +4,7 @@
  * Spec: KIP-430 (operations), KIP-516 (ids).
  */
 import { isInternalTopic } from '@odradek/machines/cluster';
-import { type Encodable, zeroUuid } from '@odradek/wire';
+import { type Encodable, ZERO_UUID } from '@odradek/wire';
 import type * as wire from '@odradek/wire/definitions';
 import type { AccessTo } from '../access/access.ts';
 import { split, topicCode, whenAnswered } from '../access/refusals.ts';
@@ -21,7 +21,7 @@ export const checkMetadata: Check<wire.MetadataRequest, Answer, Asked> = (
   proceed,
 ) => {
   const { apiVersion } = access.context;
-  const isBad = ({ name, topicId }: AskedTopic): boolean => name === null || topicId !== zeroUuid;
+  const isBad = ({ name, topicId }: AskedTopic): boolean => name === null || topicId !== ZERO_UUID;
   if (apiVersion < 12 && request.topics?.some(isBad)) return proceed(request);
   const finished = (asked: wire.MetadataRequest): Result<Answer> =>
     whenAnswered(proceed(asked), (answer) => withOperations(answer, request, access));
@@ -34,7 +34,7 @@ export const checkMetadata: Check<wire.MetadataRequest, Answer, Asked> = (
       ),
     }));
   }
-  return topics.some(({ topicId }) => topicId !== zeroUuid)
+  return topics.some(({ topicId }) => topicId !== ZERO_UUID)
     ? byId(request, access, finished)
     : byName(request, access, finished);
 };
@@ -47,7 +47,7 @@ function byId(
   access: AccessTo<Asked>,
   finished: Proceed,
 ): Result<Answer> {
-  const asked = (request.topics ?? []).filter(({ topicId }) => topicId !== zeroUuid);
+  const asked = (request.topics ?? []).filter(({ topicId }) => topicId !== ZERO_UUID);
   const topics = split(
     asked,
     ({ topicId }) =>

@@ -15,7 +15,7 @@ import {
   type Topic,
   topicNameRefusal,
 } from '@odradek/machines/cluster';
-import { type Encodable, zeroUuid } from '@odradek/wire';
+import { type Encodable, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { type Outcome } from '../../audit/outcome.ts';
@@ -103,7 +103,7 @@ function namesLost(
 }
 
 function isNotByName(topic: NonNullable<wire.MetadataRequest['topics']>[number]): boolean {
-  return topic.name === null || topic.topicId !== zeroUuid;
+  return topic.name === null || topic.topicId !== ZERO_UUID;
 }
 
 /** Before version 12, topics are identified by name only. */
@@ -116,7 +116,7 @@ function isAllTopics({ topics }: wire.MetadataRequest, { apiVersion }: RequestCo
 }
 
 function idsOf({ topics }: wire.MetadataRequest): string[] {
-  return (topics ?? []).map(({ topicId }) => topicId).filter((id) => id !== zeroUuid);
+  return (topics ?? []).map(({ topicId }) => topicId).filter((id) => id !== ZERO_UUID);
 }
 
 function namesOf({ topics }: wire.MetadataRequest): string[] {

@@ -1,7 +1,7 @@
 /** Moving partitions and changing voters, asked of a node that is alone. */
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import { zeroUuid } from '@odradek/wire';
+import { ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { startBroker } from '../../main.ts';
@@ -69,11 +69,11 @@ suite('voters of a quorum with one node', () => {
     const self = {
       clusterId: null,
       voterId: voter?.replicaId ?? -1,
-      voterDirectoryId: voter?.replicaDirectoryId ?? zeroUuid,
+      voterDirectoryId: voter?.replicaDirectoryId ?? ZERO_UUID,
     };
     const listeners = [{ name: 'CONTROLLER', host: 'localhost', port: 9093 }];
     const other = { ...self, voterId: 7 };
-    const none = { ...self, voterDirectoryId: zeroUuid };
+    const none = { ...self, voterDirectoryId: ZERO_UUID };
     const foreign = { ...self, clusterId: 'another' };
     const add = async (named: typeof self, at = listeners) =>
       (await client.ask(wire.addRaftVoter, 1, { ...named, timeoutMs: 1000, listeners: at }))

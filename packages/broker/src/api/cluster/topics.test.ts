@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import { zeroUuid } from '@odradek/wire';
+import { ZERO_UUID } from '@odradek/wire';
 import type {
   CreatePartitionsResponse,
   CreateTopicsResponse,
@@ -29,7 +29,7 @@ async function ask<Response>(
   return (await node.ask(handler, version, request)) as Response;
 }
 
-const byName = (...names: string[]) => names.map((name) => ({ name, topicId: zeroUuid }));
+const byName = (...names: string[]) => names.map((name) => ({ name, topicId: ZERO_UUID }));
 
 function metadataOf(node: MetadataNode, request: object, version = 13): Promise<MetadataResponse> {
   const defaults = {
@@ -235,13 +235,13 @@ suite('DeleteTopics', () => {
     const unknown = 'JEXY6aqzQY-32P5TStzaFg';
     const { responses } = await remove(node, {
       topics: [
-        { name: 'a', topicId: zeroUuid },
+        { name: 'a', topicId: ZERO_UUID },
         { name: null, topicId: id('b') },
-        { name: 'c', topicId: zeroUuid },
+        { name: 'c', topicId: ZERO_UUID },
         { name: null, topicId: id('c') },
-        { name: 'x', topicId: zeroUuid },
+        { name: 'x', topicId: ZERO_UUID },
         { name: null, topicId: unknown },
-        { name: null, topicId: zeroUuid },
+        { name: null, topicId: ZERO_UUID },
         { name: 'd', topicId: id('d') },
       ],
     });
@@ -253,9 +253,9 @@ suite('DeleteTopics', () => {
       [`b ${id('b')}`, 0],
       [`c ${id('c')}`, errorCode.INVALID_REQUEST],
       [`d ${id('d')}`, errorCode.INVALID_REQUEST],
-      [`null ${zeroUuid}`, errorCode.INVALID_REQUEST],
+      [`null ${ZERO_UUID}`, errorCode.INVALID_REQUEST],
       [`null ${unknown}`, errorCode.UNKNOWN_TOPIC_ID],
-      [`x ${zeroUuid}`, errorCode.UNKNOWN_TOPIC_OR_PARTITION],
+      [`x ${ZERO_UUID}`, errorCode.UNKNOWN_TOPIC_OR_PARTITION],
     ]);
     assert.deepEqual([...node.metadata.state.topics.keys()], ['c', 'd']);
     await node.stop();

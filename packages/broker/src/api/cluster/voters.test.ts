@@ -1,7 +1,7 @@
 /** What a quorum of one says to those who want its voters changed; more nodes are tried in interop. */
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import { zeroUuid } from '@odradek/wire';
+import { ZERO_UUID } from '@odradek/wire';
 import type {
   AddRaftVoterResponse,
   RemoveRaftVoterResponse,
@@ -73,7 +73,7 @@ suite('AddRaftVoter', () => {
         `The given id "other" doesn't match the cluster id "${clusterId}"`,
       ],
       [
-        { voterDirectoryId: zeroUuid },
+        { voterDirectoryId: ZERO_UUID },
         errorCode.INVALID_REQUEST,
         "Add voter request didn't include a valid voter",
       ],

@@ -6,7 +6,7 @@
  *   watermark (KIP-1166).
  */
 import { NO_DIRECTORY } from '@odradek/raft';
-import { type Encodable, metadataTopicUuid } from '@odradek/wire';
+import { type Encodable, METADATA_TOPIC_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { codeOf } from '../../metadata/quorum/error-codes.ts';
@@ -72,7 +72,7 @@ export const fetchMetadata = handler(wire.fetch, {
     const isNamed = apiVersion >= 16 && endpoint !== undefined && answer.leaderId >= 0;
     return {
       errorCode: errorCode.NONE,
-      responses: [{ topic: METADATA_TOPIC, topicId: metadataTopicUuid, partitions: [partition] }],
+      responses: [{ topic: METADATA_TOPIC, topicId: METADATA_TOPIC_UUID, partitions: [partition] }],
       nodeEndpoints: isNamed
         ? [{ nodeId: answer.leaderId, host: endpoint.host, port: endpoint.port, rack: null }]
         : [],
@@ -81,7 +81,7 @@ export const fetchMetadata = handler(wire.fetch, {
 });
 
 function nameOf(topicId: string): string | undefined {
-  return topicId === metadataTopicUuid ? METADATA_TOPIC : undefined;
+  return topicId === METADATA_TOPIC_UUID ? METADATA_TOPIC : undefined;
 }
 
 /** Kafka's nodes limit the whole response; the limit of the partition is 0. */

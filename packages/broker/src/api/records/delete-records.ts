@@ -11,7 +11,7 @@ import { errorCode } from '@odradek/wire/errors';
 import { ofPartitions } from '../../audit/outcome.ts';
 import { Later } from '../../hosting/later.ts';
 import { type Expiring } from '../../replicas/expirations.ts';
-import { noTopicId } from '../../replicas/fetch-sessions.ts';
+import { NO_TOPIC_ID } from '../../replicas/fetch-sessions.ts';
 import { type Replica } from '../../replicas/replica.ts';
 import { split, topicCode, whenAnswered } from '../access/refusals.ts';
 import { type BrokerParts } from '../broker-parts.ts';
@@ -99,7 +99,7 @@ class Deletion implements Expiring {
   }
 
   #deleteBefore(name: string, partition: number, offset: number): PartitionResult {
-    const found = findReplica(this.#broker, { name, topicId: noTopicId, partition });
+    const found = findReplica(this.#broker, { name, topicId: NO_TOPIC_ID, partition });
     const code = typeof found === 'number' ? found : deleteHere(found, offset);
     if (typeof found === 'number' || code !== errorCode.NONE) {
       return { partitionIndex: partition, lowWatermark: -1, errorCode: code };

@@ -8,7 +8,7 @@
 import { topicNameRefusal } from '@odradek/machines/cluster';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode, errorName } from '@odradek/wire/errors';
-import { noTopicId } from '../../replicas/fetch-sessions.ts';
+import { NO_TOPIC_ID } from '../../replicas/fetch-sessions.ts';
 import { split, topicRefused, whenAnswered } from '../access/refusals.ts';
 import { handler } from '../handler.ts';
 import { findAnyReplica } from './find-replica.ts';
@@ -40,7 +40,7 @@ export const describeProducers = handler(wire.describeProducers, {
       partitions: partitionIndexes.map((partition) => {
         const replica =
           topicNameRefusal(name) === undefined
-            ? findAnyReplica(broker, { name, topicId: noTopicId, partition })
+            ? findAnyReplica(broker, { name, topicId: NO_TOPIC_ID, partition })
             : errorCode.INVALID_TOPIC_EXCEPTION;
         if (typeof replica === 'number') {
           return {

@@ -3,7 +3,7 @@
  * the error code if there is none.
  */
 import { errorCode } from '@odradek/wire/errors';
-import { noTopicId } from '../../replicas/fetch-sessions.ts';
+import { NO_TOPIC_ID } from '../../replicas/fetch-sessions.ts';
 import type { Replica } from '../../replicas/replica.ts';
 import type { BrokerParts } from '../broker-parts.ts';
 
@@ -26,7 +26,7 @@ export function findReplica(broker: BrokerParts, wanted: PartitionName): Replica
 export function findAnyReplica(broker: BrokerParts, wanted: PartitionName): Replica | number {
   const { name, topicId, partition } = wanted;
   const replica =
-    topicId === noTopicId
+    topicId === NO_TOPIC_ID
       ? broker.replicas.byName(name, partition)
       : broker.replicas.byId(topicId, partition);
   if (replica !== undefined) {
@@ -34,7 +34,7 @@ export function findAnyReplica(broker: BrokerParts, wanted: PartitionName): Repl
     return replica;
   }
   const { topics, topicsById } = broker.metadata.state;
-  const byId = topicId !== noTopicId;
+  const byId = topicId !== NO_TOPIC_ID;
   const topic = byId ? topicsById.get(topicId) : topics.get(name);
   if (topic === undefined) {
     return byId ? errorCode.UNKNOWN_TOPIC_ID : errorCode.UNKNOWN_TOPIC_OR_PARTITION;

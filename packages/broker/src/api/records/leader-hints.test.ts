@@ -3,7 +3,7 @@ import test, { suite } from 'node:test';
 import { errorCode } from '@odradek/wire/errors';
 import { BatchBuilder } from '@odradek/wire/records';
 import { Later } from '../../hosting/later.ts';
-import { FetchSessions, noTopicId } from '../../replicas/fetch-sessions.ts';
+import { FetchSessions, NO_TOPIC_ID } from '../../replicas/fetch-sessions.ts';
 import { TopicTrafficTable } from '../../replicas/topic-traffic.ts';
 import { fetch } from './fetch.ts';
 import { produce } from './produce.ts';
@@ -62,7 +62,7 @@ suite('a client that asks the wrong node', () => {
     const batch = new BatchBuilder();
     batch.append({ timestamp: 0, key: null, value: Buffer.from('a'), headers: [] });
     const partitionData = [{ index: 0, records: Buffer.from(batch.build()) }];
-    const topicData = [{ name: 'orders', topicId: noTopicId, partitionData }];
+    const topicData = [{ name: 'orders', topicId: NO_TOPIC_ID, partitionData }];
     for (const [version, told, nodes] of [
       [9, nobody, undefined],
       [10, leader, [endpoint]],

@@ -5,7 +5,7 @@
  * Spec: KIP-951.
  */
 import { errorCode } from '@odradek/wire/errors';
-import { noTopicId } from '../../replicas/fetch-sessions.ts';
+import { NO_TOPIC_ID } from '../../replicas/fetch-sessions.ts';
 import type { BrokerParts } from '../broker-parts.ts';
 import { endPointOf } from '../cluster/partition-view.ts';
 import type { PartitionName } from './find-replica.ts';
@@ -45,7 +45,7 @@ export class LeaderHints {
 
   leaderOf({ name, topicId, partition }: PartitionName): CurrentLeader {
     const { topics, topicsById, brokers } = this.#broker.metadata.state;
-    const topic = topicId === noTopicId ? topics.get(name) : topicsById.get(topicId);
+    const topic = topicId === NO_TOPIC_ID ? topics.get(name) : topicsById.get(topicId);
     const known = topic?.partitions[partition];
     if (known === undefined) return { leaderId: -1, leaderEpoch: -1 };
     const { leader: leaderId, leaderEpoch } = known;

@@ -9,7 +9,7 @@
 
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
-import { noTopicId } from '../../replicas/fetch-sessions.ts';
+import { NO_TOPIC_ID } from '../../replicas/fetch-sessions.ts';
 import { type Replica } from '../../replicas/replica.ts';
 import { type RequestContext } from '../../requests/request-context.ts';
 import { split, topicCode, whenAnswered } from '../access/refusals.ts';
@@ -93,7 +93,7 @@ function lookUp(
   }
   const partition = wanted.partitionIndex;
   const find = request.replicaId === DEBUGGING_CONSUMER ? findAnyReplica : findReplica;
-  const found = find(broker, { name, topicId: noTopicId, partition });
+  const found = find(broker, { name, topicId: NO_TOPIC_ID, partition });
   if (typeof found === 'number') return failure(wanted, found);
   const code = checkLeaderEpoch(found, wanted.currentLeaderEpoch);
   if (code !== 0) return failure(wanted, code);

@@ -6,7 +6,7 @@
  */
 
 import * as wire from '@odradek/wire/definitions';
-import { noTopicId } from '../../replicas/fetch-sessions.ts';
+import { NO_TOPIC_ID } from '../../replicas/fetch-sessions.ts';
 import { split, topicCode, whenAnswered } from '../access/refusals.ts';
 import { handler } from '../handler.ts';
 import { checkLeaderEpoch, findReplica } from './find-replica.ts';
@@ -36,7 +36,7 @@ export const offsetForLeaderEpoch = handler(wire.offsetForLeaderEpoch, {
     topics: request.topics.map(({ topic, partitions }) => ({
       topic,
       partitions: partitions.map(({ partition, currentLeaderEpoch, leaderEpoch }) => {
-        const replica = findReplica(broker, { name: topic, topicId: noTopicId, partition });
+        const replica = findReplica(broker, { name: topic, topicId: NO_TOPIC_ID, partition });
         const code =
           typeof replica === 'number' ? replica : checkLeaderEpoch(replica, currentLeaderEpoch);
         if (typeof replica === 'number' || code !== 0) {

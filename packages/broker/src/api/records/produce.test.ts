@@ -6,7 +6,7 @@ import { errorCode } from '@odradek/wire/errors';
 import { BatchBuilder, batchBaseSequence } from '@odradek/wire/records';
 import { BatchOrder } from '../../coordination/batch-order.ts';
 import { Later } from '../../hosting/later.ts';
-import { noTopicId } from '../../replicas/fetch-sessions.ts';
+import { NO_TOPIC_ID } from '../../replicas/fetch-sessions.ts';
 import { TopicTraffic } from '../../replicas/topic-traffic.ts';
 import { produce } from './produce.ts';
 
@@ -35,7 +35,7 @@ function setUp(acks: number) {
   const batch = new BatchBuilder();
   batch.append({ timestamp: 0, key: null, value: Buffer.from('a'), headers: [] });
   const partitionData = [{ index: 0, records: Buffer.from(batch.build()) }];
-  const request = { acks, topicData: [{ name: 'orders', topicId: noTopicId, partitionData }] };
+  const request = { acks, topicData: [{ name: 'orders', topicId: NO_TOPIC_ID, partitionData }] };
   const broker = { replicas: { lostLeaders: { isEmpty: true }, byName: () => replica } };
   const context = { apiVersion: 9, clientId: 'test', refuse: assert.fail };
   const later = produce.handle(request as never, context as never, broker as never);
@@ -96,7 +96,7 @@ suite('a produced batch', () => {
       },
     };
     const partitionData = [{ index: 0, records: Buffer.from(batch.build()) }];
-    const topicData = [{ name: 'orders', topicId: noTopicId, partitionData }];
+    const topicData = [{ name: 'orders', topicId: NO_TOPIC_ID, partitionData }];
     const request = { acks: -1, timeoutMs: 1000, transactionalId: 'shop', topicData };
     const context = { apiVersion: 9, clientId: 'test', refuse: assert.fail };
     const later = produce.handle(request as never, context as never, broker as never);
@@ -145,7 +145,7 @@ suite('a produced batch', () => {
       });
       batch.append({ timestamp: 0, key: null, value: Buffer.from('a'), headers: [] });
       const partitionData = [{ index: 0, records: Buffer.from(batch.build()) }];
-      const topicData = [{ name: 'orders', topicId: noTopicId, partitionData }];
+      const topicData = [{ name: 'orders', topicId: NO_TOPIC_ID, partitionData }];
       const request = { acks: 1, timeoutMs: 1000, transactionalId: 'shop', topicData };
       const context = { apiVersion: 9, clientId: 'test', refuse: assert.fail };
       const answer = produce.handle(request as never, context as never, broker as never);

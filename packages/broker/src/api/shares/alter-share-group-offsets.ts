@@ -4,7 +4,7 @@
  * Since: 0 KIP-932.
  */
 
-import { type Encodable, zeroUuid } from '@odradek/wire';
+import { type Encodable, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode, errorMessage } from '@odradek/wire/errors';
 import { ofOffsets } from '../../audit/details/groups.ts';
@@ -34,7 +34,7 @@ export const alterShareGroupOffsets = handler(wire.alterShareGroupOffsets, {
     if (topics.refused.length === 0) return proceed(request);
     const refused = topics.refused.map(({ topicName, partitions }) => ({
       topicName,
-      topicId: access.broker.metadata.state.topics.get(topicName)?.id ?? zeroUuid,
+      topicId: access.broker.metadata.state.topics.get(topicName)?.id ?? ZERO_UUID,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...topicRefused })),
     }));
     return whenAnswered(proceed({ ...request, topics: topics.allowed }), (answer) =>
@@ -105,7 +105,7 @@ function answersTo(
     const topic = metadata.state.topics.get(topicName);
     return {
       topicName,
-      topicId: topic?.id ?? zeroUuid,
+      topicId: topic?.id ?? ZERO_UUID,
       partitions: partitions.map(({ partitionIndex }) => {
         const exists = topic?.partitions[partitionIndex] !== undefined;
         const error = exists

@@ -5,7 +5,7 @@
  */
 
 import { type ShareStateValue, type TopicPartitions } from '@odradek/machines/groups';
-import { type Encodable, zeroUuid } from '@odradek/wire';
+import { type Encodable, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode, errorMessage } from '@odradek/wire/errors';
 import { ofGroup } from '../../audit/details/groups.ts';
@@ -166,7 +166,7 @@ class Deletion {
 
   #refuse(topicName: string, message: string | null): void {
     const error = errorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    this.#answers.push({ topicName, topicId: zeroUuid, errorCode: error, errorMessage: message });
+    this.#answers.push({ topicName, topicId: ZERO_UUID, errorCode: error, errorMessage: message });
   }
 }
 

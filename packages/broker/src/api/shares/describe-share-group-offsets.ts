@@ -5,7 +5,7 @@
  */
 
 import { type ShareStateSummary } from '@odradek/machines/shares';
-import { type Encodable, zeroUuid } from '@odradek/wire';
+import { type Encodable, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode, errorMessage } from '@odradek/wire/errors';
 import { Later } from '../../hosting/later.ts';
@@ -44,7 +44,7 @@ export const describeShareGroupOffsets = handler(wire.describeShareGroupOffsets,
       if (isAllowed) allowed.push(asked);
       const refused = topics.refused.map(({ topicName, partitions }) => ({
         topicName,
-        topicId: zeroUuid,
+        topicId: ZERO_UUID,
         partitions: partitions.map((partitionIndex) => ({
           partitionIndex,
           startOffset: -1,
@@ -110,7 +110,7 @@ function describe(
     const found: PartitionAnswer[] = [];
     answers.push({ topicName, topicId, partitions: found });
     for (const partition of partitions) {
-      if (topicId === zeroUuid) {
+      if (topicId === ZERO_UUID) {
         found.push({ partitionIndex: partition, startOffset: NO_START_OFFSET });
         continue;
       }
@@ -127,7 +127,7 @@ function describe(
 /** Topics that do not exist have neither id nor offsets. */
 function named(topics: NonNullable<GroupRequest['topics']>, broker: BrokerParts): WantedTopic[] {
   return topics.map(({ topicName, partitions }) => {
-    const topicId = broker.metadata.state.topics.get(topicName)?.id ?? zeroUuid;
+    const topicId = broker.metadata.state.topics.get(topicName)?.id ?? ZERO_UUID;
     return { topicName, topicId, partitions };
   });
 }

@@ -8,7 +8,7 @@
 import { type Call, narrowed } from '@odradek/client/connection';
 import type { Answer, FailedAnswer, Request } from '@odradek/raft';
 import { NO_DIRECTORY } from '@odradek/raft';
-import { type Decoded, type MessageDefinition, metadataTopicUuid } from '@odradek/wire';
+import { type Decoded, METADATA_TOPIC_UUID, type MessageDefinition } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import type { PeerBody, PeerChannel } from '../../peers/peer-channel.ts';
@@ -167,7 +167,7 @@ export class RaftSender {
       topics: [
         {
           topic: METADATA_TOPIC,
-          topicId: metadataTopicUuid,
+          topicId: METADATA_TOPIC_UUID,
           partitions: [
             {
               partition: 0,
