@@ -291,6 +291,11 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: ['packages/client'],
     class: 'outside',
   },
+  'packages/client/src/schema-registry': {
+    purpose: "A client for a schema registry's REST API, and serdes that use it.",
+    imports: packages('client', 'schemas', 'wire'),
+    class: 'outside',
+  },
   'packages/client/src/node': {
     purpose: 'The client with this machine under it.',
     imports: ['packages/client', 'packages/world', 'packages/world/src/node'],

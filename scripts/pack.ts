@@ -25,6 +25,8 @@ interface Manifest {
   readonly engines: { readonly node: string };
   readonly exports?: Readonly<Record<string, string>>;
   readonly dependencies: Readonly<Record<string, string>>;
+  readonly peerDependencies?: Readonly<Record<string, string>>;
+  readonly peerDependenciesMeta?: object;
   readonly devDependencies?: Readonly<Record<string, string>>;
   readonly bin?: Readonly<Record<string, string>>;
 }
@@ -84,16 +86,16 @@ async function stage(name: string): Promise<void> {
   if (manifest.bin !== undefined) copyCommand(source, target);
   copyFileSync(join(source, 'README.md'), join(target, 'README.md'));
   copyFileSync(join(root, 'LICENSE'), join(target, 'LICENSE'));
-  const published = { ...kept, exports, ...aboutTypes(exports) };
+  const published = { ...kept, exports, ...aboutTypes(exports, manifest) };
   writeFileSync(join(target, 'package.json'), `${JSON.stringify(published, null, 2)}\n`);
 }
 
 async function compile(
   input: Readonly<Record<string, string>>,
-  { dependencies, bin }: Manifest,
+  { dependencies, peerDependencies, bin }: Manifest,
   to: string,
 ): Promise<void> {
-  const libraries = Object.keys(dependencies);
+  const libraries = Object.keys({ ...dependencies, ...peerDependencies });
   const build = await rolldown({
     input,
     platform: 'node',
@@ -160,7 +162,7 @@ function copyTypes(file: string, folders: { readonly from: string; readonly to: 
 }
 
 /** What says where types are, for all who have them. */
-function aboutTypes(exports: Exports): object {
+function aboutTypes(exports: Exports, manifest: Manifest): object {
   const { '.': main, ...others } = exports;
   if (main === undefined) return {};
   const paths = Object.entries(others).map(([subpath, { types }]) => [subpath.slice(2), [types]]);
@@ -170,8 +172,8 @@ function aboutTypes(exports: Exports): object {
     types: main.types,
     typesVersions: { '*': Object.fromEntries(paths) },
     // They name `Buffer` and sockets. Who writes plain JavaScript needs none of them.
-    peerDependencies: { '@types/node': '>=22' },
-    peerDependenciesMeta: { '@types/node': { optional: true } },
+    peerDependencies: { ...manifest.peerDependencies, '@types/node': '>=22' },
+    peerDependenciesMeta: { ...manifest.peerDependenciesMeta, '@types/node': { optional: true } },
   };
 }
 

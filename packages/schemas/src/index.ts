@@ -39,3 +39,15 @@ export { decodeMessageIndexes } from './model/message-indexes.ts';
 export { SchemaError } from './model/schema-error.ts';
 export type { SchemaTags } from './model/tags.ts';
 export { ValueError } from './model/value-error.ts';
+export { compileRules, inSequence, type RuleExtensions } from './rules/compile.ts';
+export {
+  type Rule,
+  type RuleAction,
+  type RuleContext,
+  type RuleDirection,
+  RuleError,
+  type RuleExecutor,
+  type RuleSet,
+  type RuleStep,
+} from './rules/rule.ts';
+export { generateTypeScript, type TypedSubject } from './typescript/generate.ts';

@@ -38,7 +38,7 @@ export class RecordScratch implements NewRecord {
   }
 }
 
-function toHeaders(headers: ProducerHeaders): readonly NewHeader[] {
+export function toHeaders(headers: ProducerHeaders): readonly NewHeader[] {
   if (isList(headers)) return headers;
   return Object.entries(headers).map(([key, value]) => ({ key, value }));
 }

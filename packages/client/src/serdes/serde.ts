@@ -4,7 +4,7 @@
  *
  * They are never called for null, which means a missing key, or a deleted one in a compacted topic.
  */
-import type { Content } from '@odradek/wire/records';
+import type { Content, NewHeader } from '@odradek/wire/records';
 import type { ReadRecord } from '../consumer/record.ts';
 
 /** The topic and the part of a record. Schema registries use them to find a schema. */
@@ -15,7 +15,12 @@ export interface RecordPart {
 
 /** If it returns a promise, later records wait for it to keep the order. */
 export interface Serializer<Written> {
-  serialize(content: Written, where: RecordPart): Content | Promise<Content>;
+  /**
+   * The headers that belong to this serializer. The producer drops them from a record, since those
+   * of a forwarded record describe other bytes, and passes `headers` for it to append to.
+   */
+  readonly headerNames?: Readonly<Record<RecordPart['part'], string>>;
+  serialize(content: Written, where: RecordPart, headers?: NewHeader[]): Content | Promise<Content>;
 }
 
 export interface Deserializer<Read> {

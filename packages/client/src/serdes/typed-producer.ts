@@ -4,7 +4,7 @@
  *
  * Synchronous serializers need no promise. While an asynchronous one runs, later records wait.
  */
-import type { Content } from '@odradek/wire/records';
+import type { Content, NewHeader } from '@odradek/wire/records';
 import type { AbortSignalLike, World } from '@odradek/world';
 import type { AskOptions } from '../cluster/cluster.ts';
 import type { ProducerMetrics } from '../metrics/producer-counters.ts';
@@ -12,7 +12,7 @@ import type { OffsetToCommit } from '../offsets/committed.ts';
 import type { GroupMembership } from '../offsets/transactional-offsets.ts';
 import type { Acknowledgement, RangeAcknowledgement } from '../producer/delivery.ts';
 import type { Producer as BytesProducer } from '../producer/producer.ts';
-import type { ProducerRecord } from '../producer/record.ts';
+import { type ProducerRecord, toHeaders } from '../producer/record.ts';
 import { orAborted, type WaitOptions, within } from '../waiting/abort.ts';
 import { SerializationError } from './errors.ts';
 import type { RecordPart, Serializer } from './serde.ts';
@@ -86,7 +86,13 @@ export class TypedProducer<Key, Value> implements Producer<Key, Value> {
     records: Iterable<ProducerRecord<Key, Value>>,
     options?: WaitOptions,
   ): Promise<readonly RangeAcknowledgement[]> {
-    const written = Array.from(records, (record) => this.#serialize(record));
+    const written: Written[] = [];
+    try {
+      for (const record of records) written.push(this.#serialize(record));
+    } catch (error) {
+      written.forEach(abandon);
+      throw error;
+    }
     const isReady = (each: Written): each is ProducerRecord => !(each instanceof Promise);
     if (this.#last === undefined && written.every(isReady))
       return this.#producer.sendAll(written, options);
@@ -201,14 +207,33 @@ export class TypedProducer<Key, Value> implements Producer<Key, Value> {
 
   #serialize(record: ProducerRecord<Key, Value>): Written {
     const parts = this.#partsOf(record.topic);
-    const key = serialized(this.#key, record.key, parts.key);
-    const value = serialized(this.#value, record.value, parts.value);
-    if (!(key instanceof Promise) && !(value instanceof Promise)) return { ...record, key, value };
+    const growing = this.#headersForSerializers(record);
+    const headers = growing ?? record.headers;
+    const key = serialized(this.#key, record.key, parts.key, growing);
+    let value: ReturnType<typeof serialized>;
+    try {
+      value = serialized(this.#value, record.value, parts.value, growing);
+    } catch (error) {
+      abandon(key);
+      throw error;
+    }
+    if (!(key instanceof Promise) && !(value instanceof Promise))
+      return { ...record, key, value, headers };
     return Promise.all([key, value]).then(([keyBytes, valueBytes]) => ({
       ...record,
       key: keyBytes,
       value: valueBytes,
+      headers,
     }));
+  }
+
+  #headersForSerializers({ headers }: ProducerRecord<Key, Value>): NewHeader[] | undefined {
+    const ofKey = this.#key.headerNames?.key;
+    const ofValue = this.#value.headerNames?.value;
+    if (ofKey === undefined && ofValue === undefined) return undefined;
+    return headers === undefined
+      ? []
+      : toHeaders(headers).filter(({ key }) => key !== ofKey && key !== ofValue);
   }
 
   #partsOf(topic: string): { readonly key: RecordPart; readonly value: RecordPart } {
@@ -222,14 +247,20 @@ export class TypedProducer<Key, Value> implements Producer<Key, Value> {
 
 type Written = ProducerRecord | Promise<ProducerRecord>;
 
+/** After another failure nobody waits for this result, and a rejection would end the process. */
+function abandon(result: unknown): void {
+  if (result instanceof Promise) result.catch(() => undefined);
+}
+
 function serialized<Type>(
   serializer: Serializer<Type>,
   content: Type | null | undefined,
   where: RecordPart,
+  headers: NewHeader[] | undefined,
 ): Content | null | Promise<Content> {
   if (content === null || content === undefined) return null;
   try {
-    const bytes = serializer.serialize(content, where);
+    const bytes = serializer.serialize(content, where, headers);
     if (!(bytes instanceof Promise)) return bytes;
     return bytes.catch((error: unknown) => {
       throw new SerializationError(where, error);

@@ -25,7 +25,7 @@ export type ScalarKind =
   | 'bytes'
   | 'date';
 
-interface ObjectType {
+export interface ObjectType {
   readonly kind: 'object';
   readonly properties: readonly Property[];
 }
@@ -40,14 +40,14 @@ export interface Property {
   readonly field?: SchemaField;
 }
 
-interface SchemaField {
+export interface SchemaField {
   readonly name: string;
   readonly fullName: string;
   readonly tags: readonly string[];
 }
 
 /** All cycles pass through a named type. */
-interface NamedType {
+export interface NamedType {
   readonly kind: 'named';
   readonly name: string;
   readonly doc: unknown;

@@ -1,0 +1,63 @@
+/** A bounded cache of what is loaded from the registry. A hit needs no promise and no clock. */
+
+interface Entry<Value> {
+  value: Value | Promise<Value>;
+  readonly load: () => Promise<Value>;
+  isStale: boolean;
+  timer?: NodeJS.Timeout;
+}
+
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+export class Cache<Key, Value> {
+  readonly #entries = new Map<Key, Entry<Value>>();
+  readonly #capacity: number;
+  readonly #refreshMs: number;
+
+  constructor(capacity: number, refreshMs = Infinity) {
+    this.#capacity = capacity;
+    this.#refreshMs = refreshMs;
+  }
+
+  /** A stale value stays in use until a fresh one has arrived, also while the registry is down. */
+  get(key: Key): Value | Promise<Value> | undefined {
+    const entry = this.#entries.get(key);
+    if (entry?.isStale) {
+      entry.isStale = false;
+      entry.load().then(
+        (value) => this.#store(entry, value),
+        () => this.#store(entry, entry.value),
+      );
+    }
+    return entry?.value;
+  }
+
+  /** Evicts the oldest entry if the cache is full. A failure is not kept. */
+  add(key: Key, load: () => Promise<Value>): Promise<Value> {
+    for (const [oldest, { timer }] of this.#entries) {
+      if (this.#entries.size < this.#capacity) break;
+      clearTimeout(timer);
+      this.#entries.delete(oldest);
+    }
+    const loading = load();
+    const entry: Entry<Value> = { value: loading, load, isStale: false };
+    this.#entries.set(key, entry);
+    loading.then(
+      (value) => this.#store(entry, value),
+      () => this.#entries.delete(key),
+    );
+    return loading;
+  }
+
+  clear(): void {
+    this.#entries.clear();
+  }
+
+  #store(entry: Entry<Value>, value: Value | Promise<Value>): void {
+    entry.value = value;
+    if (this.#refreshMs > TIMER_MS_MAX) return;
+    entry.timer = setTimeout(() => {
+      entry.isStale = true;
+    }, this.#refreshMs).unref();
+  }
+}

@@ -1,0 +1,94 @@
+/** The options of a registry serde, and what writing and reading both derive from them. */
+import {
+  type Codec,
+  compileRules,
+  type RuleDirection,
+  type RuleExtensions,
+  type RuleStep,
+} from '@odradek/schemas';
+import { ClientError } from '../errors/errors.ts';
+import type { RecordPart } from '../serdes/serde.ts';
+import type { SchemaDefinition, StoredSchema, VersionChoice } from './definitions.ts';
+
+/**
+ * With neither `schema` nor `version`, values are written with the subject's latest version, and
+ * each record is read with the schema that wrote it.
+ */
+export interface RegistrySerdeOptions extends Partial<SchemaDefinition>, RuleExtensions {
+  /** The version of the subject to write and read with. It takes precedence over `schema`. */
+  readonly version?: VersionChoice | undefined;
+  /** Whether `schema` is registered if the subject lacks it; true by default. */
+  readonly autoRegister?: boolean | undefined;
+  /** Whether the registry normalizes `schema` when it registers or finds it. */
+  readonly normalize?: boolean | undefined;
+  /** Protobuf: the message to write, and the only one to accept. By default the first is written. */
+  readonly message?: string | undefined;
+  /** `topic` (the default) gives `orders-value`, `record` gives `shop.Order`, and `topic-record` both. */
+  readonly subjectStrategy?: 'topic' | 'record' | 'topic-record' | undefined;
+  /** The subject, instead of a strategy. */
+  readonly subject?:
+    | string
+    | ((where: RecordPart, recordName: string | undefined) => string)
+    | undefined;
+  /** `header` writes the GUID into a header instead of the id before the value. Both are read. */
+  readonly idLocation?: 'prefix' | 'header' | undefined;
+  /** JSON Schema: whether values are validated; true by default. */
+  readonly validate?: boolean | undefined;
+  /** Whether values are in their JSON form, as for a log or an HTTP API. */
+  readonly json?: boolean | undefined;
+  /** How long the latest version is used before the registry is asked again; 5 minutes by default. */
+  readonly refreshMs?: number | undefined;
+}
+
+/** Plain JavaScript has no types to catch a misspelled choice. */
+export function checkOptions(options: RegistrySerdeOptions): void {
+  const choices = [
+    ['subjectStrategy', ['topic', 'record', 'topic-record']],
+    ['idLocation', ['prefix', 'header']],
+  ] as const;
+  for (const [name, allowed] of choices) {
+    if (options[name] === undefined || allowed.some((each) => each === options[name])) continue;
+    throw new ClientError(`${name} must be one of ${allowed.join(', ')}, not ${options[name]}`);
+  }
+}
+
+export function ownSchema({
+  schema,
+  ...others
+}: RegistrySerdeOptions): SchemaDefinition | undefined {
+  return schema === undefined ? undefined : { ...others, schema };
+}
+
+export function subjectFor(
+  { subject, subjectStrategy = 'topic' }: RegistrySerdeOptions,
+  where: RecordPart,
+  recordName: string | undefined,
+): string {
+  if (subject !== undefined)
+    return typeof subject === 'string' ? subject : subject(where, recordName);
+  if (subjectStrategy === 'topic') return `${where.topic}-${where.part}`;
+  if (recordName === undefined) {
+    throw new ClientError(`the subject strategy "${subjectStrategy}" needs a record name`, {
+      advice: 'Give the serde a schema with a name or title, or a subject.',
+    });
+  }
+  return subjectStrategy === 'record' ? recordName : `${where.topic}-${recordName}`;
+}
+
+export function rulesOf(
+  { ruleSet, metadata }: StoredSchema,
+  direction: RuleDirection,
+  options: RegistrySerdeOptions,
+  codec?: Codec,
+): Promise<RuleStep | undefined> {
+  return compileRules(
+    ruleSet,
+    { direction, codec, tags: metadata?.tags, nowMs: Date.now },
+    options,
+  );
+}
+
+/** Checks a value and fills in its defaults, by encoding and decoding it. */
+export function completing(writer: Codec, reader = writer): RuleStep {
+  return (value) => reader.decode(writer.encode(value));
+}

@@ -1,0 +1,117 @@
+/** Rules in CEL (https://cel.dev): `CEL` sees the whole `message`, `CEL_FIELD` each field's `value`. */
+import {
+  type CelInput,
+  CelScalar,
+  celEnv,
+  celMethod,
+  isCelError,
+  parse,
+  plan,
+} from '@bufbuild/cel';
+import { strings } from '@bufbuild/cel/ext';
+import { isMessage } from '@bufbuild/protobuf';
+import { timestampFromMs } from '@bufbuild/protobuf/wkt';
+import type { ValueType } from '../model/value-type.ts';
+import { fromCel, toCel } from './cel-values.ts';
+import { type FieldPlace, mapFields, tagFinder, unknownType } from './fields.ts';
+import type { Rule, RuleContext, RuleExecutor } from './rule.ts';
+
+export const cel: RuleExecutor = (rule, context) => {
+  const evaluate = compile(rule, context);
+  const type = context.codec?.valueType() ?? unknownType;
+  return (value) => evaluate({ message: messageOf(value, type, context) }, value);
+};
+
+export const celField: RuleExecutor = (rule, context) => {
+  const { codec } = context;
+  if (codec === undefined) throw new Error('CEL_FIELD cannot be used in a migration');
+  const evaluate = compile(rule, context);
+  const rootType = codec.valueType();
+  const tagsOf = tagFinder(context);
+  const needsMessage = rule.expr?.includes('message') === true;
+  const visit = (
+    value: unknown,
+    type: ValueType,
+    { field, owner, ownerType }: FieldPlace,
+  ): unknown => {
+    const tags = tagsOf(field);
+    if (rule.tags?.length && !rule.tags.some((tag) => tags.includes(tag))) return value;
+    const { name, fullName } = field;
+    const message = needsMessage ? messageOf(owner, ownerType, context) : null;
+    const typeName = typeNames[type.kind] ?? type.kind.toUpperCase();
+    const result = evaluate(
+      { value: toCel(value, type), name, fullName, typeName, tags: [...tags], message },
+      value,
+    );
+    if (rule.kind !== 'CONDITION')
+      return type.kind === 'bigint' && typeof result === 'number' ? BigInt(result) : result;
+    if (result !== true) throw new Error(`${fullName}: ${rule.doc || `${rule.expr} is not true`}`);
+    return value;
+  };
+  return (value) => {
+    const result = mapFields(value, rootType, visit);
+    return rule.kind === 'CONDITION' || result;
+  };
+};
+
+const typeNames: Readonly<Record<string, string>> = {
+  bigint: 'LONG',
+  date: 'LONG',
+  literal: 'ENUM',
+};
+
+/** CEL knows Protobuf's messages by itself. */
+function messageOf(value: unknown, type: ValueType, { codec }: RuleContext): CelInput {
+  return codec?.descriptors !== undefined && isMessage(value) ? value : toCel(value, type);
+}
+
+/** In `guard ; expression`, the rule applies only where the guard is true. */
+function compile(
+  { expr = '', kind }: Rule,
+  { codec, nowMs }: RuleContext,
+): (variables: Record<string, CelInput>, unchanged: unknown) => unknown {
+  const environment = celEnv({
+    funcs: [...strings, ...validators],
+    ...(codec?.descriptors && { registry: codec.descriptors }),
+  });
+  const split =
+    expr.matchAll(/"(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.)*'?|;/g).find(([text]) => text === ';')
+      ?.index ?? -1;
+  const guardText = expr.slice(0, Math.max(0, split)).trim();
+  const guard = guardText === '' ? undefined : plan(environment, parse(guardText));
+  const body = plan(environment, parse(expr.slice(split + 1).trim()));
+  const needsTime = expr.includes('now');
+  return (variables, unchanged) => {
+    if (needsTime) variables['now'] = timestampFromMs(nowMs());
+    if (guard !== undefined && resultOf(guard(variables)) !== true)
+      return kind === 'CONDITION' || unchanged;
+    return resultOf(body(variables));
+  };
+}
+
+function resultOf(result: unknown): unknown {
+  if (isCelError(result)) throw result;
+  return fromCel(result);
+}
+
+function isHostname(text: string): boolean {
+  return (
+    text.length <= 253 &&
+    text.split('.').every((label) => /^(?!-)[a-z\d-]{1,63}(?<!-)$/i.test(label))
+  );
+}
+
+/** The methods on strings that Confluent's serializers add. */
+const validators = Object.entries<(text: string) => boolean>({
+  isHostname,
+  isEmail: (text) => isHostname(/^[\w.!#$%&'*+/=?^`{|}~-]{1,64}@(.*)$/.exec(text)?.[1] ?? ''),
+  isIpv4: (text) => /^\d+(\.\d+){3}$/.test(text) && URL.parse(`http://${text}`)?.host === text,
+  isIpv6: (text) => /^[\da-f:.]+$/i.test(text) && URL.canParse(`http://[${text}]`),
+  isUri: (text) => !/\s/.test(text) && URL.canParse(text),
+  isUriRef: (text) => !/\s/.test(text) && URL.canParse(text, 'base:///'),
+  isUuid: (text) => /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text),
+}).map(([name, test]) =>
+  celMethod(name, CelScalar.STRING, [], CelScalar.BOOL, function () {
+    return test(this);
+  }),
+);
