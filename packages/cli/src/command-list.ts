@@ -102,6 +102,18 @@ export const commands: CommandList = {
     'Runs a schema registry for any Kafka cluster',
     async () => (await import('./commands/registry.ts')).registry,
   ],
+  'schemas list': [
+    'Lists the subjects of a schema registry, or the versions of one',
+    async () => (await import('./commands/schemas/list.ts')).schemasList,
+  ],
+  'schemas show': [
+    'Prints a registered schema',
+    async () => (await import('./commands/schemas/show.ts')).schemasShow,
+  ],
+  'schemas register': [
+    'Registers a schema file with its imports',
+    async () => (await import('./commands/schemas/register.ts')).schemasRegister,
+  ],
   'schemas check': [
     'Checks whether a new version of a schema fits the earlier ones',
     async () => (await import('./commands/schemas/check.ts')).schemasCheck,
@@ -121,6 +133,18 @@ export const commands: CommandList = {
   'streams reset': [
     'Resets a stopped streams application, so that it starts over',
     async () => (await import('./commands/streams/reset.ts')).streamsReset,
+  ],
+  'schemas diff': [
+    'Shows the changes between two schemas',
+    async () => (await import('./commands/schemas/diff.ts')).schemasDiff,
+  ],
+  'schemas delete': [
+    'Deletes a subject or a version',
+    async () => (await import('./commands/schemas/delete.ts')).schemasDelete,
+  ],
+  'schemas generate': [
+    'Writes TypeScript types and serdes for subjects',
+    async () => (await import('./commands/schemas/generate.ts')).schemasGenerate,
   ],
   'log dump': [
     'Prints segments, indexes and snapshots of a log directory',

@@ -9,6 +9,8 @@ import { Ends } from '../reading/ends.ts';
 import { recordFormat } from '../reading/format.ts';
 import { GROUP_ENDING_MS, printRecords } from '../reading/print-records.ts';
 import { jsonOf } from '../records/record-json.ts';
+import { recordSchemaOptions } from '../schemas/options.ts';
+import { withDecoding } from '../schemas/records.ts';
 
 export const consume = command({
   name: 'consume',
@@ -52,6 +54,8 @@ export const consume = command({
       description: 'kcat format: %t %p %o topic, partition, offset; %k %s key, value; %T %h',
     },
     keys: { type: 'boolean', description: 'print keys before values' },
+    raw: { type: 'boolean', description: 'do not decode records that carry a schema id' },
+    ...recordSchemaOptions,
     ...connectionOptions,
   },
   examples: [
@@ -64,7 +68,7 @@ export const consume = command({
   run: async ({ options, positionals, context }) => {
     const topics = [...(options.topic ?? []), ...positionals];
     checkReading(topics, options);
-    const text = textOf(options);
+    const text = await withDecoding(textOf(options), options, context);
     await withClient(options, async (client) => {
       const isolation = isolationOf(
         options.isolation ?? settingsOf(options).get('isolation.level'),

@@ -9,6 +9,8 @@ import { CommandFailure, UsageMistake } from '../process/failure.ts';
 import { lineReader } from '../producing/lines.ts';
 import { sendLines } from '../producing/send-lines.ts';
 import { sendTypedLines } from '../producing/send-typed-lines.ts';
+import { recordSchemaOptions } from '../schemas/options.ts';
+import { withEncoding } from '../schemas/records.ts';
 
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
@@ -44,16 +46,18 @@ export const produce = command({
     },
     compression: { type: 'string', value: 'CODEC', description: `one of ${codecs.join(', ')}` },
     acks: { type: 'string', value: 'all|1|0', description: 'all, 1 or 0 (default: all)' },
+    ...recordSchemaOptions,
     ...connectionOptions,
   },
   examples: [
     'odradek produce --topic orders < orders.txt',
     'odradek produce --topic orders --key-separator : --compression zstd orders.txt',
+    'odradek produce --topic orders --value-schema order.avsc < orders.jsonl',
     'odradek consume orders --json --from-beginning --until-end | odradek produce --json --topic copy',
     'odradek produce --topic pictures --command-property max.request.size=5000000 < picture.txt',
   ],
   run: async ({ options, positionals, context }) => {
-    const toRecord = lineReader(options);
+    const toRecord = await withEncoding(lineReader(options), options, context);
     const [file] = positionals;
     const isTyped = file === undefined && context.isInteractive;
     const input = file === undefined ? context.input : createReadStream(file);

@@ -12,7 +12,7 @@ import { Deliveries } from './deliveries.ts';
 export interface LinesToSend {
   readonly input: AsyncIterable<Buffer>;
   /** Throws a `UsageMistake` for an invalid line. */
-  toRecord(line: Buffer): ProducerRecord;
+  toRecord(line: Buffer): ProducerRecord | Promise<ProducerRecord>;
   /** For messages, such as ` to orders`. */
   readonly where: string;
 }
@@ -37,8 +37,8 @@ export async function sendLines(
     for await (const lines of linesOf(input)) {
       for (const line of lines) {
         count += 1;
-        const record = numbered(count, () => toRecord(line));
-        const full = deliveries.add(record, line.length);
+        const record = toRecord(line);
+        const full = deliveries.add(record instanceof Promise ? await record : record, line.length);
         if (full !== undefined) await full;
       }
       progress.update(() => `${count} records`);
@@ -48,19 +48,11 @@ export async function sendLines(
     // Lines that were already sent are counted too.
     await deliveries.settle().catch(() => undefined);
     if (count > 0 && !context.signal.aborted) account();
-    throw error;
+    if (!(error instanceof UsageMistake)) throw error;
+    throw new UsageMistake(`line ${count}: ${error.message}`, 'odradek produce --help');
   } finally {
     context.signal.removeEventListener('abort', account);
   }
   progress.end();
   context.printError(`${count} records sent${where}`);
-}
-
-function numbered<T>(line: number, task: () => T): T {
-  try {
-    return task();
-  } catch (error) {
-    if (!(error instanceof UsageMistake)) throw error;
-    throw new UsageMistake(`line ${line}: ${error.message}`, 'odradek produce --help');
-  }
 }

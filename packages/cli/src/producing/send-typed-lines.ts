@@ -23,7 +23,7 @@ export async function sendTypedLines(
     for (const line of lines) {
       count += 1;
       try {
-        await producer.send(toRecord(line));
+        await producer.send(await toRecord(line));
         written += 1;
       } catch (error) {
         if (!(error instanceof ClientError) && !(error instanceof UsageMistake)) throw error;

@@ -28,7 +28,7 @@ interface PrintOptions<Record> {
   onIdle?(): void;
   /** Stops at these offsets. */
   readonly ends?: Ends | undefined;
-  text(record: Record): Buffer | string;
+  text(record: Record): Buffer | string | Promise<Buffer | string>;
 }
 
 /** The time to leave a group, so that other members get the partitions immediately. */
@@ -55,7 +55,8 @@ export async function printRecords<Record extends Placed>(
     for await (const record of consumer.records({ signal: wait.signal })) {
       wait.restart();
       if (ends?.isBeforeEnd(record) === false) continue;
-      const pressure = output.write(text(record));
+      const line = text(record);
+      const pressure = output.write(line instanceof Promise ? await line : line);
       if (pressure !== undefined) await pressure;
       count += 1;
       if (count >= max) break;

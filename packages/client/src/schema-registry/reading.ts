@@ -13,6 +13,7 @@ import type { RegisteredSchema, StoredSchema } from './definitions.ts';
 import type { RegistryClient } from './registry-client.ts';
 import { sizeOfId } from './schema-id.ts';
 import {
+  codecOptions,
   completing,
   ownSchema,
   type RegistrySerdeOptions,
@@ -83,7 +84,7 @@ async function messageReader(source: Source, idSize: number): Promise<Reader> {
 
 async function loadDecoder(source: Source, indexes?: readonly number[]): Promise<Decode> {
   const { registry, options, where, stored, schema } = source;
-  const written = schema.codec({ message: indexes, validate: options.validate });
+  const written = schema.codec({ message: indexes, ...codecOptions(options) });
   if (options.version !== undefined) return versionDecoder(source, written);
   const own = ownSchema(options);
   const reader = own && (await registry.parse(own, { subject: subjectFor(options, where, '') }));
@@ -100,7 +101,7 @@ async function loadDecoder(source: Source, indexes?: readonly number[]): Promise
 
 async function versionDecoder(source: Source, written: Codec): Promise<Decode> {
   const { registry, options, where } = source;
-  const { version, validate } = options;
+  const { version } = options;
   const subject = subjectFor(options, where, written.name);
   const target = await registry.version(subject, version, { deleted: typeof version === 'number' });
   const reader = await registry.parse(target, { subject });
@@ -109,7 +110,7 @@ async function versionDecoder(source: Source, written: Codec): Promise<Decode> {
   const codec =
     migrations.length === 0
       ? resolvingCodec(reader, source, written)
-      : reader.codec({ message, validate });
+      : reader.codec({ message, ...codecOptions(options) });
   const finish = [await rulesOf(target, 'READ', options, codec), output(codec, options)];
   if (migrations.length === 0) return decoder(codec, finish);
   return decoder(written, [
@@ -131,7 +132,7 @@ function resolvingCodec(
   const codec = reader.codec({
     writer,
     message: options.message ?? written.name,
-    validate: options.validate,
+    ...codecOptions(options),
   });
   if (reader.type !== 'PROTOBUF' || codec.name === written.name) return codec;
   throw new SchemaError('', `expected the message ${codec.name}, found ${written.name}`);

@@ -69,6 +69,11 @@ export class RegistryClient {
     choice: VersionChoice = 'latest',
     { deleted }: WithDeleted = {},
   ): Promise<RegisteredSchema> {
+    if (choice === 'latest' && deleted === true) {
+      // To a registry, "latest" is never a deleted version.
+      const last = (await this.versions(subject, { deleted })).at(-1) ?? 1;
+      return this.version(subject, last, { deleted });
+    }
     if (typeof choice !== 'object')
       return this.request('GET', pathOf(['subjects', subject, 'versions', choice], { deleted }));
     if ('id' in choice)

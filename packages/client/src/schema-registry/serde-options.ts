@@ -1,6 +1,7 @@
 /** The options of a registry serde, and what writing and reading both derive from them. */
 import {
   type Codec,
+  type CodecOptions,
   compileRules,
   type RuleDirection,
   type RuleExtensions,
@@ -57,6 +58,10 @@ export function ownSchema({
   ...others
 }: RegistrySerdeOptions): SchemaDefinition | undefined {
   return schema === undefined ? undefined : { ...others, schema };
+}
+
+export function codecOptions({ validate, json }: RegistrySerdeOptions): CodecOptions {
+  return { validate, keepDigits: json };
 }
 
 export function subjectFor(

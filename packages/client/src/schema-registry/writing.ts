@@ -7,6 +7,7 @@ import type { RegisteredSchema } from './definitions.ts';
 import type { RegistryClient } from './registry-client.ts';
 import { encodeId, headerNames } from './schema-id.ts';
 import {
+  codecOptions,
   completing,
   ownSchema,
   type RegistrySerdeOptions,
@@ -28,7 +29,7 @@ export async function loadWriter(
   const { subject, id, guid } = registered;
   // Readers get the registry's text, so message indexes must count in that one.
   const schema = await registry.parse(registered, { subject });
-  const codec = schema.codec({ message, validate: options.validate });
+  const codec = schema.codec({ message, ...codecOptions(options) });
   const isInHeader = options.idLocation === 'header';
   const name = isInHeader ? guid : id;
   if (name === undefined)
@@ -40,7 +41,7 @@ export async function loadWriter(
   const steps = [
     options.json === true ? (json: unknown) => codec.fromJson(json) : undefined,
     // Rules see defaults, as they do in other languages. A JSON value may be invalid until they ran.
-    rules && completing(schema.codec({ message, validate: false })),
+    rules && completing(schema.codec({ message, ...codecOptions(options), validate: false })),
     rules,
   ];
   const write = (steps.some(Boolean) ? inSequence([...steps, encode]) : encode) as Writer['write'];

@@ -9,7 +9,7 @@ import type {
   ParsedSchema,
 } from '../model/format.ts';
 import { differentFormats, type Incompatibility, type NewSide } from '../model/incompatibility.ts';
-import { parseSchemaJson, sortedJson } from '../model/json-text.ts';
+import { parseJson, parseSchemaJson, sortedJson } from '../model/json-text.ts';
 import { withinLimits } from '../model/limits.ts';
 import { output } from '../model/output.ts';
 import { editTags, listTags, type SchemaTags } from '../model/tags.ts';
@@ -77,13 +77,17 @@ class ParsedJsonSchema implements ParsedSchema {
     return JSON.stringify(copy);
   }
 
-  codec({ validate = true }: CodecOptions = {}): Codec {
+  codec({ validate = true, keepDigits = false }: CodecOptions = {}): Codec {
     const validator = validate ? this.#validator : undefined;
     return {
       name: this.name,
       messageIndexes: noBytes,
       encode: (value, prefix = noBytes) => encode(value, prefix, validator),
-      decode: (bytes, start = 0) => decode(bytes.toString(undefined, start), validator),
+      decode: (bytes, start = 0) => {
+        const text = bytes.toString(undefined, start);
+        const value = decode(text, validator);
+        return keepDigits ? parseJson(text) : value;
+      },
       toJson: (value) => value,
       fromJson: (json) => json,
       valueType: () => valueTypeOf(this.#root),

@@ -64,4 +64,6 @@ export interface CodecOptions {
   readonly writer?: ParsedSchema | undefined;
   /** JSON Schema: whether values are validated. The default is true. */
   readonly validate?: boolean | undefined;
+  /** JSON Schema: integers past 2^53 are raw JSON, as from `parseJson`, instead of rounded numbers. */
+  readonly keepDigits?: boolean | undefined;
 }

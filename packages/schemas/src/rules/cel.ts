@@ -12,14 +12,21 @@ import { strings } from '@bufbuild/cel/ext';
 import { isMessage } from '@bufbuild/protobuf';
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import type { ValueType } from '../model/value-type.ts';
-import { fromCel, toCel } from './cel-values.ts';
+import { fromCel, toCel, toProtobufJson } from './cel-values.ts';
 import { type FieldPlace, mapFields, tagFinder, unknownType } from './fields.ts';
 import type { Rule, RuleContext, RuleExecutor } from './rule.ts';
 
 export const cel: RuleExecutor = (rule, context) => {
   const evaluate = compile(rule, context);
   const type = context.codec?.valueType() ?? unknownType;
-  return (value) => evaluate({ message: messageOf(value, type, context) }, value);
+  const { codec } = context;
+  return (value) => {
+    const result = evaluate({ message: messageOf(value, type, context) }, value);
+    if (rule.kind === 'CONDITION' || codec?.descriptors === undefined || isMessage(result))
+      return result;
+    // A map stands for a message, with the field names of the schema.
+    return codec.fromJson(toProtobufJson(result, codec.descriptors));
+  };
 };
 
 export const celField: RuleExecutor = (rule, context) => {

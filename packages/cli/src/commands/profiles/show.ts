@@ -7,7 +7,7 @@ import { profileNamed, readProfiles } from '../../profiles/profiles.ts';
 const HIDDEN = '(hidden)';
 /** Rather hides too much than too little. */
 const secretName =
-  /password|passphrase|secret|jaas|credential|assertion|keystore\.(key|certificate)/i;
+  /password|passphrase|secret|jaas|credential|assertion|auth\.(user\.info|token)|keystore\.(key|certificate)/i;
 const secretValue = /password|-----BEGIN|:\/\/[^/]*@/i;
 
 export const profilesShow = command({

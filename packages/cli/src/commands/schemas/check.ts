@@ -1,63 +1,77 @@
-/** Says whether a new version of a schema fits the earlier ones, from files: for pull requests. */
-import {
-  type AvroSchema,
-  type CompatibilityLevel,
-  type Conflict,
-  compareAvro,
-  compatibilityLevels,
-  conflicts,
-  type Incompatibility,
-  parseAvro,
-  SchemaError,
-} from '@odradek/schema-registry';
+/** Says whether a new version of a schema fits the earlier ones, in files or in a registry. */
+import { type CompatibilityLevel, compatibilityLevels } from '@odradek/schemas';
 import { command, outputOptions } from '../../command-line/command.ts';
 import { CommandFailure, UsageMistake } from '../../process/failure.ts';
-import { readText } from '../../process/read-text.ts';
+import {
+  conflictsOf,
+  conflictsText,
+  type History,
+  historyOf,
+  LEVEL_DEFAULT,
+} from '../../schemas/conflicts.ts';
+import { fileOptions, registryOptions } from '../../schemas/options.ts';
+import { type LoadedSchema, SchemaSources } from '../../schemas/schema-sources.ts';
 
-const LEVEL_DEFAULT = 'BACKWARD';
+const HELP = 'odradek schemas check --help';
 
 export const schemasCheck = command({
   name: 'schemas check',
   details:
-    'Avro schemas: the earlier versions, oldest first, then the new one. Exit status 1 if it does not fit.\n' +
+    'Files: the earlier versions, oldest first, then the new one. Exit status 1 if it does not fit.\n' +
     'BACKWARD: the new version reads old records. FORWARD: the old one reads new records. FULL: both.\n' +
     'With _TRANSITIVE all earlier versions count, otherwise the latest.',
-  positionals: 'OLD.avsc… NEW.avsc',
+  positionals: '[OLD…] NEW',
   options: {
+    subject: {
+      type: 'string',
+      value: 'SUBJECT',
+      description: 'take the earlier versions and the level from the registry',
+    },
     compatibility: {
       type: 'string',
       value: 'LEVEL',
       description: `${compatibilityLevels.join(', ')} (default: ${LEVEL_DEFAULT})`,
     },
+    lenient: {
+      type: 'boolean',
+      description: 'JSON Schema: optional properties may always be added and removed',
+    },
+    ...fileOptions,
+    ...registryOptions,
     ...outputOptions,
   },
   examples: [
     'odradek schemas check order-v1.avsc order-v2.avsc',
-    'odradek schemas check order-v*.avsc --compatibility FULL_TRANSITIVE',
+    'odradek schemas check order-v*.proto --compatibility FULL_TRANSITIVE',
+    'odradek schemas check order.json --subject orders-value',
   ],
   run: async ({ options, positionals, context }) => {
-    const level = levelOf(options.compatibility ?? LEVEL_DEFAULT);
-    const file = positionals.at(-1);
-    if (file === undefined) {
-      throw new UsageMistake('which schemas?', 'odradek schemas check --help');
-    }
-    const { next, earlier } = read(positionals);
-    const found = conflicts(next, [...earlier.keys()], level, compareAvro);
-    const fileOf = ({ version }: Conflict<AvroSchema>): string => earlier.get(version) ?? '';
-    if (options.json === true) {
-      const all = found.map((conflict) => ({
-        ...sidesOf(conflict, file, fileOf(conflict)),
-        incompatibilities: conflict.incompatibilities,
-      }));
-      const result = { isCompatible: found.length === 0, compatibility: level, conflicts: all };
-      context.print(JSON.stringify(result, null, 2));
-    } else if (found.length === 0) {
-      context.print(`${file} fits: ${earlier.size === 0 ? 'it is the first version' : level}`);
-    } else {
-      const texts = found.map((conflict) => textOf(conflict, file, fileOf(conflict)));
-      context.print(texts.join('\n\n'));
-    }
-    return found.length === 0 ? 0 : 1;
+    const { subject, compatibility } = options;
+    const given = compatibility === undefined ? undefined : levelOf(compatibility);
+    if (subject !== undefined && positionals.length > 1)
+      throw new UsageMistake('with --subject, give only the new file', HELP);
+    const sources = new SchemaSources(options, context);
+    const files = await readAll(positionals, sources);
+    const next = files.pop();
+    if (next === undefined) throw new UsageMistake('which schemas?', HELP);
+    const history: History =
+      subject === undefined
+        ? { earlier: files, level: given ?? LEVEL_DEFAULT }
+        : await historyOf(sources, subject, given);
+    const { earlier, level } = history;
+    const conflicts = conflictsOf(
+      next,
+      options.lenient === true ? { ...history, policy: 'LENIENT' } : history,
+    );
+    const isCompatible = conflicts.length === 0;
+    if (options.json === true)
+      context.print(JSON.stringify({ isCompatible, compatibility: level, conflicts }, null, 2));
+    else if (isCompatible)
+      context.print(
+        `${next.title} fits: ${earlier.length === 0 ? 'it is the first version' : level}`,
+      );
+    else context.print(conflictsText(conflicts));
+    return isCompatible ? 0 : 1;
   },
 });
 
@@ -67,50 +81,21 @@ function levelOf(text: string): CompatibilityLevel {
   throw new UsageMistake(`--compatibility ${text}: ${compatibilityLevels.join(', ')}`);
 }
 
-/** The last file, and those before it. Throws a `CommandFailure` that names all that is no schema. */
-function read(files: readonly string[]): {
-  readonly next: AvroSchema;
-  readonly earlier: ReadonlyMap<AvroSchema, string>;
-} {
-  const problems: string[] = [];
-  const schemas = files.flatMap((file, index) => {
-    const isNew = index === files.length - 1;
+/** Throws one `CommandFailure` that names all invalid files. */
+async function readAll(files: readonly string[], sources: SchemaSources): Promise<LoadedSchema[]> {
+  const schemas: LoadedSchema[] = [];
+  const failures: CommandFailure[] = [];
+  for (const [index, file] of files.entries()) {
     try {
-      return [parseAvro(readText(file), { defaults: isNew ? 'checked' : 'unchecked' })];
+      schemas.push(await sources.file(file, { isNew: index === files.length - 1 }));
     } catch (error) {
-      if (!(error instanceof SchemaError)) throw error;
-      problems.push(`${file}: ${error.message}`);
-      return [];
+      if (!(error instanceof CommandFailure)) throw error;
+      failures.push(error);
     }
-  });
-  const next = schemas.pop();
-  if (next === undefined || problems.length > 0) throw new CommandFailure(problems.join('\n'));
-  return { next, earlier: new Map(schemas.map((schema, index) => [schema, files[index] ?? ''])) };
-}
-
-interface Sides {
-  readonly reader: string;
-  readonly writer: string;
-}
-
-function sidesOf({ newSide }: Conflict<AvroSchema>, next: string, earlier: string): Sides {
-  return newSide === 'reader'
-    ? { reader: next, writer: earlier }
-    : { reader: earlier, writer: next };
-}
-
-function textOf(conflict: Conflict<AvroSchema>, next: string, earlier: string): string {
-  const { reader, writer } = sidesOf(conflict, next, earlier);
-  const faults = conflict.incompatibilities
-    .flatMap(innermost)
-    .map(
-      ({ place, type, path, message, advice }) =>
-        `  ${place}: ${message}\n    ${advice}\n    ${type} at ${path}`,
-    );
-  return [`${reader} cannot read what is written with ${writer}:`, ...faults].join('\n');
-}
-
-/** Where a type in a union does not fit, people want to know why. */
-function innermost(fault: Incompatibility): readonly Incompatibility[] {
-  return fault.causes.length === 0 ? [fault] : fault.causes.flatMap(innermost);
+  }
+  if (failures.length === 0) return schemas;
+  throw new CommandFailure(
+    failures.map(({ message }) => message).join('\n'),
+    failures.at(-1)?.advice,
+  );
 }

@@ -9,6 +9,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import avsc from 'avsc';
 import fc from 'fast-check';
+import { avro } from '../format.ts';
 import { parseAvro } from '../schema/parse.ts';
 import { compareAvro } from './compare.ts';
 
@@ -173,16 +174,57 @@ function valuesOf(type: avsc.Type): unknown[] {
   }
 }
 
-test('random schemas can read each other if avsc can read them', () => {
-  const verdicts = { readable: 0, unreadable: 0 };
-  for (const pair of fc.sample(pairs, { seed: SEED, numRuns: PAIRS })) {
-    const [reader, writer] = [schemaOf(pair, 'reader', ''), schemaOf(pair, 'writer', '')];
-    const [read, written] = [reader, writer].map((schema) => parseAvro(JSON.stringify(schema)));
-    const faults = compareAvro(read!, written!, 'reader');
-    const shown = `${JSON.stringify({ reader, writer })}\n${JSON.stringify(faults)}`;
-    assert.equal(faults.length === 0, canReadByAvsc(reader, writer), shown);
-    verdicts[faults.length === 0 ? 'readable' : 'unreadable']++;
+for (const sides of [
+  ['reader', 'writer'],
+  ['writer', 'reader'],
+] as const) {
+  test(`verdicts are those of avsc, ${sides[0] === 'reader' ? 'backward' : 'forward'}`, () => {
+    const verdicts = { readable: 0, unreadable: 0 };
+    for (const pair of fc.sample(pairs, { seed: SEED, numRuns: PAIRS })) {
+      const [reader, writer] = [schemaOf(pair, sides[0], ''), schemaOf(pair, sides[1], '')];
+      const [read, written] = [reader, writer].map((schema) => parseAvro(JSON.stringify(schema)));
+      const faults = compareAvro(read!, written!, 'reader');
+      const shown = `${JSON.stringify({ reader, writer })}\n${JSON.stringify(faults)}`;
+      assert.equal(faults.length === 0, canReadByAvsc(reader, writer), shown);
+      verdicts[faults.length === 0 ? 'readable' : 'unreadable']++;
+    }
+    // Both must be common, or the corpus says little.
+    assert.ok(
+      Math.min(verdicts.readable, verdicts.unreadable) > PAIRS / 5,
+      JSON.stringify(verdicts),
+    );
+  });
+}
+
+test('what avsc writes is valid, survives JSON, and is written again with the same bytes', () => {
+  for (const pair of fc.sample(pairs, { seed: SEED, numRuns: PAIRS / 2 })) {
+    // In an array, since a top-level `bytes` value has no length in a registry's records.
+    const [reader, writer] = (['reader', 'writer'] as const).map((side) =>
+      avro.parse(JSON.stringify({ type: 'array', items: schemaOf(pair, side, '') })),
+    );
+    const type = avsc.Type.forSchema(JSON.parse(writer!.text), { wrapUnions: true });
+    const codec = writer!.codec();
+    const resolving =
+      reader!.incompatibilities(writer!, 'reader').length === 0 && reader!.codec({ writer });
+    for (const bytes of valuesOf(type)
+      .map((value) => type.toBuffer(value))
+      .filter(({ length }) => length < 500)) {
+      assert.equal(writer!.checkPayload(bytes), undefined);
+      assert.match(writer!.checkPayload(bytes.subarray(0, -1))!, /ends too early/);
+      const value = codec.decode(bytes);
+      assert.deepEqual(
+        codec.toJson(value, 'standard'),
+        JSON.parse(type.toString(type.fromBuffer(bytes))),
+      );
+      for (const style of ['plain', 'standard'] as const) {
+        assert.deepEqual(
+          codec.encode(codec.fromJson(codec.toJson(value, style), style)),
+          bytes,
+          writer!.text,
+        );
+      }
+      if (resolving)
+        assert.equal(reader!.checkPayload(resolving.encode(resolving.decode(bytes))), undefined);
+    }
   }
-  // Both must be common, or the corpus says little.
-  assert.ok(Math.min(verdicts.readable, verdicts.unreadable) > PAIRS / 5, JSON.stringify(verdicts));
 });

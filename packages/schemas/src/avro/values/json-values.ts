@@ -29,7 +29,7 @@ export function toJson(schema: AvroSchema, value: unknown, style: JsonStyle): un
     const union = Union.of(schema);
     const branch = union.branchOf(value);
     const json = toJson(branch.schema, union.unwrap(value, branch), style);
-    return union.isWrapped || style === 'standard' ? { [branch.name]: json } : json;
+    return union.isWrappedInJson || style === 'standard' ? { [branch.name]: json } : json;
   }
   if (schema.type === 'record' && isObject(value)) {
     return Object.fromEntries(
@@ -60,6 +60,12 @@ export function defaultOf(
 
 /** A time without a zone would depend on the machine. */
 const isoDate = /^(?:\d{4}|[+-]\d{6})-\d\d-\d\d(?:T[\d:.]+(?:Z|[+-]\d\d:\d\d))?$/;
+
+/** `Date` would take February 30 for a day in March. */
+function isDate(text: string): boolean {
+  const [day = ''] = text.split('T');
+  return isoDate.test(text) && new Date(day).toJSON()?.startsWith(day) === true;
+}
 
 const nonFinite = new Set<unknown>(['NaN', 'Infinity', '-Infinity']);
 
@@ -117,7 +123,8 @@ export class JsonReader {
     const union = Union.of(schema);
     const direct = union.taking(exactNumber(json))?.schema;
     const mayBeWrapper =
-      this.#style === 'standard' || (this.#style === 'plain' && !hasKeysOf(direct, json));
+      this.#style === 'standard' ||
+      (this.#style === 'plain' && (union.isWrappedInJson || !hasKeysOf(direct, json)));
     const named = mayBeWrapper ? union.namedBy(json) : undefined;
     if (named !== undefined && isObject(json))
       return union.wrap(this.value(named.schema, json[named.name]), named.schema);
@@ -138,7 +145,7 @@ export class JsonReader {
     if (schema.type === 'float' || schema.type === 'double')
       return isNumber || nonFinite.has(json) ? Number(json) : json;
     if (conversion?.kind === 'date') {
-      if (typeof json === 'string' && isoDate.test(json)) return new Date(json);
+      if (typeof json === 'string' && isDate(json)) return new Date(json);
       if (isNumber) return conversion.fromRaw(json);
       throw mismatch('a number, or a date such as "2026-12-01" or "2026-12-01T09:30:00Z"', json);
     }

@@ -33,6 +33,8 @@ interface Branch {
 export class Union {
   static readonly #known = new WeakMap<UnionSchema, Union>();
   readonly isWrapped: boolean;
+  /** In JSON, bytes and dates are strings too. */
+  readonly isWrappedInJson: boolean;
   readonly #byName = new Map<string, Branch>();
   readonly #byKind = new Map<string, Branch>();
 
@@ -49,6 +51,9 @@ export class Union {
       this.#byKind.set(conversionOf(schema)?.kind ?? kinds[schema.type], branch);
     }
     this.isWrapped = this.#byKind.size < branches.length;
+    this.isWrappedInJson =
+      this.isWrapped ||
+      ['string', 'bytes', 'date'].filter((kind) => this.#byKind.has(kind)).length > 1;
     // A logical type also takes values of its underlying type.
     for (const branch of this.#byName.values()) {
       const kind = kinds[branch.schema.type];

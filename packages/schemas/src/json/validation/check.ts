@@ -1,5 +1,5 @@
 /** What the checks of all keywords share. */
-import type { JsonObject } from '../../model/json-text.ts';
+import { isObject, type JsonObject } from '../../model/json-text.ts';
 import { Budget } from '../../model/limits.ts';
 import type { Resource, SchemaNode } from '../schema/node.ts';
 
@@ -38,13 +38,14 @@ export function allChecks(candidates: readonly (Check | undefined)[]): Check {
   };
 }
 
-/** A value with `toJSON`, such as a `Date`, is validated as what it becomes. */
+/** A value with `toJSON`, such as a `Date`, or raw JSON is validated as what it becomes. */
 export function isJsonObject(value: unknown): value is JsonObject {
   return (
     typeof value === 'object' &&
     value !== null &&
     !Array.isArray(value) &&
-    typeof (value as JsonObject)['toJSON'] !== 'function'
+    typeof (value as JsonObject)['toJSON'] !== 'function' &&
+    !('rawJSON' in value && !isObject(value))
   );
 }
 

@@ -1,0 +1,53 @@
+/** Shows what has changed between two schemas, and whether each can read the other. */
+import { diff } from 'node:util';
+import { command } from '../../command-line/command.ts';
+import { CommandFailure, UsageMistake } from '../../process/failure.ts';
+import { conflictsOf, conflictsText } from '../../schemas/conflicts.ts';
+import { fileOptions, registryOptions } from '../../schemas/options.ts';
+import { readableText } from '../../schemas/readable.ts';
+import { type LoadedSchema, SchemaSources } from '../../schemas/schema-sources.ts';
+
+const CONTEXT_LINES = 3;
+
+export const schemasDiff = command({
+  name: 'schemas diff',
+  details:
+    'Each is a FILE or a SUBJECT[@VERSION]. One subject alone compares its last two versions.',
+  positionals: 'OLD [NEW]',
+  options: { ...fileOptions, ...registryOptions },
+  examples: ['odradek schemas diff orders-value', 'odradek schemas diff orders-value@3 order.avsc'],
+  run: async ({ options, positionals: [first, second, ...others], context }) => {
+    if (first === undefined || others.length > 0)
+      throw new UsageMistake('give two schemas, or one subject', 'odradek schemas diff --help');
+    const sources = new SchemaSources(options, context);
+    const names =
+      second === undefined
+        ? (await sources.registry.versions(first)).slice(-2).map((version) => `${first}@${version}`)
+        : [first, second];
+    const [old, next] = await Promise.all(names.map((name) => sources.fileOrSubject(name)));
+    if (old === undefined || next === undefined)
+      throw new CommandFailure(`${first} has only one version`);
+    const found = conflictsOf(next, { earlier: [old], level: 'FULL' });
+    const verdict =
+      found.length === 0 ? 'Each can read what the other writes.' : conflictsText(found);
+    context.print(
+      [`--- ${old.title}`, `+++ ${next.title}`, ...changedLines(old, next), '', verdict].join('\n'),
+    );
+  },
+});
+
+function changedLines(old: LoadedSchema, next: LoadedSchema): string[] {
+  const entries = diff(linesOf(old), linesOf(next));
+  const isShown = (index: number): boolean =>
+    entries
+      .slice(Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1)
+      .some(([operation]) => operation !== 0);
+  return entries.flatMap(([operation, line], index) => {
+    if (isShown(index)) return `${'+ -'[operation + 1]}${line}`.trimEnd();
+    return index === 0 || isShown(index - 1) ? '…' : [];
+  });
+}
+
+function linesOf({ schema }: LoadedSchema): string[] {
+  return readableText(schema.type, schema.normalizedText()).split('\n');
+}

@@ -1,0 +1,67 @@
+/** Connects to a schema registry, by the config names of Confluent's clients. */
+import { RegistryClient, type RegistryClientOptions } from '@odradek/client/schema-registry';
+import { type ConnectionChoice, settingsOf } from '../connecting/client.ts';
+import type { Context } from '../process/context.ts';
+import { UsageMistake } from '../process/failure.ts';
+import { clientSecurity } from '../security/client-security.ts';
+import { REGISTRY_URL_DEFAULT } from './options.ts';
+
+export interface RegistryChoice extends ConnectionChoice {
+  readonly registry?: string | undefined;
+}
+
+const PREFIX = 'schema.registry.';
+
+export function openRegistry(choice: RegistryChoice, { signal }: Context): RegistryClient {
+  const url = registryUrl(choice);
+  if (url === undefined)
+    throw new UsageMistake(
+      'the schema registry of this cluster is unknown: use --registry or schema.registry.url',
+    );
+  // The passwords of the default profile are only for its own registry.
+  const isElsewhere =
+    choice.registry !== undefined && url !== settingsOf(choice).get(`${PREFIX}url`);
+  const all = settingsOf(isElsewhere ? { ...choice, 'bootstrap-server': url } : choice);
+  const own = new Map(
+    [...all]
+      .filter(([name]) => name.startsWith(PREFIX))
+      .map(([name, value]) => [name.slice(PREFIX.length), value]),
+  );
+  const { tls } = clientSecurity(new Map([...own, ['security.protocol', 'SSL']]));
+  return new RegistryClient({
+    url,
+    auth: authOf(new Map([...all, ...own])),
+    tls: typeof tls === 'object' ? tls : undefined,
+    retries: 2,
+    signal,
+  });
+}
+
+/** The default registry belongs to the default broker: its ids mean nothing in another cluster. */
+export function registryUrl(choice: RegistryChoice): string | undefined {
+  const settings = settingsOf(choice);
+  const servers = choice['bootstrap-server'] ?? settings.get('bootstrap.servers');
+  const isLocal = servers === undefined || /^(localhost|127\.0\.0\.1):9092\b/.test(servers);
+  return (
+    choice.registry ?? settings.get(`${PREFIX}url`) ?? (isLocal ? REGISTRY_URL_DEFAULT : undefined)
+  );
+}
+
+/** Splits `orders-value@3`. */
+export function subjectAndVersion(text: string): {
+  subject: string;
+  version: number | 'latest' | undefined;
+} {
+  const [, subject = text, version] = /^(.+)@(\d+|latest)$/.exec(text) ?? [];
+  return {
+    subject,
+    version: version === undefined || version === 'latest' ? version : Number(version),
+  };
+}
+
+function authOf(settings: ReadonlyMap<string, string>): RegistryClientOptions['auth'] {
+  const token = settings.get('bearer.auth.token');
+  if (token !== undefined) return { token };
+  const [username, ...rest] = settings.get('basic.auth.user.info')?.split(':') ?? [];
+  return username === undefined ? undefined : { username, password: rest.join(':') };
+}

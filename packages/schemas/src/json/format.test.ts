@@ -1,0 +1,158 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { jsonSchema } from './format.ts';
+
+const parse = (schema: unknown) => jsonSchema.parse(JSON.stringify(schema), { isNew: true });
+const check = (schema: unknown, value: unknown) =>
+  parse(schema).checkPayload(Buffer.from(JSON.stringify(value)));
+const latest = { $schema: 'https://json-schema.org/draft/2020-12/schema' };
+const [text, integer] = [{ type: 'string' }, { type: 'integer' }];
+
+test('each keyword accepts one value and refuses another', () => {
+  const list = {
+    $id: 'list',
+    items: { $dynamicRef: '#item' },
+    $defs: { any: { $dynamicAnchor: 'item' } },
+  };
+  for (const [schema, valid, invalid] of [
+    [
+      { $schema: 'http://json-schema.org/draft-04/schema#', maximum: 1, exclusiveMaximum: true },
+      0,
+      1,
+    ],
+    [{ multipleOf: 0.01 }, 19.99, 19.999],
+    [{ maxLength: 1 }, '😀', 'ab'],
+    [{ pattern: '^(?!\\.)(?=.*@)\\S+$' }, 'a@b', '.a@b'],
+    [{ pattern: '^[\\s\\u00e4]$' }, '\u00a0', 'a'],
+    [{ const: { a: 1, b: 2 } }, { b: 2, a: 1 }, { a: 1 }],
+    [{ items: [text], additionalItems: false }, ['a'], ['a', 'b']],
+    [{ uniqueItems: true }, [1, '1'], [{}, {}]],
+    [{ required: ['toString'] }, { toString: 1 }, {}],
+    [{ dependencies: { a: ['b'] } }, { b: 1 }, { a: 1 }],
+    [{ patternProperties: { '^x': text }, additionalProperties: false }, { xa: '' }, { a: '' }],
+    [{ propertyNames: { maxLength: 1 } }, { a: 1 }, { ab: 1 }],
+    [{ oneOf: [integer, { minimum: 2 }] }, 1, 2],
+    [{ if: text, else: { not: integer } }, 1.5, 1],
+    [{ ...latest, contains: text, minContains: 2 }, ['a', 'b'], ['a', 1]],
+    [{ ...latest, prefixItems: [text], unevaluatedItems: false }, ['a'], ['a', 1]],
+    [
+      { ...latest, anyOf: [{ properties: { a: text } }, true], unevaluatedProperties: false },
+      { a: '' },
+      { a: 1 },
+    ],
+    [
+      { ...latest, $ref: 'list', $defs: { list, own: { $dynamicAnchor: 'item', ...text } } },
+      ['a'],
+      [1],
+    ],
+  ]) {
+    assert.equal(check(schema, valid), undefined);
+    assert.ok(check(schema, invalid), JSON.stringify(schema));
+  }
+});
+
+test('faults have the names and paths of Confluent’s registry', () => {
+  for (const [old, next, expected] of [
+    [
+      { type: 'object' },
+      { properties: { a: text } },
+      'OPTIONAL_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL #/properties/a',
+    ],
+    [
+      { properties: { a: text } },
+      { properties: { a: text }, required: ['a'] },
+      'REQUIRED_ATTRIBUTE_ADDED #/required/a',
+    ],
+    [{ additionalProperties: text }, { properties: { a: text } }, ''],
+    [
+      text,
+      { ...text, maxLength: 3, pattern: 'a' },
+      'MAX_LENGTH_ADDED #/maxLength,PATTERN_ADDED #/pattern',
+    ],
+    [{ multipleOf: 0.1 }, { multipleOf: 0.3 }, 'MULTIPLE_OF_EXPANDED #/multipleOf'],
+    [{ items: [text] }, { items: [text, text] }, 'ITEM_ADDED_TO_OPEN_CONTENT_MODEL #/items/1'],
+    [
+      { dependencies: { a: ['b'] } },
+      { dependencies: { a: ['c'] } },
+      'DEPENDENCY_ARRAY_CHANGED #/dependencies/a',
+    ],
+    [{ not: integer }, { not: { type: 'number' } }, 'NOT_TYPE_EXTENDED #/not'],
+    [{ oneOf: [text, integer] }, { oneOf: [text] }, 'SUM_TYPE_NARROWED #/'],
+    [{ anyOf: [integer, { type: 'number' }] }, { anyOf: [{ type: 'number' }, integer] }, ''],
+    [
+      { items: { $ref: '#' } },
+      { items: { $ref: '#' }, uniqueItems: true },
+      'UNIQUE_ITEMS_ADDED #/uniqueItems',
+    ],
+  ]) {
+    assert.equal(
+      parse(next)
+        .incompatibilities(parse(old), 'reader')
+        .map(({ type, path }) => `${type} ${path}`)
+        .join(),
+      expected,
+    );
+  }
+  assert.deepEqual(
+    parse({ properties: { a: text } }).incompatibilities(
+      parse({ type: 'object' }),
+      'reader',
+      'LENIENT',
+    ),
+    [],
+  );
+});
+
+test('references come from the given texts and from nowhere else', () => {
+  const schema = '{"$id":"https://shop.example/a.json","items":{"$ref":"b.json#/$defs/id"}}';
+  assert.deepEqual(jsonSchema.imports(schema), ['b.json']);
+  assert.throws(() => jsonSchema.parse(schema), /\/items\/\$ref: .*URLs are not fetched/);
+  for (const name of ['b.json', 'https://shop.example/b.json']) {
+    const references = new Map([[name, '{"$defs":{"id":{"type":"string"}}}']]);
+    assert.equal(
+      jsonSchema.parse(schema, { references }).checkPayload(Buffer.from('[1]')),
+      '[0]: expected string, found 1',
+    );
+  }
+});
+
+test('mistakes in a schema are named with their place', () => {
+  assert.throws(
+    () => parse({ items: { type: 'strng' } }),
+    /\/items\/type: .*Did you mean "string"/,
+  );
+  assert.throws(() => parse({ pattern: '(' }), /not a regular expression/);
+});
+
+test('a value is validated as the JSON that it becomes', () => {
+  const codec = parse({ properties: { at: text, n: integer }, required: ['at'] }).codec();
+  assert.equal(
+    `${codec.encode({ at: new Date(0), n: undefined })}`,
+    '{"at":"1970-01-01T00:00:00.000Z"}',
+  );
+  assert.throws(() => codec.encode({ at: '', n: Number.NaN }), /n: expected integer, found null/);
+});
+
+test('no payload or schema causes unbounded work', () => {
+  assert.match(check({ pattern: '^(a+)+$' }, `${'a'.repeat(5000)}!`)!, /expected a match/);
+  assert.match(check({ pattern: '(a)\\1' }, 'aa')!, /not supported/);
+  assert.match(check({ $ref: '#' }, 1)!, /nested/);
+  const doubling = (last: object, twice: (next: object) => object) => ({
+    $ref: '#/levels/0',
+    levels: [
+      ...Array.from({ length: 60 }, (_, level) => twice({ $ref: `#/levels/${level + 1}` })),
+      last,
+    ],
+  });
+  assert.match(
+    check(
+      doubling(text, (next) => ({ anyOf: [next, next] })),
+      1,
+    )!,
+    /steps/,
+  );
+  const [reader, writer] = [text, integer].map((last) =>
+    parse(doubling(last, (next) => ({ properties: { a: next, b: next } }))),
+  );
+  assert.equal(reader!.incompatibilities(writer!, 'reader')[0]?.type, 'TOO_COMPLEX');
+});
