@@ -1,23 +1,27 @@
 /** Writes records one after the other into a shared slab, so that none needs a copy. */
 
-const SLAB_BYTES = 16 * 1024;
+const SLAB_BYTES = 64 * 1024;
 
 /** Up to this length a loop is faster than a call into Node, and the length takes one byte. */
 const SHORT_LENGTH = 40;
 
+const SAFE_MAX = BigInt(Number.MAX_SAFE_INTEGER);
+
 class Output {
   #bytes = Buffer.allocUnsafeSlow(0);
+  /** Asking a buffer for it is a call into the engine. */
+  #memory = this.#bytes.buffer;
   #start = 0;
   #position = 0;
 
   /** Drops what a failed record has left. */
   begin(prefix: Uint8Array): void {
     this.#position = this.#start;
-    this.raw(prefix);
+    for (let index = 0; index < prefix.length; index++) this.byte(prefix[index] ?? 0);
   }
 
   end(): Buffer {
-    const record = this.#bytes.subarray(this.#start, this.#position);
+    const record = Buffer.from(this.#memory, this.#start, this.size);
     this.#start = this.#position;
     // Small records must not keep the memory of a large one alive.
     if (this.#bytes.length > SLAB_BYTES) this.#grow(0);
@@ -51,9 +55,30 @@ class Output {
   }
 
   zigzag64(value: bigint): void {
-    let rest = (value << 1n) ^ (value >> 63n);
-    for (; rest > 0x7fn; rest >>= 7n) this.byte(Number(rest & 0x7fn) | 0x80);
-    this.byte(Number(rest));
+    this.varint64((value << 1n) ^ (value >> 63n));
+  }
+
+  /** A safe integer that is not negative. */
+  varint(value: number): void {
+    let rest = value;
+    for (; rest > 0x7f; rest = Math.floor(rest / 128)) this.byte((rest & 0x7f) | 0x80);
+    this.byte(rest);
+  }
+
+  varint64(value: bigint): void {
+    let rest = BigInt.asUintN(64, value);
+    for (; rest > SAFE_MAX; rest >>= 7n) this.byte(Number(rest & 0x7fn) | 0x80);
+    this.varint(Number(rest));
+  }
+
+  fixed32(value: number): void {
+    this.#reserve(4);
+    this.#position = this.#bytes.writeInt32LE(value | 0, this.#position);
+  }
+
+  fixed64(value: bigint): void {
+    this.#reserve(8);
+    this.#position = this.#bytes.writeBigInt64LE(BigInt.asIntN(64, value), this.#position);
   }
 
   float(value: number): void {
@@ -72,18 +97,53 @@ class Output {
     this.#position += this.#bytes.write(value, this.#position);
   }
 
-  /** UTF-8 after its size as a zigzag varint. */
-  sizedText(value: string): void {
-    if (value.length <= SHORT_LENGTH && this.#tryAscii(value)) return;
-    this.zigzag(Buffer.byteLength(value));
+  /** UTF-8 after its size. */
+  sizedText(value: string, sizeAs: 'zigzag' | 'varint'): void {
+    const factor = sizeAs === 'zigzag' ? 2 : 1;
+    if (value.length <= SHORT_LENGTH && this.#tryAscii(value, factor * value.length)) return;
+    this.varint(factor * Buffer.byteLength(value));
     this.text(value);
   }
 
-  #tryAscii(value: string): boolean {
+  /** Leaves one byte for the size of what follows. Pass the result to `endSized`. */
+  beginSized(): number {
+    this.byte(0);
+    return this.size;
+  }
+
+  endSized(start: number): void {
+    const size = this.size - start;
+    if (size > 0x7f) {
+      const shift = Math.floor((31 - Math.clz32(size)) / 7);
+      this.#reserve(shift);
+      this.#bytes.copyWithin(this.#start + start + shift, this.#start + start, this.#position);
+    }
+    this.truncateTo(start - 1);
+    this.varint(size);
+    this.#position += size;
+  }
+
+  /** The bytes of the current record so far. */
+  get size(): number {
+    return this.#position - this.#start;
+  }
+
+  isZeroFrom(start: number): boolean {
+    for (let index = this.#start + start; index < this.#position; index++) {
+      if (this.#bytes[index] !== 0) return false;
+    }
+    return true;
+  }
+
+  truncateTo(size: number): void {
+    this.#position = this.#start + size;
+  }
+
+  #tryAscii(value: string, sizeByte: number): boolean {
     this.#reserve(1 + value.length);
     const bytes = this.#bytes;
     let position = this.#position;
-    bytes[position++] = value.length << 1;
+    bytes[position++] = sizeByte;
     for (let index = 0; index < value.length; index++) {
       const code = value.charCodeAt(index);
       if (code > 0x7f) return false;
@@ -103,6 +163,7 @@ class Output {
     this.#position = this.#bytes.copy(bytes, 0, this.#start, this.#position);
     this.#start = 0;
     this.#bytes = bytes;
+    this.#memory = bytes.buffer;
   }
 }
 

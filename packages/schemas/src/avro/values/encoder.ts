@@ -118,7 +118,7 @@ const primitives: Readonly<Record<PrimitiveType, Write>> = {
   },
   string: (value) => {
     if (typeof value !== 'string') throw mismatch('a string', value);
-    output.sizedText(value);
+    output.sizedText(value, 'zigzag');
   },
   bytes: (value) => {
     if (!(value instanceof Uint8Array)) throw mismatch('bytes', value);
@@ -148,7 +148,7 @@ function mapWriter(write: Write): Write {
     const keys = Object.keys(value);
     if (keys.length > 0) output.zigzag(keys.length);
     for (const key of keys) {
-      output.sizedText(key);
+      output.sizedText(key, 'zigzag');
       try {
         write(value[key]);
       } catch (error) {

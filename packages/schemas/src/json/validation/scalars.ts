@@ -19,13 +19,17 @@ const typeBits: Readonly<Record<JsonType, number>> = {
   object: 64,
 };
 
+export function bitsFor(types: readonly JsonType[]): number {
+  return types.reduce((bits, type) => bits | typeBits[type], 0);
+}
+
 export function typeCheck(types: readonly JsonType[]): Check {
-  const allowed = types.reduce((bits, type) => bits | typeBits[type], 0);
+  const allowed = bitsFor(types);
   const expected = `expected ${types.join(' or ')}, found `;
   return (value) => ((bitsOf(value) & allowed) === 0 ? expected + kindOf(value) : undefined);
 }
 
-function bitsOf(value: unknown): number {
+export function bitsOf(value: unknown): number {
   if (typeof value === 'string') return typeBits.string;
   if (typeof value === 'number') {
     if (Number.isInteger(value)) return typeBits.integer | typeBits.number;

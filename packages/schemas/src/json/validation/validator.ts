@@ -7,6 +7,7 @@ import { asValueError, ValueError } from '../../model/value-error.ts';
 import { constrainedTypes, type Resource, type SchemaNode } from '../schema/node.ts';
 import { allChecks, type Check, type Compile, type Fault, Run } from './check.ts';
 import { arrayChecks, objectChecks, unevaluatedCheck } from './containers.ts';
+import { Outline } from './outline.ts';
 import { enumCheck, numberCheck, stringCheck, typeCheck } from './scalars.ts';
 
 const STEPS_MIN = 10_000;
@@ -15,7 +16,7 @@ const STEPS_PER_CHARACTER = 64;
 export class Validator {
   readonly #root: SchemaNode;
   readonly #compiled = new Map<SchemaNode, Check>();
-  #check: Check | undefined;
+  #outline: Outline | undefined;
 
   constructor(root: SchemaNode) {
     this.#root = root;
@@ -24,12 +25,10 @@ export class Validator {
   /** Returns the first mismatch. `length` is that of the value's JSON text. */
   validate(value: unknown, length: number): ValueError | undefined {
     try {
-      this.#check ??= this.#compile(this.#root);
-      const fault = this.#check(
-        value,
-        new Run(STEPS_MIN + STEPS_PER_CHARACTER * length),
-        undefined,
-      );
+      this.#outline ??= new Outline(this.#root, this.#compile);
+      const stepsMax = STEPS_MIN + STEPS_PER_CHARACTER * length;
+      if (this.#outline.accepts(value, new Run(stepsMax))) return undefined;
+      const fault = this.#compile(this.#root)(value, new Run(stepsMax), undefined);
       return fault === undefined ? undefined : errorOf(fault);
     } catch (error) {
       return asValueError(error);

@@ -7,6 +7,7 @@ import { WireType } from '@bufbuild/protobuf/wire';
 import { FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt';
 import { checkUtf8 } from '../../model/bytes.ts';
 import { ValueError } from '../../model/value-error.ts';
+import { wireTypeOf } from './scalars.ts';
 
 /** The limit of Google's parsers. */
 const DEPTH_MAX = 100;
@@ -70,13 +71,6 @@ function fieldLayout(field: DescField): FieldLayout {
     required: [],
   };
   return { name, wireType: WireType.LengthDelimited, nested: () => entry };
-}
-
-function wireTypeOf(type: ScalarType): WireType {
-  const name = ScalarType[type];
-  if (/STRING|BYTES/.test(name)) return WireType.LengthDelimited;
-  if (/DOUBLE|FIXED64/.test(name)) return WireType.Bit64;
-  return /FLOAT|FIXED32/.test(name) ? WireType.Bit32 : WireType.Varint;
 }
 
 class Scanner {

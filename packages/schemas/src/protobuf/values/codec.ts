@@ -1,12 +1,11 @@
-/** Encodes and decodes messages with Protobuf-ES, from descriptors and without generated code. */
+/** The codec of a message. Protobuf-ES decodes it and converts it to JSON, from descriptors. */
 import {
-  create,
   type DescMessage,
   fromBinary,
   fromJson,
+  isMessage,
   type JsonValue,
   type Message,
-  toBinary,
   toJson,
 } from '@bufbuild/protobuf';
 import { noBytes } from '../../model/bytes.ts';
@@ -19,28 +18,26 @@ import { ValueError } from '../../model/value-error.ts';
 import type { LinkedFile } from '../linking/linked-file.ts';
 import { joined, type Scope } from '../syntax/tree.ts';
 import { checkMessage } from './check-payload.ts';
-import { valueCheck } from './check-value.ts';
+import { messageWriter } from './encoder.ts';
 import { valueTypeOf } from './value-type.ts';
 
 export function protobufCodec(linked: LinkedFile, wanted: string | readonly number[]): Codec {
   const indexes = typeof wanted === 'string' ? indexesOf(linked, wanted) : wanted;
   const type = messageAt(linked, indexes);
   const registry = linked.registry();
-  const check = valueCheck(type);
-  const messageOf = (value: unknown): Message => {
-    check(value);
-    return create(type, value as Message);
+  const write = messageWriter(type);
+  const encode: Codec['encode'] = (value, prefix = noBytes) => {
+    output.begin(prefix);
+    converting(() => write(value));
+    return output.end();
   };
+  const messageOf = (value: unknown): Message =>
+    isMessage(value, type) ? value : fromBinary(type, encode(value));
   return {
     name: type.typeName,
     messageIndexes: encodeMessageIndexes(indexes),
     descriptors: registry,
-    encode: (value, prefix = noBytes) => {
-      const bytes = converting(() => toBinary(type, messageOf(value)));
-      output.begin(prefix);
-      output.raw(bytes);
-      return output.end();
-    },
+    encode,
     decode: (bytes, start = 0) => {
       // The runtime would misread a field with the wrong wire type.
       checkMessage(type, bytes, start);
