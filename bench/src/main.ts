@@ -25,6 +25,7 @@ import { patterns } from './patterns/patterns.ts';
 import { rawLoads } from './raw-loads.ts';
 import { registry } from './registry/registry.ts';
 import { scramStorm } from './scram-storm.ts';
+import { serdes } from './serdes.ts';
 import { shareQueue } from './share-queue.ts';
 import { starts } from './starts.ts';
 import { streams } from './streams.ts';
@@ -43,6 +44,7 @@ const sections: readonly Section[] = [
   partitions,
   compaction,
   clientLoads,
+  serdes,
   groupMembers,
   shareQueue,
   transactions,

@@ -29,6 +29,7 @@ import {
   metadataLog,
   streamsEquivalence,
 } from './proofs.ts';
+import { schemaClients } from './schema-clients.ts';
 import { security } from './security.ts';
 import { smoke } from './smoke.ts';
 import { soak } from './soak.ts';
@@ -68,6 +69,7 @@ export const suites: readonly Suite[] = [
   streamsEquivalence,
   javaMessages,
   kafkajsCompat,
+  schemaClients,
   soak,
   olderKafka,
   franzGoCluster,

@@ -39,12 +39,17 @@ export const java = once(async (): Promise<Found<string>> => {
 });
 
 /** A Python virtual environment with the Python clients and Prometheus's parser. */
-export const python = once(async (): Promise<Found<string>> => {
-  if (!(await answers('python3', '--version'))) return missing('python3 is not installed');
+export const python = once((): Promise<Found<string>> => {
   const peers = ['confluent-kafka', 'kafka-python', 'aiokafka'];
   const requirements = [...peers, '../metrics'].map((peer) =>
     join(peersFolder, peer, 'requirements.txt'),
   );
+  return pythonWith(requirements);
+});
+
+/** A virtual environment with the packages of these requirements files. */
+export async function pythonWith(requirements: readonly string[]): Promise<Found<string>> {
+  if (!(await answers('python3', '--version'))) return missing('python3 is not installed');
   const folder = cacheFolder(`python-${fingerprint(...requirements)}`);
   const program = join(folder, 'bin/python');
   return prepared('the Python clients', async () => {
@@ -56,7 +61,7 @@ export const python = once(async (): Promise<Found<string>> => {
     });
     return program;
   });
-});
+}
 
 /** Builds a package of the Go module in a folder. The value is the executable. */
 export function goProgram(folder: string, packagePath = '.'): Promise<Found<string>> {

@@ -118,6 +118,18 @@ export const commands: CommandList = {
     'Checks whether a new version of a schema fits the earlier ones',
     async () => (await import('./commands/schemas/check.ts')).schemasCheck,
   ],
+  'schemas diff': [
+    'Shows the changes between two schemas',
+    async () => (await import('./commands/schemas/diff.ts')).schemasDiff,
+  ],
+  'schemas delete': [
+    'Deletes a subject or a version',
+    async () => (await import('./commands/schemas/delete.ts')).schemasDelete,
+  ],
+  'schemas generate': [
+    'Writes TypeScript types and serdes for subjects',
+    async () => (await import('./commands/schemas/generate.ts')).schemasGenerate,
+  ],
   'streams run': [
     'Runs a streams application in one or more processes',
     async () => (await import('./commands/streams/run.ts')).streamsRun,
@@ -133,18 +145,6 @@ export const commands: CommandList = {
   'streams reset': [
     'Resets a stopped streams application, so that it starts over',
     async () => (await import('./commands/streams/reset.ts')).streamsReset,
-  ],
-  'schemas diff': [
-    'Shows the changes between two schemas',
-    async () => (await import('./commands/schemas/diff.ts')).schemasDiff,
-  ],
-  'schemas delete': [
-    'Deletes a subject or a version',
-    async () => (await import('./commands/schemas/delete.ts')).schemasDelete,
-  ],
-  'schemas generate': [
-    'Writes TypeScript types and serdes for subjects',
-    async () => (await import('./commands/schemas/generate.ts')).schemasGenerate,
   ],
   'log dump': [
     'Prints segments, indexes and snapshots of a log directory',
