@@ -23,6 +23,10 @@ const strictly = ['--strict', '--skipLibCheck', 'false', '--target', 'es2022'];
 /** Optional peer dependencies of the client. */
 const otherPackages = ['@opentelemetry/api@1', '@opentelemetry/sdk-trace@3', 'zod@4'];
 
+const streamsPages = ['', '-operators', '-patterns', '-queries', '-recipes'].map(
+  (suffix) => `docs/streams${suffix}.md`,
+);
+
 export const packages: Suite = {
   name: 'packages',
   proves:
@@ -50,8 +54,9 @@ async function examine(score: Score): Promise<void> {
     await runOrThrow(process.execPath, [compiler, ...flags], { cwd: application });
   });
   await score.check('types of all packages', () =>
-    compile(everything, examplesOf('packages/broker/README.md')),
+    compile(everything, ['packages/broker/README.md', ...streamsPages].flatMap(examplesOf)),
   );
+  await score.check('the command loads a streams application', () => tryStreams(everything));
 
   const node22 = await nodeOf('22.15.0');
   const node24 = await nodeOf('24.12.0');
@@ -87,6 +92,18 @@ async function examine(score: Score): Promise<void> {
       await runOrThrow(node, ['compiled/example-0.js'], { cwd: everything });
     });
   }
+}
+
+async function tryStreams(folder: string): Promise<void> {
+  await using broker = await startBroker();
+  const [code = ''] = examplesOf('docs/streams.md');
+  writeFileSync(
+    join(folder, 'app.ts'),
+    code.replace('process.argv[2]', `'${broker.bootstrapServers}'`),
+  );
+  const args = ['node_modules/.bin/odradek', 'streams', 'describe', 'app.ts'];
+  const { stdout } = await runOrThrow(process.execPath, args, { cwd: folder });
+  assert.match(stdout, /stores: \[counts\]/);
 }
 
 /** Runs programs with the client and a node started by `odradek start`. */

@@ -1,69 +1,104 @@
+/** Runs the examples of the guide. The suite `packages` checks their types. */
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import process from 'node:process';
-import test, { suite } from 'node:test';
+import test, { after } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
 import { startBroker } from '@odradek/broker';
-import { Client, serdes } from '@odradek/client';
+import { Client } from '@odradek/client';
 
-const root: string = join(import.meta.dirname, '../../..');
-const pages: readonly string[] = ['packages/streams/README.md', 'docs/streams.md'];
-const examples: readonly { readonly page: string; readonly code: string }[] = pages.flatMap(
-  (page) =>
-    [...readFileSync(join(root, page), 'utf8').matchAll(/^```ts\n(.*?)^```$/gms)].map((match) => ({
-      page,
-      code: match[1] ?? '',
-    })),
-);
+const root = join(import.meta.dirname, '../../..');
+const pages = [
+  'packages/streams/README.md',
+  ...['', '-operators', '-patterns', '-queries', '-recipes'].map(
+    (suffix) => `docs/streams${suffix}.md`,
+  ),
+];
+const folder = mkdtempSync(join(tmpdir(), 'odradek-examples-'));
+for (const name of ['node_modules', 'bin']) symlinkSync(join(root, name), join(folder, name));
+writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
+after(() => rmSync(folder, { recursive: true }));
 
-/** One needs a broker, and runs until it is told to stop. */
-const isApplication = ({ code }: { readonly code: string }): boolean =>
-  code.includes('new KafkaStreams');
+function blocksOf(page: string, language: string): readonly string[] {
+  const blocks = readFileSync(join(root, page), 'utf8').matchAll(/^```(\w+)\n(.*?)^```$/gms);
+  return Array.from(blocks).flatMap(([, each, code = '']) => (each === language ? code : []));
+}
 
-async function run(code: string): Promise<void> {
-  // Within the package, so that its name means itself.
-  const folder = mkdtempSync(join(import.meta.dirname, 'example-'));
-  try {
-    const file = join(folder, 'example.ts');
-    writeFileSync(file, code);
-    await import(pathToFileURL(file).href);
-  } finally {
-    rmSync(folder, { recursive: true });
+const isApplication = (code: string): boolean => code.includes('new KafkaStreams');
+const shell = (line: string) =>
+  promisify(execFile)('sh', ['-ec', line], { cwd: folder, timeout: 120_000 });
+
+function startApplication(code: string, bootstrapServers: string): AsyncDisposable {
+  writeFileSync(join(folder, 'app.ts'), code.replace('localhost:9092', bootstrapServers));
+  const running = shell('exec bin/odradek streams run app.ts');
+  return {
+    async [Symbol.asyncDispose]() {
+      running.child.kill('SIGINT');
+      await running;
+    },
+  };
+}
+
+for (const [pageIndex, page] of pages.entries()) {
+  for (const [index, code] of blocksOf(page, 'ts').entries()) {
+    if (isApplication(code)) continue;
+    test(`example ${index + 1} of ${page} prints what its comments say`, async (t) => {
+      const printed: string[] = [];
+      t.mock.method(console, 'log', (...words: unknown[]) => printed.push(words.join(' ')));
+      const file = join(folder, `example-${pageIndex}-${index}.ts`);
+      writeFileSync(file, code);
+      await import(pathToFileURL(file).href);
+      assert.deepEqual(
+        printed,
+        Array.from(code.matchAll(/^\/\/ → (.*)$/gm), ([, line]) => line),
+      );
+    });
   }
 }
 
-suite('the examples of the guide', () => {
-  assert.ok(examples.length >= 5);
-  for (const [place, { page, code }] of examples.entries()) {
-    if (isApplication({ code })) continue;
-    test(`do what they say: ${page}, ${place + 1}`, async (t) => {
-      const said: string[] = [];
-      t.mock.method(console, 'log', (...words: unknown[]) => said.push(words.join(' ')));
-      await run(code);
-      const promised = [...code.matchAll(/^\/\/ → (.*)$/gm)].map((match) => match[1]);
-      if (promised.length > 0) assert.deepEqual(said, promised);
-    });
-  }
+test('the first application counts words with the commands of the guide', async () => {
+  const page = 'docs/streams.md';
+  await using broker = await startBroker();
+  const run = (line = '') => shell(`${line} --bootstrap-server ${broker.bootstrapServers}`);
+  const [create, produce, start, consume] = blocksOf(page, 'sh').join('').split('\n');
+  assert.equal(start, 'bin/odradek streams run app.ts');
+  await run(create);
+  await run(produce);
+  await using _ = startApplication(
+    blocksOf(page, 'ts').find(isApplication)!,
+    broker.bootstrapServers,
+  );
+  assert.equal((await run(consume)).stdout, blocksOf(page, 'text')[0]);
+});
 
-  test('count the words of a topic until they are told to stop', async () => {
-    const [application, ...others] = examples.filter(isApplication);
-    assert.ok(application !== undefined && others.length === 0);
-    await using broker = await startBroker();
-    const { bootstrapServers } = broker;
-    await using client = new Client({ bootstrapServers });
-    await client.admin().createTopics([{ name: 'lines' }, { name: 'words' }]);
-    const running = run(application.code.replaceAll('localhost:9092', bootstrapServers));
-    await client.producer().send({ topic: 'lines', value: 'A rose is a rose' });
-    const { string: key, long: value } = serdes;
-    const words = client.consumer({ topics: 'words', autoOffsetReset: 'earliest', key, value });
-    const counts: string[] = [];
-    for await (const word of words) {
-      if (counts.push(`${word.key} ${word.value}`) === 5) break;
+test('the example of queries answers its URLs', { timeout: 120_000 }, async ({ signal }) => {
+  const page = 'docs/streams-queries.md';
+  await using broker = await startBroker();
+  await using client = new Client({ bootstrapServers: broker.bootstrapServers });
+  await client.admin().createTopics([{ name: 'cities' }]);
+  await client.producer().send({ topic: 'cities', key: 'ann', value: 'Prague' });
+  const probe = createServer().listen(0, '127.0.0.1');
+  await once(probe, 'listening');
+  const { port } = probe.address() as AddressInfo;
+  await once(probe.close(), 'close');
+
+  const code = blocksOf(page, 'ts').find(isApplication)!.replace('7070', `${port}`);
+  await using _ = startApplication(code, broker.bootstrapServers);
+  // The last URL has a bound, after which the first must find the record too.
+  for (const path of blocksOf(page, 'sh')[0]!
+    .match(/\/stores[^']+/g)!
+    .reverse()) {
+    let response: Response | undefined;
+    while (response === undefined || response.status === 503) {
+      await delay(100, undefined, { signal });
+      response = await fetch(`http://127.0.0.1:${port}${path}`).catch(() => undefined);
     }
-    assert.deepEqual(counts, ['a 1', 'rose 1', 'is 1', 'a 2', 'rose 2']);
-    // Not all of them: others would end the tests.
-    process.listeners('SIGTERM').at(-1)?.('SIGTERM');
-    await running;
-  });
+    assert.match(await response.text(), /"key":"ann","value":"Prague"/);
+  }
 });

@@ -21,15 +21,13 @@ test('a trace continues through an application, which also reports its metrics',
     propagation.setGlobalPropagator(new W3CTraceContextPropagator());
     context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
     const traceIds = ['a'.repeat(32), 'b'.repeat(32)];
-    await app.client
-      .producer()
-      .sendAll(
-        traceIds.map((id) => ({
-          topic: 'in',
-          key: 'same',
-          headers: { traceparent: `00-${id}-${'1'.repeat(16)}-01` },
-        })),
-      );
+    await app.client.producer().sendAll(
+      traceIds.map((id) => ({
+        topic: 'in',
+        key: 'same',
+        headers: { traceparent: `00-${id}-${'1'.repeat(16)}-01` },
+      })),
+    );
     const topology = topologyOf((builder) =>
       builder
         .stream('in', texts)
