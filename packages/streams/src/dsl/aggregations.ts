@@ -1,4 +1,4 @@
-/** How counts, reductions and aggregations become one thing, whatever windows they are by. */
+/** Expresses `count`, `reduce` and `aggregate` in one form, for all kinds of windows. */
 import type { SessionAggregation } from '../operators/session-aggregate.ts';
 
 /** Null removes the key. */
@@ -12,7 +12,7 @@ export function counting<Key, Value>(): SessionAggregation<Key, Value, number> {
   };
 }
 
-/** It begins with the first value. */
+/** The first value is the initial aggregate. */
 export function reducing<Key, Value>(
   reducer: Reducer<Value>,
 ): SessionAggregation<Key, Value, NonNullable<Value>> {

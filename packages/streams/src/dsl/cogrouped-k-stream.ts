@@ -10,7 +10,7 @@ import type { KGroupedStream } from './k-grouped-stream.ts';
 import type { KTable } from './k-table.ts';
 import { materializedStore } from './materialized-store.ts';
 import type { Materialized } from './options.ts';
-import { needed, type Workshop } from './parts.ts';
+import { type DslFactory, requiredSerde } from './parts.ts';
 import {
   SessionWindowedCogroupedKStream,
   TimeWindowedCogroupedKStream,
@@ -18,7 +18,7 @@ import {
 
 export type Merger<Key, Aggregate> = (first: Aggregate, second: Aggregate, key: Key) => Aggregate;
 
-/** A stream with its aggregator, whatever its values are. */
+/** A grouped stream with its aggregator, without the type of its values. */
 export interface Member<Key, Aggregate> {
   parentFor(storeName: string): GraphNode;
   aggregation(
@@ -28,24 +28,24 @@ export interface Member<Key, Aggregate> {
 }
 
 export class CogroupedKStream<Key, Aggregate> {
-  readonly #workshop: Workshop;
+  readonly #factory: DslFactory;
   readonly #members: readonly Member<Key, Aggregate>[];
 
-  constructor(workshop: Workshop, members: readonly Member<Key, Aggregate>[]) {
-    this.#workshop = workshop;
+  constructor(factory: DslFactory, members: readonly Member<Key, Aggregate>[]) {
+    this.#factory = factory;
     this.#members = members;
   }
 
   /**
-   * One more stream, with what its values do to the aggregate. A value may only be null where windows of
-   * a fixed size or sessions follow, as in Java.
+   * Adds a stream with its aggregator. As in Java, null values reach the aggregator only in time
+   * and session windows.
    */
   cogroup<Value>(
     stream: KGroupedStream<Key, Value> | KGroupedStream<Key | null, Value>,
     aggregator: (aggregate: Aggregate, value: Value, key: Key) => Aggregate | null,
   ): CogroupedKStream<Key, Aggregate> {
     const member = memberOf<Key, Value, Aggregate>(stream.group, aggregator);
-    return new CogroupedKStream(this.#workshop, [...this.#members, member]);
+    return new CogroupedKStream(this.#factory, [...this.#members, member]);
   }
 
   windowedBy(windows: TimeWindows | SlidingWindows): TimeWindowedCogroupedKStream<Key, Aggregate>;
@@ -56,8 +56,8 @@ export class CogroupedKStream<Key, Aggregate> {
     | TimeWindowedCogroupedKStream<Key, Aggregate>
     | SessionWindowedCogroupedKStream<Key, Aggregate> {
     return windows.type === 'session'
-      ? new SessionWindowedCogroupedKStream(this.#workshop, this.#members, windows)
-      : new TimeWindowedCogroupedKStream(this.#workshop, this.#members, windows);
+      ? new SessionWindowedCogroupedKStream(this.#factory, this.#members, windows)
+      : new TimeWindowedCogroupedKStream(this.#factory, this.#members, windows);
   }
 
   aggregate(
@@ -65,12 +65,12 @@ export class CogroupedKStream<Key, Aggregate> {
     options: Materialized<Key, Aggregate> = {},
   ): KTable<Key, Aggregate> {
     const { isLogged = true, historyMs } = options;
-    const storeName = options.store ?? this.#workshop.graph.storeName('COGROUPKSTREAM-AGGREGATE-');
+    const storeName = options.store ?? this.#factory.graph.storeName('COGROUPKSTREAM-AGGREGATE-');
     const name = options.name ?? storeName;
-    const key = needed<Key>(options.key, 'key', name);
-    const value = needed<Aggregate>(options.value, 'value', name);
+    const key = requiredSerde<Key>(options.key, 'key', name);
+    const value = requiredSerde<Aggregate>(options.value, 'value', name);
     const store = materializedStore({ name: storeName, key, value, isLogged, historyMs });
-    return cogroupedTable(this.#workshop, this.#members, {
+    return cogroupedTable(this.#factory, this.#members, {
       ...{ name: options.name, store, key, value },
       add: (member) => {
         const source = new StoredTable(store);

@@ -1,7 +1,7 @@
-/** The nodes of a cogroup: an aggregation for each stream, one store, and where they come together. */
+/** The nodes of a cogroup: an aggregation for each stream, a shared store, and a merge. */
 
 import { MergedTable } from '../operators/merged-table.ts';
-import { passedOn } from '../operators/stateless.ts';
+import { passThrough } from '../operators/stateless.ts';
 import type { TableSource } from '../operators/table.ts';
 import type { Serde } from '../records/serde.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
@@ -10,7 +10,7 @@ import type { Member } from './cogrouped-k-stream.ts';
 import type { GraphNode } from './graph.ts';
 import { aggregationNode } from './group-node.ts';
 import type { KTable } from './k-table.ts';
-import type { Workshop } from './parts.ts';
+import type { DslFactory } from './parts.ts';
 
 interface Cogroup<Key, Aggregate, TableKey> {
   readonly name: string | undefined;
@@ -26,11 +26,11 @@ interface Cogroup<Key, Aggregate, TableKey> {
 }
 
 export function cogroupedTable<Key, Aggregate, TableKey>(
-  workshop: Workshop,
+  factory: DslFactory,
   members: readonly Member<Key, Aggregate>[],
   cogroup: Cogroup<Key, Aggregate, TableKey>,
 ): KTable<TableKey, Aggregate> {
-  const { graph } = workshop;
+  const { graph } = factory;
   const { name: given, store, key, value, graceMs } = cogroup;
   const parents = members.map((member) => member.parentFor(store.name));
   const sources: TableSource<TableKey, Aggregate>[] = [];
@@ -48,9 +48,9 @@ export function cogroupedTable<Key, Aggregate, TableKey>(
     name: merge,
     write: (topology, names) => {
       topology.copartition(parents.flatMap((parent) => graph.topicsOf(parent)));
-      topology.addOperator(merge, passedOn(), names);
+      topology.addOperator(merge, passThrough(), names);
     },
   };
   graph.add(node, nodes);
-  return workshop.table({ name: merge, node, key, value, source: new MergedTable(sources) });
+  return factory.table({ name: merge, node, key, value, source: new MergedTable(sources) });
 }

@@ -1,7 +1,4 @@
-/**
- * Joins of two tables by a key that follows from the rows of the first: with the nodes, stores and
- * topics that Java has for them, under its names.
- */
+/** Foreign-key joins of two tables, with the same nodes, stores, topics and names as in Java. */
 
 import {
   type Answer,
@@ -21,7 +18,7 @@ import type { Graph, GraphNode } from './graph.ts';
 import type { KTable } from './k-table.ts';
 import { materializedStore } from './materialized-store.ts';
 import type { JoinedByForeignKey } from './options.ts';
-import { needed, neededLater, type TableParts, type Workshop } from './parts.ts';
+import { type DslFactory, lazyRequiredSerde, requiredSerde, type TableParts } from './parts.ts';
 import { topicTableNode } from './stream-to-table.ts';
 
 type JoinFunctions<Key, Value, ForeignKey, Other, Result> = Pick<
@@ -29,7 +26,7 @@ type JoinFunctions<Key, Value, ForeignKey, Other, Result> = Pick<
   'foreignKey' | 'joiner' | 'isLeft'
 >;
 
-/** Both tables, their join, and how it is called. */
+/** The two tables, the join, and its names. */
 interface Joining<Key, Value, ForeignKey, Other, Result> {
   readonly graph: Graph;
   readonly rows: GraphNode;
@@ -39,44 +36,44 @@ interface Joining<Key, Value, ForeignKey, Other, Result> {
   readonly options: JoinedByForeignKey<Key, ForeignKey, Result>;
 }
 
-/** Keys of rows, and what is sent to them, cross the other side as bytes. */
+/** The right side handles primary keys and responses as bytes. */
 const bytes: Serde<Buffer> = { serialize: (content) => content, deserialize: (content) => content };
 
 export function joinByForeignKey<Key, Value, ForeignKey, Other, Result>(
-  workshop: Workshop,
+  factory: DslFactory,
   rows: TableParts<Key, Value>,
   others: TableParts<ForeignKey, Other>,
   functions: JoinFunctions<Key, Value, ForeignKey, Other, Result>,
   options: JoinedByForeignKey<Key, ForeignKey, Result>,
 ): KTable<Key, Result> {
-  const { graph } = workshop;
+  const { graph } = factory;
   others.source.sendOldValues({ needsStore: true });
   rows.source.sendOldValues({ needsStore: true });
   const names = namesOf(graph, options);
   const { isLogged = true, historyMs, value } = options;
-  const key = needed(rows.key, 'key', rows.name);
+  const key = requiredSerde(rows.key, 'key', rows.name);
   const join = {
     ...functions,
     ...{ rows: rows.source, others: others.source, topic: names.subscriptions, key },
-    value: needed(rows.value, 'value', rows.name),
-    foreignKeys: needed(others.key, 'key', others.name),
-    otherValue: needed(others.value, 'value', others.name),
+    value: requiredSerde(rows.value, 'value', rows.name),
+    foreignKeys: requiredSerde(others.key, 'key', others.name),
+    otherValue: requiredSerde(others.value, 'value', others.name),
   };
   const joining = { graph, rows: rows.node, others: others.node, join, names, options };
   const answers = addAnswers(joining, addSubscriptions(joining));
   const store = materializedStore<Key, Result>({
     name: names.resultStore,
     key: options.key ?? key,
-    value: neededLater(value, 'value', names.result),
+    value: lazyRequiredSerde(value, 'value', names.result),
     ...{ isLogged, historyMs },
   });
   const source = new TopicTable(store, { hasStore: options.store !== undefined });
   const node = topicTableNode(names.result, source);
   graph.add(node, [answers]);
-  return workshop.table({ name: names.result, node, key, value, source });
+  return factory.table({ name: names.result, node, key, value, source });
 }
 
-/** From the rows to the other table. Answers the nodes that have something for the way back. */
+/** The subscription path, from left to right. Returns the nodes that produce responses. */
 function addSubscriptions<Key, Value, ForeignKey, Other, Result>({
   graph,
   rows,
@@ -114,7 +111,7 @@ function addSubscriptions<Key, Value, ForeignKey, Other, Result>({
   return [answering, telling];
 }
 
-/** Back to the rows. Answers the node where they are joined. */
+/** The response path, from right to left. Returns the node that joins. */
 function addAnswers<Key, Value, ForeignKey, Other, Result>(
   { graph, rows, join, names, options }: Joining<Key, Value, ForeignKey, Other, Result>,
   parents: readonly GraphNode[],
@@ -169,7 +166,7 @@ function operatorNode<KeyIn, ValueIn, KeyOut, ValueOut>(
   };
 }
 
-/** In the order in which Java uses up its numbers. */
+/** In the order in which Java generates them. */
 function namesOf<Key, ForeignKey, Result>(
   graph: Graph,
   { name: given, store }: JoinedByForeignKey<Key, ForeignKey, Result>,

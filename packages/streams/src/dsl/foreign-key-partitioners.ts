@@ -1,4 +1,4 @@
-/** Where the two tables of a join by foreign keys find each other. */
+/** The partitioners for the two internal topics of a foreign-key join. */
 
 import type { Answer, Subscription } from '../operators/foreign-key-format.ts';
 import { Codec } from '../records/codec.ts';
@@ -7,7 +7,7 @@ import type { StreamPartitioner } from '../topology/nodes.ts';
 import { withoutNull } from './parts.ts';
 import { partitionerOf } from './windowed-partitioner.ts';
 
-/** A subscription goes where the other table has the foreign key. */
+/** A subscription goes to the partition of its foreign key in the right table. */
 export function subscriptionPartitioner<ForeignKey>(
   given: StreamPartitioner<ForeignKey | null, null> | undefined,
   foreignKeys: Serde<ForeignKey>,
@@ -18,7 +18,7 @@ export function subscriptionPartitioner<ForeignKey>(
   return (record, topic, count) => given({ ...record, value: null }, topic, count);
 }
 
-/** An answer goes to the partition that its row has said it is in. */
+/** A response goes to the partition named in its subscription. */
 export function answerPartitioner<Key>(
   given: StreamPartitioner<Key, null> | undefined,
   keys: Serde<Key>,

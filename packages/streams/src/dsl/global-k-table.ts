@@ -1,4 +1,4 @@
-/** A table of which every task has all of it: streams join it by any key, without a topic between. */
+/** A table that every instance has in full. Streams join it by any key, without repartitioning. */
 import type { TableSource } from '../operators/table.ts';
 
 export class GlobalKTable<Key, Value> {

@@ -1,9 +1,9 @@
 /**
- * What streams and tables are made of before there is a topology. Each operator adds a node here; which
- * stores and topics are needed follows from all of them together, when the topology is written.
+ * The logical plan behind streams and tables. Each operator adds a node; which stores and topics
+ * are needed is decided when the whole graph is written to a topology.
  *
- * Names have the numbers that Java gives them. Stores and topics are called after them, so that an
- * application finds its state again, in either language.
+ * Generated names have the same numbers as in Java. Stores and topics are named after them, so an
+ * application finds its state in either language.
  */
 import type { Serde } from '../records/serde.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -21,17 +21,17 @@ export type Optimization = (typeof OPTIMIZATIONS)[number];
 
 export interface GraphNode {
   readonly name: string;
-  /** Adds to the topology what this node stands for. */
+  /** Adds the node's processors, stores and topics to the topology. */
   readonly write: (topology: Topology, parents: readonly string[]) => void;
   /** Asked when the graph is complete. */
   readonly isOmitted?: () => boolean;
-  /** Of sources: those that read the same topics are one. */
+  /** Set on stream sources. Sources with the same topics are merged. */
   readonly topics?: readonly string[];
-  /** Where records come in, if they do here: a table's topic, or those by which they are handed on. */
+  /** Set on other nodes that read topics: table sources and repartitions. */
   readonly reads?: readonly string[];
-  /** How long windows stay open that this node aggregates by. */
+  /** The grace period of a windowed aggregation. */
   readonly graceMs?: number;
-  /** A left or outer join: records without a key go on, too. */
+  /** Set on left and outer joins, which also process records with a null key. */
   readonly takesNullKeys?: boolean;
   /** What the optimizer may assume. `passes` and `merges` leave keys and values as they are. */
   readonly effect?: 'passes' | 'merges' | 'changes-keys' | undefined;
@@ -63,7 +63,7 @@ export class Graph {
     return Array.from(this.#places.keys());
   }
 
-  /** The name that was given, else one with the next number. That is used up in any case, as in Java. */
+  /** The given name, or a generated one. As in Java, a number is consumed in both cases. */
   name(given: string | undefined, prefix: string): string {
     const generated = this.#numbered(prefix);
     return given ?? generated;
@@ -107,13 +107,13 @@ export class Graph {
     return Array.from(this.#places.get(node)?.children ?? []);
   }
 
-  /** Whether records without a key matter somewhere below. */
+  /** Whether a downstream node processes records with a null key. */
   needsNullKeys(node: GraphNode): boolean {
     const children = Array.from(this.#places.get(node)?.children ?? []);
     return children.some((child) => child.takesNullKeys === true || this.needsNullKeys(child));
   }
 
-  /** The topics that the records of a node are from, the nearest ones. */
+  /** The nearest upstream topics of a node. */
   topicsOf(node: GraphNode): readonly string[] {
     const replacements = this.#bypassed.get(node);
     if (replacements !== undefined) return replacements.flatMap((each) => this.topicsOf(each));
@@ -122,7 +122,7 @@ export class Graph {
   }
 
   writeTo(topology: Topology): void {
-    this.#uniteSources();
+    this.#mergeSources();
     const waiting = new Map(this.#places);
     while (waiting.size > 0) {
       let next: [GraphNode, Place] | undefined;
@@ -142,7 +142,7 @@ export class Graph {
   }
 
   /** A topic is read once, however many streams were made of it. */
-  #uniteSources(): void {
+  #mergeSources(): void {
     const byTopics = new Map<string, GraphNode>();
     for (const node of this.nodes) {
       if (node.topics === undefined) continue;

@@ -1,6 +1,6 @@
 /**
- * A grouped stream, as its aggregations see it. Where keys have changed, each goes through a topic of
- * its own; those of a group with a name share one.
+ * The input of the aggregations of a grouped stream. If the key has changed, each aggregation gets
+ * a repartition topic; those of a named group share one.
  */
 
 import type { TableSource } from '../operators/table.ts';
@@ -9,7 +9,7 @@ import type { Store, StoreDefinition } from '../stores/definition.ts';
 import type { OperatorSupplier } from '../topology/operator.ts';
 import type { GraphNode } from './graph.ts';
 import type { KTable } from './k-table.ts';
-import type { StreamParts, Workshop } from './parts.ts';
+import type { DslFactory, StreamParts } from './parts.ts';
 import { repartitionNode } from './repartition.ts';
 
 /** What an aggregation adds to the topology. */
@@ -24,37 +24,37 @@ interface AggregationNode<KeyIn, ValueIn, Key, Value> {
 }
 
 export class GroupNode<Key, Value> {
-  readonly workshop: Workshop;
+  readonly factory: DslFactory;
   readonly parts: StreamParts<Key, Value>;
   readonly #topic: string | undefined;
   #repartition: GraphNode | undefined;
 
-  constructor(workshop: Workshop, parts: StreamParts<Key, Value>, topic: string | undefined) {
-    this.workshop = workshop;
+  constructor(factory: DslFactory, parts: StreamParts<Key, Value>, topic: string | undefined) {
+    this.factory = factory;
     this.parts = parts;
     this.#topic = topic;
   }
 
-  /** What the aggregation with this store stands below. */
+  /** The parent node for the aggregation with this store. */
   parentFor(storeName: string): GraphNode {
     const { node, key, value, isRekeyed } = this.parts;
     if (!isRekeyed) return node;
-    const { graph } = this.workshop;
+    const { graph } = this.factory;
     const made = repartitionNode(graph, { prefix: this.#topic ?? storeName, key, value });
     if (this.#repartition === undefined || this.#topic === undefined) this.#repartition = made;
     graph.add(this.#repartition, [node]);
     return this.#repartition;
   }
 
-  /** Adds an aggregation, and answers its table. */
+  /** Adds an aggregation, and returns its table. */
   table<KeyIn, ValueIn, NewKey, Result>(
     aggregation: AggregationNode<KeyIn, ValueIn, NewKey, Result>,
   ): KTable<NewKey, Result> {
     const { name, store, key, value, source } = aggregation;
     const parent = this.parentFor(store.name);
     const node = aggregationNode(aggregation);
-    this.workshop.graph.add(node, [parent]);
-    return this.workshop.table({ name, node, key, value, source });
+    this.factory.graph.add(node, [parent]);
+    return this.factory.table({ name, node, key, value, source });
   }
 }
 

@@ -1,4 +1,4 @@
-/** A stream whose records are in groups by their keys: to be aggregated, with windows or without. */
+/** A stream grouped by key, ready to be aggregated with or without windows. */
 import { type Aggregation, aggregated } from '../operators/aggregate.ts';
 import { StoredTable } from '../operators/table-store.ts';
 import { count } from '../records/counts.ts';
@@ -9,7 +9,7 @@ import { GroupNode } from './group-node.ts';
 import type { KTable } from './k-table.ts';
 import { materializedStore } from './materialized-store.ts';
 import { isMaterialized, type Materialized } from './options.ts';
-import { needed, type StreamParts, type Workshop } from './parts.ts';
+import { type DslFactory, requiredSerde, type StreamParts } from './parts.ts';
 import { SessionWindowedKStream } from './session-windowed-k-stream.ts';
 import { TimeWindowedKStream } from './time-windowed-k-stream.ts';
 
@@ -17,20 +17,20 @@ export class KGroupedStream<Key, Value> {
   /** For other parts of the DSL. */
   readonly group: GroupNode<Key, Value>;
 
-  constructor(workshop: Workshop, parts: StreamParts<Key, Value>, topic: string | undefined) {
-    this.group = new GroupNode(workshop, parts, topic);
+  constructor(factory: DslFactory, parts: StreamParts<Key, Value>, topic: string | undefined) {
+    this.group = new GroupNode(factory, parts, topic);
   }
 
   /** How many records each key has had. Those without a value do not count. */
   count(options: Materialized<Key, number> = {}): KTable<NonNullable<Key>, number> {
-    const { graph } = this.group.workshop;
+    const { graph } = this.group.factory;
     if (isMaterialized(options) && options.store === undefined)
       graph.storeName('KSTREAM-AGGREGATE-');
     const { value = count } = options;
     return this.#aggregate('KSTREAM-AGGREGATE-', counting(), { ...options, value });
   }
 
-  /** The values of each key as one. */
+  /** Combines the values of each key. */
   reduce(
     reducer: Reducer<NonNullable<Value>>,
     options: Materialized<Key, Value> = {},
@@ -43,7 +43,7 @@ export class KGroupedStream<Key, Value> {
     });
   }
 
-  /** Adds each value to what the others have come to. Null removes the key. */
+  /** Adds each value to the aggregate of its key. A result of null deletes the key. */
   aggregate<Aggregate>(
     initializer: () => Aggregate,
     aggregator: (
@@ -67,11 +67,11 @@ export class KGroupedStream<Key, Value> {
       : new TimeWindowedKStream(this.group, windows);
   }
 
-  /** The beginning of an aggregation of several streams. */
+  /** Starts an aggregation of several streams. */
   cogroup<Aggregate>(
     aggregator: (aggregate: Aggregate, value: Value, key: NonNullable<Key>) => Aggregate | null,
   ): CogroupedKStream<NonNullable<Key>, Aggregate> {
-    return new CogroupedKStream(this.group.workshop, [memberOf(this.group, aggregator)]);
+    return new CogroupedKStream(this.group.factory, [memberOf(this.group, aggregator)]);
   }
 
   #aggregate<Aggregate>(
@@ -79,11 +79,11 @@ export class KGroupedStream<Key, Value> {
     aggregation: Aggregation<NonNullable<Key>, NonNullable<Value>, Aggregate>,
     options: Materialized<Key, Aggregate>,
   ): KTable<NonNullable<Key>, Aggregate> {
-    const { graph } = this.group.workshop;
+    const { graph } = this.group.factory;
     const storeName = options.store ?? graph.storeName(prefix);
     const name = graph.name(options.name, prefix);
-    const key = needed(options.key ?? this.group.parts.key, 'key', name);
-    const value = needed<Aggregate>(options.value, 'value', name);
+    const key = requiredSerde(options.key ?? this.group.parts.key, 'key', name);
+    const value = requiredSerde<Aggregate>(options.value, 'value', name);
     const { isLogged = true, historyMs } = options;
     const store = materializedStore({ name: storeName, key, value, isLogged, historyMs });
     const source = new StoredTable(store);

@@ -1,4 +1,4 @@
-/** A table whose keys are in groups. An aggregation takes old values out, and new ones in. */
+/** A regrouped table. Its aggregations subtract old values and add new ones. */
 
 import {
   aggregatedTable,
@@ -12,7 +12,7 @@ import type { GraphNode } from './graph.ts';
 import type { KTable } from './k-table.ts';
 import { materializedStore } from './materialized-store.ts';
 import type { Materialized } from './options.ts';
-import { needed, type Workshop } from './parts.ts';
+import { type DslFactory, requiredSerde } from './parts.ts';
 
 interface GroupedParts<Key, Value> {
   readonly name: string;
@@ -22,14 +22,16 @@ interface GroupedParts<Key, Value> {
 }
 
 export class KGroupedTable<Key, Value> {
-  readonly #workshop: Workshop;
+  readonly #factory: DslFactory;
   readonly #parts: GroupedParts<Key, Value>;
   readonly #topic: string | undefined;
   #repartition: GraphNode | undefined;
 
-  /** `topic` is what the name of the topic begins with; without it, each aggregation has its own. */
-  constructor(workshop: Workshop, parts: GroupedParts<Key, Value>, topic: string | undefined) {
-    this.#workshop = workshop;
+  /**
+   * `topic` is the prefix of a shared repartition topic; without it, each aggregation has its own.
+   */
+  constructor(factory: DslFactory, parts: GroupedParts<Key, Value>, topic: string | undefined) {
+    this.#factory = factory;
     this.#parts = parts;
     this.#topic = topic;
   }
@@ -44,7 +46,7 @@ export class KGroupedTable<Key, Value> {
     return this.#aggregate('KTABLE-AGGREGATE-', aggregation, { ...options, value });
   }
 
-  /** `add` takes a value in, `subtract` one out that is not there any more. */
+  /** `add` is called for a new value, and `subtract` for the value that it replaces. */
   reduce(
     add: (sum: NonNullable<Value>, value: NonNullable<Value>) => NonNullable<Value> | null,
     subtract: (sum: NonNullable<Value>, value: NonNullable<Value>) => NonNullable<Value> | null,
@@ -96,17 +98,17 @@ export class KGroupedTable<Key, Value> {
     aggregation: TableAggregation<NonNullable<Key>, NonNullable<Value>, Aggregate>,
     options: Materialized<Key, Aggregate>,
   ): KTable<NonNullable<Key>, Aggregate> {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     const { name: given, isLogged = true, historyMs, value } = options;
     const storeName = options.store ?? graph.storeName('KTABLE-AGGREGATE-');
     const sink = graph.name(given && `${given}-sink`, 'KSTREAM-SINK-');
     const source = graph.name(given && `${given}-source`, 'KSTREAM-SOURCE-');
     const name = graph.name(given, prefix);
-    const key = needed(options.key ?? this.#parts.key, 'key', name);
+    const key = requiredSerde(options.key ?? this.#parts.key, 'key', name);
     const store = materializedStore<NonNullable<Key>, Aggregate>({
       name: storeName,
       key,
-      value: needed<Aggregate>(value, 'value', name),
+      value: requiredSerde<Aggregate>(value, 'value', name),
       isLogged,
       historyMs,
     });
@@ -124,7 +126,7 @@ export class KGroupedTable<Key, Value> {
       },
     };
     graph.add(node, [this.#repartition]);
-    return this.#workshop.table({ name, node, key, value, source: table });
+    return this.#factory.table({ name, node, key, value, source: table });
   }
 
   #repartitionNode(topic: string, sink: string, source: string): GraphNode {
@@ -133,8 +135,8 @@ export class KGroupedTable<Key, Value> {
       name: source,
       reads: [topic],
       write: (topology, parents) => {
-        const keys = needed(key, 'key', this.#parts.name);
-        const changes = changeSerde(needed(value, 'value', this.#parts.name));
+        const keys = requiredSerde(key, 'key', this.#parts.name);
+        const changes = changeSerde(requiredSerde(value, 'value', this.#parts.name));
         const serdes = { key: keys, value: changes };
         topology
           .addInternalTopic(topic)

@@ -1,9 +1,8 @@
 /**
- * A stream of records. Each operator answers a new stream or table, and adds to the topology what
- * that takes.
+ * A stream of records. Each operator adds nodes to the topology and returns a new stream or table.
  *
- * Functions are given the value first, and the key after it: most need nothing else. Types say where a
- * key or a value may be null: topics may have such records, and operators pass them on, as Java's do.
+ * Functions take the value first and the key second. The types show where either may be null:
+ * topics can contain such records, and operators forward them, as in Java.
  */
 
 import { type AsyncFunction, filteredAsync, mappedAsync } from '../operators/async.ts';
@@ -16,7 +15,7 @@ import {
   flatMappedValues,
   mapped,
   mappedValues,
-  passedOn,
+  passThrough,
   peeked,
   printed,
   selectedKey,
@@ -47,7 +46,7 @@ import type {
   Repartitioned,
   StreamJoined,
 } from './options.ts';
-import { needed, type StreamParts, type Workshop } from './parts.ts';
+import { type DslFactory, requiredSerde, type StreamParts } from './parts.ts';
 import { type Matched, matchPattern, type PatternStreams } from './pattern-matches.ts';
 import { repartitionNode } from './repartition.ts';
 import { joinStreams } from './stream-joins.ts';
@@ -56,16 +55,16 @@ import { tableOf } from './stream-to-table.ts';
 import { partitionerOf } from './windowed-partitioner.ts';
 
 export class KStream<Key, Value> {
-  readonly #workshop: Workshop;
+  readonly #factory: DslFactory;
   /** For other parts of the DSL. */
   readonly parts: StreamParts<Key, Value>;
 
-  constructor(workshop: Workshop, parts: StreamParts<Key, Value>) {
-    this.#workshop = workshop;
+  constructor(factory: DslFactory, parts: StreamParts<Key, Value>) {
+    this.#factory = factory;
     this.parts = parts;
   }
 
-  /** A predicate that tells types apart gives the stream the type of what is left. */
+  /** A type guard narrows the type of the values. */
   filter<Kept extends Value>(
     predicate: (value: Value, key: Key) => value is Kept,
     options?: Named,
@@ -139,15 +138,15 @@ export class KStream<Key, Value> {
   ): KStream<NewKey, Value> {
     const node = this.#add('KSTREAM-KEY-SELECT-', selectedKey(selector), options, 'changes-keys');
     const { value } = this.parts;
-    return this.#workshop.stream({ name: node.name, node, key: undefined, value, isRekeyed: true });
+    return this.#factory.stream({ name: node.name, node, key: undefined, value, isRekeyed: true });
   }
 
-  /** Shows each record to somebody, and passes it on. */
+  /** Calls a function for each record, and forwards the record. */
   peek(action: (value: Value, key: Key) => void, options?: Named): KStream<Key, Value> {
     return this.#same(this.#add('KSTREAM-PEEK-', peeked(action), options, 'passes'));
   }
 
-  /** The end of a stream: nothing follows. */
+  /** Calls a function for each record, and ends the stream. */
   foreach(action: (value: Value, key: Key) => void, options?: Named): void {
     this.#add('KSTREAM-FOREACH-', consumed(action), options);
   }
@@ -157,12 +156,12 @@ export class KStream<Key, Value> {
     this.#add('KSTREAM-PRINTER-', printed(label, options.format, options.write), options);
   }
 
-  /** A stream for each name; a record goes to the first whose predicate takes it, or to none. */
+  /** Returns a stream for each name. A record goes to the first branch that accepts it, if any. */
   split<Name extends string>(
     branches: Readonly<Record<Name, (value: Value, key: Key) => boolean>>,
     options?: Named,
   ): Record<Name, KStream<Key, Value>> {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     const all: Branch<Key, Value>[] = [];
     const splitter = this.#add('KSTREAM-BRANCH-', branched(all), options, 'passes');
     const streams: Partial<Record<Name, KStream<Key, Value>>> = {};
@@ -170,7 +169,7 @@ export class KStream<Key, Value> {
       const name = splitter.name + each;
       graph.name(name, name);
       all.push({ name, predicate: branches[each] });
-      const node = operatorNode(name, passedOn<Key, Value>(), { effect: 'passes' });
+      const node = operatorNode(name, passThrough<Key, Value>(), { effect: 'passes' });
       graph.add(node, [splitter]);
       streams[each] = this.#same(node);
     }
@@ -179,38 +178,45 @@ export class KStream<Key, Value> {
 
   /** The records of both, in no particular order. */
   merge(other: KStream<Key, Value>, options?: Named): KStream<Key, Value> {
-    const { graph } = this.#workshop;
-    const node = operatorNode(graph.name(options?.name, 'KSTREAM-MERGE-'), passedOn<Key, Value>(), {
-      effect: 'merges',
-    });
+    const { graph } = this.#factory;
+    const node = operatorNode(
+      graph.name(options?.name, 'KSTREAM-MERGE-'),
+      passThrough<Key, Value>(),
+      {
+        effect: 'merges',
+      },
+    );
     graph.add(node, [this.parts.node, other.parts.node]);
     const isRekeyed = this.parts.isRekeyed || other.parts.isRekeyed;
     const key = this.parts.key ?? other.parts.key;
     const value = this.parts.value ?? other.parts.value;
-    return this.#workshop.stream({ name: node.name, node, key, value, isRekeyed });
+    return this.#factory.stream({ name: node.name, node, key, value, isRekeyed });
   }
 
-  /** Through a topic, in which records lie by their keys. */
+  /** Sends the records through an internal topic that is partitioned by key. */
   repartition(options: Repartitioned<Key, Value> = {}): KStream<Key, Value> {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     const { key = this.parts.key, value = this.parts.value, partitioner, partitions } = options;
     const prefix = options.name ?? graph.name(undefined, 'KSTREAM-REPARTITION-');
     const topic = { partitions };
     const node = repartitionNode(graph, { prefix, key, value, partitioner, topic });
     graph.add(node, [this.parts.node]);
-    return this.#workshop.stream({ name: node.name, node, key, value, isRekeyed: false });
+    return this.#factory.stream({ name: node.name, node, key, value, isRekeyed: false });
   }
 
   /** Writes to a topic, or to the one that a function chooses for each record. */
   to(topic: string | TopicNameExtractor<Key, Value>, options: Produced<Key, Value> = {}): void {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     const { key = this.parts.key, value = this.parts.value } = options;
     const partitioner = options.partitioner ?? partitionerOf<Key, Value>(key);
     const name = graph.name(options.name, 'KSTREAM-SINK-');
     const node: GraphNode = {
       name,
       write: (topology, parents) => {
-        const serdes = { key: needed(key, 'key', name), value: needed(value, 'value', name) };
+        const serdes = {
+          key: requiredSerde(key, 'key', name),
+          value: requiredSerde(value, 'value', name),
+        };
         topology.addSink<Key, Value>(name, { topic, ...serdes, partitioner, parents });
       },
     };
@@ -219,12 +225,12 @@ export class KStream<Key, Value> {
 
   /** The last value of each key. A record without a value removes its key. */
   toTable(options: Materialized<Key, Value> = {}): KTable<NonNullable<Key>, NonNullable<Value>> {
-    return tableOf(this.#workshop, this.parts, options);
+    return tableOf(this.#factory, this.parts, options);
   }
 
   groupByKey(options: Grouped<Key, Value> = {}): KGroupedStream<Key, Value> {
     const { key = this.parts.key, value = this.parts.value, name } = options;
-    return new KGroupedStream(this.#workshop, { ...this.parts, key, value }, name);
+    return new KGroupedStream(this.#factory, { ...this.parts, key, value }, name);
   }
 
   groupBy<NewKey>(
@@ -234,36 +240,36 @@ export class KStream<Key, Value> {
     const node = this.#add('KSTREAM-KEY-SELECT-', selectedKey(selector), options, 'changes-keys');
     const { key, value = this.parts.value } = options;
     const parts = { name: node.name, node, key, value, isRekeyed: true };
-    return new KGroupedStream(this.#workshop, parts, options.name);
+    return new KGroupedStream(this.#factory, parts, options.name);
   }
 
-  /** Pairs of records with the same key that are no further apart than the windows say. */
+  /** Joins records that have the same key and lie within the window of each other. */
   join<Other, Result>(
     other: KStream<Key, Other>,
     joiner: (value: NonNullable<Value>, other: NonNullable<Other>, key: Key) => Result,
     windows: JoinWindows,
     options?: StreamJoined<Key, Value, Other>,
   ): KStream<Key, Result> {
-    return joinStreams(this.#workshop, this.parts, other.parts, joiner, windows, {
+    return joinStreams(this.#factory, this.parts, other.parts, joiner, windows, {
       ...options,
       isOuter: { left: false, right: false },
     });
   }
 
-  /** The same, and each record of this stream that has found none. */
+  /** Like `join`, and also emits the unmatched records of this stream. */
   leftJoin<Other, Result>(
     other: KStream<Key, Other>,
     joiner: (value: NonNullable<Value>, other: NonNullable<Other> | null, key: Key) => Result,
     windows: JoinWindows,
     options?: StreamJoined<Key, Value, Other>,
   ): KStream<Key, Result> {
-    return joinStreams(this.#workshop, this.parts, other.parts, joiner, windows, {
+    return joinStreams(this.#factory, this.parts, other.parts, joiner, windows, {
       ...options,
       isOuter: { left: true, right: false },
     });
   }
 
-  /** The same, and each record of either stream that has found none. */
+  /** Like `join`, and also emits the unmatched records of both streams. */
   outerJoin<Other, Result>(
     other: KStream<Key, Other>,
     joiner: (
@@ -274,19 +280,19 @@ export class KStream<Key, Value> {
     windows: JoinWindows,
     options?: StreamJoined<Key, Value, Other>,
   ): KStream<Key, Result> {
-    return joinStreams(this.#workshop, this.parts, other.parts, joiner, windows, {
+    return joinStreams(this.#factory, this.parts, other.parts, joiner, windows, {
       ...options,
       isOuter: { left: true, right: true },
     });
   }
 
-  /** Each record with the value that a table has for its key at that moment, if it has one. */
+  /** Joins each record with the table's current value for its key. */
   joinTable<Other, Result>(
     table: KTable<NonNullable<Key>, Other>,
     joiner: (value: NonNullable<Value>, other: Other, key: Key) => Result,
     options?: JoinedTable<Key, Value, Other>,
   ): KStream<Key, Result> {
-    return joinTable(this.#workshop, this.parts, table, joiner, { ...options, isLeft: false });
+    return joinTable(this.#factory, this.parts, table, joiner, { ...options, isLeft: false });
   }
 
   leftJoinTable<Other, Result>(
@@ -294,10 +300,10 @@ export class KStream<Key, Value> {
     joiner: (value: NonNullable<Value>, other: Other | null, key: Key) => Result,
     options?: JoinedTable<Key, Value, Other>,
   ): KStream<Key, Result> {
-    return joinTable(this.#workshop, this.parts, table, joiner, { ...options, isLeft: true });
+    return joinTable(this.#factory, this.parts, table, joiner, { ...options, isLeft: true });
   }
 
-  /** Each record with a value of a global table, whose key follows from the record. */
+  /** Joins each record with the row of a global table that `tableKey` selects. */
   joinGlobalTable<TableKey, Other, Result>(
     table: GlobalKTable<TableKey, Other>,
     tableKey: (value: NonNullable<Value>, key: Key) => TableKey | null,
@@ -305,7 +311,7 @@ export class KStream<Key, Value> {
     options?: Named,
   ): KStream<Key, Result> {
     const join = { tableKey, joiner, isLeft: false };
-    return joinGlobalTable(this.#workshop, this.parts, table, join, options);
+    return joinGlobalTable(this.#factory, this.parts, table, join, options);
   }
 
   leftJoinGlobalTable<TableKey, Other, Result>(
@@ -315,7 +321,7 @@ export class KStream<Key, Value> {
     options?: Named,
   ): KStream<Key, Result> {
     const join = { tableKey, joiner, isLeft: true };
-    return joinGlobalTable(this.#workshop, this.parts, table, join, options);
+    return joinGlobalTable(this.#factory, this.parts, table, join, options);
   }
 
   /** Finds a pattern in the events of each key. A function is given a typed `pattern` to start with. */
@@ -326,10 +332,10 @@ export class KStream<Key, Value> {
     options: Matched<Key, Value> = {},
   ): PatternStreams<NonNullable<Key>, NonNullable<Value>, Steps> {
     const { definition } = typeof pattern === 'function' ? pattern(startPattern) : pattern;
-    return matchPattern(this.#workshop, this.parts, definition, options);
+    return matchPattern(this.#factory, this.parts, definition, options);
   }
 
-  /** A processor of the application. */
+  /** Adds a custom processor, which may change keys. */
   process<NewKey, NewValue>(
     supplier: ProcessorSupplier<Key, Value, NewKey, NewValue>,
     options?: ProcessorOptions,
@@ -339,7 +345,7 @@ export class KStream<Key, Value> {
     );
   }
 
-  /** A processor that leaves keys as they are, so that what follows needs no topic. */
+  /** Adds a custom processor that keeps the keys, so that no repartition is needed. */
   processValues<NewValue>(
     supplier: ProcessorSupplier<Key, Value, Key, NewValue>,
     options?: ProcessorOptions,
@@ -354,7 +360,7 @@ export class KStream<Key, Value> {
     options: ProcessorOptions = {},
     effect?: GraphNode['effect'],
   ): GraphNode {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     const name = options.name ?? graph.name(undefined, prefix);
     const node = operatorNode(name, operatorOf(supplier), { stores: options.stores, effect });
     graph.add(node, [this.parts.node]);
@@ -367,24 +373,24 @@ export class KStream<Key, Value> {
     options?: Named,
     effect?: GraphNode['effect'],
   ): GraphNode {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     const node = operatorNode(graph.name(options?.name, prefix), operator, { effect });
     graph.add(node, [this.parts.node]);
     return node;
   }
 
   #same(node: GraphNode): KStream<Key, Value> {
-    return this.#workshop.stream({ ...this.parts, name: node.name, node });
+    return this.#factory.stream({ ...this.parts, name: node.name, node });
   }
 
-  /** Other values under the same keys: nobody has named a serde for them yet. */
+  /** A stream with the same keys and new values, which have no serde yet. */
   #revalued<Result>(node: GraphNode): KStream<Key, Result> {
     const { key, isRekeyed } = this.parts;
-    return this.#workshop.stream({ name: node.name, node, key, value: undefined, isRekeyed });
+    return this.#factory.stream({ name: node.name, node, key, value: undefined, isRekeyed });
   }
 
   #rekeyed<NewKey, NewValue>(node: GraphNode): KStream<NewKey, NewValue> {
     const serdes = { key: undefined, value: undefined };
-    return this.#workshop.stream({ name: node.name, node, ...serdes, isRekeyed: true });
+    return this.#factory.stream({ name: node.name, node, ...serdes, isRekeyed: true });
   }
 }

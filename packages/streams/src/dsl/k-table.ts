@@ -1,6 +1,6 @@
 /**
- * A table: for each key the last value, and a stream of the changes. Functions are never asked about
- * keys that a table does not have; a change that removes a key goes on as null.
+ * A table: the latest value of each key, and a stream of its changes. A deletion is forwarded as
+ * null, without calling predicates or mappers.
  */
 
 import { DerivedTable } from '../operators/derived-table.ts';
@@ -23,23 +23,23 @@ import {
   type Named,
   type ProcessorOptions,
 } from './options.ts';
-import { needed, type TableParts, type Workshop, withoutNull } from './parts.ts';
+import { type DslFactory, requiredSerde, type TableParts, withoutNull } from './parts.ts';
 import { type Suppressed, suppressed } from './suppressed.ts';
 import { joinTables, type TableJoin } from './table-joins.ts';
 
 const TRANSFORM_PREFIX = 'KTABLE-TRANSFORMVALUES-';
 
 export class KTable<Key, Value> {
-  readonly #workshop: Workshop;
+  readonly #factory: DslFactory;
   /** For other parts of the DSL. */
   readonly parts: TableParts<Key, Value>;
 
-  constructor(workshop: Workshop, parts: TableParts<Key, Value>) {
-    this.#workshop = workshop;
+  constructor(factory: DslFactory, parts: TableParts<Key, Value>) {
+    this.#factory = factory;
     this.parts = parts;
   }
 
-  /** The keys whose values a predicate holds for. */
+  /** Keeps the rows that satisfy the predicate. */
   filter(
     predicate: (value: Value, key: Key) => boolean,
     options: Materialized<Key, Value> = {},
@@ -47,7 +47,7 @@ export class KTable<Key, Value> {
     const { value = this.parts.value } = options;
     const derive = (each: Value, key: Key): Value | null => (predicate(each, key) ? each : null);
     return this.#derive('KTABLE-FILTER-', () => skippingNull(derive), options, {
-      isPart: true,
+      isFilter: true,
       value,
     });
   }
@@ -65,7 +65,7 @@ export class KTable<Key, Value> {
   ): KTable<Key, Result> {
     const { value } = options;
     return this.#derive('KTABLE-MAPVALUES-', () => skippingNull(mapper), options, {
-      isPart: false,
+      isFilter: false,
       value,
     });
   }
@@ -79,14 +79,14 @@ export class KTable<Key, Value> {
     options: Materialized<Key, Result> & ProcessorOptions = {},
   ): KTable<Key, Result> {
     return this.#derive(TRANSFORM_PREFIX, supplier, options, {
-      isPart: false,
+      isFilter: false,
       value: options.value,
     });
   }
 
   /** The changes. A key that is removed has a value of null. */
   toStream(options?: Named): KStream<Key, Value | null> {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     const name = graph.name(options?.name, 'KTABLE-TOSTREAM-');
     const node = operatorNode(
       name,
@@ -94,30 +94,30 @@ export class KTable<Key, Value> {
     );
     graph.add(node, [this.parts.node]);
     const serdes = { key: withoutNull(this.parts.key), value: withoutNull(this.parts.value) };
-    return this.#workshop.stream<Key, Value | null>({ name, node, ...serdes, isRekeyed: false });
+    return this.#factory.stream<Key, Value | null>({ name, node, ...serdes, isRekeyed: false });
   }
 
-  /** Holds changes back, so that of many of a key only the last is passed on. */
+  /** Buffers updates, and forwards only the latest one of each key. */
   suppress(options: Suppressed): KTable<Key, Value> {
-    return suppressed(this.#workshop, this.parts, options);
+    return suppressed(this.#factory, this.parts, options);
   }
 
-  /** Each key with its value in a group that follows from them; null is in no group. */
+  /** Maps each row to a new key and value to group by. Rows mapped to a null key are left out. */
   groupBy<NewKey, NewValue>(
     selector: (value: Value, key: Key) => readonly [NewKey | null, NewValue | null],
     options: Grouped<NewKey, NewValue> = {},
   ): KGroupedTable<NewKey, NewValue> {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     const { key, value } = options;
     const name = graph.name(options.name, 'KTABLE-SELECT-');
     const isSame = (a: NewKey, b: NewKey): boolean => a === b || hasSameBytes(key, a, b);
     const node = operatorNode(name, regrouped(this.parts.source, selector, isSame));
     graph.add(node, [this.parts.node]);
     this.parts.source.sendOldValues({ needsStore: true });
-    return new KGroupedTable(this.#workshop, { name, node, key, value }, options.name);
+    return new KGroupedTable(this.#factory, { name, node, key, value }, options.name);
   }
 
-  /** The keys that both tables have. */
+  /** An inner join by key. */
   join<Other, Result>(
     other: KTable<Key, Other>,
     joiner: (value: Value, other: Other) => Result | null,
@@ -126,7 +126,7 @@ export class KTable<Key, Value> {
     return this.#join(other, { joiner, keepsLeft: false, keepsRight: false }, options);
   }
 
-  /** The keys of this table, with what the other one has. */
+  /** Keeps all rows of this table. */
   leftJoin<Other, Result>(
     other: KTable<Key, Other>,
     joiner: (value: Value, other: Other | null) => Result | null,
@@ -135,7 +135,7 @@ export class KTable<Key, Value> {
     return this.#join(other, { joiner, keepsLeft: true, keepsRight: false }, options);
   }
 
-  /** The keys that either table has. */
+  /** Keeps all rows of both tables. */
   outerJoin<Other, Result>(
     other: KTable<Key, Other>,
     joiner: (value: Value | null, other: Other | null) => Result | null,
@@ -144,7 +144,7 @@ export class KTable<Key, Value> {
     return this.#join(other, { joiner, keepsLeft: true, keepsRight: true }, options);
   }
 
-  /** Each row with the one of another table that it refers to, if there is one. */
+  /** Joins each row with the row of the other table that it refers to. */
   joinByForeignKey<ForeignKey, Other, Result>(
     other: KTable<ForeignKey, Other>,
     foreignKey: (value: Value, key: Key) => ForeignKey | null,
@@ -152,10 +152,10 @@ export class KTable<Key, Value> {
     options: JoinedByForeignKey<Key, ForeignKey, Result> = {},
   ): KTable<Key, Result> {
     const join = { foreignKey, joiner, isLeft: false };
-    return joinByForeignKey(this.#workshop, this.parts, other.parts, join, options);
+    return joinByForeignKey(this.#factory, this.parts, other.parts, join, options);
   }
 
-  /** All rows, with null where they refer to nothing that the other table has. */
+  /** Like `joinByForeignKey`, and joins unmatched rows with null. */
   leftJoinByForeignKey<ForeignKey, Other, Result>(
     other: KTable<ForeignKey, Other>,
     foreignKey: (value: Value, key: Key) => ForeignKey | null,
@@ -163,7 +163,7 @@ export class KTable<Key, Value> {
     options: JoinedByForeignKey<Key, ForeignKey, Result> = {},
   ): KTable<Key, Result> {
     const join = { foreignKey, joiner, isLeft: true };
-    return joinByForeignKey(this.#workshop, this.parts, other.parts, join, options);
+    return joinByForeignKey(this.#factory, this.parts, other.parts, join, options);
   }
 
   #join<Other, Result>(
@@ -171,16 +171,16 @@ export class KTable<Key, Value> {
     join: TableJoin<Value, Other, Result>,
     options: Materialized<Key, Result> = {},
   ): KTable<Key, Result> {
-    return joinTables(this.#workshop, this.parts, other.parts, join, options);
+    return joinTables(this.#factory, this.parts, other.parts, join, options);
   }
 
   #derive<Result>(
     prefix: string,
     supplier: ValueTransformerSupplier<Key, Value, Result>,
     options: Materialized<Key, Result> & ProcessorOptions,
-    { isPart, value }: { readonly isPart: boolean; readonly value: Serde<Result> | undefined },
+    { isFilter, value }: { readonly isFilter: boolean; readonly value: Serde<Result> | undefined },
   ): KTable<Key, Result> {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     const { key = this.parts.key, isLogged = true, stores = [] } = options;
     const isStored = isMaterialized(options);
     // Java uses up a number for a store without a name, except in `transformValues`.
@@ -188,12 +188,15 @@ export class KTable<Key, Value> {
     const generated =
       isStored && takesNumber && options.store === undefined ? graph.storeName(prefix) : undefined;
     const name = graph.name(options.name, prefix);
-    // Serdes that are given are no wish for a store, as in Java; a history is.
+    // As in Java, serdes alone do not materialize a table; `historyMs` does.
     const storeName = options.store ?? (options.historyMs === undefined ? undefined : generated);
     const historyMs = isStored ? options.historyMs : this.parts.source.historyMs;
     let store: TableStore<Key, Result> | undefined;
     if (storeName !== undefined) {
-      const serdes = { key: needed(key, 'key', name), value: needed(value, 'value', name) };
+      const serdes = {
+        key: requiredSerde(key, 'key', name),
+        value: requiredSerde(value, 'value', name),
+      };
       store = materializedStore({ name: storeName, ...serdes, isLogged, historyMs });
     }
     const source = new DerivedTable({
@@ -201,14 +204,14 @@ export class KTable<Key, Value> {
       deriveIn: (context) => supplier(processorContextOf(context)),
       usedStores: stores.map((each) => each.name),
       store,
-      isPart,
+      isFilter,
       historyMs,
     });
     const node = operatorNode(name, source.operator(), {
       stores: store === undefined ? stores : [store, ...stores],
     });
     graph.add(node, [this.parts.node]);
-    return this.#workshop.table({ name, node, key, value, source });
+    return this.#factory.table({ name, node, key, value, source });
   }
 }
 
@@ -218,7 +221,7 @@ function skippingNull<Key, Value, Result>(
   return (value, key) => (value === null ? null : derive(value, key));
 }
 
-/** Objects are the same key when they are written the same. */
+/** Two objects are the same key if they serialize to the same bytes. */
 function hasSameBytes<Key>(serde: Serde<NonNullable<Key>> | undefined, a: Key, b: Key): boolean {
   if (serde === undefined || typeof a !== 'object' || !a || !b) return false;
   const where = { topic: '', part: 'key' } as const;

@@ -1,4 +1,4 @@
-/** The store of a table, as it was asked for: with a history, or with the last values alone. */
+/** Creates the store of a table: versioned if it has a `historyMs`, and timestamped otherwise. */
 import type { TableStore } from '../stores/table-values.ts';
 import {
   type KeyValueOptions,

@@ -1,6 +1,6 @@
 /**
- * What streams and tables consist of, and who makes them. They make each other, so their files meet
- * here instead of importing one another.
+ * The internals of streams and tables, and their factory. The classes create each other, and the
+ * factory avoids cyclic imports between them.
  */
 
 import { TopologyError } from '../errors.ts';
@@ -10,7 +10,7 @@ import type { Graph, GraphNode } from './graph.ts';
 import type { KStream } from './k-stream.ts';
 import type { KTable } from './k-table.ts';
 
-export interface Workshop {
+export interface DslFactory {
   readonly graph: Graph;
   stream<Key, Value>(parts: StreamParts<Key, Value>): KStream<Key, Value>;
   table<Key, Value>(parts: TableParts<Key, Value>): KTable<Key, Value>;
@@ -21,7 +21,7 @@ export interface StreamParts<Key, Value> {
   readonly node: GraphNode;
   readonly key: Serde<NonNullable<Key>> | undefined;
   readonly value: Serde<NonNullable<Value>> | undefined;
-  /** Its records may have other keys than the partitions they are in: joins need a topic first. */
+  /** The key may have changed, so joins and aggregations must repartition first. */
   readonly isRekeyed: boolean;
 }
 
@@ -33,8 +33,8 @@ export interface TableParts<Key, Value> {
   readonly source: TableSource<Key, Value>;
 }
 
-/** A serde that something cannot do without. Said when the topology is put together. */
-export function needed<Type>(
+/** Throws while the topology is built if a required serde is missing. */
+export function requiredSerde<Type>(
   serde: Serde<Type> | undefined,
   part: 'key' | 'value',
   node: string,
@@ -43,15 +43,15 @@ export function needed<Type>(
   throw missing(part, node);
 }
 
-/** No serde is ever asked about null: one for a type is good for what is left of it without null. */
+/** Serdes are never called with null, so one for a type also fits the type without null. */
 export function withoutNull<Type>(
   serde: Serde<Type> | undefined,
 ): Serde<NonNullable<Type>> | undefined {
   return serde as Serde<NonNullable<Type>> | undefined;
 }
 
-/** For a store that there may be no need for: without a serde, it fails when it is used. */
-export function neededLater<Type>(
+/** For a store that may never be materialized: a missing serde fails on first use. */
+export function lazyRequiredSerde<Type>(
   serde: Serde<Type> | undefined,
   part: 'key' | 'value',
   node: string,

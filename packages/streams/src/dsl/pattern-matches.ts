@@ -1,7 +1,7 @@
 /** Adds a pattern to the topology: one processor with its store, and a child for each output. */
 
 import { TopologyError } from '../errors.ts';
-import { passedOn } from '../operators/stateless.ts';
+import { passThrough } from '../operators/stateless.ts';
 import type { Match, StepType, TimedOutMatch } from '../pattern/match-types.ts';
 import { type PatternLimits, PatternOperator } from '../pattern/pattern-operator.ts';
 import { patternStore } from '../pattern/pattern-store.ts';
@@ -12,7 +12,7 @@ import { GroupNode } from './group-node.ts';
 import type { KStream } from './k-stream.ts';
 import { operatorNode } from './operator-node.ts';
 import type { Materialized } from './options.ts';
-import { needed, type StreamParts, type Workshop } from './parts.ts';
+import { type DslFactory, requiredSerde, type StreamParts } from './parts.ts';
 
 export interface Matched<Key, Value>
   extends Pick<Materialized<Key, Value>, 'name' | 'key' | 'value' | 'store' | 'isLogged'>,
@@ -27,7 +27,7 @@ export interface PatternStreams<Key, Event, Steps extends StepType> {
 }
 
 export function matchPattern<Key, Value, Steps extends StepType>(
-  workshop: Workshop,
+  factory: DslFactory,
   stream: StreamParts<Key, Value>,
   pattern: PatternDefinition,
   options: Matched<Key, Value>,
@@ -35,10 +35,10 @@ export function matchPattern<Key, Value, Steps extends StepType>(
   type Event = NonNullable<Value>;
   checkPattern(pattern);
   const limits = limitsOf(options);
-  const { graph } = workshop;
+  const { graph } = factory;
   const name = graph.name(options.name, 'KSTREAM-PATTERN-');
-  const key = needed(options.key ?? stream.key, 'key', name);
-  const value = needed(options.value ?? stream.value, 'value', name);
+  const key = requiredSerde(options.key ?? stream.key, 'key', name);
+  const value = requiredSerde(options.value ?? stream.value, 'value', name);
   const { store: storeName = `${name}-store`, isLogged = true } = options;
   const store = patternStore({ name: storeName, key, value, isLogged, pattern });
 
@@ -57,12 +57,12 @@ export function matchPattern<Key, Value, Steps extends StepType>(
       topology.addStateStore(store, [name]);
     },
   };
-  const grouped = new GroupNode<Key, Value>(workshop, { ...stream, key, value }, options.name);
+  const grouped = new GroupNode<Key, Value>(factory, { ...stream, key, value }, options.name);
   graph.add(node, [grouped.parentFor(storeName)]);
 
   const addOutput = (suffix: string) => {
     const output: GraphNode = {
-      ...operatorNode(`${name}-${suffix}`, passedOn()),
+      ...operatorNode(`${name}-${suffix}`, passThrough()),
       isOmitted: () => nameIfRead(output) === undefined,
     };
     graph.add(output, [node]);
@@ -74,9 +74,9 @@ export function matchPattern<Key, Value, Steps extends StepType>(
     addOutput('late'),
   ];
   return {
-    matches: workshop.stream<NonNullable<Key>, Match<Event, Steps>>(matches),
-    timeouts: workshop.stream<NonNullable<Key>, TimedOutMatch<Event, Steps>>(timeouts),
-    late: workshop.stream<NonNullable<Key>, Event>({ ...late, value }),
+    matches: factory.stream<NonNullable<Key>, Match<Event, Steps>>(matches),
+    timeouts: factory.stream<NonNullable<Key>, TimedOutMatch<Event, Steps>>(timeouts),
+    late: factory.stream<NonNullable<Key>, Event>({ ...late, value }),
   };
 }
 

@@ -1,17 +1,17 @@
-/** Hands records on by a topic, so that those with the same key come to the same task. */
+/** Sends records through an internal topic, so that equal keys reach the same task. */
 
 import { filtered } from '../operators/stateless.ts';
 import type { Serde } from '../records/serde.ts';
 import type { StreamPartitioner } from '../topology/nodes.ts';
 import type { InternalTopic } from '../topology/topology.ts';
 import type { Graph, GraphNode } from './graph.ts';
-import { needed, type StreamParts } from './parts.ts';
+import { requiredSerde, type StreamParts } from './parts.ts';
 
 const SUFFIX = '-repartition';
 const generatedName = /^KSTREAM.*-[0-9]{10}$/;
 
 interface Repartition<Key, Value> {
-  /** What the topic's name begins with. */
+  /** The prefix of the topic's name. */
   readonly prefix: string;
   readonly key: Serde<NonNullable<Key>> | undefined;
   readonly value: Serde<NonNullable<Value>> | undefined;
@@ -39,7 +39,10 @@ export function repartitionNode<Key, Value>(
     reads: [topic],
     ...(settings === undefined ? { mergeable: { topic, key, value } } : {}),
     write: (topology, parents) => {
-      const serdes = { key: needed(key, 'key', sink), value: needed(value, 'value', sink) };
+      const serdes = {
+        key: requiredSerde(key, 'key', sink),
+        value: requiredSerde(value, 'value', sink),
+      };
       const takesAll = graph.needsNullKeys(node);
       topology
         .addInternalTopic(topic, settings)
@@ -55,7 +58,7 @@ export function repartitionNode<Key, Value>(
   return node;
 }
 
-/** A stream that can be joined: through a topic first, if its keys have changed. */
+/** Repartitions a stream for a join, if its key has changed. */
 export function repartitionedForJoin<Key, Value>(
   graph: Graph,
   stream: StreamParts<Key, Value>,
@@ -64,7 +67,7 @@ export function repartitionedForJoin<Key, Value>(
   const { prefix, key, value } = repartition;
   if (!stream.isRekeyed) return { ...stream, key, value };
   const made = repartitionNode(graph, repartition);
-  // The same stream, joined again, has its topic already.
+  // A stream that is joined again reuses its topic.
   const known = prefix === stream.name ? topicsForJoins.get(stream.node) : undefined;
   const node = known ?? made;
   if (known === undefined) {

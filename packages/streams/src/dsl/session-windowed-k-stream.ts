@@ -1,4 +1,4 @@
-/** A grouped stream whose records are in sessions too. */
+/** A stream grouped by key and session. */
 import type { SessionAggregation } from '../operators/session-aggregate.ts';
 import type { EmitStrategy } from '../operators/windowed-table.ts';
 import { count } from '../records/counts.ts';
@@ -8,7 +8,7 @@ import { aggregating, counting, type Reducer, reducing } from './aggregations.ts
 import type { GroupNode } from './group-node.ts';
 import type { KTable } from './k-table.ts';
 import { isMaterialized, type MaterializedWindows } from './options.ts';
-import { needed } from './parts.ts';
+import { requiredSerde } from './parts.ts';
 import { aggregationsBy } from './window-aggregations.ts';
 
 export class SessionWindowedKStream<Key, Value> {
@@ -34,7 +34,7 @@ export class SessionWindowedKStream<Key, Value> {
   count(
     options: MaterializedWindows<Key, number> = {},
   ): KTable<Windowed<NonNullable<Key>>, number> {
-    const { graph } = this.#group.workshop;
+    const { graph } = this.#group.factory;
     if (isMaterialized(options) && options.store === undefined)
       graph.storeName('KSTREAM-AGGREGATE-');
     const { value = count } = options;
@@ -52,7 +52,7 @@ export class SessionWindowedKStream<Key, Value> {
     });
   }
 
-  /** `merger` makes one aggregate of those of two sessions that a record has joined. */
+  /** `merger` combines the aggregates of two sessions when a record connects them. */
   aggregate<Aggregate>(
     initializer: () => Aggregate,
     aggregator: (aggregate: Aggregate, value: Value, key: NonNullable<Key>) => Aggregate | null,
@@ -68,11 +68,11 @@ export class SessionWindowedKStream<Key, Value> {
     aggregation: SessionAggregation<NonNullable<Key>, Value, Aggregate>,
     options: MaterializedWindows<Key, Aggregate>,
   ): KTable<Windowed<NonNullable<Key>>, Aggregate> {
-    const { graph } = this.#group.workshop;
+    const { graph } = this.#group.factory;
     const storeName = options.store ?? graph.storeName(prefix);
     const name = graph.name(options.name, prefix);
-    const key = needed(options.key ?? this.#group.parts.key, 'key', name);
-    const value = needed<Aggregate>(options.value, 'value', name);
+    const key = requiredSerde(options.key ?? this.#group.parts.key, 'key', name);
+    const value = requiredSerde<Aggregate>(options.value, 'value', name);
     const parts = { name: storeName, key, value, options, emit: this.#emit };
     const { store, graceMs, ...made } = aggregationsBy(this.#windows, parts);
     const node = { name, store, graceMs, key: made.key, value };

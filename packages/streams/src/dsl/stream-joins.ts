@@ -1,8 +1,8 @@
-/** Joins of two streams: a store for each side, and one for records that have found no other yet. */
+/** Stream-stream joins: a store for each side, and one for records that are still unmatched. */
 
 import { joinedWithItself } from '../operators/self-join.ts';
-import { passedOn } from '../operators/stateless.ts';
-import { joinedStreams, keptForJoin } from '../operators/stream-stream-join.ts';
+import { passThrough } from '../operators/stateless.ts';
+import { joinedStreams, storedForJoin } from '../operators/stream-stream-join.ts';
 import type { Serde } from '../records/serde.ts';
 import { joinWindowStore } from '../stores/join-window-store.ts';
 import { type JoinSide, unjoinedStore } from '../stores/unjoined-store.ts';
@@ -11,27 +11,29 @@ import type { GraphNode } from './graph.ts';
 import type { KStream } from './k-stream.ts';
 import { operatorNode } from './operator-node.ts';
 import type { StreamJoined } from './options.ts';
-import { needed, type StreamParts, type Workshop } from './parts.ts';
+import { type DslFactory, requiredSerde, type StreamParts } from './parts.ts';
 import { repartitionedForJoin } from './repartition.ts';
 
 interface JoinOptions<Key, Value, Other> extends StreamJoined<Key, Value, Other> {
   readonly isOuter: Readonly<Record<JoinSide, boolean>>;
 }
 
-/** A method: which of the two may be null is up to the kind of join. */
+/**
+ * A method type, so that its parameters are bivariant: the kind of join decides what can be null.
+ */
 type AnyJoiner<Key, Value, Other, Result> = {
   join(value: Value | null, other: Other | null, key: Key): Result;
 }['join'];
 
 export function joinStreams<Key, Value, Other, Result>(
-  workshop: Workshop,
+  factory: DslFactory,
   left: StreamParts<Key, Value>,
   right: StreamParts<Key, Other>,
   joiner: AnyJoiner<Key, NonNullable<Value>, NonNullable<Other>, Result>,
   windows: JoinWindows,
   options: JoinOptions<Key, Value, Other>,
 ): KStream<Key, Result> {
-  const { graph } = workshop;
+  const { graph } = factory;
   const { name } = options;
   const key = options.key ?? left.key ?? right.key;
   const own = repartitionedForJoin(graph, left, {
@@ -44,24 +46,24 @@ export function joinStreams<Key, Value, Other, Result>(
     key,
     value: options.otherValue ?? right.value,
   });
-  return joinPartitioned(workshop, own, other, joiner, windows, options);
+  return joinPartitioned(factory, own, other, joiner, windows, options);
 }
 
 function joinPartitioned<Key, Value, Other, Result>(
-  workshop: Workshop,
+  factory: DslFactory,
   own: StreamParts<Key, Value>,
   other: StreamParts<Key, Other>,
   joiner: AnyJoiner<Key, NonNullable<Value>, NonNullable<Other>, Result>,
   windows: JoinWindows,
   options: JoinOptions<Key, Value, Other>,
 ): KStream<Key, Result> {
-  const { graph } = workshop;
+  const { graph } = factory;
   const { isOuter } = options;
   const { key } = own;
-  const names = namesOf(workshop, options);
-  const keys: Serde<Key> = needed(key, 'key', names.merge);
-  const values = needed(own.value, 'value', names.merge);
-  const others = needed(other.value, 'value', names.merge);
+  const names = namesOf(factory, options);
+  const keys: Serde<Key> = requiredSerde(key, 'key', names.merge);
+  const values = requiredSerde(own.value, 'value', names.merge);
+  const others = requiredSerde(other.value, 'value', names.merge);
   const retentionMs = windows.sizeMs + windows.graceMs;
   const store = joinWindowStore({ name: names.store, key: keys, value: values, retentionMs });
   const otherStore = joinWindowStore({
@@ -81,10 +83,10 @@ function joinPartitioned<Key, Value, Other, Result>(
     graph.optimizations.has('single.store.self.join') &&
     !isOuter.left &&
     graph.parentsOf(node).length === 1;
-  const otherWindowed = operatorNode(names.otherWindowed, keptForJoin(otherStore), {
+  const otherWindowed = operatorNode(names.otherWindowed, storedForJoin(otherStore), {
     stores: [otherStore],
   });
-  graph.add(operatorNode(names.windowed, keptForJoin(store), { stores: [store] }), [own.node]);
+  graph.add(operatorNode(names.windowed, storedForJoin(store), { stores: [store] }), [own.node]);
   graph.add({ ...otherWindowed, isOmitted: hasOneStore }, [other.node]);
   const node: GraphNode = {
     name: names.merge,
@@ -103,11 +105,11 @@ function joinPartitioned<Key, Value, Other, Result>(
       for (const each of [otherStore, ...shared]) topology.addStateStore(each, [names.join]);
       topology.addOperator(names.otherJoin, sides.right, [names.otherWindowed]);
       for (const each of [store, ...shared]) topology.addStateStore(each, [names.otherJoin]);
-      topology.addOperator(names.merge, passedOn(), [names.join, names.otherJoin]);
+      topology.addOperator(names.merge, passThrough(), [names.join, names.otherJoin]);
     },
   };
   graph.add(node, [own.node, other.node]);
-  return workshop.stream({ name: names.merge, node, key, value: undefined, isRekeyed: false });
+  return factory.stream({ name: names.merge, node, key, value: undefined, isRekeyed: false });
 }
 
 interface Names {
@@ -122,7 +124,7 @@ interface Names {
 }
 
 function namesOf(
-  { graph }: Workshop,
+  { graph }: DslFactory,
   { name, store, isOuter }: JoinOptions<unknown, unknown, unknown>,
 ): Names {
   const suffixed = (suffix: string, prefix: string): string =>

@@ -8,22 +8,24 @@ import type { GraphNode } from './graph.ts';
 import type { KStream } from './k-stream.ts';
 import type { KTable } from './k-table.ts';
 import type { JoinedTable, Named } from './options.ts';
-import { needed, type StreamParts, type Workshop } from './parts.ts';
+import { type DslFactory, requiredSerde, type StreamParts } from './parts.ts';
 import { repartitionedForJoin } from './repartition.ts';
 
-/** A method: whether the other value may be null is up to the kind of join. */
+/**
+ * A method type, so that its parameters are bivariant: the kind of join decides what can be null.
+ */
 type Joiner<Key, Value, Other, Result> = {
   join(value: Value, other: Other | null, key: Key): Result;
 }['join'];
 
 export function joinTable<Key, Value, Other, Result>(
-  workshop: Workshop,
+  factory: DslFactory,
   stream: StreamParts<Key, Value>,
   table: KTable<NonNullable<Key>, Other>,
   joiner: Joiner<Key, NonNullable<Value>, Other, Result>,
   options: JoinedTable<Key, Value, Other> & { readonly isLeft: boolean },
 ): KStream<Key, Result> {
-  const { graph } = workshop;
+  const { graph } = factory;
   const { isLeft } = options;
   const own = repartitionedForJoin(graph, stream, {
     prefix: options.name ?? stream.name,
@@ -44,10 +46,10 @@ export function joinTable<Key, Value, Other, Result>(
     },
   };
   graph.add(node, [own.node]);
-  return workshop.stream({ name, node, key: own.key, value: undefined, isRekeyed: false });
+  return factory.stream({ name, node, key: own.key, value: undefined, isRekeyed: false });
 }
 
-/** Where records wait for the table, if they are to. */
+/** The buffer of a join with a grace period. */
 function bufferOf<Key, Value, Other>(
   name: string,
   { key, value }: StreamParts<Key, Value>,
@@ -61,12 +63,15 @@ function bufferOf<Key, Value, Other>(
       `${name} waits ${graceMs} ms for ${table.parts.name}: it needs a historyMs that is as long`,
     );
   }
-  const serdes = { key: needed(key, 'key', name), value: needed(value, 'value', name) };
+  const serdes = {
+    key: requiredSerde(key, 'key', name),
+    value: requiredSerde(value, 'value', name),
+  };
   return joinBuffer({ name: `${name}-Buffer`, ...serdes, graceMs });
 }
 
 export function joinGlobalTable<Key, Value, TableKey, Other, Result>(
-  workshop: Workshop,
+  factory: DslFactory,
   stream: StreamParts<Key, Value>,
   table: GlobalKTable<TableKey, Other>,
   join: {
@@ -76,13 +81,13 @@ export function joinGlobalTable<Key, Value, TableKey, Other, Result>(
   },
   options?: Named,
 ): KStream<Key, Result> {
-  const { graph } = workshop;
-  // The name of an inner join, too: as in Java.
+  const { graph } = factory;
+  // Java uses this prefix for inner joins too.
   const name = graph.name(options?.name, 'KSTREAM-LEFTJOIN-');
   const node = joinNode(name, { ...join, table: table.source }, []);
   graph.add(node, [stream.node]);
   const { key, isRekeyed } = stream;
-  return workshop.stream({ name, node, key, value: undefined, isRekeyed });
+  return factory.stream({ name, node, key, value: undefined, isRekeyed });
 }
 
 function joinNode<Key, Value, TableKey, Other, Result>(

@@ -4,15 +4,15 @@ import type { GraphNode } from './graph.ts';
 import type { KTable } from './k-table.ts';
 import { materializedStore } from './materialized-store.ts';
 import type { Materialized } from './options.ts';
-import { neededLater, type StreamParts, type Workshop } from './parts.ts';
+import { type DslFactory, lazyRequiredSerde, type StreamParts } from './parts.ts';
 import { repartitionNode } from './repartition.ts';
 
 export function tableOf<Key, Value>(
-  workshop: Workshop,
+  factory: DslFactory,
   parts: StreamParts<Key, Value>,
   options: Materialized<Key, Value>,
 ): KTable<NonNullable<Key>, NonNullable<Value>> {
-  const { graph } = workshop;
+  const { graph } = factory;
   const { key = parts.key, value = parts.value, isLogged = true, historyMs } = options;
   const name = graph.name(options.name, 'KSTREAM-TOTABLE-');
   const storeName = options.store ?? graph.storeName('KSTREAM-TOTABLE-');
@@ -23,18 +23,18 @@ export function tableOf<Key, Value>(
   }
   const store = materializedStore({
     name: storeName,
-    key: neededLater(key, 'key', name),
-    value: neededLater(value, 'value', name),
+    key: lazyRequiredSerde(key, 'key', name),
+    value: lazyRequiredSerde(value, 'value', name),
     isLogged,
     historyMs,
   });
   const source = new TopicTable(store, { hasStore: options.store !== undefined });
   const node = topicTableNode(name, source);
   graph.add(node, [parent]);
-  return workshop.table({ name, node, key, value, source });
+  return factory.table({ name, node, key, value, source });
 }
 
-/** Whether the table has a store is known when all of the topology is. */
+/** Whether the table needs a store is known only when the graph is complete. */
 export function topicTableNode<Key, Value>(name: string, table: TopicTable<Key, Value>): GraphNode {
   return {
     name,

@@ -1,4 +1,4 @@
-/** Where a topology of streams and tables begins. */
+/** The entry point of the DSL. */
 import { TopologyError } from '../errors.ts';
 import { StoredTable } from '../operators/table-store.ts';
 import { TopicTable } from '../operators/topic-table.ts';
@@ -14,12 +14,12 @@ import { KTable } from './k-table.ts';
 import { materializedStore } from './materialized-store.ts';
 import { mergeRepartitions } from './merge-repartitions.ts';
 import type { Consumed, WithHistory } from './options.ts';
-import { type Workshop, withoutNull } from './parts.ts';
+import { type DslFactory, withoutNull } from './parts.ts';
 import { topicTableNode } from './stream-to-table.ts';
 
 /** How a topic is read, and the store that keeps the last value of each key. */
 export interface ConsumedTable<Key, Value> extends Consumed<Key, Value> {
-  /** Its name, by which it can be looked into; without it there is a store only if one is needed. */
+  /** The store's name, for queries. Without it, there is a store only if an operator needs one. */
   readonly store?: string;
   readonly isLogged?: boolean;
 }
@@ -30,23 +30,23 @@ export interface BuildOptions {
 }
 
 export class StreamsBuilder {
-  readonly #workshop: Workshop;
+  readonly #factory: DslFactory;
 
   constructor() {
-    const workshop: Workshop = {
+    const factory: DslFactory = {
       graph: new Graph(),
-      stream: (parts) => new KStream(workshop, parts),
-      table: (parts) => new KTable(workshop, parts),
+      stream: (parts) => new KStream(factory, parts),
+      table: (parts) => new KTable(factory, parts),
     };
-    this.#workshop = workshop;
+    this.#factory = factory;
   }
 
-  /** The records of topics. Any of them may be without a key or a value: the types say so. */
+  /** Reads topics as a stream. Any record may have a null key or value. */
   stream<Key, Value>(
     topics: string | readonly string[],
     options: Consumed<Key, Value>,
   ): KStream<Key | null, Value | null> {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     const { key, value, timestamp, offsetReset } = options;
     const name = graph.name(options.name, 'KSTREAM-SOURCE-');
     const node: GraphNode = {
@@ -58,7 +58,7 @@ export class StreamsBuilder {
     };
     graph.add(node, []);
     const serdes = { key: withoutNull(key), value: withoutNull(value) };
-    return this.#workshop.stream<Key | null, Value | null>({
+    return this.#factory.stream<Key | null, Value | null>({
       ...{ name, node, ...serdes, isRekeyed: false },
     });
   }
@@ -68,7 +68,7 @@ export class StreamsBuilder {
     topic: string,
     options: ConsumedTable<Key, Value> & WithHistory,
   ): KTable<Key, Value> {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     const { key, value, timestamp, offsetReset, isLogged = true, historyMs } = options;
     const storeName = options.store ?? graph.storeName(`${topic}-`);
     const { source, name } = this.#tableNames(options.name);
@@ -87,15 +87,15 @@ export class StreamsBuilder {
       },
     };
     graph.add(node, []);
-    return this.#workshop.table({ name, node, key, value, source: table });
+    return this.#factory.table({ name, node, key, value, source: table });
   }
 
-  /** The last value of each key of a topic, all of it in every task. */
+  /** Like `table`, but every instance has all partitions. */
   globalTable<Key, Value>(
     topic: string,
     options: Omit<ConsumedTable<Key, Value>, 'offsetReset'>,
   ): GlobalKTable<Key, Value> {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     const { key, value } = options;
     const storeName = options.store ?? graph.storeName(`${topic}-`);
     const store = timestampedKeyValueStore({ name: storeName, key, value, isLogged: false });
@@ -104,7 +104,7 @@ export class StreamsBuilder {
     return new GlobalKTable(new StoredTable(store));
   }
 
-  /** A store that several processors share. One that only one uses is named where that is added. */
+  /** Adds a store. Processors that use it must still list it in their `stores`. */
   addStateStore(store: StoreDefinition<Store>): this {
     const node: GraphNode = {
       name: store.name,
@@ -112,7 +112,7 @@ export class StreamsBuilder {
         topology.addStateStore(store);
       },
     };
-    this.#workshop.graph.add(node, []);
+    this.#factory.graph.add(node, []);
     return this;
   }
 
@@ -128,7 +128,7 @@ export class StreamsBuilder {
   }
 
   build({ optimize = 'none' }: BuildOptions = {}): Topology {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     graph.optimizations = optimizationsOf(optimize);
     if (graph.optimizations.has('merge.repartition.topics')) mergeRepartitions(graph);
     const topology = new Topology();
@@ -144,14 +144,14 @@ export class StreamsBuilder {
   ): void {
     const { source, name: processor } = this.#tableNames(name);
     const options = { topics: topic, key, value, timestamp, store, source, processor };
-    this.#workshop.graph.add(
+    this.#factory.graph.add(
       { name: processor, write: (topology) => topology.addGlobalStore(options, operator) },
       [],
     );
   }
 
   #tableNames(given: string | undefined): { readonly source: string; readonly name: string } {
-    const { graph } = this.#workshop;
+    const { graph } = this.#factory;
     const source = graph.name(given && `${given}-source`, 'KSTREAM-SOURCE-');
     return { source, name: graph.name(given, 'KTABLE-SOURCE-') };
   }

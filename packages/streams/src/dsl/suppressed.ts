@@ -1,35 +1,34 @@
-/** `suppress`: what it can be told, and the node that it adds. */
+/** The options of `suppress`, and the node that it adds. */
 import { TopologyError } from '../errors.ts';
 import { SuppressedTable, type Suppression } from '../operators/suppress.ts';
 import { suppressBuffer } from '../stores/suppress-buffer.ts';
 import type { Graph, GraphNode } from './graph.ts';
 import type { KTable } from './k-table.ts';
 import type { Named } from './options.ts';
-import { needed, type TableParts, type Workshop } from './parts.ts';
+import { type DslFactory, requiredSerde, type TableParts } from './parts.ts';
 
 interface SuppressedBuffer extends Named {
-  /** How many updates may wait; as many as there are unless set. */
+  /** The maximum number of buffered updates; unbounded by default. */
   readonly recordsMax?: number;
-  /** How many bytes they may take. */
+  /** Their maximum size. */
   readonly bytesMax?: number;
   readonly isLogged?: boolean;
 }
 
 /**
- * Until windows close, which gives one final result for each; or for a time, by that of the stream.
- * When the buffer is full, final results fail, since they would not be final; others go on early
- * unless told to fail.
+ * Suppresses until windows close, for one final result each, or for a span of stream time. A full
+ * buffer is an error for final results; otherwise it emits early by default.
  */
 export type Suppressed =
   | (SuppressedBuffer & { readonly until: 'window-closes' })
   | (SuppressedBuffer & { readonly forMs: number; readonly whenFull?: 'emit' | 'fail' });
 
 export function suppressed<Key, Value>(
-  workshop: Workshop,
+  factory: DslFactory,
   parts: TableParts<Key, Value>,
   options: Suppressed,
 ): KTable<Key, Value> {
-  const { graph } = workshop;
+  const { graph } = factory;
   if (parts.source.historyMs !== undefined) {
     throw new TopologyError(`${parts.name} has a history: its updates cannot be held back`);
   }
@@ -38,8 +37,8 @@ export function suppressed<Key, Value>(
     options.name === undefined ? graph.storeName('KTABLE-SUPPRESS-') : `${options.name}-store`;
   const buffer = suppressBuffer({
     name: storeName,
-    key: needed(parts.key, 'key', name),
-    value: needed(parts.value, 'value', name),
+    key: requiredSerde(parts.key, 'key', name),
+    value: requiredSerde(parts.value, 'value', name),
     isLogged: options.isLogged ?? true,
   });
   const suppression = suppressionOf<Key>(graph, parts.node, options);
@@ -52,7 +51,7 @@ export function suppressed<Key, Value>(
     },
   };
   graph.add(node, [parts.node]);
-  return workshop.table({ ...parts, name, node, source });
+  return factory.table({ ...parts, name, node, source });
 }
 
 function suppressionOf<Key>(
@@ -78,7 +77,7 @@ function suppressionOf<Key>(
   };
 }
 
-/** The grace of the windows that a table comes from, the longest where there are several. */
+/** The longest grace period of the windows upstream of a table. */
 function graceOf(graph: Graph, node: GraphNode): number {
   if (node.graceMs !== undefined) return node.graceMs;
   const parents = graph.parentsOf(node);

@@ -4,7 +4,7 @@ import type { GraphNode } from './graph.ts';
 import type { KTable } from './k-table.ts';
 import { materializedStore } from './materialized-store.ts';
 import { isMaterialized, type Materialized } from './options.ts';
-import { needed, type TableParts, type Workshop } from './parts.ts';
+import { type DslFactory, requiredSerde, type TableParts } from './parts.ts';
 
 export interface TableJoin<Left, Right, Result> {
   joiner(left: Left | null, right: Right | null): Result | null;
@@ -14,13 +14,13 @@ export interface TableJoin<Left, Right, Result> {
 }
 
 export function joinTables<Key, Left, Right, Result>(
-  workshop: Workshop,
+  factory: DslFactory,
   left: TableParts<Key, Left>,
   right: TableParts<Key, Right>,
   join: TableJoin<Left, Right, Result>,
   options: Materialized<Key, Result>,
 ): KTable<Key, Result> {
-  const { graph } = workshop;
+  const { graph } = factory;
   const { name, isLogged = true, value, historyMs } = options;
   const key = options.key ?? left.key ?? right.key;
   const storeName = isMaterialized(options)
@@ -52,8 +52,8 @@ export function joinTables<Key, Left, Right, Result>(
       ? undefined
       : materializedStore({
           name: storeName,
-          key: needed(key, 'key', merge),
-          value: needed(value, 'value', merge),
+          key: requiredSerde(key, 'key', merge),
+          value: requiredSerde(value, 'value', merge),
           isLogged,
           historyMs,
         });
@@ -71,5 +71,5 @@ export function joinTables<Key, Left, Right, Result>(
     },
   };
   graph.add(node, [left.node, right.node]);
-  return workshop.table({ name: merge, node, key, value, source });
+  return factory.table({ name: merge, node, key, value, source });
 }

@@ -1,4 +1,4 @@
-/** A grouped stream whose records are in windows too: of a fixed size, or sliding ones. */
+/** A stream grouped by key and by time or sliding window. */
 import { TopologyError } from '../errors.ts';
 import type { SessionAggregation } from '../operators/session-aggregate.ts';
 import type { EmitStrategy } from '../operators/windowed-table.ts';
@@ -9,7 +9,7 @@ import { aggregating, counting, type Reducer, reducing } from './aggregations.ts
 import type { GroupNode } from './group-node.ts';
 import type { KTable } from './k-table.ts';
 import { isMaterialized, type MaterializedWindows } from './options.ts';
-import { needed } from './parts.ts';
+import { requiredSerde } from './parts.ts';
 import { aggregationsBy } from './window-aggregations.ts';
 
 export class TimeWindowedKStream<Key, Value> {
@@ -40,7 +40,7 @@ export class TimeWindowedKStream<Key, Value> {
   count(
     options: MaterializedWindows<Key, number> = {},
   ): KTable<Windowed<NonNullable<Key>>, number> {
-    const { graph } = this.#group.workshop;
+    const { graph } = this.#group.factory;
     const isTime = this.#windows.type === 'time';
     if (isTime && isMaterialized(options) && options.store === undefined) {
       graph.storeName('KSTREAM-AGGREGATE-');
@@ -75,11 +75,11 @@ export class TimeWindowedKStream<Key, Value> {
     aggregation: SessionAggregation<NonNullable<Key>, Value, Aggregate>,
     options: MaterializedWindows<Key, Aggregate>,
   ): KTable<Windowed<NonNullable<Key>>, Aggregate> {
-    const { graph } = this.#group.workshop;
+    const { graph } = this.#group.factory;
     const storeName = options.store ?? graph.storeName(prefix);
     const name = graph.name(options.name, prefix);
-    const key = needed(options.key ?? this.#group.parts.key, 'key', name);
-    const value = needed<Aggregate>(options.value, 'value', name);
+    const key = requiredSerde(options.key ?? this.#group.parts.key, 'key', name);
+    const value = requiredSerde<Aggregate>(options.value, 'value', name);
     const parts = { name: storeName, key, value, options, emit: this.#emit };
     const { store, graceMs, ...made } = aggregationsBy(this.#windows, parts);
     const node = { name, store, graceMs, key: made.key, value };

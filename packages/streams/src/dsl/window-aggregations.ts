@@ -1,4 +1,4 @@
-/** The store, the table and the operator of an aggregation by windows, whichever kind they are. */
+/** The store, the table and the operator of a windowed aggregation. */
 
 import { aggregatedBySession, type SessionAggregation } from '../operators/session-aggregate.ts';
 import { SessionTable } from '../operators/session-table.ts';

@@ -5,18 +5,18 @@ import type { Member, Merger } from './cogrouped-k-stream.ts';
 import { cogroupedTable } from './cogrouped-table.ts';
 import type { KTable } from './k-table.ts';
 import type { MaterializedWindows } from './options.ts';
-import { needed, type Workshop } from './parts.ts';
+import { type DslFactory, requiredSerde } from './parts.ts';
 import { aggregationsBy } from './window-aggregations.ts';
 
 export class TimeWindowedCogroupedKStream<Key, Aggregate> {
   readonly #aggregate: Aggregating<Key, Aggregate>;
 
   constructor(
-    workshop: Workshop,
+    factory: DslFactory,
     members: readonly Member<Key, Aggregate>[],
     windows: TimeWindows | SlidingWindows,
   ) {
-    this.#aggregate = (...given) => aggregateBy(workshop, members, windows, ...given);
+    this.#aggregate = (...given) => aggregateBy(factory, members, windows, ...given);
   }
 
   aggregate(
@@ -31,14 +31,14 @@ export class SessionWindowedCogroupedKStream<Key, Aggregate> {
   readonly #aggregate: Aggregating<Key, Aggregate>;
 
   constructor(
-    workshop: Workshop,
+    factory: DslFactory,
     members: readonly Member<Key, Aggregate>[],
     windows: SessionWindows,
   ) {
-    this.#aggregate = (...given) => aggregateBy(workshop, members, windows, ...given);
+    this.#aggregate = (...given) => aggregateBy(factory, members, windows, ...given);
   }
 
-  /** `merger` makes one aggregate of those of two sessions that a record has joined. */
+  /** `merger` combines the aggregates of two sessions when a record connects them. */
   aggregate(
     initializer: () => Aggregate,
     merger: Merger<Key, Aggregate>,
@@ -55,19 +55,19 @@ type Aggregating<Key, Aggregate> = (
 ) => KTable<Windowed<Key>, Aggregate>;
 
 function aggregateBy<Key, Aggregate>(
-  workshop: Workshop,
+  factory: DslFactory,
   members: readonly Member<Key, Aggregate>[],
   windows: TimeWindows | SlidingWindows | SessionWindows,
   ...[options, initializer, merger]: Parameters<Aggregating<Key, Aggregate>>
 ): KTable<Windowed<Key>, Aggregate> {
-  const storeName = options.store ?? workshop.graph.storeName('COGROUPKSTREAM-AGGREGATE-');
+  const storeName = options.store ?? factory.graph.storeName('COGROUPKSTREAM-AGGREGATE-');
   const name = options.name ?? storeName;
-  const key = needed<Key>(options.key, 'key', name);
-  const value = needed<Aggregate>(options.value, 'value', name);
+  const key = requiredSerde<Key>(options.key, 'key', name);
+  const value = requiredSerde<Aggregate>(options.value, 'value', name);
   const parts = { name: storeName, key, value, options, emit: 'on-window-update' } as const;
   const aggregations = aggregationsBy(windows, parts);
   const { store, graceMs } = aggregations;
-  return cogroupedTable(workshop, members, {
+  return cogroupedTable(factory, members, {
     ...{ name: options.name, store, key: aggregations.key, value, graceMs },
     add: (member) => aggregations.with(member.aggregation(initializer, merger)),
   });

@@ -1,6 +1,6 @@
 /**
- * Keys of windows are written to the partition that their key has without its window, as in Java: all
- * windows of a key stay together, beside the records that they were made of.
+ * As in Java, windowed keys are partitioned by the key without its window, so that all windows of a
+ * key are in one partition.
  */
 
 import { partitionForKey } from '@odradek/wire/records';
@@ -9,7 +9,7 @@ import type { Serde } from '../records/serde.ts';
 import type { Windowed, WindowedSerde } from '../time/windowed.ts';
 import type { StreamPartitioner } from '../topology/nodes.ts';
 
-/** Undefined for keys without windows: those the producer knows how to place. */
+/** Undefined for plain keys, which the producer partitions. */
 export function partitionerOf<Key, Value>(
   serde: Serde<NonNullable<Key>> | undefined,
 ): StreamPartitioner<Key, Value> | undefined {

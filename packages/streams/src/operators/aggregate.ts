@@ -6,9 +6,9 @@ import type { StoredTable } from './table-store.ts';
 
 /** How values become an aggregate. */
 export interface Aggregation<Key, Value, Aggregate> {
-  /** What the first value is added to. A reduction has nothing: it begins with that value. */
+  /** The initial aggregate. Null for a reduction, which starts with its first value. */
   initial(): Aggregate | null;
-  /** The aggregate with one more value in it; null removes the key. */
+  /** Returns the new aggregate; null deletes the key. */
   add(aggregate: Aggregate | null, value: Value, key: Key): Aggregate | null;
 }
 
@@ -45,10 +45,10 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value |
     const store = this.#store;
     const found = store.get(key);
     const time = found === null ? timestamp : Math.max(timestamp, store.foundTimestamp);
-    // As in Java, what an aggregate begins with counts as the value before the first one.
+    // As in Java, the initial aggregate counts as the old value of the first update.
     const old = found ?? this.#aggregation.initial();
     const aggregate = this.#aggregation.add(old, value, key);
-    // Without a history, what removes a key is logged with the time of its record, as in Java.
+    // As in Java, an unversioned store logs a deletion with the timestamp of its record.
     const putAt = aggregate === null && !store.hasHistory ? timestamp : time;
     const outcome = store.put(key, aggregate, putAt, headers);
     const before = this.#sendsOldValues ? old : null;

@@ -1,7 +1,6 @@
 /**
- * Tables that follow from another one, value by value: a part of it, or other values. They have a store
- * of their own only when they are given a name for it; else their values are worked out when somebody
- * looks them up.
+ * Tables that are derived row by row: `filter`, `mapValues` and `transformValues`. Unless they are
+ * materialized, their values are computed on each lookup.
  */
 import type { Headers } from '../records/headers.ts';
 import type { TableStore, TableValues } from '../stores/table-values.ts';
@@ -17,8 +16,8 @@ interface Derivation<Key, Value, Result> {
   /** The stores that this function uses. */
   readonly usedStores: readonly string[];
   readonly store: TableStore<Key, Result> | undefined;
-  /** A part of a table says nothing about keys that it had not and has not. */
-  readonly isPart: boolean;
+  /** A filter forwards no deletion for a key that it did not contain. */
+  readonly isFilter: boolean;
   readonly historyMs: number | undefined;
 }
 
@@ -28,8 +27,8 @@ export class DerivedTable<Key, Value, Result> implements TableSource<Key, Result
 
   constructor(derivation: Derivation<Key, Value, Result>) {
     this.derivation = derivation;
-    const { parent, isPart } = derivation;
-    this.sendsOldValues = isPart && parent.sendOldValues({ needsStore: false });
+    const { parent, isFilter } = derivation;
+    this.sendsOldValues = isFilter && parent.sendOldValues({ needsStore: false });
   }
 
   get historyMs(): number | undefined {
@@ -100,10 +99,10 @@ class Deriving<Key, Value, Result> implements Operator<Key, Value | null> {
     const table = this.#table;
     const result = this.#derive(value, key);
     const old = table.sendsOldValues ? this.#before(key, before) : null;
-    const { isPart, parent } = table.derivation;
-    // A history has to know also that there was nothing.
-    const saysNothing = isPart && table.sendsOldValues && old === null && result === null;
-    if (saysNothing && parent.historyMs === undefined) return;
+    const { isFilter, parent } = table.derivation;
+    // A versioned table must record every deletion.
+    const isRedundant = isFilter && table.sendsOldValues && old === null && result === null;
+    if (isRedundant && parent.historyMs === undefined) return;
     if (this.#store === undefined) {
       this.#context.forward(key, result, timestamp, headers, old);
       return;

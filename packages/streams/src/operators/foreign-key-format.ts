@@ -1,10 +1,9 @@
 /**
- * What the two tables of a join by foreign keys send each other, in Java's formats
- * (`SubscriptionWrapper`, `SubscriptionResponseWrapper`).
+ * The messages of a foreign-key join, in Java's formats (`SubscriptionWrapper`,
+ * `SubscriptionResponseWrapper`).
  *
- * A row of the left table subscribes to the key that it refers to, and is sent the value that is there:
- * at once, and whenever it changes. The hash of the row's value goes there and back, so that an
- * answer to a row that has changed since can be told.
+ * A left row subscribes to its foreign key, and receives the right value at once and on each
+ * change. The hash of the left value makes the round trip, so that stale responses can be detected.
  */
 import { type ByteString, bufferOf, byteString, intAt, intBytes } from '../records/bytes.ts';
 
@@ -13,7 +12,7 @@ const NO_HASH = 0x80;
 const HASH_SIZE = 16;
 const PARTITION_SIZE = 4;
 
-/** What is to be done with a subscription, and when it is answered. */
+/** What the right side does with a subscription, and when it responds. */
 export const REMOVE = 0;
 export const REMOVE_AND_ANSWER = 1;
 export const ANSWER_ALWAYS = 2;
@@ -21,11 +20,11 @@ export const ANSWER_IF_FOUND = 3;
 
 export interface Subscription {
   readonly instruction: number;
-  /** Of the value of the row; empty where it has none. */
+  /** The hash of the left value; empty for a deletion. */
   readonly hash: ByteString;
-  /** The key of the row as bytes: only its own side has to read it. */
+  /** The primary key as bytes. Only the left side deserializes it. */
   readonly key: ByteString;
-  /** The partition of the row; versions of Java before 3.4 do not tell it. */
+  /** The partition of the left row. Java before 3.4 does not send it. */
   readonly partition: number | undefined;
 }
 
@@ -52,10 +51,10 @@ export function readSubscription(bytes: Buffer): Subscription {
   };
 }
 
-/** An answer, and the partition of the row that it goes to. */
+/** A response, and the partition that it goes to. */
 export interface Answer {
   readonly hash: ByteString;
-  /** Empty where the other table has none. */
+  /** Empty if the right table has no value. */
   readonly value: ByteString;
   readonly partition: number | undefined;
 }

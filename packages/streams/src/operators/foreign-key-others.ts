@@ -1,6 +1,6 @@
 /**
- * The right side of a join by foreign keys: it keeps the subscriptions to its keys, and answers them
- * when they come and whenever a value changes.
+ * The right side of a foreign-key join. It stores subscriptions, and responds when one arrives and
+ * when a value changes.
  */
 import { type ByteString, bufferOf, byteString } from '../records/bytes.ts';
 import { Writer } from '../records/codec.ts';
@@ -19,13 +19,13 @@ import {
 } from './foreign-key-format.ts';
 import type { ForeignKeyJoin } from './foreign-key-rows.ts';
 
-/** What this side has to know of a join. */
+/** What the right side needs of the join. */
 type Others<ForeignKey, Other> = Pick<
   ForeignKeyJoin<never, never, ForeignKey, Other, unknown>,
   'others' | 'topic' | 'foreignKeys' | 'otherValue'
 >;
 
-/** Keeps subscriptions, and hands them on to be answered. */
+/** Stores subscriptions, and forwards them. */
 export function kept<ForeignKey, Other>(
   { topic, foreignKeys }: Others<ForeignKey, Other>,
   definition: StoreDefinition<SubscriptionStore>,
@@ -52,7 +52,7 @@ export function kept<ForeignKey, Other>(
   };
 }
 
-/** Answers each subscription with the value that there is. */
+/** Responds to each subscription with the current value. */
 export function answeredOnce<ForeignKey, Other>({
   others,
   topic,
@@ -75,7 +75,7 @@ export function answeredOnce<ForeignKey, Other>({
   };
 }
 
-/** Tells a change to all who have subscribed to its key. */
+/** Sends a change to all subscribers of its key. */
 export function toldToAll<ForeignKey, Other>(
   join: Others<ForeignKey, Other>,
   store: StoreDefinition<SubscriptionStore>,
@@ -107,7 +107,7 @@ class Telling<ForeignKey, Other> implements Operator<ForeignKey, Other | null> {
       this.#context.drop();
       return;
     }
-    // Written once, however many it goes to.
+    // Serialized once for all subscribers.
     const value: ByteString = other === null ? '' : byteString(this.#values.write(other));
     this.#store.forEach(byteString(this.#keys.write(foreignKey)), (bytes) => {
       const { hash, key, partition } = readSubscription(bytes);

@@ -1,6 +1,6 @@
 /**
- * The left side of a join by foreign keys: its rows subscribe to the keys that they refer to, and are
- * joined with the values that come back.
+ * The left side of a foreign-key join. Its rows subscribe to their foreign keys, and are joined
+ * with the responses.
  */
 
 import { type ByteString, byteString } from '../records/bytes.ts';
@@ -25,9 +25,9 @@ export interface ForeignKeyJoin<Key, Value, ForeignKey, Other, Result> {
   /** Null refers to nothing. */
   foreignKey(value: Value, key: Key): ForeignKey | null;
   joiner(value: Value, other: Other | null): Result | null;
-  /** Whether rows that find nothing are in the result. */
+  /** Whether unmatched rows are in the result. */
   readonly isLeft: boolean;
-  /** Serdes are told the topic that subscriptions go by. */
+  /** The subscription topic, which is passed to serdes. */
   readonly topic: string;
   readonly key: Serde<Key>;
   readonly value: Serde<Value>;
@@ -85,7 +85,7 @@ class Subscribing<Key, Value, ForeignKey, Other, Result> implements Operator<Key
     const hasMoved = old !== null && (now === null || !this.#isSame(old, now));
     if (isLeft) {
       if (hasMoved) send(old, REMOVE);
-      // Without a foreign key, too: the answer says that there is nothing to be joined.
+      // Also for a null foreign key: the response then says that there is no match.
       send(now, ANSWER_ALWAYS);
       return;
     }
@@ -95,7 +95,7 @@ class Subscribing<Key, Value, ForeignKey, Other, Result> implements Operator<Key
       return;
     }
     if (hasMoved) send(old, REMOVE);
-    // Only after another key there may be a result that has to go.
+    // Only a changed foreign key can leave an old result to delete.
     send(now, hasMoved ? ANSWER_ALWAYS : ANSWER_IF_FOUND);
   }
 
@@ -105,7 +105,7 @@ class Subscribing<Key, Value, ForeignKey, Other, Result> implements Operator<Key
   }
 }
 
-/** Joins the answers with the rows that they are for. */
+/** Joins responses with their rows. */
 export function answered<Key, Value, ForeignKey, Other, Result>(
   join: ForeignKeyJoin<Key, Value, ForeignKey, Other, Result>,
 ): OperatorSupplier<Key, Buffer, Key, Result | null> {
@@ -135,7 +135,7 @@ class Joining<Key, Value, ForeignKey, Other, Result> implements Operator<Key, Bu
     const value = this.#rows.get(key);
     const current = value === null ? '' : murmur3(byteString(this.#values.write(value)));
     if (hash !== current) {
-      // The row has changed since, and waits for another answer.
+      // The row has changed since, and a newer response will follow.
       this.#context.drop();
       return;
     }

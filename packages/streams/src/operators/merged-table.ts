@@ -1,4 +1,4 @@
-/** The table of a cogroup: several aggregations update one store, and come together behind it. */
+/** The table of a cogroup, whose aggregations update one store. */
 import type { OperatorContext } from '../topology/operator.ts';
 import type { TableSource, ValueGetter } from './table.ts';
 

@@ -1,6 +1,6 @@
 /**
- * A table that is grouped anew: each update is taken out of the group where it was, and added to the
- * one where it is. Both go through a topic, as one record when the group is the same.
+ * A regrouped table: an update is subtracted from its old group and added to its new one. Both go
+ * through a repartition topic, as one record if the group is the same.
  */
 
 import { readVarint, varintSize, writeVarint } from '@odradek/wire/records';
@@ -12,13 +12,13 @@ import type { Operator, OperatorContext, OperatorSupplier } from '../topology/op
 import type { TableSource } from './table.ts';
 import type { StoredTable } from './table-store.ts';
 
-/** An update on its way through a topic. At least one of the two is there. */
+/** An update in the repartition topic. At least one of the two values is present. */
 interface Change<Value> {
   readonly value: Value | null;
   readonly old: Value | null;
 }
 
-/** Java's format (`ChangedSerializer`): the last byte tells what is there. */
+/** Java's format (`ChangedSerializer`): the last byte says which values are present. */
 const ONLY_OLD = 0;
 const ONLY_NEW = 1;
 const BOTH = 2;
@@ -97,7 +97,7 @@ export function regrouped<Key, Value, NewKey, NewValue>(
   });
 }
 
-/** An aggregation that can also take values out. */
+/** An aggregation that can also subtract values. */
 export interface TableAggregation<Key, Value, Aggregate> {
   initial(): Aggregate | null;
   add(aggregate: Aggregate | null, value: Value, key: Key): Aggregate | null;
@@ -138,7 +138,7 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key, Change<Value>>
     if (value !== null) {
       aggregate = this.#aggregation.add(aggregate ?? this.#aggregation.initial(), value, key);
     }
-    // Without a history, what removes a key is logged with the time of its record, as in Java.
+    // As in Java, an unversioned store logs a deletion with the timestamp of its record.
     const putAt = aggregate === null && !store.hasHistory ? timestamp : time;
     const outcome = store.put(key, aggregate, putAt, headers);
     const known = this.#sendsOldValues ? before : null;

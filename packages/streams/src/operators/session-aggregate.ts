@@ -1,4 +1,4 @@
-/** Aggregations by key and session. A record that lies between two sessions makes one of them. */
+/** Aggregations by key and session. A record that connects two sessions merges them. */
 import { type Headers, NO_HEADERS } from '../records/headers.ts';
 import type { SessionStore } from '../stores/session-store.ts';
 import type { Windowed } from '../time/windowed.ts';
@@ -9,7 +9,7 @@ import type { SessionTable } from './session-table.ts';
 
 export interface SessionAggregation<Key, Value, Aggregate>
   extends Aggregation<Key, Value, Aggregate> {
-  /** One aggregate of the two sessions. The first may have nothing in it yet. */
+  /** Merges the aggregates of two sessions. The first may be null. */
   merge(first: Aggregate | null, second: Aggregate, key: Key): Aggregate | null;
 }
 

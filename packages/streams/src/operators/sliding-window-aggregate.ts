@@ -1,7 +1,7 @@
 /**
- * Aggregations by key and sliding window. Each record begins a window after it and ends one, so that
- * all sets of records that lie within the difference have their window. A window is made when there is
- * a record that tells it from those before it.
+ * Aggregations by key and sliding window. Each record ends one window and starts another right
+ * after it, so each distinct set of records within the time difference has a window. A window is
+ * created once it contains a record.
  */
 import type { Headers } from '../records/headers.ts';
 import type { StoredWindow, WindowStore } from '../stores/window-store.ts';
@@ -104,7 +104,7 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value |
       } else if (endMs === timestamp) {
         hasLeft = true;
         this.#update(record, startMs, window, closeTimeMs);
-        // It ends with a record of the same time: all windows around that are there.
+        // It ends with a record of the same timestamp, so the windows around it exist already.
         if (window.timestamp >= timestamp) return;
         previousMs = window.timestamp;
       } else {
@@ -126,7 +126,7 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value |
     if (!hasRight && after !== undefined) this.#createAfter(record, after);
   }
 
-  /** A window cannot begin before time 0: the first one is cut, and stands for all that would. */
+  /** No window starts before time 0, so early records share the first one. */
   #addEarly(record: Incoming<Key, Value>, closeTimeMs: number): void {
     const { key, timestamp } = record;
     const starts = new Set<number>();
@@ -154,7 +154,7 @@ class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value |
     this.#update(record, 0, known, closeTimeMs);
   }
 
-  /** The window after this record, if others are in it. */
+  /** Creates the window that starts after this record, if it contains other records. */
   #createAfter({ key, timestamp, headers }: Incoming<Key, Value>, after: Known<Aggregate>): void {
     if (after.timestamp <= timestamp) return;
     const startMs = timestamp + 1;

@@ -1,9 +1,9 @@
-/** What needs no store: one record in, none, one or several out. */
+/** Stateless operators. */
 import { inspect } from 'node:util';
 import type { Headers } from '../records/headers.ts';
 import type { Operator, OperatorContext, OperatorSupplier } from '../topology/operator.ts';
 
-/** Passes on what a predicate holds for, or what it does not hold for. */
+/** `filter` and `filterNot`. */
 export function filtered<Key, Value>(
   predicate: (value: Value, key: Key) => boolean,
   keeps: boolean,
@@ -91,8 +91,8 @@ export function consumed<Key, Value>(
   });
 }
 
-/** For nodes where records of several others come together, and those that a branch begins with. */
-export function passedOn<Key, Value>(): OperatorSupplier<Key, Value, Key, Value> {
+/** Forwards records unchanged, for merges and branches. */
+export function passThrough<Key, Value>(): OperatorSupplier<Key, Value, Key, Value> {
   return (context) => ({
     process(key, value, timestamp, headers, old) {
       context.forward(key, value, timestamp, headers, old);

@@ -1,7 +1,6 @@
 /**
- * One side of a join of two streams: each record looks for those of the other side that lie within the
- * window. In a left or outer join, one that finds none waits until its window has closed, and is then
- * passed on alone.
+ * Stream-stream joins. Each record looks up the records of the other side within the window. In a
+ * left or outer join, an unmatched record is emitted when its window has closed.
  */
 import type { Headers } from '../records/headers.ts';
 import type { StoreDefinition } from '../stores/definition.ts';
@@ -14,14 +13,14 @@ interface StreamStreamJoin<Key, Left, Right, Result> {
   readonly windows: JoinWindows;
   readonly left: StoreDefinition<JoinWindowStore<Key, Left>>;
   readonly right: StoreDefinition<JoinWindowStore<Key, Right>>;
-  /** Undefined for an inner join: nothing waits. */
+  /** The store of unmatched records; undefined for an inner join. */
   readonly unjoined: StoreDefinition<UnjoinedStore<Key, Left, Right>> | undefined;
-  /** A record without a key is joined with nothing, in a left or outer join. */
+  /** In a left or outer join, a record with a null key is joined with null. */
   joiner(left: Left | null, right: Right | null, key: Key | null): Result;
 }
 
-/** Keeps what the other side looks for. The record goes on first, so that it does not find itself. */
-export function keptForJoin<Key, Value>(
+/** Stores records for the other side. It forwards first, so that a record does not find itself. */
+export function storedForJoin<Key, Value>(
   store: StoreDefinition<JoinWindowStore<Key, Value>>,
 ): OperatorSupplier<Key | null, Value | null, Key | null, Value | null> {
   return (context) => {
@@ -35,15 +34,15 @@ export function keptForJoin<Key, Value>(
   };
 }
 
-/** What both sides of a join know in a task. */
+/** The state that both sides of a join share in a task. */
 class Shared {
   streamTimeMs = -1;
-  /** No record that waits is older. What a restored store has nobody knows before the first look. */
+  /** A lower bound for the timestamps of unmatched records; unknown until the first scan. */
   oldestMs = Number.MIN_SAFE_INTEGER;
   nextLookMs = 0;
 }
 
-/** Makes the operators of both sides, so that they share what they know in each task. */
+/** Creates the operators of both sides. */
 export function joinedStreams<Key, Left, Right, Result>(
   join: StreamStreamJoin<Key, Left, Right, Result>,
   isOuter: Readonly<Record<JoinSide, boolean>>,
@@ -83,7 +82,7 @@ export function joinedStreams<Key, Left, Right, Result>(
   };
 }
 
-/** A join as one of its sides sees it. */
+/** The join from the perspective of one side. */
 interface View<Key, Left, Right, Own, Other, Result> {
   readonly side: JoinSide;
   readonly isOuter: boolean;
@@ -145,7 +144,7 @@ class Side<Key, Left, Right, Own, Other, Result> implements Operator<Key | null,
     }
   }
 
-  /** Without a key there is nothing to be found. */
+  /** A null key matches nothing. */
   #passWithoutKey(key: Key | null, value: Own | null, timestamp: number, headers: Headers): void {
     if (!this.#view.isOuter || key !== null || value === null) {
       this.#context.drop();
@@ -155,7 +154,7 @@ class Side<Key, Left, Right, Own, Other, Result> implements Operator<Key | null,
     this.#context.forward(key, result, timestamp, headers, null);
   }
 
-  /** Passes on, alone, what waited until now for a record of the other side. */
+  /** Emits the unmatched records whose windows have closed. */
   #passClosed(timestamp: number, headers: Headers): void {
     const unjoined = this.#unjoined;
     const shared = this.#shared;

@@ -1,4 +1,4 @@
-/** Joins of a stream with a table: each record with the value that the table has at that moment. */
+/** Stream-table joins: each record is joined with the table's current value. */
 import type { Headers } from '../records/headers.ts';
 import type { CurrentRecord, StoreDefinition } from '../stores/definition.ts';
 import type { JoinBuffer } from '../stores/join-buffer.ts';
@@ -7,12 +7,12 @@ import type { TableSource, ValueGetter } from './table.ts';
 
 export interface StreamTableJoin<Key, Value, TableKey, TableValue, Result> {
   readonly table: TableSource<TableKey, TableValue>;
-  /** Under which key of the table a record finds its other half; null finds nothing. */
+  /** The key to look up in the table; null matches nothing. */
   tableKey(value: Value, key: Key): TableKey | null;
   joiner(value: Value, other: TableValue | null, key: Key): Result;
-  /** Whether records that find nothing go on, too. */
+  /** Whether unmatched records are emitted. */
   readonly isLeft: boolean;
-  /** Where records wait for the table to catch up, if they do. */
+  /** The buffer of a join with a grace period. */
   readonly buffer?: StoreDefinition<JoinBuffer<NonNullable<Key>, NonNullable<Value>>> | undefined;
 }
 
@@ -80,7 +80,7 @@ class Joining<Key, Value, TableKey, TableValue, Result> implements Operator<Key,
     this.#context.forward(key, this.#join.joiner(value, other, key), timestamp, headers, null);
   }
 
-  /** A table with a history is asked for the time of the record. */
+  /** A versioned table is read as of the record's timestamp. */
   #lookUp(key: TableKey, timestamp: number): TableValue | null {
     const table = this.#table;
     return table.getAsOf === undefined ? table.get(key) : table.getAsOf(key, timestamp);

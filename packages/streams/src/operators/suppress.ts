@@ -1,4 +1,4 @@
-/** Holds the updates of a table back, so that of many of a key only the last goes on. */
+/** Buffers the updates of a table, and forwards only the latest one of each key. */
 import type { Headers } from '../records/headers.ts';
 import type { StoreDefinition } from '../stores/definition.ts';
 import type { HeldUpdate, SuppressBuffer } from '../stores/suppress-buffer.ts';
@@ -6,15 +6,15 @@ import type { Operator, OperatorContext, OperatorSupplier } from '../topology/op
 import type { TableSource, ValueGetter } from './table.ts';
 
 export interface Suppression<Key> {
-  /** How long an update waits for later ones, by the time of the stream. */
+  /** How long an update is buffered, in stream time. */
   readonly waitMs: number;
-  /** From when on it waits: its own time, or the end of its window. */
+  /** When the wait starts: at the update's timestamp, or at the end of its window. */
   waitsFromMs(key: Key, timestamp: number): number;
   readonly recordsMax: number;
   readonly bytesMax: number;
-  /** Pass on what has waited longest, or stop with an error. */
+  /** Whether a full buffer emits its oldest update or fails. */
   readonly whenFull: 'emit' | 'fail';
-  /** For final results, of which nobody has seen one before. */
+  /** For final results, where no earlier value has been emitted. */
   readonly leavesOutTombstones: boolean;
 }
 
@@ -35,7 +35,7 @@ export class SuppressedTable<Key, Value> implements TableSource<Key, Value> {
     return [this.buffer.name, ...this.parent.stores()];
   }
 
-  /** Of a key that is held back, those below know the value that went on last. */
+  /** For a buffered key, lookups return the value that was last emitted. */
   getter(context: OperatorContext<never, never>): ValueGetter<Key, Value> {
     const parent = this.parent.getter(context);
     const buffer = context.store(this.buffer);

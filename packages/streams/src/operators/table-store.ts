@@ -1,4 +1,4 @@
-/** A table that is in a store: what a topic, an aggregation, or a table with a store's name is. */
+/** A materialized table. */
 import type { TableStore } from '../stores/table-values.ts';
 import type { OperatorContext } from '../topology/operator.ts';
 import type { TableSource, ValueGetter } from './table.ts';

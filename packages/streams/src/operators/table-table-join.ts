@@ -1,13 +1,10 @@
-/**
- * Joins of two tables: a new table, which is updated whenever one of the two is. Each side looks up
- * what the other has.
- */
+/** Table-table joins. An update on either side looks up the other side and updates the result. */
 import type { Headers } from '../records/headers.ts';
 import type { TableStore } from '../stores/table-values.ts';
 import type { Operator, OperatorContext, OperatorSupplier } from '../topology/operator.ts';
 import type { TableSource, ValueGetter } from './table.ts';
 
-/** A join as one of its sides sees it: its own table, and the other one. */
+/** The join from the perspective of one side. */
 interface TableJoinSide<Key, Own, Other, Result> {
   readonly own: TableSource<Key, Own>;
   readonly other: TableSource<Key, Other>;

@@ -1,31 +1,31 @@
 /**
- * What is behind a table: where its values can be looked up, and whether its updates tell the value
- * before. Both are only known when the rest of the topology has asked for them, before it runs.
+ * The interface behind a table: how its values are looked up, and whether its updates carry the old
+ * value. Both depend on what downstream operators request while the topology is built.
  */
 import type { OperatorContext } from '../topology/operator.ts';
 
 /** Looks up values of a table in a task. */
 export interface ValueGetter<Key, Value> {
   get(key: Key): Value | null;
-  /** The value that a key had at a time: only tables with a history know it. */
+  /** The value at a given time. Only versioned tables have this method. */
   getAsOf?(key: Key, timestamp: number): Value | null;
-  /** Of the value that was found last. */
+  /** The timestamp of the value that was found last. */
   readonly foundTimestamp: number;
 }
 
 export interface TableSource<Key, Value> {
   /**
-   * How far back values can be looked up; undefined where only the last ones are kept. Updates of
-   * a table with a history may have come late: what follows from its last values leaves them out.
+   * Set for versioned tables. Their updates may be out of order, and operators that depend on the
+   * latest value ignore those.
    */
   readonly historyMs?: number | undefined;
-  /** The stores that looking up a value takes: whoever does it must be connected to them. */
+  /** The stores that an operator must be connected to for lookups. */
   stores(): readonly string[];
   /** Called by the operator that looks something up. */
   getter(context: OperatorContext<never, never>): ValueGetter<Key, Value>;
   /**
-   * From now on updates tell the value before. `needsStore` makes one where there is none; without it
-   * the answer may be no.
+   * Requests old values in updates, and returns whether they will be sent. `needsStore`
+   * materializes the table if that is necessary.
    */
   sendOldValues(options: { readonly needsStore: boolean }): boolean;
 }

@@ -1,10 +1,10 @@
-/** The table that the records of a topic are: a value each for the last record of a key. */
+/** The table of a topic: the latest value of each key. */
 import type { Headers } from '../records/headers.ts';
 import type { TableStore, TableValues } from '../stores/table-values.ts';
 import type { Operator, OperatorContext, OperatorSupplier } from '../topology/operator.ts';
 import type { TableSource, ValueGetter } from './table.ts';
 
-/** It has a store only when somebody needs one. */
+/** It is materialized only if an operator needs that. */
 export class TopicTable<Key, Value> implements TableSource<Key, Value> {
   readonly store: TableStore<Key, Value>;
   hasStore: boolean;

@@ -1,8 +1,8 @@
 /**
- * Passes on the aggregates of windows: at each update, or once for each window that has closed.
+ * Emits the aggregates of windows: on each update, or once when a window has closed.
  *
- * To look for closed windows after each record would cost more than the aggregation: that is done from
- * time to time, by the clock.
+ * Scanning for closed windows after each record would cost more than the aggregation, so it is done
+ * at intervals of wall-clock time.
  */
 import type { Headers } from '../records/headers.ts';
 import type { WindowStore } from '../stores/window-store.ts';
@@ -10,7 +10,7 @@ import type { Windowed } from '../time/windowed.ts';
 import type { OperatorContext } from '../topology/operator.ts';
 import type { WindowedTable } from './windowed-table.ts';
 
-/** Which windows have closed, by their start, since `emittedMs`; undefined when none can have. */
+/** The range of starts of the windows that have closed since `emittedMs`; undefined if none has. */
 export type ClosedWindows = (
   closeTimeMs: number,
   emittedMs: number,
@@ -24,7 +24,7 @@ export class WindowResults<Key, Value> {
   readonly #sizeMs: number;
   readonly #closed: ClosedWindows;
   #nextLookMs = 0;
-  /** Up to where windows were emitted; -1 before the first time. */
+  /** The time up to which windows were emitted; initially -1. */
   #emittedMs: number;
 
   constructor(
@@ -56,7 +56,7 @@ export class WindowResults<Key, Value> {
     this.#context.forward(windowed, value, timestamp, headers, sentOld);
   }
 
-  /** To be called after each record. Windows that end at `closeTimeMs` or before take no more. */
+  /** Called after each record. Windows that end at or before `closeTimeMs` are closed. */
   emitClosed(closeTimeMs: number, headers: Headers): void {
     if (!this.#waitsForClose) return;
     const nowMs = this.#context.wallClockMs;

@@ -1,4 +1,4 @@
-/** The table of the aggregates of windows. Their store is asked by key and start. */
+/** The table of a windowed aggregation. Its store is keyed by key and window start. */
 import type { StoreDefinition } from '../stores/definition.ts';
 import type { WindowStore } from '../stores/window-store.ts';
 import type { Windowed } from '../time/windowed.ts';

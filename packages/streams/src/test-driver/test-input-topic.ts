@@ -6,7 +6,7 @@ import { type Headers, NO_HEADERS } from '../records/headers.ts';
 import type { Serializer } from '../records/serde.ts';
 import type { InputRecord } from '../task/incoming.ts';
 
-/** What is left out is null, the time 0, and there are no headers. */
+/** The defaults are a null key and value, timestamp 0, and no headers. */
 export interface TestRecord<Key, Value> {
   readonly key?: Key | null;
   readonly value?: Value | null;
@@ -30,7 +30,7 @@ export class TestInputTopic<Key, Value> {
     this.#pipe = pipe;
   }
 
-  /** When it comes back, the record has gone all its way. */
+  /** Returns when the record has passed through the whole topology. */
   pipeInput(record: TestRecord<Key, Value>): void {
     const { key = null, value = null, timestamp = 0, headers = NO_HEADERS } = record;
     this.#pipe({

@@ -1,4 +1,4 @@
-/** A topic that a test reads what a topology has written from. */
+/** A topic from which a test reads the output of a topology. */
 
 import { Reader } from '../records/codec.ts';
 import type { Headers } from '../records/headers.ts';

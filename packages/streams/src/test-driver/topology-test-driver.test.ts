@@ -43,7 +43,7 @@ suite('the driver for tests', () => {
     builder.table('prices', { ...texts, store: 'kept' });
     using driver = new TopologyTestDriver(builder.build());
     assert.throws(() => driver.getKeyValueStore('other'), /no store other; .*: kept/);
-    assert.throws(() => driver.getWindowStore('kept'), /kept is no store of windows/);
+    assert.throws(() => driver.getWindowStore('kept'), /kept is not a window store/);
     assert.throws(
       () => driver.createInputTopic('orders', texts).pipeInput({}),
       /nothing reads orders in this topology; it reads prices/,

@@ -1,6 +1,6 @@
 /**
- * Runs a topology without a broker, for tests: records go in, and what they lead to is there when the
- * call comes back. All of the topology is one task, and each topic has one partition.
+ * Runs a topology synchronously and without a broker, for tests. The whole topology is one task,
+ * and each topic has one partition.
  */
 
 import type { Content } from '@odradek/wire/records';
@@ -26,9 +26,9 @@ import { TestInputTopic } from './test-input-topic.ts';
 import { TestOutputTopic, type WrittenRecord } from './test-output-topic.ts';
 
 export interface TestDriverOptions extends ErrorOptions {
-  /** What the names of internal topics begin with. */
+  /** The prefix of internal topics. */
   readonly applicationId?: string;
-  /** The time of the clock at the beginning; it only goes on when it is told to. */
+  /** The initial wall-clock time. Only `advanceWallClock` changes it. */
   readonly nowMs?: number;
 }
 
@@ -38,7 +38,7 @@ export class TopologyTestDriver implements Disposable {
   readonly #task: Task;
   readonly #global: Task;
   readonly #written = new Map<string, WrittenRecord[]>();
-  /** What was written since somebody looked whether the topology reads it, too. */
+  /** Output that has not yet been fed back to the topology's own sources. */
   #fresh: WrittenRecord[] = [];
   readonly #nextOffsets = new Map<string, number>();
   #nowMs: number;
@@ -65,7 +65,7 @@ export class TopologyTestDriver implements Disposable {
       (groups.get(isGlobal) ?? []).flatMap(({ nodes }) => nodes);
     this.#global = new Task(topology, nodesOf(true), environment());
     const local = new Set(nodesOf(false));
-    // In the order in which they were added: nodes are made in it, whatever their group.
+    // Nodes are created in the order in which they were added, regardless of their subtopology.
     const nodes = Array.from(topology.nodes.values()).filter((node) => local.has(node));
     this.#task = new Task(topology, nodes, environment(), this.#global);
   }
@@ -74,12 +74,12 @@ export class TopologyTestDriver implements Disposable {
     return this.#nowMs;
   }
 
-  /** The topics that something was written to, changelogs and those between subtopologies as well. */
+  /** The topics that were written to, including changelogs and repartition topics. */
   get producedTopics(): readonly string[] {
     return Array.from(this.#written.keys());
   }
 
-  /** Records that were left out: without a key where one is needed, too late, or without a time. */
+  /** The number of records that were dropped for a null key, lateness or a negative timestamp. */
   get droppedCount(): number {
     return this.#task.droppedCount;
   }
@@ -98,10 +98,7 @@ export class TopologyTestDriver implements Disposable {
     return new TestOutputTopic(topic, serdes, () => this.#written.get(topic) ?? []);
   }
 
-  /**
-   * Fills a store from the records of its changelog, as an application does that goes on elsewhere.
-   * They may be those of Java's.
-   */
+  /** Fills a store from the records of its changelog, which a Java application may have written. */
   restore(store: string, records: Iterable<Omit<InputRecord, 'offset'>>): void {
     const definition = this.#definition(store);
     let offset = 0;
@@ -145,10 +142,10 @@ export class TopologyTestDriver implements Disposable {
   getKeyValueStore<Key, Value>(name: string): TimestampedKeyValueStore<Key, Value> {
     const store = this.#store(name);
     if (store instanceof TimestampedKeyValueStore) return store;
-    throw new TopologyError(`${name} is no store of a table`);
+    throw new TopologyError(`${name} is not the store of a table`);
   }
 
-  /** The store of a table with a history. */
+  /** The store of a versioned table. */
   getVersionedKeyValueStore<Key, Value>(name: string): VersionedKeyValueStore<Key, Value> {
     const store = this.#store(name);
     if (store instanceof VersionedKeyValueStore) return store;
@@ -158,13 +155,13 @@ export class TopologyTestDriver implements Disposable {
   getWindowStore<Key, Value>(name: string): WindowStore<Key, Value> {
     const store = this.#store(name);
     if (store instanceof WindowStore) return store;
-    throw new TopologyError(`${name} is no store of windows`);
+    throw new TopologyError(`${name} is not a window store`);
   }
 
   getSessionStore<Key, Value>(name: string): SessionStore<Key, Value> {
     const store = this.#store(name);
     if (store instanceof SessionStore) return store;
-    throw new TopologyError(`${name} is no store of sessions`);
+    throw new TopologyError(`${name} is not a session store`);
   }
 
   /** The store of a processor, by its definition. */
@@ -190,7 +187,7 @@ export class TopologyTestDriver implements Disposable {
     const definition = stores.get(name) ?? globalStores.get(name);
     if (definition !== undefined) return definition;
     const known = [...stores.keys(), ...globalStores.keys()].join(', ') || 'none';
-    throw new TopologyError(`there is no store ${name}; those that there are: ${known}`);
+    throw new TopologyError(`there is no store ${name}; the stores are: ${known}`);
   }
 
   #pipe(topic: string, record: Omit<InputRecord, 'offset'>): void {
@@ -214,16 +211,16 @@ export class TopologyTestDriver implements Disposable {
   }
 
   #complete(): void {
-    this.#handOn();
+    this.#feedBack();
     while (this.#task.process()) {
       this.#task.punctuateByStreamTime();
       this.#task.flush();
-      this.#handOn();
+      this.#feedBack();
     }
   }
 
-  /** What one part of the topology has written may be for another one. */
-  #handOn(): void {
+  /** Feeds output back to the subtopologies that read it. */
+  #feedBack(): void {
     const fresh = this.#fresh;
     this.#fresh = [];
     for (const record of fresh) this.#take(record.topic, record);

@@ -1,6 +1,6 @@
 /**
- * Keys of windows, and how Java writes them: the key, then the start; of a session, the key, then
- * its end and its start.
+ * Windowed keys in Java's formats: the key and the start or, for a session, the key, the end and
+ * the start.
  */
 
 import type { Deserializer, Serde, Serializer } from '@odradek/client/any-world';
@@ -8,7 +8,7 @@ import type { Content } from '@odradek/wire/records';
 import { bufferOf, byteString, longBytes } from '../records/bytes.ts';
 import { type Serde as SerdeOrValidator, serdeOf } from '../records/serde.ts';
 
-/** A key in a window. The end of a session and of a sliding window is in it, that of others is not. */
+/** The end is inclusive for sessions and sliding windows, and exclusive otherwise. */
 export interface Windowed<Key> {
   readonly key: Key;
   readonly startMs: number;
@@ -18,7 +18,7 @@ export interface Windowed<Key> {
 const TIME_SIZE = 8;
 const WORD = 2 ** 32;
 
-/** For keys of windows with a fixed size, as `WindowedSerdes.timeWindowedSerdeFrom` has them. */
+/** The format of Java's `WindowedSerdes.timeWindowedSerdeFrom`. */
 export function timeWindowed<Key>(
   given: SerdeOrValidator<Key>,
   sizeMs: number,
@@ -32,7 +32,7 @@ export function timeWindowed<Key>(
       const at = bytes.length - TIME_SIZE;
       const startMs = readLong(bytes, at);
       return {
-        key: atOnce(key.deserialize(bytes.subarray(0, at), where, record)),
+        key: synchronous(key.deserialize(bytes.subarray(0, at), where, record)),
         startMs,
         endMs: startMs + sizeMs,
       };
@@ -40,7 +40,7 @@ export function timeWindowed<Key>(
   };
 }
 
-/** For keys of sessions, as `WindowedSerdes.sessionWindowedSerdeFrom` has them. */
+/** The format of Java's `WindowedSerdes.sessionWindowedSerdeFrom`. */
 export function sessionWindowed<Key>(given: SerdeOrValidator<Key>): WindowedSerde<Key> {
   const key = serdeOf(given);
   return {
@@ -50,7 +50,7 @@ export function sessionWindowed<Key>(given: SerdeOrValidator<Key>): WindowedSerd
     deserialize: (bytes, where, record) => {
       const at = bytes.length - 2 * TIME_SIZE;
       return {
-        key: atOnce(key.deserialize(bytes.subarray(0, at), where, record)),
+        key: synchronous(key.deserialize(bytes.subarray(0, at), where, record)),
         startMs: readLong(bytes, at + TIME_SIZE),
         endMs: readLong(bytes, at),
       };
@@ -58,7 +58,7 @@ export function sessionWindowed<Key>(given: SerdeOrValidator<Key>): WindowedSerd
   };
 }
 
-/** A serde that tells what it is for a key without its window: records are partitioned by that. */
+/** Exposes the serde of the inner key, by which records are partitioned. */
 export interface WindowedSerde<Key> extends Serde<Windowed<Key>> {
   readonly key: Serde<Key>;
 }
@@ -66,12 +66,12 @@ export interface WindowedSerde<Key> extends Serde<Windowed<Key>> {
 type Where = Parameters<Deserializer<unknown>['deserialize']>[1];
 
 function keyBytes<Key>(serializer: Serializer<Key>, key: Key, where: Where): string {
-  return byteString(atOnce<Content>(serializer.serialize(key, where)));
+  return byteString(synchronous<Content>(serializer.serialize(key, where)));
 }
 
-function atOnce<Type>(result: Type | Promise<Type>): Type {
+function synchronous<Type>(result: Type | Promise<Type>): Type {
   if (result instanceof Promise) {
-    throw new TypeError('keys of windows need a serde that answers at once');
+    throw new TypeError('windowed keys need a synchronous serde');
   }
   return result;
 }

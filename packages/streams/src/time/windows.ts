@@ -1,14 +1,14 @@
 /**
- * The windows that records are grouped or joined by. Times are milliseconds.
+ * Window definitions for aggregations and joins.
  *
- * A window stays open for its grace after its end, by the time of the stream: the latest timestamp
- * that was seen. Records that come later than that are dropped.
+ * A window closes when stream time, the highest timestamp seen, passes its end plus the grace
+ * period. Records that arrive later are dropped.
  */
 
 /** Stands for Java's `Long.MAX_VALUE`. */
 export const FOREVER_MS: number = Number.MAX_SAFE_INTEGER;
 
-/** Fixed windows: one after the other, or overlapping when they advance by less than their size. */
+/** Tumbling windows, or hopping ones if they advance by less than their size. */
 export class TimeWindows {
   readonly type = 'time';
   readonly sizeMs: number;
@@ -24,7 +24,7 @@ export class TimeWindows {
     }
   }
 
-  /** Of the first window that a time is in; the next ones follow by `advanceMs`. */
+  /** The start of the first window that contains a timestamp. */
   firstStartMs(timestamp: number): number {
     const { sizeMs, advanceMs } = this;
     return Math.floor(Math.max(0, timestamp - sizeMs + advanceMs) / advanceMs) * advanceMs;
@@ -33,7 +33,7 @@ export class TimeWindows {
 
 interface TimeWindowsOptions {
   readonly sizeMs: number;
-  /** From the start of one window to that of the next; as long as the window itself unless set. */
+  /** The distance between the starts of windows; `sizeMs` by default. */
   readonly advanceMs?: number;
   /** How long after its end a window still takes records. */
   readonly graceMs?: number;
@@ -56,7 +56,9 @@ export class UnlimitedWindows implements TimeWindows {
   }
 }
 
-/** A window for each set of records that lie within the difference; both of its ends are in it. */
+/**
+ * A window for each distinct set of records within the time difference. Both ends are inclusive.
+ */
 export class SlidingWindows {
   readonly type = 'sliding';
   readonly differenceMs: number;
@@ -68,7 +70,7 @@ export class SlidingWindows {
   }
 }
 
-/** Windows that go on as long as records of a key follow each other within the gap. */
+/** A session lasts as long as the records of a key follow each other within the gap. */
 export class SessionWindows {
   readonly type = 'session';
   readonly gapMs: number;
@@ -105,7 +107,7 @@ export class JoinWindows {
 interface JoinWindowsOptions {
   /** How much earlier than the record of this stream the other may be. */
   readonly beforeMs: number;
-  /** How much later; as much as earlier unless set. */
+  /** How much later it may be; `beforeMs` by default. */
   readonly afterMs?: number;
   readonly graceMs?: number;
 }

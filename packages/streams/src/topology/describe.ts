@@ -1,9 +1,9 @@
 /**
- * The text of a topology, character for character as Java's `TopologyDescription` has it.
+ * The description of a topology, identical to the text of Java's `TopologyDescription`.
  *
- * Nodes stand by how many others follow them, counted once for each way that leads there, and then by
- * name. The neighbours of a node are sorted while these counts are still growing, and so in an order
- * that depends on Java's collections.
+ * Nodes are ordered by their number of descendants, counted once for each path, and then by name.
+ * Java sorts the neighbours of a node while these counts still grow, so their order depends on its
+ * collections.
  */
 import { groupsOf, type NodeGroup } from './groups.ts';
 import { copiedHashOrder, hashOrder, TreeSet } from './java-collections.ts';

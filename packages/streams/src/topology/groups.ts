@@ -1,6 +1,6 @@
 /**
- * Subtopologies: nodes that are connected, by records or by a store that they share. Each is processed
- * apart from the others, with topics between them.
+ * Subtopologies: sets of nodes that are connected by edges or shared stores. They are processed
+ * independently, and communicate through topics.
  */
 import type { TopologyNode } from './nodes.ts';
 
@@ -8,7 +8,7 @@ export interface NodeGroup {
   readonly id: number;
   /** In the order in which they were added. */
   readonly nodes: readonly TopologyNode[];
-  /** It keeps the stores that every task can read, and has no tasks itself. */
+  /** It fills a global store, and has no tasks. */
   readonly isGlobal: boolean;
 }
 

@@ -1,16 +1,16 @@
 /**
- * The order in which Java's hash tables and trees give back what was put into them. The text of a
- * topology depends on it, and that text is compared: by tools, and by tests of applications.
+ * The iteration order of Java's hash tables and trees. The description of a topology depends on it,
+ * and tools and tests compare that text.
  *
- * Spec: java.util.HashMap (a table twice as large whenever it is full by three quarters; within a
- * bucket, by insertion), java.util.TreeMap (a red-black tree).
+ * Spec: java.util.HashMap (doubles at a load of 0.75; insertion order within a bucket),
+ * java.util.TreeMap (a red-black tree).
  */
 import { javaStringHash } from '@odradek/wire/records';
 
 const TABLE_SIZE_MIN = 16;
 const LOAD_MAX = 0.75;
 
-/** As a `HashSet` gives back texts that were added to it one by one. */
+/** The order of a `HashSet` whose strings were added one by one. */
 export function hashOrder(texts: Iterable<string>): string[] {
   const distinct = Array.from(new Set(texts));
   let size = TABLE_SIZE_MIN;
@@ -18,7 +18,7 @@ export function hashOrder(texts: Iterable<string>): string[] {
   return inBuckets(distinct, size, javaStringHash);
 }
 
-/** As a `HashSet` does that was made of another collection, with room for it. */
+/** The order of a `HashSet` that was copied from another collection. */
 export function copiedHashOrder(texts: readonly string[]): string[] {
   return inBuckets(texts, sizeFor(texts.length), javaStringHash);
 }
@@ -58,8 +58,8 @@ interface Leaf<Item> {
 }
 
 /**
- * A `TreeSet`. What it compares by may change while items are in it; then the order follows from the
- * shape of the tree, which is why a sorted list would not do.
+ * A `TreeSet`. Sort keys may change while items are in it, and the order then depends on the shape
+ * of the tree, so a sorted list cannot replace it.
  */
 export class TreeSet<Item> {
   readonly #compare: (a: Item, b: Item) => number;

@@ -1,4 +1,4 @@
-/** The nodes of a topology as they are described, before any task has made them. */
+/** The definitions of a topology's nodes, which tasks instantiate. */
 
 import type { Headers } from '../records/headers.ts';
 import type { Deserializer, Serializer } from '../records/serde.ts';
@@ -12,7 +12,7 @@ export interface SourceNode {
   readonly topics: readonly string[];
   readonly key: Deserializer<unknown>;
   readonly value: Deserializer<unknown>;
-  /** A method, as those below: a topology does not know the types of its records. */
+  /** Declared as a method for bivariance: a topology does not know the types of its records. */
   timestamp?(record: RecordContent<unknown, unknown>, partitionTimeMs: number): number;
   readonly offsetReset: OffsetReset | undefined;
   readonly parents: readonly [];
@@ -27,7 +27,7 @@ interface ProcessorNode {
   readonly name: string;
   readonly parents: readonly string[];
   readonly operator: OperatorSupplier<unknown, unknown, unknown, unknown>;
-  /** The names of those it may use. */
+  /** The names of the connected stores. */
   readonly stores: Set<string>;
 }
 
@@ -35,7 +35,7 @@ export interface SinkNode {
   readonly type: 'sink';
   readonly name: string;
   readonly parents: readonly string[];
-  /** Undefined where each record has its own. */
+  /** Undefined if the topic is chosen for each record. */
   readonly topic: string | undefined;
   chooseTopic?(record: RecordContent<unknown, unknown>): string;
   readonly key: Serializer<unknown>;
@@ -47,7 +47,7 @@ export interface SinkNode {
   ): number | undefined;
 }
 
-/** What functions that choose a time, a topic or a partition are told of a record. */
+/** The argument of timestamp extractors, topic extractors and partitioners. */
 export interface RecordContent<Key, Value> {
   readonly key: Key;
   readonly value: Value;
@@ -56,8 +56,8 @@ export interface RecordContent<Key, Value> {
 }
 
 /**
- * The time of a record. `partitionTimeMs` is the latest one of its partition so far, -1 before the
- * first. A record with a time below 0 is dropped.
+ * Returns the event time of a record; a negative one drops it. `partitionTimeMs` is the highest
+ * timestamp of its partition so far, initially -1.
  */
 export type TimestampExtractor<Key, Value> = (
   record: RecordContent<Key, Value>,
@@ -67,7 +67,7 @@ export type TimestampExtractor<Key, Value> = (
 /** The topic that a record goes to. */
 export type TopicNameExtractor<Key, Value> = (record: RecordContent<Key, Value>) => string;
 
-/** The partition that a record goes to; undefined leaves it to the producer, which takes the key. */
+/** Returns the partition of a record, or undefined to partition by key. */
 export type StreamPartitioner<Key, Value> = (
   record: RecordContent<Key, Value>,
   topic: string,

@@ -1,6 +1,6 @@
 /**
- * What a node of a topology does with a record. A record goes from node to node as arguments, so that
- * it costs no object.
+ * The interface between nodes and their task. A record is passed as separate arguments, which
+ * avoids an allocation.
  */
 
 import type { Headers } from '../records/headers.ts';
@@ -10,30 +10,32 @@ import type { PutOutcome } from '../stores/table-values.ts';
 
 export interface Operator<Key, Value> {
   /**
-   * `old` is, in an update of a table, the value before it: where somebody further down has asked for
-   * it, else null.
+   * `old` is the previous value in a table update if a downstream node has requested it, and
+   * otherwise null.
    */
   process(key: Key, value: Value, timestamp: number, headers: Headers, old: Value | null): void;
   close?(): void;
 }
 
-/** What an operator is given by the task that it belongs to. */
+/** What a task provides to an operator. */
 export interface OperatorContext<Key, Value> {
   /** The record that is being processed. Its time and headers are those that this node was given. */
   readonly current: CurrentRecord;
-  /** The latest time of all records that the task has seen; -1 before the first. */
+  /** The highest timestamp that the task has seen; initially -1. */
   readonly streamTimeMs: number;
   readonly wallClockMs: number;
   readonly partition: number;
-  /** Whether the update at hand came late: its key has a later value in the history of its table. */
+  /**
+   * Whether the current update is out of order: its versioned table has a later value for the key.
+   */
   readonly isLate: boolean;
-  /** How often results are looked for that wait until their window has closed. */
+  /** How often operators that emit final results look for closed windows. */
   readonly emitEveryMs: number;
   /** Increasing numbers by name, which are committed with the offsets and survive a restart. */
   readonly marks: Map<string, number>;
-  /** Hands a record to all nodes below this one. */
+  /** Forwards a record to all children. */
   forward(key: Key, value: Value, timestamp: number, headers: Headers, old: Value | null): void;
-  /** Hands on an update of a table as its store has taken it: not at all if it was too old. */
+  /** Forwards a table update according to the outcome of its `put`. An expired one is dropped. */
   forwardUpdate(
     outcome: PutOutcome,
     key: Key,
@@ -42,9 +44,9 @@ export interface OperatorContext<Key, Value> {
     headers: Headers,
     old: Value | null,
   ): void;
-  /** Hands a record to one of them. */
+  /** Forwards a record to one child. */
   forwardTo(child: string, key: Key, value: Value, timestamp: number, headers: Headers): void;
-  /** Does something as if another record were being processed. */
+  /** Runs a function with another record as the current one. */
   during(record: CurrentRecord, work: () => void): void;
   store<Kind extends Store>(definition: StoreDefinition<Kind>): Kind;
   schedule(punctuation: Punctuation): Cancellable;
@@ -54,7 +56,7 @@ export interface OperatorContext<Key, Value> {
   openAsync(limits: AsyncLimits): (key: unknown, work: AsyncWork) => void;
   /** Asks for a commit soon. */
   commit(): void;
-  /** Counts a record that is left out: without a key, or too late. */
+  /** Counts a dropped record, such as a late one or one with a null key. */
   drop(): void;
 }
 
@@ -72,12 +74,12 @@ export type OperatorSupplier<KeyIn, ValueIn, KeyOut, ValueOut> = (
   context: OperatorContext<KeyOut, ValueOut>,
 ) => Operator<KeyIn, ValueIn>;
 
-/** Something to be done from time to time. */
+/** A function that runs periodically. */
 export interface Punctuation {
-  /** By the time of the stream, which goes on with its records, or by that of the clock. */
+  /** Stream time advances only with records. */
   readonly by: 'stream-time' | 'wall-clock-time';
   readonly everyMs: number;
-  /** Times are counted from here; from 0, or from now for the clock, unless set. */
+  /** The origin of the intervals. By default 0 for stream time, and now for wall-clock time. */
   readonly startMs?: number;
   readonly run: (timestamp: number) => void;
 }

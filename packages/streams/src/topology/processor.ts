@@ -23,7 +23,7 @@ export interface Processor<KeyIn, ValueIn> {
   close?(): void;
 }
 
-/** Called once for each task, with what the processor may use. */
+/** Called once for each task. */
 export type ProcessorSupplier<KeyIn, ValueIn, KeyOut, ValueOut> = (
   context: ProcessorContext<KeyOut, ValueOut>,
 ) => Processor<KeyIn, ValueIn>;
@@ -35,7 +35,7 @@ export interface RecordMetadata {
   readonly offset: number;
 }
 
-/** What is not given is that of the record that is being processed. */
+/** The timestamp and the headers default to those of the current record. */
 export interface ForwardedRecord<Key, Value> {
   readonly key: Key;
   readonly value: Value;
@@ -48,10 +48,10 @@ export interface ProcessorContext<Key, Value> {
   readonly partition: number;
   /** Where the record that is being processed came from; undefined in a punctuation. */
   readonly recordMetadata: RecordMetadata | undefined;
-  /** The latest time of all records that the task has seen; -1 before the first. */
+  /** The highest timestamp that the task has seen; initially -1. */
   readonly streamTimeMs: number;
   readonly wallClockMs: number;
-  /** Hands a record to the nodes below: to all, or to the one that is named. */
+  /** Forwards a record to all children, or to the named one. */
   forward(record: ForwardedRecord<Key, Value>, child?: string): void;
   /** The store must be connected to this processor. */
   store<Kind extends Store>(definition: StoreDefinition<Kind>): Kind;
@@ -92,7 +92,7 @@ export function wrapOperator(
   };
 }
 
-/** Makes an operator of a processor. */
+/** Adapts a processor to the operator interface. */
 export function operatorOf<KeyIn, ValueIn, KeyOut, ValueOut>(
   supplier: ProcessorSupplier<KeyIn, ValueIn, KeyOut, ValueOut>,
 ): OperatorSupplier<KeyIn, ValueIn, KeyOut, ValueOut> {

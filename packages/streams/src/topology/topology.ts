@@ -1,7 +1,6 @@
 /**
- * A topology: sources that read topics, processors that work on their records, sinks that write
- * topics, and stores. `StreamsBuilder` makes one of streams and tables; here nodes are added one by
- * one.
+ * A graph of sources, processors and sinks, with their stores. `StreamsBuilder` creates one from
+ * the DSL; this class adds nodes one by one.
  */
 
 import { TopologyError } from '../errors.ts';
@@ -28,7 +27,7 @@ export interface SourceOptions<Key, Value> {
   readonly topics: string | readonly string[];
   readonly key: Deserializer<Key>;
   readonly value: Deserializer<Value>;
-  /** The time of a record; its own timestamp unless set. */
+  /** Extracts the event time; the record's timestamp by default. */
   readonly timestamp?: TimestampExtractor<Key | null, Value | null> | undefined;
   /** `earliest` by default. */
   readonly offsetReset?: OffsetReset | undefined;
@@ -38,12 +37,12 @@ export interface SinkOptions<Key, Value> {
   readonly topic: string | TopicNameExtractor<Key, Value>;
   readonly key: Serializer<NonNullable<Key>>;
   readonly value: Serializer<NonNullable<Value>>;
-  /** The partition of a record; that of its key unless set. */
+  /** By default, records are partitioned by key. */
   readonly partitioner?: StreamPartitioner<Key, Value> | undefined;
   readonly parents: readonly string[];
 }
 
-/** What a global store is filled from. Every task can read it, and none write it. */
+/** A store, and the source and processor that fill it. */
 export interface GlobalStoreOptions<Key, Value>
   extends Omit<SourceOptions<Key, Value>, 'offsetReset'> {
   readonly store: StoreDefinition<Store>;
@@ -51,9 +50,9 @@ export interface GlobalStoreOptions<Key, Value>
   readonly processor: string;
 }
 
-/** A topic that subtopologies hand records on by. */
+/** A repartition topic. */
 export interface InternalTopic {
-  /** As many as the topics have that its records come from, unless set. */
+  /** By default, as many as the upstream topics have. */
   readonly partitions?: number | undefined;
 }
 
@@ -72,7 +71,7 @@ export class Topology {
   readonly #internalTopics = new Map<string, InternalTopic>();
   readonly #sourceChangelogs = new Map<string, string>();
   readonly #copartitioned: (readonly string[])[] = [];
-  /** With the source that reads it: two of them would each see all records. */
+  /** The source of each topic. A topic can have only one. */
   readonly #topics = new Map<string, string>();
 
   get nodes(): ReadonlyMap<string, TopologyNode> {
@@ -91,12 +90,12 @@ export class Topology {
     return this.#globalStores;
   }
 
-  /** Their names become whole when the application's id is put before them. */
+  /** In the cluster, their names are prefixed with the application id. */
   get internalTopics(): ReadonlyMap<string, InternalTopic> {
     return this.#internalTopics;
   }
 
-  /** Topics whose records meet in a join: they must have as many partitions as each other. */
+  /** Groups of joined topics, which must have the same number of partitions. */
   get copartitioned(): readonly (readonly string[])[] {
     return this.#copartitioned;
   }
@@ -118,7 +117,7 @@ export class Topology {
     return this.addOperator(name, operatorOf(supplier), parents);
   }
 
-  /** A processor in the form that costs no object for a record. */
+  /** Like `addProcessor`, without an object for each record. */
   addOperator<KeyIn, ValueIn, KeyOut, ValueOut>(
     name: string,
     operator: OperatorSupplier<KeyIn, ValueIn, KeyOut, ValueOut>,
@@ -152,7 +151,9 @@ export class Topology {
   connect(processor: string, stores: readonly string[]): this {
     const node = this.#nodes.get(processor);
     if (node?.type !== 'processor') {
-      throw new TopologyError(`${processor} is no processor of this topology: it can use no store`);
+      throw new TopologyError(
+        `${processor} is not a processor of this topology, so it cannot use a store`,
+      );
     }
     for (const store of stores) {
       if (this.#globalStores.has(store)) {
@@ -168,7 +169,9 @@ export class Topology {
     return this;
   }
 
-  /** Fills a store with all records of a topic, by a processor that writes each into it. */
+  /**
+   * Adds a store that every task can read. The operator fills it from all partitions of a topic.
+   */
   addGlobalStore<Key, Value, KeyOut, ValueOut>(
     options: GlobalStoreOptions<Key, Value>,
     operator: OperatorSupplier<Key | null, Value | null, KeyOut, ValueOut>,
