@@ -4,11 +4,17 @@
  */
 
 export type { Database, Entry, OpenDatabase, Seek, Table } from './disk/database.ts';
-export type { CogroupedKStream } from './dsl/cogrouped-k-stream.ts';
 export type { GlobalKTable } from './dsl/global-k-table.ts';
-export type { Optimization } from './dsl/graph.ts';
-export type { KGroupedStream } from './dsl/k-grouped-stream.ts';
-export type { KGroupedTable } from './dsl/k-grouped-table.ts';
+export type { Optimization } from './dsl/graph/graph.ts';
+export type { CogroupedKStream } from './dsl/grouping/cogrouped-k-stream.ts';
+export type { KGroupedStream } from './dsl/grouping/k-grouped-stream.ts';
+export type { KGroupedTable } from './dsl/grouping/k-grouped-table.ts';
+export type { SessionWindowedKStream } from './dsl/grouping/session-windowed-k-stream.ts';
+export type { TimeWindowedKStream } from './dsl/grouping/time-windowed-k-stream.ts';
+export type {
+  SessionWindowedCogroupedKStream,
+  TimeWindowedCogroupedKStream,
+} from './dsl/grouping/windowed-cogrouped-k-stream.ts';
 export type { KStream } from './dsl/k-stream.ts';
 export type { KTable } from './dsl/k-table.ts';
 export type {
@@ -28,14 +34,8 @@ export type {
   WithHistory,
 } from './dsl/options.ts';
 export type { Matched, PatternStreams } from './dsl/pattern-matches.ts';
-export type { SessionWindowedKStream } from './dsl/session-windowed-k-stream.ts';
 export { type BuildOptions, type ConsumedTable, StreamsBuilder } from './dsl/streams-builder.ts';
 export type { Suppressed } from './dsl/suppressed.ts';
-export type { TimeWindowedKStream } from './dsl/time-windowed-k-stream.ts';
-export type {
-  SessionWindowedCogroupedKStream,
-  TimeWindowedCogroupedKStream,
-} from './dsl/windowed-cogrouped-k-stream.ts';
 export {
   DamagedStoreError,
   InfrastructureError,
@@ -43,8 +43,8 @@ export {
   TopologyError,
 } from './errors.ts';
 export { prometheusText, type StreamsMetric } from './metrics/metric.ts';
+export type { EmitStrategy } from './operators/aggregations/windowed-table.ts';
 export type { AsyncFunction } from './operators/async.ts';
-export type { EmitStrategy } from './operators/windowed-table.ts';
 export type { Match, StepType, TimedOutMatch } from './pattern/match-types.ts';
 export { type Pattern, type PatternStart, pattern } from './pattern/pattern.ts';
 export {

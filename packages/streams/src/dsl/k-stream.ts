@@ -31,10 +31,13 @@ import type { TopicNameExtractor } from '../topology/nodes.ts';
 import type { AsyncLimits, OperatorSupplier } from '../topology/operator.ts';
 import { operatorOf, type ProcessorSupplier } from '../topology/processor.ts';
 import type { GlobalKTable } from './global-k-table.ts';
-import type { GraphNode } from './graph.ts';
-import { KGroupedStream } from './k-grouped-stream.ts';
+import type { GraphNode } from './graph/graph.ts';
+import { operatorNode } from './graph/operator-node.ts';
+import { repartitionNode } from './graph/repartition.ts';
+import { KGroupedStream } from './grouping/k-grouped-stream.ts';
+import { joinStreams } from './joins/stream-joins.ts';
+import { joinGlobalTable, joinTable } from './joins/stream-table-joins.ts';
 import type { KTable } from './k-table.ts';
-import { operatorNode } from './operator-node.ts';
 import type {
   Grouped,
   JoinedTable,
@@ -48,9 +51,6 @@ import type {
 } from './options.ts';
 import { type DslFactory, requiredSerde, type StreamParts } from './parts.ts';
 import { type Matched, matchPattern, type PatternStreams } from './pattern-matches.ts';
-import { repartitionNode } from './repartition.ts';
-import { joinStreams } from './stream-joins.ts';
-import { joinGlobalTable, joinTable } from './stream-table-joins.ts';
 import { tableOf } from './stream-to-table.ts';
 import { partitionerOf } from './windowed-partitioner.ts';
 

@@ -3,18 +3,19 @@
  * null, without calling predicates or mappers.
  */
 
-import { DerivedTable } from '../operators/derived-table.ts';
-import { regrouped } from '../operators/regrouped-table.ts';
+import { regrouped } from '../operators/aggregations/regrouped-table.ts';
 import { mappedValues } from '../operators/stateless.ts';
+import { DerivedTable } from '../operators/tables/derived-table.ts';
 import { byteString } from '../records/bytes.ts';
 import { type Serde, serializerOf } from '../records/serde.ts';
 import type { TableStore } from '../stores/table-values.ts';
 import { processorContextOf, type ValueTransformerSupplier } from '../topology/processor.ts';
-import { joinByForeignKey } from './foreign-key-joins.ts';
-import { KGroupedTable } from './k-grouped-table.ts';
+import { operatorNode } from './graph/operator-node.ts';
+import { KGroupedTable } from './grouping/k-grouped-table.ts';
+import { joinByForeignKey } from './joins/foreign-key-joins.ts';
+import { joinTables, type TableJoin } from './joins/table-joins.ts';
 import type { KStream } from './k-stream.ts';
 import { materializedStore } from './materialized-store.ts';
-import { operatorNode } from './operator-node.ts';
 import {
   type Grouped,
   isMaterialized,
@@ -25,7 +26,6 @@ import {
 } from './options.ts';
 import { type DslFactory, requiredSerde, type TableParts, withoutNull } from './parts.ts';
 import { type Suppressed, suppressed } from './suppressed.ts';
-import { joinTables, type TableJoin } from './table-joins.ts';
 
 const TRANSFORM_PREFIX = 'KTABLE-TRANSFORMVALUES-';
 

@@ -4,9 +4,9 @@
  */
 
 import { TopologyError } from '../errors.ts';
-import type { TableSource } from '../operators/table.ts';
+import type { TableSource } from '../operators/tables/table.ts';
 import type { Serde } from '../records/serde.ts';
-import type { Graph, GraphNode } from './graph.ts';
+import type { Graph, GraphNode } from './graph/graph.ts';
 import type { KStream } from './k-stream.ts';
 import type { KTable } from './k-table.ts';
 

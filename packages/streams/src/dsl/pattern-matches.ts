@@ -7,10 +7,10 @@ import { type PatternLimits, PatternOperator } from '../pattern/pattern-operator
 import { patternStore } from '../pattern/pattern-store.ts';
 import { checkPattern, type PatternDefinition } from '../pattern/steps.ts';
 import { atLeast } from '../time/windows.ts';
-import type { GraphNode } from './graph.ts';
-import { GroupNode } from './group-node.ts';
+import type { GraphNode } from './graph/graph.ts';
+import { operatorNode } from './graph/operator-node.ts';
+import { GroupNode } from './grouping/group-node.ts';
 import type { KStream } from './k-stream.ts';
-import { operatorNode } from './operator-node.ts';
 import type { Materialized } from './options.ts';
 import { type DslFactory, requiredSerde, type StreamParts } from './parts.ts';
 

@@ -1,11 +1,11 @@
 /** `toTable`: the records of a stream as the changes of a table. */
-import { TopicTable } from '../operators/topic-table.ts';
-import type { GraphNode } from './graph.ts';
+import { TopicTable } from '../operators/tables/topic-table.ts';
+import type { GraphNode } from './graph/graph.ts';
+import { repartitionNode } from './graph/repartition.ts';
 import type { KTable } from './k-table.ts';
 import { materializedStore } from './materialized-store.ts';
 import type { Materialized } from './options.ts';
 import { type DslFactory, lazyRequiredSerde, type StreamParts } from './parts.ts';
-import { repartitionNode } from './repartition.ts';
 
 export function tableOf<Key, Value>(
   factory: DslFactory,

@@ -1,18 +1,18 @@
 /** The entry point of the DSL. */
 import { TopologyError } from '../errors.ts';
-import { StoredTable } from '../operators/table-store.ts';
-import { TopicTable } from '../operators/topic-table.ts';
+import { StoredTable } from '../operators/tables/table-store.ts';
+import { TopicTable } from '../operators/tables/topic-table.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import { timestampedKeyValueStore } from '../stores/timestamped-key-value-store.ts';
 import type { OperatorSupplier } from '../topology/operator.ts';
 import { operatorOf, type ProcessorSupplier } from '../topology/processor.ts';
 import { Topology } from '../topology/topology.ts';
 import { GlobalKTable } from './global-k-table.ts';
-import { Graph, type GraphNode, OPTIMIZATIONS, type Optimization } from './graph.ts';
+import { Graph, type GraphNode, OPTIMIZATIONS, type Optimization } from './graph/graph.ts';
+import { mergeRepartitions } from './graph/merge-repartitions.ts';
 import { KStream } from './k-stream.ts';
 import { KTable } from './k-table.ts';
 import { materializedStore } from './materialized-store.ts';
-import { mergeRepartitions } from './merge-repartitions.ts';
 import type { Consumed, WithHistory } from './options.ts';
 import { type DslFactory, withoutNull } from './parts.ts';
 import { topicTableNode } from './stream-to-table.ts';

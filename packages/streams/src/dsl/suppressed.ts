@@ -1,8 +1,8 @@
 /** The options of `suppress`, and the node that it adds. */
 import { TopologyError } from '../errors.ts';
-import { SuppressedTable, type Suppression } from '../operators/suppress.ts';
+import { SuppressedTable, type Suppression } from '../operators/tables/suppress.ts';
 import { suppressBuffer } from '../stores/suppress-buffer.ts';
-import type { Graph, GraphNode } from './graph.ts';
+import type { Graph, GraphNode } from './graph/graph.ts';
 import type { KTable } from './k-table.ts';
 import type { Named } from './options.ts';
 import { type DslFactory, requiredSerde, type TableParts } from './parts.ts';

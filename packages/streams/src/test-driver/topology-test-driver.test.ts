@@ -75,7 +75,7 @@ suite('a topology that makes no sense', () => {
     );
     topology.addSink('out', { ...sink, parents: ['in'] });
     refuses(() => topology.addSink('end', { ...sink, parents: ['out'] }), /nothing can follow/);
-    refuses(() => topology.connect('in', ['store']), /in is no processor/);
+    refuses(() => topology.connect('in', ['store']), /in is not a processor/);
   });
 
   test('lacks a serde, and says where', () => {

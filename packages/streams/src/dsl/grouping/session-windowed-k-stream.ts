@@ -1,0 +1,81 @@
+/** A stream grouped by key and session. */
+import type { SessionAggregation } from '../../operators/aggregations/session-aggregate.ts';
+import type { EmitStrategy } from '../../operators/aggregations/windowed-table.ts';
+import { count } from '../../records/counts.ts';
+import type { Windowed } from '../../time/windowed.ts';
+import type { SessionWindows } from '../../time/windows.ts';
+import type { KTable } from '../k-table.ts';
+import { isMaterialized, type MaterializedWindows } from '../options.ts';
+import { requiredSerde } from '../parts.ts';
+import { aggregating, counting, type Reducer, reducing } from './aggregations.ts';
+import type { GroupNode } from './group-node.ts';
+import { aggregationsBy } from './window-aggregations.ts';
+
+export class SessionWindowedKStream<Key, Value> {
+  readonly #group: GroupNode<Key, Value>;
+  readonly #windows: SessionWindows;
+  readonly #emit: EmitStrategy;
+
+  constructor(
+    group: GroupNode<Key, Value>,
+    windows: SessionWindows,
+    emit: EmitStrategy = 'on-window-update',
+  ) {
+    this.#group = group;
+    this.#windows = windows;
+    this.#emit = emit;
+  }
+
+  /** Passes on each update, which is the default, or the result of a session once it has closed. */
+  emitStrategy(emit: EmitStrategy): SessionWindowedKStream<Key, Value> {
+    return new SessionWindowedKStream(this.#group, this.#windows, emit);
+  }
+
+  count(
+    options: MaterializedWindows<Key, number> = {},
+  ): KTable<Windowed<NonNullable<Key>>, number> {
+    const { graph } = this.#group.factory;
+    if (isMaterialized(options) && options.store === undefined)
+      graph.storeName('KSTREAM-AGGREGATE-');
+    const { value = count } = options;
+    return this.#aggregate('KSTREAM-AGGREGATE-', counting(), { ...options, value });
+  }
+
+  reduce(
+    reducer: Reducer<Value>,
+    options: MaterializedWindows<Key, Value> = {},
+  ): KTable<Windowed<NonNullable<Key>>, NonNullable<Value>> {
+    const { value = this.#group.parts.value } = options;
+    return this.#aggregate<NonNullable<Value>>('KSTREAM-REDUCE-', reducing(reducer), {
+      ...options,
+      value,
+    });
+  }
+
+  /** `merger` combines the aggregates of two sessions when a record connects them. */
+  aggregate<Aggregate>(
+    initializer: () => Aggregate,
+    aggregator: (aggregate: Aggregate, value: Value, key: NonNullable<Key>) => Aggregate | null,
+    merger: (first: Aggregate, second: Aggregate, key: NonNullable<Key>) => Aggregate,
+    options: MaterializedWindows<Key, Aggregate> = {},
+  ): KTable<Windowed<NonNullable<Key>>, Aggregate> {
+    const aggregation = aggregating(initializer, aggregator, merger);
+    return this.#aggregate<Aggregate>('KSTREAM-AGGREGATE-', aggregation, options);
+  }
+
+  #aggregate<Aggregate>(
+    prefix: string,
+    aggregation: SessionAggregation<NonNullable<Key>, Value, Aggregate>,
+    options: MaterializedWindows<Key, Aggregate>,
+  ): KTable<Windowed<NonNullable<Key>>, Aggregate> {
+    const { graph } = this.#group.factory;
+    const storeName = options.store ?? graph.storeName(prefix);
+    const name = graph.name(options.name, prefix);
+    const key = requiredSerde(options.key ?? this.#group.parts.key, 'key', name);
+    const value = requiredSerde<Aggregate>(options.value, 'value', name);
+    const parts = { name: storeName, key, value, options, emit: this.#emit };
+    const { store, graceMs, ...made } = aggregationsBy(this.#windows, parts);
+    const node = { name, store, graceMs, key: made.key, value };
+    return this.#group.table({ ...node, ...made.with(aggregation) });
+  }
+}

@@ -1,0 +1,75 @@
+/** Joins of two tables. */
+import { JoinedSide, JoinedTable } from '../../operators/joins/table-table-join.ts';
+import type { GraphNode } from '../graph/graph.ts';
+import type { KTable } from '../k-table.ts';
+import { materializedStore } from '../materialized-store.ts';
+import { isMaterialized, type Materialized } from '../options.ts';
+import { type DslFactory, requiredSerde, type TableParts } from '../parts.ts';
+
+export interface TableJoin<Left, Right, Result> {
+  joiner(left: Left | null, right: Right | null): Result | null;
+  /** Whether a key that only one of them has is in the result. */
+  readonly keepsLeft: boolean;
+  readonly keepsRight: boolean;
+}
+
+export function joinTables<Key, Left, Right, Result>(
+  factory: DslFactory,
+  left: TableParts<Key, Left>,
+  right: TableParts<Key, Right>,
+  join: TableJoin<Left, Right, Result>,
+  options: Materialized<Key, Result>,
+): KTable<Key, Result> {
+  const { graph } = factory;
+  const { name, isLogged = true, value, historyMs } = options;
+  const key = options.key ?? left.key ?? right.key;
+  const storeName = isMaterialized(options)
+    ? (options.store ?? graph.storeName('KTABLE-MERGE-'))
+    : undefined;
+  const merge = graph.name(name, 'KTABLE-MERGE-');
+  const { keepsLeft, keepsRight } = join;
+  if (keepsLeft) left.source.sendOldValues({ needsStore: true });
+  if (keepsRight) right.source.sendOldValues({ needsStore: true });
+  const stores = { left: left.source.stores(), right: right.source.stores() };
+  const own = new JoinedSide<Key, Left, Right, Result>({
+    own: left.source,
+    other: right.source,
+    joiner: (one, other) => join.joiner(one, other),
+    keepsOwn: keepsLeft,
+    keepsOther: keepsRight,
+  });
+  const other = new JoinedSide<Key, Right, Left, Result>({
+    own: right.source,
+    other: left.source,
+    joiner: (one, another) => join.joiner(another, one),
+    keepsOwn: keepsRight,
+    keepsOther: keepsLeft,
+  });
+  const joinThis = graph.name(name && `${name}-join-this`, 'KTABLE-JOINTHIS-');
+  const joinOther = graph.name(name && `${name}-join-other`, 'KTABLE-JOINOTHER-');
+  const store =
+    storeName === undefined
+      ? undefined
+      : materializedStore({
+          name: storeName,
+          key: requiredSerde(key, 'key', merge),
+          value: requiredSerde(value, 'value', merge),
+          isLogged,
+          historyMs,
+        });
+  const source = new JoinedTable(own, other, store);
+  const node: GraphNode = {
+    name: merge,
+    write: (topology) => {
+      topology.copartition([...graph.topicsOf(left.node), ...graph.topicsOf(right.node)]);
+      topology.addOperator(joinThis, own.operator(), [left.name]);
+      topology.addOperator(joinOther, other.operator(), [right.name]);
+      topology.addOperator(merge, source.operator(), [joinThis, joinOther]);
+      if (store !== undefined) topology.addStateStore(store, [merge]);
+      topology.connect(joinThis, stores.right);
+      topology.connect(joinOther, stores.left);
+    },
+  };
+  graph.add(node, [left.node, right.node]);
+  return factory.table({ name: merge, node, key, value, source });
+}

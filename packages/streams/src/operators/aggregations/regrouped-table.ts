@@ -1,0 +1,147 @@
+/**
+ * A regrouped table: an update is subtracted from its old group and added to its new one. Both go
+ * through a repartition topic, as one record if the group is the same.
+ */
+
+import { readVarint, varintSize, writeVarint } from '@odradek/wire/records';
+import { contentBytes } from '../../records/bytes.ts';
+import type { Headers } from '../../records/headers.ts';
+import { type Serde, serdeOf } from '../../records/serde.ts';
+import type { TableValues } from '../../stores/table-values.ts';
+import type { Operator, OperatorContext, OperatorSupplier } from '../../topology/operator.ts';
+import type { TableSource } from '../tables/table.ts';
+import type { StoredTable } from '../tables/table-store.ts';
+
+/** An update in the repartition topic. At least one of the two values is present. */
+interface Change<Value> {
+  readonly value: Value | null;
+  readonly old: Value | null;
+}
+
+/** Java's format (`ChangedSerializer`): the last byte says which values are present. */
+const ONLY_OLD = 0;
+const ONLY_NEW = 1;
+const BOTH = 2;
+
+export function changeSerde<Value>(given: Serde<Value>): Serde<Change<Value>> {
+  const value = serdeOf(given);
+  return {
+    serialize: (change, where) => {
+      const write = (content: Value): Buffer => {
+        const written = value.serialize(content, where);
+        if (written instanceof Promise) throw new TypeError('the serde must answer at once');
+        return contentBytes(written);
+      };
+      if (change.value === null) {
+        const old = change.old === null ? Buffer.alloc(0) : write(change.old);
+        return Buffer.concat([old, Buffer.of(ONLY_OLD)]);
+      }
+      const written = write(change.value);
+      if (change.old === null) return Buffer.concat([written, Buffer.of(ONLY_NEW)]);
+      const size = Buffer.alloc(varintSize(written.length));
+      writeVarint(size, 0, written.length);
+      return Buffer.concat([size, written, write(change.old), Buffer.of(BOTH)]);
+    },
+    deserialize: (bytes, where, record) => {
+      const read = (part: Buffer): Value => {
+        const content = value.deserialize(part, where, record);
+        if (content instanceof Promise) throw new TypeError('the serde must answer at once');
+        return content;
+      };
+      const end = bytes.length - 1;
+      switch (bytes[end]) {
+        case ONLY_OLD:
+          return { value: null, old: read(bytes.subarray(0, end)) };
+        case ONLY_NEW:
+          return { value: read(bytes.subarray(0, end)), old: null };
+        case BOTH: {
+          const cursor = { at: 0 };
+          const size = readVarint(bytes, cursor, end);
+          const middle = cursor.at + size;
+          return {
+            value: read(bytes.subarray(cursor.at, middle)),
+            old: read(bytes.subarray(middle, end)),
+          };
+        }
+        default:
+          throw new RangeError(`the last byte of a change is ${bytes[end]}; 0, 1 and 2 are known`);
+      }
+    },
+  };
+}
+
+type Selector<Key, Value, NewKey, NewValue> = (
+  value: Value,
+  key: Key,
+) => readonly [NewKey | null, NewValue | null];
+
+export function regrouped<Key, Value, NewKey, NewValue>(
+  table: TableSource<Key, Value>,
+  selector: Selector<Key, Value, NewKey, NewValue>,
+  isSame: (a: NewKey, b: NewKey) => boolean,
+): OperatorSupplier<Key, Value | null, NewKey, Change<NewValue>> {
+  return (context) => ({
+    process(key, value, timestamp, headers, before) {
+      if (table.historyMs !== undefined && context.isLate) return;
+      const [oldKey, old] = before === null ? [null, null] : selector(before, key);
+      const [newKey, now] = value === null ? [null, null] : selector(value, key);
+      const hasOld = oldKey !== null && old !== null;
+      const hasNew = newKey !== null && now !== null;
+      if (hasOld && hasNew && isSame(oldKey, newKey)) {
+        context.forward(oldKey, { value: now, old }, timestamp, headers, null);
+        return;
+      }
+      if (hasOld) context.forward(oldKey, { value: null, old }, timestamp, headers, null);
+      if (hasNew) context.forward(newKey, { value: now, old: null }, timestamp, headers, null);
+    },
+  });
+}
+
+/** An aggregation that can also subtract values. */
+export interface TableAggregation<Key, Value, Aggregate> {
+  initial(): Aggregate | null;
+  add(aggregate: Aggregate | null, value: Value, key: Key): Aggregate | null;
+  remove(aggregate: Aggregate, value: Value, key: Key): Aggregate | null;
+}
+
+export function aggregatedTable<Key, Value, Aggregate>(
+  table: StoredTable<Key, Aggregate>,
+  aggregation: TableAggregation<Key, Value, Aggregate>,
+): OperatorSupplier<Key, Change<Value>, Key, Aggregate | null> {
+  return (context) => new Aggregating(table, aggregation, context);
+}
+
+class Aggregating<Key, Value, Aggregate> implements Operator<Key, Change<Value>> {
+  readonly #context: OperatorContext<Key, Aggregate | null>;
+  readonly #store: TableValues<Key, Aggregate>;
+  readonly #aggregation: TableAggregation<Key, Value, Aggregate>;
+  readonly #sendsOldValues: boolean;
+
+  constructor(
+    table: StoredTable<Key, Aggregate>,
+    aggregation: TableAggregation<Key, Value, Aggregate>,
+    context: OperatorContext<Key, Aggregate | null>,
+  ) {
+    this.#context = context;
+    this.#store = context.store(table.store);
+    this.#store.useCache?.(context, table);
+    this.#aggregation = aggregation;
+    this.#sendsOldValues = table.sendsOldValues;
+  }
+
+  process(key: Key, { value, old }: Change<Value>, timestamp: number, headers: Headers): void {
+    const store = this.#store;
+    const before = store.get(key);
+    const time = before === null ? timestamp : Math.max(timestamp, store.foundTimestamp);
+    let aggregate = before;
+    if (old !== null && before !== null) aggregate = this.#aggregation.remove(before, old, key);
+    if (value !== null) {
+      aggregate = this.#aggregation.add(aggregate ?? this.#aggregation.initial(), value, key);
+    }
+    // As in Java, an unversioned store logs a deletion with the timestamp of its record.
+    const putAt = aggregate === null && !store.hasHistory ? timestamp : time;
+    const outcome = store.put(key, aggregate, putAt, headers);
+    const known = this.#sendsOldValues ? before : null;
+    this.#context.forwardUpdate(outcome, key, aggregate, time, headers, known);
+  }
+}

@@ -1,0 +1,111 @@
+/** Aggregations by key and session. A record that connects two sessions merges them. */
+import { type Headers, NO_HEADERS } from '../../records/headers.ts';
+import type { SessionStore } from '../../stores/session-store.ts';
+import type { Windowed } from '../../time/windowed.ts';
+import type { SessionWindows } from '../../time/windows.ts';
+import type { Operator, OperatorContext, OperatorSupplier } from '../../topology/operator.ts';
+import type { Aggregation } from './aggregate.ts';
+import type { SessionTable } from './session-table.ts';
+
+export interface SessionAggregation<Key, Value, Aggregate>
+  extends Aggregation<Key, Value, Aggregate> {
+  /** Merges the aggregates of two sessions. The first may be null. */
+  merge(first: Aggregate | null, second: Aggregate, key: Key): Aggregate | null;
+}
+
+export function aggregatedBySession<Key, Value, Aggregate>(
+  table: SessionTable<Key, Aggregate>,
+  windows: SessionWindows,
+  aggregation: SessionAggregation<Key, Value, Aggregate>,
+): OperatorSupplier<Key | null, Value, Windowed<Key>, Aggregate | null> {
+  return (context) => new Aggregating(table, windows, aggregation, context);
+}
+
+class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value> {
+  readonly #context: OperatorContext<Windowed<Key>, Aggregate | null>;
+  readonly #store: SessionStore<Key, Aggregate>;
+  readonly #windows: SessionWindows;
+  readonly #aggregation: SessionAggregation<Key, Value, Aggregate>;
+  readonly #waitsForClose: boolean;
+  readonly #sendsOldValues: boolean;
+  #observedMs = -1;
+  #nextLookMs = 0;
+  #emittedMs: number;
+
+  constructor(
+    table: SessionTable<Key, Aggregate>,
+    windows: SessionWindows,
+    aggregation: SessionAggregation<Key, Value, Aggregate>,
+    context: OperatorContext<Windowed<Key>, Aggregate | null>,
+  ) {
+    this.#context = context;
+    this.#store = context.store(table.store);
+    this.#windows = windows;
+    this.#aggregation = aggregation;
+    this.#waitsForClose = table.emit === 'on-window-close';
+    this.#sendsOldValues = table.sendsOldValues;
+    this.#emittedMs = context.marks.get(table.store.name) ?? -1;
+    if (!this.#waitsForClose) this.#store.useCache(context, table);
+  }
+
+  process(key: Key | null, value: Value, timestamp: number, headers: Headers): void {
+    if (key === null) {
+      this.#context.drop();
+      return;
+    }
+    const { gapMs, graceMs } = this.#windows;
+    this.#observedMs = Math.max(this.#observedMs, timestamp);
+    const closeTimeMs = this.#observedMs - graceMs - gapMs;
+    this.#add(key, value, timestamp, closeTimeMs);
+    this.#emitClosed(closeTimeMs, headers);
+  }
+
+  #add(key: Key, value: Value, timestamp: number, closeTimeMs: number): void {
+    const { gapMs } = this.#windows;
+    const found = this.#store.find(key, timestamp - gapMs, timestamp + gapMs);
+    let aggregate = this.#aggregation.initial();
+    let startMs = timestamp;
+    let endMs = timestamp;
+    for (const { window, value: other } of found) {
+      aggregate = this.#aggregation.merge(aggregate, other, key);
+      startMs = Math.min(startMs, window.startMs);
+      endMs = Math.max(endMs, window.endMs);
+    }
+    if (endMs < closeTimeMs) {
+      this.#context.drop();
+      return;
+    }
+    if (startMs !== timestamp || endMs !== timestamp) {
+      for (const { window, value: other } of found) {
+        this.#store.put(window, null, timestamp);
+        this.#update(window, null, other);
+      }
+    }
+    const window = { key, startMs, endMs };
+    const sum = this.#aggregation.add(aggregate, value, key);
+    this.#store.put(window, sum, timestamp);
+    this.#update(window, sum, null);
+  }
+
+  /** As in Java, updates of sessions have no headers. */
+  #update(window: Windowed<Key>, value: Aggregate | null, old: Aggregate | null): void {
+    if (this.#waitsForClose || this.#store.isCached) return;
+    const sentOld = this.#sendsOldValues ? old : null;
+    this.#context.forward(window, value, window.endMs, NO_HEADERS, sentOld);
+  }
+
+  #emitClosed(closeTimeMs: number, headers: Headers): void {
+    if (!this.#waitsForClose) return;
+    const nowMs = this.#context.wallClockMs;
+    if (nowMs < this.#nextLookMs) return;
+    this.#nextLookMs = nowMs + this.#context.emitEveryMs;
+    if (this.#emittedMs !== -1 && this.#emittedMs >= closeTimeMs) return;
+    const [first, last] = [Math.max(0, this.#emittedMs), closeTimeMs - 1];
+    if (last < first) return;
+    for (const { window, value } of this.#store.findAll(first, last)) {
+      this.#context.forward(window, value, window.endMs, headers, null);
+    }
+    this.#emittedMs = closeTimeMs;
+    this.#context.marks.set(this.#store.name, closeTimeMs);
+  }
+}

@@ -1,0 +1,82 @@
+/** Aggregations by key and window of a fixed size. */
+import type { Headers } from '../../records/headers.ts';
+import type { WindowStore } from '../../stores/window-store.ts';
+import type { Windowed } from '../../time/windowed.ts';
+import type { TimeWindows } from '../../time/windows.ts';
+import type { Operator, OperatorContext, OperatorSupplier } from '../../topology/operator.ts';
+import type { Aggregation } from './aggregate.ts';
+import { type ClosedWindows, WindowResults } from './window-results.ts';
+import type { WindowedTable } from './windowed-table.ts';
+
+export function aggregatedByTime<Key, Value, Aggregate>(
+  table: WindowedTable<Key, Aggregate>,
+  windows: TimeWindows,
+  aggregation: Aggregation<Key, Value, Aggregate>,
+): OperatorSupplier<Key | null, Value, Windowed<Key>, Aggregate | null> {
+  return (context) => new Aggregating(table, windows, aggregation, context);
+}
+
+class Aggregating<Key, Value, Aggregate> implements Operator<Key | null, Value> {
+  readonly #context: OperatorContext<Windowed<Key>, Aggregate | null>;
+  readonly #store: WindowStore<Key, Aggregate>;
+  readonly #windows: TimeWindows;
+  readonly #aggregation: Aggregation<Key, Value, Aggregate>;
+  readonly #results: WindowResults<Key, Aggregate>;
+  /** The latest time that this node has seen. */
+  #observedMs = -1;
+
+  constructor(
+    table: WindowedTable<Key, Aggregate>,
+    windows: TimeWindows,
+    aggregation: Aggregation<Key, Value, Aggregate>,
+    context: OperatorContext<Windowed<Key>, Aggregate | null>,
+  ) {
+    this.#context = context;
+    this.#store = context.store(table.store);
+    this.#windows = windows;
+    this.#aggregation = aggregation;
+    const { sizeMs } = windows;
+    this.#results = new WindowResults(table, context, { sizeMs, closed: closedOf(windows) });
+  }
+
+  process(key: Key | null, value: Value, timestamp: number, headers: Headers): void {
+    if (key === null) {
+      this.#context.drop();
+      return;
+    }
+    const { sizeMs, advanceMs, graceMs } = this.#windows;
+    this.#observedMs = Math.max(this.#observedMs, timestamp);
+    const closeTimeMs = this.#observedMs - graceMs;
+    const first = this.#windows.firstStartMs(timestamp);
+    for (let startMs = first; startMs <= timestamp; startMs += advanceMs) {
+      if (startMs + sizeMs > closeTimeMs) this.#add(key, startMs, value, timestamp, headers);
+      else this.#context.drop();
+    }
+    this.#results.emitClosed(closeTimeMs, headers);
+  }
+
+  #add(key: Key, startMs: number, value: Value, timestamp: number, headers: Headers): void {
+    const store = this.#store;
+    const found = store.get(key, startMs);
+    const time = found === null ? timestamp : Math.max(timestamp, store.foundTimestamp);
+    const old = found ?? this.#aggregation.initial();
+    const aggregate = this.#aggregation.add(old, value, key);
+    store.put(key, startMs, aggregate, aggregate === null ? timestamp : time, headers);
+    this.#results.updated(key, startMs, aggregate, time, headers, old);
+  }
+}
+
+function closedOf(windows: TimeWindows): ClosedWindows {
+  const { sizeMs, advanceMs } = windows;
+  return (closeTimeMs, emittedMs) => {
+    const toMs = closeTimeMs - sizeMs;
+    if (toMs < 0) return undefined;
+    if (emittedMs === -1) return { fromMs: 0, toMs };
+    const before = Math.max(0, emittedMs - sizeMs);
+    // Both times are in the same windows: none has closed since.
+    const isSame =
+      windows.firstStartMs(toMs) === windows.firstStartMs(before) &&
+      Math.floor(toMs / advanceMs) === Math.floor(before / advanceMs);
+    return isSame ? undefined : { fromMs: before + 1, toMs };
+  };
+}

@@ -1,0 +1,76 @@
+/**
+ * Emits the aggregates of windows: on each update, or once when a window has closed.
+ *
+ * Scanning for closed windows after each record would cost more than the aggregation, so it is done
+ * at intervals of wall-clock time.
+ */
+import type { Headers } from '../../records/headers.ts';
+import type { WindowStore } from '../../stores/window-store.ts';
+import type { Windowed } from '../../time/windowed.ts';
+import type { OperatorContext } from '../../topology/operator.ts';
+import type { WindowedTable } from './windowed-table.ts';
+
+/** The range of starts of the windows that have closed since `emittedMs`; undefined if none has. */
+export type ClosedWindows = (
+  closeTimeMs: number,
+  emittedMs: number,
+) => { readonly fromMs: number; readonly toMs: number } | undefined;
+
+export class WindowResults<Key, Value> {
+  readonly #context: OperatorContext<Windowed<Key>, Value | null>;
+  readonly #store: WindowStore<Key, Value>;
+  readonly #waitsForClose: boolean;
+  readonly #sendsOldValues: boolean;
+  readonly #sizeMs: number;
+  readonly #closed: ClosedWindows;
+  #nextLookMs = 0;
+  /** The time up to which windows were emitted; initially -1. */
+  #emittedMs: number;
+
+  constructor(
+    table: WindowedTable<Key, Value>,
+    context: OperatorContext<Windowed<Key>, Value | null>,
+    windows: { readonly sizeMs: number; readonly closed: ClosedWindows },
+  ) {
+    this.#context = context;
+    this.#store = context.store(table.store);
+    this.#waitsForClose = table.emit === 'on-window-close';
+    this.#sendsOldValues = table.sendsOldValues;
+    this.#emittedMs = context.marks.get(table.store.name) ?? -1;
+    if (!this.#waitsForClose) this.#store.useCache(context, table, windows.sizeMs);
+    this.#sizeMs = windows.sizeMs;
+    this.#closed = windows.closed;
+  }
+
+  updated(
+    key: Key,
+    startMs: number,
+    value: Value | null,
+    timestamp: number,
+    headers: Headers,
+    old: Value | null,
+  ): void {
+    if (this.#waitsForClose || this.#store.isCached) return;
+    const windowed = { key, startMs, endMs: startMs + this.#sizeMs };
+    const sentOld = this.#sendsOldValues ? old : null;
+    this.#context.forward(windowed, value, timestamp, headers, sentOld);
+  }
+
+  /** Called after each record. Windows that end at or before `closeTimeMs` are closed. */
+  emitClosed(closeTimeMs: number, headers: Headers): void {
+    if (!this.#waitsForClose) return;
+    const nowMs = this.#context.wallClockMs;
+    if (nowMs < this.#nextLookMs) return;
+    this.#nextLookMs = nowMs + this.#context.emitEveryMs;
+    if (this.#emittedMs !== -1 && this.#emittedMs >= closeTimeMs) return;
+    const range = this.#closed(closeTimeMs, this.#emittedMs);
+    if (range === undefined) return;
+    for (const found of this.#store.fetchAll(range.fromMs, range.toMs)) {
+      const { key, startMs, value, timestamp } = found;
+      const windowed = { key, startMs, endMs: startMs + this.#sizeMs };
+      this.#context.forward(windowed, value, timestamp, headers, null);
+    }
+    this.#emittedMs = closeTimeMs;
+    this.#context.marks.set(this.#store.name, closeTimeMs);
+  }
+}

@@ -1,0 +1,149 @@
+/**
+ * The left side of a foreign-key join. Its rows subscribe to their foreign keys, and are joined
+ * with the responses.
+ */
+
+import { type ByteString, byteString } from '../../records/bytes.ts';
+import { Codec, Writer } from '../../records/codec.ts';
+import type { Headers } from '../../records/headers.ts';
+import { murmur3 } from '../../records/murmur3.ts';
+import type { Serde } from '../../records/serde.ts';
+import type { Operator, OperatorContext, OperatorSupplier } from '../../topology/operator.ts';
+import type { TableSource, ValueGetter } from '../tables/table.ts';
+import {
+  ANSWER_ALWAYS,
+  ANSWER_IF_FOUND,
+  REMOVE,
+  REMOVE_AND_ANSWER,
+  readAnswer,
+  type Subscription,
+} from './foreign-key-format.ts';
+
+export interface ForeignKeyJoin<Key, Value, ForeignKey, Other, Result> {
+  readonly rows: TableSource<Key, Value>;
+  readonly others: TableSource<ForeignKey, Other>;
+  /** Null refers to nothing. */
+  foreignKey(value: Value, key: Key): ForeignKey | null;
+  joiner(value: Value, other: Other | null): Result | null;
+  /** Whether unmatched rows are in the result. */
+  readonly isLeft: boolean;
+  /** The subscription topic, which is passed to serdes. */
+  readonly topic: string;
+  readonly key: Serde<Key>;
+  readonly value: Serde<Value>;
+  readonly foreignKeys: Serde<ForeignKey>;
+  readonly otherValue: Serde<Other>;
+}
+
+export function subscribed<Key, Value, ForeignKey, Other, Result>(
+  join: ForeignKeyJoin<Key, Value, ForeignKey, Other, Result>,
+): OperatorSupplier<Key, Value | null, ForeignKey | null, Subscription> {
+  return (context) => new Subscribing(join, context);
+}
+
+class Subscribing<Key, Value, ForeignKey, Other, Result> implements Operator<Key, Value | null> {
+  readonly #join: ForeignKeyJoin<Key, Value, ForeignKey, Other, Result>;
+  readonly #context: OperatorContext<ForeignKey | null, Subscription>;
+  readonly #keys: Writer<Key>;
+  readonly #values: Writer<Value>;
+  readonly #foreignKeys: Writer<ForeignKey>;
+
+  constructor(
+    join: ForeignKeyJoin<Key, Value, ForeignKey, Other, Result>,
+    context: OperatorContext<ForeignKey | null, Subscription>,
+  ) {
+    this.#join = join;
+    this.#context = context;
+    const { topic } = join;
+    this.#keys = new Writer(join.key, { topic, part: 'key' });
+    this.#values = new Writer(join.value, { topic, part: 'value' });
+    this.#foreignKeys = new Writer(join.foreignKeys, { topic, part: 'key' });
+  }
+
+  process(
+    key: Key,
+    value: Value | null,
+    timestamp: number,
+    headers: Headers,
+    before: Value | null,
+  ): void {
+    const { rows, isLeft } = this.#join;
+    if (rows.historyMs !== undefined && this.#context.isLate) {
+      this.#context.drop();
+      return;
+    }
+    if (value === null && before === null) return;
+    const old = before === null ? null : this.#join.foreignKey(before, key);
+    const now = value === null ? null : this.#join.foreignKey(value, key);
+    const row = {
+      hash: value === null ? '' : murmur3(byteString(this.#values.write(value))),
+      key: byteString(this.#keys.write(key)),
+      partition: this.#context.partition,
+    };
+    const send = (foreignKey: ForeignKey | null, instruction: number): void =>
+      this.#context.forward(foreignKey, { ...row, instruction }, timestamp, headers, null);
+    const hasMoved = old !== null && (now === null || !this.#isSame(old, now));
+    if (isLeft) {
+      if (hasMoved) send(old, REMOVE);
+      // Also for a null foreign key: the response then says that there is no match.
+      send(now, ANSWER_ALWAYS);
+      return;
+    }
+    if (value !== null && now === null) this.#context.drop();
+    if (now === null) {
+      if (old !== null) send(old, REMOVE_AND_ANSWER);
+      return;
+    }
+    if (hasMoved) send(old, REMOVE);
+    // Only a changed foreign key can leave an old result to delete.
+    send(now, hasMoved ? ANSWER_ALWAYS : ANSWER_IF_FOUND);
+  }
+
+  #isSame(a: ForeignKey, b: ForeignKey): boolean {
+    if (a === b) return true;
+    return byteString(this.#foreignKeys.write(a)) === byteString(this.#foreignKeys.write(b));
+  }
+}
+
+/** Joins responses with their rows. */
+export function answered<Key, Value, ForeignKey, Other, Result>(
+  join: ForeignKeyJoin<Key, Value, ForeignKey, Other, Result>,
+): OperatorSupplier<Key, Buffer, Key, Result | null> {
+  return (context) => new Joining(join, context);
+}
+
+class Joining<Key, Value, ForeignKey, Other, Result> implements Operator<Key, Buffer> {
+  readonly #join: ForeignKeyJoin<Key, Value, ForeignKey, Other, Result>;
+  readonly #context: OperatorContext<Key, Result | null>;
+  readonly #rows: ValueGetter<Key, Value>;
+  readonly #values: Writer<Value>;
+  readonly #others: Codec<Other>;
+
+  constructor(
+    join: ForeignKeyJoin<Key, Value, ForeignKey, Other, Result>,
+    context: OperatorContext<Key, Result | null>,
+  ) {
+    this.#join = join;
+    this.#context = context;
+    this.#rows = join.rows.getter(context);
+    this.#values = new Writer(join.value, { topic: join.topic, part: 'value' });
+    this.#others = new Codec(join.otherValue, { topic: join.topic, part: 'value' });
+  }
+
+  process(key: Key, bytes: Buffer, timestamp: number, headers: Headers): void {
+    const { hash, value: other } = readAnswer(bytes);
+    const value = this.#rows.get(key);
+    const current = value === null ? '' : murmur3(byteString(this.#values.write(value)));
+    if (hash !== current) {
+      // The row has changed since, and a newer response will follow.
+      this.#context.drop();
+      return;
+    }
+    this.#context.forward(key, this.#joined(value, other), timestamp, headers, null);
+  }
+
+  #joined(value: Value | null, other: ByteString): Result | null {
+    if (value === null || (other === '' && !this.#join.isLeft)) return null;
+    return this.#join.joiner(value, other === '' ? null : this.#others.readBytes(other));
+  }
+}

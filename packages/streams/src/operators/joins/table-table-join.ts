@@ -1,0 +1,159 @@
+/** Table-table joins. An update on either side looks up the other side and updates the result. */
+import type { Headers } from '../../records/headers.ts';
+import type { TableStore } from '../../stores/table-values.ts';
+import type { Operator, OperatorContext, OperatorSupplier } from '../../topology/operator.ts';
+import type { TableSource, ValueGetter } from '../tables/table.ts';
+
+/** The join from the perspective of one side. */
+interface TableJoinSide<Key, Own, Other, Result> {
+  readonly own: TableSource<Key, Own>;
+  readonly other: TableSource<Key, Other>;
+  joiner(own: Own | null, other: Other | null): Result | null;
+  /** Whether a key that only this table has is in the result. */
+  readonly keepsOwn: boolean;
+  /** Whether a key that only the other table has is in the result. */
+  readonly keepsOther: boolean;
+}
+
+export class JoinedSide<Key, Own, Other, Result> {
+  readonly side: TableJoinSide<Key, Own, Other, Result>;
+  sendsOldValues = false;
+
+  constructor(side: TableJoinSide<Key, Own, Other, Result>) {
+    this.side = side;
+  }
+
+  operator(): OperatorSupplier<Key, Own | null, Key, Result | null> {
+    return (context) => new Joining(this, context);
+  }
+}
+
+class Joining<Key, Own, Other, Result> implements Operator<Key, Own | null> {
+  readonly #joined: JoinedSide<Key, Own, Other, Result>;
+  readonly #context: OperatorContext<Key, Result | null>;
+  readonly #other: ValueGetter<Key, Other>;
+
+  constructor(
+    joined: JoinedSide<Key, Own, Other, Result>,
+    context: OperatorContext<Key, Result | null>,
+  ) {
+    this.#joined = joined;
+    this.#context = context;
+    this.#other = joined.side.other.getter(context);
+  }
+
+  process(
+    key: Key,
+    value: Own | null,
+    timestamp: number,
+    headers: Headers,
+    before: Own | null,
+  ): void {
+    const { side, sendsOldValues } = this.#joined;
+    if (key === null || (side.own.historyMs !== undefined && this.#context.isLate)) {
+      this.#context.drop();
+      return;
+    }
+    const other = this.#other.get(key);
+    if (other === null && (!side.keepsOwn || (value === null && before === null))) return;
+    const time = other === null ? timestamp : Math.max(timestamp, this.#other.foundTimestamp);
+    const result = joinedValue(side, value, other);
+    const old = sendsOldValues ? joinedValue(side, before, other) : null;
+    this.#context.forward(key, result, time, headers, old);
+  }
+}
+
+function joinedValue<Key, Own, Other, Result>(
+  side: TableJoinSide<Key, Own, Other, Result>,
+  own: Own | null,
+  other: Other | null,
+): Result | null {
+  if (own === null && (other === null || !side.keepsOther)) return null;
+  return side.joiner(own, other);
+}
+
+/** The table that both sides update. */
+export class JoinedTable<Key, Left, Right, Result> implements TableSource<Key, Result> {
+  readonly #left: JoinedSide<Key, Left, Right, Result>;
+  readonly #right: JoinedSide<Key, Right, Left, Result>;
+  readonly store: TableStore<Key, Result> | undefined;
+  sendsOldValues = false;
+
+  constructor(
+    left: JoinedSide<Key, Left, Right, Result>,
+    right: JoinedSide<Key, Right, Left, Result>,
+    store: TableStore<Key, Result> | undefined,
+  ) {
+    this.#left = left;
+    this.#right = right;
+    this.store = store;
+  }
+
+  get historyMs(): number | undefined {
+    return this.store?.changelog.historyMs;
+  }
+
+  stores(): readonly string[] {
+    if (this.store !== undefined) return [this.store.name];
+    const { own, other } = this.#left.side;
+    return Array.from(new Set([...own.stores(), ...other.stores()]));
+  }
+
+  getter(context: OperatorContext<never, never>): ValueGetter<Key, Result> {
+    if (this.store !== undefined) return context.store(this.store);
+    const { side } = this.#left;
+    return new JoinedGetter(side, side.own.getter(context), side.other.getter(context));
+  }
+
+  sendOldValues(): boolean {
+    const { own, other } = this.#left.side;
+    own.sendOldValues({ needsStore: true });
+    other.sendOldValues({ needsStore: true });
+    this.#left.sendsOldValues = true;
+    this.#right.sendsOldValues = true;
+    this.sendsOldValues = true;
+    return true;
+  }
+
+  /** Takes the updates of both sides. */
+  operator(): OperatorSupplier<Key, Result | null, Key, Result | null> {
+    return (context) => {
+      const store = this.store === undefined ? undefined : context.store(this.store);
+      store?.useCache?.(context, this);
+      return {
+        process: (key, value, timestamp, headers, old) => {
+          const outcome = store?.put(key, value, timestamp, headers) ?? 'last';
+          const known = this.sendsOldValues ? old : null;
+          context.forwardUpdate(outcome, key, value, timestamp, headers, known);
+        },
+      };
+    };
+  }
+}
+
+class JoinedGetter<Key, Left, Right, Result> implements ValueGetter<Key, Result> {
+  readonly #side: TableJoinSide<Key, Left, Right, Result>;
+  readonly #left: ValueGetter<Key, Left>;
+  readonly #right: ValueGetter<Key, Right>;
+  foundTimestamp = -1;
+
+  constructor(
+    side: TableJoinSide<Key, Left, Right, Result>,
+    left: ValueGetter<Key, Left>,
+    right: ValueGetter<Key, Right>,
+  ) {
+    this.#side = side;
+    this.#left = left;
+    this.#right = right;
+  }
+
+  get(key: Key): Result | null {
+    const left = this.#left.get(key);
+    const leftTime = left === null ? -1 : this.#left.foundTimestamp;
+    const right = this.#right.get(key);
+    const rightTime = right === null ? -1 : this.#right.foundTimestamp;
+    this.foundTimestamp = Math.max(leftTime, rightTime);
+    const { keepsOwn } = this.#side;
+    return right === null && !keepsOwn ? null : joinedValue(this.#side, left, right);
+  }
+}
