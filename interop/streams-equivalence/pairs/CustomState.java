@@ -1,5 +1,6 @@
 import java.time.Instant;
 import java.util.Map;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.Topology;
@@ -11,6 +12,9 @@ import org.apache.kafka.streams.processor.ProcessorContext;
 import org.apache.kafka.streams.processor.api.ContextualProcessor;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.state.KeyValueStore;
+import org.apache.kafka.streams.state.Stores;
+import org.apache.kafka.streams.state.TimestampedKeyValueStoreWithHeaders;
+import org.apache.kafka.streams.state.ValueTimestampHeaders;
 
 class CustomState {
   static class Writing extends ContextualProcessor<String, String, Void, Void> {
@@ -53,7 +57,23 @@ class CustomState {
     }
   }
 
+  static class Delaying extends ContextualProcessor<String, String, String, String> {
+    @Override
+    public void process(Record<String, String> record) {
+      TimestampedKeyValueStoreWithHeaders<String, String> store = context().getStateStore("records");
+      if (record.key() == null) return;
+      var before = store.get(record.key());
+      store.put(record.key(), ValueTimestampHeaders.make(record.value(), record.timestamp(), record.headers()));
+      if (before != null) context().forward(new Record<>(record.key(), before.value(), before.timestamp(), before.headers()));
+    }
+  }
+
   static void define() {
+    StreamsTwin.add("state-with-headers", builder -> {
+      builder.addStateStore(Stores.timestampedKeyValueStoreWithHeadersBuilder(
+          Stores.persistentTimestampedKeyValueStoreWithHeaders("records"), Serdes.String(), Serdes.String()));
+      builder.stream("a", Stateless.texts).process(Delaying::new, "records").to("out");
+    });
     StreamsTwin.add("state-of-transform-values", builder -> {
       builder.addStateStore(Processors.store("shared"));
       builder.table("a", Stateless.texts).transformValues(Previous::new, Materialized.as("previous"), "shared")

@@ -1,5 +1,6 @@
 import {
   keyValueStore,
+  keyValueStoreWithHeaders,
   type ProcessorSupplier,
   StreamsBuilder,
   Topology,
@@ -23,7 +24,26 @@ const reading: ProcessorSupplier<Text, Text, Text, Text> = (context) => ({
   },
 });
 
+const records = keyValueStoreWithHeaders({ name: 'records', ...texts });
+
+const delaying: ProcessorSupplier<Text, Text, Text, Text> = (context) => ({
+  process({ key, value, timestamp, headers }) {
+    if (key === null) return;
+    const before = context.store(records).get(key);
+    context.store(records).put(key, value === null ? null : { value, timestamp, headers });
+    if (before !== null) context.forward({ key, ...before });
+  },
+});
+
 export const customState: readonly Pair[] = [
+  {
+    name: 'state-with-headers',
+    define: (builder) =>
+      builder
+        .stream('a', texts)
+        .process(delaying, { stores: [records] })
+        .to('out', texts),
+  },
   {
     name: 'state-of-transform-values',
     define: (builder) =>

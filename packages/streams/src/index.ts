@@ -72,6 +72,11 @@ export {
   type KeyValueStoreOptions,
   keyValueStore,
 } from './stores/key-value-store.ts';
+export {
+  type KeyValueStoreWithHeaders,
+  keyValueStoreWithHeaders,
+  type ValueWithHeaders,
+} from './stores/key-value-store-with-headers.ts';
 export { type Session, type SessionStore, sessionStore } from './stores/session-store.ts';
 export {
   type KeyValueOptions,

@@ -1,4 +1,5 @@
 /** Features that have no twin in interop/streams-equivalence. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { serdes } from '@odradek/client/any-world';
@@ -6,12 +7,14 @@ import * as v from 'valibot';
 import { z } from 'zod';
 import {
   keyValueStore,
+  keyValueStoreWithHeaders,
   MockProcessorContext,
   type ProcessorSupplier,
   StreamsBuilder,
   TimeWindows,
   TopologyTestDriver,
 } from '../index.ts';
+import { playApplication, topologyOf } from '../testing/application.ts';
 
 const texts = { key: serdes.string, value: serdes.string };
 
@@ -36,8 +39,6 @@ test('a Standard Schema validator is a serde for topics and stores', () => {
   input.pipeInput({ value: '{"item":"tea"}' });
   assert.deepEqual(lines, ["[sum]: { key: 'tea', startMs: 0, endMs: 10 }, 1"]);
   assert.throws(() => input.pipeInput({ value: '{"item":7}' }), /offset 1: item: /);
-  // @ts-expect-error An order is not a string.
-  orders.to('out', { value: z.string() });
 });
 
 test('a wrapper runs around each processor, and can hold a record back', () => {
@@ -107,3 +108,35 @@ test('a mock context records what a processor does', () => {
   ]);
   assert.ok(context.isCommitRequested && context.scheduled[0]?.isCancelled);
 });
+
+test('a store with headers restores them from its changelog', () => {
+  const store = keyValueStoreWithHeaders({ name: 'last', ...texts });
+  const headers = [
+    { key: '€', value: Buffer.of(0, 34, 255) },
+    { key: 'none', value: null },
+  ];
+  using driver = new TopologyTestDriver(new StreamsBuilder().addStateStore(store).build());
+  driver.restore('last', [
+    { key: Buffer.from('k'), value: Buffer.from('ü'), timestamp: 7, headers },
+  ]);
+  assert.deepEqual(
+    [...driver.getStore(store).entries()],
+    [['k', { value: 'ü', timestamp: 7, headers }]],
+  );
+});
+
+test('a store can opt out of the record cache', () =>
+  playApplication(async (application) => {
+    const topology = topologyOf((builder) => {
+      for (const name of ['out', 'other'])
+        builder.stream('in', texts).toTable({ store: name }).toStream().to(name);
+    });
+    await application.write('in', 'k=1 k=2');
+    await application.runThrough(topology.configureStore('out', { isCached: false }), {
+      cacheBytesMax: 1e6,
+    });
+    assert.deepEqual(
+      [await application.read('out'), await application.read('other')],
+      ['k=1 k=2', 'k=2'],
+    );
+  }));

@@ -18,8 +18,8 @@ import { type Query, QueryError } from '../queries/query.ts';
 import { Writer } from '../records/codec.ts';
 import type { KafkaStreams } from '../runtime/kafka-streams.ts';
 import { changelogName } from '../stores/definition.ts';
-import { queryEverywhere } from './distributed-query.ts';
 import { guessKey, parametersByType, parseQuery } from './parse-query.ts';
+import { queryEverywhere } from './remote-query.ts';
 
 export interface QueryHandlerOptions {
   /** The stores that can be read. All others stay private. */

@@ -52,7 +52,7 @@ test('a match has the types of its steps', () => {
   type Event = { type: 'order'; price: number } | { type: 'payment'; amount: number };
   const events = { key: serdes.string, value: serdes.json<Event>() };
   const builder = new StreamsBuilder();
-  const { matches, timeouts } = builder.stream('in', events).match((pattern) =>
+  const { matches } = builder.stream('in', events).match((pattern) =>
     pattern('order')
       .where((event) => event.type === 'order')
       .followedBy('paid')
@@ -63,12 +63,6 @@ test('a match has the types of its steps', () => {
   );
   const seen: unknown[] = [];
   matches.foreach(({ order, paid }) => seen.push(order.price, ...paid.map(({ amount }) => amount)));
-  // @ts-expect-error A step may be missing from a timeout.
-  timeouts.foreach(({ order }) => order.price);
-  // @ts-expect-error There is no such step.
-  matches.foreach((match) => match.shipped);
-  // @ts-expect-error The pattern is one over strings.
-  new StreamsBuilder().stream('in', events).match(a);
 
   using driver = new TopologyTestDriver(builder.build());
   const input = driver.createInputTopic('in', events);

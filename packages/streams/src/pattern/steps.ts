@@ -2,7 +2,7 @@
 import { TopologyError } from '../errors.ts';
 
 /** Which events may be skipped before a step: none, those that do not fit it, or all. */
-export type Contiguity = 'strict' | 'relaxed' | 'any';
+type Contiguity = 'strict' | 'relaxed' | 'any';
 
 export type StepCondition = (event: unknown, soFar: unknown) => boolean;
 

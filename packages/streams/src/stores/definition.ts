@@ -9,7 +9,12 @@ import type { ByteStores } from './byte-store.ts';
 export interface Store {
   readonly name: string;
   /** Takes a record of the changelog in, without logging it again. */
-  restore(key: Buffer, value: Buffer | null, timestamp: number): void;
+  restore(
+    key: Buffer,
+    value: Buffer | null,
+    timestamp: number,
+    record?: { readonly headers: Headers },
+  ): void;
   /** Called before a commit: what a store has put off to log, it logs now. */
   flush?(): void;
 }

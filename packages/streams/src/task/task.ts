@@ -184,15 +184,16 @@ export class Task {
   }
 
   /** Takes a record of a changelog into the store that it is from. To be done before all else. */
-  restore(definition: StoreDefinition<Store>, { key, value, timestamp }: InputRecord): void {
-    if (key !== null) this.#state.store(definition).restore(key, value, timestamp);
+  restore(definition: StoreDefinition<Store>, record: InputRecord): void {
+    const { key, value, timestamp } = record;
+    if (key !== null) this.#state.store(definition).restore(key, value, timestamp, record);
   }
 
   restoreAll(definition: StoreDefinition<Store>, records: InputRecords): void {
     const store = this.#state.store(definition);
     for (let record = records.next(); record !== undefined; record = records.next()) {
       const { key, value, timestamp } = record;
-      if (key !== null) store.restore(key, value, timestamp);
+      if (key !== null) store.restore(key, value, timestamp, record);
     }
   }
 
