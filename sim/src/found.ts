@@ -218,4 +218,14 @@ export const foundCases: readonly FoundCase[] = [
     faultMs: 5000,
     plan: [],
   },
+  {
+    about: 'records that DeleteRecords had removed were back after a crash',
+    seed: 20245,
+    workload: topicLives,
+    faultMs: 3000,
+    plan: [
+      { atMs: 1339, nodeId: 1, fault: { type: 'wrong clock', ms: -4720 } },
+      { atMs: 2123, nodeId: 1, fault: { type: 'kill while starting', calls: 26, ms: 7 } },
+    ],
+  },
 ];

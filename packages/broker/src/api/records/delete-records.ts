@@ -65,6 +65,7 @@ class Deletion implements Expiring {
   readonly #broker: BrokerParts;
   readonly #later: Later<Answer> = new Later();
   readonly #waiting = new Set<PartitionResult>();
+  #mustCheckpoint = false;
   /** Set when all partitions were handled. */
   #answer: Answer | undefined;
 
@@ -80,6 +81,7 @@ class Deletion implements Expiring {
         this.#deleteBefore(name, partitionIndex, offset),
       ),
     }));
+    if (this.#mustCheckpoint) this.#broker.replicas.checkpointLogs();
     const answer = { topics };
     this.#answer = answer;
     if (this.#waiting.size === 0) return answer;
@@ -106,7 +108,11 @@ class Deletion implements Expiring {
     }
     const { logStartOffset, leadership } = found;
     const result = { partitionIndex: partition, lowWatermark: logStartOffset, errorCode: 0 };
-    if (leadership === undefined) return result;
+    if (leadership === undefined) {
+      // No follower remembers the new start, so the records would be back after a crash.
+      this.#mustCheckpoint = true;
+      return result;
+    }
     const target = offset === TO_HIGH_WATERMARK ? found.highWatermark : offset;
     this.#waiting.add(result);
     leadership.whenDeleted(target, logStartOffset, (failure) => {
