@@ -1,7 +1,5 @@
 /** `docs/metrics.md`: what a node can be asked about itself, by asking one that runs in memory. */
-import { Broker, standaloneSettings } from '@odradek/broker';
-import { MemoryDisk, type World } from '@odradek/world';
-import { nodeWorld } from '@odradek/world/node';
+import { standaloneSettings, startNode } from '@odradek/broker';
 import { pageOf } from './page.ts';
 
 /** Parts of a node that are measured only where they are switched on. */
@@ -11,14 +9,9 @@ const switchedOn: ReadonlyMap<string, string> = new Map([
 ]);
 
 export async function metricsPage(): Promise<string> {
-  const quiet = { error: () => {}, warn: () => {}, info: () => {}, debug: () => {} };
-  const disk = new MemoryDisk({ nowMs: () => 0 });
-  const world: World = { ...nodeWorld(), disk, report: quiet };
-  const controllerPort = await freePort(world);
-  const settings = standaloneSettings({ port: 0, controllerPort, dataDirectory: '/data' });
+  const settings = standaloneSettings({ port: 0, controllerPort: 0, dataDirectory: '/data' });
   for (const [name, value] of switchedOn) settings.set(name, value);
-  const broker = await Broker.open(world, settings, { hostName: '127.0.0.1' });
-  await broker.start();
+  const broker = await startNode({ settings, inMemory: true, report: { level: 'error' } });
   const rows = [...broker.insides.metrics.families()]
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     .map(({ name, type, help }) => `| \`${name}\` | ${type} | ${help.replaceAll('|', '\\|')} |`);
@@ -27,17 +20,11 @@ export async function metricsPage(): Promise<string> {
     'Metrics',
     'What a node shows at `/metrics` of `metrics.http.listener`, for Prometheus. Names that begin with',
     "`kafka_` are those that Prometheus' exporter for Java makes of Kafka's own, so that dashboards made for",
-    'Kafka work; [what to watch](operations.md#when-something-fails). Metrics that clients push come under',
+    'Kafka work; [what to watch](monitoring.md). Metrics that clients push come under',
     'their own names.',
     '',
     '| metric | type | what it tells |',
     '|---|---|---|',
     ...rows,
   );
-}
-
-async function freePort({ network }: World): Promise<number> {
-  const listener = await network.listen({ host: '127.0.0.1', port: 0 }, () => {});
-  await listener.close();
-  return listener.address.port;
 }

@@ -6,7 +6,7 @@
  * Stop: the other way round. What was acknowledged is durable when it ends.
  */
 import type { BeginCompaction } from '@odradek/log';
-import type { World } from '@odradek/world';
+import type { Report, World } from '@odradek/world';
 import { Forwarding } from './api/forwarding/forwarding.ts';
 import { auditedApis, handlers } from './api/handlers.ts';
 import type { Audit } from './audit/audit.ts';
@@ -15,7 +15,6 @@ import { auditMetrics } from './audit/audit-metrics.ts';
 import { configuredAudit, openAuditFile } from './audit/configured-audit.ts';
 import { levelled } from './config/log-levels.ts';
 import { NodeConfig } from './config/node-config.ts';
-import { startedProcesses } from './config/process-count.ts';
 import { Contracts } from './contracts/contracts.ts';
 import type { SchemaSource } from './contracts/schema-source.ts';
 import { GroupCoordinator } from './coordination/group-coordinator.ts';
@@ -32,14 +31,14 @@ import { Membership } from './metadata/membership.ts';
 import { Metadata } from './metadata/metadata.ts';
 import { PeriodicElections } from './metadata/periodic-elections.ts';
 import { endPointsOf } from './metadata/registration.ts';
-import { MetricRegistry } from './metrics/registry.ts';
+import type { MetricRegistry } from './metrics/registry.ts';
 import { Turn } from './net/turn.ts';
 import { OpenedPeers, type Peers } from './peers/peers.ts';
 import type { LookUp } from './quotas/address-limits.ts';
 import { ClientQuotas } from './quotas/client-quotas.ts';
 import { ConnectionRates } from './quotas/connection-rates.ts';
 import { ReplicaSet } from './replicas/replica-set.ts';
-import { nodeMetrics } from './report/node-metrics.ts';
+import { configuredRegistry, nodeMetrics } from './report/node-metrics.ts';
 import { NodeReportServer, type NodeStatus } from './report/node-report.ts';
 import type { ProcessUsage } from './report/process-metrics.ts';
 import { RequestMetrics } from './report/request-metrics.ts';
@@ -58,6 +57,8 @@ export interface BrokerOptions {
   readonly clusterId?: string | undefined;
   /** What the machine knows of the process, for metrics. */
   readonly processUsage?: () => ProcessUsage;
+  /** Watches the process for a while, for `odradek debug bundle`. */
+  readonly profile?: (durationMs: number) => Promise<object>;
   /** Files that settings name; those of the node's disk unless told otherwise. */
   readonly readFile?: SecurityParts['readFile'];
   /** What stands behind an address, such as an issuer's keys. */
@@ -84,6 +85,7 @@ export interface BrokerInsides {
   readonly metadata: Metadata;
   readonly replicas: ReplicaSet;
   readonly metrics: MetricRegistry;
+  readonly report: Report;
 }
 
 export class Broker {
@@ -149,9 +151,7 @@ export class Broker {
     this.#world = world;
     this.#options = options;
     this.config = config;
-    // Dashboards often show the metrics of several processes together.
-    const isOneOfSeveral = startedProcesses(config.static.get('num.processes')) > 1;
-    this.#metrics = new MetricRegistry(isOneOfSeveral ? { node_id: config.nodeId } : {});
+    this.#metrics = configuredRegistry(config);
     this.#storage = storage;
     this.#security = security;
     this.#authorizer = authorizer;
@@ -209,7 +209,7 @@ export class Broker {
     });
     this.#listeners = this.#makeListeners(opened.secured);
     this.#measure();
-    this.#report = new NodeReportServer(world, this.#metrics, () => this.#status);
+    this.#report = this.#makeReport();
   }
 
   get clusterId(): string {
@@ -218,7 +218,8 @@ export class Broker {
 
   /** For who looks on without asking: what holds for all nodes can only be seen from inside. */
   get insides(): BrokerInsides {
-    return { metadata: this.#metadata, replicas: this.#replicas, metrics: this.#metrics };
+    const { report } = this.#world;
+    return { metadata: this.#metadata, replicas: this.#replicas, metrics: this.#metrics, report };
   }
 
   get nodeId(): number {
@@ -387,11 +388,21 @@ export class Broker {
     return { failure, notReady: this.#isReady ? undefined : 'not serving clients' };
   }
 
+  #makeReport(): NodeReportServer {
+    return new NodeReportServer(this.#world, {
+      metrics: this.#metrics,
+      requests: this.#requests,
+      status: () => this.#status,
+      profile: this.#options.profile,
+    });
+  }
+
   #measure(): void {
     const families = nodeMetrics({
       world: this.#world,
       config: this.config,
       metadata: this.#metadata,
+      peers: this.#peers,
       balancer: this.#balancer,
       replicas: this.#replicas,
       groups: this.#groups,

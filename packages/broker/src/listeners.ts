@@ -151,7 +151,8 @@ const telemetryApis: ReadonlySet<number> = new Set([
 /** The APIs that a kind of listener serves; ApiVersions names them. */
 function servedOn(kind: 'broker' | 'controller', config: NodeConfig): ServedApis {
   // Kafka names them where a plugin takes the metrics; here they are seen at an address.
-  const isShown = config.get('metrics.http.listener') !== '';
+  const isShown =
+    config.get('metrics.http.listener') !== '' || config.get('metrics.otlp.endpoint') !== '';
   const all = [...handlersOn(kind), apiVersions(() => served.advertised)];
   const unstable = config.get('unstable.api.versions.enable');
   const hidden = isShown ? undefined : telemetryApis;

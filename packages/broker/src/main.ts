@@ -1,19 +1,17 @@
 /**
- * The node as a process, and the node inside another one: the only place of the broker that names
- * this machine.
+ * The node as a process, and the node inside another one. Only this file and `process/` use the
+ * machine directly.
  */
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { performance } from 'node:perf_hooks';
-import process from 'node:process';
 import { compactInThread } from '@odradek/log/in-thread';
 import { MemoryDisk, type World } from '@odradek/world';
-import { fetchText, type NodeWorldOptions, nodeWorld, openFiles } from '@odradek/world/node';
+import { fetchText, type NodeWorldOptions, nodeWorld } from '@odradek/world/node';
 import { Broker, type BrokerOptions } from './broker.ts';
 import { ConfigError } from './config/config-error.ts';
 import { NUM_PROCESSES } from './config/processes.ts';
 import { standaloneWith } from './config/standalone.ts';
-import type { ProcessUsage } from './report/process-metrics.ts';
+import { processUsage } from './process/process-usage.ts';
 
 export interface StartBrokerOptions extends Pick<BrokerOptions, 'schemas'> {
   /** The port for clients; a free one by default. */
@@ -122,7 +120,13 @@ async function startUnlessAborted(broker: Broker, signal = new AbortController()
 }
 
 /** What a node is given of this machine beside its world. */
-const ofMachine = { processUsage, readFile, fetchText, lookUp } satisfies Partial<BrokerOptions>;
+const ofMachine = {
+  processUsage,
+  profile,
+  readFile,
+  fetchText,
+  lookUp,
+} satisfies Partial<BrokerOptions>;
 /** Other threads see the machine's disk, and none that is in memory. */
 const withDisk = { ...ofMachine, compactInThread } satisfies Partial<BrokerOptions>;
 
@@ -145,19 +149,6 @@ async function lookUp(host: string): Promise<readonly string[]> {
   return (await lookup(host, { all: true })).map(({ address }) => address);
 }
 
-function processUsage(): ProcessUsage {
-  const { rss, heapUsed, heapTotal, external } = process.memoryUsage();
-  const { user, system } = process.cpuUsage();
-  const { idle, active } = performance.eventLoopUtilization();
-  return {
-    cpuSeconds: (user + system) / 1e6,
-    residentBytes: rss,
-    heapUsedBytes: heapUsed,
-    heapTotalBytes: heapTotal,
-    externalBytes: external,
-    startTimeSeconds: performance.timeOrigin / 1000,
-    loopIdleMs: idle,
-    loopActiveMs: active,
-    openFiles,
-  };
+async function profile(durationMs: number): Promise<object> {
+  return (await import('./process/profile.ts')).profileProcess(durationMs);
 }

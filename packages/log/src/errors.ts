@@ -1,4 +1,5 @@
 /** The error codes with which a log answers. */
+import type { RecordsFaultId } from '@odradek/wire/records';
 
 export const ErrorCode = {
   NONE: 0,
@@ -20,6 +21,8 @@ export const ErrorCode = {
 export interface LogError {
   readonly errorCode: number;
   readonly errorMessage: string;
+  /** For metrics. */
+  readonly fault?: RecordsFaultId;
   /** Which records are at fault, where that is known. */
   readonly recordErrors?: readonly RecordError[];
 }

@@ -1,7 +1,7 @@
 /** The options, arguments and answers of a log. */
 import type { DiskFile } from '@odradek/world';
 import type { LogConfig } from './config.ts';
-import type { LogError, RecordError } from './errors.ts';
+import type { LogError } from './errors.ts';
 import type { AppendOrigin, ProducerRules, VerificationGuard } from './producers.ts';
 import type { Segment } from './segment.ts';
 
@@ -56,10 +56,8 @@ export interface RecordInspector {
   readonly refusal: LogError | undefined;
 }
 
-export interface AppendResult {
+export interface AppendResult extends Partial<LogError> {
   readonly errorCode: number;
-  readonly errorMessage?: string;
-  readonly recordErrors?: readonly RecordError[];
   /** −1 when nothing was appended. */
   readonly firstOffset: number;
   readonly lastOffset: number;

@@ -172,6 +172,7 @@ function recordsRefused(found: RecordsFaultId, config: LogConfig, nowMs: number)
   return {
     errorCode: faultErrorCode(found),
     errorMessage: `One or more records have been rejected: ${recordErrors[0]?.message ?? ''}`,
+    fault: found,
     recordErrors,
   };
 }
@@ -190,7 +191,7 @@ function tooLarge(size: number, config: LogConfig): LogError {
 }
 
 function fault(id: RecordsFaultId): LogError {
-  return refuse(faultErrorCode(id), faultMessage(id));
+  return { ...refuse(faultErrorCode(id), faultMessage(id)), fault: id };
 }
 
 function refuse(errorCode: number, errorMessage: string): LogError {

@@ -18,7 +18,7 @@ import type { AuditedRequest } from '../audit/audit.ts';
 import { Later } from '../hosting/later.ts';
 import { MachineLogFailure } from '../hosting/machine-log.ts';
 import type { RequestProcessor } from '../net/connection.ts';
-import type { RequestMetrics } from '../report/request-metrics.ts';
+import { type RequestMetrics, SLOW_MS } from '../report/request-metrics.ts';
 import type { Origin, Reply } from '../requests/origin.ts';
 import { accessOf } from './access/access.ts';
 import type { BrokerParts } from './broker-parts.ts';
@@ -126,6 +126,9 @@ export class Dispatcher implements RequestProcessor {
   #answer(request: Request, response: object | undefined): void {
     const { answer, metrics, beganMs, handledMs } = request;
     const nowMs = this.#broker.world.clock.monotonicMs();
+    if (nowMs - beganMs >= SLOW_MS) {
+      metrics?.noteSlow(request, nowMs - beganMs, this.#broker.world.clock.nowMs());
+    }
     if (response instanceof ForwardedAnswer) {
       // The other node has audited the request and applied the quotas: its answer contains the
       // throttle time.

@@ -68,3 +68,11 @@ suite('metrics as text', () => {
     assert.throws(() => metrics.add(family), /already/);
   });
 });
+
+test('families are cut at the limit, or left out', () => {
+  const registry = new MetricRegistry({}, () => ({ seriesMax: 1, excludedPrefixes: ['no'] }));
+  const samples = () => [1, 2].map((value) => ({ value, labels: { value } }));
+  for (const name of ['many', 'noisy']) registry.add({ name, type: 'gauge', help: '', samples });
+  const lines = [...registry.text()].join('').match(/^\w.*/gm);
+  assert.deepEqual(lines, ['many{value="1"} 1', 'odradek_metrics_truncated{metric="many"} 1']);
+});

@@ -33,7 +33,17 @@ export interface MetricFamily {
   readonly type: 'counter' | 'gauge' | 'summary';
   readonly help: string;
   readonly samples: () => Iterable<Sample>;
+  /** Awaited before a scrape, for values that other nodes have. It must not reject. */
+  readonly prepare?: () => Promise<void>;
 }
+
+interface MetricLimits {
+  /** For each family. */
+  readonly seriesMax: number;
+  readonly excludedPrefixes: readonly string[];
+}
+
+const noLimits: MetricLimits = { seriesMax: Infinity, excludedPrefixes: [] };
 
 /** A piece of text is at least so long, unless it is the last: others get their turn in between. */
 const PIECE_LENGTH = 32_768;
@@ -42,9 +52,12 @@ export class MetricRegistry {
   readonly #families = new Map<string, MetricFamily>();
   readonly #sources: (() => Iterable<MetricFamily>)[] = [];
   readonly #labels: Labels;
+  readonly #limits: () => MetricLimits;
+  #preparing: Promise<unknown> | undefined;
 
   /** `labels` are those of every sample. */
-  constructor(labels: Labels = {}) {
+  constructor(labels: Labels = {}, limits = (): MetricLimits => noLimits) {
+    this.#limits = limits;
     this.#labels = labels;
   }
 
@@ -67,6 +80,15 @@ export class MetricRegistry {
     this.#sources.push(source);
   }
 
+  /** Call it before `text` or `families`. Scrapes at the same time share the work. */
+  async prepare(): Promise<void> {
+    this.#preparing ??= Promise.all(
+      [...this.#families.values()].flatMap((family) => family.prepare?.() ?? []),
+    );
+    await this.#preparing;
+    this.#preparing = undefined;
+  }
+
   /** The whole text, made while it is taken. A family without samples is left out. */
   *text(): Generator<string> {
     const common = inBraces(this.#labels).slice(1, -1);
@@ -85,7 +107,27 @@ export class MetricRegistry {
     if (piece !== '') yield piece;
   }
 
+  /** Within the limits. The last family names those that had more samples. */
   *families(): Generator<MetricFamily> {
+    const { seriesMax, excludedPrefixes } = this.#limits();
+    const truncated: Sample[] = [];
+    for (const family of this.#all()) {
+      if (excludedPrefixes.some((prefix) => family.name.startsWith(prefix))) continue;
+      const samples = function* (): Generator<Sample> {
+        let count = 0;
+        for (const sample of family.samples()) {
+          if (++count > seriesMax) break;
+          yield sample;
+        }
+        if (count > seriesMax) truncated.push({ value: 1, labels: { metric: family.name } });
+      };
+      yield { ...family, samples };
+    }
+    const help = 'Metrics that have more series than metrics.series.max, and lack the others.';
+    yield { name: 'odradek_metrics_truncated', type: 'gauge', help, samples: () => truncated };
+  }
+
+  *#all(): Generator<MetricFamily> {
     yield* this.#families.values();
     for (const source of this.#sources) yield* source();
   }

@@ -298,6 +298,10 @@ export class Replica implements Flushable {
     else (this.#followerListeners ??= new Set()).add(listener);
   }
 
+  get listeners(): readonly ReadableListener[] {
+    return [...this.#listeners, ...(this.#followerListeners ?? [])];
+  }
+
   removeListener(listener: ReadableListener): void {
     this.#listeners.delete(listener);
     this.#followerListeners?.delete(listener);

@@ -4,6 +4,7 @@
  *
  * Spec: Kafka's `kafka.server:type=BrokerTopicMetrics`.
  */
+import { RecordsFault, type RecordsFaultId } from '@odradek/wire/records';
 
 export class TopicTraffic {
   messagesIn = 0;
@@ -16,6 +17,16 @@ export class TopicTraffic {
   fetchRequests = 0;
   failedProduceRequests = 0;
   failedFetchRequests = 0;
+  missingKeys = 0;
+  wrongChecksums = 0;
+  wrongNumbers = 0;
+
+  countFault(fault: RecordsFaultId): void {
+    const { keyMissing, crc, offsetRange, recordCount, sequence } = RecordsFault;
+    if (fault === keyMissing) this.missingKeys++;
+    if (fault === crc) this.wrongChecksums++;
+    if (fault === offsetRange || fault === recordCount || fault === sequence) this.wrongNumbers++;
+  }
 
   add(other: TopicTraffic): void {
     this.messagesIn += other.messagesIn;
@@ -28,6 +39,9 @@ export class TopicTraffic {
     this.fetchRequests += other.fetchRequests;
     this.failedProduceRequests += other.failedProduceRequests;
     this.failedFetchRequests += other.failedFetchRequests;
+    this.missingKeys += other.missingKeys;
+    this.wrongChecksums += other.wrongChecksums;
+    this.wrongNumbers += other.wrongNumbers;
   }
 }
 

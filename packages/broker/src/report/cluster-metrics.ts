@@ -1,7 +1,7 @@
 /**
  * Metrics of the cluster as this node knows it, and of this node as a controller.
  *
- * Spec: Kafka's `kafka.controller:type=KafkaController`, `kafka.server:type=raft-metrics`; the names of
+ * Spec: Kafka's `kafka.controller:type=KafkaController`; the names of
  * replica metrics are those of kafka_exporter.
  */
 import type { Immutable } from '@odradek/machines';
@@ -13,7 +13,6 @@ import type { MetricFamily, Sample } from '../metrics/registry.ts';
 export function* clusterMetrics(metadata: Metadata): Generator<MetricFamily> {
   yield* controllerMetrics(metadata);
   yield* electionMetrics(metadata.elections);
-  yield* raftMetrics(metadata);
   yield* partitionMetrics(metadata);
 }
 
@@ -99,24 +98,6 @@ function* electionMetrics(elections: ElectionCounts): Generator<MetricFamily> {
     help: 'Leaders that were elected. They are elected within the decision that needs them.',
     samples: () => [{ value: elections.all, suffix: '_count' }],
   };
-}
-
-function* raftMetrics(metadata: Metadata): Generator<MetricFamily> {
-  const values: [name: string, help: string, value: () => number][] = [
-    ['current_leader', 'The node that leads the quorum.', () => metadata.controllerId],
-    ['current_epoch', 'The epoch of the quorum.', () => metadata.quorum.epoch],
-    ['high_watermark', 'Entries below are committed.', () => metadata.quorum.committedOffset],
-    ['log_end_offset', 'The offset that the next entry gets.', () => metadata.endOffset],
-    ['number_of_voters', 'Voters of the quorum.', () => metadata.quorum.voters.voters.length],
-  ];
-  for (const [name, help, value] of values) {
-    yield {
-      name: `kafka_server_raftmetrics_${name}`,
-      type: 'gauge',
-      help: `Of the log of the cluster's metadata. ${help}`,
-      samples: () => [{ value: value() }],
-    };
-  }
 }
 
 function* partitionMetrics(metadata: Metadata): Generator<MetricFamily> {

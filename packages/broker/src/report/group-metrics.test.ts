@@ -46,10 +46,9 @@ test('groups are counted by their protocol and state', async () => {
   await node.groups.find('application');
   node.groups.streams.heartbeat(joining, () => undefined);
   node.clock.endTurn();
-  const replicas = { byName: () => undefined };
-  // Only what groups have committed is looked for among replicas, and nothing is.
-  const parts = { groups: node.groups, replicas } as unknown as Parameters<typeof groupMetrics>[0];
-  const families = new Map(Array.from(groupMetrics(parts), (family) => [family.name, family]));
+  const families = new Map(
+    Array.from(groupMetrics(node.groups), (family) => [family.name, family]),
+  );
   assert.deepEqual(shown(families, 'group_count'), {
     classic: 0,
     consumer: 0,

@@ -1,21 +1,12 @@
 /**
- * Metrics of groups: their number, and their lag in each partition.
+ * Metrics of the groups that this node coordinates. `lag-metrics.ts` has their lag.
  *
- * The lag counts offsets up to the high watermark, like the command line tools, so it is never less than
- * the number of remaining records. Each node reports the groups that it coordinates, and their lag in
- * the partitions that it also leads.
  * Spec: Kafka's `kafka.coordinator.group:type=GroupMetadataManager` and
- * `kafka.server:type=group-coordinator-metrics`; names of lags: kafka_exporter.
+ * `kafka.server:type=group-coordinator-metrics`.
  */
 import type { ListedGroup } from '@odradek/machines/groups';
 import type { GroupCoordinator } from '../coordination/group-coordinator.ts';
-import type { Labels, MetricFamily, Sample } from '../metrics/registry.ts';
-import type { ReplicaSet } from '../replicas/replica-set.ts';
-
-interface GroupMetricParts {
-  readonly groups: GroupCoordinator;
-  readonly replicas: ReplicaSet;
-}
+import type { MetricFamily, Sample } from '../metrics/registry.ts';
 
 const states: readonly [name: string, state: string][] = [
   ['numgroupspreparingrebalance', 'PreparingRebalance'],
@@ -25,7 +16,7 @@ const states: readonly [name: string, state: string][] = [
   ['numgroupsempty', 'Empty'],
 ];
 
-export function* groupMetrics({ groups, replicas }: GroupMetricParts): Generator<MetricFamily> {
+export function* groupMetrics(groups: GroupCoordinator): Generator<MetricFamily> {
   const prefix = 'kafka_coordinator_group_groupmetadatamanager_';
   const listed = () => {
     const all = groups.list({ states: [], types: [] });
@@ -52,7 +43,13 @@ export function* groupMetrics({ groups, replicas }: GroupMetricParts): Generator
     samples: () => [{ value: Array.from(groups.committedOffsets()).length }],
   };
   yield* kindMetrics(listed);
-  yield* lagMetrics(groups, replicas);
+  yield {
+    name: 'kafka_consumergroup_members',
+    type: 'gauge',
+    help: 'Members of a group.',
+    samples: () =>
+      groups.memberCounts().map(([consumergroup, value]) => ({ value, labels: { consumergroup } })),
+  };
 }
 
 /** The states of groups with the new protocols. */
@@ -90,48 +87,4 @@ function* kindMetrics(listed: () => readonly ListedGroup[]): Generator<MetricFam
       },
     };
   }
-}
-
-function* lagMetrics(groups: GroupCoordinator, replicas: ReplicaSet): Generator<MetricFamily> {
-  const lags = function* (): Generator<{ labels: Labels; offset: number; lag: number }> {
-    for (const { groupId, topic, partition, offset } of groups.committedOffsets()) {
-      const labels = { consumergroup: groupId, topic, partition };
-      const replica = replicas.byName(topic, partition);
-      const lag = replica === undefined ? -1 : Math.max(0, replica.highWatermark - offset);
-      yield { labels, offset, lag };
-    }
-  };
-  yield {
-    name: 'kafka_consumergroup_current_offset',
-    type: 'gauge',
-    help: 'The offset that a group has committed for a partition.',
-    *samples(): Generator<Sample> {
-      for (const { labels, offset } of lags()) yield { value: offset, labels };
-    },
-  };
-  yield {
-    name: 'kafka_consumergroup_lag',
-    type: 'gauge',
-    help: 'Offsets between what a group has committed and the high watermark of a partition.',
-    *samples(): Generator<Sample> {
-      for (const { labels, lag } of lags()) if (lag >= 0) yield { value: lag, labels };
-    },
-  };
-  yield {
-    name: 'kafka_consumergroup_lag_sum',
-    type: 'gauge',
-    help: 'The lag of a group in all partitions of a topic.',
-    *samples(): Generator<Sample> {
-      const sums = new Map<string, { value: number; labels: Labels }>();
-      for (const { labels, lag } of lags()) {
-        if (lag < 0) continue;
-        const { consumergroup = '', topic = '' } = labels;
-        const key = JSON.stringify([consumergroup, topic]);
-        const sum = sums.get(key);
-        if (sum === undefined) sums.set(key, { value: lag, labels: { consumergroup, topic } });
-        else sum.value += lag;
-      }
-      yield* sums.values();
-    },
-  };
 }

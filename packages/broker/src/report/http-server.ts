@@ -9,13 +9,18 @@
 import type { Address, Connection, Listener, Timer, World } from '@odradek/world';
 
 export interface HttpAnswer {
-  readonly status: 200 | 404 | 405 | 503;
+  readonly status: keyof typeof reasons;
   readonly type: string;
   readonly body: Iterable<string>;
 }
 
-/** Returns the response for a path, which excludes the query. */
-type HttpRoutes = (path: string) => HttpAnswer;
+export interface HttpRequest {
+  readonly path: string;
+  readonly query: URLSearchParams;
+  readonly clientAddress: string;
+}
+
+type HttpRoutes = (request: HttpRequest) => Promise<HttpAnswer>;
 
 const REQUEST_BYTES_MAX = 8192;
 const CONNECTIONS_MAX = 64;
@@ -25,6 +30,7 @@ const HEAD_END = '\r\n\r\n';
 const reasons = {
   200: 'OK',
   400: 'Bad Request',
+  403: 'Forbidden',
   404: 'Not Found',
   405: 'Method Not Allowed',
   431: 'Request Header Fields Too Large',
@@ -102,23 +108,27 @@ class Exchange {
 
   #read(chunk: Uint8Array): void {
     // Anything after the request is ignored, since there is one for each connection.
-    if (this.#pieces !== undefined || this.#isOver) return;
+    if (this.#pieces !== undefined || this.#isOver || this.#head.includes(HEAD_END)) return;
     this.#head += Buffer.from(chunk).toString('latin1');
     if (this.#head.length > REQUEST_BYTES_MAX) {
       this.#answer('GET', 431, { type: 'text/plain', body: [] });
       return;
     }
     if (!this.#head.includes(HEAD_END)) return;
-    const asked = /^([A-Z]+) (\/[^ ?#]*)(?:[?#][^ ]*)? HTTP\/1\.([01])\r\n/.exec(this.#head);
-    const [, method = '', path = '', minorVersion] = asked ?? [];
+    const asked = /^([A-Z]+) (\/[^ ?#]*)([?#][^ ]*)? HTTP\/1\.([01])\r\n/.exec(this.#head);
+    const [, method = '', path = '', search, minorVersion] = asked ?? [];
     // HTTP/1.0 clients do not support chunks: closing the connection ends the response.
     this.#knowsChunks = minorVersion !== '0';
     if (asked === null) this.#answer('GET', 400, { type: 'text/plain', body: [] });
     else if (method !== 'GET' && method !== 'HEAD') {
       this.#answer(method, 405, { type: 'text/plain', body: [] });
     } else {
-      const answer = this.#routes(path);
-      this.#answer(method, answer.status, answer);
+      const clientAddress = this.#connection.remote.host;
+      this.#routes({ path, query: new URLSearchParams(search), clientAddress }).then(
+        (answer) => this.#answer(method, answer.status, answer),
+        (error: unknown) =>
+          this.#answer(method, 503, { type: 'text/plain', body: [String(error)] }),
+      );
     }
   }
 

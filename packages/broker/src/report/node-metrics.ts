@@ -1,12 +1,14 @@
 /** The metrics of a node, except those that its parts register themselves. */
 import type { World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
+import { startedProcesses } from '../config/process-count.ts';
 import type { GroupCoordinator } from '../coordination/group-coordinator.ts';
 import type { Compactions } from '../jobs/compaction.ts';
 import type { Balancer } from '../metadata/balance/balancer.ts';
 import type { Metadata } from '../metadata/metadata.ts';
-import type { MetricFamily, Sample } from '../metrics/registry.ts';
+import { type MetricFamily, MetricRegistry, type Sample } from '../metrics/registry.ts';
 import type { ClientListener } from '../net/listener.ts';
+import type { Peers } from '../peers/peers.ts';
 import type { ClientQuotas } from '../quotas/client-quotas.ts';
 import type { ReplicaSet } from '../replicas/replica-set.ts';
 import type { Shares } from '../shares/shares.ts';
@@ -14,17 +16,21 @@ import { balanceMetrics } from './balance-metrics.ts';
 import { clusterMetrics } from './cluster-metrics.ts';
 import { compactionMetrics } from './compaction-metrics.ts';
 import { groupMetrics } from './group-metrics.ts';
+import { LagMetrics } from './lag-metrics.ts';
 import { type ProcessUsage, processMetrics } from './process-metrics.ts';
+import { quorumMetrics } from './quorum-metrics.ts';
 import { quotaMetrics } from './quota-metrics.ts';
 import { replicaMetrics } from './replica-metrics.ts';
 import { replicationMetrics } from './replication-metrics.ts';
 import type { RequestMetrics } from './request-metrics.ts';
 import { shareMetrics } from './share-metrics.ts';
+import { storageMetrics } from './storage-metrics.ts';
 
 interface NodeMetricParts {
   readonly world: World;
   readonly config: NodeConfig;
   readonly metadata: Metadata;
+  readonly peers: Peers;
   readonly balancer: Balancer;
   readonly replicas: ReplicaSet;
   readonly groups: GroupCoordinator;
@@ -34,6 +40,15 @@ interface NodeMetricParts {
   readonly requests: RequestMetrics;
   readonly listeners: readonly ClientListener[];
   readonly processUsage: (() => ProcessUsage) | undefined;
+}
+
+export function configuredRegistry(config: NodeConfig): MetricRegistry {
+  // Dashboards often show the metrics of several processes together.
+  const isOneOfSeveral = startedProcesses(config.static.get('num.processes')) > 1;
+  return new MetricRegistry(isOneOfSeveral ? { node_id: config.nodeId } : {}, () => ({
+    seriesMax: config.get('metrics.series.max'),
+    excludedPrefixes: config.get('metrics.excluded.prefixes'),
+  }));
 }
 
 export function* nodeMetrics(parts: NodeMetricParts): Generator<MetricFamily> {
@@ -48,7 +63,10 @@ export function* nodeMetrics(parts: NodeMetricParts): Generator<MetricFamily> {
   yield* compactionMetrics({ clock: world.clock, compactions: parts.compactions, replicas });
   yield* clusterMetrics(metadata);
   yield* balanceMetrics(parts.balancer);
-  yield* groupMetrics({ groups, replicas });
+  yield* groupMetrics(groups);
+  yield* new LagMetrics(world.clock, parts).families();
+  yield* quorumMetrics(world.clock, metadata);
+  yield* storageMetrics(world, config, replicas);
   yield* shareMetrics(parts.shares);
   yield* requests.families(() => world.clock.monotonicMs());
   yield* quotaMetrics(parts.quotas, () => world.clock.monotonicMs());
@@ -81,5 +99,11 @@ function* listenerMetrics(listeners: readonly ClientListener[]): Generator<Metri
     type: 'counter',
     help: 'Connections of clients that were ever accepted.',
     samples: () => samples(({ acceptedCount }) => acceptedCount),
+  };
+  yield {
+    name: `${prefix}connection_close_total`,
+    type: 'counter',
+    help: 'Connections of clients that were closed.',
+    samples: () => samples(({ acceptedCount, connectionCount }) => acceptedCount - connectionCount),
   };
 }

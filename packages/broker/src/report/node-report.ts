@@ -1,13 +1,14 @@
 /**
  * The HTTP endpoints of a node: `/metrics` for Prometheus, `/healthz` and `/readyz` for health checks.
- * They exist only if `metrics.http.listener` is set.
+ * `/debug/profile` is for `odradek debug bundle`. They exist only if `metrics.http.listener` is set.
  *
  * If the address cannot be used the node starts anyway, because serving clients is more important.
  */
 import type { Address, Report, World } from '@odradek/world';
 import { parseHttpAddress } from '../config/http-listener.ts';
 import type { MetricRegistry } from '../metrics/registry.ts';
-import { type HttpAnswer, HttpServer } from './http-server.ts';
+import { type HttpAnswer, type HttpRequest, HttpServer } from './http-server.ts';
+import type { RequestMetrics } from './request-metrics.ts';
 
 export interface NodeStatus {
   /** The reason why the node has failed. */
@@ -16,20 +17,27 @@ export interface NodeStatus {
   readonly notReady: string | undefined;
 }
 
+interface ReportParts {
+  readonly metrics: MetricRegistry;
+  readonly requests: RequestMetrics;
+  readonly status: () => NodeStatus;
+  readonly profile: ((durationMs: number) => Promise<object>) | undefined;
+}
+
+const PROFILE_SECONDS_MAX = 20;
 const PLAIN = 'text/plain; charset=utf-8';
 const PROMETHEUS_TEXT = 'text/plain; version=0.0.4; charset=utf-8';
 
 export class NodeReportServer {
   readonly #report: Report;
   readonly #server: HttpServer;
-  readonly #metrics: MetricRegistry;
-  readonly #status: () => NodeStatus;
+  readonly #parts: ReportParts;
+  #isProfiling = false;
 
-  constructor(world: World, metrics: MetricRegistry, status: () => NodeStatus) {
+  constructor(world: World, parts: ReportParts) {
     this.#report = world.report;
-    this.#metrics = metrics;
-    this.#status = status;
-    this.#server = new HttpServer(world, (path) => this.#answer(path));
+    this.#parts = parts;
+    this.#server = new HttpServer(world, (request) => this.#answer(request));
   }
 
   /** The actual address, also if the configured port is 0. `undefined` if there is no listener. */
@@ -56,11 +64,15 @@ export class NodeReportServer {
     return this.#server.stop();
   }
 
-  #answer(path: string): HttpAnswer {
-    const { failure, notReady } = this.#status();
-    switch (path) {
+  async #answer(request: HttpRequest): Promise<HttpAnswer> {
+    const { metrics, status } = this.#parts;
+    const { failure, notReady } = status();
+    switch (request.path) {
+      case '/debug/profile':
+        return this.#profile(request);
       case '/metrics':
-        return { status: 200, type: PROMETHEUS_TEXT, body: this.#metrics.text() };
+        await metrics.prepare();
+        return { status: 200, type: PROMETHEUS_TEXT, body: metrics.text() };
       case '/healthz':
         return state(failure);
       case '/readyz':
@@ -69,6 +81,34 @@ export class NodeReportServer {
         return { status: 200, type: PLAIN, body: ['/metrics\n/healthz\n/readyz\n'] };
       default:
         return { status: 404, type: PLAIN, body: ['/metrics, /healthz or /readyz\n'] };
+    }
+  }
+
+  /** This listener has no access control, and a profile slows the node down. */
+  async #profile({ clientAddress, query }: HttpRequest): Promise<HttpAnswer> {
+    const { profile, requests } = this.#parts;
+    if (!/^(::1$|(::ffff:)?127\.)/.test(clientAddress)) {
+      return {
+        status: 403,
+        type: PLAIN,
+        body: ["a profile is only given to the node's own machine\n"],
+      };
+    }
+    if (this.#isProfiling) return state('another profile is being made');
+    this.#isProfiling = true;
+    try {
+      const seconds = Math.min(Math.max(Number(query.get('seconds')) || 1, 0), PROFILE_SECONDS_MAX);
+      const profiled = await profile?.(seconds * 1000);
+      const slowRequests = [...requests.all()].flatMap(({ name, slow }) =>
+        slow.map((each) => ({ api: name, ...each })),
+      );
+      return {
+        status: 200,
+        type: 'application/json',
+        body: [JSON.stringify({ ...profiled, slowRequests })],
+      };
+    } finally {
+      this.#isProfiling = false;
     }
   }
 }

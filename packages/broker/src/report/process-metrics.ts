@@ -1,10 +1,11 @@
 /**
- * Metrics of the process and its event loop. `main.ts` passes in the values of the operating system,
+ * Metrics of the process and its event loop. `process/` passes in the values of the operating system,
  * because only it may access them.
  *
  * The names are those of Prometheus's client libraries. The heap also has the name of the Java metric,
  * which Kafka dashboards use.
  */
+import { gauge } from '../metrics/families.ts';
 import type { MetricFamily } from '../metrics/registry.ts';
 
 /** The values of the operating system for this process. */
@@ -15,16 +16,23 @@ export interface ProcessUsage {
   readonly heapTotalBytes: number;
   /** Memory outside of the heap that belongs to objects in it, mostly buffers. */
   readonly externalBytes: number;
+  readonly diskReadBytes: number;
+  readonly diskWriteBytes: number;
   readonly startTimeSeconds: number;
   /** The idle and active time of the event loop since the start, in milliseconds. */
   readonly loopIdleMs: number;
   readonly loopActiveMs: number;
   /** Includes connections. Undefined if the system does not provide it. Called only when needed. */
   openFiles(): { readonly count: number; readonly max: number } | undefined;
+  threadCount(): number | undefined;
+  /** Of garbage, since the first call. */
+  collections(): { readonly count: number; readonly seconds: number };
+  /** Of the event loop, since the last call. */
+  longestDelayMs(): number;
 }
 
 export function* processMetrics(usage: () => ProcessUsage): Generator<MetricFamily> {
-  type NumberField = Exclude<keyof ProcessUsage, 'openFiles'>;
+  type NumberField = Extract<keyof ProcessUsage, `${string}${'Bytes' | 'Seconds'}`>;
   const values: [name: string, type: 'counter' | 'gauge', help: string, NumberField][] = [
     ['process_cpu_seconds_total', 'counter', 'Processor time, in seconds.', 'cpuSeconds'],
     ['process_resident_memory_bytes', 'gauge', 'Memory of the process.', 'residentBytes'],
@@ -32,24 +40,55 @@ export function* processMetrics(usage: () => ProcessUsage): Generator<MetricFami
     ['nodejs_heap_size_used_bytes', 'gauge', 'Memory of objects.', 'heapUsedBytes'],
     ['nodejs_heap_size_total_bytes', 'gauge', 'Memory held for objects.', 'heapTotalBytes'],
     ['nodejs_external_memory_bytes', 'gauge', 'Memory of buffers.', 'externalBytes'],
+    [
+      'kafka_server_kafkaserver_linux_disk_read_bytes',
+      'gauge',
+      'Bytes read from disks.',
+      'diskReadBytes',
+    ],
+    [
+      'kafka_server_kafkaserver_linux_disk_write_bytes',
+      'gauge',
+      'Bytes written to disks.',
+      'diskWriteBytes',
+    ],
   ];
   for (const [name, type, help, field] of values) {
     yield { name, type, help, samples: () => [{ value: usage()[field] }] };
   }
-  yield {
-    name: 'jvm_memory_bytes_used',
-    type: 'gauge',
-    help: "Node's memory, under the name by which dashboards for Kafka look for Java's.",
-    samples: () => {
-      const { heapUsedBytes, externalBytes } = usage();
-      return [
-        { value: heapUsedBytes, labels: { area: 'heap' } },
-        { value: externalBytes, labels: { area: 'nonheap' } },
-      ];
-    },
-  };
+  yield gauge(
+    'nodejs_eventloop_lag_max_seconds',
+    'The longest delay of the event loop since the last scrape, probed ten times a second.',
+    () => usage().longestDelayMs() / 1000,
+  );
+  yield* javaMetrics(usage);
   yield* idleMetrics(usage);
-  if (usage().openFiles() !== undefined) yield* fileMetrics(usage);
+  yield* fileMetrics(usage);
+}
+
+/** Node's values, under the names by which dashboards for Kafka look for Java's. */
+function* javaMetrics(usage: () => ProcessUsage): Generator<MetricFamily> {
+  const memory = () => [
+    { value: usage().heapUsedBytes, labels: { area: 'heap' } },
+    { value: usage().externalBytes, labels: { area: 'nonheap' } },
+  ];
+  for (const name of ['jvm_memory_bytes_used', 'jvm_memory_used_bytes']) {
+    yield { name, type: 'gauge', help: "Node's memory, under Java's name.", samples: memory };
+  }
+  yield gauge(
+    'jvm_threads_current',
+    "Node's threads, on Linux.",
+    () => usage().threadCount() ?? Number.NaN,
+  );
+  yield {
+    name: 'jvm_gc_collection_seconds',
+    type: 'summary',
+    help: "Node's garbage collections since the first scrape.",
+    samples: () => [
+      { value: usage().collections().count, suffix: '_count' },
+      { value: usage().collections().seconds, suffix: '_sum' },
+    ],
+  };
 }
 
 /** When the maximum is reached, new connections fail. */
@@ -59,7 +98,10 @@ function* fileMetrics(usage: () => ProcessUsage): Generator<MetricFamily> {
     ['process_max_fds', 'How many the system allows.', 'max'],
   ] as const;
   for (const [name, help, field] of values) {
-    const samples = () => [{ value: usage().openFiles()?.[field] ?? Number.NaN }];
+    const samples = () => {
+      const files = usage().openFiles();
+      return files === undefined ? [] : [{ value: files[field] }];
+    };
     yield { name, type: 'gauge', help, samples };
   }
 }

@@ -7,6 +7,7 @@
 import type { Immutable } from '@odradek/machines';
 import type { ClusterState, Partition } from '@odradek/machines/cluster';
 import type { Labels, MetricFamily, Sample } from '../metrics/registry.ts';
+import { FetchWait } from '../replicas/fetch-wait.ts';
 import type { Replica } from '../replicas/replica.ts';
 import type { ReplicaSet } from '../replicas/replica-set.ts';
 import type { TopicTraffic } from '../replicas/topic-traffic.ts';
@@ -29,12 +30,20 @@ const traffics: readonly [name: string, field: keyof TopicTraffic, help: string]
   ['totalproducerequests', 'produceRequests', 'Batches of partitions that were sent.'],
   ['totalfetchrequests', 'fetchRequests', 'Reads of partitions.'],
   ['failedproducerequests', 'failedProduceRequests', 'Batches that were refused.'],
+  ['nokeycompactedtopicrecords', 'missingKeys', 'Batches refused for a record without a key.'],
+  ['invalidmessagecrcrecords', 'wrongChecksums', 'Batches refused for their checksum.'],
+  [
+    'invalidoffsetorsequencerecords',
+    'wrongNumbers',
+    'Batches refused for the numbers in their header.',
+  ],
   ['failedfetchrequests', 'failedFetchRequests', 'Reads that were refused.'],
 ];
 
 export function* replicaMetrics(parts: ReplicaMetricParts): Generator<MetricFamily> {
   yield* trafficMetrics(parts.replicas);
   yield* countMetrics(parts);
+  yield* inSyncMetrics(parts);
   yield* logMetrics(parts.replicas);
 }
 
@@ -99,6 +108,30 @@ function* countMetrics(parts: ReplicaMetricParts): Generator<MetricFamily> {
     help: 'Fetch sessions that are remembered.',
     samples: () => [{ value: parts.replicas.fetchSessions.count }],
   };
+  yield {
+    name: 'kafka_server_delayedoperationpurgatory_purgatorysize',
+    type: 'gauge',
+    help: 'Requests that wait: for followers (Produce), or for records (Fetch).',
+    samples: () => [
+      { value: parts.replicas.expirations.count, labels: { delayedOperation: 'Produce' } },
+      { value: waitingFetches(parts.replicas), labels: { delayedOperation: 'Fetch' } },
+    ],
+  };
+}
+
+function* inSyncMetrics(parts: ReplicaMetricParts): Generator<MetricFamily> {
+  const values: [name: string, help: string, value: (led: Led) => number | boolean][] = [
+    ['underreplicated', 'Whether a led partition has replicas out of sync.', isUnderReplicated],
+    ['underminisr', 'Whether a led partition has too few replicas in sync.', isUnderMinIsr],
+    ['atminisr', 'Whether a led partition has just enough replicas in sync.', isAtMinIsr],
+    ['replicascount', 'Replicas of a led partition.', (led) => led.partition.replicas.length],
+    ['insyncreplicascount', 'Those of them that are in sync.', (led) => led.partition.isr.length],
+  ];
+  for (const [name, help, value] of values) {
+    const samples = () =>
+      ledBy(parts).map((led) => ({ value: Number(value(led)), labels: led.labels }));
+    yield { name: `kafka_cluster_partition_${name}`, type: 'gauge', help, samples };
+  }
 }
 
 function* logMetrics(replicas: ReplicaSet): Generator<MetricFamily> {
@@ -138,21 +171,28 @@ function* logMetrics(replicas: ReplicaSet): Generator<MetricFamily> {
   }
 }
 
+function waitingFetches(replicas: ReplicaSet): number {
+  const listeners = new Set(replicas.all().flatMap((replica) => replica.listeners));
+  return count(listeners, (listener) => listener instanceof FetchWait);
+}
+
 function labelsOf({ topic, partition }: Replica): Labels {
   return { topic, partition };
 }
 
 /** A partition that this node leads. */
 interface Led {
+  readonly labels: Labels;
   readonly partition: Immutable<Partition>;
   readonly minInSync: number;
 }
 
 function* ledBy({ state, nodeId, minInSync }: ReplicaMetricParts): Generator<Led> {
   for (const { name, partitions } of state().topics.values()) {
-    for (const partition of partitions) {
+    for (const [index, partition] of partitions.entries()) {
       if (partition.leader !== nodeId) continue;
-      yield { partition, minInSync: Math.min(minInSync(name), partition.replicas.length) };
+      const labels = { topic: name, partition: index };
+      yield { labels, partition, minInSync: Math.min(minInSync(name), partition.replicas.length) };
     }
   }
 }

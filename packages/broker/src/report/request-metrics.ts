@@ -15,7 +15,21 @@ const FETCH_KEY = 1;
 const SAMPLED_ONE_OF = 16;
 const quantiles = [0.5, 0.75, 0.95, 0.98, 0.99, 0.999] as const;
 
+export const SLOW_MS = 100;
+const SLOW_KEPT = 20;
+/** These wait on purpose. */
+const longPolls = /^(FetchConsumer|FetchFollower|ShareFetch|JoinGroup)$/;
+
+interface SlowRequest {
+  readonly time: string;
+  readonly ms: number;
+  readonly clientId: string | null;
+  readonly clientAddress: string;
+}
+
 export class ApiMetrics {
+  /** The latest ones. */
+  readonly slow: SlowRequest[] = [];
   readonly name: string;
   readonly total: Histogram = new Histogram();
   readonly throttle: Histogram = new Histogram();
@@ -45,6 +59,16 @@ export class ApiMetrics {
     if (handledMs === undefined) return;
     this.#local.record(handledMs - beganMs, nowMs);
     this.#remote.record(nowMs - handledMs, nowMs);
+  }
+
+  noteSlow(
+    { clientId, clientAddress }: Omit<SlowRequest, 'time' | 'ms'>,
+    ms: number,
+    nowMs: number,
+  ): void {
+    if (longPolls.test(this.name)) return;
+    const time = new Date(nowMs).toISOString();
+    if (this.slow.push({ time, ms, clientId, clientAddress }) > SLOW_KEPT) this.slow.shift();
   }
 
   /** Counts the errors and bytes of a response. */

@@ -1,4 +1,5 @@
 /** One broker of a `ReplicaCluster`: its replicas, its view of the metadata, and its way to others. */
+
 import { LogDirectory } from '@odradek/log';
 import {
   applyEntry,
@@ -20,6 +21,7 @@ import { listOffsets } from '../api/records/list-offsets.ts';
 import { produce } from '../api/records/produce.ts';
 import { NodeConfig } from '../config/node-config.ts';
 import { standaloneSettings } from '../config/standalone.ts';
+import { Contracts } from '../contracts/contracts.ts';
 import { Later } from '../hosting/later.ts';
 import { ChangeCollector, type MetadataChanges } from '../metadata/changes.ts';
 import { Turn } from '../net/turn.ts';
@@ -129,8 +131,16 @@ export class ReplicaNode {
     const set = { config, metadata, turn, peers } as never;
     const replicas = new ReplicaSet(world, directories, set);
     const quotas = { fetchBytesMax: () => Number.MAX_SAFE_INTEGER, fetchThrottleMs: () => 0 };
+    const contracts = new Contracts(world.report);
     // A handler that asks for more than these fails the test that calls it.
-    const parts = { world, config, metadata, replicas, quotas } as unknown as BrokerParts;
+    const parts = {
+      world,
+      config,
+      metadata,
+      replicas,
+      quotas,
+      contracts,
+    } as unknown as BrokerParts;
     const life = { world, config, state, replicas, parts, listeners, applied: 0, brokerEpoch: -1 };
     return life;
   }

@@ -232,6 +232,10 @@ export class GroupPartition {
     return listed.filter((group) => passes(group, filter));
   }
 
+  *memberCounts(): Generator<[groupId: string, count: number]> {
+    for (const { groupId, members } of this.#state.groups.all()) yield [groupId, members.size];
+  }
+
   /** Topics have changed or were deleted: groups that depend on them check them again. */
   topicsChanged(names: ReadonlySet<string>, options: { readonly hasNew: boolean }): void {
     const { groups, hashes } = this.#state;

@@ -315,6 +315,7 @@ class Production {
       this.#failed = true;
       traffic.failedProduceRequests++;
       if (typeof result === 'number') return into(listed, failure(index, result));
+      if (result.fault !== undefined) traffic.countFault(result.fault);
       if (result.errorCode === errorCode.MESSAGE_TOO_LARGE) traffic.bytesRejected += bytes;
       return into(listed, failedAppend(index, result));
     }

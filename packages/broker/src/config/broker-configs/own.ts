@@ -3,22 +3,16 @@
  * they were set.
  */
 import { boolean, long, string } from '../definition.ts';
-import { httpListener } from '../http-listener.ts';
 import { processCount } from '../process-count.ts';
 import { atLeast } from '../validators.ts';
 import { auditConfigs } from './audit.ts';
+import { metricsConfigs } from './metrics.ts';
 import { serviceConfigs } from './services.ts';
 
 export const ownConfigs = {
   ...auditConfigs,
   ...serviceConfigs,
-  'metrics.http.listener': string('', 'MEDIUM', {
-    valid: httpListener,
-    internal: true,
-    documentation:
-      'Where /metrics for Prometheus, /healthz and /readyz are shown, such as ' +
-      'http://localhost:9404. Empty: nowhere.',
-  }),
+  ...metricsConfigs,
   'java.security.auth.login.config': string(null, 'MEDIUM', {
     internal: true,
     documentation:

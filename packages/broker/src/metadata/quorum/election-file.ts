@@ -23,8 +23,8 @@ export class ElectionFile {
   #text = '';
   /** What is missing in the file. */
   #lacks: 'content' | 'sync' | undefined;
-  /** The state when the node started. */
-  readonly state: ElectionState;
+  /** The last one that was read or remembered. */
+  state: ElectionState;
 
   constructor(world: World, directory: string) {
     this.#world = world;
@@ -33,6 +33,7 @@ export class ElectionFile {
   }
 
   remember(state: ElectionState, kraftVersion: number, voters: VoterSet): void {
+    this.state = state;
     const ids = voters.voters.map(({ id }) => id);
     this.#text = formatElectionState(state, kraftVersion >= 1 ? 1 : 0, ids);
     this.#lacks = 'content';

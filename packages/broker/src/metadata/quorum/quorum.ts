@@ -29,6 +29,7 @@ import { controlRecord } from '../control-records.ts';
 import type { MetadataLogOptions } from '../metadata-log.ts';
 import { ElectionFile } from './election-file.ts';
 import { MissingLeader } from './missing-leader.ts';
+import { QuorumCounts } from './quorum-counts.ts';
 import { factsAt } from './quorum-records.ts';
 import { RaftDriver } from './raft-driver.ts';
 import { RaftMessages } from './raft-messages.ts';
@@ -70,6 +71,7 @@ interface QuorumLeader {
 export class Quorum {
   /** The log and its snapshots on this node's disk. */
   readonly stored: StoredMetadata;
+  readonly counts: QuorumCounts;
   readonly #world: World;
   readonly #options: QuorumOptions;
   readonly #listener: QuorumListener;
@@ -105,7 +107,9 @@ export class Quorum {
     this.#election = new ElectionFile(world, options.directory);
     const { state } = this.#election;
     this.#leader = { id: NO_NODE, epoch: state.epoch, address: undefined };
+    this.counts = new QuorumCounts(world.clock);
     this.#messages = new RaftMessages(options.raft, {
+      counts: this.counts,
       peers,
       answered: (to, requestId, answer) => {
         this.#missingLeader.heard(to, answer);
@@ -142,6 +146,10 @@ export class Quorum {
 
   get epoch(): number {
     return this.#raft.epoch;
+  }
+
+  get votedId(): number {
+    return this.#election.state.vote?.id ?? NO_NODE;
   }
 
   /** The leader, as told to other nodes of the quorum. */
@@ -303,15 +311,20 @@ export class Quorum {
 
   /** Throws a `MachineLogFailure`. */
   #appendBatch(batch: Buffer): void {
-    const refused = this.stored.log.append(batch);
-    if (refused === undefined) return;
+    const { log } = this.stored;
+    const startOffset = log.endOffset;
+    const refused = log.append(batch);
+    if (refused === undefined)
+      return this.counts.appended(log.endOffset - startOffset, log.endOffset);
     const failure = new MachineLogFailure(`the metadata log refuses records: ${refused}`);
     this.#listener.failed(failure);
     throw failure;
   }
 
   #appendFetched({ requestId, epoch }: AppendFetched): void {
+    const startOffset = this.stored.log.endOffset;
     const facts = this.stored.appendFetched(this.#messages.bytesOf(requestId), epoch);
+    this.counts.fetchedRecords += this.stored.log.endOffset - startOffset;
     this.#driver.completed({ type: 'appended', facts });
   }
 
@@ -355,6 +368,7 @@ export class Quorum {
 
   #committed(offset: number): void {
     this.#committedOffset = offset;
+    this.counts.committed(offset);
     this.#tellCommitted();
     this.#beginTerm();
     this.#term?.onCommitted?.();

@@ -9,6 +9,7 @@ import type { Peers } from '../../peers/peers.ts';
 import { RaftSender, type Received } from './sender.ts';
 
 interface RaftMessagesParts {
+  readonly counts: { requests: number; responses: number };
   readonly peers: Peers;
   /** Another node has answered. */
   readonly answered: (to: Send['to'], requestId: number, answer: Answer) => void;
@@ -42,11 +43,13 @@ export class RaftMessages {
 
   send({ requestId, to, request, timeoutMs }: Send): void {
     const channel = this.#channelFor(to, request);
-    const { answered, disconnected } = this.#parts;
+    const { answered, disconnected, counts } = this.#parts;
+    counts.requests++;
     channel.onClosed = () => {
       if (to.id >= 0) disconnected(to.id);
     };
     const done = ({ answer, bytes }: Received): void => {
+      if (answer.type !== 'failed') counts.responses++;
       if (bytes.length > 0) this.#bytes.set(requestId, bytes);
       answered(to, requestId, answer);
     };

@@ -1,0 +1,58 @@
+/** Metrics of disks, and of the producers and transactions that the logs know. */
+import { DiskError, type World } from '@odradek/world';
+import type { NodeConfig } from '../config/node-config.ts';
+import { gauge } from '../metrics/families.ts';
+import type { MetricFamily } from '../metrics/registry.ts';
+import type { Replica } from '../replicas/replica.ts';
+import type { ReplicaSet } from '../replicas/replica-set.ts';
+
+/** Kafka waits this long after the longest timeout before it calls a transaction late (KIP-664). */
+const LATE_MS = 300_000;
+
+export function* storageMetrics(
+  { disk, clock }: World,
+  config: NodeConfig,
+  replicas: ReplicaSet,
+): Generator<MetricFamily> {
+  for (const [name, field] of [
+    ['total', 'totalBytes'],
+    ['usable', 'usableBytes'],
+  ] as const) {
+    yield {
+      name: `odradek_log_directory_${name}_bytes`,
+      type: 'gauge',
+      help: `The ${name} size of the file system that has a log directory.`,
+      *samples() {
+        for (const { path } of replicas.directories) {
+          try {
+            yield { value: disk.space(path)[field], labels: { directory: path } };
+          } catch (error) {
+            if (!(error instanceof DiskError)) throw error;
+          }
+        }
+      },
+    };
+  }
+  const sum = (of: (replica: Replica) => number) => () =>
+    replicas.all().reduce((total, replica) => total + of(replica), 0);
+  yield gauge(
+    'kafka_server_replicamanager_produceridcount',
+    'Producers that the logs remember, once for each partition.',
+    sum(({ log }) => log.producers.count),
+  );
+  yield gauge(
+    'kafka_server_replicamanager_partitionswithlatetransactionscount',
+    'Led partitions with a transaction that is open for longer than any timeout allows.',
+    sum((replica) => {
+      const limitMs = clock.nowMs() - config.get('transaction.max.timeout.ms') - LATE_MS;
+      return Number(replica.isLeader && hasTransactionBefore(replica, limitMs));
+    }),
+  );
+}
+
+function hasTransactionBefore({ log: { producers } }: Replica, limitMs: number): boolean {
+  if (producers.transactions.isEmpty) return false;
+  return [...producers.states()].some(
+    (each) => each.transactionFirstOffset >= 0 && each.lastTimestamp < limitMs,
+  );
+}
