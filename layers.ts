@@ -105,9 +105,14 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/broker/src/main.ts': {
     purpose: 'The node on this machine: as a process, and inside another one.',
     imports: [
-      ...broker('config', 'report'),
+      ...broker('config', 'process'),
       ...packages('broker', 'log/src/compaction-thread', 'world', 'world/src/node'),
     ],
+    class: 'outside',
+  },
+  'packages/broker/src/process': {
+    purpose: 'What the machine knows of the process: its usage, and profiles.',
+    imports: [...broker('report'), ...packages('world/src/node')],
     class: 'outside',
   },
   'packages/broker/src/requests': {
@@ -153,6 +158,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'metadata',
         'metrics',
         'net',
+        'peers',
         'quotas',
         'replicas',
         'shares',
@@ -331,6 +337,11 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: packages('client', 'rest', 'schemas', 'world', 'world/src/node'),
     class: 'outside',
   },
+  'packages/monitoring': {
+    purpose: 'What is wrong with a cluster: a diagnosis, dashboards, alerts and their runbooks.',
+    imports: packages('client/src/node', 'world'),
+    class: 'outside',
+  },
   'packages/cli': {
     purpose: 'The one command.',
     imports: [
@@ -342,6 +353,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'client/src/node',
         'client/src/schema-registry',
         'log',
+        'monitoring',
         'rest',
         'schema-registry',
         'schemas',
@@ -382,6 +394,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'world/src/memory',
         'log',
         'machines',
+        'monitoring',
         'broker',
         'client',
         'client/src/connection.ts',
@@ -419,7 +432,12 @@ export const layers: Readonly<Record<string, Layer>> = {
   },
   scripts: {
     purpose: 'The commands of this repository.',
-    imports: [...broker('api'), ...packages('wire', 'broker'), 'interop', 'layers.ts'],
+    imports: [
+      ...broker('api'),
+      ...packages('wire', 'broker', 'monitoring'),
+      'interop',
+      'layers.ts',
+    ],
     class: 'outside',
   },
 };

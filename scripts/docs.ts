@@ -2,8 +2,9 @@
  * Writes what follows from the code, so that it is never stale: pages of `docs/`, and the lists of all
  * messages and handlers. `npm run docs -- --check` only says whether all is up to date.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { monitoringFiles } from '@odradek/monitoring/files';
 import { API_FOLDER, DEFINITIONS_FOLDER, definitionsList, handlersList } from './docs/lists.ts';
 import { root } from './run.ts';
 
@@ -16,6 +17,9 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   'docs/layers.md': async () => (await import('./docs/layers.ts')).layersPage(),
   'docs/metrics.md': async () => (await import('./docs/metrics.ts')).metricsPage(),
   'docs/settings.md': async () => (await import('./docs/settings.ts')).settingsPage(),
+  ...Object.fromEntries(
+    [...monitoringFiles()].map(([name, text]) => [`monitoring/${name}`, () => text]),
+  ),
 };
 
 /** What differs from what the code says. */
@@ -48,6 +52,7 @@ if (import.meta.main) {
     process.exitCode = stale.length > 0 ? 1 : 0;
   } else {
     for (const [path, content] of Object.entries(files)) {
+      mkdirSync(dirname(join(root, path)), { recursive: true });
       writeFileSync(join(root, path), await content());
     }
   }

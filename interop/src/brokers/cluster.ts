@@ -18,6 +18,8 @@ export interface ClusterOptions {
   readonly count?: number;
   /** Settings that are added to `clusterProperties` or replace them. */
   readonly properties?: Properties;
+  /** The same for each node. */
+  readonly propertiesOf?: (nodeId: number) => Properties;
   /** Further flags for Java. */
   readonly javaFlags?: readonly string[];
   /** Opens a proxy port for a port of a node. */
@@ -63,7 +65,10 @@ export async function formatCluster(options: ClusterOptions): Promise<NodeCluste
     const configuration = join(nodeFolder, 'server.properties');
     const dataDirectory = join(nodeFolder, 'data');
     const own = { ...clusterProperties(id, places, seen), 'log.dirs': dataDirectory };
-    writeFileSync(configuration, propertiesText({ ...own, ...options.properties }));
+    writeFileSync(
+      configuration,
+      propertiesText({ ...own, ...options.properties, ...options.propertiesOf?.(id) }),
+    );
     const { port = 0, controllerPort = 0 } = places[index] ?? {};
     const place = { port, controllerPort, dataDirectory, folder: nodeFolder, configuration };
     return new BrokerNode(kind, { ...place, javaFlags, formatFlags });

@@ -62,6 +62,18 @@ export const commands: CommandList = {
     'Deletes the records below an offset',
     async () => (await import('./commands/delete-records.ts')).deleteRecords,
   ],
+  doctor: [
+    'Says what is wrong with the cluster, and what to do',
+    async () => (await import('./commands/doctor.ts')).doctor,
+  ],
+  'debug bundle': [
+    "Collects a node's profile, metrics and settings",
+    async () => (await import('./commands/debug-bundle.ts')).debugBundle,
+  ],
+  'monitoring export': [
+    'Writes dashboards and alert rules for Grafana and Prometheus',
+    async () => (await import('./commands/monitoring-export.ts')).monitoringExport,
+  ],
   'cluster status': [
     'Reports the health of the cluster; exit status 1 if something is wrong',
     async () => (await import('./commands/cluster/status.ts')).clusterStatus,

@@ -8,6 +8,7 @@ import {
   startNode,
 } from '@odradek/broker';
 import { HttpListener } from '@odradek/rest/listener';
+import { exportMetricsOf } from './metrics-export.ts';
 import { NodeRegistry } from './node-registry.ts';
 import type { Service } from './service.ts';
 
@@ -17,6 +18,7 @@ export class NodeWithServices {
   readonly #broker: Broker;
   readonly #registry: NodeRegistry;
   readonly #listeners: HttpListener[] = [];
+  readonly #stopping = new AbortController();
   #failure: Error | undefined;
 
   static async start(options: StartNodeOptions): Promise<NodeWithServices> {
@@ -24,6 +26,7 @@ export class NodeWithServices {
     const starting: Promise<Broker> = startNode({ ...options, schemas: registry });
     const broker = await starting;
     const node = new NodeWithServices(broker, registry);
+    void exportMetricsOf(broker, node.#stopping.signal);
     if (!broker.config.static.roles.includes('broker')) return node;
     try {
       const host = broker.serviceHost();
@@ -56,6 +59,7 @@ export class NodeWithServices {
 
   /** The services first, since they need the broker to finish their work. */
   async stop(): Promise<void> {
+    this.#stopping.abort();
     await Promise.allSettled([
       this.#registry.stop(),
       ...this.#listeners.map((each) => each.close()),

@@ -1,0 +1,68 @@
+/** Something for the dashboards to show: a producer, a consumer group and a Streams application. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { Client, type Consumer, serdes } from '@odradek/client';
+import { KafkaStreams, prometheusText, StreamsBuilder } from '@odradek/streams';
+import type { NodeCluster } from '../src/brokers/cluster.ts';
+import { freePort } from '../src/programs/ports.ts';
+
+const topic = 'orders';
+
+export class Traffic implements AsyncDisposable {
+  readonly consumer: Consumer;
+  /** Further addresses with metrics. */
+  readonly targets: string[] = [];
+  readonly #stack = new AsyncDisposableStack();
+
+  static async start(cluster: NodeCluster): Promise<Traffic> {
+    await cluster.createTopic(topic, { partitions: 3 });
+    const client = new Client({ bootstrapServers: cluster.bootstrap, logLevel: 'error' });
+    const changes = Object.entries({ metrics: '*', 'interval.ms': '1000' }).map(
+      ([name, value]) => ({ name, value, operation: 'set' as const }),
+    );
+    await client.admin().alterConfigs([{ type: 'clientMetrics', name: 'all', changes }]);
+    const traffic = new Traffic(client);
+    await traffic.#startStreams(cluster.bootstrap);
+    return traffic;
+  }
+
+  private constructor(client: Client) {
+    this.#stack.use(client);
+    const producer = client.producer();
+    const send = () => producer.send({ topic, key: String(Date.now() % 100), value: 'spool' });
+    this.#stack.use(setInterval(() => void send(), 100));
+    this.consumer = client.consumer({
+      topics: topic,
+      groupId: 'billing',
+      autoCommitIntervalMs: 300,
+    });
+    void Array.fromAsync(this.consumer, ({ offset }) => offset);
+  }
+
+  async #startStreams(bootstrapServers: string): Promise<void> {
+    const builder = new StreamsBuilder();
+    builder
+      .stream(topic, { key: serdes.string, value: serdes.string })
+      .groupByKey()
+      .count({ store: 'counts' });
+    const options = {
+      applicationId: 'counting',
+      bootstrapServers,
+      commitIntervalMs: 300,
+      replicationFactor: 3,
+      logLevel: 'error',
+    } as const;
+    const streams = this.#stack.use(new KafkaStreams(builder.build(), options));
+    void streams.run();
+    const server = this.#stack.use(
+      createServer((_, response) => response.end(prometheusText(streams.metrics()))),
+    );
+    const port = await freePort();
+    await once(server.listen(port, '127.0.0.1'), 'listening');
+    this.targets.push(`127.0.0.1:${port}`);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#stack.disposeAsync();
+  }
+}

@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { startBroker } from '@odradek/broker';
+import { Client } from '@odradek/client';
+import { monitoringFiles } from '@odradek/monitoring';
+import { commands } from '../command-list.ts';
+import { run, Stage } from '../testing/stage.ts';
+
+function folderFor(t: TestContext): string {
+  const folder = mkdtempSync(join(tmpdir(), 'odradek-doctor-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+test('the doctor finds a stuck group and missed records, but no fault in an open transaction', async () => {
+  await using stage = await Stage.start();
+  await using client = new Client({ bootstrapServers: stage.broker.bootstrapServers });
+  const partition = { topic: 'orders', partition: 0 };
+  await client.producer().sendAll(['a', 'b', 'c', 'd'].map((value) => ({ ...partition, value })));
+  const producer = client.producer({ transactionalId: 'replay' });
+  await producer.transaction(async () => {
+    await producer.send({ ...partition, value: 'old', timestamp: 1 });
+    assert.match(
+      (await stage.run('doctor')).out,
+      /^Nothing is wrong with: brokers, quorum, replicas, disks, groups, transactions/,
+    );
+  });
+  await client.admin().alterGroupOffsets('asleep', [{ ...partition, offset: 0 }]);
+  await client.admin().alterGroupOffsets('billing', [{ ...partition, offset: 1 }]);
+  await client.admin().deleteRecords([{ ...partition, beforeOffset: 1 }]);
+  await client
+    .consumer({ topics: 'orders', groupId: 'billing', autoCommit: false })
+    .poll({ timeoutMs: 30_000 });
+  const { status, out } = await stage.run('doctor --watch 0.01');
+  assert.equal(status, 1);
+  assert.match(out, /do not move\.\n +billing in orders-0 at offset 1, .*\n +- /);
+  assert.match(out, /had read them\.\n +asleep in orders-0 at offset 0\n +- /);
+});
+
+test('runbooks name only commands that exist', () => {
+  const named = [
+    ...monitoringFiles()
+      .get('runbooks.md')!
+      .matchAll(/`odradek ([a-z][a-z -]*?)(?: -| [A-Z]|`)/g),
+  ];
+  assert.ok(named.length > 10);
+  assert.deepEqual(
+    named.map(([, name]) => name!).filter((name) => !(name in commands)),
+    [],
+  );
+});
+
+test('an export does not replace what was edited', async (t) => {
+  const folder = folderFor(t);
+  assert.equal((await run(`monitoring export ${folder}`)).status, 0);
+  writeFileSync(join(folder, 'alerts.yml'), 'mine');
+  assert.match((await run(`monitoring export ${folder}`)).error, /alerts.yml exists and differs/);
+  assert.equal((await run(`monitoring export ${folder} --force`)).status, 0);
+});
+
+test('a debug bundle has a profile, and no secrets', async (t) => {
+  const folder = folderFor(t);
+  const settings = {
+    'metrics.http.listener': 'http://127.0.0.1:0',
+    'delegation.token.secret.key': 'hush',
+    'metrics.otlp.endpoint': 'http://ann:hush@localhost/v1/metrics?key=hush',
+  };
+  await using broker = await startBroker({ settings });
+  await run(
+    `debug bundle ${folder} --seconds 0.1 --node ${broker.metricsUrl} --bootstrap-server ${broker.bootstrapServers}`,
+  );
+  const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
+  assert.equal(readdirSync(folder).length, 6);
+  assert.ok(JSON.parse(read('node.cpuprofile')).samples.length > 0);
+  assert.match(read('process.json'), /eventLoopDelayMs[^]*slowRequests/);
+  assert.doesNotMatch(readdirSync(folder).map(read).join(), /hush/);
+});

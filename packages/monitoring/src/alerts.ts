@@ -1,0 +1,139 @@
+/**
+ * Prometheus's alert rules. A cluster is a `job`. One cause should raise one alert: replicas that
+ * are behind are not reported while a broker is down, nor a group as slow while it is stuck.
+ */
+import { type Problem, runbooks } from './runbooks.ts';
+
+interface Alert {
+  readonly problem: Problem;
+  readonly expr: string;
+  readonly for: string;
+  /** `$name` stands for a label. */
+  readonly summary: string;
+}
+
+const CONTROLLER = 'kafka_controller_kafkacontroller';
+const REPLICAS = 'kafka_server_replicamanager';
+const ofActiveController = (name: string): string =>
+  `max by (job) (${CONTROLLER}_${name} and on (job, instance) ${CONTROLLER}_activecontrollercount == 1)`;
+const brokerDown = `${ofActiveController('fencedbrokercount')} > 0`;
+const offsetChanges = 'ignoring (group) changes(kafka_consumergroup_current_offset[5m])';
+const LAG_SECONDS = 'kafka_consumergroup_group_lag_seconds';
+
+const alerts: readonly Alert[] = [
+  {
+    problem: 'BrokerDown',
+    expr: brokerDown,
+    for: '1m',
+    summary: '$value brokers of $job are down',
+  },
+  {
+    problem: 'NoController',
+    expr: `count by (job) (last_over_time(${CONTROLLER}_activecontrollercount[1d])) unless on (job) ${CONTROLLER}_activecontrollercount == 1`,
+    for: '1m',
+    summary: '$job has no active controller',
+  },
+  {
+    problem: 'PartitionsOffline',
+    expr: `${ofActiveController('offlinepartitionscount')} > 0`,
+    for: '1m',
+    summary: '$value partitions of $job have no leader',
+  },
+  {
+    problem: 'TooFewReplicasInSync',
+    expr: `sum by (job) (${REPLICAS}_underminisrpartitioncount) > 0`,
+    for: '1m',
+    summary: '$value partitions of $job refuse writes',
+  },
+  {
+    problem: 'ReplicasBehind',
+    expr: `sum by (job) (${REPLICAS}_underreplicatedpartitions) > 0 unless on (job) (${brokerDown} or kafka_log_logmanager_offlinelogdirectorycount > 0)`,
+    for: '10m',
+    summary: '$value partitions of $job have replicas out of sync',
+  },
+  {
+    problem: 'UncleanElection',
+    expr: 'sum by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m])) > 0',
+    for: '0m',
+    summary: '$job may have lost records',
+  },
+  {
+    problem: 'DiskAlmostFull',
+    expr: 'odradek_log_directory_usable_bytes / odradek_log_directory_total_bytes < 0.1',
+    for: '2m',
+    summary: '$directory on $instance is almost full',
+  },
+  {
+    problem: 'DiskFailed',
+    expr: 'kafka_log_logmanager_offlinelogdirectorycount > 0',
+    for: '0m',
+    summary: 'A log directory on $instance has failed',
+  },
+  {
+    problem: 'GroupStuck',
+    // One offset of lag may be the marker of a transaction, which some clients never commit.
+    expr:
+      `max by (job, consumergroup, topic) (${LAG_SECONDS} > 300 and ${offsetChanges} == 0 and ignoring (group) kafka_consumergroup_lag > 1) ` +
+      'and on (job, consumergroup) kafka_consumergroup_members > 0',
+    for: '1m',
+    summary: 'The group $consumergroup is stuck in $topic',
+  },
+  {
+    problem: 'GroupBehind',
+    expr: `max by (job, consumergroup, topic) (${LAG_SECONDS} > 600 and ${offsetChanges} > 0)`,
+    for: '10m',
+    summary: 'The group $consumergroup is $value seconds behind in $topic',
+  },
+  {
+    problem: 'TransactionHangs',
+    expr: `${REPLICAS}_partitionswithlatetransactionscount > 0`,
+    for: '5m',
+    summary: 'A transaction hangs on $instance',
+  },
+  {
+    problem: 'NodeOverloaded',
+    expr: 'avg_over_time(kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent[5m]) < 0.1',
+    for: '10m',
+    summary: '$instance is overloaded',
+  },
+  {
+    problem: 'TooManyOpenFiles',
+    expr: 'process_open_fds / process_max_fds > 0.9 and on (job, instance) kafka_brokers',
+    for: '5m',
+    summary: '$instance is running out of open files',
+  },
+  {
+    problem: 'CertificateExpires',
+    expr: 'odradek_tls_certificate_expiry_seconds - time() < 14 * 86400',
+    for: '0m',
+    summary: 'The certificate of $listener on $instance expires soon',
+  },
+];
+
+/** A rule file. Strings in JSON's form are valid YAML. */
+export function alertRules(): string {
+  const rules = alerts.flatMap(({ problem, expr, for: duration, summary }) => {
+    const { severity, meaning, steps } = runbooks[problem];
+    const template = summary.replaceAll(/\$(\w+)/g, (_, name) =>
+      name === 'value' ? '{{ $value }}' : `{{ $labels.${name} }}`,
+    );
+    return [
+      `- alert: Kafka${problem}`,
+      `  expr: ${JSON.stringify(expr)}`,
+      `  for: ${duration}`,
+      '  labels:',
+      `    severity: ${severity}`,
+      '  annotations:',
+      `    summary: ${JSON.stringify(template)}`,
+      `    description: ${JSON.stringify(meaning)}`,
+      `    runbook: ${JSON.stringify(steps.join(' '))}`,
+    ];
+  });
+  return [
+    'groups:',
+    '  - name: odradek',
+    '    rules:',
+    ...rules.map((line) => `      ${line}`),
+    '',
+  ].join('\n');
+}

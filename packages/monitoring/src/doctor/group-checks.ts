@@ -1,0 +1,71 @@
+/** Checks whether groups have missed records, and watches for a while whether they make progress. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { CommittedOffset } from '@odradek/client';
+import { EARLIEST, LATEST, nameOf, offsetsAt, type Patient, type Symptoms } from './check.ts';
+
+type GroupOffset = CommittedOffset & { readonly group: string };
+
+const GROUPS_AT_ONCE = 20;
+
+export async function checkGroups(patient: Patient): Promise<Symptoms> {
+  const { admin, how, watchMs } = patient;
+  const groups = (await admin.listGroups(how)).filter(({ type }) => type.toLowerCase() !== 'share');
+  if (groups.length === 0) return {};
+  const active = new Set(
+    groups.filter(({ state }) => !/^(empty|dead)$/i.test(state)).map(({ id }) => id),
+  );
+  const [starts, ends] = await Promise.all([
+    offsetsAt(patient, EARLIEST),
+    offsetsAt(patient, LATEST, 'read_committed'),
+  ]);
+  const offsets = await offsetsOf(
+    patient,
+    groups.map(({ id }) => id),
+  );
+  const missed = offsets.filter((each) => each.offset < (starts.get(nameOf(each)) ?? 0));
+  // One offset of lag may be the marker of a transaction, which some clients never commit.
+  const waiting = offsets.filter(
+    (each) => active.has(each.group) && (ends.get(nameOf(each)) ?? 0) - each.offset > 1,
+  );
+  if (waiting.length === 0 || watchMs === 0) return { GroupMissedRecords: missed.map(placeOf) };
+
+  await sleep(watchMs, undefined, { signal: how.signal });
+  const watched = [...new Set(waiting.map(({ group }) => group))];
+  const unmoved = new Set((await offsetsOf(patient, watched)).map(placeOf));
+  // A group keeps the offsets of topics that it has stopped reading.
+  const described = await admin.describeGroups(watched, { ...how, skipMissing: true });
+  const assigned = new Map(
+    described.map(({ id, members }) => [
+      id,
+      new Set(members.flatMap((each) => each.assignment.map(nameOf))),
+    ]),
+  );
+  const stuck = waiting.filter(
+    (each) => unmoved.has(placeOf(each)) && assigned.get(each.group)?.has(nameOf(each)),
+  );
+  return {
+    GroupMissedRecords: missed.map(placeOf),
+    GroupStuck: stuck.map((each) => `${placeOf(each)}, no commit within ${watchMs / 1000} s`),
+  };
+}
+
+async function offsetsOf(
+  { admin, how }: Patient,
+  groups: readonly string[],
+): Promise<readonly GroupOffset[]> {
+  const all: GroupOffset[] = [];
+  const queue = groups.values();
+  const work = async (): Promise<void> => {
+    for (const group of queue) {
+      for (const each of await admin.listGroupOffsets(group, undefined, how)) {
+        if (each.offset >= 0) all.push({ ...each, group });
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: GROUPS_AT_ONCE }, work));
+  return all;
+}
+
+function placeOf(offset: GroupOffset): string {
+  return `${offset.group} in ${nameOf(offset)} at offset ${offset.offset}`;
+}

@@ -1,0 +1,144 @@
+/** The problems that alerts and the doctor report: what each means, and what to do about it. */
+export interface Runbook {
+  readonly severity: 'critical' | 'warning';
+  readonly meaning: string;
+  /** Commands and settings are in backticks. */
+  readonly steps: readonly string[];
+}
+
+export const runbooks = {
+  BrokerDown: {
+    severity: 'critical',
+    meaning:
+      'A broker has lost its session with the controller. Its partitions have one replica less.',
+    steps: [
+      'Read the end of its log, and start it again. It catches up by itself.',
+      'If it runs, check that it reaches the controllers, and that its machine is not overloaded.',
+      'If it is gone for good, `odradek cluster drain --broker ID` copies its replicas to other brokers.',
+    ],
+  },
+  NoController: {
+    severity: 'critical',
+    meaning:
+      'No node reports that it leads the quorum. Topics cannot change, and failed leaders are not replaced.',
+    steps: [
+      'Check that Prometheus reaches the nodes.',
+      'Start the controllers that are down: more than half of them must run. `odradek quorum` lists them.',
+    ],
+  },
+  ControllerBehind: {
+    severity: 'warning',
+    meaning:
+      'A controller does not keep up with the metadata log. The quorum survives one failure less.',
+    steps: ['`odradek quorum` shows which one. Start it, or check its disk and its network.'],
+  },
+  PartitionsOffline: {
+    severity: 'critical',
+    meaning: 'Partitions have no leader, so they can be neither read nor written.',
+    steps: [
+      'Start the brokers that have their replicas; `odradek topics describe TOPIC` lists them.',
+      'If those are lost, `unclean.leader.election.enable=true` on the topic lets a replica lead that lacks records.',
+    ],
+  },
+  TooFewReplicasInSync: {
+    severity: 'critical',
+    meaning:
+      'Partitions have fewer replicas in sync than `min.insync.replicas`. Producers with `acks=all` are refused.',
+    steps: [
+      'Bring the missing brokers back.',
+      "To write meanwhile, with less safety, lower the topic's `min.insync.replicas`.",
+    ],
+  },
+  ReplicasBehind: {
+    severity: 'warning',
+    meaning: 'Replicas are out of sync although their brokers run.',
+    steps: [
+      'After a restart, this ends when the broker has caught up.',
+      "Otherwise check that broker's disk and network, and `follower.replication.throttled.rate`.",
+    ],
+  },
+  SingleReplica: {
+    severity: 'warning',
+    meaning:
+      'Topics have one replica although the cluster has several machines. They are lost with one disk.',
+    steps: [
+      'Add replicas with `odradek reassign`, and set `default.replication.factor` for new topics.',
+    ],
+  },
+  UncleanElection: {
+    severity: 'critical',
+    meaning: 'A replica became leader that was not in sync. Acknowledged records may be lost.',
+    steps: [
+      'Find out why all replicas that were in sync had failed.',
+      'Have producers send the records of that time again.',
+    ],
+  },
+  DiskAlmostFull: {
+    severity: 'critical',
+    meaning: 'Less than a tenth of a disk is free. A full disk takes no records.',
+    steps: [
+      '`odradek log dirs` shows what takes the space.',
+      'Lower `retention.ms` or `retention.bytes` of the largest topics, or enlarge the disk.',
+      'If other brokers have room, run `odradek cluster balance --execute`. Never delete log files by hand.',
+    ],
+  },
+  DiskFailed: {
+    severity: 'critical',
+    meaning: 'A broker has given up a log directory. The replicas in it are offline.',
+    steps: ["The broker's log has the error. Free or replace the disk, and restart the broker."],
+  },
+  GroupStuck: {
+    severity: 'warning',
+    meaning: 'A group has members and records to read, but its offsets do not move.',
+    steps: [
+      '`odradek groups describe GROUP` shows which member has the partition. Read its log.',
+      'If it fails on one record, fix the application, or stop it and skip the record with `odradek groups reset-offsets`.',
+    ],
+  },
+  GroupBehind: {
+    severity: 'warning',
+    meaning: 'A group makes progress, but its records wait for more than ten minutes.',
+    steps: [
+      'Add members, up to one for each partition.',
+      'If only some partitions are behind, look for keys with far more records than others.',
+    ],
+  },
+  GroupMissedRecords: {
+    severity: 'warning',
+    meaning: 'Records were deleted before a group had read them.',
+    steps: [
+      "Raise the topic's retention, or keep the group running.",
+      'If the group is not needed, delete it with `odradek groups delete GROUP`.',
+    ],
+  },
+  TransactionHangs: {
+    severity: 'critical',
+    meaning:
+      'A transaction is open for longer than any timeout allows. Consumers with `read_committed` cannot get past it.',
+    steps: [
+      'Find it with `kafka-transactions.sh find-hanging`, and end it with `kafka-transactions.sh abort`.',
+    ],
+  },
+  NodeOverloaded: {
+    severity: 'warning',
+    meaning: "A node's thread is busy more than nine tenths of the time, so requests wait.",
+    steps: [
+      'Use more cores with `odradek start --processes auto`, or add brokers.',
+      'Have producers send larger batches (`linger.ms`). `odradek debug bundle` shows where the time goes.',
+    ],
+  },
+  TooManyOpenFiles: {
+    severity: 'warning',
+    meaning: 'A node is near its limit of open files. At the limit, new connections fail.',
+    steps: [
+      'Raise the limit (`ulimit -n`, `LimitNOFILE`), and look for clients that never close their connections.',
+    ],
+  },
+  CertificateExpires: {
+    severity: 'warning',
+    meaning: "A listener's certificate expires within two weeks.",
+    steps: ['Replace the file of `ssl.keystore.location`. The node uses it without a restart.'],
+  },
+} as const satisfies Record<string, Runbook>;
+
+export type Problem = keyof typeof runbooks;
