@@ -21,6 +21,7 @@ test('each keyword accepts one value and refuses another', () => {
       1,
     ],
     [{ multipleOf: 0.01 }, 19.99, 19.999],
+    [{ pattern: '^.{1,1000}$' }, 'a'.repeat(1000), 'a'.repeat(1001)],
     [{ maxLength: 1 }, '😀', 'ab'],
     [{ pattern: '^(?!\\.)(?=.*@)\\S+$' }, 'a@b', '.a@b'],
     [{ pattern: '^[\\s\\u00e4]$' }, '\u00a0', 'a'],
@@ -137,6 +138,12 @@ test('no payload or schema causes unbounded work', () => {
   assert.match(check({ pattern: '^(a+)+$' }, `${'a'.repeat(5000)}!`)!, /expected a match/);
   assert.match(check({ pattern: '(a)\\1' }, 'aa')!, /not supported/);
   assert.match(check({ $ref: '#' }, 1)!, /nested/);
+  assert.match(check({ pattern: '[ab]*a[ab]{900}c' }, 'a'.repeat(100_000))!, /steps/);
+  assert.match(check({ pattern: '\\pL'.repeat(1000) }, 'a')!, /not supported/);
+  assert.throws(
+    () => parse({ properties: { ['k'.repeat(400_000)]: { allOf: Array(5000).fill({}) } } }),
+    /too complex/,
+  );
   const doubling = (last: object, twice: (next: object) => object) => ({
     $ref: '#/levels/0',
     levels: [

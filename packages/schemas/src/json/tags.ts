@@ -1,15 +1,18 @@
 /** The places of a JSON schema that can have tags, with paths such as `object.address.object.city`. */
 import { isObject } from '../model/json-text.ts';
+import { Budget, withinLimits } from '../model/limits.ts';
 import { type Taggable, taggableJson } from '../model/tags.ts';
 import { combinators } from './schema/node.ts';
 
 export function taggables(root: unknown): Taggable[] {
   const found: Taggable[] = [];
-  visit(root, '', 'sr_record');
+  const budget = new Budget();
+  withinLimits(() => visit(root, '', 'sr_record'));
   return found;
 
   function visit(json: unknown, scope: string, entityType: 'sr_record' | 'sr_field'): void {
     if (!isObject(json)) return;
+    budget.spend(scope.length / 32);
     const isRecord = json['type'] === 'object' || 'properties' in json;
     if (entityType === 'sr_field')
       found.push(taggableJson(json, { entityPath: scope.slice(0, -1), entityType }));

@@ -55,7 +55,8 @@ interface Place {
   readonly isNew: boolean;
 }
 
-/** The search for a similar name takes time in proportion to its length. */
+/** The search for a similar name takes time in proportion to their length and number. */
+const SUGGESTIONS_MAX = 200;
 const SUGGESTION_LENGTH_MAX = 100;
 
 const below = (place: Place, step: string | number): Place => ({
@@ -113,7 +114,7 @@ class Parser {
     const meant =
       name.length > SUGGESTION_LENGTH_MAX
         ? undefined
-        : nearestName(name, [...primitiveTypes, ...this.#named.keys()], 3);
+        : nearestName(name, [...primitiveTypes, ...this.#named.keys().take(SUGGESTIONS_MAX)], 3);
     const advice = meant === undefined ? '' : ` Did you mean "${meant}"?`;
     throw new SchemaError(path, `no type "${name}" is declared before this place.${advice}`);
   }

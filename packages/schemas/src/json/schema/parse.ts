@@ -123,7 +123,8 @@ class Parser {
   }
 
   #node(json: unknown, path: string, outer: Resource): SchemaNode {
-    this.#budget.spend();
+    // A long key is repeated in the path of everything below it.
+    this.#budget.spend(1 + (path.length >> 8));
     if (typeof json === 'boolean') return { json, path, resource: outer };
     if (!isObject(json)) throw new SchemaError(path, 'a schema must be an object, true or false');
     const known = this.#nodes.get(json);

@@ -4,6 +4,9 @@ import type { SchemaNode } from '../schema/node.ts';
 import { identityOf } from '../schema/values.ts';
 import { type Check, type Compile, isJsonObject, sizeFault } from './check.ts';
 
+/** A larger object is a hash table, whose keys V8 has to sort each time. */
+const MANY_KEYS = 128;
+
 export function objectChecks(node: SchemaNode, compile: Compile): Check[] {
   return [
     propertiesCheck(node, compile),
@@ -62,7 +65,7 @@ function propertiesCheck(node: SchemaNode, compile: Compile): Check {
   return (value, run, evaluated) => {
     if (!isJsonObject(value)) return undefined;
     const keys = Object.keys(value);
-    run.budget.spend(keys.length);
+    run.budget.spend(keys.length * (keys.length > MANY_KEYS ? 8 : 1));
     let count = 0;
     let requiredCount = 0;
     for (const key of keys) {
@@ -147,7 +150,7 @@ const checkUnique: Check = (value, run) => {
   const seen = new Set<string>();
   for (const [step, item] of value.entries()) {
     const identity = identityOf(item);
-    run.budget.spend(4 * identity.length);
+    run.budget.spend(identity.length);
     if (seen.has(identity)) return { step, fault: 'the item is a duplicate' };
     seen.add(identity);
   }

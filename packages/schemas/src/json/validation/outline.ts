@@ -28,6 +28,8 @@ interface Member {
 export class Outline {
   readonly #general: Check | undefined;
   readonly #types: number;
+  readonly #takesAnyString: boolean = false;
+  readonly #takesAnyInteger: boolean = false;
   readonly #members: readonly Member[] = [];
   readonly #byKey: ReadonlyMap<string, Member> | undefined;
   readonly #requiredCount: number;
@@ -45,6 +47,8 @@ export class Outline {
       this.#general = compile(node);
       return;
     }
+    this.#takesAnyString = (bitsOf('') & this.#types) !== 0;
+    this.#takesAnyInteger = (bitsOf(0) & this.#types) !== 0;
     this.#members = Array.from(properties ?? [], ([key, inner]) => ({
       key,
       outline: new Outline(inner, compile),
@@ -57,6 +61,17 @@ export class Outline {
 
   /** It visits each part of the value once, so it needs no budget of its own. */
   accepts(value: unknown, run: Run): boolean {
+    // This part is small enough to be inlined, so most scalars need no call.
+    if (
+      typeof value === 'string'
+        ? this.#takesAnyString
+        : this.#takesAnyInteger && Number.isInteger(value)
+    )
+      return true;
+    return this.#acceptsOther(value, run);
+  }
+
+  #acceptsOther(value: unknown, run: Run): boolean {
     if (this.#general !== undefined) return this.#general(value, run, undefined) === undefined;
     if ((bitsOf(value) & this.#types) === 0) return false;
     if (typeof value !== 'object' || value === null) return true;
@@ -83,7 +98,7 @@ export class Outline {
       if (value === undefined || !Object.prototype.hasOwnProperty.call(object, key)) continue;
       // Keys mostly come in the order of the schema.
       const next = this.#members[index++];
-      const member = next?.key === key ? next : this.#byKey?.get(key);
+      const member = next !== undefined && next.key === key ? next : this.#byKey?.get(key);
       if ((member?.outline ?? this.#others)?.accepts(value, run) === false) return false;
       if (member?.isRequired === true) missing--;
     }

@@ -51,7 +51,7 @@ export function enumCheck(values: readonly unknown[]): Check {
     if (scalars.has(value)) return undefined;
     if (composites.size === 0) return fault;
     const identity = identityOf(value);
-    run.budget.spend(4 * identity.length);
+    run.budget.spend(identity.length);
     return composites.has(identity) ? undefined : fault;
   };
 }
@@ -72,7 +72,9 @@ export function numberCheck({
     if (exclusiveMaximum !== undefined && value >= exclusiveMaximum)
       return `expected less than ${exclusiveMaximum}`;
     if (multipleOf === undefined) return undefined;
-    run.budget.spend(MULTIPLE_STEPS);
+    run.budget.spend(
+      Number.isSafeInteger(value) && Number.isSafeInteger(multipleOf) ? 1 : MULTIPLE_STEPS,
+    );
     return isMultiple(value, multipleOf) ? undefined : `expected a multiple of ${multipleOf}`;
   };
 }

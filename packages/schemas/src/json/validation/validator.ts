@@ -10,8 +10,10 @@ import { arrayChecks, objectChecks, unevaluatedCheck } from './containers.ts';
 import { Outline } from './outline.ts';
 import { enumCheck, numberCheck, stringCheck, typeCheck } from './scalars.ts';
 
-const STEPS_MIN = 10_000;
-const STEPS_PER_CHARACTER = 64;
+/** Small values get more steps for each character, since a large schema has a fixed cost. */
+function stepsFor(length: number): number {
+  return Math.min(10_000 + 64 * length, 200_000 + 8 * length);
+}
 
 export class Validator {
   readonly #root: SchemaNode;
@@ -26,7 +28,7 @@ export class Validator {
   validate(value: unknown, length: number): ValueError | undefined {
     try {
       this.#outline ??= new Outline(this.#root, this.#compile);
-      const stepsMax = STEPS_MIN + STEPS_PER_CHARACTER * length;
+      const stepsMax = stepsFor(length);
       if (this.#outline.accepts(value, new Run(stepsMax))) return undefined;
       const fault = this.#compile(this.#root)(value, new Run(stepsMax), undefined);
       return fault === undefined ? undefined : errorOf(fault);

@@ -1,5 +1,6 @@
 /** Parses and prints options, whose values are in Protobuf's text format. */
 import { isUtf8 } from 'node:buffer';
+import { LimitError } from '../../model/limits.ts';
 import { ESCAPE_LETTERS, NESTING_MAX, type Tokens } from './tokens.ts';
 import type { Message, Option, OptionEntry, OptionValue } from './tree.ts';
 
@@ -151,7 +152,12 @@ function onLines(items: readonly string[]): string {
   return items.length === 0 ? '\n' : `\n${indented(items.join(',\n'))}`;
 }
 
+/** Indentation can multiply the size of a deeply nested text. */
+const PRINTED_LENGTH_MAX = 4_000_000;
+
 export function indented(text: string): string {
+  if (text.length > PRINTED_LENGTH_MAX)
+    throw new LimitError(`its canonical text has more than ${PRINTED_LENGTH_MAX} characters`);
   return `  ${text.trimEnd().replaceAll('\n', '\n  ')}\n`;
 }
 

@@ -1,4 +1,5 @@
 /** Prints a `.proto` file without comments, in the layout in which Confluent's registry stores it. */
+import { withinLimits } from '../../model/limits.ts';
 import {
   inBrackets,
   indented,
@@ -26,7 +27,7 @@ import {
 type Style = 'canonical' | 'normalized' | 'ignore_extensions';
 
 export function printProto(file: ProtoFile, style: Style = 'canonical'): string {
-  return new Printer(file, style).file();
+  return withinLimits(() => new Printer(file, style).file());
 }
 
 class Printer {

@@ -1,5 +1,5 @@
 /** The tokens of a `.proto` file and of Protobuf's text format. */
-import { NAME_LENGTH_MAX } from '../../model/limits.ts';
+import { Budget, NAME_LENGTH_MAX } from '../../model/limits.ts';
 import { SchemaError } from '../../model/schema-error.ts';
 
 const blank = /\s+|\/\/[^\r\n]*|\/\*[^]*?\*\//y;
@@ -18,6 +18,7 @@ export class Tokens {
   /** Empty at the end of the text. */
   current = '';
   readonly #text: string;
+  readonly #budget = new Budget();
   #position = 0;
   #depth = 0;
 
@@ -32,6 +33,8 @@ export class Tokens {
 
   /** Returns the current token and moves on. */
   next(): string {
+    // Each level of nesting is one more pass over the text when it is printed.
+    this.#budget.spend(1 + this.#depth / 4);
     const taken = this.current;
     this.#position += taken.length;
     blank.lastIndex = this.#position;
