@@ -1,19 +1,27 @@
-/** Runs the examples in `docs/command-line-examples.md`, and compares their output. */
+/** Runs the examples in the command line's pages, and compares their output. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { startBroker } from '@odradek/broker';
+import { startRegistry } from '@odradek/schema-registry/server';
 
 const root: string = join(import.meta.dirname, '../../..');
 
-test('the examples in the docs print what the docs say', async (t) => {
-  const page = readFileSync(join(root, 'docs/command-line-examples.md'), 'utf8');
+for (const [name, countMin] of [
+  ['command-line-examples.md', 7],
+  ['command-line-schemas.md', 4],
+] as const) {
+  test(`the examples in ${name} print what it says`, (t) => runExamples(t, name, countMin));
+}
+
+async function runExamples(t: TestContext, name: string, countMin: number): Promise<void> {
+  const page = readFileSync(join(root, 'docs', name), 'utf8');
   const examples = [...page.matchAll(/```sh\n([^]*?)```\n(?:\n```text\n([^]*?)```)?/g)];
-  assert.ok(examples.length >= 7, `${examples.length} examples`);
+  assert.ok(examples.length >= countMin, `${examples.length} examples`);
   await using broker = await startBroker();
   const home = mkdtempSync(join(tmpdir(), 'odradek-examples-'));
   t.after(() => rmSync(home, { recursive: true }));
@@ -22,7 +30,12 @@ test('the examples in the docs print what the docs say', async (t) => {
   const { bootstrapServers } = broker;
   mkdirSync(join(home, '.config/odradek'), { recursive: true });
   const profile = `profile=test\n\n[test]\nbootstrap.servers=${bootstrapServers}\n`;
-  writeFileSync(join(home, '.config/odradek/profiles'), profile);
+  // Its topic would show up in the output of the other page.
+  await using registry = name.includes('schemas')
+    ? await startRegistry({ bootstrapServers })
+    : undefined;
+  const registryLine = registry === undefined ? '' : `schema.registry.url=${registry.url}\n`;
+  writeFileSync(join(home, '.config/odradek/profiles'), profile + registryLine);
   const none = { XDG_CONFIG_HOME: '', ODRADEK_PROFILE: '', ODRADEK_PROFILES: '' };
   const env = { ...process.env, ...none, HOME: home };
   for (const [, commands = '', expected = ''] of examples) {
@@ -30,4 +43,4 @@ test('the examples in the docs print what the docs say', async (t) => {
     const { stdout } = await promisify(execFile)('sh', ['-ec', script], { cwd: home, env });
     assert.equal(stdout, expected, commands);
   }
-});
+}
