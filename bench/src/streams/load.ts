@@ -28,6 +28,7 @@ const streams = new KafkaStreams(topology(argument('topology')), {
     argument('guarantee') === 'exactly_once_v2' ? 'exactly_once_v2' : 'at_least_once',
   cacheBytesMax: Number(argument('cacheBytes')),
   stateDir: argument('stores') === 'disk' ? argument('stateDir') : undefined,
+  stateBufferBytesMax: Number(argument('bufferBytes')),
   onRestore: argument('topology') === 'restore' ? onRestore : undefined,
 });
 await streams.run();

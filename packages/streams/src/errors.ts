@@ -42,7 +42,7 @@ export class ProcessingError extends Error implements ProcessingPlace {
   }
 }
 
-/** A store or the producer failed. The record is not the cause, so no error handler can skip it. */
+/** A store, the producer or the setup failed. The record is not the cause, so no handler can skip it. */
 export class InfrastructureError extends Error {
   constructor(what: string, cause: unknown) {
     super(`${what}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });

@@ -3,7 +3,7 @@
  * a driver for tests.
  */
 
-export type { Database, Entry, OpenDatabase, Seek, Table } from './disk/database.ts';
+export type { Database, OpenDatabase, Table } from './disk/database.ts';
 export type { GlobalKTable } from './dsl/global-k-table.ts';
 export type { Optimization } from './dsl/graph/graph.ts';
 export type { CogroupedKStream } from './dsl/grouping/cogrouped-k-stream.ts';

@@ -1,94 +1,135 @@
 /**
  * A table on disk behind a buffer in memory, which collects writes and keeps what was read. A table
- * that has fitted into the buffer since it was created is never read from disk.
+ * that has fitted into the buffer since it was empty is never read from disk.
  */
 import type { ByteString } from '../records/bytes.ts';
-import { type ByteStore, MemoryByteStore } from '../stores/byte-store.ts';
-import type { Entry, Seek, Table } from './database.ts';
+import type { ByteStore } from '../stores/byte-store.ts';
+import { isDeletedAt, valueAt } from '../stores/packed-entry.ts';
+import { ABSENT, PackedMap } from '../stores/packed-map.ts';
+import { SortedKeys } from '../stores/sorted-keys.ts';
+import type { BlockTable } from './block-table.ts';
+import { sortEntries } from './sort-entries.ts';
 
-/** The heap that an entry takes in addition to its key and value. */
-const ENTRY_BYTES = 100;
+/** The estimated heap for a key in `SortedKeys`. */
+const SORTED_KEY_BYTES = 64;
+/** A scan that meets this many deleted keys in a row removes them from disk. */
+const SKIPPED_MAX = 16;
 
 export class BufferedTable implements ByteStore {
-  readonly #table: Table;
-  #buffer = new MemoryByteStore();
-  /** Keys whose last change is not in the table yet. Deleted ones are missing from the buffer. */
-  readonly #dirty = new Set<ByteString>();
+  readonly #table: BlockTable;
+  /** The tag of a changed entry is its index in `#changes`, plus 1. */
+  #map = new PackedMap();
+  /** The positions of the entries that differ from the table. */
+  #changes: number[] = [];
+  /** The buffered keys that have a value. Built by the first scan. */
+  #sorted: SortedKeys | undefined;
   /** Whether the buffer has all entries. */
   #isComplete: boolean;
-  /** The result of the last seek, whose value is usually read next. */
-  #found: Entry | undefined;
-  bufferBytes = 0;
+  /** The last key that a scan has found on disk. */
+  #scanned: ByteString | undefined;
 
-  constructor(table: Table) {
+  constructor(table: BlockTable) {
     this.#table = table;
-    this.#isComplete = table.seek('last', '') === undefined;
+    this.#isComplete = table.size === 0;
+  }
+
+  get bufferBytes(): number {
+    return (
+      this.#map.usedBytes + (this.#sorted === undefined ? 0 : SORTED_KEY_BYTES * this.#map.size)
+    );
   }
 
   get size(): number {
-    if (this.#isComplete) return this.#buffer.size;
+    if (this.#isComplete) return this.#map.size;
     this.writeOut();
-    return this.#table.count();
+    return this.#table.size;
   }
 
   get(key: ByteString): ByteString | undefined {
-    const buffered = this.#buffer.get(key);
-    if (buffered !== undefined || this.#isComplete || this.#dirty.has(key)) return buffered;
-    if (this.#found?.key === key) return this.#found.value;
+    const at = this.#map.find(key);
+    if (at !== ABSENT) return valueAt(this.#map.buffer, at);
+    if (this.#isComplete) return undefined;
     const value = this.#table.get(key);
-    if (value !== undefined) this.#keep(key, value);
+    // A scan must not pull the whole table into memory.
+    if (key !== this.#scanned) this.#keep(key, value);
     return value;
   }
 
-  set(key: ByteString, value: ByteString): void {
-    this.#keep(key, value);
-    this.#dirty.add(key);
+  set(key: ByteString, value: ByteString | undefined): void {
+    const at = this.#keep(key, value);
+    const tag = this.#map.tagAt(at);
+    if (tag === 0) this.#map.setTag(at, this.#changes.push(at));
+    else this.#changes[tag - 1] = at;
   }
 
   delete(key: ByteString): void {
-    this.#buffer.delete(key);
-    this.#dirty.add(key);
-    this.bufferBytes += ENTRY_BYTES + key.length;
+    this.set(key, undefined);
   }
 
   keyFrom(key: ByteString): ByteString | undefined {
-    return this.#isComplete ? this.#buffer.keyFrom(key) : this.#seek('from', key);
+    const buffered = this.#order().from(key);
+    if (this.#isComplete) return buffered;
+    const saved = this.#skipDeleted(this.#table.keyFrom(key), (each) =>
+      this.#table.keyFrom(`${each}\0`),
+    );
+    return saved === undefined || (buffered !== undefined && buffered < saved) ? buffered : saved;
   }
 
   keyAfter(key: ByteString): ByteString | undefined {
-    return this.#isComplete ? this.#buffer.keyAfter(key) : this.#seek('after', key);
+    return this.keyFrom(`${key}\0`);
   }
 
   keyBefore(key: ByteString | undefined): ByteString | undefined {
-    if (this.#isComplete) return this.#buffer.keyBefore(key);
-    return key === undefined ? this.#seek('last', '') : this.#seek('before', key);
+    const buffered = this.#order().before(key);
+    if (this.#isComplete) return buffered;
+    const saved = this.#skipDeleted(this.#table.keyBefore(key), (each) =>
+      this.#table.keyBefore(each),
+    );
+    return saved === undefined || (buffered !== undefined && buffered > saved) ? buffered : saved;
   }
 
   /** Writes the changes into the database's open transaction. */
   writeOut(): void {
-    if (this.#dirty.size === 0) return;
-    this.#table.write(Array.from(this.#dirty).sort(), (key) => this.#buffer.get(key));
-    this.#dirty.clear();
-    this.#found = undefined;
+    if (this.#changes.length === 0) return;
+    const positions = new Uint32Array(this.#changes);
+    for (const at of positions) this.#map.setTag(at, 0);
+    this.#changes = [];
+    sortEntries(this.#map.buffer, positions);
+    this.#table.write(this.#map.buffer, positions);
   }
 
-  /** Frees the buffer. */
+  /** Frees the buffer, or only its garbage if that is most of it. */
   evict(): void {
     this.writeOut();
-    this.#buffer = new MemoryByteStore();
-    this.#isComplete = false;
-    this.bufferBytes = 0;
+    if (this.#map.isSparse) return this.#map.compact();
+    this.#map = new PackedMap();
+    this.#sorted = undefined;
+    this.#isComplete = this.#table.size === 0;
   }
 
-  #keep(key: ByteString, value: ByteString): void {
-    const old = this.#buffer.get(key);
-    this.bufferBytes += value.length + (old === undefined ? ENTRY_BYTES + key.length : -old.length);
-    this.#buffer.set(key, value);
+  #keep(key: ByteString, value: ByteString | undefined): number {
+    const { size } = this.#map;
+    const at = this.#map.set(key, value);
+    this.#sorted?.follow(key, this.#map.size - size);
+    return at;
   }
 
-  #seek(where: Seek, key: ByteString): ByteString | undefined {
-    this.writeOut();
-    this.#found = this.#table.seek(where, key);
-    return this.#found?.key;
+  #order(): SortedKeys {
+    this.#sorted ??= new SortedKeys(this.#map.keys());
+    return this.#sorted;
+  }
+
+  #skipDeleted(
+    first: ByteString | undefined,
+    next: (key: ByteString) => ByteString | undefined,
+  ): ByteString | undefined {
+    let key = first;
+    for (let skipped = 0; key !== undefined; key = next(key)) {
+      const at = this.#map.find(key);
+      if (at === ABSENT || !isDeletedAt(this.#map.buffer, at)) break;
+      if (++skipped === SKIPPED_MAX) this.writeOut();
+    }
+    this.#scanned = key;
+    return key;
   }
 }

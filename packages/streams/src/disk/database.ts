@@ -21,18 +21,13 @@ export interface Database {
   close(): void;
 }
 
-export interface Entry {
-  readonly key: ByteString;
-  readonly value: ByteString;
-}
-
-/** `last` ignores the key. */
-export type Seek = 'from' | 'after' | 'before' | 'last';
-
+/** Rows in the order of their keys. */
 export interface Table {
-  count(): number;
-  get(key: ByteString): ByteString | undefined;
-  seek(where: Seek, key: ByteString): Entry | undefined;
-  /** Writes distinct keys, fastest in ascending order. A key without a value is deleted. */
-  write(keys: Iterable<ByteString>, valueOf: (key: ByteString) => ByteString | undefined): void;
+  /** The value of the first row whose key is not before this one. */
+  from(key: ByteString): Buffer | undefined;
+  /** The value of the last row before this key; without a key, of the last row. */
+  before(key: ByteString | undefined): Buffer | undefined;
+  /** Copies the value. */
+  put(key: ByteString, value: Buffer): void;
+  delete(key: ByteString): void;
 }

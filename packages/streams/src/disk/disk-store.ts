@@ -5,6 +5,7 @@
 import { crc32 } from 'node:zlib';
 import { DamagedStoreError } from '../errors.ts';
 import type { ByteStores, SavedNumber } from '../stores/byte-store.ts';
+import { BlockTable } from './block-table.ts';
 import { BufferedTable } from './buffered-table.ts';
 import type { Database } from './database.ts';
 
@@ -47,13 +48,16 @@ export class DiskStore implements ByteStores {
   }
 
   open(name: string): BufferedTable {
-    const table = this.#tables.get(name) ?? new BufferedTable(this.#database.table(name));
+    const table =
+      this.#tables.get(name) ??
+      new BufferedTable(new BlockTable(this.#database.table(name), this.number(sizeName(name), 0)));
     this.#tables.set(name, table);
     return table;
   }
 
   drop(name: string): void {
     if (this.#tables.delete(name)) this.#database.drop(name);
+    this.#numbers.delete(sizeName(name));
   }
 
   number(name: string, initial: number): SavedNumber {
@@ -74,6 +78,10 @@ export class DiskStore implements ByteStores {
   close(): void {
     this.#database.close();
   }
+}
+
+function sizeName(table: string): string {
+  return `size of ${table}`;
 }
 
 /** With a checksum, because a wrong offset would silently skip a part of the changelog. */

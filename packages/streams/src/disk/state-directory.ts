@@ -63,10 +63,11 @@ export class StateDirectory {
   limitBuffers(): void {
     const tables = Array.from(this.#open).flatMap((store) => Array.from(store.tables));
     let bytes = tables.reduce((sum, { bufferBytes }) => sum + bufferBytes, 0);
-    while (bytes > this.#options.stateBufferBytesMax) {
-      const largest = tables.reduce((a, b) => (b.bufferBytes > a.bufferBytes ? b : a));
-      bytes -= largest.bufferBytes;
-      largest.evict();
+    for (const table of tables.sort((a, b) => b.bufferBytes - a.bufferBytes)) {
+      if (bytes <= this.#options.stateBufferBytesMax) return;
+      bytes -= table.bufferBytes;
+      table.evict();
+      bytes += table.bufferBytes;
     }
   }
 

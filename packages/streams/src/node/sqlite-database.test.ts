@@ -37,7 +37,8 @@ test('a store on disk acts like a sorted map that falls back to its last checkpo
     for (const [action, key, value] of all) {
       const table = store.open('a "table"');
       const keys = [...model.keys()].sort();
-      if (action === 'set') for (const each of [table, model]) each.set(key, value);
+      if (action === 'set')
+        for (const each of [table, model]) each.set(key, value.repeat(value.length ** 6));
       else if (action === 'delete') for (const each of [table, model]) each.delete(key);
       else if (action === 'get')
         for (const each of [key, ...keys]) assert.equal(table.get(each), model.get(each));

@@ -1,19 +1,14 @@
 /**
  * State on disk in SQLite, which is part of Node: see docs/decisions/0025-streams-state-in-sqlite.md.
  *
- * Byte strings are bound as text, which needs no buffer for each value. UTF-8 keeps their order.
+ * SQLite notices damage to the structure of its pages only, so each row has a checksum.
  */
 import { join } from 'node:path';
 import { getBuiltinModule } from 'node:process';
-import type { DatabaseSync, SQLOutputValue, StatementSync } from 'node:sqlite';
-import {
-  DamagedStoreError,
-  type Database,
-  type Entry,
-  InfrastructureError,
-  type Seek,
-  type Table,
-} from '../index.ts';
+import type { DatabaseSync, StatementSync } from 'node:sqlite';
+import { crc32 } from 'node:zlib';
+import { DamagedStoreError, type Database, InfrastructureError, type Table } from '../index.ts';
+import { bufferOf, contentBytes } from '../records/bytes.ts';
 
 /** With a write-ahead log, `normal` may lose the last commits in a power cut, but corrupts nothing. */
 const SETUP = `
@@ -23,7 +18,6 @@ const SETUP = `
   PRAGMA journal_size_limit = 16777216;
   BEGIN;
   CREATE TABLE IF NOT EXISTS checkpoint (id INTEGER PRIMARY KEY, content TEXT NOT NULL)`;
-const ROWS_PER_INSERT = 64;
 const SQLITE_CORRUPT = 11;
 const SQLITE_NOTADB = 26;
 
@@ -44,7 +38,7 @@ export class SqliteDatabase implements Database {
         this.#sqlite.exec(SETUP);
         return this.#sqlite.prepare('SELECT content FROM checkpoint').get();
       });
-      this.checkpoint = row === undefined ? undefined : textOf(row['content']);
+      this.checkpoint = row === undefined ? undefined : String(row['content']);
     } catch (error) {
       this.close();
       throw error;
@@ -52,12 +46,26 @@ export class SqliteDatabase implements Database {
   }
 
   table(name: string): Table {
-    const table = this.#guard(() => new SqliteTable(this.#sqlite, quoted(name)));
+    const table = quoted(name);
+    const prepare = (sql: string): StatementSync => this.#guard(() => this.#sqlite.prepare(sql));
+    this.#guard(() =>
+      this.#sqlite.exec(
+        `CREATE TABLE IF NOT EXISTS ${table} (key BLOB UNIQUE, crc INTEGER, value BLOB)`,
+      ),
+    );
+    const select = (rest: string): StatementSync =>
+      prepare(`SELECT crc, value FROM ${table} ${rest} LIMIT 1`);
+    const from = select('WHERE key >= ? ORDER BY key');
+    const before = select('WHERE key < ? ORDER BY key DESC');
+    const last = select('ORDER BY key DESC');
+    const remove = prepare(`DELETE FROM ${table} WHERE key = ?`);
+    const put = prepare(`INSERT INTO ${table} VALUES (?, ?, ?)
+      ON CONFLICT (key) DO UPDATE SET crc = excluded.crc, value = excluded.value`);
     return {
-      count: () => this.#guard(() => table.count()),
-      get: (key) => this.#guard(() => table.get(key)),
-      seek: (where, key) => this.#guard(() => table.seek(where, key)),
-      write: (keys, valueOf) => this.#guard(() => table.write(keys, valueOf)),
+      from: (key) => this.#read(from, bound(key)),
+      before: (key) => (key === undefined ? this.#read(last) : this.#read(before, bound(key))),
+      put: (key, value) => void this.#guard(() => put.run(bound(key), crc32(value), value)),
+      delete: (key) => void this.#guard(() => remove.run(bound(key))),
     };
   }
 
@@ -76,6 +84,15 @@ export class SqliteDatabase implements Database {
     this.#sqlite.close();
   }
 
+  #read(statement: StatementSync, ...keys: Buffer[]): Buffer | undefined {
+    const row = this.#guard(() => statement.get(...keys));
+    if (row === undefined) return undefined;
+    const { crc, value } = row;
+    if (value instanceof Uint8Array && crc32(value) === crc) return contentBytes(value);
+    this.#failure = new DamagedStoreError(this.#directory, 'a block has a wrong checksum');
+    throw this.#failure;
+  }
+
   #guard<Result>(work: () => Result): Result {
     if (this.#failure !== undefined) throw this.#failure;
     try {
@@ -89,67 +106,13 @@ export class SqliteDatabase implements Database {
   }
 }
 
-class SqliteTable implements Table {
-  readonly #statements: Readonly<
-    Record<Seek | 'count' | 'get' | 'put' | 'putMany' | 'delete', StatementSync>
-  >;
-
-  constructor(sqlite: DatabaseSync, table: string) {
-    sqlite.exec(`CREATE TABLE IF NOT EXISTS ${table} (k TEXT PRIMARY KEY, v TEXT) WITHOUT ROWID`);
-    // Older versions of Node cut text off at a zero byte when they read it.
-    const readsZeros = sqlite.prepare('SELECT char(0) AS zero').get()?.['zero'] === '\0';
-    const [k, v] = readsZeros ? ['k', 'v'] : ['CAST(k AS BLOB)', 'CAST(v AS BLOB)'];
-    const seek = (condition: string): StatementSync =>
-      sqlite.prepare(`SELECT ${k} AS key, ${v} AS value FROM ${table} ${condition} LIMIT 1`);
-    const put = (rows: number): StatementSync =>
-      sqlite.prepare(`REPLACE INTO ${table} VALUES (?, ?)${', (?, ?)'.repeat(rows - 1)}`);
-    this.#statements = {
-      count: sqlite.prepare(`SELECT count(*) AS count FROM ${table}`),
-      get: sqlite.prepare(`SELECT ${v} AS value FROM ${table} WHERE k = ?`),
-      from: seek('WHERE k >= ? ORDER BY k'),
-      after: seek('WHERE k > ? ORDER BY k'),
-      before: seek('WHERE k < ? ORDER BY k DESC'),
-      last: seek('ORDER BY k DESC'),
-      put: put(1),
-      putMany: put(ROWS_PER_INSERT),
-      delete: sqlite.prepare(`DELETE FROM ${table} WHERE k = ?`),
-    };
-  }
-
-  count(): number {
-    return Number(this.#statements.count.get()?.['count']);
-  }
-
-  get(key: string): string | undefined {
-    const row = this.#statements.get.get(key);
-    return row === undefined ? undefined : textOf(row['value']);
-  }
-
-  seek(where: Seek, key: string): Entry | undefined {
-    const statement = this.#statements[where];
-    const row = where === 'last' ? statement.get() : statement.get(key);
-    return row === undefined ? undefined : { key: textOf(row['key']), value: textOf(row['value']) };
-  }
-
-  write(keys: Iterable<string>, valueOf: (key: string) => string | undefined): void {
-    const statements = this.#statements;
-    const rows: string[] = [];
-    for (const key of keys) {
-      const value = valueOf(key);
-      if (value === undefined) statements.delete.run(key);
-      else if (rows.push(key, value) === 2 * ROWS_PER_INSERT)
-        statements.putMany.run(...rows.splice(0));
-    }
-    while (rows.length > 0) statements.put.run(...rows.splice(0, 2));
-  }
+/** With a prefix, because some versions of Node bind an empty buffer as NULL. */
+function bound(key: string): Buffer {
+  return bufferOf(`k${key}`);
 }
 
 function quoted(name: string): string {
   return `"store ${name.replaceAll('"', '""')}"`;
-}
-
-function textOf(column: SQLOutputValue | undefined): string {
-  return column instanceof Uint8Array ? Buffer.from(column).toString() : String(column);
 }
 
 function isCorruption(error: unknown): boolean {

@@ -46,6 +46,7 @@ export function patternStore(options: PatternStoreOptions): StoreDefinition<Patt
   const definition: StoreDefinition<PatternStore> = new StoreDefinition({
     name: options.name,
     isLogged: options.isLogged,
+    serdes: options,
     open: (context: StoreContext) => new PatternStore(options, context.changelogOf(definition)),
   });
   return definition;

@@ -1,7 +1,6 @@
 /**
- * Bytes as texts with one character for each byte. They are what stores keep: as keys of a `Map` they
- * need no hash of ours, they compare as Java compares bytes, and a small one costs less memory than
- * a `Buffer`.
+ * Bytes as texts with one character for each byte. Stores take and return them: they compare as Java
+ * compares bytes, and a short one is cheaper to create than a `Buffer`.
  */
 import type { Content } from '@odradek/wire/records';
 
@@ -10,17 +9,39 @@ export type ByteString = string;
 
 const BYTE = 0xff;
 const WORD = 2 ** 32;
+/** Up to this size, a loop is faster than a call into the runtime. */
+const SHORT_SIZE = 24;
+/** An argument list of each short size, for reuse. */
+const codeLists = Array.from({ length: SHORT_SIZE + 1 }, (_, length) =>
+  Array.from({ length }, () => 0),
+);
 
 /** Texts become UTF-8. */
 export function byteString(content: Content): ByteString {
-  if (typeof content !== 'string') return viewOf(content).toString('latin1');
-  // As many bytes as characters: each is its own byte.
-  if (Buffer.byteLength(content) === content.length) return content;
+  if (typeof content !== 'string') return readByteString(viewOf(content), 0, content.length);
+  if (isAscii(content)) return content;
   return Buffer.from(content).toString('latin1');
 }
 
 export function bufferOf(bytes: ByteString): Buffer {
-  return Buffer.from(bytes, 'latin1');
+  const buffer = Buffer.allocUnsafe(bytes.length);
+  writeByteString(buffer, 0, bytes);
+  return buffer;
+}
+
+export function readByteString(buffer: Buffer, at: number, size: number): ByteString {
+  const codes = codeLists[size];
+  if (codes === undefined) return buffer.toString('latin1', at, at + size);
+  for (let index = 0; index < size; index++) codes[index] = buffer[at + index] ?? 0;
+  return String.fromCharCode.apply(undefined, codes);
+}
+
+/** Returns the position after the bytes. */
+export function writeByteString(buffer: Buffer, at: number, bytes: ByteString): number {
+  const size = bytes.length;
+  if (size > SHORT_SIZE) buffer.write(bytes, at, size, 'latin1');
+  else for (let index = 0; index < size; index++) buffer[at + index] = bytes.charCodeAt(index);
+  return at + size;
 }
 
 /** What was given, if it is bytes; else its UTF-8. */
@@ -31,16 +52,35 @@ export function contentBytes(content: Content): Buffer {
 /** A Java `long`, eight bytes. */
 export function longBytes(value: number): ByteString {
   const high = Math.floor(value / WORD);
-  if (high !== lastHigh) {
-    lastHigh = high;
-    lastHighBytes = intBytes(high);
-  }
-  return lastHighBytes + intBytes(value - high * WORD);
+  const low = value - high * WORD;
+  return String.fromCharCode(
+    high >>> 24,
+    (high >>> 16) & BYTE,
+    (high >>> 8) & BYTE,
+    high & BYTE,
+    low >>> 24,
+    (low >>> 16) & BYTE,
+    (low >>> 8) & BYTE,
+    low & BYTE,
+  );
 }
 
-/** Times of now have had the same upper half for weeks. */
-let lastHigh = 0;
-let lastHighBytes: ByteString = '\0\0\0\0';
+/** The UTF-8 text of the bytes. */
+export function textOf(bytes: ByteString): string {
+  return isAscii(bytes) ? bytes : bufferOf(bytes).toString();
+}
+
+/** For a record. Plain ASCII needs no buffer. */
+export function contentOf(bytes: ByteString): Content {
+  return isAscii(bytes) ? bytes : bufferOf(bytes);
+}
+
+function isAscii(text: string): boolean {
+  if (text.length > SHORT_SIZE) return Buffer.byteLength(text) === text.length;
+  let bits = 0;
+  for (let index = 0; index < text.length; index++) bits |= text.charCodeAt(index);
+  return bits < 0x80;
+}
 
 /** A Java `int`, four bytes. */
 export function intBytes(value: number): ByteString {

@@ -1,11 +1,14 @@
 /**
- * A serde of the client, used at once: a task goes through its records without waiting, so a serde
- * that answers with a promise cannot be used here.
+ * The serdes of the client, applied synchronously. A task cannot wait in the middle of a record, so
+ * only the deserializers of sources may return a promise (`task/incoming.ts`).
  */
-import type * as client from '@odradek/client/any-world';
+
 import type { RecordPart } from '@odradek/client/any-world';
+import * as client from '@odradek/client/any-world';
 import type { Content } from '@odradek/wire/records';
-import { type ByteString, bufferOf, byteString } from './bytes.ts';
+import { InfrastructureError } from '../errors.ts';
+import { type ByteString, bufferOf, byteString, longAt, longBytes, textOf } from './bytes.ts';
+import { count } from './counts.ts';
 import {
   type Deserializer,
   deserializerOf,
@@ -29,7 +32,8 @@ export class Writer<Type> {
 
   write(content: Type): Content {
     const written = this.#serializer.serialize(content, this.#where);
-    if (written instanceof Promise) throw notAtOnce(this.#where);
+    if (typeof written !== 'string' && written instanceof Promise)
+      throw notAtOnce(this.#where, written);
     return written;
   }
 }
@@ -46,7 +50,7 @@ export class Reader<Type> {
 
   read(bytes: Buffer, record: WholeRecord): Type {
     const read = this.#deserializer.deserialize(bytes, this.#where, record);
-    if (read instanceof Promise) throw notAtOnce(this.#where);
+    if (read instanceof Promise) throw notAtOnce(this.#where, read);
     return read;
   }
 }
@@ -56,10 +60,15 @@ export class Codec<Type> {
   readonly #writer: Writer<Type>;
   readonly #reader: Reader<Type>;
   readonly #none: WholeRecord;
+  /** The two most common serdes are applied without a buffer in between. */
+  readonly #isText: boolean;
+  readonly #isCount: boolean;
 
   constructor(serde: Serde<Type>, where: RecordPart) {
     this.#writer = new Writer(serde, where);
     this.#reader = new Reader(serde, where);
+    this.#isText = Object.is(serde, client.serdes.string);
+    this.#isCount = Object.is(serde, count);
     this.#none = {
       topic: where.topic,
       partition: -1,
@@ -78,6 +87,7 @@ export class Codec<Type> {
   }
 
   writeBytes(content: Type): ByteString {
+    if (this.#isCount && Number.isSafeInteger(content)) return longBytes(Number(content));
     return byteString(this.#writer.write(content));
   }
 
@@ -85,13 +95,21 @@ export class Codec<Type> {
     return this.#reader.read(bytes, this.#none);
   }
 
-  readBytes(bytes: ByteString): Type {
-    return this.#reader.read(bufferOf(bytes), this.#none);
+  /** Reads the bytes from `start` on. */
+  readBytes(bytes: ByteString, start = 0): Type {
+    if (this.#isCount && bytes.length === start + 8) {
+      const number = longAt(bytes, start);
+      if (Number.isSafeInteger(number)) return number as Type;
+    }
+    const own = bytes.slice(start);
+    return this.#isText ? (textOf(own) as Type) : this.#reader.read(bufferOf(own), this.#none);
   }
 }
 
-function notAtOnce({ topic, part }: RecordPart): TypeError {
-  return new TypeError(
-    `the serde for the ${part} of ${topic} answers with a promise; streams need one that answers at once`,
+function notAtOnce({ topic, part }: RecordPart, promise: Promise<unknown>): Error {
+  promise.catch(() => undefined);
+  return new InfrastructureError(
+    `the serde for the ${part} of ${topic} answers with a promise`,
+    `only sources can wait for one. For a serde of a schema registry, await its prepare('${topic}', '${part}') first`,
   );
 }

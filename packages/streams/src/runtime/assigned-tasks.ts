@@ -85,6 +85,7 @@ export class AssignedTasks {
     const hasRead = await this.#reader.read(
       [global, ...all].flatMap(({ storage }) => storage.changelogs),
     );
+    await global.settle();
     if (global.isRestored) for (const task of all) task.startIfRestored();
     return hasRead;
   }

@@ -3,7 +3,7 @@ import type { ConsumerOptions, ProducerOptions } from '@odradek/client/any-world
 import type { Topology } from '../topology/topology.ts';
 import type { StreamsSettings } from './options.ts';
 import { choosingPartitioner } from './record-output.ts';
-import type { Subtopology } from './subtopologies.ts';
+import { offsetResetOf, type Subtopology } from './subtopologies.ts';
 
 /** A fetch of idle partitions delays those that get room for records in the meantime. */
 const FETCH_WAIT_MS = 100;
@@ -36,7 +36,11 @@ export function inputOptions(
     groupId: settings.applicationId,
     groupProtocol: 'streams',
     streamsTopology: subtopologies.map(({ told }) => told),
-    autoOffsetReset: 'earliest',
+    // For offsets that are out of range; `offset-lookup.ts` handles those that are missing.
+    autoOffsetReset: (topic) => {
+      const reset = offsetResetOf(subtopologies, topic);
+      return typeof reset === 'string' ? reset : 'earliest';
+    },
     autoCommit: false,
   };
 }

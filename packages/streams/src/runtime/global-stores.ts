@@ -12,6 +12,7 @@ export class GlobalStores {
   readonly storage: TaskStorage;
   readonly #parts: InstanceParts;
   #isOpen = false;
+  #deserialized = Promise.withResolvers<void>();
 
   constructor(parts: InstanceParts) {
     const { topology, environment, directory, settings } = parts;
@@ -27,6 +28,7 @@ export class GlobalStores {
       output,
       hasRecordCache: false,
       intercept: undefined,
+      wake: () => this.#deserialized.resolve(),
     });
   }
 
@@ -61,6 +63,16 @@ export class GlobalStores {
       changelog.readTo({ role: 'global', endOffset, follows: true, apply, onRestore });
     }
     this.#isOpen = true;
+  }
+
+  /** Waits for asynchronous deserializers, until the stores have all records that were read. */
+  async settle(): Promise<void> {
+    while (this.task.isDeserializing) {
+      await this.#deserialized.promise;
+      this.#deserialized = Promise.withResolvers<void>();
+      this.task.resumeInputs();
+      while (this.task.process());
+    }
   }
 
   close(): void {

@@ -10,6 +10,7 @@ import { finalResult, queryLocally } from '../queries/local-query.ts';
 import type { Query, QueryResult } from '../queries/query.ts';
 import { type StoreLocation, StoreLocator } from '../queries/store-locator.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
+import { seedHashTables } from '../stores/packed-map.ts';
 import type { RecordInterceptor } from '../task/environment.ts';
 import type { Topology } from '../topology/topology.ts';
 import { findLag, type LocalStore, localStores, type PartitionLag } from './local-state.ts';
@@ -22,6 +23,7 @@ import {
   type StreamsState,
   streamsSettings,
 } from './options.ts';
+import { prepareSerdes } from './prepare-serdes.ts';
 import { type Subtopology, subtopologiesOf, topicsOf } from './subtopologies.ts';
 
 export class KafkaStreams implements AsyncDisposable {
@@ -52,6 +54,7 @@ export class KafkaStreams implements AsyncDisposable {
     openDatabase?: OpenDatabase,
   ) {
     const settings = streamsSettings(options, topology);
+    seedHashTables(world.random.integer(2 ** 32));
     this.topology = topology;
     this.applicationId = settings.applicationId;
     this.endpoint = settings.endpoint;
@@ -185,6 +188,7 @@ export class KafkaStreams implements AsyncDisposable {
     try {
       if (!this.#stop.signal.aborted) {
         this.#setState('rebalancing');
+        await prepareSerdes(this.topology, this.applicationId);
         directory = this.#openDirectory();
         await this.#runMember(directory);
       }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
+import { TimeoutError } from '@odradek/client/any-world';
 import { prometheusText, type StreamsOptions } from '../index.ts';
 import { playApplication, texts, topologyOf } from '../testing/application.ts';
 
@@ -48,6 +49,43 @@ suite('an instance', () => {
       ];
       for (const [options, message] of cases)
         assert.throws(() => app.create(copying, options), message);
+    }));
+
+  test('starts where the source says if it has no committed offset', () =>
+    playApplication(async (app) => {
+      const from = (offsetReset: 'latest' | 'none' | { agoMs: number }) =>
+        topologyOf((builder) => builder.stream('in', { ...texts, offsetReset }).to('out'));
+      await app.write('in', 'old=1@1 new=1');
+      await assert.rejects(app.create(from('none')).run(), /in-0 has no committed offset/);
+      await app.runThrough(from({ agoMs: 60_000 }), { applicationId: 'recent' });
+      await app.runThrough(from('latest'));
+      await app.write('in', 'later=1');
+      await app.runThrough(from('latest'));
+      assert.equal(await app.read('out'), 'new=1 later=1');
+    }));
+
+  test('prepares serdes, and waits for deserializers, also through an outage', () =>
+    playApplication(async (app) => {
+      const prepared: string[] = [];
+      const outages = [new TimeoutError('the registry is down')];
+      const value = {
+        ...texts.value,
+        prepare: (topic: string) => prepared.push(topic),
+        deserialize: async (bytes: Buffer) => {
+          await app.world.clock.sleep(300);
+          if (`${bytes}` === '2' && outages.length > 0) throw outages.pop();
+          return `${BigInt(`${bytes}`)}`;
+        },
+      };
+      const topology = topologyOf((builder) => {
+        const events = builder.stream('in', { ...texts, value });
+        events.to('out');
+        events.toTable({ store: 'last' });
+      });
+      await app.write('in', 'a=1 b=2 c=x d=4');
+      await app.runThrough(topology, { ...exactlyOnce, deadLetterTopic: 'other' });
+      assert.deepEqual([await app.read('out'), await app.read('other')], ['a=1 b=2 d=4', 'c=x']);
+      assert.deepEqual(prepared, ['out', 'app-last-changelog']);
     }));
 
   test('creates its topics with the given settings', () =>

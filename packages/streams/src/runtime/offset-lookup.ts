@@ -7,10 +7,12 @@ import {
   isRetriableError,
   SpecialTime,
   type TopicPartition,
+  UsageError,
 } from '@odradek/client/any-world';
 import type { AssignedTask, FoundOffsets } from './assigned-task.ts';
 import { findBounds, nameOf } from './log-bounds.ts';
 import type { InstanceParts } from './parts.ts';
+import { offsetResetOf } from './subtopologies.ts';
 
 const RETRY_MS = 500;
 
@@ -66,7 +68,7 @@ export class OffsetLookup {
     return { committed, bounds: byName(bounds) };
   }
 
-  /** The committed offsets. Inputs that have none start at one end of their partition. */
+  /** The committed offsets. Inputs that have none start where their source says. */
   async #startOffsets(tasks: readonly AssignedTask[]): Promise<FoundOffsets['committed']> {
     const { consumer, signal } = this.#parts;
     const inputs = tasks.flatMap((task) => task.inputs);
@@ -75,13 +77,22 @@ export class OffsetLookup {
     const offsets = byName<CommittedOffset>(
       asked.length === 0 ? [] : await consumer.committed(asked, { signal }),
     );
-    const questions = inputs
-      .filter((input) => !offsets.has(nameOf(input)))
-      .map((input) => ({ ...input, timestamp: SpecialTime.earliest }));
-    for (const found of await consumer.offsetsForTimes(questions, { signal })) {
-      offsets.set(nameOf(found), { ...found, metadata: '' });
+    const missing = inputs.filter((input) => !offsets.has(nameOf(input)));
+    const questions = missing.map((input) => ({ ...input, timestamp: this.#resetTimeOf(input) }));
+    // The ends apply where no record is recent enough.
+    const ends = await consumer.endOffsets(missing, { signal });
+    for (const found of [...ends, ...(await consumer.offsetsForTimes(questions, { signal }))]) {
+      if (found.offset >= 0) offsets.set(nameOf(found), { ...found, metadata: '' });
     }
     return offsets;
+  }
+
+  #resetTimeOf(input: TopicPartition): number {
+    const { subtopologies, world } = this.#parts;
+    const reset = offsetResetOf(subtopologies, input.topic);
+    if (typeof reset === 'object') return Math.max(0, world.clock.nowMs() - reset.agoMs);
+    if (reset !== 'none') return SpecialTime[reset];
+    throw new UsageError(`${nameOf(input)} has no committed offset, and its offsetReset is "none"`);
   }
 }
 

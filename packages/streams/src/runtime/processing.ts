@@ -17,6 +17,7 @@ export class Processing {
   readonly #purge: Purge;
   #commitAtMs: number;
   #checkpointAtMs: number;
+  #isWoken = false;
   #wake: (() => void) | undefined;
 
   constructor(parts: InstanceParts, tasks: AssignedTasks) {
@@ -34,7 +35,7 @@ export class Processing {
   }
 
   get isAwaiting(): boolean {
-    return this.#tasks.running.some(({ task }) => task.isAwaiting);
+    return this.#tasks.running.some(({ task }) => task.isAwaiting || task.isDeserializing);
   }
 
   get untilCommitMs(): number {
@@ -96,14 +97,19 @@ export class Processing {
 
   /** Resolves when an asynchronous call has ended, or after a short time. */
   async waitForCall(): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const timer = this.#parts.world.clock.after(CALL_CHECK_MS, resolve);
-    this.#wake = resolve;
-    await promise;
-    timer.cancel();
+    if (this.#isWoken) await this.endOfTurn();
+    else {
+      const { promise, resolve } = Promise.withResolvers<void>();
+      const timer = this.#parts.world.clock.after(CALL_CHECK_MS, resolve);
+      this.#wake = resolve;
+      await promise;
+      timer.cancel();
+    }
+    this.#isWoken = false;
   }
 
   wake(): void {
+    this.#isWoken = true;
     this.#wake?.();
   }
 
@@ -121,7 +127,7 @@ export class Processing {
         if (!task.isAwaiting) task.state.flushCaches();
         if (output.isFull) await output.drain();
       }
-      if (this.isAwaiting) await this.waitForCall();
+      if (tasks.some(({ isAwaiting }) => isAwaiting)) await this.waitForCall();
       else if (tasks.every(({ cacheBytes }) => cacheBytes === 0)) return;
     }
   }

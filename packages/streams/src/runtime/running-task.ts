@@ -128,6 +128,7 @@ export class RunningTask {
     const { task, inputs } = this;
     const { clock } = this.#parts.world;
     const untilMs = clock.monotonicMs() + TURN_MS;
+    task.resumeInputs();
     let readyCount = inputs.length;
     let isIdling = false;
     let count = 0;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import { type RestoreProgress, SessionWindows, TimeWindows } from '../index.ts';
+import { JoinWindows, type RestoreProgress, SessionWindows, TimeWindows } from '../index.ts';
 import { playApplication, texts, topologyOf } from '../testing/application.ts';
 
 const append = (all: string | null, next: string | null): string => `${all}${next}`;
@@ -47,6 +47,48 @@ suite('state on disk', () => {
       await app.write('in', 'a=2');
       await app.runThrough(appending, { stateDir: '/state' });
       assert.equal(await app.read('out'), 'a=1 b=1 b=12 a=2');
+    }));
+
+  test('gives the same results as state in memory, with each kind of store', () =>
+    playApplication(async (app) => {
+      const everything = (output: string) =>
+        topologyOf((builder) => {
+          const events = builder.stream('in', texts);
+          const even = events.filter((value) => Number(value) % 2 === 0);
+          const odd = events.filter((value) => Number(value) % 2 === 1);
+          const history = builder.table('other', { ...texts, historyMs: 500_000 });
+          const windows = new TimeWindows({ sizeMs: 50_000, graceMs: 50_000 });
+          const sessions = new SessionWindows({ gapMs: 20_000, graceMs: 50_000 });
+          even
+            .outerJoin(odd, append, new JoinWindows({ differenceMs: 30_000, graceMs: 20_000 }))
+            .to(output, texts);
+          events.joinTable(history, append, { graceMs: 30_000 }).to(output, texts);
+          for (const windowed of [
+            events.groupByKey().windowedBy(windows),
+            events.groupByKey().windowedBy(sessions),
+          ]) {
+            windowed
+              .reduce(append)
+              .toStream()
+              .selectKey((_, { key }) => key)
+              .to(output, texts);
+          }
+        });
+      await app.client.admin().createTopics([{ name: 'expected', partitions: 1 }]);
+      for (let round = 0; round < 4; round++) {
+        const numbers = Array.from({ length: 20 }, (_, index) => 20 * round + index);
+        const words = (salt: number) =>
+          numbers
+            .map((n) => `${n % 3}=${n}@${4000 * n + ((n * salt) % 11) * 5000 + salt}`)
+            .join(' ');
+        await app.write('in', words(7));
+        await app.write('other', words(5));
+        await app.runThrough(everything('out'), { stateDir: '/state', stateBufferBytesMax: 0 });
+        await app.runThrough(everything('expected'), { applicationId: 'in-memory' });
+      }
+      const expected = await app.read('expected');
+      assert.ok(expected.split(' ').length > 300);
+      assert.equal(await app.read('out'), expected);
     }));
 
   test('has global stores continue at their offsets', () =>
@@ -156,6 +198,19 @@ suite('the record cache', () => {
       await using _ = await app.start(appending, { ...options, commitIntervalMs: 1e9 });
       await app.write('in', `c=${'x'.repeat(1000)}`);
       await app.until(async () => (await app.read('out')).includes('c='));
+    }));
+
+  test('leaves out the stores that are not cached', () =>
+    playApplication(async (app) => {
+      const topology = topologyOf((builder) =>
+        builder
+          .table('in', { ...texts, store: 'all' })
+          .toStream()
+          .to('out'),
+      );
+      await app.write('in', 'a=1 a=2');
+      await app.runThrough(topology.configureStore('all', { isCached: false }), options);
+      assert.equal(await app.read('out'), 'a=1 a=2');
     }));
 
   test('retracts the value that was emitted last', () =>

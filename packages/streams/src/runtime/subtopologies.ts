@@ -10,7 +10,7 @@ import { changelogName, type Store, type StoreDefinition } from '../stores/defin
 import { FOREVER_MS } from '../time/windows.ts';
 import { groupsOf } from '../topology/groups.ts';
 import { copiedHashOrderOfSets, hashOrder } from '../topology/java-collections.ts';
-import type { TopologyNode } from '../topology/nodes.ts';
+import type { OffsetReset, TopologyNode } from '../topology/nodes.ts';
 import type { StoreSettings, Topology } from '../topology/topology.ts';
 
 const DAY_MS = 86_400_000;
@@ -86,6 +86,13 @@ function copartitionGroups(joined: readonly (readonly string[])[]): readonly (re
     }
   }
   return copiedHashOrderOfSets(Array.from(new Set(groupOf.values()), hashOrder));
+}
+
+export function offsetResetOf(subtopologies: readonly Subtopology[], topic: string): OffsetReset {
+  const sources = subtopologies
+    .flatMap(({ nodes }) => nodes)
+    .filter((node) => node.type === 'source');
+  return sources.find(({ topics }) => topics.includes(topic))?.offsetReset ?? 'earliest';
 }
 
 export function topicsOf({ sourceTopics, repartitionSourceTopics }: StreamsSubtopology): string[] {

@@ -3,6 +3,8 @@
  * implementation in memory, and `disk/` the one on disk.
  */
 import type { ByteString } from '../records/bytes.ts';
+import { valueAt } from './packed-entry.ts';
+import { ABSENT, PackedMap } from './packed-map.ts';
 import { SortedKeys } from './sorted-keys.ts';
 
 export interface ByteStore {
@@ -33,8 +35,8 @@ export interface SavedNumber {
   value: number;
 }
 
-export class MemoryByteStore implements ByteStore {
-  readonly #values = new Map<ByteString, ByteString>();
+class MemoryByteStore implements ByteStore {
+  readonly #values = new PackedMap();
   /** Made when somebody first asks for it: many stores are only asked for single keys. */
   #sorted: SortedKeys | undefined;
 
@@ -43,16 +45,20 @@ export class MemoryByteStore implements ByteStore {
   }
 
   get(key: ByteString): ByteString | undefined {
-    return this.#values.get(key);
+    const at = this.#values.find(key);
+    return at === ABSENT ? undefined : valueAt(this.#values.buffer, at);
   }
 
-  set(key: ByteString, value: ByteString): void {
-    if (this.#sorted !== undefined && !this.#values.has(key)) this.#sorted.add(key);
-    this.#values.set(key, value);
+  set(key: ByteString, value: ByteString | undefined): void {
+    const values = this.#values;
+    const { size } = values;
+    values.set(key, value);
+    this.#sorted?.follow(key, values.size - size);
+    if (values.isSparse) values.compact();
   }
 
   delete(key: ByteString): void {
-    if (this.#values.delete(key)) this.#sorted?.remove(key);
+    if (this.#values.find(key) !== ABSENT) this.set(key, undefined);
   }
 
   keyFrom(key: ByteString): ByteString | undefined {

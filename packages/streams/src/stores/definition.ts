@@ -67,6 +67,7 @@ export class StoreDefinition<Kind extends Store> {
   readonly isLogged: boolean;
   readonly isPersistent: boolean;
   readonly keySerde: Serde<unknown> | undefined;
+  readonly serdes: StoreOptions['serdes'];
   readonly changelog: ChangelogTopic;
   readonly #open: (context: StoreContext) => Kind;
   readonly #opened = new WeakMap<StoreHost, Kind>();
@@ -77,6 +78,7 @@ export class StoreDefinition<Kind extends Store> {
     this.isPersistent = options.isPersistent ?? false;
     this.changelog = options.changelog ?? { retentionMs: undefined, isCompacted: true };
     this.keySerde = options.keySerde;
+    this.serdes = options.serdes;
     this.#open = options.open;
   }
 
@@ -97,5 +99,7 @@ interface StoreOptions {
   readonly isPersistent?: boolean;
   /** Set for stores that answer interactive queries. */
   readonly keySerde?: Serde<unknown>;
+  /** What it writes its changelog with, so that serdes can load their schemas in advance. */
+  readonly serdes?: { readonly key: object; readonly value: object };
   readonly changelog?: ChangelogTopic;
 }

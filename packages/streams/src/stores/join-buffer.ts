@@ -113,6 +113,7 @@ export function joinBuffer<Key, Value>(
     name,
     isLogged: true,
     isPersistent: true,
+    serdes: options,
     open: (context) => new JoinBuffer(definition, options, context),
   });
   return definition;

@@ -78,6 +78,7 @@ export function joinWindowStore<Key, Value>(options: {
     isLogged: true,
     changelog: { retentionMs, isCompacted: false },
     isPersistent: true,
+    serdes: options,
     open: (context) => new JoinWindowStore(definition, options, context),
   });
   return definition;

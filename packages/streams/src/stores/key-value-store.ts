@@ -114,6 +114,7 @@ export function keyValueStore<Key, Value>(
     isLogged,
     isPersistent: entriesMax === undefined,
     keySerde: options.key,
+    serdes: options,
     open: (context) => new KeyValueStore(definition, options, context),
   });
   return definition;

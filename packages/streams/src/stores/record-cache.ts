@@ -5,12 +5,11 @@
  * The store itself is updated at once, so reads never need to look here.
  */
 import type { ByteString } from '../records/bytes.ts';
-import type { Headers } from '../records/headers.ts';
+import { type Headers, NO_HEADERS } from '../records/headers.ts';
 import type { ByteStore } from './byte-store.ts';
 import type { CurrentRecord } from './definition.ts';
-
-/** The bytes counted for an entry in addition to its key and value. */
-const ENTRY_BYTES = 64;
+import { keyAt, valueAt } from './packed-entry.ts';
+import { ABSENT, PackedMap } from './packed-map.ts';
 
 /** The last update of a key, and the input record that caused it. */
 export interface CachedUpdate extends CurrentRecord {
@@ -38,18 +37,36 @@ export interface CacheOptions {
   readonly sendsOldValues: boolean;
 }
 
-type Entry = { -readonly [Name in keyof CachedUpdate]: CachedUpdate[Name] } & { order: number };
+/** The numbers of an entry lie side by side, so that an update touches little memory. */
+const POSITION = 0;
+const ORDER = 1;
+const OFFSET = 2;
+const TIMESTAMP = 3;
+const TOPIC = 4;
+const FIELD_COUNT = 5;
+const ENTRY_BYTES = FIELD_COUNT * Float64Array.BYTES_PER_ELEMENT;
 
 export class RecordCache {
   readonly #current: CurrentRecord;
+  readonly #partition: number;
   readonly #emit: (update: CachedUpdate) => void;
-  readonly #entries = new Map<ByteString, Entry>();
+  /** The last values. The tag of each is the index of its entry. */
+  #values = new PackedMap();
+  #fields = new Float64Array(FIELD_COUNT);
+  #old: (ByteString | undefined)[] = [];
+  #headers = new Map<number, Headers>();
+  readonly #topics: string[] = [];
   #updateCount = 0;
-  sizeBytes = 0;
+  #oldBytes = 0;
 
-  constructor(current: CurrentRecord, emit: (update: CachedUpdate) => void) {
+  constructor(current: CurrentRecord, partition: number, emit: (update: CachedUpdate) => void) {
     this.#current = current;
+    this.#partition = partition;
     this.#emit = emit;
+  }
+
+  get sizeBytes(): number {
+    return this.#values.entryBytes + this.#oldBytes + this.#old.length * ENTRY_BYTES;
   }
 
   /** Must be called before the update is written to `store`, which still has the old value. */
@@ -60,45 +77,73 @@ export class RecordCache {
     timestamp: number,
     headers: Headers = this.#current.headers,
   ): void {
-    const { topic, partition, offset } = this.#current;
-    const order = this.#updateCount++;
-    const entry = this.#entries.get(key);
-    if (entry === undefined) {
-      const old = store?.get(key);
-      this.#entries.set(key, {
-        key,
-        value,
-        old,
-        topic,
-        partition,
-        offset,
-        timestamp,
-        headers,
-        order,
-      });
-      this.sizeBytes += ENTRY_BYTES + key.length + (value?.length ?? 0);
-      return;
-    }
-    this.sizeBytes += (value?.length ?? 0) - (entry.value?.length ?? 0);
-    entry.value = value;
-    entry.topic = topic;
-    entry.partition = partition;
-    entry.offset = offset;
-    entry.timestamp = timestamp;
-    entry.headers = headers;
-    entry.order = order;
+    const values = this.#values;
+    const isNew = values.find(key) === ABSENT;
+    const at = values.set(key, value);
+    if (isNew) values.setTag(at, this.#addEntry(store?.get(key)));
+    const index = values.tagAt(at);
+    const { topic, offset } = this.#current;
+    const topicIndex = this.#topics.indexOf(topic);
+    const fields = this.#fields;
+    const first = index * FIELD_COUNT;
+    fields[first + POSITION] = at;
+    fields[first + ORDER] = this.#updateCount++;
+    fields[first + OFFSET] = offset;
+    fields[first + TIMESTAMP] = timestamp;
+    fields[first + TOPIC] = topicIndex < 0 ? this.#topics.push(topic) - 1 : topicIndex;
+    if (headers.length > 0) this.#headers.set(index, headers.map(copyOf));
+    else if (this.#headers.size > 0) this.#headers.delete(index);
   }
 
   /** Emits the keys in the order of their last updates, as Java does. */
   flush(): void {
-    if (this.#entries.size === 0) return;
-    const entries = Array.from(this.#entries.values()).sort((a, b) => a.order - b.order);
-    this.#entries.clear();
+    if (this.#old.length === 0) return;
+    const { buffer } = this.#values;
+    const fields = this.#fields;
+    const olds = this.#old;
+    const headers = this.#headers;
+    // Emptied first, because a later processor may write to the same store.
+    this.#values = new PackedMap();
+    this.#fields = new Float64Array(FIELD_COUNT);
+    this.#old = [];
+    this.#headers = new Map();
     this.#updateCount = 0;
-    this.sizeBytes = 0;
-    for (const entry of entries) {
+    this.#oldBytes = 0;
+    const field = (index: number, which: number): number =>
+      fields[index * FIELD_COUNT + which] ?? 0;
+    const order = olds.map((_, index) => index).sort((a, b) => field(a, ORDER) - field(b, ORDER));
+    for (const index of order) {
+      const value = valueAt(buffer, field(index, POSITION));
+      const old = olds[index];
       // Nobody has seen a key that was added and deleted since the last flush.
-      if (entry.value !== undefined || entry.old !== undefined) this.#emit(entry);
+      if (value === undefined && old === undefined) continue;
+      this.#emit({
+        key: keyAt(buffer, field(index, POSITION)),
+        value,
+        old,
+        topic: this.#topics[field(index, TOPIC)] ?? '',
+        partition: this.#partition,
+        offset: field(index, OFFSET),
+        timestamp: field(index, TIMESTAMP),
+        headers: headers.get(index) ?? NO_HEADERS,
+      });
     }
   }
+
+  /** Returns its index. */
+  #addEntry(old: ByteString | undefined): number {
+    const count = this.#old.push(old);
+    this.#oldBytes += old?.length ?? 0;
+    if (count * FIELD_COUNT > this.#fields.length) {
+      const larger = new Float64Array(2 * count * FIELD_COUNT);
+      larger.set(this.#fields);
+      this.#fields = larger;
+    }
+    return count - 1;
+  }
+}
+
+/** A header is a view of a whole fetched block, which must not stay in memory for it. */
+function copyOf({ key, value }: Headers[number]): Headers[number] {
+  return { key, value: value === null ? null : Buffer.from(value) };
 }

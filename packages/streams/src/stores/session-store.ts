@@ -176,6 +176,7 @@ export function sessionStore<Key, Value>(options: {
     changelog: { retentionMs, isCompacted: true },
     isPersistent: true,
     keySerde: options.key,
+    serdes: options,
     open: (context) => new SessionStore(definition, options, context),
   });
   return definition;

@@ -17,6 +17,12 @@ export class SortedKeys {
     }
   }
 
+  /** Adds or removes a key, after a write has changed the size of its store by 1 or -1. */
+  follow(key: ByteString, sizeChange: number): void {
+    if (sizeChange > 0) this.add(key);
+    else if (sizeChange < 0) this.remove(key);
+  }
+
   /** The key must not be there yet. */
   add(key: ByteString): void {
     const index = Math.max(0, this.#pieceBefore(key));

@@ -167,6 +167,7 @@ export function suppressBuffer<Key, Value>(
   const definition: StoreDefinition<SuppressBuffer<Key, Value>> = new StoreDefinition({
     name,
     isLogged,
+    serdes: options,
     open: (context) => new SuppressBuffer(definition, options, context),
   });
   return definition;

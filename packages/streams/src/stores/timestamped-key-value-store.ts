@@ -3,7 +3,7 @@
  * Java's, a value follows its time; in the changelog, the time is that of the record.
  */
 
-import { type ByteString, bufferOf, byteString, longAt, longBytes } from '../records/bytes.ts';
+import { type ByteString, byteString, contentOf, longAt, longBytes } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { type Headers, NO_HEADERS } from '../records/headers.ts';
 import type { Serde } from '../records/serde.ts';
@@ -64,21 +64,26 @@ export class TimestampedKeyValueStore<Key, Value> implements TableValues<Key, Va
   /** Null removes the key. */
   put(key: Key, value: Value | null, timestamp: number, headers?: Headers): PutOutcome {
     const bytes = this.#keys.write(key);
-    const written = value === null ? null : this.#values.write(value);
-    const stored = written === null ? undefined : longBytes(timestamp) + byteString(written);
+    const written = value === null ? null : this.#values.writeBytes(value);
+    const stored = written === null ? undefined : longBytes(timestamp) + written;
     this.#cache?.add(this.#bytes, bytes, stored, timestamp, headers);
     if (stored === undefined) this.#bytes.delete(bytes);
     else this.#bytes.set(bytes, stored);
     if (this.#cache !== undefined) return 'cached';
-    this.#changelog.log(this.#keys.content, written, timestamp, NO_HEADERS);
+    this.#changelog.log(
+      this.#keys.content,
+      written === null ? null : contentOf(written),
+      timestamp,
+      NO_HEADERS,
+    );
     return 'last';
   }
 
   /** Sends updates through the record cache, if the application has one. */
   useCache(owner: CacheOwner<Key, Value>, { sendsOldValues }: CacheOptions): void {
     this.#cache = owner.openCache(({ key, value, old, timestamp, headers }) => {
-      const logged = value === undefined ? null : bufferOf(value.slice(TIME_SIZE));
-      this.#changelog.log(bufferOf(key), logged, timestamp, NO_HEADERS);
+      const logged = value === undefined ? null : contentOf(value.slice(TIME_SIZE));
+      this.#changelog.log(contentOf(key), logged, timestamp, NO_HEADERS);
       const before = sendsOldValues && old !== undefined ? this.#read(old) : null;
       const now = value === undefined ? null : this.#read(value);
       owner.forward(this.#keys.read(key), now, timestamp, headers, before);
@@ -103,7 +108,7 @@ export class TimestampedKeyValueStore<Key, Value> implements TableValues<Key, Va
 
   #read(found: ByteString): Value {
     this.foundTimestamp = longAt(found, 0);
-    return this.#values.readBytes(found.slice(TIME_SIZE));
+    return this.#values.readBytes(found, TIME_SIZE);
   }
 }
 
@@ -117,6 +122,7 @@ export function timestampedKeyValueStore<Key, Value>(
     isLogged,
     isPersistent: true,
     keySerde: options.key,
+    serdes: options,
     open: (context) => new TimestampedKeyValueStore(definition, options, context),
   });
   return definition;

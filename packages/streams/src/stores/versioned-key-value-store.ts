@@ -193,6 +193,7 @@ export function versionedKeyValueStore<Key, Value>(
     changelog: { retentionMs: undefined, isCompacted: true, historyMs },
     isPersistent: true,
     keySerde: options.key,
+    serdes: options,
     open: (context) => new VersionedKeyValueStore(definition, options, context),
   });
   return definition;

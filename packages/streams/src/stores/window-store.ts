@@ -1,6 +1,13 @@
 /** Aggregates of windows: by key and start, with the time of the latest record that is in them. */
 
-import { type ByteString, bufferOf, byteString, longAt, longBytes } from '../records/bytes.ts';
+import {
+  type ByteString,
+  bufferOf,
+  byteString,
+  contentOf,
+  longAt,
+  longBytes,
+} from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { type Headers, NO_HEADERS } from '../records/headers.ts';
 import type { Serde } from '../records/serde.ts';
@@ -69,12 +76,17 @@ export class WindowStore<Key, Value> implements Store {
   /** Null removes the window. */
   put(key: Key, startMs: number, value: Value | null, timestamp: number, headers?: Headers): void {
     const stored = windowKey(this.#keys.write(key), startMs, 0);
-    const written = value === null ? null : this.#values.write(value);
-    const bytes = written === null ? undefined : longBytes(timestamp) + byteString(written);
+    const written = value === null ? null : this.#values.writeBytes(value);
+    const bytes = written === null ? undefined : longBytes(timestamp) + written;
     this.#cache?.add(this.#bytes.segmentFor(startMs), stored, bytes, timestamp, headers);
     this.#bytes.put(stored, startMs, bytes);
     if (this.#cache !== undefined) return;
-    this.#changelog.log(bufferOf(stored), written, timestamp, NO_HEADERS);
+    this.#changelog.log(
+      bufferOf(stored),
+      written === null ? null : contentOf(written),
+      timestamp,
+      NO_HEADERS,
+    );
   }
 
   /** Sends updates through the record cache, if the application has one. */
@@ -84,7 +96,7 @@ export class WindowStore<Key, Value> implements Store {
     sizeMs: number,
   ): void {
     this.#cache = owner.openCache(({ key, value, old, timestamp, headers }) => {
-      const logged = value === undefined ? null : bufferOf(value.slice(TIME_SIZE));
+      const logged = value === undefined ? null : contentOf(value.slice(TIME_SIZE));
       this.#changelog.log(bufferOf(key), logged, timestamp, NO_HEADERS);
       const before = sendsOldValues && old !== undefined ? this.#read(old) : null;
       const now = value === undefined ? null : this.#read(value);
@@ -124,7 +136,7 @@ export class WindowStore<Key, Value> implements Store {
 
   #read(found: ByteString): Value {
     this.foundTimestamp = longAt(found, 0);
-    return this.#values.readBytes(found.slice(TIME_SIZE));
+    return this.#values.readBytes(found, TIME_SIZE);
   }
 }
 
@@ -138,6 +150,7 @@ export function windowStore<Key, Value>(
     changelog: { retentionMs, isCompacted: true },
     isPersistent: true,
     keySerde: options.key,
+    serdes: options,
     open: (context) => new WindowStore(definition, options, context),
   });
   return definition;

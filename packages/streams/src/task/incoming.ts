@@ -2,14 +2,21 @@
  * The records of one partition that wait for a task. The first of them is deserialized already: which
  * partition comes next depends on its time.
  */
-import type { ConsumerRecord } from '@odradek/client/any-world';
-import { Reader } from '../records/codec.ts';
+import {
+  type ConsumerRecord,
+  type Deserializer,
+  isRetriableError,
+  type RecordPart,
+  serdes,
+} from '@odradek/client/any-world';
+import { InfrastructureError } from '../errors.ts';
 import type { Headers } from '../records/headers.ts';
 import { NO_HEADERS } from '../records/headers.ts';
+import { deserializerOf } from '../records/serde.ts';
 import type { SourceNode } from '../topology/nodes.ts';
 import type { Timed } from './earliest-first.ts';
-import type { Failures } from './failures.ts';
 import type { NodeContext } from './node-context.ts';
+import type { TaskState } from './task-state.ts';
 
 /** A record as it was read from a topic. */
 export interface InputRecord {
@@ -18,6 +25,10 @@ export interface InputRecord {
   readonly key: Buffer | null;
   readonly value: Buffer | null;
   readonly headers: Headers;
+  /** Shortcuts that fetched records have. */
+  readonly keyText?: string | null;
+  readonly valueText?: string | null;
+  readonly headerCount?: number;
 }
 
 /** Gives records one after the other, and undefined after the last: a fetched block does. */
@@ -39,18 +50,23 @@ export class Incoming implements Timed {
   readonly source: SourceNode;
   /** Where its records begin their way. */
   readonly reader: NodeContext;
-  readonly #key: Reader<unknown>;
-  readonly #value: Reader<unknown>;
+  readonly #key: Deserializer<unknown>;
+  readonly #value: Deserializer<unknown>;
+  readonly #keyPart: RecordPart;
+  readonly #valuePart: RecordPart;
   /** The first record, as bytes. */
   readonly whole: WholeRecord;
-  readonly #failures: Failures;
+  readonly #task: TaskState;
   readonly #waiting: InputRecords[] = [];
   /** The latest time of the partition so far. */
   partitionTimeMs = -1;
   /** The offset after all records that were added; -1 if unknown. The runtime sets it. */
   endOffset = -1;
   processedCount = 0;
+  /** Whether it has no record that is ready to be processed. */
   isEmpty = true;
+  /** Set while a deserializer works on the first record, for example to load its schema. */
+  #pending: { result?: PromiseSettledResult<unknown[]> } | undefined;
   timeMs = -1;
   offset = -1;
   key: unknown = null;
@@ -64,21 +80,23 @@ export class Incoming implements Timed {
     reader: NodeContext,
     topic: string,
     partition: number,
-    failures: Failures,
+    task: TaskState,
   ) {
-    this.#failures = failures;
+    this.#task = task;
     this.reader = reader;
     this.topic = topic;
     this.partition = partition;
     this.source = source;
-    this.#key = new Reader(source.key, { topic, part: 'key' });
-    this.#value = new Reader(source.value, { topic, part: 'value' });
+    this.#key = deserializerOf(source.key);
+    this.#value = deserializerOf(source.value);
+    this.#keyPart = { topic, part: 'key' };
+    this.#valuePart = { topic, part: 'value' };
     this.whole = new WholeRecord(topic, partition);
   }
 
   /** The offset of the next record to process; -1 if unknown. */
   get position(): number {
-    return this.isEmpty ? this.endOffset : this.offset;
+    return this.isEmpty && !this.isPending ? this.endOffset : this.offset;
   }
 
   get blockCount(): number {
@@ -87,7 +105,26 @@ export class Incoming implements Timed {
 
   add(records: InputRecords): void {
     this.#waiting.push(records);
-    if (this.isEmpty) this.#read();
+    if (this.isEmpty && !this.isPending) this.#read();
+  }
+
+  get isPending(): boolean {
+    return this.#pending !== undefined;
+  }
+
+  /** Continues if the deserializers have finished. */
+  resume(): void {
+    const result = this.#pending?.result;
+    if (result === undefined) return;
+    this.#pending = undefined;
+    try {
+      if (result.status === 'rejected') throw result.reason;
+      [this.key, this.value] = result.value;
+      if (this.#accept(this.whole.view)) return;
+    } catch (error) {
+      this.#skipOrThrow(this.whole.view, error);
+    }
+    this.#read();
   }
 
   /** Goes on to the next record. Whoever wants something of the first has taken it. */
@@ -108,31 +145,62 @@ export class Incoming implements Timed {
 
   /** Returns false if the record is skipped. */
   #take(record: InputRecord): boolean {
-    const { key, value, headers, offset } = record;
-    this.offset = offset;
+    this.offset = record.offset;
     this.whole.view = record;
-    this.headers = headers;
+    this.headers = record.headerCount === 0 ? NO_HEADERS : record.headers;
     try {
-      this.key = key === null ? null : this.#key.read(key, this.whole);
-      this.value = value === null ? null : this.#value.read(value, this.whole);
-      this.timeMs = this.#timeOf(record);
+      this.key =
+        (this.#key === serdes.string ? record.keyText : undefined) ??
+        this.#deserialize(this.#key, this.#keyPart, record.key);
+      this.value =
+        (this.#value === serdes.string ? record.valueText : undefined) ??
+        this.#deserialize(this.#value, this.#valuePart, record.value);
+      if (!isPromise(this.key) && !isPromise(this.value)) return this.#accept(record);
+      this.#await();
+      return true;
     } catch (error) {
+      if (isPromise(this.key)) this.key.catch(() => undefined);
       this.#skipOrThrow(record, error);
       return false;
     }
+  }
+
+  #deserialize(
+    deserializer: Deserializer<unknown>,
+    part: RecordPart,
+    bytes: Buffer | null,
+  ): unknown {
+    return bytes === null ? null : deserializer.deserialize(bytes, part, this.whole);
+  }
+
+  #await(): void {
+    this.isEmpty = true;
+    this.#pending = {};
+    void Promise.allSettled([Promise.all([this.key, this.value])]).then(([result]) => {
+      this.#pending = { result };
+      this.#task.environment.wake?.();
+    });
+  }
+
+  #accept(record: InputRecord): boolean {
+    this.timeMs = this.#timeOf(record);
     this.isEmpty = this.timeMs < 0;
     if (this.isEmpty) this.droppedCount++;
     return !this.isEmpty;
   }
 
-  #skipOrThrow({ key, value, headers, offset, timestamp }: InputRecord, error: unknown): void {
+  #skipOrThrow({ key, value, headers, offset, timestamp }: InputRecord, cause: unknown): void {
+    // An outage of the schema registry must not make good records dead letters.
+    const error = isRetriableError(cause)
+      ? new InfrastructureError('cannot deserialize now', cause)
+      : cause;
     const { topic, partition, source } = this;
     const record = { topic, partition, offset, timestamp, headers, key, value };
-    this.#failures.handle({ stage: 'deserialization', node: source.name, record, error });
+    this.#task.failures.handle({ stage: 'deserialization', node: source.name, record, error });
   }
 
-  #timeOf({ timestamp, headers, offset }: InputRecord): number {
-    const { key, value, source } = this;
+  #timeOf({ timestamp, offset }: InputRecord): number {
+    const { key, value, headers, source } = this;
     if (source.timestamp !== undefined) {
       return source.timestamp({ key, value, timestamp, headers }, this.partitionTimeMs);
     }
@@ -142,6 +210,10 @@ export class Incoming implements Timed {
       `the record of ${where} has no time; give its source a function for it (\`timestamp\`)`,
     );
   }
+}
+
+function isPromise(content: unknown): content is Promise<unknown> {
+  return typeof content === 'object' && content instanceof Promise;
 }
 
 /** What serdes are told besides the bytes: one object for all records of a partition. */

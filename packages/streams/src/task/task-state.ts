@@ -97,7 +97,7 @@ export class TaskState implements StoreHost {
 
   openCache(node: string, emit: (update: CachedUpdate) => void): RecordCache | undefined {
     if (this.environment.hasRecordCache !== true) return undefined;
-    const cache = new RecordCache(this.current, (update) => {
+    const cache = new RecordCache(this.current, this.environment.partition, (update) => {
       this.current.set(update);
       try {
         emit(update);

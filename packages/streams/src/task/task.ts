@@ -24,6 +24,8 @@ export class Task {
   readonly #queues = new Map<string, Map<number, Incoming>>();
   /** Those that have something to be processed. */
   readonly #ready = new EarliestFirst<Incoming>();
+  /** Those that wait for a deserializer. The others wait too, to keep the order of time. */
+  readonly #pending: Incoming[] = [];
 
   /** `global` has the stores that are the same for all tasks. */
   constructor(
@@ -77,6 +79,18 @@ export class Task {
     return this.#state.asyncCalls.some(({ first }) => first !== undefined);
   }
 
+  get isDeserializing(): boolean {
+    return this.#pending.length > 0;
+  }
+
+  /** Takes the results of asynchronous deserializers. */
+  resumeInputs(): void {
+    for (const incoming of this.#pending.splice(0)) {
+      incoming.resume();
+      this.#enqueue(incoming);
+    }
+  }
+
   get cacheBytes(): number {
     return this.#state.caches.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   }
@@ -97,9 +111,9 @@ export class Task {
     partition: number = this.#state.environment.partition,
   ): void {
     const incoming = this.#queueOf(topic, partition);
-    const wasEmpty = incoming.isEmpty;
+    const wasEmpty = incoming.isEmpty && !incoming.isPending;
     incoming.add(records);
-    if (wasEmpty && !incoming.isEmpty) this.#ready.add(incoming);
+    if (wasEmpty) this.#enqueue(incoming);
   }
 
   /** Processes an asynchronous result, or else the earliest input record. Returns whether it did. */
@@ -109,6 +123,7 @@ export class Task {
       if (this.processResult()) return true;
       if (asyncCalls.some(({ isFull }) => isFull)) return false;
     }
+    if (this.#pending.length > 0) return false;
     const incoming = this.#ready.take();
     if (incoming === undefined) return false;
     const { key, value, headers, offset, timeMs, topic, partition } = incoming;
@@ -125,7 +140,7 @@ export class Task {
       incoming.reader.forward(key, value, timeMs, headers, null);
     else environment.intercept(current, this.#forwardIntercepted.bind(this, incoming));
     incoming.advance();
-    if (!incoming.isEmpty) this.#ready.add(incoming);
+    this.#enqueue(incoming);
     return true;
   }
 
@@ -202,6 +217,11 @@ export class Task {
     for (const operator of this.#operators) operator.close?.();
   }
 
+  #enqueue(incoming: Incoming): void {
+    if (!incoming.isEmpty) this.#ready.add(incoming);
+    else if (incoming.isPending) this.#pending.push(incoming);
+  }
+
   #forwardIntercepted({ reader, key, value, timeMs }: Incoming, headers: Headers): void {
     this.#state.current.headers = headers;
     reader.forward(key, value, timeMs, headers, null);
@@ -249,7 +269,7 @@ export class Task {
     for (const topic of node.topics) {
       const name = this.#wholeName(topic);
       const { partition } = this.#state.environment;
-      const incoming = new Incoming(node, context, name, partition, this.#state.failures);
+      const incoming = new Incoming(node, context, name, partition, this.#state);
       this.#queues.set(name, new Map([[partition, incoming]]));
     }
   }
@@ -260,7 +280,7 @@ export class Task {
     if (known !== undefined) return known;
     const [first] = queues?.values() ?? [];
     if (first === undefined) throw new TopologyError(`nothing reads ${topic} in this topology`);
-    const made = new Incoming(first.source, first.reader, topic, partition, this.#state.failures);
+    const made = new Incoming(first.source, first.reader, topic, partition, this.#state);
     queues?.set(partition, made);
     return made;
   }

@@ -105,9 +105,14 @@ export class TopologyTestDriver implements Disposable {
     for (const record of records) this.#task.restore(definition, { ...record, offset: offset++ });
   }
 
-  /** Waits for all calls of `mapAsync` and `filterAsync`, and processes their results. */
+  /** Waits for asynchronous operators and deserializers, and processes their results. */
   async settle(): Promise<void> {
-    for (this.#complete(); this.#task.isAwaiting; this.#complete()) {
+    const tasks = [this.#global, this.#task];
+    for (;;) {
+      for (const task of tasks) task.resumeInputs();
+      while (this.#global.process());
+      this.#complete();
+      if (!tasks.some((task) => task.isAwaiting || task.isDeserializing)) return;
       await this.#callEnded.promise;
       this.#callEnded = Promise.withResolvers<void>();
     }

@@ -41,25 +41,12 @@ function parse(content: Uint8Array | undefined, directory: string): Snapshot {
 }
 
 function tableOf(rows: Rows): Table {
+  const sorted = () => Array.from(rows).sort(([a], [b]) => (a < b ? -1 : 1));
+  const valueOf = (row: [string, string] | undefined) => row && Buffer.from(row[1], 'base64');
   return {
-    count: () => rows.size,
-    get: (key) => rows.get(key),
-    seek(where, sought) {
-      const keys = Array.from(rows.keys()).sort();
-      const key = {
-        from: keys.find((each) => each >= sought),
-        after: keys.find((each) => each > sought),
-        before: keys.findLast((each) => each < sought),
-        last: keys.at(-1),
-      }[where];
-      return key === undefined ? undefined : { key, value: rows.get(key) ?? '' };
-    },
-    write(keys, valueOf) {
-      for (const key of keys) {
-        const value = valueOf(key);
-        if (value === undefined) rows.delete(key);
-        else rows.set(key, value);
-      }
-    },
+    from: (key) => valueOf(sorted().find(([each]) => each >= key)),
+    before: (key) => valueOf(sorted().findLast(([each]) => key === undefined || each < key)),
+    put: (key, value) => void rows.set(key, value.toString('base64')),
+    delete: (key) => void rows.delete(key),
   };
 }

@@ -98,6 +98,15 @@ export class RecordView {
     return view(this.#buffer, this.#valueAt, this.#valueSize);
   }
 
+  /** The key as UTF-8. Faster than `key.toString()`, because it needs no view. */
+  get keyText(): string | null {
+    return text(this.#buffer, this.#keyAt, this.#keySize);
+  }
+
+  get valueText(): string | null {
+    return text(this.#buffer, this.#valueAt, this.#valueSize);
+  }
+
   /** Decoded anew each time; their structure was checked when the record was read. */
   get headers(): RecordHeader[] {
     const headers: RecordHeader[] = [];
@@ -196,6 +205,10 @@ function writeContent(buffer: Buffer, at: number, content: Content | null, size:
   else if (size > SHORT_TEXT) buffer.write(content, position, size, 'latin1');
   else for (let i = 0; i < size; i++) buffer[position + i] = content.charCodeAt(i);
   return position + size;
+}
+
+function text(buffer: Buffer, at: number, size: number): string | null {
+  return size < 0 ? null : buffer.toString(undefined, at, at + size);
 }
 
 function view(buffer: Buffer, at: number, size: number): Buffer | null {
