@@ -17,6 +17,9 @@ interface Case {
   readonly stores: 'memory' | 'disk';
   readonly guarantee: 'at_least_once' | 'exactly_once_v2';
   readonly cacheBytes: number;
+  /** Our `stateBufferBytesMax`. RocksDB always has its defaults. */
+  readonly bufferBytes: number;
+  readonly runsOnlyWhenNamed?: boolean;
   /** The output records for each input record, where no cache makes that vary. */
   readonly outputRatio?: number;
 }
@@ -28,6 +31,7 @@ const count: Case = {
   stores: 'memory',
   guarantee: 'at_least_once',
   cacheBytes: 10 * 1024 * 1024,
+  bufferBytes: 64 * 1024 * 1024,
 };
 const restore: Case = {
   ...count,
@@ -46,6 +50,14 @@ const cases: Readonly<Record<string, Case>> = {
   'million-keys': { ...count, input: 'million-keys' },
   'million-keys-disk': { ...count, input: 'million-keys', stores: 'disk' },
   'restore-disk': { ...restore, stores: 'disk' },
+  'restore-memory': { ...restore, runsOnlyWhenNamed: true },
+  'small-buffer': {
+    ...count,
+    input: 'million-keys',
+    stores: 'disk',
+    bufferBytes: 8 * 1024 * 1024,
+    runsOnlyWhenNamed: true,
+  },
 };
 
 export const streams: Section = {
@@ -70,10 +82,10 @@ async function measure(run: BenchRun): Promise<void> {
   const inputs = new Inputs(client, run.divisor / 2);
   await inputs.prepare('users');
   for (const [name, each] of Object.entries(cases)) {
-    if (run.cases.length > 0 && !run.cases.includes(name)) continue;
+    if (run.cases.length > 0 ? !run.cases.includes(name) : each.runsOnlyWhenNamed) continue;
     const records = await inputs.prepare(each.input);
     const isRestore = each.topology === 'restore';
-    const warmUp = isRestore ? 0 : Math.floor(records / 3);
+    const warmUp = isRestore ? 0 : Math.floor(records / 2);
     for (const kind of run.kinds) {
       const program = kind === 'apache' ? java : runOurs;
       if (program === undefined) continue;

@@ -17,7 +17,7 @@ const skipped = 'skip'.padEnd(100, ' this page');
 const inputs = {
   users: { records: USERS, keyOf: (index) => index, valueOf: (index) => `name of user ${index}` },
   events: {
-    records: 3_000_000,
+    records: 2_000_000,
     keyOf: (index) => scrambled(index) % USERS,
     valueOf: (index) => (index % 10 === 0 ? skipped : kept),
   },

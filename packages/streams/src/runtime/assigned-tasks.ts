@@ -55,6 +55,13 @@ export class AssignedTasks {
     return this.all.filter(({ id, role }) => ids.has(id) && role !== 'standby');
   }
 
+  /** Fetches nothing of these partitions, and drops what was fetched, until their task sets the position. */
+  holdBack(partitions: readonly TopicPartition[]): void {
+    const { consumer } = this.#parts;
+    consumer.pause(partitions);
+    for (const partition of partitions) consumer.seek(partition, 0);
+  }
+
   /** Creates the tasks that are assigned and missing, and closes standby tasks that have moved. */
   reconcile(group: StreamsGroupView | undefined): void {
     const { consumer, subtopologies, world, directory } = this.#parts;
@@ -64,9 +71,7 @@ export class AssignedTasks {
       if (first === undefined) continue;
       const task = this.#ensure(this.#subtopologyOf.get(first.topic), first.partition, nowMs);
       if (task?.role !== 'standby') continue;
-      consumer.pause(inputs);
-      // Drops what was fetched for an earlier run of the task.
-      consumer.seekToBeginning(inputs);
+      this.holdBack(inputs);
       task.activate(inputs);
     }
     for (const { subtopologyId, partitions } of group?.standbyTasks ?? []) {

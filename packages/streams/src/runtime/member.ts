@@ -65,7 +65,7 @@ export class Member {
         },
       },
       onAssigned: (partitions) => {
-        consumer.pause(partitions);
+        this.tasks.holdBack(partitions);
         // A task whose topic has grown starts again, with all its inputs.
         return this.#release(partitions);
       },

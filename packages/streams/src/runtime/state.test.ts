@@ -60,7 +60,11 @@ suite('state on disk', () => {
           const windows = new TimeWindows({ sizeMs: 50_000, graceMs: 50_000 });
           const sessions = new SessionWindows({ gapMs: 20_000, graceMs: 50_000 });
           even
-            .outerJoin(odd, append, new JoinWindows({ differenceMs: 30_000, graceMs: 20_000 }))
+            .outerJoin(
+              odd,
+              append,
+              new JoinWindows({ beforeMs: 30_000, afterMs: 30_000, graceMs: 20_000 }),
+            )
             .to(output, texts);
           events.joinTable(history, append, { graceMs: 30_000 }).to(output, texts);
           for (const windowed of [
