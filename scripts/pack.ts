@@ -69,7 +69,8 @@ async function stage(name: string): Promise<void> {
   const exports: Exports = {};
   for (const [subpath, file] of Object.entries(sources)) {
     if (!file.startsWith('./src/') || file.includes('/testing/')) continue;
-    const entry = subpath === '.' ? 'index' : subpath.slice('./'.length);
+    // All entries are in one folder, beside `needs.js`.
+    const entry = subpath === '.' ? 'index' : subpath.slice('./'.length).replaceAll('/', '-');
     const types = file.replace('./src/', '').replace('.ts', '.d.ts');
     input[entry] = join(source, file);
     const module = `./dist/${entry}.js`;

@@ -99,7 +99,7 @@ async function tryStreams(folder: string): Promise<void> {
   const [code = ''] = examplesOf('docs/streams.md');
   writeFileSync(
     join(folder, 'app.ts'),
-    code.replace('process.argv[2]', `'${broker.bootstrapServers}'`),
+    `import '@odradek/streams/http';\n${code.replace('process.argv[2]', `'${broker.bootstrapServers}'`)}`,
   );
   const args = ['node_modules/.bin/odradek', 'streams', 'describe', 'app.ts'];
   const { stdout } = await runOrThrow(process.execPath, args, { cwd: folder });
