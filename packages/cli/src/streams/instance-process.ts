@@ -3,10 +3,15 @@
  * `@odradek/streams`, which announces each `KafkaStreams` on a diagnostics channel. So the file needs
  * no export, and may or may not call `run()` itself.
  */
+
 import { subscribe } from 'node:diagnostics_channel';
+import { readFileSync } from 'node:fs';
+import { registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
 import type { Context } from '../process/context.ts';
+import { CommandFailure } from '../process/failure.ts';
+import { readText } from '../process/read-text.ts';
 
 const CHANNEL = 'odradek.streams.created';
 
@@ -26,7 +31,7 @@ export async function runInstanceProcess(
   try {
     await (action === 'run' ? run(file, context) : describe(file, action, context));
   } catch (error) {
-    context.printError(error instanceof NoApplication ? error.message : inspect(error));
+    context.printError(error instanceof CommandFailure ? error.message : inspect(error));
     status = 1;
   }
   for (const stream of [process.stdout, process.stderr]) {
@@ -75,11 +80,19 @@ async function load(file: string, onCreated: (application: Application) => void)
     count++;
     onCreated(application as Application);
   });
-  await import(pathToFileURL(file).href);
+  const { href } = pathToFileURL(file);
+  // Node reads only UTF-8, and PowerShell saves UTF-16.
+  if (readFileSync(file).includes(0)) {
+    const source = readText(file);
+    const format = file.endsWith('ts') ? 'module-typescript' : 'module';
+    registerHooks({
+      load: (url, context, next) =>
+        url === href ? { source, format, shortCircuit: true } : next(url, context),
+    });
+  }
+  await import(href);
   if (count > 0) return;
-  throw new NoApplication(
+  throw new CommandFailure(
     `${file} has no application: it must call new KafkaStreams(topology, options) when it is imported`,
   );
 }
-
-class NoApplication extends Error {}

@@ -1,8 +1,7 @@
 /** Starts the processes of an application, and stops all of them when one fails. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { realpathSync, statSync } from 'node:fs';
 import type { Context } from '../process/context.ts';
 import { CommandFailure } from '../process/failure.ts';
 
@@ -23,7 +22,7 @@ export async function runInstances(
   if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
     throw new CommandFailure(`there is no file ${file}`);
   const children = Array.from({ length: count }, (_, index) =>
-    fork(process.argv[1] ?? '', ['streams-instance', action, resolve(file)], {
+    fork(process.argv[1] ?? '', ['streams-instance', action, realpathSync(file)], {
       env: { ...process.env, ODRADEK_STREAMS_INSTANCE: `${index}` },
     }),
   );

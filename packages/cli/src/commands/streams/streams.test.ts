@@ -17,7 +17,7 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-function odradek(line: string, source: string) {
+function odradek(line: string, source: string | Buffer) {
   writeFileSync(join(folder, 'app.mts'), source);
   const args = [join(root, 'packages/cli/src/main.mjs'), 'streams', ...line.split(' ')];
   return promisify(execFile)(process.execPath, args, { cwd: folder, timeout: 120_000 });
@@ -38,8 +38,11 @@ const application = `
   });
   if (process.env.ODRADEK_STREAMS_INSTANCE === '0') await app.run();`;
 
-test('the topology of a file is drawn without starting its application', async () => {
-  const { stdout } = await odradek('describe app.mts --mermaid', application);
+test('the topology of a UTF-16 file is drawn without starting its application', async () => {
+  const { stdout } = await odradek(
+    'describe app.mts --mermaid',
+    Buffer.from(`\ufeff${application}`, 'utf16le'),
+  );
   assert.match(stdout, /^flowchart TD\n.*\[\("counts"\)\]/s);
   assert.match((await stage.run('streams lag app')).error, /there is no streams application app/);
 });
