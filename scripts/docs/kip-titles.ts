@@ -120,6 +120,7 @@ export const kips: Readonly<Record<number, Kip>> = {
   778: { title: 'Upgrades of KRaft clusters' },
   792: { title: 'The generation in the consumer protocol' },
   794: { title: 'Strictly uniform sticky partitioner' },
+  796: { title: 'Interactive queries, version 2' },
   797: { title: 'Two listeners on one port, IPv4 and IPv6' },
   800: { title: 'A reason in JoinGroup and LeaveGroup' },
   801: { title: 'An authorizer in the metadata log' },
@@ -148,7 +149,9 @@ export const kips: Readonly<Record<number, Kip>> = {
   939: { title: 'Two-phase commit', missing: 'what Kafka 4.3 has not enabled' },
   950: { title: 'Tiered storage can be switched off', missing: 'all but its configuration' },
   951: { title: 'Leader hints for clients' },
+  960: { title: 'Queries for one version of a key' },
   966: { title: 'Eligible leader replicas' },
+  968: { title: 'Queries for several versions of a key' },
   975: { title: 'Docker image' },
   978: { title: 'New keys with another name' },
   993: { title: 'Bounds of the files that config providers read' },
@@ -174,4 +177,5 @@ export const kips: Readonly<Record<number, Kip>> = {
   1226: { title: 'The lag of share partitions' },
   1228: { title: 'The transaction version in WriteTxnMarkers' },
   1251: { title: 'Assignment epochs in consumer groups' },
+  1271: { title: 'Headers in state stores' },
 };

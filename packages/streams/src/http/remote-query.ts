@@ -8,7 +8,7 @@ import type { Endpoint } from '../runtime/options.ts';
 
 const RETRY_MS = 50;
 
-export interface Forwarding {
+interface Forwarding {
   /** The path and parameters of the request. */
   readonly url: URL;
   readonly protocol: 'http' | 'https';
