@@ -34,7 +34,7 @@ export const packages: Suite = {
   run: examine,
 };
 
-/** A folder with only the client, and one with all packages. */
+/** A folder with the client and its optional peers, and one with all packages. */
 interface Folders {
   readonly application: string;
   readonly everything: string;
@@ -42,12 +42,14 @@ interface Folders {
 
 async function examine(score: Score): Promise<void> {
   await runOrThrow(process.execPath, [join(root, 'scripts/pack.ts')]);
-  const client = 'odradek-{client,wire,world}-*.tgz';
+  const client = 'odradek-{client,schemas,wire,world}-*.tgz';
   const application = await install(client, ['@types/node@22', 'typescript@5', ...otherPackages]);
   const everything = await install('*.tgz', ['@types/node@24', ...otherPackages]);
   const guides = globSync('docs/client*.md', { cwd: root }).flatMap(examplesOf);
   const examples = [...examplesOf('packages/client/README.md'), ...guides];
-  await score.check('types of the client', () => compile(application, examples));
+  await score.check('types of the client', () =>
+    compile(application, [...examples, ...examplesOf('docs/schema-serdes.md')]),
+  );
   await score.check('types of the client for TypeScript 5 and CommonJS', async () => {
     const compiler = join(application, 'node_modules/typescript/bin/tsc');
     const flags = [...strictly, '--module', 'commonjs', '--noEmit', 'entries.ts', 'types.ts'];
