@@ -5,6 +5,7 @@
 import type { CommittedOffset, TopicPartition } from '@odradek/client/any-world';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import type { InputRecords } from '../task/incoming.ts';
+import type { TaskOutput } from '../task/output.ts';
 import { Task } from '../task/task.ts';
 import { type LogBounds, nameOf } from './log-bounds.ts';
 import type { InstanceParts } from './parts.ts';
@@ -30,6 +31,7 @@ export class AssignedTask {
   readonly task: Task;
   readonly storage: TaskStorage;
   readonly #parts: InstanceParts;
+  #isClosed = false;
   #found: FoundOffsets | undefined;
   /** Empty for a standby task. */
   inputs: readonly TopicPartition[] = [];
@@ -46,10 +48,16 @@ export class AssignedTask {
     this.partition = partition;
     this.#parts = parts;
     this.storage = new TaskStorage(this.id, directory, settings.inMemoryStores);
+    const output: TaskOutput = {
+      write: (...record) => {
+        // What processors write while closing would be committed after the task has moved.
+        if (!this.#isClosed) parts.output().write(...record);
+      },
+    };
     this.task = new Task(
       topology,
       [],
-      { ...environment, partition, disk: this.storage.disk },
+      { ...environment, partition, output, disk: this.storage.disk },
       global,
     );
   }
@@ -115,6 +123,7 @@ export class AssignedTask {
   }
 
   close(): void {
+    this.#isClosed = true;
     try {
       this.task.close();
     } finally {

@@ -20,7 +20,7 @@ import { RecordOutput } from './record-output.ts';
 import { recoverableCause } from './recoverable.ts';
 import { topicsOf } from './subtopologies.ts';
 
-interface MemberHost extends Omit<InstanceParts, 'environment' | 'admin' | 'consumer'> {
+interface MemberHost extends Omit<InstanceParts, 'environment' | 'admin' | 'consumer' | 'output'> {
   readonly client: Client;
   readonly intercept: RecordInterceptor | undefined;
   isPaused(): boolean;
@@ -79,8 +79,6 @@ export class Member {
     });
     const environment: InstanceParts['environment'] = {
       applicationId: settings.applicationId,
-      // The output is replaced after an error, which standby tasks survive.
-      output: { write: (...record) => this.#output.write(...record) },
       emitEveryMs: EMIT_EVERY_MS,
       errors: settings,
       hasRecordCache: settings.cacheBytesMax > 0,
@@ -88,7 +86,13 @@ export class Member {
       nowMs: () => world.clock.nowMs(),
       wake: () => this.processing.wake(),
     };
-    this.parts = { ...host, environment, consumer, admin: client.admin() };
+    this.parts = {
+      ...host,
+      environment,
+      consumer,
+      admin: client.admin(),
+      output: () => this.#output,
+    };
     this.tasks = new AssignedTasks(this.parts, client.consumer(changelogOptions(settings)));
     this.processing = new Processing(this.parts, this.tasks);
   }

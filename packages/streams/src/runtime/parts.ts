@@ -3,6 +3,7 @@ import type { Admin, Consumer } from '@odradek/client/any-world';
 import type { World } from '@odradek/world';
 import type { StateDirectory } from '../disk/state-directory.ts';
 import type { TaskEnvironment } from '../task/environment.ts';
+import type { TaskOutput } from '../task/output.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { StreamsSettings } from './options.ts';
 import type { Subtopology } from './subtopologies.ts';
@@ -12,7 +13,9 @@ export interface InstanceParts {
   readonly settings: StreamsSettings;
   readonly topology: Topology;
   readonly subtopologies: readonly Subtopology[];
-  readonly environment: Omit<TaskEnvironment, 'partition' | 'disk'>;
+  readonly environment: Omit<TaskEnvironment, 'partition' | 'disk' | 'output'>;
+  /** The current output. It is replaced after an error, which standby tasks survive. */
+  output(): TaskOutput;
   readonly admin: Admin;
   /** The member of the group, which reads the input. */
   readonly consumer: Consumer;

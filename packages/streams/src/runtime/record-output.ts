@@ -18,13 +18,19 @@ import {
 import { partitionForKey } from '@odradek/wire/records';
 import { assert } from '@odradek/world/assert';
 import { InfrastructureError } from '../errors.ts';
-import type { Headers } from '../records/headers.ts';
+import { type Headers, NO_HEADERS } from '../records/headers.ts';
 import type { PartitionChoice, TaskOutput } from '../task/output.ts';
 import { nameOf } from './log-bounds.ts';
 
-interface OutputRecord extends ProducerRecord {
-  readonly choosePartition: PartitionChoice | undefined;
-  readonly onRefused: ((error: Error) => void) | undefined;
+class OutputRecord implements ProducerRecord {
+  topic = '';
+  partition: number | undefined;
+  key: Content | null = null;
+  value: Content | null = null;
+  timestamp: number | undefined;
+  headers: Headers = NO_HEADERS;
+  choosePartition: PartitionChoice | undefined;
+  onRefused: ((error: Error) => void) | undefined;
 }
 
 /** Limits for the records whose results are awaited one by one. */
@@ -44,6 +50,8 @@ export class RecordOutput implements TaskOutput {
   /** Each resolves to what has to be done about its record, if anything. */
   readonly #watched: Promise<(() => void) | undefined>[] = [];
   #watchedBytes = 0;
+  /** Reused until a record has to wait. */
+  #record = new OutputRecord();
   #failure: unknown;
   /** Whether something was written since the last commit. */
   isDirty = false;
@@ -85,11 +93,18 @@ export class RecordOutput implements TaskOutput {
     headers: Headers,
     onRefused?: (error: Error) => void,
   ): void {
-    const partition = typeof choice === 'function' ? undefined : choice;
-    const choosePartition = typeof choice === 'function' ? choice : undefined;
-    const record = { topic, partition, key, value, timestamp, headers, choosePartition, onRefused };
+    const record = this.#record;
+    record.topic = topic;
+    record.partition = typeof choice === 'function' ? undefined : choice;
+    record.choosePartition = typeof choice === 'function' ? choice : undefined;
+    record.key = key;
+    record.value = value;
+    record.timestamp = timestamp;
+    record.headers = headers;
+    record.onRefused = onRefused;
     if (this.#accepting === undefined) this.#send(record);
     else this.#held.push(record);
+    if (this.#accepting !== undefined || onRefused !== undefined) this.#record = new OutputRecord();
   }
 
   /** Resolves when the producer has accepted all records. No task may run meanwhile. */
@@ -177,8 +192,8 @@ export class RecordOutput implements TaskOutput {
 /** For topologies with sinks that choose partitions. */
 export function choosingPartitioner(): NonNullable<ProducerOptions['partitioner']> {
   let turn = 0;
-  return (_topic, key, count, record: Partial<OutputRecord>) => {
-    const chosen = record.choosePartition?.(count);
+  return (_topic, key, count, record) => {
+    const chosen = record instanceof OutputRecord ? record.choosePartition?.(count) : undefined;
     if (chosen !== undefined) return chosen;
     return key === null ? turn++ % count : partitionForKey(key, count);
   };

@@ -62,14 +62,13 @@ export class Segments {
       this.#forget();
     }
     const id = this.#idOf(timestamp);
-    return id < this.#oldestId ? undefined : this.#open(id);
+    return id < this.#oldestId ? undefined : (this.#find(id) ?? this.#open(id));
   }
 
   /** Where an entry of this time is, if there is one. */
   at(timestamp: number): ByteStore | undefined {
     if (timestamp < this.oldestMs) return undefined;
-    const id = this.#idOf(timestamp);
-    return this.#segments.findLast((segment) => segment.id === id)?.bytes;
+    return this.#find(this.#idOf(timestamp));
   }
 
   /** Those that have entries of these times, in their order. */
@@ -81,9 +80,15 @@ export class Segments {
     return found;
   }
 
+  #find(id: number): ByteStore | undefined {
+    for (let index = this.#segments.length - 1; index >= 0; index--) {
+      const segment = this.#segments[index];
+      if (segment?.id === id) return segment.bytes;
+    }
+    return undefined;
+  }
+
   #open(id: number): ByteStore {
-    const known = this.#segments.findLast((segment) => segment.id === id);
-    if (known !== undefined) return known.bytes;
     const bytes = this.#stores.open(this.#nameOf(id));
     const before = this.#segments.findLastIndex((segment) => segment.id < id);
     this.#segments.splice(before + 1, 0, { id, bytes });

@@ -8,6 +8,7 @@
 const SEED = 0x9747b28c;
 const MULTIPLIER = 0x5bd1e995;
 const SHIFT = 24;
+const SHORT_TEXT = 32;
 /** Where short text becomes UTF-8: its longest characters take three bytes for each unit. */
 const textBytes: Buffer = Buffer.allocUnsafeSlow(384);
 
@@ -43,5 +44,11 @@ export function partitionForKey(key: Uint8Array | string, partitionCount: number
 
 function murmur2OfText(text: string): number {
   if (text.length * 3 > textBytes.length) return murmur2(Buffer.from(text));
-  return murmur2(textBytes, textBytes.write(text));
+  // Most keys are short and ASCII, which a loop copies faster than a call into the runtime.
+  for (let index = 0; index < text.length; index++) {
+    const code = text.charCodeAt(index);
+    if (code > 0x7f || text.length > SHORT_TEXT) return murmur2(textBytes, textBytes.write(text));
+    textBytes[index] = code;
+  }
+  return murmur2(textBytes, text.length);
 }
