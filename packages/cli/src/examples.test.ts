@@ -6,14 +6,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { startBroker } from '@odradek/broker';
-import { startRegistry } from '@odradek/schema-registry/server';
+import { standaloneWith } from '@odradek/broker';
+import { NodeWithServices } from './services/node-with-services.ts';
 
 const root: string = join(import.meta.dirname, '../../..');
 
 for (const [name, countMin] of [
   ['command-line-examples.md', 7],
   ['command-line-schemas.md', 4],
+  ['schema-registry.md', 5],
 ] as const) {
   test(`the examples in ${name} print what it says`, (t) => runExamples(t, name, countMin));
 }
@@ -22,7 +23,15 @@ async function runExamples(t: TestContext, name: string, countMin: number): Prom
   const page = readFileSync(join(root, 'docs', name), 'utf8');
   const examples = [...page.matchAll(/```sh\n([^]*?)```\n(?:\n```text\n([^]*?)```)?/g)];
   assert.ok(examples.length >= countMin, `${examples.length} examples`);
-  await using broker = await startBroker();
+  await using broker = await NodeWithServices.start({
+    settings: standaloneWith(new Map([['schema.registry.listener', 'http://127.0.0.1:0']]), {
+      port: 0,
+      controllerPort: 0,
+      dataDirectory: '/data',
+    }),
+    inMemory: true,
+    report: { level: 'error' },
+  });
   const home = mkdtempSync(join(tmpdir(), 'odradek-examples-'));
   t.after(() => rmSync(home, { recursive: true }));
   symlinkSync(join(root, 'bin'), join(home, 'bin'));
@@ -30,11 +39,7 @@ async function runExamples(t: TestContext, name: string, countMin: number): Prom
   const { bootstrapServers } = broker;
   mkdirSync(join(home, '.config/odradek'), { recursive: true });
   const profile = `profile=test\n\n[test]\nbootstrap.servers=${bootstrapServers}\n`;
-  // Its topic would show up in the output of the other page.
-  await using registry = name.includes('schemas')
-    ? await startRegistry({ bootstrapServers })
-    : undefined;
-  const registryLine = registry === undefined ? '' : `schema.registry.url=${registry.url}\n`;
+  const registryLine = `schema.registry.url=${broker.urls.get('schema.registry.listener')}\n`;
   writeFileSync(join(home, '.config/odradek/profiles'), profile + registryLine);
   const none = { XDG_CONFIG_HOME: '', ODRADEK_PROFILE: '', ODRADEK_PROFILES: '' };
   const env = { ...process.env, ...none, HOME: home };
