@@ -141,7 +141,7 @@ test('no payload or schema causes unbounded work', () => {
   assert.match(check({ pattern: '[ab]*a[ab]{900}c' }, 'a'.repeat(100_000))!, /steps/);
   assert.match(check({ pattern: '\\pL'.repeat(1000) }, 'a')!, /not supported/);
   assert.throws(
-    () => parse({ properties: { ['k'.repeat(400_000)]: { allOf: Array(5000).fill({}) } } }),
+    () => parse({ properties: { ['k'.repeat(400_000)]: { allOf: Array(5000).fill(true) } } }),
     /too complex/,
   );
   const doubling = (last: object, twice: (next: object) => object) => ({
