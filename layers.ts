@@ -342,6 +342,18 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: packages('client/src/node', 'world'),
     class: 'outside',
   },
+  'packages/connect': {
+    purpose: 'Kafka Connect: workers, and the plugins that come along.',
+    imports: packages(
+      'client/src/node',
+      'rest',
+      'schemas',
+      'world',
+      'world/src/node',
+      'world/src/text',
+    ),
+    class: 'outside',
+  },
   'packages/cli': {
     purpose: 'The one command.',
     imports: [
@@ -395,6 +407,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'log',
         'machines',
         'monitoring',
+        'connect',
         'broker',
         'client',
         'client/src/connection.ts',

@@ -1,5 +1,6 @@
 /** All suites, the longest first, because several run in parallel. */
 
+import { connectPlugins } from '../connect-plugins/plugins.ts';
 import { monitoring } from '../monitoring/monitoring.ts';
 import { adminTools } from './admin-tools.ts';
 import { apacheTests } from './apache-tests.ts';
@@ -65,6 +66,7 @@ export const suites: readonly Suite[] = [
   configs,
   failover,
   smoke,
+  connectPlugins,
   metrics,
   monitoring,
   flinkCep,

@@ -1,0 +1,88 @@
+/** Connectors. A source is an async generator of batches; a sink gets batches, one at a time. */
+import type { TopicPartition } from '@odradek/client';
+import type { Report } from '@odradek/world';
+import type { Position, SinkRecord, SourceRecord } from '../data/record.ts';
+import type { Description } from './description.ts';
+import type { ConfigOf, Properties, Settings } from './settings.ts';
+
+export interface ConnectorContext<Config> {
+  /** The name that the user gave the connector. */
+  readonly name: string;
+  readonly config: Config;
+  /** All settings as text, also those that the plugin does not define. */
+  readonly properties: Properties;
+  readonly log: Report;
+  /** Aborted when the work has to stop. Everything that waits must use it. */
+  readonly signal: AbortSignal;
+}
+
+interface Connector<Own extends Settings> extends Description<Own> {
+  /** Checks that concern several settings, or the other system. Returns messages by setting. */
+  validate?(config: ConfigOf<Own>): Properties | Promise<Properties>;
+  /**
+   * Divides the work: for each task, the settings that it gets besides the connector's. Yield again
+   * when that changes. By default a source has one task, and a sink `tasksMax` equal ones.
+   */
+  tasks?(
+    context: ConnectorContext<ConfigOf<Own>>,
+    tasksMax: number,
+  ): AsyncIterable<readonly Properties[]>;
+}
+
+export interface SourceConnector<Own extends Settings = Settings> extends Connector<Own> {
+  readonly type: 'source';
+  /** Whether it goes on exactly after the last record of any batch, given that one's offset. */
+  readonly supportsExactlyOnce?: boolean;
+  /** The next batch is asked for when the producer has room. Clean up in `finally`. */
+  read(task: SourceTask<ConfigOf<Own>>): AsyncIterable<readonly SourceRecord[]>;
+}
+
+export interface SourceTask<Config> extends ConnectorContext<Config> {
+  /** The offset that was stored last. */
+  offsetOf(partition: Position): Promise<Position | undefined>;
+  /** Moves an offset without a record. It is stored after the records that were yielded before. */
+  advance(partition: Position, offset: Position): void;
+  /** Called when a record is in its topic, with its offset there; or without one, if it was dropped. */
+  onWritten(listener: (record: SourceRecord, offset: number | undefined) => void): void;
+  /** Called when an offset is stored, so that the other system may forget what is before it. */
+  onCommitted(listener: (partition: Position, offset: Position) => void): void;
+}
+
+export interface SinkConnector<Own extends Settings = Settings> extends Connector<Own> {
+  readonly type: 'sink';
+  open(task: SinkTask<ConfigOf<Own>>): SinkWriter | Promise<SinkWriter>;
+}
+
+export interface SinkTask<Config> extends ConnectorContext<Config> {
+  readonly taskId: number;
+  /** For a record that cannot be written. Skips it if errors are tolerated, and throws otherwise. */
+  reject(record: SinkRecord, error: unknown): void;
+}
+
+export type PartitionOffset = TopicPartition & { readonly offset: number };
+
+/** Its methods are never called at the same time. */
+export interface SinkWriter {
+  /** After a `RetriableError`, it is called again with the same records. */
+  write(records: readonly SinkRecord[]): void | Promise<void>;
+  /**
+   * Called before offsets are committed: makes what was written durable. A sink that keeps records
+   * back returns the origin of the first such record of each partition; commits stop there.
+   */
+  flush?(): Promise<readonly PartitionOffset[] | void>;
+  /** These partitions go to another task, which gets the records that were kept back again. */
+  revoke?(partitions: readonly TopicPartition[]): void | Promise<void>;
+  close?(): void | Promise<void>;
+}
+
+export function sourceConnector<Own extends Settings>(
+  plugin: Omit<SourceConnector<Own>, 'type'>,
+): SourceConnector {
+  return { type: 'source', ...plugin };
+}
+
+export function sinkConnector<Own extends Settings>(
+  plugin: Omit<SinkConnector<Own>, 'type'>,
+): SinkConnector {
+  return { type: 'sink', ...plugin };
+}

@@ -1,0 +1,143 @@
+/** Transforms that move, rename and remove fields. */
+import { ConfigError, DataError } from '../data/errors.ts';
+import { bySchema, type Schema, schemas, type Typed } from '../data/schema.ts';
+import { fieldOf } from '../data/values.ts';
+import { transform } from '../plugin/plugin.ts';
+import { setting, splitList } from '../plugin/settings.ts';
+import {
+  defaultsSetting,
+  fieldNamed,
+  forKeyAndValue,
+  PACKAGE,
+  structOf,
+  withFields,
+} from './key-or-value.ts';
+
+export const extractField = forKeyAndValue({
+  name: 'ExtractField',
+  summary: 'Replaces a struct by one of its fields.',
+  settings: {
+    field: setting.string('The name of the field.'),
+    'field.syntax.version': setting.oneOf('V1', 'V2')(
+      'With V2, dots lead into nested structs, except between backticks.',
+      'V1',
+    ),
+    ...defaultsSetting,
+  },
+  create: (config) => {
+    const steps = [...config.field.matchAll(/`(.*?)`(?=\.|$)|[^.]+/g)].map(
+      ([step, quoted]) => quoted ?? step,
+    );
+    const path = config['field.syntax.version'] === 'V1' ? [config.field] : steps;
+    const into = (part: Typed, name: string): Typed => ({
+      value: part.value === null ? null : fieldOf(structOf(part, config), name),
+      schema: part.schema && fieldNamed(part.schema, name).schema,
+    });
+    return (part) => path.reduce(into, part);
+  },
+});
+
+export const hoistField = forKeyAndValue({
+  name: 'HoistField',
+  summary: 'Wraps the data in a struct with one field.',
+  settings: { field: setting.string('The name of the field.') },
+  create: ({ field }) => {
+    const wrapped = bySchema((schema) => schemas.struct({ [field]: schema }));
+    return ({ value, schema }) => ({
+      value: { [field]: value },
+      schema: schema && wrapped(schema),
+    });
+  },
+});
+
+export const replaceField = forKeyAndValue({
+  name: 'ReplaceField',
+  summary: 'Removes and renames fields.',
+  settings: {
+    exclude: setting.list('The fields to remove.', ''),
+    include: setting.list('If given, all other fields are removed.', ''),
+    renames: setting.parsed(parseRenames, 'LIST')('Pairs such as old:new.', ''),
+    ...defaultsSetting,
+  },
+  unsupported: {
+    blacklist: 'it is called exclude since Kafka 4',
+    whitelist: 'it is called include since Kafka 4',
+  },
+  create: (config) => {
+    const { exclude, include, renames } = config;
+    const isKept = (name: string): boolean =>
+      !exclude.includes(name) && (include.length === 0 || include.includes(name));
+    const renamed = (name: string): string => renames.get(name) ?? name;
+    const changed = bySchema((schema) => {
+      const kept = schema.fields?.filter(({ name }) => isKept(name)) ?? [];
+      return withFields(
+        schema,
+        kept.map((field) => ({ ...field, name: renamed(field.name) })),
+      );
+    });
+    return (part) => {
+      if (part.value === null) return undefined;
+      const kept = Object.entries(structOf(part, config)).filter(([name]) => isKept(name));
+      return {
+        value: Object.fromEntries(kept.map(([name, value]) => [renamed(name), value])),
+        schema: part.schema && changed(part.schema),
+      };
+    };
+  },
+});
+
+function parseRenames(text: string): ReadonlyMap<string, string> {
+  const pairs = splitList(text).map((pair) => pair.split(':'));
+  if (pairs.some((pair) => pair.length !== 2)) throw new ConfigError('each rename is old:new');
+  return new Map(pairs.map(([from = '', to = '']) => [from, to]));
+}
+
+export const valueToKey = transform({
+  name: `${PACKAGE}.ValueToKey`,
+  summary: 'Makes a new key of fields of the value.',
+  settings: { fields: setting.list('The names of the fields.'), ...defaultsSetting },
+  create: (config) => {
+    const keySchemaOf = bySchema(
+      (schema): Schema => ({
+        type: 'struct',
+        fields: config.fields.map((name) => fieldNamed(schema, name)),
+      }),
+    );
+    return (record) => {
+      const { value, valueSchema: schema } = record;
+      const struct = structOf({ value, schema }, config);
+      const key = Object.fromEntries(config.fields.map((name) => [name, fieldOf(struct, name)]));
+      return { ...record, key, keySchema: schema && keySchemaOf(schema) };
+    };
+  },
+});
+
+export const setSchemaMetadata = forKeyAndValue({
+  name: 'SetSchemaMetadata',
+  summary: 'Sets the name or the version of the schema.',
+  settings: {
+    'schema.name': setting.string('The new name.', null),
+    'schema.version': setting.int('The new version.', null),
+    ...defaultsSetting,
+  },
+  create: (config) => {
+    const { 'schema.name': name, 'schema.version': version } = config;
+    if (name === null && version === null)
+      throw new ConfigError('set schema.name, schema.version or both');
+    const changed = bySchema((schema) => ({
+      ...schema,
+      name: name ?? schema.name,
+      version: version ?? schema.version,
+    }));
+    return (part) => {
+      const { value, schema } = part;
+      if (schema === undefined && value === null) return undefined;
+      if (schema === undefined)
+        throw new DataError('the record has no schema that could be changed');
+      return {
+        value: schema.type === 'struct' && value !== null ? structOf(part, config) : value,
+        schema: changed(schema),
+      };
+    };
+  },
+});

@@ -1,0 +1,63 @@
+/** Transforms that decide where a record goes. */
+import { DateFormat } from '../data/date-format.ts';
+import { DataError } from '../data/errors.ts';
+import { transform } from '../plugin/plugin.ts';
+import { setting } from '../plugin/settings.ts';
+import { PACKAGE } from './key-or-value.ts';
+
+export const filter = transform({
+  name: `${PACKAGE}.Filter`,
+  summary: 'Drops records. Use it with a predicate.',
+  settings: {},
+  create: () => () => null,
+});
+
+export const regexRouter = transform({
+  name: `${PACKAGE}.RegexRouter`,
+  summary: 'Changes the topic by a regular expression.',
+  settings: {
+    regex: setting.pattern('What the whole topic must match.'),
+    replacement: setting.string('The new topic, with $1 or ${name} for groups.'),
+  },
+  create: ({ regex, replacement }) => {
+    const route = byTopic((topic) => {
+      const matcher = regex.matcher(topic);
+      if (!matcher.matches()) return topic;
+      return replacement.replaceAll(
+        /\$(\d)|\$\{(\w+)\}|\\(.)/g,
+        (_, number?: string, name?: string, escaped?: string) =>
+          escaped ?? matcher.group(name ?? Number(number)) ?? '',
+      );
+    });
+    return (record) => ({ ...record, topic: route(record.topic) });
+  },
+});
+
+export const timestampRouter = transform({
+  name: `${PACKAGE}.TimestampRouter`,
+  summary: "Puts the record's date into the name of the topic.",
+  settings: {
+    'topic.format': setting.string('The new topic.', '${topic}-${timestamp}'),
+    'timestamp.format': setting.parsed((text) => new DateFormat(text))(
+      'The form of the date.',
+      'yyyyMMdd',
+    ),
+  },
+  create: (config) => (record) => {
+    if (record.timestamp === undefined) throw new DataError('the record has no timestamp');
+    const date = config['timestamp.format'].format(new Date(record.timestamp));
+    const topic = config['topic.format'].replaceAll(/\$\{(topic|timestamp)\}/g, (_, name) =>
+      name === 'topic' ? record.topic : date,
+    );
+    return { ...record, topic };
+  },
+});
+
+/** Records in a row mostly have the same topic, so the last result is kept. */
+export function byTopic<Result>(compute: (topic: string) => Result): (topic: string) => Result {
+  let last: { readonly topic: string; readonly result: Result } | undefined;
+  return (topic) => {
+    if (last?.topic !== topic) last = { topic, result: compute(topic) };
+    return last.result;
+  };
+}

@@ -1,0 +1,96 @@
+/** The transform TimestampConverter. */
+import { DateFormat } from '../data/date-format.ts';
+import { ConfigError } from '../data/errors.ts';
+import { bySchema, DAY_MS, type Schema, schemas } from '../data/schema.ts';
+import { asInt64, fieldOf, isNull, wrongType } from '../data/values.ts';
+import { type ConfigOf, setting } from '../plugin/settings.ts';
+import { defaultsSetting, forKeyAndValue, structOf } from './key-or-value.ts';
+
+const targetSchemas = {
+  string: schemas.string,
+  unix: schemas.int64,
+  Date: schemas.date,
+  Time: schemas.time,
+  Timestamp: schemas.timestamp,
+};
+const nanosIn = {
+  seconds: 1_000_000_000n,
+  milliseconds: 1_000_000n,
+  microseconds: 1000n,
+  nanoseconds: 1n,
+};
+
+const settings = {
+  field: setting.string('The field with the time; empty for all the data.', ''),
+  'target.type': setting.oneOf('string', 'unix', 'Date', 'Time', 'Timestamp')('What it becomes.'),
+  format: setting.parsed((text) => (text === '' ? undefined : new DateFormat(text)))(
+    'For texts, such as yyyy-MM-dd.',
+    '',
+  ),
+  'unix.precision': setting.oneOf(
+    'seconds',
+    'milliseconds',
+    'microseconds',
+    'nanoseconds',
+  )('The unit of numbers.', 'milliseconds'),
+  ...defaultsSetting,
+};
+type Config = ConfigOf<typeof settings>;
+
+export const timestampConverter = forKeyAndValue({
+  name: 'TimestampConverter',
+  summary: 'Converts between texts, Unix times and dates.',
+  settings,
+  create: (config) => {
+    const { field, 'target.type': target } = config;
+    if (target === 'string' && config.format === undefined)
+      throw new ConfigError('target.type=string needs a format');
+    const converted = ({ optional }: Schema): Schema => ({ ...targetSchemas[target], optional });
+    const changed = bySchema((schema) => {
+      if (field === '') return converted(schema);
+      const fields = schema.fields?.map((each) =>
+        each.name === field ? { name: field, schema: converted(each.schema) } : each,
+      );
+      return { ...schema, fields, default: convert(schema.default, schema) ?? undefined };
+    });
+    const convert = (value: unknown, schema: Schema | undefined): unknown => {
+      if (isNull(value)) return null;
+      if (field === '') return fromDate(toDate(value, config), config);
+      const struct = structOf({ value, schema }, config);
+      const time = fieldOf(struct, field);
+      return { ...struct, [field]: time === null ? null : fromDate(toDate(time, config), config) };
+    };
+    return ({ value, schema }) => ({
+      value: convert(value, schema),
+      schema: schema && changed(schema),
+    });
+  },
+});
+
+function toDate(value: unknown, { format, 'unix.precision': unit }: Config): Date {
+  if (value instanceof Date) return value;
+  if (typeof value === 'string' && format !== undefined) return format.parse(value);
+  if (typeof value === 'bigint' || (typeof value === 'number' && Number.isInteger(value))) {
+    const date = new Date(Number((BigInt(value) * nanosIn[unit]) / nanosIn.milliseconds));
+    if (!Number.isNaN(date.getTime())) return date;
+  }
+  throw wrongType(`a date, a time in ${unit}, or a text with the setting format`, value);
+}
+
+function fromDate(date: Date, config: Config): unknown {
+  const midnightMs = Math.floor(date.getTime() / DAY_MS) * DAY_MS;
+  switch (config['target.type']) {
+    case 'string':
+      return config.format?.format(date);
+    case 'unix':
+      return asInt64(
+        (BigInt(date.getTime()) * nanosIn.milliseconds) / nanosIn[config['unix.precision']],
+      );
+    case 'Date':
+      return new Date(midnightMs);
+    case 'Time':
+      return new Date(date.getTime() - midnightMs);
+    case 'Timestamp':
+      return date;
+  }
+}
