@@ -1,0 +1,101 @@
+/** Runs the first task of a sink. The test plays the consumer. */
+import type { TopicPartition } from '@odradek/client';
+import type { SinkRecord } from '../data/record.ts';
+import type { PartitionOffset, SinkConnector, SinkWriter } from '../plugin/connector.ts';
+import type { Properties } from '../plugin/settings.ts';
+import { taskContexts } from './contexts.ts';
+
+/** Validates the properties and opens the sink. */
+export async function testSink(
+  connector: SinkConnector,
+  properties: Properties,
+): Promise<SinkHarness> {
+  const harness = new SinkHarness(connector, properties);
+  await harness.restart();
+  return harness;
+}
+
+export class SinkHarness implements AsyncDisposable {
+  readonly logged: string[] = [];
+  /** With `errors.tolerance=all`. Without it, `write` rejects with the error. */
+  readonly rejected: { readonly record: SinkRecord; readonly error: unknown }[] = [];
+  readonly #connector: SinkConnector;
+  readonly #nextOffsets = new Map<string, number>();
+  #properties: Properties;
+  #stopping = new AbortController();
+  #writer: SinkWriter | undefined;
+
+  constructor(connector: SinkConnector, properties: Properties) {
+    this.#connector = connector;
+    this.#properties = properties;
+  }
+
+  /**
+   * Writes once: a `RetriableError` is the test's to see. By default a record is in partition 0 of
+   * the first of `topics` (or of `test`), at the next offset.
+   */
+  async write(records: readonly Partial<SinkRecord>[]): Promise<void> {
+    await this.#open().write(records.map((record) => this.#complete(record)));
+  }
+
+  /** Returns where the sink keeps records back. */
+  async flush(): Promise<readonly PartitionOffset[]> {
+    return (await this.#open().flush?.()) ?? [];
+  }
+
+  async revoke(partitions: readonly TopicPartition[]): Promise<void> {
+    await this.#open().revoke?.(partitions);
+  }
+
+  /** Closes the sink without a flush. */
+  async stop(): Promise<void> {
+    const writer = this.#writer;
+    this.#writer = undefined;
+    this.#stopping.abort();
+    await writer?.close?.();
+  }
+
+  async restart(changes: Properties = {}): Promise<void> {
+    await this.stop();
+    this.#properties = { ...this.#properties, ...changes };
+    this.#stopping = new AbortController();
+    const [context] = await taskContexts(
+      this.#connector,
+      this.#properties,
+      this.#stopping.signal,
+      this.logged,
+    );
+    if (context === undefined) throw new Error('the sink has no task');
+    const reject = (record: SinkRecord, error: unknown): void => {
+      if (this.#properties['errors.tolerance'] !== 'all') throw error;
+      this.rejected.push({ record, error });
+    };
+    this.#writer = await this.#connector.open({ ...context, taskId: 0, reject });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  #open(): SinkWriter {
+    if (this.#writer === undefined) throw new Error('the sink is stopped');
+    return this.#writer;
+  }
+
+  #complete(record: Partial<SinkRecord>): SinkRecord {
+    const topic =
+      record.topic ?? record.origin?.topic ?? this.#properties['topics']?.split(',')[0] ?? 'test';
+    const partition = record.partition ?? record.origin?.partition ?? 0;
+    const offset = record.origin?.offset ?? this.#nextOffsets.get(`${topic}-${partition}`) ?? 0;
+    this.#nextOffsets.set(`${topic}-${partition}`, offset + 1);
+    return {
+      key: null,
+      value: null,
+      timestamp: Date.now(),
+      origin: { topic, partition, offset },
+      ...record,
+      topic,
+      partition,
+    };
+  }
+}
