@@ -354,6 +354,21 @@ export const layers: Readonly<Record<string, Layer>> = {
     ),
     class: 'outside',
   },
+  'packages/connectors': {
+    purpose: 'The plugins of Connect that talk to other systems.',
+    imports: packages(
+      'client/src/node',
+      'client/src/schema-registry',
+      'connect',
+      'rest',
+      'schemas',
+      'wire',
+      'world',
+      'world/src/node',
+      'world/src/text',
+    ),
+    class: 'outside',
+  },
   'packages/cli': {
     purpose: 'The one command.',
     imports: [
@@ -408,6 +423,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'machines',
         'monitoring',
         'connect',
+        'connectors',
         'broker',
         'client',
         'client/src/connection.ts',

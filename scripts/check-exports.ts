@@ -40,7 +40,7 @@ const dynamic = /(?:\{([^{}]*)\} = await )?import\([^')]*(?:\(\)[^']*)?'([^']+)'
 export function checkExports(parts: readonly string[] = clean): string[] {
   const files = globSync(['packages/**/*.{ts,mjs}', '{sim,interop,bench,scripts}/**/*.{ts,mjs}'], {
     cwd: root,
-    exclude: (name) => name.includes('node_modules') || name.includes('dist'),
+    exclude: (name) => /(^|\/)(node_modules|dist)(\/|$)/.test(name),
   });
   return unusedExports(
     new Map(files.map((file) => [file, readFileSync(join(root, file), 'utf8')])),

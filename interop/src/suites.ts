@@ -1,7 +1,5 @@
 /** All suites, the longest first, because several run in parallel. */
 
-import { connectPlugins } from '../connect-plugins/plugins.ts';
-import { monitoring } from '../monitoring/monitoring.ts';
 import { adminTools } from './admin-tools.ts';
 import { apacheTests } from './apache-tests.ts';
 import { apacheTools } from './apache-tools.ts';
@@ -9,6 +7,7 @@ import { authorization } from './authorization.ts';
 import { clusterTools } from './cluster-tools.ts';
 import { clusterTransactions } from './cluster-transactions.ts';
 import { compaction } from './compaction.ts';
+import { connectPlugins } from './connect-plugins.ts';
 import { crash } from './crash.ts';
 import { daily } from './daily.ts';
 import { dataDirectory } from './data-directory.ts';
@@ -20,6 +19,7 @@ import { largeReads } from './large-reads.ts';
 import { lines } from './lines.ts';
 import { metrics } from './metrics.ts';
 import { mixedCluster } from './mixed-cluster.ts';
+import { monitoring } from './monitoring.ts';
 import { olderKafka } from './older-kafka.ts';
 import { packages } from './packages.ts';
 import {

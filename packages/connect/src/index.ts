@@ -1,10 +1,31 @@
 /** `@odradek/connect`: what the author of a connector, transform, predicate or converter needs. */
+
+export { DateFormat } from './data/date-format.ts';
 export { Decimal } from './data/decimal.ts';
 export { ConfigError, DataError, RetriableError } from './data/errors.ts';
+export { parseJson, toJsonText } from './data/json.ts';
 export type { ConnectRecord, Header, Position, SinkRecord, SourceRecord } from './data/record.ts';
-export { type Field, type Schema, type SchemaType, schemas, type Typed } from './data/schema.ts';
+export {
+  bySchema,
+  type Field,
+  type Schema,
+  type SchemaType,
+  schemas,
+  type Typed,
+} from './data/schema.ts';
+export { toDisplayText } from './data/text.ts';
+export {
+  asBuffer,
+  asInt64,
+  fieldOf,
+  isNull,
+  isStruct,
+  type Struct,
+  wrongType,
+} from './data/values.ts';
 export {
   type ConnectorContext,
+  type PartitionOffset,
   type SinkConnector,
   type SinkTask,
   type SinkWriter,
@@ -14,6 +35,7 @@ export {
   sourceConnector,
 } from './plugin/connector.ts';
 export {
+  type Conversion,
   type Converter,
   converter,
   type Plugin,
@@ -25,6 +47,7 @@ export {
 export {
   type ConfigOf,
   checkConfig,
+  type Properties,
   parseConfig,
   type Setting,
   type Settings,

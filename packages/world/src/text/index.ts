@@ -1,5 +1,5 @@
 /** `@odradek/world/text`: files that people write, whatever their editor made of them. */
-export { decodeText, TextError } from './encoding.ts';
+export { decodeText, encodingOf, TextError } from './encoding.ts';
 export { nearestName } from './nearest.ts';
 export { pemBlock, pemBlocks, pemKeys, tidyPem } from './pem.ts';
 export { parseProperties, propertyValue } from './properties.ts';

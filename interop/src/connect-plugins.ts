@@ -4,12 +4,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError, DataError, parseConfig, type Typed } from '@odradek/connect';
 import { builtInPlugins } from '@odradek/connect/built-in';
-import { temporaryFolder } from '../src/programs/cache.ts';
-import { runOrThrow } from '../src/programs/command.ts';
-import { apacheClassPath, classPathOf, quickJava } from '../src/programs/java.ts';
-import { java, javaClasses } from '../src/programs/toolchains.ts';
-import type { Suite } from '../src/suite.ts';
-import { type Case, cases } from './cases.ts';
+import { type Case, cases } from '../connect-plugins/cases.ts';
+import { temporaryFolder } from './programs/cache.ts';
+import { runOrThrow } from './programs/command.ts';
+import { apacheClassPath, classPathOf, quickJava } from './programs/java.ts';
+import { java, javaClasses } from './programs/toolchains.ts';
+import type { Suite } from './suite.ts';
 
 type Result = readonly (string | null)[];
 
@@ -22,7 +22,7 @@ export const connectPlugins: Suite = {
     const jars = await apacheClassPath();
     const classes = await javaClasses(
       'connect-plugins',
-      [join(import.meta.dirname, 'Plugins.java')],
+      [join(import.meta.dirname, '../connect-plugins/Plugins.java')],
       jars,
     );
     if (!classes.ok) return score.skip('connect-plugins', classes.missing);

@@ -3,9 +3,9 @@ import type { ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { monitoringFiles } from '@odradek/monitoring';
-import { temporaryFolder } from '../src/programs/cache.ts';
-import { ended, killGroup, runOrThrow, startInBackground } from '../src/programs/command.ts';
-import { freePort } from '../src/programs/ports.ts';
+import { temporaryFolder } from '../programs/cache.ts';
+import { ended, killGroup, runOrThrow, startInBackground } from '../programs/command.ts';
+import { freePort } from '../programs/ports.ts';
 
 interface Series {
   readonly metric: Readonly<Record<string, string>>;

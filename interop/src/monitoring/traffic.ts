@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { Client, type Consumer, serdes } from '@odradek/client';
 import { KafkaStreams, prometheusText, StreamsBuilder } from '@odradek/streams';
-import type { NodeCluster } from '../src/brokers/cluster.ts';
-import { freePort } from '../src/programs/ports.ts';
+import type { NodeCluster } from '../brokers/cluster.ts';
+import { freePort } from '../programs/ports.ts';
 
 const topic = 'orders';
 

@@ -10,14 +10,14 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@odradek/client';
 import { diagnose, monitoringFiles } from '@odradek/monitoring';
-import { type NodeCluster, startCluster } from '../src/brokers/cluster.ts';
-import { temporaryFolder } from '../src/programs/cache.ts';
-import { run, runOrThrow } from '../src/programs/command.ts';
-import { freePort } from '../src/programs/ports.ts';
-import type { Score, Suite, SuiteOptions } from '../src/suite.ts';
-import { Prometheus } from './prometheus.ts';
-import { queriesOf } from './queries.ts';
-import { Traffic } from './traffic.ts';
+import { type NodeCluster, startCluster } from './brokers/cluster.ts';
+import { Prometheus } from './monitoring/prometheus.ts';
+import { queriesOf } from './monitoring/queries.ts';
+import { Traffic } from './monitoring/traffic.ts';
+import { temporaryFolder } from './programs/cache.ts';
+import { run, runOrThrow } from './programs/command.ts';
+import { freePort } from './programs/ports.ts';
+import type { Score, Suite, SuiteOptions } from './suite.ts';
 
 export const monitoring: Suite = {
   name: 'monitoring',

@@ -1,0 +1,176 @@
+/** Values as JSON and back, in the form of Java's `JsonConverter`. No number loses digits. */
+import { Decimal } from './decimal.ts';
+import { DataError } from './errors.ts';
+import { DATE, DAY_MS, DECIMAL, type Schema, TIME, TIMESTAMP } from './schema.ts';
+import { asBuffer, asInt64, fieldOf, isNull, isStruct, wrongType } from './values.ts';
+
+export interface JsonOptions {
+  readonly decimals: 'BASE64' | 'NUMERIC';
+  /** Whether null becomes the default of its schema. */
+  readonly usesDefaults: boolean;
+}
+
+const readable: JsonOptions = { decimals: 'NUMERIC', usesDefaults: false };
+const longNumber = /[\d.]{16}/;
+
+/** Long integers become `bigint`, and with `exact`, long fractions `Decimal`. Throws `DataError`. */
+export function parseJson(text: string, { exact = false } = {}): unknown {
+  const revive = (_key: string, value: unknown, { source = '' } = {}): unknown => {
+    if (typeof value !== 'number' || source.length < 16) return value;
+    if (/^-?\d{1,1000}$/.test(source)) return asInt64(BigInt(source));
+    return exact ? Decimal.parse(source) : value;
+  };
+  try {
+    return longNumber.test(text) ? JSON.parse(text, revive) : JSON.parse(text);
+  } catch (error) {
+    throw new DataError(`this is not JSON: ${error instanceof Error ? error.message : error}`);
+  }
+}
+
+/** Throws `DataError` if the value does not have the schema. */
+export function toJsonText(
+  value: unknown,
+  schema?: Schema,
+  options: JsonOptions = readable,
+): string {
+  if (isNull(value)) {
+    const fallback = defaultOf(schema, options);
+    return fallback === null ? 'null' : toJsonText(fallback, schema, options);
+  }
+  if (schema !== undefined && !hasType(value, schema))
+    throw wrongType(schema.name ?? schema.type, value);
+  if (typeof value === 'string') return JSON.stringify(value);
+  if (typeof value === 'number' && !Number.isFinite(value)) return `"${value}"`;
+  if (typeof value !== 'object') return String(value);
+  if (Array.isArray(value))
+    return `[${value.map((item) => toJsonText(item, schema?.items, options)).join()}]`;
+  if (value instanceof Date)
+    return String(schema?.name === DATE ? Math.floor(value.getTime() / DAY_MS) : value.getTime());
+  if (value instanceof Uint8Array) return `"${asBuffer(value).toString('base64')}"`;
+  if (value instanceof Decimal) {
+    if (options.decimals === 'NUMERIC' || schema === undefined) return String(value);
+    return `"${value.withScale(scaleOf(schema)).toBytes().toString('base64')}"`;
+  }
+  if (!isStruct(value) || schema?.fields === undefined) return mapText(value, schema, options);
+  let text = '';
+  for (const { name, schema: own } of schema.fields) {
+    try {
+      text += `${text === '' ? '' : ','}${JSON.stringify(name)}:${toJsonText(fieldOf(value, name), own, options)}`;
+    } catch (error) {
+      throw inField(name, error);
+    }
+  }
+  return `{${text}}`;
+}
+
+/** A map whose keys are not strings is a list of pairs. */
+function mapText(map: object, schema: Schema | undefined, options: JsonOptions): string {
+  const entries: [unknown, unknown][] = map instanceof Map ? [...map] : Object.entries(map);
+  const pairs = entries.map(([key, value]) => [
+    toJsonText(key, schema?.keys, options),
+    toJsonText(value, schema?.values, options),
+  ]);
+  const isObject =
+    (schema?.keys?.type ?? 'string') === 'string' &&
+    entries.every(([key]) => typeof key === 'string');
+  return isObject
+    ? `{${pairs.map((pair) => pair.join(':')).join()}}`
+    : `[${pairs.map((pair) => `[${pair.join()}]`).join()}]`;
+}
+
+/** Throws `DataError`. */
+export function fromJson(json: unknown, schema: Schema | undefined, options: JsonOptions): unknown {
+  if (isNull(json)) return defaultOf(schema, options);
+  if (schema === undefined) return json;
+  const value = converted(json, schema, options);
+  if (!hasType(value, schema)) throw wrongType(schema.name ?? schema.type, json);
+  return value;
+}
+
+function converted(json: unknown, schema: Schema, options: JsonOptions): unknown {
+  if (typeof json === 'number' && isTemporal(schema))
+    return new Date(schema.name === DATE ? json * DAY_MS : json);
+  switch (schema.type) {
+    case 'bytes': {
+      const bytes = typeof json === 'string' ? Buffer.from(json, 'base64') : undefined;
+      if (schema.name !== DECIMAL) return bytes;
+      return bytes === undefined
+        ? Decimal.parse(String(json))
+        : Decimal.fromBytes(bytes, scaleOf(schema));
+    }
+    case 'float32':
+    case 'float64':
+      return json instanceof Decimal ||
+        typeof json === 'bigint' ||
+        /^(NaN|-?Infinity)$/.test(String(json))
+        ? Number(String(json))
+        : json;
+    case 'array':
+      return Array.isArray(json) && json.map((item) => fromJson(item, schema.items, options));
+    case 'map': {
+      const pairs = isStruct(json) ? Object.entries(json) : json;
+      if (!(Array.isArray(pairs) && pairs.every(Array.isArray))) return undefined;
+      return new Map(
+        pairs.map(([key, value]) => [
+          fromJson(key, schema.keys, options),
+          fromJson(value, schema.values, options),
+        ]),
+      );
+    }
+    case 'struct': {
+      if (!isStruct(json)) return undefined;
+      const entries = schema.fields?.map(({ name, schema: own }) => {
+        try {
+          return [name, fromJson(fieldOf(json, name), own, options)];
+        } catch (error) {
+          throw inField(name, error);
+        }
+      });
+      return Object.fromEntries(entries ?? []);
+    }
+    default:
+      return json;
+  }
+}
+
+function hasType(value: unknown, schema: Schema): boolean {
+  switch (schema.type) {
+    case 'string':
+    case 'boolean':
+      return typeof value === schema.type;
+    case 'float32':
+    case 'float64':
+      return typeof value === 'number';
+    case 'bytes':
+      return value instanceof (schema.name === DECIMAL ? Decimal : Uint8Array);
+    case 'array':
+      return Array.isArray(value);
+    case 'map':
+      return value instanceof Map || isStruct(value);
+    case 'struct':
+      return isStruct(value);
+    default:
+      if (isTemporal(schema)) return value instanceof Date && !Number.isNaN(value.getTime());
+      return Number.isInteger(value) || typeof value === 'bigint';
+  }
+}
+
+function isTemporal({ name }: Schema): boolean {
+  return name === DATE || name === TIME || name === TIMESTAMP;
+}
+
+function defaultOf(schema: Schema | undefined, { usesDefaults }: JsonOptions): unknown {
+  if (schema === undefined) return null;
+  const isOptional = schema.optional === true;
+  if (!isNull(schema.default) && (usesDefaults || !isOptional)) return schema.default;
+  if (isOptional) return null;
+  throw wrongType(`${schema.type}, which is not optional`, null);
+}
+
+function scaleOf({ parameters }: Schema): number {
+  return Number(parameters?.['scale']);
+}
+
+function inField(name: string, error: unknown): unknown {
+  return error instanceof DataError ? new DataError(`${name}: ${error.message}`) : error;
+}

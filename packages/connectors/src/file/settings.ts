@@ -1,0 +1,35 @@
+import { ConfigError, type ConfigOf, setting } from '@odradek/connect';
+
+export const sourceSettings = {
+  file: setting.string('A file, a directory, or a glob such as `/var/log/**/*.log`.'),
+  topic: setting.string('The topic to write to.'),
+  format: setting.oneOf(
+    'text',
+    'csv',
+    'ndjson',
+  )('`csv` needs a header; its fields are strings, or null if empty.', 'text'),
+  encoding: setting.parsed((text) => new TextDecoder(text).encoding)(
+    'Such as `windows-1251` or `shift_jis`. By default UTF-16 and UTF-8 are recognized, and other lines are Windows-1252.',
+    null,
+  ),
+  'csv.separator': setting.parsed(separatorOf)(
+    'One character, or `tab`. By default it is found from the header.',
+    null,
+  ),
+  'last.line.wait.ms': setting.int(
+    'A last line without a line end is read when the file has not changed for this long; with -1, never. The default is -1 for text, and 5000 otherwise.',
+    null,
+  ),
+  'max.line.bytes': setting.positive('A longer line or row stops the task.', 1_048_576),
+  'file.header': setting.string('The name of a header that gets the path of the file.', null),
+  'batch.size': setting.positive('The most records in one batch.', 2000),
+  'poll.interval.ms': setting.positive('How often to look for new lines and files.', 200),
+};
+
+export type SourceConfig = ConfigOf<typeof sourceSettings>;
+
+function separatorOf(text: string): string {
+  if (/^(tab|\\t)$/i.test(text)) return '\t';
+  if (/^[!#-~]$/.test(text)) return text;
+  throw new ConfigError('must be one ASCII character, or "tab"');
+}
