@@ -1,0 +1,236 @@
+import assert from 'node:assert/strict';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { startBroker } from '@odradek/broker';
+import { Client } from '@odradek/client';
+import { askWorker } from '../group/requests.ts';
+import {
+  converter,
+  DataError,
+  type Plugin,
+  RetriableError,
+  sinkConnector,
+  sourceConnector,
+} from '../index.ts';
+import { becomes, description, firstRecords, numbers, silent } from '../testing/stage.ts';
+import { type RunningWorker, startWorker } from './worker.ts';
+
+const broker = await startBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } });
+const client = new Client({ bootstrapServers: broker.bootstrapServers });
+const folder = mkdtempDisposableSync(join(tmpdir(), 'connect-'));
+after(async () => {
+  await client.close();
+  await broker.stop();
+  folder.remove();
+});
+
+function start(properties: Record<string, string>, ...plugins: Plugin[]) {
+  const common = {
+    'bootstrap.servers': broker.bootstrapServers,
+    listeners: 'http://127.0.0.1:0',
+    'value.converter': 'StringConverter',
+    'offset.flush.interval.ms': '30',
+    'heartbeat.interval.ms': '50',
+    'task.restart.backoff.ms': '10',
+  };
+  return startWorker({
+    properties: { ...common, ...properties },
+    plugins: [numbers, ...plugins],
+    report: silent,
+  });
+}
+
+async function offsetsOf({ url }: RunningWorker, name: string) {
+  const { offsets } = await askWorker<{ offsets: { offset: object }[] }>(
+    url,
+    `GET /connectors/${name}/offsets`,
+  );
+  return offsets.flatMap(({ offset }) => Object.values(offset));
+}
+
+const valuesOf = async (topic: string, count: number) =>
+  (await firstRecords(client, topic, count)).map(({ value }) => value);
+const statesOf = (worker: RunningWorker, name: string) =>
+  worker.status(name)?.tasks.map(({ state }) => state);
+
+test('a standalone worker goes on at the offsets in its file', async () => {
+  for (const count of [2, 4]) {
+    await using worker = await start({
+      'offset.storage.file.filename': join(folder.path, 'offsets'),
+    });
+    await worker.put('resumed', { 'connector.class': 'Numbers', count: String(count) });
+    await becomes(() => offsetsOf(worker, 'resumed'), [count]);
+  }
+  assert.deepEqual(await valuesOf('resumed', 4), ['0:1', '0:2', '0:3', '0:4']);
+});
+
+test('topics are created by their group, and variables stay out of stored tasks', async () => {
+  const secrets = join(folder.path, 'secrets');
+  writeFileSync(secrets, '\ufeffcount=1\r\nword=hunter2\r\n');
+  await using worker = await start({
+    'config.providers': 'file',
+    'config.providers.file.class': 'FileConfigProvider',
+    'config.providers.file.param.allowed.paths': folder.path,
+    'connector.client.config.override.policy': 'None',
+  });
+  const config = {
+    'connector.class': 'Numbers',
+    count: `\${file:${secrets}:count}`,
+    'topic.creation.default.partitions': '2',
+    'topic.creation.groups': 'wide',
+    'topic.creation.wide.include': 'cre.*',
+    'topic.creation.wide.partitions': '3',
+  };
+  await worker.put('created', config);
+  await becomes(() => offsetsOf(worker, 'created'), [1]);
+  assert.equal((await client.admin().describeTopics(['created']))[0]?.partitions.length, 3);
+  const [task] = await askWorker<{ config: typeof config }[]>(
+    worker.url,
+    'GET /connectors/created/tasks',
+  );
+  assert.equal(task?.config.count, config.count);
+  await assert.rejects(
+    worker.put('a', { ...config, count: `\${file:${secrets}:word}` }),
+    /Invalid value \$\{file/,
+  );
+  await assert.rejects(
+    worker.put('a', { ...config, count: `\${file:${import.meta.filename}:a}` }),
+    /outside allowed.paths/,
+  );
+  await assert.rejects(
+    worker.put('a', { ...config, 'producer.override.acks': '1' }),
+    /does not allow/,
+  );
+});
+
+test('a source is restarted, and hears of written, skipped and committed records', async () => {
+  const heard: unknown[] = [];
+  let failures = 2;
+  let outages = 1;
+  const flaky = sourceConnector({
+    ...description,
+    name: 'Flaky',
+    async *read(task) {
+      if (failures-- > 0) throw new Error('not yet');
+      task.onWritten((_, offset) => heard.push(offset));
+      task.onCommitted((_, offset) => heard.push(offset));
+      yield ['a', 'bad', 'x'.repeat(2 ** 21), 'b'].map((value) => ({ topic: 'flaky', value }));
+      task.advance({}, { n: 9 });
+    },
+  });
+  const encode = async (value: unknown) => {
+    if (outages-- > 0) throw new RetriableError('down');
+    if (value === 'bad') throw new DataError('bad');
+    return String(value);
+  };
+  const remote = converter({
+    ...description,
+    name: 'Remote',
+    create: () => ({ encode, decode: (value) => ({ value }) }),
+  });
+  await using worker = await start({ 'value.converter': 'Remote' }, flaky, remote);
+  await worker.put('flaky', {
+    'connector.class': 'Flaky',
+    'errors.tolerance': 'all',
+    'errors.retry.timeout': '-1',
+    'errors.retry.delay.max.ms': '1',
+  });
+  await becomes(() => heard, [0, undefined, undefined, 1, { n: 9 }]);
+  assert.match(
+    await (await fetch(`${worker.url}/metrics`)).text(),
+    /restarts_total\{connector="flaky",task="0"\} 2/,
+  );
+});
+
+test('a sink fails at a bad record, or sends it to dead letters; commits stop at what it keeps back', async () => {
+  await client.producer().sendAll(['1', '{', '3', '4'].map((value) => ({ topic: 'mixed', value })));
+  const written: unknown[] = [];
+  let keptBack = [{ topic: 'mixed', partition: 0, offset: 3 }];
+  let outages = 1;
+  const picky = sinkConnector({
+    ...description,
+    name: 'Picky',
+    open: (task) => ({
+      write(records) {
+        if (outages-- > 0) throw new RetriableError('down');
+        for (const record of records) {
+          if (record.value === 3) task.reject(record, new DataError('not 3'));
+          else written.push(record.value);
+        }
+      },
+      flush: async () => keptBack,
+    }),
+  });
+  await using worker = await start({}, picky);
+  const config = {
+    'connector.class': 'Picky',
+    topics: 'mixed',
+    'value.converter': 'Json',
+    'value.converter.schemas.enable': 'false',
+  };
+  await worker.put('picky', config);
+  await becomes(() => statesOf(worker, 'picky'), ['FAILED']);
+  assert.match(worker.status('picky')!.tasks[0]!.trace!, /value.converter failed .*"offset":1/);
+  await worker.put('picky', {
+    ...config,
+    'errors.tolerance': 'all',
+    'errors.deadletterqueue.topic.name': 'dead',
+    'errors.deadletterqueue.context.headers.enable': 'true',
+  });
+  await becomes(() => offsetsOf(worker, 'picky'), [3]);
+  keptBack = [];
+  await becomes(() => offsetsOf(worker, 'picky'), [4]);
+  assert.deepEqual(written, [1, 4]);
+  const dead = await firstRecords(client, 'dead', 2);
+  assert.deepEqual(
+    dead.map(
+      ({ value, headers }) =>
+        `${value} ${headers['__connect.errors.stage']} ${headers['__connect.errors.offset']}`,
+    ),
+    ['{ VALUE_CONVERTER 1', '3 TASK_PUT 2'],
+  );
+});
+
+test('workers share tasks, fence those of an earlier division, and replace their leader', async () => {
+  const properties = { 'group.id': 'group', 'exactly.once.source.support': 'enabled' };
+  const config = { 'connector.class': 'Numbers', count: '2', 'tasks.max': '2' };
+  await using first = await start(properties);
+  await first.put('shared', config);
+  await becomes(() => offsetsOf(first, 'shared'), [2, 2]);
+  await using second = await start(properties);
+  await becomes(
+    () => new Set(second.status('shared')?.tasks.map((task) => task.worker_id)).size,
+    2,
+  );
+  await assert.rejects(
+    askWorker(first.url, 'PUT /connectors/shared/fence', { sessionKey: Buffer.from('wrong') }),
+    { code: 403 },
+  );
+
+  const zombie = client.producer({ transactionalId: 'group-shared-1' });
+  await zombie.initTransactions();
+  zombie.beginTransaction();
+  await zombie.send({ topic: 'shared', value: 'zombie' });
+  await askWorker(second.url, 'PATCH /connectors/shared/config', {
+    body: { 'tasks.max': 1, count: 3 },
+  });
+  await becomes(async () => (await offsetsOf(second, 'shared')).sort(), [2, 3]);
+  await assert.rejects(zombie.commitTransaction());
+
+  await first.stop();
+  await becomes(() => second.put('shared', { ...config, count: '3' }), undefined);
+  assert.deepEqual((await valuesOf('shared', 6)).sort(), [
+    '0:1',
+    '0:2',
+    '0:3',
+    '1:1',
+    '1:2',
+    '1:3',
+  ]);
+  await askWorker(second.url, 'PUT /connectors/shared/pause');
+  await becomes(() => statesOf(second, 'shared'), ['PAUSED', 'PAUSED']);
+  await second.delete('shared');
+  assert.equal(second.status('shared'), undefined);
+});

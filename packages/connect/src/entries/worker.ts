@@ -1,0 +1,193 @@
+/** `@odradek/connect/worker`: puts a worker together, and runs it in this process. */
+import { setMaxListeners } from 'node:events';
+import { hostname } from 'node:os';
+import { type AccessControl, HttpListener, type HttpService, Router } from '@odradek/rest';
+import type { Report, ServerTls } from '@odradek/world';
+import { NodeReport, type ReportLevel } from '@odradek/world/node';
+import { nearestName } from '@odradek/world/text';
+import { type Setup, type SetupOptions, setUp, unknownSettings } from '../config/setup.ts';
+import { type WorkerConfig, workerSettings } from '../config/worker-settings.ts';
+import { ConfigError } from '../data/errors.ts';
+import { GroupMembership } from '../group/group-membership.ts';
+import { alone, type Membership } from '../group/membership.ts';
+import { connectorPath } from '../group/requests.ts';
+import type { Properties } from '../plugin/settings.ts';
+import { connectorRoutes } from '../rest/connector-routes.ts';
+import type { Api } from '../rest/route.ts';
+import { workerRoutes } from '../rest/worker-routes.ts';
+import { openStores } from '../storage/stores.ts';
+import { untilAborted } from '../waiting.ts';
+import { type ConnectorStatus, Connectors } from '../worker/connectors.ts';
+import { Jobs } from '../worker/jobs.ts';
+import { Leader } from '../worker/leader.ts';
+import { Loggers } from '../worker/loggers.ts';
+
+export type { ConnectorStatus, JobStatus } from '../worker/connectors.ts';
+export { type PreviewOptions, type PreviewStep, preview } from '../worker/preview.ts';
+
+export interface WorkerOptions extends SetupOptions {
+  /** `warn` by default. */
+  readonly logLevel?: ReportLevel;
+  /** Gets the lines of the log, instead of standard output. */
+  readonly report?: Report;
+  /** For an `https` listener, and for requests to other workers. */
+  readonly tls?: ServerTls | undefined;
+  /** Without it, everybody who reaches the REST API may do everything. */
+  readonly access?: AccessControl | undefined;
+  /** Ends a start that still waits for the cluster. */
+  readonly signal?: AbortSignal;
+  /** Called with the names of all connectors, at the start and when they may have changed. */
+  onConnectors?(names: readonly string[]): void;
+}
+
+export interface RunningWorker extends HttpService, AsyncDisposable {
+  /** Of the REST API, such as `http://127.0.0.1:8083`. Empty if the worker has no port. */
+  readonly url: string;
+  /** Creates a connector, or replaces its configuration. Rejects if that is invalid. */
+  put(name: string, config: Properties): Promise<void>;
+  delete(name: string): Promise<void>;
+  /** Undefined until a worker has started the connector. */
+  status(name: string): ConnectorStatus | undefined;
+}
+
+const KEY_CHECK_MS = 5000;
+const CLOSE_MS_MAX = 3000;
+
+/**
+ * Resolves when the worker is ready. With `group.id` it is distributed, and otherwise standalone.
+ *
+ * ```ts
+ * await using worker = await startWorker({ properties: { 'bootstrap.servers': 'localhost:9092' }, plugins });
+ * await worker.put('lines', { 'connector.class': 'FileStreamSource', file: 'a.txt', topic: 'lines' });
+ * ```
+ */
+export async function startWorker(options: WorkerOptions = {}): Promise<RunningWorker> {
+  const setup = await setUp(options);
+  const loggers = new Loggers(
+    options.report ?? new NodeReport({ level: 'debug', name: 'connect' }),
+    options.logLevel ?? 'warn',
+  );
+  const report = loggers.named('org.apache.kafka.connect.runtime');
+  for (const name of unknownSettings(setup))
+    report.warn('a setting has no effect', {
+      name,
+      similar: nearestName(name, Object.keys(workerSettings)),
+    });
+
+  await using stack = new AsyncDisposableStack();
+  let router: Router<Api> | undefined;
+  const handle: HttpService['handle'] = async (request, response) => {
+    if (router !== undefined) return router.handle(request, response);
+    const starting = {
+      error_code: 503,
+      status: 'starting',
+      message: 'Worker is still starting up.',
+    };
+    response.writeHead(503, { 'content-type': 'application/json' }).end(JSON.stringify(starting));
+  };
+  const listener = await listen(setup.config, options, report, handle);
+  stack.defer(() => listener?.close());
+  const starting = assemble(
+    { ...setup, ...advertised(setup.config, listener?.port), loggers, report, tls: options.tls },
+    stack,
+  );
+  await Promise.race([starting, ...(options.signal ? [untilAborted(options.signal)] : [])]);
+  options.signal?.throwIfAborted();
+  const api = await starting;
+  const { configs, connectors, leader } = api;
+  router = new Router({
+    routes: [...workerRoutes, ...connectorRoutes],
+    service: api,
+    report,
+    access: options.access,
+  });
+  const announce = () => options.onConnectors?.([...configs.connectors.keys()]);
+  configs.events.on('change', announce);
+  announce();
+
+  const running = stack.move();
+  let stopped: Promise<void> | undefined;
+  const stop = () => (stopped ??= running.disposeAsync());
+  return {
+    url: listener?.url ?? '',
+    handle,
+    put: (name, config) =>
+      leader.orAsk(connectors.put(name, config), `PUT ${connectorPath(name)}/config`, config),
+    delete: (name) => leader.orAsk(connectors.delete(name), `DELETE ${connectorPath(name)}`),
+    status: (name) => connectors.status(name),
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}
+
+/** The stack stops the parts in reverse order: tasks commit before the worker leaves its group. */
+async function assemble(
+  given: Setup & Pick<Api, 'url' | 'workerId' | 'loggers' | 'report' | 'tls'>,
+  stack: AsyncDisposableStack,
+): Promise<Api> {
+  const { config, report, loggers } = given;
+  const client = given.clients.open(given.properties['client.id'] ?? `connect-${given.workerId}`);
+  stack.defer(() =>
+    client.close({ signal: AbortSignal.timeout(CLOSE_MS_MAX) }).catch(() => undefined),
+  );
+  const { signal } = stack.adopt(new AbortController(), (stopping) => stopping.abort());
+  setMaxListeners(0, signal);
+  const { clusterId } = await client.admin().describeCluster({ signal });
+  const stores = await openStores(client, config, report, signal);
+  const connected = { ...given, ...stores, client, clusterId };
+
+  const groupId = config['group.id'];
+  const membership: Membership =
+    groupId === null ? alone(stores.configs, given.url) : new GroupMembership(groupId, connected);
+  stack.defer(() => membership.leave?.());
+  const parts = { ...connected, membership };
+  const leader = new Leader(parts);
+  const jobs = new Jobs(parts, leader);
+  stack.defer(() => jobs.stop());
+  stores.configs.events.on('level', (logger, level) => loggers.set(logger, level));
+  await membership.start(() => jobs.reconcile());
+  await leader.renewSessionKey();
+  signal.throwIfAborted();
+  stack.use(setInterval(() => void leader.renewSessionKey(), KEY_CHECK_MS));
+  return { ...parts, leader, jobs, connectors: new Connectors(parts, leader, jobs) };
+}
+
+async function listen(
+  config: WorkerConfig,
+  { tls, access }: WorkerOptions,
+  report: Report,
+  handle: HttpService['handle'],
+): Promise<HttpListener | undefined> {
+  // Workers of a group must reach each other. With an advertised port, the caller serves `handle`.
+  const needsPort = config['group.id'] !== null && config['rest.advertised.port'] === null;
+  if (config.listeners === null && !needsPort) return undefined;
+  const { scheme = 'http', host = '127.0.0.1', port = 0 } = config.listeners ?? {};
+  if (scheme === 'https' && tls === undefined)
+    throw new ConfigError('an https listener needs keys');
+  if (access === undefined && !/^(localhost|127\..*|::1)$/.test(host)) {
+    report.warn(
+      "the REST API has no login: whoever reaches it can read and write this machine's files",
+      { host, port },
+    );
+  }
+  const load = async () => ({ handle, stop: async () => undefined });
+  return HttpListener.open({
+    host,
+    port,
+    report,
+    load,
+    tls: scheme === 'https' ? tls && (() => tls) : undefined,
+  });
+}
+
+function advertised(
+  config: WorkerConfig,
+  port = 0,
+): { readonly url: string; readonly workerId: string } {
+  const { scheme = 'http', host: bound = '127.0.0.1' } = config.listeners ?? {};
+  const host =
+    config['rest.advertised.host.name'] ??
+    (['', '0.0.0.0', '::'].includes(bound) ? hostname() : bound);
+  const workerId = `${host.includes(':') ? `[${host}]` : host}:${config['rest.advertised.port'] ?? port}`;
+  return { workerId, url: `${config['rest.advertised.listener'] ?? scheme}://${workerId}/` };
+}

@@ -1,0 +1,99 @@
+/** Takes records through their stages, and retries, skips or fails as `errors.*` says. KIP-298. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { type CommonConfig, commonSettings } from '../config/connector-settings.ts';
+import { messageOf } from '../config/properties.ts';
+import { ConfigError, DataError, RetriableError } from '../data/errors.ts';
+import { parseConfig } from '../plugin/settings.ts';
+import { backoffMs } from '../waiting.ts';
+import type { Item, Stage, StageName } from './stages.ts';
+import type { TaskParts } from './task.ts';
+
+export const FIRST_RETRY_MS = 300;
+
+/** Calls `skipOrThrow`, with what it knows about the record. */
+type OnBadRecord<Own> = (item: Own, stage: StageName, error: unknown) => void;
+
+export class Pipeline<Own extends Item> {
+  readonly #parts: TaskParts;
+  readonly #config: CommonConfig;
+  readonly #stages: readonly Stage<Own>[];
+  readonly #onBadRecord: OnBadRecord<Own>;
+
+  constructor(parts: TaskParts, stages: readonly Stage<Own>[], onBadRecord: OnBadRecord<Own>) {
+    this.#parts = parts;
+    this.#config = parseConfig(commonSettings, parts.context.properties);
+    this.#stages = stages;
+    this.#onBadRecord = onBadRecord;
+  }
+
+  get isTolerant(): boolean {
+    return this.#config['errors.tolerance'] === 'all';
+  }
+
+  async run(items: readonly Own[]): Promise<void> {
+    this.#parts.counters.read += items.length;
+    for (const item of items) {
+      const waiting = this.#pass(item, this.#stages);
+      if (waiting !== undefined) await waiting;
+    }
+  }
+
+  /** `origin` says where the record is from. */
+  skipOrThrow(origin: object, { setting }: StageName, error: unknown): void {
+    const { counters, context } = this.#parts;
+    const record = JSON.stringify(origin);
+    counters.errors++;
+    if (this.#config['errors.log.enable']) {
+      const shown = this.#config['errors.log.include.messages'] ? record : undefined;
+      context.log.error('bad record', { stage: setting, error: messageOf(error), record: shown });
+    }
+    if (!this.isTolerant) {
+      throw new DataError(
+        `${setting} failed for the record at ${record}: ${messageOf(error)}. To skip such records, set errors.tolerance=all.`,
+        { cause: error },
+      );
+    }
+    counters.skipped++;
+  }
+
+  /** Returns a promise only if a stage has to wait or fails. */
+  #pass(item: Own, stages: readonly Stage<Own>[]): Promise<void> | undefined {
+    for (const stage of stages) {
+      if (item.isDropped) break;
+      try {
+        const result = stage.apply(item);
+        if (result instanceof Promise) return this.#resume(item, stage, result);
+      } catch (error) {
+        return this.#resume(item, stage, Promise.reject(error));
+      }
+    }
+    return undefined;
+  }
+
+  async #resume(item: Own, stage: Stage<Own>, firstAttempt: Promise<unknown>): Promise<void> {
+    const { 'errors.retry.timeout': timeoutMs, 'errors.retry.delay.max.ms': longestMs } =
+      this.#config;
+    const { counters, context } = this.#parts;
+    const dueMs = timeoutMs < 0 ? Infinity : performance.now() + timeoutMs;
+    for (let failureCount = 0; !item.isDropped; failureCount++) {
+      try {
+        await (failureCount === 0 ? firstAttempt : stage.apply(item));
+        break;
+      } catch (error) {
+        if (error instanceof ConfigError) throw error;
+        if (error instanceof RetriableError) {
+          // The record is not to blame, so it is never skipped. The task fails, and is restarted.
+          if (performance.now() >= dueMs) throw error;
+          counters.retries++;
+          await delay(backoffMs(failureCount, FIRST_RETRY_MS, longestMs), undefined, {
+            signal: context.signal,
+          });
+        } else {
+          this.#onBadRecord(item, stage, error);
+          item.isDropped = true;
+        }
+      }
+    }
+    await this.#pass(item, this.#stages.slice(this.#stages.indexOf(stage) + 1));
+  }
+}

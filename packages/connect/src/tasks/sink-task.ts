@@ -1,0 +1,217 @@
+/** One task of a sink. An offset is committed only after the sink has flushed its record. */
+import {
+  type Consumer,
+  isBrokerError,
+  isRetriableError,
+  type RecordBlock,
+  type TopicPartition,
+} from '@odradek/client';
+import { type SinkConfig, sinkSettings } from '../config/connector-settings.ts';
+import { RetriableError } from '../data/errors.ts';
+import type { SinkRecord } from '../data/record.ts';
+import type { PartitionOffset, SinkConnector, SinkWriter } from '../plugin/connector.ts';
+import { parseConfig } from '../plugin/settings.ts';
+import { backoffMs, pause, Serial, untilAborted } from '../waiting.ts';
+import { DeadLetters } from './dead-letters.ts';
+import { FIRST_RETRY_MS, Pipeline } from './pipeline.ts';
+import { Incoming, type StageName, sinkStages } from './stages.ts';
+import type { TaskParts } from './task.ts';
+
+/** Resolves after the context's signal is aborted. */
+export async function runSink(connector: SinkConnector, parts: TaskParts): Promise<void> {
+  const { setup, context, taskId } = parts;
+  const config = parseConfig(sinkSettings, context.properties);
+  await using stack = new AsyncDisposableStack();
+  const deadLetters = await DeadLetters.open(parts, config, stack);
+  const skip = ({ origin }: SinkRecord, stage: StageName, error: unknown): void => {
+    pipeline.skipOrThrow(origin, stage, error);
+    deadLetters?.add(origin, stage, error);
+  };
+  const stages = await sinkStages(setup, context.properties);
+  const pipeline = new Pipeline(parts, stages, (item, stage, error) =>
+    skip(item.decoded, stage, error),
+  );
+
+  // The sink's own signal comes later than the task's, so that the last flush can succeed.
+  const closing = new AbortController();
+  stack.defer(() => closing.abort());
+  void untilAborted(context.signal)
+    .then(() => pause(0.8 * setup.config['task.shutdown.graceful.timeout.ms'], closing.signal))
+    .then(() => closing.abort());
+  const writing = { kind: 'TASK_PUT', className: connector.name, setting: 'the sink' };
+  const writer = await connector.open({
+    ...context,
+    signal: closing.signal,
+    taskId,
+    reject: (record, error) => skip(record, writing, error),
+  });
+  try {
+    await new SinkLoop({ ...parts, config, pipeline, deadLetters, writer }, stack).run();
+  } finally {
+    closing.abort();
+    await Promise.resolve()
+      .then(() => writer.close?.())
+      .catch((error: unknown) =>
+        context.log.warn('cannot close the sink', { error: String(error) }),
+      );
+  }
+}
+
+interface LoopParts extends TaskParts {
+  readonly config: SinkConfig;
+  readonly pipeline: Pipeline<Incoming>;
+  readonly deadLetters: DeadLetters | undefined;
+  readonly writer: SinkWriter;
+}
+
+const rebalanceErrors = [
+  'REBALANCE_IN_PROGRESS',
+  'ILLEGAL_GENERATION',
+  'UNKNOWN_MEMBER_ID',
+] as const;
+const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
+
+class SinkLoop {
+  readonly #parts: LoopParts;
+  readonly #consumer: Consumer;
+  readonly #recordsMax: number;
+  /** The offset after the last record that the sink has got, by partition. */
+  readonly #written = new Map<string, PartitionOffset>();
+  readonly #serial = new Serial();
+  readonly #ended = new AbortController();
+
+  constructor(parts: LoopParts, stack: AsyncDisposableStack) {
+    const { setup, context, config, taskId } = parts;
+    const { recordsMax, ...options } = setup.clients.consumerOptions(context.properties);
+    const client = stack.use(
+      setup.clients.open(
+        `connector-consumer-${context.name}-${taskId}`,
+        'consumer',
+        context.properties,
+      ),
+    );
+    this.#parts = parts;
+    this.#recordsMax = recordsMax;
+    this.#consumer = client.consumer({
+      ...options,
+      topics: config['topics.regex'] ?? config.topics,
+      autoCommit: false,
+      onRevoked: (partitions) =>
+        this.#step(() => this.#commit().then(() => this.#release(partitions))),
+      onLost: (partitions) => this.#step(() => this.#release(partitions)),
+    });
+  }
+
+  async run(): Promise<void> {
+    const intervalMs = this.#parts.setup.config['offset.flush.interval.ms'];
+    const signal = AbortSignal.any([this.#parts.context.signal, this.#ended.signal]);
+    this.#parts.onRunning();
+    for (let dueMs = performance.now() + intervalMs; !signal.aborted; ) {
+      try {
+        const blocks = await this.#consumer.poll({
+          timeoutMs: Math.max(0, dueMs - performance.now()),
+          signal,
+        });
+        await this.#step(() => this.#deliver(blocks));
+      } catch (error) {
+        if (!signal.aborted) this.#ended.abort(error);
+      }
+      if (performance.now() < dueMs) continue;
+      await this.#step(() => this.#commit());
+      dueMs = performance.now() + intervalMs;
+    }
+    await this.#step(() => this.#commit());
+    this.#ended.signal.throwIfAborted();
+    this.#ended.abort();
+  }
+
+  /** The sink gets one call at a time. After a failure it gets none, and nothing is committed. */
+  #step(step: () => Promise<void>): Promise<void> {
+    return this.#serial.run(async () => {
+      if (!this.#ended.signal.aborted)
+        await step().catch((error: unknown) => this.#ended.abort(error));
+    });
+  }
+
+  async #deliver(blocks: readonly RecordBlock[]): Promise<void> {
+    const items: Incoming[] = [];
+    const reached: PartitionOffset[] = [];
+    for (const block of blocks.filter((each) => this.#isCurrent(each))) {
+      const { topic, partition } = block;
+      this.#parts.onTopic(topic);
+      for (const record of block) {
+        if (items.push(new Incoming(topic, partition, record)) < this.#recordsMax) continue;
+        reached.push({ topic, partition, offset: record.offset + 1 });
+        await this.#write(items.splice(0), reached.splice(0));
+        if (this.#parts.context.signal.aborted) return;
+      }
+      reached.push({ topic, partition, offset: block.nextOffset });
+    }
+    await this.#write(items, reached);
+  }
+
+  /** A rebalance during the poll may have taken the partition away, or back to its last commit. */
+  #isCurrent(block: RecordBlock): boolean {
+    return (
+      this.#consumer.isAssigned(block) && (this.#consumer.position(block) ?? -1) >= block.nextOffset
+    );
+  }
+
+  async #write(items: readonly Incoming[], reached: readonly PartitionOffset[]): Promise<void> {
+    const { pipeline, writer, deadLetters, counters } = this.#parts;
+    deadLetters?.remember(items);
+    await pipeline.run(items);
+    const records = items.filter((item) => !item.isDropped).map((item) => item.result);
+    if (records.length > 0) await this.#retrying(() => writer.write(records));
+    await deadLetters?.send();
+    counters.written += records.length;
+    for (const each of reached) this.#written.set(keyOf(each), each);
+  }
+
+  async #commit(): Promise<void> {
+    const { writer, deadLetters, counters, context } = this.#parts;
+    const keptBack = (await this.#retrying(() => writer.flush?.())) ?? [];
+    await deadLetters?.send();
+    const safe = new Map(this.#written);
+    for (const each of keptBack)
+      if (each.offset < (safe.get(keyOf(each))?.offset ?? 0)) safe.set(keyOf(each), each);
+    const offsets = [...safe.values()].filter(
+      (each) =>
+        this.#consumer.isAssigned(each) && each.offset !== this.#consumer.lastCommitted(each),
+    );
+    if (offsets.length === 0) return;
+    try {
+      await this.#consumer.commit(offsets);
+      counters.commits++;
+    } catch (error) {
+      if (!isRetriableError(error) && !rebalanceErrors.some((name) => isBrokerError(error, name)))
+        throw error;
+      context.log.warn('cannot commit offsets', { error: String(error) });
+    }
+  }
+
+  async #release(partitions: readonly TopicPartition[]): Promise<void> {
+    for (const partition of partitions) this.#written.delete(keyOf(partition));
+    await this.#parts.writer.revoke?.(partitions);
+  }
+
+  async #retrying<Result>(call: () => Result | Promise<Result>): Promise<Result> {
+    const { context, config, counters } = this.#parts;
+    for (let failureCount = 0; ; failureCount++) {
+      this.#consumer.keepAlive();
+      try {
+        return await call();
+      } catch (error) {
+        if (!(error instanceof RetriableError)) throw error;
+        const pauseMs = backoffMs(
+          failureCount,
+          FIRST_RETRY_MS,
+          config['errors.retry.delay.max.ms'],
+        );
+        context.log.warn('the sink will be retried', { error: error.message, pauseMs });
+        counters.retries++;
+        if (!(await pause(pauseMs, context.signal))) throw error;
+      }
+    }
+  }
+}

@@ -1,0 +1,226 @@
+/**
+ * One task of a source. An offset is stored only after all records before it are written; with
+ * exactly-once support, in the same transaction as they are (KIP-618).
+ */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { isBrokerError, type Producer, UsageError } from '@odradek/client';
+import { sourceSettings } from '../config/connector-settings.ts';
+import type { Position, SourceRecord } from '../data/record.ts';
+import type { SourceConnector } from '../plugin/connector.ts';
+import { Positions } from '../plugin/positions.ts';
+import { parseConfig } from '../plugin/settings.ts';
+import type { OffsetStore } from '../storage/offset-store.ts';
+import { pause, Serial, untilAborted } from '../waiting.ts';
+import { Pipeline } from './pipeline.ts';
+import { Outgoing, type Stage, type StageName, sourceStages } from './stages.ts';
+import type { TaskParts } from './task.ts';
+import { createTopic } from './topic-creation.ts';
+
+interface SourceParts extends TaskParts {
+  readonly offsets: OffsetStore;
+  /** With exactly-once support. `claim` makes the producer the only one that writes for this task. */
+  readonly transactions:
+    | { readonly id: string; claim(producer: Producer): Promise<void> }
+    | undefined;
+}
+
+const producing = { kind: 'KAFKA_PRODUCE', className: 'Producer', setting: 'the producer' };
+
+/** Resolves after the context's signal is aborted. */
+export async function runSource(connector: SourceConnector, parts: SourceParts): Promise<void> {
+  const { setup, context, taskId, transactions } = parts;
+  const stages = await sourceStages(setup, context.properties);
+  await using client = setup.clients.open(
+    `connector-producer-${context.name}-${taskId}`,
+    'producer',
+    context.properties,
+  );
+  const producer = client.producer({
+    ...setup.clients.producerOptions(context.properties),
+    ...(transactions && { transactionalId: transactions.id }),
+  });
+  // A task that has been replaced must not go on writing when a broker comes back.
+  void untilAborted(context.signal).then(() => {
+    const close = () => void producer.close({ timeoutMs: 0 }).catch(() => undefined);
+    setTimeout(close, setup.config['task.shutdown.graceful.timeout.ms']).unref();
+  });
+  await transactions?.claim(producer);
+  await new SourceLoop(parts, producer, stages).run(connector);
+}
+
+class SourceLoop {
+  readonly #parts: SourceParts;
+  readonly #producer: Producer;
+  readonly #pipeline: Pipeline<Outgoing>;
+  readonly #serial = new Serial();
+  readonly #failed = new AbortController();
+  readonly #topics = new Set<string>();
+  readonly #onWritten: ((record: SourceRecord, offset: number | undefined) => void)[] = [];
+  readonly #onCommitted: ((partition: Position, offset: Position) => void)[] = [];
+  /** The offsets of all that the producer has got. */
+  readonly #sent = new Positions();
+  /** Offsets without records. They count once the batch before them is sent. */
+  readonly #advanced = new Positions();
+  /** Tell the source of its written records, when their transaction is committed. */
+  readonly #announcements: (() => void)[] = [];
+  #acknowledged: Promise<void> | undefined;
+  #hasUnsentBatch = false;
+  #isInTransaction = false;
+
+  constructor(parts: SourceParts, producer: Producer, stages: readonly Stage<Outgoing>[]) {
+    this.#parts = parts;
+    this.#producer = producer;
+    this.#pipeline = new Pipeline(parts, stages, this.#skip);
+  }
+
+  async run(connector: SourceConnector): Promise<void> {
+    const { context, setup, transactions } = this.#parts;
+    const config = parseConfig(sourceSettings, context.properties);
+    const boundary = transactions && config['transaction.boundary'];
+    const intervalMs = boundary === 'interval' ? config['transaction.boundary.interval.ms'] : null;
+    const signal = AbortSignal.any([context.signal, this.#failed.signal]);
+    void this.#commitEvery(intervalMs ?? setup.config['offset.flush.interval.ms'], signal);
+    this.#parts.onRunning();
+    try {
+      for await (const batch of this.#read(connector, signal)) {
+        await this.#take(batch);
+        // A source that never waits would keep all other tasks from running.
+        await (boundary === 'poll' && batch.length > 0 ? this.#commit() : nextTurn());
+        if (signal.aborted) break;
+      }
+      await this.#commit();
+      await untilAborted(signal);
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    } finally {
+      await this.#commit();
+      if (this.#isInTransaction)
+        await this.#producer.abortTransaction({ timeoutMs: 2000 }).catch(() => undefined);
+    }
+    this.#failed.signal.throwIfAborted();
+  }
+
+  #read(connector: SourceConnector, signal: AbortSignal) {
+    const { context, offsets } = this.#parts;
+    return connector.read({
+      ...context,
+      signal,
+      offsetOf: (partition) => offsets.get(context.name, partition),
+      advance: (partition, offset) => this.#advanced.set(partition, offset),
+      onWritten: (listener) => void this.#onWritten.push(listener),
+      onCommitted: (listener) => void this.#onCommitted.push(listener),
+    });
+  }
+
+  async #take(batch: readonly SourceRecord[]): Promise<void> {
+    this.#countAdvances();
+    this.#hasUnsentBatch = true;
+    const items = batch.map((record) => new Outgoing(record));
+    await this.#pipeline.run(items);
+    const kept = items.filter((item) => !item.isDropped);
+    await this.#prepareTopics(kept);
+    await this.#step(async () => {
+      if (kept.length > 0) this.#begin();
+      const needsResults = this.#onWritten.length > 0 || this.#pipeline.isTolerant;
+      await (needsResults ? this.#sendEach(items) : this.#enqueue(kept));
+      for (const record of batch) this.#sent.note(record);
+      this.#parts.counters.written += kept.length;
+      this.#hasUnsentBatch = false;
+    });
+  }
+
+  async #prepareTopics(items: readonly Outgoing[]): Promise<void> {
+    let last: string | undefined;
+    for (const { topic } of items) {
+      if (topic === last) continue;
+      last = topic;
+      if (!this.#topics.has(topic)) await createTopic(this.#parts, topic);
+      this.#topics.add(topic);
+      this.#parts.onTopic(topic);
+    }
+  }
+
+  /** The fast way, without a promise for each record. The next commit finds the failures. */
+  async #enqueue(items: readonly Outgoing[]): Promise<void> {
+    for (const item of items) {
+      const full = this.#producer.enqueue(item);
+      if (full !== undefined) await full;
+    }
+  }
+
+  /** Waits for the batch before, so that at most two are in flight. */
+  async #sendEach(items: readonly Outgoing[]): Promise<void> {
+    const before = this.#acknowledged;
+    const results = Promise.all(items.map((item) => this.#send(item)));
+    this.#acknowledged = Promise.all([results, before])
+      .then(([offsets]) => {
+        if (this.#onWritten.length === 0 || this.#failed.signal.aborted) return;
+        const announce = (): void => {
+          for (const listener of this.#onWritten)
+            items.forEach(({ source }, index) => listener(source, offsets[index]));
+        };
+        if (this.#isInTransaction) this.#announcements.push(announce);
+        else announce();
+      })
+      .catch((error: unknown) => this.#failed.abort(error));
+    await before;
+  }
+
+  async #send(item: Outgoing): Promise<number | undefined> {
+    try {
+      return item.isDropped ? undefined : (await this.#producer.send(item)).offset;
+    } catch (error) {
+      if (!(error instanceof UsageError) && !isBrokerError(error, 'MESSAGE_TOO_LARGE')) throw error;
+      this.#skip(item, producing, error);
+      return undefined;
+    }
+  }
+
+  readonly #skip = ({ source }: Outgoing, stage: StageName, error: unknown): void => {
+    this.#pipeline.skipOrThrow({ ...source.sourcePartition, ...source.sourceOffset }, stage, error);
+  };
+
+  async #commitEvery(intervalMs: number, signal: AbortSignal): Promise<void> {
+    while (await pause(intervalMs, signal)) await this.#commit();
+  }
+
+  #commit(): Promise<void> {
+    const { offsets, context, transactions, counters } = this.#parts;
+    return this.#step(async () => {
+      this.#countAdvances();
+      const reached = this.#sent.take();
+      await this.#producer.flush();
+      await this.#acknowledged;
+      this.#failed.signal.throwIfAborted();
+      if (reached.length > 0) {
+        this.#begin();
+        await offsets.write(context.name, reached, transactions && this.#producer);
+        counters.commits++;
+      }
+      if (this.#isInTransaction) await this.#producer.commitTransaction();
+      this.#isInTransaction = false;
+      for (const announce of this.#announcements.splice(0)) announce();
+      for (const listener of this.#onCommitted)
+        for (const { partition, offset } of reached) listener(partition, offset);
+    });
+  }
+
+  #countAdvances(): void {
+    if (this.#hasUnsentBatch) return;
+    for (const { partition, offset } of this.#advanced.take()) this.#sent.set(partition, offset);
+  }
+
+  #begin(): void {
+    if (this.#parts.transactions === undefined || this.#isInTransaction) return;
+    this.#producer.beginTransaction();
+    this.#isInTransaction = true;
+  }
+
+  /** Commits happen between batches. After a failure, a record may be missing: nothing more is stored. */
+  #step(step: () => Promise<void>): Promise<void> {
+    return this.#serial.run(async () => {
+      if (!this.#failed.signal.aborted)
+        await step().catch((error: unknown) => this.#failed.abort(error));
+    });
+  }
+}

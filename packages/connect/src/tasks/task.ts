@@ -1,0 +1,26 @@
+/** What a running task gets from its worker. */
+import type { Setup } from '../config/setup.ts';
+import type { AnyContext } from '../plugin/configure.ts';
+
+export class Counters {
+  /** From the source, or from topics. */
+  read = 0;
+  /** To topics, or to the sink. */
+  written = 0;
+  commits = 0;
+  retries = 0;
+  errors = 0;
+  skipped = 0;
+  deadLetters = 0;
+  restarts = 0;
+}
+
+export interface TaskParts {
+  readonly setup: Setup;
+  readonly context: AnyContext;
+  readonly taskId: number;
+  readonly counters: Counters;
+  onRunning(): void;
+  /** Called at least once for each topic of each batch. */
+  onTopic(topic: string): void;
+}

@@ -1,0 +1,144 @@
+/** One run of a connector or a task, from its configuration to its end or failure. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Producer } from '@odradek/client';
+import { commonSettings } from '../config/connector-settings.ts';
+import { ConfigError, RetriableError } from '../data/errors.ts';
+import { type AnyConnector, type AnyContext, configure, divide } from '../plugin/configure.ts';
+import { type Properties, parseConfig } from '../plugin/settings.ts';
+import type { StoredConnector } from '../storage/config-store.ts';
+import { type JobId, NO_TASK, parseJobId } from '../storage/job-id.ts';
+import { runSink } from '../tasks/sink-task.ts';
+import { runSource } from '../tasks/source-task.ts';
+import type { Counters } from '../tasks/task.ts';
+import { backoffMs, pause, untilAborted } from '../waiting.ts';
+import type { Leader } from './leader.ts';
+import type { WorkerParts } from './parts.ts';
+
+interface Attempt extends WorkerParts {
+  readonly leader: Leader;
+  readonly id: JobId;
+  readonly stored: StoredConnector;
+  readonly counters: Counters;
+  readonly signal: AbortSignal;
+  onRunning(): void;
+}
+
+/** About half a minute in all, which is enough for the group to replace a leader. */
+const LEADER_ATTEMPTS_MAX = 35;
+
+/** Resolves after the signal is aborted. */
+export async function runAttempt(attempt: Attempt): Promise<void> {
+  const { id, stored, signal, config, statuses, counters, onRunning } = attempt;
+  const { connector: name, task: taskId } = parseJobId(id);
+  const properties = attempt.variables.resolve({
+    ...stored.properties,
+    ...stored.tasks[taskId],
+    name,
+  });
+  const connector = attempt.plugins.get(properties['connector.class'] ?? '', 'source', 'sink');
+  const log = attempt.loggers.named(connector.name, {
+    connector: name,
+    task: taskId === NO_TASK ? undefined : taskId,
+  });
+  const context = { name, properties, config: configure(connector, properties), log, signal };
+  if (taskId === NO_TASK) return runConnector(connector, context, attempt);
+
+  const onTopic = (topic: string): void => {
+    if (!config['topic.tracking.enable'] || signal.aborted || statuses.topicsOf(name).has(topic))
+      return;
+    statuses
+      .addTopic(id, topic)
+      .catch((error: unknown) =>
+        log.warn('cannot record a topic', { topic, error: String(error) }),
+      );
+  };
+  const parts = { setup: attempt, context, taskId, counters, onRunning, onTopic };
+  if (connector.type === 'sink') return runSink(connector, parts);
+  const transactions =
+    config['exactly.once.source.support'] === 'enabled'
+      ? {
+          id: attempt.leader.transactionalIdOf(name, taskId),
+          claim: (producer: Producer) => claim(producer, name, attempt),
+        }
+      : undefined;
+  return runSource(connector, { ...parts, offsets: attempt.offsets, transactions });
+}
+
+async function runConnector(
+  connector: AnyConnector,
+  context: AnyContext,
+  attempt: Attempt,
+): Promise<void> {
+  const { name, properties, signal, log } = context;
+  const { configs, leader, stored } = attempt;
+  const { 'tasks.max': tasksMax, 'tasks.max.enforce': isEnforced } = parseConfig(
+    commonSettings,
+    properties,
+  );
+  for (const setting of attempt.clients.unknown(properties))
+    log.warn('a setting has no effect', { name: setting });
+  attempt.onRunning();
+  for await (const division of divide(connector, context)) {
+    if (isEnforced && division.length > tasksMax)
+      throw new ConfigError(
+        `the connector has ${division.length} tasks, but tasks.max is ${tasksMax}`,
+      );
+    const tasks = division.map((task) => ({
+      ...withVariables(task, properties, stored.properties),
+      ...javaTaskClass(connector),
+    }));
+    await despiteRebalances(signal, async () => {
+      const current = configs.connectors.get(name) ?? stored;
+      if (current.tasksRevision < current.revision || !isDeepStrictEqual(current.tasks, tasks))
+        await leader.requestTasks(name, tasks);
+    });
+  }
+  await untilAborted(signal);
+}
+
+/** Puts variables back in place of their values, which must not get into the config topic. */
+function withVariables(task: Properties, resolved: Properties, given: Properties): Properties {
+  return Object.fromEntries(
+    Object.entries(task).map(([name, value]) => [
+      name,
+      value === resolved[name] ? (given[name] ?? value) : value,
+    ]),
+  );
+}
+
+/** Lets a Java worker run the tasks of Kafka's file connectors, whose settings are the same. */
+function javaTaskClass({ name }: AnyConnector): Properties {
+  return name.startsWith('org.apache.kafka.connect.file.')
+    ? { 'task.class': name.replace(/Connector$/, 'Task') }
+    : {};
+}
+
+async function claim(
+  producer: Producer,
+  name: string,
+  { configs, leader, membership, stored, signal }: Attempt,
+): Promise<void> {
+  await despiteRebalances(signal, async () => {
+    if (!configs.isFenced(name)) await leader.requestFencing(name);
+    // A worker that is out of the group without knowing it would fence its successor.
+    if (!(await membership.confirm()))
+      throw new RetriableError('the workers are still rebalancing');
+  });
+  await producer.initTransactions({ signal });
+  // A later round of fencing may have come too early for this producer.
+  await configs.log.catchUp();
+  if (configs.connectors.get(name)?.tasksRevision !== stored.tasksRevision)
+    throw new RetriableError('the tasks were configured anew');
+}
+
+async function despiteRebalances(signal: AbortSignal, step: () => Promise<void>): Promise<void> {
+  for (let failureCount = 0; ; failureCount++) {
+    signal.throwIfAborted();
+    try {
+      return await step();
+    } catch (error) {
+      if (failureCount === LEADER_ATTEMPTS_MAX) throw error;
+      await pause(backoffMs(failureCount, 50, 1000), signal);
+    }
+  }
+}

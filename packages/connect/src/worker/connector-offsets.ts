@@ -1,0 +1,109 @@
+/** Reads and changes the offsets of connectors. Those of a sink are its consumer group's. KIP-875. */
+import { type Admin, isBrokerError } from '@odradek/client';
+import { HttpError } from '@odradek/rest';
+import type { OffsetChange } from '../storage/offset-store.ts';
+import { type Leader, storedConnector } from './leader.ts';
+import type { WorkerParts } from './parts.ts';
+
+export async function offsetsOf(
+  parts: WorkerParts,
+  name: string,
+): Promise<readonly OffsetChange[]> {
+  if (!isSink(parts, name)) return parts.offsets.list(name);
+  const committed = await withGroup(parts, name, (admin, groupId) =>
+    admin.listGroupOffsets(groupId),
+  );
+  return committed.map(({ topic, partition, offset }) => ({
+    partition: { kafka_partition: partition, kafka_topic: topic },
+    offset: { kafka_offset: offset },
+  }));
+}
+
+/** Without `changes`, all offsets are removed. */
+export async function changeOffsets(
+  parts: WorkerParts & { readonly leader: Leader },
+  name: string,
+  changes?: readonly OffsetChange[],
+): Promise<void> {
+  const { configs, config, offsets, leader } = parts;
+  const demandStopped = (): void => {
+    if (
+      storedConnector(configs, name).tasks.length === 0 &&
+      configs.targetStateOf(name) === 'STOPPED'
+    )
+      return;
+    throw new HttpError(
+      400,
+      'Connectors must be in the STOPPED state before their offsets can be modified. This can be done ' +
+        `for the specified connector by issuing a 'PUT' request to the '/connectors/${name}/stop' endpoint`,
+    );
+  };
+  leader.demand();
+  if (!isSink(parts, name) && config['exactly.once.source.support'] === 'enabled')
+    await leader.fence(name);
+  await leader.change(async () => {
+    demandStopped();
+    if (isSink(parts, name))
+      await withGroup(parts, name, (admin, groupId) => changeGroup(admin, groupId, changes));
+    else
+      await offsets.write(
+        name,
+        changes ?? (await offsets.list(name)).map(({ partition }) => ({ partition, offset: null })),
+      );
+    return [];
+  });
+}
+
+function isSink({ configs, plugins }: WorkerParts, name: string): boolean {
+  const { properties } = storedConnector(configs, name);
+  const type = plugins.connectorOf(properties)?.type;
+  // Only another worker may have the plugin.
+  return type === undefined
+    ? 'topics' in properties || 'topics.regex' in properties
+    : type === 'sink';
+}
+
+async function withGroup<Result>(
+  { configs, clients, variables }: WorkerParts,
+  name: string,
+  use: (admin: Admin, groupId: string) => Promise<Result>,
+): Promise<Result> {
+  const properties = variables.resolve(storedConnector(configs, name).properties);
+  await using client = clients.open(`connector-adminclient-${name}`, 'consumer', properties);
+  return await use(client.admin(), clients.consumerOptions(properties).groupId);
+}
+
+async function changeGroup(
+  admin: Admin,
+  groupId: string,
+  changes: readonly OffsetChange[] | undefined,
+): Promise<void> {
+  const unlessMissing = (error: unknown): void => {
+    if (!isBrokerError(error, 'GROUP_ID_NOT_FOUND')) throw error;
+  };
+  if (changes === undefined) return admin.deleteGroups([groupId]).catch(unlessMissing);
+  const { removed, altered } = Object.groupBy(changes.map(groupOffset), ({ offset }) =>
+    offset < 0 ? 'removed' : 'altered',
+  );
+  if (altered) await admin.alterGroupOffsets(groupId, altered);
+  if (removed) await admin.deleteGroupOffsets(groupId, removed).catch(unlessMissing);
+}
+
+function groupOffset({ partition, offset }: OffsetChange) {
+  const topic = partition['kafka_topic'];
+  if (typeof topic !== 'string')
+    throw new HttpError(
+      400,
+      "The partition for a sink connector offset must contain the keys 'kafka_topic' and 'kafka_partition'",
+    );
+  return {
+    topic,
+    partition: wholeNumber(partition, 'kafka_partition'),
+    offset: offset === null ? -1 : wholeNumber(offset, 'kafka_offset'),
+  };
+}
+
+function wholeNumber(fields: OffsetChange['partition'], name: string): number {
+  if (/^\d{1,15}$/.test(String(fields[name]))) return Number(fields[name]);
+  throw new HttpError(400, `'${name}' must be a whole number from 0 on`);
+}

@@ -1,0 +1,170 @@
+/** What users ask about connectors and do with them. Results and errors are those of the REST API. */
+import { HttpError } from '@odradek/rest';
+import { demandValid, type Validation, validate } from '../config/validation.ts';
+import { askWorker } from '../group/requests.ts';
+import type { Properties } from '../plugin/settings.ts';
+import {
+  asProperties,
+  configEntries,
+  type Restart,
+  type TargetState,
+} from '../storage/config-store.ts';
+import { type JobId, jobId, NO_TASK } from '../storage/job-id.ts';
+import type { Status } from '../storage/status-store.ts';
+import type { Jobs } from './jobs.ts';
+import { Elsewhere, type Leader, rebalancing, storedConnector } from './leader.ts';
+import type { WorkerParts } from './parts.ts';
+
+export interface JobStatus {
+  readonly state: Status['state'];
+  readonly worker_id: string;
+  readonly version: string | null;
+  /** Why it has failed. */
+  readonly trace?: string;
+}
+
+export interface ConnectorStatus {
+  readonly name: string;
+  readonly connector: JobStatus;
+  readonly tasks: readonly (JobStatus & { readonly id: number })[];
+  readonly type: 'source' | 'sink' | 'unknown';
+}
+
+export class Connectors {
+  readonly #parts: WorkerParts;
+  readonly #leader: Leader;
+  readonly #jobs: Jobs;
+
+  constructor(parts: WorkerParts, leader: Leader, jobs: Jobs) {
+    this.#parts = parts;
+    this.#leader = leader;
+    this.#jobs = jobs;
+  }
+
+  info(name: string) {
+    const { properties, tasks } = storedConnector(this.#parts.configs, name);
+    const type = this.#parts.plugins.connectorOf(properties)?.type ?? ('unknown' as const);
+    return {
+      name,
+      config: properties,
+      tasks: tasks.map((_, task) => ({ connector: name, task })),
+      type,
+    };
+  }
+
+  /** Undefined until a worker has started the connector. */
+  status(name: string, restarting: readonly JobId[] = []): ConnectorStatus | undefined {
+    const statusOf = (id: JobId): JobStatus | undefined => {
+      const status = this.#parts.statuses.get(id);
+      if (status === undefined) return undefined;
+      const { state, trace, worker_id, version = null } = status;
+      if (restarting.includes(id)) return { state: 'RESTARTING', worker_id, version };
+      return { state, worker_id, version, ...(trace ? { trace } : {}) };
+    };
+    const [connector, ...tasks] = this.#parts.configs.jobsOf(name).map(statusOf);
+    return (
+      connector && {
+        name,
+        connector,
+        tasks: tasks.flatMap((task, id) => (task ? { id, ...task } : [])),
+        type: this.info(name).type,
+      }
+    );
+  }
+
+  /** A connector that only another worker has is validated there. */
+  validate(properties: Properties): Promise<Validation> {
+    const { plugins, membership, tls } = this.#parts;
+    const className = properties['connector.class'] ?? '';
+    const url =
+      plugins.connectorOf(properties) === undefined
+        ? membership.workerWith?.(className)
+        : undefined;
+    if (url === undefined) return validate(this.#parts, properties);
+    return askWorker(
+      url,
+      `PUT /connector-plugins/${encodeURIComponent(className)}/config/validate`,
+      { body: properties, tls },
+    );
+  }
+
+  async create(name: string, given: Properties, state?: TargetState): Promise<void> {
+    const entry = await this.#validEntry(name, given);
+    await this.#leader.change(() => {
+      if (this.#parts.configs.connectors.has(name))
+        throw new HttpError(409, `Connector ${name} already exists`);
+      return state === undefined ? [entry] : [configEntries.targetState(name, state), entry];
+    });
+  }
+
+  async put(name: string, given: Properties): Promise<{ readonly isNew: boolean }> {
+    const entry = await this.#validEntry(name, given);
+    let isNew = false;
+    await this.#leader.change(() => {
+      isNew = !this.#parts.configs.connectors.has(name);
+      return [entry];
+    });
+    return { isNew };
+  }
+
+  /** Null removes a setting. */
+  patch(name: string, changes: Readonly<Record<string, unknown>>): Promise<void> {
+    return this.#leader.change(async () => [
+      await this.#validEntry(name, asProperties({ ...this.info(name).config, ...changes })),
+    ]);
+  }
+
+  async delete(name: string): Promise<void> {
+    await this.#leader.change(() => {
+      storedConnector(this.#parts.configs, name);
+      return configEntries.removal(name);
+    });
+    await Promise.all([this.#jobs.reconcile(), this.#parts.statuses.resetTopics(name)]);
+  }
+
+  async setState(name: string, state: TargetState): Promise<void> {
+    const { configs } = this.#parts;
+    await this.#leader.change(() => {
+      storedConnector(configs, name, `Unknown connector ${name}`);
+      return [
+        ...(state === 'STOPPED' ? configEntries.tasks(name, []) : []),
+        configEntries.targetState(name, state),
+      ];
+    });
+    await this.#jobs.reconcile();
+  }
+
+  async restartOne(name: string, task?: number): Promise<void> {
+    const { configs, membership, statuses, url } = this.#parts;
+    const { tasks } = storedConnector(configs, name, `Unknown connector: ${name}`);
+    if (task !== undefined && tasks[task] === undefined)
+      throw new HttpError(404, `Unknown task: ${name}-${task}`);
+    const id = jobId(name, task ?? NO_TASK);
+    if (membership.owned.has(id)) return this.#jobs.restart(id);
+    const owner = statuses.get(id)?.worker_id;
+    throw owner === undefined ? rebalancing() : new Elsewhere(`${new URL(url).protocol}//${owner}`);
+  }
+
+  async restartMany(name: string, restart: Restart): Promise<ConnectorStatus | undefined> {
+    let plan: ConnectorStatus | undefined;
+    await this.#leader.change(() => {
+      storedConnector(this.#parts.configs, name, `Unknown connector: ${name}`);
+      plan = this.status(name, this.#jobs.affectedBy(name, restart));
+      if (plan === undefined) throw new HttpError(404, `Status for connector ${name} not found`);
+      return [configEntries.restart(name, restart)];
+    });
+    return plan;
+  }
+
+  async #validEntry(name: string, given: Properties) {
+    const properties = { name, ...given };
+    if (properties.name !== name)
+      throw new HttpError(
+        400,
+        `Connector name configuration (${properties.name}) doesn't match connector name in the URL (${name})`,
+      );
+    this.#leader.demand();
+    demandValid(await this.validate(properties));
+    return configEntries.connector(name, properties);
+  }
+}

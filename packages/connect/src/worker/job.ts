@@ -1,0 +1,143 @@
+/** Keeps one connector or task running with one configuration, and reports its status. */
+import { setMaxListeners } from 'node:events';
+import { isBrokerError, UsageError } from '@odradek/client';
+import { VERSION } from '../config/plugins.ts';
+import { messageOf, traceOf } from '../config/properties.ts';
+import { ConfigError, DataError } from '../data/errors.ts';
+import type { StoredConnector, TargetState } from '../storage/config-store.ts';
+import { type JobId, NO_TASK, parseJobId } from '../storage/job-id.ts';
+import type { Status } from '../storage/status-store.ts';
+import { Counters } from '../tasks/task.ts';
+import { backoffMs, endsWithin, pause } from '../waiting.ts';
+import { runAttempt } from './attempt.ts';
+import type { Leader } from './leader.ts';
+import type { WorkerParts } from './parts.ts';
+
+export interface Order {
+  readonly id: JobId;
+  readonly stored: StoredConnector;
+  readonly revision: number;
+  readonly target: TargetState;
+}
+
+const TRACE_LENGTH_MAX = 16_384;
+const STATUS_MS_MAX = 2000;
+
+export class Job {
+  readonly order: Order;
+  readonly counters: Counters;
+  state: Status['state'] = 'UNASSIGNED';
+  readonly #parts: WorkerParts & { readonly leader: Leader };
+  readonly #stopping = new AbortController();
+  readonly #running: Promise<void>;
+  #attempt: AbortController | undefined;
+  #stopped: Promise<void> | undefined;
+
+  /** Starts when its predecessor on this worker has stopped. */
+  constructor(parts: WorkerParts, leader: Leader, order: Order, predecessor: Job | undefined) {
+    this.order = order;
+    this.counters = predecessor?.counters ?? new Counters();
+    this.#parts = { ...parts, leader };
+    this.#running = this.#run(predecessor?.stop());
+  }
+
+  get isStopping(): boolean {
+    return this.#stopping.signal.aborted;
+  }
+
+  /** Never rejects, and takes a limited time whatever the plugin does. */
+  stop(state: 'UNASSIGNED' | 'RESTARTING' = 'UNASSIGNED'): Promise<void> {
+    this.#stopped ??= this.#stop(state);
+    return this.#stopped;
+  }
+
+  async #stop(state: Status['state']): Promise<void> {
+    const { config, configs, report } = this.#parts;
+    this.#stopping.abort();
+    this.#attempt?.abort();
+    if (!(await endsWithin(config['task.shutdown.graceful.timeout.ms'], this.#running)))
+      report.warn('did not stop in time', this.#where);
+    const exists = configs.jobsOf(this.#where.connector).includes(this.order.id);
+    await endsWithin(STATUS_MS_MAX, this.#publish(exists ? state : null));
+  }
+
+  get #where() {
+    const { connector, task } = parseJobId(this.order.id);
+    return { connector, task: task === NO_TASK ? undefined : task };
+  }
+
+  async #run(predecessorStopped: Promise<void> | undefined): Promise<void> {
+    const { config, report } = this.#parts;
+    const longestMs = config['task.restart.backoff.max.ms'];
+    await predecessorStopped;
+    for (let failureCount = 0; !this.isStopping; failureCount++) {
+      if (this.order.target !== 'STARTED') return this.#publish(this.order.target);
+      const startMs = performance.now();
+      try {
+        await this.#runOnce();
+      } catch (error) {
+        if (this.isStopping)
+          return report.info('stopped before its work was done', {
+            ...this.#where,
+            error: messageOf(error),
+          });
+        if (performance.now() - startMs > longestMs) failureCount = 0;
+        const restarts = config['task.restart.enable'] && !isPermanent(error);
+        const restartInMs = restarts
+          ? backoffMs(failureCount, config['task.restart.backoff.ms'], longestMs)
+          : undefined;
+        report.error('failed', { ...this.#where, error: messageOf(error), restartInMs });
+        void this.#publish('FAILED', traceOf(error).slice(0, TRACE_LENGTH_MAX));
+        if (restartInMs === undefined || !(await pause(restartInMs, this.#stopping.signal))) return;
+        this.counters.restarts++;
+      }
+    }
+  }
+
+  async #runOnce(): Promise<void> {
+    this.#attempt = new AbortController();
+    const { signal } = this.#attempt;
+    setMaxListeners(0, signal);
+    const onRunning = (): void => {
+      if (!signal.aborted) void this.#publish('RUNNING');
+    };
+    try {
+      await runAttempt({
+        ...this.#parts,
+        ...this.order,
+        counters: this.counters,
+        signal,
+        onRunning,
+      });
+    } finally {
+      this.#attempt.abort();
+    }
+  }
+
+  /** Null removes the status. */
+  async #publish(state: Status['state'] | null, trace: string | null = null): Promise<void> {
+    const { statuses, workerId, membership, report } = this.#parts;
+    this.state = state ?? 'UNASSIGNED';
+    const status = state && {
+      state,
+      trace,
+      worker_id: workerId,
+      generation: membership.generation,
+      version: VERSION,
+    };
+    await statuses
+      .put(this.order.id, status)
+      .catch((error: unknown) =>
+        report.warn('cannot write a status', { ...this.#where, error: String(error) }),
+      );
+  }
+}
+
+/** A restart would fail at the same place, after writing the records before it once more. */
+function isPermanent(error: unknown): boolean {
+  const ofRecords = ['MESSAGE_TOO_LARGE', 'INVALID_RECORD', 'INVALID_TOPIC_EXCEPTION'] as const;
+  return (
+    [ConfigError, DataError, UsageError].some((type) => error instanceof type) ||
+    ofRecords.some((name) => isBrokerError(error, name))
+  );
+}
