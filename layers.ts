@@ -110,6 +110,11 @@ export const layers: Readonly<Record<string, Layer>> = {
     ],
     class: 'outside',
   },
+  'packages/broker/src/client-security': {
+    purpose: "Reads a client's security settings and key stores, with the code of a node.",
+    imports: [...broker('security'), ...packages('client/src/node', 'world/src/node')],
+    class: 'outside',
+  },
   'packages/broker/src/process': {
     purpose: 'What the machine knows of the process: its usage, and profiles.',
     imports: [...broker('report'), ...packages('world/src/node')],
@@ -357,6 +362,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/connectors': {
     purpose: 'The plugins of Connect that talk to other systems.',
     imports: packages(
+      'broker/src/client-security',
       'client/src/node',
       'client/src/schema-registry',
       'connect',
@@ -372,7 +378,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/cli': {
     purpose: 'The one command.',
     imports: [
-      ...broker('security'),
+      ...broker('client-security', 'security'),
       ...packages(
         'broker',
         'client',

@@ -2,8 +2,9 @@
  * Where a command gets its OAuth token: from an issuer (client credentials), from a file, or else
  * an unsecured one that it creates itself.
  */
-import { ownTokens } from '@odradek/broker/security';
+
 import { fetchText, NodeClock } from '@odradek/world/node';
+import { ownTokens } from '../security/index.ts';
 import { readSettingFile } from './setting-file.ts';
 
 type Options = ReadonlyMap<string, string>;
