@@ -2,7 +2,7 @@
  * Writes what follows from the code, so that it is never stale: pages of `docs/`, and the lists of all
  * messages and handlers. `npm run docs -- --check` only says whether all is up to date.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { monitoringFiles } from '@odradek/monitoring/files';
 import { API_FOLDER, DEFINITIONS_FOLDER, definitionsList, handlersList } from './docs/lists.ts';
@@ -17,6 +17,12 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   'docs/layers.md': async () => (await import('./docs/layers.ts')).layersPage(),
   'docs/metrics.md': async () => (await import('./docs/metrics.ts')).metricsPage(),
   'docs/settings.md': async () => (await import('./docs/settings.ts')).settingsPage(),
+  ...Object.fromEntries(
+    globSync('docs/connectors/*.md', { cwd: root }).map((path) => [
+      path,
+      async () => (await import('./docs/plugins.ts')).withSettings(current(path) ?? ''),
+    ]),
+  ),
   ...Object.fromEntries(
     [...monitoringFiles()].map(([name, text]) => [`monitoring/${name}`, () => text]),
   ),

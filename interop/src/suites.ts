@@ -8,6 +8,7 @@ import { clusterTools } from './cluster-tools.ts';
 import { clusterTransactions } from './cluster-transactions.ts';
 import { compaction } from './compaction.ts';
 import { connectPlugins } from './connect-plugins.ts';
+import { connectSystems } from './connect-systems.ts';
 import { crash } from './crash.ts';
 import { daily } from './daily.ts';
 import { dataDirectory } from './data-directory.ts';
@@ -67,6 +68,7 @@ export const suites: readonly Suite[] = [
   failover,
   smoke,
   connectPlugins,
+  connectSystems,
   metrics,
   monitoring,
   flinkCep,

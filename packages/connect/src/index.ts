@@ -3,7 +3,7 @@
 export { DateFormat } from './data/date-format.ts';
 export { Decimal } from './data/decimal.ts';
 export { ConfigError, DataError, RetriableError } from './data/errors.ts';
-export { parseJson, toJsonText } from './data/json.ts';
+export { fromJson, parseJson, toJsonText } from './data/json.ts';
 export type { ConnectRecord, Header, Position, SinkRecord, SourceRecord } from './data/record.ts';
 export {
   bySchema,

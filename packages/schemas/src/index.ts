@@ -3,7 +3,11 @@
 export { compareAvro } from './avro/comparison/compare.ts';
 export { canonicalForm, fingerprint } from './avro/schema/canonical-form.ts';
 export type { LogicalType } from './avro/schema/logical-types.ts';
-export { type ParseOptions, parseAvro } from './avro/schema/parse.ts';
+export {
+  type ParseOptions,
+  parseAvro,
+  parseDocument as parseAvroDocument,
+} from './avro/schema/parse.ts';
 export type {
   ArraySchema,
   AvroSchema,
@@ -16,6 +20,7 @@ export type {
   RecordSchema,
   UnionSchema,
 } from './avro/schema/schema.ts';
+export { Union as AvroUnion } from './avro/values/unions.ts';
 export { loadFormat } from './load-format.ts';
 export type { Codec, JsonStyle } from './model/codec.ts';
 export {

@@ -2,7 +2,7 @@
 
 const separators = [',', ';', '\t', '|'];
 
-export interface Row {
+interface Row {
   readonly fields: readonly string[];
   /** The index after its line end. */
   readonly end: number;
@@ -29,7 +29,7 @@ export function readRow(text: string, start: number, separator: string): Row | u
   }
 }
 
-export interface CsvHeader extends Row {
+interface CsvHeader extends Row {
   readonly separator: string;
 }
 

@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import test from 'node:test';
+import { exampleSink, exampleSource, valuesOf } from '../testing/examples.ts';
+
+const folder = fs.mkdtempSync(join(tmpdir(), 'odradek-files-'));
+test.after(() => fs.rmSync(folder, { recursive: true }));
+const quick = { 'poll.interval.ms': '5' };
+const log = (file: string, more = {}) =>
+  exampleSource('files#app-log', { ...quick, file, ...more });
+const csv = (file: string, more = {}) =>
+  exampleSource('files#prices', {
+    ...quick,
+    file: dirname(file),
+    'last.line.wait.ms': '0',
+    ...more,
+  });
+
+function fileWith(content: string | Buffer): string {
+  const file = join(fs.mkdtempSync(join(folder, 'case-')), 'app.log');
+  fs.writeFileSync(file, content);
+  return file;
+}
+
+test('a half-written line waits for its end, also across a restart', async () => {
+  const file = fileWith(Buffer.from('one\r\n\ntw\xc3', 'latin1'));
+  await using source = await log(file);
+  assert.deepEqual(await valuesOf(source, 2), ['one', '']);
+  source.commit();
+  await source.restart();
+  fs.appendFileSync(file, Buffer.from('\xb6\n', 'latin1'));
+  assert.deepEqual(await valuesOf(source, 1), ['twö']);
+});
+
+for (const how of ['renameSync', 'copyFileSync'] as const) {
+  test(`nothing is lost or repeated when a stopped source's file is rotated twice by ${how}`, async () => {
+    const file = fileWith('1\n');
+    await using source = await log(dirname(file));
+    await source.take(1);
+    source.commit();
+    await source.stop();
+    for (const line of [2, 3]) {
+      fs.appendFileSync(file, `${line}`);
+      fs[how](file, `${file}.${4 - line}`);
+      fs.utimesSync(`${file}.${4 - line}`, line, line);
+      fs.writeFileSync(file, '');
+    }
+    fs.appendFileSync(file, '4\n5\n');
+    await source.restart();
+    assert.deepEqual(await valuesOf(source, 4), ['2', '3', '4', '5']);
+    fs.appendFileSync(file, '6\n');
+    assert.deepEqual(await valuesOf(source, 1), ['6']);
+  });
+}
+
+test('a new file with the same content, and a truncated one that has grown, are read from the start', async () => {
+  const file = fileWith('same\n');
+  await using source = await log(file);
+  await source.take(1);
+  fs.renameSync(file, `${file}.1`);
+  fs.writeFileSync(file, 'same\n');
+  assert.deepEqual(await valuesOf(source, 1), ['same']);
+  fs.writeFileSync(file, 'longer than before\n');
+  assert.deepEqual(await valuesOf(source, 1), ['longer than before']);
+});
+
+test('lines that cross chunks and batches come whole', async () => {
+  const lines = Array.from({ length: 3000 }, (_, n) =>
+    `${n}`.padEnd(n === 7 ? 200_000 : n % 200, '€'),
+  );
+  await using source = await log(fileWith(`${lines.join('\r\n')}\r\n`), { 'batch.size': '77' });
+  assert.deepEqual(await valuesOf(source, lines.length), lines);
+});
+
+test('CSV gives the same rows however it was saved', async () => {
+  const text = 'Größe;price\r\n"a ""b""\nc";"1,5 €"\r\n\r\n5" disk;';
+  const forms = [
+    text,
+    `\uFEFF${text}\r\n`,
+    `sep=;\r\n${text}`,
+    text.replaceAll('\r\n', '\r'),
+    ...[',', '\t', '|'].map((separator) => text.replaceAll(';', separator)),
+    Buffer.from(`\uFEFF${text}`, 'utf16le'),
+    Buffer.from(text, 'utf16le').swap16(),
+    Buffer.from(text.replace('€', '\x80'), 'latin1'),
+  ];
+  for (const form of forms) {
+    await using source = await csv(fileWith(form), { 'batch.size': '1' });
+    assert.deepEqual(await valuesOf(source, 1), [{ Größe: 'a "b"\nc', price: '1,5 €' }]);
+    source.commit();
+    await source.restart();
+    assert.deepEqual(await valuesOf(source, 1), [{ Größe: '5" disk', price: null }]);
+  }
+});
+
+test('what cannot be read is named', async () => {
+  for (const [content, message] of [
+    ['a,b\n1,2,3\n', /app.log: record 1 after byte 0: the row has 3 fields/],
+    ['a,b\n"1,2\n', /a quote in the row at byte 4 is not closed/],
+    ['PK\u0003\u0004', /spreadsheet/],
+    [`a\n${'x'.repeat(3_000_000)}`, /longer than max.line.bytes/],
+  ] as const) {
+    await using source = await csv(fileWith(content));
+    await assert.rejects(source.take(1), message);
+  }
+});
+
+test('NDJSON in a code page keeps long numbers, and bad lines can be skipped', async () => {
+  const file = fileWith(Buffer.from('{\n["\xe4\xe0",9007199254740993]\n', 'latin1'));
+  await using source = await log(file, {
+    format: 'ndjson',
+    encoding: 'cp1251',
+    'errors.tolerance': 'all',
+  });
+  assert.deepEqual(await valuesOf(source, 1), [['да', 9_007_199_254_740_993n]]);
+  assert.match(source.logged.join(), /skipped a line/);
+});
+
+test('the sink ends a cut line, and rotates', async () => {
+  const file = fileWith('{"');
+  await using sink = await exampleSink('files#archive', { file, 'rotate.bytes': '5' });
+  for (const n of [1, 2, 3]) await sink.write([{ value: { n } }]);
+  await sink.flush();
+  const texts = fs
+    .globSync(`${file}*`)
+    .toSorted()
+    .map((each) => fs.readFileSync(each, 'utf8'));
+  assert.deepEqual(texts, ['{"n":3}\n', '{"\n{"n":1}\n', '{"n":2}\n']);
+});

@@ -1,0 +1,163 @@
+/** Polls an API. The offset is a page and the number of its items that were read. */
+import {
+  ConfigError,
+  type ConfigOf,
+  DataError,
+  isNull,
+  setting,
+  sourceConnector,
+  toDisplayText,
+} from '@odradek/connect';
+import { pause } from '../tasks/pause.ts';
+import { valueAt } from '../text/json-pointer.ts';
+import { decodePayload } from '../text/payload.ts';
+import { ApiClient, apiSettings } from './api-client.ts';
+import { httpUrl } from './request.ts';
+
+const pointer = setting.parsed((text) => {
+  if (text === '' || text.startsWith('/')) return text;
+  throw new ConfigError('must be a JSON pointer, such as /data/items');
+});
+
+const settings = {
+  url: httpUrl('`${page}` in it stands for the page to get.'),
+  topic: setting.string('The topic to write to.'),
+  'items.pointer': pointer(
+    'Where the items are in an answer, such as `/data`. What is not an array is one item.',
+    '',
+  ),
+  'key.pointer': pointer('Where the key is in an item.', null),
+  paging: setting.oneOf(
+    'none',
+    'link',
+    'cursor',
+    'last-item',
+    'offset',
+    'number',
+  )('How the next page is found.', 'none'),
+  'paging.pointer': pointer(
+    'Where the next link or cursor is in an answer, or the id in an item.',
+    null,
+  ),
+  'paging.first': setting.string(
+    'The first `${page}`. The default is 0 for `offset`, 1 for `number`, and otherwise empty.',
+    null,
+  ),
+  'paging.size': setting.positive(
+    'For `number`: the items of a full page. A shorter one is the last.',
+    null,
+  ),
+  'poll.mode': setting.oneOf('new', 'all')(
+    'Whether a poll goes on after the last item, or reads everything again. Without paging it is `all`.',
+    'new',
+  ),
+  'poll.interval.ms': setting.positive('The pause after the last page.', 60_000),
+  ...apiSettings,
+};
+
+type Config = ConfigOf<typeof settings>;
+
+export const httpSource = sourceConnector({
+  name: 'odradek.HttpSourceConnector',
+  summary: 'Polls a JSON API, page by page.',
+  settings,
+  supportsExactlyOnce: true,
+  validate: ({ paging, url, 'paging.pointer': at, 'paging.size': size }) => ({
+    ...(paging === 'number' && size === null && { 'paging.size': 'paging=number needs it' }),
+    ...(paging !== 'none' &&
+      paging !== 'link' &&
+      !url.includes('${page}') && { url: `paging=${paging} needs \${page} in the URL` }),
+    ...((paging === 'cursor' || paging === 'last-item') &&
+      at === null && { 'paging.pointer': `paging=${paging} needs it` }),
+  }),
+
+  async *read(task) {
+    const { config, signal } = task;
+    const { topic, paging, 'key.pointer': keyAt } = config;
+    const api = new ApiClient(task);
+    const sourcePartition = { url: config.url.replace(/\?.*/, '') };
+    const start = {
+      page:
+        config['paging.first'] ??
+        ({ offset: '0', number: '1' } as Record<string, string>)[paging] ??
+        '',
+      read: 0,
+    };
+    const stored = await task.offsetOf(sourcePartition);
+    let last =
+      stored === undefined ? start : { page: String(stored['page']), read: Number(stored['read']) };
+    do {
+      const seen = new Set<string>();
+      for (let page: string | undefined = last.page; page !== undefined && !seen.has(page); ) {
+        const { items, next } = await getPage(api, config, page);
+        const skipped = page === last.page ? last.read : 0;
+        const records = [];
+        for (const [index, value] of items.entries().drop(skipped)) {
+          last =
+            paging === 'last-item'
+              ? { page: idOf(value, config), read: 0 }
+              : { page, read: index + 1 };
+          records.push({
+            topic,
+            key: keyAt === null ? null : valueAt(value, keyAt),
+            value,
+            sourcePartition,
+            sourceOffset: last,
+          });
+        }
+        yield records;
+        if (seen.size === 1000) seen.clear();
+        seen.add(page);
+        page = next;
+      }
+      if (paging === 'none' || config['poll.mode'] === 'all')
+        task.advance(sourcePartition, (last = start));
+    } while (await pause(config['poll.interval.ms'], signal));
+  },
+});
+
+async function getPage(
+  api: ApiClient,
+  config: Config,
+  page: string,
+): Promise<{ items: readonly unknown[]; next: string | undefined }> {
+  const { paging, 'paging.pointer': at } = config;
+  const url = new URL(
+    paging === 'link' ? page : '',
+    config.url.replaceAll('${page}', encodeURIComponent(page)),
+  );
+  if (url.origin !== new URL(config.url).origin)
+    throw new DataError(`the next page is on another host: ${url.origin}`);
+  const { status, headers, body } = await api.send(url.href, {
+    method: 'GET',
+    headers: { accept: 'application/json' },
+  });
+  if (status === 204) return { items: [], next: undefined };
+  const json = decodePayload(body, 'json').value;
+  const found = valueAt(json, config['items.pointer']);
+  if (found === undefined)
+    throw new DataError(`the answer has nothing at items.pointer (${config['items.pointer']})`);
+  const items: readonly unknown[] = [found ?? []].flat();
+  if (paging === 'link' || paging === 'cursor') {
+    const next =
+      at === null
+        ? /<([^<>]*)>[^<]*?;\s*rel="?next\b/i.exec(headers.get('link') ?? '')?.[1]
+        : valueAt(json, at);
+    return { items, next: toDisplayText(next ?? '') || undefined };
+  }
+  if (paging === 'none' || items.length < (config['paging.size'] ?? 1))
+    return { items, next: undefined };
+  return {
+    items,
+    next:
+      paging === 'last-item'
+        ? idOf(items.at(-1), config)
+        : String(Number(page) + (paging === 'offset' ? items.length : 1)),
+  };
+}
+
+function idOf(item: unknown, { 'paging.pointer': at }: Config): string {
+  const id = valueAt(item, at ?? '');
+  if (isNull(id)) throw new DataError(`an item has nothing at paging.pointer (${at})`);
+  return toDisplayText(id);
+}

@@ -1,0 +1,93 @@
+/** Clients for the source and the target, and their internal topics. */
+import { BrokerError, Client, type Consumer } from '@odradek/client';
+import { ConfigError, type ConnectorContext, type Properties } from '@odradek/connect';
+
+/** The client settings for one side. Later prefixes win. */
+export function clientProperties(
+  { properties }: ConnectorContext<unknown>,
+  side: 'source' | 'target',
+): Properties {
+  const prefixes =
+    side === 'source' ? ['source.cluster.', 'consumer.', 'source.consumer.'] : ['target.cluster.'];
+  return Object.fromEntries(
+    prefixes.flatMap((prefix) =>
+      Object.entries(properties).flatMap(([name, value]) =>
+        name.startsWith(prefix) ? [[name.slice(prefix.length), value]] : [],
+      ),
+    ),
+  );
+}
+
+export async function openCluster(
+  context: ConnectorContext<unknown>,
+  side: 'source' | 'target',
+): Promise<Client> {
+  const { clientSecurity } = await import('@odradek/broker/client-security');
+  const own = new Map(Object.entries(clientProperties(context, side)));
+  const clientId = own.get('client.id') ?? context.name;
+  return new Client({
+    bootstrapServers: own.get('bootstrap.servers') ?? '',
+    clientId,
+    ...clientSecurity(own),
+  });
+}
+
+/** A mirror of a cluster into itself would copy its own copies without end. */
+export async function checkDifferent(
+  source: Client,
+  target: Client,
+  signal: AbortSignal,
+): Promise<void> {
+  const [first, second] = await Promise.all(
+    [source, target].map(async (client) => {
+      const { brokers } = await client.admin().describeCluster({ signal });
+      return brokers.map(({ host, port }) => `${host}:${port}`);
+    }),
+  );
+  if (first?.some((address) => second?.includes(address)) === true)
+    throw new ConfigError('the source and the target are the same cluster');
+}
+
+export async function createInternalTopic(
+  client: Client,
+  name: string,
+  replicationFactor: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const topic = {
+    name,
+    partitions: 1,
+    replicationFactor,
+    configs: { 'cleanup.policy': 'compact' },
+  };
+  // Who may not create it may still use one that was made for them.
+  await client
+    .admin()
+    .createTopics([topic], { signal })
+    .catch(ignoring('TOPIC_ALREADY_EXISTS', 'TOPIC_AUTHORIZATION_FAILED'));
+}
+
+export function ignoring(...names: readonly BrokerError['error'][]): (error: unknown) => undefined {
+  return (error) => {
+    if (error instanceof BrokerError && names.includes(error.error)) return undefined;
+    throw error;
+  };
+}
+
+/** Goes on where the last call ended. Keys come as Latin-1, to be used in a map. */
+export async function readToEnd(
+  consumer: Consumer,
+  topic: string,
+  signal: AbortSignal,
+  take: (key: string, value: Buffer | null) => void,
+): Promise<void> {
+  const partition = { topic, partition: 0 };
+  if (!consumer.isAssigned(partition)) await consumer.assign([partition], { signal });
+  const [end] = await consumer.endOffsets([partition], { signal });
+  while ((consumer.position(partition) ?? 0) < (end?.offset ?? 0)) {
+    signal.throwIfAborted();
+    for (const block of await consumer.poll({ timeoutMs: 200, signal })) {
+      for (const { key, value } of block) take(key?.toString('latin1') ?? '', value);
+    }
+  }
+}

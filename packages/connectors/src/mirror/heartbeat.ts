@@ -1,0 +1,44 @@
+import { setting, sourceConnector } from '@odradek/connect';
+import { pause } from '../tasks/pause.ts';
+import { createInternalTopic, openCluster } from './clusters.ts';
+import { HEARTBEATS } from './policy.ts';
+import { encodeHeartbeat, internalRecord } from './records.ts';
+import { flowSettings, intervalMs, replicationFactor } from './settings.ts';
+
+export const mirrorHeartbeat = sourceConnector({
+  name: 'org.apache.kafka.connect.mirror.MirrorHeartbeatConnector',
+  summary: 'Writes the time to the topic `heartbeats`, whose copies show that mirroring works.',
+  settings: {
+    ...flowSettings,
+    'emit.heartbeats.enabled': setting.boolean('Whether to write them.', true),
+    'emit.heartbeats.interval.seconds': setting.int('How often.', 1),
+    'heartbeats.topic.replication.factor': replicationFactor,
+  },
+
+  async *tasks({ config }) {
+    yield intervalMs(config, 'emit.heartbeats') === Infinity ? [] : [{}];
+  },
+
+  async *read(task) {
+    const { config, signal } = task;
+    await using target = await openCluster(task, 'target');
+    await createInternalTopic(
+      target,
+      HEARTBEATS,
+      config['heartbeats.topic.replication.factor'],
+      signal,
+    );
+    do {
+      yield [
+        internalRecord(
+          HEARTBEATS,
+          encodeHeartbeat(
+            config['source.cluster.alias'],
+            config['target.cluster.alias'],
+            Date.now(),
+          ),
+        ),
+      ];
+    } while (await pause(intervalMs(config, 'emit.heartbeats'), signal));
+  },
+});

@@ -1,0 +1,167 @@
+/** Gives the target the topics of the source: their partitions, settings and ACLs. */
+import type { Admin, TopicPartition } from '@odradek/client';
+import { type ConfigOf, type ConnectorContext, setting } from '@odradek/connect';
+import { ignoring } from './clusters.ts';
+import { ReplicationPolicy } from './policy.ts';
+import { mirrorSettings, patterns, replicationFactor } from './settings.ts';
+
+export const topicSettings = {
+  ...mirrorSettings,
+  'replication.factor': replicationFactor,
+  'heartbeats.replication.enabled': setting.boolean(
+    'Mirror heartbeats, whatever `topics` says.',
+    true,
+  ),
+  'refresh.topics.enabled': setting.boolean('Look for new topics and partitions.', true),
+  'refresh.topics.interval.seconds': setting.int('How often.', 10),
+  'sync.topic.configs.enabled': setting.boolean('Follow changes of the settings of topics.', true),
+  'sync.topic.configs.interval.seconds': setting.int('How often.', 600),
+  'config.properties.exclude': patterns(
+    'The settings that are not copied.',
+    String.raw`.*\.replication\.throttled\.replicas, message\.timestamp\..*, unclean\.leader\.election\.enable, min\.insync\.replicas`,
+  ),
+  'use.defaults.from': setting.oneOf('source', 'target')(
+    'For settings that a topic does not have itself.',
+    'target',
+  ),
+  'sync.topic.acls.enabled': setting.boolean(
+    'Copy the ACLs of topics, but no right to write.',
+    true,
+  ),
+  'sync.topic.acls.interval.seconds': setting.int('How often.', 600),
+};
+
+type Context = ConnectorContext<ConfigOf<typeof topicSettings>>;
+
+export class RemoteTopics {
+  readonly #context: Context;
+  readonly #source: Admin;
+  readonly #target: Admin;
+  readonly #policy: ReplicationPolicy;
+  readonly #options: { readonly signal: AbortSignal };
+  /** The mirrored topics, and how many of their partitions the target has. */
+  readonly #counts = new Map<string, number>();
+
+  constructor(context: Context, source: Admin, target: Admin) {
+    this.#context = context;
+    this.#source = source;
+    this.#target = target;
+    this.#policy = new ReplicationPolicy(context.config);
+    this.#options = { signal: context.signal };
+  }
+
+  /** Creates what is missing, and returns the partitions of the source that can be copied. */
+  async refresh(): Promise<readonly TopicPartition[]> {
+    const heartbeats = this.#context.config['heartbeats.replication.enabled'];
+    const [wanted, present] = await Promise.all([
+      this.#partitionCounts(this.#source),
+      this.#partitionCounts(this.#target),
+    ]);
+    this.#counts.clear();
+    for (const [topic, count] of wanted) {
+      if (!this.#policy.isMirrored(topic, { heartbeats })) continue;
+      const has = present.get(this.#policy.remoteName(topic)) ?? 0;
+      const isComplete =
+        has >= count ||
+        (await this.#attempt(`create the copy of ${topic}`, () => this.#grow(topic, has, count)));
+      if (isComplete || has > 0) this.#counts.set(topic, isComplete ? count : has);
+    }
+    return [...this.#counts].flatMap(([topic, length]) =>
+      Array.from({ length }, (_, partition) => ({ topic, partition })),
+    );
+  }
+
+  async syncConfigs(): Promise<void> {
+    for (const topic of this.#counts.keys()) {
+      await this.#attempt(`copy the settings of ${topic}`, async () => {
+        const remote = this.#policy.remoteName(topic);
+        const [wanted, present] = await Promise.all([
+          this.#configsOf(this.#source, topic),
+          this.#configsOf(this.#target, remote),
+        ]);
+        const changes = Object.keys({ ...present, ...wanted })
+          .filter((name) => wanted[name] !== present[name])
+          .map((name) => ({
+            name,
+            value: wanted[name],
+            operation: name in wanted ? ('set' as const) : ('delete' as const),
+          }));
+        if (changes.length > 0)
+          await this.#target.alterConfigs(
+            [{ type: 'topic', name: remote, changes }],
+            this.#options,
+          );
+      });
+    }
+  }
+
+  /** Only the mirror writes to a copy. As with Java, an ACL that is deleted in the source stays. */
+  async syncAcls(): Promise<void> {
+    await this.#attempt('copy ACLs', async () => {
+      const all = await this.#source
+        .describeAcls({ resourceType: 'topic', patternType: 'literal' }, this.#options)
+        .catch(ignoring('SECURITY_DISABLED'));
+      const entries = (all ?? []).flatMap((entry) => {
+        const allowed = entry.permission === 'allow' ? entry.operation : undefined;
+        if (allowed === 'write' || !this.#counts.has(entry.resourceName)) return [];
+        return {
+          ...entry,
+          resourceName: this.#policy.remoteName(entry.resourceName),
+          operation: allowed === 'all' ? ('read' as const) : entry.operation,
+        };
+      });
+      if (entries.length > 0) await this.#target.createAcls(entries, this.#options);
+    });
+  }
+
+  async #partitionCounts(admin: Admin): Promise<ReadonlyMap<string, number>> {
+    const topics = await admin.describeTopics(undefined, this.#options);
+    return new Map(
+      topics
+        .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+        .map(({ name, partitions }) => [name, partitions.length]),
+    );
+  }
+
+  async #grow(topic: string, has: number, count: number): Promise<void> {
+    const { config, log } = this.#context;
+    const name = this.#policy.remoteName(topic);
+    if (has > 0) return this.#target.createPartitions([{ name, count }], this.#options);
+    const configs = await this.#configsOf(this.#source, topic);
+    await this.#target.createTopics(
+      [{ name, partitions: count, replicationFactor: config['replication.factor'], configs }],
+      this.#options,
+    );
+    return log.info('mirroring a new topic', { topic, as: name, partitions: count });
+  }
+
+  async #configsOf(admin: Admin, topic: string): Promise<Record<string, string>> {
+    const { config } = this.#context;
+    const withDefaults = admin === this.#source && config['use.defaults.from'] === 'source';
+    const [described] = await admin.describeConfigs(
+      [{ type: 'topic', name: topic }],
+      this.#options,
+    );
+    return Object.fromEntries(
+      (described?.entries ?? []).flatMap(({ name, value, source, isReadOnly }) => {
+        const isCopied =
+          (withDefaults || source === 'DYNAMIC_TOPIC_CONFIG') &&
+          !isReadOnly &&
+          !config['config.properties.exclude'].matches(name);
+        return isCopied && value !== null ? [[name, value]] : [];
+      }),
+    );
+  }
+
+  /** What one topic lacks must not stop the others. The next round tries again. */
+  async #attempt(what: string, work: () => Promise<void>): Promise<boolean> {
+    try {
+      await work();
+      return true;
+    } catch (error) {
+      this.#context.signal.throwIfAborted();
+      this.#context.log.warn(`cannot ${what}`, { reason: String(error) });
+      return false;
+    }
+  }
+}

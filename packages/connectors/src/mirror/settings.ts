@@ -1,0 +1,73 @@
+/** What the three mirror connectors have in common. The names are those of MirrorMaker 2 (KIP-382). */
+import { type ConfigOf, setting } from '@odradek/connect';
+import { RE2JS } from 're2js';
+import { javaClass } from '../tasks/java-class.ts';
+
+/** Regular expressions between commas. */
+export const patterns = setting.parsed(
+  (text) =>
+    RE2JS.compile(
+      text
+        .split(',')
+        .map((part) => part.trim())
+        .join('|'),
+    ),
+  'LIST',
+);
+
+export const replicationFactor = setting.int("For new topics; -1 takes the cluster's default.", -1);
+
+export const flowSettings = {
+  'source.cluster.alias': setting.string('The name of the source cluster.', 'source'),
+  'target.cluster.alias': setting.string('The name of the target cluster.', 'target'),
+  'target.cluster.bootstrap.servers': setting.string(
+    "The target, which is the worker's cluster. Security settings have the same prefix.",
+  ),
+};
+
+export const mirrorSettings = {
+  ...flowSettings,
+  'source.cluster.bootstrap.servers': setting.string(
+    'The source. Security settings have the same prefix.',
+  ),
+  enabled: setting.boolean('Whether the connector does anything.', true),
+  topics: patterns('The topics to mirror, as regular expressions.', '.*'),
+  'topics.exclude': patterns(
+    'The topics to leave out.',
+    String.raw`mm2.*\.internal, .*\.replica, __.*`,
+  ),
+  'replication.policy.class': javaClass({
+    DefaultReplicationPolicy: 'prefix',
+    IdentityReplicationPolicy: 'identity',
+  })('Whether `orders` becomes `SOURCE.orders`, or keeps its name.', 'DefaultReplicationPolicy'),
+  'replication.policy.separator': setting.string('What follows the name of the source.', '.'),
+  'replication.policy.internal.topic.separator.enabled': setting.boolean(
+    'Whether internal topics use it too.',
+    true,
+  ),
+  'offset-syncs.topic.location': setting.oneOf('source', 'target')(
+    'With `target`, nothing is written to the source.',
+    'source',
+  ),
+  'offset-syncs.topic.replication.factor': replicationFactor,
+};
+
+export type MirrorConfig = ConfigOf<typeof mirrorSettings>;
+
+export const javaClasses = Object.fromEntries(
+  ['topic.filter', 'group.filter', 'config.property.filter', 'forwarding.admin'].map((name) => [
+    `${name}.class`,
+    'Java classes cannot be loaded',
+  ]),
+);
+
+/** MirrorMaker switches a job off by its flag, or by a negative interval. */
+export function intervalMs<Job extends string>(
+  config: NoInfer<Record<`${Job}.enabled` | `${Job}.interval.seconds`, boolean | number>>,
+  job: Job,
+): number {
+  const seconds = Number(config[`${job}.interval.seconds`]);
+  return config[`${job}.enabled`] === true && seconds >= 0
+    ? Math.max(100, seconds * 1000)
+    : Infinity;
+}

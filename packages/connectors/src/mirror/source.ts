@@ -1,0 +1,165 @@
+/** Copies records with their partitions, keys, headers and timestamps. Its offsets are Java's. */
+
+import type { Client, TopicPartition } from '@odradek/client';
+import {
+  type ConfigOf,
+  type SourceRecord,
+  type SourceTask,
+  setting,
+  sourceConnector,
+} from '@odradek/connect';
+import { assert } from '@odradek/world/assert';
+import { pause } from '../tasks/pause.ts';
+import { checkDifferent, clientProperties, createInternalTopic, openCluster } from './clusters.ts';
+import { OffsetSyncWriter } from './offset-sync-writer.ts';
+import { ReplicationPolicy } from './policy.ts';
+import { rawBytes } from './records.ts';
+import { RemoteTopics, topicSettings } from './remote-topics.ts';
+import { schedule, TICK_MS } from './schedule.ts';
+import { intervalMs, javaClasses } from './settings.ts';
+
+const ASSIGNED = 'task.assigned.partitions';
+const SYNC_INTERVAL_MS = 1000;
+
+const settings = {
+  ...topicSettings,
+  'emit.offset-syncs.enabled': setting.boolean(
+    'Note where records land, for the translation of offsets.',
+    true,
+  ),
+  'offset.lag.max': setting.long('After this many records at the latest.', 100),
+};
+
+type Task = SourceTask<ConfigOf<typeof settings>>;
+type SourcePartition = {
+  readonly cluster: string;
+  readonly partition: number;
+  readonly topic: string;
+};
+
+const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
+
+export const mirrorSource = sourceConnector({
+  name: 'org.apache.kafka.connect.mirror.MirrorSourceConnector',
+  summary: 'Copies topics from another cluster, with their settings and ACLs.',
+  settings,
+  unsupported: javaClasses,
+  supportsExactlyOnce: true,
+
+  async *tasks(context, tasksMax) {
+    const { config, signal } = context;
+    if (!config.enabled) return yield [];
+    await using source = await openCluster(context, 'source');
+    await using target = await openCluster(context, 'target');
+    await checkDifferent(source, target, signal);
+    const remote = new RemoteTopics(context, source.admin(), target.admin());
+    const isDue = {
+      topics: schedule(intervalMs(config, 'refresh.topics')),
+      configs: schedule(intervalMs(config, 'sync.topic.configs')),
+      acls: schedule(intervalMs(config, 'sync.topic.acls')),
+    };
+    let divided: string | undefined;
+    do {
+      if (isDue.topics() || divided === undefined) {
+        const names = (await remote.refresh()).map(nameOf);
+        if (names.join() !== divided)
+          yield Array.from(Map.groupBy(names, (_, index) => index % tasksMax).values(), (own) => ({
+            [ASSIGNED]: own.join(),
+          }));
+        divided = names.join();
+      }
+      if (isDue.configs()) await remote.syncConfigs();
+      if (isDue.acls()) await remote.syncAcls();
+    } while (await pause(TICK_MS, signal));
+  },
+
+  async *read(task) {
+    const { config, signal } = task;
+    await using source = await openCluster(task, 'source');
+    if (!config['emit.offset-syncs.enabled']) return yield* copy(task, source);
+
+    await using home = await openCluster(task, config['offset-syncs.topic.location']);
+    const { offsetSyncsTopic } = new ReplicationPolicy(config);
+    await createInternalTopic(
+      home,
+      offsetSyncsTopic,
+      config['offset-syncs.topic.replication.factor'],
+      signal,
+    );
+    const producer = home.producer();
+    const syncs = new OffsetSyncWriter(config['offset.lag.max']);
+    task.onWritten(({ sourcePartition, sourceOffset }, downstream) => {
+      if (downstream !== undefined)
+        syncs.add(sourcePartition as SourcePartition, Number(sourceOffset?.['offset']), downstream);
+    });
+    const isDue = schedule(SYNC_INTERVAL_MS);
+    for await (const records of copy(task, source)) {
+      yield records;
+      if (isDue()) await syncs.flush(producer, offsetSyncsTopic);
+    }
+  },
+});
+
+/** Yields an empty batch now and then while nothing comes. */
+async function* copy(task: Task, source: Client): AsyncGenerator<readonly SourceRecord[]> {
+  const { config, signal } = task;
+  const policy = new ReplicationPolicy(config);
+  const own = clientProperties(task, 'source');
+  const consumer = source.consumer({
+    autoOffsetReset: setting
+      .oneOf(
+        'earliest',
+        'latest',
+        'none',
+      )('')
+      .parse(own['auto.offset.reset'] ?? 'earliest'),
+    isolation:
+      own['isolation.level']?.toLowerCase() === 'read_uncommitted'
+        ? 'read_uncommitted'
+        : 'read_committed',
+    createTopics: false,
+  });
+  const partitions = new Map<string, SourcePartition>();
+  for (const [name, topic = '', partition] of task.properties[ASSIGNED]?.matchAll(
+    /([^,]+)-(\d+)/g,
+  ) ?? []) {
+    partitions.set(name, {
+      cluster: config['source.cluster.alias'],
+      partition: Number(partition),
+      topic,
+    });
+  }
+  const starts = await Promise.all(
+    partitions
+      .values()
+      .map(async (partition) => ({ partition, stored: await task.offsetOf(partition) })),
+  );
+  await consumer.assign([...partitions.values()], { signal });
+  for (const { partition, stored } of starts)
+    if (stored !== undefined) consumer.seek(partition, Number(stored['offset']) + 1);
+
+  while (!signal.aborted) {
+    const blocks = await consumer.poll({ timeoutMs: TICK_MS, signal });
+    if (blocks.length === 0) yield [];
+    for (const block of blocks) {
+      const topic = policy.remoteName(block.topic);
+      const sourcePartition = partitions.get(nameOf(block));
+      assert(sourcePartition !== undefined, 'only assigned partitions are read');
+      yield Array.from(block, ({ key, value, headers, timestamp, offset }) => ({
+        topic,
+        partition: block.partition,
+        key,
+        keySchema: rawBytes,
+        value,
+        valueSchema: rawBytes,
+        timestamp: timestamp < 0 ? undefined : timestamp,
+        headers:
+          headers.length === 0
+            ? undefined
+            : headers.map((header) => ({ key: header.key, value: header.value, schema: rawBytes })),
+        sourcePartition,
+        sourceOffset: { offset },
+      }));
+    }
+  }
+}

@@ -1,0 +1,109 @@
+/** Converts through a registry's serde. It is synchronous once it knows a schema. */
+import { RegistryClient, RegistryError, RegistrySerde } from '@odradek/client/schema-registry';
+import {
+  bySchema,
+  type Conversion,
+  DataError,
+  isNull,
+  RetriableError,
+  schemas,
+  type Typed,
+} from '@odradek/connect';
+import { decodeMessageIndexes, type SchemaType } from '@odradek/schemas';
+import type { Mapping } from './mapping.ts';
+import type { RegistryConfig } from './settings.ts';
+
+const ID_BYTES = 5;
+const READERS_MAX = 1000;
+
+export function registryConversion(
+  mapping: Mapping & { readonly schemaType: SchemaType },
+  config: RegistryConfig,
+  part: 'key' | 'value',
+): Conversion {
+  const { json, schemaType } = mapping;
+  const registry = clientOf(config);
+  const writerOf = bySchema((schema) => {
+    const { text, convert } = mapping.writer(schema);
+    const serde = new RegistrySerde(registry, {
+      json,
+      schemaType,
+      schema: text,
+      version: config['use.latest.version'] ? 'latest' : undefined,
+      autoRegister: config['auto.register.schemas'],
+      normalize: config['normalize.schemas'],
+      subjectStrategy: config[`${part}.subject.name.strategy`],
+    });
+    return { serde, convert };
+  });
+  // Confluent's converter writes decimals as Base64 where its own schema says "number".
+  const reading = new RegistrySerde(registry, { json, validate: false });
+  const readers = new Map<string, ReturnType<Mapping['reader']>>();
+
+  function typed(value: unknown, bytes: Buffer): Typed | Promise<Typed> {
+    const message = schemaType === 'PROTOBUF' ? decodeMessageIndexes(bytes, ID_BYTES) : undefined;
+    const key = bytes.toString('latin1', 0, message?.end ?? ID_BYTES);
+    const reader = readers.get(key);
+    if (reader !== undefined) return { value: reader.convert(value), schema: reader.schema };
+    return registry.schema(bytes.readInt32BE(1)).then(async (stored) => {
+      const parsed = await registry.parse(stored);
+      if (parsed.type !== schemaType)
+        throw new DataError(
+          `the ${part} is in ${parsed.type}, but the converter reads ${schemaType}`,
+        );
+      if (readers.size === READERS_MAX) readers.clear();
+      readers.set(key, mapping.reader(parsed, message?.indexes));
+      return typed(value, bytes);
+    });
+  }
+
+  return {
+    encode: (value, given, topic) =>
+      withConnectErrors(() => {
+        if (isNull(value)) return null;
+        const schema = given ?? (typeof value === 'string' ? schemas.string : undefined);
+        if (schema === undefined)
+          throw new DataError(`the ${part} has no schema: use JsonConverter for it`);
+        const { serde, convert } = writerOf(schema);
+        return serde.serialize(convert(value), { topic, part });
+      }),
+    decode: (bytes, topic) =>
+      withConnectErrors<Typed>(() => {
+        if (bytes === null) return { value: null };
+        const value = reading.deserialize(bytes, { topic, part });
+        return value instanceof Promise
+          ? value.then((read) => typed(read, bytes))
+          : typed(value, bytes);
+      }),
+  };
+}
+
+function clientOf(config: RegistryConfig): RegistryClient {
+  const [username, ...password] = config['basic.auth.user.info']?.split(':') ?? [];
+  const token = config['bearer.auth.token'];
+  const trust = config['schema.registry.ssl.truststore.location'];
+  return new RegistryClient({
+    url: config['schema.registry.url'],
+    ...(username !== undefined && { auth: { username, password: password.join(':') } }),
+    ...(token !== null && { auth: { token } }),
+    ...(trust !== null && { tls: { trust: [trust] } }),
+  });
+}
+
+function withConnectErrors<Result>(work: () => Result | Promise<Result>): Result | Promise<Result> {
+  try {
+    const result = work();
+    return result instanceof Promise ? result.catch(rethrow) : result;
+  } catch (error) {
+    return rethrow(error);
+  }
+}
+
+/** A registry that is down or refuses our login says nothing about the record. */
+function rethrow(error: unknown): never {
+  if (!(error instanceof Error)) throw error;
+  const isOfRegistry =
+    error instanceof RegistryError &&
+    (error.isRetriable || error.status === 401 || error.status === 403);
+  throw new (isOfRegistry ? RetriableError : DataError)(error.message, { cause: error });
+}

@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { startBroker } from '@odradek/broker';
+import { RegistryClient, RegistrySerde } from '@odradek/client/schema-registry';
+import { DataError, parseConfig, schemas, toJsonText } from '@odradek/connect';
+import { startRegistry } from '@odradek/schema-registry/server';
+import { order } from '../testing/examples.ts';
+import { registryConverters } from './converters.ts';
+
+const stack = new AsyncDisposableStack();
+test.after(() => stack.disposeAsync());
+const { bootstrapServers } = stack.use(await startBroker());
+const { url } = stack.use(await startRegistry({ bootstrapServers }));
+const [AVRO, JSON_SCHEMA, PROTOBUF] = await Promise.all(
+  registryConverters.map(async (each) =>
+    each.create(parseConfig(each.settings, { 'schema.registry.url': url }), 'value'),
+  ),
+);
+const conversions = { AVRO: AVRO!, JSON: JSON_SCHEMA!, PROTOBUF: PROTOBUF! };
+const { value, valueSchema } = order;
+
+for (const [topic, conversion] of Object.entries(conversions)) {
+  test(`${topic} keeps a value of every type, takes a new field, and refuses wrong data`, async () => {
+    const bytes = (await conversion.encode(value, valueSchema, topic)) as Buffer;
+    const read = await conversion.decode(bytes, topic);
+    assert.deepEqual(read.value, value);
+    assert.equal(toJsonText(read.value, read.schema), toJsonText(value, valueSchema));
+    assert.deepEqual(
+      [conversion.encode(value, valueSchema, topic), conversion.decode(bytes, topic)],
+      [bytes, read],
+      'synchronous now',
+    );
+    await conversion.encode(
+      value,
+      {
+        ...valueSchema,
+        fields: [
+          ...valueSchema.fields!,
+          { name: 'new one', schema: schemas.optional(schemas.int8) },
+        ],
+      },
+      topic,
+    );
+    assert.throws(() => conversion.encode({ ...value, count: 'x' }, valueSchema, topic), DataError);
+    assert.throws(() => conversion.decode(Buffer.from('text'), topic), DataError);
+  });
+}
+
+test('unions, enums and references of other writers', async () => {
+  for (const [schemaType, schema, written, expected] of [
+    [
+      'AVRO',
+      ['null', 'int', { type: 'enum', name: 'E', symbols: ['A'] }],
+      'A',
+      { int: null, E: 'A' },
+    ],
+    [
+      'JSON',
+      {
+        properties: { a: { $ref: '#/definitions/n' } },
+        definitions: { n: { type: ['null', 'integer'] } },
+      },
+      {},
+      { a: null },
+    ],
+    ['JSON', { properties: { a: { $ref: '#' } } }, { a: {} }, { a: {} }],
+    [
+      'PROTOBUF',
+      'syntax = "proto3"; message M { enum E { A = 0; } E e = 1; oneof o { int32 a_b = 2; string c = 3; } }',
+      { aB: 0 },
+      { e: 'A', a_b: 0, c: null },
+    ],
+  ] as const) {
+    const topic = crypto.randomUUID();
+    const bytes = await new RegistrySerde(new RegistryClient({ url }), {
+      schemaType,
+      schema,
+      json: true,
+    }).serialize(written, { topic, part: 'value' });
+    assert.deepEqual((await conversions[schemaType].decode(bytes, topic)).value, expected);
+  }
+});

@@ -1,0 +1,107 @@
+/** The directory of a record within that of its topic. */
+import {
+  type ConfigOf,
+  DataError,
+  DateFormat,
+  isNull,
+  type SinkRecord,
+  setting,
+  toDisplayText,
+} from '@odradek/connect';
+import { javaClass } from '../tasks/java-class.ts';
+import { valueAt } from '../text/json-pointer.ts';
+
+const DAILY = "'year'=YYYY/'month'=MM/'day'=dd";
+const HOURLY = `${DAILY}/'hour'=HH`;
+
+export const partitionerSettings = {
+  'partitioner.class': javaClass({
+    DefaultPartitioner: 'partition',
+    FieldPartitioner: 'field',
+    TimeBasedPartitioner: 'time',
+    DailyPartitioner: 'day',
+    HourlyPartitioner: 'hour',
+  })('How directories are named.', 'DefaultPartitioner'),
+  'partition.field.name': setting.list('The fields for `FieldPartitioner`.', ''),
+  'path.format': setting.parsed(jodaFormat)('The directories for `TimeBasedPartitioner`.', HOURLY),
+  'partition.duration.ms': setting.positive('Its times are rounded down to a multiple of this.', 1),
+  timezone: setting.parsed((timeZone) =>
+    timeZone === 'UTC'
+      ? null
+      : new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' }),
+  )('For the names of directories.', 'UTC'),
+  'timestamp.extractor': setting.oneOf(
+    'Wallclock',
+    'Record',
+    'RecordField',
+  )('Where the time of a record comes from.', 'Wallclock'),
+  'timestamp.field': setting.string(
+    'For `RecordField`: a timestamp, milliseconds, or ISO text.',
+    'timestamp',
+  ),
+};
+
+type Config = ConfigOf<typeof partitionerSettings>;
+
+export function partitioner(config: Config): (record: SinkRecord, timeMs: number) => string {
+  const { 'partitioner.class': kind, 'partition.duration.ms': stepMs, timezone } = config;
+  if (kind === 'partition') return ({ origin }) => `partition=${origin.partition}`;
+  if (kind === 'field')
+    return (record) =>
+      config['partition.field.name']
+        .map((name) => `${name}=${hiveText(fieldAt(record, name))}`)
+        .join('/');
+  const format =
+    kind === 'time' ? config['path.format'] : jodaFormat(kind === 'day' ? DAILY : HOURLY);
+  let last = { second: Number.NaN, directory: '' };
+  return (_, timeMs) => {
+    const second = Math.floor(timeMs / 1000);
+    if (second !== last.second) {
+      const [, sign, hours = 0, minutes = 0] =
+        /GMT([+-])(\d+):(\d+)/.exec(timezone?.format(timeMs) ?? '') ?? [];
+      const localMs =
+        timeMs + (sign === '-' ? -60_000 : 60_000) * (60 * Number(hours) + Number(minutes));
+      last = { second, directory: format.format(new Date(Math.floor(localMs / stepMs) * stepMs)) };
+    }
+    return last.directory;
+  };
+}
+
+/** Throws `DataError`. */
+export function timeOf(
+  record: SinkRecord,
+  { 'timestamp.extractor': from, 'timestamp.field': name }: Config,
+): number {
+  if (from === 'Wallclock') return Date.now();
+  const time = from === 'Record' ? record.timestamp : fieldAt(record, name);
+  const ms =
+    typeof time === 'string' ? Date.parse(time) : new Date(Number(time ?? Number.NaN)).getTime();
+  if (Number.isNaN(ms))
+    throw new DataError(`${from === 'Record' ? 'the record' : `the field ${name}`} has no time`);
+  return ms;
+}
+
+function fieldAt({ value }: SinkRecord, name: string): unknown {
+  const found = valueAt(value, `/${name.replaceAll('.', '/')}`);
+  if (found === undefined) throw new DataError(`the value has no field ${name}`);
+  return found;
+}
+
+/** As Hive, Spark and Athena read it. */
+function hiveText(value: unknown): string {
+  const text = isNull(value)
+    ? '__HIVE_DEFAULT_PARTITION__'
+    : toDisplayText(value)
+        .toWellFormed()
+        .replaceAll(/[\p{Cc}"#%/:=?\\]/gu, encodeURIComponent);
+  if (Buffer.byteLength(text) > 200)
+    throw new DataError('a field is too long for the name of a directory');
+  return text;
+}
+
+/** In Joda's patterns, `Y` is the year too. */
+function jodaFormat(pattern: string): DateFormat {
+  return new DateFormat(
+    pattern.replaceAll(/'[^']*'|Y/g, (part) => (part === 'Y' ? 'y' : part)).replace(/\/$/, ''),
+  );
+}

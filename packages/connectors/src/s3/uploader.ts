@@ -1,0 +1,158 @@
+/**
+ * Collects the records of each partition into objects, one for each directory, and uploads those together.
+ * An object is named after its first offset, so records that come again replace what was uploaded.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { TopicPartition } from '@odradek/client';
+import {
+  DataError,
+  type PartitionOffset,
+  type Schema,
+  type SinkRecord,
+  type SinkTask,
+  type SinkWriter,
+} from '@odradek/connect';
+import { Bucket } from './bucket.ts';
+import type { ObjectFormat, ObjectWriter } from './formats/format.ts';
+import { partitioner, timeOf } from './partitioner.ts';
+import type { SinkConfig } from './sink-settings.ts';
+
+/** What the heap needs besides the encoded bytes, roughly. */
+const RECORD_BYTES = 100;
+const OBJECT_BYTES = 1000;
+
+interface Pending {
+  readonly first: PartitionOffset;
+  readonly firstTimeMs: number;
+  readonly openedMs: number;
+  readonly schema: Schema | undefined;
+  /** By directory, in the order of their first offsets. */
+  readonly objects: Map<string, { readonly key: string; readonly writer: ObjectWriter }>;
+  count: number;
+  bytes: number;
+}
+
+const idOf = ({ topic, partition }: TopicPartition): string => `${topic}+${partition}`;
+
+export class Uploader implements SinkWriter {
+  readonly #task: SinkTask<SinkConfig>;
+  readonly #format: ObjectFormat;
+  readonly #bucket: Bucket;
+  readonly #directoryOf: ReturnType<typeof partitioner>;
+  readonly #pending = new Map<string, Pending>();
+  #bytes = 0;
+
+  constructor(task: SinkTask<SinkConfig>, format: ObjectFormat) {
+    this.#task = task;
+    this.#format = format;
+    this.#bucket = new Bucket(task);
+    this.#directoryOf = partitioner(task.config);
+  }
+
+  async write(records: readonly SinkRecord[]): Promise<void> {
+    const { config } = this.#task;
+    for (const record of records) {
+      if (record.value === null && config['behavior.on.null.values'] === 'ignore') continue;
+      const timeMs = this.#orReject(record, () => timeOf(record, config));
+      if (timeMs === undefined) continue;
+      const before = this.#pending.get(idOf(record.origin));
+      if (
+        before !== undefined &&
+        (isPast(timeMs - before.firstTimeMs, config['rotate.interval.ms']) ||
+          !isDeepStrictEqual(before.schema, record.valueSchema))
+      )
+        await this.#upload(before);
+      const pending = this.#orReject(record, () => this.#add(record, timeMs));
+      if (pending?.count === config['flush.size']) await this.#upload(pending);
+      if (this.#bytes > config['buffer.memory'])
+        await this.#upload(
+          [...this.#pending.values()].reduce((a, b) => (a.bytes > b.bytes ? a : b)),
+        );
+    }
+  }
+
+  async flush(): Promise<readonly PartitionOffset[]> {
+    for (const pending of this.#pending.values()) {
+      if (isPast(Date.now() - pending.openedMs, this.#task.config['rotate.schedule.interval.ms']))
+        await this.#upload(pending);
+    }
+    return Array.from(this.#pending.values(), ({ first }) => first);
+  }
+
+  revoke(partitions: readonly TopicPartition[]): void {
+    for (const id of partitions.map(idOf)) {
+      this.#bytes -= this.#pending.get(id)?.bytes ?? 0;
+      this.#pending.delete(id);
+    }
+  }
+
+  #add(record: SinkRecord, timeMs: number): Pending {
+    const { origin, topic, value, valueSchema: schema } = record;
+    if (value === null) throw new DataError('the value is null: see behavior.on.null.values');
+    const id = idOf(origin);
+    const pending: Pending = this.#pending.get(id) ?? {
+      first: origin,
+      firstTimeMs: timeMs,
+      openedMs: Date.now(),
+      schema,
+      objects: new Map(),
+      count: 0,
+      bytes: 0,
+    };
+    const directory = `${topic}/${this.#directoryOf(record, timeMs)}`;
+    const known = pending.objects.get(directory);
+    const object = known ?? this.#newObject(directory, record);
+    const bytes = object.writer.add(value) + (known === undefined ? OBJECT_BYTES : RECORD_BYTES);
+    pending.objects.set(directory, object);
+    pending.count++;
+    pending.bytes += bytes;
+    this.#bytes += bytes;
+    this.#pending.set(id, pending);
+    return pending;
+  }
+
+  #newObject(
+    directory: string,
+    { origin, valueSchema }: SinkRecord,
+  ): { key: string; writer: ObjectWriter } {
+    const { config } = this.#task;
+    const format = config['format.class'];
+    const compression =
+      config[format === 'json' ? 's3.compression.type' : (`${format}.codec` as const)];
+    const suffix = compression === 'none' ? '' : `.${compression.replace('gzip', 'gz')}`;
+    const extension = { json: `.json${suffix}`, avro: '.avro', parquet: `${suffix}.parquet` }[
+      format
+    ];
+    const name = `${idOf(origin)}+${String(origin.offset).padStart(10, '0')}${extension}`;
+    return {
+      key: `${config['topics.dir']}${directory}/${name}`,
+      writer: this.#format.create(valueSchema, compression),
+    };
+  }
+
+  async #upload({ objects, first }: Pending): Promise<void> {
+    const { config } = this.#task;
+    const headers = Object.entries({
+      'x-amz-server-side-encryption': config['s3.ssea.name'],
+      'x-amz-server-side-encryption-aws-kms-key-id': config['s3.sse.kms.key.id'],
+      'x-amz-acl': config['s3.acl.canned'],
+    }).filter(([, value]) => value !== '');
+    // One after the other: the source relies on their order.
+    for (const { key, writer } of objects.values())
+      await this.#bucket.put(key, await writer.finish(), Object.fromEntries(headers));
+    this.revoke([first]);
+  }
+
+  #orReject<Result>(record: SinkRecord, work: () => Result): Result | undefined {
+    try {
+      return work();
+    } catch (error) {
+      this.#task.reject(record, error);
+      return undefined;
+    }
+  }
+}
+
+function isPast(elapsedMs: number, limitMs: number): boolean {
+  return limitMs > 0 && elapsedMs >= limitMs;
+}

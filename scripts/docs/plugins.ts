@@ -1,0 +1,57 @@
+/** Fills in the tables of `docs/connectors/`: between `<!-- settings: NAME -->` and `<!-- end -->`. */
+import type { Plugin, Setting } from '@odradek/connect';
+import { builtInPlugins } from '@odradek/connect/built-in';
+import { connectors } from '@odradek/connectors';
+
+/** Instead of a name, a type stands for all built-in plugins of that type. */
+export function withSettings(page: string): string {
+  return page.replaceAll(
+    /(<!-- settings: (\S+) -->\n)[^]*?(?=<!-- end -->)/g,
+    (_, start: string, name: string) => {
+      const plugin = connectors.find((each) => each.name === name);
+      const lines = plugin === undefined ? sectionsOf(name) : tableOf(plugin);
+      if (lines.length === 0)
+        throw new Error(`a page asks for the settings of ${name}, which is no plugin`);
+      return `${start}\n${lines.join('\n')}\n`;
+    },
+  );
+}
+
+function sectionsOf(type: string): string[] {
+  return builtInPlugins
+    .filter((plugin) => plugin.type === type && !plugin.name.endsWith('$Key'))
+    .flatMap((plugin) => [
+      `### ${plugin.name.replaceAll(/.*\.|\$Value/g, '')}`,
+      '',
+      `\`${plugin.name}\`: ${plugin.summary}`,
+      '',
+      ...tableOf(plugin),
+    ]);
+}
+
+function tableOf({ settings, unsupported = {} }: Plugin): string[] {
+  const rows = Object.entries(settings).map(([name, setting]) => rowOf(name, setting));
+  const refused = Array.from(
+    Map.groupBy(Object.keys(unsupported), (name) => unsupported[name]),
+    ([reason, names]) => `- ${names.map(code).join(', ')}: ${reason}`,
+  );
+  return [
+    ...(rows.length > 0 ? ['| setting | default | meaning |', '|---|---|---|', ...rows, ''] : []),
+    ...(refused.length > 0
+      ? ["These settings of Java's plugin are refused:", '', ...refused, '']
+      : []),
+  ];
+}
+
+function rowOf(name: string, { default: fallback, documentation, choices }: Setting): string {
+  const meaning =
+    choices === undefined
+      ? documentation
+      : `${documentation} Values: ${choices.map(code).join(', ')}.`;
+  const cells = [code(name), fallback === undefined ? 'required' : code(fallback ?? ''), meaning];
+  return `| ${cells.map((cell) => cell.replaceAll('|', String.raw`\|`)).join(' | ')} |`;
+}
+
+function code(text: string): string {
+  return text === '' ? '' : `\`${text}\``;
+}
