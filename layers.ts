@@ -385,6 +385,8 @@ export const layers: Readonly<Record<string, Layer>> = {
         'client/src/connection.ts',
         'client/src/node',
         'client/src/schema-registry',
+        'connect',
+        'connectors',
         'log',
         'monitoring',
         'rest',

@@ -142,6 +142,50 @@ export const commands: CommandList = {
     'Writes TypeScript types and serdes for subjects',
     async () => (await import('./commands/schemas/generate.ts')).schemasGenerate,
   ],
+  'connect apply': [
+    'Creates and changes connectors as files say',
+    async () => (await import('./commands/connect/apply.ts')).connectApply,
+  ],
+  'connect list': [
+    'Lists connectors',
+    async () => (await import('./commands/connect/connectors.ts')).connectList,
+  ],
+  'connect status': [
+    'Shows the tasks of a connector, and why they failed',
+    async () => (await import('./commands/connect/connectors.ts')).connectStatus,
+  ],
+  'connect pause': [
+    'Pauses connectors',
+    async () => (await import('./commands/connect/connectors.ts')).connectPause,
+  ],
+  'connect resume': [
+    'Resumes paused or stopped connectors',
+    async () => (await import('./commands/connect/connectors.ts')).connectResume,
+  ],
+  'connect stop': [
+    'Stops connectors, so that their offsets can be changed',
+    async () => (await import('./commands/connect/connectors.ts')).connectStop,
+  ],
+  'connect restart': [
+    'Restarts connectors and their tasks',
+    async () => (await import('./commands/connect/connectors.ts')).connectRestart,
+  ],
+  'connect delete': [
+    'Deletes connectors',
+    async () => (await import('./commands/connect/connectors.ts')).connectDelete,
+  ],
+  'connect try': [
+    'Shows the first records of a connector after each transform',
+    async () => (await import('./commands/connect/try.ts')).connectTry,
+  ],
+  'connect new': [
+    'Creates a project for a connector of your own',
+    async () => (await import('./commands/connect/new.ts')).connectNew,
+  ],
+  'connect worker': [
+    'Runs a Connect worker for any Kafka cluster',
+    async () => (await import('./commands/connect/worker.ts')).connectWorker,
+  ],
   'streams run': [
     'Runs a streams application in one or more processes',
     async () => (await import('./commands/streams/run.ts')).streamsRun,

@@ -9,6 +9,7 @@ import {
 } from '@odradek/broker';
 import { HttpListener } from '@odradek/rest/listener';
 import { exportMetricsOf } from './metrics-export.ts';
+import { nodeConnect } from './node-connect.ts';
 import { NodeRegistry } from './node-registry.ts';
 import type { Service } from './service.ts';
 
@@ -30,7 +31,7 @@ export class NodeWithServices {
     if (!broker.config.static.roles.includes('broker')) return node;
     try {
       const host = broker.serviceHost();
-      const services: readonly Service[] = [registry];
+      const services: readonly Service[] = [registry, nodeConnect];
       await Promise.all(services.map((service) => node.#open(service, host)));
       if (node.#failure !== undefined) throw node.#failure;
       return node;
@@ -96,6 +97,12 @@ export class NodeWithServices {
       this.#listeners.push(listener);
       this.urls.set(setting, listener.url);
       report.info(`${name} listens`, { url: listener.url });
+      if (service.hasWork?.(host))
+        listener
+          .load()
+          .catch((error: unknown) =>
+            report.error(`${name} cannot start`, { error: String(error) }),
+          );
     } catch (error) {
       // Serving Kafka's clients is more important.
       const reason = error instanceof Error ? error.message : String(error);

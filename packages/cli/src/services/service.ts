@@ -8,6 +8,8 @@ export interface Service {
   readonly name: string;
   /** The setting that has its address. */
   readonly setting: ServiceListener;
+  /** Whether it is loaded with the node, without a request. */
+  hasWork?(host: ServiceHost): boolean;
   /** Called with the first request. All that the service needs is imported here, not before. */
   load(place: ServicePlace): Promise<HttpService>;
 }

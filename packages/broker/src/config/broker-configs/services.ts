@@ -10,6 +10,21 @@ export const serviceConfigs = {
       'The Kafka listener whose keys, users and tokens the HTTP services use. By default the first ' +
       'with SASL, or else with TLS; that between brokers comes last.',
   }),
+  'connect.listener': string('', 'HIGH', {
+    valid: serviceListener,
+    internal: true,
+    documentation:
+      'Where the Connect worker answers, such as http://localhost:8083. Empty: nowhere. ' +
+      'Whoever may use it can read and write the files of the node.',
+  }),
+  'connect.plugin.path': string('', 'MEDIUM', {
+    internal: true,
+    documentation: 'Files and directories with plugins for that worker, separated by commas.',
+  }),
+  'connect.worker.config': string(null, 'MEDIUM', {
+    internal: true,
+    documentation: 'A properties file with further settings for that worker.',
+  }),
   'schema.registry.listener': string('', 'HIGH', {
     valid: serviceListener,
     internal: true,
@@ -44,6 +59,6 @@ export const serviceConfigs = {
 } as const;
 
 /** The ports without a settings file. Of several nodes on a machine, only the first has services. */
-export const servicePorts = { 'schema.registry.listener': 8081 } as const;
+export const servicePorts = { 'schema.registry.listener': 8081, 'connect.listener': 8083 } as const;
 
 export type ServiceListener = keyof typeof servicePorts;

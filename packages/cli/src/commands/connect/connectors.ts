@@ -1,0 +1,81 @@
+/** Shows and controls the connectors of a cluster of workers. */
+import { connectorPath } from '@odradek/connect/remote';
+import type { ConnectorStatus } from '@odradek/connect/worker';
+import { command, outputOptions } from '../../command-line/command.ts';
+import { remoteOptions, remoteWorker } from '../../connect/remote.ts';
+import { UsageMistake } from '../../process/failure.ts';
+import { show } from '../../process/output.ts';
+
+export const connectList = command({
+  name: 'connect list',
+  options: { ...remoteOptions, ...outputOptions },
+  examples: ['odradek connect list'],
+  run: async ({ options, context }) => {
+    const listed = await remoteWorker(options)<Record<string, { status: ConnectorStatus }>>(
+      'GET /connectors?expand=status',
+    );
+    const all = Object.values(listed)
+      .map(({ status }) => status)
+      .sort((a, b) => a.name.localeCompare(b.name));
+    const rows = all.map(({ name, type, connector, tasks }) => {
+      const counts = [...Map.groupBy(tasks, ({ state }) => state)].map(
+        ([state, own]) => `${own.length} ${state.toLowerCase()}`,
+      );
+      return [name, type, connector.state, counts.join(', ') || 'none'];
+    });
+    show(context, options.json, all, { titles: ['CONNECTOR', 'TYPE', 'STATE', 'TASKS'], rows });
+  },
+});
+
+export const connectStatus = command({
+  name: 'connect status',
+  positionals: 'CONNECTOR',
+  options: { ...remoteOptions, ...outputOptions },
+  examples: ['odradek connect status orders'],
+  run: async ({ options, positionals: [name, ...rest], context }) => {
+    if (name === undefined || rest.length > 0)
+      throw new UsageMistake('name one connector', 'odradek connect list');
+    const status = await remoteWorker(options)<ConnectorStatus>(
+      `GET ${connectorPath(name)}/status`,
+    );
+    const parts = [
+      { ...status.connector, part: 'connector' },
+      ...status.tasks.map((task) => ({ ...task, part: `task ${task.id}` })),
+    ];
+    show(context, options.json, status, {
+      titles: ['PART', 'STATE', 'WORKER'],
+      rows: parts.map(({ part, state, worker_id }) => [part, state, worker_id]),
+    });
+    if (options.json) return;
+    for (const { part, trace } of parts)
+      if (trace) context.print(`\n${part}: ${trace.replace(/\n\s+at .*/g, '')}`);
+  },
+});
+
+export const connectPause = action('pause', 'Paused', (path) => `PUT ${path}/pause`);
+export const connectResume = action('resume', 'Resumed', (path) => `PUT ${path}/resume`);
+export const connectStop = action('stop', 'Stopped', (path) => `PUT ${path}/stop`);
+export const connectRestart = action(
+  'restart',
+  'Restarted',
+  (path) => `POST ${path}/restart?includeTasks=true`,
+);
+export const connectDelete = action('delete', 'Deleted', (path) => `DELETE ${path}`);
+
+function action(verb: string, done: string, lineOf: (path: string) => string) {
+  return command({
+    name: `connect ${verb}`,
+    positionals: 'CONNECTOR...',
+    options: remoteOptions,
+    examples: [`odradek connect ${verb} orders`],
+    run: async ({ options, positionals, context }) => {
+      if (positionals.length === 0)
+        throw new UsageMistake('name a connector', 'odradek connect list');
+      const ask = remoteWorker(options);
+      for (const name of positionals) {
+        await ask(lineOf(connectorPath(name)));
+        context.print(`${done} ${name}.`);
+      }
+    },
+  });
+}

@@ -1,0 +1,68 @@
+/** For the commands that talk to a worker's REST API. */
+import { askWorker } from '@odradek/connect/remote';
+import { HttpError } from '@odradek/rest';
+import type { ParsedOptions } from '../command-line/arguments.ts';
+import { connectionOptions } from '../command-line/command.ts';
+import { settingsOf } from '../connecting/client.ts';
+import { CommandFailure, UsageMistake } from '../process/failure.ts';
+import { clientSecurity } from '../security/client-security.ts';
+
+const URL_DEFAULT = 'http://localhost:8083';
+
+export const remoteOptions = {
+  url: {
+    type: 'string',
+    value: 'URL',
+    description: `any worker (default: connect.url of the profile, or ${URL_DEFAULT})`,
+  },
+  profile: connectionOptions.profile,
+  'command-config': connectionOptions['command-config'],
+} as const;
+
+/** `line` is such as `GET /connectors`. */
+export type Ask = <Answer = unknown>(line: string, body?: unknown) => Promise<Answer>;
+
+/** Logs in as the profile does at the brokers. */
+export function remoteWorker(options: ParsedOptions<typeof remoteOptions>): Ask {
+  const ownUrl = urlOf(settingsOf(options));
+  const url = options.url ?? ownUrl;
+  if (url === undefined)
+    throw new UsageMistake(
+      'the Connect workers of this cluster are unknown: use --url or connect.url',
+    );
+  if (!/^https?:$/.test(URL.parse(url)?.protocol ?? ''))
+    throw new UsageMistake(`${url} is not a URL such as ${URL_DEFAULT}`);
+  // The password of the default profile is only for its own workers.
+  const { tls, sasl } = clientSecurity(
+    settingsOf(url === ownUrl ? options : { ...options, 'bootstrap-server': url }),
+  );
+  const login = async () => {
+    if (sasl === undefined) return {};
+    if ('username' in sasl)
+      return {
+        authorization: `Basic ${Buffer.from(`${sasl.username}:${sasl.password}`).toString('base64')}`,
+      };
+    const token = 'token' in sasl ? await sasl.token() : '';
+    return { authorization: `Bearer ${typeof token === 'string' ? token : token.value}` };
+  };
+  return async (line, body) => {
+    const headers = await login();
+    try {
+      return await askWorker(url, line, { body, headers, tls });
+    } catch (error) {
+      if (error instanceof HttpError) throw new CommandFailure(error.message);
+      const reason = error instanceof AggregateError ? error.errors[0] : error;
+      throw new CommandFailure(
+        `no Connect worker answers at ${url}: ${reason}`,
+        'Start one with odradek start, or name one with --url.',
+      );
+    }
+  };
+}
+
+function urlOf(settings: ReadonlyMap<string, string>): string | undefined {
+  const isLocal = /^(localhost|127\.0\.0\.1):9092\b/.test(
+    settings.get('bootstrap.servers') ?? 'localhost:9092',
+  );
+  return settings.get('connect.url') ?? (isLocal ? URL_DEFAULT : undefined);
+}

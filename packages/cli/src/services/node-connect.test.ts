@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict';
+import { appendFileSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { standaloneWith } from '@odradek/broker';
+import { Client } from '@odradek/client';
+import { askWorker } from '@odradek/connect/remote';
+import { NodeWithServices } from './node-with-services.ts';
+
+const settings = {
+  listeners: 'SASL_PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+  'listener.security.protocol.map': 'SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+  'inter.broker.listener.name': 'SASL_PLAINTEXT',
+  'sasl.enabled.mechanisms': 'PLAIN',
+  'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+  'listener.name.sasl_plaintext.plain.sasl.jaas.config':
+    'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="a" user_admin="a" user_ann="b";',
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:admin',
+  'connect.listener': 'http://127.0.0.1:0',
+};
+const as = (login: string) => ({ authorization: `Basic ${btoa(login)}` });
+
+test("a node's worker is for administrators, and comes back with the node", {
+  timeout: 120_000,
+}, async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'odradek-connect-'));
+  const place = { port: 0, controllerPort: 0, dataDirectory: join(folder.path, 'data') };
+  const file = join(folder.path, 'lines');
+  writeFileSync(file, '');
+  const lines: string[] = [];
+  for (const line of ['first', 'second']) {
+    lines.push(line);
+    appendFileSync(file, `${line}\n`);
+    await using node = await NodeWithServices.start({
+      settings: standaloneWith(new Map(Object.entries(settings)), place),
+      report: { level: 'error' },
+    });
+    await using client = new Client({
+      bootstrapServers: node.bootstrapServers,
+      sasl: { mechanism: 'PLAIN', username: 'admin', password: 'a' },
+    });
+    if (line === 'first') await createConnector(node.urls.get('connect.listener')!, client, file);
+    const values: string[] = [];
+    for await (const { value } of client.consumer({
+      topics: 'lines',
+      autoOffsetReset: 'earliest',
+    })) {
+      if (values.push(String(value)) === lines.length) break;
+    }
+    assert.deepEqual(values, lines);
+  }
+});
+
+async function createConnector(url: string, client: Client, file: string) {
+  await client
+    .admin()
+    .createAcls([
+      {
+        principal: 'User:ann',
+        host: '*',
+        permission: 'allow',
+        operation: 'describe',
+        resourceType: 'cluster',
+        patternType: 'literal',
+        resourceName: 'kafka-cluster',
+      },
+    ]);
+  const body = {
+    'connector.class': 'FileStreamSource',
+    file,
+    topic: 'lines',
+    'value.converter': 'StringConverter',
+  };
+  const put = (headers: Record<string, string>) =>
+    askWorker(url, 'PUT /connectors/lines/config', { body, headers });
+  await assert.rejects(put({}), { code: 401 });
+  await assert.rejects(put(as('ann:b')), { code: 403 });
+  await assert.rejects(put({ ...as('admin:a'), origin: 'https://example.com' }), /other sites/);
+  await assert.rejects(put({ ...as('admin:a'), host: 'example.com' }), /listens on localhost/);
+  await put(as('admin:a'));
+  assert.deepEqual(await askWorker(url, 'GET /connectors', { headers: as('ann:b') }), ['lines']);
+  await assert.rejects(askWorker(url, 'GET /connectors?expand=info', { headers: as('ann:b') }), {
+    code: 403,
+  });
+  await assert.rejects(
+    askWorker(url, 'POST /connectors/lines/tasks', { body: [] }),
+    /missing required signature/,
+  );
+}

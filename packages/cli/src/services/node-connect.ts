@@ -1,0 +1,17 @@
+/** The Connect worker of a node. It starts with its first request, or with the node if it has connectors. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ServiceHost } from '@odradek/broker';
+import type { Service } from './service.ts';
+
+export const nodeConnect: Service = {
+  name: 'connect',
+  setting: 'connect.listener',
+  hasWork: (host) => existsSync(markerOf(host)),
+  load: async (place) => (await import('./connect-gate.ts')).openGate(place, markerOf(place.host)),
+};
+
+/** A file that exists while there are connectors. To ask their topic would cost each start a client. */
+function markerOf({ settings }: ServiceHost): string {
+  return join(settings.logDirectories[0] ?? '', '.has-connectors');
+}
