@@ -178,6 +178,8 @@ export class ConsumerMember {
     const next = Math.max(found.offset, 0) + 1;
     history.given(name, next - 1);
     history.commitAsked(name, next);
+    // A commit can take effect without a good answer. A late one must not undo it then.
+    this.#committed.delete(name);
     const error = await commitAs(this.#asker, who, place, next);
     this.#noteRefusal(error);
     if (error !== errorCode.NONE) return;
