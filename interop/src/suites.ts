@@ -19,6 +19,7 @@ import { kafkajsCompat } from './kafkajs-compat.ts';
 import { largeReads } from './large-reads.ts';
 import { lines } from './lines.ts';
 import { metrics } from './metrics.ts';
+import { mirror } from './mirror.ts';
 import { mixedCluster } from './mixed-cluster.ts';
 import { monitoring } from './monitoring.ts';
 import { olderKafka } from './older-kafka.ts';
@@ -69,6 +70,7 @@ export const suites: readonly Suite[] = [
   smoke,
   connectPlugins,
   connectSystems,
+  mirror,
   metrics,
   monitoring,
   flinkCep,

@@ -114,6 +114,10 @@ export const commands: CommandList = {
     'Runs a schema registry for any Kafka cluster',
     async () => (await import('./commands/registry.ts')).registry,
   ],
+  mirror: [
+    'Copies one cluster to another, and keeps it up to date',
+    async () => (await import('./commands/mirror.ts')).mirror,
+  ],
   'schemas list': [
     'Lists the subjects of a schema registry, or the versions of one',
     async () => (await import('./commands/schemas/list.ts')).schemasList,

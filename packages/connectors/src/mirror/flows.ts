@@ -10,6 +10,8 @@ import { mirrorCheckpoint } from './checkpoint.ts';
 import { mirrorHeartbeat } from './heartbeat.ts';
 import { mirrorSource } from './source.ts';
 
+export { checkDifferent } from './clusters.ts';
+
 const BYTES = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 const ofClient = /^(bootstrap\.servers|security\.protocol|ssl\.|sasl\.)/;
 const ofWorker =
@@ -26,6 +28,9 @@ export interface Flow {
   readonly name: string;
   /** Otherwise it only writes heartbeats. */
   readonly isEnabled: boolean;
+  /** The client settings of the two clusters. */
+  readonly source: Properties;
+  readonly target: Properties;
   readonly worker: Properties;
   readonly connectors: ReadonlyMap<string, Properties>;
 }
@@ -95,7 +100,20 @@ function flowOf(source: string, target: string, shared: Properties, all: Propert
       'connector.class': plugin.name,
     },
   ]);
-  return [{ name, isEnabled, worker, connectors: new Map(connectors) }];
+  for (const { settings } of mirrorConnectors)
+    parseConfig(settings, { ...Object.fromEntries(sides), ...own });
+  const clientOf = (alias: string): Properties =>
+    only({ ...shared, ...under(all, `${alias}.`) }, (each) => ofClient.test(each));
+  return [
+    {
+      name,
+      isEnabled,
+      source: clientOf(source),
+      target: clientOf(target),
+      worker,
+      connectors: new Map(connectors),
+    },
+  ];
 }
 
 function only(properties: Properties, isWanted: (name: string) => boolean): Properties {

@@ -2,7 +2,7 @@
 import type { Producer, TopicPartition } from '@odradek/client';
 import { encodeOffsetSync, type OffsetPair } from './records.ts';
 
-/** If the topic cannot keep up, translation gets coarser, and copying goes on. */
+/** Past this, translation gets coarser. */
 const WAITING_MAX = 10_000;
 
 export class OffsetSyncWriter {

@@ -88,14 +88,24 @@ export const mirrorSource = sourceConnector({
     );
     const producer = home.producer();
     const syncs = new OffsetSyncWriter(config['offset.lag.max']);
+    let unwritten = 0;
+    const allWritten = new AbortController();
     task.onWritten(({ sourcePartition, sourceOffset }, downstream) => {
       if (downstream !== undefined)
         syncs.add(sourcePartition as SourcePartition, Number(sourceOffset?.['offset']), downstream);
+      if (--unwritten === 0 && signal.aborted) allWritten.abort();
     });
     const isDue = schedule(SYNC_INTERVAL_MS);
-    for await (const records of copy(task, source)) {
-      yield records;
-      if (isDue()) await syncs.flush(producer, offsetSyncsTopic);
+    try {
+      for await (const records of copy(task, source)) {
+        unwritten += records.length;
+        yield records;
+        if (isDue()) await syncs.flush(producer, offsetSyncsTopic);
+      }
+    } finally {
+      // The next task starts after these records, and never learns where they landed.
+      if (unwritten > 0) await pause(SYNC_INTERVAL_MS, allWritten.signal);
+      await syncs.flush(producer, offsetSyncsTopic);
     }
   },
 });
