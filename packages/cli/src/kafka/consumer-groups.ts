@@ -5,10 +5,10 @@ import {
   type GroupDescription,
   type TopicPartition,
 } from '@odradek/client';
+import { lagRows } from '@odradek/monitoring/lag';
+import { type PlannedOffset, partitionsOf, ResetProblem } from '@odradek/monitoring/reset';
 import { type ParsedOptions, wholeNumber } from '../command-line/arguments.ts';
 import { withClient } from '../connecting/client.ts';
-import { lagRows } from '../groups/lag.ts';
-import { type PlannedOffset, partitionsOf, ResetProblem } from '../groups/reset.ts';
 import type { Context } from '../process/context.ts';
 import {
   groupTable,

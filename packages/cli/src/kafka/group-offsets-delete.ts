@@ -1,7 +1,7 @@
 /** The `--delete-offsets` action of Kafka's group tools. */
 import { type Admin, BrokerError, PartialError, type TopicPartition } from '@odradek/client';
-import { keyOf } from '../groups/lag.ts';
-import { somePartitions } from '../groups/reset.ts';
+import { keyOf } from '@odradek/monitoring/lag';
+import { somePartitions } from '@odradek/monitoring/reset';
 import type { Context } from '../process/context.ts';
 import { statusTable } from './consumer-groups-output.ts';
 import { isClientError, javaMessage, javaText } from './java-errors.ts';

@@ -3,9 +3,9 @@
  * selecting and listing groups.
  */
 import type { Admin } from '@odradek/client';
+import { ResetProblem } from '@odradek/monitoring/reset';
 import { wholeNumber } from '../command-line/arguments.ts';
 import { withClient } from '../connecting/client.ts';
-import { ResetProblem } from '../groups/reset.ts';
 import type { Context } from '../process/context.ts';
 import type { GroupChoice } from './group-options.ts';
 import { failureText } from './java-errors.ts';

@@ -1,13 +1,13 @@
 /** The `--reset-offsets` action of Kafka's group tools, including CSV files. */
 import type { Admin, TopicDescription, TopicPartition } from '@odradek/client';
-import { type ParsedOptions, wholeNumber } from '../command-line/arguments.ts';
-import { keyOf } from '../groups/lag.ts';
+import { keyOf } from '@odradek/monitoring/lag';
 import {
   type PlannedOffset,
   planReset,
   type ResetTarget,
   somePartitions,
-} from '../groups/reset.ts';
+} from '@odradek/monitoring/reset';
+import { type ParsedOptions, wholeNumber } from '../command-line/arguments.ts';
 import { parseDuration, parseTime } from '../groups/times.ts';
 import type { Context } from '../process/context.ts';
 import { isClientError, JavaFailure, javaMessage } from './java-errors.ts';

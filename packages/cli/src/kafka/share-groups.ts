@@ -7,8 +7,8 @@ import {
   isBrokerError,
   PartialError,
 } from '@odradek/client';
+import { type PlannedOffset, partitionsOf } from '@odradek/monitoring/reset';
 import type { ParsedOptions } from '../command-line/arguments.ts';
-import { type PlannedOffset, partitionsOf } from '../groups/reset.ts';
 import type { Context } from '../process/context.ts';
 import { planTable } from './consumer-groups-output.ts';
 import { groupOptions } from './group-options.ts';

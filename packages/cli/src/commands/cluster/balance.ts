@@ -4,8 +4,8 @@
  */
 import { planBalance } from '@odradek/broker';
 import type { Admin } from '@odradek/client';
+import { look } from '@odradek/monitoring/balance';
 import { execute } from '../../balance/execute.ts';
-import { look } from '../../balance/look.ts';
 import { figuresTable, movesTable, obstaclesText, reassignmentJson } from '../../balance/show.ts';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';

@@ -4,7 +4,7 @@
  */
 import { planBalance } from '@odradek/broker';
 import type { Admin } from '@odradek/client';
-import { look } from '../../balance/look.ts';
+import { look } from '@odradek/monitoring/balance';
 import { movesTable, obstaclesText } from '../../balance/show.ts';
 import { command, connectionOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';

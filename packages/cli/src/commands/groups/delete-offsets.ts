@@ -1,8 +1,8 @@
 /** Deletes a group's committed offsets for topics. */
 
+import { partitionsOf, ResetProblem } from '@odradek/monitoring/reset';
 import { command, connectionOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
-import { partitionsOf, ResetProblem } from '../../groups/reset.ts';
 import { CommandFailure, UsageMistake } from '../../process/failure.ts';
 
 export const groupsDeleteOffsets = command({

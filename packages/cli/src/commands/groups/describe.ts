@@ -1,8 +1,8 @@
 /** Describes groups: members, offsets and lag. */
 
+import { lagRows } from '@odradek/monitoring/lag';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
-import { lagRows } from '../../groups/lag.ts';
 import { UsageMistake } from '../../process/failure.ts';
 import { tableOf } from '../../process/output.ts';
 

@@ -1,8 +1,9 @@
 /** Changes the committed offsets of a group without members. */
+
+import { partitionsOf, planReset, ResetProblem, type ResetTarget } from '@odradek/monitoring/reset';
 import { wholeNumber } from '../../command-line/arguments.ts';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
-import { partitionsOf, planReset, ResetProblem, type ResetTarget } from '../../groups/reset.ts';
 import { parseDuration, parseTime } from '../../groups/times.ts';
 import { CommandFailure, UsageMistake } from '../../process/failure.ts';
 import { show } from '../../process/output.ts';

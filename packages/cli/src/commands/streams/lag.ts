@@ -1,7 +1,8 @@
 /** Shows how far each task of a streams application is behind its input. */
+
+import { lagRows } from '@odradek/monitoring/lag';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
-import { lagRows } from '../../groups/lag.ts';
 import { show } from '../../process/output.ts';
 import { describeApplication, onlyArgument } from '../../streams/application.ts';
 

@@ -2,8 +2,9 @@
  * Collects the input for the balance planner. It only uses Kafka's own APIs, so it works with
  * Apache Kafka too.
  */
-import type { BalanceView } from '@odradek/broker';
+
 import { type Admin, ClientError } from '@odradek/client';
+import type { BalanceView } from '@odradek/machines/balance';
 
 interface LookOptions {
   /** Brokers to be emptied. */

@@ -4,6 +4,7 @@ import type {
   CommittedOffset,
   GroupDescription,
   GroupMemberDescription,
+  TopicDescription,
   TopicPartition,
 } from '@odradek/client';
 
@@ -25,8 +26,15 @@ export interface LagRow {
  */
 type Progress = CommittedOffset & { readonly lag?: number };
 
-/** Sorted by member, those with the most partitions first, then unassigned partitions. */
-export async function lagRows(admin: Admin, group: GroupDescription): Promise<readonly LagRow[]> {
+/**
+ * Sorted by member, those with the most partitions first, then unassigned partitions. A caller that
+ * has described all topics already can pass them.
+ */
+export async function lagRows(
+  admin: Admin,
+  group: GroupDescription,
+  topics?: readonly TopicDescription[],
+): Promise<readonly LagRow[]> {
   const committed = await committedOffsets(admin, group);
   const members = group.members
     .filter(({ assignment }) => assignment.length > 0)
@@ -42,6 +50,7 @@ export async function lagRows(admin: Admin, group: GroupDescription): Promise<re
   const ends = await endOffsets(
     admin,
     all.map(({ partition }) => partition),
+    topics ?? (await admin.describeTopics()),
   );
   const byKey = new Map(committed.map((each) => [keyOf(each), each]));
   return all.map(({ partition, member }) =>
@@ -63,12 +72,10 @@ async function committedOffsets(
 async function endOffsets(
   admin: Admin,
   partitions: readonly TopicPartition[],
+  topics: readonly TopicDescription[],
 ): Promise<ReadonlyMap<string, number>> {
-  const names = new Set((await admin.listTopics()).map(({ name }) => name));
-  const topics = [...new Set(partitions.map(({ topic }) => topic))].filter((name) =>
-    names.has(name),
-  );
-  const described = await admin.describeTopics(topics);
+  const names = new Set(partitions.map(({ topic }) => topic));
+  const described = topics.filter(({ name }) => names.has(name));
   const led = new Set(
     described.flatMap(({ name, partitions: each }) =>
       each
