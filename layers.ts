@@ -344,7 +344,21 @@ export const layers: Readonly<Record<string, Layer>> = {
   },
   'packages/monitoring': {
     purpose: 'What is wrong with a cluster: a diagnosis, dashboards, alerts and their runbooks.',
-    imports: packages('client/src/node', 'world'),
+    imports: packages('client/src/node', 'machines', 'world'),
+    class: 'outside',
+  },
+  'packages/console': {
+    purpose: 'The web console: pages, and the server that answers them as a client of the cluster.',
+    imports: packages(
+      'client/src/node',
+      'client/src/schema-registry',
+      'machines',
+      'monitoring',
+      'rest',
+      'schemas',
+      'world',
+      'world/src/node',
+    ),
     class: 'outside',
   },
   'packages/connect': {
@@ -387,6 +401,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'client/src/schema-registry',
         'connect',
         'connectors',
+        'console',
         'log',
         'monitoring',
         'rest',
@@ -425,6 +440,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       ...packages(
         'wire',
         'world',
+        'world/contract',
         'world/src/node',
         'world/src/memory',
         'log',
@@ -471,7 +487,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     purpose: 'The commands of this repository.',
     imports: [
       ...broker('api'),
-      ...packages('wire', 'broker', 'monitoring'),
+      ...packages('wire', 'broker', 'console', 'monitoring'),
       'interop',
       'layers.ts',
     ],

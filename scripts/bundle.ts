@@ -11,13 +11,16 @@ import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 import { bundles, currentBundle, latest, stampOf } from '../packages/cli/src/bundle.mjs';
+import { consoleFiles } from './console-files.ts';
 import { root } from './run.ts';
 
 const input = {
   dispatch: join(root, 'packages/cli/src/dispatch.ts'),
+  'console-process': join(root, 'packages/console/src/process/console-process.ts'),
+  'sandbox-thread': join(root, 'packages/console/src/messages/sandbox-thread.ts'),
   'compaction-thread': join(root, 'packages/log/src/compaction-thread/compaction-thread.ts'),
 };
-const external = ['snappy', 'lz4-napi', '@node-rs/crc32'];
+const external = ['snappy', 'lz4-napi', '@node-rs/crc32', '@jitl/quickjs-wasmfile-release-sync'];
 /** Whoever runs an older one may still have to load a part of it. */
 const KEPT = 3;
 const directory = fileURLToPath(bundles);
@@ -29,7 +32,7 @@ if (currentBundle() === undefined) {
 
 async function bundle(): Promise<void> {
   const startedMs = Date.now();
-  const build = await rolldown({ input, platform: 'node', external });
+  const build = await rolldown({ input, platform: 'node', plugins: [consoleFiles], external });
   const { output } = await build.generate({ format: 'esm' });
   const sources = (await build.watchFiles).map((file) => {
     const path = relative(root, file);

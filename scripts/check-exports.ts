@@ -38,10 +38,13 @@ const all = /^(import|export) (?:type )?\*(?: as (\w+))? from '([^']+)'/gm;
 const dynamic = /(?:\{([^{}]*)\} = await )?import\([^')]*(?:\(\)[^']*)?'([^']+)'\)\)?(?:\.(\w+))?/g;
 
 export function checkExports(parts: readonly string[] = clean): string[] {
-  const files = globSync(['packages/**/*.{ts,mjs}', '{sim,interop,bench,scripts}/**/*.{ts,mjs}'], {
-    cwd: root,
-    exclude: (name) => /(^|\/)(node_modules|dist)(\/|$)/.test(name),
-  });
+  const files = globSync(
+    ['packages/**/*.{ts,tsx,mjs}', '{sim,interop,bench,scripts}/**/*.{ts,mjs}'],
+    {
+      cwd: root,
+      exclude: (name) => /(^|\/)(node_modules|dist)(\/|$)/.test(name),
+    },
+  );
   return unusedExports(
     new Map(files.map((file) => [file, readFileSync(join(root, file), 'utf8')])),
     Object.values(entries),

@@ -12,10 +12,13 @@ const forbidden: readonly [RegExp, string][] = [
 
 export function checkShape(): string[] {
   const problems: string[] = [];
-  const files = globSync(['packages/**/*.ts', 'sim/**/*.ts', 'interop/**/*.ts', 'bench/**/*.ts'], {
-    cwd: root,
-    exclude: (name) => name.includes('node_modules'),
-  });
+  const files = globSync(
+    ['packages/**/*.{ts,tsx}', 'sim/**/*.ts', 'interop/**/*.ts', 'bench/**/*.ts'],
+    {
+      cwd: root,
+      exclude: (name) => name.includes('node_modules'),
+    },
+  );
   for (const file of files) {
     const text = readFileSync(join(root, file), 'utf8');
     const lines = text.split('\n').length;

@@ -12,6 +12,7 @@ export async function check(): Promise<boolean> {
     await step('lint', () => run('oxlint', ['--type-aware', '--deny-warnings', '.'])),
     await step('types', () => run('tsc', ['-p', 'tsconfig.json'])),
     await step('types of pure packages', () => run('tsc', ['-p', 'tsconfig.pure.json'])),
+    await step('types of web pages', () => run('tsc', ['-p', 'packages/console/web'])),
     await step('layers', () => report(checkLayers())),
     await step('exports', () => report(checkExports())),
     await step('shape', () => report(checkShape())),

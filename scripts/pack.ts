@@ -18,6 +18,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
+import { consoleFiles } from './console-files.ts';
 import { root, run } from './run.ts';
 
 interface Manifest {
@@ -103,7 +104,7 @@ async function compile(
     // Not all that has a name: what stands in for syntax that Node lacks comes from the compiler.
     external: (id) => libraries.some((name) => id === name || id.startsWith(`${name}/`)),
     transform: { target: SYNTAX },
-    plugins: [{ name: 'late names', renderChunk: (code) => withLateNames(code) }],
+    plugins: [consoleFiles, { name: 'late names', renderChunk: (code) => withLateNames(code) }],
   });
   // What the comments for users say is in the types.
   const comments = { legal: true, annotation: true, jsdoc: false };

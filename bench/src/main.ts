@@ -32,6 +32,7 @@ import { streams } from './streams.ts';
 import { changeTable, comparisonTable } from './table.ts';
 import { tlsLoads } from './tls-loads.ts';
 import { transactions } from './transactions.ts';
+import { webConsole } from './web-console.ts';
 
 const sections: readonly Section[] = [
   rawLoads,
@@ -50,6 +51,7 @@ const sections: readonly Section[] = [
   transactions,
   patterns,
   registry,
+  webConsole,
   cluster,
   cores,
   growth,

@@ -17,7 +17,8 @@ export interface Issuer extends AsyncDisposable {
 export const client = { id: 'shop', secret: 'shop-secret' } as const;
 const AUDIENCE = 'kafka';
 
-export async function startIssuer(): Promise<Issuer> {
+/** With a `redirectUrl`, browsers can sign in too. Each is accepted without a password. */
+export async function startIssuer({ redirectUrl }: { redirectUrl?: string } = {}): Promise<Issuer> {
   const server = createServer();
   await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', listening));
   const address = server.address() as AddressInfo;
@@ -31,6 +32,11 @@ export async function startIssuer(): Promise<Issuer> {
         grant_types: ['client_credentials'],
         redirect_uris: [],
         response_types: [],
+        ...(redirectUrl && {
+          grant_types: ['authorization_code'],
+          redirect_uris: [redirectUrl],
+          response_types: ['code'],
+        }),
       },
     ],
     features: {
@@ -39,6 +45,7 @@ export async function startIssuer(): Promise<Issuer> {
       resourceIndicators: {
         enabled: true,
         defaultResource: () => resource,
+        useGrantedResource: () => true,
         getResourceServerInfo: () => ({
           audience: AUDIENCE,
           scope: 'produce consume',
@@ -50,7 +57,19 @@ export async function startIssuer(): Promise<Issuer> {
     },
     extraTokenClaims: () => ({ sub: client.id }),
   });
-  server.on('request', provider.callback());
+  const answer = provider.callback();
+  server.on('request', (request, response) => {
+    if (!request.url?.startsWith('/interaction/')) return answer(request, response);
+    const login = { accountId: 'visitor' };
+    const grant = new provider.Grant({ ...login, clientId: client.id });
+    grant.addOIDCScope('openid');
+    grant.addResourceScope(resource, 'consume');
+    void grant
+      .save()
+      .then((grantId) =>
+        provider.interactionFinished(request, response, { login, consent: { grantId } }),
+      );
+  });
   const tokenUrl = `${url}/token`;
   return {
     url,

@@ -9,6 +9,7 @@ import { clusterTransactions } from './cluster-transactions.ts';
 import { compaction } from './compaction.ts';
 import { connectPlugins } from './connect-plugins.ts';
 import { connectSystems } from './connect-systems.ts';
+import { webConsole } from './console.ts';
 import { crash } from './crash.ts';
 import { daily } from './daily.ts';
 import { dataDirectory } from './data-directory.ts';
@@ -57,6 +58,7 @@ export const suites: readonly Suite[] = [
   streams,
   streamsKills,
   apacheTools,
+  webConsole,
   compaction,
   metadataLog,
   transactions,

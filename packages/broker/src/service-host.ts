@@ -70,6 +70,22 @@ export class ServiceHost {
     return { bootstrapServers, ...this.#parts.security.outgoing.securityFor('broker') };
   }
 
+  /** Where clients reach the listener, for a service that connects as its callers. */
+  get listenerAddress(): string {
+    const { host, port } =
+      this.#parts.listeners.advertised.find(({ name }) => name === this.listener.name) ??
+      this.listener;
+    return addressText(host || 'localhost', port);
+  }
+
+  /** `undefined` if the listener has no SASL. */
+  get saslMechanisms(): readonly string[] | undefined {
+    const { name, protocol } = this.listener;
+    return protocol.startsWith('SASL')
+      ? this.settings.getFor(name, 'sasl.enabled.mechanisms')
+      : undefined;
+  }
+
   /** The listener's current keys. Throws `ConfigError` if it has none. */
   readonly tls = (): ServerTls => {
     const { name } = this.listener;

@@ -110,6 +110,10 @@ export const commands: CommandList = {
     'Lists the API versions that a broker supports',
     async () => (await import('./commands/api-versions.ts')).apiVersions,
   ],
+  console: [
+    'Runs the web console for any Kafka cluster',
+    async () => (await import('./commands/console.ts')).webConsole,
+  ],
   registry: [
     'Runs a schema registry for any Kafka cluster',
     async () => (await import('./commands/registry.ts')).registry,

@@ -11,6 +11,7 @@ export type {
 } from './access.ts';
 export { type ForwardOptions, forward, isForwarded } from './forward.ts';
 export { HttpError } from './http-error.ts';
+export { HttpServer } from './http-server.ts';
 export { HttpListener, type HttpListenerOptions, type HttpService } from './listener.ts';
 export { openApi } from './open-api.ts';
 export { flag, integer, type Parameter, text, texts } from './parameters.ts';

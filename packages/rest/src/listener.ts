@@ -5,25 +5,40 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '@odradek/world';
-import type { HttpServer, HttpServerOptions } from './http-server.ts';
+import type { HttpServerOptions } from './http-server.ts';
 
 export type { HttpService } from './http-server.ts';
 
 /** An empty host means all interfaces, and port 0 a free port. */
 export interface HttpListenerOptions extends Address, HttpServerOptions {}
 
+/** Takes the connections of a listener, before anything was read from them. */
+export interface SocketServer {
+  accept(socket: Socket): void | Promise<void>;
+  /** Loads the service ahead of the first request. */
+  service?(): Promise<unknown>;
+  stop(): Promise<void>;
+}
+
+/** For a service that speaks HTTP elsewhere, such as in another process. */
+export interface SocketListenerOptions extends Omit<HttpListenerOptions, 'load'> {
+  loadServer(port: number): Promise<SocketServer>;
+}
+
+type Options = HttpListenerOptions | SocketListenerOptions;
+
 const CONNECTIONS_MAX = 4096;
 
 export class HttpListener {
   readonly port: number;
   readonly url: string;
-  readonly #options: HttpListenerOptions;
+  readonly #options: Options;
   readonly #listener: Server;
   readonly #sockets = new Set<Socket>();
-  #server: Promise<HttpServer> | undefined;
+  #server: Promise<SocketServer> | undefined;
 
   /** Rejects if the address cannot be used. */
-  static async open(options: HttpListenerOptions): Promise<HttpListener> {
+  static async open(options: Options): Promise<HttpListener> {
     const listener = createServer({ pauseOnConnect: true, noDelay: true });
     listener.maxConnections = CONNECTIONS_MAX;
     listener.listen({ port: options.port, host: options.host || undefined });
@@ -31,7 +46,7 @@ export class HttpListener {
     return new HttpListener(listener, options);
   }
 
-  private constructor(listener: Server, options: HttpListenerOptions) {
+  private constructor(listener: Server, options: Options) {
     const { host, tls, report } = options;
     this.#listener = listener;
     this.#options = options;
@@ -50,7 +65,7 @@ export class HttpListener {
 
   /** Loads the service without waiting for a request. Rejects if it cannot start. */
   async load(): Promise<void> {
-    await (await this.#httpServer()).service();
+    await (await this.#httpServer()).service?.();
   }
 
   async close(): Promise<void> {
@@ -66,13 +81,15 @@ export class HttpListener {
     this.#sockets.add(socket);
     socket.on('error', () => socket.destroy()).on('close', () => this.#sockets.delete(socket));
     const server = await this.#httpServer();
-    if (!socket.destroyed) server.accept(socket);
+    if (!socket.destroyed) await server.accept(socket);
   }
 
-  #httpServer(): Promise<HttpServer> {
-    this.#server ??= import('./http-server.ts').then(
-      ({ HttpServer }) => new HttpServer(this.#options, this.port),
-    );
+  #httpServer(): Promise<SocketServer> {
+    const options = this.#options;
+    this.#server ??=
+      'loadServer' in options
+        ? options.loadServer(this.port)
+        : import('./http-server.ts').then(({ HttpServer }) => new HttpServer(options, this.port));
     return this.#server;
   }
 }

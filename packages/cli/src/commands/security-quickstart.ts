@@ -117,6 +117,7 @@ audit.log.file=${join(directory, 'audit', 'audit.log')}
 audit.log.topic.enable=true
 
 # HTTP services, with the same keys, users and permissions.
+console.listener=https://localhost:8080
 schema.registry.listener=https://localhost:8081
 
 # Delegation tokens: odradek tokens create.

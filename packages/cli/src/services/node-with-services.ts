@@ -10,8 +10,9 @@ import {
 import { HttpListener } from '@odradek/rest/listener';
 import { exportMetricsOf } from './metrics-export.ts';
 import { nodeConnect } from './node-connect.ts';
+import { nodeConsole } from './node-console.ts';
 import { NodeRegistry } from './node-registry.ts';
-import type { Service } from './service.ts';
+import type { Service, SocketService } from './service.ts';
 
 export class NodeWithServices {
   readonly urls = new Map<ServiceListener, string>();
@@ -31,7 +32,7 @@ export class NodeWithServices {
     if (!broker.config.static.roles.includes('broker')) return node;
     try {
       const host = broker.serviceHost();
-      const services: readonly Service[] = [registry, nodeConnect];
+      const services = [nodeConsole(host), registry, nodeConnect];
       await Promise.all(services.map((service) => node.#open(service, host)));
       if (node.#failure !== undefined) throw node.#failure;
       return node;
@@ -72,7 +73,7 @@ export class NodeWithServices {
     return this.stop();
   }
 
-  async #open(service: Service, host: ServiceHost): Promise<void> {
+  async #open(service: Service | SocketService, host: ServiceHost): Promise<void> {
     const { name, setting } = service;
     const { report } = host;
     const address = parseServiceAddress(host.settings.get(setting));
@@ -92,12 +93,14 @@ export class NodeWithServices {
         ...address,
         tls,
         report,
-        load: (opened) => service.load({ ...place, ...opened }),
+        ...('load' in service
+          ? { load: (opened) => service.load({ ...place, ...opened }) }
+          : { loadServer: (port: number) => service.loadServer({ ...place, ...address, port }) }),
       });
       this.#listeners.push(listener);
       this.urls.set(setting, listener.url);
       report.info(`${name} listens`, { url: listener.url });
-      if (service.hasWork?.(host))
+      if ('load' in service && service.hasWork?.(host))
         listener
           .load()
           .catch((error: unknown) =>

@@ -1,7 +1,7 @@
 /** A service that runs beside a broker, on a port of its own. */
 import { type ServiceHost, type ServiceListener, servicePorts } from '@odradek/broker';
-import type { HttpService } from '@odradek/rest/listener';
-import type { ServerTls } from '@odradek/world';
+import type { HttpService, SocketServer } from '@odradek/rest/listener';
+import type { Address, ServerTls } from '@odradek/world';
 
 export interface Service {
   /** For the log, such as `schema registry`. */
@@ -12,6 +12,11 @@ export interface Service {
   hasWork?(host: ServiceHost): boolean;
   /** Called with the first request. All that the service needs is imported here, not before. */
   load(place: ServicePlace): Promise<HttpService>;
+}
+
+/** A service that takes over whole connections, so that it can run in another process. */
+export interface SocketService extends Pick<Service, 'name' | 'setting'> {
+  loadServer(place: Address & Pick<ServicePlace, 'tls' | 'urls'>): Promise<SocketServer>;
 }
 
 export interface ServicePlace {

@@ -12,7 +12,7 @@ const GUID_BYTES = 17;
 
 /** The id or GUID that the key or value of a record seems to carry. */
 export function schemaIdOf(
-  record: ReadRecord,
+  record: Pick<ReadRecord, 'key' | 'value' | 'headers'>,
   part: RecordPart['part'],
 ): number | string | undefined {
   const bytes = record[part];

@@ -6,5 +6,11 @@ export { type OpenFiles, openFiles, watchOpenFiles } from './open-files.ts';
 export { NodePool } from './pool.ts';
 export { NodeRandom } from './random.ts';
 export { readText, readTextIfThere } from './read-text.ts';
-export { NodeReport, type NodeReportOptions, type ReportLevel, writeTo } from './report.ts';
+export {
+  NodeReport,
+  type NodeReportOptions,
+  type ReportLevel,
+  recentLogLines,
+  writeTo,
+} from './report.ts';
 export { type NodeWorldOptions, nodeWorld } from './world.ts';

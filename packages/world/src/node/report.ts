@@ -19,6 +19,15 @@ export interface NodeReportOptions {
 
 const RANKS: Readonly<Record<ReportLevel, number>> = { error: 0, warn: 1, info: 2, debug: 3 };
 
+const RECENT_LINES_MAX = 200;
+const RECENT_LENGTH_MAX = 4096;
+const recent: string[] = [];
+
+/** The last lines that this process has logged, oldest first. */
+export function recentLogLines(): readonly string[] {
+  return recent;
+}
+
 export class NodeReport implements Report {
   readonly #rank: number;
   readonly #format: 'text' | 'json';
@@ -53,11 +62,12 @@ export class NodeReport implements Report {
   #print(level: ReportLevel, message: string, fields: ReportFields | undefined): void {
     if (RANKS[level] > this.#rank) return;
     const time = new Date(this.#nowMs());
-    this.#write(
+    const line =
       this.#format === 'json'
         ? jsonLine(time, level, message, fields, this.#name)
-        : textLine(time, level, message, fields, this.#name),
-    );
+        : textLine(time, level, message, fields, this.#name);
+    this.#write(line);
+    if (recent.push(line.slice(0, RECENT_LENGTH_MAX)) > RECENT_LINES_MAX) recent.shift();
   }
 }
 

@@ -1,5 +1,5 @@
 /** The settings of the HTTP services that `odradek start` runs beside a broker. */
-import { boolean, int, string } from '../definition.ts';
+import { boolean, int, password, string } from '../definition.ts';
 import { serviceListener } from '../http-listener.ts';
 import { atLeast, oneOf } from '../validators.ts';
 
@@ -24,6 +24,41 @@ export const serviceConfigs = {
   'connect.worker.config': string(null, 'MEDIUM', {
     internal: true,
     documentation: 'A properties file with further settings for that worker.',
+  }),
+  'console.listener': string('', 'HIGH', {
+    valid: serviceListener,
+    internal: true,
+    documentation: 'Where the web console answers, such as http://localhost:8080. Empty: nowhere.',
+  }),
+  'console.read.only': boolean(false, 'MEDIUM', {
+    internal: true,
+    documentation: 'Whether the console refuses all changes.',
+  }),
+  'console.masked.fields': string('', 'MEDIUM', {
+    internal: true,
+    documentation:
+      'Fields and headers that the console hides, as FIELD or TOPIC:FIELD with commas between them.',
+  }),
+  'console.path.prefix': string('', 'LOW', {
+    internal: true,
+    documentation:
+      'The path of the console, such as /kafka, behind a proxy that does not remove it.',
+  }),
+  'console.oidc.issuer.url': string('', 'LOW', {
+    internal: true,
+    documentation: 'The OpenID Connect provider at which users of the console sign in.',
+  }),
+  'console.oidc.client.id': string('', 'LOW', {
+    internal: true,
+    documentation: "The console's client id at that provider.",
+  }),
+  'console.oidc.client.secret': password(null, 'LOW', {
+    internal: true,
+    documentation: "The console's client secret, unless it is a public client.",
+  }),
+  'console.oidc.scope': string('openid', 'LOW', {
+    internal: true,
+    documentation: 'The scopes that the console asks for, with spaces between them.',
   }),
   'schema.registry.listener': string('', 'HIGH', {
     valid: serviceListener,
@@ -59,6 +94,10 @@ export const serviceConfigs = {
 } as const;
 
 /** The ports without a settings file. Of several nodes on a machine, only the first has services. */
-export const servicePorts = { 'schema.registry.listener': 8081, 'connect.listener': 8083 } as const;
+export const servicePorts = {
+  'console.listener': 8080,
+  'schema.registry.listener': 8081,
+  'connect.listener': 8083,
+} as const;
 
 export type ServiceListener = keyof typeof servicePorts;

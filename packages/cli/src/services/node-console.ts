@@ -1,0 +1,52 @@
+/** The web console of a node. It runs in a child process, and never gets the node's identity. */
+import type { ServiceHost } from '@odradek/broker';
+import type { TlsSettings } from '@odradek/client';
+import type { ConsoleOptions } from '@odradek/console';
+import { recentLogLines } from '@odradek/world/node';
+import { consoleOptionsOf } from './console-settings.ts';
+import type { SocketService } from './service.ts';
+
+/** Throws `ConfigError`. */
+export function nodeConsole(host: ServiceHost): SocketService {
+  const { settings, report, listener } = host;
+  const chosen = consoleOptionsOf((name) => String(settings.get(name) ?? ''));
+  return {
+    name: 'console',
+    setting: 'console.listener',
+    async loadServer({ urls, ...place }) {
+      const { ConsoleLauncher } = await import('@odradek/console/launcher');
+      const { rootCertificates } = await import('node:tls');
+      // Connectors can read and write the node's files, which is why Connect listens on localhost.
+      const isOpenToAll =
+        host.saslMechanisms === undefined &&
+        !chosen.isReadOnly &&
+        !isLocal(settings.get('console.listener')) &&
+        isLocal(settings.get('connect.listener'));
+      const options = (): ConsoleOptions => {
+        const tls = listener.protocol.endsWith('SSL') ? trustOf(host, rootCertificates) : undefined;
+        const [registry, connect] = [
+          urls.get('schema.registry.listener'),
+          isOpenToAll ? undefined : urls.get('connect.listener'),
+        ].map((url) => (url === undefined ? undefined : { url, tls }));
+        return {
+          ...chosen,
+          client: { bootstrapServers: host.listenerAddress, tls },
+          loginMechanisms: host.saslMechanisms,
+          registry,
+          connect,
+        };
+      };
+
+      return new ConsoleLauncher({ ...place, report, options, logLines: recentLogLines });
+    },
+  };
+}
+
+function isLocal(url: string): boolean {
+  return /\/\/(localhost|127\.[\d.]+|\[::1\]):/.test(url);
+}
+
+function trustOf(host: ServiceHost, roots: readonly string[]): TlsSettings {
+  const { trust = roots, identity } = host.tls();
+  return { trust: identity ? [...trust, identity.certificates] : trust };
+}

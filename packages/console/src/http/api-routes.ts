@@ -1,0 +1,61 @@
+/** The API of the pages. Everything is a POST, which the router refuses from other sites. */
+import { HttpError, Reply } from '@odradek/rest';
+import { messageQuery } from '../messages/message.ts';
+import type { Operation } from '../operations/operation.ts';
+import { operations } from '../operations/operations.ts';
+import { cookieOf, loginNeeded } from './login-routes.ts';
+import { explained, route, throwExplained } from './route.ts';
+
+/** A viewer that stops receiving loses its reader after this time. */
+const STALL_MS_MAX = 60_000;
+
+export const apiRoutes = [
+  ...Object.entries<Operation<unknown, unknown>>(operations).map(([name, operation]) =>
+    route(`POST /api/${name}`, {
+      summary: name,
+      body: operation.input,
+      handle: async ({ body, incoming }, parts) => {
+        const session = parts.sessions.find(cookieOf(incoming, 'session'));
+        if (session === undefined) return loginNeeded(parts);
+        if (operation.isChange && parts.options.isReadOnly)
+          throw new HttpError(403, 'This console is read-only.');
+        await session.requests.take();
+        const result = await operation.run(body, session).catch(throwExplained);
+        if (operation.isChange) session.clearCaches();
+        return result;
+      },
+    }),
+  ),
+  route('POST /api/messages', {
+    summary: 'Reads messages, and reports its progress as lines of JSON',
+    body: messageQuery,
+    handle: async ({ body, incoming, outgoing }, parts) => {
+      const session = parts.sessions.find(cookieOf(incoming, 'session'));
+      if (session === undefined) return loginNeeded(parts);
+      await session.requests.take();
+      if (outgoing.closed) return undefined;
+      const gone = new AbortController();
+      outgoing.once('close', () => gone.abort());
+      incoming.socket.setTimeout(STALL_MS_MAX);
+      const steps = parts.readers.read(
+        session,
+        body,
+        AbortSignal.any([gone.signal, session.signal]),
+      );
+      return new Reply(200, jsonLines(steps), {
+        'content-type': 'application/x-ndjson',
+        'x-accel-buffering': 'no',
+      });
+    },
+  }),
+];
+
+/** The status has been sent already, so a failure becomes the last line. */
+async function* jsonLines(values: AsyncIterable<object>): AsyncGenerator<string> {
+  try {
+    for await (const value of values) yield `${JSON.stringify(value)}\n`;
+  } catch (error) {
+    const cause = explained(error);
+    yield `${JSON.stringify({ error: cause instanceof Error ? cause.message : String(cause) })}\n`;
+  }
+}

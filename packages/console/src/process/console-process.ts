@@ -1,0 +1,80 @@
+/** The child process that `launcher.ts` starts. */
+import { Socket } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
+import { HttpServer } from '@odradek/rest';
+import type { Report, ReportFields, ServerTls } from '@odradek/world';
+import { ConsoleService } from '../http/console-service.ts';
+import type { ConsoleOptions } from '../sessions/options.ts';
+
+type Start = {
+  type: 'start';
+  host: string;
+  port: number;
+  tls: ServerTls | undefined;
+  options: ConsoleOptions;
+};
+
+export type ToChild =
+  | Start
+  | { type: 'connection'; tls: ServerTls | undefined }
+  | { type: 'log'; lines: readonly string[] };
+
+export type FromChild =
+  | { type: 'loaded' }
+  | { type: 'ready' }
+  | { type: 'log' }
+  | { type: 'report'; level: keyof Report; message: string; fields: ReportFields | undefined };
+
+const IDLE_MS = 10 * 60_000;
+const CONNECTIONS_MAX = 1024;
+
+const send = (message: FromChild): void => void process.send?.(message);
+const reportAt = (level: keyof Report) => (message: string, fields?: ReportFields) =>
+  send({ type: 'report', level, message, fields });
+const report: Report = {
+  error: reportAt('error'),
+  warn: reportAt('warn'),
+  info: reportAt('info'),
+  debug: reportAt('debug'),
+};
+
+if (process.send !== undefined) {
+  // Ctrl-C reaches the whole process group, and the parent decides what follows.
+  process.on('SIGINT', () => undefined).on('disconnect', () => process.exit());
+  process.once('message', (start: Start) => void serve(start));
+  send({ type: 'loaded' });
+}
+
+async function serve({ host, port, tls, options }: Start): Promise<void> {
+  const awaitingLog: ((lines: readonly string[]) => void)[] = [];
+  const logLines = () =>
+    new Promise<readonly string[]>((resolve) => {
+      awaitingLog.push(resolve);
+      send({ type: 'log' });
+    });
+  const service = await ConsoleService.start({ ...options, logLines }, report);
+  let keys = tls;
+  const server = new HttpServer(
+    { host, report, tls: tls && (() => keys ?? tls), load: async () => service },
+    port,
+  );
+  let connectionCount = 0;
+  const idle = setInterval(() => {
+    if (connectionCount === 0 && service.signedInCount === 0) process.exit();
+  }, IDLE_MS);
+
+  process.on('message', (message: ToChild, socket) => {
+    if (message.type === 'log') awaitingLog.shift()?.(message.lines);
+    if (message.type !== 'connection' || !(socket instanceof Socket)) return;
+    if (!isDeepStrictEqual(keys, message.tls)) keys = message.tls;
+    socket
+      .on('error', () => socket.destroy())
+      .on('close', () => {
+        connectionCount--;
+        idle.refresh();
+      });
+    if (++connectionCount > CONNECTIONS_MAX) socket.destroy();
+    else server.accept(socket);
+  });
+  send({ type: 'ready' });
+}

@@ -1,0 +1,79 @@
+/**
+ * One user's connection to the cluster. It has that user's credentials, so the cluster itself
+ * decides what the user sees and may do. Nothing that was fetched is shared between sessions.
+ */
+import { type Admin, Client, type SaslSettings } from '@odradek/client';
+import { RegistryClient } from '@odradek/client/schema-registry';
+import { diagnose } from '@odradek/monitoring';
+import { look } from '@odradek/monitoring/balance';
+import type { Login } from '@odradek/rest';
+import { Cached } from './cached.ts';
+import type { ConsoleOptions } from './options.ts';
+import { Pace } from './pace.ts';
+
+interface User {
+  readonly name: string;
+  readonly login: Login;
+  readonly sasl: SaslSettings;
+}
+
+export const TIMEOUT_MS = 20_000;
+const REQUESTS_PER_SECOND = 40;
+
+export class Session {
+  readonly options: ConsoleOptions;
+  /** `undefined` if the console needs no login. */
+  readonly user: User | undefined;
+  readonly client: Client;
+  readonly admin: Admin;
+  readonly registry: RegistryClient | undefined;
+  readonly requests = new Pace(REQUESTS_PER_SECOND);
+  readonly #closing = new AbortController();
+  readonly signal: AbortSignal = this.#closing.signal;
+
+  readonly topics = new Cached(async () =>
+    (await this.admin.describeTopics()).toSorted((a, b) => a.name.localeCompare(b.name)),
+  );
+  readonly groups = new Cached(async () =>
+    (await this.admin.listGroups()).toSorted((a, b) => a.id.localeCompare(b.id)),
+  );
+  readonly diagnosis = new Cached(() => diagnose(this.admin, { signal: this.signal }));
+  readonly placement = new Cached(() =>
+    look(this.admin, { leaving: new Set(), signal: this.signal }),
+  );
+  readonly disks = new Cached(() => this.admin.describeLogDirectories());
+
+  constructor(options: ConsoleOptions, user?: User) {
+    this.options = options;
+    this.user = user;
+    this.client = new Client({
+      logLevel: 'error',
+      callTimeoutMs: TIMEOUT_MS,
+      ...options.client,
+      clientId: 'odradek-console',
+      enableMetricsPush: false,
+      sasl: user?.sasl ?? options.client.sasl,
+    });
+    this.admin = this.client.admin();
+    this.registry =
+      options.registry &&
+      new RegistryClient({
+        ...options.registry,
+        auth: user?.login,
+        retries: 0,
+        requestTimeoutMs: TIMEOUT_MS,
+        signal: this.signal,
+      });
+  }
+
+  /** After a change, so that the user sees its effect. */
+  clearCaches(): void {
+    for (const each of [this.topics, this.groups, this.diagnosis, this.placement, this.disks])
+      each.clear();
+  }
+
+  close(): Promise<void> {
+    this.#closing.abort();
+    return this.client.close({ signal: this.signal }).catch(() => undefined);
+  }
+}

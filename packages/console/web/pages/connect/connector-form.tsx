@@ -1,0 +1,136 @@
+/** A form made from the config definition of a plugin. The worker validates it. */
+import { useState } from 'preact/hooks';
+import { pairsOf } from '../../components/format.ts';
+import { Field, Form, type Values } from '../../components/forms.tsx';
+import { Loaded } from '../../components/layout.tsx';
+import { call, type Output } from '../../state/api.ts';
+import { announceChange, useQuery } from '../../state/hooks.ts';
+import { link } from '../../state/location.ts';
+
+type Setting = Output<'validateConnector'>[number];
+
+interface FormProps {
+  /** Of an existing connector. */
+  readonly name?: string;
+  readonly initial: Record<string, string>;
+}
+
+export function ConnectorForm(props: FormProps) {
+  // Apache Kafka's worker refuses to validate a sink without topics.
+  const config = props.name === undefined ? { ...props.initial, topics: 'topic' } : props.initial;
+  return (
+    <Loaded answer={useQuery('validateConnector', { config }, 0)}>
+      {(settings) => (
+        <Fields {...props} defined={settings.map((each) => ({ ...each, errors: [] }))} />
+      )}
+    </Loaded>
+  );
+}
+
+function Fields({ name, initial, defined }: FormProps & { defined: readonly Setting[] }) {
+  const [settings, setSettings] = useState(defined);
+  const [config, setConfig] = useState(initial);
+  const set = (key: string, value: string): void =>
+    setConfig((last) => withSetting(last, key, value));
+  const save = async (values: Values): Promise<void> => {
+    const whole = { ...config, ...Object.fromEntries(pairsOf(values('more'))) };
+    const checked = await call('validateConnector', { config: whole });
+    setSettings(checked);
+    const wrong = checked.filter(({ errors }) => errors.length > 0);
+    if (wrong.length > 0)
+      throw new Error(wrong.map((each) => `${each.name}: ${each.errors.join(' ')}`).join('\n'));
+    const saved = name ?? whole['name'] ?? '';
+    await call('saveConnector', { name: saved, config: whole, isNew: name === undefined });
+    location.assign(link(['connect', saved]));
+    announceChange(`Saved ${saved}`);
+  };
+  const fixed = name === undefined ? ['connector.class'] : ['connector.class', 'name'];
+  const editable = settings.filter((each) => !fixed.includes(each.name));
+  const undeclared = Object.keys(initial).filter(
+    (key) => !fixed.includes(key) && !settings.some((each) => each.name === key),
+  );
+  const isMain = (each: Setting): boolean =>
+    each.required || each.importance === 'HIGH' || each.errors.length > 0 || each.name in initial;
+  const field = (each: Setting) => (
+    <SettingField
+      key={each.name}
+      setting={each}
+      value={config[each.name] ?? ''}
+      onChange={(value) => set(each.name, value)}
+    />
+  );
+  return (
+    <Form label="Save connector" submit={save}>
+      <div class="card columns">
+        {editable.filter(isMain).map(field)}
+        {undeclared.map((key) => (
+          <Field
+            key={key}
+            name={key}
+            label={key}
+            value={config[key]}
+            onChange={(value) => set(key, value)}
+          />
+        ))}
+      </div>
+      {Array.from(
+        Map.groupBy(
+          editable.filter((each) => !isMain(each)),
+          ({ group }) => group ?? 'Connector',
+        ),
+        ([group, own]) => (
+          <details key={group}>
+            <summary>{group} options</summary>
+            <div class="columns">{own.map(field)}</div>
+          </details>
+        ),
+      )}
+      <Field
+        name="more"
+        label="Further settings"
+        type="lines"
+        placeholder="value.converter.schemas.enable=false"
+        hint="One name=value on each line."
+      />
+    </Form>
+  );
+}
+
+function SettingField({
+  setting,
+  ...rest
+}: {
+  setting: Setting;
+  value: string;
+  onChange: (value: string) => void;
+}) {
+  const { name, type, required, documentation, errors } = setting;
+  const choices = type === 'BOOLEAN' ? ['true', 'false'] : setting.choices;
+  const kind = rest.value.includes('\n') ? 'lines' : 'text';
+  return (
+    <Field
+      {...rest}
+      name={name}
+      label={required ? `${name} (required)` : name}
+      type={type === 'PASSWORD' ? 'password' : kind}
+      choices={
+        choices.length > 0 && type !== 'LIST'
+          ? [...new Set(['', ...choices, rest.value])]
+          : undefined
+      }
+      placeholder={setting.default_value ?? ''}
+      hint={documentation}
+      error={errors.join(' ')}
+    />
+  );
+}
+
+/** An empty field means the default. */
+function withSetting(
+  config: Record<string, string>,
+  key: string,
+  value: string,
+): Record<string, string> {
+  const { [key]: _old, ...rest } = config;
+  return value === '' ? rest : { ...rest, [key]: value };
+}
