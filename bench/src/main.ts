@@ -12,6 +12,7 @@ import { aclLoads } from './acl-loads.ts';
 import { clientLoads } from './client-loads.ts';
 import { cluster } from './cluster/cluster.ts';
 import { compaction } from './compaction.ts';
+import { connectDatabases } from './connect-databases.ts';
 import { connections } from './connections.ts';
 import { cores } from './cores/cores.ts';
 import { groupMembers } from './group-members.ts';
@@ -46,6 +47,7 @@ const sections: readonly Section[] = [
   compaction,
   clientLoads,
   serdes,
+  connectDatabases,
   groupMembers,
   shareQueue,
   transactions,

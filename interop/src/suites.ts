@@ -7,6 +7,7 @@ import { authorization } from './authorization.ts';
 import { clusterTools } from './cluster-tools.ts';
 import { clusterTransactions } from './cluster-transactions.ts';
 import { compaction } from './compaction.ts';
+import { connectDatabases } from './connect-databases.ts';
 import { connectPlugins } from './connect-plugins.ts';
 import { connectSystems } from './connect-systems.ts';
 import { webConsole } from './console.ts';
@@ -57,6 +58,7 @@ export const suites: readonly Suite[] = [
   largeReads,
   streams,
   streamsKills,
+  connectDatabases,
   apacheTools,
   webConsole,
   compaction,

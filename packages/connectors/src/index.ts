@@ -1,5 +1,6 @@
 /** `@odradek/connectors`: the plugins that talk to other systems. */
 import type { Plugin } from '@odradek/connect';
+import { databasePlugins } from './databases.ts';
 import { fileSink } from './file/sink.ts';
 import { fileSource } from './file/source.ts';
 import { httpSink } from './http/sink.ts';
@@ -19,6 +20,7 @@ import { s3Source } from './s3/source.ts';
 export const connectors: readonly Plugin[] = [
   fileSource,
   fileSink,
+  ...databasePlugins,
   httpSink,
   httpSource,
   webhookSource,

@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { startNode } from '../src/brokers/nodes.ts';
+import { temporaryFolder } from '../src/programs/cache.ts';
+import { runOrThrow } from '../src/programs/command.ts';
+import { freePort } from '../src/programs/ports.ts';
+import { jarsOf } from '../src/programs/toolchains.ts';
+import type { Score } from './checks.ts';
+import { blocksOf, example, openSink } from './examples.ts';
+import { eventually, needed, startProcess } from './process.ts';
+import { startSqlServer } from './sql-servers.ts';
+import { startDatabaseWorker } from './workers.ts';
+
+const GUIDE = 'connect-postgres-to-search';
+
+export async function checkOpensearch(score: Score): Promise<void> {
+  const jars = needed(await jarsOf(join(import.meta.dirname, 'opensearch.xml'), 'opensearch'));
+  const folder = temporaryFolder('opensearch');
+  const port = await freePort();
+  const get = async (path: string) =>
+    Object(await (await fetch(`http://127.0.0.1:${port}/${path}`)).json());
+  const command = [
+    'java',
+    '-Xmx512m',
+    '-XX:TieredStopAtLevel=1',
+    '-cp',
+    jars,
+    join(import.meta.dirname, 'SearchNode.java'),
+    folder,
+    String(port),
+  ];
+  await using server = await startProcess(command, folder, () =>
+    get('_cluster/health?wait_for_status=yellow'),
+  );
+  await using sink = await openSink({
+    ...example('opensearch', 0, port),
+    'errors.tolerance': 'all',
+    'max.retries': '30',
+  });
+
+  await score.check(
+    'opensearch: deletes, refused documents, and records that come again',
+    async () => {
+      await sink.write([
+        { key: 'a', value: { n: 1 } },
+        { key: 'b', value: { n: 'text' } },
+        { key: 'c', value: { n: 3 } },
+        { key: 'a', value: { n: 2 } },
+        { key: 'c' },
+        { key: 'never' },
+      ]);
+      await sink.write([
+        { key: 'a', value: { n: 1 }, origin: { topic: 'articles', partition: 0, offset: 0 } },
+      ]);
+      assert.deepEqual(await get('articles/_source/a'), { n: 2 });
+      assert.equal((await get('articles/_doc/c')).found, false);
+      assert.deepEqual(
+        sink.rejected.map(({ record }) => record.key),
+        ['b'],
+      );
+    },
+  );
+  await score.check('opensearch: an upsert waits for a killed server', async () => {
+    await sink.restart({ 'write.method': 'upsert' });
+    await Promise.all([server.crash(), sink.write([{ key: 'a', value: { more: true } }])]);
+    assert.deepEqual(await get('articles/_source/a'), { n: 2, more: true });
+  });
+  await score.check(`docs/${GUIDE}.md`, () => followGuide(port, folder));
+}
+
+async function followGuide(searchPort: number, cwd: string): Promise<void> {
+  await using postgres = await startSqlServer('postgresql');
+  await using node = await startNode({ kind: 'odradek' });
+  await using worker = await startDatabaseWorker('odradek', node.bootstrap);
+  const places: Record<string, unknown> = {
+    localhost: '127.0.0.1',
+    5432: postgres.port,
+    9200: searchPort,
+    8083: worker.port,
+  };
+  const block = (language: string, index: number): string =>
+    (blocksOf(GUIDE, language)[index] ?? '').replaceAll(/localhost|5432|9200|8083/g, (place) =>
+      String(places[place]),
+    );
+  const finds = (...names: string[]) =>
+    eventually(async () => {
+      const { stdout } = await runOrThrow('sh', ['-ec', block('sh', 1)]);
+      assert.deepEqual(stdout.match(/\w+ tea/g)?.sort(), names);
+    });
+  await postgres.sql(block('sql', 0));
+  writeFileSync(join(cwd, 'capture.json'), block('json', 0));
+  writeFileSync(join(cwd, 'index.json'), block('json', 1));
+  await runOrThrow('sh', ['-ec', block('sh', 0)], { cwd });
+  await finds('Black tea', 'Green tea');
+  await postgres.sql(block('sql', 1));
+  await finds('Jasmine tea');
+}

@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict';
+import { temporaryFolder } from '../src/programs/cache.ts';
+import { runOrThrow } from '../src/programs/command.ts';
+import { freePort } from '../src/programs/ports.ts';
+import type { Score } from './checks.ts';
+import { example, fields, openSink, openSource } from './examples.ts';
+import { installed, startProcess } from './process.ts';
+
+export async function checkRedis(score: Score): Promise<void> {
+  const folder = temporaryFolder('redis');
+  const port = await freePort();
+  const cli = async (...words: string[]) =>
+    (await runOrThrow('redis-cli', ['-e', '-p', String(port), ...words])).stdout;
+  const command = [
+    installed('redis-server'),
+    '--dir',
+    folder,
+    ...`--port ${port} --bind 127.0.0.1 --appendonly yes`.split(' '),
+  ];
+  await using server = await startProcess(command, folder, () => cli('DBSIZE'));
+
+  await score.check('redis: the sink adds entries, and reports a key of another type', async () => {
+    await using sink = await openSink(example('redis', 1, port));
+    await sink.write([
+      { value: { page: 'ü', at: [1], none: null } },
+      { value: null },
+      { value: 'text' },
+    ]);
+    assert.match(
+      await cli('XRANGE', 'clicks', '-', '+'),
+      /^\S+\npage\nü\nat\n\[1\]\n\S+\nvalue\ntext\n$/,
+    );
+    await cli('SET', 'plain', '1');
+    await assert.rejects(sink.write([{ topic: 'plain', value: 1 }]), /WRONGTYPE/);
+  });
+  await score.check('redis: the source resumes after a killed server', async () => {
+    await using source = await openSource(example('redis', 0, port));
+    assert.deepEqual(fields(await source.take(2), 'body'), [
+      { page: 'ü', at: '[1]' },
+      { value: 'text' },
+    ]);
+    source.commit();
+    await server.crash();
+    await assert.rejects(source.take(1), /closed/);
+    await cli('XADD', 'clicks', '*', 'n', '3');
+    await source.restart();
+    assert.deepEqual(fields(await source.take(1), 'body'), [{ n: '3' }]);
+  });
+}

@@ -1,0 +1,130 @@
+/** PostgreSQL, MariaDB and MySQL, each with the database, user and password of the docs' examples. */
+import { chmodSync, globSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import { join } from 'node:path';
+import { createConnection } from 'mysql2/promise';
+import { Client } from 'pg';
+import { temporaryFolder } from '../src/programs/cache.ts';
+import { runOrThrow } from '../src/programs/command.ts';
+import { freePort } from '../src/programs/ports.ts';
+import { fromCondaForge, installed, type ServerProcess, startProcess } from './process.ts';
+
+export type SqlKind = 'postgresql' | 'mariadb' | 'mysql';
+
+export interface SqlServer extends ServerProcess {
+  readonly kind: SqlKind;
+  readonly port: number;
+  /** On a new connection. A single query returns its rows as text. */
+  sql(text: string): Promise<(string | null)[][]>;
+}
+
+export async function startSqlServer(kind: SqlKind): Promise<SqlServer> {
+  const port = await freePort();
+  const folder = temporaryFolder(kind);
+  return {
+    kind,
+    port,
+    ...(await (kind === 'postgresql'
+      ? startPostgres(port, folder)
+      : startMysql(kind, port, folder))),
+  };
+}
+
+async function startPostgres(port: number, folder: string) {
+  const program = (name: string): string =>
+    installed(name, ...globSync('/usr/lib/postgresql/*/bin'));
+  // PostgreSQL refuses to run as root.
+  const asUser =
+    userInfo().uid === 0 ? ['setpriv', '--reuid=nobody', '--regid=65534', '--clear-groups'] : [];
+  const data = join(folder, 'data');
+  chmodSync(folder, 0o777);
+  writeFileSync(join(folder, 'password'), 'secret');
+  await runOrThrow(
+    'env',
+    [
+      ...asUser,
+      program('initdb'),
+      '-D',
+      data,
+      ...'-U postgres -A scram-sha-256 --pwfile=password -E UTF8 --no-locale --no-sync'.split(' '),
+    ],
+    { cwd: folder },
+  );
+  const sql = async (text: string, database = 'shop') => {
+    const client = new Client({
+      host: '127.0.0.1',
+      port,
+      user: 'postgres',
+      password: 'secret',
+      database,
+      types: { getTypeParser: () => String },
+    });
+    await client.on('error', () => undefined).connect();
+    await using _closing = { [Symbol.asyncDispose]: () => client.end() };
+    return (await client.query({ text, rowMode: 'array' })).rows;
+  };
+  const settings = [
+    '--wal_level=logical',
+    '--listen_addresses=127.0.0.1',
+    '--unix_socket_directories=',
+    '--dynamic_shared_memory_type=mmap',
+    '--timezone=Asia/Kolkata',
+  ];
+  const server = await startProcess(
+    [...asUser, program('postgres'), '-D', data, `--port=${port}`, ...settings],
+    folder,
+    () => sql('SELECT 1', 'postgres'),
+  );
+  await sql("CREATE USER shop PASSWORD 'secret'", 'postgres');
+  await sql('CREATE DATABASE shop OWNER shop', 'postgres');
+  return { ...server, sql };
+}
+
+async function startMysql(kind: SqlKind, port: number, folder: string) {
+  const common = [
+    '--no-defaults',
+    `--datadir=${join(folder, 'data')}`,
+    `--user=${userInfo().username}`,
+  ];
+  const program =
+    kind === 'mysql' ? await fromCondaForge('mysql-server', 'mysqld') : installed('mariadbd');
+  if (kind === 'mysql') await runOrThrow(program, [...common, '--initialize-insecure']);
+  else
+    await runOrThrow(installed('mariadb-install-db'), [
+      ...common,
+      '--auth-root-authentication-method=normal',
+      '--skip-test-db',
+    ]);
+  const sql = async (text: string, database = 'shop') => {
+    await using connection = await createConnection({
+      host: '127.0.0.1',
+      port,
+      user: 'root',
+      database,
+      multipleStatements: true,
+      rowsAsArray: true,
+      typeCast: (field) => field.string('utf8'),
+    });
+    const [rows] = await connection.query(text);
+    return rows as unknown as string[][];
+  };
+  const settings =
+    '--bind-address=127.0.0.1 --loose-mysqlx=OFF --server-id=1 --log-bin=bin --binlog-format=ROW --binlog-row-metadata=FULL --sql-mode= --default-time-zone=+05:30';
+  const server = await startProcess(
+    [
+      program,
+      ...common,
+      `--port=${port}`,
+      `--socket=${join(folder, 'socket')}`,
+      ...settings.split(' '),
+    ],
+    folder,
+    () => sql('SELECT 1', ''),
+  );
+  await sql(
+    `CREATE DATABASE shop CHARACTER SET utf8mb4; CREATE USER shop IDENTIFIED BY 'secret';
+    GRANT ALL ON shop.* TO shop; GRANT RELOAD, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO shop`,
+    '',
+  );
+  return { ...server, sql };
+}

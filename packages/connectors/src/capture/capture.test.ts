@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Properties, parseConfig, schemas, type Transform } from '@odradek/connect';
+import fc from 'fast-check';
+import { arrayLiteral, parseArray } from '../postgresql/literals.ts';
+import { plainTypes } from '../sql/columns.ts';
+import { isoText, microsOf } from '../sql/time.ts';
+import { eventRouter } from './event-router.ts';
+import { extractNewRecordState } from './extract-new-record-state.ts';
+import { captureSettings } from './settings.ts';
+import { type Change, TableEvents } from './table-events.ts';
+
+const config = parseConfig(captureSettings, {
+  'database.hostname': '',
+  'database.user': '',
+  'topic.prefix': 'shop',
+});
+const columns = ['id', 'payload'].map((name) => ({ name, optional: false, ...plainTypes.string }));
+
+function through(plugin: Transform, properties: Properties, change: Change) {
+  const events = new TableEvents(
+    { name: 'public.t', columns, key: ['id'] },
+    config,
+    schemas.struct({}),
+  );
+  const apply = plugin.create(parseConfig(plugin.settings, properties));
+  return events
+    .changed(change, {})
+    .flatMap((record) => apply(record) ?? [])
+    .map(({ topic, key, value }) => [topic, key, value]);
+}
+
+test('a new key removes the old row', () => {
+  assert.deepEqual(
+    through(
+      extractNewRecordState,
+      { 'add.fields': 'op' },
+      { op: 'u', before: ['a'], after: ['b', 'x'] },
+    ),
+    [
+      ['shop.public.t', { id: 'a' }, null],
+      ['shop.public.t', { id: 'b' }, { id: 'b', payload: 'x', __op: 'c' }],
+    ],
+  );
+});
+
+test('a delete without its key is refused', () => {
+  assert.throws(
+    () => through(extractNewRecordState, {}, { op: 'd', before: [undefined, 'x'] }),
+    /lacks the key/,
+  );
+});
+
+test('an outbox routes inserts, drops deletes, and names a missing column', () => {
+  const properties = {
+    'route.by.field': 'id',
+    'table.field.event.key': 'id',
+    'table.expand.json.payload': 'true',
+  };
+  const insert: Change = { op: 'c', after: ['a', '{"n":1}'] };
+  assert.deepEqual(through(eventRouter, properties, insert), [['outbox.event.a', 'a', { n: 1 }]]);
+  assert.deepEqual(through(eventRouter, properties, { op: 'd', before: ['a'] }), []);
+  assert.throws(() => through(eventRouter, {}, insert), /no column aggregateid, only id, payload/);
+});
+
+test('times and arrays come back from their text', () => {
+  const item = fc.option(fc.string({ unit: fc.constantFrom('NULL', ...'"\\,{} \n') }));
+  fc.assert(
+    fc.property(fc.bigInt(-6n * 10n ** 16n, 25n * 10n ** 16n), fc.array(item), (micros, items) => {
+      assert.equal(microsOf(isoText(micros)), micros);
+      assert.deepEqual(parseArray(arrayLiteral(items)), items);
+    }),
+    { seed: 1 },
+  );
+});

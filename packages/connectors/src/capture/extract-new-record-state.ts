@@ -1,0 +1,102 @@
+import {
+  bySchema,
+  type ConfigOf,
+  fieldOf,
+  type Header,
+  isNull,
+  isStruct,
+  setting,
+  type Typed,
+  transform,
+} from '@odradek/connect';
+import { isChangeEvent, partOf, withFields, withValues } from './event-fields.ts';
+
+const settings = {
+  'delete.tombstone.handling.mode': setting.oneOf(
+    'tombstone',
+    'drop',
+    'rewrite',
+    'rewrite-with-tombstone',
+    'delete-to-tombstone',
+  )(
+    'What a delete becomes; by default one tombstone. `rewrite` keeps the old row, and adds `__deleted` to all rows.',
+    null,
+  ),
+  'delete.handling.mode': setting.oneOf(
+    'drop',
+    'rewrite',
+    'none',
+  )('The older setting for delete events.', null),
+  'drop.tombstones': setting.boolean('The older setting for tombstones.', null),
+  'add.fields': setting.list(
+    'Fields of the event to add, such as `op,table,source.ts_ms:time`.',
+    '',
+  ),
+  'add.fields.prefix': setting.string('The start of their names.', '__'),
+  'add.headers': setting.list('Fields of the event to add as headers.', ''),
+  'add.headers.prefix': setting.string('The start of their names.', '__'),
+  'route.by.field': setting.string('A column that has the name of the topic.', ''),
+};
+
+export const extractNewRecordState = transform({
+  name: 'io.debezium.transforms.ExtractNewRecordState',
+  summary: 'Replaces a change event by the row after the change.',
+  settings,
+  unsupported: { 'drop.fields.header.name': 'use the transform ReplaceField' },
+
+  create(config) {
+    const { deletes, keepsTombstones } = deleteHandling(config);
+    const fields = selection(config['add.fields'], config['add.fields.prefix']);
+    const headers = selection(config['add.headers'], config['add.headers.prefix']);
+    const added = (event: Typed): readonly Header[] =>
+      deletes === 'rewrite'
+        ? [{ key: '__deleted', value: String(partOf(event, 'op').value === 'd') }, ...fields(event)]
+        : fields(event);
+    const schemaOf = bySchema((schema) => {
+      const event = { value: null, schema };
+      const row = partOf(event, 'after').schema;
+      return row && withFields(row, added(event));
+    });
+
+    return (record) => {
+      const { value, valueSchema: schema } = record;
+      if (isNull(value)) return keepsTombstones ? record : null;
+      if (!isChangeEvent(value)) return record;
+      const isDelete = value['op'] === 'd';
+      const row = value[isDelete ? 'before' : 'after'];
+      if (!isStruct(row) || (isDelete && deletes === 'drop')) return null;
+      const isTombstone = isDelete && deletes === 'none';
+      return {
+        ...record,
+        topic: String(fieldOf(row, config['route.by.field']) ?? record.topic),
+        headers: [...(record.headers ?? []), ...headers({ value, schema })],
+        value: isTombstone ? null : withValues(row, added({ value, schema })),
+        valueSchema: isTombstone ? undefined : schema && schemaOf(schema),
+      };
+    };
+  },
+});
+
+function deleteHandling(config: ConfigOf<typeof settings>) {
+  const {
+    'delete.tombstone.handling.mode': mode,
+    'delete.handling.mode': older,
+    'drop.tombstones': drops,
+  } = config;
+  if (mode === null && (older ?? drops) !== null)
+    return { deletes: older ?? 'drop', keepsTombstones: drops === false };
+  if (mode === 'rewrite-with-tombstone') return { deletes: 'rewrite', keepsTombstones: true };
+  return { deletes: mode === 'drop' || mode === 'rewrite' ? mode : 'none', keepsTombstones: false };
+}
+
+/** A plain name that the envelope does not have is one of `source`. */
+function selection(entries: readonly string[], prefix: string): (event: Typed) => Header[] {
+  const paths = entries.map((entry) => {
+    const [name = '', alias = name.replaceAll('.', '_')] = entry.split(':');
+    return {
+      key: prefix + alias,
+      path: /\.|^(op|ts_[mun]s)$/.test(name) ? name.split('.') : ['source', name],
+    };
+  });
+  return (event) => paths.map(({ key, path }) => ({ key, ...path.reduce(partOf, event) }));
+}

@@ -1,0 +1,151 @@
+/** Makes Debezium's change events of the rows of one table. */
+import { isDeepStrictEqual } from 'node:util';
+import { DataError, type Schema, type SourceRecord, type Struct, schemas } from '@odradek/connect';
+import { type Cell, type Column, parseCell, structOf } from '../sql/columns.ts';
+import { envelopeSchema, placeholderOf, zeroOf } from './envelope.ts';
+import { type CaptureConfig, isIncluded } from './settings.ts';
+
+/** Undefined is a value that the log does not have. */
+export type Row = readonly (Cell | undefined)[];
+
+interface Table {
+  /** Such as `public.orders`. */
+  readonly name: string;
+  /** In the order of a row's cells. Undefined for one that is left out. */
+  readonly columns: readonly (Column | undefined)[];
+  readonly key: readonly string[];
+}
+
+export interface Change {
+  readonly op: 'c' | 'u' | 'd' | 't';
+  readonly before?: Row | undefined;
+  readonly after?: Row | undefined;
+}
+
+type Placed = Omit<Column, 'optional'> & { readonly index: number; optional: boolean };
+
+export class TableEvents {
+  readonly #config: CaptureConfig;
+  readonly #table: string;
+  readonly #topic: string;
+  readonly #sourceSchema: Schema;
+  readonly #keyColumns: readonly Placed[];
+  readonly #valueColumns: readonly Placed[];
+  #schemas: { readonly key: Schema | undefined; readonly value: Schema } | undefined;
+
+  constructor({ name, columns, key }: Table, config: CaptureConfig, sourceSchema: Schema) {
+    this.#config = config;
+    this.#table = name;
+    this.#topic = `${config['topic.prefix']}.${name}`.replaceAll(/[^\w.-]/g, '_');
+    this.#sourceSchema = sourceSchema;
+    const placed = columns.flatMap((column, index) =>
+      column === undefined ? [] : { ...column, index },
+    );
+    const chosen = config['message.key.columns'].find(({ table }) => table(name));
+    this.#keyColumns =
+      chosen === undefined
+        ? key.flatMap((part) => placed.filter((column) => column.name === part))
+        : placed.filter((column) => chosen.column(column.name));
+    this.#valueColumns = placed.filter((column) =>
+      isIncluded(config, 'column', `${name}.${column.name}`),
+    );
+  }
+
+  /** The event for a row of a snapshot. */
+  read(after: Row, source: Struct): SourceRecord {
+    return this.#event('r', { after }, source);
+  }
+
+  /** An update of the key is a delete and a create, so that compaction removes the old key. */
+  changed(change: Change, source: Struct): readonly SourceRecord[] {
+    const { op, before, after } = change;
+    if (this.#config['skipped.operations'].includes(op)) return [];
+    const event = this.#event(op, change, source);
+
+    const hasOldKey =
+      before !== undefined && this.#keyColumns.every(({ index }) => before[index] !== undefined);
+    if (op === 'd') {
+      if (hasOldKey) return this.#withTombstone(event);
+      throw new DataError(
+        `the log lacks the key of a row that was deleted from ${this.#table}: set message.key.columns to columns of its replica identity`,
+      );
+    }
+    if (
+      !hasOldKey ||
+      isDeepStrictEqual(this.#struct(this.#keyColumns, before, 'before'), event.key)
+    )
+      return [event];
+    const deleted = this.#event('d', { before }, source);
+    const header = (name: string, other: SourceRecord) => [
+      { key: `__debezium.${name}`, value: other.key, schema: other.keySchema },
+    ];
+    return [
+      ...this.#withTombstone({ ...deleted, headers: header('newkey', event) }),
+      { ...this.#event('c', { after }, source), headers: header('oldkey', deleted) },
+    ];
+  }
+
+  #withTombstone(event: SourceRecord): readonly SourceRecord[] {
+    return this.#config['tombstones.on.delete']
+      ? [event, { ...event, value: null, valueSchema: undefined }]
+      : [event];
+  }
+
+  #event(op: string, rows: Omit<Change, 'op'>, source: Struct): SourceRecord {
+    const key = this.#struct(this.#keyColumns, rows.after ?? rows.before, 'before');
+    const now = Date.now();
+    const value = {
+      before: this.#struct(this.#valueColumns, rows.before, 'before'),
+      after: this.#struct(this.#valueColumns, rows.after, 'after'),
+      source,
+      transaction: null,
+      op,
+      ts_ms: now,
+      ts_us: now * 1000,
+      ts_ns: BigInt(now) * 1_000_000n,
+    };
+    this.#schemas ??= this.#describe();
+    const keySchema = key === null ? undefined : this.#schemas.key;
+    return { topic: this.#topic, key, keySchema, value, valueSchema: this.#schemas.value };
+  }
+
+  #struct(
+    columns: readonly Placed[],
+    row: Row | undefined,
+    image: 'before' | 'after',
+  ): Struct | null {
+    if (row === undefined || columns.length === 0) return null;
+    const struct: Record<string, unknown> = {};
+    for (const column of columns) {
+      const cell = row[column.index];
+      const value =
+        cell === undefined ? this.#missing(column, image) : parseCell(column, cell, this.#table);
+      struct[column.name] = value;
+      if (value === null && !column.optional) {
+        // The row is older than the constraint, or its value, such as NaN, has no equivalent.
+        column.optional = true;
+        this.#schemas = undefined;
+      }
+    }
+    return struct;
+  }
+
+  #missing({ name, schema, optional }: Column, image: 'before' | 'after'): unknown {
+    if (image === 'before') return optional ? null : zeroOf(schema);
+    return placeholderOf(
+      schema,
+      this.#config['unavailable.value.placeholder'] ?? '',
+      `${this.#table}.${name}`,
+    );
+  }
+
+  #describe(): { key: Schema; value: Schema } {
+    const forAvro = this.#config['schema.name.adjustment.mode'] === 'avro';
+    const name = forAvro ? this.#topic.replaceAll(/-|(?<=^|\.)(?=\d)/g, '_') : this.#topic;
+    const row = schemas.optional(structOf(this.#valueColumns, `${name}.Value`));
+    return {
+      key: structOf(this.#keyColumns, `${name}.Key`),
+      value: envelopeSchema(name, row, this.#sourceSchema),
+    };
+  }
+}

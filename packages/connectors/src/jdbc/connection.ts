@@ -1,0 +1,84 @@
+/** `jdbc:` URLs, and the settings that both JDBC connectors have. */
+import { ConfigError, type ConfigOf, type ConnectorContext, setting } from '@odradek/connect';
+import { mysqlTlsModes, type Server, tlsMode } from '../sql/server.ts';
+import type { Database } from './database.ts';
+import { openMysql } from './mysql.ts';
+import { openPostgres } from './postgresql.ts';
+import { openSqlite } from './sqlite.ts';
+
+type Address =
+  | { readonly type: 'sqlite'; readonly path: string }
+  | {
+      readonly type: 'postgresql' | 'mysql';
+      readonly server: Server;
+      readonly schema: string | null;
+    };
+
+export const connectionSettings = {
+  'connection.url': setting.parsed(
+    parseUrl,
+    'PASSWORD',
+  )(
+    '`jdbc:postgresql://HOST/DB`, `jdbc:mysql://HOST/DB`, `jdbc:mariadb://HOST/DB` or `jdbc:sqlite:FILE`.',
+  ),
+  'connection.user': setting.string('The user, unless the URL has one.', ''),
+  'connection.password': setting.password('The password, unless the URL has one.', ''),
+  'db.timezone': setting.oneOf('UTC')('The zone of times that have none.', 'UTC'),
+  'quote.sql.identifiers': setting.oneOf('always')('Names are always quoted.', 'always'),
+};
+
+export function openDatabase(
+  { config, signal }: ConnectorContext<ConfigOf<typeof connectionSettings>>,
+  access: 'read' | 'write',
+): Promise<Database> {
+  const address = config['connection.url'];
+  if (address.type === 'sqlite') return openSqlite(address.path, access);
+  const { user, password } = address.server;
+  const server = {
+    ...address.server,
+    user: user || config['connection.user'],
+    password: password || config['connection.password'],
+  };
+  return address.type === 'mysql'
+    ? openMysql(server, signal)
+    : openPostgres(server, address.schema, signal);
+}
+
+function parseUrl(text: string): Address {
+  const path = /^jdbc:sqlite:(.+)/.exec(text)?.[1];
+  if (path !== undefined) return { type: 'sqlite', path };
+  const url = /^jdbc:(postgresql|mysql|mariadb):\/\//.test(text)
+    ? URL.parse(text.slice('jdbc:'.length))
+    : null;
+  if (url === null || url.host.includes(','))
+    throw new ConfigError(
+      'expected a jdbc: URL of PostgreSQL, MySQL or MariaDB with one host, or jdbc:sqlite:FILE',
+    );
+  const type = url.protocol === 'postgresql:' ? 'postgresql' : 'mysql';
+  const given = url.searchParams;
+  const server = {
+    host: url.hostname.replaceAll(/[[\]]/g, ''),
+    port: Number(url.port || (type === 'mysql' ? 3306 : 5432)),
+    database: decodeURIComponent(url.pathname.slice(1)),
+    user: given.get('user') ?? decodeURIComponent(url.username),
+    password: given.get('password') ?? decodeURIComponent(url.password),
+    tls: tlsOf(given),
+    files: {
+      ca: given.get('sslrootcert') ?? given.get('serverSslCert'),
+      cert: given.get('sslcert'),
+      key: given.get('sslkey'),
+    },
+  };
+  return { type, server, schema: given.get('currentSchema') };
+}
+
+/** Each Java driver has its own words, and older ones besides. */
+function tlsOf(given: URLSearchParams): Server['tls'] {
+  const mode = (given.get('sslmode') ?? given.get('sslMode'))?.toLowerCase();
+  const synonyms = new Map(Object.entries({ ...mysqlTlsModes, trust: 'require', allow: 'prefer' }));
+  if (mode !== undefined) return tlsMode('').parse(synonyms.get(mode) ?? mode);
+  if (given.has('ssl') && given.get('ssl') !== 'false') return 'verify-full';
+  if (given.has('verifyServerCertificate', 'true')) return 'verify-ca';
+  if (given.has('useSSL', 'false')) return 'disable';
+  return given.has('useSSL', 'true') || given.has('requireSSL', 'true') ? 'require' : 'prefer';
+}

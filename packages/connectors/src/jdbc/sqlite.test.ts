@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict';
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { test } from 'node:test';
+import { schemas } from '@odradek/connect';
+import { testSink, testSource } from '@odradek/connect/testing';
+import { jdbcSink } from './sink.ts';
+import { jdbcSource } from './source.ts';
+
+const keyed = {
+  topics: 't',
+  'insert.mode': 'upsert',
+  'pk.mode': 'record_key',
+  'pk.fields': 'id',
+  'delete.enabled': 'true',
+};
+
+function database(sql = '') {
+  const stack = new DisposableStack();
+  const path = join(stack.use(mkdtempDisposableSync(join(tmpdir(), 'sqlite-'))).path, 'a b.db');
+  const file = stack.use(new DatabaseSync(path, { returnArrays: true }));
+  file.exec(sql);
+  return Object.assign(stack, {
+    url: { 'connection.url': `jdbc:sqlite:${path}` },
+    rows: () => file.prepare('SELECT * FROM t').all(),
+  });
+}
+
+test('creates and extends a table, with names and defaults that look like SQL', async () => {
+  using db = database();
+  await using sink = await testSink(jdbcSink, {
+    ...db.url,
+    ...keyed,
+    'auto.create': 'true',
+    'auto.evolve': 'true',
+  });
+  const row = (key: number, name: string, text: string) => ({
+    key,
+    keySchema: schemas.int32,
+    value: { [name]: text },
+    valueSchema: schemas.struct({ [name]: { ...schemas.string, default: "it's" } }),
+  });
+  await sink.write([
+    row(1, 'a', 'x'),
+    row(2, 'a', 'y'),
+    row(1, 'a', 'z'),
+    { key: 2 },
+    row(3, '"?); --', 'w'),
+  ]);
+  assert.deepEqual(db.rows(), [
+    [1, 'z', "it's"],
+    [3, "it's", 'w'],
+  ]);
+});
+
+test('a refused row undoes its batch, unless errors are tolerated', async () => {
+  using db = database('CREATE TABLE t (id INTEGER PRIMARY KEY, n INTEGER CHECK (n > 0))');
+  await using sink = await testSink(jdbcSink, { ...db.url, ...keyed });
+  const records = [1, -1, 3].map((n, key) => ({ key, value: { n } }));
+  await assert.rejects(sink.write(records), /t refuses the row: CHECK/);
+  assert.deepEqual(db.rows(), []);
+  await sink.restart({ 'errors.tolerance': 'all' });
+  await sink.write([
+    ...records,
+    { key: 4, value: 'text' },
+    { key: 5, value: { other: 1 } },
+    { value: { n: 1 } },
+  ]);
+  assert.deepEqual(db.rows(), [
+    [0, 1],
+    [2, 3],
+  ]);
+  assert.equal(sink.rejected.length, 4);
+});
+
+test('a restart between rows of the same time loses none', async () => {
+  using db = database(
+    "CREATE TABLE t (at TEXT); INSERT INTO t VALUES ('2024-01-01'), ('2024-01-02'), ('2024-01-02')",
+  );
+  await using source = await testSource(jdbcSource, {
+    ...db.url,
+    mode: 'timestamp',
+    'timestamp.column.name': 'at',
+    'batch.max.rows': '1',
+  });
+  await source.take(2);
+  source.commit();
+  await source.restart();
+  assert.deepEqual(
+    (await source.take(2)).map(({ value }) => value),
+    [{ at: '2024-01-02' }, { at: '2024-01-02' }],
+  );
+});
+
+test('a wrong URL is refused without showing its password', async () => {
+  await assert.rejects(
+    testSink(jdbcSink, { 'connection.url': 'jdbc:oracle:thin:a/secret@db' }),
+    /\[hidden\].*expected a jdbc: URL/,
+  );
+});

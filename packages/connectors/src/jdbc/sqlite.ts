@@ -1,0 +1,126 @@
+import type { SQLInputValue } from 'node:sqlite';
+import { asBuffer } from '@odradek/connect';
+import {
+  type Cell,
+  type Column,
+  type ColumnType,
+  doubleQuoted,
+  plainTypes,
+} from '../sql/columns.ts';
+import { codeOf, type Database } from './database.ts';
+import { onConflict, statementsOf } from './statements.ts';
+import type { Kind } from './values.ts';
+
+/** Short, because the wait for a lock blocks the thread. */
+const BUSY_MS = 1000;
+/** SQLITE_TOOBIG, SQLITE_CONSTRAINT and SQLITE_MISMATCH. */
+const refusals = [18, 19, 20];
+
+/** A decimal is text, because NUMERIC keeps only 15 digits. */
+const sqlTypes: Readonly<Record<Kind, string>> = {
+  int8: 'INTEGER',
+  int16: 'INTEGER',
+  int32: 'INTEGER',
+  int64: 'INTEGER',
+  float32: 'REAL',
+  float64: 'REAL',
+  boolean: 'BOOLEAN',
+  string: 'TEXT',
+  bytes: 'BLOB',
+  decimal: 'TEXT',
+  date: 'DATE',
+  time: 'TIME',
+  timestamp: 'DATETIME',
+  json: 'TEXT',
+};
+
+export async function openSqlite(path: string, access: 'read' | 'write'): Promise<Database> {
+  const file = await import('node:sqlite')
+    .then(
+      ({ DatabaseSync }) =>
+        new DatabaseSync(path, {
+          readOnly: access === 'read',
+          timeout: BUSY_MS,
+          readBigInts: true,
+          returnArrays: true,
+        }),
+    )
+    .catch((cause: Error) => {
+      throw new Error(`${path}: ${cause.message}`, { cause });
+    });
+  const texts = (sql: string, ...values: string[]) =>
+    file
+      .prepare(sql)
+      .all(...values)
+      .map((row) => Object.values(row).map(String));
+  return {
+    quote: doubleQuoted,
+    typeOf: (kind) => sqlTypes[kind],
+    literal: (value) => String(file.prepare('SELECT quote(?)').get(parameterOf(value))?.[0]),
+    // A time is text, or seconds or milliseconds since 1970.
+    isPast: (column, delay) =>
+      `coalesce(unixepoch(${column}, 'auto'), ${column} / 1000) < unixepoch() - ${delay}`,
+    isRefusal: (error) => refusals.includes(Number(codeOf(error, 'errcode')) & 0xff),
+    run: async (sql) => file.exec(sql),
+    async write(write) {
+      for (const [sql, values] of statementsOf(write, doubleQuoted, onConflict(write)))
+        file.prepare(sql).run(...values.map(parameterOf));
+    },
+    async *select(sql, rowsMax) {
+      const statement = file.prepare(sql);
+      let columns: readonly Column[] = [];
+      let rows: Cell[][] = [];
+      for (const row of statement.iterate()) {
+        // An expression has no declared type.
+        if (columns.length === 0)
+          columns = statement.columns().map(({ name, type }, index) => ({
+            name,
+            optional: true,
+            ...typeOf(type ?? typeof (row[index] ?? '')),
+          }));
+        if (
+          rows.push(Object.values(row).map((value, index) => cellOf(value, columns[index]))) <
+          rowsMax
+        )
+          continue;
+        yield { columns, rows };
+        rows = [];
+      }
+      if (rows.length > 0) yield { columns, rows };
+    },
+    columnsOf: async (table) =>
+      texts(
+        'SELECT name, type FROM pragma_table_info(?2, ?1)',
+        ...['main', ...table].slice(-2),
+      ).map(([name = '', type = '']) => ({ name, type })),
+    tables: async () =>
+      texts(
+        "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB 'sqlite_*' ORDER BY 1",
+      ),
+    [Symbol.dispose]: () => file[Symbol.dispose](),
+  };
+}
+
+/** A number would be bound as REAL, which a text column stores as `1.0`. */
+function parameterOf(value: unknown): SQLInputValue {
+  if (typeof value === 'bigint' && BigInt.asIntN(64, value) !== value) return String(value);
+  return typeof value === 'boolean' || Number.isSafeInteger(value)
+    ? BigInt(Number(value))
+    : (value as SQLInputValue);
+}
+
+function typeOf(declared: string): ColumnType {
+  if (/bool/i.test(declared)) return plainTypes.boolean;
+  if (/int/i.test(declared)) return plainTypes.int64;
+  if (/real|floa|doub|number/i.test(declared)) return plainTypes.float64;
+  return /blob|object/i.test(declared) ? plainTypes.bytes : plainTypes.string;
+}
+
+/** Any column may hold any type. Imports of CSV leave empty text for missing numbers. */
+function cellOf(value: unknown, column: Column | undefined): Cell {
+  const type = column?.schema.type;
+  if (value === null || (value === '' && type !== 'string')) return null;
+  if (value instanceof Uint8Array)
+    return asBuffer(value).toString(type === 'bytes' ? 'hex' : 'utf8');
+  return type === 'bytes' ? Buffer.from(String(value)).toString('hex') : String(value);
+}

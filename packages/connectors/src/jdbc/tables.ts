@@ -1,0 +1,99 @@
+/** The tables that a sink writes to. Creates them and adds columns, if it may. */
+import { DataError, isNull } from '@odradek/connect';
+import { type Database, findColumn, type TableColumn } from './database.ts';
+import type { RowField, RowShape } from './row-shape.ts';
+import type { SinkConfig } from './sink-settings.ts';
+import { binderOf, kindOf } from './values.ts';
+
+/** MySQL's limit. The others need no scale. */
+const SCALE_MAX = 30;
+/** PostgreSQL would shorten a longer name without a word. */
+const NAME_BYTES_MAX = 63;
+
+export class Tables {
+  readonly #database: Database;
+  readonly #config: SinkConfig;
+  readonly #known = new Map<string, readonly TableColumn[]>();
+
+  constructor(database: Database, config: SinkConfig) {
+    this.#database = database;
+    this.#config = config;
+  }
+
+  /** The column of each field, keys first; none if there is no table to delete from. Throws `DataError`. */
+  async columnsFor(shape: RowShape): Promise<readonly TableColumn[]> {
+    const table = shape.table.map(this.#database.quote).join('.');
+    const fields = [...shape.keys, ...shape.others];
+    const find = ({ name }: RowField) => findColumn(this.#known.get(table) ?? [], name);
+    const load = async () => this.#known.set(table, await this.#database.columnsOf(shape.table));
+    if (!fields.every(find)) await load();
+    if (!fields.every(find)) {
+      if (this.#known.get(table)?.length !== 0)
+        await this.#evolve(
+          table,
+          fields.filter((field) => !find(field)),
+          shape,
+        );
+      else if (shape.mode !== 'delete') await this.#create(table, shape);
+      else return [];
+      await load();
+    }
+    const columns = fields.flatMap((field) => find(field) ?? []);
+    if (columns.length < fields.length) throw new Error(`${table} was changed by another task`);
+    if (new Set(columns).size < columns.length)
+      throw new DataError(`two fields belong in the same column of ${table}`);
+    return columns;
+  }
+
+  async #create(table: string, { keys, others, table: name }: RowShape): Promise<void> {
+    if (!this.#config['auto.create'])
+      throw new DataError(`the table ${table} does not exist: create it, or set auto.create=true`);
+    name.forEach(checkName);
+    const parts = [...keys, ...others].map((field) => {
+      const isKey = keys.includes(field);
+      return (
+        this.#definition(field, { isKey }) + (isKey || !field.schema?.optional ? ' NOT NULL' : '')
+      );
+    });
+    if (keys.length > 0)
+      parts.push(`PRIMARY KEY (${keys.map((key) => this.#database.quote(key.name)).join()})`);
+    await this.#database.run(`CREATE TABLE IF NOT EXISTS ${table} (${parts.join(', ')})`);
+  }
+
+  /** New columns allow null, which the older rows have. */
+  async #evolve(table: string, missing: readonly RowField[], { keys }: RowShape): Promise<void> {
+    const lack = `the table ${table} has no column ${missing.map(({ name }) => name).join(', ')}`;
+    if (missing.some((field) => keys.includes(field)))
+      throw new DataError(`${lack}, and a key cannot be added`);
+    if (!this.#config['auto.evolve'])
+      throw new DataError(`${lack}: add it, or set auto.evolve=true`);
+    for (const field of missing)
+      await this.#database.run(
+        `ALTER TABLE ${table} ADD COLUMN ${this.#definition(field, { isKey: false })}`,
+      );
+  }
+
+  #definition({ name, schema }: RowField, { isKey }: { isKey: boolean }): string {
+    if (schema === undefined)
+      throw new DataError(
+        `the record has no schema, so the type of ${name} is unknown: create the column, or use a converter with schemas`,
+      );
+    checkName(name);
+    const scale = Math.max(
+      0,
+      Math.min(SCALE_MAX, Number(schema.parameters?.['scale'] ?? SCALE_MAX)),
+    );
+    const type = this.#database.typeOf(kindOf(schema), { isKey, scale });
+    const fallback = isNull(schema.default)
+      ? ''
+      : ` DEFAULT ${this.#database.literal(binderOf(schema, type)(schema.default))}`;
+    return `${this.#database.quote(name)} ${type}${fallback}`;
+  }
+}
+
+function checkName(name: string): void {
+  if (name === '' || name.includes('\0') || Buffer.byteLength(name) > NAME_BYTES_MAX)
+    throw new DataError(
+      `${JSON.stringify(name)} cannot be a name in SQL, which has 1 to ${NAME_BYTES_MAX} bytes other than zero`,
+    );
+}

@@ -1,0 +1,32 @@
+import { addAbortListener } from 'node:events';
+import { ConfigError, setting } from '@odradek/connect';
+import type * as Driver from 'mongodb';
+
+export type Bson = typeof Driver.BSON;
+
+export interface Mongo extends AsyncDisposable {
+  readonly client: Driver.MongoClient;
+  readonly driver: Omit<typeof Driver, 'default'>;
+}
+
+export const mongoUri = setting.parsed((text) => {
+  if (/^mongodb(\+srv)?:\/\//.test(text)) return text;
+  throw new ConfigError('must begin with mongodb:// or mongodb+srv://');
+}, 'PASSWORD')('A connection string, with the login and the options for TLS.');
+
+/** The signal closes it. */
+export async function openMongo(uri: string, signal: AbortSignal): Promise<Mongo> {
+  const { default: driver } = await import('mongodb');
+  signal.throwIfAborted();
+  const client = new driver.MongoClient(uri, { useBigInt64: true, bsonRegExp: true });
+  const listening = addAbortListener(signal, () => void client.close().catch(() => undefined));
+  await client.connect();
+  return {
+    client,
+    driver,
+    async [Symbol.asyncDispose]() {
+      listening[Symbol.dispose]();
+      await client.close();
+    },
+  };
+}

@@ -1,0 +1,134 @@
+import {
+  type ConfigOf,
+  DataError,
+  isNull,
+  isStruct,
+  type Properties,
+  parseJson,
+  type SinkRecord,
+  setting,
+  sinkConnector,
+  wrongType,
+} from '@odradek/connect';
+import type { AnyBulkWriteOperation, Document } from 'mongodb';
+import { convertEach, originId } from '../tasks/each-record.ts';
+import { type Bson, mongoUri, openMongo } from './connection.ts';
+import { toBson } from './documents.ts';
+
+const DOCUMENT_BYTES_MAX = 16_000_000;
+/** The server's codes for a bad value, field name or ID, a failed validation and a duplicate key. */
+const refusals = new Set([2, 52, 53, 66, 121, 11_000]);
+
+const settings = {
+  'connection.uri': mongoUri,
+  database: setting.string('The database.'),
+  collection: setting.string('The collection.', '${topic}'),
+  'document.id': setting.oneOf(
+    'key',
+    'value',
+    'offset',
+  )(
+    'Where `_id` comes from: the key, the field `_id` of the value, or `TOPIC+PARTITION+OFFSET`.',
+    'key',
+  ),
+  'delete.on.null.values': setting.boolean(
+    'Whether a tombstone deletes its document, or is skipped.',
+    false,
+  ),
+};
+
+export const mongoSink = sinkConnector({
+  name: 'odradek.MongoDbSinkConnector',
+  summary: 'Replaces and deletes documents in MongoDB.',
+  settings,
+
+  validate: (config): Properties =>
+    config['delete.on.null.values'] && config['document.id'] !== 'key'
+      ? { 'document.id': 'delete.on.null.values needs document.id=key' }
+      : {},
+
+  async open(task) {
+    const { config } = task;
+    const mongo = await openMongo(config['connection.uri'], task.signal);
+    const { BSON, MongoBulkWriteError } = mongo.driver;
+    const writeTo = async (name: string, records: readonly SinkRecord[]): Promise<void> => {
+      const collection = mongo.client.db(config.database).collection(name);
+      const pending = convertEach(task, records, (record) => ({
+        record,
+        operation: operationOf(record, config, BSON),
+      }));
+      while (pending.length > 0) {
+        try {
+          await collection.bulkWrite(pending.map(({ operation }) => operation));
+          return;
+        } catch (error) {
+          // An ordered write stops at its first error.
+          const [refusal] = error instanceof MongoBulkWriteError ? [error.writeErrors].flat() : [];
+          if (refusal === undefined || !refusals.has(refusal.code)) throw error;
+          const refused = pending.splice(0, refusal.index + 1).at(-1);
+          if (refused !== undefined)
+            task.reject(
+              refused.record,
+              new DataError(`${name} refuses a document: ${refusal.errmsg}`),
+            );
+        }
+      }
+    };
+    return {
+      async write(records) {
+        const kept = records.filter(
+          ({ value }) => config['delete.on.null.values'] || !isNull(value),
+        );
+        for (const [name, own] of Map.groupBy(kept, ({ topic }) =>
+          config.collection.replaceAll('${topic}', () => topic),
+        ))
+          await writeTo(name, own);
+      },
+      close: async () => mongo[Symbol.asyncDispose](),
+    };
+  },
+});
+
+function operationOf(
+  record: SinkRecord,
+  { 'document.id': place }: ConfigOf<typeof settings>,
+  bson: Bson,
+): AnyBulkWriteOperation {
+  try {
+    const value = toBson(
+      typeof record.value === 'string' ? parseJson(record.value) : (record.value ?? {}),
+      bson,
+    );
+    if (!isStruct(value)) throw wrongType('a struct', value);
+    const _id =
+      place === 'key'
+        ? idOf(toBson(record.key, bson))
+        : { value: value['_id'], offset: originId(record) }[place];
+    if (isNull(_id)) throw new DataError(`the ${place} has no ID; see document.id`);
+    // An ID such as `{ $ne: 1 }` would be a query.
+    if (hasOperator(_id) || hasOperator(value)) throw new DataError('a field begins with $');
+    const filter: Document = { _id: { $eq: _id } };
+    const replacement = { ...value, _id };
+    if (bson.serialize(replacement).length > DOCUMENT_BYTES_MAX)
+      throw new DataError('it is larger than 16 MB');
+    return isNull(record.value)
+      ? { deleteOne: { filter } }
+      : { replaceOne: { filter, replacement, upsert: true } };
+  } catch (cause) {
+    throw new DataError(
+      `the record cannot be a document: ${cause instanceof Error ? cause.message : cause}`,
+      { cause },
+    );
+  }
+}
+
+function hasOperator(value: unknown): boolean {
+  return isStruct(value) && Object.keys(value).some((name) => name.startsWith('$'));
+}
+
+/** A struct with one field stands for that field. */
+function idOf(key: unknown): unknown {
+  if (!isStruct(key)) return key;
+  const parts = Object.values(key);
+  return key['_id'] ?? (parts.length === 1 ? parts[0] : key);
+}

@@ -1,0 +1,47 @@
+import { ConfigError, type ConfigOf, setting } from '@odradek/connect';
+import { captureSettings, isIncluded, namePatterns } from '../capture/settings.ts';
+
+const systemDatabases = new Set(['mysql', 'sys', 'information_schema', 'performance_schema']);
+
+export const mysqlSettings = {
+  ...captureSettings,
+  'database.port': setting.positive("The server's port.", 3306),
+  'database.server.id': setting.parsed(
+    serverId,
+    'LONG',
+  )('A number that no server or other connector has.'),
+  'database.ssl.mode': setting.oneOf(
+    'disabled',
+    'preferred',
+    'required',
+    'verify_ca',
+    'verify_identity',
+  )('Whether to use TLS, and what to check.', 'preferred'),
+  'database.ssl.ca': setting.string('A PEM file with the certificates to trust.', null),
+  'database.include.list': namePatterns('Regular expressions for the databases to capture.', null),
+  'database.exclude.list': namePatterns('Databases to leave out.', null),
+  'snapshot.locking.mode': setting.oneOf('minimal', 'none')(
+    '`minimal` blocks writes on MySQL while the snapshot begins. With `none`, a change at that moment may be in the snapshot too.',
+    'minimal',
+  ),
+  'bigint.unsigned.handling.mode': setting.oneOf('long', 'precise')(
+    'With `long`, values from 2^63 on become negative.',
+    'long',
+  ),
+  'include.schema.changes': setting.oneOf('false')('There is no topic of schema changes.', 'false'),
+};
+
+export type MysqlConfig = ConfigOf<typeof mysqlSettings>;
+
+export function isCaptured(config: MysqlConfig, db: string, table: string): boolean {
+  return (
+    !systemDatabases.has(db) &&
+    isIncluded(config, 'database', db) &&
+    isIncluded(config, 'table', `${db}.${table}`)
+  );
+}
+
+function serverId(text: string): number {
+  if (/^[1-9]\d*$/.test(text) && Number(text) < 2 ** 32) return Number(text);
+  throw new ConfigError('must be from 1 to 4294967295');
+}

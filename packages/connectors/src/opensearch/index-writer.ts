@@ -1,0 +1,120 @@
+/** Sends one bulk request at a time, so that the changes of a document keep their order. */
+import {
+  DataError,
+  RetriableError,
+  type SinkRecord,
+  type SinkTask,
+  type SinkWriter,
+} from '@odradek/connect';
+import { withAttempts } from '../tasks/attempts.ts';
+import { convertEach } from '../tasks/each-record.ts';
+import { type Action, actionOf, mappingOf } from './documents.ts';
+import type { SearchConfig } from './settings.ts';
+
+interface Outcome {
+  readonly status: number;
+  readonly error?: { readonly type: string; readonly reason: string };
+}
+
+export class IndexWriter implements SinkWriter {
+  readonly #task: SinkTask<SearchConfig>;
+  readonly #indexes = new Set<string>();
+  #failures = 0;
+
+  constructor(task: SinkTask<SearchConfig>) {
+    this.#task = task;
+  }
+
+  async write(records: readonly SinkRecord[]): Promise<void> {
+    const { config } = this.#task;
+    const actions = convertEach(this.#task, records, (record) => actionOf(record, config));
+    const pending: Action[] = [];
+    let bytes = 0;
+    for (const action of actions) {
+      bytes += Buffer.byteLength(action.lines);
+      const isFull =
+        pending.push(action) === config['batch.size'] || bytes >= config['bulk.size.bytes'];
+      if (!isFull && action !== actions.at(-1)) continue;
+      await withAttempts(this.#task, () => this.#send(pending));
+      bytes = 0;
+    }
+  }
+
+  /** Removes what is settled. All from the first action that has to be repeated stays. */
+  async #send(pending: Action[]): Promise<void> {
+    if (!this.#task.config['schema.ignore']) await this.#createIndexes(pending);
+    const { text } = await this.#request(
+      'POST',
+      '_bulk?filter_path=items.*.status,items.*.error',
+      pending.map(({ lines }) => lines).join(''),
+    );
+    const { items = [] }: { items?: Record<string, Outcome>[] } = JSON.parse(text);
+    if (items.length !== pending.length)
+      throw new Error('connection.url does not answer as OpenSearch or Elasticsearch does');
+    for (const outcome of items.flatMap((item) => Object.values(item))) {
+      if (pending[0] !== undefined) this.#settle(pending[0], outcome);
+      pending.shift();
+    }
+  }
+
+  #settle({ record, index }: Action, { status, error }: Outcome): void {
+    const { config, log } = this.#task;
+    // A conflict of versions means that this record or a later one is there already.
+    if (error === undefined || (status === 409 && config['write.method'] === 'insert')) return;
+    const message = `the index ${index} refuses a document: ${error.type}: ${error.reason}`;
+    if (status !== 400 || !/pars|mapp|illegal_argument|invalid_index_name/.test(error.type))
+      throw new RetriableError(message);
+    const behavior = config['behavior.on.malformed.documents'];
+    if (behavior === 'fail') this.#task.reject(record, new DataError(message));
+    if (behavior === 'warn') log.warn(message, record.origin);
+  }
+
+  async #createIndexes(actions: readonly Action[]): Promise<void> {
+    for (const {
+      index,
+      record: { valueSchema },
+    } of actions) {
+      if (valueSchema?.type !== 'struct' || this.#indexes.has(index)) continue;
+      const path = encodeURIComponent(index);
+      if ((await this.#request('HEAD', path, null)).status === 404)
+        await this.#request('PUT', path, JSON.stringify({ mappings: mappingOf(valueSchema) }));
+      this.#indexes.add(index);
+    }
+  }
+
+  async #request(
+    method: string,
+    path: string,
+    body: string | null,
+  ): Promise<{ status: number; text: string }> {
+    const { config, signal } = this.#task;
+    const {
+      'connection.url': urls,
+      'connection.username': user,
+      'connection.password': password,
+    } = config;
+    const url = urls[this.#failures % urls.length];
+    const headers = {
+      'content-type': method === 'POST' ? 'application/x-ndjson' : 'application/json',
+      ...(user !== null && {
+        authorization: `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`,
+      }),
+    };
+    const limit = AbortSignal.any([signal, AbortSignal.timeout(config['read.timeout.ms'])]);
+    const { status, text } = await fetch(`${url}/${path}`, {
+      method,
+      headers,
+      body,
+      signal: limit,
+      redirect: 'error',
+    })
+      .then(async (response) => ({ status: response.status, text: await response.text() }))
+      .catch((error: Error) => ({ status: 0, text: String(error.cause ?? error) }));
+    if (status === 200 || (status === 404 && method === 'HEAD')) return { status, text };
+    this.#failures++;
+    const message = `${url} ${status === 0 ? 'cannot be reached' : `answers ${status}`}: ${text.slice(0, 500)}`;
+    const mayPass =
+      status === 0 || status === 429 || status >= 500 || text.includes('resource_already_exists');
+    throw mayPass ? new RetriableError(message) : new Error(message);
+  }
+}

@@ -1,0 +1,49 @@
+import { ConfigError, type ConfigOf, setting } from '@odradek/connect';
+import { attemptSettings } from '../tasks/attempts.ts';
+
+export const searchSettings = {
+  'connection.url': setting.parsed(
+    (text) => text.split(',').map(baseUrl),
+    'LIST',
+  )('The URLs of nodes. After a failure the next one is used.'),
+  'connection.username': setting.string('The user for basic authentication.', null),
+  'connection.password': setting.password("The user's password.", ''),
+  'key.ignore': setting.boolean(
+    'Whether the ID of a document is `TOPIC+PARTITION+OFFSET` instead of the key.',
+    false,
+  ),
+  'schema.ignore': setting.boolean(
+    "Whether the server guesses the mapping of a new index, instead of getting it from the record's schema.",
+    false,
+  ),
+  'write.method': setting.oneOf('insert', 'upsert')(
+    '`insert` replaces a document, and `upsert` merges fields into it.',
+    'insert',
+  ),
+  'behavior.on.null.values': setting.oneOf(
+    'fail',
+    'delete',
+    'ignore',
+  )('What a tombstone does.', 'fail'),
+  'behavior.on.malformed.documents': setting.oneOf(
+    'fail',
+    'warn',
+    'ignore',
+  )('For documents that the server refuses. `fail` follows `errors.tolerance`.', 'fail'),
+  'batch.size': setting.positive('The most records in one request.', 2000),
+  'bulk.size.bytes': setting.positive(
+    'A request ends with the document that reaches this size.',
+    5_242_880,
+  ),
+  'read.timeout.ms': setting.positive('How long a request may take.', 30_000),
+  ...attemptSettings,
+};
+
+export type SearchConfig = ConfigOf<typeof searchSettings>;
+
+function baseUrl(text: string): string {
+  const url = URL.parse(text.trim());
+  if (url === null || !/^https?:$/.test(url.protocol) || url.username !== '')
+    throw new ConfigError('expected http://HOST:PORT or https://HOST:PORT, without a user');
+  return url.href.replace(/\/$/, '');
+}

@@ -1,0 +1,72 @@
+/** The streaming replication protocol: messages come in, and confirmations go out. */
+import type { SourceTask } from '@odradek/connect';
+import type { Connection } from 'pg';
+import { ByteReader } from '../capture/byte-reader.ts';
+import { BatchQueue } from '../sql/batch-queue.ts';
+import { doubleQuoted } from '../sql/columns.ts';
+import { PostgresConnection } from './connection.ts';
+import { decodeMessage, lsnText, type Message } from './pgoutput.ts';
+import { type PostgresConfig, serverOf } from './settings.ts';
+
+/** Also while reading is paused, or the server would hang up after `wal_sender_timeout`. */
+const STATUS_INTERVAL_MS = 2000;
+const KEEPALIVE = 'k'.charCodeAt(0);
+
+type CopyConnection = Connection & { sendCopyFromChunk(chunk: Buffer): void };
+
+/** The transactions that commit at `fromLsn` or later. The slot follows the stored offsets. */
+export async function* replicate(
+  task: SourceTask<PostgresConfig>,
+  fromLsn: number,
+): AsyncGenerator<readonly Message[]> {
+  const { config } = task;
+  using session = await PostgresConnection.open(serverOf(config), task.signal, {
+    replication: 'database',
+  });
+  const connection = session.client.connection as CopyConnection;
+  const queue = new BatchQueue<Message>(connection.stream, config['max.batch.size']);
+  let receivedLsn = fromLsn;
+  // With 0 for what is stored, a server that shuts down waits only for what is received.
+  const report = (storedLsn = 0): void =>
+    connection.sendCopyFromChunk(statusUpdate(receivedLsn, storedLsn));
+
+  const receive = (reader: ByteReader): Message | undefined => {
+    const isKeepalive = reader.byte() === KEEPALIVE;
+    const lsn = reader.bigEndian(8);
+    receivedLsn = Math.max(receivedLsn, lsn);
+    reader.skip(isKeepalive ? 8 : 16);
+    if (!isKeepalive) return decodeMessage(reader, lsn);
+    // The server says nothing more about its position until it has an answer.
+    report();
+    return { type: 'keepalive', lsn };
+  };
+  connection.on('copyData', ({ chunk }: { chunk: Buffer }) => {
+    try {
+      const message = receive(new ByteReader(chunk));
+      if (message !== undefined) queue.push(message, chunk.length);
+    } catch (error) {
+      connection.removeAllListeners('copyData');
+      queue.end(error);
+    }
+  });
+  const publication = doubleQuoted(config['publication.name']).replaceAll("'", "''");
+  session
+    .query(
+      `START_REPLICATION SLOT "${config['slot.name']}" LOGICAL ${lsnText(fromLsn)} (proto_version '1', publication_names '${publication}')`,
+    )
+    .then(
+      () => queue.end(new Error('PostgreSQL has ended the replication')),
+      (error: unknown) => queue.end(error),
+    );
+  task.onCommitted((_, offset) => report(Number(offset['lsn'])));
+  using _timer = setInterval(report, STATUS_INTERVAL_MS);
+  yield* queue;
+}
+
+function statusUpdate(receivedLsn: number, storedLsn: number): Buffer {
+  const message = Buffer.alloc(34);
+  message.write('r');
+  message.writeBigUInt64BE(BigInt(receivedLsn), 1);
+  message.writeBigUInt64BE(BigInt(storedLsn), 9);
+  return message;
+}

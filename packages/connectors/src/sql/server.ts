@@ -1,0 +1,48 @@
+/** Where a database server is, and how to log in. */
+import { readFileSync } from 'node:fs';
+import type { ConnectionOptions } from 'node:tls';
+import { setting } from '@odradek/connect';
+
+export const CONNECT_TIMEOUT_MS = 30_000;
+
+/** PostgreSQL's names. */
+export const tlsMode = setting.oneOf('disable', 'prefer', 'require', 'verify-ca', 'verify-full');
+
+/** MySQL's names for the same. */
+export const mysqlTlsModes = {
+  disabled: 'disable',
+  preferred: 'prefer',
+  required: 'require',
+  verify_ca: 'verify-ca',
+  verify_identity: 'verify-full',
+} as const;
+
+export interface Server {
+  readonly host: string;
+  readonly port: number;
+  readonly user: string;
+  readonly password: string;
+  readonly database: string;
+  readonly tls: (typeof mysqlTlsModes)[keyof typeof mysqlTlsModes];
+  /** The paths of PEM files. */
+  readonly files: Readonly<Partial<Record<'ca' | 'cert' | 'key', string | null>>>;
+}
+
+export function tlsOptions({ tls, files }: Server) {
+  const contents = Object.entries(files).flatMap(([name, path]) =>
+    path === null ? [] : [[name, readFileSync(path)] as const],
+  );
+  return {
+    ...Object.fromEntries(contents),
+    rejectUnauthorized: tls.startsWith('verify'),
+    ...(tls === 'verify-ca' && { checkServerIdentity: () => undefined }),
+  } satisfies ConnectionOptions;
+}
+
+export function cannotConnect({ host, port }: Server, cause: unknown): Error {
+  const reason: unknown = cause instanceof AggregateError ? cause.errors[0] : cause;
+  return new Error(
+    `cannot connect to ${host}:${port}: ${reason instanceof Error ? reason.message : reason}`,
+    { cause },
+  );
+}

@@ -1,0 +1,26 @@
+/** `max.retries` and `retry.backoff.ms`, as the sinks for databases have them. */
+import { type ConfigOf, type ConnectorContext, RetriableError, setting } from '@odradek/connect';
+import { pause } from './pause.ts';
+
+export const attemptSettings = {
+  'max.retries': setting.int('How often a failed write is repeated before the task fails.', 10),
+  'retry.backoff.ms': setting.int('The pause before each repetition.', 3000),
+};
+
+/** Repeats the work while it throws `RetriableError`. */
+export async function withAttempts(
+  { config, log, signal }: ConnectorContext<ConfigOf<typeof attemptSettings>>,
+  work: () => Promise<void>,
+): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await work();
+    } catch (cause) {
+      if (!(cause instanceof RetriableError)) throw cause;
+      if (attempt > config['max.retries'])
+        throw new Error(`${cause.message} (attempt ${attempt})`, { cause });
+      log.warn('a write has failed, and will be repeated', { reason: cause.message, attempt });
+      if (!(await pause(config['retry.backoff.ms'], signal))) throw cause;
+    }
+  }
+}
