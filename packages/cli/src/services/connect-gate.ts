@@ -26,6 +26,14 @@ const routes = [
 
 export function openGate(place: ServicePlace, marker: string): HttpService {
   const { host } = place;
+  if (
+    host.listener.protocol === 'PLAINTEXT' &&
+    !/\/\/(localhost|127\.[\d.]+|\[::1\]):/.test(host.settings.get('connect.listener'))
+  ) {
+    host.report.warn(
+      "connect.listener has no login: whoever reaches it can read and write this machine's files",
+    );
+  }
   const child = new ConnectChild(place, marker);
   const { handle } = new Router({ routes, service: child, report: host.report, access: host });
   return { handle, stop: () => child.stop() };

@@ -75,7 +75,7 @@ export function definitionOf(
     importance: required ? 'HIGH' : 'MEDIUM',
     documentation: definition.documentation,
     group,
-    order,
+    order_in_group: order,
     width: 'NONE',
     display_name: name,
     dependents: [],

@@ -1,12 +1,12 @@
 /** The settings of a worker. They have the names of Java's. */
 import { type ConfigOf, setting } from '../plugin/settings.ts';
 
-const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter';
+const JSON_CONVERTER = 'JsonConverter';
 const replicas = setting.int('For a new topic; at most the number of brokers.', 3);
 
 export const workerSettings = {
   'bootstrap.servers': setting.string('The brokers to connect to first.', 'localhost:9092'),
-  'group.id': setting.string('The cluster of workers. Without it, the worker is standalone.', null),
+  'group.id': setting.string('The group of a distributed worker.', null),
   listeners: setting.parsed(parseListener)('The address of the REST API.', null),
   'rest.advertised.host.name': setting.string('Where other workers reach this one.', null),
   'rest.advertised.port': setting.positive('Where other workers reach this one.', null),

@@ -29,10 +29,16 @@ interface GroupParts extends Setup {
 interface Peer extends WorkerMetadata {
   readonly id: string;
   readonly isJava: boolean;
+  /** How many rounds it has taken part in under this leader. */
+  readonly roundCount: number;
 }
 
 const RETRY_MS = 1000;
 const PLUGIN_LIST_MS_MAX = 2000;
+/** A Java worker may join before its REST API answers. If it never does, it is given any plugin. */
+const PLUGIN_LIST_ROUNDS_MAX = 5;
+const isAwaited = ({ plugins, roundCount }: Peer): boolean =>
+  plugins === undefined && roundCount < PLUGIN_LIST_ROUNDS_MAX;
 
 export class GroupMembership implements Membership {
   owned: ReadonlySet<JobId> = new Set();
@@ -151,8 +157,9 @@ export class GroupMembership implements Membership {
     });
     this.#revoking = this.#onChange?.();
     clearTimeout(this.#timer);
+    const waitMs = this.isLeader && this.#peers.some(isAwaited) ? RETRY_MS : delayMs;
     if (losesJobs || assignment.hasFailed) this.#member?.rejoin();
-    else if (delayMs > 0) this.#timer = setTimeout(() => this.#member?.rejoin(), delayMs);
+    else if (waitMs > 0) this.#timer = setTimeout(() => this.#member?.rejoin(), waitMs);
     this.#joined.resolve();
   }
 
@@ -190,11 +197,13 @@ export class GroupMembership implements Membership {
   }
 
   async #peerOf(id: string, metadata: WorkerMetadata): Promise<Peer> {
-    const known = metadata.plugins ?? this.#peers.find((peer) => peer.id === id)?.plugins;
+    const before = this.#peers.find((peer) => peer.id === id);
+    const known = metadata.plugins ?? before?.plugins;
     return {
       ...metadata,
       id,
       isJava: metadata.plugins === undefined,
+      roundCount: (before?.roundCount ?? 0) + 1,
       plugins: known ?? (await this.#askForPlugins(metadata.url)),
     };
   }
@@ -213,7 +222,8 @@ export class GroupMembership implements Membership {
     }
   }
 
-  #candidateOf({ id, assignment, plugins, isJava }: Peer): Candidate {
+  #candidateOf(peer: Peer): Candidate {
+    const { id, assignment, plugins, isJava } = peer;
     const owned = assignment?.jobs ?? [];
     const canRun = (job: JobId): boolean => {
       const { connector, task } = parseJobId(job);
@@ -221,7 +231,7 @@ export class GroupMembership implements Membership {
       if (isJava && task !== NO_TASK && tasks[task]?.['task.class'] === undefined) return false;
       if (plugins !== undefined)
         return plugins.includes(properties['connector.class']?.trim() ?? '');
-      return owned.includes(job);
+      return !isAwaited(peer) || owned.includes(job);
     };
     return { id, owned, canRun };
   }

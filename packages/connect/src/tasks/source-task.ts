@@ -83,7 +83,11 @@ class SourceLoop {
     this.#parts.onRunning();
     try {
       for await (const batch of this.#read(connector, signal)) {
-        await this.#take(batch);
+        await this.#take(batch).catch(async (error: unknown) => {
+          // The batches before are complete. The source gets its signal before it has to clean up.
+          await this.#commit();
+          this.#failed.abort(error);
+        });
         // A source that never waits would keep all other tasks from running.
         await (boundary === 'poll' && batch.length > 0 ? this.#commit() : nextTurn());
         if (signal.aborted) break;
