@@ -12,6 +12,7 @@ import { aclLoads } from './acl-loads.ts';
 import { clientLoads } from './client-loads.ts';
 import { cluster } from './cluster/cluster.ts';
 import { compaction } from './compaction.ts';
+import { connect } from './connect.ts';
 import { connectDatabases } from './connect-databases.ts';
 import { connections } from './connections.ts';
 import { cores } from './cores/cores.ts';
@@ -54,6 +55,7 @@ const sections: readonly Section[] = [
   patterns,
   registry,
   webConsole,
+  connect,
   cluster,
   cores,
   growth,

@@ -11,6 +11,7 @@ export {
   type Placed,
   startCluster,
 } from './brokers/cluster.ts';
+export { ConnectWorker } from './brokers/connect-worker.ts';
 export { BrokerNode, type NodeKind, type NodeOptions, startNode } from './brokers/nodes.ts';
 export {
   assertWhole,
@@ -26,6 +27,7 @@ export {
 export { createTopics, type TopicOptions } from './brokers/topics.ts';
 export { cacheFolder, fillOnce, temporaryFolder } from './programs/cache.ts';
 export { type CommandOptions, type CommandResult, run, runOrThrow } from './programs/command.ts';
+export { eventually } from './programs/eventually.ts';
 export { flinkProgram } from './programs/flink.ts';
 export { apacheClassPath } from './programs/java.ts';
 export { freePort } from './programs/ports.ts';

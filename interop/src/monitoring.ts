@@ -7,7 +7,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@odradek/client';
 import { diagnose, monitoringFiles } from '@odradek/monitoring';
 import { type NodeCluster, startCluster } from './brokers/cluster.ts';
@@ -16,6 +15,7 @@ import { queriesOf } from './monitoring/queries.ts';
 import { Traffic } from './monitoring/traffic.ts';
 import { temporaryFolder } from './programs/cache.ts';
 import { run, runOrThrow } from './programs/command.ts';
+import { eventually as repeat } from './programs/eventually.ts';
 import { freePort } from './programs/ports.ts';
 import type { Score, Suite, SuiteOptions } from './suite.ts';
 
@@ -26,7 +26,7 @@ export const monitoring: Suite = {
   run: runMonitoring,
 };
 
-const WAIT_MS_MAX = 60_000;
+const eventually = (check: () => Promise<void>) => repeat(check, { pauseMs: 1000 });
 
 async function runMonitoring(score: Score, { words }: SuiteOptions): Promise<void> {
   if ((await run('sh', ['-c', 'command -v promtool'])).stdout === '')
@@ -144,14 +144,4 @@ async function checkFaults(
   await expect('the active controller is killed', 'BrokerDown');
   await node?.start();
   await expect('it is back');
-}
-
-async function eventually(check: () => Promise<void>): Promise<void> {
-  for (const dueMs = Date.now() + WAIT_MS_MAX; ; await delay(1000)) {
-    try {
-      return await check();
-    } catch (error) {
-      if (Date.now() > dueMs) throw error;
-    }
-  }
 }

@@ -8,7 +8,10 @@ import { clusterTools } from './cluster-tools.ts';
 import { clusterTransactions } from './cluster-transactions.ts';
 import { compaction } from './compaction.ts';
 import { connectDatabases } from './connect-databases.ts';
+import { connectKills } from './connect-kills.ts';
+import { connectMixed } from './connect-mixed.ts';
 import { connectPlugins } from './connect-plugins.ts';
+import { connectRest } from './connect-rest.ts';
 import { connectSystems } from './connect-systems.ts';
 import { webConsole } from './console.ts';
 import { crash } from './crash.ts';
@@ -73,6 +76,9 @@ export const suites: readonly Suite[] = [
   failover,
   smoke,
   connectPlugins,
+  connectRest,
+  connectMixed,
+  connectKills,
   connectSystems,
   mirror,
   metrics,

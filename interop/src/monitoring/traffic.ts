@@ -1,9 +1,11 @@
-/** Something for the dashboards to show: a producer, a consumer group and a Streams application. */
+/** Something for the dashboards to show: clients, a Streams application and a Connect worker. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { Client, type Consumer, serdes } from '@odradek/client';
 import { KafkaStreams, prometheusText, StreamsBuilder } from '@odradek/streams';
 import type { NodeCluster } from '../brokers/cluster.ts';
+import { ConnectWorker } from '../brokers/connect-worker.ts';
+import { temporaryFolder } from '../programs/cache.ts';
 import { freePort } from '../programs/ports.ts';
 
 const topic = 'orders';
@@ -16,6 +18,7 @@ export class Traffic implements AsyncDisposable {
 
   static async start(cluster: NodeCluster): Promise<Traffic> {
     await cluster.createTopic(topic, { partitions: 3 });
+    await cluster.createTopic('copies', { partitions: 1 });
     const client = new Client({ bootstrapServers: cluster.bootstrap, logLevel: 'error' });
     const changes = Object.entries({ metrics: '*', 'interval.ms': '1000' }).map(
       ([name, value]) => ({ name, value, operation: 'set' as const }),
@@ -23,6 +26,7 @@ export class Traffic implements AsyncDisposable {
     await client.admin().alterConfigs([{ type: 'clientMetrics', name: 'all', changes }]);
     const traffic = new Traffic(client);
     await traffic.#startStreams(cluster.bootstrap);
+    await traffic.#startConnect(cluster.bootstrap);
     return traffic;
   }
 
@@ -60,6 +64,17 @@ export class Traffic implements AsyncDisposable {
     const port = await freePort();
     await once(server.listen(port, '127.0.0.1'), 'listening');
     this.targets.push(`127.0.0.1:${port}`);
+  }
+
+  async #startConnect(bootstrap: string): Promise<void> {
+    const properties = { 'offset.flush.interval.ms': '300' };
+    const worker = this.#stack.use(
+      await ConnectWorker.start({ kind: 'odradek', bootstrap, group: 'workers', properties }),
+    );
+    const file = `${temporaryFolder('traffic')}/orders`;
+    await worker.put('out', { 'connector.class': 'FileStreamSink', topics: topic, file });
+    await worker.put('in', { 'connector.class': 'FileStreamSource', topic: 'copies', file });
+    this.targets.push(worker.id);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

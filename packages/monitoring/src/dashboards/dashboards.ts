@@ -168,4 +168,39 @@ const streams: Dashboard = {
   ],
 };
 
-export const dashboards: readonly Dashboard[] = [cluster, topics, groups, clients, streams];
+const connect: Dashboard = {
+  name: 'connect',
+  source: 'kafka_connect_worker_task_count',
+  filter: 'instance',
+  stats: [
+    ['Workers', 'short', 'count(kafka_connect_worker_task_count{CHOSEN})'],
+    ['Connectors', 'short', 'sum(kafka_connect_worker_connector_count{CHOSEN})'],
+    ['Tasks running', 'short', 'sum(kafka_connect_worker_connector_running_task_count{CHOSEN})'],
+    ['Tasks failed', 'faults', 'sum(kafka_connect_worker_connector_failed_task_count{CHOSEN})'],
+  ],
+  charts: [
+    [
+      'Records from sources',
+      'cps',
+      rate('connector', 'kafka_connect_source_task_source_record_write_total'),
+    ],
+    [
+      'Records to sinks',
+      'cps',
+      rate('connector', 'kafka_connect_sink_task_sink_record_send_total'),
+    ],
+    ['Records skipped', 'cps', rate('connector', 'kafka_connect_task_error_total_records_skipped')],
+    ['Retries', 'cps', rate('connector', 'kafka_connect_task_error_total_retries')],
+    ['Restarts after failures', 'short', sum('connector', 'odradek_connect_task_restarts_total')],
+    ['Tasks by worker', 'short', sum('instance', 'kafka_connect_worker_task_count')],
+  ],
+};
+
+export const dashboards: readonly Dashboard[] = [
+  cluster,
+  topics,
+  groups,
+  clients,
+  streams,
+  connect,
+];
