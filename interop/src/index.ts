@@ -1,7 +1,7 @@
 /** The exports for other packages of the workspace: brokers as processes, and other tools. */
 
 export { captureOf, jdbcOf } from '../connect-databases/examples.ts';
-export { eventually, NotInstalled } from '../connect-databases/process.ts';
+export { NotInstalled } from '../connect-databases/process.ts';
 export { type SqlServer, startSqlServer } from '../connect-databases/sql-servers.ts';
 export { type DatabaseWorker, startDatabaseWorker } from '../connect-databases/workers.ts';
 export {

@@ -122,6 +122,8 @@ export class Clients {
     return new Client({
       bootstrapServers: this.#config['bootstrap.servers'],
       logLevel: 'error',
+      // A sink is often created just before its topics.
+      ...(role === 'consumer' && { metadataAgeMsMax: 5000 }),
       ...client,
       ...optionsOf(ofClient, given),
       ...security(new Map(Object.entries(given))),
@@ -137,6 +139,7 @@ export class Clients {
       groupId: `connect-${connector['name']}`,
       autoOffsetReset: 'earliest',
       recordsMax: 2000,
+      createTopics: true,
     } as const;
     return { ...defaults, ...optionsOf(ofConsumer, this.#given('consumer', connector)) };
   }
