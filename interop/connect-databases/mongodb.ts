@@ -17,7 +17,6 @@ export async function checkMongodb(score: Score): Promise<void> {
   ];
   await using client = new MongoClient(`mongodb://127.0.0.1:${port}`, {
     directConnection: true,
-    useBigInt64: true,
   });
   await using server = await startProcess(command, folder, () => client.connect());
   await client
@@ -45,7 +44,7 @@ export async function checkMongodb(score: Score): Promise<void> {
       { key: 3, value: 7 },
       { key: { _id: { $ne: 1 } } },
     ]);
-    assert.deepEqual(await orders.find().toArray(), [
+    assert.deepEqual(await orders.find({}, { useBigInt64: true }).toArray(), [
       { _id, n: document.n, at: new Date('2024-02-29') },
     ]);
     assert.deepEqual(
@@ -58,8 +57,10 @@ export async function checkMongodb(score: Score): Promise<void> {
     async () => {
       await using source = await openSource(example('mongodb', 0, port));
       assert.deepEqual(fields(await source.take(1), 'fullDocument'), [document]);
-      await orders.updateOne({ _id }, { $set: { n: 5 } });
-      assert.deepEqual(fields(await source.take(1), 'fullDocument'), [{ ...document, n: 5 }]);
+      await orders.updateOne({ _id }, { $set: { n: -document.n } });
+      assert.deepEqual(fields(await source.take(1), 'fullDocument'), [
+        { ...document, n: -document.n },
+      ]);
       source.commit();
       await server.crash();
       await eventually(() => orders.deleteOne({ _id }));

@@ -10,7 +10,6 @@ import type { Score } from './checks.ts';
 import { blocksOf, example, openSink } from './examples.ts';
 import { eventually, needed, startProcess } from './process.ts';
 import { startSqlServer } from './sql-servers.ts';
-import { startDatabaseWorker } from './workers.ts';
 
 const GUIDE = 'connect-postgres-to-search';
 
@@ -71,13 +70,16 @@ export async function checkOpensearch(score: Score): Promise<void> {
 
 async function followGuide(searchPort: number, cwd: string): Promise<void> {
   await using postgres = await startSqlServer('postgresql');
-  await using node = await startNode({ kind: 'odradek' });
-  await using worker = await startDatabaseWorker('odradek', node.bootstrap);
+  const connectPort = await freePort();
+  await using _node = await startNode({
+    kind: 'odradek',
+    properties: { 'connect.listener': `http://127.0.0.1:${connectPort}` },
+  });
   const places: Record<string, unknown> = {
     localhost: '127.0.0.1',
     5432: postgres.port,
     9200: searchPort,
-    8083: worker.port,
+    8083: connectPort,
   };
   const block = (language: string, index: number): string =>
     (blocksOf(GUIDE, language)[index] ?? '').replaceAll(/localhost|5432|9200|8083/g, (place) =>
@@ -91,7 +93,8 @@ async function followGuide(searchPort: number, cwd: string): Promise<void> {
   await postgres.sql(block('sql', 0));
   writeFileSync(join(cwd, 'capture.json'), block('json', 0));
   writeFileSync(join(cwd, 'index.json'), block('json', 1));
-  await runOrThrow('sh', ['-ec', block('sh', 0)], { cwd });
+  const { stdout } = await runOrThrow('sh', ['-ec', block('sh', 0)], { cwd });
+  assert.doesNotMatch(stdout, /error_code/);
   await finds('Black tea', 'Green tea');
   await postgres.sql(block('sql', 1));
   await finds('Jasmine tea');

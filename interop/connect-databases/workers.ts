@@ -13,7 +13,6 @@ import { jarsOf } from '../src/programs/toolchains.ts';
 import { eventually, needed, type ServerProcess, startProcess } from './process.ts';
 
 export interface DatabaseWorker extends ServerProcess {
-  readonly port: number;
   put(name: string, config: Properties): Promise<void>;
 }
 
@@ -47,7 +46,6 @@ export async function startDatabaseWorker(
       : [process.execPath, join(import.meta.dirname, 'worker-main.ts'), JSON.stringify(properties)];
   return {
     ...(await startProcess(command, folder, () => call('/health'))),
-    port,
     put: (name, config) =>
       call(`/connectors/${name}/config`, { method: 'PUT', body: JSON.stringify(config) }),
   };

@@ -18,7 +18,7 @@ export const mongoUri = setting.parsed((text) => {
 export async function openMongo(uri: string, signal: AbortSignal): Promise<Mongo> {
   const { default: driver } = await import('mongodb');
   signal.throwIfAborted();
-  const client = new driver.MongoClient(uri, { useBigInt64: true, bsonRegExp: true });
+  const client = new driver.MongoClient(uri);
   const listening = addAbortListener(signal, () => void client.close().catch(() => undefined));
   await client.connect();
   return {

@@ -13,6 +13,8 @@ import { type Mongo, mongoUri, openMongo } from './connection.ts';
 import { fromBson } from './documents.ts';
 
 const HISTORY_LOST = 286;
+/** Not for the whole client, whose monitor throws an uncaught error when it gets a `bigint`. */
+const exactValues = { useBigInt64: true, bsonRegExp: true };
 
 const settings = {
   'connection.uri': mongoUri,
@@ -90,6 +92,7 @@ async function* batches(
   yield { events: [], offset: start };
   const watched = config.collection === null ? database : database.collection(config.collection);
   const stream = watched.watch(stages, {
+    ...exactValues,
     fullDocument: 'updateLookup',
     batchSize: config['batch.size'],
     ...('token' in start
@@ -136,7 +139,10 @@ async function* existing(
     };
     const cursor = database
       .collection(name)
-      .aggregate([{ $replaceWith: event }, ...stages], { batchSize: config['batch.size'] });
+      .aggregate([{ $replaceWith: event }, ...stages], {
+        ...exactValues,
+        batchSize: config['batch.size'],
+      });
     while (await cursor.hasNext()) yield cursor.readBufferedDocuments();
   }
 }
