@@ -20,16 +20,18 @@ const script = import.meta.url.endsWith('.ts')
 
 export class ConnectChild {
   readonly #place: ServicePlace;
-  readonly #marker: string;
+  readonly #marker: string | undefined;
   readonly #secret = randomBytes(32).toString('hex');
   #child: ChildProcess | undefined;
   #url: Promise<string> | undefined;
   #restart: NodeJS.Timeout | undefined;
   #restartMs = 0;
+  #hasConnectors: boolean;
 
-  constructor(place: ServicePlace, marker: string) {
+  constructor(place: ServicePlace, marker: string | undefined) {
     this.#place = place;
     this.#marker = marker;
+    this.#hasConnectors = marker !== undefined && existsSync(marker);
     this.#resume();
   }
 
@@ -73,7 +75,7 @@ export class ConnectChild {
 
   /** A failure is reported when the process ends. */
   #resume(): void {
-    if (existsSync(this.#marker)) (this.#url ??= this.#start()).catch(() => undefined);
+    if (this.#hasConnectors) (this.#url ??= this.#start()).catch(() => undefined);
   }
 
   async #start(): Promise<string> {
@@ -156,6 +158,8 @@ export class ConnectChild {
   }
 
   #mark(connectorCount: number): void {
+    this.#hasConnectors = connectorCount > 0;
+    if (this.#marker === undefined) return;
     try {
       if (connectorCount === 0) rmSync(this.#marker, { force: true });
       else if (!existsSync(this.#marker)) writeFileSync(this.#marker, '', { flush: true });

@@ -1,6 +1,8 @@
 /** The node's side of the Connect port: it checks login and permission, and passes requests to the worker. */
+
+import { parseServiceAddress, type ServiceHost } from '@odradek/broker';
 import { permissionFor, publicRoutes } from '@odradek/connect/remote';
-import { type HttpService, Router, routeFor } from '@odradek/rest';
+import { HttpError, type HttpService, Router, routeFor } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { ConnectChild } from './connect-child.ts';
 import type { ServicePlace } from './service.ts';
@@ -24,17 +26,29 @@ const routes = [
   ),
 ];
 
-export function openGate(place: ServicePlace, marker: string): HttpService {
+export function openGate(place: ServicePlace, marker: string | undefined): HttpService {
   const { host } = place;
-  if (
-    host.listener.protocol === 'PLAINTEXT' &&
-    !/\/\/(localhost|127\.[\d.]+|\[::1\]):/.test(host.settings.get('connect.listener'))
-  ) {
-    host.report.warn(
-      "connect.listener has no login: whoever reaches it can read and write this machine's files",
-    );
-  }
+  const advice = exposureOf(host.settings);
+  if (advice !== undefined) throw new HttpError(503, advice);
   const child = new ConnectChild(place, marker);
   const { handle } = new Router({ routes, service: child, report: host.report, access: host });
   return { handle, stop: () => child.stop() };
+}
+
+/** Why the worker must not start. A file of settings shows that the operator wants it all the same. */
+export function exposureOf(settings: ServiceHost['settings']): string | undefined {
+  if (settings.get('connect.worker.config') !== null) return undefined;
+  const isRemote = (host = ''): boolean => !/^(localhost|127\.[\d.]+|::1)$/.test(host);
+  const hasAcls =
+    Boolean(settings.get('authorizer.class.name')) &&
+    settings.texts.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase() !== 'true';
+  // The worker obeys its config topic as it does its port.
+  const isTopicOpen = settings.brokerEndpoints.some(({ host }) => isRemote(host));
+  const isPortOpen = isRemote(parseServiceAddress(settings.get('connect.listener'))?.host);
+  if (hasAcls || !(isTopicOpen || isPortOpen)) return undefined;
+  return (
+    'Connect is off: other machines can reach this node without ACLs, and could read and write ' +
+    'its files with a connector. Enable ACLs, or accept that by setting connect.worker.config ' +
+    'to a file, which may be empty.'
+  );
 }

@@ -4,8 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { standaloneWith } from '@odradek/broker';
+import { BrokerValues } from '@odradek/broker/testing/settings';
 import { Client } from '@odradek/client';
 import { askWorker } from '@odradek/connect/remote';
+import { exposureOf } from './connect-gate.ts';
 import { NodeWithServices } from './node-with-services.ts';
 
 const settings = {
@@ -53,20 +55,36 @@ test("a node's worker is for administrators, and comes back with the node", {
   }
 });
 
+test('a node that other machines reach without ACLs starts no worker unless told to', () => {
+  const isOff = (given: Record<string, string>) => {
+    const all = standaloneWith(new Map(Object.entries(given)), {
+      port: 0,
+      controllerPort: 0,
+      dataDirectory: '/data',
+    });
+    return exposureOf(new BrokerValues(all)) !== undefined;
+  };
+  const local = { 'connect.listener': 'http://localhost:8083' };
+  const open = { ...local, listeners: 'PLAINTEXT://:9092,CONTROLLER://localhost:9093' };
+  const guarded = { ...open, 'authorizer.class.name': settings['authorizer.class.name'] };
+  assert.deepEqual([local, guarded, { ...open, 'connect.worker.config': 'a' }].filter(isOff), []);
+  assert.ok(isOff(open));
+  assert.ok(isOff({ 'connect.listener': 'http://0.0.0.0:8083' }));
+  assert.ok(isOff({ ...guarded, 'allow.everyone.if.no.acl.found': 'true' }));
+});
+
 async function createConnector(url: string, client: Client, file: string) {
-  await client
-    .admin()
-    .createAcls([
-      {
-        principal: 'User:ann',
-        host: '*',
-        permission: 'allow',
-        operation: 'describe',
-        resourceType: 'cluster',
-        patternType: 'literal',
-        resourceName: 'kafka-cluster',
-      },
-    ]);
+  await client.admin().createAcls([
+    {
+      principal: 'User:ann',
+      host: '*',
+      permission: 'allow',
+      operation: 'describe',
+      resourceType: 'cluster',
+      patternType: 'literal',
+      resourceName: 'kafka-cluster',
+    },
+  ]);
   const body = {
     'connector.class': 'FileStreamSource',
     file,

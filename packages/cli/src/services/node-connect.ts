@@ -2,16 +2,18 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ServiceHost } from '@odradek/broker';
+import { MemoryDisk } from '@odradek/world';
 import type { Service } from './service.ts';
 
 export const nodeConnect: Service = {
   name: 'connect',
   setting: 'connect.listener',
-  hasWork: (host) => existsSync(markerOf(host)),
+  hasWork: (host) => existsSync(markerOf(host) ?? ''),
   load: async (place) => (await import('./connect-gate.ts')).openGate(place, markerOf(place.host)),
 };
 
 /** A file that exists while there are connectors. To ask their topic would cost each start a client. */
-function markerOf({ settings }: ServiceHost): string {
+function markerOf({ settings, world }: ServiceHost): string | undefined {
+  if (world.disk instanceof MemoryDisk) return undefined;
   return join(settings.logDirectories[0] ?? '', '.has-connectors');
 }
