@@ -38,7 +38,8 @@ export function openGate(place: ServicePlace, marker: string | undefined): HttpS
 /** Why the worker must not start. A file of settings shows that the operator wants it all the same. */
 export function exposureOf(settings: ServiceHost['settings']): string | undefined {
   if (settings.get('connect.worker.config') !== null) return undefined;
-  const isRemote = (host = ''): boolean => !/^(localhost|127\.[\d.]+|::1)$/.test(host);
+  const isRemote = (host?: string | null): boolean =>
+    !/^(localhost|127\.[\d.]+|::1)$/.test(host ?? '');
   const hasAcls =
     Boolean(settings.get('authorizer.class.name')) &&
     settings.texts.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase() !== 'true';
