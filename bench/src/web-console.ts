@@ -53,7 +53,8 @@ export const webConsole: Section = {
 
 async function measureFirstPage(browser: Browser, url: string, note: Note): Promise<void> {
   for (const name of ['first page with the start of the process', 'first page']) {
-    await using page = await browser.newPage();
+    // Playwright polls with `eval`.
+    await using page = await browser.newPage({ bypassCSP: true });
     await page.goto(url, { waitUntil: 'commit' });
     const shown = await page.waitForFunction(
       'document.querySelector(".figures") && performance.now()',

@@ -76,6 +76,21 @@ test('reads from either end, a time or an offset, and searches', async () => {
   assert.match((await read({ topic, partition: 1 })).error!, /no partition 1/);
 });
 
+test('does not wait for a deleted topic or a missing partition', async () => {
+  const topic = await fill('brief', []);
+  await client.admin().alterGroupOffsets('readers', [{ topic, partition: 0, offset: 0 }]);
+  const preview = await post('previewReset', {
+    id: 'readers',
+    topics: ['brief:7'],
+    target: { type: 'latest' },
+  });
+  assert.match(await preview.text(), /no partition brief-7/);
+  assert.match(await (await post('topics', {})).text(), /brief/);
+  await client.admin().deleteTopics([topic]);
+  assert.doesNotMatch(await (await post('topics', {})).text(), /brief/);
+  assert.match(await (await post('topics', { filter: 'nothing' })).text(), /"rows":\[\]/);
+});
+
 test('guesses formats', async () => {
   const values = ['c5be', '0000002a', '7fffffffffffffff', '3ff8000000000000', 'ff00fe', ''].map(
     (hex) => Buffer.from(hex, 'hex'),

@@ -10,14 +10,17 @@ import {
   type QuickJSSyncVariant,
 } from 'quickjs-emscripten-core';
 
-export type Row = [
-  key: string | null,
-  value: string | null,
-  headers: object,
-  partition: number,
-  offset: number,
-  timestamp: number,
-];
+interface Filter {
+  readonly expression: string;
+  /** The variables that it uses. */
+  readonly names: readonly string[];
+}
+
+interface Batch {
+  readonly count: number;
+  /** An array of the count, and a column of values for each variable. */
+  readonly json: string;
+}
 
 export interface Verdict {
   /** `1` or `0` for each row. */
@@ -33,13 +36,13 @@ const PAGES_PER_MIB = 16;
 const MEMORY_MIB_MAX = 64;
 const STACK_BYTES_MAX = 256 * 1024;
 const REASON_LENGTH_MAX = 200;
-const jsonStart = /^\s*(?:[[{"]|(?:-?[\d.eE+-]+|true|false)$)/;
 
-const programOf = (expression: string): string => `((test) => (json) => {
+const programOf = ({ expression, names }: Filter): string => `((test) => (json) => {
   let matches = '', thrown = '';
-  for (const row of JSON.parse(json)) {
+  const [count, ${names}] = JSON.parse(json);
+  for (let row = 0; row < count; row++) {
     try {
-      matches += test.apply(null, row) ? '1' : '0';
+      matches += test(${names.map((name) => `${name}[row]`)}) ? '1' : '0';
     } catch (error) {
       if (error === null || error instanceof InternalError) throw error ?? 'out of memory';
       matches += '0';
@@ -47,11 +50,11 @@ const programOf = (expression: string): string => `((test) => (json) => {
     }
   }
   return matches + thrown;
-})((key, value, headers, partition, offset, timestamp) => (${expression}\n))`;
+})((${names}) => (${expression}\n))`;
 
 if (parentPort !== null) void serve(parentPort, workerData);
 
-async function serve(port: MessagePort, expression: string): Promise<void> {
+async function serve(port: MessagePort, filter: Filter): Promise<void> {
   const variant: unknown = (await import('@jitl/quickjs-wasmfile-release-sync')).default;
   const wasmMemory = new WebAssembly.Memory({
     initial: 16 * PAGES_PER_MIB,
@@ -64,31 +67,20 @@ async function serve(port: MessagePort, expression: string): Promise<void> {
   context.runtime.setMaxStackSize(STACK_BYTES_MAX);
   let program: QuickJSHandle | undefined;
 
-  const judge = (rows: readonly Row[]): Verdict => {
+  const judge = ({ count, json }: Batch): Verdict => {
     try {
-      program ??= context.unwrapResult(context.evalCode(programOf(expression)));
-      using input = context.newString(
-        JSON.stringify(rows.map(([key, value, ...rest]) => [parsed(key), parsed(value), ...rest])),
-      );
+      program ??= context.unwrapResult(context.evalCode(programOf(filter)));
+      using input = context.newString(json);
       using output = context.unwrapResult(context.callFunction(program, context.undefined, input));
       const text = context.getString(output);
       return {
-        matches: text.slice(0, rows.length),
-        thrown: text.slice(rows.length, rows.length + REASON_LENGTH_MAX),
+        matches: text.slice(0, count),
+        thrown: text.slice(count, count + REASON_LENGTH_MAX),
       };
     } catch (error) {
       return { failure: String(error).slice(0, REASON_LENGTH_MAX) };
     }
   };
-  port.on('message', (json: string) => port.postMessage(judge(JSON.parse(json))));
+  port.on('message', (batch: Batch) => port.postMessage(judge(batch)));
   port.postMessage({});
-}
-
-function parsed(text: string | null): unknown {
-  if (text === null || !jsonStart.test(text)) return text;
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
 }

@@ -3,12 +3,25 @@ import { once } from 'node:events';
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { HttpError } from '@odradek/rest';
-import type { Message } from './message.ts';
-import type { Row, Verdict } from './sandbox-thread.ts';
+import type { Content, Message } from './message.ts';
+import type { Verdict } from './sandbox-thread.ts';
 
 const START_MS_MAX = 30_000;
 const BATCH_MS_MAX = 2000;
 const threadUrl = new URL(`./sandbox-thread${extname(import.meta.url)}`, import.meta.url);
+
+const jsonStart = /^\s*(?:[[{"]|(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?|true|false)$)/;
+
+/** The variables of an expression, as JSON. */
+const variables: Readonly<Record<string, (message: Message) => string | number>> = {
+  key: ({ key }) => jsonOf(key),
+  value: ({ value }) => jsonOf(value),
+  headers: ({ headers }) =>
+    JSON.stringify(Object.fromEntries(headers.map(({ key, value }) => [key, value?.text ?? null]))),
+  partition: ({ partition }) => partition,
+  offset: ({ offset }) => offset,
+  timestamp: ({ timestamp }) => timestamp,
+};
 
 export class Sandbox {
   /** The first exception. A message for which the expression throws does not match. */
@@ -21,15 +34,21 @@ export class Sandbox {
   }
 
   async filter(messages: readonly Message[]): Promise<readonly Message[]> {
+    // Parsing is most of the interpreter's work, so it only gets what the expression mentions.
+    const used = Object.entries(variables).filter(([name]) => this.#expression.includes(name));
     if (this.#worker === undefined) {
       this.#worker = new Worker(threadUrl, {
-        workerData: this.#expression,
+        workerData: { expression: this.#expression, names: used.map(([name]) => name) },
         env: {},
         name: 'filter',
       });
       await verdictOf(this.#worker, START_MS_MAX);
     }
-    this.#worker.postMessage(JSON.stringify(messages.map(rowOf)));
+    const columns = used.map(([, jsonIn]) => `[${messages.map(jsonIn).join()}]`);
+    this.#worker.postMessage({
+      count: messages.length,
+      json: `[${[messages.length, ...columns].join()}]`,
+    });
     const { matches = '', thrown } = await verdictOf(this.#worker, BATCH_MS_MAX);
     if (thrown) this.warning ??= `Messages for which the expression threw were skipped: ${thrown}`;
     return messages.filter((_, index) => matches[index] === '1');
@@ -40,9 +59,17 @@ export class Sandbox {
   }
 }
 
-function rowOf({ key, value, headers, partition, offset, timestamp }: Message): Row {
-  const byName = Object.fromEntries(headers.map((each) => [each.key, each.value?.text ?? null]));
-  return [key?.text ?? null, value?.text ?? null, byName, partition, offset, timestamp];
+/** JSON stays as it is, and any other text becomes a string. */
+function jsonOf(content: Content | null): string {
+  if (content === null) return 'null';
+  const { text } = content;
+  if (content.format === 'hex' || !jsonStart.test(text)) return JSON.stringify(text);
+  try {
+    JSON.parse(text);
+    return text;
+  } catch {
+    return JSON.stringify(text);
+  }
 }
 
 async function verdictOf(worker: Worker, timeoutMs: number): Promise<Verdict> {

@@ -6,7 +6,7 @@ import { keyOf } from '@odradek/monitoring/lag';
 import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
 import type { Session } from '../sessions/session.ts';
-import { change, ifRefused, index, name, pageOf, paging, query, sumOf } from './operation.ts';
+import { change, ifUnavailable, index, name, pageOf, paging, query, sumOf } from './operation.ts';
 
 const MOVES_MAX = 100;
 const LARGEST_COUNT = 5;
@@ -31,7 +31,7 @@ export const clusterOperations = {
       session.admin.describeCluster(),
       session.topics.get(),
       session.groups.get(),
-      session.disks.get().catch(ifRefused),
+      session.disks.get().catch(ifUnavailable),
     ]);
     const own = topics.filter(({ name }) => !name.startsWith('_'));
     const stored = Map.groupBy(
@@ -77,7 +77,7 @@ export const clusterOperations = {
   brokers: query({}, async (_, session) => {
     const { admin } = session;
     const { brokers } =
-      (await admin.describeCluster({ includeFenced: true }).catch(ifRefused)) ??
+      (await admin.describeCluster({ includeFenced: true }).catch(ifUnavailable)) ??
       (await admin.describeCluster());
     const partitions = await allPartitions(session);
     return brokers

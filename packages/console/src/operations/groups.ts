@@ -4,7 +4,7 @@ import { keyOf, lagRows } from '@odradek/monitoring/lag';
 import { partitionsOf, planReset } from '@odradek/monitoring/reset';
 import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
-import { change, ifRefused, index, name, pageOf, paging, query, sumOf } from './operation.ts';
+import { change, ifUnavailable, index, name, pageOf, paging, query, sumOf } from './operation.ts';
 
 const offset = z.int().check(z.minimum(0));
 const target = z.union([
@@ -25,12 +25,12 @@ export const groupOperations = {
       ({ id }) => id,
     );
     const describeAll = (ids: string[]) =>
-      admin.describeGroups(ids, { skipMissing: true }).catch(ifRefused);
+      admin.describeGroups(ids, { skipMissing: true }).catch(ifUnavailable);
     const described = await describeAll(page.rows.map(({ id }) => id));
     const rows = page.rows.map(async ({ id, type, state }) => {
       // One group that the user may not describe fails the request for all.
       const group = (described ?? (await describeAll([id])))?.find((each) => each.id === id);
-      const lags = (group && (await lagRows(admin, group, topics).catch(ifRefused))) ?? [];
+      const lags = (group && (await lagRows(admin, group, topics).catch(ifUnavailable))) ?? [];
       return {
         id,
         type,
@@ -82,7 +82,7 @@ export const groupOperations = {
       const { offsets, warnings } = await planReset(
         admin,
         id,
-        await partitionsOf(admin, topics),
+        await existingPartitions(admin, topics),
         target,
       );
       return {
@@ -120,6 +120,15 @@ export const groupOperations = {
 
   abortTransaction: change({ id: name }, ({ id }, { admin }) => admin.fenceProducer(id)),
 };
+
+/** The client would wait for a missing partition to appear. */
+async function existingPartitions(admin: Admin, texts: readonly string[]) {
+  const chosen = await partitionsOf(admin, texts);
+  const all = await partitionsOf(admin, [...new Set(chosen.map(({ topic }) => topic))]);
+  const [missing] = new Set(chosen.map(keyOf)).difference(new Set(all.map(keyOf)));
+  if (missing !== undefined) throw new HttpError(404, `There is no partition ${missing}.`);
+  return chosen;
+}
 
 async function describe(admin: Admin, id: string): Promise<GroupDescription> {
   const [group] = await admin.describeGroups([id], { includeOperations: true, skipMissing: true });

@@ -1,5 +1,5 @@
 /** An operation is one thing that a page can ask for. The pages get their types from it. */
-import { BrokerError, PartialError, UnsupportedError } from '@odradek/client';
+import { ClientError } from '@odradek/client';
 import * as z from 'zod/mini';
 import type { Session } from '../sessions/session.ts';
 
@@ -50,14 +50,9 @@ export function pageOf<Row>(
   };
 }
 
-/** For details that a page can do without, if the user lacks a permission or the cluster an API. */
-export function ifRefused(error: unknown): undefined {
-  if (
-    error instanceof BrokerError ||
-    error instanceof PartialError ||
-    error instanceof UnsupportedError
-  )
-    return undefined;
+/** For details that a page can do without, if a permission, an API or a broker is missing. */
+export function ifUnavailable(error: unknown): undefined {
+  if (error instanceof ClientError) return undefined;
   throw error;
 }
 

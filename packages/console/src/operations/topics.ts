@@ -4,17 +4,29 @@ import { keyOf } from '@odradek/monitoring/lag';
 import { partitionsOf } from '@odradek/monitoring/reset';
 import * as z from 'zod/mini';
 import { Mask } from '../messages/mask.ts';
-import { change, ifRefused, index, name, pageOf, paging, query, sumOf } from './operation.ts';
+import { briefly } from '../sessions/session.ts';
+import { change, ifUnavailable, index, name, pageOf, paging, query, sumOf } from './operation.ts';
 
 export const topicOperations = {
   topics: query(
     { ...paging, includesInternal: z.optional(z.boolean()) },
     async (input, { admin, topics }) => {
-      const listed = (await topics.get()).filter(
-        ({ name }) => input.includesInternal || !name.startsWith('_'),
-      );
-      const page = pageOf(listed, input, ({ name }) => name);
-      const byTopic = Map.groupBy(await measure(admin, page.rows), ({ topic }) => topic);
+      const list = async () => {
+        const listed = (await topics.get()).filter(
+          ({ name }) => input.includesInternal || !name.startsWith('_'),
+        );
+        return pageOf(listed, input, ({ name }) => name);
+      };
+      let page = await list();
+      const current = await admin
+        .describeTopics(page.rows.map(({ name }) => name))
+        .catch(ifUnavailable);
+      if (current === undefined) {
+        // A topic was deleted after the list was cached.
+        topics.clear();
+        page = await list();
+      }
+      const byTopic = Map.groupBy(await measure(admin, current ?? page.rows), ({ topic }) => topic);
       return {
         ...page,
         rows: page.rows.map(({ name }) => ({ name, ...summaryOf(byTopic.get(name) ?? []) })),
@@ -67,14 +79,17 @@ async function measure(admin: Admin, topics: readonly TopicDescription[]) {
   const leaders = [...new Set(all.map(({ leader }) => leader))].filter((id) => id >= 0);
   const offsetsAt = async (timestamp: number) => {
     const found = await admin
-      .listOffsets(partitions.map((each) => ({ ...each, timestamp })))
-      .catch(ifRefused);
+      .listOffsets(
+        partitions.map((each) => ({ ...each, timestamp })),
+        briefly,
+      )
+      .catch(ifUnavailable);
     return new Map(found?.map((each) => [keyOf(each), each.offset]));
   };
   const [starts, ends, directories = []] = await Promise.all([
     offsetsAt(SpecialTime.earliest),
     offsetsAt(SpecialTime.latest),
-    admin.describeLogDirectories(leaders, { partitions }).catch(ifRefused),
+    admin.describeLogDirectories(leaders, { partitions, ...briefly }).catch(ifUnavailable),
   ]);
   const sizes = new Map(
     directories.flatMap(({ broker, replicas }) =>

@@ -18,6 +18,8 @@ interface User {
 }
 
 export const TIMEOUT_MS = 20_000;
+/** For figures that a page should not wait for while a broker is down. */
+export const briefly = { timeoutMs: 5000 } as const;
 const REQUESTS_PER_SECOND = 40;
 
 export class Session {
@@ -41,7 +43,7 @@ export class Session {
   readonly placement = new Cached(() =>
     look(this.admin, { leaving: new Set(), signal: this.signal }),
   );
-  readonly disks = new Cached(() => this.admin.describeLogDirectories());
+  readonly disks = new Cached(() => this.admin.describeLogDirectories(undefined, briefly));
 
   constructor(options: ConsoleOptions, user?: User) {
     this.options = options;

@@ -1,7 +1,7 @@
 /** Fields, forms and dialogs. */
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { announceChange, useSession, useTask } from '../state/hooks.ts';
-import { Failure, type Parent } from './layout.tsx';
+import { Failure, type Parent, Prose } from './layout.tsx';
 
 /** Returns the text of a field. */
 export type Values = (name: string) => string;
@@ -69,7 +69,7 @@ export function Field({
         ))}
       <small id={`${id}-hint`}>
         {error && <strong>{error} </strong>}
-        {hint}
+        {hint && <Prose text={hint} />}
       </small>
     </div>
   );

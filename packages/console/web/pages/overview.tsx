@@ -67,7 +67,7 @@ function LargestTopics({ largest, bytes: total }: Output<'overview'>) {
       rows={largest}
       columns={[
         ['Largest topics', ({ name }) => <LinkTo section="topics" name={name} />],
-        ['Size of all replicas', (row) => bytes(row.bytes), 'number'],
+        ['Stored', (row) => bytes(row.bytes), 'number'],
         ['Share', (row) => <progress aria-label="Share" value={row.bytes} max={total} />, 'number'],
       ]}
     />

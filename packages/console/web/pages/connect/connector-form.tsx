@@ -49,8 +49,7 @@ function Fields({ name, initial, defined }: FormProps & { defined: readonly Sett
   const undeclared = Object.keys(initial).filter(
     (key) => !fixed.includes(key) && !settings.some((each) => each.name === key),
   );
-  const isMain = (each: Setting): boolean =>
-    each.required || each.importance === 'HIGH' || each.errors.length > 0 || each.name in initial;
+  const isMain = (each: Setting): boolean => each.name in initial || isImportant(each);
   const field = (each: Setting) => (
     <SettingField
       key={each.name}
@@ -67,6 +66,7 @@ function Fields({ name, initial, defined }: FormProps & { defined: readonly Sett
           <Field
             key={key}
             name={key}
+            type={/password|secret|token|jaas/i.test(key) ? 'password' : 'text'}
             label={key}
             value={config[key]}
             onChange={(value) => set(key, value)}
@@ -133,4 +133,8 @@ function withSetting(
 ): Record<string, string> {
   const { [key]: _old, ...rest } = config;
   return value === '' ? rest : { ...rest, [key]: value };
+}
+
+function isImportant({ name, required, importance, errors }: Setting): boolean {
+  return required || importance === 'HIGH' || errors.length > 0 || name === 'topics';
 }

@@ -23,7 +23,7 @@ export function Connectors() {
   if (plugin)
     return (
       <>
-        <Heading title="New connector" section="Connect" about={plugin} />
+        <Heading title="New connector" section="Connect" about={plugin.replace(/.*\./, '')} />
         <ConnectorForm key={plugin} initial={{ 'connector.class': plugin }} />
       </>
     );
