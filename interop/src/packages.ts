@@ -11,6 +11,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { startBroker } from '@odradek/broker';
 import { cacheFolder, fillOnce, temporaryFolder } from './programs/cache.ts';
 import { killGroup, runOrThrow, startInBackground } from './programs/command.ts';
+import { eventually } from './programs/eventually.ts';
 import { freePort } from './programs/ports.ts';
 import type { Score, Suite } from './suite.ts';
 
@@ -59,6 +60,7 @@ async function examine(score: Score): Promise<void> {
     compile(everything, ['packages/broker/README.md', ...streamsPages].flatMap(examplesOf)),
   );
   await score.check('the command loads a streams application', () => tryStreams(everything));
+  await score.check("a node's Connect worker runs a new plugin", () => tryConnect(everything));
 
   const node22 = await nodeOf('22.15.0');
   const node24 = await nodeOf('24.12.0');
@@ -106,6 +108,32 @@ async function tryStreams(folder: string): Promise<void> {
   const args = ['node_modules/.bin/odradek', 'streams', 'describe', 'app.ts'];
   const { stdout } = await runOrThrow(process.execPath, args, { cwd: folder });
   assert.match(stdout, /stores: \[counts\]/);
+}
+
+async function tryConnect(folder: string): Promise<void> {
+  const script = join(folder, 'node_modules/.bin/odradek');
+  const connect = (...args: string[]) =>
+    runOrThrow(process.execPath, [script, 'connect', ...args], { cwd: folder });
+  await connect('new', 'counter');
+  const url = `http://127.0.0.1:${await freePort()}`;
+  const overrides = [
+    `connect.listener=${url}`,
+    `connect.plugin.path=${join(folder, 'counter')}`,
+  ].flatMap((each) => ['--override', each]);
+  const node = startInBackground(
+    process.execPath,
+    [script, 'start', '--in-memory', '--port', '0', ...overrides],
+    { logFile: join(folder, 'connect.log') },
+  );
+  try {
+    await eventually(() => fetch(url));
+    await connect('apply', 'counter/example.properties', '--url', url);
+    await eventually(async () =>
+      assert.match(await (await fetch(`${url}/connectors/counter/topics`)).text(), /numbers/),
+    );
+  } finally {
+    killGroup(node, 'SIGKILL');
+  }
 }
 
 /** Runs programs with the client and a node started by `odradek start`. */
