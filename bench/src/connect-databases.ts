@@ -66,6 +66,7 @@ async function produceOrders(client: Client, count: number): Promise<void> {
   const types = { id: 'int32', customer: 'string', total: 'double', paid: 'boolean' };
   const schema = {
     type: 'struct',
+    name: 'Order',
     fields: Object.entries(types).map(([field, type]) => ({ field, type, optional: false })),
   };
   const producer = client.producer();

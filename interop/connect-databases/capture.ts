@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { chownSync, statSync } from 'node:fs';
 import { toJsonText } from '@odradek/connect';
 import { runOrThrow } from '../src/programs/command.ts';
+import { eventually } from '../src/programs/eventually.ts';
 import type { Checks } from './checks.ts';
 import { captureOf, fields, openSource } from './examples.ts';
 import { oddTable } from './odd-types.ts';
-import { eventually } from './process.ts';
 import type { SqlServer } from './sql-servers.ts';
 
 export const captureChecks: Checks<SqlServer> = {

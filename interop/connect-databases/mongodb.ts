@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { MongoClient, ObjectId } from 'mongodb';
 import { temporaryFolder } from '../src/programs/cache.ts';
+import { eventually } from '../src/programs/eventually.ts';
 import { freePort } from '../src/programs/ports.ts';
 import type { Score } from './checks.ts';
 import { example, fields, openSink, openSource } from './examples.ts';
-import { eventually, fromCondaForge, startProcess } from './process.ts';
+import { fromCondaForge, startProcess } from './process.ts';
 
 export async function checkMongodb(score: Score): Promise<void> {
   const folder = temporaryFolder('mongodb');

@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import { startNode } from '../src/brokers/nodes.ts';
 import { temporaryFolder } from '../src/programs/cache.ts';
 import { runOrThrow } from '../src/programs/command.ts';
+import { eventually } from '../src/programs/eventually.ts';
 import { freePort } from '../src/programs/ports.ts';
 import { jarsOf } from '../src/programs/toolchains.ts';
 import type { Score } from './checks.ts';
 import { blocksOf, example, openSink } from './examples.ts';
-import { eventually, needed, startProcess } from './process.ts';
+import { needed, startProcess } from './process.ts';
 import { startSqlServer } from './sql-servers.ts';
 
 const GUIDE = 'connect-postgres-to-search';

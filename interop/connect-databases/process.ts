@@ -2,9 +2,9 @@
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { cacheFolder, fillOnce } from '../src/programs/cache.ts';
 import { ended, killGroup, runOrThrow, startInBackground } from '../src/programs/command.ts';
+import { eventually } from '../src/programs/eventually.ts';
 import type { Found } from '../src/programs/toolchains.ts';
 
 export class NotInstalled extends Error {}
@@ -48,17 +48,6 @@ export async function startProcess(
     },
     [Symbol.asyncDispose]: kill,
   };
-}
-
-/** Repeats the check until it no longer throws. */
-export async function eventually<Result>(check: () => Promise<Result>): Promise<Result> {
-  for (const deadline = Date.now() + 90_000; ; await delay(100)) {
-    try {
-      return await check();
-    } catch (error) {
-      if (Date.now() > deadline) throw error;
-    }
-  }
 }
 
 export function installed(name: string, ...more: readonly string[]): string {

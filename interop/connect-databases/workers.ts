@@ -1,16 +1,17 @@
 /** Workers as processes: ours, or Java's with Debezium's plugins. */
 import assert from 'node:assert/strict';
-import { symlinkSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Client } from '@odradek/client';
 import type { Properties } from '@odradek/connect';
 import type { NodeKind } from '../src/brokers/nodes.ts';
 import { temporaryFolder } from '../src/programs/cache.ts';
-import { apacheClassPath } from '../src/programs/java.ts';
+import { eventually } from '../src/programs/eventually.ts';
+import { apacheClassPath, classPathOf } from '../src/programs/java.ts';
 import { freePort } from '../src/programs/ports.ts';
 import { propertiesText } from '../src/programs/properties.ts';
 import { jarsOf } from '../src/programs/toolchains.ts';
-import { eventually, needed, type ServerProcess, startProcess } from './process.ts';
+import { needed, type ServerProcess, startProcess } from './process.ts';
 
 export interface DatabaseWorker extends ServerProcess {
   put(name: string, config: Properties): Promise<void>;
@@ -75,18 +76,16 @@ export async function readTopic(bootstrap: string, topic: string, count: number)
 
 async function javaCommand(properties: Properties, folder: string): Promise<readonly string[]> {
   const jars = needed(await jarsOf(join(import.meta.dirname, 'debezium.xml'), 'debezium'));
-  symlinkSync(dirname(jars), join(folder, 'debezium'));
+  // On a plugin path, Debezium's copy of Jackson would clash with the worker's.
+  const classPath = classPathOf(await apacheClassPath(), jars);
   const file = join(folder, 'worker.properties');
-  writeFileSync(
-    file,
-    propertiesText({ ...properties, 'plugin.path': folder, 'plugin.discovery': 'service_load' }),
-  );
+  writeFileSync(file, propertiesText({ ...properties, 'plugin.discovery': 'service_load' }));
   return [
     'java',
     '-Xms256M',
     '-Xmx2G',
     '-cp',
-    await apacheClassPath(),
+    classPath,
     'org.apache.kafka.connect.cli.ConnectStandalone',
     file,
   ];

@@ -137,12 +137,10 @@ async function* existing(
       documentKey: { _id: '$_id' },
       fullDocument: '$$ROOT',
     };
-    const cursor = database
-      .collection(name)
-      .aggregate([{ $replaceWith: event }, ...stages], {
-        ...exactValues,
-        batchSize: config['batch.size'],
-      });
+    const cursor = database.collection(name).aggregate([{ $replaceWith: event }, ...stages], {
+      ...exactValues,
+      batchSize: config['batch.size'],
+    });
     while (await cursor.hasNext()) yield cursor.readBufferedDocuments();
   }
 }
