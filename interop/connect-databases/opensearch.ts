@@ -91,6 +91,7 @@ async function followGuide(searchPort: number, cwd: string): Promise<void> {
       const { stdout } = await runOrThrow('sh', ['-ec', block('sh', 1)]);
       assert.deepEqual(stdout.match(/\w+ tea/g)?.sort(), names);
     });
+  await eventually(() => fetch(`http://127.0.0.1:${connectPort}`));
   await postgres.sql(block('sql', 0));
   writeFileSync(join(cwd, 'capture.json'), block('json', 0));
   writeFileSync(join(cwd, 'index.json'), block('json', 1));
