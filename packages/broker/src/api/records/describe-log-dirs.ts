@@ -27,8 +27,10 @@ export const describeLogDirs = handler(wire.describeLogDirs, {
               partitions.map((partition) => `${topic}-${partition}`),
             ),
           );
-    const isWanted = ({ topic, partition }: ShownLog): boolean =>
-      wanted === undefined || wanted.has(`${topic}-${partition}`);
+    // Most of a large broker's logs are ruled out by their topic, without building a key.
+    const topics = new Set(request.topics?.map(({ topic }) => topic));
+    const isWanted: LogFilter = ({ topic, partition }) =>
+      wanted === undefined || (topics.has(topic) && wanted.has(`${topic}-${partition}`));
     return {
       errorCode: 0,
       results: broker.replicas.directories.map((directory) => {
@@ -38,7 +40,7 @@ export const describeLogDirs = handler(wire.describeLogDirs, {
         return {
           logDir: directory.path,
           errorCode: 0,
-          topics: byTopic([...logsIn(directory, broker)].filter(isWanted)),
+          topics: byTopic([...logsIn(directory, broker, isWanted)]),
           isCordoned: broker.replicas.isCordoned(directory),
           ...space(broker, directory.path),
         };
@@ -70,12 +72,21 @@ interface ShownLog {
   readonly isFuture: boolean;
 }
 
-function* logsIn(directory: ReplicaDirectory, { replicas }: BrokerParts): Generator<ShownLog> {
-  for (const { topic, partition, log, endOffset, highWatermark } of directory.replicas) {
+type LogFilter = (log: Pick<ShownLog, 'topic' | 'partition'>) => boolean;
+
+function* logsIn(
+  directory: ReplicaDirectory,
+  { replicas }: BrokerParts,
+  isWanted: LogFilter,
+): Generator<ShownLog> {
+  for (const replica of directory.replicas) {
+    if (!isWanted(replica)) continue;
+    const { topic, partition, log, endOffset, highWatermark } = replica;
     const offsetLag = Math.max(0, highWatermark - endOffset);
     yield { topic, partition, size: log.size, offsetLag, isFuture: false };
   }
   for (const { replica, future } of replicas.moves.into(directory)) {
+    if (!isWanted(replica)) continue;
     const { topic, partition, endOffset } = replica;
     const { size } = future.log;
     const offsetLag = endOffset - future.log.endOffset;
