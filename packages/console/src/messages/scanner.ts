@@ -15,7 +15,7 @@ export interface Range extends TopicPartition {
 }
 
 /** Small fetches keep each of the broker's turns short. */
-const FETCH_BYTES_MAX = 512 * 1024;
+const FETCH_BYTES_MAX = 192 * 1024;
 const BATCH_COUNT_MAX = 2000;
 const BATCH_LENGTH_MAX = 1024 * 1024;
 const POLL_MS = 250;

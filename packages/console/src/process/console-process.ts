@@ -1,5 +1,6 @@
 /** The child process that `launcher.ts` starts. */
 import { Socket } from 'node:net';
+import { constants, getPriority, setPriority } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import { HttpServer } from '@odradek/rest';
 import type { Report, ReportFields, ServerTls } from '@odradek/world';
@@ -76,5 +77,7 @@ async function serve({ host, port, tls, options }: Start): Promise<void> {
     if (++connectionCount > CONNECTIONS_MAX) socket.destroy();
     else server.accept(socket);
   });
+  // When cores are scarce, the broker's clients come before a search.
+  setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
   send({ type: 'ready' });
 }
