@@ -52,19 +52,7 @@ async function examine(score: Score, { target }: SuiteOptions): Promise<void> {
     [file, '--clusters', 'west'],
     jars.value,
   );
-  await east
-    .admin()
-    .createTopics([{ name: 'orders', partitions: 2, configs: { 'retention.ms': '-1' } }]);
-  await east.admin().createAcls(
-    (['all', 'write'] as const).map((operation) => ({
-      ...acl,
-      resourceName: 'orders',
-      operation,
-    })),
-  );
-  await send(east, DELETED);
-  await east.admin().deleteRecords([{ ...orders, beforeOffset: DELETED }]);
-  await send(west, 1, { topic: 'returns', partition: 0 });
+  await fill(east, west);
 
   let copied = 0;
   /** The group stands where the last program stopped, so only that one's notes translate it. */
@@ -96,22 +84,9 @@ async function examine(score: Score, { target }: SuiteOptions): Promise<void> {
   await score.check('records, settings, ACLs and groups follow, and no copy goes back', () =>
     takeTurn(ours(file), () => checkBothWays(east, west)),
   );
-  await score.check('Java reads our checkpoints and heartbeats', async () => {
-    for (const [topic, kind, expected] of [
-      ['east.checkpoints.internal', 'Checkpoint', /at-0.*east.orders-1.*=7.*=0/],
-      ['east.heartbeats', 'Heartbeat', /=west.*=east/],
-    ] as const) {
-      const args = `--bootstrap-server ${westNode.bootstrap} --topic ${topic} --partition 0 --offset earliest --max-messages 1 --formatter org.apache.kafka.connect.mirror.formatters.${kind}Formatter`;
-      assert.match(
-        (
-          await runJava('org.apache.kafka.tools.consumer.ConsoleConsumer', args.split(' '), {
-            classes: [jars.value],
-          })
-        ).stdout,
-        expected,
-      );
-    }
-  });
+  await score.check('Java reads our checkpoints and heartbeats', () =>
+    checkFormats(westNode.bootstrap, jars.value),
+  );
   await score.check('Java goes on after us', () =>
     takeTurn(startInBackground('java', java, { logFile: `${file}.java.log` })),
   );
@@ -130,6 +105,39 @@ async function examine(score: Score, { target }: SuiteOptions): Promise<void> {
       assert.deepEqual(await read(west, 'orders'), await read(east, 'orders')),
     );
   });
+}
+
+async function fill(east: Client, west: Client): Promise<void> {
+  await east
+    .admin()
+    .createTopics([{ name: 'orders', partitions: 2, configs: { 'retention.ms': '-1' } }]);
+  await east.admin().createAcls(
+    (['all', 'write'] as const).map((operation) => ({
+      ...acl,
+      resourceName: 'orders',
+      operation,
+    })),
+  );
+  await send(east, DELETED);
+  await east.admin().deleteRecords([{ ...orders, beforeOffset: DELETED }]);
+  await send(west, 1, { topic: 'returns', partition: 0 });
+}
+
+async function checkFormats(bootstrap: string, jars: string): Promise<void> {
+  for (const [topic, kind, expected] of [
+    ['east.checkpoints.internal', 'Checkpoint', /at-0.*east.orders-1.*=7.*=0/],
+    ['east.heartbeats', 'Heartbeat', /=west.*=east/],
+  ] as const) {
+    const args = `--bootstrap-server ${bootstrap} --topic ${topic} --partition 0 --offset earliest --max-messages 1 --formatter org.apache.kafka.connect.mirror.formatters.${kind}Formatter`;
+    assert.match(
+      (
+        await runJava('org.apache.kafka.tools.consumer.ConsoleConsumer', args.split(' '), {
+          classes: [jars],
+        })
+      ).stdout,
+      expected,
+    );
+  }
 }
 
 async function checkBothWays(east: Client, west: Client): Promise<void> {
