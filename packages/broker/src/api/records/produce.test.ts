@@ -36,7 +36,10 @@ function setUp(acks: number) {
   batch.append({ timestamp: 0, key: null, value: Buffer.from('a'), headers: [] });
   const partitionData = [{ index: 0, records: Buffer.from(batch.build()) }];
   const request = { acks, topicData: [{ name: 'orders', topicId: NO_TOPIC_ID, partitionData }] };
-  const broker = { replicas: { lostLeaders: { isEmpty: true }, byName: () => replica } };
+  const broker = {
+    contracts: { holds: () => false },
+    replicas: { lostLeaders: { isEmpty: true }, byName: () => replica },
+  };
   const context = { apiVersion: 9, clientId: 'test', refuse: assert.fail };
   const later = produce.handle(request as never, context as never, broker as never);
   assert.ok(later instanceof Later);
@@ -83,6 +86,7 @@ suite('a produced batch', () => {
     };
     const verified: ((errorOf: () => number) => void)[] = [];
     const broker = {
+      contracts: { holds: () => false },
       replicas: {
         lostLeaders: { isEmpty: true },
         byName: () => replica,
@@ -130,6 +134,7 @@ suite('a produced batch', () => {
       },
     };
     const broker = {
+      contracts: { holds: () => false },
       replicas: { lostLeaders: { isEmpty: true }, byName: () => replica },
       verification: {
         order: new BatchOrder(),
