@@ -228,4 +228,16 @@ export const foundCases: readonly FoundCase[] = [
       { atMs: 2123, nodeId: 1, fault: { type: 'kill while starting', calls: 26, ms: 7 } },
     ],
   },
+  {
+    about: 'a partition never got a leader again if min.insync.replicas changed while it had none',
+    seed: 6356,
+    workload: topicLives,
+    nodeCount: 2,
+    faultMs: 3000,
+    plan: [
+      { atMs: 1134, nodeId: 1, fault: { type: 'kill while stopping', calls: 24, ms: 163 } },
+      { atMs: 1178, nodeId: 2, fault: { type: 'kill', ms: 289 } },
+      { atMs: 1336, nodeId: 1, fault: { type: 'kill while stopping', calls: 42, ms: 3419 } },
+    ],
+  },
 ];

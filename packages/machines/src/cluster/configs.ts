@@ -16,6 +16,7 @@ import type {
   Outcome,
 } from './commands.ts';
 import type { ClusterEntry, ClusterEntryOf } from './entries.ts';
+import { keptLeaders } from './kept-leaders.ts';
 import { metadataVersionOf, since } from './metadata-versions.ts';
 import { refusal, success } from './outcomes.ts';
 import {
@@ -56,8 +57,9 @@ export function alterConfigs(
     entries.push(...made);
     return { resourceType, resourceName, ...success };
   });
+  const cleared = clearedLeaders(state, entries);
   return {
-    entries: command.validateOnly ? [] : [...entries, ...clearedLeaders(state, entries)],
+    entries: command.validateOnly ? [] : [...entries, ...cleared, ...keptLeaders(state, cleared)],
     reply: { resources },
   };
 }
@@ -155,7 +157,10 @@ function listOf(text: string): string[] {
 }
 
 /** With another `min.insync.replicas`, the eligible leader replicas no longer hold. */
-function clearedLeaders(state: State, entries: readonly ConfigEntry[]): ClusterEntry[] {
+function clearedLeaders(
+  state: State,
+  entries: readonly ConfigEntry[],
+): ClusterEntryOf<'clearElrRecord'>[] {
   if (!isElrEnabled(state)) return [];
   return entries
     .filter((entry) => entry.name === MIN_IN_SYNC_REPLICAS)
