@@ -16,6 +16,7 @@ import {
   ownConfigs,
   readValue,
   required,
+  schemaContractConfigs,
   topicConfigs,
   topicToBroker,
 } from '@odradek/broker/testing/settings';
@@ -81,6 +82,7 @@ function divided(samples: string): string[] {
 /** Our own configs, which Kafka 4.3 does not have. Their documentation says so. */
 const beyondKafka: ReadonlySet<string> = new Set([
   ...Object.keys(ownConfigs),
+  ...Object.keys(schemaContractConfigs),
   'errors.deadletterqueue.group.enable',
   'errors.deadletterqueue.topic.name',
   'errors.deadletterqueue.copy.record.enable',

@@ -14,6 +14,7 @@ export { clientMetricsConfigs } from '../config/client-metrics-configs.ts';
 export { ConfigError } from '../config/config-error.ts';
 export { type Definition, type Definitions, required } from '../config/definition.ts';
 export { groupConfigs } from '../config/group-configs.ts';
+export { schemaContractConfigs } from '../config/schema-contract.ts';
 export { brokerSynonyms, groupToBroker, topicToBroker } from '../config/synonyms.ts';
 export { topicConfigs } from '../config/topic-configs.ts';
 export { defaultText, readValue } from '../config/values.ts';
