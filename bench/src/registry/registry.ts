@@ -3,7 +3,7 @@
  * already running gets the same reads, in turns with ours.
  */
 import { Client } from '@odradek/client';
-import { freePort, startNode } from '@odradek/interop';
+import { eventually, freePort, startNode } from '@odradek/interop';
 import type { BenchRun, Section } from '../measuring/bench-run.ts';
 import { median } from '../measuring/measurements.ts';
 import { quickFolder } from '../measuring/quick-folder.ts';
@@ -27,7 +27,10 @@ export const registry: Section = {
       await node.stop();
       await node.start();
       const startMs = performance.now();
-      const response = await fetch(`${url}/schemas/ids/${SUBJECT_COUNT}`);
+      // The registry's port opens a moment after the broker's.
+      const response = await eventually(() => fetch(`${url}/schemas/ids/${SUBJECT_COUNT}`), {
+        pauseMs: 5,
+      });
       if (!response.ok) throw new Error(await response.text());
       const name = `registry, first request with ${SUBJECT_COUNT} subjects`;
       run.measured.add(
