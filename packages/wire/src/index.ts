@@ -26,9 +26,17 @@ export type {
   VersionRange,
 } from './codec/schema.ts';
 export { isIn } from './codec/schema.ts';
-export { isUuid, METADATA_TOPIC_UUID, putUuid, uuidFromBytes, ZERO_UUID } from './codec/uuid.ts';
+/** @deprecated The names of the first release. */
+export {
+  isUuid,
+  METADATA_TOPIC_UUID,
+  METADATA_TOPIC_UUID as metadataTopicUuid,
+  putUuid,
+  uuidFromBytes,
+  ZERO_UUID,
+  ZERO_UUID as zeroUuid,
+} from './codec/uuid.ts';
 export { joinChunks, UnencodableValue, UnsupportedField, Writer } from './codec/writer.ts';
-export * from './definitions/index.ts';
 export {
   type ErrorCode,
   type ErrorName,
@@ -37,6 +45,7 @@ export {
   errorName,
   isRetriable,
 } from './errors.ts';
+export * from './former-names.ts';
 export {
   correlationIdOfResponse,
   decodeRequestHead,
