@@ -201,8 +201,8 @@ export class Cluster {
     this.#down(node, false);
     this.#probes.reached('node stopped by itself and was restarted');
     const { hasFailed, wasFull } = node.machine.drive;
-    // Starting needs some disk space. With several nodes, one may give up when its disk is full.
-    const mayGiveUp = hasFailed || (wasFull && (!node.hasServed || this.nodes.length > 1));
+    // Starting and stopping need some disk space. With several nodes, one may give up when its disk is full.
+    const mayGiveUp = hasFailed || (wasFull && (!node.wasServing || this.nodes.length > 1));
     const isMistake = node.failure instanceof AssertionError;
     if (!mayGiveUp || isMistake) this.unexpectedStop ??= node.failure;
     const task = (): void => {

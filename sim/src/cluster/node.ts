@@ -50,8 +50,8 @@ export class SimulatedNode {
   #world: SimulatedWorld | undefined;
   #broker: Broker | undefined;
   #failure: Error | undefined;
-  /** Whether it has started completely in its current or last life. */
-  hasServed = false;
+  /** Whether it was between its start and its stop when its last life ended. */
+  wasServing = false;
   #lifeCount = 0;
   #lines: () => readonly ReportedLine[] = () => [];
 
@@ -110,7 +110,7 @@ export class SimulatedNode {
     this.#lifeCount += 1;
     this.#state = 'starting';
     this.#failure = undefined;
-    this.hasServed = false;
+    this.wasServing = false;
     const world = this.machine.boot();
     this.#world = world;
     this.#lines = () => world.report.lines;
@@ -124,7 +124,7 @@ export class SimulatedNode {
       await broker.start();
       if (this.#world !== world) return;
       this.#state = 'up';
-      this.hasServed = true;
+      this.wasServing = true;
     } catch (error) {
       // Killed during this call, so there is no caller left.
       if (this.#world !== world) return new Promise(() => undefined);
@@ -138,6 +138,7 @@ export class SimulatedNode {
     const world = this.#world;
     if (this.#state !== 'up' || world === undefined) return;
     this.#state = 'stopping';
+    this.wasServing = false;
     try {
       await this.#broker?.stop();
     } catch (error) {
