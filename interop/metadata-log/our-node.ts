@@ -4,10 +4,10 @@
  */
 import { readFileSync } from 'node:fs';
 import {
-  endPointsOf,
   Metadata,
   NodeConfig,
   noPeers,
+  OwnBroker,
   openStorage,
   parseProperties,
   type Storage,
@@ -16,9 +16,11 @@ import { nodeWorld } from '@odradek/world/node';
 
 export class OurNode {
   readonly metadata: Metadata;
+  readonly #broker: OwnBroker;
   readonly #storage: Storage;
 
-  private constructor(metadata: Metadata, storage: Storage) {
+  private constructor(metadata: Metadata, broker: OwnBroker, storage: Storage) {
+    this.#broker = broker;
     this.metadata = metadata;
     this.#storage = storage;
   }
@@ -34,9 +36,10 @@ export class OurNode {
     const config = new NodeConfig(settings, world.report);
     const storage = await openStorage(world, config.static);
     const metadata = new Metadata(world, config, storage, noPeers);
+    const broker = new OwnBroker(world, config, metadata);
     await metadata.start();
-    await metadata.register(endPointsOf(config.static.advertisedBrokerEndpoints));
-    return new OurNode(metadata, storage);
+    await broker.start();
+    return new OurNode(metadata, broker, storage);
   }
 
   async createTopic(
@@ -63,18 +66,18 @@ export class OurNode {
 
   /** Like SIGTERM. */
   async stop(): Promise<void> {
-    await this.metadata.leave();
-    await this.metadata.stop();
+    await this.#broker.leave();
     await this.#close({ clean: true, brokerEpoch: this.metadata.brokerEpoch });
   }
 
   /** Like `kill -9`. */
   async kill(): Promise<void> {
-    await this.metadata.stop();
     await this.#close({ clean: false });
   }
 
   async #close(options: { clean: boolean; brokerEpoch?: number }): Promise<void> {
+    this.#broker.stop();
+    await this.metadata.stop();
     for (const { logs } of this.#storage.directories) await logs.close(options);
   }
 }

@@ -9,7 +9,7 @@ export {
 } from '@odradek/machines/balance';
 export { metadataVersionOf, placeReplicas } from '@odradek/machines/cluster';
 export { parseProperties } from '@odradek/world/text';
-export { Broker, type BrokerInsides, type BrokerOptions } from './broker.ts';
+export { Broker, type BrokerInsides } from './broker.ts';
 export { type ServiceListener, servicePorts } from './config/broker-configs/services.ts';
 export { ConfigError } from './config/config-error.ts';
 export {
@@ -34,6 +34,7 @@ export {
   startBroker,
   startNode,
 } from './main.ts';
+export type { BrokerOptions } from './node-parts.ts';
 export type { ServiceHost } from './service-host.ts';
 export { partitionsIn, processFolders } from './storage/process-folders.ts';
 export { StorageError } from './storage/storage-error.ts';

@@ -7,10 +7,11 @@ import { hostname } from 'node:os';
 import { compactInThread } from '@odradek/log/in-thread';
 import { MemoryDisk, type World } from '@odradek/world';
 import { fetchText, type NodeWorldOptions, nodeWorld } from '@odradek/world/node';
-import { Broker, type BrokerOptions } from './broker.ts';
+import { Broker } from './broker.ts';
 import { ConfigError } from './config/config-error.ts';
 import { NUM_PROCESSES } from './config/processes.ts';
 import { standaloneWith } from './config/standalone.ts';
+import type { BrokerOptions } from './node-parts.ts';
 import { processUsage } from './process/process-usage.ts';
 
 export interface StartBrokerOptions extends Pick<BrokerOptions, 'schemas'> {

@@ -58,16 +58,14 @@ suite('a broker that sends heartbeats', () => {
     assert.equal(next, 'stopped');
   });
 
-  test('does not wait for the broker of the only controller, which sends none', () => {
+  test('does not wait for the controller’s own broker, whose last heartbeat may be old', () => {
     const heard = sessions();
     heard.start([known(own, false), known(1, false)], 0);
     heard.leadersMoved(1, 50);
     const next = (): BrokerControlState =>
       heard.nextState(beat(1, { wantShutDown: true }), known(1, false), no);
-    assert.equal(next(), 'stopped');
-    // With several controllers it does.
     heard.update(own, 49, 'unfenced');
-    assert.equal(next(), 'shutting down');
+    assert.equal(next(), 'stopped');
   });
 
   test('is fenced if it asks to be', () => {

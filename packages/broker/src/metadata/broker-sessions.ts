@@ -209,8 +209,8 @@ export class BrokerSessions {
   #lowestOffset(): number {
     let lowest = Number.POSITIVE_INFINITY;
     for (const [id, { isFenced, shutdownOffset, metadataOffset }] of this.#sessions) {
-      // The broker of the only controller sends no heartbeats: it sees each change at once.
-      if (id === this.#ownId && metadataOffset < 0) continue;
+      // The controller's own broker has seen all that is committed.
+      if (id === this.#ownId) continue;
       if (!isFenced && shutdownOffset < 0) lowest = Math.min(lowest, metadataOffset);
     }
     return lowest;

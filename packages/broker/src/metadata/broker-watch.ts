@@ -195,8 +195,9 @@ export class BrokerWatch {
     broker: Immutable<Broker>,
   ): Promise<number | undefined> {
     const lost = offlineLogDirs.filter((directory) => broker.logDirs.includes(directory));
+    const known = broker.cordonedLogDirs;
     const isSame =
-      cordonedLogDirs === null || isSameSet(cordonedLogDirs, broker.cordonedLogDirs ?? []);
+      cordonedLogDirs === null || (known !== null && isSameSet(cordonedLogDirs, known));
     if (lost.length === 0 && isSame) return errorCode.NONE;
     const reply = await this.#submitted({
       type: 'changeLogDirectories',

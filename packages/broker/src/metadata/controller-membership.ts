@@ -7,12 +7,12 @@
 import { metadataVersion, since } from '@odradek/machines/cluster';
 import type { Timer, World } from '@odradek/world';
 import type { Metadata } from './metadata.ts';
-import { endPointsOf, registerAsController } from './registration.ts';
+import { endPointsOf } from './registration.ts';
 
 interface ControllerMembershipParts {
   readonly metadata: Pick<
     Metadata,
-    'state' | 'submit' | 'endOffset' | 'node' | 'controllerId' | 'isActiveController'
+    'state' | 'submit' | 'node' | 'controllerId' | 'isActiveController'
   >;
   readonly endPoints: Parameters<typeof endPointsOf>[0];
 }
@@ -38,8 +38,15 @@ export class ControllerMembership {
     const { metadata, endPoints } = this.#parts;
     if (!this.#isWanted()) return;
     this.#isAsking = true;
-    const known = endPointsOf(endPoints);
-    registerAsController(metadata, metadata.node, this.#incarnationId, known).then(
+    const registered = metadata.submit({
+      type: 'registerController',
+      controllerId: metadata.node.nodeId,
+      incarnationId: this.#incarnationId,
+      zkMigrationReady: false,
+      endPoints: endPointsOf(endPoints),
+      features: metadata.node.features,
+    });
+    registered.then(
       () => this.#answered(undefined),
       (error: unknown) => this.#answered(error),
     );

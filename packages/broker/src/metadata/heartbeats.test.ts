@@ -30,6 +30,7 @@ function heartbeatsOf(beside: SeparateController, clusterId: string): Heartbeats
     peers,
     where,
     watch: undefined,
+    isOnlyVoter: () => false,
     metadataOffset: () => 1_000_000,
     reportsCordoned: () => true,
   });

@@ -4,7 +4,8 @@
  * stops.
  *
  * Requests go to the active controller, with a direct call if that is this node. Heartbeats have their
- * own timers, so that other work does not delay them.
+ * own timers, so that other work does not delay them. The broker of the only voter sends one only when
+ * it has something to report: its session cannot expire.
  * Spec: KIP-631, KIP-841 (controlled shutdown), KIP-858 (lost directories), KIP-1066 (cordoned ones).
  */
 import { type ServedVersions } from '@odradek/client/connection';
@@ -26,6 +27,7 @@ interface HeartbeatParts {
   readonly where: ControllerLocation & { readonly isActiveController: boolean };
   /** The controller's side in this process, if the node has that role. */
   readonly watch: BrokerWatch | undefined;
+  readonly isOnlyVoter: () => boolean;
   /** The offset up to which this node has applied the metadata. */
   readonly metadataOffset: () => number;
   /** Whether the metadata version supports cordoned directories. */
@@ -57,8 +59,8 @@ export class Heartbeats {
   readonly #caughtUp = Promise.withResolvers<void>();
   readonly #served = Promise.withResolvers<void>();
   readonly #left = Promise.withResolvers<boolean>();
-  /** The ids of failed directories, and whether the controller has acknowledged each. */
-  readonly #failedDirectories = new Map<string, boolean>();
+  /** The ids of failed directories, each with the time limit for telling the controller. */
+  readonly #failedDirectories = new Map<string, Timer>();
   #endPoints: readonly EndPoint[] = [];
   #stage: Stage = 'idle';
   #brokerEpoch = -1;
@@ -69,6 +71,7 @@ export class Heartbeats {
   #timer: Timer | undefined;
   #timeout: Timer | undefined;
   #replyTimeout: Timer | undefined;
+  #shutdownReplies = 0;
   #lastError: number = errorCode.NONE;
   /** Called once, if this broker cannot remain in the cluster. */
   onFailure: ((error: Error) => void) | undefined;
@@ -98,24 +101,13 @@ export class Heartbeats {
 
   /** Registers the broker, which is fenced at first, and returns its epoch. Rejects after a timeout. */
   register(endPoints: readonly EndPoint[]): Promise<number> {
+    if (this.#stage === 'over') return this.#registered.promise;
     this.#endPoints = endPoints;
     this.#stage = 'registering';
     const timeoutMs = this.#parts.config.get('initial.broker.registration.timeout.ms');
     this.#timeout = this.#world.clock.after(timeoutMs, () => this.#refused());
     this.#sendAfter(0);
     return this.#registered.promise;
-  }
-
-  /** Begins to send heartbeats for a broker that is already registered and serving. */
-  resume(brokerEpoch: number, endPoints: readonly EndPoint[]): void {
-    this.#endPoints = endPoints;
-    this.#brokerEpoch = brokerEpoch;
-    this.#isReady = true;
-    this.#stage = 'serving';
-    this.#registered.resolve(brokerEpoch);
-    this.#caughtUp.resolve();
-    this.#served.resolve();
-    this.#sendAfter(0);
   }
 
   /** Resolves when the broker has read its own registration. */
@@ -139,23 +131,18 @@ export class Heartbeats {
 
   /** Reports a failed directory. If the controller does not learn of it in time, the broker stops. */
   directoryFailed(directoryId: string): void {
-    if (this.#failedDirectories.has(directoryId)) return;
-    this.#failedDirectories.set(directoryId, false);
+    if (this.#failedDirectories.has(directoryId) || this.#stage === 'over') return;
     const timeoutMs = this.#parts.config.get('log.dir.failure.timeout.ms');
-    this.#world.clock.after(timeoutMs, () => {
-      if (this.#failedDirectories.get(directoryId) === true || this.#stage === 'over') return;
+    const timeout = this.#world.clock.after(timeoutMs, () => {
+      if (this.#stage === 'over') return;
       this.onFailure?.(new Error(`the controller cannot be told that ${directoryId} is lost`));
     });
+    this.#failedDirectories.set(directoryId, timeout);
     this.#sendAfter(0);
   }
 
-  /** Sends a heartbeat at once: the new controller waits for them before it elects other leaders. */
-  controllerChanged(): void {
-    this.#sendAfter(0);
-  }
-
-  /** Reports changed cordoned directories at once. */
-  cordonedChanged(): void {
+  /** Sends a heartbeat without waiting for the interval. */
+  sendNow(): void {
     this.#sendAfter(0);
   }
 
@@ -179,9 +166,9 @@ export class Heartbeats {
   }
 
   /** Rejects everything that is still pending. */
-  stop(): void {
-    const errorMessage = 'this node stops';
-    this.#end(new RegistrationRefused({ errorCode: errorCode.REQUEST_TIMED_OUT, errorMessage }));
+  stop(reason?: Error): void {
+    const refusal = { errorCode: errorCode.REQUEST_TIMED_OUT, errorMessage: 'this node stops' };
+    this.#end(reason ?? new RegistrationRefused(refusal));
   }
 
   #end(error: Error): void {
@@ -189,6 +176,7 @@ export class Heartbeats {
     this.#timer?.cancel();
     this.#timeout?.cancel();
     this.#replyTimeout?.cancel();
+    for (const timeout of this.#failedDirectories.values()) timeout.cancel();
     this.#controller.stop();
     this.#left.resolve(false);
     for (const { reject } of [this.#registered, this.#caughtUp, this.#served]) reject(error);
@@ -201,10 +189,19 @@ export class Heartbeats {
       return;
     }
     this.#timer?.cancel();
-    this.#timer = this.#world.clock.after(delayMs, () => void this.#send());
+    if (delayMs === Number.POSITIVE_INFINITY) return;
+    const { clock } = this.#world;
+    if (delayMs > 0) {
+      this.#timer = clock.after(delayMs, () => void this.#send());
+    } else {
+      // A timer would add a millisecond to each step of a start.
+      this.#isAsking = true;
+      clock.atEndOfTurn(() => void this.#send());
+    }
   }
 
   async #send(): Promise<void> {
+    if (this.#stage === 'over') return;
     this.#timer = undefined;
     this.#isAsking = true;
     this.#isSendDue = false;
@@ -218,6 +215,9 @@ export class Heartbeats {
   async #sendRegistration(): Promise<number> {
     const reply = await this.#register().catch(() => undefined);
     if (reply?.errorCode !== errorCode.NONE) {
+      if (reply !== undefined && this.#isFinal(reply.errorCode)) {
+        this.#end(new RegistrationRefused({ errorMessage: null, ...reply }));
+      }
       this.#warnOnce('cannot register', reply?.errorCode ?? errorCode.NETWORK_EXCEPTION);
       return Math.min(SHUTDOWN_INTERVAL_MS, this.#intervalMs);
     }
@@ -229,6 +229,11 @@ export class Heartbeats {
     this.#registered.resolve(reply.brokerEpoch);
     this.onRegistered?.(reply.brokerEpoch);
     return 0;
+  }
+
+  /** Whether a first registration is refused for good, since there is no other controller to ask. */
+  #isFinal(code: number): boolean {
+    return this.#brokerEpoch < 0 && this.#parts.isOnlyVoter() && code !== errorCode.NOT_CONTROLLER;
   }
 
   async #register(): Promise<{ readonly errorCode: number; readonly brokerEpoch: number }> {
@@ -259,7 +264,7 @@ export class Heartbeats {
       return isElsewhere ? Math.min(SHUTDOWN_INTERVAL_MS, this.#intervalMs) : this.#intervalMs;
     }
     this.#lastError = errorCode.NONE;
-    for (const directory of told) this.#failedDirectories.set(directory, true);
+    for (const directory of told) this.#failedDirectories.get(directory)?.cancel();
     return this.#handleReply(reply);
   }
 
@@ -299,7 +304,8 @@ export class Heartbeats {
         return this.#intervalMs;
       case 'leaving':
         this.#awaitController();
-        if (!shouldShutDown) return SHUTDOWN_INTERVAL_MS;
+        // The first reply means that the leaders have moved, which is often all there is to wait for.
+        if (!shouldShutDown) return this.#shutdownReplies++ === 0 ? 0 : SHUTDOWN_INTERVAL_MS;
         this.#timeout?.cancel();
         this.#replyTimeout?.cancel();
         this.#stage = 'over';
@@ -321,7 +327,8 @@ export class Heartbeats {
 
   /** The default interval is shorter than Kafka's, so that a dead broker is noticed sooner. */
   get #intervalMs(): number {
-    const { config } = this.#parts;
+    const { config, isOnlyVoter } = this.#parts;
+    if (isOnlyVoter() && this.#lastError === errorCode.NONE) return Number.POSITIVE_INFINITY;
     const configuredMs = config.get('broker.heartbeat.interval.ms');
     const isSet = config.static.isSet('broker.heartbeat.interval.ms');
     return isSet ? configuredMs : Math.min(configuredMs, DEFAULT_INTERVAL_MS);

@@ -1,20 +1,16 @@
 /**
  * This node's broker as a member of the cluster: it joins, serves, and leaves.
- *
- * The only controller of a cluster needs no heartbeats for its own broker, since the directory lock
- * ensures that there is one process. With several controllers, or when a second one joins, the broker
- * needs a session with the active controller.
+ * Connects the heartbeats to the changes of metadata and settings that they must report.
  * Spec: KIP-631, KIP-841.
  */
 import type { ServedVersions } from '@odradek/client/connection';
 import { type EndPoint, metadataVersion, since } from '@odradek/machines/cluster';
-import type { Report, World } from '@odradek/world';
+import type { World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { BrokerWatch } from './broker-watch.ts';
 import { Heartbeats } from './heartbeats.ts';
 import type { Metadata } from './metadata.ts';
-import { registerAsBroker } from './registration.ts';
 
 interface MembershipParts {
   readonly config: NodeConfig;
@@ -29,19 +25,13 @@ const LEAVE_MS_MAX = 30_000;
 export class Membership {
   readonly #parts: MembershipParts;
   readonly #heartbeats: Heartbeats;
-  readonly #report: Report;
-  #endPoints: readonly EndPoint[] = [];
-  #hasHeartbeats = false;
   /** The epoch in which this broker registered again because its directories were missing. */
   #reregisteredEpoch = -1;
-  /** Directories that failed before the broker was registered. */
-  readonly #failedDirectories: string[] = [];
   /** Called once, if this broker cannot remain in the cluster. */
   onFailure: ((error: Error) => void) | undefined;
 
   constructor(world: World, parts: MembershipParts) {
     this.#parts = parts;
-    this.#report = world.report;
     const { config, metadata, peers, watch } = parts;
     this.#heartbeats = new Heartbeats(world, {
       config,
@@ -50,6 +40,7 @@ export class Membership {
       peers,
       where: metadata,
       watch: config.static.roles.includes('controller') ? watch : undefined,
+      isOnlyVoter: () => metadata.isAlone,
       metadataOffset: () => metadata.appliedOffset - 1,
       reportsCordoned: () => metadataVersion(metadata.state) >= since.cordonedLogDirs,
     });
@@ -57,13 +48,13 @@ export class Membership {
     this.#heartbeats.onRegistered = (brokerEpoch) => {
       metadata.brokerEpoch = brokerEpoch;
     };
-    metadata.onVotersJoined = () => this.#startHeartbeats();
+    metadata.onVotersJoined = () => this.#heartbeats.sendNow();
+    // A new controller waits for heartbeats before it elects other leaders.
     metadata.onController(() => {
-      if (this.#hasHeartbeats && metadata.controllerId >= 0) this.#heartbeats.controllerChanged();
+      if (metadata.controllerId >= 0) this.#heartbeats.sendNow();
     });
     config.onChange((changed) => {
-      const isTold = this.#hasHeartbeats && changed.has('cordoned.log.dirs');
-      if (isTold) this.#heartbeats.cordonedChanged();
+      if (changed.has('cordoned.log.dirs')) this.#heartbeats.sendNow();
     });
     metadata.onChange(() => {
       if (this.#mustRegisterDirectories()) world.clock.after(0, () => this.#registerAgain());
@@ -77,57 +68,28 @@ export class Membership {
 
   /** Registers the broker with its endpoints. Resolves when the broker has read its registration. */
   async join(endPoints: readonly EndPoint[]): Promise<void> {
-    const { metadata } = this.#parts;
-    this.#endPoints = endPoints;
-    if (metadata.isAlone) {
-      await metadata.register(endPoints);
-      for (const directoryId of this.#failedDirectories.splice(0))
-        this.directoryFailed(directoryId);
-      return;
-    }
-    this.#hasHeartbeats = true;
-    for (const directoryId of this.#failedDirectories.splice(0))
-      this.#heartbeats.directoryFailed(directoryId);
     await this.#heartbeats.register(endPoints);
     await this.#heartbeats.caughtUp;
   }
 
   /** Makes the broker available to clients. Resolves when the controller has unfenced it. */
-  async serve(): Promise<void> {
-    if (this.#hasHeartbeats) await this.#heartbeats.serve();
+  serve(): Promise<void> {
+    return this.#heartbeats.serve();
   }
 
   /** Reports a failed directory, so that other brokers take over its partitions. */
   directoryFailed(directoryId: string): void {
-    if (this.#hasHeartbeats) {
-      this.#heartbeats.directoryFailed(directoryId);
-    } else if (this.#parts.metadata.brokerEpoch < 0) {
-      this.#failedDirectories.push(directoryId);
-    } else {
-      void this.#reportFailure(directoryId);
-    }
-  }
-
-  /** Used without heartbeats. If the metadata log has failed as well, the node stops anyway. */
-  async #reportFailure(directoryId: string): Promise<void> {
-    const { nodeId, brokerEpoch } = this.#parts.metadata;
-    const common = { brokerId: nodeId, brokerEpoch, offline: [directoryId], cordoned: null };
-    try {
-      await this.#parts.metadata.submit({ type: 'changeLogDirectories', ...common });
-    } catch (error) {
-      const fields = { directory: directoryId, reason: String(error) };
-      this.#report.warn('the loss of a directory could not be noted', fields);
-    }
+    this.#heartbeats.directoryFailed(directoryId);
   }
 
   /** Controlled shutdown: gives up the leadership of all partitions. The logs are still open. */
   async leave(): Promise<void> {
-    if (this.#hasHeartbeats) await this.#heartbeats.shutDown(LEAVE_MS_MAX);
-    else await this.#parts.metadata.leave();
+    await this.#heartbeats.shutDown(LEAVE_MS_MAX);
   }
 
-  stop(): void {
-    this.#heartbeats.stop();
+  /** `join` and `serve` reject, with `reason` if there is one. */
+  stop(reason?: Error): void {
+    this.#heartbeats.stop(reason);
   }
 
   /** Old metadata versions have no directories: they are registered after the upgrade (KIP-858). */
@@ -143,28 +105,6 @@ export class Membership {
     const { metadata } = this.#parts;
     if (!this.#mustRegisterDirectories()) return;
     this.#reregisteredEpoch = metadata.brokerEpoch;
-    if (this.#hasHeartbeats) this.#heartbeats.registerAgain();
-    else void this.#registerAgainAlone();
-  }
-
-  async #registerAgainAlone(): Promise<void> {
-    const { metadata } = this.#parts;
-    const incarnationId = metadata.state.brokers.get(metadata.nodeId)?.incarnationId ?? '';
-    try {
-      const { node } = metadata;
-      const registered = registerAsBroker(metadata, node, incarnationId, this.#endPoints);
-      metadata.brokerEpoch = metadata.state.brokers.get(metadata.nodeId)?.epoch ?? -1;
-      await registered;
-    } catch (error) {
-      this.#report.warn('directories could not be told', { reason: String(error) });
-    }
-  }
-
-  /** Called when another node has joined the quorum, which may become the active controller. */
-  #startHeartbeats(): void {
-    const { brokerEpoch } = this.#parts.metadata;
-    if (this.#hasHeartbeats || brokerEpoch < 0) return;
-    this.#hasHeartbeats = true;
-    this.#heartbeats.resume(brokerEpoch, this.#endPoints);
+    this.#heartbeats.registerAgain();
   }
 }

@@ -148,7 +148,7 @@ suite('a restarted node', () => {
     await second.stop();
   });
 
-  test('registers again at once after it was killed, and reports its logs as recovered', async () => {
+  test('registers again at once after it was killed, and leads its partitions', async () => {
     const world = testWorld();
     const first = await MetadataNode.start(world);
     await first.createTopic('foo');
@@ -157,7 +157,6 @@ suite('a restarted node', () => {
     const partition = second.metadata.state.topics.get('foo')?.partitions[0];
     assert.equal(partition?.leader, 1);
     assert.deepEqual(partition?.isr, [1]);
-    assert.equal(partition?.leaderRecoveryState, RECOVERED);
     await second.stop();
   });
 
@@ -329,14 +328,14 @@ suite('metadata changes', () => {
     assert.equal(failures.length, 1);
   });
 
-  test('of a shutdown fail together if they cannot be synced', async () => {
+  test('of a shutdown do not hold it up if they cannot be synced', async () => {
     const node = await MetadataNode.start();
     node.world.disk.failsToSync = true;
-    // An unhandled rejection would end the process during its shutdown.
-    await assert.rejects(node.metadata.leave(), MachineLogFailure);
+    await node.broker.leave();
+    await assert.rejects(node.createTopic('foo'), MachineLogFailure);
   });
 
-  test('of a registration fail together if they cannot be synced', async () => {
+  test('of a registration end the start if they cannot be synced', async () => {
     const world = testWorld();
     world.disk.failsToSync = true;
     await assert.rejects(MetadataNode.start(world), MachineLogFailure);

@@ -17,7 +17,6 @@ import {
   type ClusterReply,
   type ClusterReplyOf,
   type ClusterState,
-  type EndPoint,
   metadataVersion,
 } from '@odradek/machines/cluster';
 import { errorCode } from '@odradek/wire/errors';
@@ -37,7 +36,7 @@ import { Quorum } from './quorum/quorum.ts';
 import type { ReadEntries } from './quorum/stored-metadata.ts';
 import type { Term } from './quorum/term.ts';
 import { raftOptions } from './raft-options.ts';
-import { leave, type NodeIdentity, registerAsBroker, reportCordoned } from './registration.ts';
+import type { NodeIdentity } from './registration.ts';
 import { RemoteController } from './remote-controller.ts';
 import { SnapshotWriter } from './snapshot-writer.ts';
 
@@ -203,24 +202,6 @@ export class Metadata {
     if (!this.#quorum.isAlone) await this.#caughtUp.promise;
   }
 
-  /** Registers the broker with its endpoints. Resolves when the registration is committed. */
-  async register(endPoints: readonly EndPoint[]): Promise<void> {
-    this.#config.onChange((changed) => {
-      if (changed.has('cordoned.log.dirs')) this.#reportCordoned();
-    });
-    this.brokerEpoch = await registerAsBroker(
-      this,
-      this.#node,
-      this.#world.random.uuid(),
-      endPoints,
-    );
-  }
-
-  /** Controlled shutdown: gives up the leadership of all partitions. The logs are still open. */
-  async leave(): Promise<void> {
-    if (this.brokerEpoch >= 0) await leave(this, this.nodeId, this.brokerEpoch);
-  }
-
   async stop(): Promise<void> {
     this.#snapshots?.stop();
     this.#membership?.stop();
@@ -325,7 +306,7 @@ export class Metadata {
     this.#read(term.startOffset);
     this.#controller.begin(term, { isAlone: this.#quorum.isAlone });
     const activated = this.submit({ type: 'activate', bootstrap: this.#storage.bootstrap });
-    // The registration follows in the log, and reports the failure to its caller.
+    // A failure of the log is reported through `onFailure`.
     activated.catch(() => undefined);
     this.#controllerChanged();
   }
@@ -349,14 +330,6 @@ export class Metadata {
       intervalMs: config.get('metadata.log.max.snapshot.interval.ms'),
       retentionBytes: config.get('metadata.max.retention.bytes'),
       retentionMs: config.get('metadata.max.retention.ms'),
-    });
-  }
-
-  #reportCordoned(): void {
-    if (this.brokerEpoch < 0 || !this.isAlone) return;
-    reportCordoned(this, this.#node, this.brokerEpoch).catch((error: unknown) => {
-      const reason = error instanceof Error ? error.message : String(error);
-      this.#world.report.warn('cordoned directories could not be noted', { reason });
     });
   }
 }

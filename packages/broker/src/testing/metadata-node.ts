@@ -9,12 +9,12 @@ import type { ApiHandler } from '../api/handler.ts';
 import { NodeConfig } from '../config/node-config.ts';
 import { standaloneSettings } from '../config/standalone.ts';
 import { Metadata } from '../metadata/metadata.ts';
-import { endPointsOf } from '../metadata/registration.ts';
 import { noPeers } from '../peers/no-peers.ts';
 import { ClientQuotas } from '../quotas/client-quotas.ts';
 import { LostLeaders } from '../replicas/lost-leaders.ts';
 import type { RequestContext } from '../requests/request-context.ts';
 import { openStorage, type Storage } from '../storage/open-storage.ts';
+import { OwnBroker } from './own-broker.ts';
 
 const START_MS = 1_700_000_000_000;
 export const DATA = '/data';
@@ -130,6 +130,7 @@ export class MetadataNode {
   readonly world: TestWorld;
   readonly config: NodeConfig;
   readonly metadata: Metadata;
+  readonly broker: OwnBroker;
   readonly #storage: Storage;
 
   private constructor(world: TestWorld, config: NodeConfig, storage: Storage) {
@@ -137,6 +138,7 @@ export class MetadataNode {
     this.config = config;
     this.#storage = storage;
     this.metadata = new Metadata(world, config, storage, noPeers);
+    this.broker = new OwnBroker(world, config, this.metadata);
   }
 
   /** Opens directories and log, but does not start. */
@@ -156,24 +158,24 @@ export class MetadataNode {
   ): Promise<MetadataNode> {
     const node = await MetadataNode.open(world, settings);
     await node.metadata.start();
-    await node.metadata.register(endPointsOf(node.config.static.advertisedBrokerEndpoints));
+    await node.broker.start();
     return node;
   }
 
   /** In order, with the marks of a clean stop. */
   async stop(): Promise<void> {
-    await this.metadata.leave();
-    await this.metadata.stop();
+    await this.broker.leave();
     await this.#close(true);
   }
 
   /** What was written stays; nobody is told, and there are no marks. */
   async kill(): Promise<void> {
-    await this.metadata.stop();
     await this.#close(false);
   }
 
   async #close(clean: boolean): Promise<void> {
+    this.broker.stop();
+    await this.metadata.stop();
     const { metadataDirectory, directories } = this.#storage;
     const { brokerEpoch } = this.metadata;
     for (const { logs } of new Set([...directories, metadataDirectory])) {

@@ -10,3 +10,4 @@ export { endPointsOf } from '../metadata/registration.ts';
 export { noPeers } from '../peers/no-peers.ts';
 export { openStorage, type Storage } from '../storage/open-storage.ts';
 export { runStorageTool } from '../storage/tool.ts';
+export { OwnBroker } from './own-broker.ts';

@@ -136,7 +136,7 @@ suite('Metadata', () => {
   test('reports why a partition is unavailable', async () => {
     const node = await MetadataNode.start();
     await node.createTopic('foo');
-    await node.metadata.leave();
+    await node.broker.leave();
     const fenced = await metadataOf(node, {});
     assert.deepEqual(fenced.brokers, []);
     assert.equal(fenced.controllerId, -1);
@@ -320,7 +320,7 @@ suite('DescribeCluster', () => {
     assert.deepEqual(living.brokers, [
       { brokerId: 1, host: 'localhost', port: 9092, rack: null, isFenced: false },
     ]);
-    await node.metadata.leave();
+    await node.broker.leave();
     const none = await describe(node, {});
     assert.deepEqual([none.brokers.length, none.controllerId], [0, -1]);
     const fenced = await describe(node, { includeFencedBrokers: true });

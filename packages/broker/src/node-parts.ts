@@ -1,0 +1,234 @@
+/** The parts of a node, connected to each other. `broker.ts` starts and stops them. */
+import type { BeginCompaction } from '@odradek/log';
+import type { World } from '@odradek/world';
+import { Forwarding } from './api/forwarding/forwarding.ts';
+import { auditedApis, handlers } from './api/handlers.ts';
+import type { Audit } from './audit/audit.ts';
+import type { AuditFile } from './audit/audit-file.ts';
+import { auditMetrics } from './audit/audit-metrics.ts';
+import { configuredAudit, openAuditFile } from './audit/configured-audit.ts';
+import { levelled } from './config/log-levels.ts';
+import { NodeConfig } from './config/node-config.ts';
+import { Contracts } from './contracts/contracts.ts';
+import type { SchemaSource } from './contracts/schema-source.ts';
+import { GroupCoordinator } from './coordination/group-coordinator.ts';
+import { makeTransactions, type TransactionParts } from './coordination/transactions.ts';
+import { Compactions } from './jobs/compaction.ts';
+import { Listeners } from './listeners.ts';
+import { Balancer } from './metadata/balance/balancer.ts';
+import { BrokerWatch } from './metadata/broker-watch.ts';
+import { Membership } from './metadata/membership.ts';
+import { Metadata } from './metadata/metadata.ts';
+import { PeriodicElections } from './metadata/periodic-elections.ts';
+import type { MetricRegistry } from './metrics/registry.ts';
+import { Turn } from './net/turn.ts';
+import { OpenedPeers, type Peers } from './peers/peers.ts';
+import type { LookUp } from './quotas/address-limits.ts';
+import { ClientQuotas } from './quotas/client-quotas.ts';
+import { ConnectionRates } from './quotas/connection-rates.ts';
+import { ReplicaSet } from './replicas/replica-set.ts';
+import { configuredRegistry, nodeMetrics } from './report/node-metrics.ts';
+import type { ProcessUsage } from './report/process-metrics.ts';
+import { RequestMetrics } from './report/request-metrics.ts';
+import { type Authorizer, configuredAuthorizer } from './security/authorization.ts';
+import { AuthorizerMetrics } from './security/authorizer-metrics.ts';
+import { type ListenerSecurity, Security, type SecurityParts } from './security/security.ts';
+import { Shares } from './shares/shares.ts';
+import { openStorage, type Storage } from './storage/open-storage.ts';
+import { ClientTelemetry } from './telemetry/client-telemetry.ts';
+
+export interface BrokerOptions {
+  /** The name under which others reach this machine, for listeners on all interfaces. */
+  readonly hostName: string;
+  /** Of the cluster that new directories are for; a new one unless told. */
+  readonly clusterId?: string | undefined;
+  /** What the machine knows of the process, for metrics. */
+  readonly processUsage?: () => ProcessUsage;
+  /** Watches the process for a while, for `odradek debug bundle`. */
+  readonly profile?: (durationMs: number) => Promise<object>;
+  /** Files that settings name; those of the node's disk unless told otherwise. */
+  readonly readFile?: SecurityParts['readFile'];
+  /** What stands behind an address, such as an issuer's keys. */
+  readonly fetchText?: SecurityParts['fetchText'];
+  /** The addresses of a host that settings name. */
+  readonly lookUp?: LookUp;
+  /** Where the world's disk is one that other threads see. */
+  readonly compactInThread?: BeginCompaction | undefined;
+  /** Without it, topics with a schema contract refuse all records. */
+  readonly schemas?: SchemaSource | undefined;
+}
+
+/** What a node has before it is made. */
+interface Opened {
+  readonly storage: Storage;
+  readonly security: Security;
+  readonly authorizer: Authorizer | undefined;
+  readonly auditFile: AuditFile | undefined;
+  readonly secured: ReadonlyMap<string, ListenerSecurity>;
+}
+
+export class NodeParts {
+  readonly config: NodeConfig;
+  readonly world: World;
+  readonly #options: BrokerOptions;
+  readonly storage: Storage;
+  readonly security: Security;
+  readonly authorizer: Authorizer | undefined;
+  readonly authorizerMetrics: AuthorizerMetrics | undefined;
+  readonly audit: Audit | undefined;
+  readonly #turn: Turn;
+  readonly peers: Peers;
+  readonly metadata: Metadata;
+  readonly watch: BrokerWatch;
+  readonly elections: PeriodicElections;
+  readonly balancer: Balancer;
+  readonly membership: Membership;
+  readonly forwarding: Forwarding;
+  readonly replicas: ReplicaSet;
+  readonly groups: GroupCoordinator;
+  readonly shares: Shares;
+  readonly transactions: TransactionParts;
+  readonly listeners: Listeners;
+  readonly quotas: ClientQuotas;
+  readonly connectionRates: ConnectionRates;
+  readonly telemetry: ClientTelemetry;
+  readonly metrics: MetricRegistry;
+  readonly requests: RequestMetrics = new RequestMetrics();
+  readonly compactions: Compactions;
+
+  /** Throws `ConfigError` and `StorageError`, before anything is started. */
+  static async open(
+    world: World,
+    settings: ReadonlyMap<string, string>,
+    options: BrokerOptions,
+  ): Promise<NodeParts> {
+    const config = new NodeConfig(settings, world.report);
+    const heard: World = { ...world, report: levelled(world.report, config.logLevels) };
+    const security = new Security(heard, {
+      config,
+      readFile: options.readFile ?? ((path) => world.disk.readFile(path)),
+      fetchText: options.fetchText ?? (() => Promise.reject(new Error('nothing can be fetched'))),
+    });
+    const secured = security.ofAll(config.static.endpoints);
+    const authorizer = configuredAuthorizer(config.static);
+    const auditFile = openAuditFile(heard.disk, config.static, auditedApis);
+    const storage = await openStorage(heard, config.static, options);
+    const opened = { storage, security, authorizer, auditFile, secured };
+    return new NodeParts(heard, config, opened, options);
+  }
+
+  private constructor(world: World, config: NodeConfig, opened: Opened, options: BrokerOptions) {
+    const { storage, security, authorizer } = opened;
+    this.world = world;
+    this.#options = options;
+    this.config = config;
+    this.metrics = configuredRegistry(config);
+    this.storage = storage;
+    this.security = security;
+    this.authorizer = authorizer;
+    this.authorizerMetrics = authorizer && new AuthorizerMetrics(world.clock, authorizer);
+    this.#turn = new Turn(world.clock);
+    this.peers = new OpenedPeers(world, {
+      config,
+      state: () => this.metadata.state,
+      security: (listener) => security.outgoing.securityFor(listener),
+    });
+    this.metadata = new Metadata(world, config, storage, this.peers);
+    const ofController = { config, peers: this.peers, metadata: this.metadata };
+    this.watch = new BrokerWatch(world, ofController);
+    this.elections = new PeriodicElections(world, ofController);
+    this.balancer = new Balancer(world, ofController);
+    this.membership = new Membership(world, { ...ofController, watch: this.watch });
+    this.forwarding = new Forwarding(world, {
+      handlers,
+      peers: this.peers,
+      where: this.metadata,
+      controllerVersions: () => this.membership.controllerVersions,
+    });
+    const parts = { config, metadata: this.metadata, peers: this.peers, turn: this.#turn };
+    this.replicas = new ReplicaSet(world, storage.directories, parts);
+    this.replicas.diskFailures.onDirectoryFailed = (directoryId) =>
+      this.membership.directoryFailed(directoryId);
+    this.compactions = new Compactions(world, config, this.replicas, options.compactInThread);
+    const ofLogs = {
+      config,
+      metadata: this.metadata,
+      replicas: this.replicas,
+      endOfTurn: this.#turn,
+    };
+    this.shares = new Shares(world, { ...ofLogs, peers: this.peers });
+    this.groups = new GroupCoordinator(world, { ...ofLogs, shareState: this.shares.state });
+    this.transactions = makeTransactions(world, {
+      ...ofLogs,
+      groups: this.groups,
+      peers: this.peers,
+      nextProducerId: () => this.metadata.producerIds.next(),
+    });
+    this.quotas = new ClientQuotas(world.clock, config);
+    this.connectionRates = new ConnectionRates(world.clock, config);
+    this.telemetry = new ClientTelemetry(world, config);
+    this.security.useState(() => this.metadata.state);
+    this.audit = configuredAudit(world, opened.auditFile, {
+      apis: auditedApis,
+      config,
+      metadata: this.metadata,
+      replicas: this.replicas,
+      security,
+    });
+    this.listeners = this.#makeListeners(opened.secured);
+    this.#measure();
+  }
+
+  #makeListeners(secured: ReadonlyMap<string, ListenerSecurity>): Listeners {
+    return new Listeners(this.world, {
+      broker: {
+        world: this.world,
+        config: this.config,
+        metadata: this.metadata,
+        watch: this.watch,
+        forwarding: this.forwarding,
+        replicas: this.replicas,
+        contracts: new Contracts(this.world.report, this.#options.schemas),
+        groups: this.groups,
+        shares: this.shares,
+        ...this.transactions,
+        authorizer: this.authorizer,
+        security: this.security,
+        audit: this.audit,
+        quotas: this.quotas,
+        telemetry: this.telemetry,
+        metrics: this.metrics,
+      },
+      turn: this.#turn,
+      requests: this.requests,
+      connectionRates: this.connectionRates,
+      secured,
+      hostName: this.#options.hostName,
+      lookUp: this.#options.lookUp ?? (() => Promise.reject(new Error('no names are known'))),
+    });
+  }
+
+  #measure(): void {
+    const families = nodeMetrics({
+      world: this.world,
+      config: this.config,
+      metadata: this.metadata,
+      peers: this.peers,
+      balancer: this.balancer,
+      replicas: this.replicas,
+      groups: this.groups,
+      shares: this.shares,
+      quotas: this.quotas,
+      compactions: this.compactions,
+      requests: this.requests,
+      listeners: this.listeners.all,
+      processUsage: this.#options.processUsage,
+    });
+    this.metrics.addAll(families);
+    this.metrics.addAll(this.forwarding.metrics.families());
+    this.metrics.addAll(this.security.counts.families());
+    this.metrics.addAll(this.authorizerMetrics?.families() ?? []);
+    if (this.audit !== undefined) this.metrics.addAll(auditMetrics(this.audit));
+    this.metrics.addSource(() => this.telemetry.families());
+  }
+}
