@@ -4,7 +4,6 @@
  */
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { Provider } from 'oidc-provider';
 
 export interface Issuer extends AsyncDisposable {
   readonly url: string;
@@ -24,6 +23,8 @@ export async function startIssuer({ redirectUrl }: { redirectUrl?: string } = {}
   const address = server.address() as AddressInfo;
   const url = `http://127.0.0.1:${address.port}`;
   const resource = `${url}/kafka`;
+  // Loaded only here, because it prints a warning about the version of Node.
+  const { Provider } = await import('oidc-provider');
   const provider = new Provider(url, {
     clients: [
       {
