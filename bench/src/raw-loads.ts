@@ -3,11 +3,19 @@
  * is measured. Both brokers run, and are measured alternately for each load.
  */
 import { join } from 'node:path';
-import { type BrokerNode, createTopics, goProgram } from '@odradek/interop';
+import { createTopics, goProgram } from '@odradek/interop';
 import { type BenchRun, inTurns, type Section, startNodes } from './measuring/bench-run.ts';
-import { type Load, type LoadResult, measureLoad } from './measuring/load-generator.ts';
+import { startFloor } from './measuring/floor.ts';
+import {
+  type Load,
+  type LoadResult,
+  type LoadTarget,
+  measureLoad,
+  writtenBytes,
+} from './measuring/load-generator.ts';
+import type { Subject } from './measuring/measurements.ts';
 import { residentMb } from './measuring/process-cost.ts';
-import { fillPageCache, settleDisk } from './measuring/steady-machine.ts';
+import { steadyMachine } from './measuring/steady-machine.ts';
 
 const one = ['-topic', 'perf1'];
 const six = ['-topic', 'perf6', '-partitions', '6'];
@@ -75,12 +83,18 @@ async function runRawLoads(run: BenchRun): Promise<void> {
     await createTopics(node.bootstrap, ['perf1']);
     await createTopics(node.bootstrap, ['perf6'], { partitions: 6 });
   }
-  using _cache = fillPageCache();
+  using floor = await startFloor();
   for (const load of loads) {
     const rounds = WARM_UP_ROUNDS + run.rounds;
+    const measure = async (subject: Subject, target: LoadTarget, round: number): Promise<void> => {
+      await steadyMachine(writtenBytes(load.args, load.requests / run.divisor));
+      const result = await measureLoad(program.value, target, load, run.divisor);
+      if (round >= WARM_UP_ROUNDS) note(run, subject, load, result);
+    };
     await inTurns({ ...run, rounds }, started.nodes, async (node, round) => {
-      const result = await runLoad(program.value, node, load, run.divisor);
-      if (round >= WARM_UP_ROUNDS) note(run, node, load, result);
+      await measure(node.kind, node, round);
+      // Apache Kafka is held still now, and our node does nothing when it is idle.
+      if (node.kind === 'odradek') await measure('floor', floor, round);
     });
   }
   for (const node of started.nodes) {
@@ -89,23 +103,13 @@ async function runRawLoads(run: BenchRun): Promise<void> {
   }
 }
 
-async function runLoad(
-  program: string,
-  node: BrokerNode,
-  load: Load,
-  divisor: number,
-): Promise<LoadResult> {
-  await settleDisk();
-  return measureLoad(program, node, load, divisor);
-}
-
-function note(run: BenchRun, node: BrokerNode, load: Load, result: LoadResult): void {
+function note(run: BenchRun, subject: Subject, load: Load, result: LoadResult): void {
   const { name } = load;
   const { seconds } = result;
   const higher = (unit: string, value: number): void =>
-    run.measured.add(node.kind, { name, unit, better: 'higher' }, value);
+    run.measured.add(subject, { name, unit, better: 'higher' }, value);
   const lower = (unit: string, value: number): void =>
-    run.measured.add(node.kind, { name, unit, better: 'lower' }, value);
+    run.measured.add(subject, { name, unit, better: 'lower' }, value);
   for (const shown of load.shows) {
     if (shown === 'MB/s') higher(shown, result.bytes / 1e6 / seconds);
     else if (shown === 'k rec/s') higher(shown, result.records / 1e3 / seconds);
@@ -120,5 +124,5 @@ function note(run: BenchRun, node: BrokerNode, load: Load, result: LoadResult): 
   }
   const speed = (result.bytes / 1e6 / seconds).toFixed(0);
   const rate = (result.requests / seconds).toFixed(0);
-  run.say(`${node.kind.padEnd(8)} ${name}: ${speed} MB/s, ${rate} req/s, p99 ${result.p99Ms} ms`);
+  run.say(`${subject.padEnd(8)} ${name}: ${speed} MB/s, ${rate} req/s, p99 ${result.p99Ms} ms`);
 }

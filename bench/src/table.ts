@@ -1,6 +1,6 @@
 /** The tables at the end of a run: both brokers compared, and the change since the last run. */
 import type { HistoryEntry } from './history.ts';
-import { keyOf, type Median, ratioOf } from './measuring/measurements.ts';
+import { keyOf, type Median, ratioOf, type Subject } from './measuring/measurements.ts';
 
 const NOTABLE_PART = 0.05;
 
@@ -9,11 +9,19 @@ export function comparisonTable(medians: readonly Median[]): readonly string[] {
   const rows = medians.map((one) => [
     one.name,
     one.unit,
-    shown(one.values.apache),
-    shown(one.values.odradek),
+    withRange(one, 'apache'),
+    withRange(one, 'odradek'),
     shownRatio(ratioOf(one)),
+    one.rounds.has('floor') ? shown(one.values.floor) : '',
   ]);
-  return table([['', '', 'Apache Kafka', 'Odradek', 'times better'], ...rows]);
+  const floor = medians.some(({ rounds }) => rounds.has('floor')) ? 'floor' : '';
+  return table([['', '', 'Apache Kafka', 'Odradek', 'times better', floor], ...rows]);
+}
+
+function withRange({ values, rounds }: Median, subject: Subject): string {
+  const all = rounds.get(subject) ?? [];
+  if (all.length < 2) return shown(values[subject]);
+  return `${shown(values[subject])} (${shown(Math.min(...all))}–${shown(Math.max(...all))})`;
 }
 
 /** The change of our ratio to Apache Kafka since `before`, or of our value if there is no ratio. */

@@ -15,8 +15,9 @@ import {
   startNode,
 } from '@odradek/interop';
 import { type BenchRun, inTurns, type Section } from './measuring/bench-run.ts';
+import { writtenBytes } from './measuring/load-generator.ts';
 import { cpuSeconds } from './measuring/process-cost.ts';
-import { fillPageCache, settleDisk } from './measuring/steady-machine.ts';
+import { steadyMachine } from './measuring/steady-machine.ts';
 
 interface Load {
   readonly name: string;
@@ -57,11 +58,10 @@ async function runTlsLoads(run: BenchRun): Promise<void> {
     await createTopics(node.bootstrap, ['tls']);
     ports.set(node, port);
   }
-  using _cache = fillPageCache();
   const started = [...ports.keys()];
   for (const load of loads) {
     const turn = async (node: BrokerNode, part: BenchRun, isNoted: boolean): Promise<void> => {
-      await settleDisk();
+      await steadyMachine(writtenBytes(load.args, load.requests / run.divisor));
       const requests = String(Math.max(40, Math.floor(load.requests / part.divisor)));
       const address = `127.0.0.1:${ports.get(node)}`;
       const args = ['-tls', '-addr', address, '-topic', 'tls', '-requests', requests, ...load.args];

@@ -14,7 +14,7 @@ import {
   startSteady,
   steadyCommand,
 } from '@odradek/interop';
-import { fillPageCache, settleDisk } from '../measuring/steady-machine.ts';
+import { steadyMachine } from '../measuring/steady-machine.ts';
 import type { ClusterCase } from './cluster.ts';
 import { noteOf } from './measured.ts';
 
@@ -32,7 +32,6 @@ export const catchUp: ClusterCase = {
     const program = await goProgram(join(import.meta.dirname, '../../rawload'));
     if (!program.ok) return run.skip('cluster catch-up', program.missing);
     const note = noteOf(run, kind);
-    using _cache = fillPageCache();
     await using nodes = await startCluster({ kind });
     await nodes.createTopic(TOPIC, { assignments: [[1, 2, EMPTIED_NODE]] });
     await nodes.whenInSync(TOPIC);
@@ -40,7 +39,7 @@ export const catchUp: ClusterCase = {
     const load = ['-records', '100', '-size', '1000', '-inflight', '5'];
     const to = ['-addr', nodes.node(1).bootstrap, '-topic', TOPIC, '-requests', String(requests)];
     await runOrThrow(program.value, [...to, ...load], { timeoutMs: 300_000 });
-    await settleDisk();
+    await steadyMachine(2e9 / run.divisor);
     const rest = await producing(nodes, () => delay(REST_MS));
     await nodes.node(EMPTIED_NODE).stop();
     rmSync(join(nodes.node(EMPTIED_NODE).dataDirectory, `${TOPIC}-0`), { recursive: true });

@@ -4,9 +4,9 @@
  */
 import { join } from 'node:path';
 import { goProgram, type NodeCluster, runOrThrow, startCluster } from '@odradek/interop';
-import type { LoadResult } from '../measuring/load-generator.ts';
+import { type LoadResult, writtenBytes } from '../measuring/load-generator.ts';
 import { cpuSeconds } from '../measuring/process-cost.ts';
-import { fillPageCache, settleDisk } from '../measuring/steady-machine.ts';
+import { steadyMachine } from '../measuring/steady-machine.ts';
 import type { ClusterCase } from './cluster.ts';
 import { noteOf } from './measured.ts';
 
@@ -22,7 +22,6 @@ export const throughput: ClusterCase = {
     const program = await goProgram(join(import.meta.dirname, '../../rawload'));
     if (!program.ok) return run.skip('cluster throughput', program.missing);
     const note = noteOf(run, kind);
-    using _cache = fillPageCache();
     await using nodes = await startCluster({ kind });
     await nodes.createTopic(TOPIC, { assignments: [[1, 2, 3]] });
     await nodes.whenInSync(TOPIC);
@@ -47,7 +46,7 @@ async function loaded(
   load: readonly string[],
   requests: number,
 ): Promise<LoadResult> {
-  await settleDisk();
+  await steadyMachine(nodes.nodes.length * writtenBytes(load, requests));
   const cpu = (): number => nodes.nodes.reduce((sum, { pid }) => sum + cpuSeconds(pid), 0);
   const before = cpu();
   const args = ['-addr', nodes.node(1).bootstrap, '-topic', TOPIC, '-requests', String(requests)];

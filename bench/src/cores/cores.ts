@@ -13,10 +13,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@odradek/client';
 import { type BrokerNode, goProgram, type NodeKind, runOrThrow, startNode } from '@odradek/interop';
 import type { BenchRun, Section } from '../measuring/bench-run.ts';
-import type { LoadResult } from '../measuring/load-generator.ts';
+import { type LoadResult, writtenBytes } from '../measuring/load-generator.ts';
 import { produceToEach } from '../measuring/probe.ts';
 import { cpuSeconds } from '../measuring/process-cost.ts';
-import { settleDisk } from '../measuring/steady-machine.ts';
+import { steadyMachine } from '../measuring/steady-machine.ts';
 import { CpuQuota, quotasMissing } from './cpu-quota.ts';
 
 const coreCounts = [1, 2, 4, 8];
@@ -74,8 +74,8 @@ async function runCores(run: BenchRun): Promise<void> {
   for (const count of chosen) {
     for (const kind of run.kinds) {
       await using machine = await SlowMachine.start(kind, count, program.value);
-      // To warm up.
-      for (const load of loads) await machine.measure(load, { ...run, divisor: 1 });
+      // To warm up. Twice, since each load makes compilers revise their work for the others.
+      for (const load of [...loads, ...loads]) await machine.measure(load, { ...run, divisor: 1 });
       using _slow = machine.slowDown(speed);
       for (let round = 0; round < run.rounds; round++) {
         for (const load of loads) note(run, kind, count, load, await machine.measure(load, run));
@@ -130,16 +130,22 @@ class SlowMachine implements AsyncDisposable {
 
   /** Ends when the result is disposed of. */
   slowDown(speed: number): Disposable {
-    const all = new CpuQuota(`odradek-bench-${process.pid}`, speed * this.#cores);
+    const quotas = new DisposableStack();
     const [parent = 0, ...children] = this.#processes();
-    all.add(parent);
-    for (const pid of children) all.inner(String(pid), speed).add(pid);
-    return all;
+    const brokers = children.length > 0 ? children : [parent];
+    for (const pid of brokers) {
+      const share = (speed * this.#cores) / brokers.length;
+      const quota = quotas.use(new CpuQuota(`odradek-bench-${pid}`, share));
+      quota.add(pid);
+      // The process that started the brokers shares the core of the first one.
+      if (pid === children[0]) quota.add(parent);
+    }
+    return quotas;
   }
 
   /** Loads all brokers at the same time, each with its part of the connections. */
   async measure(load: CoresLoad, { divisor }: Pick<BenchRun, 'divisor'>): Promise<Measured> {
-    await settleDisk();
+    await steadyMachine(writtenBytes(load.args, (load.requests * this.#cores) / divisor));
     const pids = this.#processes();
     const used = (): number => pids.reduce((sum, pid) => sum + cpuSeconds(pid), 0);
     const before = used();

@@ -21,21 +21,13 @@ export function quotasMissing(): string | undefined {
 
 export class CpuQuota implements Disposable {
   readonly #path: string;
-  readonly #inner: CpuQuota[] = [];
 
   /** `cores` can be a fraction. */
-  constructor(name: string, cores: number, outer = ROOT) {
-    this.#path = join(outer, name);
+  constructor(name: string, cores: number) {
+    this.#path = join(ROOT, name);
     mkdirSync(this.#path);
     this.#set('cpu.cfs_period_us', PERIOD_MICROS);
     this.#set('cpu.cfs_quota_us', Math.round(cores * PERIOD_MICROS));
-  }
-
-  /** A smaller quota within this one. */
-  inner(name: string, cores: number): CpuQuota {
-    const quota = new CpuQuota(name, cores, this.#path);
-    this.#inner.push(quota);
-    return quota;
   }
 
   /** Limits a process with all its threads. */
@@ -45,7 +37,6 @@ export class CpuQuota implements Disposable {
 
   /** Removes the limits. */
   [Symbol.dispose](): void {
-    for (const quota of this.#inner) quota[Symbol.dispose]();
     for (const pid of readFileSync(join(this.#path, 'cgroup.procs'), 'utf8').split('\n')) {
       if (pid !== '') writeFileSync(join(ROOT, 'cgroup.procs'), pid);
     }

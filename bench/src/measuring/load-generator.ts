@@ -23,9 +23,18 @@ export interface LoadResult {
   readonly cpuSeconds: number;
 }
 
+export type LoadTarget = Pick<BrokerNode, 'bootstrap' | 'pid' | 'logTail'>;
+
+/** About how many bytes so many requests with these arguments write. */
+export function writtenBytes(args: readonly string[], requests: number): number {
+  const valueOf = (flag: string): number =>
+    args.includes(flag) ? Number(args[args.indexOf(flag) + 1]) : 0;
+  return requests * valueOf('-records') * valueOf('-size');
+}
+
 export async function measureLoad(
   program: string,
-  node: BrokerNode,
+  node: LoadTarget,
   load: Load,
   divisor: number,
 ): Promise<LoadResult> {
@@ -35,7 +44,7 @@ export async function measureLoad(
   const { stdout } = await runOrThrow(program, args, { timeoutMs: 300_000 });
   const result: LoadResult = JSON.parse(stdout);
   if (result.errors > 0 || result.requests === 0) {
-    throw new Error(`${node.kind}, ${load.name}: ${result.errors} errors: ${node.logTail()}`);
+    throw new Error(`${load.name}: ${result.errors} errors: ${node.logTail()}`);
   }
   return { ...result, cpuSeconds: cpuSeconds(node.pid) - cpuBefore };
 }

@@ -12,28 +12,31 @@ export interface Quantity {
   readonly better: 'higher' | 'lower';
 }
 
+/** `floor` is a server that does only what no broker can avoid. */
+export type Subject = NodeKind | 'floor';
+
 export interface Median extends Quantity {
-  readonly values: Readonly<Partial<Record<NodeKind, number>>>;
+  readonly values: Readonly<Partial<Record<Subject, number>>>;
+  /** The value of each round. */
+  readonly rounds: ReadonlyMap<Subject, readonly number[]>;
 }
 
 export class Measurements {
-  readonly #quantities: Map<string, Quantity> = new Map<string, Quantity>();
-  readonly #values: Map<string, Partial<Record<NodeKind, number[]>>> = new Map();
+  readonly #all = new Map<string, Quantity & { readonly rounds: Map<Subject, number[]> }>();
 
-  add(kind: NodeKind, quantity: Quantity, value: number): void {
+  add(subject: Subject, quantity: Quantity, value: number): void {
     if (!Number.isFinite(value)) return;
     const key = keyOf(quantity);
-    this.#quantities.set(key, quantity);
-    const values = this.#values.get(key) ?? {};
-    values[kind] = [...(values[kind] ?? []), value];
-    this.#values.set(key, values);
+    const rounds = this.#all.get(key)?.rounds ?? new Map<Subject, number[]>();
+    rounds.set(subject, [...(rounds.get(subject) ?? []), value]);
+    this.#all.set(key, { ...quantity, rounds });
   }
 
   medians(): readonly Median[] {
-    return [...this.#quantities].map(([key, quantity]) => {
-      const values: Partial<Record<NodeKind, number>> = {};
-      for (const [kind, all] of entriesOf(this.#values.get(key) ?? {})) values[kind] = median(all);
-      return { ...quantity, values };
+    return [...this.#all.values()].map((one) => {
+      const values: Partial<Record<Subject, number>> = {};
+      for (const [subject, all] of one.rounds) values[subject] = median(all);
+      return { ...one, values };
     });
   }
 }
@@ -55,13 +58,4 @@ export function median(values: readonly number[]): number {
   const middle = Math.floor(sorted.length / 2);
   const upper = sorted[middle] ?? Number.NaN;
   return sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] ?? upper) + upper) / 2;
-}
-
-function entriesOf(
-  values: Partial<Record<NodeKind, number[]>>,
-): readonly (readonly [NodeKind, readonly number[]])[] {
-  const kinds: readonly NodeKind[] = ['odradek', 'apache'];
-  return kinds
-    .map((kind) => [kind, values[kind] ?? []] as const)
-    .filter(([, all]) => all.length > 0);
 }

@@ -1,0 +1,2 @@
+module odradek/bench/floor
+go 1.26
