@@ -6,6 +6,7 @@
  * see: consecutive Produce requests begin before the first is answered, so that one write serves
  * several. Nothing more is read from a client that does not read its answers.
  */
+import { Buffer } from 'node:buffer';
 import type { Chunk, Clock, Connection, NetworkError, Timer, TlsSession } from '@odradek/world';
 import { Answer } from './answer.ts';
 import type { AuthenticationTurns } from './authentication-turns.ts';
@@ -239,12 +240,14 @@ export class ClientConnection {
       const claim = `a frame claims ${claimedBytes} bytes; allowed are ${allowed}`;
       return this.refuse(otherProtocol(claimedBytes) ?? claim);
     }
+    this.#turn.flushIfFull();
     this.#updatePause();
   }
 
   readonly #onFrame = (frame: Buffer, pooled: boolean): void => {
     if (this.closed) return;
     this.#memory.hold(frame.length, this);
+    this.#turn.count(frame.length);
     const answer = new Answer(this, frame, pooled);
     if (this.#waiting.length > 0 || !this.#mayBegin(frame)) this.#waiting.push(answer);
     else this.#begin(answer);
@@ -313,7 +316,10 @@ export class ClientConnection {
       if (answer === undefined || !answer.done) break;
       this.#head++;
       if (answer.chunks !== undefined) {
-        for (const chunk of answer.chunks) this.#output.push(chunk);
+        for (const chunk of answer.chunks) {
+          this.#output.push(chunk);
+          this.#turn.count(chunk.length);
+        }
         if (answer.sent !== undefined) this.#sentCallbacks.push(answer.sent);
       }
     }

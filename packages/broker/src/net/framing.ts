@@ -5,6 +5,7 @@
  * of memory, a large one into a buffer of its own from the pool. A large buffer grows with the bytes that
  * arrive, so that a false length does not make the broker allocate memory.
  */
+import { Buffer } from 'node:buffer';
 import { int32At } from '@odradek/wire/records';
 import { place } from '@odradek/world';
 import type { BufferPool } from './buffer-pool.ts';

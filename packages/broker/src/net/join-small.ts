@@ -1,4 +1,5 @@
 /** Chunks as they are written: small ones together, since each costs the system something. */
+import { Buffer } from 'node:buffer';
 import type { Chunk } from '@odradek/world';
 
 /** Up to so many bytes, one copy costs less than what the system does for each chunk. */

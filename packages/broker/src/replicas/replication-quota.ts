@@ -19,12 +19,14 @@ export class ReplicationQuota {
   readonly #clock: Clock;
   readonly #config: NodeConfig;
   readonly #side: Side;
+  readonly #rateSetting: string;
   readonly #samples: Sample[] = [];
 
   constructor(clock: Clock, config: NodeConfig, side: Side) {
     this.#clock = clock;
     this.#config = config;
     this.#side = side;
+    this.#rateSetting = `${side}.replication.throttled.rate`;
   }
 
   /** Whether this node's replica of the partition is throttled. */
@@ -67,7 +69,7 @@ export class ReplicationQuota {
 
   get #bytesPerSecond(): number {
     const { dynamicBroker, dynamicDefault } = this.#config;
-    const name = `${this.#side}.replication.throttled.rate`;
+    const name = this.#rateSetting;
     const text = dynamicBroker.get(name) ?? dynamicDefault.get(name);
     return text === undefined ? Number.POSITIVE_INFINITY : Math.max(1, Number(text));
   }

@@ -5,6 +5,7 @@
  * It knows no message; `encoder.ts` writes the code that calls it.
  * Spec: Kafka's primitive types (https://kafka.apache.org/protocol, "Protocol Primitive Types").
  */
+import { Buffer } from 'node:buffer';
 import type { Chunk } from './schema.ts';
 import { putUuid } from './uuid.ts';
 
@@ -38,7 +39,8 @@ export class Writer {
   reset(options: { readonly passes: boolean }): void {
     if (this.buffer.length > KEPT_SIZE) this.buffer = Buffer.allocUnsafeSlow(INITIAL_SIZE);
     this.position = 0;
-    this.#passed.length = 0;
+    // Setting the length is a call into the runtime.
+    if (this.#passed.length > 0) this.#passed.length = 0;
     this.#passes = options.passes;
   }
 

@@ -10,6 +10,7 @@ import { LentRanges } from './lent-ranges.ts';
 import { syncLane } from './pool-syncs.ts';
 import { systemCalls } from './system-calls.ts';
 import { readAll, readAllNow, writeAll, writeAllNow } from './whole-transfers.ts';
+import type { WriteStalls } from './write-stalls.ts';
 
 export interface TransferLimits {
   readonly writeBytesMax: number;
@@ -18,18 +19,22 @@ export interface TransferLimits {
 
 /** For less, a copy costs no more than the calls that avoid it. */
 const LENT_BYTES_MIN = 64 * 1024;
+/** Smaller writes are done at once even on a slow disk. */
+const UNTIMED_BYTES_MAX = 128 * 1024;
 
 export class NodeDiskFile implements DiskFile {
   readonly path: string;
   readonly #fd: number;
   readonly #limits: TransferLimits;
+  readonly #stalls: WriteStalls;
   #closed = false;
   /** Transfers that the thread pool has not finished, and ranges that are lent. */
   #underWay = 0;
   /** Made when one is lent. */
   #lent: LentRanges | undefined;
 
-  constructor(path: string, fd: number, limits: TransferLimits) {
+  constructor(path: string, fd: number, limits: TransferLimits, stalls: WriteStalls) {
+    this.#stalls = stalls;
     this.path = path;
     this.#fd = fd;
     this.#limits = limits;
@@ -47,7 +52,10 @@ export class NodeDiskFile implements DiskFile {
   write(chunks: readonly Uint8Array[], position: number): void | Promise<void> {
     let bytes = 0;
     for (const chunk of chunks) bytes += chunk.byteLength;
-    if (bytes <= this.#limits.writeBytesMax) return this.writeNow(chunks, position);
+    if (bytes <= this.#limits.writeBytesMax) {
+      if (bytes <= UNTIMED_BYTES_MAX) return this.writeNow(chunks, position);
+      if (this.#stalls.runUnlessStalled(() => this.writeNow(chunks, position))) return;
+    }
 
     this.#check('write', position);
     this.#underWay += 1;

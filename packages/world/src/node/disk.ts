@@ -20,6 +20,7 @@ import { takeLock } from './lock.ts';
 import { syncLane } from './pool-syncs.ts';
 import { syncAll } from './sync-all.ts';
 import { writeAllNow } from './whole-transfers.ts';
+import { WriteStalls } from './write-stalls.ts';
 
 const FILE_MODE = 0o644;
 const PRIVATE_FILE_MODE = 0o600;
@@ -28,11 +29,13 @@ const DIRECTORY_MODE = 0o755;
 /**
  * Up to here a transfer is done at once; above, by the thread pool. Handing one over costs the
  * event loop as much as 100 KiB written, or 160 KiB read, when the pages are in memory (measured:
- * 12–16 µs), and the whole process as much as 500 KiB.
+ * 12–16 µs), and the whole process as much as 500 KiB. Another core does not have the bytes in its
+ * cache, either: batches of a megabyte are written faster at once.
  */
-const LIMITS: TransferLimits = { writeBytesMax: 128 * 1024, readBytesMax: 128 * 1024 };
+const LIMITS: TransferLimits = { writeBytesMax: 1280 * 1024, readBytesMax: 128 * 1024 };
 
 export class NodeDisk implements Disk {
+  readonly #stalls = new WriteStalls(() => performance.now());
   readonly #limits: TransferLimits;
 
   constructor(limits: Partial<TransferLimits> = {}) {
@@ -48,8 +51,9 @@ export class NodeDisk implements Disk {
       fs.closeSync(fd);
       throw new DiskError('EISDIR', path, 'open');
     }
-    const limits = { ...this.#limits, writeBytesMax: -1 };
-    return new NodeDiskFile(path, fd, options.writesInBackground === true ? limits : this.#limits);
+    const limits =
+      options.writesInBackground === true ? { ...this.#limits, writeBytesMax: -1 } : this.#limits;
+    return new NodeDiskFile(path, fd, limits, this.#stalls);
   }
 
   list(path: string): readonly DirectoryEntry[] {

@@ -31,6 +31,7 @@ export class FileWrites {
   readonly #calls: SystemCalls;
   readonly #onIdle: () => void;
   readonly #queue: Write[] = [];
+  #hasWaited = false;
   #isReading = false;
   #isClosed = false;
 
@@ -61,7 +62,9 @@ export class FileWrites {
 
   write(chunks: readonly Chunk[], sent: (() => void) | undefined): void {
     this.#queue.push({ chunks, sent, next: 0 });
-    if (this.#queue.length === 1) this.#advance();
+    if (this.#queue.length > 1) return;
+    this.#hasWaited = false;
+    this.#advance();
   }
 
   /** The socket has closed: nothing is sent any more. */
@@ -108,7 +111,8 @@ export class FileWrites {
       socket.write(NO_BYTES, this.#goOn);
       return false;
     }
-    const isCached = this.#calls.isCached(range.fd, range.position);
+    // That was checked when the range was lent, and can only have changed after a wait.
+    const isCached = !this.#hasWaited || this.#calls.isCached(range.fd, range.position);
     if (isCached) {
       const count = this.#calls.sendFile(this.#socketFd, range.fd, range.position, range.left);
       if (count > 0) range.sent(count);
@@ -122,6 +126,7 @@ export class FileWrites {
   readonly #goOn = (error?: Error | null): void => {
     // The connection breaks, and is about to be closed.
     if (this.#isClosed || error) return;
+    this.#hasWaited = true;
     this.#advance();
     if (this.#queue.length === 0) this.#onIdle();
   };

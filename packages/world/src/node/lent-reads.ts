@@ -3,6 +3,7 @@
  * memory, one after the other, and their handlers copy what they keep. Fresh buffers of 64 KiB, as
  * streams make them, would cost a broker more time in the garbage collector than in its own code.
  */
+import { Buffer } from 'node:buffer';
 import * as net from 'node:net';
 
 /** Fits the largest read that a socket's receive buffer usually allows. */

@@ -34,7 +34,7 @@ const noRecords: Buffer = Buffer.alloc(0);
 /** A partition of the request, with its replica or an error. */
 export interface FetchItem {
   readonly wanted: FetchPartition;
-  readonly replica: Replica | undefined;
+  replica: Replica | undefined;
   errorCode: number;
   divergingEpoch: DivergingEpoch | undefined;
   /** The replica that the consumer should read from; −1 for this one. */
@@ -78,9 +78,9 @@ export class FetchAnswers {
         responses.push({ topic: wanted.topic, topicId: wanted.topicId, partitions: [response] });
       }
     }
-    const nodes = this.#hints?.nodes ?? [];
-    const nodeEndpoints = nodes.length > 0 ? { nodeEndpoints: nodes } : {};
-    return { sessionId: session?.id ?? 0, responses, ...nodeEndpoints };
+    const sessionId = session?.id ?? 0;
+    if (this.#hints === undefined) return { sessionId, responses };
+    return { sessionId, responses, nodeEndpoints: this.#hints.nodes };
   }
 
   get #isFollower(): boolean {

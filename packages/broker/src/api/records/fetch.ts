@@ -167,9 +167,9 @@ class Reading {
     }
     const found = findAnyReplica(this.#broker, { name: topic, topicId, partition });
     if (typeof found === 'number') return { ...item, errorCode: found };
-    const placed = { ...item, replica: found };
-    this.#checkPosition(placed, found);
-    return placed;
+    item.replica = found;
+    this.#checkPosition(item, found);
+    return item;
   }
 
   /** Checks the fetch position, and records the progress of a follower. */
