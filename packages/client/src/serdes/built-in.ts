@@ -2,7 +2,7 @@
  * The built-in serdes. They have the same format as Java's serializers
  * (`org.apache.kafka.common.serialization`).
  */
-import type { Content } from '@odradek/wire/records';
+import { type Content, readUtf8 } from '@odradek/wire/records';
 import type { Serde } from './serde.ts';
 import { checked, type StandardSchema } from './standard-schema.ts';
 
@@ -15,8 +15,7 @@ export const buffer: Serde<Buffer, Content> = {
 /** UTF-8. */
 export const string: Serde<string> = {
   serialize: (text) => text,
-  // Where no encoding is named, Node has a shorter way.
-  deserialize: (bytes) => bytes.toString(),
+  deserialize: (bytes) => readUtf8(bytes, 0, bytes.length),
 };
 
 /**

@@ -9,8 +9,9 @@ const SEED = 0x9747b28c;
 const MULTIPLIER = 0x5bd1e995;
 const SHIFT = 24;
 const SHORT_TEXT = 32;
+const TEXT_BYTES_MAX = 384;
 /** Where short text becomes UTF-8: its longest characters take three bytes for each unit. */
-const textBytes: Buffer = Buffer.allocUnsafeSlow(384);
+const textBytes: Buffer = Buffer.allocUnsafeSlow(TEXT_BYTES_MAX);
 
 /** The hash of the first `length` bytes as a signed number, as in Java. */
 export function murmur2(bytes: Uint8Array, length: number = bytes.length): number {
@@ -43,12 +44,16 @@ export function partitionForKey(key: Uint8Array | string, partitionCount: number
 }
 
 function murmur2OfText(text: string): number {
-  if (text.length * 3 > textBytes.length) return murmur2(Buffer.from(text));
+  const { length } = text;
+  const bytes = textBytes;
+  if (length * 3 > TEXT_BYTES_MAX) return murmur2(Buffer.from(text));
+  if (length > SHORT_TEXT) return murmur2(bytes, bytes.write(text));
   // Most keys are short and ASCII, which a loop copies faster than a call into the runtime.
-  for (let index = 0; index < text.length; index++) {
+  let bits = 0;
+  for (let index = 0; index < length; index++) {
     const code = text.charCodeAt(index);
-    if (code > 0x7f || text.length > SHORT_TEXT) return murmur2(textBytes, textBytes.write(text));
-    textBytes[index] = code;
+    bytes[index] = code;
+    bits |= code;
   }
-  return murmur2(textBytes, text.length);
+  return murmur2(bytes, bits < 0x80 ? length : bytes.write(text));
 }

@@ -25,5 +25,6 @@ export {
   type RecordHeader,
   RecordView,
 } from './record.ts';
+export { readUtf8 } from './text.ts';
 export * from './validate.ts';
 export { layOutByWords, layOutRecord, seen as laidOut } from './walk.ts';

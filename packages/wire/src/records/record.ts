@@ -5,6 +5,7 @@
  * Which batch it stands in and what surrounds it: `reader.ts`, `builder.ts`.
  * Spec: https://kafka.apache.org/documentation/#record; headers in KIP-82.
  */
+import { Buffer } from 'node:buffer';
 import {
   type Cursor,
   readVarint,
@@ -13,6 +14,7 @@ import {
   writeVarint,
   writeVarlong,
 } from '../codec/varint.ts';
+import { readUtf8, writeUtf8 } from './text.ts';
 
 export interface RecordHeader {
   readonly key: string;
@@ -114,7 +116,7 @@ export class RecordView {
     const cursor: Cursor = { at: this.#headersAt };
     for (let index = 0; index < this.headerCount; index++) {
       const keySize = readVarint(buffer, cursor, buffer.length);
-      const key = buffer.toString('utf8', cursor.at, cursor.at + keySize);
+      const key = readUtf8(buffer, cursor.at, keySize);
       cursor.at += keySize;
       const valueSize = readVarint(buffer, cursor, buffer.length);
       const value = view(buffer, cursor.at, valueSize);
@@ -128,8 +130,6 @@ export class RecordView {
 const NO_HEADERS: readonly NewHeader[] = [];
 /** Besides key, value and headers, a record takes at most: length, attributes and two deltas. */
 const RECORD_OVERHEAD_MAX = 21;
-/** Text up to this length is written by a loop: calling into the runtime costs more. */
-const SHORT_TEXT = 32;
 
 /** What `measureRecord` found of the record that it saw last; sizes below 0 mean null. */
 const measured = { keySize: -1, valueSize: -1, headersSize: 1 };
@@ -138,7 +138,7 @@ const measured = { keySize: -1, valueSize: -1, headersSize: 1 };
 export function measureRecord({ key, value, headers }: NewRecord): number {
   const keySize = contentSize(key);
   const valueSize = contentSize(value);
-  const headersSize = headers === undefined ? 1 : sizeOfHeaders(headers);
+  const headersSize = headers === undefined || headers.length === 0 ? 1 : sizeOfHeaders(headers);
   measured.keySize = keySize;
   measured.valueSize = valueSize;
   measured.headersSize = headersSize;
@@ -170,8 +170,12 @@ export function writeRecord(
   position = writeVarint(buffer, position, offsetDelta);
   position = writeContent(buffer, position, record.key, keySize);
   position = writeContent(buffer, position, record.value, valueSize);
-  const headers = record.headers ?? NO_HEADERS;
-  position = writeVarint(buffer, position, headers.length);
+  if (headersSize === 1) return writeVarint(buffer, position, 0);
+  return writeHeaders(buffer, position, record.headers ?? NO_HEADERS);
+}
+
+function writeHeaders(buffer: Buffer, at: number, headers: readonly NewHeader[]): number {
+  let position = writeVarint(buffer, at, headers.length);
   for (const { key, value } of headers) {
     position = writeContent(buffer, position, key, contentSize(key));
     position = writeContent(buffer, position, value, contentSize(value));
@@ -199,16 +203,13 @@ function sizeWithPrefix(size: number): number {
 function writeContent(buffer: Buffer, at: number, content: Content | null, size: number): number {
   const position = writeVarint(buffer, at, size);
   if (content === null) return position;
-  if (typeof content !== 'string') buffer.set(content, position);
-  // As many bytes as characters: it is plain ASCII.
-  else if (size !== content.length) buffer.write(content, position, size, 'utf8');
-  else if (size > SHORT_TEXT) buffer.write(content, position, size, 'latin1');
-  else for (let i = 0; i < size; i++) buffer[position + i] = content.charCodeAt(i);
+  if (typeof content === 'string') writeUtf8(buffer, position, content, size);
+  else buffer.set(content, position);
   return position + size;
 }
 
 function text(buffer: Buffer, at: number, size: number): string | null {
-  return size < 0 ? null : buffer.toString(undefined, at, at + size);
+  return size < 0 ? null : readUtf8(buffer, at, size);
 }
 
 function view(buffer: Buffer, at: number, size: number): Buffer | null {
