@@ -19,6 +19,8 @@ interface Case {
   readonly cacheBytes: number;
   /** Our `stateBufferBytesMax`. RocksDB always has its defaults. */
   readonly bufferBytes: number;
+  /** It is repeated, since one run of it varies too much. */
+  readonly isShort?: boolean;
   readonly runsOnlyWhenNamed?: boolean;
   /** The output records for each input record, where no cache makes that vary. */
   readonly outputRatio?: number;
@@ -40,7 +42,7 @@ const restore: Case = {
   outputRatio: 0,
 };
 const cases: Readonly<Record<string, Case>> = {
-  stateless: { ...count, topology: 'stateless', outputRatio: 0.9 },
+  stateless: { ...count, topology: 'stateless', outputRatio: 0.9, isShort: true },
   count,
   'count-uncached': { ...count, cacheBytes: 0, outputRatio: 1 },
   'count-disk': { ...count, stores: 'disk' },
@@ -86,10 +88,11 @@ async function measure(run: BenchRun): Promise<void> {
     const records = await inputs.prepare(each.input);
     const isRestore = each.topology === 'restore';
     const warmUp = isRestore ? 0 : Math.floor(records / 2);
-    for (const kind of run.kinds) {
+    const turns = Array.from({ length: each.isShort ? run.rounds : 1 }, () => run.kinds).flat();
+    for (const [turn, kind] of turns.entries()) {
       const program = kind === 'apache' ? java : runOurs;
       if (program === undefined) continue;
-      const output = `${name}-${kind}`;
+      const output = `${name}-${kind}-${turn}`;
       await client.admin().createTopics(
         [output, ...(isRestore ? ['empty'] : [])].map((topic) => ({
           name: topic,

@@ -18,7 +18,11 @@ export const patterns: Section = {
     const count = EVENT_COUNT / run.divisor;
     const file = writeEvents(count);
     const matchCounts = new Set<number>();
-    for (const kind of run.kinds) {
+    // One run of Flink takes longer than all of ours.
+    const turns = run.kinds.flatMap((kind) =>
+      Array.from({ length: kind === 'odradek' ? run.rounds : 1 }, () => kind),
+    );
+    for (const kind of turns) {
       const command = await commandOf(kind, run);
       if (command === undefined) continue;
       const [program, ...args] = command;

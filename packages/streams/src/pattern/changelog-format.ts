@@ -14,7 +14,6 @@ import { type ByteString, bufferOf } from '../records/bytes.ts';
 import type { KeyState } from './key-state.ts';
 import {
   extend,
-  linksOf,
   type Mode,
   moveTo,
   type PatternEvent,
@@ -76,27 +75,29 @@ export function outlineOf(steps: readonly Step[]): string {
   return outlines.join(' ');
 }
 
-/** Adds the events that the record mentions to `events`. */
+/** Writes `EncodedMatches` without building its arrays. Adds the events that it mentions to `events`. */
 export function encodeMatches(
   state: KeyState,
   watermarkMs: number,
   events: Set<PatternEvent>,
 ): string {
-  const encode = (trail: Trail): EncodedTrail =>
-    linksOf(trail).map(({ event, step }) => {
-      events.add(event);
-      return [event.id, step];
-    });
-  return JSON.stringify([
-    watermarkMs,
-    state.partials.map((partial) => [
-      partial.nextStep,
-      partial.count,
-      partial.mode,
-      encode(partial),
-    ]),
-    state.held.map(encode),
-  ] satisfies EncodedMatches);
+  let partials = '';
+  for (const partial of state.partials) {
+    const { nextStep, count, mode } = partial;
+    if (partials !== '') partials += ',';
+    partials += `[${nextStep},${count},"${mode}",${encodeTrail(partial, events)}]`;
+  }
+  const held = state.held.map((trail) => encodeTrail(trail, events)).join();
+  return `[${JSON.stringify(watermarkMs)},[${partials}],[${held}]]`;
+}
+
+function encodeTrail(trail: Trail, events: Set<PatternEvent>): string {
+  let links = '';
+  for (let link: Trail | undefined = trail; link !== undefined; link = link.previous) {
+    events.add(link.event);
+    links = `[${link.event.id},${link.step}]${link === trail ? '' : ','}${links}`;
+  }
+  return `[${links}]`;
 }
 
 /** Returns the watermark at which the record was written. */

@@ -43,6 +43,7 @@ export class KeyState {
   /** Adds complete matches, and returns those that can be emitted now. */
   settle(completed: readonly Trail[], skip: SkipStrategy): readonly Trail[] {
     if (completed.length === 0 && this.held.length === 0) return NONE;
+    if (skip.type === 'none' && completed.length === 1 && this.held.length === 0) return completed;
     let held = [...this.held, ...completed].sort((a, b) => compareEvents(a.first, b.first));
     this.held = NONE;
     if (skip.type === 'none') return held;

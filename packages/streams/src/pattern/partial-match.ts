@@ -12,10 +12,31 @@ export interface PatternEvent {
   readonly value: unknown;
 }
 
-/** An event that waits out the grace period. */
-export interface WaitingEvent extends PatternEvent {
+/**
+ * An event that has not been matched yet, for example because it waits out the grace period. It is a
+ * class because V8 would put object literals that live this long straight into its old generation.
+ */
+export class WaitingEvent implements PatternEvent {
+  readonly id: number;
+  readonly timestamp: number;
+  readonly value: unknown;
   readonly key: unknown;
   readonly keyBytes: ByteString;
+  readonly keyHash: number;
+
+  constructor(
+    { id, timestamp, value }: PatternEvent,
+    key: unknown,
+    keyBytes: ByteString,
+    keyHash: number,
+  ) {
+    this.id = id;
+    this.timestamp = timestamp;
+    this.value = value;
+    this.key = key;
+    this.keyBytes = keyBytes;
+    this.keyHash = keyHash;
+  }
 }
 
 export interface Trail {

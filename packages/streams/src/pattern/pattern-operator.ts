@@ -3,13 +3,13 @@
  * Events and time limits take effect in the order of their times as the watermark reaches them, so
  * the results do not depend on how the events were shuffled within the grace period.
  */
-import { type ByteString, bufferOf } from '../records/bytes.ts';
+import { bufferOf } from '../records/bytes.ts';
 import { type Headers, NO_HEADERS } from '../records/headers.ts';
 import type { StoreDefinition } from '../stores/definition.ts';
 import type { Operator, OperatorContext } from '../topology/operator.ts';
 import { type KeyState, NONE } from './key-state.ts';
 import { Matcher } from './matcher.ts';
-import { matchOf, type PatternEvent, type Trail } from './partial-match.ts';
+import { matchOf, type Trail, type WaitingEvent } from './partial-match.ts';
 import type { PatternStore } from './pattern-store.ts';
 import type { PatternDefinition } from './steps.ts';
 
@@ -65,7 +65,7 @@ export class PatternOperator implements Operator<unknown, unknown> {
     }
     if (key === null || value === null) this.#context.drop();
     else if (timestamp === store.watermarkMs) {
-      this.#match(key, store.keys.write(key), store.newEvent(value, timestamp));
+      this.#match(store.newEvent(key, value, timestamp));
     } else if (timestamp < store.watermarkMs) {
       if (outputs.late === undefined) this.#context.drop();
       else this.#context.forwardTo(outputs.late, key, value, timestamp, headers);
@@ -94,20 +94,20 @@ export class PatternOperator implements Operator<unknown, unknown> {
         if (state !== undefined) this.#expire(state, nextTimerMs);
       } else {
         const waiting = store.takeWaiting();
-        if (waiting !== undefined) this.#match(waiting.key, waiting.keyBytes, waiting);
+        if (waiting !== undefined) this.#match(waiting);
       }
     }
   }
 
-  #match(key: unknown, keyBytes: ByteString, event: PatternEvent): void {
-    const known = this.#store.get(keyBytes);
-    if (this.#store.isReplayed(keyBytes, event)) return;
+  #match(event: WaitingEvent): void {
+    const known = this.#store.stateOf(event);
+    if (this.#store.isReplayed(event)) return;
     const before = known?.partials ?? NONE;
     const partials = this.#matcher.advance(before, event);
     const { completed } = this.#matcher;
     if (partials === before && completed.length === 0) return;
 
-    const state = known ?? this.#store.create(key, keyBytes);
+    const state = known ?? this.#store.create(event.key, event.keyBytes);
     const { held } = state;
     const { pattern, onOverflow } = this.#options;
     state.partials = partials;

@@ -29,8 +29,10 @@ import {
   type TaskRecord,
   waitingKey,
 } from './changelog-format.ts';
-import { KeyState } from './key-state.ts';
-import { compareEvents, type PatternEvent, type WaitingEvent } from './partial-match.ts';
+import { KeyState, NONE } from './key-state.ts';
+import { KeyTable } from './key-table.ts';
+import { compareEvents, type PatternEvent, WaitingEvent } from './partial-match.ts';
+import { prefetch } from './prefetch.ts';
 import type { PatternDefinition } from './steps.ts';
 import { TimeQueue } from './time-queue.ts';
 
@@ -59,10 +61,12 @@ export class PatternStore implements Store {
   readonly #changelog: Changelog;
   readonly #withinMs: number;
   readonly #outline: string;
-  readonly #states = new Map<ByteString, KeyState>();
+  readonly #states = new KeyTable();
   /** One timer for each key. It may be early: the match that set it may have ended since. */
-  readonly #timers = new TimeQueue<KeyState>();
-  readonly #waiting = new TimeQueue<WaitingEvent>();
+  readonly #timers = new TimeQueue<KeyState>(prefetch);
+  readonly #waiting = new TimeQueue<WaitingEvent>((events) =>
+    prefetch(events.map(({ keyHash }) => this.#states.guess(keyHash))),
+  );
   /** Records refer to each other, so they are decoded when all have been read. */
   readonly #restored = new Map<ByteString, { value: ByteString; timestamp: number }>();
   /** The watermarks of keys whose record was written by a flush that a crash cut short. */
@@ -98,22 +102,22 @@ export class PatternStore implements Store {
     return this.#timers.earliestMs;
   }
 
-  newEvent(value: unknown, timestamp: number): PatternEvent {
-    return { id: this.#nextId++, timestamp, value };
+  newEvent(key: unknown, value: unknown, timestamp: number): WaitingEvent {
+    return this.#withKey({ id: this.#nextId++, timestamp, value }, key, this.keys.write(key));
   }
 
   /** Without transactions, a crash can replay events that the state of a key already contains. */
-  isReplayed(keyBytes: ByteString, { timestamp }: PatternEvent): boolean {
+  isReplayed({ keyBytes, timestamp }: WaitingEvent): boolean {
     return this.#aheadMs.size > 0 && timestamp < (this.#aheadMs.get(keyBytes) ?? 0);
   }
 
-  get(keyBytes: ByteString): KeyState | undefined {
-    return this.#states.get(keyBytes);
+  stateOf({ keyBytes, keyHash }: WaitingEvent): KeyState | undefined {
+    return this.#states.get(keyBytes, keyHash);
   }
 
   create(key: unknown, keyBytes: ByteString): KeyState {
     const state = new KeyState(key, keyBytes);
-    this.#states.set(keyBytes, state);
+    this.#states.add(state);
     return state;
   }
 
@@ -140,8 +144,7 @@ export class PatternStore implements Store {
   }
 
   addWaiting(key: unknown, value: unknown, timestamp: number): void {
-    const keyBytes = this.keys.write(key);
-    this.#waiting.add(timestamp, { id: this.#nextId++, timestamp, value, key, keyBytes });
+    this.#waiting.add(timestamp, this.newEvent(key, value, timestamp));
   }
 
   takeWaiting(): WaitingEvent | undefined {
@@ -189,6 +192,10 @@ export class PatternStore implements Store {
     this.#restored.clear();
   }
 
+  #withKey(event: PatternEvent, key: unknown, keyBytes: ByteString): WaitingEvent {
+    return new WaitingEvent(event, key, keyBytes, this.#states.hashOf(keyBytes));
+  }
+
   #decodeRestored(): void {
     const events = new Map<number, PatternEvent>();
     const matches = new Map<ByteString, ByteString>();
@@ -201,7 +208,7 @@ export class PatternStore implements Store {
         const event = { id: key.id, timestamp, value: this.#values.readBytes(value) };
         this.#nextId = Math.max(this.#nextId, key.id + 1);
         if (key.type === 'event') events.set(key.id, event);
-        else waiting.push({ ...event, key: this.keys.read(key.keyBytes), keyBytes: key.keyBytes });
+        else waiting.push(this.#withKey(event, this.keys.read(key.keyBytes), key.keyBytes));
       }
     }
     this.#firstUnloggedId = this.#nextId;
@@ -235,7 +242,7 @@ export class PatternStore implements Store {
     const events = new Set<PatternEvent>();
     const value = state.matchCount === 0 ? null : encodeMatches(state, this.watermarkMs, events);
     const before = state.logged;
-    state.logged = Array.from(events);
+    state.logged = events.size === 0 ? NONE : [...events];
     for (const event of before) {
       if (!events.delete(event)) this.#obsoleteKeys.push(eventKey(event));
     }

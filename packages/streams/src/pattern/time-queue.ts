@@ -3,6 +3,7 @@
  * each distinct millisecond, so it stays small when events are frequent.
  */
 import { EarliestFirst } from '../task/earliest-first.ts';
+import { PREFETCH_COUNT } from './prefetch.ts';
 
 interface Instant<Item> {
   readonly timeMs: number;
@@ -11,10 +12,18 @@ interface Instant<Item> {
 }
 
 export class TimeQueue<Item> {
+  /** By the time since `#baseMs`: a `Map` finds small integers faster. */
   readonly #byTime = new Map<number, Instant<Item>>();
   readonly #instants = new EarliestFirst<Instant<Item>>();
   #lastUsed: Instant<Item> | undefined;
+  readonly #prefetch: (items: readonly Item[]) => void;
+  #baseMs = 0;
   size = 0;
+
+  /** `prefetch` is shown groups of items just before they are taken. */
+  constructor(prefetch: (items: readonly Item[]) => void) {
+    this.#prefetch = prefetch;
+  }
 
   /** Infinity if it is empty. */
   get earliestMs(): number {
@@ -22,10 +31,12 @@ export class TimeQueue<Item> {
   }
 
   add(timeMs: number, item: Item): void {
-    let instant = this.#lastUsed?.timeMs === timeMs ? this.#lastUsed : this.#byTime.get(timeMs);
+    if (this.size === 0) this.#baseMs = timeMs;
+    const key = timeMs - this.#baseMs;
+    let instant = this.#lastUsed?.timeMs === timeMs ? this.#lastUsed : this.#byTime.get(key);
     if (instant === undefined) {
       instant = { timeMs, items: [item], taken: 0 };
-      this.#byTime.set(timeMs, instant);
+      this.#byTime.set(key, instant);
       this.#instants.add(instant);
     } else instant.items.push(item);
     this.#lastUsed = instant;
@@ -35,11 +46,17 @@ export class TimeQueue<Item> {
   take(): Item | undefined {
     const instant = this.#instants.first;
     if (instant === undefined) return undefined;
-    const item = instant.items[instant.taken++];
+    const { items, taken } = instant;
+    if (taken % PREFETCH_COUNT === 0 && items.length > taken + 1) {
+      this.#prefetch(items.slice(taken, taken + PREFETCH_COUNT));
+    }
+    const item = items[instant.taken++];
     this.size--;
-    if (instant.taken === instant.items.length) {
+    if (instant.taken === items.length) {
+      // Once it is in V8's old generation, even a dead array keeps its items alive.
+      items.length = 0;
       this.#instants.take();
-      this.#byTime.delete(instant.timeMs);
+      this.#byTime.delete(instant.timeMs - this.#baseMs);
       this.#lastUsed = undefined;
     }
     return item;

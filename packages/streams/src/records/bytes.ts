@@ -2,6 +2,7 @@
  * Bytes as texts with one character for each byte. Stores take and return them: they compare as Java
  * compares bytes, and a short one is cheaper to create than a `Buffer`.
  */
+import { Buffer } from 'node:buffer';
 import type { Content } from '@odradek/wire/records';
 
 /** Characters from 0 to 255. */

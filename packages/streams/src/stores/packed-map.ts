@@ -6,6 +6,7 @@
  */
 import { InfrastructureError } from '../errors.ts';
 import type { ByteString } from '../records/bytes.ts';
+import { hashOf, hashSeed } from '../records/key-hash.ts';
 import {
   compareKey,
   entrySizeAt,
@@ -26,19 +27,12 @@ const SLOTS_MIN = 16;
 const BUFFER_BYTES_MIN = 256;
 const BUFFER_BYTES_MAX = 2 ** 32 - 1;
 
-let nextSeed = 0;
-
-/** A secret seed keeps producers from choosing keys that collide. No result depends on it. */
-export function seedHashTables(seed: number): void {
-  nextSeed = seed | 0;
-}
-
 export class PackedMap {
   /** Holds the entries. `set` and `compact` may replace it. */
   buffer: Buffer = Buffer.alloc(BUFFER_BYTES_MIN);
   /** The number of keys that have a value. */
   size = 0;
-  readonly #seed = nextSeed;
+  readonly #seed = hashSeed();
   /** A hash and a position for each slot. */
   #slots = new Uint32Array(2 * SLOTS_MIN);
   #slotsUsed = 0;
@@ -171,14 +165,4 @@ export class PackedMap {
     this.#slots = slots;
     this.#key = undefined;
   }
-}
-
-/** Has 30 bits, so that it is always a small integer for the engine. */
-function hashOf(key: ByteString, seed: number): number {
-  let hash = seed ^ key.length;
-  for (let index = 0; index < key.length; index++) {
-    hash = Math.imul(hash ^ key.charCodeAt(index), 0x5bd1e995);
-    hash ^= hash >>> 15;
-  }
-  return hash & 0x3fff_ffff;
 }
