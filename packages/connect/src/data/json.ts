@@ -2,7 +2,7 @@
 import { Decimal } from './decimal.ts';
 import { DataError } from './errors.ts';
 import { DATE, DAY_MS, DECIMAL, type Schema, TIME, TIMESTAMP } from './schema.ts';
-import { asBuffer, asInt64, fieldOf, isNull, isStruct, wrongType } from './values.ts';
+import { asBuffer, asInt64, fieldOf, isNull, isStruct, type Struct, wrongType } from './values.ts';
 
 export interface JsonOptions {
   readonly decimals: 'BASE64' | 'NUMERIC';
@@ -100,6 +100,7 @@ function converted(json: unknown, schema: Schema, options: JsonOptions): unknown
     }
     case 'float32':
     case 'float64':
+      if (typeof json === 'number') return json;
       return json instanceof Decimal ||
         typeof json === 'bigint' ||
         /^(NaN|-?Infinity)$/.test(String(json))
@@ -117,20 +118,26 @@ function converted(json: unknown, schema: Schema, options: JsonOptions): unknown
         ]),
       );
     }
-    case 'struct': {
-      if (!isStruct(json)) return undefined;
-      const entries = schema.fields?.map(({ name, schema: own }) => {
-        try {
-          return [name, fromJson(fieldOf(json, name), own, options)];
-        } catch (error) {
-          throw inField(name, error);
-        }
-      });
-      return Object.fromEntries(entries ?? []);
-    }
+    case 'struct':
+      return isStruct(json) ? structOf(json, schema, options) : undefined;
     default:
       return json;
   }
+}
+
+function structOf(json: Struct, { fields = [] }: Schema, options: JsonOptions): Struct {
+  let struct: Record<string, unknown> = {};
+  for (const { name, schema } of fields) {
+    try {
+      const value = fromJson(fieldOf(json, name), schema, options);
+      // An assignment to this name would replace the prototype.
+      if (name === '__proto__') struct = { ...struct, [name]: value };
+      else struct[name] = value;
+    } catch (error) {
+      throw inField(name, error);
+    }
+  }
+  return struct;
 }
 
 function hasType(value: unknown, schema: Schema): boolean {

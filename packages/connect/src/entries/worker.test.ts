@@ -234,3 +234,40 @@ test('workers share tasks, fence those of an earlier division, and replace their
   await second.delete('shared');
   assert.equal(second.status('shared'), undefined);
 });
+
+test('a sink gets one call at a time, and a late failure keeps its batch from being committed', async () => {
+  const values = ['1', '2', '3', '4', '5', '6'];
+  await client.producer().sendAll(values.map((value) => ({ topic: 'late', value })));
+  const calls: string[] = [];
+  const converted: string[] = [];
+  const noting = converter({
+    ...description,
+    name: 'Noting',
+    create: () => ({
+      encode: String,
+      decode: (bytes) => {
+        converted.push(String(bytes));
+        return { value: String(bytes) };
+      },
+    }),
+  });
+  const slow = sinkConnector({
+    ...description,
+    name: 'Slow',
+    open: () => ({
+      async write(records) {
+        calls.push(`write ${records.map(({ value }) => value).join()}`);
+        await becomes(() => converted, ['1', '2', '3', '4']);
+        calls.push('fail');
+        throw new Error('broken');
+      },
+      close: () => void calls.push('close'),
+    }),
+  });
+  const properties = { 'consumer.max.poll.records': '2', 'task.restart.enable': 'false' };
+  await using worker = await start({ ...properties, 'value.converter': 'Noting' }, slow, noting);
+  await worker.put('slow', { 'connector.class': 'Slow', topics: 'late' });
+  await becomes(() => statesOf(worker, 'slow'), ['FAILED']);
+  assert.deepEqual(calls, ['write 1,2', 'fail', 'close']);
+  assert.deepEqual(await offsetsOf(worker, 'slow'), []);
+});

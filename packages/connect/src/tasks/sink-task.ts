@@ -1,4 +1,5 @@
 /** One task of a sink. An offset is committed only after the sink has flushed its record. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   type Consumer,
   isBrokerError,
@@ -79,6 +80,8 @@ class SinkLoop {
   readonly #written = new Map<string, PartitionOffset>();
   readonly #serial = new Serial();
   readonly #ended = new AbortController();
+  /** The sink's work on the last batch. A failure ends the task, and does not reject this. */
+  #writing: Promise<void> | undefined;
 
   constructor(parts: LoopParts, stack: AsyncDisposableStack) {
     const { setup, context, config, taskId } = parts;
@@ -121,7 +124,7 @@ class SinkLoop {
       dueMs = performance.now() + intervalMs;
     }
     await this.#step(() => this.#commit());
-    this.#ended.signal.throwIfAborted();
+    await this.#untilWritten();
     this.#ended.abort();
   }
 
@@ -142,12 +145,12 @@ class SinkLoop {
       for (const record of block) {
         if (items.push(new Incoming(topic, partition, record)) < this.#recordsMax) continue;
         reached.push({ topic, partition, offset: record.offset + 1 });
-        await this.#write(items.splice(0), reached.splice(0));
+        await this.#convertAndWrite(items.splice(0), reached.splice(0));
         if (this.#parts.context.signal.aborted) return;
       }
       reached.push({ topic, partition, offset: block.nextOffset });
     }
-    await this.#write(items, reached);
+    await this.#convertAndWrite(items, reached);
   }
 
   /** A rebalance during the poll may have taken the partition away, or back to its last commit. */
@@ -157,19 +160,39 @@ class SinkLoop {
     );
   }
 
-  async #write(items: readonly Incoming[], reached: readonly PartitionOffset[]): Promise<void> {
-    const { pipeline, writer, deadLetters, counters } = this.#parts;
+  /** Converts a batch while the sink still writes the one before. */
+  async #convertAndWrite(
+    items: readonly Incoming[],
+    reached: readonly PartitionOffset[],
+  ): Promise<void> {
+    const { pipeline, deadLetters } = this.#parts;
     deadLetters?.remember(items);
     await pipeline.run(items);
     const records = items.filter((item) => !item.isDropped).map((item) => item.result);
+    await this.#untilWritten();
+    this.#writing = this.#write(records, reached).catch((error: unknown) =>
+      this.#ended.abort(error),
+    );
+    // The sink sends its request before the next conversion occupies the thread.
+    await nextTurn();
+  }
+
+  async #write(records: readonly SinkRecord[], reached: readonly PartitionOffset[]): Promise<void> {
+    const { writer, deadLetters, counters } = this.#parts;
     if (records.length > 0) await this.#retrying(() => writer.write(records));
     await deadLetters?.send();
     counters.written += records.length;
     for (const each of reached) this.#written.set(keyOf(each), each);
   }
 
+  async #untilWritten(): Promise<void> {
+    await this.#writing;
+    this.#ended.signal.throwIfAborted();
+  }
+
   async #commit(): Promise<void> {
     const { writer, deadLetters, counters, context } = this.#parts;
+    await this.#untilWritten();
     const keptBack = (await this.#retrying(() => writer.flush?.())) ?? [];
     await deadLetters?.send();
     const safe = new Map(this.#written);
@@ -191,6 +214,7 @@ class SinkLoop {
   }
 
   async #release(partitions: readonly TopicPartition[]): Promise<void> {
+    await this.#untilWritten();
     for (const partition of partitions) this.#written.delete(keyOf(partition));
     await this.#parts.writer.revoke?.(partitions);
   }
@@ -210,7 +234,7 @@ class SinkLoop {
         );
         context.log.warn('the sink will be retried', { error: error.message, pauseMs });
         counters.retries++;
-        if (!(await pause(pauseMs, context.signal))) throw error;
+        if (!(await pause(pauseMs, context.signal)) || this.#ended.signal.aborted) throw error;
       }
     }
   }

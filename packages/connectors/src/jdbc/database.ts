@@ -21,6 +21,8 @@ export interface Write {
 }
 
 export interface Database extends Disposable {
+  /** Whether a call of `write` is one statement, and so needs no transaction around it. */
+  readonly writesAtomically?: boolean;
   quote(name: string): string;
   typeOf(kind: Kind, use: { readonly isKey: boolean; readonly scale: number }): string;
   /** For the default of a column, which cannot be a parameter. */

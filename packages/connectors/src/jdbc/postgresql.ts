@@ -49,6 +49,7 @@ export async function openPostgres(
   const sql = await PostgresConnection.open(server, signal);
   if (schema !== null) await sql.query("SELECT set_config('search_path', $1, false)", [schema]);
   return {
+    writesAtomically: true,
     quote: doubleQuoted,
     typeOf: (kind) => sqlTypes[kind],
     literal: (value) => sql.client.escapeLiteral(textOf(value)),

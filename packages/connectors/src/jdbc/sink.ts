@@ -38,7 +38,7 @@ export const jdbcSink = sinkConnector({
         try {
           writer ??= await connect();
           await writer.write(
-            batch.filter((record) => !rejected.has(record)),
+            rejected.size === 0 ? batch : batch.filter((record) => !rejected.has(record)),
             reject,
           );
         } catch (cause) {

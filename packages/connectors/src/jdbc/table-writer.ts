@@ -32,12 +32,14 @@ export class TableWriter implements Disposable {
     const steps: Step[] = [];
     // Tables are changed first, because that would commit a transaction of MySQL.
     for (const run of runsOf(records)) steps.push(...(await this.#prepare(run, reject)));
+    const needsTransaction = steps.length > 1 || database.writesAtomically !== true;
     try {
-      await database.run('BEGIN');
+      if (needsTransaction) await database.run('BEGIN');
       for (const step of steps) await database.write({ ...step.target, rows: latestRows(step) });
+      if (!needsTransaction) return;
     } catch (error) {
       if (!database.isRefusal(error)) throw error;
-      await database.run('ROLLBACK');
+      if (needsTransaction) await database.run('ROLLBACK');
       await database.run('BEGIN');
       for (const step of steps) await this.#writeSingly(step, reject);
     }

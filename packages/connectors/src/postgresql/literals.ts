@@ -13,7 +13,7 @@ export function parseArray(text: string): readonly Cell[] {
 }
 
 export function arrayLiteral(items: readonly unknown[]): string {
-  return `{${items.map(itemLiteral).join()}}`;
+  return `{${(items.every(isBare) ? items : items.map(itemLiteral)).join()}}`;
 }
 
 export function textOf(value: unknown): string {
@@ -41,7 +41,13 @@ export function parseInterval(text: string): readonly number[] {
 
 function itemLiteral(item: unknown): string {
   if (item === null) return 'NULL';
-  return typeof item === 'number' ? String(item) : `"${textOf(item).replaceAll(/["\\]/g, '\\$&')}"`;
+  if (isBare(item)) return String(item);
+  const text = typeof item === 'string' ? item : textOf(item);
+  return `"${/["\\]/.test(text) ? text.replaceAll(/["\\]/g, '\\$&') : text}"`;
+}
+
+function isBare(item: unknown): boolean {
+  return typeof item === 'number' || typeof item === 'boolean';
 }
 
 function unquote(item: string): Cell {
