@@ -16,6 +16,8 @@ export interface SecuredNode {
   readonly sasl: string;
   readonly ssl: string;
   readonly ca: string;
+  /** The node's key with its certificates, and the authority, as PEM files. */
+  readonly files: { readonly store: string; readonly trust: string };
   readonly client: { readonly key: string; readonly certificates: string };
   readonly stranger: { readonly key: string; readonly certificates: string };
   readonly token: DelegationToken;
@@ -44,7 +46,16 @@ export async function startSecuredNode(kind: NodeKind, issuer: Issuer): Promise<
   const sasl = `127.0.0.1:${at.sasl}`;
   const token = await makeUsers(node.bootstrap, sasl, authority.certificates);
   const ca = authority.certificates;
-  return { node, sasl, ssl: `127.0.0.1:${at.ssl}`, ca, client, stranger, token };
+  return {
+    node,
+    sasl,
+    ssl: `127.0.0.1:${at.ssl}`,
+    ca,
+    files: { store, trust },
+    client,
+    stranger,
+    token,
+  };
 }
 
 /** Java only accepts issuers that are listed here, in both brokers and clients. */

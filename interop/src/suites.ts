@@ -12,6 +12,7 @@ import { connectKills } from './connect-kills.ts';
 import { connectMixed } from './connect-mixed.ts';
 import { connectPlugins } from './connect-plugins.ts';
 import { connectRest } from './connect-rest.ts';
+import { connectSecure } from './connect-secure.ts';
 import { connectSystems } from './connect-systems.ts';
 import { webConsole } from './console.ts';
 import { crash } from './crash.ts';
@@ -79,6 +80,7 @@ export const suites: readonly Suite[] = [
   connectRest,
   connectMixed,
   connectKills,
+  connectSecure,
   connectSystems,
   mirror,
   metrics,
