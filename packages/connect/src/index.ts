@@ -31,6 +31,7 @@ export {
   type SinkWriter,
   type SourceConnector,
   type SourceTask,
+  type SourceTransaction,
   sinkConnector,
   sourceConnector,
 } from './plugin/connector.ts';

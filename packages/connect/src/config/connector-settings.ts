@@ -33,12 +33,20 @@ export const sourceSettings = {
     'With required, the connector is refused unless it can write each record once.',
     'requested',
   ),
-  'transaction.boundary': setting.oneOf('poll', 'interval')(
-    'Whether a transaction ends after each batch or after a time.',
+  'transaction.boundary': setting.oneOf(
+    'poll',
+    'interval',
+    'connector',
+  )(
+    'Whether a transaction ends after each batch, after a time, or when the connector says so.',
     'poll',
   ),
   'transaction.boundary.interval.ms': setting.positive(
     "That time; by default the worker's offset.flush.interval.ms.",
+    null,
+  ),
+  'offsets.storage.topic': setting.string(
+    "A topic for its offsets, instead of the worker's.",
     null,
   ),
 } as const;

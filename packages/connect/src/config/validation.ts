@@ -1,6 +1,8 @@
 /** Checks a connector's configuration, and describes each setting as the REST API does. */
+
 import { ConfigError } from '../data/errors.ts';
 import { type AnyConnector, configure, refusedSettings } from '../plugin/configure.ts';
+import type { SourceConnector } from '../plugin/connector.ts';
 import type { Description } from '../plugin/description.ts';
 import {
   checkConfig,
@@ -35,7 +37,7 @@ export async function validate(setup: Setup, given: Properties): Promise<Validat
   const findings = new Findings(given, setup.variables.resolve(given));
   const isSource = connector.type === 'source';
   if (findings.check('Common', '', isSource ? sourceSettings : sinkSettings)) {
-    if (isSource) checkSource(findings, setup, connector.supportsExactlyOnce);
+    if (isSource) checkSource(findings, setup, connector);
     else checkSink(findings);
   }
   if (Number(findings.properties['tasks.max']) > TASKS_MAX)
@@ -158,15 +160,15 @@ class Findings {
 function checkSource(
   findings: Findings,
   { config: worker }: Setup,
-  supportsExactlyOnce = false,
+  { supportsExactlyOnce, definesTransactions }: SourceConnector,
 ): void {
   const config = parseConfig(sourceSettings, findings.properties);
   for (const group of ['default', ...config['topic.creation.groups']])
     findings.check('Topic Creation', `topic.creation.${group}.`, topicGroupSettings);
-  if (findings.properties['offsets.storage.topic']) {
+  if (config['transaction.boundary'] === 'connector' && !definesTransactions) {
     findings.fault(
-      'offsets.storage.topic',
-      "offsets.storage.topic is not supported: all offsets are in the worker's topic.",
+      'transaction.boundary',
+      'The connector does not define transaction boundaries: use poll or interval.',
     );
   }
   const name = 'exactly.once.support';

@@ -271,3 +271,68 @@ test('a sink gets one call at a time, and a late failure keeps its batch from be
   assert.deepEqual(calls, ['write 1,2', 'fail', 'close']);
   assert.deepEqual(await offsetsOf(worker, 'slow'), []);
 });
+
+test('a source commits and aborts its own transactions, and what it leaves open is dropped', async () => {
+  const heard: string[] = [];
+  const record = (n: number) => ({
+    topic: 'bounded',
+    value: `${n}`,
+    sourcePartition: {},
+    sourceOffset: { n },
+  });
+  const bounded = sourceConnector({
+    ...description,
+    name: 'Bounded',
+    definesTransactions: true,
+    async *read({ transaction, onWritten }) {
+      onWritten(({ value }, offset) => heard.push(`${value} ${offset !== undefined}`));
+      yield [record(1)];
+      yield [record(2)];
+      await transaction?.commit();
+      yield [record(3)];
+      await transaction?.abort();
+      yield [record(4)];
+      throw new Error('broken');
+    },
+  });
+  const properties = { 'group.id': 'bounded', 'exactly.once.source.support': 'enabled' };
+  await using worker = await start({ ...properties, 'task.restart.enable': 'false' }, bounded);
+  const config = { 'connector.class': 'Bounded', 'transaction.boundary': 'connector' };
+  await assert.rejects(
+    worker.put('a', { ...config, 'connector.class': 'Numbers', count: '1' }),
+    /does not define/,
+  );
+  await worker.put('bounded', config);
+  await becomes(() => statesOf(worker, 'bounded'), ['FAILED']);
+  await client.producer().send({ topic: 'bounded', value: 'end' });
+  assert.deepEqual(await valuesOf('bounded', 3), ['1', '2', 'end']);
+  assert.deepEqual(await offsetsOf(worker, 'bounded'), [3]);
+  assert.deepEqual(heard, ['1 true', '2 true', '3 false']);
+});
+
+test('a source moves to an offsets topic of its own, to another cluster, and back', async () => {
+  await using other = await startBroker();
+  await using otherClient = new Client({ bootstrapServers: other.bootstrapServers });
+  await using worker = await start({
+    'group.id': 'moves',
+    'exactly.once.source.support': 'enabled',
+  });
+  const own = { 'offsets.storage.topic': 'own-offsets' };
+  const elsewhere = { 'producer.override.bootstrap.servers': other.bootstrapServers };
+  for (const [index, settings] of [{}, own, elsewhere, {}].entries()) {
+    await worker.put('moving', {
+      'connector.class': 'Numbers',
+      count: `${index + 1}`,
+      ...settings,
+    });
+    await becomes(() => offsetsOf(worker, 'moving'), [index + 1]);
+  }
+  assert.deepEqual(await valuesOf('moving', 3), ['0:1', '0:2', '0:4']);
+  assert.deepEqual(await valuesOf('own-offsets', 1), ['{"n":2}']);
+  assert.equal((await firstRecords(otherClient, 'moves-offsets', 1))[0]?.value, '{"n":3}');
+
+  await askWorker(worker.url, 'PUT /connectors/moving/stop');
+  await worker.put('moving', { 'connector.class': 'Numbers', count: '0', ...own });
+  await askWorker(worker.url, 'DELETE /connectors/moving/offsets');
+  assert.deepEqual(await offsetsOf(worker, 'moving'), []);
+});

@@ -33,6 +33,8 @@ export interface SourceConnector<Own extends Settings = Settings> extends Connec
   readonly type: 'source';
   /** Whether it goes on exactly after the last record of any batch, given that one's offset. */
   readonly supportsExactlyOnce?: boolean;
+  /** Whether it ends transactions itself when its task has `transaction`. */
+  readonly definesTransactions?: boolean;
   /** The next batch is asked for when the producer has room. Clean up in `finally`. */
   read(task: SourceTask<ConfigOf<Own>>): AsyncIterable<readonly SourceRecord[]>;
 }
@@ -46,6 +48,15 @@ export interface SourceTask<Config> extends ConnectorContext<Config> {
   onWritten(listener: (record: SourceRecord, offset: number | undefined) => void): void;
   /** Called when an offset is stored, so that the other system may forget what is before it. */
   onCommitted(listener: (partition: Position, offset: Position) => void): void;
+  /** Only with `transaction.boundary=connector`, on a worker with exactly-once support. */
+  readonly transaction?: SourceTransaction | undefined;
+}
+
+/** The batches that were yielded since the last call. Await the call before the next batch. */
+export interface SourceTransaction {
+  commit(): Promise<void>;
+  /** Drops the records, and stores their offsets, so that they are not read again. */
+  abort(): Promise<void>;
 }
 
 export interface SinkConnector<Own extends Settings = Settings> extends Connector<Own> {

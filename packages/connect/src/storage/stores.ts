@@ -6,13 +6,16 @@ import { ConfigStore } from './config-store.ts';
 import { LocalLog, type Log } from './log.ts';
 import { OffsetStore } from './offset-store.ts';
 import { StatusStore } from './status-store.ts';
-import { TopicLog } from './topic-log.ts';
+import { TopicLog, type TopicOptions } from './topic-log.ts';
 
 export interface Stores {
   readonly configs: ConfigStore;
   readonly offsets: OffsetStore;
   readonly statuses: StatusStore;
 }
+
+const suffixes = { config: 'configs', offset: 'offsets', status: 'status' } as const;
+type Kind = keyof typeof suffixes;
 
 /** They follow their topics until the signal is aborted. */
 export async function openStores(
@@ -21,21 +24,24 @@ export async function openStores(
   report: Report,
   signal: AbortSignal,
 ): Promise<Stores> {
-  const logOf = (kind: 'config' | 'offset' | 'status', suffix: string): Log => {
+  const logOf = (kind: Kind): Log => {
     if (config['group.id'] === null)
       return new LocalLog(kind === 'offset' ? config['offset.storage.file.filename'] : null);
-    const topic = {
-      name: config[`${kind}.storage.topic`] ?? `${config['group.id']}-${suffix}`,
-      partitions: kind === 'config' ? 'single' : config[`${kind}.storage.partitions`],
-      replicationFactor: config[`${kind}.storage.replication.factor`],
-    } as const;
-    return new TopicLog(client, topic, report, signal);
+    return new TopicLog(client, topicOf(config, kind), report, signal);
   };
   const stores = {
-    configs: new ConfigStore(logOf('config', 'configs')),
-    offsets: new OffsetStore(logOf('offset', 'offsets')),
-    statuses: new StatusStore(logOf('status', 'status')),
+    configs: new ConfigStore(logOf('config')),
+    offsets: new OffsetStore(logOf('offset')),
+    statuses: new StatusStore(logOf('status')),
   };
   await Promise.all(Object.values(stores).map((store) => store.start()));
   return stores;
+}
+
+export function topicOf(config: WorkerConfig, kind: Kind): TopicOptions {
+  return {
+    name: config[`${kind}.storage.topic`] ?? `${config['group.id']}-${suffixes[kind]}`,
+    partitions: kind === 'config' ? 'single' : config[`${kind}.storage.partitions`],
+    replicationFactor: config[`${kind}.storage.replication.factor`],
+  };
 }

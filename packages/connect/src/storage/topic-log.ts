@@ -15,7 +15,7 @@ import { pause } from '../waiting.ts';
 import { ensureTopic, possibleReplicas } from './ensure-topic.ts';
 import type { Apply, Entry, Log } from './log.ts';
 
-interface TopicOptions {
+export interface TopicOptions {
   readonly name: string;
   /** `single` if the order of all entries matters. */
   readonly partitions: number | 'single';

@@ -6,10 +6,10 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isBrokerError, type Producer, UsageError } from '@odradek/client';
 import { sourceSettings } from '../config/connector-settings.ts';
 import type { Position, SourceRecord } from '../data/record.ts';
-import type { SourceConnector } from '../plugin/connector.ts';
+import type { SourceConnector, SourceTransaction } from '../plugin/connector.ts';
 import { Positions } from '../plugin/positions.ts';
 import { parseConfig } from '../plugin/settings.ts';
-import type { OffsetStore } from '../storage/offset-store.ts';
+import type { SourceOffsets } from '../storage/source-offsets.ts';
 import { pause, Serial, untilAborted } from '../waiting.ts';
 import { Pipeline } from './pipeline.ts';
 import { Outgoing, type Stage, type StageName, sourceStages } from './stages.ts';
@@ -17,12 +17,15 @@ import type { TaskParts } from './task.ts';
 import { createTopic } from './topic-creation.ts';
 
 interface SourceParts extends TaskParts {
-  readonly offsets: OffsetStore;
+  readonly offsets: SourceOffsets;
   /** With exactly-once support. `claim` makes the producer the only one that writes for this task. */
   readonly transactions:
     | { readonly id: string; claim(producer: Producer): Promise<void> }
     | undefined;
 }
+
+/** What becomes of the records whose offsets are committed. */
+type Outcome = 'keep' | 'drop';
 
 const producing = { kind: 'KAFKA_PRODUCE', className: 'Producer', setting: 'the producer' };
 
@@ -62,7 +65,7 @@ class SourceLoop {
   /** Offsets without records. They count once the batch before them is sent. */
   readonly #advanced = new Positions();
   /** Tell the source of its written records, when their transaction is committed. */
-  readonly #announcements: (() => void)[] = [];
+  readonly #announcements: ((outcome: Outcome) => void)[] = [];
   #acknowledged: Promise<void> | undefined;
   #hasUnsentBatch = false;
   #isInTransaction = false;
@@ -79,41 +82,58 @@ class SourceLoop {
     const boundary = transactions && config['transaction.boundary'];
     const intervalMs = boundary === 'interval' ? config['transaction.boundary.interval.ms'] : null;
     const signal = AbortSignal.any([context.signal, this.#failed.signal]);
-    void this.#commitEvery(intervalMs ?? setup.config['offset.flush.interval.ms'], signal);
+    const transaction = boundary === 'connector' ? this.#transactionOfConnector() : undefined;
+    // What a connector has not committed itself is incomplete.
+    const commitBatches = () => (transaction === undefined ? this.#commit() : undefined);
+    if (transaction === undefined)
+      void this.#commitEvery(intervalMs ?? setup.config['offset.flush.interval.ms'], signal);
     this.#parts.onRunning();
     try {
-      for await (const batch of this.#read(connector, signal)) {
+      for await (const batch of this.#read(connector, signal, transaction)) {
         await this.#take(batch).catch(async (error: unknown) => {
           // The batches before are complete. The source gets its signal before it has to clean up.
-          await this.#commit();
+          await commitBatches();
           this.#failed.abort(error);
         });
         // A source that never waits would keep all other tasks from running.
         await (boundary === 'poll' && batch.length > 0 ? this.#commit() : nextTurn());
         if (signal.aborted) break;
       }
-      await this.#commit();
+      await commitBatches();
       await untilAborted(signal);
     } catch (error) {
       if (!signal.aborted) throw error;
     } finally {
-      await this.#commit();
+      await commitBatches();
       if (this.#isInTransaction)
         await this.#producer.abortTransaction({ timeoutMs: 2000 }).catch(() => undefined);
     }
     this.#failed.signal.throwIfAborted();
   }
 
-  #read(connector: SourceConnector, signal: AbortSignal) {
+  #read(
+    connector: SourceConnector,
+    signal: AbortSignal,
+    transaction: SourceTransaction | undefined,
+  ) {
     const { context, offsets } = this.#parts;
     return connector.read({
       ...context,
       signal,
-      offsetOf: (partition) => offsets.get(context.name, partition),
+      transaction,
+      offsetOf: (partition) => offsets.get(partition),
       advance: (partition, offset) => this.#advanced.set(partition, offset),
       onWritten: (listener) => void this.#onWritten.push(listener),
       onCommitted: (listener) => void this.#onCommitted.push(listener),
     });
+  }
+
+  #transactionOfConnector(): SourceTransaction {
+    const end = async (outcome: Outcome): Promise<void> => {
+      await this.#commit(outcome);
+      this.#failed.signal.throwIfAborted();
+    };
+    return { commit: () => end('keep'), abort: () => end('drop') };
   }
 
   async #take(batch: readonly SourceRecord[]): Promise<void> {
@@ -159,12 +179,14 @@ class SourceLoop {
     this.#acknowledged = Promise.all([results, before])
       .then(([offsets]) => {
         if (this.#onWritten.length === 0 || this.#failed.signal.aborted) return;
-        const announce = (): void => {
+        const announce = (outcome: Outcome): void => {
           for (const listener of this.#onWritten)
-            items.forEach(({ source }, index) => listener(source, offsets[index]));
+            items.forEach(({ source }, index) =>
+              listener(source, outcome === 'keep' ? offsets[index] : undefined),
+            );
         };
         if (this.#isInTransaction) this.#announcements.push(announce);
-        else announce();
+        else announce('keep');
       })
       .catch((error: unknown) => this.#failed.abort(error));
     await before;
@@ -188,22 +210,27 @@ class SourceLoop {
     while (await pause(intervalMs, signal)) await this.#commit();
   }
 
-  #commit(): Promise<void> {
-    const { offsets, context, transactions, counters } = this.#parts;
+  #commit(outcome: Outcome = 'keep'): Promise<void> {
+    const { offsets, transactions, counters } = this.#parts;
     return this.#step(async () => {
       this.#countAdvances();
       const reached = this.#sent.take();
       await this.#producer.flush();
       await this.#acknowledged;
       this.#failed.signal.throwIfAborted();
+      if (outcome === 'drop' && this.#isInTransaction) {
+        await this.#producer.abortTransaction();
+        this.#isInTransaction = false;
+      }
       if (reached.length > 0) {
         this.#begin();
-        await offsets.write(context.name, reached, transactions && this.#producer);
+        await offsets.write(reached, transactions && this.#producer);
         counters.commits++;
       }
       if (this.#isInTransaction) await this.#producer.commitTransaction();
       this.#isInTransaction = false;
-      for (const announce of this.#announcements.splice(0)) announce();
+      await offsets.committed(reached);
+      for (const announce of this.#announcements.splice(0)) announce(outcome);
       for (const listener of this.#onCommitted)
         for (const { partition, offset } of reached) listener(partition, offset);
     });

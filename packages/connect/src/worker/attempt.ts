@@ -7,6 +7,7 @@ import { type AnyConnector, type AnyContext, configure, divide } from '../plugin
 import { type Properties, parseConfig } from '../plugin/settings.ts';
 import type { StoredConnector } from '../storage/config-store.ts';
 import { type JobId, NO_TASK, parseJobId } from '../storage/job-id.ts';
+import { SourceOffsets } from '../storage/source-offsets.ts';
 import { runSink } from '../tasks/sink-task.ts';
 import { runSource } from '../tasks/source-task.ts';
 import type { Counters } from '../tasks/task.ts';
@@ -61,7 +62,9 @@ export async function runAttempt(attempt: Attempt): Promise<void> {
           claim: (producer: Producer) => claim(producer, name, attempt),
         }
       : undefined;
-  return runSource(connector, { ...parts, offsets: attempt.offsets, transactions });
+  await using stack = new AsyncDisposableStack();
+  const offsets = await SourceOffsets.open(attempt, name, properties, stack);
+  await runSource(connector, { ...parts, offsets, transactions });
 }
 
 async function runConnector(

@@ -2,6 +2,7 @@
 import { type Admin, isBrokerError } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
 import type { OffsetChange } from '../storage/offset-store.ts';
+import { SourceOffsets } from '../storage/source-offsets.ts';
 import { type Leader, storedConnector } from './leader.ts';
 import type { WorkerParts } from './parts.ts';
 
@@ -9,7 +10,7 @@ export async function offsetsOf(
   parts: WorkerParts,
   name: string,
 ): Promise<readonly OffsetChange[]> {
-  if (!isSink(parts, name)) return parts.offsets.list(name);
+  if (!isSink(parts, name)) return withSource(parts, name, (offsets) => offsets.list());
   const committed = await withGroup(parts, name, (admin, groupId) =>
     admin.listGroupOffsets(groupId),
   );
@@ -25,7 +26,7 @@ export async function changeOffsets(
   name: string,
   changes?: readonly OffsetChange[],
 ): Promise<void> {
-  const { configs, config, offsets, leader } = parts;
+  const { configs, config, leader } = parts;
   const demandStopped = (): void => {
     if (
       storedConnector(configs, name).tasks.length === 0 &&
@@ -46,9 +47,10 @@ export async function changeOffsets(
     if (isSink(parts, name))
       await withGroup(parts, name, (admin, groupId) => changeGroup(admin, groupId, changes));
     else
-      await offsets.write(
-        name,
-        changes ?? (await offsets.list(name)).map(({ partition }) => ({ partition, offset: null })),
+      await withSource(parts, name, async (offsets) =>
+        offsets.change(
+          changes ?? (await offsets.list()).map(({ partition }) => ({ partition, offset: null })),
+        ),
       );
     return [];
   });
@@ -61,6 +63,20 @@ function isSink({ configs, plugins }: WorkerParts, name: string): boolean {
   return type === undefined
     ? 'topics' in properties || 'topics.regex' in properties
     : type === 'sink';
+}
+
+async function withSource<Result>(
+  parts: WorkerParts,
+  name: string,
+  use: (offsets: SourceOffsets) => Promise<Result>,
+): Promise<Result> {
+  // The other variables may only have values on the worker that runs the source.
+  const needed = Object.entries(storedConnector(parts.configs, name).properties).filter(
+    ([setting]) => /^(producer\.override|offsets\.storage)\./.test(setting),
+  );
+  const properties = parts.variables.resolve(Object.fromEntries(needed));
+  await using stack = new AsyncDisposableStack();
+  return await use(await SourceOffsets.open(parts, name, properties, stack));
 }
 
 async function withGroup<Result>(
