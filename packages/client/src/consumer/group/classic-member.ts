@@ -14,20 +14,14 @@ import { leaveGroup } from '../../net/calls.ts';
 import type { CommitIdentity } from '../../offsets/committed.ts';
 import { orAborted } from '../../waiting/abort.ts';
 import { Heartbeat } from './heartbeat.ts';
-import {
-  type GroupParts,
-  isCooperative,
-  type Joined,
-  requestJoin,
-  requestSync,
-  topicsOf,
-} from './join.ts';
+import { type GroupParts, isCooperative, requestJoin, requestSync, topicsOf } from './join.ts';
 import {
   type GroupLeadership,
   type MemberHost,
   NO_LEADERSHIP,
   type Participant,
 } from './participant.ts';
+import { PartitionCounts } from './partition-counts.ts';
 
 const NO_GENERATION = -1;
 
@@ -44,10 +38,8 @@ export class ClassicMember implements Participant {
   #isLost = false;
   #joining: Promise<void> | undefined;
   #failure: Error | undefined;
-  /** The partition counts used for the last assignment, if this member made it. */
-  #counts: ReadonlyMap<string, number> | undefined;
-  /** The topology version for which the counts were last checked. */
-  #countedVersion = -1;
+  /** Set if this member made the last assignment. */
+  #counts: PartitionCounts | undefined;
   #hasLeft = false;
 
   constructor(parts: GroupParts, host: MemberHost) {
@@ -72,7 +64,7 @@ export class ClassicMember implements Participant {
 
   /** Joins if necessary. Throws errors of the coordinator that are not retriable. */
   async update(signal?: AbortSignalLike): Promise<void> {
-    this.#checkCounts();
+    if (this.#counts?.haveChanged() === true) this.#mustJoin = true;
     if (!this.needsUpdate) return;
     this.#joining ??= this.#rejoin().finally(() => {
       this.#joining = undefined;
@@ -136,10 +128,11 @@ export class ClassicMember implements Participant {
       this.#generationId = joined.generationId;
       this.leadership = { leaderId: joined.leader, assignor: joined.protocolName ?? '' };
       const isLeader = joined.leader === joined.memberId;
-      const counts = isLeader ? await this.#countsFor(joined) : undefined;
-      const assigned = await requestSync(this.#parts, joined, counts ?? new Map());
+      const counts = isLeader
+        ? await PartitionCounts.of(this.#parts.cluster, topicsOf(joined))
+        : undefined;
+      const assigned = await requestSync(this.#parts, joined, counts?.byTopic ?? new Map());
       this.#counts = counts;
-      this.#countedVersion = -1;
       if (this.#hasLeft) return;
       this.#heartbeat.start({ memberId: this.#memberId, generationId: this.#generationId });
       await this.#applyAssignment(assigned);
@@ -170,31 +163,6 @@ export class ClassicMember implements Participant {
     this.#isLost = false;
     const owned = this.#host.owned();
     if (owned.length > 0) await this.#host.lose(owned);
-  }
-
-  /** The partition counts of all topics to which any member is subscribed. */
-  async #countsFor(joined: Joined): Promise<ReadonlyMap<string, number>> {
-    const { metadata } = this.#parts.cluster;
-    const counts = new Map<string, number>();
-    const topics = topicsOf(joined);
-    for (const topic of topics) metadata.find(topic);
-    await metadata.refresh();
-    for (const topic of topics) {
-      const known = metadata.topology.topic(topic);
-      if (known !== undefined) counts.set(topic, known.partitions.length);
-    }
-    return counts;
-  }
-
-  /** The leader starts a rebalance when a topic got more partitions, or was created. */
-  #checkCounts(): void {
-    const { topology } = this.#parts.cluster.metadata;
-    if (this.#counts === undefined || this.#countedVersion === topology.version) return;
-    this.#countedVersion = topology.version;
-    for (const topic of new Set([...this.#counts.keys(), ...this.#host.topics()])) {
-      const now = topology.topic(topic)?.partitions.length;
-      if (now !== undefined && now !== (this.#counts.get(topic) ?? 0)) this.#mustJoin = true;
-    }
   }
 
   /** Returns false for errors that it cannot handle. */

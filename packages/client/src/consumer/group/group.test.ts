@@ -186,6 +186,19 @@ suite('a classic group', () => {
       }
     }));
 
+  test('gets a topic soon after it was created, also if the leader does not read it', () =>
+    playWithBroker(async (context) => {
+      await using client = await prepared(context);
+      const leader = new Reader(client, { groupProtocol: 'classic' }).start();
+      await context.world.clock.sleep(10_000);
+      const early = new Reader(client, { topics: 'late', groupProtocol: 'classic' }).start();
+      await context.world.clock.sleep(10_000);
+      await client.admin().createTopics([{ name: 'late' }]);
+      await context.world.clock.sleep(15_000);
+      assert.deepEqual(early.consumer.assignment, [{ topic: 'late', partition: 0 }]);
+      await Promise.all([leader.close(), early.close()]);
+    }));
+
   test('continues after the broker was killed, and loses nothing', () =>
     playWithBroker(async (context) => {
       await using client = await prepared(context);

@@ -22,7 +22,7 @@ import {
   PROTOCOL_TYPE,
 } from './protocol.ts';
 
-export type Joined = Decoded<typeof joinGroup.response>;
+type Joined = Decoded<typeof joinGroup.response>;
 
 /** The current membership. */
 export interface Membership {
