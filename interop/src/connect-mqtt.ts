@@ -1,9 +1,10 @@
 /** The MQTT connectors against Mosquitto and its own clients. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { eventually, exampleSink, exampleSource, valuesOf } from '@odradek/connectors/testing';
+import { exampleSink, exampleSource, valuesOf } from '@odradek/connectors/testing';
 import { temporaryFolder } from './programs/cache.ts';
 import { ended, killGroup, runOrThrow, startInBackground } from './programs/command.ts';
+import { eventually } from './programs/eventually.ts';
 import { freePort } from './programs/ports.ts';
 import type { Score } from './suite.ts';
 

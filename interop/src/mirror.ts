@@ -4,10 +4,11 @@ import type { ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client } from '@odradek/client';
-import { eventually, example } from '@odradek/connectors/testing';
+import { example } from '@odradek/connectors/testing';
 import { startNode } from './brokers/nodes.ts';
 import { temporaryFolder } from './programs/cache.ts';
 import { ended, killGroup, startInBackground } from './programs/command.ts';
+import { eventually } from './programs/eventually.ts';
 import { javaArguments, runJava } from './programs/java.ts';
 import { jarsOf } from './programs/toolchains.ts';
 import type { Score, Suite, SuiteOptions } from './suite.ts';
@@ -17,7 +18,7 @@ const secured = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
 };
-const WAIT_MS = 180_000;
+const WAIT = { timeoutMs: 180_000 };
 /** So that offsets differ between the clusters. */
 const DELETED = 7;
 const orders = { topic: 'orders', partition: 1 };
@@ -69,13 +70,13 @@ async function examine(score: Score, { target }: SuiteOptions): Promise<void> {
               (each) => each.offset <= offset && each.offset >= offset - 101,
             ),
         ),
-      WAIT_MS,
+      WAIT,
     );
     await send(east, 300);
     copied += 300;
     await eventually(
       async () => assert.deepEqual(await read(west, 'east.orders'), await read(east, 'orders')),
-      WAIT_MS,
+      WAIT,
     );
     await more?.();
     killGroup(child, 'SIGTERM');
