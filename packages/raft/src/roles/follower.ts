@@ -99,6 +99,9 @@ export class Follower implements Role {
 
   /** Commits up to the leader's high watermark, as far as the log goes. */
   learnHighWatermark(offset: number): void {
+    // The leader now accepts the entry of a fixed voter, without which it cannot raise `kraft.version`.
+    const isFirst = this.#leaderHighWatermark < 0 && offset >= 0;
+    if (isFirst && !this.#quorum.history.isDynamic) this.#membershipMs = 0;
     if (offset > this.#leaderHighWatermark) this.#leaderHighWatermark = offset;
     this.#quorum.commit(Math.min(this.#leaderHighWatermark, this.#quorum.log.endOffset));
   }
