@@ -216,6 +216,8 @@ export class Broker {
 
   #failed(failure: Error): void {
     this.#failure ??= failure;
+    const isStarting = !this.#isReady && this.#stopped === undefined;
+    if (isStarting) this.#parts.membership.stop(failure);
     this.onFailure?.(failure);
   }
 }
