@@ -66,6 +66,20 @@ suite('a partition’s batches', () => {
     assert.equal(queue.dueMs(0, IN_FLIGHT_MAX), 0);
   });
 
+  test('wait before the broker would forget a batch that has no answer yet', () => {
+    const queue = queueWith(1, 1, 1, 1, 1, 1, 1);
+    queue.settle(taken(queue));
+    const unanswered = taken(queue);
+    for (let count = 0; count < 4; count++) {
+      assert.equal(queue.dueMs(0, IN_FLIGHT_MAX), 0);
+      queue.settle(taken(queue));
+    }
+    assert.equal(queue.dueMs(0, IN_FLIGHT_MAX), Number.POSITIVE_INFINITY);
+    queue.putBack(unanswered);
+    assert.equal(queue.dueMs(0, IN_FLIGHT_MAX), 0);
+    assert.equal(taken(queue), unanswered);
+  });
+
   test('wait while the maximum is in flight', () => {
     const queue = queueWith(1, 1, 1, 1);
     queue.settle(taken(queue));

@@ -14,6 +14,8 @@ import { addToSequence } from '@odradek/wire/records';
 import type { ProducerBatch, ProducerIdentity } from './batch.ts';
 
 const EPOCH_MAX = 32_767;
+/** A broker recognizes a retry among so many of the last batches of a producer. */
+const REMEMBERED_BATCHES = 5;
 
 export class PartitionQueue {
   readonly topic: string;
@@ -72,7 +74,7 @@ export class PartitionQueue {
   /** When the first batch may be sent: 0 means now, infinity means after another event. */
   dueMs(lingerMs: number, inFlightMax: number): number {
     const first = this.first;
-    if (first === undefined || this.#inFlight.length >= inFlightMax) {
+    if (first === undefined || this.#inFlight.length >= inFlightMax || this.#isTooFarAhead) {
       return Number.POSITIVE_INFINITY;
     }
     const mustBeAlone = first.order > 0 || (this.#identity !== undefined && !this.#isKnown);
@@ -157,6 +159,16 @@ export class PartitionQueue {
     const kept = this.#waiting.filter((batch) => !isOver(batch));
     this.#waiting.splice(0, this.#waiting.length, ...kept);
     return expired;
+  }
+
+  /**
+   * A new leader may acknowledge later batches while an old one still waits for the former leader. If
+   * the broker forgot that one, its retry would be written a second time.
+   */
+  get #isTooFarAhead(): boolean {
+    const oldest = this.#inFlight[0];
+    if (oldest === undefined || this.#identity === undefined) return false;
+    return this.#order - oldest.order + 1 >= REMEMBERED_BATCHES;
   }
 
   #number(batch: ProducerBatch, identity: ProducerIdentity): void {
