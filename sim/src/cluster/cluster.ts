@@ -40,7 +40,9 @@ const START_AGAIN_MS = 1000;
 
 /** Is notified of events of a node, to know what it may have lost. */
 interface ClusterListener {
-  /** Called just before a node stops, while its state is still accessible. */
+  /** Called at the end of each life, also a clean one, while the node's state is still accessible. */
+  onEnd?(): void;
+  /** Called just before a node stops uncleanly, while its state is still accessible. */
   onStop?(node: SimulatedNode, powerLost: boolean): void;
   /** `powerLost` means that unsynced data may be lost. */
   onDown?(node: SimulatedNode, powerLost: boolean): void;
@@ -74,7 +76,10 @@ export class Cluster {
           roles,
           members,
           settings: options.settings ?? {},
-          onEnd: (lines) => this.#heard(lines),
+          onEnd: (lines) => {
+            this.#heard(lines);
+            for (const { onEnd } of this.#listeners) onEnd?.();
+          },
           onFailure: (node) => this.#failed(node),
         }),
       );

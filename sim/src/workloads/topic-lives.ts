@@ -56,7 +56,7 @@ class TopicLives implements RunningWorkload {
   constructor(context: WorkloadContext) {
     this.#context = context;
     this.#lives = new RecreatedTopics(NAMES, (name) => knownIds(context, name));
-    context.cluster.listen({ onStop: () => this.#lives.look() });
+    context.cluster.listen({ onEnd: () => this.#lives.look() });
     this.#keepers = NAMES.map((name) => new TopicKeeper(context, name));
   }
 
