@@ -68,6 +68,15 @@ suite('a broker that sends heartbeats', () => {
     assert.equal(next(), 'stopped');
   });
 
+  test('keeps the id of the controller’s own broker, however old its last heartbeat is', () => {
+    const heard = sessions();
+    for (const id of [own, 1]) heard.heartbeat(id, 10, 0);
+    assert.deepEqual(
+      [own, 1].map((id) => heard.isProtected(id, 10, 3_600_000)),
+      [true, false],
+    );
+  });
+
   test('is fenced if it asks to be', () => {
     const heard = sessions();
     heard.start([known(1, false)], 0);

@@ -125,7 +125,7 @@ export class BrokerSessions {
   isProtected(brokerId: number, epoch: number, nowMs: number): boolean {
     const session = this.#sessions.get(brokerId);
     if (session?.epoch !== epoch || !session.isConnected) return false;
-    return nowMs <= this.#endMs(session);
+    return brokerId === this.#ownId || nowMs <= this.#endMs(session);
   }
 
   /** The brokers whose sessions have expired. */

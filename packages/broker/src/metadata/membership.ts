@@ -48,8 +48,8 @@ export class Membership {
     this.#heartbeats.onRegistered = (brokerEpoch) => {
       metadata.brokerEpoch = brokerEpoch;
     };
-    metadata.onVotersJoined = () => this.#heartbeats.sendNow();
-    // A new controller waits for heartbeats before it elects other leaders.
+    // A new controller waits for heartbeats before it elects other leaders. This also resumes those
+    // of a node that was the only voter.
     metadata.onController(() => {
       if (metadata.controllerId >= 0) this.#heartbeats.sendNow();
     });

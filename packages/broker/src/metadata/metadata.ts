@@ -66,8 +66,6 @@ export class Metadata {
   readonly elections: ElectionCounts = new ElectionCounts();
   /** −1 before the node is registered as a broker. */
   brokerEpoch = -1;
-  /** Called when the quorum of this node, which was its only voter, gets more voters. */
-  onVotersJoined: (() => void) | undefined;
   #failure: MachineLogFailure | undefined;
   /** Called once, when the metadata can no longer be changed and the node must stop. */
   onFailure: ((failure: MachineLogFailure) => void) | undefined;
@@ -298,7 +296,6 @@ export class Metadata {
     if (!this.#controller.sharesImage || this.#quorum.isAlone) return;
     this.#appliedOffset = this.#quorum.stored.log.endOffset;
     this.#controller.separateState();
-    this.onVotersJoined?.();
   }
 
   /** This node has become the active controller. */
