@@ -27,7 +27,8 @@ export async function compatible(node: BrokerNode): Promise<void> {
 /** Runs kafka-replica-verification, which fetches from all replicas. */
 export async function replicasAgree(node: BrokerNode): Promise<void> {
   await createTopics(node.bootstrap, ['compared'], { partitions: 2 });
-  const sending = ['--topic', 'compared', '--num-records', '1000', '--record-size', '100'];
+  // Each batch goes to a random partition. With few of them, one partition may stay empty.
+  const sending = ['--topic', 'compared', '--num-records', '10000', '--record-size', '100'];
   await runTool('ProducerPerformance', node, [...sending, '--throughput', '-1']);
   await using tool = await Tool.start('ReplicaVerificationTool', [
     ...['--broker-list', node.bootstrap, '--topics-include', 'compared', '--time', '-2'],
