@@ -26,7 +26,7 @@ export type {
   VersionRange,
 } from './codec/schema.ts';
 export { isIn } from './codec/schema.ts';
-/** @deprecated The names of the first release. */
+// `metadataTopicUuid` and `zeroUuid` are the names of the first release.
 export {
   isUuid,
   METADATA_TOPIC_UUID,
