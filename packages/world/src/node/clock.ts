@@ -1,6 +1,4 @@
 /** Time of this machine: Node's timers and clocks. The promises are written in `../clock.ts`. */
-// The global of this name is a getter, which would run at each use. So is `Buffer`.
-import { performance } from 'node:perf_hooks';
 import type { AbortSignalLike, Clock, Timer } from '../clock.ts';
 import { sleepOn } from '../sleep.ts';
 
