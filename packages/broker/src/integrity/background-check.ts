@@ -7,7 +7,7 @@ import type { ReplicaSet } from '../replicas/replica-set.ts';
 
 /** A broker that has just started has more urgent things to read. */
 const FIRST_CHECK_MS = 600_000;
-/** Changed settings take effect within this time. */
+/** A changed interval takes effect within this time. */
 const SETTINGS_MS = 5000;
 /** A small file costs about as much as this many bytes of a large one. */
 const STEP_BYTES_MIN = 32 * 1024;
@@ -37,8 +37,12 @@ export class BackgroundCheck {
     this.#startedMs = clock.monotonicMs();
     const intervalMs = (): number =>
       this.#isRunning || !this.#isWanted ? SETTINGS_MS : Math.min(SETTINGS_MS, this.#intervalMs);
-    this.#job = every(clock, intervalMs, () => {
+    const begin = (): void => {
       if (!this.#isRunning) void this.#checkWhileDue();
+    };
+    this.#job = every(clock, intervalMs, begin);
+    this.#config.onChange((changed) => {
+      if (changed.has('log.check.enable')) clock.after(0, begin);
     });
   }
 
