@@ -13,10 +13,14 @@ interface ExecuteOptions {
   readonly signal: AbortSignal;
   /** Called with the number of partitions moved so far. */
   readonly moved: (count: number) => void;
+  /** Called once for each reason why a partition cannot move on. */
+  readonly waits: (reason: string) => void;
 }
 
 const AT_ONCE = 10;
 const LOOK_MS = 250;
+/** Long enough for an election to have ended. */
+const LOOKS_PER_CHECK = 8;
 const rates = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];
 const LEADERS = 'leader.replication.throttled.replicas';
 const FOLLOWERS = 'follower.replication.throttled.replicas';
@@ -30,7 +34,7 @@ export async function execute(
     const batch = moves.slice(done, done + AT_ONCE);
     const release = await throttle(admin, batch, options);
     try {
-      await moveAll(admin, batch, options.signal);
+      await moveAll(admin, batch, options);
     } finally {
       await release();
     }
@@ -41,7 +45,7 @@ export async function execute(
 async function moveAll(
   admin: Admin,
   batch: readonly BalanceMove[],
-  signal: AbortSignal,
+  { signal, waits }: ExecuteOptions,
 ): Promise<void> {
   await admin.alterReassignments(
     batch.map(({ topic, partition, after }) => ({ topic, partition, replicas: after })),
@@ -50,7 +54,16 @@ async function moveAll(
   const names = new Set(batch.map(({ topic, partition }) => `${topic}-${partition}`));
   const isOurs = ({ topic, partition }: { topic: string; partition: number }): boolean =>
     names.has(`${topic}-${partition}`);
-  while ((await admin.listReassignments({ signal })).some(isOurs)) {
+  const said = new Set<string>();
+  for (let looks = 1; ; looks += 1) {
+    const moving = (await admin.listReassignments({ signal })).filter(isOurs);
+    if (moving.length === 0) break;
+    for (const reason of looks % LOOKS_PER_CHECK === 0
+      ? await obstacles(admin, moving, signal)
+      : []) {
+      if (!said.has(reason)) waits(reason);
+      said.add(reason);
+    }
     await pause(LOOK_MS, undefined, { signal });
   }
   await admin.electLeaders(
@@ -58,6 +71,26 @@ async function moveAll(
     batch.map(({ topic, partition }) => ({ topic, partition })),
     { signal },
   );
+}
+
+async function obstacles(
+  admin: Admin,
+  moving: Awaited<ReturnType<Admin['listReassignments']>>,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const topics = await admin.describeTopics([...new Set(moving.map(({ topic }) => topic))], {
+    signal,
+  });
+  const { brokers } = await admin.describeCluster({ signal });
+  return moving.flatMap(({ topic, partition, addingReplicas }) => {
+    const name = `${topic}-${partition}`;
+    const partitions = topics.find((each) => each.name === topic)?.partitions;
+    if (partitions?.find((each) => each.partition === partition)?.leader === -1)
+      return `${name} has no leader to copy from; \`odradek cluster recover\` shows why`;
+    return addingReplicas
+      .filter((id) => !brokers.some((broker) => broker.id === id))
+      .map((id) => `${name} moves to broker ${id}, which is not running`);
+  });
 }
 
 type Resource = Parameters<Admin['alterConfigs']>[0][number];

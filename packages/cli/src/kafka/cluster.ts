@@ -29,7 +29,13 @@ export const cluster = tool({
         case 'unregister': {
           requireOptions(options, ['id']);
           const id = wholeNumber('id', options.id ?? '');
+          const { brokers } = await admin.describeCluster();
           await admin.unregisterBroker(id);
+          if (brokers.some((broker) => broker.id === id)) {
+            context.printError(
+              `Broker ${id} was still running, and may register again. To remove it, stop it and repeat this command.`,
+            );
+          }
           return context.print(`Broker ${id} is no longer registered.`);
         }
         case 'list-endpoints': {

@@ -81,10 +81,14 @@ export async function move(
   const { signal } = context;
   const progress = new Progress();
   const moved = (count: number): void => progress.update(() => `${count} of ${moves.length} moved`);
+  const waits = (reason: string): void => {
+    progress.end();
+    context.printError(`waiting: ${reason}`);
+  };
   moved(0);
   context.interruption.allowEnding(THROTTLE_ENDING_MS);
   try {
-    await execute(admin, moves, { bytesPerSecond, signal, moved });
+    await execute(admin, moves, { bytesPerSecond, signal, moved, waits });
   } catch (error) {
     if (!signal.aborted) throw error;
     throw new CommandFailure(
