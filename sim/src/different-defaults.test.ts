@@ -44,3 +44,14 @@ scenario('retention goes on while the other brokers are down', 1, async (stage) 
   await table.churn(20_000);
   assert.equal(table.has('first', 1), false);
 });
+
+scenario('compaction by a default says that it waits for the other brokers', 1, async (stage) => {
+  const table = await Table.inheriting(stage);
+  await table.put('key', 'first');
+  await table.put('key', 'second');
+  await stage.stop([2, 3]);
+  await setDefault(stage, 1, 'log.cleanup.policy', 'compact');
+  await table.churn(20_000);
+  await stage.logged(/compaction by a default waits/);
+  assert.equal(table.has('first', 1), true);
+});

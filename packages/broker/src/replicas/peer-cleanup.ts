@@ -3,6 +3,7 @@
  * does not set from each broker, and one broker with other defaults must not decide for all.
  */
 import type { CleanupConfig } from '@odradek/log';
+import { errorName } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import type { Report } from '@odradek/world';
@@ -26,6 +27,7 @@ type Described = ReadonlyMap<string, ReadonlyMap<string, string | null>>;
 
 const TOPIC_RESOURCE = 2;
 const TIMEOUT_MS = 10_000;
+const WAITING = 'retention and compaction wait for the defaults of a broker';
 
 export class PeerCleanup {
   readonly #report: Report;
@@ -73,7 +75,15 @@ export class PeerCleanup {
     const values = this.#parts.config.topic(topic);
     const peers = this.#peersOf(replica);
     // Retention must go on without the others, or the disk would fill. Compaction can wait.
-    if (peers.length === 0) return { ...log.config, cleanupCompact: false };
+    if (peers.length === 0) {
+      if (log.config.cleanupCompact) {
+        const message = 'compaction by a default waits for a broker of another replica';
+        const advice = 'start that broker, or set cleanup.policy on the topic';
+        for (const id of this.#othersOf(replica))
+          this.#warnOnce(id, 'absent', message, { topic, advice });
+      }
+      return { ...log.config, cleanupCompact: false };
+    }
     let agreed: CleanupConfig = log.config;
     for (const id of peers) {
       const theirs = described.get(id)?.get(topic);
@@ -111,13 +121,7 @@ export class PeerCleanup {
         .broker(id, 'repair')
         .ask(wire.describeConfigs, { resources }, { timeoutMs: TIMEOUT_MS }),
     );
-    if (response === undefined)
-      this.#warnOnce(
-        id,
-        'silent',
-        'retention and compaction wait for the defaults of a broker',
-        {},
-      );
+    if (response === undefined) this.#warnOnce(id, 'silent', WAITING, { reason: 'no response' });
     const described = new Map<string, ReadonlyMap<string, string | null>>();
     for (const { errorCode: code, resourceName: topic, configs } of response?.results ?? []) {
       if (code === errorCode.TOPIC_AUTHORIZATION_FAILED) {
@@ -125,7 +129,10 @@ export class PeerCleanup {
           topic,
           advice: "allow DescribeConfigs on all topics for the brokers' principal",
         });
-      } else if (code !== errorCode.NONE) continue;
+      } else if (code !== errorCode.NONE) {
+        this.#warnOnce(id, 'failed', WAITING, { topic, reason: errorName(code) });
+        continue;
+      }
       described.set(topic, new Map(configs.map(({ name, value }) => [name, value])));
     }
     return described;
