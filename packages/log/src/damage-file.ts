@@ -13,8 +13,9 @@ export interface DamagedRange extends OffsetRange {
   readonly hidesProducers?: boolean;
 }
 
-export function readDamageFile(disk: Disk, directory: string): DamagedRange[] {
-  return (readCheckpointLines(disk, `${directory}/${DAMAGE_FILE}`) ?? []).flatMap((line) => {
+/** `undefined` if the file itself is damaged. */
+export function readDamageFile(disk: Disk, directory: string): DamagedRange[] | undefined {
+  return readCheckpointLines(disk, `${directory}/${DAMAGE_FILE}`)?.flatMap((line) => {
     const match = /^(\d{1,16}) (\d{1,16}) ([01])$/.exec(line);
     if (match === null) return [];
     const [, from, to, hides] = match;

@@ -4,7 +4,7 @@ import { DAMAGE_FILE, type DamagedRange, readDamageFile } from './damage-file.ts
 import type { LeaderEpochs } from './epochs.ts';
 import { DELETED_SUFFIX, LOG_SUFFIX, parseSegmentFileName, SNAPSHOT_SUFFIX } from './file-names.ts';
 import type { LogOptions } from './options.ts';
-import { listedLosses } from './segment-list.ts';
+import { listedLosses, SEGMENT_LIST_FILE } from './segment-list.ts';
 
 export type Checkpointed = Pick<
   LogOptions,
@@ -27,6 +27,8 @@ interface Traces {
   readonly closedEnd: number;
   /** The base offsets of segments whose index of aborted transactions is missing or too short. */
   readonly lostAborts: readonly number[];
+  /** The names of files with traces that are damaged themselves. */
+  readonly ignored: readonly string[];
 }
 
 /** `names` are those of all files, before interrupted operations are finished. */
@@ -66,7 +68,8 @@ export function tracesOf(
   // A log that is opened without a high watermark has no replicas to get its beginning from.
   const isLost = start < firstBase && !isDeleting && options.highWatermark !== undefined;
 
-  const suspected = names.includes(DAMAGE_FILE) ? readDamageFile(disk, options.directory) : [];
+  const known = names.includes(DAMAGE_FILE) ? readDamageFile(disk, options.directory) : [];
+  const suspected = known ?? [];
   const listed = listedLosses(disk, options.directory, names, options.cleanBrokerEpoch);
   for (const offset of new Set([...(isLost ? [start] : []), ...orphans, ...listed.segments])) {
     suspected.push({ fromOffset: offset, toOffset: offset + 1 });
@@ -76,5 +79,9 @@ export function tracesOf(
     lostStart: isLost ? start : undefined,
     closedEnd,
     lostAborts: listed.transactionIndexes,
+    ignored: [
+      ...(known === undefined ? [DAMAGE_FILE] : []),
+      ...(listed.isListDamaged ? [SEGMENT_LIST_FILE] : []),
+    ],
   };
 }

@@ -10,6 +10,7 @@ import { batchBaseOffset, batchMagic, CURRENT_MAGIC } from '@odradek/wire/record
 import type { Disk, World } from '@odradek/world';
 import { findEnd } from './batch-search.ts';
 import type { LogFacts } from './batches/expectation.ts';
+import { IGNORED_CHECKPOINT } from './checkpoint.ts';
 import { confirmSuspected, lostEnd } from './damage-at-start.ts';
 import { LeaderEpochs } from './epochs.ts';
 import {
@@ -61,7 +62,12 @@ export function loadLog(world: World, options: LogOptions): LoadedLog {
     ? LeaderEpochs.read(disk, `${directory}/${LEADER_EPOCH_FILE}`)
     : { epochs: new LeaderEpochs(`${directory}/${LEADER_EPOCH_FILE}`, []), damaged: false };
   const traces = tracesOf(disk, options, found, read.epochs);
-  const names = settleFiles(disk, directory, found);
+  for (const name of traces.ignored) ignoreTraces(world, `${directory}/${name}`);
+  const names = settleFiles(
+    disk,
+    directory,
+    found.filter((name) => !traces.ignored.includes(name)),
+  );
   if (options.topicId !== undefined && !names.includes(PARTITION_METADATA_FILE)) {
     writePartitionMetadata(disk, directory, options.topicId);
   }
@@ -108,6 +114,14 @@ export function loadLog(world: World, options: LogOptions): LoadedLog {
   if (names.includes(SEGMENT_LIST_FILE))
     writeSegmentList(world, directory, options.config, { wasScanned: true });
   return finish(loading, { scanned: true, endOffset: list.at(-1)?.readNextOffset() });
+}
+
+/** Removes the file, which an idle log would not write again. */
+function ignoreTraces({ disk, report }: World, path: string): void {
+  const consequence =
+    'if the topic is compacted, only cluster verify shows whether keys are missing';
+  report.warn(IGNORED_CHECKPOINT, { path, consequence });
+  disk.remove(path);
 }
 
 function factsOf({ list, options, epochs }: Loading): LogFacts<Segment> {

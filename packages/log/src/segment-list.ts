@@ -32,6 +32,7 @@ interface ListedLosses {
   readonly segments: readonly number[];
   /** Base offsets. */
   readonly transactionIndexes: readonly number[];
+  readonly isListDamaged: boolean;
 }
 
 /** Lists the segments as they are on the disk, if the log is one that needs it. */
@@ -74,9 +75,11 @@ export function listedLosses(
   cleanEpoch = -1,
 ): ListedLosses {
   const losses = { segments: new Array<number>(), transactionIndexes: new Array<number>() };
-  if (!names.includes(SEGMENT_LIST_FILE)) return losses;
+  if (!names.includes(SEGMENT_LIST_FILE)) return { ...losses, isListDamaged: false };
+  const list = readList(disk, directory);
+  if (list === undefined) return { ...losses, isListDamaged: true };
+  const { stopEpoch, segments } = list;
   const present = new Set(baseOffsetsIn(names));
-  const { stopEpoch, segments } = readList(disk, directory);
   const isExact = cleanEpoch >= 0 && stopEpoch === cleanEpoch;
   let hasPresent = false;
   let unchanged: ListedSegment | undefined;
@@ -112,7 +115,7 @@ export function listedLosses(
       losses.transactionIndexes.push(baseOffset);
     }
   }
-  return losses;
+  return { ...losses, isListDamaged: false };
 }
 
 /** A closed segment that compaction has emptied has an empty time index too. */
@@ -128,11 +131,16 @@ function wasEmptied(
   return (disk.status(`${directory}/${index}`)?.size ?? 0) > 0;
 }
 
-function readList(disk: Disk, directory: string): { stopEpoch: number; segments: ListedSegment[] } {
-  const lines = readCheckpointLines(disk, `${directory}/${SEGMENT_LIST_FILE}`) ?? [];
+/** `undefined` if the file is damaged. */
+function readList(
+  disk: Disk,
+  directory: string,
+): { stopEpoch: number; segments: ListedSegment[] } | undefined {
+  const lines = readCheckpointLines(disk, `${directory}/${SEGMENT_LIST_FILE}`);
+  if (lines === undefined) return undefined;
   const stopEpoch = Number(/^stop (\d+)$/.exec(lines[0] ?? '')?.[1] ?? -1);
   if (stopEpoch >= 0) lines.shift();
-  if (!lines.every((line) => /^\d+( \d+){3}$/.test(line))) return { stopEpoch, segments: [] };
+  if (!lines.every((line) => /^\d+( \d+){3}$/.test(line))) return undefined;
   const segments = lines.map((line) => {
     const [baseOffset = 0, size = 0, modifiedMs = 0, transactionIndexSize = 0] = line
       .split(' ')

@@ -83,6 +83,29 @@ function copyOf(disk: Disk, path = '/', copy: MemoryDisk = new MemoryDisk()): Me
 }
 
 suite('log directories', () => {
+  for (const when of ['stopped', 'running']) {
+    test(`are refused if they mix a copy of the ${when} node with later files`, async () => {
+      const world = testWorld();
+      let storage = await openStorage(world, valuesOf());
+      if (when === 'stopped') await close(storage, 5);
+      const copy = copyOf(world.disk);
+      if (when === 'stopped') storage = await openStorage(world, valuesOf());
+      await close(storage, 6);
+      await close(await openStorage({ ...world, disk: copyOf(copy) }, valuesOf()));
+
+      const mixed = { ...world, disk: copyOf(copy, '/', copyOf(world.disk)) };
+      const before = mixed.disk.list('/a');
+      await refuses(
+        mixed,
+        valuesOf(),
+        /^\/a mixes files from different times .* generation-\d and/,
+      );
+      assert.deepEqual(mixed.disk.list('/a'), before);
+      mixed.disk.remove(`/a/${before.find(({ name }) => name.startsWith('generation'))?.name}`);
+      await close(await openStorage(mixed, valuesOf()));
+    });
+  }
+
   test('are formatted once if they are new', async () => {
     const world = testWorld();
     const values = valuesOf({ 'log.dirs': '/a,/b', 'metadata.log.dir': '/m' });

@@ -9,7 +9,12 @@
  * Spec: KIP-631, KIP-858, KIP-966.
  */
 import { getSystemErrorMap } from 'node:util';
-import { LogDirectory, LogDirectoryError, parseDirectoryName } from '@odradek/log';
+import {
+  LogDirectory,
+  LogDirectoryError,
+  mixedGenerations,
+  parseDirectoryName,
+} from '@odradek/log';
 import type { ClusterEntry } from '@odradek/machines/cluster';
 import { type Disk, DiskError, type World } from '@odradek/world';
 import type { BrokerValues } from '../config/broker-values.ts';
@@ -79,6 +84,7 @@ export async function openStorage(
       checkClusterId(world.report, path, clusterId, options);
     for (const path of verified.keys()) warnOfNestedCopies(world, path, paths);
     await checkMetadataLog(world, config, [...verified.keys()], options);
+    for (const path of verified.keys()) opened.get(path)?.beginGeneration();
     return {
       ...found(config, opened, verified),
       leftProcesses,
@@ -131,6 +137,7 @@ function openAll(
 ): void {
   for (const path of paths) {
     try {
+      refuseMixed(world.disk, path);
       opened.set(path, LogDirectory.open(world, path));
     } catch (error) {
       if (error instanceof LogDirectoryError) {
@@ -145,6 +152,17 @@ function openAll(
       world.report.error('log directory cannot be used', { directory: path, reason });
     }
   }
+}
+
+function refuseMixed(disk: Disk, path: string): void {
+  const problem = disk.status(path) === undefined ? undefined : mixedGenerations(disk, path);
+  if (problem === undefined) return;
+  throw new StorageError(
+    `${problem}. Its logs may lack records, or have deleted ones. Move it away, and put one whole ` +
+      'copy in its place, or let the other replicas fill an empty directory ' +
+      '(docs/operate/replace-a-disk.md). If no other copy exists, delete all generation files but ' +
+      'one to start on it.',
+  );
 }
 
 /** The system's description of the error, such as `permission denied`. */

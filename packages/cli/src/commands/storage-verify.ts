@@ -7,6 +7,7 @@ import { readCheckpoint, UnreadableCheckpoint } from '@odradek/broker';
 import {
   damagedCheckpoints,
   describeDamage,
+  mixedGenerations,
   type StoredLog,
   storedLogs,
   verifyLog,
@@ -76,8 +77,9 @@ function* problemsOfDirectory(disk: Disk, path: string): Generator<string> {
   const properties = disk.readFile(`${path}/meta.properties`);
   if (properties === undefined) return;
   if (!Buffer.from(properties).includes('cluster.id')) yield 'meta.properties has no cluster.id';
-  for (const name of damagedCheckpoints(disk, path))
-    yield `${name} is damaged; a start ignores it, and you can delete it`;
+  const mixed = mixedGenerations(disk, path);
+  if (mixed !== undefined) yield `${mixed}; a start refuses it`;
+  yield* damagedCheckpoints(disk, path).map(ignoredFile);
   try {
     const bootstrap = `${path}/bootstrap.checkpoint`;
     if (disk.status(bootstrap) !== undefined) readCheckpoint(disk, bootstrap, () => undefined);
@@ -85,6 +87,10 @@ function* problemsOfDirectory(disk: Disk, path: string): Generator<string> {
     if (!(error instanceof DiskError || error instanceof UnreadableCheckpoint)) throw error;
     yield error.message;
   }
+}
+
+function ignoredFile(name: string): string {
+  return `${name} is damaged; a start ignores it, and you can delete it`;
 }
 
 async function* problemsOf(
@@ -97,6 +103,7 @@ async function* problemsOf(
     for await (const finding of verifyLog(disk, log)) {
       if (finding.type === 'read') progress.read(finding.bytes);
       else if (finding.type === 'damage') yield describeDamage(finding.damage);
+      else if (finding.type === 'ignored') yield ignoredFile(finding.name);
       else
         context.printError(
           `${log.name}: the write at offset ${finding.damage.fromOffset} is incomplete, as is normal after a crash`,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { startBroker } from '@odradek/broker';
 import { Client } from '@odradek/client';
@@ -64,6 +64,42 @@ test('the commands find a flipped bit, and nothing once its loss is accepted', a
     writeFileSync(join(directory, name), Buffer.alloc(100));
   const { out } = await run(`storage verify ${directory}`);
   assert.match(out, /meta.properties has no cluster.id\n.*cannot read .*bootstrap.checkpoint/);
+});
+
+test('storage verify names damaged files beside the logs, and a start does without them', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'odradek-verify-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  {
+    await using first = await startBroker({ dataDirectory: directory });
+    await run(`topics create orders --bootstrap-server ${first.bootstrapServers}`);
+    await run(`produce --topic orders --bootstrap-server ${first.bootstrapServers}`, {
+      input: 'alpha\n',
+    });
+  }
+  const names = [
+    'cleaner-offset-checkpoint',
+    'orders-0/leader-epoch-checkpoint',
+    'orders-0/damaged-offsets',
+    'orders-0/segment-list',
+  ];
+  for (const name of [...names, 'generation-99']) writeFileSync(join(directory, name), '0\n7\n');
+  const { status, out } = await run(`storage verify ${directory}`);
+  assert.equal(status, 1);
+  assert.match(out, /mixes files from different times \(it has generation-2 and generation-99\)/);
+  assert.deepEqual(
+    out.match(/\S+(?= is damaged; a start ignores it)/g),
+    names.map((name) => basename(name)),
+  );
+
+  rmSync(join(directory, 'generation-99'));
+  {
+    await using second = await startBroker({ dataDirectory: directory });
+    const read = await run(
+      `consume orders --from-beginning --until-end --bootstrap-server ${second.bootstrapServers}`,
+    );
+    assert.equal(read.out.trim(), 'alpha');
+  }
+  assert.match((await run(`storage verify ${directory}/orders-0`)).out, /no damage/);
 });
 
 test('groups beyond the end of a log are named until they are reset', async () => {

@@ -111,9 +111,7 @@ async function closedLog(settings: Partial<LogConfig> = {}, world = testWorld())
         cleanedOffset: -1,
       };
       const findings = await Array.fromAsync(verifyLog(world.disk, options));
-      return findings.flatMap((finding) =>
-        finding.type === 'read' ? [] : finding.damage.fromOffset,
-      );
+      return findings.flatMap((finding) => ('damage' in finding ? finding.damage.fromOffset : []));
     },
     assertRepairs: async (damaged: Log, { disk } = world) => {
       for (let round = 0; round < bases.length; round++) await damaged.integrity.repair(copies);

@@ -21,6 +21,8 @@ export interface StoredLog extends Checkpointed {
 type Finding =
   | { readonly type: 'read'; readonly bytes: number }
   | { readonly type: 'damage'; readonly damage: Damage }
+  /** A file beside the segments is damaged. */
+  | { readonly type: 'ignored'; readonly name: string }
   /** The last write is incomplete, as after a crash or while the node runs. */
   | { readonly type: 'torn'; readonly damage: Damage };
 
@@ -59,8 +61,11 @@ export async function* verifyLog(disk: Disk, log: StoredLog): AsyncGenerator<Fin
   const { directory, cleanShutdown, cleanedOffset } = log;
   const files = disk.status(directory) === undefined ? [] : disk.list(directory);
   const names = files.map(({ name }) => name);
-  const { epochs } = LeaderEpochs.read(disk, `${directory}/${LEADER_EPOCH_FILE}`);
-  const { suspected, lostStart, closedEnd } = tracesOf(disk, log, names, epochs);
+  const { epochs, damaged } = LeaderEpochs.read(disk, `${directory}/${LEADER_EPOCH_FILE}`);
+  const { suspected, lostStart, closedEnd, ignored } = tracesOf(disk, log, names, epochs);
+  if (damaged) yield { type: 'ignored', name: LEADER_EPOCH_FILE };
+  // An unsynced file may be torn by a crash.
+  for (const name of cleanShutdown ? ignored : []) yield { type: 'ignored', name };
   const segments = names
     .flatMap((name) => parseSegmentFileName(name) ?? [])
     .filter(({ kind, stage }) => kind === LOG_SUFFIX && stage === '')

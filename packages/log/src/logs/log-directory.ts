@@ -13,6 +13,7 @@ import {
   partitionDirectoryName,
   suffixedDirectoryName,
 } from '../directory-names.ts';
+import { advanceGeneration } from '../generation.ts';
 import {
   type MetaProperties,
   readMetaProperties,
@@ -78,6 +79,7 @@ export class LogDirectory {
   /** Partitions of which the start has found a deleted or stray directory. */
   readonly #hadNamesake = new Set<string>();
   #wasFormatted = false;
+  #hasGeneration = false;
   readonly #removals: DirectoryRemovals;
   readonly #offsetCheckpoints: OffsetCheckpoints;
   readonly #logCheckpoints: LogCheckpoints;
@@ -107,6 +109,12 @@ export class LogDirectory {
     removeCleanShutdown(world.disk, path);
     if (directory.wasLeftClean) world.disk.syncDirectory(path);
     return directory;
+  }
+
+  /** A node starts to use it. Not a part of opening, which must leave an unformatted one empty. */
+  beginGeneration(): void {
+    this.#hasGeneration = true;
+    advanceGeneration(this.#world, this.path);
   }
 
   get metaProperties(): MetaProperties | undefined {
@@ -389,6 +397,7 @@ export class LogDirectory {
     if (options.clean && !failed) {
       if (syncedByOwner) await this.#disk.syncAll(this.path);
       this.checkpointLogs();
+      if (this.#hasGeneration) advanceGeneration(this.#world, this.path);
       writeCleanShutdown(this.#disk, this.path, options.brokerEpoch ?? -1);
     }
     this.#logs.clear();
