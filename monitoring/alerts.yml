@@ -8,7 +8,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value }} brokers of {{ $labels.job }} are down"
-          description: "A broker has lost its session with the controller. Its partitions have one replica less."
+          description: "A broker has lost its session with the controller, or was unregistered while it had replicas. Its partitions have one replica less."
           runbook: "Read the end of its log, and start it again. It catches up by itself. If it runs, check that it reaches the controllers, and that its machine is not overloaded. If it is gone for good, `odradek cluster drain --broker ID` copies its replicas to other brokers."
       - alert: KafkaNoController
         expr: "count by (job) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d])) unless on (job) kafka_controller_kafkacontroller_activecontrollercount == 1"

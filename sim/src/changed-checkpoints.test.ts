@@ -46,3 +46,37 @@ for (const [what, to] of [
     assert.ok(!lines.some(({ message }) => message.includes('set aside')));
   });
 }
+
+for (const replicas of [[1], ALL]) {
+  for (const [what, from, to] of [
+    ['a changed topic id', /(topic_id: ..)./, '$1_'],
+    ['a changed version', /version: 0/, 'version: 1'],
+  ] as const) {
+    scenario(
+      `a partition with ${replicas.length} replicas keeps its records after ${what}`,
+      1,
+      async (stage) => {
+        await stage.create('t', replicas);
+        await stage.write();
+        await stage.stop(replicas);
+        const stored = (id: number) =>
+          stage.liveDisk(id).readFile(`${DATA}/t-0/partition.metadata`);
+        const intact = Buffer.from(stored(1) ?? []);
+        for (const id of replicas) edit(stage, id, 't-0/partition.metadata', from, to);
+        await stage.start(replicas);
+        await stage.logged(/rebuilding a damaged partition.metadata/);
+        await stage.partition.checkServed();
+        for (const id of replicas) assert.deepEqual(Buffer.from(stored(id) ?? []), intact);
+      },
+    );
+  }
+}
+
+scenario('a start warns if the log start offsets of a clean stop are gone', 1, async (stage) => {
+  await stage.create('t', [1]);
+  await stage.stop([1]);
+  stage.liveDisk(1).remove(`${DATA}/log-start-offset-checkpoint`);
+  await stage.start([1]);
+  const { consequence } = await stage.logged(/a checkpoint file is missing or empty/);
+  assert.match(String(consequence), /DeleteRecords/);
+});

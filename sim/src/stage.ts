@@ -10,6 +10,7 @@ import { DATA } from './cluster/node.ts';
 import { Probes } from './cluster/probes.ts';
 import { SimulatedDisk } from './disk/disk.ts';
 import type { DiskImage } from './disk/image.ts';
+import type { SimulatedWorld } from './machine/machine.ts';
 import { Simulation } from './machine/simulation.ts';
 import { WrittenPartition } from './operations/partition.ts';
 import { Site } from './operations/site.ts';
@@ -23,6 +24,7 @@ export class Stage {
   readonly site: Site;
   readonly partition: WrittenPartition;
   readonly #voters: Voters;
+  #shell: SimulatedWorld | undefined;
 
   constructor(controllerCount: number, moreSettings: Readonly<Record<string, string>> = {}) {
     const probes = new Probes();
@@ -71,7 +73,7 @@ export class Stage {
     const { drive } = this.cluster.node(id).machine;
     return new SimulatedDisk({
       drive,
-      process: this.cluster.client('shell').process,
+      process: (this.#shell ??= this.cluster.client('shell')).process,
       nowMs: () => 0,
     });
   }

@@ -25,7 +25,7 @@ interface Traces {
   readonly lostStart: number | undefined;
   /** Where the log ended at a clean stop; 0 if that is not known. */
   readonly closedEnd: number;
-  /** The base offsets of segments whose index of aborted transactions is missing or too short. */
+  /** The base offsets of segments whose index of aborted transactions is missing or damaged. */
   readonly lostAborts: readonly number[];
   /** The names of files with traces that are damaged themselves. */
   readonly ignored: readonly string[];

@@ -63,6 +63,18 @@ export class OffsetCheckpoints {
     return offsets;
   }
 
+  /** For a directory that was left clean. A missing file is otherwise that of a new directory. */
+  warnIfStartsAreLost(): void {
+    const { disk, report } = this.#world;
+    const isWritten = (kind: CheckpointKind): boolean =>
+      (disk.status(this.#pathOf(kind))?.size ?? 0) > 0;
+    if (isWritten('logStart') || !isWritten('recoveryPoint')) return;
+    report.warn('a checkpoint file is missing or empty', {
+      path: this.#pathOf('logStart'),
+      consequence: consequences.logStart,
+    });
+  }
+
   /** The file is durable on return. */
   write(kind: CheckpointKind, entries: readonly PartitionOffset[]): void {
     const text = textOf(entries);

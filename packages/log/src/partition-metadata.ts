@@ -22,3 +22,12 @@ export function writePartitionMetadata(disk: Disk, directory: string, topicId: s
   file.writeNow([Buffer.from(`version: 0\ntopic_id: ${topicId}`, 'utf8')], 0);
   file.close();
 }
+
+/** Two random ids have 12 of their 22 characters in common with a chance below 10⁻¹⁴. */
+const COMMON_CHARACTERS_MIN = 12;
+
+/** The file has no checksum, but no other topic has an id that is nearly this one. */
+export function isDamagedTopicId(stored: string, topicId: string): boolean {
+  const common = [...stored].filter((character, index) => character === topicId[index]).length;
+  return stored !== topicId && common >= COMMON_CHARACTERS_MIN;
+}

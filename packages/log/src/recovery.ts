@@ -99,7 +99,10 @@ export function loadLog(world: World, options: LogOptions): LoadedLog {
 
   const endOffset = checkEnd(loading, traces.closedEnd);
   for (const baseOffset of traces.lostAborts) {
-    world.report.warn('rebuilding a lost index of aborted transactions', { directory, baseOffset });
+    world.report.warn('rebuilding a lost or damaged index of aborted transactions', {
+      directory,
+      baseOffset,
+    });
     indexed.delete(baseOffset);
   }
   let scanFrom = firstToScan(loading, indexed);

@@ -1,11 +1,13 @@
 /**
  * The file `segment-list` of a partition. It reveals the two losses that leave no other trace: a segment
- * of a compacted log, where gaps are legal, and an index of aborted transactions, which is optional.
+ * of a compacted log, where gaps are legal, and an index of aborted transactions, which is optional
+ * and has no checksum of its own.
  *
  * It may be outdated: it is not synced, and Apache Kafka changes segments without it. So a line only
  * counts while its segment is unchanged. A list from a clean stop has the broker's epoch, and is exact
  * as long as the log directory's mark has the same.
  */
+import { crc32c } from '@odradek/wire/records';
 import { type Disk, DiskError, type World } from '@odradek/world';
 import { readCheckpointLines, writeUnsynced } from './checkpoint.ts';
 import {
@@ -19,12 +21,16 @@ import {
 } from './file-names.ts';
 
 export const SEGMENT_LIST_FILE = 'segment-list';
+/** About 30,000 aborted transactions. Each start reads the indexes up to this size. */
+const CHECKSUMMED_BYTES_MAX = 1024 * 1024;
 
 interface ListedSegment {
   readonly baseOffset: number;
   readonly size: number;
   readonly modifiedMs: number;
   readonly transactionIndexSize: number;
+  /** 0 if there is none. */
+  readonly transactionIndexCrc: number;
 }
 
 interface ListedLosses {
@@ -57,7 +63,8 @@ export function writeSegmentList(
     const lines = bases.flatMap((baseOffset) => {
       const found = segmentOnDisk(disk, directory, baseOffset);
       if (found === undefined) return [];
-      return `${baseOffset} ${found.size} ${found.modifiedMs} ${found.transactionIndexSize}`;
+      const { size, modifiedMs, transactionIndexSize, transactionIndexCrc } = found;
+      return [baseOffset, size, modifiedMs, transactionIndexSize, transactionIndexCrc].join(' ');
     });
     const head = stopEpoch < 0 ? [] : [`stop ${stopEpoch}`];
     writeUnsynced(disk, `${directory}/${SEGMENT_LIST_FILE}`, [...head, ...lines]);
@@ -85,7 +92,7 @@ export function listedLosses(
   let unchanged: ListedSegment | undefined;
   let absent: ListedSegment[] = [];
   for (const [index, listed] of segments.entries()) {
-    const { baseOffset, size, modifiedMs, transactionIndexSize } = listed;
+    const { baseOffset, size, modifiedMs } = listed;
     if (!present.has(baseOffset)) {
       absent.push(listed);
       continue;
@@ -111,11 +118,19 @@ export function listedLosses(
     if (isExact && next !== undefined && (found?.size ?? size) < size) {
       losses.segments.push(next.baseOffset - 1);
     }
-    if (found?.size === size && found.transactionIndexSize < transactionIndexSize) {
+    if (found?.size === size && hasWrongAborts(found, listed)) {
       losses.transactionIndexes.push(baseOffset);
     }
   }
   return { ...losses, isListDamaged: false };
+}
+
+function hasWrongAborts(found: ListedSegment, listed: ListedSegment): boolean {
+  if (found.transactionIndexSize !== listed.transactionIndexSize)
+    return found.transactionIndexSize < listed.transactionIndexSize;
+  return (
+    listed.transactionIndexCrc !== 0 && found.transactionIndexCrc !== listed.transactionIndexCrc
+  );
 }
 
 /** A closed segment that compaction has emptied has an empty time index too. */
@@ -140,12 +155,12 @@ function readList(
   if (lines === undefined) return undefined;
   const stopEpoch = Number(/^stop (\d+)$/.exec(lines[0] ?? '')?.[1] ?? -1);
   if (stopEpoch >= 0) lines.shift();
-  if (!lines.every((line) => /^\d+( \d+){3}$/.test(line))) return undefined;
+  if (!lines.every((line) => /^\d+( \d+){3,4}$/.test(line))) return undefined;
   const segments = lines.map((line) => {
-    const [baseOffset = 0, size = 0, modifiedMs = 0, transactionIndexSize = 0] = line
+    const [baseOffset = 0, size = 0, modifiedMs = 0, transactionIndexSize = 0, crc = 0] = line
       .split(' ')
       .map(Number);
-    return { baseOffset, size, modifiedMs, transactionIndexSize };
+    return { baseOffset, size, modifiedMs, transactionIndexSize, transactionIndexCrc: crc };
   });
   return { stopEpoch, segments };
 }
@@ -166,10 +181,13 @@ function segmentOnDisk(
   const log = disk.status(stem + LOG_SUFFIX);
   if (log === undefined) return undefined;
   const transactionIndexSize = disk.status(stem + TRANSACTION_INDEX_SUFFIX)?.size ?? 0;
+  const isChecked = transactionIndexSize > 0 && transactionIndexSize <= CHECKSUMMED_BYTES_MAX;
+  const aborts = isChecked ? disk.readFile(stem + TRANSACTION_INDEX_SUFFIX) : undefined;
   return {
     baseOffset,
     size: log.size,
     modifiedMs: Math.floor(log.modifiedMs),
     transactionIndexSize,
+    transactionIndexCrc: aborts === undefined ? 0 : crc32c(aborts),
   };
 }

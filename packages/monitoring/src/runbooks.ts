@@ -10,7 +10,7 @@ export const runbooks = {
   BrokerDown: {
     severity: 'critical',
     meaning:
-      'A broker has lost its session with the controller. Its partitions have one replica less.',
+      'A broker has lost its session with the controller, or was unregistered while it had replicas. Its partitions have one replica less.',
     steps: [
       'Read the end of its log, and start it again. It catches up by itself.',
       'If it runs, check that it reaches the controllers, and that its machine is not overloaded.',

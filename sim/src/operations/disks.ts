@@ -30,6 +30,7 @@ const BESIDE_LOG = [
   'segment-list',
   'compaction-basis',
   'last-in-sync',
+  'partition.metadata',
 ];
 
 export class Disks {

@@ -24,11 +24,10 @@ export function addFound(
   for (const { topic: topicName, partition, role, name } of directory.logs.partitions()) {
     if (role !== 'current' || topicName === METADATA_TOPIC) continue;
     const topic = state.topics.get(topicName);
-    const topicId = directory.logs.topicIdOf(name);
     // While this node was down, the partition may have been reassigned to other brokers, or the
     // topic deleted and created again.
     const isAssigned = topic?.partitions[partition]?.replicas.includes(nodeId) === true;
-    if (!isAssigned || (topicId !== undefined && topicId !== topic?.id)) {
+    if (topic === undefined || !isAssigned || directory.logs.isOfOtherTopic(name, topic.id)) {
       directory.logs.makeStray(topicName, partition);
       onStray(name);
       continue;

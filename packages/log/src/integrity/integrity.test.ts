@@ -326,6 +326,8 @@ test('the check rebuilds wrong indexes', async () => {
     const path = `${DIRECTORY}/${offsetName(0)}.${suffix}`;
     const right = Buffer.from(disk.world.disk.readFile(path)!);
     disk.write(path, 7, Uint8Array.of(right[7]! ^ 1));
+    // With its checksum there, the start would rebuild the index of aborted transactions.
+    disk.world.disk.remove(`${DIRECTORY}/segment-list`);
     assert.deepEqual(await checked(disk.open()), []);
     assert.deepEqual(Buffer.from(disk.world.disk.readFile(path)!), right);
   }
@@ -366,6 +368,17 @@ test('lost indexes of aborted transactions are rebuilt at the start', async () =
   const disk = await closedLog();
   for (const base of disk.bases) disk.lose(base, ['txnindex']);
   assert.equal(disk.open().abortedTransactions(0, END).length, 6);
+});
+
+test('an index of aborted transactions with any byte changed is rebuilt at the start', async () => {
+  const disk = await closedLog();
+  const path = `${DIRECTORY}/${offsetName(0)}.txnindex`;
+  const right = Buffer.from(disk.world.disk.readFile(path)!);
+  for (const [at, byte] of right.entries()) {
+    disk.write(path, at, Uint8Array.of(byte ^ 1));
+    await disk.open().close({ clean: true });
+    assert.deepEqual(Buffer.from(disk.world.disk.readFile(path)!), right, `byte ${at}`);
+  }
 });
 
 test('a segment of a compacted log is missed without its indexes, unless it was merged', async () => {

@@ -13,6 +13,7 @@ import {
   partitionDirectoryName,
   suffixedDirectoryName,
 } from '../directory-names.ts';
+import { PARTITION_METADATA_FILE } from '../file-names.ts';
 import { advanceGeneration } from '../generation.ts';
 import {
   type MetaProperties,
@@ -22,7 +23,7 @@ import {
 import { MovableDirectory } from '../movable-directory.ts';
 import { type CheckpointKind, OffsetCheckpoints } from '../offset-checkpoints.ts';
 import type { LogOptions } from '../options.ts';
-import { readPartitionMetadata } from '../partition-metadata.ts';
+import { isDamagedTopicId, readPartitionMetadata } from '../partition-metadata.ts';
 import { DirectoryRemovals } from './directory-removals.ts';
 import { Log } from './log.ts';
 import { LogCheckpoints } from './log-checkpoints.ts';
@@ -94,6 +95,7 @@ export class LogDirectory {
     this.cleanBrokerEpoch = mark?.brokerEpoch ?? -1;
     this.#removals = new DirectoryRemovals(world);
     this.#offsetCheckpoints = new OffsetCheckpoints(world, path);
+    if (this.wasLeftClean) this.#offsetCheckpoints.warnIfStartsAreLost();
     this.#logCheckpoints = new LogCheckpoints(this.#offsetCheckpoints, this.#logs);
   }
 
@@ -174,6 +176,23 @@ export class LogDirectory {
   /** The id of the topic that the directory `name` was made for, if it says so. */
   topicIdOf(name: string): string | undefined {
     return readPartitionMetadata(this.#disk, `${this.path}/${name}`);
+  }
+
+  /**
+   * Whether the directory `name` was made for another topic than that of `topicId`. Removes a damaged
+   * `partition.metadata`, so that opening the log writes it again.
+   */
+  isOfOtherTopic(name: string, topicId: string): boolean {
+    const stored = this.topicIdOf(name);
+    if (stored === topicId) return false;
+    if (stored !== undefined && !isDamagedTopicId(stored, topicId)) return true;
+    const path = `${this.path}/${name}/${PARTITION_METADATA_FILE}`;
+    const size = this.#disk.status(path)?.size;
+    // It is not synced, so an empty one is normal after a loss of power.
+    if (size !== undefined && size > 0)
+      this.#world.report.warn(`rebuilding a damaged ${PARTITION_METADATA_FILE}`, { path, topicId });
+    if (size !== undefined) this.#disk.remove(path);
+    return false;
   }
 
   /** Opens a partition's log, or makes one. Throws a `DiskError`. */
