@@ -22,8 +22,13 @@ const broker = (...folders: string[]): string[] =>
 export const layers: Readonly<Record<string, Layer>> = {
   'packages/wire': {
     purpose: 'The Kafka protocol as bytes: messages, record batches, compression, checksums.',
-    imports: [],
+    imports: ['packages/wire/src/compression/ffi.ts'],
     class: 'deterministic',
+  },
+  'packages/wire/src/compression/ffi.ts': {
+    purpose: "Reaches zlib and zstd in Node's binary. Results are the same without it.",
+    imports: [],
+    class: 'outside',
   },
   'packages/world': {
     purpose: 'What a process may ask of its machine: clock, disk, network, random, pool, report.',

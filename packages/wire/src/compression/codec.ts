@@ -6,6 +6,7 @@
  */
 import { compressGzip, decompressGzip } from './gzip.ts';
 import { compressLz4, decompressLz4 } from './lz4.ts';
+import { output } from './output.ts';
 import { compressSnappy, decompressSnappy } from './snappy.ts';
 import { compressZstd, decompressZstd } from './zstd.ts';
 
@@ -22,6 +23,11 @@ export function decompress(
   bytes: Buffer,
   bytesMax: number = DECOMPRESSED_BYTES_MAX,
 ): Buffer {
+  return codec === Compression.none ? bytes : output.keep(decompressLent(codec, bytes, bytesMax));
+}
+
+/** As `decompress`, but the result is valid only until anything else is decompressed. */
+export function decompressLent(codec: CompressionId, bytes: Buffer, bytesMax: number): Buffer {
   switch (codec) {
     case Compression.none:
       return bytes;

@@ -3,6 +3,8 @@
  * Spec: RFC 1952.
  */
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { directGzip } from './direct-calls.ts';
+import { output } from './output.ts';
 import { outputChunkSize, zlibFailure } from './zlib.ts';
 
 /** −1 lets zlib choose. 0 (store) is not among Kafka's levels: KIP-390. */
@@ -17,7 +19,10 @@ export function compressGzip(bytes: Uint8Array, level: number = GZIP_LEVEL_DEFAU
   return gzipSync(bytes, { level });
 }
 
+/** The result may be lent: see `output.ts`. */
 export function decompressGzip(bytes: Uint8Array, bytesMax: number): Buffer {
+  output.begin(bytesMax);
+  if (directGzip()?.(bytes) === true) return output.finish();
   try {
     return gunzipSync(bytes, {
       maxOutputLength: bytesMax,

@@ -9,6 +9,7 @@
 import { malformed, tooLarge } from './error.ts';
 import { compressLz4Block } from './lz4-high.ts';
 import { lz4 } from './native.ts';
+import { decompressSmallLz4 } from './small-blocks.ts';
 import { xxhash32 } from './xxhash32.ts';
 
 const MAGIC = 0x184d2204;
@@ -30,6 +31,7 @@ const LIBRARY_PREFIX_SIZE = 4;
 /** A byte of a length adds at most 255; the rest covers what a token says by itself. */
 const EXPANSION_MAX = 255;
 const TOKEN_YIELD_MAX = 64;
+const EXPANSION_MARGIN = 1.25;
 /** Each level doubles the effort up to here: beyond, bytes hardly shrink, but hostile ones cost seconds. */
 const ATTEMPTS_MAX = 4096;
 
@@ -43,6 +45,9 @@ type HeaderChecksum = 'checked' | 'ignored';
 const LZ4_LEVEL_DEFAULT = 9;
 const LZ4_LEVEL_MIN = 1;
 const LZ4_LEVEL_MAX = 17;
+
+/** Follows the last blocks. Rises at once and falls slowly, since a low guess doubles the work. */
+let likelyExpansion = 8;
 
 export function compressLz4(bytes: Uint8Array, level: number = LZ4_LEVEL_DEFAULT): Buffer {
   if (!(level >= LZ4_LEVEL_MIN && level <= LZ4_LEVEL_MAX)) {
@@ -65,6 +70,7 @@ export function compressLz4(bytes: Uint8Array, level: number = LZ4_LEVEL_DEFAULT
   return Buffer.concat(parts);
 }
 
+/** The result may be lent: see `output.ts`. */
 export function decompressLz4(
   bytes: Buffer,
   bytesMax: number,
@@ -89,15 +95,21 @@ export function decompressLz4(
       throw malformed('lz4: block checksum does not match');
     }
     const block = bytes.subarray(at, at + size);
-    const content = isStored ? block : decompressBlock(block, header.blockSizeMax, left, window);
+    at += size + trailer;
+    const isOnly = blocks.length === 0 && bytes.length - at >= 4 && bytes.readUInt32LE(at) === 0;
+    const small = isOnly && !isStored ? decompressSmallLz4(block, left) : undefined;
+    const content = isStored
+      ? block
+      : (small ?? decompressBlock(block, header.blockSizeMax, left, window));
     if (content === undefined) throw tooLarge(bytesMax);
     if (content.length > left) throw tooLarge(bytesMax);
     left -= content.length;
     blocks.push(content);
     if (!header.isIndependent) window = slideWindow(window, content);
-    at += size + trailer;
   }
-  const content = Buffer.concat(blocks);
+  const [first] = blocks;
+  const isReady = blocks.length === 1 && first !== undefined && first.buffer !== bytes.buffer;
+  const content = isReady ? first : Buffer.concat(blocks);
   if (header.hasContentChecksum) {
     if (bytes.length - at < 4) throw malformed('lz4: ends within the content checksum');
     if (xxhash32(content) !== bytes.readUInt32LE(at)) {
@@ -172,15 +184,20 @@ function decompressBlock(
   const most = Math.min(blockSizeMax, block.length * EXPANSION_MAX + TOKEN_YIELD_MAX);
   const room = Math.min(most, left);
   const prefixed = Buffer.allocUnsafe(LIBRARY_PREFIX_SIZE + block.length);
-  prefixed.writeUInt32LE(room, 0);
   block.copy(prefixed, LIBRARY_PREFIX_SIZE);
-  try {
-    return window === undefined
-      ? lz4().uncompressSync(prefixed)
-      : lz4().uncompressSync(prefixed, window);
-  } catch (error) {
-    if (room < most) return undefined;
-    throw malformed(error instanceof Error ? `lz4: ${error.message}` : 'lz4');
+  // The library allocates and clears all the room that it is given, and frames do not tell the size.
+  for (let size = Math.min(room, block.length * likelyExpansion); ; size = room) {
+    prefixed.writeUInt32LE(size, 0);
+    try {
+      const content = lz4().uncompressSync(prefixed, window);
+      const expansion = Math.ceil((EXPANSION_MARGIN * content.length) / block.length);
+      likelyExpansion = Math.max(expansion, likelyExpansion - 1, 1);
+      return content;
+    } catch (error) {
+      if (size < room) continue;
+      if (room < most) return undefined;
+      throw malformed(error instanceof Error ? `lz4: ${error.message}` : 'lz4');
+    }
   }
 }
 

@@ -10,9 +10,12 @@
 import { MALFORMED, readUnsignedVarint } from '../codec/varint.ts';
 import { malformed, tooLarge } from './error.ts';
 import { snappy } from './native.ts';
+import { output } from './output.ts';
+import { decompressSmallSnappy } from './small-blocks.ts';
 
 const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]);
 const MAGIC_HEAD = MAGIC.readInt32BE(0);
+const MAGIC_TAIL = MAGIC.readInt32BE(4);
 const HEADER = Buffer.concat([MAGIC, Buffer.from([0, 0, 0, 1, 0, 0, 0, 1])]);
 const VERSION = 1;
 /** snappy-java's own: each block is compressed alone. */
@@ -31,6 +34,7 @@ export function compressSnappy(bytes: Uint8Array): Buffer {
   return Buffer.concat(parts);
 }
 
+/** The result may be lent: see `output.ts`. */
 export function decompressSnappy(bytes: Buffer, bytesMax: number): Buffer {
   if (!startsWithMagic(bytes, 0)) return decompressBlock(bytes, bytesMax, bytesMax);
   const blocks: Buffer[] = [];
@@ -49,14 +53,15 @@ export function decompressSnappy(bytes: Buffer, bytesMax: number): Buffer {
     const block = decompressBlock(bytes.subarray(at, at + size), left, bytesMax);
     left -= block.length;
     at += size;
-    blocks.push(block);
+    blocks.push(at < bytes.length ? output.keep(block) : block);
   }
   const first = blocks[0];
   return blocks.length === 1 && first !== undefined ? first : Buffer.concat(blocks);
 }
 
 function startsWithMagic(bytes: Buffer, at: number): boolean {
-  return bytes.length - at >= MAGIC.length && MAGIC.compare(bytes, at, at + MAGIC.length) === 0;
+  if (bytes.length - at < MAGIC.length) return false;
+  return bytes.readInt32BE(at) === MAGIC_HEAD && bytes.readInt32BE(at + 4) === MAGIC_TAIL;
 }
 
 function readHeader(bytes: Buffer, at: number): number {
@@ -74,6 +79,8 @@ function decompressBlock(block: Buffer, left: number, bytesMax: number): Buffer 
     throw malformed('snappy: a block that cannot be that long');
   }
   if (size > left) throw tooLarge(bytesMax);
+  const small = decompressSmallSnappy(block.subarray(cursor.at), size);
+  if (small !== undefined) return small;
   try {
     const content = snappy().uncompressSync(block, { asBuffer: true });
     return typeof content === 'string' ? Buffer.from(content, 'latin1') : content;

@@ -18,11 +18,12 @@ export function xxhash32(bytes: Uint8Array, start = 0, end: number = bytes.lengt
     let b = PRIME_2 | 0;
     let c = 0;
     let d = -PRIME_1 | 0;
-    for (const stripesEnd = end - 16; at <= stripesEnd; at += 16) {
-      a = round(a, readInt32LE(bytes, at));
-      b = round(b, readInt32LE(bytes, at + 4));
-      c = round(c, readInt32LE(bytes, at + 8));
-      d = round(d, readInt32LE(bytes, at + 12));
+    const view = new DataView(bytes.buffer, bytes.byteOffset, end);
+    for (const stripesEnd = end - 16; at <= stripesEnd; at = (at + 16) | 0) {
+      a = round(a, view.getInt32(at, true));
+      b = round(b, view.getInt32((at + 4) | 0, true));
+      c = round(c, view.getInt32((at + 8) | 0, true));
+      d = round(d, view.getInt32((at + 12) | 0, true));
     }
     hash = (rotate(a, 1) + rotate(b, 7) + rotate(c, 12) + rotate(d, 18)) | 0;
   } else {

@@ -3,6 +3,8 @@
  * Spec: RFC 8878.
  */
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { directZstd } from './direct-calls.ts';
+import { output } from './output.ts';
 import { outputChunkSize, zlibFailure } from './zlib.ts';
 
 const ZSTD_LEVEL_DEFAULT = 3;
@@ -17,10 +19,14 @@ export function compressZstd(bytes: Uint8Array, level: number = ZSTD_LEVEL_DEFAU
 }
 
 /**
+ * The result may be lent: see `output.ts`.
+ *
  * Node 22 takes bytes that were cut short for whole, and answers what there is of them. Records lose
  * nothing by it: their batch says how many they are.
  */
 export function decompressZstd(bytes: Uint8Array, bytesMax: number): Buffer {
+  output.begin(bytesMax);
+  if (directZstd()?.(bytes) === true) return output.finish();
   try {
     return zstdDecompressSync(bytes, {
       maxOutputLength: bytesMax,

@@ -10,6 +10,7 @@ import { crc32 } from '../checksum/crc32.ts';
 import { Compression, DECOMPRESSED_BYTES_MAX, decompress } from '../compression/codec.ts';
 import { CompressionError } from '../compression/error.ts';
 import { decompressLz4 } from '../compression/lz4.ts';
+import { output } from '../compression/output.ts';
 import {
   BATCH_PREFIX_SIZE,
   COMPRESSION_MASK,
@@ -125,7 +126,7 @@ function decompressSet(buffer: Buffer, message: LegacyMessage, bytesMax: number)
       case Compression.snappy:
         return decompress(codec, bytes, bytesMax);
       case Compression.lz4:
-        return decompressLz4(bytes, bytesMax, magic === 0 ? 'ignored' : 'checked');
+        return output.keep(decompressLz4(bytes, bytesMax, magic === 0 ? 'ignored' : 'checked'));
       default:
         throw new RecordsError(RecordsFault.codec);
     }

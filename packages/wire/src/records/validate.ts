@@ -12,6 +12,7 @@ import {
   Compression,
   DECOMPRESSED_BYTES_MAX,
   decompress,
+  decompressLent,
   isKnownCompression,
 } from '../compression/codec.ts';
 import { CompressionError } from '../compression/error.ts';
@@ -146,7 +147,9 @@ function decompressInto(
     return undefined;
   }
   try {
-    return decompress(codec, bytes, bounds.decompressedBytesMax);
+    // An inspector may keep the records.
+    const read = bounds.inspector === undefined ? decompressLent : decompress;
+    return read(codec, bytes, bounds.decompressedBytesMax);
   } catch (error) {
     if (!(error instanceof CompressionError)) throw error;
     check.fault =
