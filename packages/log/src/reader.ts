@@ -15,6 +15,7 @@ import type { LeaderEpochs } from './epochs.ts';
 import { ErrorCode } from './errors.ts';
 import type { LocatedRecords, LogBounds, ReadOptions, ReadResult } from './options.ts';
 import { PositionCache } from './position-cache.ts';
+import { RecentWrites } from './recent-writes.ts';
 import type { Segment } from './segment.ts';
 import type { Segments } from './segments.ts';
 import type { AbortedTransaction } from './transaction-index.ts';
@@ -31,6 +32,7 @@ export class LogReader {
   readonly #queue: WriteQueue;
   readonly #epochs: LeaderEpochs;
   readonly #cache = new PositionCache();
+  readonly #recent = new RecentWrites();
   /** Changes when positions that were found before may be wrong now. */
   #generation = 0;
   /** Asked before a file is opened. True if another segment has taken the place of this one. */
@@ -50,6 +52,8 @@ export class LogReader {
     this.#bounds = parts.bounds;
     this.#queue = parts.queue;
     this.#epochs = parts.epochs;
+    parts.queue.onRun = ({ target, position, chunks, bytes }) =>
+      this.#recent.add(target, position, chunks, bytes);
   }
 
   locate(offset: number, options: ReadOptions): LocatedRecords {
@@ -101,6 +105,12 @@ export class LogReader {
       };
     }
     return nothing(ErrorCode.NONE, options);
+  }
+
+  recentBytes({ segment, position, size, isTrusted }: LocatedRecords): Buffer | undefined {
+    return isTrusted && segment !== undefined
+      ? this.#recent.read(segment, position, size)
+      : undefined;
   }
 
   trim(located: LocatedRecords, buffer: Buffer, size: number): number {
@@ -239,6 +249,7 @@ export class LogReader {
   /** Cached positions may be wrong from now on. */
   forget(): void {
     this.#cache.clear();
+    this.#recent.clear();
     this.#generation++;
   }
 }

@@ -64,6 +64,8 @@ export class WriteQueue {
   /** Makes the names of new files durable: without them synced bytes are lost. */
   syncNames: (() => Promise<void>) | undefined;
   onWritten: (() => void) | undefined;
+  /** Called for each write that has ended, while its buffers are still valid. */
+  onRun: ((run: Readonly<Run>) => void) | undefined;
   /** Called when a shortage begins. The buffers of what is queued are free then. */
   onShortage: ((shortage: DiskError) => void) | undefined;
 
@@ -238,6 +240,7 @@ export class WriteQueue {
     assert(endOffset > before, 'written end offset > the one before', endOffset, before);
     target.writtenSize = position + bytes;
     this.writtenEndOffset = endOffset;
+    this.onRun?.(run);
   }
 
   /** The disk has failed in another operation: nothing more is written. */

@@ -26,6 +26,10 @@ interface RecordsLent {
 /** To be released when they have been sent. */
 export type RecordsToSend = RecordsRead | RecordsLent;
 
+export function needsRelease(sent: RecordsToSend): boolean {
+  return !('buffer' in sent) || sent.buffer !== undefined;
+}
+
 export function releaseRecords(sent: RecordsToSend, pool: BufferPool): void {
   if (!('buffer' in sent)) sent.records.release();
   else if (sent.buffer !== undefined) pool.give(sent.buffer);
@@ -106,6 +110,12 @@ function readLocated(
     return { errorCode: located.errorCode, records: nothing, buffer: undefined };
   }
   if (located.size === 0) return empty;
+  const recent = replica.log.recentBytes(located);
+  const whole = recent === undefined ? 0 : replica.log.trim(located, recent, recent.length);
+  if (recent !== undefined && whole > 0) {
+    const records = whole === recent.length ? recent : recent.subarray(0, whole);
+    return { errorCode: 0, records, buffer: undefined };
+  }
   // A follower that keeps up reads what was written a moment ago, which the operating system still
   // has in memory: to read that takes less time than the thread pool needs to begin.
   const keepsUp = options.isFollower === true && located.size < located.bytesMax;

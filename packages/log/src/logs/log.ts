@@ -251,6 +251,11 @@ export class Log {
     return this.#reader.locate(offset, options);
   }
 
+  /** The located bytes, if they were written a moment ago and are still in memory. To be trimmed. */
+  recentBytes(located: LocatedRecords): Buffer | undefined {
+    return this.#reader.recentBytes(located);
+  }
+
   /**
    * How many of the `size` bytes that were read at `located.position` are whole batches that the
    * reader may see. 0 with `firstBatchSize` set: read so many bytes, and trim again.
