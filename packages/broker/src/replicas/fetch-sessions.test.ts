@@ -2,13 +2,8 @@ import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { errorCode } from '@odradek/wire/errors';
 import type { Random } from '@odradek/world';
-import {
-  type FetchPartition,
-  FetchSessions,
-  fetchPartitionKey,
-  NO_TOPIC_ID,
-  type SessionRequest,
-} from './fetch-sessions.ts';
+import type { FetchPartition } from './fetch-session.ts';
+import { FetchSessions, NO_TOPIC_ID, type SessionRequest } from './fetch-sessions.ts';
 
 function counting(): Random {
   let next = 0;
@@ -44,6 +39,7 @@ function request(parts: Partial<SessionRequest>): SessionRequest {
     partitions: [],
     forgotten: [],
     nowMs: 0,
+    metadataOffset: 0,
     ...parts,
   };
 }
@@ -60,7 +56,7 @@ suite('fetch sessions', () => {
     const sessions = new FetchSessions(counting(), 10);
     const sessionId = opened(sessions);
     const changed = [partition(1, 50), partition(2)];
-    const forgotten = [fetchPartitionKey(partition(0))];
+    const forgotten = [partition(0)];
     const scope = sessions.scope(
       request({ sessionId, sessionEpoch: 1, partitions: changed, forgotten }),
     );
@@ -95,7 +91,7 @@ suite('fetch sessions', () => {
   test('end with their last partition, and when the client says so', () => {
     const sessions = new FetchSessions(counting(), 10);
     const first = opened(sessions);
-    const forgotten = [partition(0), partition(1)].map(fetchPartitionKey);
+    const forgotten = [partition(0), partition(1)];
     sessions.scope(request({ sessionId: first, sessionEpoch: 1, forgotten }));
     const second = opened(sessions);
     sessions.scope(request({ sessionId: second, sessionEpoch: -1, partitions: [partition(0)] }));

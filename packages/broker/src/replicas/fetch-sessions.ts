@@ -7,39 +7,8 @@
  */
 import { errorCode } from '@odradek/wire/errors';
 import type { Random } from '@odradek/world';
-
-/** What a client fetches of one partition, and what the last answer said about it. */
-export interface FetchPartition {
-  /** The name it was asked under; empty when only the id is known. */
-  topic: string;
-  readonly topicId: string;
-  readonly partition: number;
-  currentLeaderEpoch: number;
-  fetchOffset: number;
-  lastFetchedEpoch: number;
-  logStartOffset: number;
-  partitionMaxBytes: number;
-  /** What the last answer said: −1 for nothing yet, so that the first answer names it. */
-  knownHighWatermark: number;
-  knownLogStartOffset: number;
-}
-
-class FetchSession {
-  readonly id: number;
-  readonly usesTopicIds: boolean;
-  readonly privileged: boolean;
-  /** The epoch that the next request must carry. */
-  epoch = 1;
-  lastUsedMs: number;
-  readonly partitions: Map<string, FetchPartition> = new Map();
-
-  constructor(id: number, options: { usesTopicIds: boolean; privileged: boolean; nowMs: number }) {
-    this.id = id;
-    this.usesTopicIds = options.usesTopicIds;
-    this.privileged = options.privileged;
-    this.lastUsedMs = options.nowMs;
-  }
-}
+import { type FetchPartition, type FetchPartitionName, FetchSession } from './fetch-session.ts';
+import type { FetchWait } from './fetch-wait.ts';
 
 export interface SessionRequest {
   readonly sessionId: number;
@@ -47,8 +16,9 @@ export interface SessionRequest {
   readonly usesTopicIds: boolean;
   readonly fromFollower: boolean;
   readonly partitions: readonly FetchPartition[];
-  readonly forgotten: readonly string[];
+  readonly forgotten: readonly FetchPartitionName[];
   readonly nowMs: number;
+  readonly metadataOffset: number;
 }
 
 /** The partitions to read, and the session to note the answer in, if there is one. */
@@ -57,7 +27,7 @@ export interface OpenScope {
   readonly session: FetchSession | undefined;
   /** The answer leaves out what has not changed. */
   readonly incremental: boolean;
-  readonly partitions: Iterable<FetchPartition>;
+  readonly partitions: readonly FetchPartition[];
 }
 
 type FetchScope = OpenScope | { readonly errorCode: number };
@@ -66,6 +36,7 @@ const FINAL_EPOCH = -1;
 const INITIAL_EPOCH = 0;
 /** A session unused for as long may be evicted, as in Kafka. */
 const EVICTABLE_AFTER_MS = 120_000;
+const USE_NOTED_EVERY_MS = 1000;
 
 export class FetchSessions {
   readonly #random: Random;
@@ -82,16 +53,21 @@ export class FetchSessions {
     return this.#sessions.size;
   }
 
+  /** The requests that wait for records. */
+  get waits(): FetchWait[] {
+    return [...this.#sessions.values()].flatMap(({ waiting }) => waiting?.wait ?? []);
+  }
+
   scope(request: SessionRequest): FetchScope {
-    const { sessionId, sessionEpoch } = request;
+    const { sessionId, sessionEpoch, nowMs, metadataOffset } = request;
     if (sessionEpoch === FINAL_EPOCH || sessionEpoch === INITIAL_EPOCH) {
-      this.#sessions.delete(sessionId);
+      this.#remove(sessionId);
       const session = sessionEpoch === INITIAL_EPOCH ? this.#create(request) : undefined;
       return {
         errorCode: 0,
         session,
         incremental: false,
-        partitions: session === undefined ? request.partitions : session.partitions.values(),
+        partitions: session?.due(nowMs, metadataOffset) ?? request.partitions,
       };
     }
     const session = this.#sessions.get(sessionId);
@@ -102,9 +78,12 @@ export class FetchSessions {
     if (session.usesTopicIds !== request.usesTopicIds) {
       return { errorCode: errorCode.FETCH_SESSION_TOPIC_ID_ERROR };
     }
-    update(session, request);
-    this.#sessions.delete(sessionId);
-    if (session.partitions.size === 0) {
+    // The client has given up an earlier request that still waits.
+    session.waiting = undefined;
+    for (const partition of request.partitions) session.update(partition);
+    for (const name of request.forgotten) session.forget(name);
+    if (session.size === 0) {
+      this.#sessions.delete(sessionId);
       return {
         errorCode: 0,
         session: undefined,
@@ -113,13 +92,16 @@ export class FetchSessions {
       };
     }
     session.epoch = nextEpoch(session.epoch);
-    session.lastUsedMs = request.nowMs;
-    this.#sessions.set(sessionId, session);
+    if (nowMs - session.lastUsedMs >= USE_NOTED_EVERY_MS) {
+      session.lastUsedMs = nowMs;
+      this.#sessions.delete(sessionId);
+      this.#sessions.set(sessionId, session);
+    }
     return {
       errorCode: 0,
       session,
       incremental: true,
-      partitions: session.partitions.values(),
+      partitions: session.due(nowMs, metadataOffset),
     };
   }
 
@@ -133,11 +115,14 @@ export class FetchSessions {
       privileged: request.fromFollower,
       nowMs: request.nowMs,
     });
-    for (const partition of request.partitions) {
-      session.partitions.set(fetchPartitionKey(partition), partition);
-    }
+    for (const partition of request.partitions) session.update(partition);
     this.#sessions.set(id, session);
     return session;
+  }
+
+  #remove(id: number): void {
+    this.#sessions.get(id)?.close();
+    this.#sessions.delete(id);
   }
 
   #makeRoom(request: SessionRequest): boolean {
@@ -145,7 +130,7 @@ export class FetchSessions {
     for (const [id, session] of this.#sessions) {
       const stale = request.nowMs - session.lastUsedMs > EVICTABLE_AFTER_MS;
       if (stale || (request.fromFollower && !session.privileged)) {
-        this.#sessions.delete(id);
+        this.#remove(id);
         return true;
       }
       // The map is in the order of use: no later one has been unused for longer.
@@ -155,42 +140,10 @@ export class FetchSessions {
   }
 }
 
-/** The key of a partition within a session. */
-export function fetchPartitionKey(partition: {
-  topic: string;
-  topicId: string;
-  partition: number;
-}): string {
-  return `${partition.topicId === NO_TOPIC_ID ? partition.topic : partition.topicId}/${partition.partition}`;
-}
-
 /** Kafka's zero UUID: no id. */
 export const NO_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
 
 /** Epochs go from 1 to the largest int32 and then from 1 again. */
 function nextEpoch(epoch: number): number {
   return epoch === 0x7fff_ffff ? 1 : epoch + 1;
-}
-
-function update(session: FetchSession, request: SessionRequest): void {
-  for (const partition of request.partitions) {
-    const key = fetchPartitionKey(partition);
-    const known = session.partitions.get(key);
-    if (known === undefined) {
-      session.partitions.set(key, partition);
-      continue;
-    }
-    // The client names a partition with the same offset, or in another epoch, if it did not use the
-    // last answer.
-    const wasUnused =
-      known.fetchOffset === partition.fetchOffset ||
-      known.currentLeaderEpoch !== partition.currentLeaderEpoch;
-    if (wasUnused) known.knownHighWatermark = -1;
-    known.currentLeaderEpoch = partition.currentLeaderEpoch;
-    known.fetchOffset = partition.fetchOffset;
-    known.lastFetchedEpoch = partition.lastFetchedEpoch;
-    known.logStartOffset = partition.logStartOffset;
-    known.partitionMaxBytes = partition.partitionMaxBytes;
-  }
-  for (const key of request.forgotten) session.partitions.delete(key);
 }

@@ -5,6 +5,7 @@
  * more when the fetch waits for a thousand partitions.
  */
 import type { Clock, Timer } from '@odradek/world';
+import type { Flushable, Turn } from '../net/turn.ts';
 import type { ReadableListener, Replica } from './replica.ts';
 
 /** A partition that a fetch waits for. */
@@ -32,47 +33,69 @@ export function endFor(replica: Replica, limit: ReadLimit): number {
   }
 }
 
+interface WaitOptions {
+  readonly bytesMin: number;
+  readonly waitMsMax: number;
+  /** False if a fetch session listens to the replicas, and passes their changes on. */
+  readonly listens: boolean;
+  readonly done: () => void;
+}
+
 interface Awaited {
   readonly partition: AwaitedPartition;
   readonly leaderEpoch: number;
   bytes: number;
 }
 
-export class FetchWait implements ReadableListener {
+export class FetchWait implements ReadableListener, Flushable {
+  readonly #turn: Turn;
   readonly #bytesMin: number;
+  readonly #listens: boolean;
   readonly #done: () => void;
   readonly #byReplica: Map<Replica, Awaited> = new Map();
   #bytes = 0;
   #timer: Timer | undefined;
+  #isDue = false;
   #over = false;
 
   constructor(
-    clock: Clock,
+    { clock, turn }: { readonly clock: Clock; readonly turn: Turn },
     partitions: readonly AwaitedPartition[],
-    options: { bytesMin: number; waitMsMax: number; done: () => void },
+    options: WaitOptions,
   ) {
+    this.#turn = turn;
     this.#bytesMin = options.bytesMin;
     this.#done = options.done;
-    for (const partition of partitions) {
-      const bytes = readableBytes(partition);
-      this.#bytes += bytes;
-      const { replica, upTo } = partition;
-      const { leaderEpoch } = replica;
-      this.#byReplica.set(replica, { partition, leaderEpoch, bytes });
-      replica.addListener(this, upTo === 'written' ? 'written' : 'committed');
-    }
-    this.#timer = clock.after(options.waitMsMax, () => this.#finish());
+    this.#listens = options.listens;
+    for (const partition of partitions) this.#listen(partition);
+    this.#timer = clock.after(options.waitMsMax, () => this.flush());
+  }
+
+  /** Waits for one more partition. */
+  add(partition: AwaitedPartition): void {
+    if (this.#over || this.#isDue) return;
+    this.#listen(partition);
+    if (this.#bytes >= this.#bytesMin || partition.replica.closed) this.finish();
+  }
+
+  #listen(partition: AwaitedPartition): void {
+    const bytes = readableBytes(partition);
+    this.#bytes += bytes;
+    const { replica, upTo } = partition;
+    const { leaderEpoch } = replica;
+    this.#byReplica.set(replica, { partition, leaderEpoch, bytes });
+    if (this.#listens) replica.addListener(this, upTo === 'written' ? 'written' : 'committed');
   }
 
   readable(replica: Replica): void {
     const entry = this.#byReplica.get(replica);
-    if (entry === undefined || this.#over) return;
+    if (entry === undefined || this.#over || this.#isDue) return;
     const bytes = readableBytes(entry.partition);
     this.#bytes += bytes - entry.bytes;
     entry.bytes = bytes;
     // If the partition was removed or has another leader, the client should hear of it at once.
     const isOver = replica.closed || replica.leaderEpoch !== entry.leaderEpoch;
-    if (this.#bytes >= this.#bytesMin || isOver) this.#finish();
+    if (this.#bytes >= this.#bytesMin || isOver) this.finish();
   }
 
   /** The request does not wait any more, for example because its connection was closed. */
@@ -81,10 +104,17 @@ export class FetchWait implements ReadableListener {
     this.#over = true;
     this.#timer?.cancel();
     this.#timer = undefined;
-    for (const replica of this.#byReplica.keys()) replica.removeListener(this);
+    if (this.#listens) for (const replica of this.#byReplica.keys()) replica.removeListener(this);
   }
 
-  #finish(): void {
+  /** Ends after the other logs of this turn are written, so that one response has all their records. */
+  finish(): void {
+    if (this.#isDue) return;
+    this.#isDue = true;
+    this.#turn.addLog(this);
+  }
+
+  flush(): void {
     if (this.#over) return;
     this.cancel();
     this.#done();

@@ -147,6 +147,10 @@ export class ReplicaSet {
     );
   }
 
+  get turn(): Turn {
+    return this.#parts.turn;
+  }
+
   byName(topic: string, partition: number): Replica | undefined {
     return this.#replicas.byName(topic, partition);
   }

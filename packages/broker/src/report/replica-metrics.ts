@@ -28,7 +28,11 @@ const traffics: readonly [name: string, field: keyof TopicTraffic, help: string]
   ['replicationbytesin', 'replicationBytesIn', 'Bytes fetched from leaders.'],
   ['replicationbytesout', 'replicationBytesOut', 'Bytes fetched by followers.'],
   ['totalproducerequests', 'produceRequests', 'Batches of partitions that were sent.'],
-  ['totalfetchrequests', 'fetchRequests', 'Reads of partitions.'],
+  [
+    'totalfetchrequests',
+    'fetchRequests',
+    'Reads of partitions, without the idle ones of fetch sessions.',
+  ],
   ['failedproducerequests', 'failedProduceRequests', 'Batches that were refused.'],
   ['nokeycompactedtopicrecords', 'missingKeys', 'Batches refused for a record without a key.'],
   ['invalidmessagecrcrecords', 'wrongChecksums', 'Batches refused for their checksum.'],
@@ -176,7 +180,8 @@ function* logMetrics(replicas: ReplicaSet): Generator<MetricFamily> {
 }
 
 function waitingFetches(replicas: ReplicaSet): number {
-  const listeners = new Set(replicas.all().flatMap((replica) => replica.listeners));
+  const ofReplicas = replicas.all().flatMap((replica) => replica.listeners);
+  const listeners = new Set([...ofReplicas, ...replicas.fetchSessions.waits]);
   return count(listeners, (listener) => listener instanceof FetchWait);
 }
 

@@ -7,11 +7,8 @@
 import { type Encodable, type UnreadableRange, unreadableRangesTags } from '@odradek/wire';
 import type * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
-import {
-  type FetchPartition,
-  fetchPartitionKey,
-  type OpenScope,
-} from '../../replicas/fetch-sessions.ts';
+import type { FetchPartition } from '../../replicas/fetch-session.ts';
+import type { OpenScope } from '../../replicas/fetch-sessions.ts';
 import { endFor, type ReadLimit } from '../../replicas/fetch-wait.ts';
 import { damageCode, type RecordsToSend } from '../../replicas/read-records.ts';
 import type { Replica } from '../../replicas/replica.ts';
@@ -109,11 +106,7 @@ export class FetchAnswers {
     const isTaken = response.errorCode === 0 && response.divergingEpoch.epoch === -1;
     wanted.knownHighWatermark = isTaken ? response.highWatermark : -1;
     wanted.knownLogStartOffset = response.logStartOffset;
-    const session = this.#options.scope.session;
-    if (session !== undefined && (response.records?.length ?? 0) > 0) {
-      const key = fetchPartitionKey(wanted);
-      if (session.partitions.delete(key)) session.partitions.set(key, wanted);
-    }
+    if ((response.records?.length ?? 0) > 0) this.#options.scope.session?.served(wanted);
   }
 
   #partition(item: FetchItem): PartitionResponse {

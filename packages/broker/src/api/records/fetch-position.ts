@@ -5,7 +5,7 @@
  * Spec: KIP-320 (epochs), KIP-392 (consumers on followers), KIP-595 (diverging epochs).
  */
 import { errorCode } from '@odradek/wire/errors';
-import type { FetchPartition } from '../../replicas/fetch-sessions.ts';
+import type { FetchPartition } from '../../replicas/fetch-session.ts';
 import type { Replica } from '../../replicas/replica.ts';
 import { checkLeaderEpoch } from './find-replica.ts';
 

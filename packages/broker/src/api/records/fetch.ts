@@ -14,11 +14,8 @@ import { errorCode } from '@odradek/wire/errors';
 import { noTopic, topicNameOf } from '../../audit/details/topics.ts';
 import { ofPartitions, orWhole } from '../../audit/outcome.ts';
 import { Later } from '../../hosting/later.ts';
-import {
-  type FetchPartition,
-  fetchPartitionKey,
-  type OpenScope,
-} from '../../replicas/fetch-sessions.ts';
+import type { FetchPartition, FetchPartitionName } from '../../replicas/fetch-session.ts';
+import type { OpenScope } from '../../replicas/fetch-sessions.ts';
 import {
   type AwaitedPartition,
   endFor,
@@ -28,6 +25,7 @@ import {
 } from '../../replicas/fetch-wait.ts';
 import {
   lendRecords,
+  needsRelease,
   type RecordsToSend,
   readRecords,
   releaseRecords,
@@ -118,10 +116,17 @@ class Reading {
       partitions: this.#wanted(),
       forgotten: this.#forgotten(),
       nowMs: this.#broker.world.clock.monotonicMs(),
+      metadataOffset: this.#broker.metadata.appliedOffset,
     });
     if (!('partitions' in scope)) return { errorCode: scope.errorCode, responses: [] };
     this.#scope = scope;
-    for (const wanted of scope.partitions) this.#items.push(this.#find(wanted));
+    for (const wanted of scope.partitions) {
+      const item = this.#find(wanted);
+      this.#noteProgress(item);
+      const isIdle = scope.incremental && this.#isIdle(item);
+      scope.session?.observed(wanted, item.replica, { isIdle });
+      if (!isIdle) this.#items.push(item);
+    }
     if (this.#mustWait()) this.#wait();
     else this.#read();
     return this.#later;
@@ -152,9 +157,9 @@ class Reading {
     return wanted;
   }
 
-  #forgotten(): string[] {
+  #forgotten(): FetchPartitionName[] {
     return this.#request.forgottenTopicsData.flatMap(({ topic, topicId, partitions }) =>
-      partitions.map((partition) => fetchPartitionKey({ topic, topicId, partition })),
+      partitions.map((partition) => ({ topic, topicId, partition })),
     );
   }
 
@@ -179,7 +184,6 @@ class Reading {
     return item;
   }
 
-  /** Checks the fetch position, and records the progress of a follower. */
   #checkPosition(item: FetchItem, replica: Replica): void {
     const { wanted } = item;
     item.errorCode = roleRefusal(replica, wanted, this.#reader);
@@ -195,13 +199,30 @@ class Reading {
     const parts = divergence(replica, wanted);
     if (typeof parts === 'number') item.errorCode = parts;
     else item.divergingEpoch = parts;
-    if (!this.#fromFollower() || parts !== undefined) return;
-    // Done before the response: this fetch confirms the records below its offset, which may commit them.
+  }
+
+  /** Before the response: a follower confirms the records below its offset, which may commit them. */
+  #noteProgress(item: FetchItem): void {
+    const { replica, wanted } = item;
+    if (!this.#fromFollower() || replica === undefined || !isReading(item)) return;
     item.errorCode = replica.followerFetched(this.#reader.followerId, {
       fetchOffset: wanted.fetchOffset,
       logStartOffset: wanted.logStartOffset,
       brokerEpoch: this.#request.replicaState.replicaEpoch,
     });
+  }
+
+  /** Whether the client has all that a response could tell about the partition. */
+  #isIdle(item: FetchItem): boolean {
+    const { replica, wanted } = item;
+    if (replica === undefined || !isReading(item) || this.#isDebugging) return false;
+    const { followerId } = this.#reader;
+    if (followerId >= 0 && replica.leadership?.leader.isInSync(followerId) !== true) return false;
+    return (
+      wanted.fetchOffset >= endFor(replica, this.#limit) &&
+      wanted.knownHighWatermark === replica.highWatermark &&
+      wanted.knownLogStartOffset === replica.logStartOffset
+    );
   }
 
   /** Also checks the partitions of a session each time. A follower may read all or nothing. */
@@ -211,9 +232,9 @@ class Reading {
     return access.may('Read', 'Topic', access.nameOf({ name, topicId }));
   }
 
-  #awaited(): AwaitedPartition[] {
+  #awaited(items: readonly FetchItem[] = this.#items): AwaitedPartition[] {
     const awaited: AwaitedPartition[] = [];
-    for (const { replica, wanted } of this.#items) {
+    for (const { replica, wanted } of items) {
       if (replica === undefined || this.#isThrottled(replica)) continue;
       const { fetchOffset, partitionMaxBytes: bytesMax } = wanted;
       awaited.push({ replica, fetchOffset, bytesMax, upTo: this.#limit });
@@ -235,11 +256,10 @@ class Reading {
   #mustWait(): boolean {
     const { maxWaitMs } = this.#request;
     const bytesMin = Math.min(this.#request.minBytes, this.#bytesMax());
-    if (maxWaitMs <= 0 || bytesMin <= 0 || this.#items.length === 0) return false;
+    if (maxWaitMs <= 0 || bytesMin <= 0) return false;
+    if (this.#items.length === 0) return this.#scope.incremental;
+    if (!this.#items.every(isReading)) return false;
     let bytes = 0;
-    for (const item of this.#items) {
-      if (item.errorCode !== 0 || !isReading(item)) return false;
-    }
     for (const partition of this.#awaited()) {
       bytes += readableBytes(partition);
       // The replica was closed by this check because its disk cannot be read.
@@ -249,16 +269,42 @@ class Reading {
   }
 
   #wait(): void {
-    const wait = new FetchWait(this.#broker.world.clock, this.#awaited(), {
-      bytesMin: Math.min(this.#request.minBytes, this.#bytesMax()),
-      waitMsMax: this.#request.maxWaitMs,
-      done: () => {
-        this.#context.whenClosed = undefined;
-        this.#checkAgain();
-        this.#read();
+    const { session } = this.#scope;
+    const { clock } = this.#broker.world;
+    const leave = (): void => {
+      if (session?.waiting?.wait === wait) session.waiting = undefined;
+    };
+    const wait: FetchWait = new FetchWait(
+      { clock, turn: this.#broker.replicas.turn },
+      this.#awaited(),
+      {
+        bytesMin: Math.min(this.#request.minBytes, this.#bytesMax()),
+        waitMsMax: this.#request.maxWaitMs,
+        listens: session === undefined,
+        done: () => {
+          this.#context.whenClosed = undefined;
+          session?.activateMovedStarts(clock.monotonicMs());
+          leave();
+          this.#checkAgain();
+          this.#read();
+        },
       },
-    });
-    this.#context.whenClosed = () => wait.cancel();
+    );
+    if (session !== undefined)
+      session.waiting = { wait, onActive: (wanted) => this.#add(wanted, wait) };
+    this.#context.whenClosed = () => {
+      wait.cancel();
+      leave();
+    };
+  }
+
+  /** An idle partition has changed during the wait. */
+  #add(wanted: FetchPartition, wait: FetchWait): void {
+    const item = this.#find(wanted);
+    this.#items.push(item);
+    this.#scope.session?.observed(wanted, item.replica, { isIdle: false });
+    if (!isReading(item)) return wait.finish();
+    for (const partition of this.#awaited([item])) wait.add(partition);
   }
 
   /** The leader or the log may have changed during the wait. */
@@ -302,7 +348,7 @@ class Reading {
     const step = (from: number): void => {
       for (let i = from; i < items.length; i++) {
         const item = items[i];
-        if (item === undefined || item.replica === undefined || item.errorCode !== 0) continue;
+        if (item === undefined || item.replica === undefined) continue;
         if (!isReading(item) || this.#isThrottled(item.replica)) continue;
         if (this.#isDebugging && !this.#isOnDisk(item, item.replica)) continue;
         const upTo = endFor(item.replica, this.#limit);
@@ -362,8 +408,7 @@ class Reading {
     const { pool } = this.#broker.replicas;
     const reads: RecordsToSend[] = [];
     for (const { read } of this.#items) {
-      // Without records there is nothing to release: most answers to consumers that wait.
-      if (read !== undefined && read.records.length > 0) reads.push(read);
+      if (read !== undefined && needsRelease(read)) reads.push(read);
     }
     if (reads.length > 0) {
       this.#context.whenSent = () => {
@@ -374,7 +419,7 @@ class Reading {
   }
 }
 
-/** Whether records are read, instead of returning a diverging epoch or another replica. */
-function isReading({ divergingEpoch, preferredReplica: preferred }: FetchItem): boolean {
-  return divergingEpoch === undefined && preferred < 0;
+/** Whether records are read, instead of returning an error, a diverging epoch or another replica. */
+function isReading(item: FetchItem): boolean {
+  return item.errorCode === 0 && item.divergingEpoch === undefined && item.preferredReplica < 0;
 }
