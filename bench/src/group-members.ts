@@ -4,8 +4,8 @@
  * tenth of them in a quick run.
  */
 import { createTopics, startNode } from '@odradek/interop';
-import { javaProgram } from './java-program.ts';
 import type { BenchRun, Section } from './measuring/bench-run.ts';
+import { javaProgram } from './measuring/java-program.ts';
 import { cpuSeconds } from './measuring/process-cost.ts';
 
 const MEMBERS_FULL = 200;

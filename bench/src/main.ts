@@ -9,6 +9,7 @@
 import { parseArgs } from 'node:util';
 import { java, type NodeKind } from '@odradek/interop';
 import { aclLoads } from './acl-loads.ts';
+import { applications } from './applications/applications.ts';
 import { clientLoads } from './client-loads.ts';
 import { cluster } from './cluster/cluster.ts';
 import { compaction } from './compaction.ts';
@@ -38,6 +39,7 @@ import { webConsole } from './web-console.ts';
 
 const sections: readonly Section[] = [
   rawLoads,
+  applications,
   tlsLoads,
   scramStorm,
   aclLoads,

@@ -3,8 +3,8 @@
  * records of 100 bytes in one partition. Measures the throughput and the broker's CPU time.
  */
 import { createTopics } from '@odradek/interop';
-import { javaProgram } from './java-program.ts';
 import { type BenchRun, inTurns, type Section, startNodes } from './measuring/bench-run.ts';
+import { javaProgram } from './measuring/java-program.ts';
 import { cpuSeconds } from './measuring/process-cost.ts';
 
 const COUNT_FULL = 4_000_000;

@@ -7,8 +7,8 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client, SpecialTime } from '@odradek/client';
 import { type NodeKind, runOrThrow, startNode, temporaryFolder } from '@odradek/interop';
-import { javaProgram } from './java-program.ts';
 import type { BenchRun, Section } from './measuring/bench-run.ts';
+import { javaProgram } from './measuring/java-program.ts';
 import { type InputName, Inputs, PARTITIONS } from './streams/inputs.ts';
 
 interface Case {

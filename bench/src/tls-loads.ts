@@ -2,10 +2,7 @@
  * The section "tls": the loads of the section "raw" with the most data, over TLS. Both brokers have
  * the same keys, and use their default protocols and ciphers.
  */
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createAuthority, issueCertificate } from '@odradek/broker/security';
 import {
   type BrokerNode,
   createTopics,
@@ -18,6 +15,7 @@ import { type BenchRun, inTurns, type Section } from './measuring/bench-run.ts';
 import { writtenBytes } from './measuring/load-generator.ts';
 import { cpuSeconds } from './measuring/process-cost.ts';
 import { steadyMachine } from './measuring/steady-machine.ts';
+import { keyFiles, securedProperties } from './measuring/tls-listener.ts';
 
 interface Load {
   readonly name: string;
@@ -47,7 +45,7 @@ export const tlsLoads: Section = {
 async function runTlsLoads(run: BenchRun): Promise<void> {
   const program = await goProgram(join(import.meta.dirname, '../rawload'));
   if (!program.ok) return run.skip('TLS loads', program.missing);
-  const store = await keyStore();
+  const { store } = await keyFiles();
   await using nodes = new AsyncDisposableStack();
   const ports = new Map<BrokerNode, number>();
   for (const kind of run.kinds) {
@@ -88,31 +86,4 @@ function note(
   run.measured.add(node.kind, { name, unit: 'MB/s', better: 'higher' }, speed);
   run.measured.add(node.kind, { name, unit: 'CPU s/GB', better: 'lower' }, cost);
   run.say(`${node.kind.padEnd(8)} ${name}: ${speed.toFixed(0)} MB/s, ${cost.toFixed(1)} CPU s/GB`);
-}
-
-/** Creates a file with key and certificates, which both brokers can read. */
-async function keyStore(): Promise<string> {
-  const time = { notBefore: new Date(Date.now() - 60_000), days: 1 };
-  const authority = await createAuthority({ ...time, commonName: 'bench' });
-  const hosts = ['localhost', '127.0.0.1'];
-  const node = await issueCertificate(authority, { ...time, commonName: 'node', hosts });
-  const file = join(mkdtempSync(join(tmpdir(), 'odradek-keys-')), 'node.pem');
-  writeFileSync(file, node.key + node.certificates, { mode: 0o600 });
-  return file;
-}
-
-function securedProperties(
-  { port, controllerPort }: { readonly port: number; readonly controllerPort: number },
-  securedPort: number,
-  store: string,
-): Record<string, string> {
-  const host = '127.0.0.1';
-  return {
-    listeners: `PLAINTEXT://${host}:${port},SSL://${host}:${securedPort},CONTROLLER://${host}:${controllerPort}`,
-    'advertised.listeners': `PLAINTEXT://${host}:${port},SSL://${host}:${securedPort}`,
-    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT',
-    'inter.broker.listener.name': 'PLAINTEXT',
-    'ssl.keystore.type': 'PEM',
-    'ssl.keystore.location': store,
-  };
 }
