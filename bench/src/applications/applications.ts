@@ -23,6 +23,8 @@ const EVENT_COUNT = 20_000;
 const SECONDS = { firstWarmUp: 40, warmUp: 16, round: 10, step: 5 };
 const P99_MS_MAX = 100;
 const RATE_FACTOR = 1.25;
+/** The second compiler would take a core from the brokers for longer than a load runs. */
+const JAVA_FLAGS = ['-Xmx2G', '-XX:TieredStopAtLevel=1'];
 
 export const applications: Section = {
   name: 'applications',
@@ -63,7 +65,7 @@ async function clientsOf(run: BenchRun): Promise<Map<string, Programs>> {
   for (const name of chosen(run, CLIENTS)) {
     if (name === 'franz-go') clients.set(name, { ...common, command: [franzGo.value] });
     else {
-      const options = { skips: 'applications with Java', flags: ['-Xmx2G'] };
+      const options = { skips: 'applications with Java', flags: JAVA_FLAGS };
       const args = await javaArguments(run, 'ApplicationLoad', options);
       if (args !== undefined) clients.set(name, { ...common, command: ['java', ...args] });
     }
