@@ -16,9 +16,13 @@ const TOPIC_RESOURCE = 2;
 const BROKER_RESOURCE = 4;
 /** Bytes per second: less than the producers write, so that it holds replicas back. */
 const THROTTLED_RATE = 1500;
+const RAISED_RATE = 1_000_000;
+const STARVING_MS = 15_000;
 
 export class Resizing {
   readonly #site: Site;
+  /** When all replicas were last in sync under a throttle; infinite without one. */
+  #inSyncMs = Number.POSITIVE_INFINITY;
   readonly #partitions: readonly WrittenPartition[];
   readonly #asker: Respondent;
 
@@ -44,6 +48,7 @@ export class Resizing {
 
   /** As a throttled reassignment does. It stays so, and the logs are small enough to be copied. */
   throttle(rate: number = THROTTLED_RATE): Promise<void> {
+    this.#inSyncMs = rate === RAISED_RATE ? Number.POSITIVE_INFINITY : this.#site.nowMs;
     const set = (resourceType: number, resourceName: string, end: string, value: string) => ({
       resourceType,
       resourceName,
@@ -63,6 +68,18 @@ export class Resizing {
       const code = responses.find(({ errorCode }) => errorCode !== 0)?.errorCode;
       return code === undefined ? undefined : errorName(code);
     });
+  }
+
+  /** As in Kafka, a replica never catches up while producers write faster than the throttle allows. */
+  async raiseStarvingThrottle(): Promise<void> {
+    const site = this.#site;
+    if (this.#inSyncMs === Number.POSITIVE_INFINITY) return;
+    const states = this.#partitions.map((each) => site.stateOf(each));
+    if (states.every((state) => state?.isr.length === state?.replicas.length))
+      this.#inSyncMs = site.nowMs;
+    if (site.nowMs - this.#inSyncMs < STARVING_MS) return;
+    site.note('raise the throttle');
+    await this.throttle(RAISED_RATE);
   }
 
   /** Drains a broker, and removes it unless it is a controller too. */

@@ -95,6 +95,8 @@ export class OperationsTrial {
   readonly #failure = Promise.withResolvers<never>();
   readonly #topicConfigs: Readonly<Record<string, string>>;
   #isRestoring = false;
+  /** Faults and producers have ended. */
+  #isOver = false;
 
   constructor(options: OperationsOptions) {
     const {
@@ -157,12 +159,11 @@ export class OperationsTrial {
   async #play(): Promise<void> {
     const { site, voters } = this.#parts;
     await this.#setUp();
-    let isOver = false;
     const producing = this.#partitions.map((each) =>
-      each.produceUntil(() => isOver).catch(this.#failure.reject),
+      each.produceUntil(() => this.#isOver).catch(this.#failure.reject),
     );
     await this.#inject();
-    isOver = true;
+    this.#isOver = true;
     site.note('faults end');
     for (const node of this.#cluster.present) this.#cluster.keepRunning(node);
     for (const node of this.#cluster.present.filter(({ state }) => state === 'stopping')) {
@@ -249,6 +250,7 @@ export class OperationsTrial {
       await this.#parts.site.sleep(WATCH_EVERY_MS);
       this.#checkNodes();
       await goOnWithoutDisks(this.#parts.site, this.#partitions);
+      if (!this.#isOver) await this.#parts.resizing.raiseStarvingThrottle();
     }
   }
 
