@@ -52,14 +52,18 @@ class Scene {
     return this.metadata.state.topics.get('topic')?.partitions ?? [];
   }
 
-  async write(index: number): Promise<void> {
+  async write(index: number, acks = 1): Promise<void> {
     const batch = new BatchBuilder();
     batch.append({ timestamp: 1, key: null, value: Buffer.from('a') });
     const topicData = [{ name: 'topic', partitionData: [{ index, records: batch.build() }] }];
     const asker = this.cluster.asker(this.#world);
-    const written = asker.ask(produce, { acks: 1, timeoutMs: 5000, topicData });
+    const written = asker.ask(produce, { acks, timeoutMs: 5000, topicData });
     await written.catch(() => undefined);
     asker.close();
+  }
+
+  get nowMs(): number {
+    return this.#world.clock.monotonicMs();
   }
 
   sleep(ms: number): Promise<void> {
@@ -95,6 +99,30 @@ test('leaders move away from a failed log directory, and come back with it', asy
     await scene.restart(first);
   });
 });
+
+for (const [what, code] of [
+  ['file', 'EACCES'],
+  ['log directory', 'EIO'],
+] as const) {
+  test(`writes with acks=all do not wait for a follower whose ${what} has failed`, async () => {
+    const scene = new Scene({ 'log.dirs': '/data,/more', 'metadata.log.dir': '/data' });
+    await scene.play(async (first) => {
+      const follower = scene.cluster.node(3);
+      const more = follower.insides?.replicas.directories.find(({ path }) => path === '/more');
+      const index = scene.partitions.findIndex(({ directories }) => directories[2] === more?.id);
+      await scene.write(index, -1);
+      const failing = what === 'file' ? `/more/topic-${index}/` : '/more/';
+      follower.machine.drive.failWhen = ({ path, type }) =>
+        path.startsWith(failing) && type === 'write' ? code : undefined;
+      const startMs = scene.nowMs;
+      for (let count = 0; count < 2; count++) await scene.write(index, -1);
+      assert.ok(scene.nowMs - startMs < 3000, `${scene.nowMs - startMs} simulated ms`);
+      assert.equal(first.insides?.replicas.byName('topic', index)?.highWatermark, 3);
+      assert.equal(follower.state, 'up');
+      await scene.restart(follower);
+    });
+  });
+}
 
 test('an unreadable file only affects its own partition', async () => {
   const scene = new Scene({});

@@ -312,6 +312,8 @@ export class Fetcher {
       }
       if (!this.#mayContinue(followed, records, answer.highWatermark)) return;
       const result = replica.appendFromLeader(records, followed.leaderEpoch);
+      // A write that fails at once has closed the replica, and removed it from this fetcher.
+      if (!this.#isCurrent(followed)) return;
       if (result.errorCode !== errorCode.NONE) {
         this.#notAppended(followed, result.errorCode, result.errorMessage);
         return;

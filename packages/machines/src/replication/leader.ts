@@ -167,6 +167,12 @@ export class PartitionLeader {
       .map((id) => this.follower(id) ?? new FollowerState(id));
     const { addingReplicas = [], eligibleLeaderReplicas = [] } = partition;
     this.#filling = addingReplicas.filter((id) => !eligibleLeaderReplicas.includes(id));
+    // The controller removes a replica whose disk has failed. It was caught up a moment ago, so the
+    // high watermark would wait for it to join again.
+    for (const follower of this.#followers) {
+      const isRemoved = this.isInSync(follower.id) && !partition.isr.includes(follower.id);
+      if (isRemoved) follower.reset({ isInSync: false, nowMs: log.nowMs });
+    }
     this.#commit(partition);
     if (isNewEpoch) {
       this.#epochStart = log.endOffset;
