@@ -124,6 +124,24 @@ for (const [what, code] of [
   });
 }
 
+test('a node goes on if a disk fails before deleted segments are removed from it', async () => {
+  const scene = new Scene({
+    'log.dirs': '/data,/more',
+    'metadata.log.dir': '/data',
+    'log.retention.ms': '1000',
+    'log.retention.check.interval.ms': '1000',
+    'log.initial.task.delay.ms': '0',
+  });
+  await scene.play(async (first) => {
+    for (let index = 0; index < partitionCount; index++) await scene.write(index);
+    await scene.sleep(5000);
+    first.machine.drive.failWhen = ({ path }) => (path.startsWith('/more/') ? 'EIO' : undefined);
+    await scene.sleep(70_000);
+    assert.ok(first.lines.some(({ message }) => message === 'a deleted segment still takes space'));
+    assert.equal(first.state, 'up');
+  });
+});
+
 test('an unreadable file only affects its own partition', async () => {
   const scene = new Scene({});
   await scene.play(async (first) => {

@@ -2,7 +2,7 @@
  * The files of deleted segments. They are renamed at once, so that a start after a crash does not
  * find them, and removed later, so that current readers can finish.
  */
-import type { Timer, World } from '@odradek/world';
+import { DiskError, type Timer, type World } from '@odradek/world';
 import { DELETED_SUFFIX } from './file-names.ts';
 import type { Segment } from './segment.ts';
 
@@ -22,7 +22,7 @@ export class Deletions {
       segment.rename(DELETED_SUFFIX);
       const timer = this.#world.clock.after(delayMs, () => {
         this.#waiting.delete(segment);
-        segment.remove();
+        this.#remove(segment);
       });
       this.#waiting.set(segment, timer);
     }
@@ -55,8 +55,18 @@ export class Deletions {
     this.#closing.clear();
     for (const [segment, timer] of this.#waiting) {
       timer.cancel();
-      segment.remove();
+      this.#remove(segment);
     }
     this.#waiting.clear();
+  }
+
+  /** Files that cannot be removed only take space: the next start tries again. */
+  #remove(segment: Segment): void {
+    try {
+      segment.remove();
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#world.report.warn('a deleted segment still takes space', { reason: error.message });
+    }
   }
 }
