@@ -26,7 +26,7 @@ test('status names a failed log directory that has no replicas', async (t) => {
   });
 });
 
-test('a controller without a broker is awaited if the quorum would survive more with it', async () => {
+test('a controller is awaited if the quorum would survive more with it', async () => {
   await using broker = await startBroker();
   await using client = new Client({ bootstrapServers: broker.bootstrapServers });
   const patient = await describePatient(client.admin(), {});
@@ -34,10 +34,14 @@ test('a controller without a broker is awaited if the quorum would survive more 
   const member = (id: number, lastFetchMs = 60_000) => ({ ...quorum.voters[0]!, id, lastFetchMs });
   const awaited = (voters: number[], observers: QuorumDescription['observers']) =>
     awaitedVoters(patient, { ...quorum, voters: voters.map((id) => member(id)), observers });
-  assert.deepEqual(await awaited([7, 8], [member(1), member(9, 0), member(9)]), [
+  assert.deepEqual(await awaited([1, 8], [member(9, 0), member(9)]), [
     'controller 9 follows the quorum, but is not one of its 2 voters',
   ]);
-  assert.deepEqual(await awaited([7, 8], [member(1), member(9, 0)]), []);
+  assert.deepEqual(await awaited([1, 8], [member(9, 0)]), []);
+  // Node 1 is a broker and a controller.
+  assert.deepEqual(await awaited([7, 8], [member(1)]), [
+    'controller 1 follows the quorum, but is not one of its 2 voters',
+  ]);
   assert.deepEqual(await awaited([6, 7, 8], [member(1), member(9)]), []);
 });
 

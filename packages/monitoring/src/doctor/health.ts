@@ -6,6 +6,7 @@ import type { Patient } from './check.ts';
 /** Voters fetch twice a second. */
 const SILENT_MS = 5000;
 const AUTO_JOIN = 'controller.quorum.auto.join.enable';
+const ROLES = 'process.roles';
 
 /** `undefined` if no leader of the quorum responds. Call it when a broker is known to respond. */
 export async function quorumIfLed(
@@ -61,19 +62,29 @@ export async function awaitedVoters(
   const running = new Set(brokers.map(({ id }) => id));
   const described = await admin.describeConfigs(
     Array.from(running.difference(voting), (id) => ({ type: 'broker', name: String(id) })),
-    { ...how, keys: [AUTO_JOIN] },
+    { ...how, keys: [AUTO_JOIN, ROLES] },
   );
-  const joining = described
-    .filter(({ entries }) => entries.some(({ value }) => value === 'true'))
-    .map(({ name }) => `controller ${name} has ${AUTO_JOIN}=true, but is not a voter yet`);
-  // Brokers cannot tell the settings of a node that is only a controller. It may be a spare, unless
-  // the quorum would survive one more failure with it.
+  const brokersWith = (setting: string, text: string): number[] =>
+    described
+      .filter(({ entries }) =>
+        entries.some(({ name, value }) => name === setting && value?.includes(text) === true),
+      )
+      .map(({ name }) => Number(name));
+  const automatic = brokersWith(AUTO_JOIN, 'true');
+  const joining = automatic.map(
+    (id) => `controller ${id} has ${AUTO_JOIN}=true, but is not a voter yet`,
+  );
+  // Any other controller may be a spare, unless the quorum would survive one more failure with it.
   if (voters.length % 2 === 1) return joining;
   const nowMs = Math.max(...voters.map(({ lastFetchMs }) => lastFetchMs));
   const following = new Set(
     observers.filter(({ lastFetchMs }) => nowMs - lastFetchMs <= SILENT_MS).map(({ id }) => id),
   );
-  const controllers = following.difference(new Set([...voting, ...running, ...fencedIds]));
+  // Brokers cannot tell the settings of a node that is only a controller.
+  const controllers = following
+    .difference(new Set([...voting, ...running, ...fencedIds]))
+    .union(new Set(brokersWith(ROLES, 'controller')))
+    .difference(new Set(automatic));
   return [
     ...joining,
     ...Array.from(

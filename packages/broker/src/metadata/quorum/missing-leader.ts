@@ -80,5 +80,5 @@ function adviceFor({
   return away.length > 0
     ? 'most controllers must run and reach each other: see controller.quorum.voters or controller.quorum.bootstrap.servers. ' +
         'If these are their former addresses, set controller.quorum.moved.addresses'
-    : 'the controllers answer and have not agreed yet';
+    : 'the controllers answer and have not agreed yet. If this lasts, check that most voters have their own disks: one with a new disk does not vote';
 }

@@ -149,7 +149,7 @@ function quorumStatus(
   return {
     leaderId: quorum.leaderId,
     voters: voters.length,
-    observers: quorum.observers.length,
+    observers: new Set(quorum.observers.map(({ id }) => id)).size,
     lagMax: Math.max(0, ...voters.map(({ lag }) => lag)),
     absent: [...absentVoters(quorum).values()],
   };
