@@ -20,7 +20,12 @@ export async function runCommand(args: readonly string[], context: Context): Pro
   try {
     return await context.interruption.cut(dispatch(args, context));
   } catch (error) {
-    if (error instanceof Interrupted) return 130;
+    // Node's timers wrap the reason of their signal.
+    if (
+      error instanceof Interrupted ||
+      (error instanceof Error && error.cause instanceof Interrupted)
+    )
+      return 130;
     const { tellFailure } = await import('./process/failure.ts');
     return tellFailure(error, context);
   }
