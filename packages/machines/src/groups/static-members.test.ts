@@ -68,6 +68,13 @@ suite('static members', () => {
     }
   });
 
+  test('are not fenced by a heartbeat without a member id', () => {
+    const trial = new Trial();
+    const { memberId } = withStaticMember(trial);
+    assert.equal(trial.heartbeat('', 1, 'one'), errorCode.UNKNOWN_MEMBER_ID);
+    assert.equal(trial.heartbeat(memberId, 1, 'one'), errorCode.NONE);
+  });
+
   test('the one that waits under the same instance id is fenced at once', () => {
     const trial = new Trial();
     const first = trial.join({ groupInstanceId: 'one' });

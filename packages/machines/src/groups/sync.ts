@@ -48,6 +48,8 @@ export function heartbeat(
   request: HeartbeatRequest,
   context: DecisionContext,
 ): number {
+  // librdkafka drops its id when its session ends during an outage. Being fenced would be fatal.
+  if (request.memberId === '') return errorCode.UNKNOWN_MEMBER_ID;
   const refusal = group.checkMember(request.memberId, request.groupInstanceId);
   if (refusal !== errorCode.NONE) return refusal;
   if (request.generationId !== group.generation) return errorCode.ILLEGAL_GENERATION;
