@@ -11,6 +11,8 @@ export interface AdminCall {
   run(admin: Admin, scene: AdminScene): Promise<unknown>;
 }
 
+/** Records and producers from 1970 would expire whenever a broker first looks. */
+const START_MS = Date.now() - 60_000;
 const t0 = { topic: 't', partition: 0 };
 const nowhere = { topic: 'nowhere', partition: 0 };
 const topic: ConfigResource = { type: 'topic', name: 't' };
@@ -82,10 +84,10 @@ const ofTopics: readonly AdminCall[] = [
 const ofRecords: readonly AdminCall[] = [
   call('listOffsets', async (admin, { client }) => {
     const producer = client.producer();
-    for (const timestamp of [1000, 3000, 2000]) {
+    for (const timestamp of [1000, 3000, 2000].map((ms) => START_MS + ms)) {
       await producer.send({ ...t0, key: 'k', value: 'v', timestamp });
     }
-    const times = [-1, -2, -3, -4, 1500, 9000];
+    const times = [-1, -2, -3, -4, START_MS + 1500, START_MS + 9000];
     const found = [];
     for (const timestamp of times) {
       const [{ offset } = { offset: NaN }] = await admin.listOffsets([{ ...t0, timestamp }]);
