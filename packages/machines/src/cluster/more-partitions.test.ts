@@ -26,6 +26,15 @@ suite('createPartitions', () => {
     }
   });
 
+  test('refuses topics whose keys would be looked for in other partitions', () => {
+    const cluster = new ExampleCluster().activate().withBrokers(2);
+    for (const name of ['__consumer_offsets', '__transaction_state', '_schemas']) {
+      cluster.createTopic(name, 1, 2);
+      assert.equal(more(cluster, 5, null, name)?.errorCode, errorCode.INVALID_PARTITIONS);
+      assert.equal(cluster.state.topics.get(name)?.partitions.length, 1);
+    }
+  });
+
   const refused: [
     string,
     number,

@@ -20,6 +20,16 @@ type State = Immutable<ClusterState>;
 /** Of one request: more would not fit into one batch of the log. */
 const PARTITIONS_PER_REQUEST_MAX = 10_000;
 
+/** Their owners look for each key in one partition. The last three are the services' default names. */
+const FIXED_TOPICS: ReadonlyMap<string, string> = new Map([
+  ['__consumer_offsets', 'groups would lose their committed offsets'],
+  ['__transaction_state', 'transactional ids would lose their producers and open transactions'],
+  ['__share_group_state', 'share groups would lose their state'],
+  ['_schemas', 'the schema registry needs exactly one'],
+  ['_connect-configs', 'Connect needs exactly one'],
+  ['_connect-offsets', 'source connectors could go back to older offsets'],
+]);
+
 export function createPartitions(
   state: State,
   rules: ClusterRules,
@@ -63,6 +73,9 @@ function replicasFor(
       `The topic ${name} currently has ${now} partition(s); ${count} would not be an increase.`,
     );
   }
+  const harm = FIXED_TOPICS.get(name);
+  if (harm !== undefined)
+    return invalid(`The topic ${name} must keep its ${now} partition(s): ${harm}.`);
   const additional = count - now;
   if (assignments !== null && assignments.length !== additional) {
     return refusal(
