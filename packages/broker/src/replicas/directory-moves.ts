@@ -95,13 +95,18 @@ export class DirectoryMoves {
     return directory;
   }
 
-  /** Goes on with the moves of an earlier process, and removes the future logs of others. */
-  resumeAll(): void {
+  /**
+   * Goes on with the moves of an earlier process, and removes the future logs of others. `isSourceLost`
+   * names replicas whose disk is gone: an unfinished copy must not pass for their whole log.
+   */
+  resumeAll(isSourceLost: (topic: string, partition: number) => boolean): void {
     for (const directory of this.#replicas.directories) {
-      for (const { topic, partition, role } of directory.logs.partitions()) {
+      for (const found of directory.logs.partitions()) {
+        const { topic, partition, role } = found;
         if (role !== 'future') continue;
         const replica = this.#replicas.byName(topic, partition);
-        if (replica !== undefined) this.#resume(replica, directory);
+        if (isSourceLost(topic, partition)) directory.logs.makeFutureStray(found);
+        else if (replica !== undefined) this.#resume(replica, directory);
         else directory.logs.removeFuture(topic, partition);
       }
     }

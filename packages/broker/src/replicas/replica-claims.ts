@@ -138,6 +138,10 @@ export class ReplicaClaims {
     replica.onFetched = () => this.#settle(replica);
   }
 
+  isOnNewDisk(replica: Replica): boolean {
+    return this.#onNewDisk.has(replica);
+  }
+
   /** All replicas are open. */
   started(): void {
     const count = this.#onNewDisk.size;

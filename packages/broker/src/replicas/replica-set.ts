@@ -225,7 +225,12 @@ export class ReplicaSet {
     }
     this.watermarks.started();
     this.claims.started();
-    this.moves.resumeAll();
+    this.moves.resumeAll((topic, number) => {
+      const replica = this.byName(topic, number);
+      if (replica !== undefined) return this.claims.isOnNewDisk(replica);
+      const partition = metadata.state.topics.get(topic)?.partitions[number];
+      return partition?.replicas.includes(metadata.nodeId) === true;
+    });
     this.#unsubscribe.push(
       metadata.onChange((changes) => this.#changed(changes)),
       config.onTopicChange((topic) => this.#configure(topic)),

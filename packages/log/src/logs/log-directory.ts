@@ -328,6 +328,21 @@ export class LogDirectory {
     }
   }
 
+  /** Keeps what a move had copied of a replica whose own log directory is gone. */
+  makeFutureStray({ topic, partition, name }: FoundPartition): void {
+    const directory = this.#suffixedPath(topic, partition, 'stray');
+    this.#disk.rename(`${this.path}/${name}`, directory);
+    this.#world.report.warn(
+      'a replica lost its disk during a move; the unfinished copy is set aside',
+      {
+        topic,
+        partition,
+        directory,
+        advice: 'if no other replica has the records, `odradek log dump` shows those of the copy',
+      },
+    );
+  }
+
   /** Closes a log that was only looked at; it can be opened again at once. */
   closeUnused(log: Log): void {
     this.#logs.delete(partitionDirectoryName(log.topic, log.partition));
