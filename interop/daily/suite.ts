@@ -62,6 +62,7 @@ async function runDaily(score: Score, options: SuiteOptions): Promise<void> {
   await score.check('all clients write to and read the remaining topics', () =>
     untilAll(applications, STAND_STILL_MS_MAX, Date.now()),
   );
+  if (score.failed > 0) score.say(await describeReaders(cluster, applications));
   await score.check('clients stop on request', async () => {
     for (const application of applications) await application.end();
   });
@@ -70,6 +71,27 @@ async function runDaily(score: Score, options: SuiteOptions): Promise<void> {
   );
   for (const { restarts } of applications) for (const each of restarts) score.say(each);
   if (score.failed > 0) score.say(`what the nodes said: ${keepLogs(cluster)}`);
+}
+
+/** Tells a consumer without its partitions from one that does not fetch, or waits for a transaction. */
+async function describeReaders(
+  { bootstrap }: NodeCluster,
+  applications: readonly Application[],
+): Promise<string> {
+  await using client = new Client({ bootstrapServers: bootstrap, logLevel: 'error' });
+  const admin = client.admin();
+  const described = await admin.describeTopics(topics);
+  const partitions = described.flatMap(({ name, partitions: all }) =>
+    all.map(({ partition }) => ({ topic: name, partition })),
+  );
+  const state = await Promise.allSettled([
+    admin.describeGroups(applications.map(({ name }) => name)),
+    ...partitions.map(async (each) => ({
+      ...each,
+      producers: await admin.describeProducers(each),
+    })),
+  ]);
+  return JSON.stringify({ described, state });
 }
 
 /** The cluster's folder is deleted at the end, so the logs are copied after a failure. */

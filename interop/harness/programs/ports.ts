@@ -15,7 +15,8 @@ export async function freePort(count = 1): Promise<number> {
   for (let attempt = 0; attempt < 1000; attempt++) {
     const port = LOWEST + Math.floor(Math.random() * COUNT);
     const ports = Array.from({ length: count }, (_, index) => port + index);
-    if (ports.some((each) => taken.has(each))) continue;
+    // Comparisons mask a broker's ports in its output, where 30000 is also a timeout.
+    if (ports.some((each) => taken.has(each) || each % 1000 === 0)) continue;
     for (const each of ports) taken.add(each);
     if ((await Promise.all(ports.map(isFree))).every(Boolean)) return port;
   }
