@@ -4,9 +4,10 @@ import test from 'node:test';
 import * as wire from '@odradek/wire/definitions';
 import { BatchBuilder } from '@odradek/wire/records';
 import { Cluster } from './cluster/cluster.ts';
+import type { SimulatedNode } from './cluster/node.ts';
 import { Probes } from './cluster/probes.ts';
 import { Simulation } from './machine/simulation.ts';
-import { scenario } from './stage.ts';
+import { type Stage, scenario } from './stage.ts';
 
 const produce = { request: wire.produce.request, response: wire.produce.response, version: 12 };
 
@@ -62,44 +63,71 @@ test('a replica stays in sync while it is moved to another log directory', async
   );
 });
 
+const THREE_DISKS = { 'log.dirs': '/data,/more,/third', 'metadata.log.dir': '/data' };
+
+/** The only replica is on its way from `/more` to `/data`. */
+async function beginSlowMove(stage: Stage): Promise<SimulatedNode> {
+  await stage.create('t', [2]);
+  await stage.write();
+  const node = stage.cluster.node(2);
+  const { moves } = node.insides!.replicas;
+  assert.equal(moves.alter('t', 0, '/more'), 0);
+  await stage.site.sleep(1000);
+  const rate = {
+    name: 'replica.alter.log.dirs.io.max.bytes.per.second',
+    configOperation: 0,
+    value: '20',
+  };
+  const resources = [{ resourceType: 4, resourceName: '', configs: [rate] }];
+  await stage.send({ ...wire.incrementalAlterConfigs, version: 1 }, { resources });
+  await stage.site.sleep(1000);
+  assert.equal(moves.alter('t', 0, '/data'), 0);
+  await stage.write();
+  return node;
+}
+
+function folders(stage: Stage): string {
+  const entries = stage.liveDisk(2).list('/data');
+  return entries.map(({ name }) => name).join();
+}
+
+scenario(
+  'an unfinished move is kept if its source disk fails',
+  1,
+  async (stage) => {
+    const node = await beginSlowMove(stage);
+    node.machine.drive.failWhen = ({ path }) => (path.startsWith('/more/') ? 'EIO' : undefined);
+    let attempts = 0;
+    await stage.partition.produceUntil(() => attempts++ > 0);
+    // The move sleeps off its last piece first.
+    await stage.site.sleep(100_000);
+    const { directory } = await stage.logged(/the unfinished copy is set aside/);
+    assert.equal(
+      stage.liveDisk(2).status(`${String(directory)}/${'0'.repeat(20)}.log`)!.size > 0,
+      true,
+    );
+    assert.doesNotMatch(folders(stage), /-future/);
+  },
+  THREE_DISKS,
+);
+
 for (const logDirs of ['/data', '/data,/third', '/third,/data']) {
   scenario(
     `an unfinished move does not stand in for a lost disk, with ${logDirs} left`,
     1,
     async (stage) => {
-      await stage.create('t', [2]);
-      await stage.write();
-      const node = stage.cluster.node(2);
-      const { moves } = node.insides!.replicas;
-      assert.equal(moves.alter('t', 0, '/more'), 0);
-      await stage.site.sleep(1000);
-      const rate = {
-        name: 'replica.alter.log.dirs.io.max.bytes.per.second',
-        configOperation: 0,
-        value: '20',
-      };
-      const resources = [{ resourceType: 4, resourceName: '', configs: [rate] }];
-      await stage.send({ ...wire.incrementalAlterConfigs, version: 1 }, { resources });
-      await stage.site.sleep(1000);
-      assert.equal(moves.alter('t', 0, '/data'), 0);
-      await stage.write();
+      const node = await beginSlowMove(stage);
       const endOffset = () => node.insides?.replicas.byName('t', 0)?.endOffset;
       const written = endOffset();
       await stage.stop([2]);
-      const folders = () =>
-        stage
-          .liveDisk(2)
-          .list('/data')
-          .map(({ name }) => name)
-          .join();
-      assert.match(folders(), /t-0\.\w+-future/);
+      assert.match(folders(stage), /t-0\.\w+-future/);
 
       node.configure('log.dirs', logDirs);
       await stage.start([2]);
       await stage.site.sleep(5000);
       assert.equal(stage.leader, -1);
       await stage.logged(/the unfinished copy is set aside/);
-      assert.match(folders(), /t-0\.\w+-stray/);
+      assert.match(folders(stage), /t-0\.\w+-stray/);
 
       await stage.stop([2]);
       node.configure('log.dirs', '/data,/more,/third');
@@ -107,6 +135,6 @@ for (const logDirs of ['/data', '/data,/third', '/third,/data']) {
       await stage.site.sleep(5000);
       assert.deepEqual([stage.leader, endOffset()], [2, written]);
     },
-    { 'log.dirs': '/data,/more,/third', 'metadata.log.dir': '/data' },
+    THREE_DISKS,
   );
 }

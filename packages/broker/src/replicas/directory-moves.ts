@@ -303,11 +303,16 @@ export class DirectoryMoves {
     if (!move.isUnderWay) this.#drop(move);
   }
 
-  #drop({ future, to }: Move): void {
-    to.logs.deleteFuture(future).catch((error: unknown) => {
-      if (!(error instanceof DiskError)) throw error;
-      this.#replicas.diskFailures.at(error);
-    });
+  #drop({ replica, future, to }: Move): void {
+    // If the source has failed, the copy may be the last one of its records.
+    const isAssigned = this.#replicas.byName(replica.topic, replica.partition) === replica;
+    const isKept = replica.closed && isAssigned && !to.failed;
+    (isKept ? to.logs.setFutureAside(future) : to.logs.deleteFuture(future)).catch(
+      (error: unknown) => {
+        if (!(error instanceof DiskError)) throw error;
+        this.#replicas.diskFailures.at(error);
+      },
+    );
   }
 
   /** False when the directory's disk has failed. */

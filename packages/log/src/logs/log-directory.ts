@@ -320,6 +320,13 @@ export class LogDirectory {
     this.#disk.removeDirectory(directory.realName);
   }
 
+  /** Closes a future log whose source has failed, and keeps its directory. */
+  async setFutureAside({ log, directory }: FutureLog): Promise<void> {
+    await log.close({ clean: true });
+    const name = directory.realName.slice(this.path.length + 1);
+    this.makeFutureStray({ topic: log.topic, partition: log.partition, name });
+  }
+
   /** Removes what an earlier process has left of moving the partition here. */
   removeFuture(topic: string, partition: number): void {
     for (const found of this.partitions()) {
@@ -329,7 +336,7 @@ export class LogDirectory {
   }
 
   /** Keeps what a move had copied of a replica whose own log directory is gone. */
-  makeFutureStray({ topic, partition, name }: FoundPartition): void {
+  makeFutureStray({ topic, partition, name }: Omit<FoundPartition, 'role'>): void {
     const directory = this.#suffixedPath(topic, partition, 'stray');
     this.#disk.rename(`${this.path}/${name}`, directory);
     this.#world.report.warn(
