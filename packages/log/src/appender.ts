@@ -22,9 +22,11 @@ import type { LeaderEpochs } from './epochs.ts';
 import { ErrorCode, type LogError } from './errors.ts';
 import type { AppendOptions, AppendResult, LogBounds } from './options.ts';
 import type { ProducerSnapshots } from './producer-snapshots.ts';
+import type { KnownBatch } from './producer-state.ts';
 import { NO_GUARD, type Producers } from './producers.ts';
 import { segmentOptions } from './recovery.ts';
 import { appended, appendedBefore, refused } from './results.ts';
+import { findRetriedBatch } from './retried-batch.ts';
 import { type Appended, Segment } from './segment.ts';
 import type { Segments } from './segments.ts';
 import {
@@ -92,12 +94,20 @@ export class Appender {
         guard: options.guard ?? NO_GUARD,
         transactionVersion: options.transactionVersion ?? 0,
       });
-      if (verdict === 'duplicate') return appendedBefore(producers.duplicate, bounds.start);
-      if (verdict !== 'fresh') return this.#refused(verdict);
+      if (verdict !== 'fresh') return this.#notAppended(batch, verdict, nowMs);
     }
     this.#take(segment, batch, 0, batch.length, nowMs);
     const setsTime = this.config.timestampType === 'LogAppendTime';
     return this.#appended(firstOffset, setsTime ? nowMs : -1);
+  }
+
+  #notAppended(batch: Buffer, verdict: KnownBatch | LogError, nowMs: number): AppendResult {
+    const { bounds, producers, segments } = this.#parts;
+    if (!('errorCode' in verdict)) return appendedBefore(verdict, bounds.start);
+    if (verdict.errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return this.#refused(verdict);
+    const state = producers.get(batchProducerId(batch, 0));
+    const retried = findRetriedBatch(batch, state, { segments, nowMs });
+    return retried === undefined ? this.#refused(verdict) : appendedBefore(retried, bounds.start);
   }
 
   #appendReplicated(records: Buffer, options: AppendOptions): AppendResult {

@@ -5,7 +5,6 @@
 import { batchMagic, CURRENT_MAGIC } from '@odradek/wire/records';
 import { indexedBatch } from './batch-search.ts';
 import type { LogBounds } from './options.ts';
-import { recallBatches } from './producer-recall.ts';
 import type { ProducerSnapshots } from './producer-snapshots.ts';
 import type { EndedTransaction, Producers } from './producers.ts';
 import type { Segment } from './segment.ts';
@@ -36,9 +35,6 @@ export function rebuildProducers(
     (state) => !producers.isExpired(state, bounds.nowMs),
   );
   for (const state of alive) producers.restore(state);
-  if (snapshot !== undefined) {
-    recallBatches(alive, segments, { endOffset: snapshot.offset, nowMs: bounds.nowMs });
-  }
   producers.endOffset = Math.max(snapshot?.offset ?? 0, logStartOffset);
   let index = Math.max(0, segments.indexOf(producers.endOffset));
   while (producers.endOffset < upTo && index < segments.count) {

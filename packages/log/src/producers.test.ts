@@ -73,7 +73,6 @@ suite('an idempotent producer', () => {
       assert.equal(again.lastOffset, sequence * 2 + 1);
       assert.equal(again.logAppendTimeMs, START_MS + 1);
     }
-    assert.equal(send(log, { sequence: 0, count: 2 }).errorCode, 45, 'the sixth is forgotten');
     assert.deepEqual(readAll(log), content);
   });
 

@@ -19,7 +19,7 @@ import {
 } from '@odradek/wire/records';
 import { type EndMarker, readEndMarker } from './end-marker.ts';
 import { ErrorCode, type LogError } from './errors.ts';
-import { ProducerState } from './producer-state.ts';
+import { type KnownBatch, ProducerState } from './producer-state.ts';
 import { Transactions } from './transactions.ts';
 
 export type AppendOrigin = 'client' | 'coordinator' | 'replication';
@@ -43,7 +43,7 @@ export interface EndedTransaction {
 }
 
 /** What `check` answers besides an error. */
-type ProducerVerdict = 'fresh' | 'duplicate';
+type ProducerVerdict = 'fresh' | KnownBatch;
 
 /** Identifies a verification; an append of the same transaction must have it. */
 export type VerificationGuard = number;
@@ -65,8 +65,6 @@ export class Producers {
   #guards = 0;
   /** The offset up to which batches have been applied. */
   endOffset = 0;
-  /** The producer for which `check` has last answered `duplicate`. */
-  duplicate: ProducerState = new ProducerState(-1);
 
   constructor(rules: ProducerRules) {
     this.#rules = rules;
@@ -173,10 +171,8 @@ export class Producers {
     const control = isControlBatch(buffer, at);
     if (origin === 'client' && state !== undefined) {
       const first = batchBaseSequence(buffer, at);
-      if (state.findDuplicate(epoch, first, batchLastSequence(buffer, at))) {
-        this.duplicate = state;
-        return 'duplicate';
-      }
+      const duplicate = state.findDuplicate(epoch, first, batchLastSequence(buffer, at));
+      if (duplicate !== undefined) return duplicate;
     }
     const transactional = isTransactionalBatch(buffer, at);
     if (transactional && !this.hasOpenTransaction(producerId, epoch)) {

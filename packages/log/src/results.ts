@@ -1,7 +1,7 @@
 /** The answers to an append. */
 import { ErrorCode, type LogError } from './errors.ts';
 import type { AppendResult } from './options.ts';
-import type { ProducerState } from './producer-state.ts';
+import type { KnownBatch } from './producer-state.ts';
 
 export function appended(
   firstOffset: number,
@@ -20,12 +20,12 @@ export function appended(
 }
 
 /** For a repeated batch: the same answer as the first time. */
-export function appendedBefore(producer: ProducerState, logStartOffset: number): AppendResult {
+export function appendedBefore(batch: KnownBatch, logStartOffset: number): AppendResult {
   return {
     errorCode: ErrorCode.NONE,
-    firstOffset: producer.duplicateFirstOffset,
-    lastOffset: producer.duplicateLastOffset,
-    logAppendTimeMs: producer.duplicateTimestamp,
+    firstOffset: batch.firstOffset,
+    lastOffset: batch.lastOffset,
+    logAppendTimeMs: batch.timestamp,
     logStartOffset,
     duplicate: true,
   };
