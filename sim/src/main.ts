@@ -12,7 +12,7 @@ import { Explorer, type ExplorerOptions, type FurtherRun } from './explorer.ts';
 import { CLUSTER_FAULTS, LINK_FAULTS } from './faults/faults.ts';
 import { foundCases } from './found.ts';
 import { isFromKilledProcess } from './machine/dead.ts';
-import { compactedOperations, operations } from './operations/trial.ts';
+import { compactedOperations, operations, twoDiskOperations } from './operations/trial.ts';
 import { drawnShape, type Shape } from './shapes.ts';
 import { workloads } from './workloads/all.ts';
 
@@ -27,8 +27,13 @@ const FIXED_CLUSTERS: readonly FurtherRun[] = workloads.map((workload, index) =>
   shape: { nodeCount: 3, faultMs: 4000 },
 }));
 
-/** The last two only run by name, so that each seed keeps its workload. */
-const NAMED: readonly AnyWorkload[] = [...workloads, operations, compactedOperations];
+/** The last three only run by name, so that each seed keeps its workload. */
+const NAMED: readonly AnyWorkload[] = [
+  ...workloads,
+  operations,
+  compactedOperations,
+  twoDiskOperations,
+];
 
 const USAGE = `npm run sim [-- OPTIONS]
   --seed N           runs one seed twice, and compares the two runs

@@ -8,7 +8,7 @@ import {
   batchSize,
   isBatchCrcValid,
 } from '@odradek/wire/records';
-import { DATA } from '../cluster/node.ts';
+import { DATA, SECOND_DISK } from '../cluster/node.ts';
 import type { FileContent } from '../disk/file-content.ts';
 import type { DiskImage } from '../disk/image.ts';
 
@@ -32,12 +32,14 @@ const MAGIC = 2;
 /** The files of a log by path, in the order of their names; for '', those beside the logs. */
 export function filesOf(image: DiskImage, log: string): ReadonlyMap<string, FileContent> {
   const files = new Map<string, FileContent>();
-  const path = log === '' ? DATA : `${DATA}/${log}`;
-  const folder = image.tree.find(path);
-  if (folder?.type !== 'directory') return files;
-  for (const name of [...folder.entries.keys()].toSorted()) {
-    const entry = folder.entries.get(name);
-    if (entry?.type === 'file') files.set(`${path}/${name}`, entry.file);
+  for (const disk of [DATA, SECOND_DISK]) {
+    const path = log === '' ? disk : `${disk}/${log}`;
+    const folder = image.tree.find(path);
+    if (folder?.type !== 'directory') continue;
+    for (const name of [...folder.entries.keys()].toSorted()) {
+      const entry = folder.entries.get(name);
+      if (entry?.type === 'file') files.set(`${path}/${name}`, entry.file);
+    }
   }
   return files;
 }

@@ -40,6 +40,9 @@ export class Survival {
   /** The first offset that a power loss took. Sectors that survived behind it are no copy. */
   readonly #tears = new Map<Drive, { readonly offset: number; readonly left: Set<string> }>();
 
+  /** The highest offset of a DeleteRecords request, whether it took effect or not. */
+  deletedBefore = 0;
+
   constructor(name: string, replicas: () => readonly Drive[], probes: Probes, keyOf?: KeyOf) {
     this.#keyOf = keyOf;
     this.name = name;
@@ -52,6 +55,7 @@ export class Survival {
     const isReplaced = this.#replacedOnAny();
     return this.#acknowledged.filter(
       (batch) =>
+        batch.baseOffset >= this.deletedBefore &&
         !isReplaced(batch) &&
         !this.#excused.has(batchKey(batch)) &&
         !this.#restores.some(

@@ -11,6 +11,8 @@ import type { SimulatedMachine, SimulatedWorld } from '../machine/machine.ts';
 export const CLIENT_PORT = 9092;
 export const CONTROLLER_PORT = 9093;
 export const DATA = '/data';
+/** Only where `log.dirs` names it. */
+export const SECOND_DISK = '/more';
 export const CLUSTER_ID = 'c2ltdWxhdGVkY2x1c3Rlcg';
 
 type Role = 'broker' | 'controller';

@@ -48,6 +48,11 @@ const MARKS = [
   'voters in the log',
   'disk replaced by an empty one',
   'disk replaced by an old copy',
+  'one of two disks replaced',
+  'second disk not mounted',
+  'move between disks begun',
+  'move between disks ended',
+  'records deleted',
   'all nodes restored',
   'all nodes down',
   'bit flipped in a partition',
@@ -73,6 +78,7 @@ const REPORTS: Readonly<Record<string, Probe>> = {
   'log directory failed: its partitions are no longer served': 'disk failed',
   'wrote a snapshot of the metadata': 'metadata snapshot written',
   'log compacted': 'log compacted',
+  'a replica has moved to another directory': 'move between disks ended',
   'a transaction that timed out is aborted': 'transaction aborted after its timeout',
 };
 

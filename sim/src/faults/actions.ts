@@ -21,10 +21,23 @@ export const ACTION_TYPES = [
   'throttle',
 ] as const;
 
+/** For nodes with two log directories. Apart, so that the seeds of `operations` keep their plans. */
+export const TWO_DISK_ACTION_TYPES = [
+  'move between disks',
+  'fail second disk',
+  'empty first disk',
+  'empty second disk',
+  'outage with empty second disk',
+  'outage with unmounted disk',
+  'delete records',
+] as const;
+
+const ALL_TYPES = [...ACTION_TYPES, ...TWO_DISK_ACTION_TYPES] as const;
+
 export const STOPS = ['clean', 'kill', 'power'] as const;
 
 export interface Action {
-  readonly type: (typeof ACTION_TYPES)[number];
+  readonly type: (typeof ALL_TYPES)[number];
   /** How nodes are stopped; `mixed` chooses for each node. */
   readonly stop: (typeof STOPS)[number] | 'mixed';
   /** The longest pause between two steps. */
@@ -38,7 +51,7 @@ export interface Action {
 const PICKS = 1_000_000;
 
 export function isAction(fault: { readonly type: string }): fault is Action {
-  return ACTION_TYPES.some((type) => type === fault.type);
+  return ALL_TYPES.some((type) => type === fault.type);
 }
 
 export function drawAction(random: SimulatedRandom, type: Action['type']): Action {

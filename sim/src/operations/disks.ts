@@ -9,7 +9,7 @@ import {
   printedRanges,
   type StoredBatch,
 } from '../checkers/stored-batches.ts';
-import { DATA, type SimulatedNode } from '../cluster/node.ts';
+import { DATA, SECOND_DISK, type SimulatedNode } from '../cluster/node.ts';
 import type { DiskImage } from '../disk/image.ts';
 import type { SimulatedRandom } from '../engine/random.ts';
 import type { WrittenPartition } from './partition.ts';
@@ -32,6 +32,10 @@ const BESIDE_LOG = [
   'last-in-sync',
   'partition.metadata',
 ];
+
+interface LostDisk {
+  readonly hasMetadata: boolean;
+}
 
 export class Disks {
   readonly #site: Site;
@@ -60,22 +64,41 @@ export class Disks {
 
   /** Gives a stopped node an old copy of its disk, or else an empty one. */
   replace(node: SimulatedNode, copy: DiskImage | undefined): void {
+    if (!this.#putIn(node, copy ?? this.#voters.emptyDisk(node), { hasMetadata: true })) return;
+    this.#site.reached(
+      `disk replaced by an ${copy === undefined ? 'empty one' : 'old copy'}`,
+      node.name,
+    );
+  }
+
+  /** `image` has one of the node's two disks emptied. */
+  replaceOne(node: SimulatedNode, image: DiskImage, lost: LostDisk): void {
+    if (!this.#putIn(node, image, lost)) return;
+    this.#voters.formatEmptyDisk(node);
+    this.#site.reached(
+      'one of two disks replaced',
+      `${node.name}, ${lost.hasMetadata ? DATA : SECOND_DISK}`,
+    );
+  }
+
+  /** False if the fault is skipped. */
+  #putIn(node: SimulatedNode, image: DiskImage, { hasMetadata }: LostDisk): boolean {
     const { drive } = node.machine;
-    const image = copy ?? this.#voters.emptyDisk(node);
-    if (!this.#voters.canLoseMetadata(node)) return this.#skip(node, 'the quorum needs its log');
+    if (hasMetadata && !this.#voters.canLoseMetadata(node)) {
+      this.#skip(node, 'the quorum needs its log');
+      return false;
+    }
     if (
       this.#partitions.some(({ survival, wasDamaged }) =>
         survival.wouldLeaveGap(drive, image, { wasDamaged }),
       )
     ) {
-      return this.#skip(node, 'it has the last copy of a damaged range');
+      this.#skip(node, 'it has the last copy of a damaged range');
+      return false;
     }
-    this.#destroy(() => drive.replace(image));
-    this.#voters.lostMetadata(node);
-    this.#site.reached(
-      `disk replaced by an ${copy === undefined ? 'empty one' : 'old copy'}`,
-      node.name,
-    );
+    this.destroy(() => drive.replace(image));
+    if (hasMetadata) this.#voters.lostMetadata(node);
+    return true;
   }
 
   restore(copies: ReadonlyMap<SimulatedNode, DiskImage>, firstCopyMs: number): void {
@@ -87,7 +110,7 @@ export class Disks {
       }
     };
     // A loss of power during the backup may have left an older record in none of the copies.
-    if (this.#powerLostMs >= firstCopyMs) this.#destroy(replaceAll);
+    if (this.#powerLostMs >= firstCopyMs) this.destroy(replaceAll);
     else replaceAll();
     this.#site.reached('all nodes restored', `first copy at ${Math.round(firstCopyMs)}`);
   }
@@ -100,9 +123,7 @@ export class Disks {
   flipBit(node: SimulatedNode, random: SimulatedRandom): void {
     const [batch] = this.#choose(node, random, 'batch');
     if (batch === undefined) return this.#skip(node, 'no batch with another copy');
-    this.#destroy(() =>
-      this.#site.reached('bit flipped in a partition', flip(node, batch, random)),
-    );
+    this.destroy(() => this.#site.reached('bit flipped in a partition', flip(node, batch, random)));
   }
 
   flipMetadataBit(node: SimulatedNode, random: SimulatedRandom): void {
@@ -145,7 +166,7 @@ export class Disks {
     if (path === undefined) return this.#skip(node, 'no segment with another copy');
     const { drive } = node.machine;
     const suffixes = random.chance(0.5) ? ['log'] : ['log', 'index', 'timeindex'];
-    this.#destroy(() => {
+    this.destroy(() => {
       for (const suffix of suffixes)
         drive.apply({ type: 'remove', path: path.replace(/log$/, suffix) });
       drive.apply({ type: 'syncDirectory', path: path.slice(0, path.lastIndexOf('/')) });
@@ -169,7 +190,8 @@ export class Disks {
       if (one === undefined) continue;
       const chosen = unit === 'batch' ? [one] : all.filter(({ path }) => path === one.path);
       // After a crash, a lost segment may look like unsynced writes, and all behind it is set aside.
-      const hasCrashed = drive.image.tree.find(`${DATA}/.kafka_cleanshutdown`) === undefined;
+      const hasCrashed =
+        drive.image.tree.find(`${diskOf(one.path)}/.kafka_cleanshutdown`) === undefined;
       const atRisk =
         unit === 'segment' && hasCrashed ? all.filter(({ path }) => path >= one.path) : chosen;
       if (unit === 'segment' && hasCrashed && !partition.showsLossOf(one, drive.image)) continue;
@@ -182,7 +204,8 @@ export class Disks {
     return [];
   }
 
-  #destroy(fault: () => void): void {
+  /** Excuses the records whose last copy the fault removes. */
+  destroy(fault: () => void): void {
     const pending = this.#partitions.map(({ survival }) => survival.beforeFault());
     fault();
     for (const afterFault of pending) afterFault();
@@ -205,7 +228,12 @@ function flip({ name }: SimulatedNode, batch: StoredBatch, random: SimulatedRand
 
 function sync({ machine: { drive } }: SimulatedNode, log: string): void {
   const files = filesOf(drive.image, log);
-  if (files.size === 0) return;
   for (const file of files.values()) file.sync(file.changes);
-  for (const path of [DATA, `${DATA}/${log}`]) drive.apply({ type: 'syncDirectory', path });
+  for (const disk of new Set(files.keys().map(diskOf))) {
+    for (const path of [disk, `${disk}/${log}`]) drive.apply({ type: 'syncDirectory', path });
+  }
+}
+
+function diskOf(path: string): string {
+  return path.slice(0, path.indexOf('/', 1));
 }

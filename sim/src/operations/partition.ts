@@ -20,7 +20,9 @@ import type { Problem, Site } from './site.ts';
 const metadata = { ...wire.metadata, version: 13 };
 /** The newest version that only leaders answer (KIP-392). */
 const fetch = { ...wire.fetch, version: 10 };
+const deleteRecords = { ...wire.deleteRecords, version: 2 };
 
+const DELETE_TIMEOUT_MS = 1000;
 const BATCH_RECORDS_MAX = 4;
 const VALUE_BYTES = 100;
 const PAUSE_MS_MAX = 800;
@@ -70,6 +72,19 @@ export class WrittenPartition implements TopicPartition {
         return `${this.name}: ${error.message}`;
       }),
     );
+  }
+
+  /** Deletes the records before an acknowledged batch. */
+  async deleteSome(): Promise<void> {
+    const offset = this.random.oneOf(this.survival.required)?.baseOffset ?? 0;
+    this.survival.deletedBefore = Math.max(offset, this.survival.deletedBefore);
+    const topics = [{ name: this.topic, partitions: [{ partitionIndex: this.partition, offset }] }];
+    try {
+      await this.#asker.ask(deleteRecords, { topics, timeoutMs: DELETE_TIMEOUT_MS });
+      this.site.reached('records deleted', `${this.name} before ${offset}`);
+    } catch (error) {
+      if (!isPassing(error)) throw error;
+    }
   }
 
   /** Stands for `cluster verify`. */
@@ -136,7 +151,11 @@ export class WrittenPartition implements TopicPartition {
   protected difference(): Problem {
     const [first, ...others] = this.site.replicasOf(this).map(({ name, machine }) => ({
       name,
-      log: Buffer.concat(intactBatches(machine.drive.image, this.name).map(({ bytes }) => bytes)),
+      log: Buffer.concat(
+        intactBatches(machine.drive.image, this.name)
+          .filter(({ baseOffset }) => baseOffset >= this.survival.deletedBefore)
+          .map(({ bytes }) => bytes),
+      ),
     }));
     if (first === undefined) return `${this.name} has no replicas`;
     const other = others.find(({ log }) => !log.equals(first.log));

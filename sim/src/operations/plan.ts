@@ -1,6 +1,6 @@
 /** Plans a few actions of the operator, and crashes and network faults around them. */
 import type { SimulatedRandom } from '../engine/random.ts';
-import { ACTION_TYPES, drawAction } from '../faults/actions.ts';
+import { type Action, drawAction } from '../faults/actions.ts';
 import {
   drawPlan,
   type FaultType,
@@ -23,6 +23,7 @@ export const BACKGROUND_FAULTS: readonly FaultType[] = [
 interface OperationsPlanOptions {
   readonly nodeCount: number;
   readonly faultMs: number;
+  readonly actionTypes: readonly Action['type'][];
   readonly faultTypes: readonly string[] | undefined;
 }
 
@@ -31,14 +32,14 @@ const BACKGROUND_FAULTS_MAX = 4;
 
 export function drawOperations(
   random: SimulatedRandom,
-  { nodeCount, faultMs, faultTypes }: OperationsPlanOptions,
+  { nodeCount, faultMs, actionTypes, faultTypes }: OperationsPlanOptions,
 ): Plan {
   const isChosen = (type: string): boolean => faultTypes?.includes(type) ?? true;
   const types = BACKGROUND_FAULTS.filter(isChosen);
   const count = random.integer(BACKGROUND_FAULTS_MAX + 1);
   const plan = [...drawPlan(random, { types, nodeCount, fromMs: 0, untilMs: faultMs, count })];
   for (let left = random.integer(ACTIONS_MAX); left >= 0; left -= 1) {
-    const type = random.oneOf(ACTION_TYPES.filter(isChosen));
+    const type = random.oneOf(actionTypes.filter(isChosen));
     if (type === undefined) break;
     // Early, so that most other faults come during an action.
     const atMs = Math.round(random.between(0, faultMs / 2));

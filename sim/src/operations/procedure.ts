@@ -1,18 +1,22 @@
 /** The steps of one action. It ends once its nodes were started, not when they have recovered. */
-import type { SimulatedNode } from '../cluster/node.ts';
+import { DATA, SECOND_DISK, type SimulatedNode } from '../cluster/node.ts';
 import type { DiskImage } from '../disk/image.ts';
 import { SimulatedRandom } from '../engine/random.ts';
-import { type Action, STOPS } from '../faults/actions.ts';
+import { type Action, STOPS, type TWO_DISK_ACTION_TYPES } from '../faults/actions.ts';
 import type { Disks } from './disks.ts';
+import type { WrittenPartition } from './partition.ts';
 import type { Resizing } from './resizing.ts';
 import type { Site } from './site.ts';
+import type { TwoDisks } from './two-disks.ts';
 import type { Voters } from './voters.ts';
 
 export interface ProcedureParts {
   readonly site: Site;
   readonly voters: Voters;
   readonly disks: Disks;
+  readonly partitions: readonly WrittenPartition[];
   readonly resizing: Resizing;
+  readonly twoDisks: TwoDisks;
 }
 
 export class Procedure {
@@ -74,7 +78,58 @@ export class Procedure {
         return resizing.move(random);
       case 'throttle':
         return resizing.throttle();
+      default:
+        return this.#actOnTwoDisks(type);
     }
+  }
+
+  async #actOnTwoDisks(type: (typeof TWO_DISK_ACTION_TYPES)[number]): Promise<void> {
+    const { voters, twoDisks, partitions } = this.#parts;
+    const node = this.#node;
+    const emptySecond = (): void => twoDisks.replace(node, SECOND_DISK);
+    if (type === 'move between disks' || this.#random.chance(0.5)) {
+      await twoDisks.move(node, this.#random);
+      await this.#pause();
+    }
+    switch (type) {
+      case 'move between disks':
+        return;
+      case 'fail second disk':
+        twoDisks.failSecond(node);
+        await this.#pause();
+        if (this.#random.chance(0.3)) await this.#whileStopped(() => undefined);
+        return this.#whileStopped(() => {
+          node.machine.drive.failWhen = undefined;
+          if (this.#random.chance(0.5)) emptySecond();
+        });
+      case 'empty first disk':
+        if (node.isController) await voters.untilCaughtUp();
+        return this.#whileStopped(() => twoDisks.replace(node, DATA));
+      case 'empty second disk':
+        return this.#whileStopped(emptySecond);
+      case 'outage with empty second disk':
+        return this.#outage(emptySecond);
+      case 'outage with unmounted disk':
+        return this.#outageWithUnmountedDisk();
+      case 'delete records':
+        for (const each of partitions) await each.deleteSome();
+    }
+  }
+
+  /** The operator takes the empty mount point for a new disk, and formats it. */
+  async #outageWithUnmountedDisk(): Promise<void> {
+    const { site, voters, twoDisks } = this.#parts;
+    let mount = (): void => undefined;
+    await this.#outage(() => {
+      mount = twoDisks.unmountSecond(this.#node);
+      voters.formatEmptyDisk(this.#node);
+    });
+    await site.sleep(this.#action.ms);
+    await this.#whileStopped(mount);
+    await site.untilUp([this.#node]);
+    // Until the controller's warnings about the missing disk are outdated.
+    await site.sleep(3000);
+    twoDisks.isUnmounted = false;
   }
 
   async #whileStopped(change: () => void): Promise<void> {

@@ -11,7 +11,7 @@ import { Cluster } from '../cluster/cluster.ts';
 import type { SimulatedNode } from '../cluster/node.ts';
 import { Probes } from '../cluster/probes.ts';
 import type { Trace } from '../engine/trace.ts';
-import { ACTION_TYPES, type Action, isAction } from '../faults/actions.ts';
+import { ACTION_TYPES, type Action, isAction, TWO_DISK_ACTION_TYPES } from '../faults/actions.ts';
 import { FaultInjector } from '../faults/fault-injector.ts';
 import { type Plan, printedFault } from '../faults/faults.ts';
 import { Simulation } from '../machine/simulation.ts';
@@ -25,24 +25,38 @@ import { Resizing } from './resizing.ts';
 import { Site } from './site.ts';
 import { goOnWithoutDisks, STEPS } from './steps.ts';
 import { WrittenTable } from './table.ts';
+import { TWO_DISKS, TwoDisks } from './two-disks.ts';
 import { Voters } from './voters.ts';
 
 export interface OperationsWorkload {
   readonly name: string;
   readonly faults: readonly string[];
+  readonly actionTypes: readonly Action['type'][];
   readonly isCompacted: boolean;
+  readonly hasTwoDisks: boolean;
 }
 
 export const operations: OperationsWorkload = {
   name: 'operations',
   faults: [...ACTION_TYPES, ...BACKGROUND_FAULTS],
+  actionTypes: ACTION_TYPES,
   isCompacted: false,
+  hasTwoDisks: false,
 };
 
 export const compactedOperations: OperationsWorkload = {
   ...operations,
   name: 'compacted-operations',
   isCompacted: true,
+};
+
+export const twoDiskOperations: OperationsWorkload = {
+  name: 'two-disk-operations',
+  faults: [...operations.faults, ...TWO_DISK_ACTION_TYPES],
+  // Twice, so that half of all actions are its own.
+  actionTypes: [...ACTION_TYPES, ...TWO_DISK_ACTION_TYPES, ...TWO_DISK_ACTION_TYPES],
+  isCompacted: false,
+  hasTwoDisks: true,
 };
 
 interface OperationsOptions {
@@ -107,7 +121,7 @@ export class OperationsTrial {
       faultMs = FAULTS_MS,
       faultTypes,
     } = options;
-    const { isCompacted } = options.workload;
+    const { actionTypes, isCompacted, hasTwoDisks } = options.workload;
     this.#topicConfigs = { ...SEGMENTS, ...(isCompacted ? COMPACTED : {}) };
     const simulation = new Simulation({ seed, trace });
     const random = simulation.random.fork('plan');
@@ -119,6 +133,7 @@ export class OperationsTrial {
       settings: {
         ...SETTINGS,
         ...(isCompacted ? CLEANER : {}),
+        ...(hasTwoDisks ? TWO_DISKS : {}),
         ...(areInLog ? { 'controller.quorum.voters': '' } : {}),
       },
       controllerSettings: { 'controller.quorum.auto.join.enable': String(areInLog) },
@@ -127,14 +142,21 @@ export class OperationsTrial {
     this.#cluster = cluster;
     this.plan =
       options.plan ??
-      drawOperations(random, { nodeCount: cluster.nodes.length, faultMs, faultTypes });
+      drawOperations(random, { nodeCount: cluster.nodes.length, faultMs, actionTypes, faultTypes });
     const site = new Site(cluster, this.probes);
     const voters = new Voters(site, { areInLog });
     this.#partitions = PARTITIONS.map((where) =>
       isCompacted ? new WrittenTable(site, where) : new WrittenPartition(site, where),
     );
     const disks = new Disks(site, voters, this.#partitions);
-    this.#parts = { site, voters, disks, resizing: new Resizing(site, this.#partitions) };
+    this.#parts = {
+      site,
+      voters,
+      disks,
+      partitions: this.#partitions,
+      resizing: new Resizing(site, this.#partitions),
+      twoDisks: new TwoDisks(site, disks, this.#partitions),
+    };
     this.#agreement = new Agreement(cluster.nodes);
     this.#diagnosis = new Diagnosis(site);
     cluster.listen({ onFailure: (node) => this.#takeStep(node) });
@@ -249,7 +271,8 @@ export class OperationsTrial {
     for (;;) {
       await this.#parts.site.sleep(WATCH_EVERY_MS);
       this.#checkNodes();
-      await goOnWithoutDisks(this.#parts.site, this.#partitions);
+      if (!this.#parts.twoDisks.isUnmounted)
+        await goOnWithoutDisks(this.#parts.site, this.#partitions);
       if (!this.#isOver) await this.#parts.resizing.raiseStarvingThrottle();
     }
   }

@@ -7,6 +7,7 @@ import { intactBatches, METADATA_LOG } from '../checkers/stored-batches.ts';
 import { CLUSTER_ID, CONTROLLER_PORT, DATA, type SimulatedNode } from '../cluster/node.ts';
 import type { DiskImage } from '../disk/image.ts';
 import type { SimulatedRandom } from '../engine/random.ts';
+import type { SimulatedWorld } from '../machine/machine.ts';
 import { Simulation } from '../machine/simulation.ts';
 import type { Problem, Site } from './site.ts';
 
@@ -43,18 +44,29 @@ export class Voters {
     flags: readonly string[] = ['--no-initial-controllers'],
   ): DiskImage {
     const world = new Simulation({ seed: this.#random.integer(2 ** 31) }).machine(node.name).boot();
-    world.disk.makeDirectory(DATA);
-    if (this.#areInLog && node.isController) {
-      const settings = Array.from(node.settings, (pair) => pair.join('=')).join('\n');
-      world.disk.replaceFile(SETTINGS_FILE, Buffer.from(settings));
-      runStorageTool(world, ['format', '-t', CLUSTER_ID, '-c', SETTINGS_FILE, ...flags], {
-        print: () => undefined,
-        printError: (line) => {
-          throw new Error(`formatting ${node.name}: ${line}`);
-        },
-      });
-    }
+    for (const path of node.settings.get('log.dirs')?.split(',') ?? [DATA])
+      world.disk.makeDirectory(path);
+    if (this.#areInLog && node.isController) this.#runFormat(world, node, flags);
     return world.disk.drive.image;
+  }
+
+  /** For a stopped node that has kept its other disk. */
+  formatEmptyDisk(node: SimulatedNode): void {
+    const flags = this.#areInLog && node.isController ? ['--no-initial-controllers'] : [];
+    node.machine.drive.failWhen = undefined;
+    this.#runFormat(node.machine.boot(), node, [...flags, '--ignore-formatted']);
+    node.machine.kill();
+  }
+
+  #runFormat(world: SimulatedWorld, node: SimulatedNode, flags: readonly string[]): void {
+    const settings = Array.from(node.settings, (pair) => pair.join('=')).join('\n');
+    world.disk.replaceFile(SETTINGS_FILE, Buffer.from(settings));
+    runStorageTool(world, ['format', '-t', CLUSTER_ID, '-c', SETTINGS_FILE, ...flags], {
+      print: () => undefined,
+      printError: (line) => {
+        throw new Error(`formatting ${node.name}: ${line}`);
+      },
+    });
   }
 
   /** Whether a majority without this node has logs that are at least as recent as its own. */
