@@ -71,6 +71,14 @@ async function proofsFrom(seed: number): Promise<readonly Proof[]> {
       '--workload',
       'compacted-operations',
     ),
+    simulation(
+      'sim-two-disks',
+      'two log directories',
+      '--nodes',
+      'any',
+      '--workload',
+      'two-disk-operations',
+    ),
     ...interop,
   ];
 }

@@ -28,7 +28,7 @@ const advices: Partial<Record<ErrorName, string>> = {
   UNSUPPORTED_VERSION: 'This needs a newer broker.',
   UNSUPPORTED_COMPRESSION_TYPE: 'Choose another compression.',
   COORDINATOR_NOT_AVAILABLE: 'Wait: the group coordinator is being started or moved.',
-  LEADER_NOT_AVAILABLE: 'Wait: the partition has no leader at the moment.',
+  LEADER_NOT_AVAILABLE: 'Wait for an election. If this lasts, `odradek cluster recover` shows why.',
   CORRUPT_MESSAGE:
     "The data was corrupted in transit or on the broker's disk: see the broker's log.",
   POLICY_VIOLATION: 'A policy of the broker forbids this.',

@@ -87,6 +87,17 @@ async function newVoter(
         'controller.quorum.bootstrap.servers, and start it.',
     );
   }
+  const owner = quorum.nodes.find(
+    (node) =>
+      node.id !== id &&
+      node.listeners.some(({ host, port }) => host === at.host && port === at.port),
+  );
+  if (owner !== undefined) {
+    throw new CommandFailure(
+      `${at.host}:${at.port} is the address of voter ${owner.id}`,
+      `With --at, give the address of the controller listener of node ${id}.`,
+    );
+  }
   const name = quorum.nodes[0]?.listeners[0]?.name;
   if (name === undefined) throw new CommandFailure('the voters’ listeners are unknown');
   return { id, directoryId: observer.directoryId, listeners: [{ name, ...at }] };

@@ -68,6 +68,11 @@ suite('a quorum of three', () => {
       await succeeds(`cluster remove-voter ${leader}`);
       removed.push(leader);
     }
+    const left = [1, 2, 3].find((id) => !removed.includes(id));
+    const { error } = await nodes.run(
+      `cluster add-voter ${removed[0]} --at ${nodes.controllerAddress(left!)}`,
+    );
+    assert.match(error, new RegExp(`is the address of voter ${left}\n`));
     for (const id of removed) await add(id);
     await nodes.untilWell();
   });
