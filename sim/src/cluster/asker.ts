@@ -104,6 +104,8 @@ export class Asker implements Respondent {
       this.#connecting = undefined;
       throw new NoAnswer(String(error));
     }
+    // After a `close` during the connect, a second one may have begun.
+    if (this.#connection !== undefined) this.#end('another connection replaces this one');
     this.#connection = connection;
     this.#chunks = [];
     this.#receivedBytes = 0;
