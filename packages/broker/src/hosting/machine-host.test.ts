@@ -129,6 +129,17 @@ suite('a machine’s host', () => {
     assert.equal(host.state.total, 0);
   });
 
+  test('rejects a command whose own append ends the log', async (t) => {
+    const log = new ListLog();
+    const { host } = hostOf(log);
+    const failure = new MachineLogFailure('another node leads');
+    t.mock.method(log, 'append', (entries: readonly number[]) => {
+      log.entries.push(...entries);
+      log.onFailure?.(failure);
+    });
+    assert.equal(await settled(host.submit(1)), failure);
+  });
+
   test('rejects all waiting commands when the log fails, and accepts no more', async () => {
     const log = new ListLog();
     const { host, clock } = hostOf(log);

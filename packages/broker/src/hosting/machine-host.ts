@@ -123,6 +123,11 @@ export class MachineHost<State, Command, Entry, Reply> {
       reject(error instanceof Error ? error : new Error(String(error)));
       return;
     }
+    // The append itself may have ended the log: raft notices then that it has lost the majority.
+    if (this.#failure !== undefined) {
+      reject(this.#failure);
+      return;
+    }
     const { reply } = decision;
     const offset = this.#log.endOffset;
     if (this.#log.committedOffset >= offset) {

@@ -4,6 +4,7 @@ import {
   DamagedMetadata,
   MetadataConflict,
   NoQuorum,
+  RegistrationRefused,
   StorageError,
 } from '@odradek/broker';
 import { CommandFailure } from '../process/failure.ts';
@@ -23,6 +24,7 @@ export function failureOf(error: unknown): unknown {
   if (
     error instanceof StorageError ||
     error instanceof NoQuorum ||
+    error instanceof RegistrationRefused ||
     error instanceof DamagedMetadata ||
     error instanceof MetadataConflict
   )

@@ -50,19 +50,18 @@ export class Term implements MachineLog<ClusterEntry> {
   }
 
   append(entries: readonly ClusterEntry[]): void {
-    if (this.#failure !== undefined) throw this.#failure;
     const timestamp = this.#log.nowMs();
     let builder = new BatchBuilder({ bytesMax: BATCH_BYTES_MAX });
     for (const entry of entries) {
       const value = encodeEntry(entry, this.#log.metadataVersion());
       const record = { timestamp, key: null, value };
       if (!builder.hasRoomFor(record)) {
-        this.#log.append(builder.build());
+        this.#appendBatch(builder.build());
         builder = new BatchBuilder({ bytesMax: BATCH_BYTES_MAX });
       }
       builder.append(record);
     }
-    if (builder.recordCount > 0) this.#log.append(builder.build());
+    if (builder.recordCount > 0) this.#appendBatch(builder.build());
   }
 
   /** The machine begins with a state that includes the whole log. */
@@ -76,5 +75,11 @@ export class Term implements MachineLog<ClusterEntry> {
     if (this.#failure !== undefined) return;
     this.#failure = failure;
     this.onFailure?.(failure);
+  }
+
+  /** Each append lets raft take a step, which may end this term. */
+  #appendBatch(batch: Buffer): void {
+    if (this.#failure !== undefined) throw this.#failure;
+    this.#log.append(batch);
   }
 }
