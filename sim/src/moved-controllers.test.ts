@@ -33,3 +33,29 @@ scenario(
   },
   { 'controller.quorum.voters': '' },
 );
+
+scenario(
+  'a node goes on if the restored quorum lacks only its new address',
+  0,
+  async (stage) => {
+    await stage.create('t', ALL);
+    await stage.write();
+    const copies = [await stage.backUp(1), await stage.backUp(2)];
+    const third = stage.cluster.node(3);
+    await stage.stop([3]);
+    const listeners = third.settings.get('listeners') ?? '';
+    third.configure('listeners', listeners.replace(`:${CONTROLLER_PORT}`, `:${NEW_PORT}`));
+    await stage.start([3]);
+    await stage.site.sleep(5000);
+    await stage.stop(ALL);
+    for (const [index, copy] of copies.entries()) stage.replaceDisk(index + 1, copy);
+    for (const id of [1, 2]) stage.site.start(stage.cluster.node(id));
+    await stage.site.sleep(10_000);
+    await stage.start([3]);
+    await stage.logged(/later elections and registrations are set aside/);
+    await stage.site.sleep(5000);
+    assert.equal(stage.site.controller?.quorum.voters.withId(3)?.endpoints[0]?.port, NEW_PORT);
+    await stage.write();
+  },
+  { 'controller.quorum.voters': '' },
+);

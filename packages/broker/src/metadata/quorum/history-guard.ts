@@ -12,6 +12,7 @@ import {
   type Answer,
   defaultTimes,
   NO_NODE,
+  type QuorumFact,
   type RaftOptions,
   type VoterSet,
 } from '@odradek/raft';
@@ -155,7 +156,7 @@ export class HistoryGuard {
     stored.read(offset, stored.log.writtenEndOffset, (entry) => {
       if (!isBookkeeping(entry)) kinds.add(entry.type.replace(/Record$/, ''));
     });
-    for (const fact of stored.facts()) if (fact.offset >= offset) kinds.add(fact.type);
+    for (const kind of quorumChanges(stored.facts(), offset)) kinds.add(kind);
     if (kinds.size > 0) throw missingInQuorum(stored.directory, offset, [...kinds]);
     // In this order a crash leaves the conflict in the log, where the next start finds it.
     election.replace({ epoch, leaderId, vote: undefined });
@@ -173,6 +174,20 @@ export function otherControllers(options: RaftOptions, voters: VoterSet): Addres
   const byAddress = new Map(all.map((each) => [`${each.host}:${each.port}`, each]));
   for (const { host, port } of options.endpoints) byAddress.delete(`${host}:${port}`);
   return [...byAddress.values()];
+}
+
+/** Leaves out repetitions, and new addresses of the same voters: those announce them again. */
+function quorumChanges(facts: readonly QuorumFact[], fromOffset: number): readonly string[] {
+  const content = (fact: QuorumFact): string =>
+    fact.type === 'voters'
+      ? fact.voters.voters.map(({ id, directoryId }) => `${id} ${directoryId}`).join()
+      : String(fact.level);
+  const changes = facts.filter((fact) => {
+    if (fact.offset < fromOffset) return false;
+    const kept = facts.findLast(({ type, offset }) => type === fact.type && offset < fromOffset);
+    return kept === undefined || content(kept) !== content(fact);
+  });
+  return changes.map(({ type }) => type);
 }
 
 /** What a cluster writes again by itself when its nodes start. */

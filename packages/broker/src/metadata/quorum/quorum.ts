@@ -215,11 +215,13 @@ export class Quorum {
   /** Joins the quorum. The latest snapshot has been loaded. Throws `MetadataConflict`. */
   async start(): Promise<void> {
     const { log, view } = this.stored;
-    const facts = this.stored.facts();
+    let facts = this.stored.facts();
     const { raft } = this.#options;
     const voters = facts.findLast((fact) => fact.type === 'voters')?.voters ?? raft.staticVoters;
     if (otherControllers(raft, voters).length > 0) {
+      const { endOffset } = log;
       await this.#history.beforeJoining(voters);
+      if (log.endOffset < endOffset) facts = this.stored.facts();
       this.#raft = new RaftNode(raft, view, this.#election.state);
     }
     this.#isStarted = true;
