@@ -29,6 +29,8 @@ export class ProducerState {
   readonly #offsetDeltas: number[] = [];
   readonly #timestamps: number[] = [];
   #newest = -1;
+  /** The place that `findDuplicate` found. */
+  #found = -1;
 
   constructor(producerId: number) {
     this.producerId = producerId;
@@ -73,21 +75,40 @@ export class ProducerState {
     this.lastTimestamp = timestamp;
   }
 
-  /** The batch with these sequences, if it is one of the last five. */
-  findDuplicate(
-    epoch: number,
-    firstSequence: number,
-    lastSequence: number,
-  ): KnownBatch | undefined {
-    if (epoch !== this.epoch) return undefined;
+  /** Takes over the batches of `found`. Kept for released programs: a log looks up older ones itself. */
+  recall(found: ProducerState): void {
+    // The last batches differ: the found ones do not reach up to this state.
+    if (found.epoch !== this.epoch || found.lastOffset !== this.lastOffset) return;
+    if (found.lastSequence !== this.lastSequence) return;
+    copyOver(this.#lastSequences, found.#lastSequences);
+    copyOver(this.#lastOffsets, found.#lastOffsets);
+    copyOver(this.#offsetDeltas, found.#offsetDeltas);
+    copyOver(this.#timestamps, found.#timestamps);
+    this.#newest = found.#newest;
+  }
+
+  /** Looks for a batch with these sequences; the getters below then describe it. */
+  findDuplicate(epoch: number, firstSequence: number, lastSequence: number): boolean {
+    if (epoch !== this.epoch) return false;
     for (let place = 0; place < this.#lastSequences.length; place++) {
       if (this.#lastSequences[place] !== lastSequence) continue;
       if (this.#firstSequence(place) !== firstSequence) continue;
-      const lastOffset = this.#lastOffsets[place] ?? -1;
-      const firstOffset = lastOffset - (this.#offsetDeltas[place] ?? 0);
-      return { firstOffset, lastOffset, timestamp: this.#timestamps[place] ?? -1 };
+      this.#found = place;
+      return true;
     }
-    return undefined;
+    return false;
+  }
+
+  get duplicateFirstOffset(): number {
+    return this.duplicateLastOffset - (this.#offsetDeltas[this.#found] ?? 0);
+  }
+
+  get duplicateLastOffset(): number {
+    return this.#lastOffsets[this.#found] ?? -1;
+  }
+
+  get duplicateTimestamp(): number {
+    return this.#timestamps[this.#found] ?? -1;
   }
 
   #firstSequence(place: number): number {
@@ -96,4 +117,8 @@ export class ProducerState {
     // After 2³¹ − 1, sequences begin with 0 again.
     return last >= delta ? last - delta : 0x7fff_ffff - (delta - last) + 1;
   }
+}
+
+function copyOver(target: number[], source: readonly number[]): void {
+  target.splice(0, target.length, ...source);
 }

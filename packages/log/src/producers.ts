@@ -171,8 +171,10 @@ export class Producers {
     const control = isControlBatch(buffer, at);
     if (origin === 'client' && state !== undefined) {
       const first = batchBaseSequence(buffer, at);
-      const duplicate = state.findDuplicate(epoch, first, batchLastSequence(buffer, at));
-      if (duplicate !== undefined) return duplicate;
+      if (state.findDuplicate(epoch, first, batchLastSequence(buffer, at))) {
+        const { duplicateFirstOffset: firstOffset, duplicateLastOffset: lastOffset } = state;
+        return { firstOffset, lastOffset, timestamp: state.duplicateTimestamp };
+      }
     }
     const transactional = isTransactionalBatch(buffer, at);
     if (transactional && !this.hasOpenTransaction(producerId, epoch)) {
