@@ -39,8 +39,8 @@ export {
 export { readCheckpoint, UnreadableCheckpoint } from './metadata/checkpoint-file.ts';
 export { DamagedMetadata } from './metadata/damaged-metadata.ts';
 export { NoQuorum } from './metadata/metadata-storage.ts';
-export { RegistrationRefused } from './metadata/registration.ts';
 export { MetadataConflict } from './metadata/quorum/metadata-conflict.ts';
+export { RegistrationRefused } from './metadata/registration.ts';
 export type { BrokerOptions } from './node-parts.ts';
 export type { ServiceHost } from './service-host.ts';
 export { levelsOfRelease } from './storage/initial-features.ts';
