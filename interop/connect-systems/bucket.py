@@ -2,6 +2,7 @@
 import gzip
 import io
 import json
+import os
 import sys
 
 import boto3
@@ -24,3 +25,7 @@ else:
         body = io.BytesIO(s3.get_object(Bucket="lake", Key=key)["Body"].read())
         for row in readers[key.split(".")[-1]](body):
             print(key, row["count"], row["id"], row["price"], row["tags"], dict(row["stock"]), row["to"])
+
+# Arrow's I/O threads can abort the interpreter while it shuts down, after all is printed.
+sys.stdout.flush()
+os._exit(0)
