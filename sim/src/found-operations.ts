@@ -1,6 +1,6 @@
 /** The cases of `found.ts` in which an operator replaces disks or nodes. */
 import type { FoundCase } from './explore.ts';
-import { compactedOperations, operations } from './operations/trial.ts';
+import { compactedOperations, operations, twoDiskOperations } from './operations/trial.ts';
 
 export const foundOperations: readonly FoundCase[] = [
   {
@@ -236,5 +236,12 @@ export const foundOperations: readonly FoundCase[] = [
     seed: 237,
     workload: compactedOperations,
     nodeCount: 3,
+  },
+  {
+    about: 'after a restore, a broker kept uncommitted metadata of an epoch that was used again',
+    seed: 1359,
+    workload: twoDiskOperations,
+    nodeCount: 3,
+    controllerCount: 1,
   },
 ];

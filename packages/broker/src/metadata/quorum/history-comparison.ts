@@ -26,8 +26,11 @@ export interface LeaderAt extends Pick<LeaderHint, 'leaderId' | 'epoch'> {
   readonly address: Address;
 }
 
-/** The offset from which the two logs differ, if they do. */
-type Comparison = 'same' | 'unknown' | number;
+/**
+ * A number is the offset from which the committed records differ. `reused`: only later ones do, but
+ * with the same epochs, so that raft would not notice.
+ */
+type Comparison = 'same' | 'unknown' | 'reused' | number;
 
 interface BatchComparison {
   readonly isShared: boolean;
@@ -66,9 +69,29 @@ export class HistoryComparison {
     leader: LeaderAt,
     own: { readonly committedOffset: number; readonly epoch: number },
   ): Promise<Comparison> {
-    let shared = this.#log.startOffset;
-    if (own.committedOffset <= shared) return 'same';
-    let lacking = await this.#compareBatch(leader, own.committedOffset - 1);
+    const { startOffset, writtenEndOffset } = this.#log;
+    const committed = Math.max(own.committedOffset, startOffset);
+    const later = await this.#firstLacking(leader, committed, writtenEndOffset);
+    // A shared batch vouches for all before it.
+    if (later === 'unknown' || (later === 'same' && committed < writtenEndOffset)) return later;
+    const lacking = await this.#firstLacking(leader, startOffset, committed);
+    if (lacking === 'same' && later !== 'same')
+      return this.#compareEpochs(leader, later.baseOffset);
+    if (typeof lacking === 'string') return lacking;
+    const { baseOffset, highWatermark } = lacking;
+    // A replaced leader lacks committed records too, but cannot have committed others instead.
+    return leader.epoch < own.epoch && highWatermark <= baseOffset ? 'unknown' : baseOffset;
+  }
+
+  /** The first batch in the range that the leader does not have. */
+  async #firstLacking(
+    leader: LeaderAt,
+    start: number,
+    end: number,
+  ): Promise<BatchComparison | 'same' | 'unknown'> {
+    let shared = start;
+    if (end <= shared) return 'same';
+    let lacking = await this.#compareBatch(leader, end - 1);
     if (lacking === undefined) return 'unknown';
     if (lacking.isShared) return 'same';
     while (shared < lacking.baseOffset) {
@@ -78,13 +101,26 @@ export class HistoryComparison {
       if (batch.isShared) shared = batch.nextOffset;
       else lacking = batch;
     }
-    // A replaced leader lacks committed records too, but cannot have committed others instead.
-    const isReplaced = leader.epoch < own.epoch && lacking.highWatermark <= shared;
-    return isReplaced ? 'unknown' : shared;
+    return lacking;
+  }
+
+  /** The logs differ from `offset` on. Raft truncates there, unless the leader has the same epochs. */
+  async #compareEpochs(leader: LeaderAt, offset: number): Promise<Comparison> {
+    const log = this.#log;
+    for (let from = offset; from < log.writtenEndOffset; ) {
+      const epoch = log.epochOf(from);
+      if (epoch === leader.epoch) return 'reused';
+      if (epoch < 0 || epoch > leader.epoch) break;
+      const { answer } = await this.#fetch(leader, from + 1, epoch, COMPARE_MS);
+      if (answer.type !== 'fetch' || answer.error !== 'none') return 'unknown';
+      if (answer.divergingEpoch === undefined && answer.snapshotId === undefined) return 'reused';
+      from = Math.max(from + 1, log.endOfEpoch(epoch).endOffset);
+    }
+    return 'same';
   }
 
   async #compareBatch(leader: LeaderAt, offset: number): Promise<BatchComparison | undefined> {
-    if (offset < this.#log.startOffset) return undefined;
+    if (offset < this.#log.startOffset || offset >= this.#log.endOffset) return undefined;
     const own = firstIntactBatch(this.#log.read(offset, 1));
     if (own === undefined) return undefined;
     const baseOffset = batchBaseOffset(own, 0);

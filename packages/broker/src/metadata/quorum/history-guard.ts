@@ -69,7 +69,8 @@ export class HistoryGuard {
     if (voters.isOnly(self)) throw secondQuorum(stored.directory, leader.leaderId);
     const offset = await this.#compare(leader);
     if (typeof offset === 'number') await this.#giveWay(leader, offset);
-    else if (offset === 'same' && this.#hasOtherLeader(leader)) await this.#giveWay(leader);
+    else if (offset === 'reused' || (offset === 'same' && this.#hasOtherLeader(leader)))
+      await this.#giveWay(leader);
     else if (offset === 'same') this.#checked = leader;
   }
 
@@ -111,7 +112,7 @@ export class HistoryGuard {
     }
     this.#isOver = true;
     this.#parts.halt();
-    await this.#giveWay(leader, offset === 'same' ? undefined : offset);
+    await this.#giveWay(leader, typeof offset === 'number' ? offset : undefined);
     throw new MetadataConflict(
       "the quorum has gone on from older metadata than this node's, and lacks only elections and " +
         'registrations. They were set aside. Start this node again.',
