@@ -138,3 +138,33 @@ for (const logDirs of ['/data', '/data,/third', '/third,/data']) {
     THREE_DISKS,
   );
 }
+
+for (const replicas of [[2], [2, 3]]) {
+  scenario(
+    `a disk is awaited though the controller missed a move to it, on [${replicas}]`,
+    1,
+    async (stage) => {
+      await stage.create('t', replicas);
+      const node = stage.cluster.node(2);
+      assert.equal(node.insides!.replicas.moves.alter('t', 0, '/data'), 0);
+      await stage.stop(replicas.slice(1));
+      await stage.write();
+      await stage.site.sleep(1000);
+      const controller = stage.cluster.nodes.find(({ isController }) => isController)!.id;
+      await stage.stop([controller]);
+      assert.equal(node.insides!.replicas.moves.alter('t', 0, '/more'), 0);
+      await stage.site.sleep(1000);
+      await stage.stop([2]);
+      node.configure('log.dirs', '/data,/third');
+      await stage.start([controller, ...replicas]);
+      await stage.site.sleep(10_000);
+      assert.equal(stage.leader, -1);
+
+      await stage.stop([2]);
+      node.configure('log.dirs', '/data,/more,/third');
+      await stage.start([2]);
+      await stage.partition.checkServed();
+    },
+    THREE_DISKS,
+  );
+}

@@ -98,7 +98,7 @@ export class Procedure {
         twoDisks.failSecond(node);
         await this.#pause();
         if (this.#random.chance(0.3)) await this.#whileStopped(() => undefined);
-        return this.#whileStopped(() => {
+        return this.#returnDisk(() => {
           node.machine.drive.failWhen = undefined;
           if (this.#random.chance(0.5)) emptySecond();
         });
@@ -125,11 +125,16 @@ export class Procedure {
       voters.formatEmptyDisk(this.#node);
     });
     await site.sleep(this.#action.ms);
-    await this.#whileStopped(mount);
+    await this.#returnDisk(mount);
+  }
+
+  async #returnDisk(change: () => void): Promise<void> {
+    const { site, twoDisks } = this.#parts;
+    await this.#whileStopped(change);
     await site.untilUp([this.#node]);
     // Until the controller's warnings about the missing disk are outdated.
     await site.sleep(3000);
-    twoDisks.isUnmounted = false;
+    twoDisks.awaitsDisk = false;
   }
 
   async #whileStopped(change: () => void): Promise<void> {

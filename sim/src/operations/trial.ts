@@ -271,7 +271,7 @@ export class OperationsTrial {
     for (;;) {
       await this.#parts.site.sleep(WATCH_EVERY_MS);
       this.#checkNodes();
-      if (!this.#parts.twoDisks.isUnmounted)
+      if (!this.#parts.twoDisks.awaitsDisk)
         await goOnWithoutDisks(this.#parts.site, this.#partitions);
       if (!this.#isOver) await this.#parts.resizing.raiseStarvingThrottle();
     }

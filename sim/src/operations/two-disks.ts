@@ -22,8 +22,8 @@ export class TwoDisks {
   readonly #disks: Disks;
   readonly #partitions: readonly WrittenPartition[];
   #removedCount = 0;
-  /** The operator knows that a missing disk will return, and does not go on without it. */
-  isUnmounted = false;
+  /** The operator knows that a missing disk may return, and does not go on without it. */
+  awaitsDisk = false;
 
   constructor(site: Site, disks: Disks, partitions: readonly WrittenPartition[]) {
     this.#site = site;
@@ -43,6 +43,7 @@ export class TwoDisks {
 
   failSecond({ name, machine: { drive } }: SimulatedNode): void {
     this.#site.note(`the second disk of ${name} fails`);
+    this.awaitsDisk = true;
     drive.failWhen = ({ path }) => (path.startsWith(`${SECOND_DISK}/`) ? 'EIO' : undefined);
   }
 
@@ -57,7 +58,7 @@ export class TwoDisks {
   /** Returns the function that mounts it again, over whatever was written meanwhile. */
   unmountSecond({ name, machine: { drive } }: SimulatedNode): () => void {
     this.#site.reached('second disk not mounted', name);
-    this.isUnmounted = true;
+    this.awaitsDisk = true;
     let from = '';
     const unmount = (): void => {
       from = this.#takeOut(drive.image, SECOND_DISK);

@@ -100,13 +100,28 @@ export class ReplicaClaims {
   }
 
   /**
-   * For an only replica whose folder is missing in a directory that has the assigned id, as a disk
-   * that was formatted with the same command has. An id that no directory has makes it a new disk.
+   * Whether a missing folder may be in a directory that is gone, although the metadata names another
+   * or none: the controller learns of a new or moved replica's directory only afterwards.
    */
-  disown(identity: ReplicaIdentity, unusedId: string): void {
+  mayBeOnLostDisk(assigned: string): boolean {
+    const { metadata, directoryIds } = this.#parts;
+    const registered = metadata.state.brokers.get(metadata.nodeId)?.logDirs ?? [];
+    return this.#isOwnOrNone(assigned) && registered.some((id) => !directoryIds.includes(id));
+  }
+
+  /**
+   * For a replica whose folder is missing although the metadata does not name a lost directory, as
+   * on a disk that was formatted with the same command. An id that no directory has makes it a new disk.
+   */
+  disown(identity: ReplicaIdentity, unusedId: string, replicaCount: number): void {
     const { topic, topicId, partition } = identity;
     this.#disowned.set(`${topicId}/${partition}`, identity);
     this.#parts.directoryReports.add({ topicId, partition, directoryId: unusedId });
+    if (replicaCount > 1) {
+      this.mayLackRecords = true;
+      const message = 'a replica has no folder, and may have been in a log directory that is gone';
+      return this.#report.warn(message, { topic, partition });
+    }
     this.#report.warn('the only replica of a partition has no folder, and stays offline', {
       topic,
       partition,
@@ -119,7 +134,7 @@ export class ReplicaClaims {
   awaitsDisowning({ topicId, partition }: ReplicaIdentity, assigned: string): boolean {
     if (this.#disowned.size === 0) return false;
     const key = `${topicId}/${partition}`;
-    if (!this.#parts.directoryIds.includes(assigned)) this.#disowned.delete(key);
+    if (!this.#isOwnOrNone(assigned)) this.#disowned.delete(key);
     return this.#disowned.has(key);
   }
 
@@ -130,9 +145,8 @@ export class ReplicaClaims {
 
   /** The replica was opened in another directory than the `assigned` one. */
   misplaced(replica: Replica, assigned: string): void {
-    const isKnown = isReservedDirectory(assigned) || this.#parts.directoryIds.includes(assigned);
     // With records it is a copy of the old folder, or was filled by a leader.
-    if (isKnown || replica.endOffset > 0) return this.#reportDirectory(replica);
+    if (this.#isOwnOrNone(assigned) || replica.endOffset > 0) return this.#reportDirectory(replica);
     this.#onNewDisk.add(replica);
     // The leader in the metadata may be as dead as this broker's last process.
     replica.onFetched = () => this.#settle(replica);
@@ -235,6 +249,10 @@ export class ReplicaClaims {
         },
       );
     }
+  }
+
+  #isOwnOrNone(directoryId: string): boolean {
+    return isReservedDirectory(directoryId) || this.#parts.directoryIds.includes(directoryId);
   }
 
   #reportDirectory(replica: Replica): void {

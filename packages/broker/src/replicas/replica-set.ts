@@ -353,9 +353,12 @@ export class ReplicaSet {
     const hadFolder = present !== undefined;
     const isFolderExpected =
       found !== undefined && this.#wasMetadataReset && directory.id === assigned;
-    if (isFolderExpected && !hadFolder && partition.replicas.length === 1) {
-      this.claims.disown(identity, this.#world.random.uuid());
-    }
+    const replicaCount = partition.replicas.length;
+    const isLost =
+      found !== undefined &&
+      !hadFolder &&
+      ((isFolderExpected && replicaCount === 1) || this.claims.mayBeOnLostDisk(assigned));
+    if (isLost) this.claims.disown(identity, this.#world.random.uuid(), replicaCount);
     if (this.claims.awaitsDisowning(identity, assigned)) return;
     this.#open(directory, topic, number, partition);
     const replica = this.byId(topic.id, number);
