@@ -67,16 +67,19 @@ export function tracesOf(
     );
   // A log that is opened without a high watermark has no replicas to get its beginning from.
   const isLost = start < firstBase && !isDeleting && options.highWatermark !== undefined;
+  // A copy of a compacted log has its first epoch at the first record that was left, not at the start.
+  const isOnlyCompacted = options.config?.cleanupCompact === true && !options.config.cleanupDelete;
+  const lostStart = isOnlyCompacted ? options.logStartOffset : start;
 
   const known = names.includes(DAMAGE_FILE) ? readDamageFile(disk, options.directory) : [];
   const suspected = known ?? [];
   const listed = listedLosses(disk, options.directory, names, options.cleanBrokerEpoch);
-  for (const offset of new Set([...(isLost ? [start] : []), ...orphans, ...listed.segments])) {
+  for (const offset of new Set([...(isLost ? [lostStart] : []), ...orphans, ...listed.segments])) {
     suspected.push({ fromOffset: offset, toOffset: offset + 1 });
   }
   return {
     suspected,
-    lostStart: isLost ? start : undefined,
+    lostStart: isLost ? lostStart : undefined,
     closedEnd,
     lostAborts: listed.transactionIndexes,
     ignored: [
