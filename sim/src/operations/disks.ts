@@ -62,10 +62,6 @@ export class Disks {
     });
   }
 
-  get hasLostPower(): boolean {
-    return this.#powerLostMs > Number.NEGATIVE_INFINITY;
-  }
-
   /** Gives a stopped node an old copy of its disk, or else an empty one. */
   replace(node: SimulatedNode, copy: DiskImage | undefined): void {
     if (!this.#putIn(node, copy ?? this.#voters.emptyDisk(node), { hasMetadata: true })) return;

@@ -59,14 +59,7 @@ export class TwoDisks {
   unmountSecond({ name, machine: { drive } }: SimulatedNode): () => void {
     this.#site.reached('second disk not mounted', name);
     this.awaitsDisk = true;
-    let from = '';
-    const unmount = (): void => {
-      from = this.#takeOut(drive.image, SECOND_DISK);
-    };
-    // A stated limit: no election waits for the former disk of a follower, though the leader may
-    // have lost unsynced records.
-    if (this.#disks.hasLostPower) this.#disks.destroy(unmount);
-    else unmount();
+    const from = this.#takeOut(drive.image, SECOND_DISK);
     return () =>
       this.#disks.destroy(() => {
         this.#site.note(`mount the second disk of ${name}`);

@@ -98,6 +98,9 @@ export function changePartition(
   if (unclean || !surroundings.elrEnabled) draft.elr = NO_REPLICAS;
   // An unclean leader may lack committed records: nobody else can be in sync with it.
   if (unclean) draft.isr = [elected.leader];
+  // With no other target, no change of the ISR follows that would complete it.
+  const isOnlyTarget = sameReplicas(without(draft.replicas, draft.removing), draft.isr);
+  if (unclean && target.designated !== undefined && isOnlyTarget) completeReassignment(draft);
 
   if (leaderChanges) assertElection(target, draft, elected, surroundings);
 

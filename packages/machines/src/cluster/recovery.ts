@@ -70,14 +70,14 @@ export function recoveryOf(
   // Where logs cannot be compared, the choice is at least as good as Kafka's: the last leader.
   const best = unknown.find((id) => id === lastLeader) ?? mostComplete(claiming);
   const hasLastLeader = best === lastLeader || claiming.some(({ id }) => id === lastLeader);
-  // Only the last leader is known to have had every committed record: neither earlier in-sync sets
-  // nor earlier values of `min.insync.replicas` are kept. A disk that is gone may only be unmounted.
+  // Any disk that is gone may have the only synced copy, and may only be unmounted. Even the last
+  // leader proves nothing: it may have lost records with the power, or been elected when it was dead.
   const gone = reported.filter((each) => !claiming.includes(each)).map(({ id }) => id);
-  const isTrusted = hasLastLeader || (unknown.length === 0 && gone.length === 0);
+  const isTrusted = gone.length === 0 && (hasLastLeader || unknown.length === 0);
   if (best !== undefined && isTrusted) return { type: 'elect', leader: best, uncompared };
   const leader = priority === 'availability' ? (best ?? unknown[0] ?? reported[0]?.id) : undefined;
   if (leader !== undefined) return { type: 'elect', leader, uncompared: [...uncompared, ...gone] };
-  if (uncompared.length > 0) return { type: 'wait', brokers: uncompared };
+  if (uncompared.length > 0 && !hasLastLeader) return { type: 'wait', brokers: uncompared };
   return { type: 'disksGone', brokers: gone };
 }
 
