@@ -411,3 +411,12 @@ test('a segment of a compacted log that has lost its content is missed', async (
     assert.deepEqual(known(disk.open(options)), [[0, disk.bases[1]]]);
   }
 });
+
+test('a compacted copy keeps its start, though its first epoch begins later', async () => {
+  const disk = await closedLog({ cleanupCompact: true, cleanupDelete: false });
+  disk.lose(0);
+  const epochs = Buffer.from('0\n3\n1 4\n3 20\n5 40\n');
+  disk.world.disk.replaceFile(`${DIRECTORY}/leader-epoch-checkpoint`, epochs);
+  const log = disk.open(KILLED);
+  assert.deepEqual([log.logStartOffset, known(log)], [0, [[0, disk.bases[1]]]]);
+});
