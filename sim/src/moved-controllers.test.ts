@@ -59,3 +59,20 @@ scenario(
   },
   { 'controller.quorum.voters': '' },
 );
+
+scenario(
+  'a broker finds the voters in its log when its settings name none of them',
+  3,
+  async (stage) => {
+    await stage.create('t', ALL);
+    await stage.stop([1]);
+    stage.cluster
+      .node(1)
+      .configure('controller.quorum.bootstrap.servers', `node2:${CONTROLLER_PORT}`);
+    const leader = stage.site.controller!.nodeId;
+    await stage.stop([leader]);
+    await stage.start([1]);
+    await stage.partition.checkServed();
+  },
+  { 'controller.quorum.voters': '' },
+);

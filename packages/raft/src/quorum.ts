@@ -185,7 +185,7 @@ export class Quorum {
   sendToBootstrapServer(request: () => Request, nowMs: number): number {
     const waitingUntilMs = this.connections.waitingUntilMs(nowMs);
     if (waitingUntilMs !== undefined) return waitingUntilMs;
-    const servers = this.#bootstrapServers;
+    const servers = [...this.#bootstrapServers, ...this.#unlistedVoters()];
     const first = Math.floor(this.options.random() * servers.length);
     let untilMs = Number.POSITIVE_INFINITY;
     for (let i = 0; i < servers.length; i++) {
@@ -230,6 +230,16 @@ export class Quorum {
   randomElectionTimeoutMs(): number {
     const { electionTimeoutMs } = this.times;
     return 1 + electionTimeoutMs + Math.floor(this.options.random() * electionTimeoutMs);
+  }
+
+  /** The settings of an observer may name only former voters. A voter is told who leads. */
+  #unlistedVoters(): readonly Peer[] {
+    if (this.isVoter) return [];
+    const isListed = ({ host, port }: Peer): boolean =>
+      this.#bootstrapServers.some((server) => server.host === host && server.port === port);
+    return this.voters.voters
+      .flatMap(({ id }) => (id === this.self.id ? [] : (this.voterPeer(id) ?? [])))
+      .filter((peer) => !isListed(peer));
   }
 
   get #isLeaving(): boolean {
