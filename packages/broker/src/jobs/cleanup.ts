@@ -2,6 +2,7 @@
  * Lets retention and compaction delete only what the whole cluster means to: not by settings that may
  * be outdated, and not by defaults that the brokers of the other replicas do not have.
  */
+import type { CleanupConfig } from '@odradek/log';
 import type { World } from '@odradek/world';
 import { CLEANUP_SETTINGS, PeerCleanup, type PeerCleanupParts } from '../replicas/peer-cleanup.ts';
 import type { Replica } from '../replicas/replica.ts';
@@ -37,12 +38,12 @@ export class Cleanup {
         const isDue = replica.isLeader && replica.log.hasExpiredSegments(replica.highWatermark);
         if (isDue && this.#isPaused()) return;
         if (isDue && this.#peers.mayDiffer(replica, CLEANUP_SETTINGS)) due.push(replica);
-        else replica.applyRetention();
+        else this.#retain(replica);
       });
     }
     if (due.length === 0) return;
     void this.#peers.whenAgreed(due, (replica, agreed) => {
-      if (!this.#isPaused()) this.#unlessBusy(replica, () => replica.applyRetention(agreed));
+      if (!this.#isPaused()) this.#unlessBusy(replica, () => this.#retain(replica, agreed));
     });
   }
 
@@ -56,6 +57,14 @@ export class Cleanup {
     if (this.#lackConsent.size === 0) clock.after(0, () => void this.#askForConsent());
     this.#lackConsent.add(replica);
     return false;
+  }
+
+  #retain(replica: Replica, agreed?: CleanupConfig): void {
+    const { topic, partition, logStartOffset: from } = replica;
+    replica.applyRetention(agreed);
+    const to = replica.logStartOffset;
+    if (to > from)
+      this.#world.report.info('retention deleted records', { topic, partition, from, to });
   }
 
   async #askForConsent(): Promise<void> {
