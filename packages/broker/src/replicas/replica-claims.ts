@@ -30,6 +30,9 @@ interface ReplicaClaimsParts {
   readonly directoryIdOf: (replica: Replica) => string | undefined;
 }
 
+/** Assigned to a replica whose directory is gone and has no known id. No directory has this one. */
+const UNKNOWN_DISK = 'unknown-disk-is-gone-A';
+
 export class ReplicaClaims {
   readonly #report: Report;
   readonly #parts: ReplicaClaimsParts;
@@ -111,12 +114,12 @@ export class ReplicaClaims {
 
   /**
    * For a replica whose folder is missing although the metadata does not name a lost directory, as
-   * on a disk that was formatted with the same command. An id that no directory has makes it a new disk.
+   * on a disk that was formatted with the same command. It then counts as one on a new disk.
    */
-  disown(identity: ReplicaIdentity, unusedId: string, replicaCount: number): void {
+  disown(identity: ReplicaIdentity, replicaCount: number): void {
     const { topic, topicId, partition } = identity;
     this.#disowned.set(`${topicId}/${partition}`, identity);
-    this.#parts.directoryReports.add({ topicId, partition, directoryId: unusedId });
+    this.#parts.directoryReports.add({ topicId, partition, directoryId: UNKNOWN_DISK });
     if (replicaCount > 1) {
       this.mayLackRecords = true;
       const message = 'a replica has no folder, and may have been in a log directory that is gone';
@@ -145,8 +148,9 @@ export class ReplicaClaims {
 
   /** The replica was opened in another directory than the `assigned` one. */
   misplaced(replica: Replica, assigned: string): void {
-    // With records it is a copy of the old folder, or was filled by a leader.
-    if (this.#isOwnOrNone(assigned) || replica.endOffset > 0) return this.#reportDirectory(replica);
+    // Otherwise records prove nothing: this may be a former disk, mounted over its replacement.
+    const hasReturned = assigned === UNKNOWN_DISK && replica.endOffset > 0;
+    if (hasReturned || this.#isOwnOrNone(assigned)) return this.#reportDirectory(replica);
     this.#onNewDisk.add(replica);
     // The leader in the metadata may be as dead as this broker's last process.
     replica.onFetched = () => this.#settle(replica);
@@ -158,7 +162,19 @@ export class ReplicaClaims {
 
   /** All replicas are open. */
   started(): void {
-    const count = this.#onNewDisk.size;
+    const kept = [...this.#onNewDisk].filter(({ endOffset }) => endOffset > 0).length;
+    if (kept > 0) {
+      this.#report.warn(
+        'replicas have records, but were last in a directory that is gone; they lead only after they have caught up',
+        {
+          count: kept,
+          advice:
+            'if this is a former disk, mount the current one. If their folders were copied here, ' +
+            '`odradek cluster recover --execute` lets partitions without a leader go on with them',
+        },
+      );
+    }
+    const count = this.#onNewDisk.size - kept;
     if (count === 0) return;
     this.#report.warn(
       'the directory of replicas is gone; they start empty, and lead only after they were filled',

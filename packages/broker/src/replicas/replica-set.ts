@@ -358,7 +358,7 @@ export class ReplicaSet {
       found !== undefined &&
       !hadFolder &&
       ((isFolderExpected && replicaCount === 1) || this.claims.mayBeOnLostDisk(assigned));
-    if (isLost) this.claims.disown(identity, this.#world.random.uuid(), replicaCount);
+    if (isLost) this.claims.disown(identity, replicaCount);
     if (this.claims.awaitsDisowning(identity, assigned)) return;
     this.#open(directory, topic, number, partition);
     const replica = this.byId(topic.id, number);

@@ -285,7 +285,7 @@ function verifiedDirectories(
     throw new StorageError(
       `Found unexpected metadata location in data directory \`${misplaced}\` (the configured ` +
         `metadata directory is ${config.metadataDirectory}). If log.dirs was reordered, set ` +
-        `metadata.log.dir=${path}.`,
+        `metadata.log.dir=${path}. If this is a former metadata disk, move ${misplaced} away.`,
     );
   }
   return new Map([...found.formatted].map(([path, read]) => [path, verify(world, path, read)]));

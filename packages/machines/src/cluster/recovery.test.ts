@@ -55,6 +55,7 @@ const cases: Record<string, [ReplicaStanding[], durable: Expected, available: Ex
     [1],
     3,
   ],
+  'a former disk': [[log(1, 0, 5), log(2, 0, 5), log(9, 0, 7)], [3], 3],
   'only new disks': [[newDisk, newDisk, newDisk], [1, 2, 3], 1],
   'a last leader that sends no reports': [[log(1, 0, 5), log(2, 0, 9), 'unknown'], 3, 3],
   'a follower that sends no reports': [['unknown', log(2, 0, 9), log(3, 0, 5)], 2, 2],

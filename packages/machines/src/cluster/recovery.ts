@@ -68,8 +68,10 @@ export function recoveryOf(
   // Without eligible leader replicas, the last leader stays in the ISR.
   const lastLeader = partition.lastKnownElr[0] ?? partition.isr[0];
   // Where logs cannot be compared, the choice is at least as good as Kafka's: the last leader.
-  const best = unknown.find((id) => id === lastLeader) ?? mostComplete(claiming);
-  const hasLastLeader = best === lastLeader || claiming.some(({ id }) => id === lastLeader);
+  const best =
+    unknown.find((id) => id === lastLeader) ??
+    mostComplete(reported.filter((each) => claiming.includes(each) || each.endOffset > 0));
+  const hasLastLeader = [...unknown, ...claiming.map(({ id }) => id)].includes(lastLeader ?? -1);
   // Any disk that is gone may have the only synced copy, and may only be unmounted. Even the last
   // leader proves nothing: it may have lost records with the power, or been elected when it was dead.
   const gone = reported.filter((each) => !claiming.includes(each)).map(({ id }) => id);
@@ -81,10 +83,10 @@ export function recoveryOf(
   return { type: 'disksGone', brokers: gone };
 }
 
-/** A replica in another directory than the assigned one is on a new disk. */
+/** A replica in another directory than the assigned one is on a new disk, or on a former one. */
 function hasClaim({ replicas, directories }: Immutable<Partition>, log: Candidate): boolean {
   const assigned = directories[replicas.indexOf(log.id)] ?? log.directoryId;
-  return assigned === log.directoryId || isReservedDirectory(assigned) || log.endOffset > 0;
+  return assigned === log.directoryId || isReservedDirectory(assigned);
 }
 
 /** By last epoch, then by end offset; of equal logs, the preferred replica. */
