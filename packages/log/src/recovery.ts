@@ -131,6 +131,10 @@ function factsOf({ list, options, epochs }: Loading): LogFacts<Segment> {
   return {
     segments: list,
     endOffset: Number.POSITIVE_INFINITY,
+    confirmedOffset: Math.max(
+      options.highWatermark ?? Number.POSITIVE_INFINITY,
+      options.recoveryPoint,
+    ),
     isCompacted: options.config.cleanupCompact,
     cleanedOffset: options.cleanedOffset ?? -1,
     epochs,

@@ -12,6 +12,7 @@ export interface LogFacts<Segment extends CheckedSegment = CheckedSegment> {
   readonly segments: readonly Segment[];
   /** Everything below is written; infinite while that is not known. */
   readonly endOffset: number;
+  readonly confirmedOffset?: number;
   readonly isCompacted: boolean;
   /** This replica was compacted up to there; −1 if it never was. */
   readonly cleanedOffset: number;
@@ -33,6 +34,7 @@ export function expectationOf(
   return {
     baseOffset,
     endOffset: Math.min(next?.baseOffset ?? log.endOffset, log.endOffset),
+    confirmedOffset: log.confirmedOffset ?? Number.POSITIVE_INFINITY,
     isCompacted: log.isCompacted,
     knowsEpochs: log.knowsEpochs,
     epochMax: log.epochMax ?? Number.POSITIVE_INFINITY,

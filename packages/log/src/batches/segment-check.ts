@@ -24,6 +24,8 @@ export interface Expectation {
   readonly baseOffset: number;
   /** All its offsets are below; infinite if that is not known. */
   readonly endOffset: number;
+  /** Checkpoints show that the log once reached this far; infinite if it has none. */
+  readonly confirmedOffset: number;
   readonly isCompacted: boolean;
   /** False after a crash, when the checkpoint of leader epochs may be outdated. */
   readonly knowsEpochs: boolean;
@@ -191,7 +193,9 @@ export class SegmentCheck {
     // Nothing bounds the last batch of a log: it is wrong if the gap has no explanation.
     const gap = { fromOffset: this.nextOffset, toOffset: first };
     if (end - batchSize(buffer, this.at) > this.position) return true;
-    return expected.isMissing(gap, 'inside') || !expected.isMissing(gap, 'end');
+    // Compaction explains any gap, but a raised offset would make this the most complete replica.
+    const isExplained = !expected.isMissing(gap, 'end') && last < expected.confirmedOffset;
+    return isExplained || expected.isMissing(gap, 'inside');
   }
 
   #hasRightEpoch(end: number): boolean {

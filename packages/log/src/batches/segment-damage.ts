@@ -97,6 +97,7 @@ function withoutLog({ baseOffset }: CheckedSegment): Expectation {
   return {
     baseOffset,
     endOffset: Number.POSITIVE_INFINITY,
+    confirmedOffset: Number.POSITIVE_INFINITY,
     isCompacted: true,
     knowsEpochs: false,
     epochMax: Number.POSITIVE_INFINITY,

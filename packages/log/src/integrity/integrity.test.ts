@@ -420,3 +420,17 @@ test('a compacted copy keeps its start, though its first epoch begins later', as
   const log = disk.open(KILLED);
   assert.deepEqual([log.logStartOffset, known(log)], [0, [[0, disk.bases[1]]]]);
 });
+
+test('a raised offset of the last batch does not lengthen a compacted log', async () => {
+  for (const options of [CLEAN, KILLED, { ...KILLED, highWatermark: 0 }]) {
+    for (let bit = 0; bit < 32; bit++) {
+      const disk = await closedLog({ cleanupCompact: true });
+      const last = disk.stored.at(-1)!;
+      disk.flip(last, 7 - (bit >> 3), bit % 8);
+      const log = disk.open(options);
+      const isCut = log.endOffset === last.fromOffset;
+      const isDamaged = log.endOffset === END && known(log).at(-1)?.[1] === END;
+      assert.ok(isCut || isDamaged, `bit ${bit}: it ends at ${log.endOffset}`);
+    }
+  }
+});
