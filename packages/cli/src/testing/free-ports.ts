@@ -2,10 +2,13 @@
 import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
 
-/** Below the range of outgoing connections, so that a restarted node finds its port free. */
-const LOWEST = 20_000;
+/**
+ * Below the range of outgoing connections, so that a restarted node finds its port free, and below
+ * the ports of `interop`, whose tests run at the same time and know nothing of blocks.
+ */
+const LOWEST = 10_000;
 const BLOCK_SIZE = 100;
-const BLOCK_COUNT = 120;
+const BLOCK_COUNT = 100;
 
 /**
  * They are at least `step` apart, and in a block of their own: this process listens on the block's
