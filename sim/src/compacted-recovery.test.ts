@@ -164,3 +164,21 @@ for (const harm of ['missing', 'cut between batches'] as const) {
     assert.equal(table.has('carol'), true);
   });
 }
+
+scenario(
+  'compaction does not accept a segment that was emptied while the broker ran',
+  1,
+  async (stage) => {
+    const table = await Table.create(stage, KEEPS_TOMBSTONES);
+    await table.put('alice', 'x'.repeat(600));
+    await table.untilInSync();
+    await stage.site.sleep(1000);
+    await table.put('bob', 'x'.repeat(600));
+    await stage.site.sleep(1000);
+    intactBatches(stage.cluster.node(3).machine.drive.image, 't-0')[0]!.file.truncate(0);
+    assert.equal(table.has('alice'), false);
+    await table.churn(COMPACTION_MS);
+    await stage.logged(/a log is no longer damaged/);
+    assert.equal(table.has('alice'), true);
+  },
+);

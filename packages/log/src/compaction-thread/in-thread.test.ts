@@ -3,7 +3,7 @@
  * here.
  */
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, unlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { suite } from 'node:test';
@@ -84,11 +84,12 @@ suite('a compaction in a thread', () => {
 
   test('tells what the disk did not do', () =>
     withLog(async (log) => {
-      unlinkSync(log.segments.first.path);
+      const cleaned = `${log.segments.first.path}.cleaned`;
+      mkdirSync(cleaned);
       await assert.rejects(compactAll(log, { begin: compactInThread }), (error) => {
         assert.ok(error instanceof DiskError);
-        assert.equal(error.code, 'ENOENT');
-        assert.equal(error.path, log.segments.first.path);
+        assert.equal(error.code, 'EISDIR');
+        assert.equal(error.path, cleaned);
         return true;
       });
       assert.equal(log.compactor.isRunning, false);

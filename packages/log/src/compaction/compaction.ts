@@ -113,6 +113,9 @@ class Compaction {
   /** Throws a `DiskError`. Records that cannot be read are a result, not an error. */
   async run(): Promise<CompactionResult> {
     try {
+      const { sizes = [] } = this.#task;
+      const cut = this.#segments.all.find(({ size }, index) => size < (sizes[index] ?? 0));
+      if (cut !== undefined) return { type: 'uncleanable', reason: `${cut.path} was shortened` };
       await this.#indexKeys();
       this.#stats.indexingMs = this.#world.clock.monotonicMs() - this.#startedMs;
       await this.#copySegments();

@@ -164,6 +164,7 @@ export class Compactor {
       config: config(),
       bounds,
       baseOffsets,
+      sizes: segments.all.slice(0, baseOffsets.length).map(({ writtenSize }) => writtenSize),
       endOffset: segments.at(baseOffsets.length)?.baseOffset ?? this.#parts.bounds.end,
       aborted: reader.abortedTransactions(baseOffsets[0] ?? 0, bounds.firstUncleanableOffset),
       producers: this.#lastOfProducers(),

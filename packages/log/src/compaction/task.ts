@@ -18,6 +18,8 @@ export interface CompactionTask {
   readonly bounds: CompactionBounds;
   /** The segments below `bounds.firstUncleanableOffset`, in order. */
   readonly baseOffsets: readonly number[];
+  /** What the log has written to each of them. A shorter file would pass for a compacted one. */
+  readonly sizes?: readonly number[];
   /** The base offset of the segment behind them. */
   readonly endOffset: number;
   /** Aborted transactions that touch these segments. */
