@@ -160,7 +160,11 @@ export class Repairs {
       toGiveThemUp: `odradek configs alter broker --append log.repair.accept.loss=${places}`,
     };
     if (unanswered.size === 0) {
-      this.#report(known, 'no replica has an intact copy of damaged records', fields);
+      this.#report(known, 'no replica has an intact copy of damaged records', {
+        ...fields,
+        advice:
+          'first look for a backup, and for records that other brokers have set aside: see docs/operate/damaged-data.md',
+      });
       return;
     }
     const waitsFor = Array.from(unanswered, ([id, reason]) => `broker ${id} (${reason})`).join(

@@ -13,6 +13,7 @@ import {
   batchProducerId,
   batchRecordCount,
   hasDeleteHorizon,
+  readRecords,
 } from '@odradek/wire/records';
 import { firstIntactBatch } from '../hosting/first-batch.ts';
 import { type Asking, leaderEpochEnd, unlessUnavailable } from './leader-offsets.ts';
@@ -24,7 +25,7 @@ export const COMPARE_AGAIN_MS = 200;
 const fetch = narrowed(wire.fetch, { lowest: 15 });
 
 /**
- * `retry`: the leader did not say. `compacted`: the batch was removed or rewritten on one side. With
+ * `retry`: the leader did not say. `compacted`: the batch was removed on one side, or its records differ. With
  * an `EpochEnd`, the epochs already show a divergence.
  */
 export async function compareLastBatch(
@@ -58,8 +59,29 @@ export async function compareLastBatch(
   if (own === undefined) return 'retry';
   const leaders = firstIntactBatch(response.records);
   if (leaders === undefined) return 'retry';
+  return compareBatches(own, leaders, log.config);
+}
+
+export function compareBatches(
+  own: Buffer,
+  leaders: Buffer,
+  { cleanupCompact }: { readonly cleanupCompact: boolean },
+): 'same' | 'different' | 'compacted' {
   if (batchCrc(own, 0) === batchCrc(leaders, 0)) return 'same';
-  return cleanupCompact && mayBeCompacted(own, leaders) ? 'compacted' : 'different';
+  if (!cleanupCompact || !mayBeCompacted(own, leaders)) return 'different';
+  return shareLastRecord(own, leaders) ? 'same' : 'compacted';
+}
+
+/** One record with the same offset, time and content shows that both are versions of one batch. */
+function shareLastRecord(own: Buffer, leaders: Buffer): boolean {
+  const last = [...readRecords(leaders)].at(-1);
+  const twin = [...readRecords(own)].find(({ offset }) => offset === last?.offset);
+  if (last === undefined || twin?.timestamp !== last.timestamp) return false;
+  return isSameBytes(twin.key, last.key) && isSameBytes(twin.value, last.value);
+}
+
+function isSameBytes(one: Uint8Array | null, other: Uint8Array | null): boolean {
+  return one === null || other === null ? one === other : Buffer.compare(one, other) === 0;
 }
 
 /** Compaction removes a batch, or some of its records while offsets and producer stay. */
