@@ -38,7 +38,11 @@ export function absentVoters({
       (each) =>
         each.id === id && each.directoryId !== directoryId && each.lastFetchMs > lastFetchMs,
     );
-    if (hasNewDisk) absent.set(id, `voter ${id} is back with another disk, and does not vote`);
+    if (hasNewDisk)
+      absent.set(
+        id,
+        `voter ${id} is back with another disk, and does not vote: see docs/operate/replace-a-disk.md`,
+      );
     else if (lastFetchMs < 0) absent.set(id, `voter ${id} has not fetched from this leader`);
     else if (nowMs - lastFetchMs > SILENT_MS) {
       absent.set(

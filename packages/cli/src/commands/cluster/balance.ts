@@ -60,8 +60,9 @@ export const clusterBalance = command({
       else {
         context.print(figuresTable(view));
         context.print('');
-        if (plan.moves.length === 0) context.print('The cluster is balanced.');
-        else context.print(movesTable(plan.moves));
+        if (plan.moves.length > 0) context.print(movesTable(plan.moves));
+        else if (plan.obstacles.length === 0) context.print('The cluster is balanced.');
+        else context.print('No move is possible now.');
         if (plan.obstacles.length > 0) context.print(`\n${obstaclesText(plan)}`);
       }
       if (options.execute !== true) return;
