@@ -13,6 +13,7 @@ import { rolldown } from 'rolldown';
 import { bundles, currentBundle, latest, stampOf } from '../packages/cli/src/bundle.mjs';
 import { asciiOnly } from './ascii-only.ts';
 import { consoleFiles } from './console-files.ts';
+import { directBuiltins } from './direct-builtins.ts';
 import { root } from './run.ts';
 
 const input = {
@@ -25,6 +26,11 @@ const input = {
 const external = ['snappy', 'lz4-napi', '@node-rs/crc32', '@jitl/quickjs-wasmfile-release-sync'];
 /** Whoever runs an older one may still have to load a part of it. */
 const KEPT = 3;
+/** V8 keeps the source in memory, with its comments. */
+const FORMAT = {
+  format: 'esm',
+  comments: { legal: true, annotation: false, jsdoc: false },
+} as const;
 const directory = fileURLToPath(bundles);
 
 if (currentBundle() === undefined) {
@@ -37,10 +43,10 @@ async function bundle(): Promise<void> {
   const build = await rolldown({
     input,
     platform: 'node',
-    plugins: [consoleFiles, asciiOnly],
+    plugins: [consoleFiles, directBuiltins, asciiOnly],
     external,
   });
-  const { output } = await build.generate({ format: 'esm' });
+  const { output } = await build.generate(FORMAT);
   const own = (await build.watchFiles).filter(
     (file) => !relative(root, file).includes('node_modules'),
   );
@@ -54,7 +60,7 @@ async function bundle(): Promise<void> {
   const digest = createHash('sha256');
   for (const chunk of output) if (chunk.type === 'chunk') digest.update(chunk.code);
   const folder = digest.digest('hex').slice(0, 16);
-  await build.write({ dir: join(directory, folder), format: 'esm' });
+  await build.write({ ...FORMAT, dir: join(directory, folder) });
   await build.close();
   const draft = `${fileURLToPath(latest)}.${process.pid}`;
   writeFileSync(draft, JSON.stringify({ folder, sources }));

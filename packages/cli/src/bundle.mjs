@@ -2,8 +2,11 @@
 // instead of nine hundred, and starts in half the time. It is used only if none of its sources has
 // changed, so that nobody runs outdated code. Plain JavaScript, because it runs before anything
 // else.
-import { readFileSync, statSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
+
+// An `import` would also load the streams and promises of the module.
+const { readFileSync, statSync } = createRequire(import.meta.url)('node:fs');
 
 /** The folder for build output, with a file that names the latest bundle. */
 export const bundles = new URL('../dist/', import.meta.url);
