@@ -52,7 +52,7 @@ scenario(
     for (const id of [1, 2]) stage.site.start(stage.cluster.node(id));
     await stage.site.sleep(10_000);
     await stage.start([3]);
-    await stage.logged(/later elections and registrations are set aside/);
+    await stage.logged(/later records of this node are set aside/);
     await stage.site.sleep(5000);
     assert.equal(stage.site.controller?.quorum.voters.withId(3)?.endpoints[0]?.port, NEW_PORT);
     await stage.write();

@@ -114,8 +114,8 @@ export class HistoryGuard {
     this.#parts.halt();
     await this.#giveWay(leader, typeof offset === 'number' ? offset : undefined);
     throw new MetadataConflict(
-      "the quorum has gone on from older metadata than this node's, and lacks only elections and " +
-        'registrations. They were set aside. Start this node again.',
+      "the quorum has gone on from older metadata than this node's, and lacks only elections, " +
+        'registrations or uncommitted records. They were set aside. Start this node again.',
     );
   }
 
@@ -149,7 +149,7 @@ export class HistoryGuard {
     if (offset === undefined) {
       // Raft would take uncommitted records of a reused epoch for the leader's.
       const committed = Math.max(stored.knownCommittedOffset, stored.log.startOffset);
-      if (committed < stored.log.endOffset) await stored.truncate(committed);
+      if (committed < stored.log.endOffset) await stored.setAsideFrom(committed);
       return election.replace({ epoch, leaderId, vote: undefined });
     }
     const kinds = new Set<string>();

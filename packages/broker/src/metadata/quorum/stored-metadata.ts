@@ -124,12 +124,12 @@ export class StoredMetadata {
     await this.log.truncateTo(offset);
   }
 
-  /** Removes committed records. */
+  /** Removes records that are or may be committed. */
   async setAsideFrom(offset: number): Promise<void> {
     this.markReset();
     await this.log.truncateTo(offset, (directory) =>
       this.#world.report.warn(
-        'the quorum has gone on from older metadata; later elections and registrations are set aside',
+        'the quorum has gone on from older metadata; later records of this node are set aside',
         { offset, directory },
       ),
     );
