@@ -33,7 +33,7 @@ export const cluster = tool({
           await admin.unregisterBroker(id);
           if (brokers.some((broker) => broker.id === id)) {
             context.printError(
-              `Broker ${id} was still running, and may register again. To remove it, stop it and repeat this command.`,
+              `Broker ${id} was still listed as running. If it is, it may register again: stop it and repeat this command.`,
             );
           }
           return context.print(`Broker ${id} is no longer registered.`);
