@@ -37,6 +37,26 @@ scenario('a replica that has missed a tombstone is filled again', 1, async (stag
   await table.checkRefilled();
 });
 
+scenario('a damaged leader is repaired before the last copy is set aside', 1, async (stage) => {
+  const table = await Table.create(stage);
+  for (const key of ['carol', 'dave', 'erin']) await table.put(key, '1');
+  await withTwoKeys(table);
+  await stage.stop([3]);
+  await deleteForGood(table);
+  // Without the cleaner, only the returning replica makes the leader read the damaged batch.
+  await stage.site.sleep(30_000);
+  await stage.stop([2, 1]);
+  for (const broker of [1, 2]) {
+    const batches = intactBatches(stage.cluster.node(broker).machine.drive.image, 't-0');
+    const { file, position, bytes } = batches.find((each) => each.bytes.includes('dave'))!;
+    file.write(Buffer.from('D'), position + bytes.indexOf('dave'));
+  }
+  await stage.start([1, 2, 3]);
+  await table.checkRefilled();
+  assert.deepEqual([table.has('dave', 1), table.has('dave', 3)], [true, true]);
+  await stage.logged(/repaired from a replica that is out of sync/);
+});
+
 scenario('a replica that has missed an abort does not commit its records', 1, async (stage) => {
   const table = await Table.create(stage);
   await table.put('bob', '50');

@@ -33,6 +33,7 @@ export class CopySearch {
   readonly unanswered: Map<number, string> = new Map();
   /** Whether a replica had any of the records. */
   hasFound = false;
+  #hasWarned = false;
 
   constructor(parts: SearchParts) {
     this.#parts = parts;
@@ -91,9 +92,21 @@ export class CopySearch {
       if (answer.type !== 'held' || answer.fromOffset > range.fromOffset || isEmpty(answer))
         continue;
       if (peer.isInSync) onBetterReplica();
+      else this.#warnOfOldCopy(peer, range);
       break;
     }
     return answers;
+  }
+
+  #warnOfOldCopy({ id }: Peer, range: OffsetRange): void {
+    const { topic, partition, log } = this.#parts.replica;
+    if (this.#hasWarned || !log.config.cleanupCompact) return;
+    this.#hasWarned = true;
+    this.#parts.report.warn(
+      'a compacted log is repaired from a replica that is out of sync; if that was behind for ' +
+        'longer than delete.retention.ms, deleted or aborted records at these offsets count again',
+      { topic, partition, offsets: describeOffsets(range), fromBroker: id },
+    );
   }
 
   #giveUp(gap: OffsetRange): Copy {

@@ -32,6 +32,7 @@ interface FetcherParts {
   readonly world: World;
   readonly config: NodeConfig;
   readonly channel: LeaderChannel;
+  readonly repairChannel: () => LeaderChannel;
   readonly nodeId: number;
   readonly brokerEpoch: () => number;
   readonly counts: { committedRecords: number };
@@ -73,13 +74,14 @@ export class Fetcher {
 
   constructor(parts: FetcherParts) {
     this.#parts = parts;
-    const { config, channel, nodeId, brokerEpoch, counts, refill } = parts;
+    const { config, channel, repairChannel, nodeId, brokerEpoch, counts, refill } = parts;
     const { report, clock } = parts.world;
     this.#schedule = new FetchSchedule(parts.world, config, () => this.#sendNext());
     this.#truncation = new Truncation({
       config,
       report,
       channel,
+      repairChannel,
       nodeId,
       brokerEpoch,
       clock,

@@ -91,7 +91,8 @@ export class Fetchers {
       if (isReached) lostLeaders.remove(leaderId);
       else lostLeaders.add(leaderId);
     };
-    return new Fetcher({ world: this.#world, config, ...from, reached, failed });
+    const repairChannel = (): LeaderChannel => peers.broker(leaderId, 'repair');
+    return new Fetcher({ world: this.#world, config, ...from, repairChannel, reached, failed });
   }
 
   /** Spreads the partitions of a topic over the fetchers. */

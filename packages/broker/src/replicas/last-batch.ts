@@ -2,9 +2,7 @@
  * Compares the last batch of a follower with its leader's, by content. Epochs and offsets normally
  * identify a batch, but a cluster that goes on from restored metadata uses epochs a second time.
  */
-import { narrowed } from '@odradek/client/connection';
 import type { EpochEnd } from '@odradek/log';
-import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import {
   batchBaseOffset,
@@ -16,13 +14,11 @@ import {
   readRecords,
 } from '@odradek/wire/records';
 import { firstIntactBatch } from '../hosting/first-batch.ts';
-import { type Asking, leaderEpochEnd, unlessUnavailable } from './leader-offsets.ts';
+import { type Asking, fetchFromLeader, leaderEpochEnd } from './leader-offsets.ts';
 import type { Replica } from './replica.ts';
 
 /** The pause before a leader that has not responded is asked again. */
 export const COMPARE_AGAIN_MS = 200;
-
-const fetch = narrowed(wire.fetch, { lowest: 15 });
 
 /**
  * `retry`: the leader did not say. `compacted`: the batch was removed on one side, or its records differ. With
@@ -39,7 +35,8 @@ export async function compareLastBatch(
   if (asking.brokerEpoch < 0) return 'retry';
   const read = log.read(fetchOffset, { bytesMax: 1, upTo: endOffset, minOneBatch: true });
   const own = firstIntactBatch(read.records);
-  const response = await fetchOne(replica, { fetchOffset, lastFetchedEpoch: epoch }, asking);
+  const position = { fetchOffset, lastFetchedEpoch: epoch, partitionMaxBytes: 1 };
+  const response = await fetchFromLeader(replica, position, asking);
   if (response?.errorCode === errorCode.OFFSET_OUT_OF_RANGE) {
     // The leader does not know the epoch, or its log starts later and replaces this one as a whole.
     return epoch > replica.leaderEpoch ? 'different' : 'same';
@@ -91,22 +88,4 @@ function mayBeCompacted(own: Buffer, leaders: Buffer): boolean {
     field(own, 0) === field(leaders, 0);
   const isRewritten = !agreeIn(batchRecordCount) || !agreeIn(hasDeleteHorizon);
   return isRewritten && [batchBaseOffset, batchLastOffset, batchProducerId].every(agreeIn);
-}
-
-async function fetchOne(
-  { topicId, partition, leaderEpoch, logStartOffset }: Replica,
-  position: { readonly fetchOffset: number; readonly lastFetchedEpoch: number },
-  { channel, nodeId, brokerEpoch, timeoutMs }: Asking,
-): Promise<wire.FetchResponse['responses'][number]['partitions'][number] | undefined> {
-  const wanted = { partition, currentLeaderEpoch: leaderEpoch, logStartOffset, ...position };
-  const body = {
-    // With another epoch than the registered one, this fetch cannot bring the replica into the ISR.
-    replicaState: { replicaId: nodeId, replicaEpoch: brokerEpoch + 1 },
-    maxWaitMs: 0,
-    minBytes: 0,
-    maxBytes: 1,
-    topics: [{ topicId, partitions: [{ ...wanted, partitionMaxBytes: 1 }] }],
-  };
-  const response = await unlessUnavailable(channel.ask(fetch, body, { timeoutMs }));
-  return response?.responses[0]?.partitions[0];
 }

@@ -1,4 +1,4 @@
-/** Asks a follower's leader where its log, or an epoch in it, begins and ends. */
+/** Asks a follower's leader where its log, or an epoch in it, begins and ends, and what it has there. */
 import { narrowed } from '@odradek/client/connection';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
@@ -6,6 +6,7 @@ import type { PeerChannel } from '../peers/peer-channel.ts';
 import { PeerUnavailable } from '../peers/peer-unavailable.ts';
 import type { Replica } from './replica.ts';
 
+const fetch = narrowed(wire.fetch, { lowest: 15 });
 const listOffsets = narrowed(wire.listOffsets, { lowest: 4 });
 const offsetForLeaderEpoch = narrowed(wire.offsetForLeaderEpoch, { lowest: 3 });
 const TIMESTAMPS = { latest: -1, earliest: -2 } as const;
@@ -41,6 +42,25 @@ export async function leaderEpochEnd(
   const response = await unlessUnavailable(channel.ask(offsetForLeaderEpoch, body, { timeoutMs }));
   const found = response?.topics[0]?.partitions[0];
   return found?.errorCode === errorCode.NONE ? found.endOffset : undefined;
+}
+
+/** Reads as a follower, but without a session. Undefined when the leader does not respond. */
+export async function fetchFromLeader(
+  { topicId, partition, leaderEpoch, logStartOffset }: Replica,
+  position: Readonly<Record<'fetchOffset' | 'lastFetchedEpoch' | 'partitionMaxBytes', number>>,
+  { channel, nodeId, brokerEpoch, timeoutMs }: Asking,
+): Promise<wire.FetchResponse['responses'][number]['partitions'][number] | undefined> {
+  const wanted = { partition, currentLeaderEpoch: leaderEpoch, logStartOffset, ...position };
+  const body = {
+    // With another epoch than the registered one, this fetch cannot bring the replica into the ISR.
+    replicaState: { replicaId: nodeId, replicaEpoch: brokerEpoch + 1 },
+    maxWaitMs: 0,
+    minBytes: 0,
+    maxBytes: position.partitionMaxBytes,
+    topics: [{ topicId, partitions: [wanted] }],
+  };
+  const response = await unlessUnavailable(channel.ask(fetch, body, { timeoutMs }));
+  return response?.responses[0]?.partitions[0];
 }
 
 export async function unlessUnavailable<T>(response: Promise<T>): Promise<T | undefined> {

@@ -19,7 +19,7 @@ const CAUSES = {
   incomparable: 'cannot be compared with its leader after a recovery',
 } as const;
 
-type RefillCause = keyof typeof CAUSES;
+export type RefillCause = keyof typeof CAUSES;
 
 export class Refill {
   readonly #world: World;

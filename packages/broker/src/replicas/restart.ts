@@ -6,13 +6,14 @@ import type { Clock, Report } from '@odradek/world';
 import type { FollowedPartition } from './followed-partition.ts';
 import { COMPARE_AGAIN_MS } from './last-batch.ts';
 import { type Asking, leaderEpochEnd, leaderOffset } from './leader-offsets.ts';
-import { endsBeforeBasis, type Refill } from './refill.ts';
+import { endsBeforeBasis, type Refill, type RefillCause } from './refill.ts';
 import type { Replica } from './replica.ts';
 
 interface RestartParts {
   readonly clock: Clock;
   readonly report: Report;
-  readonly refill: Pick<Refill, 'begin' | 'mayBegin' | 'isElectable'>;
+  readonly refill: Pick<Refill, 'mayBegin' | 'isElectable'>;
+  readonly copyAgain: (cause: RefillCause) => Promise<void>;
   readonly isCurrent: (followed: FollowedPartition) => boolean;
   readonly asking: () => Asking;
 }
@@ -35,15 +36,14 @@ export async function restartIfNeeded(
 /** Refills a compacted log unless the leader has the records that its gaps rely on. */
 async function checkBasis(
   followed: FollowedPartition,
-  { isCurrent, clock, refill, asking }: RestartParts,
+  { isCurrent, clock, refill, copyAgain, asking }: RestartParts,
 ): Promise<void> {
   const { replica } = followed;
   const { offset, epoch } = replica.log.compactor.basis.point;
   for (let waits = 0; isCurrent(followed); ) {
     const end = epoch < 0 ? -1 : await leaderEpochEnd(replica, epoch, asking());
     if (!isCurrent(followed) || (end !== undefined && end >= offset)) return;
-    if (end !== undefined && refill.mayBegin(replica, waits++))
-      return refill.begin(replica, 'basisLost');
+    if (end !== undefined && refill.mayBegin(replica, waits++)) return copyAgain('basisLost');
     await clock.sleep(COMPARE_AGAIN_MS);
   }
 }

@@ -19,8 +19,9 @@ import type { PeerChannel } from '../peers/peer-channel.ts';
 import type { FollowedPartition } from './followed-partition.ts';
 import { COMPARE_AGAIN_MS, compareLastBatch } from './last-batch.ts';
 import { isAheadOf, lastRecordEpoch } from './last-epoch.ts';
+import { LeaderCheck } from './leader-check.ts';
 import { type Asking, leaderOffset } from './leader-offsets.ts';
-import { endsBeforeBasis, type Refill } from './refill.ts';
+import { endsBeforeBasis, type Refill, type RefillCause } from './refill.ts';
 import type { Replica } from './replica.ts';
 import { mayNeedRestart, restartIfNeeded } from './restart.ts';
 
@@ -28,6 +29,8 @@ interface TruncationParts {
   readonly config: NodeConfig;
   readonly report: Report;
   readonly channel: Pick<PeerChannel, 'ask'>;
+  /** Another connection to the leader, for long reads. */
+  readonly repairChannel: () => Pick<PeerChannel, 'ask'>;
   readonly nodeId: number;
   readonly brokerEpoch: () => number;
   readonly clock: Clock;
@@ -42,9 +45,12 @@ interface TruncationParts {
 
 export class Truncation {
   readonly #parts: TruncationParts;
+  readonly #leaderCheck: LeaderCheck;
 
   constructor(parts: TruncationParts) {
     this.#parts = parts;
+    const asking = (): Asking => ({ ...this.#asking, channel: parts.repairChannel() });
+    this.#leaderCheck = new LeaderCheck({ ...parts, asking });
   }
 
   /** A replica begins to follow: what it appended as a leader must be written first. */
@@ -79,7 +85,7 @@ export class Truncation {
 
   /** The log cannot be continued, and is fetched from its start. */
   outdated(followed: FollowedPartition): void {
-    this.#fetchWhen(this.#parts.refill.begin(followed.replica, 'overdue'), followed);
+    this.#fetchWhen(this.#copyAgain(followed, 'overdue'), followed);
   }
 
   /** The leader has no such offset as this replica has asked for. */
@@ -111,10 +117,16 @@ export class Truncation {
         const cause = endsBeforeBasis(replica) ? 'basisLost' : 'incomparable';
         // The controller only counts on a replica whose disk belongs to the metadata.
         if (isElectable === true) replica.isUnverified = false;
-        else if (isElectable === false) await refill.begin(replica, cause);
+        else if (isElectable === false) await this.#copyAgain(followed, cause);
         else await clock.sleep(COMPARE_AGAIN_MS);
       }
     }
+  }
+
+  async #copyAgain(followed: FollowedPartition, cause: RefillCause): Promise<void> {
+    const { isCurrent, refill } = this.#parts;
+    await this.#leaderCheck.untilIntact(followed);
+    if (isCurrent(followed)) await refill.begin(followed.replica, cause);
   }
 
   get #asking(): Asking {
@@ -161,7 +173,11 @@ export class Truncation {
     }
     const check = async (): Promise<void> => {
       await isDurable;
-      await restartIfNeeded(followed, { ...this.#parts, asking: () => this.#asking });
+      await restartIfNeeded(followed, {
+        ...this.#parts,
+        asking: () => this.#asking,
+        copyAgain: (cause) => this.#copyAgain(followed, cause),
+      });
     };
     check().then(
       () => truncated(followed, 'fetch'),
