@@ -32,5 +32,5 @@ test('unregistering warns if the broker still runs', async () => {
   await using nodes = await ThreeNodes.start();
   const { status, error } = await nodes.run('kafka cluster unregister --id 3');
   assert.equal(status, 0);
-  assert.match(error, /Broker 3 was still running/);
+  assert.match(error, /Broker 3 was still listed as running/);
 });
