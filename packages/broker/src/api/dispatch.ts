@@ -109,11 +109,14 @@ export class Dispatcher implements RequestProcessor {
   }
 
   #settle(request: Request, result: Result<object>): void {
+    // Not assigned directly: V8 would create the function in the old generation, where it keeps
+    // the whole request alive until a full collection.
+    const abandoned = (): void => request.whenClosed?.();
     if (result instanceof Later) {
-      request.answer.abandoned = () => request.whenClosed?.();
+      request.answer.abandoned = abandoned;
       result.whenSettled((response) => this.#answer(request, response));
     } else if (result instanceof Promise) {
-      request.answer.abandoned = () => request.whenClosed?.();
+      request.answer.abandoned = abandoned;
       result.then(
         (response) => this.#answer(request, response),
         (error: unknown) => this.#failed(request, error),

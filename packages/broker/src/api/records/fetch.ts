@@ -292,10 +292,12 @@ class Reading {
     );
     if (session !== undefined)
       session.waiting = { wait, onActive: (wanted) => this.#add(wanted, wait) };
-    this.#context.whenClosed = () => {
+    // Named, as in `dispatch.ts`, to keep the request out of the old generation.
+    const cancel = (): void => {
       wait.cancel();
       leave();
     };
+    this.#context.whenClosed = cancel;
   }
 
   /** An idle partition has changed during the wait. */
@@ -410,11 +412,10 @@ class Reading {
     for (const { read } of this.#items) {
       if (read !== undefined && needsRelease(read)) reads.push(read);
     }
-    if (reads.length > 0) {
-      this.#context.whenSent = () => {
-        for (const read of reads) releaseRecords(read, pool);
-      };
-    }
+    const release = (): void => {
+      for (const read of reads) releaseRecords(read, pool);
+    };
+    if (reads.length > 0) this.#context.whenSent = release;
     this.#later.settle(answers.of(this.#items));
   }
 }

@@ -218,7 +218,9 @@ class Fetching {
         this.#answer();
       },
     );
-    this.#context.whenClosed = () => fetch.cancel();
+    // Named, as in `dispatch.ts`, to keep the request out of the old generation.
+    const cancel = (): void => fetch.cancel();
+    this.#context.whenClosed = cancel;
     fetch.start();
   }
 
@@ -269,9 +271,10 @@ class Fetching {
     const { buffers } = fetched;
     if (buffers.length > 0) {
       const { pool } = this.#broker.replicas;
-      this.#context.whenSent = () => {
+      const release = (): void => {
         for (const buffer of buffers) pool.give(buffer);
       };
+      this.#context.whenSent = release;
     }
     const { sessions, partitions } = this.#broker.shares;
     if (this.#request.shareSessionEpoch === FINAL_EPOCH) {
