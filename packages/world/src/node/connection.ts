@@ -7,6 +7,7 @@ import { assert } from '../assert.ts';
 import type { Address, Chunk, Connection, ConnectionHandler } from '../network.ts';
 import { NetworkError } from '../network.ts';
 import type { TlsSession } from '../tls.ts';
+import { sendDirectly } from './direct-send.ts';
 import { FileWrites } from './file-writes.ts';
 import type { LentReads } from './lent-reads.ts';
 import { systemCalls } from './system-calls.ts';
@@ -24,6 +25,8 @@ export class NodeConnection implements Connection {
   readonly local: Address;
   readonly remote: Address;
   readonly tls: TlsSession | undefined;
+  /** For plain connections of servers. A client should not load `node:ffi` into its program for it. */
+  sendsDirectly = false;
   readonly #socket: Socket;
   /** The number of the socket in the system; −1 where Node does not show it. */
   readonly #fd: number;
@@ -115,6 +118,17 @@ export class NodeConnection implements Connection {
       return false;
     }
     if (this.#files?.isBusy === true || !areBytes(chunks)) return this.#writeFiles(chunks, sent);
+    const socket = this.#socket;
+    const calls = this.sendsDirectly && this.#fd >= 0 && !socket.destroyed ? systemCalls() : undefined;
+    if (calls === undefined || socket.writableLength > 0) return this.#writeToStream(chunks, sent);
+    // After an error the stream tries again, and reports it.
+    const rest = sendDirectly(calls, this.#fd, chunks);
+    if (rest.length > 0) return this.#writeToStream(rest, sent);
+    if (sent !== undefined) queueMicrotask(sent);
+    return true;
+  }
+
+  #writeToStream(chunks: readonly Uint8Array[], sent: (() => void) | undefined): boolean {
     const socket = this.#socket;
     const last = chunks.length - 1;
     if (last <= 0) return socket.write(chunks[0] ?? NO_BYTES, sent);

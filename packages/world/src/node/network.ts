@@ -64,7 +64,9 @@ export class NodeNetwork implements Network {
       server.on('connection', (socket) => {
         if (secured !== undefined) return secured.accept(socket, accept);
         const reading = new LentReads();
-        accept(new NodeConnection(reading.takeOver(socket), reading));
+        const connection = new NodeConnection(reading.takeOver(socket), reading);
+        connection.sendsDirectly = true;
+        accept(connection);
       });
       const where = address.host === '' ? {} : { host: address.host };
       const backlog = address.backlog === undefined ? {} : { backlog: address.backlog };

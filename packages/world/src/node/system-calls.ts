@@ -9,6 +9,8 @@ import { closeSync, openSync } from 'node:fs';
 import type { Report } from '../report.ts';
 
 export interface SystemCalls {
+  /** How many of the first `length` bytes the socket has taken; at most 0 when it takes none. */
+  send(socketFd: number, bytes: Uint8Array, length: number): number;
   /** How many bytes the socket has taken, to be sent with what follows; at most 0 when it takes none. */
   sendWithNext(socketFd: number, bytes: Uint8Array): number;
   /** How many bytes of the file the socket has taken; at most 0 when it takes none now. */
@@ -20,7 +22,8 @@ export interface SystemCalls {
 /** `preadv2`: fail instead of waiting for the disk. */
 const RWF_NOWAIT = 8;
 /** `send`: fail instead of waiting for the socket, and expect more. */
-const SEND_FLAGS = 0x40 | 0x8000;
+const MSG_DONTWAIT = 0x40;
+const MSG_MORE = 0x8000;
 const CHECKED_BYTES = 4096;
 /** Much more than is needed: V8 may move small buffers. */
 const MEMORY_BYTES = 4096;
@@ -112,8 +115,11 @@ function load(): SystemCalls | undefined {
   memory.writeBigUInt64LE(bufferAt, 8);
   memory.writeBigUInt64LE(1n, 16);
   return {
+    send(socketFd, bytes, length) {
+      return Number(send(socketFd, bytes, BigInt(length), MSG_DONTWAIT));
+    },
     sendWithNext(socketFd, bytes) {
-      return Number(send(socketFd, bytes, BigInt(bytes.length), SEND_FLAGS));
+      return Number(send(socketFd, bytes, BigInt(bytes.length), MSG_DONTWAIT | MSG_MORE));
     },
     sendFile(socketFd, fileFd, position, length) {
       memory.writeBigInt64LE(BigInt(position));

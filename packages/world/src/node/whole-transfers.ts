@@ -47,13 +47,15 @@ function forOneCall(chunks: readonly Uint8Array[]): readonly Uint8Array[] {
 }
 
 /** What is left of `chunks` after their first `written` bytes. */
-function remaining(chunks: readonly Uint8Array[], written: number): readonly Uint8Array[] {
+export function remaining(chunks: readonly Uint8Array[], written: number): readonly Uint8Array[] {
   let left = written;
-  for (const [index, chunk] of chunks.entries()) {
+  let index = 0;
+  for (const chunk of chunks) {
     if (left < chunk.byteLength) {
       return left === 0 ? chunks.slice(index) : [chunk.subarray(left), ...chunks.slice(index + 1)];
     }
     left -= chunk.byteLength;
+    index += 1;
   }
   return NOTHING;
 }
