@@ -14,17 +14,18 @@ import type { Encodable } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode, errorName } from '@odradek/wire/errors';
 import { batchBaseOffset } from '@odradek/wire/records';
-import { DiskError, type World } from '@odradek/world';
+import { DiskError, isShortage, type World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import { type BufferPool, isPooled } from '../net/buffer-pool.ts';
 import type { PeerChannel } from '../peers/peer-channel.ts';
 import type { PeerUnavailable } from '../peers/peer-unavailable.ts';
+import type { CatchUpSync } from './catch-up-sync.ts';
 import { FetchSchedule, RETRY_MS } from './fetch-schedule.ts';
 import { FollowedPartition, FollowedPartitions } from './followed-partition.ts';
 import type { Refill } from './refill.ts';
 import type { Replica } from './replica.ts';
 import type { ReplicationQuota } from './replication-quota.ts';
-import { Truncation } from './truncation.ts';
+import { type Resumption, Truncation } from './truncation.ts';
 
 export type LeaderChannel = Pick<PeerChannel, 'request' | 'ask' | 'close'>;
 
@@ -38,6 +39,7 @@ interface FetcherParts {
   readonly counts: { committedRecords: number };
   readonly quota: ReplicationQuota;
   readonly refill: Refill;
+  readonly syncs: CatchUpSync;
   /** The buffers of answers come from here, and go back when the records are written. */
   readonly pool: BufferPool;
   /** Told whether the leader can be reached, when that has changed. */
@@ -53,6 +55,8 @@ const fetch = narrowed(wire.fetch, { lowest: 11 });
 const REPLICA_STATE_SINCE = 15;
 /** Bytes of records that are appended before other work gets its turn. */
 const BYTES_AT_ONCE = 2 * 1024 * 1024;
+/** After a lack of space or file handles, a partition is tried again after so long. */
+const SHORTAGE_RETRY_MS = 10_000;
 
 export class Fetcher {
   readonly #parts: FetcherParts;
@@ -135,7 +139,22 @@ export class Fetcher {
     this.#parts.channel.close();
   }
 
-  #truncated(followed: FollowedPartition, outcome: 'fetch' | 'retry'): void {
+  /** It may have caught up with an earlier leader, and would be in sync with its first fetch. */
+  #truncated(followed: FollowedPartition, outcome: Resumption): void {
+    const { replica } = followed;
+    const mustSync = this.#isCurrent(followed) && this.#parts.syncs.mustWait(replica);
+    if (mustSync) this.#resumeAfter(replica.log.sync(), followed, outcome);
+    else this.#resume(followed, outcome);
+  }
+
+  #resumeAfter(synced: Promise<void>, followed: FollowedPartition, outcome: Resumption): void {
+    synced.then(
+      () => this.#resume(followed, outcome),
+      (error: unknown) => this.#diskFailed(followed, error),
+    );
+  }
+
+  #resume(followed: FollowedPartition, outcome: Resumption): void {
     if (!this.#isCurrent(followed) || followed.state !== 'truncating') return;
     if (outcome === 'fetch') this.#schedule.fetch(followed);
     else this.#schedule.delayAfterError(followed);
@@ -306,6 +325,7 @@ export class Fetcher {
   #append(followed: FollowedPartition, answer: PartitionAnswer): void {
     const { replica } = followed;
     const { records } = answer;
+    const wasBehind = replica.endOffset < answer.highWatermark;
     if (records !== null && records.length > 0) {
       const baseOffset = batchBaseOffset(records, 0);
       if (baseOffset < replica.endOffset && replica.log.size === 0) {
@@ -330,6 +350,17 @@ export class Fetcher {
     followed.lag = Math.max(0, answer.highWatermark - replica.endOffset);
     replica.updateFromLeader(answer);
     this.#schedule.session.add(followed);
+    if (wasBehind && followed.lag === 0) this.#caughtUp(followed);
+  }
+
+  #caughtUp(followed: FollowedPartition): void {
+    const { syncs } = this.#parts;
+    const synced = syncs.caughtUp(followed);
+    if (synced === undefined) return;
+    if (syncs.mustWait(followed.replica)) {
+      this.#schedule.leave(followed, 'truncating');
+      this.#resumeAfter(synced, followed, 'fetch');
+    } else synced.catch((error: unknown) => followed.replica.diskFailed(error));
   }
 
   #mayContinue(followed: FollowedPartition, records: Buffer, highWatermark: number): boolean {
@@ -412,5 +443,11 @@ export class Fetcher {
     if (!(error instanceof DiskError)) throw error;
     if (this.#isCurrent(followed)) this.#schedule.leave(followed, 'failed');
     this.#parts.failed(followed.replica, error);
+    if (!isShortage(error)) return;
+    this.#parts.world.clock.after(SHORTAGE_RETRY_MS, () => {
+      if (!this.#isCurrent(followed) || followed.state !== 'failed') return;
+      this.#schedule.leave(followed, 'truncating');
+      this.#truncation.begin(followed);
+    });
   }
 }

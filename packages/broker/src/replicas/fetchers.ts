@@ -6,6 +6,7 @@ import type { FrameMemory } from '@odradek/client/connection';
 import type { DiskError, World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import { type BufferPool, isPooled } from '../net/buffer-pool.ts';
+import { CatchUpSync } from './catch-up-sync.ts';
 import { Fetcher, type LeaderChannel } from './fetcher.ts';
 import type { LostLeaders } from './lost-leaders.ts';
 import { Refill, type RefillMetadata } from './refill.ts';
@@ -86,7 +87,8 @@ export class Fetchers {
       isPooled(size) ? pool.take(size) : Buffer.allocUnsafe(size);
     const channel = peers.broker(leaderId, `replication-${number}`, memory);
     const refill = new Refill(this.#world, this.#parts.metadata);
-    const from = { refill, channel, nodeId, brokerEpoch, quota: this.#quota, pool, counts };
+    const syncs = new CatchUpSync(this.#world.clock, this.#parts.metadata);
+    const from = { refill, syncs, channel, nodeId, brokerEpoch, quota: this.#quota, pool, counts };
     const reached = (isReached: boolean): void => {
       if (isReached) lostLeaders.remove(leaderId);
       else lostLeaders.add(leaderId);

@@ -16,7 +16,7 @@ interface RequestedPosition {
 export type FetchState =
   /** It is in every fetch. */
   | 'fetching'
-  /** Its log is being truncated, or the leader is asked where its own begins and ends. */
+  /** Its log is being truncated or synced, or the leader is asked where its own begins and ends. */
   | 'truncating'
   /** After an error, or because of a quota: not fetched until `dueMs`. */
   | 'delayed'
@@ -46,6 +46,8 @@ export class FollowedPartition {
    * dropped the tombstones of records that this one still had.
    */
   fill: { readonly startMs: number; isReportedSlow: boolean } | undefined;
+  /** When the log was last synced after catching up; infinite while that is under way. */
+  syncedMs = Number.NEGATIVE_INFINITY;
 
   constructor(replica: Replica, leaderEpoch: number) {
     this.replica = replica;

@@ -25,6 +25,9 @@ import { endsBeforeBasis, type Refill, type RefillCause } from './refill.ts';
 import type { Replica } from './replica.ts';
 import { mayNeedRestart, restartIfNeeded } from './restart.ts';
 
+/** `retry`: the leader did not say where its log lies. */
+export type Resumption = 'fetch' | 'retry';
+
 interface TruncationParts {
   readonly config: NodeConfig;
   readonly report: Report;
@@ -38,8 +41,8 @@ interface TruncationParts {
   readonly counts: { committedRecords: number };
   /** False once the partition has another leader or epoch, or is not followed any more. */
   readonly isCurrent: (followed: FollowedPartition) => boolean;
-  /** The partition may be fetched; `retry`: the leader did not say where its log lies. */
-  readonly truncated: (followed: FollowedPartition, outcome: 'fetch' | 'retry') => void;
+  /** The partition may be fetched. */
+  readonly truncated: (followed: FollowedPartition, outcome: Resumption) => void;
   readonly failed: (followed: FollowedPartition, error: unknown) => void;
 }
 
