@@ -202,7 +202,7 @@ export class ShareCoordinator implements ShareStatePersister {
       for (const { state, replica } of this.#hosts.active()) {
         const offset = redundantBelow(state);
         if (offset === undefined || offset <= replica.logStartOffset) continue;
-        if (offset <= replica.highWatermark) replica.log.deleteRecordsBefore(offset);
+        if (offset <= replica.highWatermark) void prune(replica, offset);
       }
       this.#pruneLater();
     });
@@ -244,4 +244,17 @@ function failed(error: number): ShareStateOutcome {
 
 function compressionOf(id: number): CompressionId {
   return isKnownCompression(id) ? id : Compression.none;
+}
+
+/** The snapshots that replace the deleted records must survive a loss of power as well as those did. */
+async function prune(replica: Replica, offset: number): Promise<void> {
+  const { log, leaderEpoch } = replica;
+  try {
+    await log.sync();
+    const isUnchanged =
+      !replica.closed && replica.log === log && replica.leaderEpoch === leaderEpoch;
+    if (isUnchanged && replica.isLeader) log.deleteRecordsBefore(offset);
+  } catch (error) {
+    replica.diskFailed(error);
+  }
 }
