@@ -119,7 +119,8 @@ export class NodeConnection implements Connection {
     }
     if (this.#files?.isBusy === true || !areBytes(chunks)) return this.#writeFiles(chunks, sent);
     const socket = this.#socket;
-    const calls = this.sendsDirectly && this.#fd >= 0 && !socket.destroyed ? systemCalls() : undefined;
+    const calls =
+      this.sendsDirectly && this.#fd >= 0 && !socket.destroyed ? systemCalls() : undefined;
     if (calls === undefined || socket.writableLength > 0) return this.#writeToStream(chunks, sent);
     // After an error the stream tries again, and reports it.
     const rest = sendDirectly(calls, this.#fd, chunks);

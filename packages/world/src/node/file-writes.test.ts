@@ -19,6 +19,7 @@ function moody(calls: SystemCalls, seed: number): SystemCalls {
   let next = 0;
   const mood = (): number => moods[next++ % moods.length] ?? 0;
   return {
+    ...calls,
     sendWithNext: (fd, bytes) =>
       mood() < 128 ? 0 : calls.sendWithNext(fd, bytes.subarray(0, 1 + (mood() % bytes.length))),
     sendFile: (to, from, position, length) =>
