@@ -6,13 +6,14 @@ import * as fc from 'fast-check';
 import * as lz4 from 'lz4-napi';
 import * as snappy from 'snappy';
 import { readUnsignedVarint } from '../codec/varint.ts';
+import { appendLz4, appendSnappy } from './blocks.ts';
 import { Compression, compress, decompress, decompressLent } from './codec.ts';
 import { type DirectDecompression, directGzip, directZstd } from './direct-calls.ts';
 import { CompressionError } from './error.ts';
 import { output } from './output.ts';
-import { decompressSmallLz4, decompressSmallSnappy } from './small-blocks.ts';
 
 const BYTES_MAX = 1024 * 1024;
+const EARLIER = Buffer.alloc(70_000, 'earlier ');
 const CODECS = [Compression.gzip, Compression.snappy, Compression.lz4, Compression.zstd];
 
 /** Repeats at all distances, and literals with lengths of one and two bytes. */
@@ -44,6 +45,13 @@ function through(direct: DirectDecompression | null, bytes: Buffer): Buffer | un
   return direct(bytes) ? output.finish() : undefined;
 }
 
+/** A block must not refer to the content of the blocks before it. */
+function behindOthers(append: () => boolean): Buffer | undefined {
+  output.begin(BYTES_MAX);
+  output.append(EARLIER);
+  return append() ? output.finish().subarray(EARLIER.length) : undefined;
+}
+
 const paths: Readonly<Record<string, Path>> = {
   gzip: {
     compress: (content) => gzipSync(content),
@@ -57,7 +65,7 @@ const paths: Readonly<Record<string, Path>> = {
   },
   lz4: {
     compress: (content) => lz4.compressSync(content).subarray(4),
-    fast: (bytes) => decompressSmallLz4(bytes, BYTES_MAX),
+    fast: (bytes) => behindOthers(() => appendLz4(bytes, BYTES_MAX, output.size)),
     library: (bytes) => lz4.uncompressSync(Buffer.concat([Buffer.from([0, 0, 1, 0]), bytes])),
   },
   snappy: {
@@ -65,7 +73,8 @@ const paths: Readonly<Record<string, Path>> = {
     fast: (bytes) => {
       const cursor = { at: 0 };
       const size = readUnsignedVarint(bytes, cursor, bytes.length);
-      return cursor.at < 0 ? undefined : decompressSmallSnappy(bytes.subarray(cursor.at), size);
+      if (cursor.at < 0 || size > BYTES_MAX) return undefined;
+      return behindOthers(() => appendSnappy(bytes.subarray(cursor.at), size));
     },
     library: (bytes) => snappy.uncompressSync(bytes, { asBuffer: true }),
   },
@@ -86,12 +95,15 @@ for (const [name, path] of Object.entries(paths)) {
   });
 }
 
-test('checking small batches allocates no memory for their content', () => {
-  const memories = CODECS.map(
-    (codec) =>
-      decompressLent(codec, compress(codec, Buffer.alloc(2000, 'event ')), BYTES_MAX).buffer,
-  );
-  assert.equal(new Set(memories).size, 1);
+test('checking batches allocates no memory for their content', () => {
+  for (const size of [2000, 500_000]) {
+    const batches = CODECS.map((codec) => compress(codec, Buffer.alloc(size, 'event ')));
+    const memories = (): ArrayBufferLike[] =>
+      CODECS.map((codec, index) => decompressLent(codec, batches[index]!, BYTES_MAX).buffer);
+    // The first round lets the output grow.
+    memories();
+    assert.equal(new Set(memories()).size, 1);
+  }
 });
 
 test('a result of decompress outlives the next one', () => {

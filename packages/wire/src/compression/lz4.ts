@@ -2,14 +2,15 @@
  * LZ4 (codec 3): the frame around blocks, written as the Java client writes it (independent blocks
  * of 64 KiB, no checksums besides the header's) and read in every form that the format allows.
  *
- * The blocks themselves are the library's work. What follows the first frame is not read, as in Kafka.
+ * The blocks are the work of `blocks.ts` and the library. What follows the first frame is not read, as in Kafka.
  * Spec: https://github.com/lz4/lz4/blob/dev/doc/lz4_Frame_format.md; KIP-57 (header checksum).
  */
 
+import { appendLz4 } from './blocks.ts';
 import { malformed, tooLarge } from './error.ts';
 import { compressLz4Block } from './lz4-high.ts';
 import { lz4 } from './native.ts';
-import { decompressSmallLz4 } from './small-blocks.ts';
+import { output } from './output.ts';
 import { xxhash32 } from './xxhash32.ts';
 
 const MAGIC = 0x184d2204;
@@ -31,7 +32,6 @@ const LIBRARY_PREFIX_SIZE = 4;
 /** A byte of a length adds at most 255; the rest covers what a token says by itself. */
 const EXPANSION_MAX = 255;
 const TOKEN_YIELD_MAX = 64;
-const EXPANSION_MARGIN = 1.25;
 /** Each level doubles the effort up to here: beyond, bytes hardly shrink, but hostile ones cost seconds. */
 const ATTEMPTS_MAX = 4096;
 
@@ -45,9 +45,6 @@ type HeaderChecksum = 'checked' | 'ignored';
 const LZ4_LEVEL_DEFAULT = 9;
 const LZ4_LEVEL_MIN = 1;
 const LZ4_LEVEL_MAX = 17;
-
-/** Follows the last blocks. Rises at once and falls slowly, since a low guess doubles the work. */
-let likelyExpansion = 8;
 
 export function compressLz4(bytes: Uint8Array, level: number = LZ4_LEVEL_DEFAULT): Buffer {
   if (!(level >= LZ4_LEVEL_MIN && level <= LZ4_LEVEL_MAX)) {
@@ -70,17 +67,15 @@ export function compressLz4(bytes: Uint8Array, level: number = LZ4_LEVEL_DEFAULT
   return Buffer.concat(parts);
 }
 
-/** The result may be lent: see `output.ts`. */
+/** The result is lent: see `output.ts`. */
 export function decompressLz4(
   bytes: Buffer,
   bytesMax: number,
   checksum: HeaderChecksum = 'checked',
 ): Buffer {
   const header = readHeader(bytes, checksum);
-  const blocks: Buffer[] = [];
-  let left = bytesMax;
+  output.begin(bytesMax);
   let at = header.end;
-  let window: Buffer | undefined;
   for (;;) {
     if (bytes.length - at < 4) throw malformed('lz4: ends without an end mark');
     const word = bytes.readUInt32LE(at);
@@ -96,20 +91,11 @@ export function decompressLz4(
     }
     const block = bytes.subarray(at, at + size);
     at += size + trailer;
-    const isOnly = blocks.length === 0 && bytes.length - at >= 4 && bytes.readUInt32LE(at) === 0;
-    const small = isOnly && !isStored ? decompressSmallLz4(block, left) : undefined;
-    const content = isStored
-      ? block
-      : (small ?? decompressBlock(block, header.blockSizeMax, left, window));
-    if (content === undefined) throw tooLarge(bytesMax);
-    if (content.length > left) throw tooLarge(bytesMax);
-    left -= content.length;
-    blocks.push(content);
-    if (!header.isIndependent) window = slideWindow(window, content);
+    if (!isStored) appendBlock(block, header);
+    else if (size > bytesMax - output.size) throw tooLarge(bytesMax);
+    else output.append(block);
   }
-  const [first] = blocks;
-  const isReady = blocks.length === 1 && first !== undefined && first.buffer !== bytes.buffer;
-  const content = isReady ? first : Buffer.concat(blocks);
+  const content = output.finish();
   if (header.hasContentChecksum) {
     if (bytes.length - at < 4) throw malformed('lz4: ends within the content checksum');
     if (xxhash32(content) !== bytes.readUInt32LE(at)) {
@@ -174,36 +160,22 @@ function compressBlock(content: Uint8Array, level: number): Buffer {
   return lz4().compressSync(asBuffer(content)).subarray(LIBRARY_PREFIX_SIZE);
 }
 
-/** Undefined when the block failed for want of room beyond `left`, whatever else it may lack. */
-function decompressBlock(
-  block: Buffer,
-  blockSizeMax: number,
-  left: number,
-  window: Buffer | undefined,
-): Buffer | undefined {
+function appendBlock(block: Buffer, { blockSizeMax, isIndependent }: FrameHeader): void {
   const most = Math.min(blockSizeMax, block.length * EXPANSION_MAX + TOKEN_YIELD_MAX);
-  const room = Math.min(most, left);
+  const room = Math.min(most, output.bytesMax - output.size);
+  const windowStart = isIndependent ? output.size : Math.max(0, output.size - WINDOW_SIZE);
+  if (appendLz4(block, room, windowStart)) return;
   const prefixed = Buffer.allocUnsafe(LIBRARY_PREFIX_SIZE + block.length);
+  prefixed.writeUInt32LE(room, 0);
   block.copy(prefixed, LIBRARY_PREFIX_SIZE);
-  // The library allocates and clears all the room that it is given, and frames do not tell the size.
-  for (let size = Math.min(room, block.length * likelyExpansion); ; size = room) {
-    prefixed.writeUInt32LE(size, 0);
-    try {
-      const content = lz4().uncompressSync(prefixed, window);
-      const expansion = Math.ceil((EXPANSION_MARGIN * content.length) / block.length);
-      likelyExpansion = Math.max(expansion, likelyExpansion - 1, 1);
-      return content;
-    } catch (error) {
-      if (size < room) continue;
-      if (room < most) return undefined;
-      throw malformed(error instanceof Error ? `lz4: ${error.message}` : 'lz4');
-    }
+  const window = isIndependent ? undefined : output.bytes.subarray(windowStart, output.size);
+  try {
+    output.append(lz4().uncompressSync(prefixed, window));
+  } catch (error) {
+    // It may have failed for want of room, whatever else it lacks.
+    if (room < most) throw tooLarge(output.bytesMax);
+    throw malformed(error instanceof Error ? `lz4: ${error.message}` : 'lz4');
   }
-}
-
-function slideWindow(window: Buffer | undefined, content: Buffer): Buffer {
-  if (window === undefined || content.length >= WINDOW_SIZE) return content.subarray(-WINDOW_SIZE);
-  return Buffer.concat([window, content]).subarray(-WINDOW_SIZE);
 }
 
 function asBuffer(bytes: Uint8Array): Buffer {

@@ -37,6 +37,12 @@ class Output {
     this.#use(larger);
   }
 
+  append(bytes: Uint8Array): void {
+    this.reserve(bytes.length);
+    this.bytes.set(bytes, this.size);
+    this.size += bytes.length;
+  }
+
   /** Valid until the next `begin`. */
   finish(): Buffer {
     const content = this.bytes.subarray(0, this.size);

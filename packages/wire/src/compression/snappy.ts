@@ -8,10 +8,10 @@
  */
 
 import { MALFORMED, readUnsignedVarint } from '../codec/varint.ts';
+import { appendSnappy } from './blocks.ts';
 import { malformed, tooLarge } from './error.ts';
 import { snappy } from './native.ts';
 import { output } from './output.ts';
-import { decompressSmallSnappy } from './small-blocks.ts';
 
 const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]);
 const MAGIC_HEAD = MAGIC.readInt32BE(0);
@@ -34,11 +34,15 @@ export function compressSnappy(bytes: Uint8Array): Buffer {
   return Buffer.concat(parts);
 }
 
-/** The result may be lent: see `output.ts`. */
+/** The result is lent: see `output.ts`. */
 export function decompressSnappy(bytes: Buffer, bytesMax: number): Buffer {
-  if (!startsWithMagic(bytes, 0)) return decompressBlock(bytes, bytesMax, bytesMax);
-  const blocks: Buffer[] = [];
-  let left = bytesMax;
+  output.begin(bytesMax);
+  if (startsWithMagic(bytes, 0)) appendFrames(bytes);
+  else appendBlock(bytes);
+  return output.finish();
+}
+
+function appendFrames(bytes: Buffer): void {
   let at = readHeader(bytes, 0);
   while (at < bytes.length) {
     if (bytes.length - at < 4) throw malformed('snappy: ends within a block size');
@@ -50,13 +54,9 @@ export function decompressSnappy(bytes: Buffer, bytesMax: number): Buffer {
     }
     at += 4;
     if (size < 0 || size > bytes.length - at) throw malformed('snappy: ends within a block');
-    const block = decompressBlock(bytes.subarray(at, at + size), left, bytesMax);
-    left -= block.length;
+    appendBlock(bytes.subarray(at, at + size));
     at += size;
-    blocks.push(at < bytes.length ? output.keep(block) : block);
   }
-  const first = blocks[0];
-  return blocks.length === 1 && first !== undefined ? first : Buffer.concat(blocks);
 }
 
 function startsWithMagic(bytes: Buffer, at: number): boolean {
@@ -71,19 +71,18 @@ function readHeader(bytes: Buffer, at: number): number {
   return at + HEADER.length;
 }
 
-function decompressBlock(block: Buffer, left: number, bytesMax: number): Buffer {
-  // The block says first how long its content is, and the library allocates that much.
+function appendBlock(block: Buffer): void {
+  // The block says first how long its content is, and so much room is made.
   const cursor = { at: 0 };
   const size = readUnsignedVarint(block, cursor, block.length);
   if (cursor.at === MALFORMED || size > block.length * EXPANSION_MAX) {
     throw malformed('snappy: a block that cannot be that long');
   }
-  if (size > left) throw tooLarge(bytesMax);
-  const small = decompressSmallSnappy(block.subarray(cursor.at), size);
-  if (small !== undefined) return small;
+  if (size > output.bytesMax - output.size) throw tooLarge(output.bytesMax);
+  if (appendSnappy(block.subarray(cursor.at), size)) return;
   try {
     const content = snappy().uncompressSync(block, { asBuffer: true });
-    return typeof content === 'string' ? Buffer.from(content, 'latin1') : content;
+    output.append(typeof content === 'string' ? Buffer.from(content, 'latin1') : content);
   } catch (error) {
     throw malformed(error instanceof Error ? error.message : 'snappy');
   }

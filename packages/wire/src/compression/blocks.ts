@@ -1,16 +1,16 @@
 /**
- * Decompresses small LZ4 and snappy blocks in JavaScript. The libraries are faster for each byte, but a
- * call with its buffer costs as much as several kilobytes, and keyed records make batches of a few.
+ * Decompresses LZ4 and snappy blocks in JavaScript, to the end of `output.ts`. The libraries are faster
+ * for each byte, but return new buffers that only a full garbage collection frees, which costs more.
  *
- * The results are lent: see `output.ts`. They are undefined for large blocks and for all that is unusual
- * or wrong, which the libraries then decide.
+ * The result is false for very large blocks and for all that is unusual or wrong, which the libraries
+ * then decide.
  * Spec: https://github.com/lz4/lz4/blob/dev/doc/lz4_Block_format.md,
  * https://github.com/google/snappy/blob/main/format_description.txt
  */
+import { Buffer } from 'node:buffer';
 import { output, viewOf } from './output.ts';
 
-const BLOCK_BYTES_MAX = 3 * 1024;
-const CONTENT_BYTES_MAX = 32 * 1024;
+const BLOCK_BYTES_MAX = 1024 * 1024;
 /** Copies move this many bytes at a time, and may write as many beyond their end. */
 const STRIDE = 16;
 
@@ -24,38 +24,47 @@ const SNAPPY_FAR_COPY = 3;
 /** Above this, a literal's tag only says in how many bytes its length follows. */
 const SNAPPY_SHORT_LITERAL_MAX = 60;
 
-/** The block is copied here, so that words can be read beyond its end. */
-const padded = new Uint8Array(BLOCK_BYTES_MAX + 2 * STRIDE);
+/**
+ * The block is copied here, so that words can be read beyond its end. Only the part that blocks
+ * fill takes memory.
+ */
+const padded = Buffer.allocUnsafeSlow(BLOCK_BYTES_MAX + 2 * STRIDE);
 const input = viewOf(padded);
 
-export function decompressSmallLz4(block: Uint8Array, bytesMax: number): Buffer | undefined {
-  return decompressSmall(block, Math.min(bytesMax, CONTENT_BYTES_MAX), decodeLz4);
+/** Adds at most `room` bytes. Matches may begin at `windowStart` of the output, or later. */
+export function appendLz4(block: Uint8Array, room: number, windowStart: number): boolean {
+  if (!load(block, room)) return false;
+  const end = decodeLz4(block.length, output.view, windowStart, output.size, output.size + room);
+  if (end >= 0) output.size = end;
+  return end >= 0;
 }
 
 /** `elements` are the block without the `size` at its start. */
-export function decompressSmallSnappy(elements: Uint8Array, size: number): Buffer | undefined {
-  const content =
-    size > CONTENT_BYTES_MAX ? undefined : decompressSmall(elements, size, decodeSnappy);
-  return content?.length === size ? content : undefined;
+export function appendSnappy(elements: Uint8Array, size: number): boolean {
+  const end = output.size + size;
+  if (!load(elements, size)) return false;
+  if (decodeSnappy(elements.length, output.view, output.size, end) !== end) return false;
+  output.size = end;
+  return true;
 }
 
-/** Returns the size of the content, or −1. */
-type Decode = (end: number, view: DataView, room: number) => number;
-
-function decompressSmall(block: Uint8Array, room: number, decode: Decode): Buffer | undefined {
-  if (block.length > BLOCK_BYTES_MAX) return undefined;
+function load(block: Uint8Array, room: number): boolean {
+  if (block.length > BLOCK_BYTES_MAX) return false;
   padded.set(block);
-  output.begin(room);
   output.reserve(room + STRIDE);
-  const size = decode(block.length, output.view, room);
-  if (size < 0) return undefined;
-  output.size = size;
-  return output.finish();
+  return true;
 }
 
-function decodeLz4(end: number, view: DataView, room: number): number {
+/** Returns the end of the content, or −1. */
+function decodeLz4(
+  end: number,
+  view: DataView,
+  windowStart: number,
+  start: number,
+  limit: number,
+): number {
   let at = 0;
-  let to = 0;
+  let to = start;
   while (at < end) {
     const token = input.getUint8(at++);
     let literals = token >> 4;
@@ -65,7 +74,7 @@ function decodeLz4(end: number, view: DataView, room: number): number {
       literals += more
     )
       more = input.getUint8(at++);
-    if (literals > end - at || literals > room - to) return -1;
+    if (literals > end - at || literals > limit - to) return -1;
     copyWords(input, at, view, to, literals);
     at += literals;
     to += literals;
@@ -77,7 +86,7 @@ function decodeLz4(end: number, view: DataView, room: number): number {
     for (let more = length === LZ4_CONTINUED ? 255 : 0; more === 255 && at <= end; length += more)
       more = input.getUint8(at++);
     length += LZ4_MATCH_MIN;
-    if (distance === 0 || distance > to || length > room - to) return -1;
+    if (distance === 0 || distance > to - windowStart || length > limit - to) return -1;
     copyMatch(view, to, distance, length);
     to += length;
   }
@@ -85,9 +94,10 @@ function decodeLz4(end: number, view: DataView, room: number): number {
   return -1;
 }
 
-function decodeSnappy(end: number, view: DataView, room: number): number {
+/** Returns the end of the content, or −1. */
+function decodeSnappy(end: number, view: DataView, start: number, limit: number): number {
   let at = 0;
-  let to = 0;
+  let to = start;
   while (at < end) {
     const tag = input.getUint8(at++);
     const type = tag & 3;
@@ -97,7 +107,7 @@ function decodeSnappy(end: number, view: DataView, room: number): number {
       if (count > 2) return -1;
       if (count > 0) length = 1 + (count === 1 ? input.getUint8(at) : input.getUint16(at, true));
       at += count;
-      if (length > end - at || length > room - to) return -1;
+      if (length > end - at || length > limit - to) return -1;
       copyWords(input, at, view, to, length);
       at += length;
     } else {
@@ -106,7 +116,7 @@ function decodeSnappy(end: number, view: DataView, room: number): number {
       if (isNear) length = ((tag >> 2) & 7) + 4;
       const distance = isNear ? ((tag >> 5) << 8) | input.getUint8(at) : input.getUint16(at, true);
       at += isNear ? 1 : 2;
-      if (at > end || distance === 0 || distance > to || length > room - to) return -1;
+      if (at > end || distance === 0 || distance > to - start || length > limit - to) return -1;
       copyMatch(view, to, distance, length);
     }
     to += length;
