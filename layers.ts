@@ -584,6 +584,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       ...broker('api'),
       ...packages('wire', 'broker', 'console', 'monitoring'),
       'interop',
+      'bench',
       'layers.ts',
     ],
     class: 'outside',

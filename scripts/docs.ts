@@ -13,6 +13,10 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   [`${DEFINITIONS_FOLDER}/index.ts`]: definitionsList,
   [`${API_FOLDER}/all.ts`]: handlersList,
   'docs/reference/apis.md': async () => (await import('./docs/apis.ts')).apisPage(),
+  'docs/reference/application-loads.md': async () =>
+    (await import('./docs/application-loads.ts')).applicationLoadsPage(),
+  'docs/images/application-loads.svg': async () =>
+    (await import('./docs/application-loads.ts')).applicationLoadsChart(),
   'docs/reference/kips.md': async () => (await import('./docs/kips.ts')).kipsPage(),
   'docs/internals/layers.md': async () => (await import('./docs/layers.ts')).layersPage(),
   'docs/reference/metrics.md': async () => (await import('./docs/metrics.ts')).metricsPage(),

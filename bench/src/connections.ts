@@ -33,11 +33,7 @@ async function measure(run: BenchRun, node: BrokerNode): Promise<void> {
   const sockets: Socket[] = [];
   try {
     const startMs = performance.now();
-    while (sockets.length < COUNT) {
-      sockets.push(
-        ...(await Promise.all(Array.from({ length: OPENED_AT_ONCE }, () => open(node)))),
-      );
-    }
+    await openMore(node, sockets);
     const seconds = (performance.now() - startMs) / 1000;
     const cpuBefore = cpuSeconds(node.pid);
     await delay(QUIET_MS);
@@ -50,12 +46,22 @@ async function measure(run: BenchRun, node: BrokerNode): Promise<void> {
     add('KB each', memoryKb);
     add('% of a core', share);
     add('p50 ms of produce on a new one', await produceMedianMs(node));
+    // The first ones also make the runtime enlarge its space for young objects, once.
+    const memoryBetween = residentMb(node.pid);
+    await openMore(node, sockets);
+    await delay(QUIET_MS);
+    add(`KB each of ${COUNT} more`, ((residentMb(node.pid) - memoryBetween) * 1000) / COUNT);
     run.say(
       `${node.kind.padEnd(8)} ${name}: ${seconds.toFixed(2)} s, ${memoryKb.toFixed(1)} KB each`,
     );
   } finally {
     for (const socket of sockets) socket.destroy();
   }
+}
+
+async function openMore(node: BrokerNode, sockets: Socket[]): Promise<void> {
+  for (let count = 0; count < COUNT; count += OPENED_AT_ONCE)
+    sockets.push(...(await Promise.all(Array.from({ length: OPENED_AT_ONCE }, () => open(node)))));
 }
 
 async function open(node: BrokerNode): Promise<Socket> {

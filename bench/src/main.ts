@@ -1,10 +1,10 @@
 /**
- * `npm run bench [-- SECTION… CASE… --quick --compare --alone --on apache]`: measures our broker
- * and Apache Kafka alternately on the same machine.
+ * `npm run bench [-- SECTION… CASE… --quick --store --compare --alone --on apache]`: measures our
+ * broker and Apache Kafka alternately on the same machine.
  *
  * `--quick` is shorter, and not stored in the history; `--compare` prints how our ratios have
  * changed since the last stored run; `--alone` only measures our broker, and `--on apache` only
- * Apache Kafka. Results never make the command fail.
+ * Apache Kafka. `--store` keeps the run of `applications` for the manual. Results never make the command fail.
  */
 import { parseArgs } from 'node:util';
 import { java, type NodeKind } from '@odradek/interop';
@@ -19,9 +19,9 @@ import { connections } from './connections.ts';
 import { cores } from './cores/cores.ts';
 import { groupMembers } from './group-members.ts';
 import { growth } from './growth/growth.ts';
-import { appendHistory, historyEntry, readHistory } from './history.ts';
 import { manyTopics } from './many-topics.ts';
 import type { BenchRun, Section } from './measuring/bench-run.ts';
+import { appendHistory, historyEntry, readHistory } from './measuring/history.ts';
 import { Measurements } from './measuring/measurements.ts';
 import { partitions } from './partitions.ts';
 import { patterns } from './patterns/patterns.ts';
@@ -71,13 +71,14 @@ const { values, positionals } = parseArgs({
   options: {
     quick: { type: 'boolean', default: false },
     compare: { type: 'boolean', default: false },
+    store: { type: 'boolean', default: false },
     alone: { type: 'boolean', default: false },
     on: { type: 'string' },
     help: { type: 'boolean', default: false },
   },
 });
 if (values.help) {
-  console.log('npm run bench [-- SECTION… CASE… --quick --compare --alone --on apache]');
+  console.log('npm run bench [-- SECTION… CASE… --quick --store --compare --alone --on apache]');
   for (const line of sectionLines()) console.log(line);
   process.exit(0);
 }
@@ -100,6 +101,7 @@ const run: BenchRun = {
   measured,
   ...(values.quick ? quick : full),
   cases: words,
+  stores: values.store,
   say: (line) => console.log(`  ${line}`),
   skip: (what, why) => notMeasured.push(`${what}: ${why}`),
 };

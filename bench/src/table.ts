@@ -1,5 +1,5 @@
 /** The tables at the end of a run: both brokers compared, and the change since the last run. */
-import type { HistoryEntry } from './history.ts';
+import type { HistoryEntry } from './measuring/history.ts';
 import { keyOf, type Median, ratioOf, type Subject } from './measuring/measurements.ts';
 
 const NOTABLE_PART = 0.05;

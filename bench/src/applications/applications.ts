@@ -1,7 +1,8 @@
 /**
  * The section "applications": real clients send keyed records at a fixed rate while groups read them.
  * It measures the brokers' CPU and the latency from end to end, and then raises the rate until the
- * p99 reaches 100 ms. Cases select loads, clients, sizes and measurements; without one of a kind, all run.
+ * p99 reaches 100 ms. Cases select loads, clients, sizes and measurements; without one of a kind, all run,
+ * but rates rise only with franz-go on one node.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +12,15 @@ import { javaArguments } from '../measuring/java-program.ts';
 import { Brokers } from './brokers.ts';
 import type { StepResult } from './load-program.ts';
 import { type ApplicationLoad, applicationLoads, eventsText } from './loads.ts';
+import { isHeld, RATE_FACTOR, SECONDS } from './method.ts';
+import { beginStoredRun, type StoredStep, storeStep } from './stored-run.ts';
 import { type Programs, Trial } from './trial.ts';
+
+interface Measured {
+  readonly load: ApplicationLoad;
+  readonly client: string;
+  readonly size: string;
+}
 
 const LOADS = applicationLoads.map(({ name }) => name);
 const CLIENTS = ['franz-go', 'java'];
@@ -19,10 +28,9 @@ const SIZES = ['one-node', 'three-nodes'];
 const MEASUREMENTS = ['fixed', 'sustained'];
 
 const EVENT_COUNT = 20_000;
-/** For a divisor of 1. */
-const SECONDS = { firstWarmUp: 40, warmUp: 16, round: 10, step: 5 };
-const P99_MS_MAX = 100;
-const RATE_FACTOR = 1.25;
+const GRACE_SECONDS = { fixed: 20, sustained: 10 };
+/** If a broker does not hold the fixed rate. */
+const LOWER_STEPS_MAX = 6;
 /** The second compiler would take a core from the brokers for longer than a load runs. */
 const JAVA_FLAGS = ['-Xmx2G', '-XX:TieredStopAtLevel=1'];
 
@@ -35,6 +43,7 @@ export const applications: Section = {
 
 async function runApplications(run: BenchRun): Promise<void> {
   const clients = await clientsOf(run);
+  if (run.stores) beginStoredRun({ divisor: run.divisor, rounds: run.rounds });
   const loads = applicationLoads.filter(({ name }) => chosen(run, LOADS).includes(name));
   for (const size of chosen(run, SIZES)) {
     const count = size === 'one-node' ? 1 : 3;
@@ -83,7 +92,7 @@ async function runOnNewBrokers(
   const all: Brokers[] = [];
   for (const kind of of.kinds)
     all.push(started.use(await Brokers.start(kind, of.count, loads[0]?.brokerProperties)));
-  let warmUpSeconds = SECONDS.firstWarmUp;
+  let warmUpSeconds: number = SECONDS.firstWarmUp;
   for (const load of loads) {
     for (const [client, programs] of clients) {
       await using running = new AsyncDisposableStack();
@@ -98,65 +107,79 @@ async function runOnNewBrokers(
         trials.push(trial);
       }
       warmUpSeconds = SECONDS.warmUp;
-      const name = `${load.name}, ${client}, ${of.size}`;
-      if (chosen(run, MEASUREMENTS).includes('fixed')) await atFixedRate(run, name, load, trials);
-      if (!chosen(run, MEASUREMENTS).includes('sustained')) continue;
-      for (const trial of trials) await atRisingRates(run, name, load, trial);
+      const measured = { load, client, size: of.size };
+      if (chosen(run, MEASUREMENTS).includes('fixed')) await atFixedRate(run, measured, trials);
+      if (!risesRates(run, measured)) continue;
+      for (const trial of trials) await atRisingRates(run, measured, trial);
     }
   }
 }
 
+/** With Java's clients or three nodes, the rate of a small machine says little about the brokers. */
+function risesRates(run: BenchRun, { client, size }: Measured): boolean {
+  if (run.cases.includes('sustained')) return true;
+  return !run.cases.includes('fixed') && client === 'franz-go' && size === 'one-node';
+}
+
 async function atFixedRate(
   run: BenchRun,
-  name: string,
-  { rate }: ApplicationLoad,
+  measured: Measured,
   trials: readonly Trial[],
 ): Promise<void> {
+  const name = nameOf(measured);
+  const { rate } = measured.load;
   for (let round = 0; round < run.rounds; round++) {
     for (const trial of trials) {
       const { kind } = trial.brokers;
-      const result = await trial.step({
-        rate,
-        seconds: SECONDS.round / run.divisor,
-        graceSeconds: 20,
-      });
-      run.say(`${kind.padEnd(8)} ${name}: ${describe(rate, result)}`);
+      const result = await step(run, measured, trial, { measurement: 'fixed', rate });
       if (result === undefined) {
         run.skip(`${name}, ${kind}, round ${round + 1}`, `${rate} records a second were not held`);
         continue;
       }
-      run.measured.add(
-        kind,
-        { name, unit: 'CPU µs/record', better: 'lower' },
-        result.cpuUsPerRecord,
-      );
-      run.measured.add(kind, { name, unit: 'p50 ms', better: 'lower' }, result.p50Ms);
-      run.measured.add(kind, { name, unit: 'p99 ms', better: 'lower' }, result.p99Ms);
+      const add = (unit: string, value: number): void =>
+        run.measured.add(kind, { name, unit, better: 'lower' }, value);
+      add('CPU µs/record', result.cpuUsPerRecord);
+      add('p50 ms', result.p50Ms);
+      add('p99 ms', result.p99Ms);
     }
   }
 }
 
 /** Ends after two steps in a row above the limit, since one pause of the machine can spoil a step. */
-async function atRisingRates(
-  run: BenchRun,
-  name: string,
-  load: ApplicationLoad,
-  trial: Trial,
-): Promise<void> {
-  const { kind } = trial.brokers;
+async function atRisingRates(run: BenchRun, measured: Measured, trial: Trial): Promise<void> {
+  const holds = async (rate: number): Promise<boolean> =>
+    isHeld(await step(run, measured, trial, { measurement: 'sustained', rate }));
+  const first = measured.load.rate;
   let held = 0;
-  for (let rate = load.rate, misses = 0; misses < 2; rate = Math.round(rate * RATE_FACTOR)) {
-    const result = await trial.step({
-      rate,
-      seconds: SECONDS.step / run.divisor,
-      graceSeconds: 10,
-    });
-    run.say(`${kind.padEnd(8)} ${name}: ${describe(rate, result)}`);
-    const isHeld = result !== undefined && result.p99Ms < P99_MS_MAX;
-    misses = isHeld ? 0 : misses + 1;
-    if (isHeld) held = rate;
+  for (let rate = first, misses = 0; misses < 2; rate = Math.round(rate * RATE_FACTOR)) {
+    misses += 1;
+    if (await holds(rate)) [held, misses] = [rate, 0];
   }
-  run.measured.add(kind, { name, unit: 'k records/s held', better: 'higher' }, held / 1000);
+  for (let steps = 1; held === 0 && steps <= LOWER_STEPS_MAX; steps++) {
+    const rate = Math.round(first / RATE_FACTOR ** steps);
+    if (await holds(rate)) held = rate;
+  }
+  const quantity = { name: nameOf(measured), unit: 'k records/s held', better: 'higher' } as const;
+  run.measured.add(trial.brokers.kind, quantity, held / 1000);
+}
+
+async function step(
+  run: BenchRun,
+  measured: Measured,
+  trial: Trial,
+  { measurement, rate }: Pick<StoredStep, 'measurement' | 'rate'>,
+): Promise<StepResult | undefined> {
+  const { kind } = trial.brokers;
+  const seconds = SECONDS[measurement] / run.divisor;
+  const result = await trial.step({ rate, seconds, graceSeconds: GRACE_SECONDS[measurement] });
+  run.say(`${kind.padEnd(8)} ${nameOf(measured)}: ${describe(rate, result)}`);
+  const { load, client, size } = measured;
+  if (run.stores) storeStep({ load: load.name, client, size, kind, measurement, rate, result });
+  return result;
+}
+
+function nameOf({ load, client, size }: Measured): string {
+  return `${load.name}, ${client}, ${size}`;
 }
 
 function describe(rate: number, result: StepResult | undefined): string {

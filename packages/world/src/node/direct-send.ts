@@ -10,7 +10,7 @@ let joined: Buffer | undefined;
 
 /** Returns the chunks that the socket has not taken. Nothing may be queued for it. */
 export function sendDirectly(
-  calls: SystemCalls,
+  calls: Pick<SystemCalls, 'send'>,
   socketFd: number,
   chunks: readonly Uint8Array[],
 ): readonly Uint8Array[] {

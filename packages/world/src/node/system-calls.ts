@@ -40,6 +40,9 @@ const F_OFD_SETLK = 37;
 const F_RDLCK = 0;
 const F_WRLCK = 1;
 
+const SLOWER =
+  'node:ffi is not used on this system: sending records, and on some systems decompressing them, takes more CPU';
+
 let known: SystemCalls | undefined;
 let isLoaded = false;
 let toldTo: Report | undefined;
@@ -56,10 +59,10 @@ export function systemCalls(): SystemCalls | undefined {
   try {
     const calls = process.platform === 'linux' ? load() : undefined;
     if (calls !== undefined && isWorking(calls)) known = calls;
-    else toldTo?.debug('files are sent through copies', { reason: 'this system has no node:ffi' });
+    else toldTo?.info(SLOWER, { reason: 'this system or Node lacks the calls' });
   } catch (error) {
     // An older or a restricted Node.
-    toldTo?.debug('files are sent through copies', { reason: String(error) });
+    toldTo?.info(SLOWER, { reason: String(error) });
   }
   return known;
 }

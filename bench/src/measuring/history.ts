@@ -7,7 +7,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { cpus, platform, totalmem } from 'node:os';
 import { join } from 'node:path';
 import type { NodeKind } from '@odradek/interop';
-import { keyOf, type Median } from './measuring/measurements.ts';
+import { keyOf, type Median } from './measurements.ts';
 
 export interface HistoryEntry {
   readonly at: string;
@@ -21,7 +21,7 @@ export interface HistoryEntry {
   readonly medians: Readonly<Record<string, Readonly<Partial<Record<NodeKind, number>>>>>;
 }
 
-const file = join(import.meta.dirname, '../history.jsonl');
+const file = join(import.meta.dirname, '../../history.jsonl');
 
 export function readHistory(): readonly HistoryEntry[] {
   if (!existsSync(file)) return [];

@@ -1,0 +1,57 @@
+/** What the page and its chart say about a stored run. */
+import type { NodeKind } from '@odradek/interop';
+import { median } from '../../measuring/measurements.ts';
+import type { StepResult } from '../load-program.ts';
+import { isHeld } from '../method.ts';
+import type { StoredRun, StoredStep } from '../stored-run.ts';
+
+export const KINDS: readonly NodeKind[] = ['apache', 'odradek'];
+export const KIND_NAMES: Readonly<Record<NodeKind, string>> = {
+  apache: 'Apache Kafka',
+  odradek: 'Odradek',
+};
+
+/** A thread that uses this much of a core has no time left for bursts. */
+const BUSY_THREAD = 0.8;
+/** The same for the machine, of which the kernel's own threads take a part. */
+const BUSY_MACHINE = 0.75;
+
+export type Selection = Partial<Omit<StoredStep, 'result'>>;
+
+export interface Spread {
+  readonly median: number;
+  readonly least: number;
+  readonly most: number;
+}
+
+export function stepsOf({ steps }: StoredRun, wanted: Selection): StoredStep[] {
+  const conditions = Object.entries(wanted);
+  return steps.filter((step) => conditions.every(([key, is]) => Reflect.get(step, key) === is));
+}
+
+/** Undefined if the records of any round were late. */
+export function spreadOf(
+  steps: readonly StoredStep[],
+  field: keyof StepResult,
+): Spread | undefined {
+  const values = steps.flatMap(({ result }) => result?.[field] ?? []);
+  if (values.length === 0 || values.length < steps.length) return undefined;
+  return { median: median(values), least: Math.min(...values), most: Math.max(...values) };
+}
+
+/** 0 if no step was held. */
+export function heldRate(steps: readonly StoredStep[]): number {
+  return Math.max(0, ...steps.filter(({ result }) => isHeld(result)).map(({ rate }) => rate));
+}
+
+/** What was exhausted in the first step above the held rate. */
+export function limitOf(run: StoredRun, steps: readonly StoredStep[]): string {
+  const held = heldRate(steps);
+  const [next] = steps.filter(({ rate }) => rate > held).toSorted((a, b) => a.rate - b.rate);
+  if (next?.result === undefined) return 'late records';
+  const { brokerCores, clientCores } = next.result;
+  const cores = `${brokerCores.toFixed(1)} + ${clientCores.toFixed(1)}`;
+  if (next.kind === 'odradek' && brokerCores >= BUSY_THREAD) return `its thread (${cores})`;
+  if (brokerCores + clientCores < BUSY_MACHINE * run.machine.cores) return `delays (${cores})`;
+  return `${clientCores > brokerCores ? 'the clients' : 'the broker'} (${cores})`;
+}
