@@ -213,7 +213,7 @@ export class Broker {
     for (const job of this.#jobs) job.stop();
     parts.security.stop();
     parts.authorizerMetrics?.stop();
-    const { ofBrokers, ofControllers } = parts.listeners;
+    const { ofBrokers } = parts.listeners;
     await Promise.all(ofBrokers.map((listener) => listener.stopAccepting()));
     const brokerEpoch = parts.metadata.brokerEpoch;
     await parts.audit?.closeTopic();
@@ -229,17 +229,30 @@ export class Broker {
     for (const listener of ofBrokers) listener.closeConnections();
     await parts.audit?.stop();
     // The metadata first: the mark of a clean stop, which the directories leave, speaks for it too.
-    await parts.metadata.stop();
+    let clean = false;
+    try {
+      await parts.metadata.stop();
+      clean = true;
+    } finally {
+      await this.#stopAfterMetadata({ clean, brokerEpoch });
+    }
+  }
+
+  /** Also if the disk is full: open listeners and locks would keep the process alive and in the way. */
+  async #stopAfterMetadata(how: { clean: boolean; brokerEpoch: number }): Promise<void> {
+    const parts = this.#parts;
+    const { ofControllers } = parts.listeners;
     // Until here, others could say that they lead the quorum now.
     await Promise.all(ofControllers.map((listener) => listener.stopAccepting()));
     for (const listener of ofControllers) listener.closeConnections();
     parts.peers.stop();
-    await parts.replicas.stop({ brokerEpoch });
     const { metadataDirectory, directories } = parts.storage;
-    if (!directories.includes(metadataDirectory)) {
-      await metadataDirectory.logs.close({ clean: true, brokerEpoch });
+    try {
+      await parts.replicas.stop(how);
+    } finally {
+      await this.#report.stop();
+      if (!directories.includes(metadataDirectory)) await metadataDirectory.logs.close(how);
     }
-    await this.#report.stop();
   }
 
   get #status(): NodeStatus {

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { compactInThread } from '@odradek/log/in-thread';
-import { MemoryDisk, type World } from '@odradek/world';
+import { DiskError, MemoryDisk, type World } from '@odradek/world';
 import { fetchText, type NodeWorldOptions, nodeWorld } from '@odradek/world/node';
 import { Broker } from './broker.ts';
 import { BrokerValues } from './config/broker-values.ts';
@@ -120,7 +120,10 @@ async function startUnlessAborted(broker: Broker, signal = new AbortController()
     await Promise.race([broker.start(), aborted]);
   } catch (error) {
     // What has been opened would keep the process alive, and the directories locked.
-    await broker.stop();
+    // On a full disk the stop fails too, but the first error says more.
+    await broker.stop().catch((stopError: unknown) => {
+      if (!(stopError instanceof DiskError)) throw stopError;
+    });
     throw signal.aborted ? signal.reason : error;
   } finally {
     signal.removeEventListener('abort', abort);

@@ -78,5 +78,7 @@ export function parseMovedAddresses(entries: readonly string[]): Map<string, Hos
   // Once the log has the new addresses, they would be replaced again.
   const reused = moved.values().find(({ host, port }) => moved.has(`${host}:${port}`));
   if (reused === undefined) return moved;
-  throw new ConfigError(`${MOVED}: ${reused.host}:${reused.port} is both an old and a new address`);
+  throw new ConfigError(
+    `${MOVED}: ${reused.host}:${reused.port} is both an old and a new address; move the controllers to unused addresses first, and from there in a second step`,
+  );
 }

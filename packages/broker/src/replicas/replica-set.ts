@@ -279,7 +279,13 @@ export class ReplicaSet {
   }
 
   /** Makes everything durable, so that the next start finds it in order. */
-  async stop(options: { brokerEpoch: number }): Promise<void> {
+  async stop({
+    brokerEpoch,
+    clean = true,
+  }: {
+    brokerEpoch: number;
+    clean?: boolean;
+  }): Promise<void> {
     for (const unsubscribe of this.#unsubscribe) unsubscribe();
     for (const timer of this.#openAgain) timer.cancel();
     this.lostLeaders.stop();
@@ -291,7 +297,7 @@ export class ReplicaSet {
       for (const { logs } of this.#directories) {
         const isUnused = logs.partitions().every(({ topic }) => topic === METADATA_TOPIC);
         await logs.close({
-          clean: logs.wasLeftClean || isUnused,
+          clean: clean && (logs.wasLeftClean || isUnused),
           brokerEpoch: logs.cleanBrokerEpoch,
         });
       }
@@ -304,7 +310,9 @@ export class ReplicaSet {
     }
     this.expirations.stop();
     await Promise.all(
-      this.#directories.map(({ logs, failed }) => logs.close({ clean: !failed, ...options })),
+      this.#directories.map(({ logs, failed }) =>
+        logs.close({ clean: clean && !failed, brokerEpoch }),
+      ),
     );
     this.#replicas.clear();
   }

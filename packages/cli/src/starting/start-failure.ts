@@ -7,6 +7,7 @@ import {
   RegistrationRefused,
   StorageError,
 } from '@odradek/broker';
+import { DiskError, troubleOf } from '@odradek/world';
 import { CommandFailure } from '../process/failure.ts';
 
 export function asFailure<T>(task: () => T): T {
@@ -29,6 +30,13 @@ export function failureOf(error: unknown): unknown {
     error instanceof MetadataConflict
   )
     return new CommandFailure(error.message);
+  const cause = error instanceof Error && error.cause instanceof DiskError ? error.cause : error;
+  if (cause instanceof DiskError && troubleOf(cause) === 'room') {
+    return new CommandFailure(
+      `the disk is full: ${cause.message}`,
+      'A start needs a little space. See "A full disk" in docs/operate/operations.md.',
+    );
+  }
   if (isAddressInUse(error)) {
     return new CommandFailure(
       error.message,

@@ -17,6 +17,9 @@ export async function verifyGroupOffsets(
     return [[meaning, ...ahead, ...steps].join('\n  ')];
   } catch (error) {
     if (!(error instanceof ClientError) || signal.aborted) throw error;
-    return [`the offsets of groups were not checked: ${error.message}`];
+    const advice = error.message.includes('UNSTABLE_OFFSET_COMMIT')
+      ? '\n  A transaction with offsets is still open. Verify again once its transaction.timeout.ms has passed.'
+      : '';
+    return [`the offsets of groups were not checked: ${error.message}${advice}`];
   }
 }

@@ -424,16 +424,32 @@ export class LogDirectory {
 
   /** With `clean`, all logs are made durable and the next start is told so. */
   async close(options: { clean: boolean; brokerEpoch?: number }): Promise<void> {
+    try {
+      await this.#closeLogs(options);
+    } finally {
+      this.#logs.clear();
+      this.#places.clear();
+      this.#removals.stop();
+      this.#lock.release();
+    }
+  }
+
+  async #closeLogs(options: { clean: boolean; brokerEpoch?: number }): Promise<void> {
     const logs = [...this.#logs.values()];
+    const errors: unknown[] = [];
     // A few at a time, because each holds files open while it waits for the disk.
     const waiting = logs.values();
     const syncedByOwner = options.clean && logs.filter((log) => !log.isSynced).length > SYNCED_EACH;
     const closeNext = async (): Promise<void> => {
-      for (const log of waiting) await log.close({ ...options, syncedByOwner });
+      for (const log of waiting)
+        await log
+          .close({ ...options, syncedByOwner })
+          .catch((error: unknown) => errors.push(error));
     };
     await Promise.all(Array.from({ length: CLOSED_AT_ONCE }, closeNext));
     await Promise.all(this.#closing.values());
     await this.#logCheckpoints.settled();
+    if (errors.length > 0) throw errors[0];
     const failed = logs.some((log) => log.failure !== undefined);
     if (options.clean && !failed) {
       if (syncedByOwner) await this.#disk.syncAll(this.path);
@@ -441,10 +457,6 @@ export class LogDirectory {
       if (this.#hasGeneration) advanceGeneration(this.#world, this.path);
       writeCleanShutdown(this.#disk, this.path, options.brokerEpoch ?? -1);
     }
-    this.#logs.clear();
-    this.#places.clear();
-    this.#removals.stop();
-    this.#lock.release();
   }
 
   #suffixedPath(topic: string, partition: number, role: 'delete' | 'stray'): string {

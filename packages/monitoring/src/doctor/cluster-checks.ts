@@ -1,4 +1,5 @@
 /** Checks of brokers, replicas, disks and the quorum. */
+import type { Admin } from '@odradek/client';
 import { nameOf, type Patient, type Symptoms } from './check.ts';
 import {
   absentVoters,
@@ -8,6 +9,8 @@ import {
   stoppedBrokersOf,
 } from './health.ts';
 
+/** The largest batch that a topic takes by default. */
+const BATCH_BYTES = 1024 * 1024;
 const FREE_PART_MIN = 0.1;
 const CONTROLLER_BEHIND_MS = 10_000;
 
@@ -66,12 +69,8 @@ export async function checkReplicas({
   };
 }
 
-export async function checkDisks({ admin, how, brokers }: Patient): Promise<Symptoms> {
-  const all = await admin.describeLogDirectories(
-    brokers.map(({ id }) => id),
-    { ...how, partitions: [] },
-  );
-  const place = ({ path, broker }: (typeof all)[number]): string => `${path} on broker ${broker}`;
+export async function checkDisks(patient: Patient): Promise<Symptoms> {
+  const all = await directoriesOf(patient);
   return {
     DiskFailed: all.filter(({ error }) => error !== undefined).map(place),
     DiskAlmostFull: all
@@ -80,6 +79,27 @@ export async function checkDisks({ admin, how, brokers }: Patient): Promise<Symp
       )
       .map((each) => `${place(each)} (${Math.floor(each.usableBytes / 1e6)} MB free)`),
   };
+}
+
+/** A single node stays up with a full disk, so nothing else shows that it takes no records. */
+export async function fullDisks(patient: Patient): Promise<string[]> {
+  const all = await directoriesOf(patient);
+  return all
+    .filter(({ usableBytes, totalBytes }) => totalBytes > 0 && usableBytes < BATCH_BYTES)
+    .map(place);
+}
+
+function directoriesOf({
+  admin,
+  how,
+  brokers,
+}: Patient): ReturnType<Admin['describeLogDirectories']> {
+  const ids = brokers.map(({ id }) => id);
+  return admin.describeLogDirectories(ids, { ...how, partitions: [] });
+}
+
+function place({ path, broker }: { readonly path: string; readonly broker: number }): string {
+  return `${path} on broker ${broker}`;
 }
 
 export async function checkQuorum(patient: Patient): Promise<Symptoms> {

@@ -14,6 +14,7 @@ import {
   checkDamage,
   checkDisks,
   describePatient,
+  fullDisks,
   minInSyncOf,
   quorumIfLed,
   runbooks,
@@ -55,6 +56,7 @@ interface ClusterStatus {
     readonly damaged: readonly string[];
   };
   readonly failedLogDirectories: readonly string[];
+  readonly fullLogDirectories: readonly string[];
   readonly internalTopicsBelowFactor: readonly string[];
   readonly notChecked: readonly { readonly check: string; readonly reason: string }[];
   readonly isWell: boolean;
@@ -84,18 +86,21 @@ async function statusOf(admin: Admin, signal: AbortSignal): Promise<ClusterStatu
       notChecked.push({ check, reason: error.message });
     };
   const short = partitions.filter((each) => each.inSyncReplicas.length < each.replicas.length);
-  const [described, moves = [], least, internal = [], damage, disks] = await Promise.all([
-    quorumIfLed(admin, how),
-    admin.listReassignments(how).catch(failed('reassignments')),
-    minInSyncOf(
-      admin,
-      short.map(({ topic }) => topic),
-      how,
-    ).catch(failed('min.insync.replicas')),
-    shortInternalTopics(patient).catch(failed('internal topics')),
-    checkDamage(patient).catch(failed('logs')),
-    checkDisks(patient).catch(failed('disks')),
-  ]);
+  const [described, moves = [], least, internal = [], damage, disks, full = []] = await Promise.all(
+    [
+      quorumIfLed(admin, how),
+      admin.listReassignments(how).catch(failed('reassignments')),
+      minInSyncOf(
+        admin,
+        short.map(({ topic }) => topic),
+        how,
+      ).catch(failed('min.insync.replicas')),
+      shortInternalTopics(patient).catch(failed('internal topics')),
+      checkDamage(patient).catch(failed('logs')),
+      checkDisks(patient).catch(failed('disks')),
+      fullDisks(patient).catch(failed('free space')),
+    ],
+  );
   const awaited = described && (await awaitedVoters(patient, described).catch(failed('voters')));
   const failedLogDirectories = disks?.DiskFailed ?? [];
   const damaged = damage?.LogDamaged ?? [];
@@ -108,6 +113,7 @@ async function statusOf(admin: Admin, signal: AbortSignal): Promise<ClusterStatu
     quorum.absent,
     quorum.awaited,
     failedLogDirectories,
+    full,
     leaderless,
     offline,
     short,
@@ -128,13 +134,12 @@ async function statusOf(admin: Admin, signal: AbortSignal): Promise<ClusterStatu
         short.filter((each) => each.inSyncReplicas.length < (least?.get(each.topic) ?? 1)),
       ),
       notInSync: named(short),
-      notPreferred: named(
-        partitions.filter(({ leader, replicas }) => leader >= 0 && leader !== replicas[0]),
-      ),
+      notPreferred: named(partitions.filter(hasOtherLeader)),
       moving: named(moves),
       damaged,
     },
     failedLogDirectories,
+    fullLogDirectories: full,
     internalTopicsBelowFactor: internal,
     notChecked,
     isWell: quorum.leaderId >= 0 && problems.every(({ length }) => length === 0),
@@ -200,6 +205,12 @@ function textOf(status: ClusterStatus): string {
       ...runbooks.DiskFailed.steps,
     );
   }
+  if (status.fullLogDirectories.length > 0) {
+    lines.push(
+      `full log directories, which take no records: ${some(status.fullLogDirectories)}`,
+      ...runbooks.DiskAlmostFull.steps,
+    );
+  }
   if (internal.length > 0)
     lines.push(
       `internal topics below their replication factor: ${some(internal)}`,
@@ -218,6 +229,16 @@ function textOf(status: ClusterStatus): string {
   for (const { check, reason } of status.notChecked)
     lines.push(`could not check ${check}: ${reason}`);
   return lines.join('\n');
+}
+
+function hasOtherLeader({
+  leader,
+  replicas,
+}: {
+  leader: number;
+  replicas: readonly number[];
+}): boolean {
+  return leader >= 0 && leader !== replicas[0];
 }
 
 function named(partitions: readonly TopicPartition[]): string[] {
