@@ -6,7 +6,7 @@ import { assert } from '@odradek/world/assert';
 
 export class OffsetWaiters {
   #offsets: number[] = [];
-  #tasks: ((errorCode: number) => void)[] = [];
+  #tasks: (((errorCode: number) => void) | undefined)[] = [];
   #head = 0;
 
   /** Calls `task` with 0 when everything below `offset` is reached. Offsets must not decrease. */
@@ -27,7 +27,8 @@ export class OffsetWaiters {
       const offset = this.#offsets[this.#head];
       if (offset === undefined || offset > endOffset) break;
       const task = this.#tasks[this.#head];
-      this.#head++;
+      // The array may be in V8's old generation, where it would keep the request alive for long.
+      this.#tasks[this.#head++] = undefined;
       task?.(0);
     }
     if (this.#head === this.#offsets.length) {
@@ -47,6 +48,6 @@ export class OffsetWaiters {
     this.#offsets = [];
     this.#tasks = [];
     this.#head = 0;
-    for (const task of tasks) task(errorCode);
+    for (const task of tasks) task?.(errorCode);
   }
 }
