@@ -72,7 +72,7 @@ groups:
         annotations:
           summary: "{{ $labels.directory }} on {{ $labels.instance }} is almost full"
           description: "Less than a tenth of a disk is free. A full disk takes no records."
-          runbook: "`odradek log dirs` shows what takes the space. Lower `retention.ms` or `retention.bytes` of the largest topics, or enlarge the disk. Retention frees the space after `log.retention.check.interval.ms` and `file.delete.delay.ms`. Do not restart a full node meanwhile. If other brokers have room, run `odradek cluster balance --execute`. Never delete the files of a running node."
+          runbook: "`odradek log dirs` shows what takes the space. Lower `retention.ms` or `retention.bytes` of the largest topics, or enlarge the disk. Retention frees the space after `log.retention.check.interval.ms` and `file.delete.delay.ms`. If other brokers have room, run `odradek cluster balance --execute`. Never delete the files of a running node."
       - alert: KafkaDiskFailed
         expr: "kafka_log_logmanager_offlinelogdirectorycount > 0"
         for: 0m

@@ -141,7 +141,7 @@ export const runbooks = {
     steps: [
       '`odradek log dirs` shows what takes the space.',
       'Lower `retention.ms` or `retention.bytes` of the largest topics, or enlarge the disk.',
-      'Retention frees the space after `log.retention.check.interval.ms` and `file.delete.delay.ms`. Do not restart a full node meanwhile.',
+      'Retention frees the space after `log.retention.check.interval.ms` and `file.delete.delay.ms`.',
       'If other brokers have room, run `odradek cluster balance --execute`. Never delete the files of a running node.',
     ],
   },

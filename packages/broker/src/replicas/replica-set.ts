@@ -36,6 +36,7 @@ import { ReplicaClaims } from './replica-claims.ts';
 import { ReplicaTable } from './replica-table.ts';
 import { ReplicationQuota } from './replication-quota.ts';
 import { Roles, type RolesParts } from './roles.ts';
+import { SpaceReserve } from './space-reserve.ts';
 import { TopicTrafficTable } from './topic-traffic.ts';
 import { WatermarkCheckpoints } from './watermark-checkpoints.ts';
 
@@ -50,6 +51,7 @@ export interface ReplicaDirectory {
   readonly id: string;
   readonly logs: LogDirectory;
   readonly replicas: Set<Replica>;
+  readonly reserve: SpaceReserve;
   /** Its disk has failed: nothing in it is served. */
   failed: boolean;
 }
@@ -104,6 +106,7 @@ export class ReplicaSet {
       id,
       logs,
       replicas: new Set(),
+      reserve: new SpaceReserve(world, logs.path),
       failed: false,
     }));
     const { config } = parts;
@@ -192,6 +195,7 @@ export class ReplicaSet {
   ): void {
     from.replicas.delete(replica);
     to.replicas.add(replica);
+    replica.reserve = to.reserve;
     const { topicId, partition } = replica;
     this.directoryReports.add({ topicId, partition, directoryId: to.id });
   }
@@ -430,6 +434,7 @@ export class ReplicaSet {
       log.integrity.onDamage = () => this.onDamage?.(replica);
       if (log.integrity.damages.length > 0) this.onDamage?.(replica);
       directory.replicas.add(replica);
+      replica.reserve = directory.reserve;
       this.#replicas.add(replica);
       this.#applyRole(replica, partition);
     } catch (error) {

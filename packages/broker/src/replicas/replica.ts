@@ -18,6 +18,7 @@ import { OffsetWaiters } from '../hosting/offset-waiters.ts';
 import type { Flushable, Turn } from '../net/turn.ts';
 import type { Leadership } from './leadership.ts';
 import { alone, type Following, followingFrom, type ReplicaRole } from './replica-role.ts';
+import type { SpaceReserve } from './space-reserve.ts';
 import { TopicTraffic } from './topic-traffic.ts';
 
 /** Told when there may be more to read: a fetch that waits for records. */
@@ -57,6 +58,8 @@ export class Replica implements Flushable {
    * checkpoint until a leader has confirmed the log.
    */
   unconfirmedEndOffset = 0;
+  /** Of its log directory. */
+  reserve: SpaceReserve | undefined;
   /** Called for each response of a leader. */
   onFetched: (() => void) | undefined;
   /** Called when the log's disk has failed. */

@@ -8,7 +8,7 @@
  * Spec: Kafka's log; see FORMAT.md for the files.
  */
 
-import type { DiskError, World } from '@odradek/world';
+import type { DiskError, Timer, World } from '@odradek/world';
 import { Appender } from '../appender.ts';
 import { Compactor } from '../compaction/compactor.ts';
 import { Completeness } from '../completeness.ts';
@@ -40,6 +40,8 @@ import type { AbortedTransaction } from '../transaction-index.ts';
 import { WriteQueue } from '../write-queue.ts';
 import { Removal } from './removal.ts';
 
+const SYNC_RETRY_MS = 5000;
+
 export class Log {
   readonly directory: string;
   readonly topic: string;
@@ -62,6 +64,7 @@ export class Log {
   readonly #removal: Removal;
   #syncedMs: number;
   #isClosed = false;
+  #syncRetry: Timer | undefined;
   /** Whether the log is as the last clean stop has left it, if its end is still `#endAsLeft`. */
   #isAsLeft: boolean;
   readonly #endAsLeft: number;
@@ -346,7 +349,18 @@ export class Log {
       .then(() => {
         if (!this.#isClosed) writeSegmentList(this.#world, this.directory, this.config);
       })
-      .catch((error: unknown) => this.#queue.failed(error));
+      .catch((error: unknown) => {
+        // Only a small file could not be written, and the recovery point has stayed where it was.
+        if (this.#queue.failure === undefined && this.#queue.waitsOut(error)) this.#syncLater();
+        else this.#queue.failed(error);
+      });
+  }
+
+  #syncLater(): void {
+    this.#syncRetry ??= this.#world.clock.after(SYNC_RETRY_MS, () => {
+      this.#syncRetry = undefined;
+      this.#syncInBackground();
+    });
   }
 
   /**
@@ -427,6 +441,7 @@ export class Log {
     brokerEpoch?: number;
   }): Promise<void> {
     this.#isClosed = true;
+    this.#syncRetry?.cancel();
     this.compactor.abort();
     await this.compactor.settled();
     this.#queue.giveUpWaiting();

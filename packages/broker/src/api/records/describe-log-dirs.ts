@@ -9,6 +9,7 @@ import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { DiskError } from '@odradek/world';
 import { type ReplicaDirectory } from '../../replicas/replica-set.ts';
+import { isAtReserve } from '../../replicas/space-reserve.ts';
 import { type BrokerParts } from '../broker-parts.ts';
 import { handler } from '../handler.ts';
 
@@ -64,7 +65,8 @@ function damagedIn({ replicas }: ReplicaDirectory): UnreadableRange[] {
 /** −1 if the system does not provide the value. */
 function space(broker: BrokerParts, path: string): { totalBytes: number; usableBytes: number } {
   try {
-    return broker.world.disk.space(path);
+    const found = broker.world.disk.space(path);
+    return isAtReserve(found) ? { ...found, usableBytes: 0 } : found;
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
     return { totalBytes: -1, usableBytes: -1 };

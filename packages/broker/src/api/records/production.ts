@@ -116,6 +116,7 @@ export class Production implements BatchAppender {
     const { refusedBatches } = this.#broker.replicas;
     const refusal =
       this.#refusal(found, partition.records) ||
+      spaceRefusal(found, partition.records) ||
       refusedBatches.errorBefore(name || topicId, partition.index, partition.records);
     if (refusal !== 0 || partition.records === null) {
       this.failed(found);
@@ -281,4 +282,9 @@ function into(
   response: PartitionResponse,
 ): PartitionResponse {
   return listed === undefined ? response : Object.assign(listed, response);
+}
+
+function spaceRefusal({ leadership, reserve }: Replica, records: Buffer | null): number {
+  const isAdmitted = leadership !== undefined || reserve?.admits(records?.length ?? 0) !== false;
+  return isAdmitted ? errorCode.NONE : errorCode.KAFKA_STORAGE_ERROR;
 }
