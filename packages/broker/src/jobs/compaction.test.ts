@@ -9,6 +9,7 @@ import { standaloneSettings } from '../config/standalone.ts';
 import { Turn } from '../net/turn.ts';
 import { Replica } from '../replicas/replica.ts';
 import type { ReplicaDirectory } from '../replicas/replica-set.ts';
+import { SpaceReserve } from '../replicas/space-reserve.ts';
 import { type TestWorld, testWorld } from '../testing/metadata-node.ts';
 import { Compactions } from './compaction.ts';
 
@@ -36,7 +37,8 @@ class TestLogs {
     const all = standaloneSettings({ port: 0, controllerPort: 0, dataDirectory: '/data' });
     for (const [name, value] of Object.entries(settings)) all.set(name, value);
     const logs = LogDirectory.open(this.world, '/data');
-    this.directory = { path: '/data', id: 'id', logs, replicas: new Set(), failed: false };
+    const reserve = new SpaceReserve(this.world, '/data');
+    this.directory = { path: '/data', id: 'id', logs, replicas: new Set(), reserve, failed: false };
     this.#turn = new Turn(this.world.clock);
     const replicas = {
       all: () => yieldAll(this.directory.replicas),
