@@ -54,8 +54,15 @@ test('producers do not get the last tenth of a small disk', async (t) => {
   assert.equal(await produce(), errorCode.KAFKA_STORAGE_ERROR);
   const { results } = await client.ask(wire.describeLogDirs, 4, { topics: null });
   assert.equal(results[0]?.usableBytes, 0);
+  const isAccepted = async (): Promise<boolean> => (await produce()) === errorCode.NONE;
   disk.usableBytes = 500_000;
-  await until('records are accepted again', async () => (await produce()) === errorCode.NONE);
+  await until('records are accepted again', isAccepted);
+  disk.usableBytes = 0;
+  assert.equal(await isAccepted(), false);
+  const configs = [{ name: 'log.dir.reserved.bytes', configOperation: 0, value: '0' }];
+  const resources = [{ resourceType: 4, resourceName: '', configs }];
+  await client.ask(wire.incrementalAlterConfigs, 1, { resources, validateOnly: false });
+  await until('nothing is reserved', isAccepted);
 });
 
 test('a node that cannot stop cleanly on a full disk still frees its directory', async () => {

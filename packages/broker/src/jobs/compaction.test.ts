@@ -37,7 +37,8 @@ class TestLogs {
     const all = standaloneSettings({ port: 0, controllerPort: 0, dataDirectory: '/data' });
     for (const [name, value] of Object.entries(settings)) all.set(name, value);
     const logs = LogDirectory.open(this.world, '/data');
-    const reserve = new SpaceReserve(this.world, '/data');
+    const config = new NodeConfig(all, report);
+    const reserve = new SpaceReserve(this.world, config, '/data');
     this.directory = { path: '/data', id: 'id', logs, replicas: new Set(), reserve, failed: false };
     this.#turn = new Turn(this.world.clock);
     const replicas = {
@@ -45,7 +46,6 @@ class TestLogs {
       directories: [this.directory],
       diskFailures: { ofReplica: (_: Replica, error: unknown) => this.failed.push(error) },
     };
-    const config = new NodeConfig(all, report);
     const cleanup = {
       mayCompact: () => true,
       applyRetention: (all: Iterable<Replica>) => {

@@ -106,7 +106,7 @@ export class ReplicaSet {
       id,
       logs,
       replicas: new Set(),
-      reserve: new SpaceReserve(world, logs.path),
+      reserve: new SpaceReserve(world, parts.config, logs.path),
       failed: false,
     }));
     const { config } = parts;

@@ -5,24 +5,28 @@
  * Only partitions without other replicas are refused. For the others, a full directory fails over.
  */
 import { ignoreDiskError, type World } from '@odradek/world';
+import type { NodeConfig } from '../config/node-config.ts';
 
-const RESERVE_BYTES_MAX = 64 * 1024 * 1024;
 const RESERVE_SHARE_MAX = 0.1;
 /** The disk is asked again after this share of the reserve was written. */
 const UNCHECKED_SHARE = 0.25;
+/** Without a reserve, a changed setting is noticed after this many bytes. */
+const UNRESERVED_CHECK_BYTES = 16 * 1024 * 1024;
 const CHECK_AGAIN_MS = 100;
 
 type Space = ReturnType<World['disk']['space']>;
 
 export class SpaceReserve {
   readonly #world: World;
+  readonly #config: NodeConfig;
   readonly #path: string;
   #uncheckedBytesLeft = 0;
   /** Set while records are refused. */
   #checkAgainMs: number | undefined;
 
-  constructor(world: World, path: string) {
+  constructor(world: World, config: NodeConfig, path: string) {
     this.#world = world;
+    this.#config = config;
     this.#path = path;
   }
 
@@ -32,14 +36,24 @@ export class SpaceReserve {
     return this.#uncheckedBytesLeft > 0 || this.#check();
   }
 
+  isReached(space: Space): boolean {
+    const bytes = this.#bytesOf(space);
+    return space.totalBytes > 0 && bytes > 0 && space.usableBytes <= bytes;
+  }
+
+  #bytesOf({ totalBytes }: Space): number {
+    const bytes = this.#config.get('log.dir.reserved.bytes');
+    return totalBytes > 0 ? Math.floor(Math.min(bytes, totalBytes * RESERVE_SHARE_MAX)) : bytes;
+  }
+
   #check(): boolean {
     const { clock, report } = this.#world;
     const nowMs = clock.monotonicMs();
     const wasFull = this.#checkAgainMs !== undefined;
     if (nowMs < (this.#checkAgainMs ?? nowMs)) return false;
     const space = this.#space();
-    const fields = { directory: this.#path, reservedBytes: reserveOf(space) };
-    if (isAtReserve(space)) {
+    const fields = { directory: this.#path, reservedBytes: this.#bytesOf(space) };
+    if (this.isReached(space)) {
       const advice = 'see "A full disk" in docs/operate/operations.md';
       if (!wasFull)
         report.error('out of disk space; new records are refused for now', { ...fields, advice });
@@ -48,7 +62,7 @@ export class SpaceReserve {
     }
     if (wasFull) report.info('there is disk space again; new records are accepted', fields);
     this.#checkAgainMs = undefined;
-    this.#uncheckedBytesLeft = reserveOf(space) * UNCHECKED_SHARE;
+    this.#uncheckedBytesLeft = this.#bytesOf(space) * UNCHECKED_SHARE || UNRESERVED_CHECK_BYTES;
     return true;
   }
 
@@ -61,13 +75,4 @@ export class SpaceReserve {
       return { totalBytes: 0, usableBytes: 0 };
     }
   }
-}
-
-export function isAtReserve(space: Space): boolean {
-  return space.totalBytes > 0 && space.usableBytes <= reserveOf(space);
-}
-
-function reserveOf({ totalBytes }: Space): number {
-  if (totalBytes <= 0) return RESERVE_BYTES_MAX;
-  return Math.floor(Math.min(RESERVE_BYTES_MAX, totalBytes * RESERVE_SHARE_MAX));
 }

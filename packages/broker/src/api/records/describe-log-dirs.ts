@@ -9,7 +9,6 @@ import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { DiskError } from '@odradek/world';
 import { type ReplicaDirectory } from '../../replicas/replica-set.ts';
-import { isAtReserve } from '../../replicas/space-reserve.ts';
 import { type BrokerParts } from '../broker-parts.ts';
 import { handler } from '../handler.ts';
 
@@ -45,7 +44,7 @@ export const describeLogDirs = handler(wire.describeLogDirs, {
           topics: byTopic([...logsIn(directory, broker, isWanted)]),
           isCordoned: broker.replicas.isCordoned(directory),
           unknownTags: apiVersion >= 2 ? unreadableRangesTags(damagedIn(directory)) : [],
-          ...space(broker, directory.path),
+          ...space(broker, directory),
         };
       }),
     };
@@ -63,10 +62,13 @@ function damagedIn({ replicas }: ReplicaDirectory): UnreadableRange[] {
 }
 
 /** −1 if the system does not provide the value. */
-function space(broker: BrokerParts, path: string): { totalBytes: number; usableBytes: number } {
+function space(
+  broker: BrokerParts,
+  { path, reserve }: ReplicaDirectory,
+): { totalBytes: number; usableBytes: number } {
   try {
     const found = broker.world.disk.space(path);
-    return isAtReserve(found) ? { ...found, usableBytes: 0 } : found;
+    return reserve.isReached(found) ? { ...found, usableBytes: 0 } : found;
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
     return { totalBytes: -1, usableBytes: -1 };

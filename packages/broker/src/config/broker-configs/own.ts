@@ -67,6 +67,14 @@ export const ownConfigs = {
       'How long records are kept that were removed from a log although they may have been ' +
       'acknowledged; -1 sets no limit.',
   }),
+  'log.dir.reserved.bytes': long(67_108_864, 'LOW', {
+    internal: true,
+    update: 'cluster-wide',
+    valid: atLeast(0),
+    documentation:
+      "The space on a log directory's disk that producers of partitions with one replica do not " +
+      'get; at most a tenth of the disk. With 0 they get all.',
+  }),
   'log.set.aside.retention.bytes': long(10_737_418_240, 'LOW', {
     internal: true,
     update: 'cluster-wide',
