@@ -1,6 +1,7 @@
 /** Scenarios with several nodes. Their output must match the files in `sim/scenarios`. */
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { intactBatches } from '../checkers/stored-batches.ts';
 import type { SimulatedNode } from '../cluster/node.ts';
 import { ReplicatedTopic } from './replicated.ts';
 import { Scene } from './scene.ts';
@@ -164,8 +165,11 @@ test('KIP-903: a replica that lost its disk is not taken for the old one', async
     await scene.until('node2 has all', () => topic.endOn(two) === 2);
     scene.say('node2 has all');
     topic.tell();
-    scene.did('power off node2: what it has not synced is gone, and the controller is told');
+    scene.did('power off node2: its last batch is gone, and the controller is told');
     scene.cluster.powerOff(two, 'lost');
+    // The sync after catching up may have ended already.
+    const caughtUp = intactBatches(two.machine.drive.image, 't-0')[1];
+    caughtUp?.file.truncate(caughtUp.position);
     fabric.reset('node2', 'controller1');
     scene.did('cut node1 → node2');
     fabric.cut('node1', 'node2');
