@@ -145,13 +145,18 @@ async function atFixedRate(
   }
 }
 
-/** Ends after two steps in a row above the limit, since one pause of the machine can spoil a step. */
+/**
+ * Doubles the rate up to the first miss, and goes on in smaller steps from the last one that held. Ends
+ * after two misses in a row, since one pause of the machine can spoil a step.
+ */
 async function atRisingRates(run: BenchRun, measured: Measured, trial: Trial): Promise<void> {
   const holds = async (rate: number): Promise<boolean> =>
     isHeld(await step(run, measured, trial, { measurement: 'sustained', rate }));
   const first = measured.load.rate;
   let held = 0;
-  for (let rate = first, misses = 0; misses < 2; rate = Math.round(rate * RATE_FACTOR)) {
+  for (let rate = first; await holds(rate); rate *= 2) held = rate;
+  const next = (rate: number): number => Math.round(rate * RATE_FACTOR);
+  for (let rate = held === 0 ? first : next(held), misses = 0; misses < 2; rate = next(rate)) {
     misses += 1;
     if (await holds(rate)) [held, misses] = [rate, 0];
   }

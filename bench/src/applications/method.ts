@@ -2,7 +2,7 @@
 import type { StepResult } from './load-program.ts';
 
 /** For a divisor of 1. */
-export const SECONDS = { firstWarmUp: 40, warmUp: 16, fixed: 10, sustained: 5 } as const;
+export const SECONDS = { firstWarmUp: 40, warmUp: 12, fixed: 8, sustained: 5 } as const;
 export const P99_MS_MAX = 100;
 export const RATE_FACTOR = 1.25;
 
