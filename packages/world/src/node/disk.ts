@@ -17,6 +17,7 @@ import {
 } from '../disk.ts';
 import type { Report } from '../report.ts';
 import { diskError, NodeDiskFile, type TransferLimits } from './disk-file.ts';
+import { freeLater } from './late-freeing.ts';
 import { takeLock } from './lock.ts';
 import { syncLane } from './pool-syncs.ts';
 import { syncAll } from './sync-all.ts';
@@ -95,14 +96,17 @@ export class NodeDisk implements Disk {
   remove(path: string): void {
     // Linux says EISDIR, POSIX and others EPERM: callers should see one of them only.
     if (this.status(path)?.type === 'directory') throw new DiskError('EISDIR', path, 'remove');
-    orNothing('remove', path, () => fs.unlinkSync(path));
+    orNothing('remove', path, () => freeLater([path], () => fs.unlinkSync(path)));
   }
 
   removeDirectory(path: string): void {
     const type = this.status(path)?.type;
     if (type === undefined) return;
     if (type === 'file') throw new DiskError('ENOTDIR', path, 'remove directory');
-    attempt('remove directory', path, () => fs.rmSync(path, { recursive: true, force: true }));
+    attempt('remove directory', path, () => {
+      const files = fs.readdirSync(path).map((name) => `${path}/${name}`);
+      freeLater(files, () => fs.rmSync(path, { recursive: true, force: true }));
+    });
   }
 
   syncDirectory(path: string): void {
