@@ -1,6 +1,6 @@
 /**
  * Removes large files without holding the event loop. The system frees a file's pages and blocks with
- * its last name or descriptor, which takes about a second for a gigabyte. So a descriptor outlasts the
+ * its last name or descriptor, which can take half a second for a gigabyte. So a descriptor outlasts the
  * name, and the thread pool closes it.
  */
 import * as fs from 'node:fs';
