@@ -207,7 +207,7 @@ function textOf(status: ClusterStatus): string {
   }
   if (status.fullLogDirectories.length > 0) {
     lines.push(
-      `full log directories, which take no records: ${some(status.fullLogDirectories)}`,
+      `log directories that are full or at their reserve: ${some(status.fullLogDirectories)}`,
       ...runbooks.DiskAlmostFull.steps,
     );
   }
