@@ -10,6 +10,7 @@ import type { World } from '@odradek/world';
 import { assert } from '@odradek/world/assert';
 import type { LogConfig } from '../config.ts';
 import type { Deletions } from '../deletions.ts';
+import type { Durability } from '../durability.ts';
 import type { LeaderEpochs } from '../epochs.ts';
 import { CLEANED_SUFFIX, SWAP_SUFFIX } from '../file-names.ts';
 import type { KnownDamage } from '../known-damage.ts';
@@ -37,6 +38,7 @@ interface CompactorParts {
   readonly snapshots: ProducerSnapshots;
   readonly reader: LogReader;
   readonly deletions: Deletions;
+  readonly durability: Durability;
   readonly known: KnownDamage;
   readonly config: () => LogConfig;
 }
@@ -107,15 +109,19 @@ export class Compactor {
       ({ baseOffset }) => baseOffset < bounds.firstUncleanableOffset,
     );
     const byBase = new Map(segments.map((segment) => [segment.baseOffset, segment]));
+    const offset = bounds.firstUncleanableOffset;
+    const { durability } = this.#parts;
     const owner = {
       throttle: options.throttle,
-      replace: (sources: readonly number[], baseOffset: number) =>
-        this.#replace(
+      replace: async (sources: readonly number[], baseOffset: number) => {
+        // Otherwise a loss of power could take a key's new value after its old one was dropped.
+        if (durability.recoveryPoint < offset) await durability.sync();
+        return this.#replace(
           sources.map((base) => byBase.get(base)),
           baseOffset,
-        ),
+        );
+      },
     };
-    const offset = bounds.firstUncleanableOffset;
     this.basis.extend({ offset, epoch: Math.max(0, this.#parts.epochs.epochOf(offset - 1)) });
     const begin = options.begin ?? compactHere;
     this.#isAborted = false;

@@ -117,6 +117,29 @@ suite('a compaction whose machine stops', () => {
     }
   });
 
+  test('keeps a synced value until the one that replaces it is synced', async () => {
+    const drive = new Drive({ random: new SimulatedRandom(11) });
+    const disk = new SimulatedDisk({ drive });
+    disk.makeDirectory('data');
+    disk.syncDirectory('.');
+    const world = testWorld(disk);
+    // The sync that follows a roll is late.
+    world.clock.atEndOfTurn = () => undefined;
+    // Segments of this size are compacted one by one.
+    const log = openLog(world, { ...config, segmentBytes: 100 });
+    put(log, keyed('k=old'));
+    await log.sync();
+    const recording = drive.record();
+    put(log, keyed('k=new'));
+    log.roll();
+    assert.equal((await compact(log)).type, 'done');
+    const run = { recording, values: new Map(), endOffset: 2, startOffset: 0 };
+    for (const moment of recording.moments()) {
+      const left = reopen(run, moment.after({ type: 'powerOff', unsynced: 'lost' }), 0);
+      assert.equal(lastValues(allCommitted(left)).size, 1, `operation ${moment.count}`);
+    }
+  });
+
   test('is followed by one that finishes the work', async () => {
     const run = await recordCompaction();
     for (const moment of run.recording.moments()) {

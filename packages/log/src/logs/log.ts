@@ -113,6 +113,7 @@ export class Log {
       ...parts,
       reader: this.#reader,
       deletions: this.#deletions,
+      durability: this.#durability,
       known: loaded.known,
       roll: (): void => void this.#appender.roll(this.#bounds.end),
       config: (): LogConfig => this.#appender.config,
@@ -122,7 +123,6 @@ export class Log {
     this.completeness = new Completeness(world, changed);
     this.#removal = new Removal(world, {
       ...changed,
-      durability: this.#durability,
       compactor: this.compactor,
       onStartDeleted: () => this.#onSegmentsChanged(),
       onRemoved: () => {
