@@ -65,6 +65,7 @@ export class Log {
   #syncedMs: number;
   #isClosed = false;
   #syncRetry: Timer | undefined;
+  #hasSyncFailed = false;
   /** Whether the log is as the last clean stop has left it, if its end is still `#endAsLeft`. */
   #isAsLeft: boolean;
   readonly #endAsLeft: number;
@@ -348,15 +349,23 @@ export class Log {
     this.sync()
       .then(() => {
         if (!this.#isClosed) writeSegmentList(this.#world, this.directory, this.config);
+        this.#hasSyncFailed = false;
       })
       .catch((error: unknown) => {
         // Only a small file could not be written, and the recovery point has stayed where it was.
-        if (this.#queue.failure === undefined && this.#queue.waitsOut(error)) this.#syncLater();
+        if (this.#queue.failure === undefined && this.#queue.waitsOut(error))
+          this.#syncLater(error);
         else this.#queue.failed(error);
       });
   }
 
-  #syncLater(): void {
+  #syncLater({ message: reason }: DiskError): void {
+    if (!this.#hasSyncFailed) {
+      const { topic, partition } = this;
+      const message = 'a log cannot be synced for lack of space or file handles; retrying';
+      this.#world.report.warn(message, { topic, partition, reason });
+    }
+    this.#hasSyncFailed = true;
     this.#syncRetry ??= this.#world.clock.after(SYNC_RETRY_MS, () => {
       this.#syncRetry = undefined;
       this.#syncInBackground();
