@@ -5,7 +5,10 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { BalanceMove } from '@odradek/broker';
-import type { Admin } from '@odradek/client';
+import type { Admin, TopicPartition } from '@odradek/client';
+import { CommandFailure } from '../process/failure.ts';
+import { untilMetadataIsCurrent } from './current-metadata.ts';
+import { some } from './show.ts';
 
 interface ExecuteOptions {
   /** For each broker; `undefined` is unlimited. */
@@ -15,6 +18,8 @@ interface ExecuteOptions {
   readonly moved: (count: number) => void;
   /** Called once for each reason why a partition cannot move on. */
   readonly waits: (reason: string) => void;
+  /** Called with the brokers and topics whose earlier throttle holds instead of ours. */
+  readonly keepsThrottles: (names: readonly string[]) => void;
 }
 
 const AT_ONCE = 10;
@@ -51,13 +56,14 @@ async function moveAll(
     batch.map(({ topic, partition, after }) => ({ topic, partition, replicas: after })),
     { signal },
   );
-  const names = new Set(batch.map(({ topic, partition }) => `${topic}-${partition}`));
-  const isOurs = ({ topic, partition }: { topic: string; partition: number }): boolean =>
-    names.has(`${topic}-${partition}`);
+  const names = new Set(batch.map(nameOf));
+  const awaited = new Set<string>();
   const said = new Set<string>();
   for (let looks = 1; ; looks += 1) {
-    const moving = (await admin.listReassignments({ signal })).filter(isOurs);
+    const all = await admin.listReassignments({ signal });
+    const moving = all.filter((each) => names.has(nameOf(each)));
     if (moving.length === 0) break;
+    for (const each of moving) awaited.add(nameOf(each));
     for (const reason of looks % LOOKS_PER_CHECK === 0
       ? await obstacles(admin, moving, signal)
       : []) {
@@ -66,11 +72,51 @@ async function moveAll(
     }
     await pause(LOOK_MS, undefined, { signal });
   }
+  await checkArrived(
+    admin,
+    batch.filter((each) => awaited.has(nameOf(each))),
+    signal,
+  );
   await admin.electLeaders(
     'preferred',
     batch.map(({ topic, partition }) => ({ topic, partition })),
     { signal },
   );
+}
+
+/** A reassignment also leaves the list when somebody cancels or replaces it. */
+async function checkArrived(
+  admin: Admin,
+  moves: readonly BalanceMove[],
+  signal: AbortSignal,
+): Promise<void> {
+  if (moves.length === 0 || (await elsewhere(admin, moves, signal)).length === 0) return;
+  await untilMetadataIsCurrent(admin, signal);
+  const missed = await elsewhere(admin, moves, signal);
+  if (missed.length === 0) return;
+  throw new CommandFailure(
+    `reassignments were cancelled or replaced meanwhile: ${some(missed)}`,
+    'No further moves were started. Run the command again to move the rest.',
+  );
+}
+
+async function elsewhere(
+  admin: Admin,
+  moves: readonly BalanceMove[],
+  signal: AbortSignal,
+): Promise<string[]> {
+  const names = [...new Set(moves.map(({ topic }) => topic))];
+  const topics = await admin.describeTopics(names, { signal });
+  return moves.flatMap((move) => {
+    const partitions = topics.find(({ name }) => name === move.topic)?.partitions;
+    const replicas = partitions?.find((each) => each.partition === move.partition)?.replicas ?? [];
+    if (new Set(replicas).symmetricDifference(new Set(move.after)).size === 0) return [];
+    return `${nameOf(move)} is on ${replicas.join()} instead of ${move.after.join()}`;
+  });
+}
+
+function nameOf({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`;
 }
 
 async function obstacles(
@@ -99,7 +145,7 @@ type Resource = Parameters<Admin['alterConfigs']>[0][number];
 async function throttle(
   admin: Admin,
   batch: readonly BalanceMove[],
-  { bytesPerSecond, signal }: ExecuteOptions,
+  { bytesPerSecond, signal, keepsThrottles }: ExecuteOptions,
 ): Promise<() => Promise<void>> {
   const copied = batch.filter(({ type }) => type === 'replica');
   if (bytesPerSecond === undefined || copied.length === 0) return async () => undefined;
@@ -134,6 +180,7 @@ async function throttle(
     ),
   ];
   const set = await alreadySet(admin, wanted, signal);
+  if (set.size > 0) keepsThrottles([...set]);
   const ours = wanted.filter(({ type, name }) => !set.has(`${type} ${name}`));
   await admin.alterConfigs(ours, { signal });
   return () =>

@@ -28,6 +28,32 @@ test('a move says which stopped broker it waits for, and ends when that runs', a
   for (const { outcome, status } of moves) assert.equal(await status, 0, outcome(0).error);
 });
 
+test('a move that is cancelled fails, and says so', async () => {
+  await using nodes = await ThreeNodes.start();
+  await using client = new Client({ bootstrapServers: nodes.bootstrapServers, logLevel: 'error' });
+  await client.admin().createTopics([{ name: 't', assignments: [[1]] }]);
+  const { context, outcome } = captured();
+  await nodes.stopNode(3);
+  const words = `reassign t --replicas 1,3 --partition 0 --bootstrap-server ${nodes.bootstrapServers}`;
+  const status = runCommand(words.split(' '), context);
+  await eventually(() => assert.match(outcome(0).error, /^waiting: t-0 moves to broker 3/m));
+  assert.equal((await nodes.run('reassign --cancel')).status, 0);
+  assert.equal(await status, 1);
+  assert.match(outcome(0).error, /cancelled or replaced meanwhile: t-0 is on 1 instead of 1,3/);
+});
+
+test('a move names the earlier throttles that hold instead of its own', async () => {
+  await using nodes = await ThreeNodes.start();
+  await using client = new Client({ bootstrapServers: nodes.bootstrapServers, logLevel: 'error' });
+  const configs = { 'leader.replication.throttled.replicas': '*' };
+  await client.admin().createTopics([{ name: 't', assignments: [[1]], configs }]);
+  const line = 'reassign t --replicas 2 --partition 0 --throttle 1000000';
+  await eventually(async () => assert.equal((await nodes.run('topics describe t')).status, 0));
+  const { status, error } = await nodes.run(line);
+  assert.equal(status, 0, error);
+  assert.match(error, /does not replace the throttles that are set on topic t\./);
+});
+
 test('unregistering warns if the broker still runs', async () => {
   await using nodes = await ThreeNodes.start();
   const { status, error } = await nodes.run('kafka cluster unregister --id 3');

@@ -7,7 +7,13 @@ import type { Admin } from '@odradek/client';
 import { look } from '@odradek/monitoring/balance';
 import { execute } from '../../balance/execute.ts';
 import { refuseOngoing } from '../../balance/settled-view.ts';
-import { figuresTable, movesTable, obstaclesText, reassignmentJson } from '../../balance/show.ts';
+import {
+  figuresTable,
+  movesTable,
+  obstaclesText,
+  reassignmentJson,
+  some,
+} from '../../balance/show.ts';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
 import type { Context } from '../../process/context.ts';
@@ -86,10 +92,17 @@ export async function move(
     progress.end();
     context.printError(`waiting: ${reason}`);
   };
+  const keepsThrottles = (names: readonly string[]): void => {
+    progress.end();
+    context.printError(
+      `warning: --throttle does not replace the throttles that are set on ${some(names)}. ` +
+        'If an earlier move left them, delete them with `odradek configs alter`.',
+    );
+  };
   moved(0);
   context.interruption.allowEnding(THROTTLE_ENDING_MS);
   try {
-    await execute(admin, moves, { bytesPerSecond, signal, moved, waits });
+    await execute(admin, moves, { bytesPerSecond, signal, moved, waits, keepsThrottles });
   } catch (error) {
     if (!signal.aborted) throw error;
     throw new CommandFailure(
