@@ -1,6 +1,6 @@
 /** `@odradek/monitoring`: a diagnosis of a cluster, and files for Prometheus and Grafana. */
 
-export { checkDisks, fullDisks } from './doctor/cluster-checks.ts';
+export { unusableDisks } from './doctor/cluster-checks.ts';
 export { checkDamage } from './doctor/damage-check.ts';
 export {
   type DiagnoseOptions,

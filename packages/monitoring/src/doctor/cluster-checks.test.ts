@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Patient } from './check.ts';
-import { fullDisks } from './cluster-checks.ts';
+import { unusableDisks } from './cluster-checks.ts';
 
 test('a disk is full when a batch may not fit, and not when its size is unknown', async () => {
   const directories = [
@@ -11,5 +11,5 @@ test('a disk is full when a batch may not fit, and not when its size is unknown'
   ];
   const admin = { describeLogDirectories: () => Promise.resolve(directories) };
   const patient = { admin, how: {}, brokers: [{ id: 1 }, { id: 2 }] } as unknown as Patient;
-  assert.deepEqual(await fullDisks(patient), ['/full on broker 1']);
+  assert.deepEqual(await unusableDisks(patient), { failed: [], full: ['/full on broker 1'] });
 });

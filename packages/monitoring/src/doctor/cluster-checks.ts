@@ -82,11 +82,16 @@ export async function checkDisks(patient: Patient): Promise<Symptoms> {
 }
 
 /** A single node stays up with a full disk, so nothing else shows that it takes no records. */
-export async function fullDisks(patient: Patient): Promise<string[]> {
+export async function unusableDisks(
+  patient: Patient,
+): Promise<{ readonly failed: string[]; readonly full: string[] }> {
   const all = await directoriesOf(patient);
-  return all
-    .filter(({ usableBytes, totalBytes }) => totalBytes > 0 && usableBytes < BATCH_BYTES)
-    .map(place);
+  return {
+    failed: all.filter(({ error }) => error !== undefined).map(place),
+    full: all
+      .filter(({ usableBytes, totalBytes }) => totalBytes > 0 && usableBytes < BATCH_BYTES)
+      .map(place),
+  };
 }
 
 function directoriesOf({

@@ -12,14 +12,13 @@ import {
   absentVoters,
   awaitedVoters,
   checkDamage,
-  checkDisks,
   describePatient,
-  fullDisks,
   minInSyncOf,
   quorumIfLed,
   runbooks,
   shortInternalTopics,
   stoppedBrokersOf,
+  unusableDisks,
 } from '@odradek/monitoring';
 import { some } from '../../balance/show.ts';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
@@ -86,23 +85,20 @@ async function statusOf(admin: Admin, signal: AbortSignal): Promise<ClusterStatu
       notChecked.push({ check, reason: error.message });
     };
   const short = partitions.filter((each) => each.inSyncReplicas.length < each.replicas.length);
-  const [described, moves = [], least, internal = [], damage, disks, full = []] = await Promise.all(
-    [
-      quorumIfLed(admin, how),
-      admin.listReassignments(how).catch(failed('reassignments')),
-      minInSyncOf(
-        admin,
-        short.map(({ topic }) => topic),
-        how,
-      ).catch(failed('min.insync.replicas')),
-      shortInternalTopics(patient).catch(failed('internal topics')),
-      checkDamage(patient).catch(failed('logs')),
-      checkDisks(patient).catch(failed('disks')),
-      fullDisks(patient).catch(failed('free space')),
-    ],
-  );
+  const [described, moves = [], least, internal = [], damage, disks] = await Promise.all([
+    quorumIfLed(admin, how),
+    admin.listReassignments(how).catch(failed('reassignments')),
+    minInSyncOf(
+      admin,
+      short.map(({ topic }) => topic),
+      how,
+    ).catch(failed('min.insync.replicas')),
+    shortInternalTopics(patient).catch(failed('internal topics')),
+    checkDamage(patient).catch(failed('logs')),
+    unusableDisks(patient).catch(failed('disks')),
+  ]);
   const awaited = described && (await awaitedVoters(patient, described).catch(failed('voters')));
-  const failedLogDirectories = disks?.DiskFailed ?? [];
+  const { failed: failedLogDirectories = [], full = [] } = disks ?? {};
   const damaged = damage?.LogDamaged ?? [];
   const leaderless = partitions.filter(({ leader }) => leader < 0);
   const offline = partitions.filter(({ offlineReplicas }) => offlineReplicas.length > 0);
