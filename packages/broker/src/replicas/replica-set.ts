@@ -1,25 +1,15 @@
 /**
- * All replicas of this node. As the metadata changes, it opens and creates logs, and removes those
- * of deleted topics and of partitions that were reassigned. It also finds the replica that a
- * request names.
+ * All replicas of this node, their log directories, and the parts that work on them. It finds the
+ * replica that a request names.
  *
- * `roles.ts` makes them leaders and followers; `jobs/` cleans and checkpoints their logs.
+ * `replica-assignments.ts` opens and removes them, `roles.ts` makes them leaders and followers, and
+ * `jobs/` cleans and checkpoints their logs.
  */
-import type { Log, LogDirectory, OpenLogOptions, ProducerRules } from '@odradek/log';
-import type { Immutable } from '@odradek/machines';
-import {
-  isReservedDirectory,
-  LOST_DIRECTORY,
-  METADATA_TOPIC,
-  metadataVersion,
-  type Partition,
-  since,
-  type Topic,
-} from '@odradek/machines/cluster';
+import type { LogDirectory, OpenLogOptions, ProducerRules } from '@odradek/log';
+import { METADATA_TOPIC, metadataVersion, since } from '@odradek/machines/cluster';
 import { errorCode } from '@odradek/wire/errors';
-import { DiskError, isShortage, type Timer, type World } from '@odradek/world';
+import { DiskError, type World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
-import type { MetadataChanges } from '../metadata/changes.ts';
 import type { Metadata } from '../metadata/metadata.ts';
 import { BufferPool } from '../net/buffer-pool.ts';
 import type { Turn } from '../net/turn.ts';
@@ -28,10 +18,10 @@ import { DirectoryReports } from './directory-reports.ts';
 import { DiskFailures } from './disk-failures.ts';
 import { Expirations } from './expirations.ts';
 import { FetchSessions } from './fetch-sessions.ts';
-import { addFound, addStrays, type FoundDirectories, latestLog } from './found-directories.ts';
 import { LostLeaders } from './lost-leaders.ts';
 import { RefusedBatches } from './refused-batches.ts';
-import { Replica, type ReplicaIdentity } from './replica.ts';
+import type { Replica, ReplicaIdentity } from './replica.ts';
+import { ReplicaAssignments } from './replica-assignments.ts';
 import { ReplicaClaims } from './replica-claims.ts';
 import { ReplicaTable } from './replica-table.ts';
 import { ReplicationQuota } from './replication-quota.ts';
@@ -42,8 +32,6 @@ import { WatermarkCheckpoints } from './watermark-checkpoints.ts';
 
 /** Bytes of buffers for requests and answers that are kept for the next ones. */
 const POOLED_BYTES_MAX = 32 * 1024 * 1024;
-
-const OPEN_AGAIN_MS = 1000;
 
 /** A log directory with the replicas in it. */
 export interface ReplicaDirectory {
@@ -86,12 +74,8 @@ export class ReplicaSet {
   readonly #parts: ReplicaSetParts;
   readonly #directories: readonly ReplicaDirectory[];
   readonly #replicas = new ReplicaTable();
-  /** Ends each subscription to changes. */
-  readonly #unsubscribe: (() => void)[] = [];
-  /** For partitions that could not be opened for a lack of room: each is tried again. */
-  readonly #openAgain = new Set<Timer>();
   readonly #producerRules: ProducerRules;
-  #wasMetadataReset = false;
+  readonly #assignments: ReplicaAssignments;
 
   /** The directories are open; they are closed with this. */
   constructor(
@@ -148,6 +132,11 @@ export class ReplicaSet {
       world.random,
       parts.config.get('max.incremental.fetch.session.cache.slots'),
     );
+    this.#assignments = new ReplicaAssignments(world, {
+      ...parts,
+      set: this,
+      table: this.#replicas,
+    });
   }
 
   get turn(): Turn {
@@ -205,40 +194,7 @@ export class ReplicaSet {
    * After `wasMetadataReset`, the logs may have epochs that the cluster has used for other records.
    */
   start({ wasMetadataReset = false } = {}): void {
-    const { metadata, config } = this.#parts;
-    this.#wasMetadataReset = wasMetadataReset;
-    this.checkMounted();
-    const found: FoundDirectories = new Map();
-    for (const directory of this.#directories) {
-      try {
-        directory.logs.removeLeftovers();
-        addFound(found, directory, metadata, (name) => this.watermarks.forget(directory, name));
-        if (wasMetadataReset) addStrays(found, directory, metadata);
-      } catch (error) {
-        this.diskFailures.ofDirectory(directory, error);
-      }
-    }
-    for (const topic of metadata.state.topics.values()) {
-      for (const [number, partition] of topic.partitions.entries()) {
-        try {
-          this.#applyPartition(topic, number, partition, found);
-        } catch (error) {
-          if (!(error instanceof DiskError && this.diskFailures.at(error))) throw error;
-        }
-      }
-    }
-    this.watermarks.started();
-    this.claims.started();
-    this.moves.resumeAll((topic, number) => {
-      const replica = this.byName(topic, number);
-      if (replica !== undefined) return this.claims.isOnNewDisk(replica);
-      const partition = metadata.state.topics.get(topic)?.partitions[number];
-      return partition?.replicas.includes(metadata.nodeId) === true;
-    });
-    this.#unsubscribe.push(
-      metadata.onChange((changes) => this.#changed(changes)),
-      config.onTopicChange((topic) => this.#configure(topic)),
-    );
+    this.#assignments.start(wasMetadataReset);
   }
 
   /** Takes directories out of service whose disks are gone. */
@@ -290,14 +246,13 @@ export class ReplicaSet {
     brokerEpoch: number;
     clean?: boolean;
   }): Promise<void> {
-    for (const unsubscribe of this.#unsubscribe) unsubscribe();
-    for (const timer of this.#openAgain) timer.cancel();
+    this.#assignments.stop();
     this.lostLeaders.stop();
     this.roles.stop();
     this.directoryReports.stop();
     await this.moves.stop();
     // Logs that were never opened were not recovered either: the directories stay as they were found.
-    if (this.#unsubscribe.length === 0 && this.#parts.config.static.roles.includes('broker')) {
+    if (!this.#assignments.hasStarted && this.#parts.config.static.roles.includes('broker')) {
       for (const { logs } of this.#directories) {
         const isUnused = logs.partitions().every(({ topic }) => topic === METADATA_TOPIC);
         await logs.close({
@@ -319,204 +274,5 @@ export class ReplicaSet {
       ),
     );
     this.#replicas.clear();
-  }
-
-  #changed({ partitions, deletedTopics }: MetadataChanges): void {
-    for (const { id, name } of deletedTopics) this.#delete(id, name);
-    if (partitions.size > 0) this.checkMounted();
-    const { state } = this.#parts.metadata;
-    for (const [topicId, numbers] of partitions) {
-      const topic = state.topicsById.get(topicId);
-      if (topic === undefined) continue;
-      for (const number of numbers) {
-        const partition = topic.partitions[number];
-        if (partition !== undefined) this.#applyPartition(topic, number, partition);
-      }
-    }
-    this.claims.settleDirectories();
-    this.lostLeaders.recheck();
-  }
-
-  /** Opens, changes or removes this node's replica of the partition, as the metadata says. */
-  #applyPartition(
-    topic: Immutable<Topic>,
-    number: number,
-    partition: Immutable<Partition>,
-    found?: FoundDirectories,
-  ): void {
-    const place = partition.replicas.indexOf(this.#parts.metadata.nodeId);
-    const known = this.byId(topic.id, number);
-    if (known !== undefined) {
-      if (place < 0) this.#remove(known, errorCode.NOT_LEADER_OR_FOLLOWER);
-      else this.#applyRole(known, partition);
-      return;
-    }
-    if (place < 0) return;
-    const assigned = partition.directories[place] ?? '';
-    const name = `${topic.name}-${number}`;
-    const identity = { topic: topic.name, topicId: topic.id, partition: number };
-    const present = latestLog(found?.get(name) ?? [], this.logOptions(identity));
-    const directory =
-      present ??
-      this.#directories.find(({ id }) => id === assigned) ??
-      this.moves.takePreferred(name) ??
-      this.#substituteFor(assigned);
-    if (directory === undefined || directory.failed) return;
-    const hadFolder = present !== undefined;
-    const isFolderExpected =
-      found !== undefined && this.#wasMetadataReset && directory.id === assigned;
-    const replicaCount = partition.replicas.length;
-    const isLost =
-      found !== undefined &&
-      !hadFolder &&
-      ((isFolderExpected && replicaCount === 1) || this.claims.mayBeOnLostDisk(assigned));
-    if (isLost) this.claims.disown(identity, replicaCount);
-    if (this.claims.awaitsDisowning(identity, assigned)) return;
-    this.#open(directory, topic, number, partition);
-    const replica = this.byId(topic.id, number);
-    if (replica === undefined) return;
-    if (directory.id !== assigned) this.claims.misplaced(replica, assigned);
-    if (found === undefined) return;
-    const highWatermark = this.watermarks.of(directory, name);
-    const { wasLeftClean } = directory.logs;
-    this.claims.found(replica, partition, {
-      hadFolder,
-      isFolderExpected,
-      wasLeftClean,
-      highWatermark,
-    });
-  }
-
-  #applyRole(replica: Replica, partition: Immutable<Partition>): void {
-    try {
-      this.roles.apply(replica, partition);
-      this.claims.update(replica, partition);
-    } catch (error) {
-      this.diskFailures.ofReplica(replica, error);
-    }
-  }
-
-  #open(
-    directory: ReplicaDirectory,
-    topic: Immutable<Topic>,
-    number: number,
-    partition: Immutable<Partition>,
-  ): void {
-    const { turn } = this.#parts;
-    const identity = { topic: topic.name, topicId: topic.id, partition: number };
-    const name = `${topic.name}-${number}`;
-    try {
-      const found = directory.logs.topicIdOf(name);
-      if (found !== undefined && found !== topic.id) {
-        // Left by a topic of the same name that was deleted while this node was down.
-        directory.logs.makeStray(topic.name, number);
-      }
-      // What may fail comes before the log is opened: it cannot be opened twice.
-      const watermark = this.watermarks.of(directory, name);
-      const log = directory.logs.openLog({
-        ...this.logOptions(identity),
-        highWatermark: watermark,
-        isOnlyReplica: partition.replicas.length === 1,
-        ...(this.#wasMetadataReset ? {} : { leaderEpoch: partition.leaderEpoch }),
-      });
-      const replica = new Replica(identity, partition.leaderEpoch, log, turn);
-      replica.restoreHighWatermark(watermark);
-      // Without a topic id, the records may be those of an earlier topic of this name.
-      replica.isUnverified = (this.#wasMetadataReset || found === undefined) && log.size > 0;
-      replica.contract = this.#parts.config.topic(topic.name).contract;
-      replica.traffic = this.traffic.of(topic.name);
-      replica.onDiskFailed = (error) => this.diskFailures.ofReplica(replica, error);
-      replica.onRewound = () => {
-        const logs = this.directoryOf(replica)?.logs;
-        logs?.checkpointLogs();
-        return logs?.checkpointCompactions();
-      };
-      log.integrity.onDamage = () => this.onDamage?.(replica);
-      if (log.integrity.damages.length > 0) this.onDamage?.(replica);
-      directory.replicas.add(replica);
-      replica.reserve = directory.reserve;
-      this.#replicas.add(replica);
-      this.#applyRole(replica, partition);
-    } catch (error) {
-      this.diskFailures.ofDirectory(directory, error);
-      if (!directory.failed) this.#notOpened(topic, number, error);
-    }
-  }
-
-  /** For a lack of room it is tried again; after any other error, other brokers must lead. */
-  #notOpened({ id: topicId }: Immutable<Topic>, partition: number, error: unknown): void {
-    if (!(error instanceof DiskError && isShortage(error))) {
-      this.directoryReports.add({ topicId, partition, directoryId: LOST_DIRECTORY });
-      return;
-    }
-    const timer = this.#world.clock.after(OPEN_AGAIN_MS, () => {
-      this.#openAgain.delete(timer);
-      const topic = this.#parts.metadata.state.topicsById.get(topicId);
-      const wanted = topic?.partitions[partition];
-      if (topic !== undefined && wanted !== undefined)
-        this.#applyPartition(topic, partition, wanted);
-    });
-    this.#openAgain.add(timer);
-  }
-
-  #delete(topicId: string, name: string): void {
-    for (const replica of [...this.#replicas.ofTopicId(topicId)]) {
-      if (replica !== undefined) this.#remove(replica, errorCode.UNKNOWN_TOPIC_OR_PARTITION);
-    }
-    if (this.#replicas.ofTopic(name).length > 0) return;
-    this.traffic.forget(name);
-    this.roles.forgetTopic(name);
-  }
-
-  /**
-   * The partition does not belong to this node any more. Its directory is renamed before waiting
-   * requests are answered: a client may create the topic again in the same turn.
-   */
-  #remove(replica: Replica, code: number): void {
-    this.#replicas.remove(replica);
-    this.roles.remove(replica);
-    this.moves.forget(replica);
-    this.directoryReports.forget(replica);
-    this.claims.forget(replica);
-    const directory = this.directoryOf(replica);
-    directory?.replicas.delete(replica);
-    if (directory !== undefined && !directory.failed) this.#deleteLog(directory, replica.log);
-    replica.close(code);
-  }
-
-  #deleteLog(directory: ReplicaDirectory, log: Log): void {
-    try {
-      const { topic, partition, size: bytes } = log;
-      void directory.logs.release(log);
-      this.watermarks.forget(directory, `${topic}-${partition}`);
-      if (bytes === 0) return;
-      const message = 'deleting a replica: its topic was deleted, or it was reassigned';
-      this.#world.report.info(message, { topic, partition, bytes });
-    } catch (error) {
-      this.diskFailures.ofDirectory(directory, error);
-    }
-  }
-
-  #configure(topic: string | undefined): void {
-    const { config } = this.#parts;
-    const names = topic === undefined ? this.#replicas.topicNames : [topic];
-    for (const name of names) {
-      const { logConfig, contract } = config.topic(name);
-      for (const replica of this.#replicas.ofTopic(name)) {
-        if (replica === undefined) continue;
-        replica.log.config = logConfig;
-        replica.contract = contract;
-      }
-    }
-    this.roles.configure(topic);
-  }
-
-  /** The emptiest directory; none while the replica may be in one that cannot be read. */
-  #substituteFor(assigned: string): ReplicaDirectory | undefined {
-    const isOneOffline = this.#directories.length < this.#parts.config.static.logDirectories.length;
-    if (isOneOffline && !isReservedDirectory(assigned)) return undefined;
-    return this.#directories
-      .filter(({ failed }) => !failed)
-      .toSorted((a, b) => a.replicas.size - b.replicas.size)[0];
   }
 }
