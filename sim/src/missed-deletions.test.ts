@@ -44,7 +44,14 @@ scenario('a damaged leader is repaired before the last copy is set aside', 1, as
   await stage.stop([3]);
   await deleteForGood(table);
   // Without the cleaner, only the returning replica makes the leader read the damaged batch.
-  await stage.site.sleep(30_000);
+  await stage.site.until('the cleaners have finished', () =>
+    [1, 2].some((id) => {
+      const { log, lastStableOffset } = stage.cluster.node(id).insides!.replicas.byName('t', 0)!;
+      return log.compactor.isDue(log.compactor.bounds(lastStableOffset));
+    })
+      ? 'not yet'
+      : undefined,
+  );
   await stage.stop([2, 1]);
   for (const broker of [1, 2]) {
     const batches = intactBatches(stage.cluster.node(broker).machine.drive.image, 't-0');

@@ -50,6 +50,27 @@ scenario(
   },
 );
 
+scenario(
+  'a follower without room to set records aside keeps them until it has',
+  1,
+  async (stage) => {
+    await stopOneByOne(stage);
+    await stage.start([1, 2]);
+    await stage.recover();
+    const { drive } = stage.cluster.node(3).machine;
+    drive.failWhen = ({ type, path }) =>
+      type === 'write' && path.includes('.cut') ? 'ENOSPC' : undefined;
+    await stage.start([3]);
+    await stage.logged(/a disk operation failed for lack of space/);
+    assert.equal(intactBatches(stage.disk(3), 't-0').length, 9);
+    drive.failWhen = undefined;
+    await stage.logged(/the leader lacks committed records/);
+    await stage.site.until('it is in sync', () =>
+      stage.site.stateOf(stage.partition)?.isr.includes(3) ? undefined : 'not yet',
+    );
+  },
+);
+
 scenario('the only replica does not lead from a disk that is not mounted', 1, async (stage) => {
   await stage.create('t', [3]);
   await stage.write();

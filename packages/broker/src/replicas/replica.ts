@@ -58,6 +58,8 @@ export class Replica implements Flushable {
    * checkpoint until a leader has confirmed the log.
    */
   unconfirmedEndOffset = 0;
+  /** The high watermark before a truncation that could not set its records aside yet. */
+  uncutHighWatermark = 0;
   /** Of its log directory. */
   reserve: SpaceReserve | undefined;
   /** Called for each response of a leader. */

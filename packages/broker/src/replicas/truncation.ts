@@ -139,7 +139,8 @@ export class Truncation {
   }
 
   #cut(replica: Replica, wanted: number): void | Promise<void> {
-    const { topic, partition, endOffset, highWatermark } = replica;
+    const { topic, partition, endOffset } = replica;
+    const highWatermark = Math.max(replica.highWatermark, replica.uncutHighWatermark);
     const { report, counts } = this.#parts;
     if (wanted >= endOffset) return replica.truncateTo(wanted);
     // Logs of different histories may end within each other's batches.
@@ -156,7 +157,9 @@ export class Truncation {
       report.info('a log is truncated to where it agrees with its leader', fields);
       return replica.truncateTo(offset);
     }
+    replica.uncutHighWatermark = highWatermark;
     return replica.truncateTo(offset, (directory) => {
+      replica.uncutHighWatermark = 0;
       replica.unconfirmedEndOffset = offset;
       counts.committedRecords += Math.max(0, highWatermark - offset);
       report.warn(
