@@ -231,6 +231,13 @@ export class LeaderRecovery {
       );
       return;
     }
+    const { nodeId, decidedState } = this.#parts.metadata;
+    // This process runs, so nobody needs to start it or to go on without it.
+    if (fields.brokers === String(nodeId) && !isActive(decidedState, nodeId)) {
+      const message = 'partitions have no leader while the broker of this node starts or stops';
+      this.#world.report.warn(message, fields);
+      return;
+    }
     this.#world.report.warn('partitions have no leader, and wait for the logs of other brokers', {
       ...fields,
       advice:

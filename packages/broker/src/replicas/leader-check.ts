@@ -5,7 +5,7 @@
 import { isIntact, lastOffsetOf } from '@odradek/log';
 import { errorCode, errorName } from '@odradek/wire/errors';
 import { batchPositions, batchSize } from '@odradek/wire/records';
-import type { Clock, Report } from '@odradek/world';
+import type { Clock, Report, ReportFields } from '@odradek/world';
 import type { FollowedPartition } from './followed-partition.ts';
 import { COMPARE_AGAIN_MS } from './last-batch.ts';
 import { type Asking, fetchFromLeader, leaderOffset } from './leader-offsets.ts';
@@ -43,6 +43,7 @@ export class LeaderCheck {
     const { isCurrent, clock, report } = this.#parts;
     let offset = replica.logStartOffset;
     let failures = 0;
+    let lastCause: string | undefined;
     report.info('a replica must be copied again, and checks its leader first', {
       topic,
       partition,
@@ -58,13 +59,21 @@ export class LeaderCheck {
         failures = 0;
         continue;
       }
-      if (typeof next === 'string' && ++failures === FAILURES_BEFORE_WARNING) {
-        report.warn(
-          'a replica keeps its outdated log and stays out of sync until its leader is repaired',
-          { topic, partition, offset, error: next, advice: 'see docs/operate/damaged-data.md' },
-        );
-      }
+      const cause = typeof next === 'string' ? next : undefined;
+      failures = cause === lastCause ? failures + 1 : 1;
+      lastCause = cause;
+      if (failures === FAILURES_BEFORE_WARNING) this.#warn({ topic, partition, offset }, cause);
       await clock.sleep(COMPARE_AGAIN_MS);
+    }
+  }
+
+  #warn(place: ReportFields, damage: string | undefined): void {
+    const stuck = 'a replica keeps its outdated log and stays out of sync until its leader';
+    const { report } = this.#parts;
+    if (damage === undefined) report.warn(`${stuck} can be read`, place);
+    else {
+      const advice = 'see docs/operate/damaged-data.md';
+      report.warn(`${stuck} is repaired`, { ...place, error: damage, advice });
     }
   }
 

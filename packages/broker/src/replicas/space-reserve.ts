@@ -37,11 +37,11 @@ export class SpaceReserve {
   }
 
   isReached(space: Space): boolean {
-    const bytes = this.#bytesOf(space);
+    const bytes = this.bytesOf(space);
     return space.totalBytes > 0 && bytes > 0 && space.usableBytes <= bytes;
   }
 
-  #bytesOf({ totalBytes }: Space): number {
+  bytesOf({ totalBytes }: Space): number {
     const bytes = this.#config.get('log.dir.reserved.bytes');
     return totalBytes > 0 ? Math.floor(Math.min(bytes, totalBytes * RESERVE_SHARE_MAX)) : bytes;
   }
@@ -52,7 +52,7 @@ export class SpaceReserve {
     const wasFull = this.#checkAgainMs !== undefined;
     if (nowMs < (this.#checkAgainMs ?? nowMs)) return false;
     const space = this.#space();
-    const fields = { directory: this.#path, reservedBytes: this.#bytesOf(space) };
+    const fields = { directory: this.#path, reservedBytes: this.bytesOf(space) };
     if (this.isReached(space)) {
       const advice = 'see "A full disk" in docs/operate/operations.md';
       if (!wasFull)
@@ -62,7 +62,7 @@ export class SpaceReserve {
     }
     if (wasFull) report.info('there is disk space again; new records are accepted', fields);
     this.#checkAgainMs = undefined;
-    this.#uncheckedBytesLeft = this.#bytesOf(space) * UNCHECKED_SHARE || UNRESERVED_CHECK_BYTES;
+    this.#uncheckedBytesLeft = this.bytesOf(space) * UNCHECKED_SHARE || UNRESERVED_CHECK_BYTES;
     return true;
   }
 

@@ -5,7 +5,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { gauge } from '../metrics/families.ts';
 import type { MetricFamily } from '../metrics/registry.ts';
 import type { Replica } from '../replicas/replica.ts';
-import type { ReplicaSet } from '../replicas/replica-set.ts';
+import type { ReplicaDirectory, ReplicaSet } from '../replicas/replica-set.ts';
 
 /** Kafka waits this long after the longest timeout before it calls a transaction late (KIP-664). */
 const LATE_MS = 300_000;
@@ -15,32 +15,38 @@ export function* storageMetrics(
   config: NodeConfig,
   replicas: ReplicaSet,
 ): Generator<MetricFamily> {
-  const sizes: readonly [name: string, help: string, bytesOf: (path: string) => number][] = [
+  const sizes: readonly [name: string, help: string, bytesOf: (of: ReplicaDirectory) => number][] =
     [
-      'total',
-      'The total size of the file system that has a log directory.',
-      (path) => disk.space(path).totalBytes,
-    ],
-    [
-      'usable',
-      'The usable size of the file system that has a log directory.',
-      (path) => disk.space(path).usableBytes,
-    ],
-    [
-      'set_aside',
-      'The size of records that were removed from logs and are kept in a log directory.',
-      (path) => listSetAside(disk, path).reduce((total, { bytes }) => total + bytes, 0),
-    ],
-  ];
+      [
+        'total',
+        'The total size of the file system that has a log directory.',
+        ({ path }) => disk.space(path).totalBytes,
+      ],
+      [
+        'usable',
+        'The usable size of the file system that has a log directory.',
+        ({ path }) => disk.space(path).usableBytes,
+      ],
+      [
+        'reserved',
+        'The usable size at which partitions with one replica in a log directory refuse records.',
+        ({ path, reserve }) => reserve.bytesOf(disk.space(path)),
+      ],
+      [
+        'set_aside',
+        'The size of records that were removed from logs and are kept in a log directory.',
+        ({ path }) => listSetAside(disk, path).reduce((total, { bytes }) => total + bytes, 0),
+      ],
+    ];
   for (const [name, help, bytesOf] of sizes) {
     yield {
       name: `odradek_log_directory_${name}_bytes`,
       type: 'gauge',
       help,
       *samples() {
-        for (const { path } of replicas.directories) {
+        for (const directory of replicas.directories) {
           try {
-            yield { value: bytesOf(path), labels: { directory: path } };
+            yield { value: bytesOf(directory), labels: { directory: directory.path } };
           } catch (error) {
             if (!(error instanceof DiskError)) throw error;
           }
