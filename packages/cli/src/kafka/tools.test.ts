@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after, before, suite } from 'node:test';
 import { Client } from '@odradek/client';
+import { eventually } from '@odradek/world/testing';
 import { run, Stage } from '../testing/stage.ts';
 
 let stage: Stage;
@@ -327,8 +328,10 @@ suite('Kafka’s tools', () => {
     const slow = `${load} --throughput 100 --transactional-id t1 --transaction-duration-ms 50`;
     assert.match((await tool(slow)).out, /^20 records sent/m);
     // Each transaction ends with a marker, which has an offset.
-    const [, , end = ''] = (await tool('get-offsets --topic transacted')).out.split(':');
-    assert.ok(Number(end) >= 22, end);
+    await eventually(async () => {
+      const [, , end = ''] = (await tool('get-offsets --topic transacted')).out.split(':');
+      assert.ok(Number(end) >= 22, end);
+    });
     const read = 'console-consumer --topic transacted --from-beginning --max-messages 20';
     assert.match(
       (await tool(`${read} --isolation-level read_committed`)).error,

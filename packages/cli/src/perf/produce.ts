@@ -37,13 +37,14 @@ export async function produceLoad(
   signal: AbortSignal,
   report: (window: Window) => void,
 ): Promise<{ readonly all: ProduceResult; readonly steady: ProduceResult | undefined }> {
+  const transactions = new Transactions(producer, load.transactionMs);
+  await transactions.init();
+  // The time counts from here, or the first records would make up for a slow start all at once.
   const all = new Measured(load.recordCount);
   let steady: Measured | undefined;
   let window = new Measured(1);
   let failure: unknown;
   const inFlight = new InFlight();
-  const transactions = new Transactions(producer, load.transactionMs);
-  await transactions.init();
   for (let number = 0; number < load.recordCount; number++) {
     signal.throwIfAborted();
     if (load.warmupCount > 0 && number === load.warmupCount) {
