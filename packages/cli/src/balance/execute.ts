@@ -5,7 +5,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { BalanceMove } from '@odradek/broker';
-import type { Admin, TopicPartition } from '@odradek/client';
+import { type Admin, ClientError, type TopicPartition } from '@odradek/client';
 import { CommandFailure } from '../process/failure.ts';
 import { untilMetadataIsCurrent } from './current-metadata.ts';
 import { some } from './show.ts';
@@ -18,14 +18,14 @@ interface ExecuteOptions {
   readonly moved: (count: number) => void;
   /** Called once for each reason why a partition cannot move on. */
   readonly waits: (reason: string) => void;
-  /** Called with the brokers and topics whose earlier throttle holds instead of ours. */
-  readonly keepsThrottles: (names: readonly string[]) => void;
+  readonly warn: (text: string) => void;
 }
 
 const AT_ONCE = 10;
 const LOOK_MS = 250;
 /** Long enough for an election to have ended. */
 const LOOKS_PER_CHECK = 8;
+const LEFT = 'Once nothing moves, `odradek doctor` shows how to remove what is left.';
 const rates = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];
 const LEADERS = 'leader.replication.throttled.replicas';
 const FOLLOWERS = 'follower.replication.throttled.replicas';
@@ -145,12 +145,15 @@ type Resource = Parameters<Admin['alterConfigs']>[0][number];
 async function throttle(
   admin: Admin,
   batch: readonly BalanceMove[],
-  { bytesPerSecond, signal, keepsThrottles }: ExecuteOptions,
+  { bytesPerSecond, signal, warn }: ExecuteOptions,
 ): Promise<() => Promise<void>> {
   const copied = batch.filter(({ type }) => type === 'replica');
   if (bytesPerSecond === undefined || copied.length === 0) return async () => undefined;
   const byTopic = Map.groupBy(copied, ({ topic }) => topic);
-  const brokers = new Set(copied.flatMap(({ before, after }) => [...before, ...after]));
+  const involved = new Set(copied.flatMap(({ before, after }) => [...before, ...after]));
+  // Only a running broker can change its own settings.
+  const running = (await admin.describeCluster({ signal })).brokers.map(({ id }) => id);
+  const brokers = running.filter((id) => involved.has(id));
   const wanted: Resource[] = [
     ...Array.from(brokers, (id): Resource => {
       const value = String(bytesPerSecond);
@@ -180,16 +183,28 @@ async function throttle(
     ),
   ];
   const set = await alreadySet(admin, wanted, signal);
-  if (set.size > 0) keepsThrottles([...set]);
+  if (set.size > 0)
+    warn(`--throttle does not replace the throttles that are set on ${some([...set])}. ${LEFT}`);
   const ours = wanted.filter(({ type, name }) => !set.has(`${type} ${name}`));
   await admin.alterConfigs(ours, { signal });
-  return () =>
-    admin.alterConfigs(
-      ours.map(({ changes, ...rest }) => ({
-        ...rest,
-        changes: changes.map(({ name }) => ({ name, operation: 'delete' })),
-      })),
-    );
+  return async () => {
+    await Promise.all(ours.map((each) => unthrottle(admin, each, warn)));
+  };
+}
+
+/** A broker that has stopped meanwhile must not keep the others throttled, or end the plan. */
+async function unthrottle(
+  admin: Admin,
+  { changes, ...of }: Resource,
+  warn: ExecuteOptions['warn'],
+): Promise<void> {
+  try {
+    const deletions = changes.map(({ name }) => ({ name, operation: 'delete' }) as const);
+    await admin.alterConfigs([{ ...of, changes: deletions }]);
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    warn(`the throttle of ${of.type} ${of.name} is still set: ${error.message}. ${LEFT}`);
+  }
 }
 
 async function alreadySet(

@@ -54,6 +54,21 @@ test('a move names the earlier throttles that hold instead of its own', async ()
   assert.match(error, /does not replace the throttles that are set on topic t\./);
 });
 
+test('a throttled move away from a stopped broker ends, and leaves no throttle', async () => {
+  await using nodes = await ThreeNodes.start();
+  await using client = new Client({ bootstrapServers: nodes.bootstrapServers, logLevel: 'error' });
+  await client.admin().createTopics([{ name: 't', assignments: [[1, 3]] }]);
+  await nodes.stopNode(3);
+  await eventually(async () => assert.match((await nodes.run('cluster status')).out, /2 of 3/));
+  const line = 'reassign t --replicas 1,2 --partition 0 --throttle 1000000';
+  const { status, error } = await nodes.run(line);
+  assert.deepEqual([status, /warning/.test(error)], [0, false], error);
+  await eventually(async () => {
+    const [described] = await client.admin().describeConfigs([{ type: 'broker', name: '1' }]);
+    assert.ok(described?.entries.every(({ source }) => source !== 'DYNAMIC_BROKER_CONFIG'));
+  });
+});
+
 test('unregistering warns if the broker still runs', async () => {
   await using nodes = await ThreeNodes.start();
   const { status, error } = await nodes.run('kafka cluster unregister --id 3');

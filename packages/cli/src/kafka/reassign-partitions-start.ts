@@ -153,7 +153,13 @@ async function moveDirectories(
         );
       } else if ('error' in refusal && refusal.error === 'REPLICA_NOT_AVAILABLE') {
         left.push(replica);
-      } else throw new ToolFailure(`Failed to alter dir for ${replicaName(replica)}`);
+      } else {
+        const isUnknown = 'error' in refusal && refusal.error === 'LOG_DIR_NOT_FOUND';
+        const cause = isUnknown
+          ? `${replica.directory} is not one of the broker's log.dirs. Write it as \`odradek log dirs\` shows it.`
+          : refusal.message;
+        throw new ToolFailure(`Failed to alter dir for ${replicaName(replica)}\n${cause}`);
+      }
     }
     pending = left;
     if (pending.length === 0) return;

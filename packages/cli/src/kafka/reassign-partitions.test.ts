@@ -219,7 +219,7 @@ suite('kafka-reassign-partitions', () => {
       `reassign-partitions --execute ${nowhere} --replica-alter-log-dirs-throttle 5000`,
     );
     assert.match(out, /^The replica-alter-dir throttle limit was set to 5000 B\/s$/m);
-    assert.match(out, /^Error: Failed to alter dir for moved-1-3$/m);
+    assert.match(out, /^Error: Failed to alter dir for moved-1-3\n\/data\/x is not one of/m);
   });
 
   test('leaves identical replicas, according to kafka-replica-verification', async () => {

@@ -7,13 +7,7 @@ import type { Admin } from '@odradek/client';
 import { look } from '@odradek/monitoring/balance';
 import { execute } from '../../balance/execute.ts';
 import { refuseOngoing } from '../../balance/settled-view.ts';
-import {
-  figuresTable,
-  movesTable,
-  obstaclesText,
-  reassignmentJson,
-  some,
-} from '../../balance/show.ts';
+import { figuresTable, movesTable, obstaclesText, reassignmentJson } from '../../balance/show.ts';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
 import type { Context } from '../../process/context.ts';
@@ -92,17 +86,14 @@ export async function move(
     progress.end();
     context.printError(`waiting: ${reason}`);
   };
-  const keepsThrottles = (names: readonly string[]): void => {
+  const warn = (text: string): void => {
     progress.end();
-    context.printError(
-      `warning: --throttle does not replace the throttles that are set on ${some(names)}. ` +
-        'If an earlier move left them, delete them with `odradek configs alter`.',
-    );
+    context.printError(`warning: ${text}`);
   };
   moved(0);
   context.interruption.allowEnding(THROTTLE_ENDING_MS);
   try {
-    await execute(admin, moves, { bytesPerSecond, signal, moved, waits, keepsThrottles });
+    await execute(admin, moves, { bytesPerSecond, signal, moved, waits, warn });
   } catch (error) {
     if (!signal.aborted) throw error;
     throw new CommandFailure(

@@ -139,6 +139,10 @@ function planDrain(
     .map(({ topic, partition }) => `${topic}-${partition} has no leader`);
   const obstacles = [...new Set([...leaderless, ...shrunk.obstacles])];
   const advice = obstacles.length > 0 ? [`${some(obstacles)}.`] : [];
+  if (leaderless.length > 0)
+    advice.push(
+      'Start their brokers, or give up their last records with `odradek cluster recover`.',
+    );
   if (refused.size > 0) {
     advice.push(
       'Some topics have more replicas than brokers would be left. Add a broker, or run:',
