@@ -16,6 +16,11 @@ function generationsIn(disk: Disk, path: string): number[] {
     .sort((a, b) => a - b);
 }
 
+/** 0 for a directory without the file. Throws a `DiskError`. */
+export function generationOf(disk: Disk, path: string): number {
+  return generationsIn(disk, path).at(-1) ?? 0;
+}
+
 /** Says what is wrong if the directory has files from several times. Throws a `DiskError`. */
 export function mixedGenerations(disk: Disk, path: string): string | undefined {
   const names = generationsIn(disk, path).map((number) => `generation-${number}`);

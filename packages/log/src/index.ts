@@ -31,7 +31,7 @@ export {
 } from './directory-names.ts';
 export type { EpochEnd, EpochStart } from './epochs.ts';
 export { ErrorCode, type LogError, type RecordError } from './errors.ts';
-export { mixedGenerations } from './generation.ts';
+export { generationOf, mixedGenerations } from './generation.ts';
 export { withRightEpochs } from './integrity/own-copy.ts';
 export type { Copy } from './integrity/repaired-segment.ts';
 export { type StoredLog, storedLogs, verifyLog } from './integrity/verify-directory.ts';

@@ -73,6 +73,7 @@ interface BrokerWatchParts {
   readonly peers: Pick<Peers, 'probe'>;
 }
 
+const NAMES_MAX = 10;
 const PROBE_MS_MAX = 1000;
 /** An extra delay before fencing, since a heartbeat may have arrived but not been read. */
 const GRACE_MS = 50;
@@ -154,14 +155,27 @@ export class BrokerWatch {
       this.#sessions.registered(brokerId, reply.brokerEpoch, this.#world.clock.monotonicMs());
       this.#watch();
       const isNewProcess = existing !== undefined && existing.epoch !== reply.brokerEpoch;
-      if (isNewProcess && previousBrokerEpoch >= 0 && previousBrokerEpoch < existing.epoch) {
-        this.#world.report.warn(
-          'a broker is back with an older copy of its disk; later records that only it had are lost',
-          { broker: brokerId },
-        );
-      }
+      if (isNewProcess && previousBrokerEpoch >= 0 && previousBrokerEpoch < existing.epoch)
+        this.#warnOfOlderCopy(brokerId);
     }
     return reply;
+  }
+
+  #warnOfOlderCopy(broker: number): void {
+    const topics = [...this.#parts.metadata.state.topics.values()]
+      .filter(({ partitions }) =>
+        partitions.some(({ replicas }) => replicas.join() === `${broker}`),
+      )
+      .map(({ name }) => name);
+    this.#world.report.warn(
+      'a broker is back with an older copy of its disk than it last ran on; records that only the ' +
+        'other copy has are missing',
+      {
+        broker,
+        topicsWithoutOtherReplicas: topics.slice(0, NAMES_MAX).join(),
+        count: topics.length,
+      },
+    );
   }
 
   /** Rejects if this node is no longer the active controller. */

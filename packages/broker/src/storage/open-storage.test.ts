@@ -106,6 +106,22 @@ suite('log directories', () => {
     });
   }
 
+  test('are refused if one is the disk that a data directory was copied from', async () => {
+    const world = testWorld();
+    const on = (paths: string) => valuesOf({ 'log.dirs': paths });
+    await close(await openStorage(world, on('/a,/old')));
+    world.disk.makeDirectory('/new');
+    for (const { name } of world.disk.list('/old'))
+      world.disk.replaceFile(`/new/${name}`, world.disk.readFile(`/old/${name}`)!);
+    await close(await openStorage(world, on('/a,/new')));
+    // A directory that is left out for a time is remembered, and is not older for it.
+    await close(await openStorage(world, on('/a')));
+    await refuses(world, on('/a,/old'), /^\/old is an older copy of .* last had at \/new /);
+    await close(await openStorage(world, on('/a,/new')));
+    world.disk.remove('/a/directory-generations');
+    await close(await openStorage(world, on('/a,/old')));
+  });
+
   test('are formatted once if they are new', async () => {
     const world = testWorld();
     const values = valuesOf({ 'log.dirs': '/a,/b', 'metadata.log.dir': '/m' });

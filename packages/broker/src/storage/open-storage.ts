@@ -33,6 +33,7 @@ import {
   verifyDirectories,
   writeMetaProperties,
 } from './meta-properties.ts';
+import { refuseOlderCopies, rememberGenerations } from './older-copies.ts';
 import { leftIn, type ProcessFolder, partitionsIn, processFolders } from './process-folders.ts';
 import { standaloneVoter } from './standalone-voter.ts';
 import { StorageError } from './storage-error.ts';
@@ -84,7 +85,10 @@ export async function openStorage(
       checkClusterId(world.report, path, clusterId, options);
     for (const path of verified.keys()) warnOfNestedCopies(world, path, paths);
     await checkMetadataLog(world, config, [...verified.keys()], options);
+    const directories = { metadataDirectory: config.metadataDirectory, verified };
+    refuseOlderCopies(world.disk, directories);
     for (const path of verified.keys()) opened.get(path)?.beginGeneration();
+    rememberGenerations(world, directories);
     return {
       ...found(config, opened, verified),
       leftProcesses,
