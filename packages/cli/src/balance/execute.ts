@@ -25,6 +25,7 @@ const AT_ONCE = 10;
 const LOOK_MS = 250;
 /** Long enough for an election to have ended. */
 const LOOKS_PER_CHECK = 8;
+const DAMAGE_CHECK_MS = 2000;
 const LEFT = 'Once nothing moves, `odradek doctor` shows how to remove what is left.';
 const rates = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];
 const LEADERS = 'leader.replication.throttled.replicas';
@@ -128,15 +129,43 @@ async function obstacles(
     signal,
   });
   const { brokers } = await admin.describeCluster({ signal });
+  const damaged = await damagedReplicas(
+    admin,
+    brokers.map(({ id }) => id),
+    signal,
+  );
   return moving.flatMap(({ topic, partition, addingReplicas }) => {
     const name = `${topic}-${partition}`;
     const partitions = topics.find((each) => each.name === topic)?.partitions;
-    if (partitions?.find((each) => each.partition === partition)?.leader === -1)
+    const leader = partitions?.find((each) => each.partition === partition)?.leader;
+    if (leader === -1)
       return `${name} has no leader to copy from; \`odradek cluster recover\` shows why`;
+    if (damaged.has(`${name} ${leader}`))
+      return `${name} is damaged on its leader, and moves after its repair; see docs/operate/damaged-data.md`;
     return addingReplicas
       .filter((id) => !brokers.some((broker) => broker.id === id))
       .map((id) => `${name} moves to broker ${id}, which is not running`);
   });
+}
+
+/** Each as its partition and its broker. A broker that does not respond must not end the move. */
+async function damagedReplicas(
+  admin: Admin,
+  brokers: readonly number[],
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> {
+  try {
+    const how = { signal, timeoutMs: DAMAGE_CHECK_MS, partitions: [] };
+    const directories = await admin.describeLogDirectories(brokers, how);
+    return new Set(
+      directories.flatMap(({ broker, damaged = [] }) =>
+        damaged.map((range) => `${nameOf(range)} ${broker}`),
+      ),
+    );
+  } catch (error) {
+    if (!(error instanceof ClientError) || signal.aborted) throw error;
+    return new Set();
+  }
 }
 
 type Resource = Parameters<Admin['alterConfigs']>[0][number];

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'node:test';
 import { Client } from '@odradek/client';
 import { eventually } from '@odradek/world/testing';
@@ -67,6 +68,24 @@ test('a throttled move away from a stopped broker ends, and leaves no throttle',
     const [described] = await client.admin().describeConfigs([{ type: 'broker', name: '1' }]);
     assert.ok(described?.entries.every(({ source }) => source !== 'DYNAMIC_BROKER_CONFIG'));
   });
+});
+
+test('a move says that it waits for the repair of its leader', async () => {
+  await using nodes = await ThreeNodes.start();
+  await using client = new Client({ bootstrapServers: nodes.bootstrapServers, logLevel: 'error' });
+  await client.admin().createTopics([{ name: 't', assignments: [[3]] }]);
+  await using producer = client.producer();
+  for (const value of ['first', 'second', 'third']) await producer.send({ topic: 't', value });
+  await nodes.stopNode(3);
+  const file = `${nodes.directoryOf(3)}/t-0/00000000000000000000.log`;
+  writeFileSync(file, readFileSync(file, 'latin1').replace('second', 'Second'), 'latin1');
+  await nodes.startNode(3);
+  const { context, outcome } = captured();
+  const words = `reassign t --replicas 1 --partition 0 --bootstrap-server ${nodes.bootstrapServers}`;
+  const status = runCommand(words.split(' '), context);
+  await eventually(() => assert.match(outcome(0).error, /^waiting: t-0 is damaged on its leader/m));
+  await nodes.run('reassign --cancel');
+  assert.equal(await status, 1);
 });
 
 test('unregistering warns if the broker still runs', async () => {

@@ -157,14 +157,7 @@ function quorumStatus(
 }
 
 function textOf(status: ClusterStatus): string {
-  const {
-    clusterId,
-    brokers,
-    quorum,
-    partitions,
-    isWell,
-    internalTopicsBelowFactor: internal,
-  } = status;
+  const { clusterId, brokers, quorum, partitions, isWell } = status;
   const all = brokers.serving + brokers.fenced.length;
   const lines = [`cluster ${clusterId}: ${isWell ? 'all is well' : 'needs attention'}`];
   if (quorum.leaderId < 0) {
@@ -195,6 +188,12 @@ function textOf(status: ClusterStatus): string {
   for (const [words, names] of facts) {
     if (names.length > 0) lines.push(`  ${names.length} ${words}: ${some(names)}`);
   }
+  return [...lines, ...adviceOf(status)].join('\n');
+}
+
+function adviceOf(status: ClusterStatus): string[] {
+  const { partitions, internalTopicsBelowFactor: internal } = status;
+  const lines: string[] = [];
   if (status.failedLogDirectories.length > 0) {
     lines.push(
       `failed log directories: ${some(status.failedLogDirectories)}`,
@@ -211,6 +210,7 @@ function textOf(status: ClusterStatus): string {
     lines.push(
       `internal topics below their replication factor: ${some(internal)}`,
       'They get their replicas by themselves, but not on a drained broker: see `odradek cluster drain --undo`.',
+      'If the cluster is shrinking, this ends when the drained brokers are stopped and unregistered.',
     );
   if (partitions.awaitedBrokers.length > 0) {
     lines.push(
@@ -224,7 +224,7 @@ function textOf(status: ClusterStatus): string {
   }
   for (const { check, reason } of status.notChecked)
     lines.push(`could not check ${check}: ${reason}`);
-  return lines.join('\n');
+  return lines;
 }
 
 function hasOtherLeader({
