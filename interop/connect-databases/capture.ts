@@ -28,6 +28,17 @@ export const captureChecks: Checks<SqlServer> = {
     assert.deepEqual(last, first);
   },
 
+  async 'an update is an event of its own kind, with the new row'(server) {
+    await server.sql(
+      'CREATE TABLE shelf (id int PRIMARY KEY, n int); INSERT INTO shelf VALUES (1, 5)',
+    );
+    await using source = await openSource(captureOf(server, 'shelf'));
+    await source.take(1);
+    await server.sql('UPDATE shelf SET n = 4');
+    const changes = await source.take(1);
+    assert.deepEqual([fields(changes, 'op'), fields(changes, 'after')], [['u'], [{ id: 1, n: 4 }]]);
+  },
+
   async 'resumes within a transaction, with the columns of that time'(server) {
     await server.sql('CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (0)');
     await using source = await openSource({
