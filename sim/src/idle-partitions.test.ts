@@ -127,3 +127,39 @@ scenario('a change of leader ends the wait for idle partitions', 1, async (stage
   assert.equal(hasWaited, false);
   assert.equal(partitions[0]?.errorCode, errorCode.NOT_LEADER_OR_FOLLOWER);
 });
+
+const LONG_POLL = { 'replica.fetch.wait.max.ms': '20000', 'replica.lag.time.max.ms': '60000' };
+
+async function msToWrite(stage: Stage): Promise<number> {
+  const startMs = stage.site.nowMs;
+  await stage.write(1);
+  return stage.site.nowMs - startMs;
+}
+
+scenario(
+  'followers that wait for idle partitions copy a new topic at once',
+  1,
+  async (stage) => {
+    await stage.create('idle', [1, 2, 3]);
+    await stage.site.sleep(2000);
+    await stage.create('t', [1, 2, 3]);
+    assert.ok((await msToWrite(stage)) < 1000);
+    assert.deepEqual(stage.site.stateOf(stage.partition)?.isr, [1, 2, 3]);
+  },
+  LONG_POLL,
+);
+
+scenario(
+  'a follower that waits for idle partitions copies from a new leader at once',
+  1,
+  async (stage) => {
+    await stage.create('idle', [2, 1]);
+    await stage.create('t', [3, 2, 1]);
+    await stage.write();
+    await stage.site.sleep(2000);
+    await stage.stop([3], 'kill');
+    assert.ok((await msToWrite(stage)) < 1000);
+    assert.deepEqual(stage.site.stateOf(stage.partition)?.isr, [2, 1]);
+  },
+  LONG_POLL,
+);

@@ -56,8 +56,12 @@ export class ClientConnection {
   closed = false;
   /** Called once it is closed. */
   whenGone: (() => void) | undefined = undefined;
+  /** Called when a request has to wait for an earlier one. */
+  whenQueued: (() => void) | undefined = undefined;
   /** Monotonic time of the last request or answer, for the idle check. */
   lastActiveMs: number;
+  /** Monotonic time of the last Metadata request, or of the opening. */
+  metadataMs: number;
 
   readonly #socket: Connection;
   readonly #processor: RequestProcessor;
@@ -114,6 +118,7 @@ export class ClientConnection {
     this.#clock = parts.clock;
     this.#onClosed = parts.onClosed;
     this.lastActiveMs = parts.clock.monotonicMs();
+    this.metadataMs = this.lastActiveMs;
     this.#frameBytesMax = options.frameBytesMax;
     this.#gate = options.gate?.(this);
     this.#reader = new FrameReader(this.#limits(), parts.pool, this.#onFrame);
@@ -249,8 +254,9 @@ export class ClientConnection {
     this.#memory.hold(frame.length, this);
     this.#turn.count(frame.length);
     const answer = new Answer(this, frame, pooled);
-    if (this.#waiting.length > 0 || !this.#mayBegin(frame)) this.#waiting.push(answer);
-    else this.#begin(answer);
+    if (this.#waiting.length === 0 && this.#mayBegin(frame)) return this.#begin(answer);
+    this.#waiting.push(answer);
+    this.whenQueued?.();
   };
 
   #limits(): FrameLimits {

@@ -22,6 +22,7 @@ import type { PeerUnavailable } from '../peers/peer-unavailable.ts';
 import type { CatchUpSync } from './catch-up-sync.ts';
 import { FetchSchedule, RETRY_MS } from './fetch-schedule.ts';
 import { FollowedPartition, FollowedPartitions } from './followed-partition.ts';
+import { LongPoll } from './long-poll.ts';
 import type { Refill } from './refill.ts';
 import type { Replica } from './replica.ts';
 import type { ReplicationQuota } from './replication-quota.ts';
@@ -63,6 +64,7 @@ export class Fetcher {
   readonly #partitions = new FollowedPartitions();
   readonly #schedule: FetchSchedule;
   readonly #truncation: Truncation;
+  readonly #poll: LongPoll;
   /** A request is under way, or its answer is not written yet. */
   #isBusy = false;
   /** Partitions whose records of the last answer are not written yet. */
@@ -80,7 +82,8 @@ export class Fetcher {
     this.#parts = parts;
     const { config, channel, repairChannel, nodeId, brokerEpoch, counts, refill } = parts;
     const { report, clock } = parts.world;
-    this.#schedule = new FetchSchedule(parts.world, config, () => this.#sendNext());
+    this.#poll = new LongPoll(channel);
+    this.#schedule = new FetchSchedule(parts.world, config, () => this.#sendSoon());
     this.#truncation = new Truncation({
       config,
       report,
@@ -158,6 +161,11 @@ export class Fetcher {
     if (!this.#isCurrent(followed) || followed.state !== 'truncating') return;
     if (outcome === 'fetch') this.#schedule.fetch(followed);
     else this.#schedule.delayAfterError(followed);
+    this.#sendSoon();
+  }
+
+  #sendSoon(): void {
+    if (this.#schedule.session.hasChanges) this.#poll.interrupt();
     this.#sendNext();
   }
 
@@ -218,13 +226,15 @@ export class Fetcher {
       ...session,
     };
     const replicaEpoch = brokerEpoch();
+    const timeoutMs = config.get('replica.socket.timeout.ms');
+    this.#poll.began(timeoutMs);
     channel.request(
       fetch,
       (version): Encodable<typeof wire.fetch.request> =>
         version >= REPLICA_STATE_SINCE
           ? { ...body, replicaState: { replicaId: nodeId, replicaEpoch } }
           : { ...body, replicaId: nodeId },
-      { timeoutMs: config.get('replica.socket.timeout.ms') },
+      { timeoutMs },
       {
         receive: (answer, _, frame) => this.#received(answer, frame),
         fail: (error) => this.#notReached(error),
@@ -233,6 +243,7 @@ export class Fetcher {
   }
 
   #received(answer: wire.FetchResponse, frame: Buffer): void {
+    this.#poll.ended();
     if (this.#stopped) return;
     this.#frame = frame;
     if (!this.#schedule.session.answered(answer)) {
@@ -245,6 +256,7 @@ export class Fetcher {
   }
 
   #notReached({ why, message }: PeerUnavailable): void {
+    this.#poll.ended();
     if (this.#stopped) return;
     if (why === 'closed' || why === 'not connected') this.#parts.reached(false);
     this.#noAnswer(message);

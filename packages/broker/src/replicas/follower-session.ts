@@ -32,6 +32,11 @@ export class FollowerSession {
   /** To be taken out of the session with the next request. */
   readonly #forgotten = new Map<Replica, FollowedPartition>();
 
+  /** Whether the next request has a partition to name. */
+  get hasChanges(): boolean {
+    return this.#changed.size > 0;
+  }
+
   /** The next request asks for the partition from its end offset on. */
   add(followed: FollowedPartition): void {
     this.#changed.add(followed);

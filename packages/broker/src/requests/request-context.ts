@@ -47,8 +47,12 @@ export interface ConnectionState {
   /** From ApiVersions (KIP-511); empty until then. */
   clientSoftwareName: string;
   clientSoftwareVersion: string;
+  /** Monotonic time of the last Metadata request, or of the opening. */
+  metadataMs?: number;
   /** The connection is closed: requests that wait give up. */
   readonly closed: boolean;
   /** Called when the connection is closed. Set by share sessions, which end then. */
   whenGone?: (() => void) | undefined;
+  /** Called when a request has to wait for an earlier one. Set by the fetch of a follower. */
+  whenQueued?: (() => void) | undefined;
 }

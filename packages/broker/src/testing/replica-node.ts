@@ -14,6 +14,7 @@ import { type Decoded, decode, encode, type MessageDefinition } from '@odradek/w
 import * as wire from '@odradek/wire/definitions';
 import { BatchBuilder } from '@odradek/wire/records';
 import type { BrokerParts } from '../api/broker-parts.ts';
+import { apiVersions } from '../api/cluster/api-versions.ts';
 import type { ApiHandler } from '../api/handler.ts';
 import { deleteRecords } from '../api/records/delete-records.ts';
 import { fetch } from '../api/records/fetch.ts';
@@ -33,7 +34,10 @@ import type { ReplicaCluster } from './replica-cluster.ts';
 
 const DATA = '/data';
 const handlersByKey = new Map<number, ApiHandler>(
-  [fetch, listOffsets, produce, deleteRecords].map((each) => [each.api.key, each]),
+  [fetch, listOffsets, produce, deleteRecords, apiVersions(() => [])].map((each) => [
+    each.api.key,
+    each,
+  ]),
 );
 
 /** What lives as long as the process. */

@@ -271,7 +271,9 @@ class Reading {
   #wait(): void {
     const { session } = this.#scope;
     const { clock } = this.#broker.world;
+    const { connection } = this.#context;
     const leave = (): void => {
+      connection.whenQueued = undefined;
       if (session?.waiting?.wait === wait) session.waiting = undefined;
     };
     const wait: FetchWait = new FetchWait(
@@ -298,6 +300,9 @@ class Reading {
       leave();
     };
     this.#context.whenClosed = cancel;
+    // See `replicas/long-poll.ts`.
+    const interrupt = (): void => wait.finish();
+    if (this.#fromFollower()) connection.whenQueued = interrupt;
   }
 
   /** An idle partition has changed during the wait. */
