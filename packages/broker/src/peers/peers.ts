@@ -95,6 +95,15 @@ export class OpenedPeers implements Peers {
   }
 
   async probe(brokerId: number, timeoutMs: number): Promise<ProbeOutcome> {
+    // A process that is ending may close its listener last, and the first connection with it.
+    let outcome = await this.#probeOnce(brokerId, timeoutMs);
+    if (outcome === 'failed') outcome = await this.#probeOnce(brokerId, timeoutMs);
+    return outcome === 'failed' ? 'silent' : outcome;
+  }
+
+  async #probeOnce(brokerId: number, timeoutMs: number): Promise<ProbeOutcome | 'failed'> {
+    const { clock } = this.#world;
+    const dueMs = clock.monotonicMs() + timeoutMs / 2;
     const address = this.#addressOf(brokerId);
     if (address === undefined) return 'silent';
     try {
@@ -105,7 +114,8 @@ export class OpenedPeers implements Peers {
     } catch (error) {
       if (isRefusal(error)) return 'refused';
       // A node that refuses our authentication is alive.
-      return unavailable(error, { wasOpen: false }).why === 'not trusted' ? 'answers' : 'silent';
+      if (unavailable(error, { wasOpen: false }).why === 'not trusted') return 'answers';
+      return clock.monotonicMs() < dueMs ? 'failed' : 'silent';
     }
   }
 

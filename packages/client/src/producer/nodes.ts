@@ -24,6 +24,7 @@ export class Nodes {
   readonly #lane: string;
   readonly #byId = new Map<number, Node>();
   readonly #wake: () => void;
+  #isFindingLeaders = false;
 
   /** `wake` is called when a connection or a request has an outcome, or leaders may have changed. */
   constructor(cluster: Cluster, lane: string, wake: () => void) {
@@ -71,10 +72,27 @@ export class Nodes {
           node.failure = asError(error);
           const pauseMs = backoffMs(world, settings, node.attempts++);
           node.notBeforeMs = world.clock.monotonicMs() + pauseMs;
+          if (isRetriableError(error)) this.findLeaders();
           this.#wake();
         },
       );
     return undefined;
+  }
+
+  /** Refreshes the metadata after a broker has failed. The first attempt may go to that broker. */
+  findLeaders(): void {
+    if (this.#isFindingLeaders) return;
+    this.#isFindingLeaders = true;
+    const { metadata } = this.#cluster;
+    // A batch that expires names the failure of its leader.
+    const done = (): void => {
+      this.#isFindingLeaders = false;
+      this.#wake();
+    };
+    metadata
+      .refresh()
+      .catch(() => metadata.refresh())
+      .then(done, done);
   }
 
   /**

@@ -32,6 +32,8 @@ export class PartitionQueue {
   #isKnown = false;
   /** Nothing is sent before this time, after a failure. */
   notBeforeMs = 0;
+  /** The broker that the last batch was sent to. A pause ends when another one leads. */
+  sentTo: number | undefined;
 
   constructor(topic: string, index: number) {
     this.topic = topic;

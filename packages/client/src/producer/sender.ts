@@ -128,6 +128,7 @@ export class Sender {
         active.delete(queue);
         continue;
       }
+      if (queue.notBeforeMs > nowMs && this.#hasMoved(queue)) queue.notBeforeMs = 0;
       const lingerMs = isHurried ? 0 : this.#settings.lingerMs;
       const dueMs = queue.dueMs(lingerMs, this.#settings.inFlightMax);
       const firstMs = queue.first?.createdMs ?? nowMs;
@@ -184,6 +185,12 @@ export class Sender {
     }
     this.#identity.request();
     return false;
+  }
+
+  /** The backoff protects the broker that failed, and need not delay the next leader (KIP-951). */
+  #hasMoved({ topic, index, sentTo }: PartitionQueue): boolean {
+    const leader = this.#cluster.metadata.topology.leaderOf(topic, index);
+    return leader !== undefined && leader.id !== sentTo;
   }
 
   #nodeFor(queue: PartitionQueue): Node | undefined {
@@ -262,6 +269,7 @@ export class Sender {
       }
       return;
     }
+    for (const { queue } of sent) queue.sentTo = node.id;
     const done = this.#nodes.beginRequest(node, sent);
     sendProduce(connection, call, body, {
       received: (answer) => {
@@ -272,7 +280,7 @@ export class Sender {
       },
       failed: (error) => {
         done();
-        this.#cluster.metadata.refreshSoon();
+        this.#nodes.findLeaders();
         for (const { queue, batch } of sent) this.#onError(queue, batch, error);
       },
     });

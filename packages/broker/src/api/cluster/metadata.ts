@@ -27,7 +27,7 @@ import {
 } from '../authorized-operations.ts';
 import { type BrokerParts } from '../broker-parts.ts';
 import { handler } from '../handler.ts';
-import { whenLed } from '../when-led.ts';
+import { whenLed, whenLossIsNoticed } from '../when-led.ts';
 import { createElsewhere, topicForAutoCreation } from './auto-creation.ts';
 import { checkMetadata } from './metadata-access.ts';
 import { endPointOf, offlineReplicas, visibleLeader, visibleReplicas } from './partition-view.ts';
@@ -56,11 +56,14 @@ export const metadata = handler(wire.metadata, {
     if (creation !== undefined) {
       return creation.then((made) => shown(request, viewOf(request, context, broker), made));
     }
-    return whenLed(
-      broker.replicas.lostLeaders,
-      context.connection,
-      () => namesLost(request, context, broker),
-      () => shown(request, viewOf(request, context, broker), undefined),
+    const { lostLeaders } = broker.replicas;
+    const names = (isWanted: (leader: number) => boolean) => (): boolean =>
+      namesLeader(request, context, broker, isWanted);
+    const namesOther = names((leader) => leader >= 0 && leader !== broker.metadata.nodeId);
+    const namesLost = names((leader) => lostLeaders.has(leader));
+    const show = (): Response => shown(request, viewOf(request, context, broker), undefined);
+    return whenLossIsNoticed(broker.world.clock, context.connection, namesOther, () =>
+      whenLed(lostLeaders, context.connection, namesLost, show),
     );
   },
 });
@@ -85,11 +88,12 @@ function shown(request: wire.MetadataRequest, view: View, made: Creation | undef
   );
 }
 
-/** Whether the response would contain a leader that has probably failed. */
-function namesLost(
+/** Whether the response would contain such a leader. */
+function namesLeader(
   request: wire.MetadataRequest,
   context: RequestContext,
-  { metadata: { state }, replicas: { lostLeaders } }: BrokerParts,
+  { metadata: { state } }: BrokerParts,
+  isWanted: (leader: number) => boolean,
 ): boolean {
   const topics = isAllTopics(request, context)
     ? state.topics.values()
@@ -97,7 +101,7 @@ function namesLost(
         name === null ? state.topicsById.get(topicId) : state.topics.get(name),
       );
   for (const topic of topics) {
-    if (topic?.partitions.some(({ leader }) => lostLeaders.has(leader)) === true) return true;
+    if (topic?.partitions.some(({ leader }) => isWanted(leader)) === true) return true;
   }
   return false;
 }
