@@ -9,7 +9,7 @@ import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
-import { cpuSeconds } from '../measuring/process-cost.ts';
+import { cpuSeconds, kernelSeconds } from '../measuring/process-cost.ts';
 
 export interface Step {
   readonly rate: number;
@@ -23,6 +23,8 @@ export interface StepResult {
   readonly p99Ms: number;
   /** Of all brokers. */
   readonly cpuUsPerRecord: number;
+  /** The part of it that was spent in the kernel. */
+  readonly kernelUsPerRecord: number;
   readonly brokerCores: number;
   readonly clientCores: number;
 }
@@ -65,6 +67,7 @@ export class LoadProgram implements AsyncDisposable {
       p50Ms: p50Us / 1000,
       p99Ms: p99Us / 1000,
       cpuUsPerRecord: ((after.brokers - before.brokers) * 1e6) / count,
+      kernelUsPerRecord: ((after.kernel - before.kernel) * 1e6) / count,
       brokerCores: (after.brokers - before.brokers) / elapsed,
       clientCores: (after.client - before.client) / elapsed,
     };
@@ -76,10 +79,11 @@ export class LoadProgram implements AsyncDisposable {
   }
 
   /** In seconds. */
-  #spent(): { wall: number; brokers: number; client: number } {
+  #spent(): { wall: number; brokers: number; kernel: number; client: number } {
     return {
       wall: performance.now() / 1000,
       brokers: this.#brokerPids.reduce((sum, pid) => sum + cpuSeconds(pid), 0),
+      kernel: this.#brokerPids.reduce((sum, pid) => sum + kernelSeconds(pid), 0),
       client: cpuSeconds(this.#child.pid ?? -1),
     };
   }

@@ -7,11 +7,19 @@ const SYSTEM_TICKS_FIELD = 12;
 
 /** The total CPU time of a process in seconds. */
 export function cpuSeconds(pid: number): number {
+  return secondsIn(pid, [USER_TICKS_FIELD, SYSTEM_TICKS_FIELD]);
+}
+
+/** The part of it that was spent in the kernel. */
+export function kernelSeconds(pid: number): number {
+  return secondsIn(pid, [SYSTEM_TICKS_FIELD]);
+}
+
+function secondsIn(pid: number, tickFields: readonly number[]): number {
   const stat = read(`/proc/${pid}/stat`);
   // The process name in parentheses may contain spaces.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const ticks = Number(fields[USER_TICKS_FIELD]) + Number(fields[SYSTEM_TICKS_FIELD]);
-  return ticks / TICKS_PER_SECOND;
+  return tickFields.reduce((ticks, field) => ticks + Number(fields[field]), 0) / TICKS_PER_SECOND;
 }
 
 /** The resident memory of a process in MB (10⁶ bytes). */
