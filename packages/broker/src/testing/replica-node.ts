@@ -14,8 +14,7 @@ import { type Decoded, decode, encode, type MessageDefinition } from '@odradek/w
 import * as wire from '@odradek/wire/definitions';
 import { BatchBuilder } from '@odradek/wire/records';
 import type { BrokerParts } from '../api/broker-parts.ts';
-import { apiVersions } from '../api/cluster/api-versions.ts';
-import type { ApiHandler } from '../api/handler.ts';
+import { type ApiHandler, handler } from '../api/handler.ts';
 import { deleteRecords } from '../api/records/delete-records.ts';
 import { fetch } from '../api/records/fetch.ts';
 import { listOffsets } from '../api/records/list-offsets.ts';
@@ -33,11 +32,10 @@ import { ReplicaSet } from '../replicas/replica-set.ts';
 import type { ReplicaCluster } from './replica-cluster.ts';
 
 const DATA = '/data';
+/** Followers send it to end a long poll, and ignore the response. */
+const apiVersions = handler(wire.apiVersions, { permissions: [], handle: () => ({}) });
 const handlersByKey = new Map<number, ApiHandler>(
-  [fetch, listOffsets, produce, deleteRecords, apiVersions(() => [])].map((each) => [
-    each.api.key,
-    each,
-  ]),
+  [fetch, listOffsets, produce, deleteRecords, apiVersions].map((each) => [each.api.key, each]),
 );
 
 /** What lives as long as the process. */
@@ -242,9 +240,9 @@ export class ReplicaNode {
     answered: (frame: Buffer) => void,
     clientId = 'test',
   ): void {
-    const handler = handlersByKey.get(apiKey);
+    const served = handlersByKey.get(apiKey);
     const life = this.#alive;
-    if (handler === undefined) throw new Error(`nobody answers API ${apiKey}`);
+    if (served === undefined) throw new Error(`nobody answers API ${apiKey}`);
     life.world.clock.after(0, () => {
       const context = {
         apiKey,
@@ -255,10 +253,10 @@ export class ReplicaNode {
         whenSent: undefined as (() => void) | undefined,
         whenClosed: undefined,
       };
-      const request = decode(handler.api.request, version, bytes);
-      const reply = handler.handle(request as never, context as never, life.parts);
+      const request = decode(served.api.request, version, bytes);
+      const reply = served.handle(request as never, context as never, life.parts);
       const send = (answer: object | undefined): void => {
-        answered(encode(handler.api.response, version, answer as never));
+        answered(encode(served.api.response, version, answer as never));
         context.whenSent?.();
       };
       if (reply instanceof Later) (reply as Later<object | undefined>).whenSettled(send);
