@@ -6,6 +6,7 @@ import {
   brokerFigures,
   bytesInWords,
 } from '@odradek/broker';
+import type { TopicPartition } from '@odradek/client';
 import { tableOf } from '../process/output.ts';
 
 const LISTED_MAX = 10;
@@ -56,4 +57,8 @@ export function some(names: readonly string[]): string {
   const more = names.length - LISTED_MAX;
   const first = names.slice(0, LISTED_MAX).join(', ');
   return more > 0 ? `${first} and ${more} more` : first;
+}
+
+export function nameOf({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`;
 }
