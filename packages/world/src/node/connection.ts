@@ -119,8 +119,9 @@ export class NodeConnection implements Connection {
     }
     if (this.#files?.isBusy === true || !areBytes(chunks)) return this.#writeFiles(chunks, sent);
     const socket = this.#socket;
-    const calls =
-      this.sendsDirectly && this.#fd >= 0 && !socket.destroyed ? systemCalls() : undefined;
+    // The stream sends a single chunk sooner than a call through `node:ffi` does.
+    const isDirect = this.sendsDirectly && chunks.length > 1;
+    const calls = isDirect && this.#fd >= 0 && !socket.destroyed ? systemCalls() : undefined;
     if (calls === undefined || socket.writableLength > 0) return this.#writeToStream(chunks, sent);
     // After an error the stream tries again, and reports it.
     const rest = sendDirectly(calls, this.#fd, chunks);

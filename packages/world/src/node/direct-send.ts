@@ -17,16 +17,12 @@ export function sendDirectly(
   let size = 0;
   for (const chunk of chunks) size += chunk.length;
   if (size > JOINED_BYTES_MAX) return chunks;
-  let bytes = chunks[0];
-  if (bytes === undefined || chunks.length > 1) {
-    joined ??= Buffer.allocUnsafeSlow(JOINED_BYTES_MAX);
-    bytes = joined;
-    let at = 0;
-    for (const chunk of chunks) {
-      joined.set(chunk, at);
-      at += chunk.length;
-    }
+  joined ??= Buffer.allocUnsafeSlow(JOINED_BYTES_MAX);
+  let at = 0;
+  for (const chunk of chunks) {
+    joined.set(chunk, at);
+    at += chunk.length;
   }
-  const count = calls.send(socketFd, bytes, size);
+  const count = calls.send(socketFd, joined, size);
   return remaining(chunks, Math.max(0, count));
 }
