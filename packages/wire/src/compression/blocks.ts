@@ -20,6 +20,7 @@ const LZ4_CONTINUED = 15;
 
 const SNAPPY_LITERAL = 0;
 const SNAPPY_NEAR_COPY = 1;
+/** Go's encoder writes these in blocks above 64 KiB. */
 const SNAPPY_FAR_COPY = 3;
 /** Above this, a literal's tag only says in how many bytes its length follows. */
 const SNAPPY_SHORT_LITERAL_MAX = 60;
@@ -111,12 +112,12 @@ function decodeSnappy(end: number, view: DataView, start: number, limit: number)
       copyWords(input, at, view, to, length);
       at += length;
     } else {
-      if (type === SNAPPY_FAR_COPY) return -1;
       const isNear = type === SNAPPY_NEAR_COPY;
       if (isNear) length = ((tag >> 2) & 7) + 4;
-      const distance = isNear ? ((tag >> 5) << 8) | input.getUint8(at) : input.getUint16(at, true);
-      at += isNear ? 1 : 2;
-      if (at > end || distance === 0 || distance > to - start || length > limit - to) return -1;
+      let distance = isNear ? ((tag >> 5) << 8) | input.getUint8(at) : input.getUint16(at, true);
+      if (type === SNAPPY_FAR_COPY) distance = input.getInt32(at, true);
+      at += type === SNAPPY_FAR_COPY ? 4 : type;
+      if (at > end || distance <= 0 || distance > to - start || length > limit - to) return -1;
       copyMatch(view, to, distance, length);
     }
     to += length;

@@ -95,6 +95,21 @@ for (const [name, path] of Object.entries(paths)) {
   });
 }
 
+test('snappy: the fast path reads copies with a distance of four bytes, and checks it', () => {
+  const path = paths['snappy']!;
+  const withDistance = (distance: number): Buffer => {
+    // 12 bytes of content: a literal of 4, and a copy of 8.
+    const block = Buffer.from([12, 3 << 2, 1, 2, 3, 4, (7 << 2) | 3, 0, 0, 0, 0]);
+    block.writeUInt32LE(distance, 7);
+    return block;
+  };
+  for (const distance of [1, 4])
+    assert.deepEqual(path.fast(withDistance(distance)), path.library(withDistance(distance)));
+  for (const distance of [0, 5, 2 ** 16 + 4, 2 ** 31 + 4, 2 ** 32 - 1])
+    assert.equal(path.fast(withDistance(distance)), undefined);
+  assert.equal(path.fast(withDistance(4).subarray(0, -1)), undefined);
+});
+
 test('checking batches allocates no memory for their content', () => {
   for (const size of [2000, 500_000]) {
     const batches = CODECS.map((codec) => compress(codec, Buffer.alloc(size, 'event ')));
