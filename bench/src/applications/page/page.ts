@@ -36,6 +36,7 @@ export function applicationLoadsLines(run: StoredRun): string[] {
     '## CPU and latency at a fixed rate',
     '',
     'Medians, with the range of the rounds in brackets. A busy broker receives larger requests, which lowers its CPU time per record.',
+    '"Share" is Odradek\'s CPU time as a share of Apache Kafka\'s, and "kernel alone" the part of that share that it spends in the kernel.',
     'A **bold** p99 is higher than Apache Kafka\'s. "Late" means that a round fell more than 20 seconds behind.',
     ...SETUPS.flatMap((setup) => fixedSection(run, setup)),
     '',
@@ -97,15 +98,17 @@ function fixedSection(run: StoredRun, { title, ...setup }: (typeof SETUPS)[numbe
     const share = ourCpu && theirCpu ? (ourCpu.median / theirCpu.median).toFixed(2) : '–';
     const isBehind = (ourP99?.median ?? Infinity) > (theirP99?.median ?? Infinity);
     const tail = isBehind ? `**${ranged(ourP99)}**` : ranged(ourP99);
-    return row(name, ranged(theirCpu), ranged(ourCpu), share, ranged(theirP99), tail);
+    const kernel = spreadOf(steps[1] ?? [], 'kernelUsPerRecord');
+    const floor = kernel && theirCpu ? (kernel.median / theirCpu.median).toFixed(2) : '–';
+    return row(name, ranged(theirCpu), ranged(ourCpu), share, floor, ranged(theirP99), tail);
   });
   if (rows.length === 0) return ['', `### ${title}`, '', 'Not measured in this run.'];
   return [
     '',
     `### ${title}`,
     '',
-    '| load | CPU µs per record: Apache Kafka | Odradek | share | p99 ms: Apache Kafka | Odradek |',
-    '|---|--:|--:|--:|--:|--:|',
+    '| load | CPU µs per record: Apache Kafka | Odradek | share | kernel alone | p99 ms: Apache Kafka | Odradek |',
+    '|---|--:|--:|--:|--:|--:|--:|',
     ...rows,
   ];
 }
@@ -119,7 +122,7 @@ function method({ divisor, rounds }: StoredRun): string[] {
     '  Single nodes take turns while the other one idles. Clusters run one after the other.',
     `- The rate then doubles every ${seconds('sustained')} seconds up to the first miss of the p99, and rises by a factor of ${RATE_FACTOR} from the last one that held,`,
     '  until two steps in a row miss it. This is done once, and a pause',
-    '  of the machine can move the result by a step or more.',
+    '  of the machine can move the result by a step or more. A step with late records ends the search.',
     '',
     '| load | records/s | partitions | producers | groups | codec | linger ms | also |',
     '|---|--:|--:|--:|--:|---|--:|---|',
