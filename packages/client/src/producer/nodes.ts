@@ -84,15 +84,15 @@ export class Nodes {
     if (this.#isFindingLeaders) return;
     this.#isFindingLeaders = true;
     const { metadata } = this.#cluster;
-    // A batch that expires names the failure of its leader.
-    const done = (): void => {
+    // Also after a second failure: a batch that expires names the error of its leader.
+    const resume = (): void => {
       this.#isFindingLeaders = false;
       this.#wake();
     };
     metadata
       .refresh()
       .catch(() => metadata.refresh())
-      .then(done, done);
+      .then(resume, resume);
   }
 
   /**
