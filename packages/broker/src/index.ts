@@ -27,6 +27,7 @@ export {
   standaloneSettings,
   standaloneWith,
 } from './config/standalone.ts';
+export { topicConfigs } from './config/topic-configs.ts';
 export type { SchemaSource } from './contracts/schema-source.ts';
 export {
   checkFoundsCluster,

@@ -24,6 +24,10 @@ export const commands: CommandList = {
     'Deletes topics',
     async () => (await import('./commands/topics/delete.ts')).topicsDelete,
   ],
+  apply: [
+    'Makes topics, users, ACLs, quotas, schemas and connectors what YAML files say',
+    async () => (await import('./commands/apply.ts')).apply,
+  ],
   produce: ['Sends lines as records', async () => (await import('./commands/produce.ts')).produce],
   consume: ['Prints records', async () => (await import('./commands/consume.ts')).consume],
   'groups list': [

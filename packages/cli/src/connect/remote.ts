@@ -4,9 +4,8 @@ import { clientSecurity } from '@odradek/client/properties';
 import { askWorker } from '@odradek/connect/remote';
 import { HttpError } from '@odradek/rest';
 import { authorizationOf } from '@odradek/world/text';
-import type { ParsedOptions } from '../command-line/arguments.ts';
 import { connectionOptions } from '../command-line/command.ts';
-import { settingsOf } from '../connecting/client.ts';
+import { type ConnectionChoice, settingsOf } from '../connecting/client.ts';
 import { CommandFailure, UsageMistake } from '../process/failure.ts';
 
 const URL_DEFAULT = 'http://localhost:8083';
@@ -21,12 +20,19 @@ export const remoteOptions = {
   'command-config': connectionOptions['command-config'],
 } as const;
 
+export interface WorkerChoice extends ConnectionChoice {
+  readonly url?: string | undefined;
+}
+
+/** The worker does not answer, is starting, or is in a rebalance. */
+export class WorkerUnavailable extends CommandFailure {}
+
 /** `line` is such as `GET /connectors`. */
 export type Ask = <Answer = unknown>(line: string, body?: unknown) => Promise<Answer>;
 
 /** Logs in as the profile does at the brokers. */
-export function remoteWorker(options: ParsedOptions<typeof remoteOptions>): Ask {
-  const ownUrl = urlOf(settingsOf(options));
+export function remoteWorker(options: WorkerChoice): Ask {
+  const ownUrl = urlOf(options);
   const url = options.url ?? ownUrl;
   if (url === undefined)
     throw new UsageMistake(
@@ -51,8 +57,13 @@ export function remoteWorker(options: ParsedOptions<typeof remoteOptions>): Ask 
     try {
       return await askWorker(url, line, { body, headers, tls });
     } catch (error) {
-      if (error instanceof HttpError) throw new CommandFailure(error.message);
-      throw new CommandFailure(
+      if (error instanceof HttpError) {
+        // Java's worker answers 404 until its resources are registered.
+        const isStarting = error.status === 404 && line.startsWith('GET /connectors?');
+        const isTemporary = isStarting || [409, 502, 503, 504].includes(error.status);
+        throw new (isTemporary ? WorkerUnavailable : CommandFailure)(error.message);
+      }
+      throw new WorkerUnavailable(
         `no Connect worker answers at ${url}: ${error}`,
         'Start one with odradek start, or name one with --url.',
       );
@@ -60,9 +71,10 @@ export function remoteWorker(options: ParsedOptions<typeof remoteOptions>): Ask 
   };
 }
 
-function urlOf(settings: ReadonlyMap<string, string>): string | undefined {
+function urlOf(choice: WorkerChoice): string | undefined {
+  const settings = settingsOf(choice);
   const isLocal = /^(localhost|127\.0\.0\.1):9092\b/.test(
-    settings.get('bootstrap.servers') ?? 'localhost:9092',
+    choice['bootstrap-server'] ?? settings.get('bootstrap.servers') ?? 'localhost:9092',
   );
   return settings.get('connect.url') ?? (isLocal ? URL_DEFAULT : undefined);
 }

@@ -43,9 +43,16 @@ interface Walk {
 export class SchemaSources {
   readonly #choice: SourceChoice;
   readonly #context: Context;
+  readonly #declared: ReadonlyMap<string, LoadedSchema>;
   #registry: RegistryClient | undefined;
 
-  constructor(choice: SourceChoice, context: Context) {
+  /** A reference to a subject of `declared` means that schema, which may not be registered yet. */
+  constructor(
+    choice: SourceChoice,
+    context: Context,
+    declared: ReadonlyMap<string, LoadedSchema> = new Map(),
+  ) {
+    this.#declared = declared;
     this.#choice = choice;
     this.#context = context;
   }
@@ -69,7 +76,18 @@ export class SchemaSources {
   }
 
   async file(file: string, { isNew = false } = {}): Promise<LoadedSchema> {
-    const schema = readText(file);
+    return this.text(readText(file), { file, title: file, isNew });
+  }
+
+  /** Its imports are searched as if it were the content of `file`. */
+  async text(
+    schema: string,
+    {
+      file,
+      title,
+      isNew,
+    }: { readonly file: string; readonly title: string; readonly isNew: boolean },
+  ): Promise<LoadedSchema> {
     const schemaType = typeOf(file, schema, this.#choice.type);
     const references =
       schemaType === 'AVRO'
@@ -81,9 +99,9 @@ export class SchemaSources {
           });
     const definition = { schemaType, schema, references };
     return {
-      title: file,
+      title,
       definition,
-      schema: await naming(file, () => this.#parse(definition, { isNew })),
+      schema: await naming(title, () => this.#parse(definition, { isNew })),
     };
   }
 
@@ -102,6 +120,16 @@ export class SchemaSources {
     });
   }
 
+  async #referenced(source: string) {
+    const declared = this.#declared.get(source);
+    if (declared === undefined) {
+      const { subject, version, schema } = await this.subject(source);
+      return { target: { subject, version }, schema };
+    }
+    const { schema, references = [] } = declared.definition;
+    return { target: { subject: source, schema, references }, schema: declared.schema };
+  }
+
   /** Avro has no imports: each file may use the types of those given before it. */
   async #avroTypes(): Promise<Reference[]> {
     const all: Reference[] = [];
@@ -115,8 +143,8 @@ export class SchemaSources {
         const parsed = await naming(source, () => this.#parse({ schema, references }));
         all.push({ name: name ?? avroName(parsed) ?? source, schema, references });
       } else {
-        const { subject, version, schema } = await this.subject(source);
-        all.push({ name: name ?? avroName(schema) ?? subject, subject, version });
+        const { target, schema } = await this.#referenced(source);
+        all.push({ name: name ?? avroName(schema) ?? target.subject, ...target });
       }
     }
     return all;
@@ -131,10 +159,7 @@ export class SchemaSources {
         references.push(
           await this.#import(name, resolve(given ?? this.#locate(name, file, walk)), walk),
         );
-      else {
-        const { subject, version } = await this.subject(given);
-        references.push({ name, subject, version });
-      }
+      else references.push({ name, ...(await this.#referenced(given)).target });
     }
     return references;
   }

@@ -7,7 +7,7 @@
 import { errorCode } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import type { World } from '@odradek/world';
-import { AuthenticationError, checkCode } from '../errors/errors.ts';
+import { AuthenticationError, BrokerError, checkCode } from '../errors/errors.ts';
 import { beginExchange } from '../security/mechanism.ts';
 import type { SaslSettings } from '../security/options.ts';
 import { saslHandshake } from './calls.ts';
@@ -31,7 +31,10 @@ export async function authenticate(
   const shaken = await connection.ask(saslHandshake, version, { mechanism }, options);
   if (shaken.errorCode === errorCode.UNSUPPORTED_SASL_MECHANISM) {
     const offered = shaken.mechanisms.join(', ');
-    throw new AuthenticationError(`${about}: ${mechanism} is not supported, only ${offered}`);
+    throw new AuthenticationError(
+      `${about}: ${mechanism} is not supported, only ${offered}`,
+      new BrokerError(shaken.errorCode, about),
+    );
   }
   checkCode(shaken.errorCode, about);
   const exchange = beginExchange(world, sasl);

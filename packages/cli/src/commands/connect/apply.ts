@@ -1,15 +1,15 @@
 /** Makes the connectors of a cluster what files say. */
 import { isDeepStrictEqual } from 'node:util';
-import { connectorPath } from '@odradek/connect/remote';
 import { command } from '../../command-line/command.ts';
-import { type ConnectorConfig, readConnectors } from '../../connect/connector-files.ts';
-import { type Ask, remoteOptions, remoteWorker } from '../../connect/remote.ts';
-import { CommandFailure, UsageMistake } from '../../process/failure.ts';
-
-interface Checked {
-  readonly definition: { readonly name: string; readonly type: string } | null;
-  readonly value: { readonly errors: readonly string[] } | null;
-}
+import {
+  currentConnectors,
+  deleteConnector,
+  putConnector,
+  validatedDifference,
+} from '../../connect/connector-changes.ts';
+import { readConnectors } from '../../connect/connector-files.ts';
+import { remoteOptions, remoteWorker } from '../../connect/remote.ts';
+import { UsageMistake } from '../../process/failure.ts';
 
 export const connectApply = command({
   name: 'connect apply',
@@ -30,61 +30,27 @@ export const connectApply = command({
     if (wanted.length === 0)
       throw new UsageMistake('found no .json or .properties file', 'odradek connect apply --help');
     const ask = remoteWorker(options);
-    const listed = await ask<Record<string, { info: { config: ConnectorConfig } }>>(
-      'GET /connectors?expand=info',
-    );
-    const current = new Map(Object.entries(listed).map(([name, { info }]) => [name, info.config]));
+    const current = await currentConnectors(ask);
     const changed = wanted.filter((config) => !isDeepStrictEqual(config, current.get(config.name)));
     const others = [...current.keys()].filter(
       (name) => !wanted.some((config) => config.name === name),
     );
     const deleted = options.prune ? others : [];
 
-    for (const config of changed)
-      context.print(difference(current.get(config.name), config, await validated(ask, config)));
+    for (const config of changed) {
+      const before = current.get(config.name);
+      const lines = await validatedDifference(ask, before, config);
+      const title = `${before === undefined ? 'create' : 'change'} ${config.name}`;
+      context.print([title, ...lines].join('\n  '));
+    }
     for (const name of others)
       context.print(
         options.prune ? `delete ${name}` : `keep ${name}, which has no file (--prune deletes it)`,
       );
     if (changed.length + deleted.length === 0) return context.print('Nothing to change.');
     if (options['dry-run']) return context.print('Nothing was changed.');
-    for (const name of deleted) await ask(`DELETE ${connectorPath(name)}`);
-    for (const config of changed) await ask(`PUT ${connectorPath(config.name)}/config`, config);
+    for (const name of deleted) await deleteConnector(ask, name);
+    for (const config of changed) await putConnector(ask, config);
     context.print('Applied.');
   },
 });
-
-async function validated(ask: Ask, config: ConnectorConfig): Promise<readonly Checked[]> {
-  const plugin = encodeURIComponent(config['connector.class'] ?? '');
-  const { configs } = await ask<{ configs: Checked[] }>(
-    `PUT /connector-plugins/${plugin}/config/validate`,
-    config,
-  );
-  const errors = new Set(configs.flatMap(({ value }) => value?.errors ?? []));
-  if (errors.size > 0)
-    throw new CommandFailure(
-      [`${config.name} is invalid, and nothing was changed:`, ...errors].join('\n  '),
-    );
-  return configs;
-}
-
-/** Passwords are hidden, since the output ends up in the logs of deployments. */
-function difference(
-  before: ConnectorConfig | undefined,
-  after: ConnectorConfig,
-  checked: readonly Checked[],
-): string {
-  const isSecret = (name: string, value: string): boolean =>
-    /password|secret|token|jaas|user\.info|keystore\.key|:\/\/[^/]*@/i.test(`${name}=${value}`) ||
-    checked.some(({ definition }) => definition?.name === name && definition.type === 'PASSWORD');
-  const line = (sign: string, name: string, value: string | undefined) =>
-    value === undefined ? [] : [`  ${sign} ${name}=${isSecret(name, value) ? '[hidden]' : value}`];
-  const names = Object.keys({ ...after, ...before }).filter(
-    (name) => name !== 'name' && before?.[name] !== after[name],
-  );
-  const lines = names.flatMap((name) => [
-    ...line('-', name, before?.[name]),
-    ...line('+', name, after[name]),
-  ]);
-  return [`${before === undefined ? 'create' : 'change'} ${after.name}`, ...lines].join('\n');
-}

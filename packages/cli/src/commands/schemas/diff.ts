@@ -1,13 +1,10 @@
 /** Shows what has changed between two schemas, and whether each can read the other. */
-import { diff } from 'node:util';
 import { command } from '../../command-line/command.ts';
 import { CommandFailure, UsageMistake } from '../../process/failure.ts';
+import { changedLines } from '../../schemas/changed-lines.ts';
 import { conflictsOf, conflictsText } from '../../schemas/conflicts.ts';
 import { fileOptions, registryOptions } from '../../schemas/options.ts';
-import { readableText } from '../../schemas/readable.ts';
-import { type LoadedSchema, SchemaSources } from '../../schemas/schema-sources.ts';
-
-const CONTEXT_LINES = 3;
+import { SchemaSources } from '../../schemas/schema-sources.ts';
 
 export const schemasDiff = command({
   name: 'schemas diff',
@@ -35,19 +32,3 @@ export const schemasDiff = command({
     );
   },
 });
-
-function changedLines(old: LoadedSchema, next: LoadedSchema): string[] {
-  const entries = diff(linesOf(old), linesOf(next));
-  const isShown = (index: number): boolean =>
-    entries
-      .slice(Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1)
-      .some(([operation]) => operation !== 0);
-  return entries.flatMap(([operation, line], index) => {
-    if (isShown(index)) return `${'+ -'[operation + 1]}${line}`.trimEnd();
-    return index === 0 || isShown(index - 1) ? '…' : [];
-  });
-}
-
-function linesOf({ schema }: LoadedSchema): string[] {
-  return readableText(schema.type, schema.normalizedText()).split('\n');
-}

@@ -1,5 +1,6 @@
 /** Adds partitions to topics, or changes their replication factor. `configs alter` changes their configs. */
 
+import { planReplicationFactor } from '../../balance/replication-factor.ts';
 import { movesTable } from '../../balance/show.ts';
 import { wholeNumber } from '../../command-line/arguments.ts';
 import { command, connectionOptions } from '../../command-line/command.ts';
@@ -7,7 +8,6 @@ import { withClient } from '../../connecting/client.ts';
 import { UsageMistake } from '../../process/failure.ts';
 import { verifyKeptReplicas } from '../../verify/kept-replicas.ts';
 import { executionOptions, move, throttleOf } from '../cluster/balance.ts';
-import { planReplicationFactor } from './replication-factor.ts';
 import { someTopics, topicOption } from './topics.ts';
 
 export const topicsAlter = command({
@@ -37,7 +37,7 @@ export const topicsAlter = command({
       const factor = wholeNumber('replication-factor', options['replication-factor'], 1);
       const bytesPerSecond = throttleOf(options.throttle);
       return withClient(options, async (client) => {
-        const moves = await planReplicationFactor(client.admin(), names, factor, context.signal);
+        const moves = await planReplicationFactor(client.admin(), names, factor, context);
         if (moves.length === 0) return context.print(`the replication factor is ${factor} already`);
         context.print(movesTable(moves));
         if (options['validate-only'] === true) return;

@@ -1,8 +1,8 @@
 /** Deletes a user's password. */
 
+import { mechanismOf, mechanismOption, userOf } from '../../access/users.ts';
 import { command, connectionOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
-import { mechanismOf, mechanismOption, userOf } from './users.ts';
 
 export const usersDelete = command({
   name: 'users delete',

@@ -1,9 +1,10 @@
 /** Sets a user's password. */
+
+import { ITERATIONS_DEFAULT, mechanismOf, mechanismOption, userOf } from '../../access/users.ts';
 import { wholeNumber } from '../../command-line/arguments.ts';
 import { command, connectionOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
 import { passwordFrom } from './password.ts';
-import { mechanismOf, mechanismOption, userOf } from './users.ts';
 
 export const usersSet = command({
   name: 'users set',
@@ -19,7 +20,7 @@ export const usersSet = command({
     const change = {
       name: userOf(positionals),
       mechanism: mechanismOf(options.mechanism),
-      iterations: wholeNumber('iterations', options.iterations ?? '8192', 1),
+      iterations: wholeNumber('iterations', options.iterations ?? String(ITERATIONS_DEFAULT), 1),
       password: await passwordFrom(context),
     };
     await withClient(options, (client) =>

@@ -3,15 +3,21 @@ import { type BalanceMove, planReplicaCounts } from '@odradek/broker';
 import type { Admin } from '@odradek/client';
 import { describeInternalTopics, minInSyncOf } from '@odradek/monitoring';
 import { look } from '@odradek/monitoring/balance';
-import { untilMetadataIsCurrent } from '../../balance/current-metadata.ts';
-import { some } from '../../balance/show.ts';
-import { CommandFailure } from '../../process/failure.ts';
+import { CommandFailure } from '../process/failure.ts';
+import { untilMetadataIsCurrent } from './current-metadata.ts';
+import { some } from './show.ts';
+
+interface FactorOptions {
+  readonly signal: AbortSignal;
+  /** The min.insync.replicas that the topics will have by then, if that is changed too. */
+  readonly minInSync?: number | undefined;
+}
 
 export async function planReplicationFactor(
   admin: Admin,
   topics: readonly string[],
   factor: number,
-  signal: AbortSignal,
+  { signal, minInSync }: FactorOptions,
 ): Promise<readonly BalanceMove[]> {
   await untilMetadataIsCurrent(admin, signal);
   const minimums = await minInSyncOf(admin, topics, { signal });
@@ -22,8 +28,9 @@ export async function planReplicationFactor(
     view.brokers.filter(({ standing }) => standing !== 'leaving').map(({ id }) => id),
   );
   for (const { topic, replicas } of view.partitions) {
-    const minimum = minimums.get(topic);
-    if (minimum === undefined) continue;
+    const current = minimums.get(topic);
+    if (current === undefined) continue;
+    const minimum = minInSync ?? current;
     const possible = new Set([...replicas, ...open]).intersection(staying).size;
     if (factor > possible) {
       throw new CommandFailure(

@@ -1,8 +1,9 @@
 /** Options that the user commands share. Not a command. */
 import type { ScramMechanismName } from '@odradek/client';
-import { UsageMistake } from '../../process/failure.ts';
+import { UsageMistake } from '../process/failure.ts';
 
-const mechanisms: readonly ScramMechanismName[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
+export const ITERATIONS_DEFAULT = 8192;
+export const mechanisms: readonly ScramMechanismName[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
 export const mechanismOption = {
   mechanism: {

@@ -1,0 +1,101 @@
+/** Plans SCRAM users. Brokers return no hash, so a password is compared by logging in with it. */
+import {
+  AuthenticationError,
+  Client,
+  isBrokerError,
+  type NodeClientOptions,
+  type ScramMechanismName,
+} from '@odradek/client';
+import type { User } from '../reading/resources.ts';
+import { callerOf } from './caller.ts';
+import { changeLines, type Planning } from './plan.ts';
+
+interface UserPlanning extends Planning {
+  readonly connection: NodeClientOptions;
+}
+
+export async function planUsers(users: readonly User[], planning: UserPlanning): Promise<void> {
+  const { admin, plan, pruning } = planning;
+  if (users.length === 0 && !pruning.has('users')) return;
+  const how = { signal: planning.context.signal };
+  const existing = (await admin.describeScramUsers(undefined, how)).flatMap(
+    ({ name, credentials }) => credentials.map((each) => ({ name, ...each })),
+  );
+  for (const user of users) {
+    const own = existing.filter(({ name }) => name === user.name);
+    for (const mechanism of user.mechanisms) {
+      const current = own.find((each) => each.mechanism === mechanism);
+      await planCredential(user, mechanism, current?.iterations, planning);
+    }
+    for (const { name, mechanism } of own) {
+      if (user.mechanisms.includes(mechanism) || pruning.covers('users', name)) continue;
+      plan.notes.push(
+        `keep the ${mechanism} password of user ${name} (--prune users=${name} deletes it)`,
+      );
+    }
+  }
+  const declared = new Map(users.map(({ name, mechanisms }) => [name, mechanisms]));
+  const caller = callerOf(planning.connection);
+  const { sasl } = planning.connection;
+  for (const { name, mechanism } of pruning.undeclared('users', plan, {
+    all: existing,
+    nameOf: (each) => each.name,
+    isDeclared: (each) => declared.get(each.name)?.includes(each.mechanism) === true,
+  })) {
+    if (name === caller && sasl !== undefined) {
+      plan.notes.push(`keep user ${name} (${mechanism}), who runs this command`);
+      continue;
+    }
+    plan.deletions.push({
+      title: `delete user ${name} (${mechanism})`,
+      run: () => admin.alterScramUsers([{ name, mechanism, password: null }], how),
+    });
+  }
+}
+
+async function planCredential(
+  user: User,
+  mechanism: ScramMechanismName,
+  iterationsNow: number | undefined,
+  planning: UserPlanning,
+): Promise<void> {
+  const { admin, plan, connection, context } = planning;
+  const { name, password, iterations } = user;
+  const run = () =>
+    admin.alterScramUsers([{ name, mechanism, password, iterations }], { signal: context.signal });
+  if (iterationsNow === undefined)
+    return void plan.changes.push({ title: `create user ${name} (${mechanism})`, run });
+  const comparison = await comparePassword(user, mechanism, planning);
+  const details = [
+    ...(iterationsNow === iterations ? [] : changeLines('iterations', iterationsNow, iterations)),
+    ...{
+      same: [],
+      other: ['+ password=[hidden]'],
+      unknown: [`the password is set again: this listener has no ${mechanism} login to compare it`],
+    }[comparison],
+  ];
+  if (details.length === 0) return;
+  const step = { title: `change user ${name} (${mechanism})`, details, run };
+  const isOwn = callerOf(connection) === name && connection.sasl?.mechanism === mechanism;
+  if (!isOwn || comparison === 'same') plan.changes.push(step);
+  else
+    plan.lastChanges.push({ ...step, warnings: ['the next run must log in with this password'] });
+}
+
+async function comparePassword(
+  { name: username, password }: User,
+  mechanism: ScramMechanismName,
+  { connection, context }: UserPlanning,
+): Promise<'same' | 'other' | 'unknown'> {
+  if (connection.sasl === undefined) return 'unknown';
+  const sasl = { mechanism, username, password };
+  await using client = new Client({ ...connection, sasl });
+  try {
+    // Needs no permission.
+    await client.admin().describeTopics([], { signal: context.signal });
+    return 'same';
+  } catch (error) {
+    if (!(error instanceof AuthenticationError)) throw error;
+    return isBrokerError(error.cause, 'UNSUPPORTED_SASL_MECHANISM') ? 'unknown' : 'other';
+  }
+}

@@ -1,0 +1,89 @@
+/** Reads, compares and changes the connectors of a cluster, for `apply` and `connect apply`. */
+import { connectorPath } from '@odradek/connect/remote';
+import { CommandFailure } from '../process/failure.ts';
+import type { ConnectorConfig } from './connector-files.ts';
+import type { Ask } from './remote.ts';
+
+interface Checked {
+  readonly definition: { readonly name: string; readonly type: string } | null;
+  readonly value: { readonly errors: readonly string[] } | null;
+}
+
+const HIDDEN = '[hidden]';
+
+export async function currentConnectors(ask: Ask): Promise<ReadonlyMap<string, ConnectorConfig>> {
+  const listed = await ask<Record<string, { info: { config: ConnectorConfig } }>>(
+    'GET /connectors?expand=info',
+  );
+  return new Map(Object.entries(listed).map(([name, { info }]) => [name, info.config]));
+}
+
+/**
+ * The lines of the difference; throws if the worker finds `after` invalid. Passwords are hidden,
+ * since the output ends up in the logs of deployments. `secrets` are the values of variables, if the
+ * caller resolves any.
+ */
+export async function validatedDifference(
+  ask: Ask,
+  before: ConnectorConfig | undefined,
+  after: ConnectorConfig,
+  secrets?: readonly string[],
+): Promise<string[]> {
+  const checked = await hiding(secrets ?? [], () => validated(ask, after));
+  const isSecret = (name: string, value: string): boolean =>
+    /password|secret|token|jaas|user\.info|keystore\.key|:\/\/[^/]*@/i.test(`${name}=${value}`) ||
+    checked.some(({ definition }) => definition?.name === name && definition.type === 'PASSWORD') ||
+    secrets?.some((secret) => after[name]?.includes(secret)) === true;
+  // A value that is removed, or left to the worker from now on, may have come from a variable.
+  const wasSecret = (name: string): boolean =>
+    secrets !== undefined && (after[name]?.includes('${') ?? true);
+  const line = (sign: '-' | '+', name: string, value: string | undefined) => {
+    if (value === undefined) return [];
+    const isHidden = isSecret(name, value) || (sign === '-' && wasSecret(name));
+    return [`${sign} ${name}=${isHidden ? HIDDEN : value}`];
+  };
+  return Object.keys({ ...after, ...before })
+    .filter((name) => name !== 'name' && before?.[name] !== after[name])
+    .flatMap((name) => [...line('-', name, before?.[name]), ...line('+', name, after[name])]);
+}
+
+export async function putConnector(
+  ask: Ask,
+  config: ConnectorConfig,
+  secrets: readonly string[] = [],
+): Promise<void> {
+  await hiding(secrets, () => ask(`PUT ${connectorPath(config.name)}/config`, config));
+}
+
+export async function deleteConnector(ask: Ask, name: string): Promise<void> {
+  await ask(`DELETE ${connectorPath(name)}`);
+}
+
+async function validated(ask: Ask, config: ConnectorConfig): Promise<readonly Checked[]> {
+  const plugin = encodeURIComponent(config['connector.class'] ?? '');
+  const { configs } = await ask<{ configs: Checked[] }>(
+    `PUT /connector-plugins/${plugin}/config/validate`,
+    config,
+  );
+  const errors = new Set(configs.flatMap(({ value }) => value?.errors ?? []));
+  if (errors.size > 0)
+    throw new CommandFailure(
+      [`${config.name} is invalid, and nothing was changed:`, ...errors].join('\n  '),
+    );
+  return configs;
+}
+
+/** Workers repeat invalid values in their messages. */
+async function hiding<Result>(
+  secrets: readonly string[],
+  request: () => Promise<Result>,
+): Promise<Result> {
+  try {
+    return await request();
+  } catch (error) {
+    if (!(error instanceof CommandFailure)) throw error;
+    for (const secret of secrets.toSorted((a, b) => b.length - a.length))
+      error.message = error.message.replaceAll(secret.trim(), HIDDEN);
+    throw error;
+  }
+}
