@@ -109,14 +109,19 @@ export function replaceOffsetCheckpoint(
   disk.replaceFile(path, checkpointText(lines));
 }
 
-/** The same in the background; not twice at a time for the same path. */
+/**
+ * The same in the background; not twice at a time for the same path. It leaves the file alone if
+ * `isCurrent` is false by then.
+ */
 export async function replaceOffsetCheckpointMeanwhile(
   disk: Disk,
   path: string,
   entries: readonly PartitionOffset[],
+  isCurrent: () => boolean = () => true,
 ): Promise<void> {
   const lines = entries.map((entry) => `${entry.topic} ${entry.partition} ${entry.offset}`);
-  const beside = `${path}.tmp`;
+  // Not `.tmp`, which `replaceFile` may use meanwhile.
+  const beside = `${path}.next`;
   const file = disk.open(beside, { create: true, truncate: true });
   try {
     await file.write([checkpointText(lines)], 0);
@@ -124,5 +129,6 @@ export async function replaceOffsetCheckpointMeanwhile(
   } finally {
     file.close();
   }
-  disk.rename(beside, path);
+  if (isCurrent()) disk.rename(beside, path);
+  else disk.remove(beside);
 }

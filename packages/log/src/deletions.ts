@@ -6,10 +6,16 @@ import { DiskError, type Timer, type World } from '@odradek/world';
 import { DELETED_SUFFIX } from './file-names.ts';
 import type { Segment } from './segment.ts';
 
+const TURN_MS = 1;
+
 export class Deletions {
   readonly #world: World;
-  readonly #waiting = new Map<Segment, Timer>();
+  /** By base offset. */
+  readonly #waiting = new Map<number, { readonly segment: Segment; readonly timer: Timer }>();
   readonly #closing = new Map<{ close(): void }, Timer>();
+  /** The base offsets of the segments whose delay is over. */
+  readonly #due = new Set<number>();
+  #turn: Timer | undefined;
 
   constructor(world: World) {
     this.#world = world;
@@ -17,14 +23,15 @@ export class Deletions {
 
   delete(segments: readonly Segment[], delayMs: number): void {
     for (const segment of segments) {
+      const { baseOffset } = segment;
       // A segment that was compacted twice within this time has the same file names.
-      this.#removeNamesake(segment);
+      this.#take(baseOffset)?.remove();
       segment.rename(DELETED_SUFFIX);
       const timer = this.#world.clock.after(delayMs, () => {
-        this.#waiting.delete(segment);
-        this.#remove(segment);
+        this.#due.add(baseOffset);
+        if (this.#turn === undefined) this.#removeNext();
       });
-      this.#waiting.set(segment, timer);
+      this.#waiting.set(baseOffset, { segment, timer });
     }
   }
 
@@ -37,15 +44,6 @@ export class Deletions {
     this.#closing.set(file, timer);
   }
 
-  #removeNamesake({ baseOffset }: Segment): void {
-    for (const [segment, timer] of this.#waiting) {
-      if (segment.baseOffset !== baseOffset) continue;
-      this.#waiting.delete(segment);
-      timer.cancel();
-      segment.remove();
-    }
-  }
-
   /** Removes all of them now. */
   finish(): void {
     for (const [file, timer] of this.#closing) {
@@ -53,17 +51,32 @@ export class Deletions {
       file.close();
     }
     this.#closing.clear();
-    for (const [segment, timer] of this.#waiting) {
-      timer.cancel();
-      this.#remove(segment);
-    }
-    this.#waiting.clear();
+    for (const baseOffset of this.#waiting.keys()) this.#remove(baseOffset);
+    this.#turn?.cancel();
+    this.#turn = undefined;
+  }
+
+  /** One for each turn of the event loop, since a shorter retention can delete thousands at once. */
+  #removeNext(): void {
+    const [baseOffset] = this.#due;
+    this.#turn = undefined;
+    if (baseOffset === undefined) return;
+    this.#remove(baseOffset);
+    this.#turn = this.#world.clock.after(TURN_MS, () => this.#removeNext());
+  }
+
+  #take(baseOffset: number): Segment | undefined {
+    const waiting = this.#waiting.get(baseOffset);
+    waiting?.timer.cancel();
+    this.#waiting.delete(baseOffset);
+    this.#due.delete(baseOffset);
+    return waiting?.segment;
   }
 
   /** Files that cannot be removed only take space: the next start tries again. */
-  #remove(segment: Segment): void {
+  #remove(baseOffset: number): void {
     try {
-      segment.remove();
+      this.#take(baseOffset)?.remove();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       this.#world.report.warn('a deleted segment still takes space', { reason: error.message });

@@ -72,6 +72,10 @@ export class MovableDirectory implements Disk {
     this.#disk.removeDirectory(this.#real(path));
   }
 
+  removeDirectoryInBackground(path: string): Promise<void> {
+    return this.#disk.removeDirectoryInBackground(this.#real(path));
+  }
+
   syncDirectory(path: string): void {
     this.#disk.syncDirectory(this.#real(path));
   }

@@ -44,6 +44,8 @@ export class OffsetCheckpoints {
   readonly #directory: string;
   /** The content of each file, if it was written by this process. */
   readonly #written = new Map<CheckpointKind, string>();
+  /** A `write` ends the background write of its kind, whose offsets are older. */
+  readonly #inBackground = new Set<CheckpointKind>();
 
   constructor(world: World, directory: string) {
     this.#world = world;
@@ -77,6 +79,7 @@ export class OffsetCheckpoints {
 
   /** The file is durable on return. */
   write(kind: CheckpointKind, entries: readonly PartitionOffset[]): void {
+    this.#inBackground.delete(kind);
     const text = textOf(entries);
     if (this.#written.get(kind) === text) return;
     replaceOffsetCheckpoint(this.#world.disk, this.#pathOf(kind), entries);
@@ -87,8 +90,16 @@ export class OffsetCheckpoints {
   async writeMeanwhile(kind: CheckpointKind, entries: readonly PartitionOffset[]): Promise<void> {
     const text = textOf(entries);
     if (this.#written.get(kind) === text) return;
-    await replaceOffsetCheckpointMeanwhile(this.#world.disk, this.#pathOf(kind), entries);
-    this.#written.set(kind, text);
+    const { disk } = this.#world;
+    const isCurrent = (): boolean => this.#inBackground.has(kind);
+    this.#written.delete(kind);
+    this.#inBackground.add(kind);
+    await replaceOffsetCheckpointMeanwhile(disk, this.#pathOf(kind), entries, isCurrent);
+    // After a crash the other two may be old, which only costs time.
+    if (kind === 'recoveryPoint' || kind === 'logStart') {
+      await disk.syncDirectoryInBackground(this.#directory);
+    }
+    if (this.#inBackground.delete(kind)) this.#written.set(kind, text);
   }
 
   #pathOf(kind: CheckpointKind): string {

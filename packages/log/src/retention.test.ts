@@ -75,6 +75,7 @@ suite('a log whose segments go', () => {
     const names = (): string[] => world.disk.list(DIRECTORY).map((entry) => entry.name);
     assert.ok(names().filter((name) => name.endsWith('.log.deleted')).length === count);
     world.clock.pass(500);
+    for (let turn = 1; turn < count; turn++) world.clock.pass(1);
     assert.deepEqual(
       names().filter((name) => name.endsWith('.deleted')),
       [],

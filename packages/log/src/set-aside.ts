@@ -4,6 +4,7 @@
  * `odradek log dump` reads. Apache Kafka and older releases leave such a directory alone.
  */
 import type { Disk, World } from '@odradek/world';
+import { discard } from './deleted-directories.ts';
 import { suffixedDirectoryName } from './directory-names.ts';
 import { LOG_SUFFIX, offsetName } from './file-names.ts';
 import type { LogOptions } from './options.ts';
@@ -85,10 +86,11 @@ export function listSetAside(disk: Disk, logDirectory: string): SetAsideDirector
 
 /** Deletes what is too old, and the oldest of what is too large. A limit of −1 is none. */
 export function expireSetAside(
-  { disk, clock, report }: World,
+  world: World,
   logDirectory: string,
   { bytesMax, ageMaxMs }: { readonly bytesMax: number; readonly ageMaxMs: number },
 ): void {
+  const { disk, clock, report } = world;
   let newerBytes = 0;
   for (const { path, createdMs, bytes } of listSetAside(disk, logDirectory)) {
     const isOld = ageMaxMs >= 0 && clock.nowMs() - createdMs > ageMaxMs;
@@ -98,7 +100,7 @@ export function expireSetAside(
     if (!isOld && !isBeyondSize) continue;
     const limit = isOld ? 'log.set.aside.retention.ms' : 'log.set.aside.retention.bytes';
     report.warn('deleting records that were set aside', { directory: path, bytes, limit });
-    disk.removeDirectory(path);
+    discard(world, path);
   }
 }
 

@@ -73,6 +73,15 @@ function checkDirectories(check: DiskCheck): void {
     await failsWith('ENOTDIR', () => disk.removeDirectory(`${directory}/beside`));
   });
 
+  check('a directory is removed in the background, also twice at once', async (disk, directory) => {
+    disk.makeDirectory(`${directory}/a/b`);
+    touch(disk, `${directory}/a/b/file`, pattern(10));
+    touch(disk, `${directory}/beside`);
+    await Promise.all([1, 2].map(() => disk.removeDirectoryInBackground(`${directory}/a`)));
+    assert.deepEqual(disk.list(directory), [{ name: 'beside', type: 'file' }]);
+    await failsWith('ENOTDIR', () => disk.removeDirectoryInBackground(`${directory}/beside`));
+  });
+
   check('a file goes, and is content to be gone', async (disk, directory) => {
     touch(disk, `${directory}/file`);
     disk.remove(`${directory}/file`);

@@ -35,6 +35,12 @@ export interface Disk {
   /** Removes a directory with all that is in it; content when there is none. */
   removeDirectory(path: string): void;
 
+  /**
+   * Like `removeDirectory`, done when the promise is. For a log: removing thousands of segments can take
+   * the disk many seconds. Nothing else may use the path meanwhile.
+   */
+  removeDirectoryInBackground(path: string): Promise<void>;
+
   /** After this, the names in the directory survive a loss of power. */
   syncDirectory(path: string): void;
 

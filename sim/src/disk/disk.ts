@@ -122,6 +122,10 @@ export class SimulatedDisk implements Disk {
     this.drive.apply({ type: 'remove', path });
   }
 
+  async removeDirectoryInBackground(path: string): Promise<void> {
+    this.removeDirectory(path);
+  }
+
   syncDirectory(path: string): void {
     this.#enter('syncDirectory', path);
     this.#tree.directory(path, 'sync directory');

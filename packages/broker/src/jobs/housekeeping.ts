@@ -55,7 +55,7 @@ export function startHousekeeping(
     every(
       clock,
       () => config.get('log.flush.offset.checkpoint.interval.ms'),
-      () => replicas.checkpointLogs(),
+      () => checkpointInBackground(replicas),
     ),
     every(
       clock,
@@ -63,6 +63,15 @@ export function startHousekeeping(
       () => void replicas.watermarks.write(),
     ),
   ];
+}
+
+function checkpointInBackground({ directories, diskFailures }: ReplicaSet): void {
+  for (const directory of directories) {
+    if (directory.failed) continue;
+    directory.logs
+      .checkpointLogsInBackground()
+      .catch((error: unknown) => diskFailures.ofDirectory(directory, error));
+  }
 }
 
 function expireAllSetAside(world: World, config: NodeConfig, replicas: ReplicaSet): void {

@@ -1,5 +1,6 @@
 /** Removes the directories of deleted partitions, some time after their logs were closed. */
-import { DiskError, type Timer, type World } from '@odradek/world';
+import type { Timer, World } from '@odradek/world';
+import { removeDeleted } from '../deleted-directories.ts';
 
 export class DirectoryRemovals {
   readonly #world: World;
@@ -12,20 +13,9 @@ export class DirectoryRemovals {
   removeAfter(delayMs: number, path: string): void {
     const timer = this.#world.clock.after(delayMs, () => {
       this.#timers.delete(timer);
-      this.removeNow(path);
+      removeDeleted(this.#world, path);
     });
     this.#timers.add(timer);
-  }
-
-  /** A directory that cannot be removed only takes space: the next start tries again. */
-  removeNow(path: string): void {
-    try {
-      this.#world.disk.removeDirectory(path);
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      const fields = { directory: path, reason: error.message };
-      this.#world.report.warn('a deleted partition still takes space', fields);
-    }
   }
 
   /** Leaves the rest to the next process. */

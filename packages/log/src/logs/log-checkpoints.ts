@@ -25,7 +25,8 @@ export class LogCheckpoints {
   /** Of all partitions that were compacted. */
   readonly #cleanedOffsets: Map<string, number>;
   /** Partitions that were removed since the files were written, which may still name them. */
-  readonly #removed: Set<string> = new Set();
+  #removed: Set<string> = new Set();
+  #logsWritten: Promise<void> | undefined;
   #cleanedWritten: Promise<void> = Promise.resolve();
 
   /** `logs` are the open ones, by the names of their directories. */
@@ -62,6 +63,29 @@ export class LogCheckpoints {
 
   /** Writes how far each log is durable, and where it begins. */
   writeLogs(): void {
+    const { recoveryPoints, starts } = this.#offsetsOfLogs();
+    this.#checkpoints.write('recoveryPoint', recoveryPoints);
+    this.#checkpoints.write('logStart', starts);
+    this.#removed = new Set();
+  }
+
+  /** The same without holding the event loop. A call while that is under way does not write again. */
+  writeLogsInBackground(): Promise<void> {
+    const write = async (): Promise<void> => {
+      const removed = this.#removed;
+      const count = removed.size;
+      await this.#checkpoints.writeMeanwhile('recoveryPoint', this.#offsetsOfLogs().recoveryPoints);
+      await this.#checkpoints.writeMeanwhile('logStart', this.#offsetsOfLogs().starts);
+      // A partition that was removed meanwhile may be in the files.
+      if (this.#removed === removed && removed.size === count) removed.clear();
+    };
+    this.#logsWritten ??= write().finally(() => {
+      this.#logsWritten = undefined;
+    });
+    return this.#logsWritten;
+  }
+
+  #offsetsOfLogs(): Record<'recoveryPoints' | 'starts', PartitionOffset[]> {
     const recoveryPoints: PartitionOffset[] = [];
     const starts: PartitionOffset[] = [];
     for (const [name, log] of this.#logs) {
@@ -76,9 +100,7 @@ export class LogCheckpoints {
     }
     recoveryPoints.push(...entriesOf(this.#recoveryPoints));
     starts.push(...entriesOf(this.#logStartOffsets));
-    this.#checkpoints.write('recoveryPoint', recoveryPoints);
-    this.#checkpoints.write('logStart', starts);
-    this.#removed.clear();
+    return { recoveryPoints, starts };
   }
 
   /**
@@ -99,6 +121,6 @@ export class LogCheckpoints {
 
   /** Done when no checkpoint is being written, whether that succeeded or not. */
   async settled(): Promise<void> {
-    await this.#cleanedWritten.catch(() => undefined);
+    await Promise.allSettled([this.#cleanedWritten, this.#logsWritten]);
   }
 }

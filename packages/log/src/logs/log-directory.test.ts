@@ -109,6 +109,25 @@ suite('a directory of logs', () => {
     assert.deepEqual([log.endOffset, log.logStartOffset], [3, 0]);
   });
 
+  test('does not replace a checkpoint by an older one from the background', async () => {
+    const world = testWorld();
+    const directory = LogDirectory.open(world, 'data');
+    const log = directory.openLog(options('orders', 0));
+    produce(log, batchOf({ count: 9 }));
+    await log.sync();
+    log.deleteRecordsBefore(5);
+    await directory.checkpointLogsInBackground();
+    assert.deepEqual([...directory.readCheckpoint('recoveryPoint')], [['orders-0', 9]]);
+    assert.deepEqual([...directory.readCheckpoint('logStart')], [['orders-0', 5]]);
+    produce(log, batchOf({ count: 1 }));
+    await log.sync();
+    const older = directory.checkpointLogsInBackground();
+    const released = directory.release(log);
+    directory.checkpointLogs();
+    await Promise.all([older, released]);
+    assert.equal(directory.readCheckpoint('recoveryPoint').size, 0);
+  });
+
   test('puts a deleted log out of the way at once, and removes it later', async () => {
     const world = testWorld();
     const directory = LogDirectory.open(world, 'data');

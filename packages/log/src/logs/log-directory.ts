@@ -8,6 +8,7 @@
 import { type Disk, DiskError, type DiskLock, ignoreDiskError, type World } from '@odradek/world';
 import type { PartitionOffset } from '../checkpoint.ts';
 import { readCleanShutdown, removeCleanShutdown, writeCleanShutdown } from '../clean-shutdown.ts';
+import { discard, removeDeleted } from '../deleted-directories.ts';
 import {
   parseDirectoryName,
   partitionDirectoryName,
@@ -317,7 +318,7 @@ export class LogDirectory {
   /** Closes a future log and removes its directory. */
   async deleteFuture({ log, directory }: FutureLog): Promise<void> {
     await log.close({ clean: false });
-    this.#disk.removeDirectory(directory.realName);
+    discard(this.#world, directory.realName);
   }
 
   /** Closes a future log whose source has failed, and keeps its directory. */
@@ -331,7 +332,7 @@ export class LogDirectory {
   removeFuture(topic: string, partition: number): void {
     for (const found of this.partitions()) {
       if (found.role !== 'future' || found.topic !== topic) continue;
-      if (found.partition === partition) this.#disk.removeDirectory(`${this.path}/${found.name}`);
+      if (found.partition === partition) discard(this.#world, `${this.path}/${found.name}`);
     }
   }
 
@@ -393,7 +394,7 @@ export class LogDirectory {
       const parsed = entry.type === 'directory' ? parseDirectoryName(entry.name) : undefined;
       if (parsed?.role !== 'delete') continue;
       this.#hadNamesake.add(partitionDirectoryName(parsed.topic, parsed.partition));
-      this.#removals.removeNow(`${this.path}/${entry.name}`);
+      removeDeleted(this.#world, `${this.path}/${entry.name}`);
     }
   }
 
@@ -410,6 +411,11 @@ export class LogDirectory {
   /** Writes the checkpoints of how far each log is durable, and where it begins. */
   checkpointLogs(): void {
     this.#logCheckpoints.writeLogs();
+  }
+
+  /** The same, for a periodic job: on a busy disk, a sync takes seconds. */
+  checkpointLogsInBackground(): Promise<void> {
+    return this.#logCheckpoints.writeLogsInBackground();
   }
 
   /** Writes the checkpoint of how far each log has been compacted. */

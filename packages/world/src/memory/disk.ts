@@ -96,6 +96,10 @@ export class MemoryDisk implements Disk {
     directory.entries.delete(name);
   }
 
+  async removeDirectoryInBackground(path: string): Promise<void> {
+    this.removeDirectory(path);
+  }
+
   syncDirectory(path: string): void {
     this.#tree.directory(path, 'sync directory');
   }

@@ -16,6 +16,7 @@ import {
   type OpenOptions,
 } from '../disk.ts';
 import type { Report } from '../report.ts';
+import { removeInBackground } from './background-removal.ts';
 import { diskError, NodeDiskFile, type TransferLimits } from './disk-file.ts';
 import { freeLater } from './late-freeing.ts';
 import { takeLock } from './lock.ts';
@@ -106,6 +107,15 @@ export class NodeDisk implements Disk {
     attempt('remove directory', path, () => {
       const files = fs.readdirSync(path).map((name) => `${path}/${name}`);
       freeLater(files, () => fs.rmSync(path, { recursive: true, force: true }));
+    });
+  }
+
+  async removeDirectoryInBackground(path: string): Promise<void> {
+    // A link to a directory is removed without its target.
+    const stats = orNothing('remove directory', path, () => fs.lstatSync(path));
+    if (stats?.isDirectory() !== true) return this.removeDirectory(path);
+    await removeInBackground(path).catch((error: unknown) => {
+      throw diskError(error, path, 'remove directory');
     });
   }
 
