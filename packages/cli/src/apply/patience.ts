@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Context } from '../process/context.ts';
 import { CommandFailure } from '../process/failure.ts';
-import { isTemporary } from './planning/plan.ts';
+import { isRefusal, isTemporary } from './planning/plan.ts';
 
 const AGAIN_MS = 1000;
 
@@ -23,7 +23,7 @@ export class Patience {
       try {
         return await task();
       } catch (error) {
-        if (!isTemporary(error) || signal.aborted) throw error;
+        if (!isRefusal(error) || !isTemporary(error) || signal.aborted) throw error;
         if (performance.now() >= this.#untilMs) {
           const waited =
             this.#seconds === 0

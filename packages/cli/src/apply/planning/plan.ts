@@ -27,7 +27,11 @@ export interface Planning {
 /** The cluster lacks something that may still come. */
 export class NotReady extends CommandFailure {}
 
-export function isTemporary(error: unknown): error is CommandFailure | ClientError {
+export function isRefusal(error: unknown): error is CommandFailure | ClientError {
+  return error instanceof CommandFailure || error instanceof ClientError;
+}
+
+export function isTemporary(error: unknown): boolean {
   return (
     error instanceof NotReady ||
     error instanceof WorkerUnavailable ||
@@ -59,8 +63,7 @@ export class Plan {
     try {
       await check();
     } catch (error) {
-      const isRefusal = error instanceof CommandFailure || error instanceof ClientError;
-      if (!isRefusal || isTemporary(error)) throw error;
+      if (!isRefusal(error) || isTemporary(error)) throw error;
       this.refuse(declared, [error.message, error.advice].join('\n  ').trim());
     }
   }
