@@ -50,6 +50,7 @@ test('a mistake has its line, and quotes no value', () => {
     ['a:\n    b: 1\n  c: s3cret', 3, /not indented like/],
     ['a: 1\nb:s3cret', 2, /space after the colon/],
     ['a: 1\nb: "s3cret\n', 2, /not closed/],
+    ['a: "s3cret\nb: c"', 1, /not closed/],
     ['a: [s3cret,\n', 1, /not closed/],
     ['a: {b: ${env:s3cret}}', 1, /quote values/],
     ['a: *s3cret', 1, /use "\*"/],

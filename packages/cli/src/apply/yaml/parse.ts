@@ -119,7 +119,7 @@ class DocumentParser {
     const source = this.#source;
     const { line, next } = source;
     if (next === '[' || next === '{') return this.#nested(() => this.#flow());
-    if (next === '"' || next === "'") return { type: 'text', line, text: quotedText(source) };
+    if (next === '"' || next === "'") return { type: 'text', line, text: quotedText(source, indent) };
     if (next === '&') {
       return this.#anchored(() => {
         source.skipBlanks();
@@ -167,7 +167,7 @@ class DocumentParser {
 
   #key(indent: number, style: 'block' | 'flow'): string {
     const source = this.#source;
-    return /["']/.test(source.next) ? quotedText(source) : plainText(source, indent, style);
+    return /["']/.test(source.next) ? quotedText(source, indent) : plainText(source, indent, style);
   }
 
   #add(

@@ -34,10 +34,13 @@ export function plainText(source: Source, indent: number, style: 'block' | 'flow
   return source.fail(`a value cannot begin with ${first}: put it in quotes`);
 }
 
-export function quotedText(source: Source): string {
+export function quotedText(source: Source, indent: number): string {
   const { next: quote, line } = source;
   const text = source.take(quote === '"' ? /"(?:[^"\\]|\\.)*"/sy : /'(?:[^']|'')*'/y)?.slice(1, -1);
-  if (text === undefined) return source.fail(`the quote ${quote} is not closed`);
+  // Otherwise a forgotten quote could swallow the keys up to the next one.
+  const outdented = new RegExp(`\\n(?! {${indent + 1}}| *\\n)`);
+  if (text === undefined || outdented.test(text))
+    return source.fail(`the quote ${quote} is not closed`, line);
   if (quote === "'") return text.replace(lineBreaks, folded).replaceAll("''", "'");
   return text.replace(inDoubleQuotes, (found) => {
     if (!found.startsWith('\\')) return folded(found);
@@ -55,11 +58,10 @@ export function blockText(source: Source, indent: number): string {
     source.fail(`the text must begin in the line after ${source.next}, or be in quotes`);
   source.take(/[^\n]*\n?/y);
   const stated = /\d/.exec(header)?.[0];
-  const found =
-    source
-      .peek(/(?: *\n)* */y)
-      ?.split('\n')
-      .at(-1)?.length ?? 0;
+  const lead = source.peek(/(?: *\n)* */y)?.split('\n') ?? [];
+  const first = lead.at(-1)?.length ?? 0;
+  // Without any text, the blank lines have no content either.
+  const found = first > indent ? first : lead.reduce((most, { length }) => Math.max(most, length), 0);
   const width =
     stated === undefined ? Math.max(found, indent + 1) : Math.max(indent, 0) + Number(stated);
   const text = (source.take(new RegExp(`(?: {${width}}[^\\n]*\\n| *\\n)*`, 'y')) ?? '')
