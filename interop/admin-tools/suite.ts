@@ -1,7 +1,7 @@
 /**
  * The suite "admin-tools": runs the same commands of Apache Kafka's tools with our broker and with
  * Apache Kafka, which must have the same output and exit status. It also compares our own scripts
- * for share groups.
+ * for share groups, and runs `odradek apply` against Apache Kafka. `--only tools` or `apply` selects.
  *
  * Only values that always differ are replaced: addresses, ids, times, sizes on disk.
  */
@@ -9,6 +9,7 @@ import { type BrokerNode, type NodeKind, startNode } from '../harness/brokers/no
 import { java } from '../harness/programs/toolchains.ts';
 import type { Score, Suite, SuiteOptions } from '../harness/suite.ts';
 import { outputDifference, runTools } from '../harness/tool-runner.ts';
+import { checkApply } from './apply.ts';
 import { runScripts, withoutErrors } from './our-scripts.ts';
 import { shareToolCommands } from './share-tool-commands.ts';
 import { toolCommands, toolFiles } from './tool-commands.ts';
@@ -22,6 +23,11 @@ export const adminTools: Suite = {
 async function runAdminTools(score: Score, options: SuiteOptions): Promise<void> {
   const tools = await java();
   if (!tools.ok) return score.skip('admin-tools', tools.missing);
+  if (options.only.has('tools')) await compareTools(score, options);
+  if (options.only.has('apply')) await checkApply(score);
+}
+
+async function compareTools(score: Score, options: SuiteOptions): Promise<void> {
   const [expected, actual] = await Promise.all([outputs('apache'), outputs(options.target)]);
   const times = new Map<string, number>();
   for (const [number, command] of commands.entries()) {
