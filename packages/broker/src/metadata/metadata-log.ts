@@ -60,6 +60,8 @@ export class MetadataLog {
   lastTimestampMs = -1;
   /** The number of bytes read or appended since the log was opened. */
   bytesSeen = 0;
+  /** Changes whenever records are removed from the end, so that others can get their offsets. */
+  truncationCount = 0;
   #isFlushQueued = false;
   #isSyncing = false;
   #failed = false;
@@ -191,7 +193,9 @@ export class MetadataLog {
   /** Removes all records from `offset` on. Durable when the promise resolves. */
   async truncateTo(offset: number, onSetAside?: (path: string) => void): Promise<void> {
     this.#synced.lowerTo(offset);
+    this.truncationCount += 1;
     await this.#log.truncateTo(offset, onSetAside);
+    this.truncationCount += 1;
   }
 
   /** Calls `take` for each batch with records between `offset` and `to`. Throws `DamagedMetadata`. */
@@ -232,7 +236,9 @@ export class MetadataLog {
   /** Deletes all records because a newer snapshot replaces them. The next record gets `offset`. */
   async startAt(offset: number): Promise<void> {
     this.#synced.lowerTo(offset);
+    this.truncationCount += 1;
     await this.#log.truncateFullyAndStartAt(offset);
+    this.truncationCount += 1;
   }
 
   /** Records before `offset` are in a snapshot and may be deleted. */

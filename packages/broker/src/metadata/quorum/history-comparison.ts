@@ -69,6 +69,16 @@ export class HistoryComparison {
     leader: LeaderAt,
     own: { readonly committedOffset: number; readonly epoch: number },
   ): Promise<Comparison> {
+    const { truncationCount } = this.#log;
+    const result = await this.#compareLogs(leader, own);
+    // Raft goes on meanwhile. If it replaces the batches that differ, the leader's own would look reused.
+    return result === 'same' || this.#log.truncationCount === truncationCount ? result : 'unknown';
+  }
+
+  async #compareLogs(
+    leader: LeaderAt,
+    own: { readonly committedOffset: number; readonly epoch: number },
+  ): Promise<Comparison> {
     const { startOffset, writtenEndOffset } = this.#log;
     const committed = Math.max(own.committedOffset, startOffset);
     const later = await this.#firstLacking(leader, committed, writtenEndOffset);
