@@ -21,7 +21,8 @@ import { diskError, NodeDiskFile, type TransferLimits } from './disk-file.ts';
 import { freeLater } from './late-freeing.ts';
 import { takeLock } from './lock.ts';
 import { syncLane } from './pool-syncs.ts';
-import { syncAll } from './sync-all.ts';
+import { rename } from './renames.ts';
+import { CAN_SYNC_DIRECTORIES, syncAll } from './sync-all.ts';
 import { writeAllNow } from './whole-transfers.ts';
 import { WriteStalls } from './write-stalls.ts';
 
@@ -91,7 +92,7 @@ export class NodeDisk implements Disk {
   }
 
   rename(from: string, to: string): void {
-    attempt('rename', from, () => fs.renameSync(from, to));
+    attempt('rename', from, () => rename(from, to));
   }
 
   remove(path: string): void {
@@ -122,13 +123,14 @@ export class NodeDisk implements Disk {
   syncDirectory(path: string): void {
     const fd = openDirectory(path);
     try {
-      attempt('sync directory', path, () => fs.fsyncSync(fd));
+      if (CAN_SYNC_DIRECTORIES) attempt('sync directory', path, () => fs.fsyncSync(fd));
     } finally {
       fs.closeSync(fd);
     }
   }
 
   async syncDirectoryInBackground(path: string): Promise<void> {
+    if (!CAN_SYNC_DIRECTORIES) return this.syncDirectory(path);
     const fd = openDirectory(path);
     return new Promise((resolve, reject) => {
       syncLane.enter((done) => {

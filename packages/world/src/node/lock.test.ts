@@ -8,6 +8,7 @@ import test from 'node:test';
 import { Worker } from 'node:worker_threads';
 import { descriptorLock, sqliteLock } from './kernel-locks.ts';
 import { takeLock } from './lock.ts';
+import { syncEach } from './sync-all.ts';
 
 function inDirectory(task: (directory: string) => void | Promise<void>): () => Promise<void> {
   return async () => {
@@ -190,5 +191,17 @@ test(
     assert.equal(inProcess(path, 'default'), descriptorLock() ? 'refused' : 'taken');
     lock?.release();
     assert.equal(inProcess(path, 'default'), 'taken');
+  }),
+);
+
+test(
+  'a directory stays locked when its files are synced one by one, as on macOS',
+  inDirectory(async (directory) => {
+    const path = join(directory, '.lock');
+    const lock = takeLock(path, undefined, ways.sqlite);
+    await syncEach(directory);
+    hideHolder(path);
+    assert.equal(inProcess(path, 'sqlite'), 'refused');
+    lock!.release();
   }),
 );

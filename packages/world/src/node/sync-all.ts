@@ -7,6 +7,9 @@ import { execFile } from 'node:child_process';
 import * as fs from 'node:fs';
 import { diskError } from './disk-file.ts';
 
+/** Windows syncs only what is open for writing, which a directory cannot be. NTFS journals names. */
+export const CAN_SYNC_DIRECTORIES: boolean = process.platform !== 'win32';
+
 export async function syncAll(path: string): Promise<void> {
   if (process.platform === 'linux' && (await syncFileSystem(path))) return;
   try {
@@ -23,17 +26,18 @@ function syncFileSystem(path: string): Promise<boolean> {
   });
 }
 
-async function syncEach(path: string): Promise<void> {
+export async function syncEach(path: string): Promise<void> {
   for (const entry of await fs.promises.readdir(path, { withFileTypes: true })) {
     const below = `${path}/${entry.name}`;
     if (entry.isDirectory()) await syncEach(below);
-    else if (entry.isFile()) await syncOne(below);
+    // Closing a lock file would release its lock: see `kernel-locks.ts`.
+    else if (entry.isFile() && entry.name !== '.lock') await syncOne(below);
   }
-  await syncOne(path);
+  if (CAN_SYNC_DIRECTORIES) await syncOne(path);
 }
 
 async function syncOne(path: string): Promise<void> {
-  const file = await fs.promises.open(path, 'r');
+  const file = await fs.promises.open(path, process.platform === 'win32' ? 'r+' : 'r');
   try {
     await file.sync();
   } finally {
