@@ -138,9 +138,12 @@ suite('a block of records', () => {
     const bad = batch({ baseOffset: 1, values: ['b'] });
     bad[bad.length - 1] = (bad.at(-1) ?? 0) ^ 1;
     const seen: string[] = [];
-    assert.throws(() => {
-      for (const { value } of block([good, bad])) seen.push(value?.toString() ?? '');
-    }, ProtocolError);
+    assert.throws(
+      () => {
+        for (const { value } of block([good, bad])) seen.push(value?.toString() ?? '');
+      },
+      { name: 'ProtocolError', advice: /broker's disk/ },
+    );
     assert.deepEqual(seen, ['a']);
     assert.throws(() => block([Buffer.alloc(100)]), ProtocolError);
   });

@@ -88,7 +88,9 @@ export class RecordCursor {
   }
 
   #damaged(why: string, cause?: Error): ProtocolError {
-    return new ProtocolError(`a corrupt batch in ${this.#where}: ${why}`, cause);
+    const advice =
+      "The data was corrupted in transit or on the broker's disk: see the broker's log.";
+    return new ProtocolError(`a corrupt batch in ${this.#where}: ${why}`, cause, advice);
   }
 }
 
