@@ -8,9 +8,13 @@
  * Not the CRC-32 of message formats 0 and 1: that is `crc32.ts`.
  * Spec: RFC 3720, appendix B.4; KIP-98.
  */
-import { crc32c as nativeCrc32c } from '@node-rs/crc32';
+import { nativeCrc32 } from '../native.ts';
+import { crc32cByTable } from './crc32c-table.ts';
+
+let compute: typeof crc32cByTable | undefined;
 
 /** The checksum as an unsigned number. With `previous`, goes on from the checksum of what came before. */
 export function crc32c(bytes: Uint8Array, previous = 0): number {
-  return previous === 0 ? nativeCrc32c(bytes) : nativeCrc32c(bytes, previous);
+  compute ??= nativeCrc32()?.crc32c ?? crc32cByTable;
+  return previous === 0 ? compute(bytes) : compute(bytes, previous);
 }

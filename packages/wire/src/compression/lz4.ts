@@ -6,10 +6,10 @@
  * Spec: https://github.com/lz4/lz4/blob/dev/doc/lz4_Frame_format.md; KIP-57 (header checksum).
  */
 
+import { lz4 } from '../native.ts';
 import { appendLz4 } from './blocks.ts';
 import { malformed, tooLarge } from './error.ts';
 import { compressLz4Block } from './lz4-high.ts';
-import { lz4 } from './native.ts';
 import { output } from './output.ts';
 import { xxhash32 } from './xxhash32.ts';
 
@@ -157,7 +157,9 @@ function readHeader(bytes: Buffer, checksum: HeaderChecksum): FrameHeader {
 function compressBlock(content: Uint8Array, level: number): Buffer {
   if (level !== LZ4_LEVEL_DEFAULT)
     return compressLz4Block(content, Math.min(2 ** (level - 1), ATTEMPTS_MAX));
-  return lz4().compressSync(asBuffer(content)).subarray(LIBRARY_PREFIX_SIZE);
+  const library = lz4();
+  if (library === undefined) return compressLz4Block(content, 1);
+  return library.compressSync(asBuffer(content)).subarray(LIBRARY_PREFIX_SIZE);
 }
 
 function appendBlock(block: Buffer, { blockSizeMax, isIndependent }: FrameHeader): void {
@@ -165,12 +167,17 @@ function appendBlock(block: Buffer, { blockSizeMax, isIndependent }: FrameHeader
   const room = Math.min(most, output.bytesMax - output.size);
   const windowStart = isIndependent ? output.size : Math.max(0, output.size - WINDOW_SIZE);
   if (appendLz4(block, room, windowStart)) return;
+  const library = lz4();
+  if (library === undefined) {
+    if (appendLz4(block, room, windowStart, 'any size')) return;
+    throw room < most ? tooLarge(output.bytesMax) : malformed('lz4: a damaged block');
+  }
   const prefixed = Buffer.allocUnsafe(LIBRARY_PREFIX_SIZE + block.length);
   prefixed.writeUInt32LE(room, 0);
   block.copy(prefixed, LIBRARY_PREFIX_SIZE);
   const window = isIndependent ? undefined : output.bytes.subarray(windowStart, output.size);
   try {
-    output.append(lz4().uncompressSync(prefixed, window));
+    output.append(library.uncompressSync(prefixed, window));
   } catch (error) {
     // It may have failed for want of room, whatever else it lacks.
     if (room < most) throw tooLarge(output.bytesMax);

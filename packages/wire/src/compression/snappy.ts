@@ -8,10 +8,11 @@
  */
 
 import { MALFORMED, readUnsignedVarint } from '../codec/varint.ts';
+import { snappy } from '../native.ts';
 import { appendSnappy } from './blocks.ts';
 import { malformed, tooLarge } from './error.ts';
-import { snappy } from './native.ts';
 import { output } from './output.ts';
+import { compressSnappyBlock } from './snappy-block.ts';
 
 const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]);
 const MAGIC_HEAD = MAGIC.readInt32BE(0);
@@ -26,7 +27,8 @@ const EXPANSION_MAX = 22;
 export function compressSnappy(bytes: Uint8Array): Buffer {
   const parts: Uint8Array[] = [HEADER];
   for (let at = 0; at < bytes.length; at += BLOCK_SIZE) {
-    const block = snappy().compressSync(bytes.subarray(at, at + BLOCK_SIZE));
+    const content = bytes.subarray(at, at + BLOCK_SIZE);
+    const block = snappy()?.compressSync(content) ?? compressSnappyBlock(content);
     const size = Buffer.allocUnsafe(4);
     size.writeInt32BE(block.length);
     parts.push(size, block);
@@ -80,8 +82,13 @@ function appendBlock(block: Buffer): void {
   }
   if (size > output.bytesMax - output.size) throw tooLarge(output.bytesMax);
   if (appendSnappy(block.subarray(cursor.at), size)) return;
+  const library = snappy();
+  if (library === undefined) {
+    if (appendSnappy(block.subarray(cursor.at), size, 'any size')) return;
+    throw malformed('snappy: a damaged block');
+  }
   try {
-    const content = snappy().uncompressSync(block, { asBuffer: true });
+    const content = library.uncompressSync(block, { asBuffer: true });
     output.append(typeof content === 'string' ? Buffer.from(content, 'latin1') : content);
   } catch (error) {
     throw malformed(error instanceof Error ? error.message : 'snappy');

@@ -1,0 +1,65 @@
+/** The JavaScript that stands in for the native libraries agrees with them. */
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import test from 'node:test';
+import { crc32c } from '@node-rs/crc32';
+import * as fc from 'fast-check';
+import * as lz4 from 'lz4-napi';
+import * as snappy from 'snappy';
+import { crc32cByTable } from './checksum/crc32c-table.ts';
+import { readUnsignedVarint } from './codec/varint.ts';
+import { appendLz4, appendSnappy } from './compression/blocks.ts';
+import { output } from './compression/output.ts';
+import { compressSnappyBlock } from './compression/snappy-block.ts';
+import { lz4 as loadLz4, snappy as loadSnappy, nativeCrc32 } from './native.ts';
+
+const contents = fc
+  .array(fc.tuple(fc.uint8Array({ maxLength: 400, size: 'max' }), fc.nat(12)), { maxLength: 8 })
+  .map((parts) => Buffer.concat(parts.flatMap(([bytes, times]) => Array(times).fill(bytes))));
+
+function noise(size: number): Buffer {
+  return createHash('shake128', { outputLength: size }).digest();
+}
+
+test('the native libraries are used where they are installed', () => {
+  assert.equal(nativeCrc32()?.crc32c, crc32c);
+  assert.equal(loadLz4()?.compressSync, lz4.compressSync);
+  assert.ok(loadSnappy() !== undefined);
+});
+
+test('the table gives the same CRC-32C, from any position and earlier checksum', () => {
+  fc.assert(
+    fc.property(contents, fc.nat(9), fc.nat(0xffff_ffff), (content, start, previous) => {
+      const bytes = content.subarray(start);
+      assert.equal(crc32cByTable(bytes, previous), crc32c(bytes, previous));
+    }),
+  );
+});
+
+test('the library reads our snappy blocks, and repeats shrink', () => {
+  const isRead = (content: Buffer): void =>
+    assert.deepEqual(snappy.uncompressSync(compressSnappyBlock(content)), content);
+  fc.assert(fc.property(contents, isRead));
+  isRead(noise(0xffff));
+  assert.ok(compressSnappyBlock(Buffer.alloc(32_768, 'two spools ')).length < 2000);
+});
+
+test('blocks above a megabyte are decompressed on request', () => {
+  const content = Buffer.concat([noise(1_500_000), Buffer.alloc(100_000, 'spool')]);
+  const lz4Block = lz4.compressSync(content).subarray(4);
+  const snappyBlock = snappy.compressSync(content);
+  const cursor = { at: 0 };
+  const size = readUnsignedVarint(snappyBlock, cursor, snappyBlock.length);
+  // A literal with a length of three bytes, which Go's encoder writes.
+  const literal = Buffer.concat([Buffer.alloc(4, 62 << 2), content]);
+  literal.writeUIntLE(size - 1, 1, 3);
+  for (const append of [
+    () => appendLz4(lz4Block, size, 0, 'any size'),
+    () => appendSnappy(snappyBlock.subarray(cursor.at), size, 'any size'),
+    () => appendSnappy(literal, size, 'any size'),
+  ]) {
+    output.begin(size);
+    assert.ok(append());
+    assert.ok(output.finish().equals(content));
+  }
+});
