@@ -45,6 +45,7 @@ export interface RunningBroker extends AsyncDisposable {
  * ```
  */
 export async function startBroker(options: StartBrokerOptions = {}): Promise<RunningBroker> {
+  checkRuntime();
   const host = '127.0.0.1';
   const { port = 0, dataDirectory = '/odradek' } = options;
   const told = new Map([
@@ -89,6 +90,7 @@ export interface StartNodeOptions extends Pick<BrokerOptions, 'schemas'> {
  * longer wanted before it has started stops in order all the same; then the signal's reason is thrown.
  */
 export async function startNode(options: StartNodeOptions): Promise<Broker> {
+  checkRuntime();
   // The node's own levels decide what is printed (KIP-412): they can be changed while it runs.
   const machine = nodeWorld({ report: { level: 'debug', ...options.report } });
   const isInMemory = options.inMemory === true;
@@ -140,6 +142,16 @@ const ofMachine = {
 } satisfies Partial<BrokerOptions>;
 /** Other threads see the machine's disk, and none that is in memory. */
 const withDisk = { ...ofMachine, compactInThread } satisfies Partial<BrokerOptions>;
+
+function checkRuntime(): void {
+  const { bun, deno } = process.versions;
+  const advice = 'Use Node 24.12 or later, or connect to "odradek start --in-memory".';
+  // It would start, and answer no request.
+  if (bun !== undefined) throw new Error(`a broker cannot run in Bun ${bun}. ${advice}`);
+  // Simple cases work there, so programs that do it are not stopped.
+  if (deno !== undefined)
+    process.emitWarning(`a broker is not supported in Deno ${deno}. ${advice}`);
+}
 
 function inMemory(machine: World): World {
   return { ...machine, disk: new MemoryDisk({ nowMs: () => machine.clock.nowMs() }) };
