@@ -9,28 +9,12 @@ import { createHash } from 'node:crypto';
 import { readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { rolldown } from 'rolldown';
 import { bundles, currentBundle, latest, stampOf } from '../packages/cli/src/bundle.mjs';
-import { asciiOnly } from './ascii-only.ts';
-import { consoleFiles } from './console-files.ts';
-import { directBuiltins } from './direct-builtins.ts';
+import { buildCommand, FORMAT } from './command-build.ts';
 import { root } from './run.ts';
 
-const input = {
-  dispatch: join(root, 'packages/cli/src/dispatch.ts'),
-  'connect-process': join(root, 'packages/server/src/connect/connect-process.ts'),
-  'console-process': join(root, 'packages/console/src/process/console-process.ts'),
-  'sandbox-thread': join(root, 'packages/console/src/messages/sandbox-thread.ts'),
-  'compaction-thread': join(root, 'packages/log/src/compaction-thread/compaction-thread.ts'),
-};
-const external = ['snappy', 'lz4-napi', '@node-rs/crc32', '@jitl/quickjs-wasmfile-release-sync'];
 /** Whoever runs an older one may still have to load a part of it. */
 const KEPT = 3;
-/** V8 keeps the source in memory, with its comments. */
-const FORMAT = {
-  format: 'esm',
-  comments: { legal: true, annotation: false, jsdoc: false },
-} as const;
 const directory = fileURLToPath(bundles);
 
 if (currentBundle() === undefined) {
@@ -40,12 +24,7 @@ if (currentBundle() === undefined) {
 
 async function bundle(): Promise<void> {
   const startedMs = Date.now();
-  const build = await rolldown({
-    input,
-    platform: 'node',
-    plugins: [consoleFiles, directBuiltins, asciiOnly],
-    external,
-  });
+  const build = await buildCommand();
   const { output } = await build.generate(FORMAT);
   const own = (await build.watchFiles).filter(
     (file) => !relative(root, file).includes('node_modules'),

@@ -1,5 +1,6 @@
 /**
  * `npm run pack`: makes of each package what is published, in `dist/`: a folder, and a tarball of it.
+ * `single-package.ts` joins them for the repository's own package.
  *
  * The JavaScript of a package is a few files: `docs/internals/decisions` says why. A Node older than its `engines`
  * name can still read them so far that it is told what it lacks. Beside them are the same files as
@@ -9,6 +10,7 @@
  */
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   globSync,
   mkdirSync,
@@ -18,11 +20,14 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
+import { npm } from '../packages/cli/src/launch/npm.mjs';
+import { NODE_OWN } from '../packages/cli/src/launch/runtime.mjs';
 import { webFiles } from '../packages/console/src/http/web-files.ts';
 import { consoleFiles } from './console-files.ts';
 import { isPacked } from './entries.ts';
 import { noticesOf } from './notices.ts';
 import { root, run } from './run.ts';
+import { writeSinglePackage } from './single-package.ts';
 
 interface Manifest {
   readonly name: string;
@@ -53,14 +58,22 @@ const packed = join(root, 'dist');
 const declared = join(packed, 'types');
 
 rmSync(packed, { recursive: true, force: true });
-process.exitCode = (await run('tsc', ['-p', 'tsconfig.pack.json'])) || (await pack());
+// Not by its name: on Windows that is a batch file.
+const compiler = [join(root, 'node_modules/typescript/bin/tsc'), '-p', 'tsconfig.pack.json'];
+process.exitCode = (await run(process.execPath, compiler)) || (await pack());
 
 async function pack(): Promise<number> {
   const names = globSync('packages/*', { cwd: root }).map((folder) => basename(folder));
   for (const name of names) await stage(name);
   rmSync(declared, { recursive: true });
-  const folders = names.map((name) => join(packed, name));
-  return run('npm', ['pack', '--loglevel=error', `--pack-destination=${packed}`, ...folders]);
+  writeSinglePackage(packed, names);
+  const problem = await npm(packed, [
+    'pack',
+    '--pack-destination=.',
+    ...names.map((name) => `./${name}`),
+  ]);
+  console.log(problem ?? `${packed} has a tarball of each of the ${names.length} packages.`);
+  return problem === undefined ? 0 : 1;
 }
 
 /** Makes `dist/NAME` of `packages/NAME`. */
@@ -155,7 +168,9 @@ function writeNeeds({ name, engines }: Manifest, to: string): void {
   const [major = '', minor = '0'] = needed.split('.');
   const text = `var parts = process.versions.node.split('.').map(Number);
 if (parts[0] < ${major} || (parts[0] === ${major} && parts[1] < ${minor})) {
-  throw new Error('${name} needs Node ${needed}, this is ' + process.version);
+  var error = new Error('${name} needs Node ${needed}, this is ' + process.version + '. Install a later one, or run the program with "npx node@${NODE_OWN}".');
+  error.stack = 'Error: ' + error.message;
+  throw error;
 }
 `;
   for (const file of ['needs.js', 'needs.cjs']) writeFileSync(join(to, file), text);
@@ -192,9 +207,8 @@ function aboutTypes(exports: Exports, manifest: Manifest): object {
 
 /** `main.mjs` takes what was compiled until one of its sources changes: here there are none. */
 function copyCommand(source: string, target: string): void {
-  mkdirSync(join(target, 'src'));
-  copyFileSync(join(source, 'src/bundle.mjs'), join(target, 'src/bundle.mjs'));
-  const main = withLateNames(readFileSync(join(source, 'src/main.mjs'), 'utf8'));
-  writeFileSync(join(target, 'src/main.mjs'), main.replace('\n', "\nimport '../dist/needs.js';\n"));
+  for (const file of globSync('src/**/*.mjs', { cwd: source })) {
+    cpSync(join(source, file), join(target, file));
+  }
   writeFileSync(join(target, 'dist/latest.json'), JSON.stringify({ folder: '.', sources: [] }));
 }

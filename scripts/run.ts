@@ -1,7 +1,7 @@
 /** Runs commands to their end; each answers with its exit code. */
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 
 export const root: string = join(import.meta.dirname, '..');
 
@@ -30,7 +30,7 @@ export function run(
     stdio: output === undefined ? 'inherit' : ['ignore', output, output],
     env: {
       ...process.env,
-      PATH: `${join(root, 'node_modules/.bin')}:${process.env['PATH'] ?? ''}`,
+      PATH: `${join(root, 'node_modules/.bin')}${delimiter}${process.env['PATH'] ?? ''}`,
       ...env,
     },
   });

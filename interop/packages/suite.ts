@@ -3,25 +3,37 @@
  * repository, without install scripts, and tests it with the oldest supported Node and ours: the
  * examples of guides and READMEs, and `round-trip.cjs`.
  *
- * The examples are compiled with TypeScript first, with the declarations of all packages.
+ * The examples are compiled with TypeScript first, with the declarations of all packages. The other
+ * ways to install are in `single-package.ts`, `from-sources.ts` and `archive.ts`.
  */
 import assert from 'node:assert/strict';
 import { copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { startBroker } from '@odradek/broker';
-import { eventually, until } from '@odradek/world/testing';
+import { until } from '@odradek/world/testing';
 import { listens } from '../harness/brokers/nodes.ts';
-import { cacheFolder, fillOnce, temporaryFolder } from '../harness/programs/cache.ts';
+import { temporaryFolder } from '../harness/programs/cache.ts';
 import { killGroup, runOrThrow, startInBackground } from '../harness/programs/command.ts';
 import { freePort } from '../harness/programs/ports.ts';
-import { INSTALL_TIMEOUT_MS } from '../harness/programs/toolchains.ts';
-import type { Score, Suite } from '../harness/suite.ts';
+import type { Score, Suite, SuiteOptions } from '../harness/suite.ts';
+import { tryArchive } from './archive.ts';
+import { tryBundling } from './bundling.ts';
+import { tryFromSources } from './from-sources.ts';
+import {
+  entriesOf,
+  installFlags,
+  machineWithNode20,
+  newProject,
+  nodeOf,
+  packageOf,
+  patient,
+  root,
+} from './installs.ts';
+import { runMainJob } from './main-job.ts';
+import { tryOtherRuntimes } from './other-runtimes.ts';
+import { trySinglePackage } from './single-package.ts';
 
-const root = join(import.meta.dirname, '../..');
 const programs = import.meta.dirname;
-const installFlags = ['--no-audit', '--no-fund', '--no-package-lock', '--loglevel=error'];
-/** Packing, installing and compiling take minutes beside other suites. */
-const patient = { timeoutMs: INSTALL_TIMEOUT_MS };
 /** Also checks declaration files, and compiles `await using` for Node 22. */
 const strictly = ['--strict', '--skipLibCheck', 'false', '--target', 'es2022'];
 
@@ -35,7 +47,8 @@ const streamsPages = ['README', 'operators', 'patterns', 'queries', 'recipes'].m
 export const packages: Suite = {
   name: 'packages',
   proves:
-    'the published packages install without a build, and work with types on Node 22, 24 and 26',
+    'a git URL, one tarball, the archive and the separate packages install, and work on Node 20 to 26',
+  hasLongRun: true,
   run: examine,
 };
 
@@ -45,8 +58,25 @@ interface Folders {
   readonly everything: string;
 }
 
-async function examine(score: Score): Promise<void> {
-  await runOrThrow(process.execPath, [join(root, 'scripts/pack.ts')], patient);
+async function examine(score: Score, { only, all, isNamed }: SuiteOptions): Promise<void> {
+  const isLong = all || isNamed;
+  const parts = ['sources', 'single', 'separate', 'archive'].filter((part) => only.has(part));
+  if (parts.includes('sources')) await tryFromSources(score, { isLong });
+  if (parts.includes('single') || parts.includes('separate')) {
+    // Also makes the separate packages in `dist/`.
+    const packed = temporaryFolder('tarball');
+    await runOrThrow('npm', ['pack', '--loglevel=error', `--pack-destination=${packed}`], {
+      ...patient,
+      cwd: root,
+    });
+    const [tarball = ''] = globSync(join(packed, '*.tgz'));
+    if (parts.includes('single')) await trySinglePackage(score, tarball);
+    if (parts.includes('separate')) await trySeparatePackages(score, { isLong });
+  }
+  if (parts.includes('archive')) await tryArchive(score);
+}
+
+async function trySeparatePackages(score: Score, { isLong }: { isLong: boolean }): Promise<void> {
   const client = 'odradek-{client,schemas,wire,world}-*.tgz';
   const application = await install(client, ['@types/node@22', 'typescript@5', ...otherPackages]);
   const everything = await install('*.tgz', ['@types/node@24', ...otherPackages]);
@@ -67,10 +97,16 @@ async function examine(score: Score): Promise<void> {
     compile(everything, ['packages/broker/README.md', ...streamsPages].flatMap(examplesOf)),
   );
   await score.check('the command loads a streams application', () => tryStreams(everything));
-  await score.check("a node's Connect worker runs a new plugin", () => tryConnect(everything));
+  await tryBundling(score, application);
 
   const node22 = await nodeOf('22.15.0');
   const node24 = await nodeOf('24.12.0');
+  await score.check('the command on Node 22.15 does the main job', async () => {
+    const machine = await machineWithNode20('10');
+    const PATH = dirname(node22) + delimiter + machine['PATH'];
+    await runMainJob(join(everything, 'node_modules/.bin/odradek'), { ...machine, PATH });
+  });
+  if (isLong) await tryOtherRuntimes(score, everything);
   const folders = { application, everything };
   await tryClient(score, folders, { name: 'Node 22.15', node: node22, nodeOfBroker: node24 });
   await score.check('the guides on Node 22.15', async () => {
@@ -83,7 +119,7 @@ async function examine(score: Score): Promise<void> {
   await score.check('an older Node prints the required version', async () => {
     const program = "import('@odradek/broker').catch(({ message }) => console.log(message))";
     const { stdout } = await runOrThrow(node22, ['-e', program], { cwd: everything });
-    assert.equal(stdout.trim(), '@odradek/broker needs Node 24.12, this is v22.15.0');
+    assert.match(stdout, /^@odradek\/broker needs Node 24\.12, this is v22\.15\.0\. Install .*\n$/);
   });
   await score.check('a test in jest', async () => {
     // In Jest with its default settings, files are CommonJS.
@@ -117,32 +153,6 @@ async function tryStreams(folder: string): Promise<void> {
   assert.match(stdout, /stores: \[counts\]/);
 }
 
-async function tryConnect(folder: string): Promise<void> {
-  const script = join(folder, 'node_modules/.bin/odradek');
-  const connect = (...args: string[]) =>
-    runOrThrow(process.execPath, [script, 'connect', ...args], { cwd: folder });
-  await connect('new', 'counter');
-  const url = `http://127.0.0.1:${await freePort()}`;
-  const overrides = [
-    `connect.listener=${url}`,
-    `connect.plugin.path=${join(folder, 'counter')}`,
-  ].flatMap((each) => ['--override', each]);
-  const node = startInBackground(
-    process.execPath,
-    [script, 'start', '--in-memory', '--port', '0', ...overrides],
-    { logFile: join(folder, 'connect.log') },
-  );
-  try {
-    await eventually(() => fetch(url));
-    await connect('apply', 'counter/example.properties', '--url', url);
-    await eventually(async () =>
-      assert.match(await (await fetch(`${url}/connectors/counter/topics`)).text(), /numbers/),
-    );
-  } finally {
-    killGroup(node, 'SIGKILL');
-  }
-}
-
 /** Runs programs with the client and a node started by `odradek start`. */
 async function tryClient(
   score: Score,
@@ -171,8 +181,7 @@ async function tryClient(
 
 /** Creates a folder, and installs the matching tarballs and other packages. */
 async function install(pattern: string, others: readonly string[]): Promise<string> {
-  const folder = temporaryFolder('packages');
-  writeFileSync(join(folder, 'package.json'), '{"private":true,"type":"module"}');
+  const folder = newProject();
   const tarballs = globSync(join(root, 'dist', pattern));
   const args = ['install', ...installFlags, '--ignore-scripts', ...tarballs, ...others];
   await runOrThrow('npm', args, { ...patient, cwd: folder });
@@ -183,12 +192,7 @@ async function install(pattern: string, others: readonly string[]): Promise<stri
  * Compiles each example to `compiled/example-N.js`, with an import of every entry of every package.
  */
 async function compile(folder: string, examples: readonly string[]): Promise<void> {
-  const entries = globSync('node_modules/@odradek/*/package.json', { cwd: folder }).flatMap(
-    (file) => {
-      const { name, exports } = JSON.parse(readFileSync(join(folder, file), 'utf8'));
-      return Object.keys(exports).map((subpath) => join(name, subpath));
-    },
-  );
+  const entries = entriesOf(join(folder, 'node_modules/@odradek/*/package.json'));
   const imports = entries.map((entry, at) => `export * as entry${at} from '${entry}';\n`);
   writeFileSync(join(folder, 'entries.ts'), imports.join(''));
   copyFileSync(join(programs, 'types.ts'), join(folder, 'types.ts'));
@@ -207,22 +211,4 @@ function examplesOf(page: string): readonly string[] {
   return Array.from(text.matchAll(/^```ts\n(.*?)^```$/gms), ([, code = '']) =>
     code.replaceAll("'localhost:9092'", "process.argv[2] ?? ''"),
   );
-}
-
-/** Another version of Node, from its npm package. */
-async function nodeOf(version: string): Promise<string> {
-  return join(await packageOf('node', version), 'bin/node');
-}
-
-/** The folder of a package, which is installed once. */
-async function packageOf(name: string, version: string): Promise<string> {
-  const folder = cacheFolder(`${name}-${version}`);
-  await fillOnce(folder, async () => {
-    writeFileSync(join(folder, 'package.json'), '{"private":true,"allowScripts":{"node":true}}');
-    await runOrThrow('npm', ['install', ...installFlags, `${name}@${version}`], {
-      ...patient,
-      cwd: folder,
-    });
-  });
-  return join(folder, 'node_modules', name);
 }

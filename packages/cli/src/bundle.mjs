@@ -4,15 +4,33 @@
 // else.
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
+import { fail } from './launch/runtime.mjs';
 
 // An `import` would also load the streams and promises of the module.
-const { readFileSync, statSync } = createRequire(import.meta.url)('node:fs');
+const { existsSync, readFileSync, statSync } = createRequire(import.meta.url)('fs');
 
 /** The folder for build output, with a file that names the latest bundle. */
 export const bundles = new URL('../dist/', import.meta.url);
 export const latest = new URL('latest.json', bundles);
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
+
+/** The URL of the module with `main`. Ends the process if the installation is incomplete. */
+export function commandEntry() {
+  const bundle = currentBundle();
+  if (bundle !== undefined) return bundle;
+  const source = new URL('dispatch.ts', import.meta.url);
+  if (existsSync(source)) {
+    if (existsSync(`${root}node_modules`)) return source;
+    fail(`the dependencies are not installed. Run "npm run bundle" in ${root} first.`);
+  }
+  // The single package has no sources: `scripts/single-package.ts`.
+  const compiled = new URL('../../../dist/single/cli/dist/dispatch.js', import.meta.url);
+  if (!existsSync(compiled)) {
+    fail(`${root} was not compiled. Install or pack it again without --ignore-scripts.`);
+  }
+  return compiled;
+}
 
 /** The URL of the bundle's entry, or undefined if there is no current bundle. */
 export function currentBundle(from = latest) {
