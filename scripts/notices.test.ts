@@ -10,3 +10,11 @@ test('each bundled library has one notice, and our own code none', () => {
   assert.deepEqual(text.match(/(?<=^===== )\S+/gm), ['preact', 'rolldown']);
   assert.match(text, /Permission is hereby granted/);
 });
+
+test('a library without a licence file is named with what its README says', () => {
+  const text = noticesOf([join(root, 'node_modules/pgpass/lib/index.js')]);
+  assert.match(
+    text,
+    /^===== pgpass .* \(MIT\).*Its author is Hannes.*Permission is hereby granted/s,
+  );
+});

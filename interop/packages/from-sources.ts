@@ -18,14 +18,16 @@ export async function tryFromSources(score: Score, { isLong }: { isLong: boolean
   const url = `git+${pathToFileURL(repository).href}`;
   // Node 20 comes with npm 10.
   const env = await machineWithNode20('10');
-  await score.check('a global install from a git URL does the main job', () => tryGlobal(url, env));
-  if (!isLong) return;
-  await score.check('a local install from a git URL does the main job, with npm 11', async () =>
-    tryLocal(url, await machineWithNode20('11')),
-  );
-  await score.check('npm start installs only what a node needs, and the next script the rest', () =>
-    tryCheckout(repository, env),
-  );
+  const checks: Record<string, () => Promise<void>> = {
+    'a global install from a git URL does the main job': () => tryGlobal(url, env),
+  };
+  if (isLong) {
+    checks['a local install from a git URL does the main job, with npm 11'] = async () =>
+      tryLocal(url, await machineWithNode20('11'));
+    checks['npm start installs only what a node needs, and the next script the rest'] = () =>
+      tryCheckout(repository, env);
+  }
+  await Promise.all(Object.entries(checks).map(([name, body]) => score.check(name, body)));
 }
 
 async function tryGlobal(url: string, env: Machine): Promise<void> {

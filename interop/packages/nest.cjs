@@ -19,6 +19,7 @@ class Orders {
   }
 }
 
+// oxlint-disable-next-line no-extraneous-class -- a module of NestJS is one.
 class Shop {}
 
 function handle(method, pattern) {
@@ -42,12 +43,19 @@ async function main([broker]) {
     logger: false,
   });
   await service.listen();
-  const client = new nest.ClientKafka({ ...optionsFor('till'), subscribe: { fromBeginning: true } });
+  const client = new nest.ClientKafka({
+    ...optionsFor('till'),
+    subscribe: { fromBeginning: true },
+  });
   client.subscribeToResponseOf('order.total');
   await client.connect();
 
   await firstValueFrom(client.emit('order.created', { key: 'ann', value: { item: 'tea' } }));
-  assert.deepEqual(await heard.promise, { order: { item: 'tea' }, key: 'ann', topic: 'order.created' });
+  assert.deepEqual(await heard.promise, {
+    order: { item: 'tea' },
+    key: 'ann',
+    topic: 'order.created',
+  });
   const totalOf = (prices) => firstValueFrom(client.send('order.total', { prices }));
   assert.deepEqual(await totalOf([2, 3]), { total: 5 });
   await assert.rejects(totalOf([]), { message: 'no prices' });

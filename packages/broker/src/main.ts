@@ -14,6 +14,7 @@ import { NUM_PROCESSES } from './config/processes.ts';
 import { standaloneWith } from './config/standalone.ts';
 import type { BrokerOptions } from './node-parts.ts';
 import { processUsage } from './process/process-usage.ts';
+import { checkRuntime } from './process/runtime.ts';
 import { foundsCluster } from './storage/founding.ts';
 
 export interface StartBrokerOptions extends Pick<BrokerOptions, 'schemas'> {
@@ -142,16 +143,6 @@ const ofMachine = {
 } satisfies Partial<BrokerOptions>;
 /** Other threads see the machine's disk, and none that is in memory. */
 const withDisk = { ...ofMachine, compactInThread } satisfies Partial<BrokerOptions>;
-
-function checkRuntime(): void {
-  const { bun, deno } = process.versions;
-  const advice = 'Use Node 24.12 or later, or connect to "odradek start --in-memory".';
-  // It would start, and answer no request.
-  if (bun !== undefined) throw new Error(`a broker cannot run in Bun ${bun}. ${advice}`);
-  // Simple cases work there, so programs that do it are not stopped.
-  if (deno !== undefined)
-    process.emitWarning(`a broker is not supported in Deno ${deno}. ${advice}`);
-}
 
 function inMemory(machine: World): World {
   return { ...machine, disk: new MemoryDisk({ nowMs: () => machine.clock.nowMs() }) };

@@ -15,13 +15,12 @@ export const latest = new URL('latest.json', bundles);
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** The URL of the module with `main`. Ends the process if the installation is incomplete. */
-export function commandEntry() {
+/** The URL of the compiled command, or undefined to run the sources. Ends the process if the installation is incomplete. */
+export function builtEntry() {
   const bundle = currentBundle();
   if (bundle !== undefined) return bundle;
-  const source = new URL('dispatch.ts', import.meta.url);
-  if (existsSync(source)) {
-    if (existsSync(`${root}node_modules`)) return source;
+  if (existsSync(new URL('dispatch.ts', import.meta.url))) {
+    if (existsSync(`${root}node_modules`)) return undefined;
     fail(`the dependencies are not installed. Run "npm run bundle" in ${root} first.`);
   }
   // The single package has no sources: `scripts/single-package.ts`.

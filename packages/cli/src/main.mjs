@@ -2,7 +2,7 @@
 // The command `odradek`. Plain JavaScript, because for a TypeScript entry Node would load its type
 // stripper (100 ms and 20 MB), even if everything else is in the compile cache. Its syntax is that of
 // Node 12, so that old versions get far enough to be told what is needed.
-import { commandEntry } from './bundle.mjs';
+import { builtEntry } from './bundle.mjs';
 import { fail, isRecentEnough, refuseUnsupported } from './launch/runtime.mjs';
 
 refuseUnsupported();
@@ -27,13 +27,13 @@ async function runHere() {
   // `young-generation.ts` allows that again before the command runs.
   process.getBuiltinModule('v8').setFlagsFromString('--semi-space-growth-factor=1');
 
-  const { main } = await import(commandEntry());
+  const { main } = await import(builtEntry() || './dispatch.ts');
   return main(process.argv.slice(2));
 }
 
 async function runWithOwnNode() {
   // A command that cannot run is not worth a download.
-  commandEntry();
+  builtEntry();
   const { ownNode } = await import('./launch/own-node.mjs');
   const { continueWith } = await import('./launch/attached.mjs');
   return continueWith(await ownNode(), process.argv[1], process.argv.slice(2));

@@ -37,6 +37,7 @@ function load(name: string): unknown {
   } catch (error) {
     // It is installed, but without a build for this system.
     const [reason] = String(error).split('\n');
+    // oxlint-disable-next-line no-restricted-globals -- results are the same, so only people need to know.
     process.emitWarning(`cannot load ${name}, so slower JavaScript does its work: ${reason}`);
     return undefined;
   }
