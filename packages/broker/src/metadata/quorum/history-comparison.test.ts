@@ -39,9 +39,9 @@ test('a log that follows the leader during the comparison has no reused epoch', 
     const answer = { type: 'fetch', error: 'none', highWatermark: 2 } as Received['answer'];
     return { answer, bytes: leaders[fetchOffset] ?? Buffer.alloc(0) };
   };
-  const send: RaftSender['send'] = ({ request, done }) => {
+  const send: RaftSender['send'] = ({ request, done: deliver }) => {
     assert.ok(request.type === 'fetch');
-    void respond(request.fetchOffset).then(done);
+    void respond(request.fetchOffset).then(deliver);
   };
   t.mock.method(RaftSender.prototype, 'send', send);
   const peers = { controller: () => undefined } as unknown as Peers;
