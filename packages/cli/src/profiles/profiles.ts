@@ -19,8 +19,17 @@ interface Profiles {
 const heading = /^[ \t]*\[([^\]\r\n]+)\][ \t]*\r?$/m;
 
 export function profilesFile(): string {
-  const folder = process.env['XDG_CONFIG_HOME'] || join(homedir(), '.config');
+  const folder = process.env['XDG_CONFIG_HOME'] || join(homeFolder(), '.config');
   return process.env['ODRADEK_PROFILES'] || join(folder, 'odradek', 'profiles');
+}
+
+/** A container may run with a user id that has no account. Container engines then take the root. */
+function homeFolder(): string {
+  try {
+    return homedir();
+  } catch {
+    return '/';
+  }
 }
 
 export function readProfiles(): Profiles {
