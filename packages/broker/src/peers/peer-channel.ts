@@ -232,7 +232,8 @@ export class PeerChannel {
     const address = this.#options.address();
     if (address === undefined) {
       // No delay, because the address may become known at any moment.
-      soon((error) => this.#failWaiting(error), this.#no('no address', 'has no address yet'));
+      const reason = "has no address yet on this node's inter.broker.listener.name";
+      soon((error) => this.#failWaiting(error), this.#no('no address', reason));
       return;
     }
     let options: ConnectionOptions;
