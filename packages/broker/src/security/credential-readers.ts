@@ -20,6 +20,7 @@ export const storeCertificates: typeof readers.storeCertificates = forNode(
 );
 export const storeIdentity: typeof readers.storeIdentity = forNode(readers.storeIdentity);
 export const textOf: typeof readers.textOf = forNode(readers.textOf);
+export const withKeyBeside: typeof readers.withKeyBeside = forNode(readers.withKeyBeside);
 
 export function forNode<Args extends unknown[], Result>(read: (...args: Args) => Result) {
   return (...args: Args): Result => {

@@ -18,6 +18,7 @@ import {
   storeCertificates,
   storeIdentity,
   textOf,
+  withKeyBeside,
 } from './credential-readers.ts';
 import type { ListenerSettings } from './listener-settings.ts';
 
@@ -134,7 +135,7 @@ function identityOf(settings: ListenerSettings, readFile: ReadFile): TlsIdentity
       password,
       'SSL key store password cannot be specified with PEM format, only key password may be specified',
     );
-    return pemIdentity(textOf(path, readFile), keyPassword);
+    return pemIdentity(withKeyBeside(path, textOf(path, readFile), readFile), keyPassword);
   }
   if (password === null) {
     throw new ConfigError('SSL key store is specified, but key store password is not specified.');

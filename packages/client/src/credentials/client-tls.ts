@@ -9,7 +9,7 @@ import { decodeText, TextError } from '@odradek/world/text';
 import type { TlsSettings } from '../security/options.ts';
 import { cipherName } from './ciphers.ts';
 import { pemCertificates, pemIdentity, storeCertificates, storeIdentity } from './key-stores.ts';
-import { bytesOf, type ReadFile, textOf } from './setting-files.ts';
+import { bytesOf, type ReadFile, textOf, withKeyBeside } from './setting-files.ts';
 
 type Settings = ReadonlyMap<string, string>;
 
@@ -44,7 +44,7 @@ function identityOf(settings: Settings, readFile: ReadFile): TlsSettings['identi
   const path = settings.get('ssl.keystore.location');
   if (path === undefined) return undefined;
   const text = pemIn(path, settings.get('ssl.keystore.type'), readFile);
-  if (text !== undefined) return pemIdentity(text, keyPassword);
+  if (text !== undefined) return pemIdentity(withKeyBeside(path, text, readFile), keyPassword);
   const password = settings.get('ssl.keystore.password');
   return storeIdentity({ path, bytes: bytesOf(path, readFile), password }, keyPassword);
 }

@@ -1,5 +1,5 @@
 /** Reads files that are named in settings. */
-import { decodeText, TextError } from '@odradek/world/text';
+import { decodeText, pemKeys, TextError } from '@odradek/world/text';
 import { PropertyError } from '../errors/errors.ts';
 
 /** `undefined` if the file does not exist. */
@@ -20,4 +20,10 @@ export function textOf(path: string, readFile: ReadFile): string {
     if (!(error instanceof TextError)) throw error;
     throw new PropertyError(`Cannot read ${path}: ${error.message}`);
   }
+}
+
+/** A PEM key store. In a TLS secret of Kubernetes, the key of `tls.crt` is in `tls.key`. Throws `PropertyError`. */
+export function withKeyBeside(path: string, text: string, readFile: ReadFile): string {
+  if (!/(^|[/\\])tls\.crt$/.test(path) || pemKeys(text).length > 0) return text;
+  return `${text}\n${textOf(path.replace(/crt$/, 'key'), readFile)}`;
 }

@@ -32,6 +32,8 @@ export interface WorkerOptions extends SetupOptions {
   readonly report?: Report;
   /** For an `https` listener, and for requests to other workers. */
   readonly tls?: ServerTls | undefined;
+  /** Replaces `tls` for the listener, and is asked for each connection. For keys that are renewed. */
+  readonly currentTls?: (() => ServerTls) | undefined;
   /** Without it, everybody who reaches the REST API may do everything. */
   readonly access?: AccessControl | undefined;
   /** Ends a start that still waits for the cluster. */
@@ -154,7 +156,7 @@ async function assemble(
 
 async function listen(
   config: WorkerConfig,
-  { tls, access }: WorkerOptions,
+  { tls, currentTls, access }: WorkerOptions,
   report: Report,
   handle: HttpService['handle'],
 ): Promise<HttpListener | undefined> {
@@ -176,7 +178,7 @@ async function listen(
     port,
     report,
     load,
-    tls: scheme === 'https' ? tls && (() => tls) : undefined,
+    tls: scheme === 'https' ? tls && (currentTls ?? (() => tls)) : undefined,
   });
 }
 

@@ -6,6 +6,8 @@ import { ConfigError, type Report, type ServerTls } from '@odradek/world';
 import { type ConfigOf, type Properties, setting } from '@odradek/world/settings';
 import { ClusterAccess } from './cluster-access.ts';
 
+const KEYS_AGE_MS_MAX = 10_000;
+
 export const listenerSettings = (defaultUrl: string) => ({
   listeners: setting.parsed((text) => {
     const address = parseServiceAddress(text);
@@ -52,6 +54,30 @@ export function listenerOf(
   const wanted = config['ssl.client.authentication'] ?? config['ssl.client.auth'];
   const clientCertificate = wanted === 'true' ? 'required' : wanted === 'false' ? 'none' : wanted;
   return { host, port, tls: { ...tls, clientCertificate } };
+}
+
+/** Reads the keys again when they are ten seconds old. If that fails, the former ones stay. */
+export function renewed(
+  first: ServerTls | undefined,
+  read: () => ServerTls | undefined,
+  report: Report,
+): (() => ServerTls) | undefined {
+  if (first === undefined) return undefined;
+  let tls = first;
+  let readMs = performance.now();
+  return () => {
+    if (performance.now() - readMs < KEYS_AGE_MS_MAX) return tls;
+    readMs = performance.now();
+    try {
+      const current = read() ?? tls;
+      if (JSON.stringify(current) === JSON.stringify(tls)) return tls;
+      tls = current;
+      report.info('reloaded TLS keys');
+    } catch (error) {
+      report.error('cannot reload TLS keys', { reason: String(error) });
+    }
+    return tls;
+  };
 }
 
 /**

@@ -3,7 +3,7 @@ import { type RunningWorker, startWorker } from '@odradek/connect/worker';
 import type { Report } from '@odradek/world';
 import { type Properties, parseConfig } from '@odradek/world/settings';
 import { workerOptions } from '../connect/worker-options.ts';
-import { accessOf, accessSettings, listenerOf, listenerSettings } from './security.ts';
+import { accessOf, accessSettings, listenerOf, listenerSettings, renewed } from './security.ts';
 
 export { workerOptions };
 
@@ -18,7 +18,8 @@ export async function startStandaloneWorker(
 ): Promise<Pick<RunningWorker, 'url' | 'put'> & AsyncDisposable> {
   const listeners = properties['listeners']?.toLowerCase() ?? URL_DEFAULT;
   const ofPort = { ...httpsProperties(properties), listeners };
-  const { tls } = listenerOf(parseConfig(listenerSettings(URL_DEFAULT), ofPort), ofPort);
+  const readTls = () => listenerOf(parseConfig(listenerSettings(URL_DEFAULT), ofPort), ofPort).tls;
+  const tls = readTls();
   const entries = Object.entries(properties);
   const bootstrapServers = properties['bootstrap.servers'] ?? 'localhost:9092';
   const client = { bootstrapServers, ...workerOptions.security(new Map(entries)) };
@@ -28,6 +29,7 @@ export async function startStandaloneWorker(
     ...workerOptions,
     properties: { ...Object.fromEntries(own), listeners },
     tls,
+    currentTls: renewed(tls, readTls, report),
     access: stack.use(await accessOf(parseConfig(accessSettings, properties), client, report)),
     logLevel: 'info',
     signal,
