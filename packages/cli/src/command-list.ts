@@ -78,6 +78,14 @@ export const commands: CommandList = {
     'Writes dashboards and alert rules for Grafana and Prometheus',
     async () => (await import('./commands/monitoring-export.ts')).monitoringExport,
   ],
+  'kubernetes node': [
+    'Runs the node of a pod of the Helm chart',
+    async () => (await import('./commands/kubernetes/commands.ts')).kubernetesNode,
+  ],
+  'kubernetes profile': [
+    'Writes the default profile in a pod of the Helm chart',
+    async () => (await import('./commands/kubernetes/commands.ts')).kubernetesProfile,
+  ],
   'cluster status': [
     'Reports the health of the cluster; exit status 1 if something is wrong',
     async () => (await import('./commands/cluster/status.ts')).clusterStatus,

@@ -32,7 +32,10 @@ export function workerSettingsOf(
     ...(servers && { 'bootstrap.servers': servers }),
     ...(paths && { 'plugin.path': paths.join() }),
   };
-  return new Map(settingsOf({ ...options, settings }));
+  // A profile also says how commands reach the HTTP services, which is nothing to a worker.
+  const isForWorker = (name: string): boolean =>
+    name in settings || !/^(connect\.url$|schema\.registry\.)/.test(name);
+  return new Map([...settingsOf({ ...options, settings })].filter(([name]) => isForWorker(name)));
 }
 
 /** Errors of plugins and settings are for the user to fix, and need no stack. */

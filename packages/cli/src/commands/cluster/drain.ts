@@ -152,7 +152,7 @@ function planDrain(
   return { moves: [...moved, ...shrunk.moves], advice };
 }
 
-async function cordon(
+export async function cordon(
   admin: Admin,
   brokers: readonly number[],
   isCordoned: boolean,
