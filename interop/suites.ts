@@ -27,6 +27,7 @@ import { franzGoCluster } from './franz-go-cluster/suite.ts';
 import type { Suite } from './harness/suite.ts';
 import { javaMessages } from './java-messages/suite.ts';
 import { kafkajsCompat } from './kafkajs-compat/suite.ts';
+import { kubernetes } from './kubernetes/suite.ts';
 import { largeReads } from './large-reads/suite.ts';
 import { lines } from './lines/suite.ts';
 import { logFormat } from './log-format/suite.ts';
@@ -49,6 +50,7 @@ import { streamsKills } from './streams-kills/suite.ts';
 import { transactions } from './transactions/suite.ts';
 
 export const suites: readonly Suite[] = [
+  kubernetes,
   apacheTests,
   security,
   adminTools,

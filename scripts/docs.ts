@@ -32,6 +32,12 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   ...Object.fromEntries(
     [...monitoringFiles()].map(([name, text]) => [`monitoring/${name}`, () => text]),
   ),
+  // A chart cannot read files outside its folder.
+  ...Object.fromEntries(
+    [...monitoringFiles()]
+      .filter(([name]) => name === 'alerts.yml' || name.startsWith('dashboards/'))
+      .map(([name, text]) => [`deploy/helm/odradek/files/${name}`, () => text]),
+  ),
 };
 
 /** What differs from what the code says. */

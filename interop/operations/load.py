@@ -1,5 +1,6 @@
 """The librdkafka clients of the suite "operations"; load.ts describes arguments and output."""
 import itertools
+import json
 import os
 import sys
 import threading
@@ -9,6 +10,7 @@ from confluent_kafka import Consumer, KafkaException, Producer
 bootstrap, topic, partitions = sys.argv[1], sys.argv[2], range(int(sys.argv[3]))
 # With so many restarts the default would soon be at its 10 seconds.
 common = {"bootstrap.servers": bootstrap, "reconnect.backoff.max.ms": 500}
+common.update(json.loads(os.environ.get("CLIENT_SETTINGS", "{}")))
 stopping = threading.Event()
 
 

@@ -81,6 +81,12 @@ const condaPrograms = {
   mysqld: 'mysql-server=9.6',
   mongod: 'mongodb=8.3',
   weed: 'seaweedfs=4.18',
+  etcd: 'etcd=3.4',
+  'kube-apiserver': 'kubernetes-server=1.34',
+  'kube-controller-manager': 'kubernetes-server=1.34',
+  'kube-scheduler': 'kubernetes-server=1.34',
+  kubectl: 'kubernetes-client=1.34',
+  helm: 'kubernetes-helm=4.2',
 } as const;
 
 /** Installs the program into the cache once, and returns its path. */

@@ -1,0 +1,64 @@
+{{- $name := .Release.Name }}
+# Gives each pod its name, also before it is ready and while it stops.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "odradek.metadata" (list . (printf "%s-pods" $name)) | nindent 2 }}
+    app.kubernetes.io/component: pods
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "odradek.labels" . | nindent 4 }}
+  ports:
+    - {name: metrics, port: 9404, targetPort: metrics}
+    - {name: connect, port: 8083, targetPort: connect}
+{{- $services := dict $name (list "broker" "clients" 9092) }}
+{{- if .Values.schemaRegistry.enabled }}{{ $_ := set $services (printf "%s-registry" $name) (list "broker" "registry" 8081) }}{{ end }}
+{{- if .Values.console.enabled }}{{ $_ := set $services (printf "%s-console" $name) (list "broker" "console" 8080) }}{{ end }}
+{{- if .Values.connect.replicas }}{{ $_ := set $services (printf "%s-connect" $name) (list "connect" "connect" 8083) }}{{ end }}
+{{- range $service, $to := $services }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "odradek.metadata" (list $ $service) | nindent 2 }}
+spec:
+  {{- if eq (index $to 1) "console" }}
+  # A session is in the memory of one pod.
+  sessionAffinity: ClientIP
+  {{- end }}
+  selector:
+    {{- include "odradek.selector" (list $ (index $to 0)) | nindent 4 }}
+  ports:
+    - {name: {{ index $to 1 }}, port: {{ index $to 2 }}}
+{{- end }}
+{{- with .Values.external }}
+{{- if .type }}
+{{- /* The first one is for all brokers. */}}
+{{- range $ordinal := untilStep -1 (int (max $.Values.replicas .minServices)) 1 }}
+{{- $pod := lt $ordinal 0 | ternary $name (printf "%s-%d" $name $ordinal) }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "odradek.metadata" (list $ (printf "%s-external" $pod)) | nindent 2 }}
+  {{- with $.Values.external.annotations }}
+  annotations: {{ toJson . | replace "{ordinal}" (lt $ordinal 0 | ternary "bootstrap" (toString $ordinal)) }}
+  {{- end }}
+spec:
+  type: {{ $.Values.external.type }}
+  {{- with $.Values.external.sourceRanges }}
+  loadBalancerSourceRanges: {{ toJson . }}
+  {{- end }}
+  publishNotReadyAddresses: {{ ge $ordinal 0 }}
+  selector:
+    {{- include "odradek.selector" (list $ "broker") | nindent 4 }}
+    {{- if ge $ordinal 0 }}
+    statefulset.kubernetes.io/pod-name: {{ $pod }}
+    {{- end }}
+  ports:
+    - {name: external, port: 9094}
+{{- end }}
+{{- end }}
+{{- end }}

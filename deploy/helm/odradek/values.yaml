@@ -1,0 +1,137 @@
+# The manual is docs/deploy/kubernetes.md.
+
+# Required: the image that you built from the Dockerfile, such as registry.example.com/odradek:0.1.0.
+image: ""
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+clusterDomain: cluster.local
+
+# The number of brokers. Without separate controllers, the first three are also the voters.
+replicas: 3
+# Stops all pods at once, and keeps their volumes.
+stopped: false
+# Settings of the nodes, such as log.retention.hours: 72. The defaults here are three replicas of
+# each partition, or as many as there are brokers, and min.insync.replicas: 2.
+config: {}
+# text or json
+logFormat: text
+# A node uses one core. Kubernetes counts the page cache against the memory limit.
+resources:
+  requests: { cpu: 500m, memory: 1Gi }
+  limits: { memory: 2Gi }
+# Cannot be changed after the installation. An empty className is the default class.
+storage:
+  size: 20Gi
+  className: ""
+
+controllers:
+  # 0 for combined nodes; otherwise 3 or 5. Cannot change between 0 and more after the installation.
+  replicas: 0
+  resources:
+    requests: { cpu: 200m, memory: 512Mi }
+    limits: { memory: 1Gi }
+  storage:
+    size: 5Gi
+    className: ""
+
+# How pods are spread: preferred or required.
+spread:
+  hosts: preferred
+  zones: preferred
+# The label of Kubernetes nodes that gives broker.rack, such as topology.kubernetes.io/zone. It needs a ClusterRole.
+rackLabel: ""
+
+# The longest time for which a deleted pod waits until the cluster can do without it: seven days.
+terminationGracePeriodSeconds: 604800
+
+# For all pods.
+nodeSelector: {}
+tolerations: []
+affinity: {}
+priorityClassName: ""
+podLabels: {}
+podAnnotations: {}
+# On OpenShift, set the three ids to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+# Variables for the nodes, to which config can refer.
+env: []
+
+# TLS on all listeners, with one of these two.
+tls:
+  # A secret with tls.crt, tls.key and ca.crt.
+  secretName: ""
+  certManager:
+    # Such as {name: my-ca, kind: ClusterIssuer}. The issuer must fill in ca.crt.
+    issuerRef: {}
+    # The names of the external addresses.
+    dnsNames: []
+
+# SCRAM logins and ACLs.
+auth:
+  # A secret with admin-password and node-password.
+  secretName: ""
+  # For a network that a service mesh encrypts.
+  allowWithoutTls: false
+  # Allows external access, the console, the schema registry and Connect without logins.
+  allowAnonymous: false
+
+# Access from outside Kubernetes, with a Service for each broker and one to bootstrap.
+external:
+  # LoadBalancer or NodePort; empty for none.
+  type: ""
+  # Such as kafka-{ordinal}.example.com. By default the address of the load balancer, or of the pod's host.
+  host: ""
+  annotations: {}
+  sourceRanges: []
+  # Keeps Services for so many brokers while replicas is lowered.
+  minServices: 0
+
+networkPolicy:
+  enabled: true
+  # Who may reach the brokers and the HTTP services: by default, the pods of this namespace.
+  clients:
+    - podSelector: {}
+  # Who may read metrics.
+  monitoring:
+    - namespaceSelector: {}
+
+schemaRegistry:
+  enabled: false
+console:
+  enabled: false
+
+connect:
+  replicas: 0
+  # Settings of the workers.
+  config: {}
+  env: []
+  volumes: []
+  volumeMounts: []
+  resources:
+    requests: { cpu: 200m, memory: 256Mi }
+    limits: { memory: 1Gi }
+
+# A Job runs odradek apply whenever one of these values changes.
+apply:
+  # Topics, users, ACLs, quotas, schemas and connectors, as a map or as the text of a file.
+  resources: {}
+  # Such as topics=shop-*. Nothing is deleted without it.
+  prune: []
+  # Variables to which the resources refer, such as passwords.
+  env: []
+
+monitoring:
+  # These two need the Prometheus Operator.
+  serviceMonitor: false
+  rules: false
+  labels: {}
+  # Added to the endpoint of Connect, such as its basicAuth.
+  connectEndpoint: {}
+  # A ConfigMap for each dashboard, for Grafana's sidecar.
+  dashboards: false
