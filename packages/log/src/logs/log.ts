@@ -65,6 +65,7 @@ export class Log {
   #syncedMs: number;
   #isClosed = false;
   #syncRetry: Timer | undefined;
+  #backgroundSync: 'none' | 'under way' | 'again' = 'none';
   #hasSyncFailed = false;
   /** Whether the log is as the last clean stop has left it, if its end is still `#endAsLeft`. */
   #isAsLeft: boolean;
@@ -344,8 +345,12 @@ export class Log {
     this.#world.clock.atEndOfTurn(() => this.#syncInBackground());
   }
 
+  /** One at a time: a follower can roll hundreds of segments during a sync, and each list reads all. */
   #syncInBackground(): void {
     if (this.#isClosed) return;
+    const isUnderWay = this.#backgroundSync !== 'none';
+    this.#backgroundSync = isUnderWay ? 'again' : 'under way';
+    if (isUnderWay) return;
     this.sync()
       .then(() => {
         if (!this.#isClosed) writeSegmentList(this.#world, this.directory, this.config);
@@ -356,6 +361,11 @@ export class Log {
         if (this.#queue.failure === undefined && this.#queue.waitsOut(error))
           this.#syncLater(error);
         else this.#queue.failed(error);
+      })
+      .finally(() => {
+        const isWanted = this.#backgroundSync === 'again' && this.#queue.failure === undefined;
+        this.#backgroundSync = 'none';
+        if (isWanted) this.#syncInBackground();
       });
   }
 
