@@ -31,6 +31,25 @@ suite('a node without a settings file', () => {
     assert.equal(listeners, 'PLAINTEXT://:9092,CONTROLLER://localhost:9093');
   });
 
+  test('gives the listener that it adds a protocol, but not the operator’s', () => {
+    const told = {
+      listeners: 'IN://:9092',
+      'inter.broker.listener.name': 'IN',
+      'listener.security.protocol.map': 'IN:PLAINTEXT',
+    };
+    assert.equal(listenersWith(told)[0], 'IN://:9092,CONTROLLER://localhost:9093');
+    assert.throws(
+      () => listenersWith({ ...told, listeners: 'IN://:9092,CONTROLLER://:9093' }),
+      /No security protocol defined for listener CONTROLLER/,
+    );
+  });
+
+  test('takes its id from broker.id', () => {
+    const values = new BrokerValues(standaloneWith(new Map([['broker.id', '0']])));
+    checkBroker(values);
+    assert.equal(values.nodeId, 0);
+  });
+
   test('keeps the settings of its controller', () => {
     const named = { listeners: 'PLAINTEXT://:9092,CONTROLLER://:9099' };
     assert.equal(listenersWith(named)[0], named.listeners);

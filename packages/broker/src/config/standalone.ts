@@ -3,6 +3,7 @@
  * its own machine. Other settings override these, and dependent ones are adjusted.
  */
 import { splitList } from '@odradek/world/settings';
+import { PROTOCOL_MAP_NAME } from './listeners.ts';
 
 export interface StandaloneOptions {
   readonly port: number;
@@ -50,6 +51,9 @@ export function standaloneWith(
   options: StandaloneOptions = standaloneDefaults,
 ): Map<string, string> {
   const settings = new Map([...standaloneSettings(options), ...told]);
+  const brokerId = told.get('broker.id');
+  if (brokerId !== undefined && !told.has('node.id')) settings.set('node.id', brokerId);
+  addControllerProtocol(settings, told);
   // If the voters of a quorum are configured, there is no other quorum to look for.
   const servers = 'controller.quorum.bootstrap.servers';
   if (told.has('controller.quorum.voters') && !told.has(servers)) settings.delete(servers);
@@ -65,6 +69,21 @@ export function standaloneWith(
   settings.set('listeners', [...listeners, `CONTROLLER://localhost:${port}`].join(','));
   settings.set('controller.quorum.bootstrap.servers', `localhost:${port}`);
   return settings;
+}
+
+/** The operator cannot know that the map needs a listener that the node has named itself. */
+function addControllerProtocol(
+  settings: Map<string, string>,
+  told: ReadonlyMap<string, string>,
+): void {
+  const map = told.get(PROTOCOL_MAP_NAME);
+  if (map === undefined || /(^|,)\s*CONTROLLER\s*:/i.test(map)) return;
+  // No controller that other machines reach is left without TLS by a default.
+  const isOwn = !/CONTROLLER:/i.test(
+    `${told.get('listeners')},${told.get('advertised.listeners')}`,
+  );
+  if (isOwn && !ownQuorum.some((name) => told.has(name)))
+    settings.set(PROTOCOL_MAP_NAME, [...splitList(map), 'CONTROLLER:PLAINTEXT'].join(','));
 }
 
 /** The address of the node's controller listener, if it has one. */
