@@ -11,6 +11,12 @@ export const cluster = tool({
   positionals: true,
   options: {
     ...bootstrap,
+    'bootstrap-controller': {
+      type: 'string',
+      short: 'C',
+      value: 'HOST:PORT',
+      description: 'controllers instead',
+    },
     config: { type: 'string', short: 'c', value: 'FILE', description: 'client settings' },
     id: { type: 'string', short: 'i', value: 'ID', description: 'the broker to unregister' },
     'include-fenced-brokers': {
@@ -21,7 +27,12 @@ export const cluster = tool({
   run: async ({ options, positionals, context }) => {
     const [command] = positionals;
     const choice = { ...options, 'command-config': options['command-config'] ?? options.config };
-    await withClient(connectionOf(choice), async (client) => {
+    const ofControllers = options['bootstrap-controller'] !== undefined;
+    if (ofControllers && options['bootstrap-server'] !== undefined)
+      throw new ToolMistake('specify either --bootstrap-server or --bootstrap-controller');
+    if (ofControllers && options['include-fenced-brokers'] === true)
+      throw new ToolMistake('--include-fenced-brokers needs --bootstrap-server');
+    await withClient(ofControllers ? choice : connectionOf(choice), async (client) => {
       const admin = client.admin();
       switch (command) {
         case 'cluster-id':
@@ -31,7 +42,7 @@ export const cluster = tool({
           const id = wholeNumber('id', options.id ?? '');
           const { brokers } = await admin.describeCluster();
           await admin.unregisterBroker(id);
-          if (brokers.some((broker) => broker.id === id)) {
+          if (!ofControllers && brokers.some((broker) => broker.id === id)) {
             context.printError(
               `Broker ${id} was still listed as running. If it is, it may register again: stop it and repeat this command.`,
             );
@@ -46,12 +57,23 @@ export const cluster = tool({
           const rackWidth = racks.length > 0 ? Math.max(...racks) : 10;
           const line = (cells: readonly string[]): string => {
             const widths = [10, hostWidth, 10, rackWidth, 10, 15];
-            return cells.map((cell, place) => cell.padEnd(widths[place] ?? 0)).join(' ');
+            const padded = cells.map((cell, place) => cell.padEnd(widths[place] ?? 0));
+            // Controllers have no state.
+            return (ofControllers ? padded.toSpliced(4, 1) : padded).join(' ');
           };
           context.print(line(['ID', 'HOST', 'PORT', 'RACK', 'STATE', 'ENDPOINT_TYPE']));
           for (const { id, host, port, rack, isFenced } of brokers) {
             const state = isFenced ? 'fenced' : 'unfenced';
-            context.print(line([`${id}`, host, `${port}`, `${rack}`, state, 'broker']));
+            context.print(
+              line([
+                `${id}`,
+                host,
+                `${port}`,
+                `${rack}`,
+                state,
+                ofControllers ? 'controller' : 'broker',
+              ]),
+            );
           }
           return undefined;
         }
