@@ -174,7 +174,7 @@ export const kips: Readonly<Record<number, Kip>> = {
   968: { title: 'Queries for several versions of a key' },
   975: {
     title: 'Docker image',
-    missing: 'the image; only its `KAFKA_` environment variables are supported',
+    missing: 'a published image; the Dockerfile builds one',
   },
   978: { title: 'New keys with another name' },
   993: { title: 'Bounds of the files that config providers read' },

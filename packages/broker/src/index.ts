@@ -18,6 +18,11 @@ export {
   developmentClusterSettings,
 } from './config/development-cluster.ts';
 export { parseServiceAddress } from './config/http-listener.ts';
+export { containerSettings, mountedSettingsFile } from './config/images/container.ts';
+export type { Surroundings } from './config/images/environment.ts';
+export { newClusterOf } from './config/images/new-cluster.ts';
+export { variableWarnings } from './config/images/other-variables.ts';
+export { settingsForMemory } from './config/memory-limit.ts';
 export { PROCESSES_MAX, parseProcessCount } from './config/process-count.ts';
 export { type NodeOfHost, NUM_PROCESSES, nodesOfHost } from './config/processes.ts';
 export { gatherSettings, type SettingSources } from './config/sources.ts';
@@ -44,6 +49,7 @@ export { MetadataConflict } from './metadata/quorum/metadata-conflict.ts';
 export { RegistrationRefused } from './metadata/registration.ts';
 export type { BrokerOptions } from './node-parts.ts';
 export type { ServiceHost } from './service-host.ts';
+export type { NewCluster } from './storage/founding.ts';
 export { levelsOfRelease } from './storage/initial-features.ts';
 export { checkClusterId } from './storage/open-storage.ts';
 export { partitionsIn, processFolders } from './storage/process-folders.ts';

@@ -15,7 +15,7 @@ import { standaloneWith } from './config/standalone.ts';
 import type { BrokerOptions } from './node-parts.ts';
 import { processUsage } from './process/process-usage.ts';
 import { checkRuntime } from './process/runtime.ts';
-import { foundsCluster } from './storage/founding.ts';
+import { foundsCluster, type NewCluster } from './storage/founding.ts';
 
 export interface StartBrokerOptions extends Pick<BrokerOptions, 'schemas'> {
   /** The port for clients; a free one by default. */
@@ -75,13 +75,11 @@ export async function startBroker(options: StartBrokerOptions = {}): Promise<Run
   };
 }
 
-export interface StartNodeOptions extends Pick<BrokerOptions, 'schemas'> {
+export interface StartNodeOptions extends Pick<BrokerOptions, 'schemas'>, NewCluster {
   /** From `gatherSettings`. */
   readonly settings: ReadonlyMap<string, string>;
   readonly inMemory?: boolean;
   readonly report?: NodeWorldOptions['report'];
-  /** Of the cluster that new directories are for; a new one unless told. */
-  readonly clusterId?: string;
   /** Aborted when the node is no longer wanted, also before it has started. */
   readonly signal?: AbortSignal;
 }
@@ -98,6 +96,9 @@ export async function startNode(options: StartNodeOptions): Promise<Broker> {
   const broker = await Broker.open(isInMemory ? inMemory(machine) : machine, options.settings, {
     hostName: hostname(),
     clusterId: options.clusterId,
+    isDefaultClusterId: options.isDefaultClusterId,
+    initialControllers: options.initialControllers,
+    scramUsers: options.scramUsers,
     schemas: options.schemas,
     ...(isInMemory ? ofMachine : withDisk),
   });
@@ -106,8 +107,15 @@ export async function startNode(options: StartNodeOptions): Promise<Broker> {
 }
 
 /** Throws `StorageError` unless a new node with these settings may choose the id of its cluster. */
-export async function checkFoundsCluster(settings: ReadonlyMap<string, string>): Promise<void> {
-  await foundsCluster(new BrokerValues(settings), { hostName: hostname(), ...ofMachine });
+export async function checkFoundsCluster(
+  settings: ReadonlyMap<string, string>,
+  cluster: NewCluster = {},
+): Promise<void> {
+  await foundsCluster(new BrokerValues(settings), {
+    ...cluster,
+    hostName: hostname(),
+    ...ofMachine,
+  });
 }
 
 /**

@@ -39,14 +39,13 @@ import { type Authorizer, configuredAuthorizer } from './security/authorization.
 import { AuthorizerMetrics } from './security/authorizer-metrics.ts';
 import { type ListenerSecurity, Security, type SecurityParts } from './security/security.ts';
 import { Shares } from './shares/shares.ts';
+import type { NewCluster } from './storage/founding.ts';
 import { openStorage, type Storage } from './storage/open-storage.ts';
 import { ClientTelemetry } from './telemetry/client-telemetry.ts';
 
-export interface BrokerOptions {
+export interface BrokerOptions extends NewCluster {
   /** The name under which others reach this machine, for listeners on all interfaces. */
   readonly hostName: string;
-  /** Of the cluster that new directories are for; a new one unless told. */
-  readonly clusterId?: string | undefined;
   /** What the machine knows of the process, for metrics. */
   readonly processUsage?: () => ProcessUsage;
   /** Watches the process for a while, for `odradek debug bundle`. */

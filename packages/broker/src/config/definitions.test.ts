@@ -59,8 +59,8 @@ suite('config definitions', () => {
     );
     assert.deepEqual(
       unread.map(([name]) => name),
-      ['sasl.mechanism.inter.broker.protocol', 'sasl.mechanism.controller.protocol'],
-      'the last two are read by a name that is put together',
+      ['sasl.mechanism.inter.broker.protocol'],
+      'it is read by a name that is put together',
     );
   });
 

@@ -21,7 +21,7 @@ const ofListener = /^listener\.name\.([^.]*)\.(.*)$/;
 /** The misspelt names with the probable ones. */
 export function misspeltSettings(settings: ReadonlyMap<string, string>): Map<string, string> {
   const found = new Map<string, string>();
-  for (const name of unknownSettings(settings)) {
+  for (const name of unknownSettings(settings).filter((each) => !ofListener.test(each))) {
     // A topic setting has another name if it is set for all topics.
     const meant = Object.hasOwn(ofTopics, name) ? ofTopics[name] : nearestName(name, known);
     if (meant !== undefined && meant !== name) found.set(name, meant);

@@ -19,7 +19,7 @@ import { GroupValues } from './group-values.ts';
 import { LogLevels } from './log-levels.ts';
 import { misspeltSettings } from './misspelt.ts';
 import { resourceType, type StoredConfigs } from './resources.ts';
-import { unknownSettings } from './sources.ts';
+import { unknownSettings, zooKeeperSettings } from './sources.ts';
 import { inheritedByTopics } from './synonyms.ts';
 import { TopicValues } from './topic-values.ts';
 
@@ -55,7 +55,13 @@ export class NodeConfig {
     this.#values = this.static;
     this.#report = report;
     for (const warning of brokerWarnings(this.static)) report.warn(warning);
-    const unknown = unknownSettings(settings);
+    const ofZooKeeper = zooKeeperSettings(settings);
+    if (ofZooKeeper.length > 0) {
+      report.warn('ZooKeeper is not used: remove these settings, or their KAFKA_ variables', {
+        names: ofZooKeeper.join(','),
+      });
+    }
+    const unknown = unknownSettings(settings).filter((name) => !ofZooKeeper.includes(name));
     if (unknown.length > 0) {
       report.warn('ignoring unknown settings', { names: unknown.join(',') });
     }

@@ -88,6 +88,12 @@ suite('sources of settings', () => {
     assert.deepEqual(unknownSettings(settings), ['confluent.x', 'constructor']);
   });
 
+  test('a listener can have only settings that exist', () => {
+    const names = ['sasl.mechanism', 'sasl.enabled.mechanisms', 'plain.sasl.jaas.config'];
+    const settings = new Map(names.map((name) => [`listener.name.out.${name}`, '']));
+    assert.deepEqual(unknownSettings(settings), ['listener.name.out.sasl.mechanism']);
+  });
+
   test('settings of an authorizer are known if there is one', () => {
     const named = new Map([['super.users', 'User:admin']]);
     assert.deepEqual(unknownSettings(named), ['super.users']);

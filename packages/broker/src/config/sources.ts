@@ -8,24 +8,17 @@
 import { loginFileIn, parseProperties, propertyValue } from '@odradek/world/text';
 import { brokerConfigs, dynamicQuotasConfigs } from './broker-configs/all.ts';
 import { ConfigError } from './config-error.ts';
+import {
+  BITNAMI_PREFIX,
+  bitnamiSecurity,
+  bitnamiSettingName,
+  isForBitnami,
+} from './images/bitnami.ts';
+import type { Environment, Surroundings } from './images/environment.ts';
+import { isSetting } from './images/other-variables.ts';
+import { fromSecretFiles } from './images/secret-files.ts';
 import { listenerBaseName } from './synonyms.ts';
 import { resolveVariables } from './variables.ts';
-
-/** Variables that begin with `KAFKA_` but configure the process, not the node. */
-const notSettings: ReadonlySet<string> = new Set([
-  'KAFKA_VERSION',
-  'KAFKA_HEAP_OPTS',
-  'KAFKA_LOG4J_OPTS',
-  'KAFKA_OPTS',
-  'KAFKA_JMX_OPTS',
-  'KAFKA_JVM_PERFORMANCE_OPTS',
-  'KAFKA_GC_LOG_OPTS',
-  'KAFKA_LOG4J_ROOT_LOGLEVEL',
-  'KAFKA_LOG4J_LOGGERS',
-  'KAFKA_TOOLS_LOG4J_LOGLEVEL',
-  'KAFKA_JMX_HOSTNAME',
-  'KAFKA_JMX_PORT',
-]);
 
 export interface SettingSources {
   /** The text of a .properties file. */
@@ -35,25 +28,29 @@ export interface SettingSources {
   readonly overrides?: readonly string[];
   /** For references to other files; returns `undefined` if the file does not exist. */
   readonly readFile?: (path: string) => string | undefined;
+  /** For key stores, which are not text. By default, whether `readFile` finds the file. */
+  readonly exists?: (path: string) => boolean;
 }
 
 /** Throws `ConfigError`. */
 export function gatherSettings(sources: SettingSources): Map<string, string> {
   const settings = new Map<string, string>();
-  const { file, environment } = sources;
+  const { file, environment = {}, readFile = () => undefined } = sources;
+  const { exists = (path: string) => readFile(path) !== undefined } = sources;
+  const surroundings: Surroundings = { environment, readFile, exists };
   if (file !== undefined)
     addAll(
       settings,
       readable(() => parseProperties(file)),
     );
-  if (environment !== undefined) addAll(settings, fromEnvironment(environment));
-  const loginFile = loginFileIn(environment?.['KAFKA_OPTS']);
+  addAll(settings, fromEnvironment(environment));
+  addAll(settings, fromSecretFiles(surroundings, settings));
+  const loginFile = loginFileIn(environment['KAFKA_OPTS']);
   if (loginFile !== undefined) settings.set(LOGIN_FILE_NAME, loginFile);
   for (const override of sources.overrides ?? []) addAll(settings, readOverride(override));
-  return resolveVariables(settings, {
-    environment: sources.environment ?? {},
-    readFile: sources.readFile ?? (() => undefined),
-  });
+  const resolved = resolveVariables(settings, surroundings);
+  if (!isForBitnami(environment)) return resolved;
+  return new Map([...bitnamiSecurity(surroundings, resolved).settings, ...resolved]);
 }
 
 function addAll(settings: Map<string, string>, added: ReadonlyMap<string, string>): void {
@@ -72,27 +69,35 @@ function readable<Result>(read: () => Result): Result {
 /**
  * `KAFKA_LOG_DIRS` sets log.dirs: one underscore stands for a dot, two for an underscore, three for a
  * hyphen. Like Kafka's image, which writes the values to a file, it supports escapes and line
- * continuation. Throws `ConfigError`.
+ * continuation. Bitnami's `KAFKA_CFG_LOG_DIRS` works too. Throws `ConfigError`.
  */
-export function fromEnvironment(
-  environment: Readonly<Record<string, string | undefined>>,
-): Map<string, string> {
+export function fromEnvironment(environment: Environment): Map<string, string> {
   const settings = new Map<string, string>();
+  const variables = new Map<string, string>();
   for (const [variable, text] of Object.entries(environment)) {
-    if (!variable.startsWith('KAFKA_') || notSettings.has(variable)) continue;
-    if (text === undefined) continue;
-    const name = variable
-      .slice('KAFKA_'.length)
-      .toLowerCase()
-      .replaceAll('_', '.')
-      .replaceAll('...', '-')
-      .replaceAll('..', '_');
-    settings.set(
-      name,
-      readable(() => propertyValue(name, text)),
-    );
+    if (text === undefined || !isSetting(variable, environment)) continue;
+    const name = settingName(variable);
+    const value = readable(() => propertyValue(name, text));
+    const other = variables.get(name);
+    if (other !== undefined && settings.get(name) !== value) {
+      throw new ConfigError(
+        `${other} and ${variable} set ${name} to different values. Remove one.`,
+      );
+    }
+    variables.set(name, variable);
+    settings.set(name, value);
   }
   return settings;
+}
+
+function settingName(variable: string): string {
+  if (variable.startsWith(BITNAMI_PREFIX)) return bitnamiSettingName(variable);
+  return variable
+    .slice('KAFKA_'.length)
+    .toLowerCase()
+    .replaceAll('_', '.')
+    .replaceAll('...', '-')
+    .replaceAll('..', '_');
 }
 
 const LOGIN_FILE_NAME = 'java.security.auth.login.config';
@@ -114,8 +119,17 @@ export function unknownSettings(settings: ReadonlyMap<string, string>): string[]
   const hasAuthorizer = (settings.get('authorizer.class.name') ?? '') !== '';
   return [...settings.keys()].filter((name) => {
     if (hasAuthorizer && authorizerSettings.includes(name)) return false;
-    const known = Object.hasOwn(brokerConfigs, name) || Object.hasOwn(dynamicQuotasConfigs, name);
-    const named = name.startsWith('config.providers.') || listenerBaseName(name) !== undefined;
-    return !known && !named;
+    if (isDefined(name) || name.startsWith('config.providers.')) return false;
+    const base = listenerBaseName(name);
+    // A setting of a listener can begin with the name of a mechanism.
+    return base === undefined || !(isDefined(base) || isDefined(base.slice(base.indexOf('.') + 1)));
   });
+}
+
+function isDefined(name: string): boolean {
+  return Object.hasOwn(brokerConfigs, name) || Object.hasOwn(dynamicQuotasConfigs, name);
+}
+
+export function zooKeeperSettings(settings: ReadonlyMap<string, string>): string[] {
+  return [...settings.keys()].filter((name) => name.startsWith('zookeeper.'));
 }

@@ -6,9 +6,19 @@ import type { BrokerValues } from '../config/broker-values.ts';
 import { parseBootstrapServer } from '../config/quorum-addresses.ts';
 import { StorageError } from './storage-error.ts';
 
-export interface FoundingOptions {
+/** What new directories are formatted with. */
+export interface NewCluster {
   /** The cluster that the directories must belong to. A node that founds one can do without. */
   readonly clusterId?: string | undefined;
+  /** Whether `clusterId` is only a default, so that directories of another cluster are no surprise. */
+  readonly isDefaultClusterId?: boolean | undefined;
+  /** For new directories, as `--initial-controllers` of the storage tool. */
+  readonly initialControllers?: string | undefined;
+  /** For new directories, as `--add-scram` of the storage tool. */
+  readonly scramUsers?: readonly string[] | undefined;
+}
+
+export interface FoundingOptions extends NewCluster {
   readonly hostName?: string;
   readonly lookUp?: (host: string) => Promise<readonly string[]>;
 }
@@ -23,6 +33,7 @@ export async function foundsCluster(
   config: BrokerValues,
   options: FoundingOptions,
 ): Promise<boolean> {
+  if (options.initialControllers !== undefined) return foundsWithOthers(config, options);
   if (await isOnlyController(config, options)) return true;
   const isController = config.roles.includes('controller');
   const hasStaticVoters = config.get('controller.quorum.voters').length > 0;
@@ -46,6 +57,20 @@ export async function foundsCluster(
           'to the same value at each. For a new cluster, `odradek storage random-uuid` prints one.'
       : `${SERVERS}=${servers.join()} is not this node. To join that cluster, set CLUSTER_ID to its ` +
           `id. For a new cluster, name this node's own controller listener, or run ${FORMAT} with --standalone.`,
+  );
+}
+
+/** The initial controllers format themselves as those of `storage format` do; none decides alone. */
+function foundsWithOthers(config: BrokerValues, { clusterId }: FoundingOptions): false {
+  if (config.get('controller.quorum.voters').length > 0) {
+    throw new StorageError(
+      `KAFKA_INITIAL_CONTROLLERS and controller.quorum.voters exclude each other. Remove one; the first needs ${SERVERS}.`,
+    );
+  }
+  if (clusterId !== undefined) return false;
+  throw new StorageError(
+    'The log directories are new, and KAFKA_INITIAL_CONTROLLERS needs one cluster id: set CLUSTER_ID ' +
+      'to the same value at each node. `odradek storage random-uuid` prints one.',
   );
 }
 

@@ -7,7 +7,7 @@
 import { isReservedDirectory } from '@odradek/machines/cluster';
 import { isUuid } from '@odradek/wire';
 import { type Disk, DiskError } from '@odradek/world';
-import { parseProperties } from '@odradek/world/text';
+import { escapeValue, parseProperties } from '@odradek/world/text';
 import { StorageError } from './storage-error.ts';
 
 export const META_PROPERTIES = 'meta.properties';
@@ -147,14 +147,4 @@ function numberOf(values: ReadonlyMap<string, string>, name: string): number | u
     throw new StorageError(`Unable to read ${name} as a base-10 number.`);
   }
   return Number(text);
-}
-
-/** A cluster id may be any text. */
-function escapeValue(value: string): string {
-  return value
-    .replace(/[\\:=#!]/g, '\\$&')
-    .replace(/^ /, '\\ ')
-    .replace(/[^\x20-\x7e]/g, (character) => {
-      return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0').toUpperCase()}`;
-    });
 }

@@ -26,6 +26,7 @@ import { BOOTSTRAP_CHECKPOINT, formatStorage } from './format.ts';
 import { type FoundingOptions, foundsCluster, isOnlyController } from './founding.ts';
 import { refuseSecondCluster } from './founding-watch.ts';
 import { featureEntries, initialFeatures } from './initial-features.ts';
+import { parseInitialVoters } from './initial-voters.ts';
 import {
   loadDirectories,
   META_PROPERTIES,
@@ -230,6 +231,8 @@ async function formatItself(
   const known = begun?.clusterId ?? options.clusterId;
   const hasFounded = await foundsCluster(config, { ...options, clusterId: known });
   const clusterId = known ?? world.random.uuid();
+  const named = config.roles.includes('controller') ? options.initialControllers : undefined;
+  const alone = hasFounded && !hasStaticVoters ? [standaloneVoter(world, config)] : undefined;
   const purpose = hasFounded ? 'for a new cluster' : 'to join the configured controllers';
   world.report.info(`formatting new log directories ${purpose}`, {
     directories: paths.join(','),
@@ -244,11 +247,11 @@ async function formatItself(
       metadataDirectory: config.metadataDirectory,
       controllerListener: config.controllerListenerNames[0] ?? '',
       hasStaticVoters,
-      initialVoters: hasFounded && !hasStaticVoters ? [standaloneVoter(world, config)] : undefined,
+      initialVoters: named === undefined ? alone : parseInitialVoters(named),
       releaseVersion: undefined,
       levels: new Map(),
       unstable: config.get('unstable.feature.versions.enable'),
-      scram: [],
+      scram: options.scramUsers ?? [],
       ignoreFormatted: true,
     },
     (line) => world.report.debug(line),
@@ -316,9 +319,9 @@ export function checkClusterId(
   report: World['report'],
   directory: string,
   stored: string,
-  { clusterId = stored }: FoundingOptions,
+  { clusterId = stored, isDefaultClusterId = false }: FoundingOptions,
 ): void {
-  if (clusterId === stored) return;
+  if (clusterId === stored || isDefaultClusterId) return;
   report.warn('CLUSTER_ID is ignored, because the log directory belongs to another cluster', {
     directory,
     clusterId: stored,

@@ -16,7 +16,7 @@ export async function startDevelopmentCluster(
 ): Promise<StartedNodes> {
   const { dataDirectory, nodeCount } = cluster;
   const directories = Array.from({ length: nodeCount }, (_, i) => `${dataDirectory}/node-${i + 1}`);
-  const clusterId = knownClusterId(directories, options.clusterId) ?? newClusterId();
+  const clusterId = knownClusterId(directories, options) ?? newClusterId();
   const services = defaultServices(cluster.port);
   const nodes = await Promise.all(
     developmentClusterSettings(cluster).map((own, index) => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { suite } from 'node:test';
@@ -30,6 +30,19 @@ suite('a node that starts', () => {
     }
     assert.match(out, /started listening=0\.0\.0\.0:\d+ advertised=broker\.example:9092/);
     assert.deepEqual(await ended, [0, null]);
+  });
+
+  test('writes its settings to a private file, and does not start', async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), 'odradek-start-'));
+    t.after(() => rmSync(folder, { recursive: true }));
+    const [file, data] = [join(folder, 'settings'), join(folder, 'data')];
+    const { status } = await run(
+      `start --data ${data} --override broker.id=0 --write-settings ${file}`,
+    );
+    assert.equal(status, 0);
+    assert.match(readFileSync(file, 'utf8'), /^node\.id=0$/m);
+    assert.equal(statSync(file).mode & 0o777, 0o600);
+    assert.equal(existsSync(data), false);
   });
 
   test('says in one line that its directory cannot be used', async (t) => {

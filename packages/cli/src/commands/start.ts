@@ -6,21 +6,26 @@
  */
 import {
   type DevelopmentClusterOptions,
-  gatherSettings,
   NUM_PROCESSES,
+  newClusterOf,
   PROCESSES_MAX,
   parseProcessCount,
   standaloneDefaults,
-  standaloneSettings,
-  standaloneWith,
 } from '@odradek/broker';
-import { defaultServices, NodeWithServices } from '@odradek/server';
+import { NodeWithServices } from '@odradek/server';
 import { NodeReport, watchOpenFiles } from '@odradek/world/node';
 import { command } from '../command-line/command.ts';
 import { UsageMistake } from '../process/failure.ts';
 import { Interrupted } from '../process/interruption.ts';
-import { readText, readTextIfThere } from '../process/read-text.ts';
 import { letYoungGenerationGrow } from '../process/young-generation.ts';
+import { announceStart, rootLogLevel } from '../starting/container.ts';
+import {
+  fitIntoMemory,
+  nodeSettings,
+  surroundings,
+  toldSettings,
+  writeSettings,
+} from '../starting/node-settings.ts';
 import { asFailure, failureOf } from '../starting/start-failure.ts';
 import { type StartedNodes, untilStopped } from '../starting/until-stopped.ts';
 import { startDevelopmentCluster } from './development-cluster.ts';
@@ -55,6 +60,15 @@ export const start = command({
       description: 'so many brokers on this machine, each with a core of its own; auto: one a core',
     },
     'in-memory': { type: 'boolean', description: 'keep everything in memory, for a try' },
+    container: {
+      type: 'boolean',
+      description: 'with the defaults of the container image: addresses, paths and cluster id',
+    },
+    'write-settings': {
+      type: 'string',
+      value: 'FILE',
+      description: 'write the resulting settings to this file, and do not start',
+    },
     'log-format': { type: 'string', value: 'text|json', description: 'how log lines look' },
     'log-level': {
       type: 'string',
@@ -78,53 +92,77 @@ export const start = command({
     await endWithPackageRunner();
     const [file, ...rest] = positionals;
     if (rest.length > 0) throw new UsageMistake(`one settings file, not also ${rest.join(' ')}`);
-    const report = reportOptions(options['log-level'], options['log-format']);
-    const inMemory = options['in-memory'] === true;
-    const overrides = options.override ?? [];
-    const broker =
-      options.brokers === undefined
-        ? await started(async () => {
-            const settings = gathered(file, overrides, options.data, options.port);
-            if (options.processes !== undefined) {
-              settings.set(NUM_PROCESSES, processesOf(options.processes));
-            }
-            const how = { inMemory, report, signal, ...clusterIdTold() };
-            if ((settings.get(NUM_PROCESSES) ?? '1') === '1')
-              return NodeWithServices.start({ settings, ...how });
-            const { startProcesses } = await import('../starting/several-processes.ts');
-            const interrupt = (by?: string): void => interruption.interrupt(by);
-            return startProcesses(settings, { ...how, interrupt });
-          })
-        : await started(() => {
-            if (file !== undefined)
-              throw new UsageMistake('--brokers goes without a settings file');
-            const settings = told(overrides);
-            if (options.processes !== undefined || settings.has(NUM_PROCESSES)) {
-              throw new UsageMistake(
-                '--brokers runs all nodes in one process: --processes is another way',
-              );
-            }
-            // Each node has a directory of its own in it.
-            const data = options.data ?? settings.get('log.dirs');
-            settings.delete('log.dirs');
-            const cluster = clusterOptions(options.brokers, data, options.port);
-            const how = { inMemory, report, signal, ...clusterIdTold() };
-            return startDevelopmentCluster(cluster, settings, how);
-          });
+    const inContainer = options.container === true;
+    const level = options['log-level'] ?? (inContainer ? rootLogLevel() : undefined);
+    const report = reportOptions(level, options['log-format']);
+    const log = new NodeReport(report);
+    const settings = asFailure(() => settingsOf(file, options, log));
+    if (options['write-settings'] !== undefined) {
+      writeSettings(options['write-settings'], settings);
+      return 0;
+    }
+    fitIntoMemory(settings, log);
+    const broker = await started(async () => {
+      const cluster = newClusterOf(surroundings, settings, { inContainer });
+      const how = { inMemory: options['in-memory'] === true, report, signal, ...cluster };
+      if (options.brokers !== undefined) {
+        // Each node has a directory of its own in it.
+        const data = options.data ?? settings.get('log.dirs');
+        settings.delete('log.dirs');
+        const nodes = clusterOptions(options.brokers, data, options.port);
+        return startDevelopmentCluster(nodes, settings, how);
+      }
+      if ((settings.get(NUM_PROCESSES) ?? '1') === '1')
+        return NodeWithServices.start({ settings, ...how });
+      const { startProcesses } = await import('../starting/several-processes.ts');
+      const interrupt = (by?: string): void => interruption.interrupt(by);
+      return startProcesses(settings, { ...how, interrupt });
+    });
     if (broker === undefined) {
-      new NodeReport(report).info('stopped before it had started');
+      log.info('stopped before it had started');
       setImmediate(() => process.exit(0));
       return 0;
     }
     letYoungGenerationGrow();
-    watchOpenFiles(new NodeReport(report));
-    new NodeReport(report).info('Kafka Server started', {
+    watchOpenFiles(log);
+    if (inContainer) announceStart(settings, log);
+    log.info('Kafka Server started', {
       listening: broker.listeningAddresses,
       advertised: broker.bootstrapServers,
     });
-    return untilStopped(broker, new NodeReport(report), signal);
+    return untilStopped(broker, log, signal);
   },
 });
+
+interface SettingOptions {
+  readonly override?: readonly string[] | undefined;
+  readonly data?: string | undefined;
+  readonly port?: string | undefined;
+  readonly brokers?: string | undefined;
+  readonly processes?: string | undefined;
+  readonly container?: boolean | undefined;
+  readonly 'write-settings'?: string | undefined;
+}
+
+function settingsOf(
+  file: string | undefined,
+  options: SettingOptions,
+  report: NodeReport,
+): Map<string, string> {
+  const { override: overrides = [], data, processes, container: inContainer = false } = options;
+  if (options.brokers === undefined) {
+    const port = options.port === undefined ? undefined : portOf(options.port);
+    const settings = nodeSettings({ file, overrides, data, port, inContainer }, report);
+    if (processes !== undefined) settings.set(NUM_PROCESSES, processesOf(processes));
+    return settings;
+  }
+  if (file !== undefined) throw new UsageMistake('--brokers goes without a settings file');
+  if (inContainer || options['write-settings'] !== undefined)
+    throw new UsageMistake('--brokers goes without --container and --write-settings');
+  const settings = toldSettings(overrides, report);
+  if (processes === undefined && !settings.has(NUM_PROCESSES)) return settings;
+  throw new UsageMistake('--brokers runs all nodes in one process: --processes is another way');
+}
 
 /** Loaded only where a program such as npm runs this one. */
 async function endWithPackageRunner(): Promise<void> {
@@ -149,54 +187,6 @@ function reportOptions(level = 'info', format = 'text'): ReportChoice {
     throw new UsageMistake(`--log-format ${format}: text or json`);
   }
   return { level, format };
-}
-
-function gathered(
-  file: string | undefined,
-  overrides: readonly string[],
-  data: string | undefined,
-  port: string | undefined,
-): Map<string, string> {
-  if (file !== undefined) {
-    if (port !== undefined) throw new UsageMistake('--port goes without a settings file only');
-    const dataOverride = data === undefined ? [] : [`log.dirs=${data}`];
-    return asFailure(() =>
-      gatherSettings({
-        file: readText(file),
-        environment: process.env,
-        overrides: [...overrides, ...dataOverride],
-        readFile: readTextIfThere,
-      }),
-    );
-  }
-  const client = portOf(port);
-  const options = {
-    port: client,
-    controllerPort: client === 0 ? 0 : client + 1,
-    metricsPort: client === 0 ? 0 : (standaloneDefaults.metricsPort ?? 0),
-    dataDirectory: data ?? standaloneDefaults.dataDirectory,
-  };
-  // What is typed goes before what the environment says.
-  const typed =
-    port === undefined ? [] : [`listeners=${standaloneSettings(options).get('listeners')}`];
-  if (data !== undefined) typed.push(`log.dirs=${data}`);
-  return standaloneWith(
-    new Map([...defaultServices(client), ...told([...typed, ...overrides])]),
-    options,
-  );
-}
-
-/** As for Kafka's container image: the cluster that new directories are for. */
-function clusterIdTold(): { readonly clusterId?: string } {
-  const clusterId = process.env['CLUSTER_ID']?.trim() ?? '';
-  return clusterId === '' ? {} : { clusterId };
-}
-
-/** What is set without a file. */
-function told(overrides: readonly string[]): Map<string, string> {
-  return asFailure(() =>
-    gatherSettings({ environment: process.env, overrides, readFile: readTextIfThere }),
-  );
 }
 
 function processesOf(text: string): string {

@@ -31,7 +31,7 @@ export async function runNodeProcess({ interruption, signal }: Context): Promise
       settings: new Map(order.settings),
       report: order.report,
       signal: end.signal,
-      ...(order.clusterId === undefined ? {} : { clusterId: order.clusterId }),
+      ...order.cluster,
     });
     letYoungGenerationGrow();
     const report = new NodeReport(order.report);

@@ -1,10 +1,10 @@
 /** The messages between the parent process and the processes of its nodes. */
-import type { StartNodeOptions } from '@odradek/broker';
+import type { NewCluster, StartNodeOptions } from '@odradek/broker';
 
 export interface StartOrder {
   readonly type: 'start';
   readonly settings: readonly (readonly [name: string, text: string])[];
-  readonly clusterId: string | undefined;
+  readonly cluster: NewCluster;
   readonly report: NonNullable<StartNodeOptions['report']>;
 }
 

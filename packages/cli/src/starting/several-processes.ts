@@ -67,7 +67,7 @@ function wantedProcesses(settings: ReadonlyMap<string, string>): number {
 
 async function startTogether(
   nodes: readonly NodeOfHost[],
-  { report: choice, signal, interrupt, clusterId: told }: Options,
+  { report: choice, signal, interrupt, ...told }: Options,
 ): Promise<StartedNodes> {
   const report = new NodeReport(choice);
   const cores = coreCount();
@@ -76,14 +76,16 @@ async function startTogether(
   }
   const directories = nodes.flatMap(({ logDirectories }) => logDirectories);
   const known = knownClusterId(directories, told);
-  if (known === undefined && nodes[0] !== undefined) await checkFoundsCluster(nodes[0].settings);
+  if (known === undefined && nodes[0] !== undefined)
+    await checkFoundsCluster(nodes[0].settings, told);
   const clusterId = known ?? newClusterId();
+  const { initialControllers, scramUsers } = told;
   const [script = ''] = process.argv.slice(1);
   const supervised = nodes.map(({ nodeId, logDirectories, settings }) => {
     const order = {
       type: 'start',
       settings: [...settings],
-      clusterId,
+      cluster: { clusterId, initialControllers, scramUsers },
       report: { ...choice, name: `odradek-${nodeId}` },
     } as const;
     return new SupervisedNode({

@@ -5,5 +5,11 @@ export { parseDuration } from './duration.ts';
 export { decodeText, encodingOf, TextError } from './encoding.ts';
 export { nearestName } from './nearest.ts';
 export { pemBlock, pemBlocks, pemKeys, tidyPem } from './pem.ts';
-export { loginFileIn, parseProperties, propertyValue } from './properties.ts';
+export {
+  escapeValue,
+  formatProperties,
+  loginFileIn,
+  parseProperties,
+  propertyValue,
+} from './properties.ts';
 export { asUtf8, lineAsUtf8 } from './utf8-stream.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import * as fc from 'fast-check';
-import { parseProperties } from './properties.ts';
+import { formatProperties, parseProperties } from './properties.ts';
 
 function parsed(text: string): Record<string, string> {
   return Object.fromEntries(parseProperties(text));
@@ -49,6 +49,15 @@ suite('.properties files', () => {
     fc.assert(
       fc.property(plain, plain, (key, value) => {
         assert.equal(parseProperties(`${escaped(key)}=${escaped(value)}`).get(key), value);
+      }),
+    );
+  });
+
+  test('what is written is read back', () => {
+    const text = fc.string({ unit: fc.constantFrom(...'ab=: \t\n\r\\#!u0ü€') });
+    fc.assert(
+      fc.property(fc.array(fc.tuple(text, text)), (pairs) => {
+        assert.deepEqual(parseProperties(formatProperties(new Map(pairs))), new Map(pairs));
       }),
     );
   });

@@ -23,6 +23,22 @@ export function propertyValue(key: string, text: string): string {
   return unescape(text.replace(/^[ \t\f]+/, ''), key);
 }
 
+/** The text that `parseProperties` and Java read as these pairs. */
+export function formatProperties(pairs: ReadonlyMap<string, string>): string {
+  const keyText = (key: string): string => key.split(' ').map(escapeValue).join('\\ ');
+  return [...pairs].map(([key, value]) => `${keyText(key)}=${escapeValue(value)}\n`).join('');
+}
+
+/** A text as the value of a key, escaped as Java writes it. */
+export function escapeValue(value: string): string {
+  return value
+    .replace(/[\\:=#!]/g, '\\$&')
+    .replace(/^ /, '\\ ')
+    .replace(/[^\x20-\x7e]/g, (character) => {
+      return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0').toUpperCase()}`;
+    });
+}
+
 function* logicalLines(text: string): Generator<string> {
   let pending = '';
   for (const natural of text.split(/\r\n|\n|\r/)) {
