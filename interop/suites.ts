@@ -25,6 +25,7 @@ import { flinkCep } from './flink-cep/suite.ts';
 import { franzGo } from './franz-go/suite.ts';
 import { franzGoCluster } from './franz-go-cluster/suite.ts';
 import type { Suite } from './harness/suite.ts';
+import { image } from './image/suite.ts';
 import { javaMessages } from './java-messages/suite.ts';
 import { kafkajsCompat } from './kafkajs-compat/suite.ts';
 import { kubernetes } from './kubernetes/suite.ts';
@@ -52,6 +53,7 @@ import { transactions } from './transactions/suite.ts';
 export const suites: readonly Suite[] = [
   kubernetes,
   apacheTests,
+  image,
   security,
   adminTools,
   mixedCluster,

@@ -80,6 +80,7 @@ export function installed(name: string, ...more: readonly string[]): string {
 const condaPrograms = {
   mysqld: 'mysql-server=9.6',
   mongod: 'mongodb=8.3',
+  'docker-compose': 'docker-compose=5.5',
   weed: 'seaweedfs=4.18',
   etcd: 'etcd=3.4',
   'kube-apiserver': 'kubernetes-server=1.34',

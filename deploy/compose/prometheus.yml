@@ -1,0 +1,9 @@
+global:
+  scrape_interval: 15s
+  evaluation_interval: 15s
+rule_files:
+  - alerts.yml
+scrape_configs:
+  - job_name: odradek
+    static_configs:
+      - targets: ["kafka-1:9404", "kafka-2:9404", "kafka-3:9404"]
