@@ -21,7 +21,7 @@ import {
 import { installed } from '../harness/programs/servers.ts';
 import type { Image } from './build.ts';
 
-export interface ContainerSpec {
+interface ContainerSpec {
   /** One of the network's names, and the host name. */
   readonly name: string;
   readonly env?: Readonly<Record<string, string>>;

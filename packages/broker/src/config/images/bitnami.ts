@@ -26,7 +26,7 @@ interface Login {
   readonly password: string;
 }
 
-export interface BitnamiSecurity {
+interface BitnamiSecurity {
   /** Defaults, which any setting of the same name overrides. */
   readonly settings: ReadonlyMap<string, string>;
   /** For a new cluster, in the form of `--add-scram`. */

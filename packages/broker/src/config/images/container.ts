@@ -16,7 +16,7 @@ const VOTERS = 'controller.quorum.voters';
 const SERVERS = 'controller.quorum.bootstrap.servers';
 const ADVERTISED = 'advertised.listeners';
 
-export interface ContainerSettings {
+interface ContainerSettings {
   readonly settings: Map<string, string>;
   readonly warnings: readonly Warning[];
 }

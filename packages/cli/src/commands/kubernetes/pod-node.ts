@@ -6,6 +6,7 @@ import { openClient } from '../../connecting/client.ts';
 import type { Context } from '../../process/context.ts';
 import { CommandFailure } from '../../process/failure.ts';
 import { readTextIfThere } from '../../process/read-text.ts';
+import { fitIntoMemory } from '../../starting/node-settings.ts';
 import { failureOf } from '../../starting/start-failure.ts';
 import { untilStopped } from '../../starting/until-stopped.ts';
 import { KubernetesApi } from './api.ts';
@@ -62,7 +63,10 @@ export async function runPodNode(context: Context): Promise<number> {
   return serve(site, node, context);
 }
 
-async function start(site: Site, signal: AbortSignal): Promise<NodeWithServices> {
+async function start(
+  site: Site & { readonly report: NodeReport },
+  signal: AbortSignal,
+): Promise<NodeWithServices> {
   const { spec, pod, state } = site;
   readVolume(site);
   await serveStatus(state);
@@ -71,15 +75,17 @@ async function start(site: Site, signal: AbortSignal): Promise<NodeWithServices>
   const settings = nodeSettings(spec, pod, await findPlacement(site, signal));
   await prepareVolume(site, settings, signal);
   state.notReady = 'its node is starting';
+  const gathered = gatherSettings({
+    file: propertiesText(settings),
+    // For references to secrets. Variables such as KAFKA_NODE_ID are no settings here.
+    environment: Object.fromEntries(
+      Object.entries(process.env).filter(([name]) => !name.startsWith('KAFKA_')),
+    ),
+    readFile: readTextIfThere,
+  });
+  fitIntoMemory(gathered, site.report);
   return NodeWithServices.start({
-    settings: gatherSettings({
-      file: propertiesText(settings),
-      // For references to secrets. Variables such as KAFKA_NODE_ID are no settings here.
-      environment: Object.fromEntries(
-        Object.entries(process.env).filter(([name]) => !name.startsWith('KAFKA_')),
-      ),
-      readFile: readTextIfThere,
-    }),
+    settings: gathered,
     report: { format: spec.logFormat },
     signal,
   });
