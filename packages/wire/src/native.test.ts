@@ -8,8 +8,8 @@ import * as lz4 from 'lz4-napi';
 import * as snappy from 'snappy';
 import { crc32cByTable } from './checksum/crc32c-table.ts';
 import { readUnsignedVarint } from './codec/varint.ts';
-import { appendLz4, appendSnappy } from './compression/blocks.ts';
 import { output } from './compression/output.ts';
+import { appendAnyLz4, appendAnySnappy } from './compression/plain-blocks.ts';
 import { compressSnappyBlock } from './compression/snappy-block.ts';
 import { lz4 as loadLz4, snappy as loadSnappy, nativeCrc32 } from './native.ts';
 
@@ -44,7 +44,7 @@ test('the library reads our snappy blocks, and repeats shrink', () => {
   assert.ok(compressSnappyBlock(Buffer.alloc(32_768, 'two spools ')).length < 2000);
 });
 
-test('blocks above a megabyte are decompressed on request', () => {
+test('blocks above a megabyte are decompressed', () => {
   const content = Buffer.concat([noise(1_500_000), Buffer.alloc(100_000, 'spool')]);
   const lz4Block = lz4.compressSync(content).subarray(4);
   const snappyBlock = snappy.compressSync(content);
@@ -54,12 +54,54 @@ test('blocks above a megabyte are decompressed on request', () => {
   const literal = Buffer.concat([Buffer.alloc(4, 62 << 2), content]);
   literal.writeUIntLE(size - 1, 1, 3);
   for (const append of [
-    () => appendLz4(lz4Block, size, 0, 'any size'),
-    () => appendSnappy(snappyBlock.subarray(cursor.at), size, 'any size'),
-    () => appendSnappy(literal, size, 'any size'),
+    () => appendAnyLz4(lz4Block, size, 0),
+    () => appendAnySnappy(snappyBlock.subarray(cursor.at), size),
+    () => appendAnySnappy(literal, size),
   ]) {
     output.begin(size);
     assert.ok(append());
     assert.ok(output.finish().equals(content));
   }
+});
+
+test('intact blocks are read, and of damaged ones only what the libraries read', () => {
+  const room = 65_536;
+  const codecs = [
+    {
+      compress: (content: Buffer) => lz4.compressSync(content).subarray(4),
+      append: (block: Buffer) => appendAnyLz4(block, room, 0),
+      library: (block: Buffer) =>
+        lz4.uncompressSync(Buffer.concat([Buffer.from([0, 0, 1, 0]), block])),
+    },
+    {
+      compress: (content: Buffer) => snappy.compressSync(content),
+      append: (block: Buffer) => {
+        const cursor = { at: 0 };
+        const size = readUnsignedVarint(block, cursor, block.length);
+        return cursor.at > 0 && size <= room && appendAnySnappy(block.subarray(cursor.at), size);
+      },
+      library: (block: Buffer) => snappy.uncompressSync(block),
+    },
+  ];
+  const property = fc.property(
+    contents,
+    fc.nat(),
+    fc.nat(255),
+    fc.nat(2),
+    (content, at, byte, cut) => {
+      for (const { compress, append, library } of codecs) {
+        const read = (block: Buffer): Buffer | undefined => {
+          output.begin(room);
+          return append(block) ? output.finish() : undefined;
+        };
+        const block = compress(content);
+        assert.deepEqual(read(block), content);
+        block[at % block.length] = byte;
+        const damaged = block.subarray(0, block.length - cut);
+        const result = read(damaged);
+        if (result !== undefined) assert.deepEqual(result, library(damaged));
+      }
+    },
+  );
+  fc.assert(property, { numRuns: 500 });
 });

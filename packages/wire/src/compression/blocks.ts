@@ -2,8 +2,8 @@
  * Decompresses LZ4 and snappy blocks in JavaScript, to the end of `output.ts`. The libraries are faster
  * for each byte, but return new buffers that only a full garbage collection frees, which costs more.
  *
- * The result is false for damaged blocks, and for very large ones unless 'any size' is asked for. The
- * libraries then decide, where they are installed.
+ * The result is false for very large blocks and for all that is unusual or wrong, which the libraries
+ * then decide.
  * Spec: https://github.com/lz4/lz4/blob/dev/doc/lz4_Block_format.md,
  * https://github.com/google/snappy/blob/main/format_description.txt
  */
@@ -30,57 +30,34 @@ const SNAPPY_SHORT_LITERAL_MAX = 60;
  * fill takes memory.
  */
 const padded = Buffer.allocUnsafeSlow(BLOCK_BYTES_MAX + 2 * STRIDE);
-const paddedView = viewOf(padded);
-
-type Sizes = 'usual sizes' | 'any size';
+const input = viewOf(padded);
 
 /** Adds at most `room` bytes. Matches may begin at `windowStart` of the output, or later. */
-export function appendLz4(
-  block: Uint8Array,
-  room: number,
-  windowStart: number,
-  sizes: Sizes = 'usual sizes',
-): boolean {
-  const input = load(block, room, sizes);
-  if (input === undefined) return false;
-  const end = decodeLz4(
-    input,
-    block.length,
-    output.view,
-    windowStart,
-    output.size,
-    output.size + room,
-  );
+export function appendLz4(block: Uint8Array, room: number, windowStart: number): boolean {
+  if (!load(block, room)) return false;
+  const end = decodeLz4(block.length, output.view, windowStart, output.size, output.size + room);
   if (end >= 0) output.size = end;
   return end >= 0;
 }
 
 /** `elements` are the block without the `size` at its start. */
-export function appendSnappy(
-  elements: Uint8Array,
-  size: number,
-  sizes: Sizes = 'usual sizes',
-): boolean {
+export function appendSnappy(elements: Uint8Array, size: number): boolean {
   const end = output.size + size;
-  const input = load(elements, size, sizes);
-  if (input === undefined) return false;
-  if (decodeSnappy(input, elements.length, output.view, output.size, end) !== end) return false;
+  if (!load(elements, size)) return false;
+  if (decodeSnappy(elements.length, output.view, output.size, end) !== end) return false;
   output.size = end;
   return true;
 }
 
-function load(block: Uint8Array, room: number, sizes: Sizes): DataView | undefined {
-  const fits = block.length <= BLOCK_BYTES_MAX;
-  if (!fits && sizes !== 'any size') return undefined;
-  output.reserve(room + STRIDE);
-  if (!fits) return viewOf(Buffer.concat([block], block.length + 2 * STRIDE));
+function load(block: Uint8Array, room: number): boolean {
+  if (block.length > BLOCK_BYTES_MAX) return false;
   padded.set(block);
-  return paddedView;
+  output.reserve(room + STRIDE);
+  return true;
 }
 
 /** Returns the end of the content, or −1. */
 function decodeLz4(
-  input: DataView,
   end: number,
   view: DataView,
   windowStart: number,
@@ -119,13 +96,7 @@ function decodeLz4(
 }
 
 /** Returns the end of the content, or −1. */
-function decodeSnappy(
-  input: DataView,
-  end: number,
-  view: DataView,
-  start: number,
-  limit: number,
-): number {
+function decodeSnappy(end: number, view: DataView, start: number, limit: number): number {
   let at = 0;
   let to = start;
   while (at < end) {
@@ -134,8 +105,8 @@ function decodeSnappy(
     let length = (tag >> 2) + 1;
     if (type === SNAPPY_LITERAL) {
       const count = Math.max(0, length - SNAPPY_SHORT_LITERAL_MAX);
-      if (count > 0)
-        length = 1 + ((input.getUint32(at, true) << (32 - 8 * count)) >>> (32 - 8 * count));
+      if (count > 2) return -1;
+      if (count > 0) length = 1 + (count === 1 ? input.getUint8(at) : input.getUint16(at, true));
       at += count;
       if (length > end - at || length > limit - to) return -1;
       copyWords(input, at, view, to, length);

@@ -11,6 +11,7 @@ import { appendLz4 } from './blocks.ts';
 import { malformed, tooLarge } from './error.ts';
 import { compressLz4Block } from './lz4-high.ts';
 import { output } from './output.ts';
+import { appendAnyLz4 } from './plain-blocks.ts';
 import { xxhash32 } from './xxhash32.ts';
 
 const MAGIC = 0x184d2204;
@@ -169,7 +170,7 @@ function appendBlock(block: Buffer, { blockSizeMax, isIndependent }: FrameHeader
   if (appendLz4(block, room, windowStart)) return;
   const library = lz4();
   if (library === undefined) {
-    if (appendLz4(block, room, windowStart, 'any size')) return;
+    if (appendAnyLz4(block, room, windowStart)) return;
     throw room < most ? tooLarge(output.bytesMax) : malformed('lz4: a damaged block');
   }
   const prefixed = Buffer.allocUnsafe(LIBRARY_PREFIX_SIZE + block.length);

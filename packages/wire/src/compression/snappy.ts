@@ -12,6 +12,7 @@ import { snappy } from '../native.ts';
 import { appendSnappy } from './blocks.ts';
 import { malformed, tooLarge } from './error.ts';
 import { output } from './output.ts';
+import { appendAnySnappy } from './plain-blocks.ts';
 import { compressSnappyBlock } from './snappy-block.ts';
 
 const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]);
@@ -84,7 +85,7 @@ function appendBlock(block: Buffer): void {
   if (appendSnappy(block.subarray(cursor.at), size)) return;
   const library = snappy();
   if (library === undefined) {
-    if (appendSnappy(block.subarray(cursor.at), size, 'any size')) return;
+    if (appendAnySnappy(block.subarray(cursor.at), size)) return;
     throw malformed('snappy: a damaged block');
   }
   try {
