@@ -21,7 +21,11 @@ import { runMainJob, untilStarted } from './main-job.ts';
 
 const nest = ['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@11`);
 
-export async function trySinglePackage(score: Score, tarball: string): Promise<void> {
+export async function trySinglePackage(
+  score: Score,
+  tarball: string,
+  { isLong }: { isLong: boolean },
+): Promise<void> {
   const env = await machineWithNode20('10');
   const cwd = newProject();
   const wanted = [
@@ -47,7 +51,7 @@ export async function trySinglePackage(score: Score, tarball: string): Promise<v
   await score.check('its node stops in order when the launcher is killed', () =>
     tryKilledLauncher(command, cwd, env),
   );
-  await score.check('its libraries load, with types', () => tryLibraries(cwd));
+  await score.check('its libraries load, with types', () => tryLibraries(cwd, { isLong }));
   await score.check('its libraries name the Node that they need', async () => {
     const { status, stderr } = await run(
       'node',
@@ -81,7 +85,7 @@ async function tryKilledLauncher(command: string, cwd: string, env: Machine): Pr
   }
 }
 
-async function tryLibraries(cwd: string): Promise<void> {
+async function tryLibraries(cwd: string, { isLong }: { isLong: boolean }): Promise<void> {
   const names = entriesOf(join(root, 'dist/*/package.json')).map((name) => name.slice('@'.length));
   assert.ok(names.includes('odradek/client/kafkajs'));
   const imports = ['odradek', ...names].map(
@@ -99,10 +103,9 @@ async function tryLibraries(cwd: string): Promise<void> {
     'entries.ts',
     'types.ts',
   ];
-  for (const [typescript, module] of [
-    [join(root, 'node_modules/typescript'), 'nodenext'],
-    [await packageOf('typescript', '5'), 'commonjs'],
-  ] as const) {
+  const compilers = new Map([[join(root, 'node_modules/typescript'), 'nodenext']]);
+  if (isLong) compilers.set(await packageOf('typescript', '5'), 'commonjs');
+  for (const [typescript, module] of compilers) {
     await runOrThrow(
       process.execPath,
       [join(typescript, 'bin/tsc'), '--esModuleInterop', '--module', module, ...flags],

@@ -70,7 +70,7 @@ async function examine(score: Score, { only, all, isNamed }: SuiteOptions): Prom
       cwd: root,
     });
     const [tarball = ''] = globSync(join(packed, '*.tgz'));
-    if (parts.includes('single')) await trySinglePackage(score, tarball);
+    if (parts.includes('single')) await trySinglePackage(score, tarball, { isLong });
     if (parts.includes('separate')) await trySeparatePackages(score, { isLong });
   }
   if (parts.includes('archive')) await tryArchive(score);
@@ -101,11 +101,15 @@ async function trySeparatePackages(score: Score, { isLong }: { isLong: boolean }
 
   const node22 = await nodeOf('22.15.0');
   const node24 = await nodeOf('24.12.0');
-  await score.check('the command on Node 22.15 does the main job', async () => {
-    const machine = await machineWithNode20('10');
-    const PATH = dirname(node22) + delimiter + machine['PATH'];
-    await runMainJob(join(everything, 'node_modules/.bin/odradek'), { ...machine, PATH });
-  });
+  // On Node 22 it first installs its own, and replaces its process by that.
+  await score.check(
+    `the command on Node ${isLong ? '22.15' : '24.12'} does the main job`,
+    async () => {
+      const machine = await machineWithNode20('10');
+      const PATH = dirname(isLong ? node22 : node24) + delimiter + machine['PATH'];
+      await runMainJob(join(everything, 'node_modules/.bin/odradek'), { ...machine, PATH });
+    },
+  );
   if (isLong) await tryOtherRuntimes(score, everything);
   const folders = { application, everything };
   await tryClient(score, folders, { name: 'Node 22.15', node: node22, nodeOfBroker: node24 });

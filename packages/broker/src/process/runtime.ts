@@ -1,4 +1,5 @@
 /** What a broker does in runtimes that imitate Node. */
+import process from 'node:process';
 
 export function checkRuntime(): void {
   const { bun, deno } = process.versions;
