@@ -283,3 +283,53 @@ suite('the controller’s watch on brokers', () => {
     assert.deepEqual(broker()?.cordonedLogDirs, [left]);
   });
 });
+
+suite('a large failure is handled in steps', () => {
+  test('of fencings', async () => {
+    const controller = await Controller.start();
+    const ids = [2, 3, 4, 5, 6, 7];
+    for (const id of ids) await controller.broker(id);
+    const counts = new Set<number>();
+    for (let ms = 0; ms < sessionMs + 1000; ms += 25) {
+      await controller.pass(25);
+      counts.add(ids.filter((id) => controller.isFenced(id)).length);
+    }
+    assert.deepEqual([...counts], [0, 4, 6]);
+  });
+
+  test('of the search for leaders, which gets past the partitions that must wait', async () => {
+    const controller = await Controller.start();
+    const { metadata } = controller.node;
+    for (const id of [2, 3, 4]) await controller.broker(id);
+    for (const [name, brokerIds, length] of [
+      ['a', [2, 4], 6000],
+      ['b', [2, 4], 6000],
+      ['c', [2, 3], 1500],
+    ] as const) {
+      const assignments = Array.from({ length }, (_, partitionIndex) => ({
+        partitionIndex,
+        brokerIds,
+      }));
+      const topic = { name, numPartitions: -1, replicationFactor: -1, configs: [], assignments };
+      await metadata.submit({ type: 'createTopics', validateOnly: false, topics: [topic] });
+    }
+    await controller.pass(sessionMs + 1000, 25);
+    const back = [];
+    for (const id of [2, 3]) back.push((await controller.broker(id, 'FAAAAAAAAAAAAAAAAAAAAA')).it);
+    const { id: topicId, partitions } = metadata.state.topics.get('c')!;
+    const ledCount = () => partitions.filter(({ leader }) => leader === 3).length;
+    for (const it of back) {
+      const logEnds = partitions.map(({ leaderEpoch }, partition) => ({
+        ...{ topicId, partition, leaderEpoch, lastEpoch: 0, lastEpochStartOffset: 0 },
+        ...{ directoryId: `AAAAAAAAAAAAAAAAAAAA${it[0]}A`, endOffset: it[0], highWatermark: 0 },
+      }));
+      await controller.beat(it, { logEnds });
+    }
+    const counts = new Set<number>();
+    for (let step = 0; step < 10; step++) {
+      await controller.pass(10);
+      counts.add(ledCount());
+    }
+    assert.deepEqual([...counts], [0, 1000, 1500]);
+  });
+});

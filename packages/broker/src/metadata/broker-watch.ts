@@ -77,6 +77,11 @@ const NAMES_MAX = 10;
 const PROBE_MS_MAX = 1000;
 /** An extra delay before fencing, since a heartbeat may have arrived but not been read. */
 const GRACE_MS = 50;
+/**
+ * Uncommitted fencings. Each visits all partitions, and those of a whole rack at once would block the
+ * controller until it loses its leadership.
+ */
+const FENCINGS_MAX = 4;
 const CHECK_MS_MAX = 1000;
 /** If a timer is later than this, the whole process was suspended. */
 const TIMER_DELAY_MS_MAX = 100;
@@ -98,6 +103,7 @@ export class BrokerWatch {
   readonly #successors: LiveSuccessors;
   #timer: Timer | undefined;
   #isActive = false;
+  #fencingCount = 0;
   /** When this node became the active controller. */
   #activeSinceMs = 0;
 
@@ -337,7 +343,7 @@ export class BrokerWatch {
     const known = this.#parts.metadata.state.brokers.get(id);
     if (!this.#isActive || known?.epoch !== epoch || known.fenced) return;
     if (this.#sessions.isConnected(id, epoch)) return;
-    if (this.#successors.exist(id, this.#activeSinceMs))
+    if (this.#fencingCount < FENCINGS_MAX && this.#successors.exist(id, this.#activeSinceMs))
       void this.#fence(id, epoch, 'its process is gone');
     else this.#world.clock.after(GRACE_MS, () => this.#fenceDead(broker));
   }
@@ -349,7 +355,9 @@ export class BrokerWatch {
     if (broker?.epoch !== brokerEpoch || broker.fenced) return;
     this.#world.report.warn('broker fenced', { broker: brokerId, reason });
     this.recovery.check();
+    this.#fencingCount += 1;
     await this.#submitted({ type: 'fenceBroker', brokerId, brokerEpoch });
+    this.#fencingCount -= 1;
   }
 
   /** One timer, for the session that expires first. */
@@ -367,6 +375,7 @@ export class BrokerWatch {
     const nowMs = this.#world.clock.monotonicMs();
     if (nowMs - dueMs > TIMER_DELAY_MS_MAX) this.#sessions.extendAll(nowMs - dueMs);
     for (const { brokerId, brokerEpoch } of this.#sessions.expired(nowMs)) {
+      if (this.#fencingCount === FENCINGS_MAX) break;
       void this.#fence(brokerId, brokerEpoch, this.#sessions.expiryReason(brokerId));
     }
     this.#watch();

@@ -118,11 +118,23 @@ class CheckpointReading implements Checkpoint {
 
 /** Writes to `<path>.part`, and renames the file when it is complete and durable. */
 export function writeCheckpoint(disk: Disk, path: string, content: CheckpointContent): number {
+  const steps = checkpointSteps(disk, path, content);
+  let step = steps.next();
+  while (step.done !== true) step = steps.next();
+  return step.value;
+}
+
+/** The same, with a pause after each full batch. Returns the size of the file. */
+export function* checkpointSteps(
+  disk: Disk,
+  path: string,
+  content: CheckpointContent,
+): Generator<void, number> {
   const part = `${path}.part`;
   const file = disk.open(part, { create: true, truncate: true });
   let size: number;
   try {
-    size = writeBatches(file, content);
+    size = yield* writeBatches(file, content);
     file.syncNow();
   } finally {
     file.close();
@@ -132,7 +144,7 @@ export function writeCheckpoint(disk: Disk, path: string, content: CheckpointCon
   return size;
 }
 
-function writeBatches(file: DiskFile, content: CheckpointContent): number {
+function* writeBatches(file: DiskFile, content: CheckpointContent): Generator<void, number> {
   const { epoch, timestampMs, quorum } = content;
   let position = 0;
   let nextOffset = 0;
@@ -156,6 +168,7 @@ function writeBatches(file: DiskFile, content: CheckpointContent): number {
     if (!builder.hasRoomFor(record)) {
       write(builder.build(), builder.recordCount);
       builder = new BatchBuilder({ ...place(), bytesMax: BATCH_BYTES });
+      yield;
     }
     builder.append(record);
   }

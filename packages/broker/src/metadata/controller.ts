@@ -16,7 +16,6 @@ import {
   type ClusterReply,
   type ClusterReplyOf,
   type ClusterState,
-  snapshotEntries,
 } from '@odradek/machines/cluster';
 import type { Clock } from '@odradek/world';
 import { MachineHost } from '../hosting/machine-host.ts';
@@ -64,7 +63,7 @@ export class Controller {
   begin(term: Term, options: { readonly isAlone: boolean }): void {
     const { clock, machine, image, changed } = this.#parts;
     this.#sharesImage = options.isAlone;
-    const state = options.isAlone ? image.state : copyOf(image.state, snapshotEntries(image.state));
+    const state = options.isAlone ? image.state : copyOf(image.state);
     const host: Host = new MachineHost(machine, state, term, {
       clock,
       nowMs: () => clock.nowMs(),
@@ -93,7 +92,7 @@ export class Controller {
   separateState(): void {
     const { state } = this.#parts.image;
     this.#sharesImage = false;
-    this.#host?.replaceState(copyOf(state, snapshotEntries(state)));
+    this.#host?.replaceState(copyOf(state));
   }
 
   /** Answers when the change is committed. Call it only while this node is the active controller. */

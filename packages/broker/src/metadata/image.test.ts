@@ -4,7 +4,6 @@ import {
   type ClusterEntry,
   LATEST_METADATA_VERSION,
   METADATA_VERSION,
-  snapshotEntries,
 } from '@odradek/machines/cluster';
 import { NodeConfig } from '../config/node-config.ts';
 import { standaloneSettings } from '../config/standalone.ts';
@@ -127,7 +126,7 @@ suite('an image replaced by a snapshot', () => {
 
   test('can be copied', () => {
     const { image } = imageOf([version, ...entries]);
-    const copy = copyOf(image.state, snapshotEntries(image.state));
+    const copy = copyOf(image.state);
     assert.deepEqual(copy, image.state);
     copy.topics.clear();
     assert.equal(image.state.topics.size, 2);

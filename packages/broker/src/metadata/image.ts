@@ -11,6 +11,7 @@ import {
   type ClusterState,
   configKey,
   newClusterState,
+  snapshotEntries,
 } from '@odradek/machines/cluster';
 import type { NodeConfig } from '../config/node-config.ts';
 import { ChangeCollector, type MetadataChanges } from './changes.ts';
@@ -108,13 +109,15 @@ function empty(state: ClusterState): void {
   });
 }
 
-/** An independent copy of the state. */
-export function copyOf(
-  state: Immutable<ClusterState>,
-  entries: Iterable<ClusterEntry>,
-): ClusterState {
+/** An independent copy of the state. It shares the partitions, which are replaced, never changed. */
+export function copyOf(state: Immutable<ClusterState>): ClusterState {
   const copy = newClusterState();
-  for (const entry of entries) applyEntry(copy, entry);
+  for (const entry of snapshotEntries({ ...state, topicsById: new Map() })) applyEntry(copy, entry);
+  for (const { name, id: topicId, partitions } of state.topicsById.values()) {
+    applyEntry(copy, { type: 'topicRecord', name, topicId });
+    const copied = copy.topicsById.get(topicId)?.partitions;
+    for (const partition of partitions) copied?.push(partition);
+  }
   if (state.transaction !== undefined) copy.transaction = [...state.transaction];
   return copy;
 }

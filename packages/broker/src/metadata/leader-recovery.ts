@@ -34,14 +34,25 @@ export interface ReportedLogEnd extends LogEnd {
 
 interface BrokerReports {
   readonly brokerEpoch: number;
-  /** By topic id and partition; undefined for a broker that sends none. */
-  readonly logEnds: ReadonlyMap<string, ReportedLogEnd> | undefined;
+  /** Undefined for a broker that sends none. */
+  readonly logEnds: readonly ReportedLogEnd[] | undefined;
+  /** By topic id and partition. Built on first use: many a report is replaced before that. */
+  byTopic?: ReadonlyMap<string, readonly (ReportedLogEnd | undefined)[]>;
 }
 
 interface Placed {
   readonly topic: Immutable<Topic>;
   readonly index: number;
   readonly partition: Immutable<Partition>;
+}
+
+/** Partitions that wait for the same. */
+interface Waiting {
+  readonly type: Exclude<Recovery['type'], 'elect'>;
+  readonly brokers: Set<number>;
+  count: number;
+  /** Of the first ones. */
+  readonly names: string[];
 }
 
 interface LeaderRecoveryParts {
@@ -51,6 +62,8 @@ interface LeaderRecoveryParts {
 
 /** In one command; the rest follows in the next. */
 const ELECTIONS_MAX = 1000;
+/** The partitions that are looked at without a pause. After an outage, all lack a leader. */
+const LOOKS_MAX = 10_000;
 const CHECK_DELAY_MS = 10;
 /** The nodes of a cluster that starts need a moment, which is not worth a warning. */
 const FIRST_WARNING_MS = 5000;
@@ -59,11 +72,17 @@ const WARNING_INTERVAL_MS = 30_000;
 const PENDING_MS_MAX = 3000;
 const PENDING_CHECK_MS = 50;
 const NAMES_MAX = 10;
+/** Each set of awaited brokers has its own warning; further ones share one. */
+const CAUSES_MAX = 32;
 
 export class LeaderRecovery {
   readonly #world: World;
   readonly #parts: LeaderRecoveryParts;
   readonly #reports = new Map<number, BrokerReports>();
+  /** The search that is under way. */
+  #search: Generator<DesignatedLeader | undefined, undefined> | undefined;
+  /** Something has changed since that search began. */
+  #isSearchDue = false;
   #checkTimer: Timer | undefined;
   #warningTimer: Timer | undefined;
 
@@ -74,13 +93,17 @@ export class LeaderRecovery {
 
   /** Call it for each heartbeat, once the broker's next state is decided. */
   reported({ brokerId, brokerEpoch, logEnds }: BrokerHeartbeat): void {
-    const entries = logEnds?.map((end) => [`${end.topicId}/${end.partition}`, end] as const);
-    this.#reports.set(brokerId, { brokerEpoch, logEnds: entries && new Map(entries) });
+    this.#reports.set(brokerId, { brokerEpoch, logEnds: logEnds ?? undefined });
     if (logEnds?.length !== 0) this.check();
   }
 
   /** Looks for partitions to recover, soon. */
   check(): void {
+    this.#isSearchDue = true;
+    this.#electSoon();
+  }
+
+  #electSoon(): void {
     this.#checkTimer ??= this.#world.clock.after(CHECK_DELAY_MS, () => {
       this.#checkTimer = undefined;
       this.#elect();
@@ -112,13 +135,23 @@ export class LeaderRecovery {
     this.#warningTimer?.cancel();
     this.#checkTimer = undefined;
     this.#warningTimer = undefined;
+    this.#search = undefined;
     this.#reports.clear();
   }
 
   #elect(): void {
-    const designated = [...this.#designations().take(ELECTIONS_MAX)];
+    if (this.#search === undefined) this.#isSearchDue = false;
+    this.#search ??= this.#designations();
+    const designated: DesignatedLeader[] = [];
+    for (let count = 0; count < LOOKS_MAX && designated.length < ELECTIONS_MAX; count++) {
+      const { done, value } = this.#search.next();
+      if (value !== undefined) designated.push(value);
+      if (done !== true) continue;
+      this.#search = undefined;
+      break;
+    }
+    if (this.#search !== undefined || this.#isSearchDue) this.#electSoon();
     if (designated.length === 0) return;
-    if (designated.length === ELECTIONS_MAX) this.check();
     this.#parts.metadata
       .submit({ type: 'electLeaders', election: 'unclean', partitions: designated, designated })
       .catch((error: unknown) => {
@@ -127,20 +160,24 @@ export class LeaderRecovery {
       });
   }
 
-  *#designations(): Generator<DesignatedLeader> {
+  /** Yields once for each partition that it looks at. */
+  *#designations(): Generator<DesignatedLeader | undefined, undefined> {
     for (const placed of this.#leaderless()) {
       const recovery = this.#recoveryOf(placed);
-      if (recovery.type === 'elect') yield this.#announce(placed, recovery);
-      else this.#warnAfter(FIRST_WARNING_MS);
+      if (recovery.type !== 'elect') this.#warnAfter(FIRST_WARNING_MS);
+      yield recovery.type === 'elect' ? this.#announce(placed, recovery) : undefined;
     }
     // A leader whose log is newer than restored metadata needs a higher epoch.
     for (const [id, { logEnds }] of this.#reports) {
-      for (const { topicId, partition: index, lastEpoch } of logEnds?.values() ?? []) {
+      for (const { topicId, partition: index, lastEpoch } of logEnds ?? []) {
         const topic = this.#parts.metadata.decidedState.topicsById.get(topicId);
         const partition = topic?.partitions[index];
-        if (topic === undefined || partition?.leader !== id) continue;
-        if (lastEpoch <= partition.leaderEpoch) continue;
-        yield { topic: topic.name, partition: index, leader: id, lastEpoch };
+        const isBehind = partition?.leader === id && lastEpoch > partition.leaderEpoch;
+        yield topic !== undefined && isBehind
+          ? { topic: topic.name, partition: index, leader: id, lastEpoch }
+          : undefined;
+        // After a pause, a newer report may have replaced this one.
+        if (this.#reports.get(id)?.logEnds !== logEnds) break;
       }
     }
   }
@@ -184,7 +221,8 @@ export class LeaderRecovery {
     if (broker === undefined || !isActive(state, id)) return 'offline';
     const reports = this.#reports.get(id);
     if (reports?.brokerEpoch !== broker.epoch) return 'pending';
-    const end = reports.logEnds?.get(`${topic.id}/${index}`);
+    reports.byTopic ??= byTopicOf(reports.logEnds ?? []);
+    const end = reports.byTopic.get(topic.id)?.[index];
     const isCurrent = end?.leaderEpoch === partition.leaderEpoch;
     const assigned = partition.directories[partition.replicas.indexOf(id)] ?? '';
     if (!isDirectoryOnline(end?.directoryId ?? assigned, broker.logDirs)) return 'offline';
@@ -192,34 +230,57 @@ export class LeaderRecovery {
     return reports.logEnds === undefined ? 'unknown' : 'pending';
   }
 
+  /** The state may change between two of them. */
   *#leaderless(): Generator<Placed> {
-    for (const topic of this.#parts.metadata.decidedState.topics.values()) {
-      for (let index = 0; index < topic.partitions.length; index++) {
+    const { metadata } = this.#parts;
+    for (const id of metadata.decidedState.topicsById.keys()) {
+      let topic = metadata.decidedState.topicsById.get(id);
+      for (let index = 0; topic !== undefined && index < topic.partitions.length; index++) {
         const partition = topic.partitions[index];
-        if (partition?.leader === NO_LEADER) yield { topic, index, partition };
+        if (partition?.leader !== NO_LEADER) continue;
+        yield { topic, index, partition };
+        topic = metadata.decidedState.topicsById.get(id);
       }
     }
   }
 
   #warnAfter(delayMs: number): void {
-    this.#warningTimer ??= this.#world.clock.after(delayMs, () => {
-      this.#warningTimer = undefined;
-      const byCause = Map.groupBy(this.#leaderless(), (placed) => {
-        const recovery = this.#recoveryOf(placed);
-        return recovery.type === 'elect' ? '' : `${recovery.type} ${listOf(recovery.brokers)}`;
-      });
-      for (const waiting of byCause.values()) this.#warn(waiting);
-      if (byCause.size > 0) this.#warnAfter(WARNING_INTERVAL_MS);
-    });
+    this.#warningTimer ??= this.#world.clock.after(delayMs, () =>
+      this.#collectWaiting(this.#leaderless(), new Map()),
+    );
   }
 
-  /** For partitions that wait for the same. */
-  #warn(waiting: readonly Placed[]): void {
-    const recovery = waiting[0] && this.#recoveryOf(waiting[0]);
-    if (recovery === undefined || recovery.type === 'elect') return;
-    const names = waiting.slice(0, NAMES_MAX).map(nameOf).join();
-    const fields = { brokers: listOf(recovery.brokers), count: waiting.length, partitions: names };
-    if (recovery.type === 'disksGone') {
+  #collectWaiting(leaderless: Generator<Placed>, byCause: Map<string, Waiting>): void {
+    for (let count = 0; count < LOOKS_MAX; count++) {
+      const step = leaderless.next();
+      if (step.done === true) {
+        this.#warningTimer = undefined;
+        for (const waiting of byCause.values()) this.#warn(waiting);
+        if (byCause.size > 0) this.#warnAfter(WARNING_INTERVAL_MS);
+        return;
+      }
+      const recovery = this.#recoveryOf(step.value);
+      if (recovery.type === 'elect') continue;
+      let cause = `${recovery.type} ${listOf(recovery.brokers)}`;
+      if (!byCause.has(cause) && byCause.size >= CAUSES_MAX) cause = recovery.type;
+      const waiting = byCause.get(cause) ?? {
+        type: recovery.type,
+        brokers: new Set(),
+        count: 0,
+        names: [],
+      };
+      byCause.set(cause, waiting);
+      for (const id of recovery.brokers) waiting.brokers.add(id);
+      if (waiting.count++ < NAMES_MAX) waiting.names.push(nameOf(step.value));
+    }
+    this.#warningTimer = this.#world.clock.after(CHECK_DELAY_MS, () =>
+      this.#collectWaiting(leaderless, byCause),
+    );
+  }
+
+  #warn({ type, brokers, count, names }: Waiting): void {
+    const fields = { brokers: listOf([...brokers]), count, partitions: names.join() };
+    if (type === 'disksGone') {
       this.#world.report.warn(
         'partitions have no leader: their last records may be on disks that are gone',
         {
@@ -245,6 +306,16 @@ export class LeaderRecovery {
         'that only they have: odradek cluster recover --execute',
     });
   }
+}
+
+function byTopicOf(logEnds: readonly ReportedLogEnd[]): Map<string, ReportedLogEnd[]> {
+  const byTopic = new Map<string, ReportedLogEnd[]>();
+  for (const end of logEnds) {
+    const ofTopic = byTopic.get(end.topicId) ?? [];
+    if (ofTopic.length === 0) byTopic.set(end.topicId, ofTopic);
+    ofTopic[end.partition] = end;
+  }
+  return byTopic;
 }
 
 function nameOf({ topic, index }: Placed): string {

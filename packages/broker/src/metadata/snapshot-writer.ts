@@ -2,14 +2,16 @@
  * Writes a snapshot after a number of appended bytes, or after an interval if anything was appended, and
  * then deletes old snapshots and log records.
  *
- * A snapshot needs a state without uncommitted changes, so the writer waits for one.
+ * A snapshot needs a state without uncommitted changes, so the writer waits for one. It writes a copy
+ * of that state, one batch at a time, so that a large one does not block the node.
  * Spec: KIP-630, KIP-876 (time).
  */
 
 import type { Immutable } from '@odradek/machines';
 import { type ClusterState, metadataVersion, snapshotEntries } from '@odradek/machines/cluster';
 import { DiskError, type Timer, type World } from '@odradek/world';
-import { writeCheckpoint } from './checkpoint-file.ts';
+import { checkpointSteps } from './checkpoint-file.ts';
+import { copyOf } from './image.ts';
 import type { Quorum } from './quorum/quorum.ts';
 
 interface SnapshotLimits {
@@ -28,6 +30,9 @@ interface SnapshotSource {
   readonly stateOffset: number | undefined;
 }
 
+/** Between two batches, for requests and heartbeats. */
+const PAUSE_MS = 10;
+
 export class SnapshotWriter {
   readonly #world: World;
   readonly #quorum: Quorum;
@@ -35,6 +40,9 @@ export class SnapshotWriter {
   readonly #limits: SnapshotLimits;
   #bytesAtLast = 0;
   #timer: Timer | undefined;
+  /** Of the snapshot that is being written. */
+  #steps: Generator<void, void> | undefined;
+  #stepTimer: Timer | undefined;
   #isTimeUp = false;
   #stopped = false;
 
@@ -49,6 +57,9 @@ export class SnapshotWriter {
   stop(): void {
     this.#stopped = true;
     this.#timer?.cancel();
+    this.#stepTimer?.cancel();
+    // Closes the file, which the next start deletes.
+    this.#steps?.return();
   }
 
   #committed(): void {
@@ -68,6 +79,7 @@ export class SnapshotWriter {
   #writeIfPossible(): void {
     const { state, stateOffset } = this.#source;
     if (stateOffset === undefined || state.transaction !== undefined) return;
+    if (this.#steps !== undefined) return;
     this.#isTimeUp = false;
     this.#timer?.cancel();
     this.#timer = undefined;
@@ -75,9 +87,16 @@ export class SnapshotWriter {
     // After loading a leader's snapshot, the log has no earlier records, and their epoch is unknown.
     const { stored } = this.#quorum;
     if ((stored.snapshots.latest?.offset ?? 0) >= stateOffset) return;
+    this.#steps = this.#write({ offset: stateOffset, epoch: stored.epochBefore(stateOffset) });
+    this.#step();
+  }
+
+  #step(): void {
     try {
-      this.#write({ offset: stateOffset, epoch: stored.epochBefore(stateOffset) });
-      this.#clean();
+      if (this.#steps?.next().done === false) {
+        this.#stepTimer = this.#world.clock.after(PAUSE_MS, () => this.#step());
+        return;
+      }
     } catch (error) {
       // The log still has all records; the next commit tries again.
       if (!(error instanceof DiskError)) throw error;
@@ -85,22 +104,27 @@ export class SnapshotWriter {
         reason: error.message,
       });
     }
+    this.#steps = undefined;
   }
 
-  #write(id: { readonly offset: number; readonly epoch: number }): void {
+  *#write(id: { readonly offset: number; readonly epoch: number }): Generator<void, void> {
     const { snapshots, log } = this.#quorum.stored;
     const path = snapshots.pathOf(id);
-    const size = writeCheckpoint(this.#world.disk, path, {
+    const state = copyOf(this.#source.state);
+    const size = yield* checkpointSteps(this.#world.disk, path, {
       epoch: id.epoch,
       timestampMs: this.#world.clock.nowMs(),
       lastContainedLogTimestamp: log.lastTimestampMs,
-      metadataVersion: metadataVersion(this.#source.state),
-      entries: snapshotEntries(this.#source.state),
+      metadataVersion: metadataVersion(state),
+      entries: snapshotEntries(state),
       quorum: this.#quorum.stateBefore(id.offset),
     });
+    // A snapshot of the leader may have replaced the log meanwhile.
+    if ((snapshots.latest?.offset ?? 0) > id.offset) return this.#world.disk.remove(path);
     snapshots.added(id);
     this.#quorum.snapshotTaken(id);
     this.#world.report.info('wrote a snapshot of the metadata', { path, size });
+    this.#clean();
   }
 
   #clean(): void {

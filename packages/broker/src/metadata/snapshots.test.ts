@@ -28,6 +28,40 @@ suite('snapshots', () => {
     await again.stop();
   });
 
+  test('of a large state are written in steps, with the state at their beginning', async () => {
+    const world = testWorld();
+    const node = await MetadataNode.start(world);
+    const topic = { numPartitions: 10_000, replicationFactor: 1, assignments: [], configs: [] };
+    for (const name of ['a', 'b', 'c'])
+      await node.metadata.submit({
+        type: 'createTopics',
+        validateOnly: false,
+        topics: [{ ...topic, name }],
+      });
+    world.clock.pass(3_600_000);
+    assert.equal(snapshotNames(node).length, 1);
+    await node.createTopic('later');
+    for (let step = 0; step < 5; step++) world.clock.pass(10);
+    const types: string[] = [];
+    readCheckpoint(
+      world.disk,
+      `${METADATA_LOG}/${snapshotNames(node).sort().at(-1)}`,
+      ({ type }) => {
+        types.push(type);
+      },
+    );
+    assert.equal(types.filter((type) => type === 'partitionRecord').length, 30_000);
+
+    // A stop gives up the next one.
+    world.clock.pass(3_600_000);
+    await node.stop();
+    assert.equal(world.clock.timerCount, 0);
+    const again = await MetadataNode.start(world);
+    assert.deepEqual([...again.metadata.state.topics.keys()], ['a', 'b', 'c', 'later']);
+    assert.equal(snapshotNames(again).length, 2);
+    await again.stop();
+  });
+
   test('are written after an hour if anything was appended', async () => {
     const node = await MetadataNode.start();
     assert.equal(snapshotNames(node).length, 1);

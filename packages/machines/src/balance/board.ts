@@ -20,13 +20,20 @@ export interface Spread {
   readonly hosts: number;
 }
 
+/** The replicas of each broker. */
+interface Holdings {
+  readonly byBroker: ReadonlyMap<number, Set<Piece>>;
+  /** How many replicas of a topic each broker has. */
+  readonly byTopic: Map<string, Map<number, number>>;
+}
+
 export class Board {
   readonly pieces: readonly Piece[];
   readonly #view: BalanceView;
   readonly #brokers: ReadonlyMap<number, BalancedBroker>;
-  readonly #byBroker = new Map<number, Set<Piece>>();
-  /** How many replicas of a topic each broker has. */
-  readonly #byTopic = new Map<string, Map<number, number>>();
+  readonly #rackOf = (id: number): string | null => this.#brokers.get(id)?.rack ?? null;
+  readonly #hostOf = (id: number): string | number => this.#brokers.get(id)?.host ?? id;
+  #builtHoldings: Holdings | undefined;
   #loads: Loads;
 
   constructor(view: BalanceView) {
@@ -34,13 +41,20 @@ export class Board {
     this.#brokers = new Map(view.brokers.map((broker) => [broker.id, broker]));
     this.#loads = new Loads(view);
     this.pieces = view.partitions.map((of) => ({ of, replicas: of.replicas, hasMoved: false }));
-    for (const { id } of view.brokers) this.#byBroker.set(id, new Set());
+  }
+
+  /** Built on first use: the periodic check of a balanced cluster needs only the loads. */
+  get #holdings(): Holdings {
+    if (this.#builtHoldings !== undefined) return this.#builtHoldings;
+    const byBroker = new Map(this.#view.brokers.map(({ id }) => [id, new Set<Piece>()]));
+    this.#builtHoldings = { byBroker, byTopic: new Map() };
     for (const piece of this.pieces) {
       for (const id of piece.replicas) {
-        this.#byBroker.get(id)?.add(piece);
+        byBroker.get(id)?.add(piece);
         this.#count(piece, id, 1);
       }
     }
+    return this.#builtHoldings;
   }
 
   get loads(): Loads {
@@ -49,23 +63,26 @@ export class Board {
 
   /** The mean load is computed anew: open brokers have taken over what others had. */
   computeLoads(): void {
-    const partitions = this.pieces.map(({ of, replicas }) => ({ ...of, replicas }));
+    const partitions = this.pieces.map(({ of, replicas }) =>
+      replicas === of.replicas ? of : { ...of, replicas },
+    );
     this.#loads = new Loads({ brokers: this.#view.brokers, partitions });
   }
 
   on(broker: number): Iterable<Piece> {
-    return this.#byBroker.get(broker) ?? [];
+    return this.#holdings.byBroker.get(broker) ?? [];
   }
 
   /** How many more replicas of the topic are on one broker than on the other. */
   surplus({ of }: Piece, from: number, to: number): number {
-    const counts = this.#byTopic.get(of.topic);
+    const counts = this.#holdings.byTopic.get(of.topic);
     return (counts?.get(from) ?? 0) - (counts?.get(to) ?? 0);
   }
 
   #count({ of }: Piece, broker: number, change: 1 | -1): void {
-    const counts = this.#byTopic.get(of.topic) ?? new Map<number, number>();
-    this.#byTopic.set(of.topic, counts);
+    const { byTopic } = this.#holdings;
+    const counts = byTopic.get(of.topic) ?? new Map<number, number>();
+    if (counts.size === 0) byTopic.set(of.topic, counts);
     counts.set(broker, (counts.get(broker) ?? 0) + change);
   }
 
@@ -77,18 +94,20 @@ export class Board {
   /** A broker holds one replica at most, and there must not be fewer racks or hosts. */
   mayGo({ replicas }: Piece, from: number, to: number): boolean {
     if (replicas.includes(to)) return false;
-    const before = this.spreadOf(replicas);
-    const after = this.spreadOf(exchanged(replicas, from, to));
-    return after.racks >= before.racks && after.hosts >= before.hosts;
+    const keepsSpread = (placeOf: (id: number) => unknown): boolean => {
+      const isShared = (id: number): boolean =>
+        replicas.some((other) => other !== from && placeOf(other) === placeOf(id));
+      return !isShared(to) || isShared(from);
+    };
+    return keepsSpread(this.#rackOf) && keepsSpread(this.#hostOf);
   }
 
   spreadOf(replicas: readonly number[]): Spread {
     const racks = new Set<string | null>();
     const hosts = new Set<string | number>();
     for (const id of replicas) {
-      const broker = this.#brokers.get(id);
-      racks.add(broker?.rack ?? null);
-      hosts.add(broker?.host ?? id);
+      racks.add(this.#rackOf(id));
+      hosts.add(this.#hostOf(id));
     }
     return { racks: racks.size, hosts: hosts.size };
   }
@@ -97,12 +116,13 @@ export class Board {
    * Moves a replica from one broker to another. Its place in the list of replicas stays the same.
    */
   move(piece: Piece, from: number, to: number): void {
+    const { byBroker } = this.#holdings;
     const isLeader = piece.replicas[0] === from;
     this.#shift(piece, from, to, isLeader);
     piece.replicas = exchanged(piece.replicas, from, to);
     piece.hasMoved = true;
-    this.#byBroker.get(from)?.delete(piece);
-    this.#byBroker.get(to)?.add(piece);
+    byBroker.get(from)?.delete(piece);
+    byBroker.get(to)?.add(piece);
     this.#count(piece, from, -1);
     this.#count(piece, to, 1);
   }

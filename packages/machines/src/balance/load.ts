@@ -148,10 +148,17 @@ export class Loads {
     return strain;
   }
 
-  #put(partition: BalancedPartition): void {
-    for (const [place, id] of partition.replicas.entries()) {
-      this.add(id, replicaLoad(partition), 1);
-      if (place === 0) this.add(id, leaderLoad(partition), 1);
+  /** `replicaLoad` and `leaderLoad` without their objects, since it runs for every replica. */
+  #put({ replicas, bytes, bytesPerSecond }: BalancedPartition): void {
+    for (const id of replicas) {
+      const load = this.#loads.get(id);
+      if (load === undefined) continue;
+      load.replicas += 1;
+      load.bytes += bytes;
+      load.written += bytesPerSecond;
+      if (id !== replicas[0]) continue;
+      load.leaders += 1;
+      load.led += bytesPerSecond;
     }
   }
 }

@@ -300,3 +300,18 @@ suite('balance', () => {
     assert.deepEqual(planBalance(moving, options).moves, []);
   });
 });
+
+test('a large cluster fills a new broker from the fullest ones, and keeps the racks', () => {
+  const replicas = Array.from({ length: 12_000 }, (_, index) =>
+    [0, 1, 2].map((step) => ((index + step) % 30) + 1),
+  );
+  const view = { brokers: brokers(31, 3), partitions: partitionsOn(replicas) };
+  const { moves } = planBalance(view, { movesMax: 20 });
+  const left = moves.map(({ before, after }) => before.find((id) => !after.includes(id)) ?? -1);
+  assert.equal(moves.filter((move) => move.after.includes(31)).length, 20);
+  // Each of the ten others of its rack gives two.
+  assert.deepEqual(
+    left.toSorted((a, b) => a - b),
+    Array.from({ length: 20 }, (_, index) => Math.floor(index / 2) * 3 + 1),
+  );
+});

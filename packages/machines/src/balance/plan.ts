@@ -41,6 +41,11 @@ interface BalanceOptions {
 
 /** Smaller gains do not count. */
 const GAIN_MIN = 1e-6;
+/**
+ * Beyond this many partitions on the brokers that could take part in a step, it is made with the most
+ * uneven one that has any. Comparing all would block the controller for seconds.
+ */
+const PARTITIONS_COMPARED_MAX = 5000;
 /** In this order: replicas first, since leaders depend on them. */
 const order: readonly Resource[] = ['replicas', 'bytes', 'written', 'leaders', 'led'];
 
@@ -78,9 +83,9 @@ class Planner {
 
   evacuate(): void {
     for (const id of this.#leaving) {
-      for (const piece of [...this.#board.on(id)]) this.#giveAway(piece, id);
+      for (const piece of [...this.#board.on(id)]) if (!this.#isCut) this.#giveAway(piece, id);
     }
-    this.#board.computeLoads();
+    if (this.#moves.length > 0) this.#board.computeLoads();
     this.#strainBefore = this.#board.loads.strain();
   }
 
@@ -185,8 +190,13 @@ class Planner {
     const others = loads.brokers.filter((id) =>
       furthest.by > 0 ? loads.of(id, resource) < mean : loads.of(id, resource) > mean,
     );
+    const distance = (id: number): number => Math.abs(loads.of(id, resource) - mean);
+    const partners = others.toSorted((a, b) => distance(b) - distance(a));
+    const share = this.#board.pieces.length / loads.brokers.length;
+    const isLarge = others.length * share > PARTITIONS_COMPARED_MAX;
     let best: Step | undefined;
-    for (const other of others) {
+    for (const other of isLarge ? partners : others) {
+      if (isLarge && best !== undefined) break;
       const [from, to] = furthest.by > 0 ? [furthest.broker, other] : [other, furthest.broker];
       for (const piece of this.#board.on(from)) {
         if (!this.#board.mayMove(piece)) continue;

@@ -29,7 +29,8 @@ const nothing: PartitionLoad = { bytes: 0, bytesPerSecond: 0 };
 export class BrokerLoads {
   readonly #clock: Clock;
   readonly #peers: Pick<Peers, 'broker'>;
-  #seen = new Map<string, Measurement>();
+  /** By topic and partition. */
+  readonly #seen = new Map<string, Measurement[]>();
 
   constructor(clock: Clock, peers: Pick<Peers, 'broker'>) {
     this.#clock = clock;
@@ -37,7 +38,7 @@ export class BrokerLoads {
   }
 
   of(topic: string, partition: number): PartitionLoad {
-    return this.#seen.get(`${topic}-${partition}`) ?? nothing;
+    return this.#seen.get(topic)?.[partition] ?? nothing;
   }
 
   /**
@@ -45,22 +46,17 @@ export class BrokerLoads {
    * values.
    */
   async measure(state: Immutable<ClusterState>, brokers: readonly number[]): Promise<number[]> {
-    const answers = await Promise.all(brokers.map((id) => this.#ask(id)));
-    const atMs = this.#clock.monotonicMs();
-    const before = this.#seen;
-    const seen = new Map<string, Measurement>();
-    for (const [at, answer] of answers.entries()) {
-      if (answer !== undefined) this.#read(state, brokers[at] ?? -1, answer, { seen, atMs });
-    }
-    for (const { name, partitions } of state.topics.values()) {
-      for (const number of partitions.keys()) {
-        const known = before.get(`${name}-${number}`);
-        const key = `${name}-${number}`;
-        if (known !== undefined && !seen.has(key)) seen.set(key, known);
-      }
-    }
-    this.#seen = seen;
-    return brokers.filter((_, at) => answers[at] === undefined);
+    // Each answer is read when it arrives: all at once would block the controller.
+    const silent = await Promise.all(
+      brokers.map(async (id) => {
+        const answer = await this.#ask(id);
+        if (answer === undefined) return [id];
+        this.#read(state, id, answer);
+        return [];
+      }),
+    );
+    for (const name of this.#seen.keys()) if (!state.topics.has(name)) this.#seen.delete(name);
+    return silent.flat();
   }
 
   /** Another node is the controller now. */
@@ -82,20 +78,17 @@ export class BrokerLoads {
     }
   }
 
-  #read(
-    state: Immutable<ClusterState>,
-    leader: number,
-    { results }: Answer,
-    { seen, atMs }: { readonly seen: Map<string, Measurement>; readonly atMs: number },
-  ): void {
+  #read(state: Immutable<ClusterState>, leader: number, { results }: Answer): void {
+    const atMs = this.#clock.monotonicMs();
     for (const { topics } of results) {
       for (const { name, partitions } of topics) {
+        const known = state.topics.get(name)?.partitions;
         for (const { partitionIndex, partitionSize: bytes, isFutureKey } of partitions) {
-          const partition = state.topics.get(name)?.partitions[partitionIndex];
-          if (partition?.leader !== leader || isFutureKey) continue;
-          const key = `${name}-${partitionIndex}`;
-          const bytesPerSecond = rate(this.#seen.get(key), { leader, bytes, atMs });
-          seen.set(key, { leader, bytes, bytesPerSecond, atMs });
+          if (known?.[partitionIndex]?.leader !== leader || isFutureKey) continue;
+          const seen = this.#seen.get(name) ?? [];
+          this.#seen.set(name, seen);
+          const bytesPerSecond = rate(seen[partitionIndex], { leader, bytes, atMs });
+          seen[partitionIndex] = { leader, bytes, bytesPerSecond, atMs };
         }
       }
     }
