@@ -20,20 +20,15 @@ export interface Spread {
   readonly hosts: number;
 }
 
-/** The replicas of each broker. */
-interface Holdings {
-  readonly byBroker: ReadonlyMap<number, Set<Piece>>;
-  /** How many replicas of a topic each broker has. */
-  readonly byTopic: Map<string, Map<number, number>>;
-}
-
 export class Board {
   readonly pieces: readonly Piece[];
   readonly #view: BalanceView;
   readonly #brokers: ReadonlyMap<number, BalancedBroker>;
   readonly #rackOf = (id: number): string | null => this.#brokers.get(id)?.rack ?? null;
   readonly #hostOf = (id: number): string | number => this.#brokers.get(id)?.host ?? id;
-  #builtHoldings: Holdings | undefined;
+  readonly #byBroker = new Map<number, Piece[]>();
+  /** How many replicas of each topic a broker has. Counted on first use: a plan needs few brokers. */
+  readonly #topicCounts = new Map<number, Map<string, number>>();
   #loads: Loads;
 
   constructor(view: BalanceView) {
@@ -41,20 +36,9 @@ export class Board {
     this.#brokers = new Map(view.brokers.map((broker) => [broker.id, broker]));
     this.#loads = new Loads(view);
     this.pieces = view.partitions.map((of) => ({ of, replicas: of.replicas, hasMoved: false }));
-  }
-
-  /** Built on first use: the periodic check of a balanced cluster needs only the loads. */
-  get #holdings(): Holdings {
-    if (this.#builtHoldings !== undefined) return this.#builtHoldings;
-    const byBroker = new Map(this.#view.brokers.map(({ id }) => [id, new Set<Piece>()]));
-    this.#builtHoldings = { byBroker, byTopic: new Map() };
-    for (const piece of this.pieces) {
-      for (const id of piece.replicas) {
-        byBroker.get(id)?.add(piece);
-        this.#count(piece, id, 1);
-      }
-    }
-    return this.#builtHoldings;
+    for (const { id } of view.brokers) this.#byBroker.set(id, []);
+    for (const piece of this.pieces)
+      for (const id of piece.replicas) this.#byBroker.get(id)?.push(piece);
   }
 
   get loads(): Loads {
@@ -70,20 +54,26 @@ export class Board {
   }
 
   on(broker: number): Iterable<Piece> {
-    return this.#holdings.byBroker.get(broker) ?? [];
+    return this.#byBroker.get(broker) ?? [];
   }
 
   /** How many more replicas of the topic are on one broker than on the other. */
   surplus({ of }: Piece, from: number, to: number): number {
-    const counts = this.#holdings.byTopic.get(of.topic);
-    return (counts?.get(from) ?? 0) - (counts?.get(to) ?? 0);
+    return (this.#countsOf(from).get(of.topic) ?? 0) - (this.#countsOf(to).get(of.topic) ?? 0);
+  }
+
+  #countsOf(broker: number): ReadonlyMap<string, number> {
+    let counts = this.#topicCounts.get(broker);
+    if (counts !== undefined) return counts;
+    counts = new Map();
+    for (const { of } of this.on(broker)) counts.set(of.topic, (counts.get(of.topic) ?? 0) + 1);
+    this.#topicCounts.set(broker, counts);
+    return counts;
   }
 
   #count({ of }: Piece, broker: number, change: 1 | -1): void {
-    const { byTopic } = this.#holdings;
-    const counts = byTopic.get(of.topic) ?? new Map<number, number>();
-    if (counts.size === 0) byTopic.set(of.topic, counts);
-    counts.set(broker, (counts.get(broker) ?? 0) + change);
+    const counts = this.#topicCounts.get(broker);
+    counts?.set(of.topic, (counts.get(of.topic) ?? 0) + change);
   }
 
   /** All replicas are in sync, and none is being reassigned. */
@@ -116,13 +106,13 @@ export class Board {
    * Moves a replica from one broker to another. Its place in the list of replicas stays the same.
    */
   move(piece: Piece, from: number, to: number): void {
-    const { byBroker } = this.#holdings;
     const isLeader = piece.replicas[0] === from;
     this.#shift(piece, from, to, isLeader);
     piece.replicas = exchanged(piece.replicas, from, to);
     piece.hasMoved = true;
-    byBroker.get(from)?.delete(piece);
-    byBroker.get(to)?.add(piece);
+    const held = this.#byBroker.get(from);
+    held?.splice(held.indexOf(piece), 1);
+    this.#byBroker.get(to)?.push(piece);
     this.#count(piece, from, -1);
     this.#count(piece, to, 1);
   }

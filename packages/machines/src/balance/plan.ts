@@ -69,6 +69,8 @@ class Planner {
   readonly #movesMax: number;
   readonly #moves: BalanceMove[] = [];
   readonly #obstacles = new Set<string>();
+  /** Pairs of brokers that had no step, for example because of their racks. Only in a large cluster. */
+  readonly #fruitless = new Set<string>();
   #isCut = false;
   #strainBefore = 0;
 
@@ -162,7 +164,7 @@ class Planner {
   /** Leadership is the only resource that can move without copying. */
   #betterLeader(resource: Resource): { step: Step; type: 'leader' } | undefined {
     if (resource !== 'leaders' && resource !== 'led') return undefined;
-    const step = this.#best(resource, (piece, from, to) => {
+    const step = this.#best('leader', resource, (piece, from, to) => {
       const isPossible = piece.replicas[0] === from && piece.of.isr.includes(to);
       return isPossible ? leaderLoad(piece.of) : undefined;
     });
@@ -171,7 +173,7 @@ class Planner {
 
   #betterBroker(resource: Resource): { step: Step; type: 'replica' } | undefined {
     const isOfLeaders = resource === 'leaders' || resource === 'led';
-    const step = this.#best(resource, (piece, from, to) => {
+    const step = this.#best('replica', resource, (piece, from, to) => {
       if (isOfLeaders && piece.replicas[0] !== from) return undefined;
       return this.#board.mayGo(piece, from, to) ? loadOf(piece, from) : undefined;
     });
@@ -180,6 +182,7 @@ class Planner {
 
   /** The step that helps the most uneven broker most, and reduces the total strain. */
   #best(
+    type: BalanceMove['type'],
     resource: Resource,
     loadOfStep: (piece: Piece, from: number, to: number) => Load | undefined,
   ): Step | undefined {
@@ -198,6 +201,8 @@ class Planner {
     for (const other of isLarge ? partners : others) {
       if (isLarge && best !== undefined) break;
       const [from, to] = furthest.by > 0 ? [furthest.broker, other] : [other, furthest.broker];
+      const pair = `${type} ${resource} ${from} ${to}`;
+      if (this.#fruitless.has(pair)) continue;
       for (const piece of this.#board.on(from)) {
         if (!this.#board.mayMove(piece)) continue;
         const load = loadOfStep(piece, from, to);
@@ -207,6 +212,7 @@ class Planner {
         const step = { piece, from, to, change };
         if (best === undefined || this.#isBetter(step, best)) best = step;
       }
+      if (isLarge && best === undefined) this.#fruitless.add(pair);
     }
     return best;
   }
