@@ -575,6 +575,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'streams/src/node',
       ),
       'interop',
+      'sim',
     ],
     class: 'outside',
   },

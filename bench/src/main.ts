@@ -16,6 +16,7 @@ import { compaction } from './compaction.ts';
 import { connect } from './connect.ts';
 import { connectDatabases } from './connect-databases.ts';
 import { connections } from './connections.ts';
+import { controller } from './controller/controller.ts';
 import { cores } from './cores/cores.ts';
 import { groupMembers } from './group-members.ts';
 import { growth } from './growth/growth.ts';
@@ -59,6 +60,7 @@ const sections: readonly Section[] = [
   webConsole,
   connect,
   cluster,
+  controller,
   cores,
   growth,
   streams,

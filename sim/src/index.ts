@@ -1,3 +1,4 @@
+export { CLIENT_PORT, CLUSTER_ID, CONTROLLER_PORT, SimulatedNode } from './cluster/node.ts';
 export { SimulatedDisk, type SimulatedDiskOptions } from './disk/disk.ts';
 export {
   type DiskCall,

@@ -14,6 +14,7 @@ import { startHousekeeping } from './jobs/housekeeping.ts';
 import { recordInSyncTimes } from './jobs/in-sync-times.ts';
 import { forgetResetWhenVerified, skipUsedProducerIds } from './jobs/metadata-reset.ts';
 import { addressText } from './listeners.ts';
+import type { Balancer } from './metadata/balance/balancer.ts';
 import { forgetProcesses } from './metadata/left-brokers.ts';
 import type { Metadata } from './metadata/metadata.ts';
 import { endPointsOf } from './metadata/registration.ts';
@@ -28,6 +29,7 @@ import { watchFounding, watchOnlyVoter } from './storage/founding-watch.ts';
 export interface BrokerInsides {
   readonly metadata: Metadata;
   readonly replicas: ReplicaSet;
+  readonly balancer: Balancer;
   readonly metrics: MetricRegistry;
   readonly report: Report;
 }
@@ -74,8 +76,8 @@ export class Broker {
 
   /** For who looks on without asking: what holds for all nodes can only be seen from inside. */
   get insides(): BrokerInsides {
-    const { world, metadata, replicas, metrics } = this.#parts;
-    return { metadata, replicas, metrics, report: world.report };
+    const { world, metadata, replicas, balancer, metrics } = this.#parts;
+    return { metadata, replicas, balancer, metrics, report: world.report };
   }
 
   get nodeId(): number {

@@ -19,6 +19,8 @@ export interface RunOptions {
   readonly until?: () => boolean;
   /** Later events are left for the next run. */
   readonly untilMs?: number;
+  /** Called when an event and the promises that it resolved are done. */
+  readonly afterEvent?: (who: string) => void;
   /** The limit for runs that would not end. */
   readonly eventsMax?: number;
 }
@@ -83,7 +85,8 @@ export class Scheduler {
     }
   }
 
-  async #loop({ until, untilMs = Infinity, eventsMax = EVENTS_MAX }: RunOptions): Promise<RunEnd> {
+  async #loop(options: RunOptions): Promise<RunEnd> {
+    const { until, afterEvent, untilMs = Infinity, eventsMax = EVENTS_MAX } = options;
     await settled();
     for (let count = 0; ; count += 1) {
       if (until?.() === true) return 'reached';
@@ -99,6 +102,7 @@ export class Scheduler {
       if (next.what !== '') this.trace.add(next.timeMs, next.who, next.what);
       task?.();
       await settled();
+      afterEvent?.(next.who);
     }
   }
 }

@@ -58,6 +58,10 @@ export class SimulatedMachine {
     return this.#process?.isAlive === true;
   }
 
+  get isPaused(): boolean {
+    return this.#process?.isPaused === true;
+  }
+
   /** Starts a process. The disk is as the last process left it. */
   boot(): SimulatedWorld {
     if (this.isRunning) throw new Error(`${this.name} is already running`);

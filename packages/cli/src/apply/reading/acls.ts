@@ -45,6 +45,9 @@ function entriesIn(fields: Fields): AclEntry[] {
     const all = fields.texts(key) ?? [];
     if (all.some((name) => name.includes('*') && (name !== '*' || patternType === 'prefixed')))
       fields.refuse(`* only works alone: for a prefix, omit it and set patternType: prefixed`, key);
+    const illegal = key === 'topic' && all.find((name) => /[^\w.*-]/.test(name));
+    if (illegal)
+      fields.refuse(`no topic can be named ${illegal}: use a-z, A-Z, 0-9, . _ and -`, key);
     return all;
   };
   const options = {

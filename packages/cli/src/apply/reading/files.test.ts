@@ -55,6 +55,7 @@ test('each mistake is refused with its line and with advice', () => {
     [acl('topic: t, roles: consumer'), /the role consumer needs group/],
     [acl('topic: t, group: g, roles: producer'), /grant nothing on group/],
     [acl('topic: t-*, operations: Read'), /patternType: prefixed/],
+    [acl('topic: "a, b", operations: Read'), /no topic can be named a, b/],
     [acl('cluster: no, operations: All'), /cluster cannot be no/],
     ['quotas: [{user: a, ip: 192.0.2.1}]', /user, clientId or both, or else ip/],
     ['quotas: [{user: a, configs: {producer_bytes_rate: 1}}]', /Did you mean producer_byte_rate/],

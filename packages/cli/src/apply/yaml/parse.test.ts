@@ -51,6 +51,7 @@ test('a mistake has its line, and quotes no value', () => {
     ['a: 1\nb:s3cret', 2, /space after the colon/],
     ['a: 1\nb: "s3cret\n', 2, /not closed/],
     ['a: "s3cret\nb: c"', 1, /not closed/],
+    ['- a:\u00a0s3cret\n  b: 1', 1, /no-break space/],
     ['a: [s3cret,\n', 1, /not closed/],
     ['a: {b: ${env:s3cret}}', 1, /quote values/],
     ['a: *s3cret', 1, /use "\*"/],

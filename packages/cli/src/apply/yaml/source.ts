@@ -65,6 +65,8 @@ export class Source {
   /** The same where indentation counts. */
   skipToIndented(): void {
     this.skipBlanks();
+    if (this.peek(/(?:-|[\w.-]+:)\u00a0/y) !== undefined)
+      this.fail('a no-break space follows the colon or the dash: use a plain space');
     if (this.next === '' || !this.isFirstInLine) return;
     if (this.#text.slice(this.#lineStart, this.#position).includes('\t'))
       this.fail('this line is indented with a tab: use spaces');
