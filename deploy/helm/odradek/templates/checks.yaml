@@ -35,3 +35,8 @@
 {{- if and .Values.apply.prune (not .Values.apply.resources) }}
 {{- fail "apply.prune needs apply.resources" }}
 {{- end }}
+{{- range .Values.env }}
+{{- if hasPrefix "KAFKA_" .name }}
+{{- fail (printf "env has %s, which the nodes would ignore: put settings into config" .name) }}
+{{- end }}
+{{- end }}
