@@ -141,3 +141,14 @@ suite('node config', () => {
     );
   });
 });
+
+test('warns of a min.insync.replicas that the stored one overrides', () => {
+  const lines: Written[] = [];
+  const made = nodeConfig({ 'min.insync.replicas': '2' }, lines);
+  for (const stored of ['2', '1']) {
+    put(made, resourceType.broker, '', { 'min.insync.replicas': stored });
+    made.config.warnIfMinInSyncIsStored();
+    const warnings = lines.filter(({ message }) => message.includes('the cluster stores another'));
+    assert.equal(warnings.length, stored === '2' ? 0 : 1);
+  }
+});

@@ -106,6 +106,18 @@ export class NodeConfig {
     this.#readDynamic();
   }
 
+  /** A new cluster stores this setting by itself (KIP-966), so nobody expects that it overrides the file. */
+  warnIfMinInSyncIsStored(): void {
+    const name = 'min.insync.replicas';
+    const [own, stored] = [this.static.get(name), this.get(name)];
+    if (!this.static.isSet(name) || own === stored) return;
+    this.#report.warn(`${name} of this node has no effect, because the cluster stores another`, {
+      own,
+      stored,
+      advice: `run odradek configs alter broker --set ${name}=${own}`,
+    });
+  }
+
   /** Call it after the cluster has stored new settings for a resource. */
   resourceChanged(type: number, name: string): void {
     if (type === resourceType.topic) {

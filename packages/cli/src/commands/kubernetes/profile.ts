@@ -1,6 +1,7 @@
 /** The profiles of a pod, with which `odradek` reaches the pod's cluster without options. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { formatProperties } from '@odradek/world/text';
 import { profilesFile } from '../../profiles/profiles.ts';
 import { brokerPod, type ClusterSpec, ordinals, ports, serviceHost } from './cluster-spec.ts';
 import { clientSecurityOf, registrySecurityOf, type Settings } from './security.ts';
@@ -35,11 +36,7 @@ export function writeProfiles(spec: ClusterSpec, { isNode }: { readonly isNode: 
 }
 
 export function propertiesText(settings: Settings): string {
-  const escaped = (text: string): string =>
-    text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r');
-  return Object.entries(settings)
-    .map(([name, value]) => `${name}=${escaped(value)}\n`)
-    .join('');
+  return formatProperties(new Map(Object.entries(settings)));
 }
 
 export function writePrivate(path: string, text: string): void {
