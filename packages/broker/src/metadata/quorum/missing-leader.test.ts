@@ -31,7 +31,7 @@ suite('a quorum without a leader', () => {
     const { watch, said, pass } = setUp();
     watch.watch();
     watch.heard(two, { type: 'failed', error: 'inconsistent-cluster-id' });
-    watch.heard(three, { type: 'failed', error: 'broker-not-available' });
+    watch.heard(three, { type: 'failed', error: 'broker-not-available' }, 'three: ENOTFOUND');
     pass();
     pass();
     assert.equal(said.length, 2);
@@ -41,6 +41,7 @@ suite('a quorum without a leader', () => {
       clusterId: 'mine',
       ofAnotherCluster: 'two:9093',
       withoutAnswer: 'three:9093',
+      reasons: 'three: ENOTFOUND',
     });
     watch.heard(two, { type: 'failed', error: 'broker-not-available' });
     pass();

@@ -19,6 +19,7 @@ export class MissingLeader {
   readonly #parts: MissingLeaderParts;
   /** What each node has answered last. */
   readonly #heard = new Map<string, Answer['error']>();
+  readonly #reasons = new Map<string, string | undefined>();
   #timer: Timer | undefined;
   #isStopped = false;
 
@@ -27,10 +28,11 @@ export class MissingLeader {
     this.#parts = parts;
   }
 
-  heard({ host, port }: Address, { error }: Answer): void {
+  heard({ host, port }: Address, { error }: Answer, reason?: string): void {
     const address = `${host}:${port}`;
     if (this.#heard.has(address) || this.#heard.size < ADDRESSES_MAX) {
       this.#heard.set(address, error);
+      this.#reasons.set(address, reason);
     }
   }
 
@@ -55,10 +57,12 @@ export class MissingLeader {
       [...this.#heard].flatMap(([address, said]) => (said === error ? [address] : []));
     const strangers = nodesWith('inconsistent-cluster-id');
     const away = nodesWith('broker-not-available');
+    const reasons = away.flatMap((address) => this.#reasons.get(address) ?? []);
     this.#world.report.warn('the quorum has no leader', {
       clusterId: this.#parts.clusterId,
       ...(strangers.length === 0 ? {} : { ofAnotherCluster: strangers.join(',') }),
       ...(away.length === 0 ? {} : { withoutAnswer: away.join(',') }),
+      ...(reasons.length === 0 ? {} : { reasons: reasons.join('; ') }),
       advice: adviceFor({ strangers, away }),
     });
   }

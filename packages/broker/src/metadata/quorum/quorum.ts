@@ -119,8 +119,8 @@ export class Quorum {
     this.#messages = new RaftMessages(options.raft, {
       counts: this.counts,
       peers,
-      answered: (to, requestId, answer) => {
-        this.#missingLeader.heard(to, answer);
+      answered: (to, requestId, answer, reason) => {
+        this.#missingLeader.heard(to, answer, reason);
         this.#history.admit(to, answer, (admitted) => this.#answered(requestId, admitted));
       },
       disconnected: (nodeId) => this.#driver.happened({ type: 'peer-disconnected', nodeId }),

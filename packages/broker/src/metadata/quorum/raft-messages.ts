@@ -12,7 +12,7 @@ interface RaftMessagesParts {
   readonly counts: { requests: number; responses: number };
   readonly peers: Peers;
   /** Another node has answered. */
-  readonly answered: (to: Send['to'], requestId: number, answer: Answer) => void;
+  readonly answered: (to: Send['to'], requestId: number, answer: Answer, reason?: string) => void;
   /** The connection to another node has ended. */
   readonly disconnected: (nodeId: number) => void;
   /** The bytes that go with an answer of this node. */
@@ -48,10 +48,10 @@ export class RaftMessages {
     channel.onClosed = () => {
       if (to.id >= 0) disconnected(to.id);
     };
-    const done = ({ answer, bytes }: Received): void => {
+    const done = ({ answer, bytes, reason }: Received): void => {
       if (answer.type !== 'failed') counts.responses++;
       if (bytes.length > 0) this.#bytes.set(requestId, bytes);
-      answered(to, requestId, answer);
+      answered(to, requestId, answer, reason);
     };
     this.#sender.send({ channel, request, timeoutMs, done });
   }

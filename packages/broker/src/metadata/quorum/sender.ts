@@ -26,6 +26,8 @@ export interface Received {
   readonly answer: Answer;
   /** Records or a piece of a snapshot. */
   readonly bytes: Buffer;
+  /** Why there was no response. */
+  readonly reason?: string;
 }
 
 interface Outgoing<Of extends Request = Request> {
@@ -327,10 +329,10 @@ export class RaftSender {
       { timeoutMs },
       {
         receive: (response) => done(read(response)),
-        fail: ({ why, cause }) => {
+        fail: ({ why, cause, message }) => {
           const isTooOld = why === 'unsupported' || cause instanceof TooOld;
           const error = isTooOld ? 'unsupported-version' : 'broker-not-available';
-          done({ answer: { type: 'failed', error }, bytes: noBytes });
+          done({ answer: { type: 'failed', error }, bytes: noBytes, reason: message });
         },
       },
     );
