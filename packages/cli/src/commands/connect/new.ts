@@ -26,7 +26,7 @@ export const connectNew = command({
     writeFiles(directory, files);
     context.print(`Created the connector ${name} in ${directory}. There, run:\n`);
     context.print(
-      '  odradek connect try example.properties --plugin-path .\n  npm install && npm test',
+      '  odradek connect try example.properties --plugin-path .\n  npm install --save-dev /path/to/odradek/dist/*.tgz   # from npm run pack\n  npm test',
     );
   },
 });
