@@ -6,5 +6,9 @@ Server.prototype.listen = function (where, ...rest) {
   const options = typeof where === 'number' ? { port: where } : where;
   const host = typeof rest[0] === 'string' ? rest.shift() : options.host;
   const isAll = options.port !== undefined && [undefined, '', '0.0.0.0', '::'].includes(host);
-  return listen.call(this, { ...options, host: isAll ? process.env.TEST_POD_ADDRESS : host }, ...rest);
+  return listen.call(
+    this,
+    { ...options, host: isAll ? process.env.TEST_POD_ADDRESS : host },
+    ...rest,
+  );
 };
