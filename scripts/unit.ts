@@ -20,6 +20,10 @@ const longest: readonly string[] = [
   'packages/client',
   'packages/broker',
   'interop',
+  // These change the working directory.
+  'packages/cli/src/apply/apply.test.ts',
+  'packages/cli/src/apply/access.test.ts',
+  'packages/cli/src/apply/reading/files.test.ts',
 ];
 const runner = ['--test', '--test-reporter=dot', '--import=./scripts/property-seed.ts'];
 
