@@ -19,7 +19,7 @@ logFormat: text
 resources:
   requests: { cpu: 500m, memory: 1Gi }
   limits: { memory: 2Gi }
-# Cannot be changed after the installation. An empty className is the default class.
+# To change it after the installation, see "Volumes" in the manual. An empty className is the default class.
 storage:
   size: 20Gi
   className: ""
