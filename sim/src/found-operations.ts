@@ -244,4 +244,10 @@ export const foundOperations: readonly FoundCase[] = [
     nodeCount: 3,
     controllerCount: 1,
   },
+  {
+    about: 'the simulated operator gave up a broker that had stopped after the warning',
+    seed: 3424,
+    workload: operations,
+    nodeCount: 3,
+  },
 ];

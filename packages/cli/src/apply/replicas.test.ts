@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { eventually } from '@odradek/world/testing';
+import { freePorts } from '@odradek/world/testing/free-ports';
 import { runCommand } from '../run-command.ts';
-import { freePorts } from '../testing/free-ports.ts';
 import { captured, run } from '../testing/stage.ts';
 import { ThreeNodes } from '../testing/three-nodes.ts';
 

@@ -1,7 +1,6 @@
 /** Starts real processes: one node becomes three, some are killed, and too few are refused. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,6 +8,7 @@ import { join } from 'node:path';
 import test, { suite } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Client } from '@odradek/client';
+import { freePorts } from '@odradek/world/testing/free-ports';
 import { run } from '../testing/stage.ts';
 
 const main = fileURLToPath(new URL('../main.mjs', import.meta.url));
@@ -92,7 +92,7 @@ suite('a machine with several processes', () => {
       machines.push(machine);
       return machine;
     };
-    const port = randomInt(20_000, 32_000);
+    const [port] = await freePorts(1);
     const place = ['--port', String(port), '--data', data];
     const bootstrapServers = `localhost:${port}`;
     const connected = (): Client => new Client({ bootstrapServers, logLevel: 'error' });

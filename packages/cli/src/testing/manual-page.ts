@@ -20,7 +20,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { freePorts } from './free-ports.ts';
+import { freePorts } from '@odradek/world/testing/free-ports';
 
 const root: string = join(import.meta.dirname, '../../../..');
 const BLOCK_MS_MAX = 120_000;

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type RunningBroker, startBroker } from '@odradek/broker';
 import { eventually } from '@odradek/world/testing';
-import { freePorts } from './free-ports.ts';
+import { freePorts } from '@odradek/world/testing/free-ports';
 import { type Outcome, run } from './stage.ts';
 
 const ids = [1, 2, 3];

@@ -7,14 +7,12 @@ import type { ServedVersions } from '@odradek/client/connection';
 import { type ClusterState, newClusterState } from '@odradek/machines/cluster';
 import type { Address, World } from '@odradek/world';
 import { nodeWorld } from '@odradek/world/node';
+import { freePorts } from '@odradek/world/testing/free-ports';
 import { NodeConfig } from '../../config/node-config.ts';
 import { standaloneSettings } from '../../config/standalone.ts';
 import { type RunningBroker, startBroker } from '../../main.ts';
 import type { ControllerLocation } from '../active-controller.ts';
 import { OpenedPeers } from '../peers.ts';
-
-const PORT_MIN = 20_000;
-const PORT_COUNT = 12_000;
 
 export class SeparateController implements AsyncDisposable {
   readonly world: World = nodeWorld({ report: { level: 'error' } });
@@ -52,7 +50,7 @@ export class SeparateController implements AsyncDisposable {
   }
 
   static async start(settings: Readonly<Record<string, string>> = {}): Promise<SeparateController> {
-    const port = PORT_MIN + nodeWorld().random.integer(PORT_COUNT);
+    const [port = 0] = await freePorts(1);
     const host = '127.0.0.1';
     const listeners = `PLAINTEXT://${host}:0,CONTROLLER://${host}:${port}`;
     const controller = await startBroker({ settings: { listeners, ...settings } });

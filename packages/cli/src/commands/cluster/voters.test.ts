@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after, before, suite } from 'node:test';
 import { startBroker } from '@odradek/broker';
+import { freePorts } from '@odradek/world/testing/free-ports';
 import { run, Stage } from '../../testing/stage.ts';
 
 let stage: Stage;
@@ -48,7 +49,7 @@ suite('quorum commands', () => {
 
 suite('remove-voter with a static quorum', () => {
   test('fails before any request', async () => {
-    const port = 20_000 + Math.floor(Math.random() * 12_000);
+    const [port] = await freePorts(1);
     const settings = {
       'controller.quorum.voters': `1@127.0.0.1:${port}`,
       listeners: `PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:${port}`,
