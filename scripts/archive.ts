@@ -53,7 +53,7 @@ for (const path of [
 ]) {
   cpSync(join(root, path), join(target, path), { recursive: true });
 }
-// Unpacked by root, the files would otherwise belong to whoever has the builder's user id there.
+// Unpacked by root, the files would otherwise belong to the account with the builder's user id.
 const owner = platform === 'linux' ? ['--owner=0', '--group=0'] : ['--uid=0', '--gid=0'];
 process.exitCode = await run('tar', [...owner, '-czf', `${target}.tar.gz`, '-C', packed, name]);
 if (process.exitCode === 0) console.log(`${target}.tar.gz`);

@@ -29,7 +29,9 @@ export class NoQuorum extends Error {
       directoryId !== undefined
         ? `node ${nodeId} is the only voter, but its directory was formatted again: set ` +
             `directory.id=${directoryId} in the meta.properties beside its metadata log`
-        : `node ${nodeId} does not know the voters of its quorum: format it with --standalone`,
+        : `node ${nodeId} does not know the voters of its quorum. If it ran with ` +
+            'controller.quorum.voters before, set that again. Only for a new cluster, format ' +
+            'empty directories with --standalone.',
     );
     this.name = 'NoQuorum';
   }

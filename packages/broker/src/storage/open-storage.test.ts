@@ -205,6 +205,20 @@ suite('log directories', () => {
     await refuses(world, both, /^No `meta\.properties` found in \/b \(have you run/);
   });
 
+  test('are refused with the right folder if log.dirs is one level too high', async () => {
+    const world = testWorld();
+    await close(await openStorage(world, valuesOf({ 'log.dirs': '/a/data' })));
+    await refuses(world, valuesOf(), /found\. \/a\/data has one: name that folder in log\.dirs/);
+  });
+
+  test('are refused if they are from a ZooKeeper cluster', async () => {
+    const world = testWorld();
+    world.disk.makeDirectory('/a/orders-0');
+    const old = 'version=0\nbroker.id=1\ncluster.id=M2Ax3lWqSQe0tpGLlOdXtA\n';
+    world.disk.replaceFile('/a/meta.properties', Buffer.from(old));
+    await refuses(world, valuesOf(), /^\/a has the data of a ZooKeeper cluster/);
+  });
+
   test('are refused if they belong to another node', async () => {
     const world = testWorld();
     await close(await openStorage(world, valuesOf()));

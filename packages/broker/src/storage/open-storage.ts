@@ -31,6 +31,7 @@ import {
   loadDirectories,
   META_PROPERTIES,
   type MetaProperties,
+  readMetaProperties,
   verifyDirectories,
   writeMetaProperties,
 } from './meta-properties.ts';
@@ -180,17 +181,23 @@ function unusable(path: string, { code, message }: DiskError): StorageError {
 
 /** `cp -a` to a target that exists puts the new copy inside the old one. */
 function warnOfNestedCopies({ disk, report }: World, path: string, own: readonly string[]): void {
-  for (const { name, type } of disk.list(path)) {
-    const nested = `${path}/${name}`;
-    if (type !== 'directory' || name === 'lost+found' || own.includes(nested)) continue;
-    // One with the name of a partition is set aside later, with a warning.
-    if (parseDirectoryName(name) !== undefined) continue;
-    if (disk.status(`${nested}/${META_PROPERTIES}`) === undefined) continue;
+  for (const nested of formattedInside(disk, path).filter((each) => !own.includes(each))) {
     report.warn('a log directory has another one inside, which is not used', {
       directory: nested,
       advice: 'if that is the newer copy, stop the node and put it in the place of the outer one',
     });
   }
+}
+
+function formattedInside(disk: Disk, path: string): string[] {
+  return (
+    (disk.status(path) === undefined ? [] : disk.list(path))
+      .filter(({ name, type }) => type === 'directory' && name !== 'lost+found')
+      // One with the name of a partition is set aside later, with a warning.
+      .filter(({ name }) => parseDirectoryName(name) === undefined)
+      .map(({ name }) => `${path}/${name}`)
+      .filter((nested) => disk.status(`${nested}/${META_PROPERTIES}`) !== undefined)
+  );
 }
 
 // --- 2. formatting ---
@@ -274,7 +281,10 @@ function verifiedDirectories(
   const { disk } = world;
   const found = loadDirectories(disk, paths);
   if (found.formatted.size === 0) {
-    throw new StorageError(`No readable meta.properties files found. ${RESTORE_ADVICE}`);
+    const [nested] = found.empty.flatMap((path) => formattedInside(disk, path));
+    const advice =
+      nested === undefined ? RESTORE_ADVICE : `${nested} has one: name that folder in log.dirs.`;
+    throw new StorageError(`No readable meta.properties files found. ${advice}`);
   }
   verifyDirectories(found, { nodeId: config.nodeId });
   const [unformatted] = found.empty;
@@ -343,6 +353,12 @@ async function checkMetadataLog(
   const partitions = partitionsIn(disk, paths);
   if (partitions === 0) return;
   if (await isOnlyController(config, options)) {
+    if (readMetaProperties(disk, config.metadataDirectory)?.version === 0) {
+      throw new StorageError(
+        `${config.metadataDirectory} has the data of a ZooKeeper cluster, which cannot be opened. ` +
+          'Migrate it to KRaft with Apache Kafka first, or use an empty directory.',
+      );
+    }
     throw new StorageError(
       `The metadata log ${log} is missing or empty, but this node has partitions, and its settings ` +
         'name no other controller. Restore that folder from a backup; newer topics are then set aside. If the cluster has other ' +

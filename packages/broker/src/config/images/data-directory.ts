@@ -17,6 +17,13 @@ const candidates: readonly string[] = [
   IMAGE_VOLUME,
 ];
 
+/** The images mount their volumes at different depths, so moved data may be above or below a default. */
+const placesOfData: ReadonlySet<string> = new Set(
+  ['/var/lib/odradek', '/var/lib/kafka', '/bitnami', '/bitnami/kafka', ...candidates].flatMap(
+    (path) => [path, `${path}/data`, `${path}/kafka/data`],
+  ),
+);
+
 /** Data that exists comes first, then a volume that the user has mounted. Throws `ConfigError`. */
 export function defaultDataDirectory(surroundings: Surroundings): string {
   const used = usedDirectories(surroundings);
@@ -28,9 +35,9 @@ export function defaultDataDirectory(surroundings: Surroundings): string {
   return used[0] ?? candidates.find((path) => isOnVolume(surroundings, path)) ?? IMAGE_VOLUME;
 }
 
-/** The default directories that a node has formatted. */
+/** The directories at or near the defaults that a node has formatted. */
 export function usedDirectories({ exists }: Surroundings): string[] {
-  return ['/var/lib/odradek', ...candidates].filter((path) => exists(`${path}/meta.properties`));
+  return [...placesOfData].filter((path) => exists(`${path}/meta.properties`));
 }
 
 /** Whether the path is on a mount other than the root, and not in memory. Spec: proc(5), mountinfo. */

@@ -115,6 +115,12 @@ suite('the log directory of a container', () => {
     );
   });
 
+  test('is found on a volume that is mounted too high or too low', () => {
+    for (const path of ['/bitnami/kafka', '/var/lib/kafka', '/var/lib/kafka/data/kafka/data']) {
+      assert.equal(directory({ ...mounted('/bitnami'), [`${path}/meta.properties`]: '' }), path);
+    }
+  });
+
   test('can be named, with a warning if that misses the volume or its data', () => {
     const files = { ...mounted(), '/var/lib/kafka/data/meta.properties': '' };
     for (const name of ['KAFKA_LOG_DIRS', 'KAFKA_LOG_DIR']) {

@@ -29,6 +29,18 @@ const LOOKS_MAX = 5;
 const LOOK_AGAIN_MS = 500;
 const ROUNDS_MAX = 5;
 
+/** Replicas are left on the brokers. */
+export class DrainIncomplete extends CommandFailure {
+  /** Why, and what removes the cause. */
+  readonly causes: readonly string[];
+
+  constructor(message: string, causes: readonly string[]) {
+    const next = 'Drain again to finish, or use --undo to allow new replicas there.';
+    super(message, [...causes, next].join('\n'));
+    this.causes = causes;
+  }
+}
+
 export const clusterDrain = command({
   name: 'cluster drain',
   options: {
@@ -81,10 +93,8 @@ export const clusterDrain = command({
       for (let round = 1; ; round += 1) {
         const { moves, advice } = await currentPlan(admin, scope, context);
         if (moves.length + advice.length === 0) break;
-        if (moves.length === 0 || round > ROUNDS_MAX) {
-          const next = 'Drain again to finish, or use --undo to allow new replicas there.';
-          throw new CommandFailure(`${named} ${verb} not empty`, [...advice, next].join('\n'));
-        }
+        if (moves.length === 0 || round > ROUNDS_MAX)
+          throw new DrainIncomplete(`${named} ${verb} not empty`, advice);
         context.print(movesTable(moves));
         await verifyKeptReplicas(admin, moves, context);
         await move(admin, moves, bytesPerSecond, context);
@@ -143,13 +153,26 @@ function planDrain(
     advice.push(
       'Start their brokers, or give up their last records with `odradek cluster recover`.',
     );
-  if (refused.size > 0) {
-    advice.push(
-      'Some topics have more replicas than brokers would be left. Add a broker, or run:',
-      `  odradek topics alter ${[...refused].join(' ')} --replication-factor ${open.length}`,
-    );
-  }
+  if (refused.size > 0) advice.push(...tooFewBrokers([...refused], open, closed));
   return { moves: [...moved, ...shrunk.moves], advice };
+}
+
+/** A lower replication factor is only advised if no broker that stays may come back. */
+function tooFewBrokers(
+  topics: readonly string[],
+  open: readonly number[],
+  closed: readonly number[],
+): string[] {
+  if (closed.length > 0) {
+    return [
+      `Too few brokers can take the replicas of ${some(topics)}. These are stopped or drained: ` +
+        `${closed.join(', ')}. Start them, add a broker, or name them in this drain if they leave too.`,
+    ];
+  }
+  return [
+    'Some topics have more replicas than brokers would be left. Add a broker, or run:',
+    `  odradek topics alter ${topics.join(' ')} --replication-factor ${open.length}`,
+  ];
 }
 
 export async function cordon(

@@ -37,6 +37,20 @@ suite('a quorum of three', () => {
     await nodes.untilWell();
   });
 
+  test('drain advises no replication factor while a broker that stays is down', async () => {
+    await succeeds('topics create wide --replication-factor 3');
+    const [dead = -1, other = -1] = (await members()).followers;
+    const advice = async () => (await nodes.run(`cluster drain --broker ${other} --dry-run`)).error;
+    await nodes.stopNode(dead);
+    await eventually(async () =>
+      assert.match(await advice(), new RegExp(`stopped or drained: ${dead}\\. Start them`)),
+    );
+    await nodes.startNode(dead);
+    await nodes.untilWell();
+    await eventually(async () => assert.match(await advice(), /wide --replication-factor 2/));
+    await succeeds('topics delete wide');
+  });
+
   test('topics alter waits for a broker that lacks the change before it', async (t) => {
     await succeeds('topics create orders --replication-factor 3 --config min.insync.replicas=3');
     await using client = new Client({ bootstrapServers: nodes.bootstrapServers });

@@ -5,7 +5,8 @@
 import type { Admin } from '@odradek/client';
 import { nodeWorld } from '@odradek/world/node';
 import type { Context } from '../../process/context.ts';
-import { clusterDrain } from '../cluster/drain.ts';
+import { CommandFailure } from '../../process/failure.ts';
+import { clusterDrain, DrainIncomplete } from '../cluster/drain.ts';
 import { clusterRemoveVoter } from '../cluster/remove-voter.ts';
 import { type Pod, podOfNode } from './cluster-spec.ts';
 import { NODE_PROFILE } from './profile.ts';
@@ -40,7 +41,13 @@ export async function leave(
   }
   // All at once, so that nothing is copied from one that leaves to another.
   const ids = brokers.map(({ nodeId }) => nodeId);
-  if (ids.length > 0) await clusterDrain.run(['--broker', ids.join(), ...CONNECTION], context);
+  try {
+    if (ids.length > 0) await clusterDrain.run(['--broker', ids.join(), ...CONNECTION], context);
+  } catch (error) {
+    // The pod drains again by itself, so the command's last advice does not apply.
+    if (!(error instanceof DrainIncomplete)) throw error;
+    throw new CommandFailure(error.message, error.causes.join(' '));
+  }
   const gone = voters.filter(({ nodeId }) => !running.has(nodeId));
   // Its own voter last, since the quorum may need it to remove the others.
   for (const { nodeId } of gone.toSorted(

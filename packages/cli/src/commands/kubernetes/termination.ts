@@ -114,7 +114,7 @@ async function untilLeft(
   const how = { what: 'cannot leave yet', event: 'ScaleDownDelayed', signal: context.signal };
   await waitUntil(site, how, async () => {
     const result = await leave(site, admin, replicas, context).catch(
-      (error: unknown) => `${messageOf(error)} To keep the pod, raise replicas again.`,
+      (error: unknown) => `${messageOf(error)} (to keep the pod, raise replicas again)`,
     );
     if (typeof result === 'string') return result;
     drained = result;
@@ -145,6 +145,9 @@ async function untilSafe(
       return undefined;
     }
     state.phase = 'running';
-    return `${obstacle}. To stop it anyway: kubectl delete pod ${pod.name} --grace-period=15`;
+    return (
+      `${obstacle}. If an awaited pod needs an update to become healthy, delete that pod. ` +
+      `To stop this one anyway: kubectl delete pod ${pod.name} --grace-period=15`
+    );
   });
 }
