@@ -157,9 +157,6 @@ function close(): void {
   const sum = (of: (score: Score) => number): number =>
     scores.reduce((total, score) => total + of(score), 0);
   console.log('');
-  for (const [{ name }, { score }] of outcomes) {
-    for (const failure of score.failures) console.log(`FAILED: ${name}: ${failure}`);
-  }
   for (const [{ name }, { score, seconds }] of outcomes) {
     const counts = [`${score.passed} passed`, `${score.failed} failed`];
     if (score.later.size > 0) counts.push(`${score.later.size} later`);
@@ -168,6 +165,10 @@ function close(): void {
   }
   for (const { notRun } of scores) for (const line of notRun) console.log(`not run: ${line}`);
   if (positionals.length === 0) printLeftOut();
+  // Last, since the end of the output is all that some CI systems show.
+  for (const [{ name }, { score }] of outcomes) {
+    for (const failure of score.failures) console.log(`FAILED: ${name}: ${failure}`);
+  }
   const mistakes = unknownParts();
   if (sum((score) => score.passed + score.failed + score.later.size) === 0) {
     mistakes.push('no check could run');
