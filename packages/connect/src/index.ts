@@ -2,7 +2,7 @@
 
 export { DateFormat } from './data/date-format.ts';
 export { Decimal } from './data/decimal.ts';
-export { ConfigError, DataError, RetriableError } from './data/errors.ts';
+export { ConfigError, DataError, PermanentError, RetriableError } from './data/errors.ts';
 export { fromJson, parseJson, toJsonText } from './data/json.ts';
 export type { ConnectRecord, Header, Position, SinkRecord, SourceRecord } from './data/record.ts';
 export {
@@ -34,6 +34,7 @@ export {
   type SourceTransaction,
   sinkConnector,
   sourceConnector,
+  type ValidationContext,
 } from './plugin/connector.ts';
 export {
   type Conversion,

@@ -5,7 +5,7 @@ import type { ConnectorConfig } from './connector-files.ts';
 import type { Ask } from './remote.ts';
 
 interface Checked {
-  readonly definition: { readonly name: string; readonly type: string } | null;
+  readonly definition: Readonly<Record<'name' | 'type' | 'group' | 'documentation', string>> | null;
   readonly value: { readonly errors: readonly string[] } | null;
 }
 
@@ -42,9 +42,13 @@ export async function validatedDifference(
     const isHidden = isSecret(name, value) || (sign === '-' && wasSecret(name));
     return [`${sign} ${name}=${isHidden ? HIDDEN : value}`];
   };
-  return Object.keys({ ...after, ...before })
+  const difference = Object.keys({ ...after, ...before })
     .filter((name) => name !== 'name' && before?.[name] !== after[name])
     .flatMap((name) => [...line('-', name, before?.[name]), ...line('+', name, after[name])]);
+  const warnings = checked.flatMap(({ definition }) =>
+    definition?.group === 'Unknown' ? `warning: ${definition.documentation}` : [],
+  );
+  return [...difference, ...warnings];
 }
 
 export async function putConnector(

@@ -23,13 +23,19 @@ import {
 } from './connector-settings.ts';
 import { messageOf, under } from './properties.ts';
 import type { Setup } from './setup.ts';
+import { type UnknownSetting, unknownConnectorSettings } from './unknown-settings.ts';
 
 export type Validation = ReturnType<Findings['result']>;
 
 const CONNECTOR_CHECK_MS_MAX = 30_000;
+const UNKNOWN_GROUP = 'Unknown';
 
 /** Throws `ConfigError` if there is no such connector. */
-export async function validate(setup: Setup, given: Properties): Promise<Validation> {
+export async function validate(
+  setup: Setup,
+  given: Properties,
+  others: readonly Properties[] = [],
+): Promise<Validation> {
   const className = given['connector.class'];
   if (className === undefined)
     throw new ConfigError('Connector config contains no connector type: set connector.class');
@@ -45,7 +51,10 @@ export async function validate(setup: Setup, given: Properties): Promise<Validat
   checkStages(findings, setup);
   for (const [name, message] of setup.clients.faults(findings.properties))
     findings.fault(name, message);
-  if (findings.checkPlugin('Connector', '', connector)) await askConnector(findings, connector);
+  const isValid = findings.checkPlugin('Connector', '', connector);
+  for (const each of unknownConnectorSettings(setup.plugins, connector, findings.properties))
+    findings.unknown(each);
+  if (isValid) await askConnector(findings, connector, others);
   return findings.result(className);
 }
 
@@ -126,6 +135,12 @@ class Findings {
     const resolved = this.properties[name]?.trim();
     const shown = resolved ? message.replaceAll(resolved, () => this.#given[name] ?? '') : message;
     this.#entryOf(name, 'Common', setting.password('', null)).errors.push(shown);
+  }
+
+  /** Java's format has no warnings, so one is the documentation of a setting in a group of its own. */
+  unknown({ name, message, isUnsafe }: UnknownSetting): void {
+    const { errors } = this.#entryOf(name, UNKNOWN_GROUP, setting.string(message, null));
+    if (isUnsafe) errors.push(message);
   }
 
   list(name: string): readonly string[] {
@@ -241,15 +256,26 @@ function checkStages(findings: Findings, { plugins }: Setup): void {
   }
 }
 
-async function askConnector(findings: Findings, connector: AnyConnector): Promise<void> {
+async function askConnector(
+  findings: Findings,
+  connector: AnyConnector,
+  others: readonly Properties[],
+): Promise<void> {
+  const { properties } = findings;
+  const asking = new AbortController();
   const answer = Promise.resolve().then(() =>
-    connector.validate?.(configure(connector, findings.properties)),
+    connector.validate?.(configure(connector, properties), {
+      properties,
+      others,
+      signal: asking.signal,
+    }),
   );
   const faults = (await endsWithin(CONNECTOR_CHECK_MS_MAX, answer))
     ? await answer.catch((error: unknown) => ({ 'connector.class': messageOf(error) }))
     : {
         'connector.class': `The connector's own checks took more than ${CONNECTOR_CHECK_MS_MAX} ms.`,
       };
+  asking.abort();
   for (const [name, message] of Object.entries(faults ?? {}))
     findings.fault(name, message.includes(name) ? message : `${name}: ${message}`);
 }

@@ -1,9 +1,14 @@
-/** The errors by which a plugin tells the worker what to do. Any other one fails the task. */
+/** The errors by which a plugin tells the worker what to do. Any other one restarts the task. */
 export { ConfigError } from '@odradek/world';
 
 /** One record is wrong. With `errors.tolerance=all`, it is skipped. */
 export class DataError extends Error {
   override readonly name = 'DataError';
+}
+
+/** Neither a retry nor a restart would help. The task fails, and stays so until it is restarted. */
+export class PermanentError extends Error {
+  override readonly name = 'PermanentError';
 }
 
 /** The same call may succeed later. */

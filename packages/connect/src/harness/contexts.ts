@@ -1,14 +1,20 @@
 /** Prepares a connector's tasks as a worker does. */
+import { unknownToConnector } from '../config/unknown-settings.ts';
 import { ConfigError } from '../data/errors.ts';
 import { type AnyConnector, type AnyContext, configure, divide } from '../plugin/configure.ts';
 import type { Properties } from '../plugin/settings.ts';
 
-/** Validates, and returns a context for each task of the first division. Log lines go to `lines`. */
+interface Observed {
+  readonly logged: string[];
+  readonly problems: Map<string, string>;
+}
+
+/** Validates, and returns a context for each task of the first division. */
 export async function taskContexts(
   connector: AnyConnector,
   given: Properties,
   signal: AbortSignal,
-  lines: string[],
+  { logged: lines, problems }: Observed,
 ): Promise<readonly AnyContext[]> {
   const at = (level: string) => (message: string, fields?: object) => {
     lines.push(`${level} ${message}${fields === undefined ? '' : ` ${JSON.stringify(fields)}`}`);
@@ -21,9 +27,20 @@ export async function taskContexts(
     config: configure(connector, properties),
     log,
     signal,
+    setProblem: (key, message) => {
+      if (message !== undefined && message !== problems.get(key)) log.warn(message);
+      if (message === undefined) problems.delete(key);
+      else problems.set(key, message);
+    },
   });
+  problems.clear();
   const context = contextOf({ name, ...given });
-  const faults = Object.entries((await connector.validate?.(context.config)) ?? {});
+  const { config, properties } = context;
+  const unsafe = unknownToConnector(connector, properties).find(({ isUnsafe }) => isUnsafe);
+  if (unsafe !== undefined) throw new ConfigError(unsafe.message);
+  const faults = Object.entries(
+    (await connector.validate?.(config, { properties, others: [], signal })) ?? {},
+  );
   if (faults.length > 0) throw new ConfigError(faults.map((fault) => fault.join(': ')).join('\n'));
   for await (const tasks of divide(connector, context)) return tasks.map(contextOf);
   return [];

@@ -17,6 +17,8 @@ export async function testSink(
 
 export class SinkHarness implements AsyncDisposable {
   readonly logged: string[] = [];
+  /** The current messages of `setProblem`, by key. */
+  readonly problems = new Map<string, string>();
   /** With `errors.tolerance=all`. Without it, `write` rejects with the error. */
   readonly rejected: { readonly record: SinkRecord; readonly error: unknown }[] = [];
   readonly #connector: SinkConnector;
@@ -35,7 +37,10 @@ export class SinkHarness implements AsyncDisposable {
    * the first of `topics` (or of `test`), at the next offset.
    */
   async write(records: readonly Partial<SinkRecord>[]): Promise<void> {
-    await this.#open().write(records.map((record) => this.#complete(record)));
+    const writer = this.#open();
+    const all = records.map((record) => this.#complete(record));
+    do await writer.write(all.splice(0, writer.recordsMax ?? all.length));
+    while (all.length > 0);
   }
 
   /** Returns where the sink keeps records back. */
@@ -63,7 +68,7 @@ export class SinkHarness implements AsyncDisposable {
       this.#connector,
       this.#properties,
       this.#stopping.signal,
-      this.logged,
+      this,
     );
     if (context === undefined) throw new Error('the sink has no task');
     const reject = (record: SinkRecord, error: unknown): void => {

@@ -28,6 +28,10 @@ type Step = { readonly task: Task } & ({ readonly record: SourceRecord } | Sourc
 export class SourceHarness implements AsyncDisposable {
   /** Such as `WARN the file was truncated {"file":"a"}`. */
   readonly logged: string[] = [];
+  /** The current messages of `setProblem`, by key. */
+  readonly problems = new Map<string, string>();
+  /** With `errors.tolerance=all`. Without it, the source fails with the error. */
+  readonly rejected: { readonly origin: Position; readonly error: unknown }[] = [];
   readonly #connector: SourceConnector;
   readonly #stored = new Positions();
   readonly #changes = new EventEmitter().setMaxListeners(0);
@@ -106,7 +110,7 @@ export class SourceHarness implements AsyncDisposable {
       this.#connector,
       this.#properties,
       this.#stopping.signal,
-      this.logged,
+      this,
     );
     this.#readingCount = contexts.length;
     this.#running = Promise.all(contexts.map((context) => this.#read(context)));
@@ -138,6 +142,13 @@ export class SourceHarness implements AsyncDisposable {
     try {
       const batches = this.#connector.read({
         ...context,
+        isTrial: false,
+        reject: (origin, error) => {
+          if (context.properties['errors.tolerance']?.toLowerCase() !== 'all') throw error;
+          this.rejected.push({ origin, error });
+        },
+        // There are no converters and no producer that could refuse a record.
+        onRefused: () => undefined,
         offsetOf: async (partition: Position) => this.#stored.get(partition),
         advance: (partition, offset) => void this.#steps.push({ task, partition, offset }),
         onWritten: (listener) => void task.events.on('written', listener),

@@ -19,8 +19,22 @@ export function refusedSettings(
   { unsupported = {} }: Description,
   properties: Properties,
 ): ReadonlyMap<string, string> {
-  const given = Object.entries(unsupported).filter(([name]) => name in properties);
-  return new Map(given.map(([name, reason]) => [name, `${name} is not supported: ${reason}`]));
+  const refused = new Map<string, string>();
+  for (const [pattern, refusal] of Object.entries(unsupported)) {
+    const { reason, unless } =
+      typeof refusal === 'string' ? { reason: refusal, unless: [] } : refusal;
+    for (const [name, value] of Object.entries(properties)) {
+      const isMeant = (each: string): boolean => each.toLowerCase() === value.trim().toLowerCase();
+      if (!matchesName(pattern, name) || unless.some(isMeant)) continue;
+      const what = unless.length === 0 ? 'not supported' : `only supported as "${unless[0]}"`;
+      refused.set(name, `${name} is ${what}: ${reason}`);
+    }
+  }
+  return refused;
+}
+
+export function matchesName(pattern: string, name: string): boolean {
+  return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 }
 
 /** Yields the complete properties of all tasks, each time that the connector divides its work. */

@@ -14,11 +14,24 @@ export interface ConnectorContext<Config> {
   readonly log: Report;
   /** Aborted when the work has to stop. Everything that waits must use it. */
   readonly signal: AbortSignal;
+  /**
+   * Logs what keeps it from doing all of its work, such as a table that is missing, and shows that
+   * in its status. The message replaces the last one with this key, and undefined removes it.
+   */
+  setProblem(key: string, message: string | undefined): void;
+}
+
+export interface ValidationContext {
+  readonly properties: Properties;
+  /** The properties of the cluster's other connectors, with their variables unresolved. */
+  readonly others: readonly Properties[];
+  /** Aborted when the result is no longer awaited. */
+  readonly signal: AbortSignal;
 }
 
 interface Connector<Own extends Settings> extends Description<Own> {
   /** Checks that concern several settings, or the other system. Returns messages by setting. */
-  validate?(config: ConfigOf<Own>): Properties | Promise<Properties>;
+  validate?(config: ConfigOf<Own>, context: ValidationContext): Properties | Promise<Properties>;
   /**
    * Divides the work: for each task, the settings that it gets besides the connector's. Yield again
    * when that changes. By default a source has one task, and a sink `tasksMax` equal ones.
@@ -40,12 +53,21 @@ export interface SourceConnector<Own extends Settings = Settings> extends Connec
 }
 
 export interface SourceTask<Config> extends ConnectorContext<Config> {
+  /** Under `connect try`: the source must change nothing in the other system. */
+  readonly isTrial: boolean;
+  /** For input that cannot become a record. Skips it if errors are tolerated, and throws otherwise. */
+  reject(origin: Position, error: unknown): void;
   /** The offset that was stored last. */
   offsetOf(partition: Position): Promise<Position | undefined>;
   /** Moves an offset without a record. It is stored after the records that were yielded before. */
   advance(partition: Position, offset: Position): void;
   /** Called when a record is in its topic, with its offset there; or without one, if it was dropped. */
   onWritten(listener: (record: SourceRecord, offset: number | undefined) => void): void;
+  /**
+   * Called when a record cannot be converted or is too large. If the listener returns true, the source
+   * tells the sender, and the task goes on without the record.
+   */
+  onRefused(listener: (record: SourceRecord, error: unknown) => boolean): void;
   /** Called when an offset is stored, so that the other system may forget what is before it. */
   onCommitted(listener: (partition: Position, offset: Position) => void): void;
   /** Only with `transaction.boundary=connector`, on a worker with exactly-once support. */
@@ -74,6 +96,11 @@ export type PartitionOffset = TopicPartition & { readonly offset: number };
 
 /** Its methods are never called at the same time. */
 export interface SinkWriter {
+  /**
+   * The most records for one `write`. Offsets are committed and partitions handed over only between
+   * calls, so a sink that sends several requests asks for the records of one.
+   */
+  readonly recordsMax?: number;
   /** After a `RetriableError`, it is called again with the same records. */
   write(records: readonly SinkRecord[]): void | Promise<void>;
   /**

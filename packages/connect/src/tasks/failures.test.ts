@@ -132,6 +132,14 @@ test('a source stores no offset beyond a record that the broker refuses', async 
   await worker.put('oversized', { 'connector.class': 'Oversized' });
   assert.match(await failureOf(worker, 'oversized'), /MESSAGE_TOO_LARGE/);
   assert.deepEqual(await offsetsOf(worker, 'oversized'), []);
+  await worker.put('limited', {
+    'connector.class': 'Oversized',
+    'producer.override.max.request.size': '500',
+  });
+  assert.match(
+    await failureOf(worker, 'limited'),
+    /1000 bytes is too large for the topic small\. Raise producer\.override\.max\.request\.size/,
+  );
 });
 
 test("a sink's offsets change only while it is stopped, and only to valid ones", async () => {

@@ -2,13 +2,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type CommonConfig, commonSettings } from '../config/connector-settings.ts';
 import { messageOf } from '../config/properties.ts';
-import { ConfigError, DataError, RetriableError } from '../data/errors.ts';
+import { ConfigError, DataError, PermanentError, RetriableError } from '../data/errors.ts';
 import { parseConfig } from '../plugin/settings.ts';
 import { backoffMs } from '../waiting.ts';
 import type { Item, Stage, StageName } from './stages.ts';
 import type { TaskParts } from './task.ts';
 
 export const FIRST_RETRY_MS = 300;
+const SKIPPED_ADVICE = 'set errors.log.enable=true to see each';
 
 /** Calls `skipOrThrow`, with what it knows about the record. */
 type OnBadRecord<Own> = (item: Own, stage: StageName, error: unknown) => void;
@@ -53,7 +54,11 @@ export class Pipeline<Own extends Item> {
         { cause: error },
       );
     }
-    counters.skipped++;
+    // Without errors.log.enable, nothing else in the log would show a loss.
+    if (Number.isInteger(Math.log10(++counters.skipped))) {
+      const fields = { skipped: counters.skipped, stage: setting, advice: SKIPPED_ADVICE };
+      context.log.warn('bad records are skipped, because errors.tolerance is all', fields);
+    }
   }
 
   /** Returns a promise only if a stage has to wait or fails. */
@@ -73,18 +78,19 @@ export class Pipeline<Own extends Item> {
   async #resume(item: Own, stage: Stage<Own>, firstAttempt: Promise<unknown>): Promise<void> {
     const { 'errors.retry.timeout': timeoutMs, 'errors.retry.delay.max.ms': longestMs } =
       this.#config;
-    const { counters, context } = this.#parts;
+    const { counters, context, problems } = this.#parts;
     const dueMs = timeoutMs < 0 ? Infinity : performance.now() + timeoutMs;
     for (let failureCount = 0; !item.isDropped; failureCount++) {
       try {
         await (failureCount === 0 ? firstAttempt : stage.apply(item));
         break;
       } catch (error) {
-        if (error instanceof ConfigError) throw error;
+        if (error instanceof ConfigError || error instanceof PermanentError) throw error;
         if (error instanceof RetriableError) {
           // The record is not to blame, so it is never skipped. The task fails, and is restarted.
           if (performance.now() >= dueMs) throw error;
           counters.retries++;
+          problems.set('stage', `${stage.setting} is being retried: ${error.message}`);
           await delay(backoffMs(failureCount, FIRST_RETRY_MS, longestMs), undefined, {
             signal: context.signal,
           });
@@ -94,6 +100,7 @@ export class Pipeline<Own extends Item> {
         }
       }
     }
+    problems.set('stage', undefined);
     await this.#pass(item, this.#stages.slice(this.#stages.indexOf(stage) + 1));
   }
 }

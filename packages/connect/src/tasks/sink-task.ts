@@ -6,9 +6,11 @@ import {
   isRetriableError,
   type RecordBlock,
   type TopicPartition,
+  type WaitOptions,
 } from '@odradek/client';
 import { pause } from '@odradek/world/node';
 import { type SinkConfig, sinkSettings } from '../config/connector-settings.ts';
+import { messageOf } from '../config/properties.ts';
 import { RetriableError } from '../data/errors.ts';
 import type { SinkRecord } from '../data/record.ts';
 import type { PartitionOffset, SinkConnector, SinkWriter } from '../plugin/connector.ts';
@@ -17,6 +19,7 @@ import { backoffMs, Serial, untilAborted } from '../waiting.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { FIRST_RETRY_MS, Pipeline } from './pipeline.ts';
 import { Incoming, type StageName, sinkStages } from './stages.ts';
+import { watchSubscription } from './subscription-watch.ts';
 import type { TaskParts } from './task.ts';
 
 /** Resolves after the context's signal is aborted. */
@@ -71,6 +74,8 @@ const rebalanceErrors = [
   'ILLEGAL_GENERATION',
   'UNKNOWN_MEMBER_ID',
 ] as const;
+const KEEP_ALIVE_MS = 250;
+const LAST_COMMIT_MS_MAX = 3000;
 const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 class SinkLoop {
@@ -83,6 +88,7 @@ class SinkLoop {
   readonly #ended = new AbortController();
   /** The sink's work on the last batch. A failure ends the task, and does not reject this. */
   #writing: Promise<void> | undefined;
+  #commitDueMs = 0;
 
   constructor(parts: LoopParts, stack: AsyncDisposableStack) {
     const { setup, context, config, taskId } = parts;
@@ -95,7 +101,7 @@ class SinkLoop {
       ),
     );
     this.#parts = parts;
-    this.#recordsMax = recordsMax;
+    this.#recordsMax = Math.min(recordsMax, parts.writer.recordsMax ?? recordsMax);
     this.#consumer = client.consumer({
       ...options,
       topics: config['topics.regex'] ?? config.topics,
@@ -104,32 +110,48 @@ class SinkLoop {
         this.#step(() => this.#commit().then(() => this.#release(partitions))),
       onLost: (partitions) => this.#step(() => this.#release(partitions)),
     });
+    void watchSubscription(parts, client, this.#consumer, this.#ended.signal);
   }
 
   async run(): Promise<void> {
-    const intervalMs = this.#parts.setup.config['offset.flush.interval.ms'];
     const signal = AbortSignal.any([this.#parts.context.signal, this.#ended.signal]);
+    // Another task would write the same records again. The status shows a sink that hangs.
+    using _alive = setInterval(() => this.#consumer.keepAlive(), KEEP_ALIVE_MS);
     this.#parts.onRunning();
-    for (let dueMs = performance.now() + intervalMs; !signal.aborted; ) {
+    this.#scheduleCommit();
+    while (!signal.aborted) {
       try {
         const blocks = await this.#consumer.poll({
-          timeoutMs: Math.max(0, dueMs - performance.now()),
+          timeoutMs: Math.max(0, this.#commitDueMs - performance.now()),
           signal,
         });
         await this.#step(() => this.#deliver(blocks));
       } catch (error) {
         if (!signal.aborted) this.#ended.abort(error);
       }
-      if (performance.now() < dueMs) continue;
-      await this.#step(() => this.#commit());
-      dueMs = performance.now() + intervalMs;
+      if (performance.now() >= this.#commitDueMs) await this.#step(() => this.#commit());
     }
     await this.#step(() => this.#commit());
-    await this.#untilWritten();
+    await this.#writing;
+    if (this.#ended.signal.aborted) await this.#commitAfterFailure();
+    this.#ended.signal.throwIfAborted();
     this.#ended.abort();
   }
 
-  /** The sink gets one call at a time. After a failure it gets none, and nothing is committed. */
+  #scheduleCommit(): void {
+    this.#commitDueMs = performance.now() + this.#parts.setup.config['offset.flush.interval.ms'];
+  }
+
+  /** What a sink without `flush` has written is durable, and a restart must not write it again. */
+  async #commitAfterFailure(): Promise<void> {
+    if (this.#parts.writer.flush !== undefined) return;
+    await this.#store(this.#written, { signal: AbortSignal.timeout(LAST_COMMIT_MS_MAX) }).catch(
+      (error: unknown) =>
+        this.#parts.context.log.warn('cannot commit offsets', { error: String(error) }),
+    );
+  }
+
+  /** The sink gets one call at a time. After a failure it gets none. */
   #step(step: () => Promise<void>): Promise<void> {
     return this.#serial.run(async () => {
       if (!this.#ended.signal.aborted)
@@ -140,18 +162,32 @@ class SinkLoop {
   async #deliver(blocks: readonly RecordBlock[]): Promise<void> {
     const items: Incoming[] = [];
     const reached: PartitionOffset[] = [];
-    for (const block of blocks.filter((each) => this.#isCurrent(each))) {
+    const current = blocks.filter((each) => this.#isCurrent(each));
+    for (const [index, block] of current.entries()) {
       const { topic, partition } = block;
       this.#parts.onTopic(topic);
       for (const record of block) {
         if (items.push(new Incoming(topic, partition, record)) < this.#recordsMax) continue;
-        reached.push({ topic, partition, offset: record.offset + 1 });
-        await this.#convertAndWrite(items.splice(0), reached.splice(0));
+        const next = { topic, partition, offset: record.offset + 1 };
+        await this.#convertAndWrite(items.splice(0), [...reached.splice(0), next]);
         if (this.#parts.context.signal.aborted) return;
+        // A slow sink needs minutes for one poll, which neither commits nor its group can wait for.
+        if (performance.now() >= this.#commitDueMs) await this.#commit();
+        if (this.#consumer.isReaderWanted) return this.#giveBack(next, current.slice(index + 1));
       }
       reached.push({ topic, partition, offset: block.nextOffset });
     }
     await this.#convertAndWrite(items, reached);
+  }
+
+  /** The next poll returns the records from `next` on, and those of the later blocks. */
+  #giveBack(next: PartitionOffset, later: readonly RecordBlock[]): void {
+    // Backwards, so that the first block of each partition decides.
+    for (const block of later.toReversed()) {
+      const [first] = block;
+      if (first !== undefined) this.#consumer.seek(block, first.offset);
+    }
+    this.#consumer.seek(next, next.offset);
   }
 
   /** A rebalance during the poll may have taken the partition away, or back to its last commit. */
@@ -192,25 +228,34 @@ class SinkLoop {
   }
 
   async #commit(): Promise<void> {
-    const { writer, deadLetters, counters, context } = this.#parts;
+    const { writer, deadLetters } = this.#parts;
     await this.#untilWritten();
     const keptBack = (await this.#retrying(() => writer.flush?.())) ?? [];
     await deadLetters?.send();
     const safe = new Map(this.#written);
     for (const each of keptBack)
       if (each.offset < (safe.get(keyOf(each))?.offset ?? 0)) safe.set(keyOf(each), each);
+    await this.#store(safe);
+    this.#scheduleCommit();
+  }
+
+  async #store(safe: ReadonlyMap<string, PartitionOffset>, options?: WaitOptions): Promise<void> {
+    const { counters, context, problems } = this.#parts;
     const offsets = [...safe.values()].filter(
       (each) =>
         this.#consumer.isAssigned(each) && each.offset !== this.#consumer.lastCommitted(each),
     );
     if (offsets.length === 0) return;
     try {
-      await this.#consumer.commit(offsets);
+      await this.#consumer.commit(offsets, options);
       counters.commits++;
+      problems.set('commit', undefined);
     } catch (error) {
       if (!isRetriableError(error) && !rebalanceErrors.some((name) => isBrokerError(error, name)))
         throw error;
       context.log.warn('cannot commit offsets', { error: String(error) });
+      if (isRetriableError(error))
+        problems.set('commit', `cannot commit offsets: ${messageOf(error)}`);
     }
   }
 
@@ -221,11 +266,12 @@ class SinkLoop {
   }
 
   async #retrying<Result>(call: () => Result | Promise<Result>): Promise<Result> {
-    const { context, config, counters } = this.#parts;
+    const { context, config, counters, problems } = this.#parts;
     for (let failureCount = 0; ; failureCount++) {
-      this.#consumer.keepAlive();
       try {
-        return await call();
+        const result = await problems.during('a write of the sink', call);
+        problems.set('retry', undefined);
+        return result;
       } catch (error) {
         if (!(error instanceof RetriableError)) throw error;
         const pauseMs = backoffMs(
@@ -234,6 +280,7 @@ class SinkLoop {
           config['errors.retry.delay.max.ms'],
         );
         context.log.warn('the sink will be retried', { error: error.message, pauseMs });
+        problems.set('retry', `the sink is being retried: ${error.message}`);
         counters.retries++;
         if (!(await pause(pauseMs, context.signal)) || this.#ended.signal.aborted) throw error;
       }

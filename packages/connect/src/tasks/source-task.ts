@@ -6,6 +6,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isBrokerError, type Producer, UsageError } from '@odradek/client';
 import { pause } from '@odradek/world/node';
 import { sourceSettings } from '../config/connector-settings.ts';
+import { messageOf } from '../config/properties.ts';
+import { DataError } from '../data/errors.ts';
 import type { Position, SourceRecord } from '../data/record.ts';
 import type { SourceConnector, SourceTransaction } from '../plugin/connector.ts';
 import { Positions } from '../plugin/positions.ts';
@@ -28,6 +30,7 @@ interface SourceParts extends TaskParts {
 /** What becomes of the records whose offsets are committed. */
 type Outcome = 'keep' | 'drop';
 
+const reading = { kind: 'TASK_POLL', className: 'Source', setting: 'the source' };
 const producing = { kind: 'KAFKA_PRODUCE', className: 'Producer', setting: 'the producer' };
 
 /** Resolves after the context's signal is aborted. */
@@ -61,6 +64,7 @@ class SourceLoop {
   readonly #topics = new Set<string>();
   readonly #onWritten: ((record: SourceRecord, offset: number | undefined) => void)[] = [];
   readonly #onCommitted: ((partition: Position, offset: Position) => void)[] = [];
+  readonly #onRefused: ((record: SourceRecord, error: unknown) => boolean)[] = [];
   /** The offsets of all that the producer has got. */
   readonly #sent = new Positions();
   /** Offsets without records. They count once the batch before them is sent. */
@@ -122,6 +126,9 @@ class SourceLoop {
       ...context,
       signal,
       transaction,
+      isTrial: false,
+      reject: (origin, error) => this.#pipeline.skipOrThrow(origin, reading, error),
+      onRefused: (listener) => void this.#onRefused.push(listener),
       offsetOf: (partition) => offsets.get(partition),
       advance: (partition, offset) => this.#advanced.set(partition, offset),
       onWritten: (listener) => void this.#onWritten.push(listener),
@@ -146,7 +153,8 @@ class SourceLoop {
     await this.#prepareTopics(kept);
     await this.#step(async () => {
       if (kept.length > 0) this.#begin();
-      const needsResults = this.#onWritten.length > 0 || this.#pipeline.isTolerant;
+      const needsResults =
+        this.#onWritten.length + this.#onRefused.length > 0 || this.#pipeline.isTolerant;
       await (needsResults ? this.#sendEach(items) : this.#enqueue(kept));
       for (const record of batch) this.#sent.note(record);
       this.#parts.counters.written += kept.length;
@@ -168,8 +176,13 @@ class SourceLoop {
   /** The fast way, without a promise for each record. The next commit finds the failures. */
   async #enqueue(items: readonly Outgoing[]): Promise<void> {
     for (const item of items) {
-      const full = this.#producer.enqueue(item);
-      if (full !== undefined) await full;
+      try {
+        const full = this.#producer.enqueue(item);
+        if (full !== undefined) await full;
+      } catch (error) {
+        if (!(error instanceof UsageError)) throw error;
+        this.#skip(item, producing, explained(error, item.topic));
+      }
     }
   }
 
@@ -198,13 +211,15 @@ class SourceLoop {
       return item.isDropped ? undefined : (await this.#producer.send(item)).offset;
     } catch (error) {
       if (!(error instanceof UsageError) && !isBrokerError(error, 'MESSAGE_TOO_LARGE')) throw error;
-      this.#skip(item, producing, error);
+      this.#skip(item, producing, explained(error, item.topic));
       return undefined;
     }
   }
 
   readonly #skip = ({ source }: Outgoing, stage: StageName, error: unknown): void => {
-    this.#pipeline.skipOrThrow({ ...source.sourcePartition, ...source.sourceOffset }, stage, error);
+    const origin = { ...source.sourcePartition, ...source.sourceOffset };
+    if (this.#onRefused.some((listener) => listener(source, error))) this.#parts.counters.errors++;
+    else this.#pipeline.skipOrThrow(origin, stage, error);
   };
 
   async #commitEvery(intervalMs: number, signal: AbortSignal): Promise<void> {
@@ -252,7 +267,20 @@ class SourceLoop {
   #step(step: () => Promise<void>): Promise<void> {
     return this.#serial.run(async () => {
       if (!this.#failed.signal.aborted)
-        await step().catch((error: unknown) => this.#failed.abort(error));
+        await this.#parts.problems
+          .during('a write to the topics', step)
+          .catch((error: unknown) => this.#failed.abort(error));
     });
   }
+}
+
+/** The producer names its own option, which is no setting of a connector. */
+function explained(error: unknown, topic: string): unknown {
+  const size = /^a record of (\d+) bytes is above/.exec(messageOf(error))?.[1];
+  if (size === undefined && !isBrokerError(error, 'MESSAGE_TOO_LARGE')) return error;
+  return new DataError(
+    `a record${size === undefined ? '' : ` of ${size} bytes`} is too large for the topic ${topic}. ` +
+      "Raise producer.override.max.request.size, and the topic's max.message.bytes",
+    { cause: error },
+  );
 }

@@ -1,6 +1,7 @@
 /** What a running task gets from its worker. */
 import type { Setup } from '../config/setup.ts';
 import type { AnyContext } from '../plugin/configure.ts';
+import type { Problems } from './problems.ts';
 
 export class Counters {
   /** From the source, or from topics. */
@@ -20,6 +21,7 @@ export interface TaskParts {
   readonly context: AnyContext;
   readonly taskId: number;
   readonly counters: Counters;
+  readonly problems: Problems;
   onRunning(): void;
   /** Called at least once for each topic of each batch. */
   onTopic(topic: string): void;

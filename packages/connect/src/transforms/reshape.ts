@@ -63,6 +63,7 @@ export const replaceField = forKeyAndValue({
     blacklist: 'it is called exclude since Kafka 4',
     whitelist: 'it is called include since Kafka 4',
   },
+  otherSettings: [],
   create: (config) => {
     const { exclude, include, renames } = config;
     const isKept = (name: string): boolean =>

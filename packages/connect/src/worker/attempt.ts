@@ -3,12 +3,14 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Producer } from '@odradek/client';
 import { pause } from '@odradek/world/node';
 import { commonSettings } from '../config/connector-settings.ts';
+import { unknownConnectorSettings } from '../config/unknown-settings.ts';
 import { ConfigError, RetriableError } from '../data/errors.ts';
 import { type AnyConnector, type AnyContext, configure, divide } from '../plugin/configure.ts';
 import { type Properties, parseConfig } from '../plugin/settings.ts';
 import type { StoredConnector } from '../storage/config-store.ts';
 import { type JobId, NO_TASK, parseJobId } from '../storage/job-id.ts';
 import { SourceOffsets } from '../storage/source-offsets.ts';
+import type { Problems } from '../tasks/problems.ts';
 import { runSink } from '../tasks/sink-task.ts';
 import { runSource } from '../tasks/source-task.ts';
 import type { Counters } from '../tasks/task.ts';
@@ -21,6 +23,7 @@ interface Attempt extends WorkerParts {
   readonly id: JobId;
   readonly stored: StoredConnector;
   readonly counters: Counters;
+  readonly problems: Problems;
   readonly signal: AbortSignal;
   onRunning(): void;
 }
@@ -30,7 +33,7 @@ const LEADER_ATTEMPTS_MAX = 35;
 
 /** Resolves after the signal is aborted. */
 export async function runAttempt(attempt: Attempt): Promise<void> {
-  const { id, stored, signal, config, statuses, counters, onRunning } = attempt;
+  const { id, stored, signal, config, statuses, counters, problems, onRunning } = attempt;
   const { connector: name, task: taskId } = parseJobId(id);
   const properties = attempt.variables.resolve({
     ...stored.properties,
@@ -42,7 +45,11 @@ export async function runAttempt(attempt: Attempt): Promise<void> {
     connector: name,
     task: taskId === NO_TASK ? undefined : taskId,
   });
-  const context = { name, properties, config: configure(connector, properties), log, signal };
+  const context = {
+    ...{ name, properties, log, signal },
+    config: configure(connector, properties),
+    setProblem: problems.setterFor(log),
+  };
   if (taskId === NO_TASK) return runConnector(connector, context, attempt);
 
   const onTopic = (topic: string): void => {
@@ -54,7 +61,7 @@ export async function runAttempt(attempt: Attempt): Promise<void> {
         log.warn('cannot record a topic', { topic, error: String(error) }),
       );
   };
-  const parts = { setup: attempt, context, taskId, counters, onRunning, onTopic };
+  const parts = { setup: attempt, context, taskId, counters, problems, onRunning, onTopic };
   if (connector.type === 'sink') return runSink(connector, parts);
   const transactions =
     config['exactly.once.source.support'] === 'enabled'
@@ -81,6 +88,12 @@ async function runConnector(
   );
   for (const setting of attempt.clients.unknown(properties))
     log.warn('a setting has no effect', { name: setting });
+  const unknown = unknownConnectorSettings(attempt.plugins, connector, properties);
+  for (const { name: setting, message, isUnsafe } of unknown) {
+    // Validation refuses an unsafe one, but an older worker may have stored it.
+    if (isUnsafe) context.setProblem(setting, message);
+    else log.warn(message);
+  }
   attempt.onRunning();
   for await (const division of divide(connector, context)) {
     if (isEnforced && division.length > tasksMax)

@@ -19,7 +19,7 @@ export interface JobStatus {
   readonly state: Status['state'];
   readonly worker_id: string;
   readonly version: string | null;
-  /** Why it has failed. */
+  /** Why it has failed; or, while it runs, what keeps it from doing all of its work. */
   readonly trace?: string;
 }
 
@@ -74,13 +74,20 @@ export class Connectors {
 
   /** A connector that only another worker has is validated there. */
   validate(properties: Properties): Promise<Validation> {
-    const { plugins, membership, tls } = this.#parts;
+    const { configs, plugins, membership, tls } = this.#parts;
     const className = properties['connector.class'] ?? '';
     const url =
       plugins.connectorOf(properties) === undefined
         ? membership.workerWith?.(className)
         : undefined;
-    if (url === undefined) return validate(this.#parts, properties);
+    if (url === undefined) {
+      const others = [...configs.connectors].filter(([name]) => name !== properties['name']);
+      return validate(
+        this.#parts,
+        properties,
+        others.map(([, stored]) => stored.properties),
+      );
+    }
     return askWorker(
       url,
       `PUT /connector-plugins/${encodeURIComponent(className)}/config/validate`,

@@ -4,10 +4,11 @@ import { isBrokerError, UsageError } from '@odradek/client';
 import { pause } from '@odradek/world/node';
 import { VERSION } from '../config/plugins.ts';
 import { messageOf, traceOf } from '../config/properties.ts';
-import { ConfigError, DataError } from '../data/errors.ts';
+import { ConfigError, DataError, PermanentError } from '../data/errors.ts';
 import type { StoredConnector, TargetState } from '../storage/config-store.ts';
 import { type JobId, NO_TASK, parseJobId } from '../storage/job-id.ts';
 import type { Status } from '../storage/status-store.ts';
+import { Problems } from '../tasks/problems.ts';
 import { Counters } from '../tasks/task.ts';
 import { backoffMs, endsWithin } from '../waiting.ts';
 import { runAttempt } from './attempt.ts';
@@ -23,11 +24,15 @@ export interface Order {
 
 const TRACE_LENGTH_MAX = 16_384;
 const STATUS_MS_MAX = 2000;
+/** Limits the writes to the status topic, and hides problems that are over at once. */
+const PROBLEMS_EVERY_MS = 500;
 
 export class Job {
   readonly order: Order;
   readonly counters: Counters;
   state: Status['state'] = 'UNASSIGNED';
+  /** Of the current attempt. */
+  problems: Problems = new Problems();
   readonly #parts: WorkerParts & { readonly leader: Leader };
   readonly #stopping = new AbortController();
   readonly #running: Promise<void>;
@@ -71,11 +76,12 @@ export class Job {
     const { config, report } = this.#parts;
     const longestMs = config['task.restart.backoff.max.ms'];
     await predecessorStopped;
+    let lastFailure: string | undefined;
     for (let failureCount = 0; !this.isStopping; failureCount++) {
       if (this.order.target !== 'STARTED') return this.#publish(this.order.target);
       const startMs = performance.now();
       try {
-        await this.#runOnce();
+        await this.#runOnce(lastFailure);
       } catch (error) {
         if (this.isStopping)
           return report.info('stopped before its work was done', {
@@ -88,28 +94,38 @@ export class Job {
           ? backoffMs(failureCount, config['task.restart.backoff.ms'], longestMs)
           : undefined;
         report.error('failed', { ...this.#where, error: messageOf(error), restartInMs });
-        void this.#publish('FAILED', traceOf(error).slice(0, TRACE_LENGTH_MAX));
+        void this.#publish('FAILED', traceOf(error));
         if (restartInMs === undefined || !(await pause(restartInMs, this.#stopping.signal))) return;
         this.counters.restarts++;
+        lastFailure = messageOf(error);
       }
     }
   }
 
-  async #runOnce(): Promise<void> {
+  async #runOnce(lastFailure: string | undefined): Promise<void> {
     this.#attempt = new AbortController();
     const { signal } = this.#attempt;
     setMaxListeners(0, signal);
+    const { counters } = this;
+    const problems = new Problems();
+    this.problems = problems;
+    if (lastFailure !== undefined)
+      problems.set('restart', `restarted, and has written nothing since it failed: ${lastFailure}`);
+    const writtenBefore = counters.written;
+    // An idle task would keep the problem for ever.
+    const settledMs = performance.now() + this.#parts.config['task.restart.backoff.max.ms'];
+    let published: string | null | undefined;
     const onRunning = (): void => {
-      if (!signal.aborted) void this.#publish('RUNNING');
+      published = problems.text;
+      if (!signal.aborted) void this.#publish('RUNNING', published);
     };
+    using _watch = setInterval(() => {
+      if (counters.written > writtenBefore || performance.now() > settledMs)
+        problems.set('restart', undefined);
+      if (published !== undefined && published !== problems.text) onRunning();
+    }, PROBLEMS_EVERY_MS).unref();
     try {
-      await runAttempt({
-        ...this.#parts,
-        ...this.order,
-        counters: this.counters,
-        signal,
-        onRunning,
-      });
+      await runAttempt({ ...this.#parts, ...this.order, counters, problems, signal, onRunning });
     } finally {
       this.#attempt.abort();
     }
@@ -121,7 +137,7 @@ export class Job {
     this.state = state ?? 'UNASSIGNED';
     const status = state && {
       state,
-      trace,
+      trace: trace?.slice(0, TRACE_LENGTH_MAX) ?? null,
       worker_id: workerId,
       generation: membership.generation,
       version: VERSION,
@@ -138,7 +154,7 @@ export class Job {
 function isPermanent(error: unknown): boolean {
   const ofRecords = ['MESSAGE_TOO_LARGE', 'INVALID_RECORD', 'INVALID_TOPIC_EXCEPTION'] as const;
   return (
-    [ConfigError, DataError, UsageError].some((type) => error instanceof type) ||
+    [ConfigError, DataError, PermanentError, UsageError].some((type) => error instanceof type) ||
     ofRecords.some((name) => isBrokerError(error, name))
   );
 }

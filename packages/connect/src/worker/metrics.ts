@@ -54,6 +54,11 @@ export function metricsText({ membership, plugins }: WorkerParts, jobs: Jobs): s
       'gauge',
       tasks.map((job) => [1, { ...labelsOf(job), status: job.state.toLowerCase() }]),
     ),
+    family(
+      'odradek_connect_task_problems',
+      'gauge',
+      tasks.map((job) => [job.state === 'RUNNING' ? job.problems.count : 0, labelsOf(job)]),
+    ),
     ...['total', 'running', 'paused', 'failed', 'unassigned', 'restarting'].map((state) =>
       family(`kafka_connect_worker_connector_${state}_task_count`, 'gauge', countsOf(state)),
     ),

@@ -55,7 +55,7 @@ async function* ofSource(
   const stages = await sourceStages(setup, properties);
   // A source that heard of a written record would acknowledge it to its sender.
   const read: SourceConnector['read'] = (task) =>
-    connector.read({ ...task, onWritten: () => undefined });
+    connector.read({ ...task, isTrial: true, onWritten: () => undefined });
   await using source = await testSource({ ...connector, read }, properties);
   for (const record of await source.takeUpTo(options.count, options)) {
     yield [

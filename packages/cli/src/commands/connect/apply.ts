@@ -14,7 +14,7 @@ import { UsageMistake } from '../../process/failure.ts';
 export const connectApply = command({
   name: 'connect apply',
   details:
-    'A path is a .json or .properties file, or a directory of them. Nothing changes unless all are valid.',
+    'A path is a .json, .yaml or .properties file, or a directory of them. Nothing changes unless all are valid.',
   positionals: 'PATH...',
   options: {
     'dry-run': { type: 'boolean', description: 'only show the difference' },
@@ -28,7 +28,10 @@ export const connectApply = command({
   run: async ({ options, positionals, context }) => {
     const wanted = readConnectors(positionals);
     if (wanted.length === 0)
-      throw new UsageMistake('found no .json or .properties file', 'odradek connect apply --help');
+      throw new UsageMistake(
+        'found no .json, .yaml or .properties file',
+        'odradek connect apply --help',
+      );
     const ask = remoteWorker(options);
     const current = await currentConnectors(ask);
     const changed = wanted.filter((config) => !isDeepStrictEqual(config, current.get(config.name)));

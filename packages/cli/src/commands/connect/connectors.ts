@@ -18,10 +18,10 @@ export const connectList = command({
       .map(({ status }) => status)
       .sort((a, b) => a.name.localeCompare(b.name));
     const rows = all.map(({ name, type, connector, tasks }) => {
-      const counts = [...Map.groupBy(tasks, ({ state }) => state)].map(
+      const counts = [...Map.groupBy(tasks, stateOf)].map(
         ([state, own]) => `${own.length} ${state.toLowerCase()}`,
       );
-      return [name, type, connector.state, counts.join(', ') || 'none'];
+      return [name, type, stateOf(connector), counts.join(', ') || 'none'];
     });
     show(context, options.json, all, { titles: ['CONNECTOR', 'TYPE', 'STATE', 'TASKS'], rows });
   },
@@ -44,13 +44,18 @@ export const connectStatus = command({
     ];
     show(context, options.json, status, {
       titles: ['PART', 'STATE', 'WORKER'],
-      rows: parts.map(({ part, state, worker_id }) => [part, state, worker_id]),
+      rows: parts.map((each) => [each.part, stateOf(each), each.worker_id]),
     });
     if (options.json) return;
     for (const { part, trace } of parts)
       if (trace) context.print(`\n${part}: ${trace.replace(/\n\s+at .*/g, '')}`);
   },
 });
+
+/** A running connector or task has a trace while something keeps it from its work. */
+function stateOf({ state, trace }: ConnectorStatus['connector']): string {
+  return state === 'RUNNING' && trace ? 'RUNNING with problems' : state;
+}
 
 export const connectPause = action('pause', 'Paused', (path) => `PUT ${path}/pause`);
 export const connectResume = action('resume', 'Resumed', (path) => `PUT ${path}/resume`);

@@ -1,0 +1,47 @@
+/** What keeps a running connector or task from doing all of its work. Its status shows the text. */
+import type { Report } from '@odradek/world';
+
+/** After this time, a call that has not returned is a problem. */
+const SLOW_MS = 30_000;
+const COUNT_MAX = 50;
+
+export class Problems {
+  readonly #messages = new Map<string, string>();
+
+  get count(): number {
+    return this.#messages.size;
+  }
+
+  /** A line for each problem; null if there is none. */
+  get text(): string | null {
+    const lines = [...this.#messages.values()];
+    const more = lines.length > COUNT_MAX ? [`and ${lines.length - COUNT_MAX} more`] : [];
+    return lines.length === 0 ? null : [...lines.slice(0, COUNT_MAX), ...more].join('\n');
+  }
+
+  /** Returns whether anything has changed. */
+  set(key: string, message: string | undefined): boolean {
+    if (this.#messages.get(key) === message) return false;
+    if (message === undefined) this.#messages.delete(key);
+    else this.#messages.set(key, message);
+    return true;
+  }
+
+  /** `setProblem` of a plugin's context. Its keys cannot collide with those of the worker. */
+  setterFor(log: Report): (key: string, message: string | undefined) => void {
+    return (key, message) => {
+      if (this.set(`plugin ${key}`, message) && message !== undefined) log.warn(message);
+    };
+  }
+
+  /** Has the problem while the call takes long. */
+  async during<Result>(what: string, call: () => Result | Promise<Result>): Promise<Result> {
+    const message = `${what} has taken more than ${SLOW_MS / 1000} s, and has not ended`;
+    using _timer = setTimeout(() => this.set(what, message), SLOW_MS).unref();
+    try {
+      return await call();
+    } finally {
+      this.set(what, undefined);
+    }
+  }
+}

@@ -1,0 +1,166 @@
+/** Slow and failing tasks keep their progress, and their status says what is wrong. */
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
+import { startBroker } from '@odradek/broker';
+import { Client } from '@odradek/client';
+import { eventually } from '@odradek/world/testing';
+import { type RunningWorker, startWorker } from '../entries/worker.ts';
+import {
+  PermanentError,
+  type Plugin,
+  RetriableError,
+  type SinkWriter,
+  sinkConnector,
+  sourceConnector,
+} from '../index.ts';
+import { becomes, description, firstRecords, silent } from '../testing/stage.ts';
+
+const broker = await startBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } });
+const client = new Client({ bootstrapServers: broker.bootstrapServers });
+after(async () => {
+  await client.close();
+  await broker.stop();
+});
+
+function start(plugin: Plugin, more: Record<string, string> = {}) {
+  const properties = {
+    'bootstrap.servers': broker.bootstrapServers,
+    listeners: 'http://127.0.0.1:0',
+    'key.converter': 'StringConverter',
+    'value.converter': 'StringConverter',
+    'offset.flush.interval.ms': '30',
+    'consumer.heartbeat.interval.ms': '50',
+    'task.restart.backoff.ms': '10',
+    ...more,
+  };
+  return startWorker({ properties, plugins: [plugin], report: silent });
+}
+
+const sinkOf = (writer: SinkWriter): Plugin =>
+  sinkConnector({ ...description, name: 'Sink', open: () => writer });
+const sinkFor = (topics: string) => ({ 'connector.class': 'Sink', topics });
+const numbered = (count: number): string[] => Array.from({ length: count }, (_, n) => String(n));
+
+async function fill(topic: string, count: number, partitions = 1): Promise<void> {
+  await client.admin().createTopics([{ name: topic, partitions }]);
+  await using producer = client.producer();
+  await producer.sendAll(
+    numbered(count).map((value, n) => ({ topic, value, partition: n % partitions })),
+  );
+}
+
+async function committed(name: string): Promise<number> {
+  await using consumer = client.consumer({ groupId: `connect-${name}`, autoCommit: false });
+  return (await consumer.committed([{ topic: name, partition: 0 }]))[0]?.offset ?? 0;
+}
+
+function shows(worker: RunningWorker, name: string, state: string, trace?: RegExp): Promise<void> {
+  return eventually(() => {
+    const [task] = worker.status(name)?.tasks ?? [];
+    assert.equal(task?.state, state);
+    if (trace === undefined) assert.equal(task.trace, undefined);
+    else assert.match(task.trace ?? '', trace);
+  });
+}
+
+test('a write that outlasts max.poll.interval.ms is committed, and not repeated', async () => {
+  await fill('long', 3);
+  const got: unknown[] = [];
+  await using worker = await start(
+    sinkOf({
+      write: (records) => delay(2500, void got.push(...records.map(({ value }) => value))),
+    }),
+    { 'consumer.max.poll.interval.ms': '1500' },
+  );
+  await worker.put('long', sinkFor('long'));
+  await becomes(() => committed('long'), 3);
+  assert.deepEqual(got, numbered(3));
+});
+
+test('a slow sink commits within a poll, and hands partitions over without doubles', async () => {
+  await fill('slow', 400, 4);
+  const got: unknown[] = [];
+  const writers = new Set<string>();
+  let pauseMs = 200;
+  const open = (): Plugin =>
+    sinkConnector({
+      ...description,
+      name: 'Sink',
+      open: ({ name }) => ({
+        recordsMax: 2,
+        async write(records) {
+          assert.ok(records.length <= 2);
+          writers.add(name);
+          got.push(...records.map(({ value }) => value));
+          await delay(pauseMs);
+        },
+      }),
+    });
+  await using worker = await start(open());
+  await worker.put('slow', sinkFor('slow'));
+  await eventually(() => assert.ok(got.length > 4));
+  await worker.put('second', { ...sinkFor('slow'), 'consumer.override.group.id': 'connect-slow' });
+  await becomes(() => writers.size, 2);
+  assert.ok(got.length < 400, 'the second task had to wait for the whole backlog');
+  pauseMs = 0;
+  await becomes(() => new Set(got).size, 400);
+  assert.equal(got.length, 400);
+});
+
+test('what a sink wrote before a failure is not written again', async () => {
+  await fill('failing', 6);
+  const got: unknown[] = [];
+  const failures = [new Error('a bug'), new PermanentError('no such route')];
+  const write: SinkWriter['write'] = ([record]) => {
+    if (record?.value === '4') throw failures.shift();
+    got.push(record?.value);
+  };
+  await using worker = await start(sinkOf({ recordsMax: 1, write }), {
+    'offset.flush.interval.ms': '600000',
+  });
+  await worker.put('failing', sinkFor('failing'));
+  await shows(worker, 'failing', 'FAILED', /no such route/);
+  assert.deepEqual(got, numbered(4));
+  assert.equal(await committed('failing'), 4);
+});
+
+test('the status and the metrics show a sink that is retried, until it succeeds', async () => {
+  await fill('retried', 1);
+  let isDown = true;
+  const write = (): void => {
+    if (isDown) throw new RetriableError('the server is down');
+  };
+  await using worker = await start(sinkOf({ write }));
+  await worker.put('retried', { ...sinkFor('retried'), 'errors.retry.delay.max.ms': '20' });
+  await shows(worker, 'retried', 'RUNNING', /^the sink is being retried: the server is down$/);
+  const metrics = await (await fetch(`${worker.url}/metrics`)).text();
+  assert.match(metrics, /^odradek_connect_task_problems\{connector="retried",task="0"\} 1$/m);
+  isDown = false;
+  await shows(worker, 'retried', 'RUNNING');
+});
+
+test('the status shows a pattern that matches no topic', async () => {
+  await using worker = await start(sinkOf({ write() {} }));
+  await worker.put('lonely', { 'connector.class': 'Sink', 'topics.regex': 'nothing.*' });
+  await shows(worker, 'lonely', 'RUNNING', /matches no topic/);
+});
+
+test('a source shows its own problems, and may refuse a record to its sender', async () => {
+  const refused: unknown[] = [];
+  const source = sourceConnector({
+    ...description,
+    name: 'Source',
+    async *read(task) {
+      task.setProblem('table', 'no table matches');
+      task.onRefused((record) => refused.push(record.key) > 0);
+      const large = { topic: 'sent', key: 'large', value: 'x'.repeat(1000) };
+      yield [large, { topic: 'sent', value: 'small' }];
+    },
+  });
+  await using worker = await start(source, { 'producer.max.request.size': '500' });
+  await worker.put('sent', { 'connector.class': 'Source' });
+  assert.equal((await firstRecords(client, 'sent', 1))[0]?.value, 'small');
+  await shows(worker, 'sent', 'RUNNING', /^no table matches$/);
+  assert.deepEqual(refused, ['large']);
+});
