@@ -6,8 +6,8 @@
  * `packages/cli/src/bundle.mjs` takes the bundle for as long as they are what they were.
  */
 import { createHash } from 'node:crypto';
-import { readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundles, currentBundle, latest, stampOf } from '../packages/cli/src/bundle.mjs';
 import { buildCommand, FORMAT } from './command-build.ts';
@@ -39,7 +39,12 @@ async function bundle(): Promise<void> {
   const digest = createHash('sha256');
   for (const chunk of output) if (chunk.type === 'chunk') digest.update(chunk.code);
   const folder = digest.digest('hex').slice(0, 16);
-  await build.write({ ...FORMAT, dir: join(directory, folder) });
+  // `build.write` would compile everything a second time.
+  for (const each of output) {
+    const file = join(directory, folder, each.fileName);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, each.type === 'chunk' ? each.code : each.source);
+  }
   await build.close();
   const draft = `${fileURLToPath(latest)}.${process.pid}`;
   writeFileSync(draft, JSON.stringify({ folder, sources }));
