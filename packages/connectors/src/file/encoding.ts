@@ -1,6 +1,6 @@
 /** The encoding of a text file that is read in pieces. */
 import { isUtf8 } from 'node:buffer';
-import { encodingOf } from '@odradek/world/text';
+import { encodingOf, windows1252 } from '@odradek/world/text';
 
 export interface FileEncoding {
   /** The size of the byte order mark. */
@@ -17,6 +17,8 @@ export function fileEncoding(start: Buffer, setting: string | null): FileEncodin
   const found = { utf8: null, utf16le: 'utf-16le', utf16be: 'utf-16be' }[name];
   const label = markBytes > 0 ? found : (setting ?? found);
   if (label === null) return { markBytes, unitBytes: 1, units: latin1, decode: utf8OrWindows };
+  if (label === 'windows-1252')
+    return { markBytes, unitBytes: 1, units: latin1, decode: windows1252 };
   const decoder = new TextDecoder(label, { ignoreBOM: true });
   const decode = (bytes: Buffer): string => decoder.decode(bytes);
   return label.startsWith('utf-16')
@@ -36,9 +38,8 @@ function latin1(bytes: Buffer): string {
 /** Decides line by line: several programs may write to one log. */
 export function utf8OrWindows(bytes: Buffer): string {
   if (isUtf8(bytes)) return bytes.toString();
-  const windows = new TextDecoder('windows-1252');
   return latin1(bytes).replaceAll(/[^\r\n]+/g, (units) => {
     const line = Buffer.from(units, 'latin1');
-    return isUtf8(line) ? line.toString() : windows.decode(line);
+    return isUtf8(line) ? line.toString() : windows1252(line);
   });
 }

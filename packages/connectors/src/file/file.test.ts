@@ -3,6 +3,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
+import { eventually } from '@odradek/world/testing';
 import { exampleSink, exampleSource, valuesOf } from '../testing/examples.ts';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'odradek-files-'));
@@ -116,6 +117,98 @@ test('NDJSON in a code page keeps long numbers, and bad lines can be skipped', a
   });
   assert.deepEqual(await valuesOf(source, 1), [['да', 9_007_199_254_740_993n]]);
   assert.match(source.logged.join(), /skipped a line/);
+});
+
+test('CSV with a title, spaces or no header', async () => {
+  const rows = [
+    { id: '1', name: 'Berg, Anna' },
+    { id: '2', name: null },
+  ];
+  const body = '1,"Berg, Anna"\n2,""\n';
+  for (const [content, settings] of [
+    [`Customers, March\r\n\r\nid;name\r\n1;Berg, Anna\r\n2;`, { 'csv.skip.rows': '1' }],
+    ['id, name\n1, "Berg, Anna"\n2,\n', {}],
+    ['id , name\n 1 , "Berg, Anna" \n2,  \n', { 'csv.trim': 'true' }],
+    [`\uFEFF${body}`, { 'csv.columns': 'id,name' }],
+    [`no,who\n${body}`, { 'csv.columns': 'id,name', 'csv.skip.rows': '1' }],
+  ] as const) {
+    await using source = await csv(fileWith(content), settings);
+    assert.deepEqual(await valuesOf(source, 2), rows, content);
+  }
+  await using source = await csv(fileWith('a,b\n"",\n'), { 'csv.quoted.empty': 'text' });
+  assert.deepEqual(await valuesOf(source, 1), [{ a: '', b: null }]);
+  for (const title of ['Customers', 'Customers;', 'Customers, March', 'Customers\n']) {
+    await using titled = await csv(fileWith(`${title}\nid;name;city\n1;Anna;Brno\n`));
+    await assert.rejects(titled.take(1), /seems to be a title\. Set csv\.skip\.rows/, title);
+  }
+});
+
+test('a last line that goes on comes again in full, and its end is no row', async () => {
+  const file = fileWith('id,amount\n2,12');
+  await using source = await csv(file);
+  assert.deepEqual(await valuesOf(source, 1), [{ id: '2', amount: '12' }]);
+  source.commit();
+  await source.restart();
+  fs.appendFileSync(file, '3456\r\n3,7');
+  assert.deepEqual(await valuesOf(source, 2), [
+    { id: '2', amount: '123456' },
+    { id: '3', amount: '7' },
+  ]);
+  assert.match(source.logged.join(), /read before it was complete/);
+  fs.appendFileSync(file, '\r\n4,8\n');
+  assert.deepEqual(await valuesOf(source, 1), [{ id: '4', amount: '8' }]);
+});
+
+test('with tolerance, a bad file or a long line does not hold up the rest', async () => {
+  const file = fileWith(`one\n${'x'.repeat(3_000_000)}\r\ntwo\n`);
+  const beside = (name: string): string => join(dirname(file), name);
+  fs.writeFileSync(beside('a.xlsx'), 'PK\u0003\u0004');
+  fs.writeFileSync(beside('b.txt.part'), 'half\n');
+  fs.writeFileSync(beside('c.txt'), 'three\n');
+  await using source = await log(dirname(file), { 'errors.tolerance': 'all' });
+  assert.deepEqual(await valuesOf(source, 3), ['one', 'two', 'three']);
+  assert.equal(source.rejected.length, 2);
+  assert.match([...source.problems.values()].join(), /a\.xlsx is not read: .* spreadsheet/);
+});
+
+test('files with dates are read if a glob asks for them, and others are named', async () => {
+  const file = fileWith('live\n');
+  fs.writeFileSync(`${file}.1`, 'numbered\n');
+  await using source = await log(`${file}.*`);
+  await eventually(() =>
+    assert.match(source.problems.get('files') ?? '', /log\.1 seems to be rot/),
+  );
+  fs.writeFileSync(`${file}.2024-01-31`, 'dated\n');
+  assert.deepEqual(await valuesOf(source, 1), ['dated']);
+  assert.equal(source.problems.size, 0);
+});
+
+test('if the file with the offset is deleted, newer rotated files are read after a warning', async () => {
+  const file = fileWith('1\n');
+  fs.writeFileSync(`${file}.3`, '0\n');
+  for (const [path, seconds] of [
+    [`${file}.3`, 1],
+    [file, 2],
+  ] as const)
+    fs.utimesSync(path, seconds, seconds);
+  await using source = await log(file);
+  await source.take(1);
+  source.commit();
+  await source.stop();
+  fs.writeFileSync(`${file}.1`, '2\n');
+  fs.writeFileSync(file, '3\n');
+  await source.restart();
+  assert.deepEqual(await valuesOf(source, 2), ['2', '3']);
+  assert.match(source.logged.join(), /a rotated file was deleted or compressed/);
+});
+
+test('the sink goes on under its name when another program renames the file', async () => {
+  const file = fileWith('');
+  await using sink = await exampleSink('files#archive', { file });
+  await sink.write([{ value: 1 }]);
+  fs.renameSync(file, `${file}.1`);
+  await sink.write([{ value: 2 }]);
+  assert.equal(fs.readFileSync(file, 'utf8'), '2\n');
 });
 
 test('the sink ends a cut line, and rotates', async () => {

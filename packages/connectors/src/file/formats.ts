@@ -1,7 +1,8 @@
 /** How the text of a file is divided into records. */
 import { DataError, parseJson, type Schema, schemas } from '@odradek/connect';
-import { columnNames, readHeader, readRow } from './csv.ts';
+import { columnNames, looksLikeTitle, readFirstRow, readRow } from './csv.ts';
 import type { FileEncoding } from './encoding.ts';
+import type { SourceConfig } from './settings.ts';
 
 export interface LineFormat {
   /** Where the first record starts. */
@@ -46,17 +47,31 @@ export function ndjsonFormat({ markBytes }: FileEncoding): LineFormat {
 export function csvFormat(
   encoding: FileEncoding,
   fileStart: Buffer,
-  given: string | null,
+  config: SourceConfig,
+  { isNew }: { readonly isNew: boolean },
 ): LineFormat | undefined {
   const { markBytes, unitBytes } = encoding;
-  const header = readHeader(encoding.units(fileStart.subarray(markBytes)), given);
-  if (header === undefined) return undefined;
-  const { separator } = header;
-  const startPosition = markBytes + header.end * unitBytes;
-  const names = columnNames(
-    readHeader(encoding.decode(fileStart.subarray(markBytes, startPosition)), separator)?.fields ??
-      [],
+  const { 'csv.skip.rows': skipped, 'csv.columns': columns, 'csv.trim': trims } = config;
+  const units = encoding.units(fileStart.subarray(markBytes));
+  const hasHeader = columns.length === 0;
+  // Without a header, the first row may be the last one too.
+  const first = readFirstRow(
+    hasHeader ? units : `${units}\n`,
+    config['csv.separator'],
+    skipped ?? 0,
   );
+  if (first === undefined) return undefined;
+  if (isNew && hasHeader && skipped === null && looksLikeTitle(units, first)) {
+    throw new DataError(
+      'the first line seems to be a title. Set csv.skip.rows to the number of lines before the header, or to 0',
+    );
+  }
+  const { separator } = first;
+  const positionOf = (index: number): number => markBytes + index * unitBytes;
+  const startPosition = positionOf(hasHeader ? first.end : first.start);
+  const header = encoding.decode(fileStart.subarray(positionOf(first.start), startPosition));
+  const names = columnNames(hasHeader ? (readRow(header, 0, separator)?.fields ?? []) : columns);
+  const quotedEmpty = config['csv.quoted.empty'] === 'text' ? '' : null;
   return {
     startPosition,
     schema: {
@@ -65,14 +80,16 @@ export function csvFormat(
     },
     endOf: (text, start) => readRow(text, start, separator)?.end,
     parse(text, start) {
-      const fields = readRow(text, start, separator)?.fields ?? [];
-      if (fields.length === 1 && fields[0]?.trim() === '') return undefined;
-      if (fields.findLastIndex((field) => field !== '') >= names.length) {
+      const fields = readRow(text, start, separator, trims)?.fields ?? [];
+      const valueAt = (index: number) =>
+        fields[index] === '' ? quotedEmpty : (fields[index] ?? null);
+      if (fields.length === 1 && valueAt(0) !== '' && !fields[0]?.trim()) return undefined;
+      if (fields.findLastIndex(Boolean) >= names.length) {
         throw new DataError(
-          `the row has ${fields.length} fields, but the header has ${names.length}; the separator is ${JSON.stringify(separator)}`,
+          `the row has ${fields.length} fields, but ${hasHeader ? 'the header' : 'csv.columns'} has ${names.length}; the separator is ${JSON.stringify(separator)}. For a title above the header, set csv.skip.rows`,
         );
       }
-      return Object.fromEntries(names.map((name, index) => [name, fields[index] || null]));
+      return Object.fromEntries(names.map((name, index) => [name, valueAt(index)]));
     },
   };
 }

@@ -1,7 +1,7 @@
 /** Which files a source reads, and what became of one that was rotated. */
 import type { Stats } from 'node:fs';
 import { glob, readdir, stat } from 'node:fs/promises';
-import { basename, dirname, join, parse } from 'node:path';
+import { basename, dirname, join, matchesGlob, normalize, parse } from 'node:path';
 
 export interface FoundFile {
   readonly path: string;
@@ -11,20 +11,45 @@ export interface FoundFile {
 /** As in `app.log.1` and `app.log-20240131`. */
 const rotationSuffix = /[.-]\d[\d._TZ-]*$/;
 const compressionSuffix = /\.(gz|bz2|xz|zst|zip)$/i;
+/** Uploads and downloads have these names until they are complete. */
+const temporarySuffix = /\.(part|partial|filepart|crdownload|tmp)$/i;
+
+interface Search {
+  readonly files: readonly FoundFile[];
+  /** Why nothing is read, unless that is as expected. */
+  readonly problem?: string | undefined;
+}
 
 /** A path is a file, a directory or a glob. Rotated files are read under their first name only. */
-export async function findFiles(path: string): Promise<readonly FoundFile[]> {
+export async function findFiles(path: string): Promise<Search> {
   const stats = await stat(path).catch(ifMissing);
-  if (stats?.isFile() === true) return [{ path, stats }];
-  const all = stats === undefined ? await Array.fromAsync(glob(path)) : await visibleIn(path);
+  if (stats?.isFile() === true) return { files: [{ path, stats }] };
+  const isGlob = stats === undefined;
+  const all = isGlob ? await Array.fromAsync(glob(path)) : await visibleIn(path);
   const names = new Set(all);
   const isRotated = (name: string): boolean => {
     const first = name.replace(rotationSuffix, '');
+    // A file with a date keeps its name, so a glob may ask for such files alone.
+    if (isGlob && isDated(name) && !matchesGlob(first, normalize(path))) return false;
     return first !== name && (names.has(first) || first.endsWith('.log'));
   };
-  return regularFiles(
-    all.filter((name) => !(isRotated(name) || compressionSuffix.test(name))).toSorted(),
+  const complete = temporarySuffix.test(path)
+    ? all
+    : all.filter((name) => !temporarySuffix.test(name));
+  const files = await regularFiles(
+    complete.filter((name) => !(isRotated(name) || compressionSuffix.test(name))).toSorted(),
   );
+  if (files.length > 0) return { files };
+  const [leftOut] = complete.filter((name) => isRotated(name) || compressionSuffix.test(name));
+  if (leftOut !== undefined) {
+    const advice = 'Unpack it, or set file to its name.';
+    return {
+      files,
+      problem: `no file is read: ${leftOut} seems to be rotated or compressed. ${advice}`,
+    };
+  }
+  // A folder for uploads is empty most of the time.
+  return { files, problem: isGlob ? `there is no such file yet: waiting for ${path}` : undefined };
 }
 
 /** The files beside `path` whose names start alike, the oldest first. */
@@ -33,7 +58,18 @@ export async function similarFiles(path: string): Promise<readonly FoundFile[]> 
   const paths = (await visibleIn(dirname(path))).filter(
     (each) => basename(each).startsWith(name) && basename(each) !== base,
   );
-  return (await regularFiles(paths)).toSorted((a, b) => a.stats.mtimeMs - b.stats.mtimeMs);
+  return (await regularFiles(paths)).toSorted(
+    (a, b) => a.stats.mtimeMs - b.stats.mtimeMs || byName(a.path, b.path),
+  );
+}
+
+/** For files of one tick of the file system's clock: dates rise, and numbers fall towards the newest. */
+function byName(one: string, other: string): number {
+  return one.localeCompare(other, 'en', { numeric: true }) * (isDated(one) ? 1 : -1);
+}
+
+function isDated(name: string): boolean {
+  return (rotationSuffix.exec(name)?.[0].length ?? 0) > 6;
 }
 
 export function isRotationOf(path: string, other: string): boolean {

@@ -1,6 +1,7 @@
 /** A file that is appended to, and renamed to `NAME.TIME` when it is large or old enough. */
 import { existsSync } from 'node:fs';
-import { type FileHandle, open, rename } from 'node:fs/promises';
+import { type FileHandle, open, rename, stat } from 'node:fs/promises';
+import { ifMissing } from './names.ts';
 
 interface Limits {
   readonly bytes: number;
@@ -12,6 +13,7 @@ export class RotatingFile {
   readonly #limits: Limits;
   #handle: FileHandle | undefined;
   #size = 0;
+  #inode = 0;
   #openedMs = 0;
   /** A pipe or a terminal can be neither synced nor renamed. */
   #isRegular = true;
@@ -26,6 +28,7 @@ export class RotatingFile {
     this.#handle = handle;
     const stats = await handle.stat();
     this.#size = stats.size;
+    this.#inode = stats.ino;
     this.#isRegular = stats.isFile();
     this.#openedMs = Date.now();
     if (this.#isRegular && stats.size > 0) {
@@ -39,7 +42,8 @@ export class RotatingFile {
   async append(text: string): Promise<void> {
     const isDue =
       this.#size >= this.#limits.bytes || Date.now() - this.#openedMs >= this.#limits.ageMs;
-    if (isDue && this.#size > 0 && this.#isRegular) await this.#rotate();
+    if (await this.#isMoved()) await this.#finish();
+    else if (isDue && this.#size > 0 && this.#isRegular) await this.#rotate();
     const handle = this.#handle ?? (await this.open());
     const bytes = Buffer.from(text);
     // `appendFile` writes in pieces, between which another task could write.
@@ -56,9 +60,18 @@ export class RotatingFile {
     this.#handle = undefined;
   }
 
-  async #rotate(): Promise<void> {
+  /** Lines for a file that another program has renamed would be lost when it is deleted. */
+  async #isMoved(): Promise<boolean> {
+    return this.#isRegular && (await stat(this.#path).catch(ifMissing))?.ino !== this.#inode;
+  }
+
+  async #finish(): Promise<void> {
     await this.sync();
     await this.close();
+  }
+
+  async #rotate(): Promise<void> {
+    await this.#finish();
     const nameAt = (ms: number): string =>
       `${this.#path}.${new Date(ms).toISOString().replaceAll(/[-:]/g, '')}`;
     let ms = Date.now();

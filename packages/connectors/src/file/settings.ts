@@ -7,7 +7,7 @@ export const sourceSettings = {
     'text',
     'csv',
     'ndjson',
-  )('`csv` needs a header; its fields are strings, or null if empty.', 'text'),
+  )('The fields of `csv` are strings, or null if empty.', 'text'),
   encoding: setting.parsed((text) => new TextDecoder(text).encoding)(
     'Such as `windows-1251` or `shift_jis`. By default UTF-16 and UTF-8 are recognized, and other lines are Windows-1252.',
     null,
@@ -16,11 +16,18 @@ export const sourceSettings = {
     'One character, or `tab`. By default it is found from the header.',
     null,
   ),
+  'csv.skip.rows': setting.int(
+    'Lines before the header, such as a title. Unless it is set, a file that seems to have one is refused.',
+    null,
+  ),
+  'csv.columns': setting.list('The names of the columns, for files without a header.', ''),
+  'csv.trim': setting.boolean('Whether spaces around fields without quotes are removed.', false),
+  'csv.quoted.empty': setting.oneOf('null', 'text')('What `""` is.', 'null'),
   'last.line.wait.ms': setting.int(
     'A last line without a line end is read when the file has not changed for this long; with -1, never. The default is -1 for text, and 5000 otherwise.',
     null,
   ),
-  'max.line.bytes': setting.positive('A longer line or row stops the task.', 1_048_576),
+  'max.line.bytes': setting.positive('A longer line or row is a bad one.', 1_048_576),
   'file.header': setting.string('The name of a header that gets the path of the file.', null),
   'batch.size': setting.positive('The most records in one batch.', 2000),
   'poll.interval.ms': setting.positive('How often to look for new lines and files.', 200),

@@ -23,6 +23,8 @@ export const fileSink = sinkConnector({
     'rotate.interval.ms': setting.long('So is a file that has been open for this long.', null),
   },
 
+  otherSettings: [],
+
   async *tasks({ config }, tasksMax) {
     const rotates = (config['rotate.bytes'] ?? config['rotate.interval.ms']) !== null;
     yield Array.from({ length: rotates ? 1 : tasksMax }, () => ({}));

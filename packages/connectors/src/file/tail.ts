@@ -8,17 +8,23 @@ import {
   schemas,
 } from '@odradek/connect';
 import { TextError } from '@odradek/world/text';
-import { type FoundFile, isRotationOf, similarFiles } from './names.ts';
+import type { FoundFile } from './names.ts';
+import { type FileOffset, OpenFile } from './open-file.ts';
+import { openBacklog } from './rotation.ts';
 import type { SourceConfig } from './settings.ts';
-import { type FileOffset, hasOffset, type Piece, readPieces } from './text-file.ts';
+import { FileChanged, type Piece, readPieces } from './text-file.ts';
 
 const LAST_LINE_WAIT_MS = 5000;
 const beginning: FileOffset = { position: 0 };
 
+type Batches = AsyncGenerator<readonly SourceRecord[]>;
+
 export class Tail {
   readonly #task: SourceTask<SourceConfig>;
+  readonly #path: string;
   readonly #partition: Position;
   readonly #headers: readonly Header[] | undefined;
+  /** It stays in a rotated file until a record of the next one is read. */
   #offset: FileOffset;
   /** What the file looked like when it was last read. */
   #state = '';
@@ -31,87 +37,99 @@ export class Tail {
   private constructor(task: SourceTask<SourceConfig>, filename: string, offset: FileOffset) {
     const key = task.config['file.header'];
     this.#task = task;
+    this.#path = filename;
     this.#partition = { filename };
     this.#headers = key === null ? undefined : [{ key, value: filename, schema: schemas.string }];
     this.#offset = offset;
   }
 
   /** Yields what was written since the last call. */
-  async *poll(file: FoundFile): AsyncGenerator<readonly SourceRecord[]> {
-    const { config, log } = this.#task;
-    const { ino, size, mtimeMs } = file.stats;
-    const waitMs =
-      config['last.line.wait.ms'] ?? (config.format === 'text' ? -1 : LAST_LINE_WAIT_MS);
-    const isFinished = waitMs >= 0 && Math.abs(Date.now() - mtimeMs) >= waitMs;
-    const state = `${ino} ${size} ${mtimeMs} ${isFinished}`;
-    if (state === this.#state) return;
-
-    const rotated = await this.#rotatedFiles(file);
-    if (rotated !== undefined) {
-      // A program writes to the renamed file until it has opened the new one.
-      const hasMovedOn = size > 0 || rotated.length === 0;
-      for (const [index, old] of rotated.entries()) {
-        if (index > 0) this.#offset = beginning;
-        yield* this.#read(old, { isFinished: hasMovedOn || index < rotated.length - 1 });
-      }
-      if (!hasMovedOn) return;
-      if (rotated.length === 0)
-        log.warn('the file was truncated or replaced: reading it from the start', {
-          file: file.path,
-        });
-      this.#offset = beginning;
-    }
-    yield* this.#read(file, { isFinished });
-    this.#state = state;
-  }
-
-  /** Undefined if the offset is still in `file`; otherwise the file that has it, and newer ones. */
-  async #rotatedFiles(file: FoundFile): Promise<readonly FoundFile[] | undefined> {
-    const offset = this.#offset;
-    const fits = await hasOffset(file, offset);
-    if (fits && (offset.inode ?? file.stats.ino) === file.stats.ino) return undefined;
-    const similar = offset.checksum === undefined ? [] : await similarFiles(file.path);
-    const renamed = similar.filter(({ stats }) => stats.ino === offset.inode);
-    // An editor saves under a new inode; `copytruncate` keeps the inode and copies the content.
-    const candidates = fits
-      ? renamed.filter(({ path }) => isRotationOf(file.path, path))
-      : [...renamed, ...similar.toReversed()];
-    for (const old of candidates) {
-      if (!(await hasOffset(old, offset))) continue;
-      return [
-        old,
-        ...similar.filter(
-          ({ path, stats }) => stats.mtimeMs > old.stats.mtimeMs && isRotationOf(file.path, path),
-        ),
-      ];
-    }
-    return fits ? undefined : [];
-  }
-
-  async *#read(
-    file: FoundFile,
-    { isFinished }: { readonly isFinished: boolean },
-  ): AsyncGenerator<readonly SourceRecord[]> {
+  async *poll(found: FoundFile): Batches {
+    if (this.#stateOf(found) === this.#state) return;
+    await using stack = new AsyncDisposableStack();
+    const live = stack.use(await OpenFile.open(found.path));
+    if (live === undefined) return;
+    // Before it is read, since that may take longer than `last.line.wait.ms`.
+    const [state, isFinished] = [this.#stateOf(live), this.#isFinished(live)];
+    if (this.#offset.position === 0 && this.#offset.inode === undefined) this.#startAt(live);
+    const { files = [], hasOffset } = (await openBacklog(live, this.#offset, stack)) ?? {};
+    if (hasOffset === false) this.#startAgain(files);
     try {
-      for await (const piece of readPieces(file, this.#offset, {
-        config: this.#task.config,
-        isFinished,
-      })) {
-        const records = this.#recordsOf(piece);
-        const last = records.pop();
-        this.#offset = piece.offset;
-        if (last === undefined) this.#task.advance(this.#partition, piece.offset);
-        else yield [...records, { ...last, sourceOffset: piece.offset }];
+      for (const [index, file] of files.entries()) {
+        // A program writes to the renamed file until it has opened the new one.
+        const hasMovedOn = live.stats.size > 0 || files[index + 1] !== live;
+        yield* this.#read(file, index === 0 ? this.#offset : beginning, {
+          isFinished: file === live ? isFinished : hasMovedOn,
+        });
+        if (file === live && (index === 0 || live.stats.size > 0)) this.#state = state;
       }
     } catch (error) {
-      throw error instanceof DataError || error instanceof TextError
-        ? new DataError(`${file.path}: ${error.message}`)
-        : error;
+      // The next poll looks for a copy.
+      if (!(error instanceof FileChanged)) throw error;
     }
   }
 
-  #recordsOf({ text, format }: Piece): SourceRecord[] {
-    const { config, properties, log } = this.#task;
+  #stateOf(file: FoundFile): string {
+    const { ino, size, mtimeMs } = file.stats;
+    return `${ino} ${size} ${mtimeMs} ${this.#isFinished(file)}`;
+  }
+
+  #isFinished({ stats }: FoundFile): boolean {
+    const { config } = this.#task;
+    const waitMs =
+      config['last.line.wait.ms'] ?? (config.format === 'text' ? -1 : LAST_LINE_WAIT_MS);
+    return waitMs >= 0 && Math.abs(Date.now() - stats.mtimeMs) >= waitMs;
+  }
+
+  /** So that the file is found again if it is rotated before its first record. */
+  #startAt(file: OpenFile): void {
+    this.#offset = file.offsetAt(0, Buffer.alloc(0));
+    this.#task.advance(this.#partition, this.#offset);
+  }
+
+  #startAgain([oldest]: readonly OpenFile[]): void {
+    if (oldest === undefined) return;
+    const message =
+      oldest.path === this.#path
+        ? 'the file was truncated or replaced: reading it from the start'
+        : 'a rotated file was deleted or compressed, and lines of it may be missing';
+    this.#task.log.warn(message, { file: this.#path, goingOnWith: oldest.path });
+    this.#startAt(oldest);
+  }
+
+  async *#read(file: OpenFile, from: FileOffset, how: { readonly isFinished: boolean }): Batches {
+    const task = this.#task;
+    const pieces = readPieces(file, from, {
+      ...how,
+      config: task.config,
+      onLongLine: (error) => this.#skipLine(file, error.message),
+      onLineGrown: (position) =>
+        task.log.warn(
+          'a last line was read before it was complete, and comes again in full; raise last.line.wait.ms',
+          { file: file.path, position },
+        ),
+    });
+    let { position } = from;
+    try {
+      for await (const piece of pieces) {
+        const records = this.#recordsOf(file, piece, position);
+        const last = records.pop();
+        this.#offset = piece.offset;
+        ({ position } = piece.offset);
+        if (last === undefined) task.advance(this.#partition, piece.offset);
+        else yield [...records, { ...last, sourceOffset: piece.offset }];
+      }
+      task.setProblem(this.#path, undefined);
+    } catch (error) {
+      if (error instanceof LineRefused) throw error.cause;
+      if (!(error instanceof DataError || error instanceof TextError)) throw error;
+      task.reject(this.#partition, new DataError(`${file.path}: ${error.message}`));
+      task.setProblem(this.#path, `the rest of ${file.path} is not read: ${error.message}`);
+    }
+  }
+
+  #recordsOf(file: OpenFile, { text, format }: Piece, position: number): SourceRecord[] {
+    const { config } = this.#task;
     const records: SourceRecord[] = [];
     for (let start = 0, count = 1; start < text.length; count++) {
       const end = format.endOf(text, start) ?? text.length;
@@ -129,13 +147,22 @@ export class Tail {
         }
       } catch (error) {
         if (!(error instanceof DataError)) throw error;
-        const reason = `record ${count} after byte ${this.#offset.position}: ${error.message}`;
-        if (properties['errors.tolerance']?.toLowerCase() !== 'all')
-          throw new DataError(`${reason}. Correct it, or set errors.tolerance=all to skip it`);
-        log.warn('skipped a line', { file: String(this.#partition['filename']), reason });
+        this.#skipLine(file, `record ${count} after byte ${position}: ${error.message}`);
       }
       start = end;
     }
     return records;
   }
+
+  #skipLine({ path }: OpenFile, reason: string): void {
+    try {
+      this.#task.reject(this.#partition, new DataError(`${path}: ${reason}`));
+    } catch (cause) {
+      throw new LineRefused(reason, { cause });
+    }
+    this.#task.log.warn('skipped a line', { file: path, reason });
+  }
 }
+
+/** Carries the task's failure past the handler for whole files, which would reject it again. */
+class LineRefused extends Error {}

@@ -1,25 +1,12 @@
-/**
- * An open file that is read from an offset on. The offset has a checksum of the bytes before its
- * position, and every read includes them: so a file that was truncated and has grown again is noticed.
- */
-import { type FileHandle, open } from 'node:fs/promises';
-import { crc32 } from 'node:zlib';
+/** Reads the whole records of an open file, from an offset on. */
 import { DataError } from '@odradek/connect';
 import { type FileEncoding, fileEncoding } from './encoding.ts';
 import { csvFormat, type LineFormat, ndjsonFormat, textFormat } from './formats.ts';
-import { type FoundFile, ifMissing } from './names.ts';
+import { CHECKED_BYTES, type FileOffset, type OpenFile } from './open-file.ts';
 import type { SourceConfig } from './settings.ts';
 
-const CHECKED_BYTES = 1024;
 const CHUNK_BYTES = 262_144;
 const HEADER_BYTES_MAX = 65_536;
-
-/** Java's connector stores the position alone. */
-export type FileOffset = {
-  readonly position: number;
-  readonly checksum?: number;
-  readonly inode?: number;
-};
 
 /** Whole records, and the offset after them. */
 export interface Piece {
@@ -28,44 +15,68 @@ export interface Piece {
   readonly offset: FileOffset;
 }
 
-export async function hasOffset({ path }: FoundFile, offset: FileOffset): Promise<boolean> {
-  await using handle = await open(path).catch(ifMissing);
-  return handle !== undefined && (await readAround(handle, offset, 0)) !== undefined;
+interface Reading {
+  readonly config: SourceConfig;
+  /** Whether a last line counts without a line end. */
+  readonly isFinished: boolean;
+  /** The line is skipped unless this throws. */
+  onLongLine(error: DataError): void;
+  /** A line that was read without a line end has gone on, and is read again. */
+  onLineGrown(position: number): void;
 }
 
-/** Reads up to the size that the file had when it was found. Ends early if it is replaced. */
+/** The file was truncated while it was read. */
+export class FileChanged extends Error {}
+
+/** Reads up to the size that the file had when it was opened. */
 export async function* readPieces(
-  { path, stats }: FoundFile,
+  file: OpenFile,
   from: FileOffset,
-  options: { readonly config: SourceConfig; readonly isFinished: boolean },
+  reading: Reading,
 ): AsyncGenerator<Piece> {
-  const { config, isFinished } = options;
-  await using handle = await open(path).catch(ifMissing);
-  if (handle === undefined || (await handle.stat()).ino !== stats.ino) return;
-  const { encoding, format } = await examine(handle, config);
+  const { config, isFinished } = reading;
+  const { size: fileSize } = file.stats;
+  if (from.position >= fileSize) return;
+  const { encoding, format } = await examine(file, config, { isNew: from.position === 0 });
   if (format === undefined) return;
   let offset = from.position < format.startPosition ? { position: format.startPosition } : from;
-  for (let size = CHUNK_BYTES; offset.position < stats.size; ) {
+  if (offset.unfinished !== undefined) {
+    const [next] = /^\r?\n?/.exec(encoding.units(await file.read(offset.position, 4))) ?? [''];
+    const position = offset.position + next.length * encoding.unitBytes;
+    // The other half of CRLF may follow.
+    if (next === '\r' && position === fileSize) return;
+    if (next === '') reading.onLineGrown(offset.unfinished);
+    offset = { position: next === '' ? offset.unfinished : position };
+  }
+  for (let size = CHUNK_BYTES; offset.position < fileSize; ) {
     const { position } = offset;
-    const isLast = position + size >= stats.size;
-    const bytes = await readAround(handle, offset, Math.min(size, stats.size - position));
-    if (bytes === undefined) return;
+    const isLast = position + size >= fileSize;
+    const bytes = await file.readAround(offset, Math.min(size, fileSize - position));
+    if (bytes === undefined) throw new FileChanged();
     const first = Math.min(position, CHECKED_BYTES);
     const units = encoding.units(bytes.subarray(first));
-    const completed = isLast && isFinished && !units.endsWith('\n') ? `${units}\n` : units;
+    const isCompleted = isLast && isFinished && !units.endsWith('\n');
+    const completed = isCompleted ? `${units}\n` : units;
     let start = first;
-    for (const index of batchEnds(completed, format, config['batch.size'])) {
+    for (const [index, lastStart] of batchEnds(completed, format, config['batch.size'])) {
       const end = Math.min(first + index * encoding.unitBytes, bytes.length);
       const text = encoding.decode(bytes.subarray(start, end));
-      const checksum = crc32(bytes.subarray(Math.max(0, end - CHECKED_BYTES), end));
-      offset = { position: position + end - first, checksum, inode: stats.ino };
+      offset = file.offsetAt(position + end - first, bytes.subarray(0, end));
+      if (index > units.length && !units.endsWith('\r'))
+        offset = { ...offset, unfinished: position + lastStart * encoding.unitBytes };
       yield { text: text.endsWith('\n') ? text : `${text}\n`, format, offset };
       start = end;
     }
     if (bytes.length - start > config['max.line.bytes']) {
-      throw new DataError(
-        `the line at byte ${offset.position} is longer than max.line.bytes, or a quote is not closed`,
-      );
+      const long = `the line at byte ${offset.position} is longer than max.line.bytes`;
+      // In CSV, it is not known where the next row starts.
+      if (config.format === 'csv') throw new DataError(`${long}, or a quote is not closed`);
+      const after = await afterLine(file, position + bytes.length - first, encoding, format);
+      if (after === undefined) throw new DataError(long);
+      reading.onLongLine(new DataError(long));
+      offset = after;
+      yield { text: '', format, offset };
+      continue;
     }
     if (isLast && isFinished && start < bytes.length)
       throw new DataError(`a quote in the row at byte ${offset.position} is not closed`);
@@ -74,22 +85,47 @@ export async function* readPieces(
   }
 }
 
-function* batchEnds(units: string, format: LineFormat, batchSize: number): Generator<number> {
-  let at = 0;
-  let count = 0;
+/** The index after each batch, and that of the batch's last record. */
+function* batchEnds(
+  units: string,
+  format: LineFormat,
+  batchSize: number,
+): Generator<readonly [end: number, lastStart: number]> {
+  let [start, at, count] = [0, 0, 0];
   for (let end = format.endOf(units, at); end !== undefined; end = format.endOf(units, at)) {
+    start = at;
     at = end;
-    if (++count % batchSize === 0) yield at;
+    if (++count % batchSize === 0) yield [at, start];
   }
-  if (count % batchSize !== 0) yield at;
+  if (count % batchSize !== 0) yield [at, start];
+}
+
+/** The offset after the first line end from `from` on, if there is one yet. */
+async function afterLine(
+  file: OpenFile,
+  from: number,
+  encoding: FileEncoding,
+  format: LineFormat,
+): Promise<FileOffset | undefined> {
+  const { unitBytes } = encoding;
+  // Chunks overlap, since a CR at the end of one may be half of CRLF.
+  for (let at = from - unitBytes; at < file.stats.size; at += CHUNK_BYTES - unitBytes) {
+    const end = format.endOf(encoding.units(await file.read(at, CHUNK_BYTES)), 0);
+    if (end === undefined) continue;
+    const position = at + end * unitBytes;
+    const before = await file.readAround({ position }, 0);
+    return before && file.offsetAt(position, before);
+  }
+  return undefined;
 }
 
 async function examine(
-  handle: FileHandle,
+  file: OpenFile,
   config: SourceConfig,
+  { isNew }: { readonly isNew: boolean },
 ): Promise<{ encoding: FileEncoding; format: LineFormat | undefined }> {
-  const start = await read(handle, 0, HEADER_BYTES_MAX);
-  if (/^(1f8b08|504b0304)/.test(start.toString('hex', 0, 4))) {
+  const start = await file.read(0, HEADER_BYTES_MAX);
+  if (/^(1f8b08|504b0304|d0cf11e0)/.test(start.toString('hex', 0, 4))) {
     throw new DataError(
       'this is a compressed file or a spreadsheet: unpack it, or save it as text',
     );
@@ -97,25 +133,8 @@ async function examine(
   const encoding = fileEncoding(start, config.encoding);
   if (config.format !== 'csv')
     return { encoding, format: (config.format === 'text' ? textFormat : ndjsonFormat)(encoding) };
-  const format = csvFormat(encoding, start, config['csv.separator']);
+  const format = csvFormat(encoding, start, config, { isNew });
   if (format === undefined && start.length === HEADER_BYTES_MAX)
     throw new DataError(`the header is longer than ${HEADER_BYTES_MAX} bytes`);
   return { encoding, format };
-}
-
-/** The checked bytes and `size` more, or undefined if the offset is not from this file. */
-async function readAround(
-  handle: FileHandle,
-  { position, checksum }: FileOffset,
-  size: number,
-): Promise<Buffer | undefined> {
-  const before = Math.min(position, CHECKED_BYTES);
-  const bytes = await read(handle, position - before, before + size);
-  const isSame = checksum === undefined || checksum === crc32(bytes.subarray(0, before));
-  return isSame && bytes.length === before + size ? bytes : undefined;
-}
-
-async function read(handle: FileHandle, position: number, size: number): Promise<Buffer> {
-  const { buffer, bytesRead } = await handle.read(Buffer.allocUnsafe(size), 0, size, position);
-  return buffer.subarray(0, bytesRead);
 }

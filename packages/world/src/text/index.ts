@@ -2,7 +2,7 @@
 
 export { authorizationOf, type HttpLogin } from './authorization.ts';
 export { parseDuration } from './duration.ts';
-export { decodeText, encodingOf, TextError } from './encoding.ts';
+export { decodeText, encodingOf, TextError, windows1252 } from './encoding.ts';
 export { nearestName } from './nearest.ts';
 export { pemBlock, pemBlocks, pemKeys, tidyPem } from './pem.ts';
 export {

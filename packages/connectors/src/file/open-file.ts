@@ -1,0 +1,75 @@
+/**
+ * A file that stays readable when it is renamed or deleted. An offset has a checksum of the bytes before
+ * its position, and every read includes them: so a file that was truncated and has grown again is noticed.
+ */
+import type { Stats } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import { crc32 } from 'node:zlib';
+import { ifMissing } from './names.ts';
+
+export const CHECKED_BYTES = 1024;
+
+/** Java's connector stores the position alone. */
+export type FileOffset = {
+  readonly position: number;
+  readonly checksum?: number;
+  readonly inode?: number;
+  /** The file's time of modification. If it is deleted, this tells which rotated files are newer. */
+  readonly modified?: number;
+  /** Where the last line starts, if that was read without a line end. */
+  readonly unfinished?: number;
+};
+
+export class OpenFile implements AsyncDisposable {
+  readonly path: string;
+  /** As of the opening. */
+  readonly stats: Stats;
+  readonly #handle: FileHandle;
+  /** The first bytes at the opening, since a read from the start has none before it to check. */
+  #head: Buffer = Buffer.alloc(0);
+
+  static async open(path: string): Promise<OpenFile | undefined> {
+    const handle = await open(path).catch(ifMissing);
+    if (handle === undefined) return undefined;
+    const file = new OpenFile(path, await handle.stat(), handle);
+    file.#head = await file.read(0, Math.min(file.stats.size, CHECKED_BYTES));
+    return file;
+  }
+
+  private constructor(path: string, stats: Stats, handle: FileHandle) {
+    this.path = path;
+    this.stats = stats;
+    this.#handle = handle;
+  }
+
+  async has(offset: FileOffset): Promise<boolean> {
+    return (await this.readAround(offset, 0)) !== undefined;
+  }
+
+  /** The checked bytes and `size` more, or undefined if the offset is not from this file. */
+  async readAround({ position, checksum }: FileOffset, size: number): Promise<Buffer | undefined> {
+    const before = Math.min(position, CHECKED_BYTES);
+    const bytes = await this.read(position - before, before + size);
+    const head = this.#head.subarray(0, position === before ? bytes.length : 0);
+    const isSame =
+      (checksum === undefined || checksum === crc32(bytes.subarray(0, before))) &&
+      head.equals(bytes.subarray(0, head.length));
+    return isSame && bytes.length === before + size ? bytes : undefined;
+  }
+
+  /** The offset of `position`, given the bytes that end there. */
+  offsetAt(position: number, before: Buffer): FileOffset {
+    const checksum = crc32(before.subarray(Math.max(0, before.length - CHECKED_BYTES)));
+    return { position, checksum, inode: this.stats.ino, modified: Math.ceil(this.stats.mtimeMs) };
+  }
+
+  async read(position: number, size: number): Promise<Buffer> {
+    const buffer = Buffer.allocUnsafe(size);
+    const { bytesRead } = await this.#handle.read(buffer, 0, size, position);
+    return buffer.subarray(0, bytesRead);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#handle.close();
+  }
+}

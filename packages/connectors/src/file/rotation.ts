@@ -1,0 +1,77 @@
+/** Finds the file that has an offset after rotations, and those that were written after it. */
+import { stat } from 'node:fs/promises';
+import { type FoundFile, ifMissing, isRotationOf, similarFiles } from './names.ts';
+import { type FileOffset, OpenFile } from './open-file.ts';
+
+/** All are opened before the first is read, since further rotations rename or delete them. */
+const OPEN_FILES_MAX = 200;
+
+export interface Backlog {
+  /** The oldest first. Only the last can be the file that has the name now. */
+  readonly files: readonly OpenFile[];
+  /** Whether the first has the offset. If not, the file that had it is gone. */
+  readonly hasOffset: boolean;
+}
+
+/** Undefined if the files were renamed meanwhile. They stay open as long as the stack. */
+export async function openBacklog(
+  live: OpenFile,
+  offset: FileOffset,
+  stack: AsyncDisposableStack,
+): Promise<Backlog | undefined> {
+  const fits = await live.has(offset);
+  const alone = { files: [live], hasOffset: fits };
+  const { modified = Number.POSITIVE_INFINITY } = offset;
+  // The start fits any file, also one that was copied and truncated since.
+  const isProven = offset.position > 0 || live.stats.mtimeMs <= modified;
+  if (fits && isProven && (offset.inode ?? live.stats.ino) === live.stats.ino) return alone;
+  if (offset.checksum === undefined && offset.inode === undefined) return alone;
+  const similar = await settledBefore(live);
+  if (similar === undefined) return undefined;
+  const isRotation = ({ path }: FoundFile): boolean => isRotationOf(live.path, path);
+  const renamed = similar.filter(({ stats }) => stats.ino === offset.inode);
+  // An editor saves under a new inode; `copytruncate` keeps the inode and copies the content.
+  const candidates = fits ? renamed.filter(isRotation) : [...renamed, ...similar.toReversed()];
+  for (const old of candidates) {
+    await using file = await reopened(old);
+    if (file === undefined) return undefined;
+    if (!(await file.has(offset))) continue;
+    const newer = similar.slice(similar.indexOf(old) + 1).filter(isRotation);
+    return openAll([old, ...newer], { ...alone, hasOffset: true }, stack);
+  }
+  if (fits && offset.position > 0) return alone;
+  const newer = similar.filter((each) => isRotation(each) && each.stats.mtimeMs > modified);
+  return openAll(newer, alone, stack);
+}
+
+/** A listing during a rotation can lack a file, or have files that are newer than the open one. */
+async function settledBefore(live: OpenFile): Promise<readonly FoundFile[] | undefined> {
+  const summary = (files: readonly FoundFile[]): string =>
+    files.map(({ path, stats }) => `${stats.ino} ${path}`).join('\n');
+  const [first, second] = [await similarFiles(live.path), await similarFiles(live.path)];
+  const isStillLive = (await stat(live.path).catch(ifMissing))?.ino === live.stats.ino;
+  if (!isStillLive || summary(first) !== summary(second)) return undefined;
+  // The name may be a link to one of them.
+  return second.filter(({ stats }) => stats.ino !== live.stats.ino);
+}
+
+async function openAll(
+  rotated: readonly FoundFile[],
+  rest: Backlog,
+  stack: AsyncDisposableStack,
+): Promise<Backlog | undefined> {
+  const files: OpenFile[] = [];
+  for (const found of rotated.slice(0, OPEN_FILES_MAX)) {
+    const file = stack.use(await reopened(found));
+    if (file === undefined) return undefined;
+    files.push(file);
+  }
+  return { ...rest, files: files.length < rotated.length ? files : [...files, ...rest.files] };
+}
+
+async function reopened({ path, stats }: FoundFile): Promise<OpenFile | undefined> {
+  const file = await OpenFile.open(path);
+  if (file?.stats.ino === stats.ino) return file;
+  await file?.[Symbol.asyncDispose]();
+  return undefined;
+}
