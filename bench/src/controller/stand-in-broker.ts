@@ -49,6 +49,7 @@ const FETCH_WAIT_MS = 500;
 const FETCH_TIMEOUT_MS = 2000;
 const FETCH_BYTES = 1024 * 1024;
 const HEARTBEAT_TIMEOUT_MS = 4500;
+const ISR_CHANGES_MAX = 1000;
 const RETRY_MS = 50;
 const SKIP_MS = 20;
 const RACKS = 3;
@@ -205,15 +206,18 @@ export class StandInBroker {
   }
 
   async #expand(): Promise<void> {
-    for (;;) {
+    for (let answeredAt = 0; ; ) {
       await this.#world.clock.sleep(HEARTBEAT_MS);
-      const topics = this.#parts.duties().isrChanges.get(this.id) ?? [];
-      if (this.confirmedBy < 0 || topics.length === 0) continue;
+      const { offset, isrChanges } = this.#parts.duties();
+      const topics = isrChanges.get(this.id)?.slice(0, ISR_CHANGES_MAX) ?? [];
+      // A real broker knows the answer to its last request, and does not propose the same again.
+      if (this.confirmedBy < 0 || topics.length === 0 || offset < answeredAt) continue;
       await this.#ask('isr', wire.alterPartition, {
         brokerId: this.id,
         brokerEpoch: this.#epoch,
         topics,
       });
+      answeredAt = this.#parts.metadata().appliedOffset;
     }
   }
 

@@ -297,6 +297,20 @@ suite('a large failure is handled in steps', () => {
     assert.deepEqual([...counts], [0, 4, 6]);
   });
 
+  test('of registrations and unfencings when the brokers return', async () => {
+    const controller = await Controller.start();
+    const ids = [2, 3, 4, 5, 6, 7];
+    const registering = ids.map((id) => controller.register(id, 'EAAAAAAAAAAAAAAAAAAAAA'));
+    const { decidedState } = controller.node.metadata;
+    assert.equal(ids.filter((id) => decidedState.brokers.has(id)).length, 4);
+    await Promise.all(registering);
+    const fencedAfterBeats = async (): Promise<number> => {
+      const beats = ids.map((id) => controller.beat([id, controller.epochOf(id)]));
+      return (await Promise.all(beats)).filter(({ isFenced }) => isFenced).length;
+    };
+    assert.deepEqual([await fencedAfterBeats(), await fencedAfterBeats()], [2, 0]);
+  });
+
   test('of the search for leaders, which gets past the partitions that must wait', async () => {
     const controller = await Controller.start();
     const { metadata } = controller.node;

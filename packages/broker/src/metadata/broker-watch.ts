@@ -23,6 +23,7 @@ import type { Timer, World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Peers } from '../peers/peers.ts';
 import { type BrokerControlState, BrokerSessions, type Heartbeat } from './broker-sessions.ts';
+import { CommitSlots } from './commit-slots.ts';
 import { LeaderRecovery, type ReportedLogEnd } from './leader-recovery.ts';
 import { LiveSuccessors } from './live-successors.ts';
 
@@ -77,11 +78,10 @@ const NAMES_MAX = 10;
 const PROBE_MS_MAX = 1000;
 /** An extra delay before fencing, since a heartbeat may have arrived but not been read. */
 const GRACE_MS = 50;
-/**
- * Uncommitted fencings. Each visits all partitions, and those of a whole rack at once would block the
- * controller until it loses its leadership.
- */
-const FENCINGS_MAX = 4;
+/** Of each kind of large change. */
+const COMMIT_SLOTS = 4;
+/** Partitions. */
+const SMALL_CHANGE_MAX = 100;
 const CHECK_MS_MAX = 1000;
 /** If a timer is later than this, the whole process was suspended. */
 const TIMER_DELAY_MS_MAX = 100;
@@ -103,7 +103,10 @@ export class BrokerWatch {
   readonly #successors: LiveSuccessors;
   #timer: Timer | undefined;
   #isActive = false;
-  #fencingCount = 0;
+  readonly #fencings = new CommitSlots(COMMIT_SLOTS);
+  /** Registrations, and the steps that heartbeats ask for. Like a fencing, each visits all partitions. */
+  readonly #brokerChanges = new CommitSlots(COMMIT_SLOTS);
+  readonly #isrChanges = new CommitSlots(COMMIT_SLOTS);
   /** When this node became the active controller. */
   #activeSinceMs = 0;
 
@@ -140,6 +143,13 @@ export class BrokerWatch {
       const isOutdated = metadata.decidedState.brokers.get(brokerId)?.epoch !== previousBrokerEpoch;
       if (!this.#isActive || isOutdated) return registrationRefused;
     }
+    return this.#brokerChanges.run(() => this.#register(registration));
+  }
+
+  async #register(registration: Registration): Promise<RegisterBrokerReply> {
+    const { metadata } = this.#parts;
+    if (!this.#isActive) return registrationRefused;
+    const { brokerId, previousBrokerEpoch } = registration;
     const nowMs = this.#world.clock.monotonicMs();
     const existing = metadata.state.brokers.get(brokerId);
     // After a controlled shutdown the next process may register before the session ends. Directories and
@@ -192,6 +202,14 @@ export class BrokerWatch {
     return this.#parts.metadata.submit(command);
   }
 
+  /** Rejects if this node is no longer the active controller. */
+  alterPartitions(
+    command: ClusterCommandOf<'alterPartitions'>,
+  ): Promise<ClusterReplyOf<'alterPartitions'>> {
+    const submit = () => this.#parts.metadata.submit(command);
+    return command.partitions.length > SMALL_CHANGE_MAX ? this.#isrChanges.run(submit) : submit();
+  }
+
   /** `connection` is undefined for the controller's own broker. */
   async heartbeat(
     heartbeat: BrokerHeartbeat,
@@ -205,9 +223,7 @@ export class BrokerWatch {
     }
     this.#sessions.heartbeat(brokerId, brokerEpoch, this.#world.clock.monotonicMs());
     if (connection !== undefined) this.#watchConnection(connection, broker);
-    const next = this.#successors.areMissing(heartbeat, broker)
-      ? 'unfenced'
-      : this.#sessions.nextState(heartbeat, broker, () => this.#leads(brokerId));
+    const next = this.#nextState(heartbeat, broker);
     const changes = [this.#step(next, broker), this.#directories(heartbeat, broker)];
     this.recovery.reported(heartbeat);
     if (next === 'stopped') this.recovery.check();
@@ -226,6 +242,15 @@ export class BrokerWatch {
     };
   }
 
+  #nextState(heartbeat: BrokerHeartbeat, broker: Immutable<Broker>): BrokerControlState {
+    if (this.#successors.areMissing(heartbeat, broker)) return 'unfenced';
+    const next = this.#sessions.nextState(heartbeat, broker, () => this.#leads(broker.id));
+    if (!this.#brokerChanges.isFull || stepTo(next, broker) === undefined) return next;
+    // A later heartbeat takes the step, so that this one is answered in time.
+    if (broker.fenced) return 'fenced';
+    return broker.inControlledShutdown ? 'shutting down' : 'unfenced';
+  }
+
   /**
    * Returns the error code of the change, or undefined if this node is no longer the active controller.
    */
@@ -233,7 +258,7 @@ export class BrokerWatch {
     const type = stepTo(next, broker);
     if (type === undefined) return errorCode.NONE;
     const step = { brokerId: broker.id, brokerEpoch: broker.epoch };
-    return (await this.#submitted({ type, ...step }))?.errorCode;
+    return (await this.#brokerChanges.run(() => this.#submitted({ type, ...step })))?.errorCode;
   }
 
   async #directories(
@@ -343,7 +368,7 @@ export class BrokerWatch {
     const known = this.#parts.metadata.state.brokers.get(id);
     if (!this.#isActive || known?.epoch !== epoch || known.fenced) return;
     if (this.#sessions.isConnected(id, epoch)) return;
-    if (this.#fencingCount < FENCINGS_MAX && this.#successors.exist(id, this.#activeSinceMs))
+    if (!this.#fencings.isFull && this.#successors.exist(id, this.#activeSinceMs))
       void this.#fence(id, epoch, 'its process is gone');
     else this.#world.clock.after(GRACE_MS, () => this.#fenceDead(broker));
   }
@@ -355,9 +380,7 @@ export class BrokerWatch {
     if (broker?.epoch !== brokerEpoch || broker.fenced) return;
     this.#world.report.warn('broker fenced', { broker: brokerId, reason });
     this.recovery.check();
-    this.#fencingCount += 1;
-    await this.#submitted({ type: 'fenceBroker', brokerId, brokerEpoch });
-    this.#fencingCount -= 1;
+    await this.#fencings.run(() => this.#submitted({ type: 'fenceBroker', brokerId, brokerEpoch }));
   }
 
   /** One timer, for the session that expires first. */
@@ -375,7 +398,7 @@ export class BrokerWatch {
     const nowMs = this.#world.clock.monotonicMs();
     if (nowMs - dueMs > TIMER_DELAY_MS_MAX) this.#sessions.extendAll(nowMs - dueMs);
     for (const { brokerId, brokerEpoch } of this.#sessions.expired(nowMs)) {
-      if (this.#fencingCount === FENCINGS_MAX) break;
+      if (this.#fencings.isFull) break;
       void this.#fence(brokerId, brokerEpoch, this.#sessions.expiryReason(brokerId));
     }
     this.#watch();

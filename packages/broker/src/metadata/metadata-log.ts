@@ -60,6 +60,7 @@ export class MetadataLog {
   lastTimestampMs = -1;
   /** The number of bytes read or appended since the log was opened. */
   bytesSeen = 0;
+  #countedBefore = 0;
   /** Changes whenever records are removed from the end, so that others can get their offsets. */
   truncationCount = 0;
   #isFlushQueued = false;
@@ -219,7 +220,7 @@ export class MetadataLog {
         const baseOffset = batchBaseOffset(records, position);
         if (baseOffset > at) throw this.#missing(at, baseOffset);
         this.lastTimestampMs = batchMaxTimestamp(records, position);
-        this.bytesSeen += batchSize(records, position);
+        this.#count(records, position);
         take(records, position);
         at = batchLastOffset(records, position) + 1;
       }
@@ -261,8 +262,15 @@ export class MetadataLog {
 
   #appended(batches: Buffer, at: number): void {
     this.lastTimestampMs = batchMaxTimestamp(batches, at);
-    this.bytesSeen += batchSize(batches, at);
+    this.#count(batches, at);
     this.syncSoon();
+  }
+
+  /** With several voters, a batch is appended first, and read once it is committed. */
+  #count(batches: Buffer, at: number): void {
+    if (batchBaseOffset(batches, at) < this.#countedBefore) return;
+    this.#countedBefore = batchLastOffset(batches, at) + 1;
+    this.bytesSeen += batchSize(batches, at);
   }
 
   #flush(): void {

@@ -19,13 +19,13 @@ const EPOCHS_SINCE = 3;
 export const alterPartition = handler(wire.alterPartition, {
   permissions: ['ClusterAction Cluster'],
   isMetered: false,
-  handle: ({ brokerId, brokerEpoch, topics }, { apiVersion }, { metadata }) =>
+  handle: ({ brokerId, brokerEpoch, topics }, { apiVersion }, { metadata, watch }) =>
     asController<Response>(
       metadata,
       { errorCode: errorCode.NOT_CONTROLLER, topics: [] },
       async () => {
         const partitions = asked(topics, apiVersion);
-        const reply = await metadata.submit({
+        const reply = await watch.alterPartitions({
           type: 'alterPartitions',
           brokerId,
           brokerEpoch,
