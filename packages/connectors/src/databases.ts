@@ -2,6 +2,7 @@
 import type { Plugin } from '@odradek/connect';
 import { eventRouter } from './capture/event-router.ts';
 import { extractNewRecordState } from './capture/extract-new-record-state.ts';
+import { debeziumJdbcSink } from './jdbc/debezium-sink.ts';
 import { jdbcSink } from './jdbc/sink.ts';
 import { jdbcSource } from './jdbc/source.ts';
 import { mongoSink } from './mongodb/sink.ts';
@@ -19,6 +20,7 @@ export const databasePlugins: readonly Plugin[] = [
   eventRouter,
   jdbcSource,
   jdbcSink,
+  debeziumJdbcSink,
   opensearchSink,
   redisSource,
   redisSink,

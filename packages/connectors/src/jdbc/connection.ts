@@ -1,10 +1,17 @@
 /** `jdbc:` URLs, and the settings that both JDBC connectors have. */
-import { ConfigError, type ConfigOf, type ConnectorContext, setting } from '@odradek/connect';
+import {
+  ConfigError,
+  type ConfigOf,
+  type ConnectorContext,
+  type Properties,
+  setting,
+} from '@odradek/connect';
 import { mysqlTlsModes, type Server, tlsMode } from '../sql/server.ts';
 import type { Database } from './database.ts';
 import { openMysql } from './mysql.ts';
 import { openPostgres } from './postgresql.ts';
 import { openSqlite } from './sqlite.ts';
+import { timeZoneSetting } from './time-zone.ts';
 
 type Address =
   | { readonly type: 'sqlite'; readonly path: string }
@@ -23,12 +30,36 @@ export const connectionSettings = {
   ),
   'connection.user': setting.string('The user, unless the URL has one.', ''),
   'connection.password': setting.password('The password, unless the URL has one.', ''),
-  'db.timezone': setting.oneOf('UTC')('The zone of times that have none.', 'UTC'),
+  'db.timezone': timeZoneSetting,
   'quote.sql.identifiers': setting.oneOf('always')('Names are always quoted.', 'always'),
 };
 
+/** They tune Java's connectors. The dialect follows from the URL. */
+export const otherConnectionSettings = [
+  'connection.attempts',
+  'connection.backoff.ms',
+  'dialect.name',
+];
+
+type ConnectionConfig = ConfigOf<typeof connectionSettings>;
+
+export async function checkConnection(
+  config: ConnectionConfig,
+  access: 'read' | 'write',
+  signal: AbortSignal,
+): Promise<Properties> {
+  // That would create the file.
+  if (config['connection.url'].type === 'sqlite' && access === 'write') return {};
+  try {
+    (await openDatabase({ config, signal }, access))[Symbol.dispose]();
+    return {};
+  } catch (error) {
+    return { 'connection.url': error instanceof Error ? error.message : String(error) };
+  }
+}
+
 export function openDatabase(
-  { config, signal }: ConnectorContext<ConfigOf<typeof connectionSettings>>,
+  { config, signal }: Pick<ConnectorContext<ConnectionConfig>, 'config' | 'signal'>,
   access: 'read' | 'write',
 ): Promise<Database> {
   const address = config['connection.url'];
@@ -74,7 +105,10 @@ function parseUrl(text: string): Address {
 
 /** Each Java driver has its own words, and older ones besides. */
 function tlsOf(given: URLSearchParams): Server['tls'] {
-  const mode = (given.get('sslmode') ?? given.get('sslMode'))?.toLowerCase();
+  const mode = given
+    .entries()
+    .find(([name]) => /^ssl[-_]?mode$/i.test(name))?.[1]
+    .toLowerCase();
   const synonyms = new Map(Object.entries({ ...mysqlTlsModes, trust: 'require', allow: 'prefer' }));
   if (mode !== undefined) return tlsMode('').parse(synonyms.get(mode) ?? mode);
   if (given.has('ssl') && given.get('ssl') !== 'false') return 'verify-full';

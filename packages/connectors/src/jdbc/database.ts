@@ -1,6 +1,7 @@
 /** What the JDBC connectors need of a database. Names are always quoted, and values are parameters. */
+import type { Schema } from '@odradek/connect';
 import type { Column, Rows } from '../sql/columns.ts';
-import type { Kind } from './values.ts';
+import type { Kind } from './kinds.ts';
 
 /** With its schema or database in front, if that is given. */
 export type TableName = readonly string[];
@@ -9,7 +10,26 @@ export interface TableColumn {
   readonly name: string;
   /** As the database spells it. */
   readonly type: string;
+  /** For types that do not take a value in its usual form. */
+  readonly form?:
+    | 'local time'
+    | 'bits as bytes'
+    | 'bits as text'
+    | 'shape as bytes'
+    | 'point as text'
+    | undefined;
+  /** The digits after the point, if it is an exact number with a limit for them. */
+  readonly scale?: number | undefined;
+  /** Of a string of bits with a fixed length. */
+  readonly length?: number | undefined;
+  /** `computed` takes no value at all, and `identity` none in an update. */
+  readonly generated?: 'computed' | 'identity' | undefined;
+  /** It allows no null, and has no default. */
+  readonly isRequired: boolean;
 }
+
+/** `isLocalTime` is for a time without a zone. */
+export type ResultColumn = Column & { readonly isLocalTime?: boolean };
 
 export interface Write {
   readonly mode: 'insert' | 'upsert' | 'update' | 'delete';
@@ -18,25 +38,37 @@ export interface Write {
   readonly others: readonly TableColumn[];
   /** Each has the keys first. */
   readonly rows: readonly (readonly unknown[])[];
+  /** For an update: whether `write` has to count the rows that it finds. */
+  readonly isCounted?: boolean;
 }
 
 export interface Database extends Disposable {
   /** Whether a call of `write` is one statement, and so needs no transaction around it. */
   readonly writesAtomically?: boolean;
+  /** Whether a key may be in a write twice, and the order of its rows can change the result. */
+  readonly needsEveryRow?: boolean;
   quote(name: string): string;
   typeOf(kind: Kind, use: { readonly isKey: boolean; readonly scale: number }): string;
+  /** The type that the column had at its source, if this database has that. */
+  exactTypeOf(schema: Schema): string | undefined;
+  /** For the default of a column that is yet to be created. */
+  columnOfType(type: string): Pick<TableColumn, 'type' | 'form' | 'length'>;
   /** For the default of a column, which cannot be a parameter. */
   literal(value: unknown): string;
-  /** The condition that a time is before the current second, less a delay. */
+  /** The condition that a time is before the current second, less a delay, which may be negative. */
   isPast(column: string, delaySeconds: number): string;
   /** Whether the error is the fault of a row. */
   isRefusal(error: unknown): boolean;
   run(sql: string): Promise<unknown>;
-  write(write: Write): Promise<void>;
-  select(sql: string, rowsMax: number): AsyncIterable<{ columns: readonly Column[]; rows: Rows }>;
+  /** Returns the number of rows found if `isCounted`. */
+  write(write: Write): Promise<number>;
+  select(
+    sql: string,
+    rowsMax: number,
+  ): AsyncIterable<{ columns: readonly ResultColumn[]; rows: Rows }>;
   /** None if there is no such table. */
   columnsOf(table: TableName): Promise<readonly TableColumn[]>;
-  tables(): Promise<readonly TableName[]>;
+  tables(): Promise<readonly { readonly name: TableName; readonly isView: boolean }[]>;
 }
 
 /** Exactly, or else in any case. */

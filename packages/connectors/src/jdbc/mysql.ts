@@ -1,15 +1,17 @@
-import { Decimal, schemas } from '@odradek/connect';
+import { DataError, Decimal, type Schema, schemas } from '@odradek/connect';
 import type { FieldPacket } from 'mysql2';
 import { backQuoted, isBinary, MysqlConnection } from '../mysql/connection.ts';
 import { oldTypeCodes, typeCodes } from '../mysql/type-codes.ts';
 import { type ColumnType, plainTypes } from '../sql/columns.ts';
 import type { Server } from '../sql/server.ts';
 import { connectTimes } from '../sql/time.ts';
-import { codeOf, type Database } from './database.ts';
+import { codeOf, type Database, type TableColumn, type Write } from './database.ts';
+import { type ExactKind, exactKindOf, type Kind } from './kinds.ts';
 import { statementsOf } from './statements.ts';
-import type { Kind } from './values.ts';
 
 const UNSIGNED_FLAG = 32;
+const BITS_MAX = 64;
+const OUT_OF_RANGE = '1690';
 
 const sqlTypes: Readonly<Record<Exclude<Kind, 'decimal'>, string>> = {
   int8: 'tinyint',
@@ -34,6 +36,15 @@ const keyTypes = {
   bytes: 'varbinary(1024)',
 };
 
+const exactTypes: Readonly<Partial<Record<ExactKind, string>>> = {
+  instant: 'datetime(6)',
+  uuid: 'char(36)',
+  'json text': 'json',
+  point: 'point',
+  shape: 'geometry',
+  year: 'year',
+};
+
 const typesByCode: Readonly<Record<number, ColumnType>> = {
   [typeCodes.tinyint]: plainTypes.int16,
   [typeCodes.smallint]: plainTypes.int32,
@@ -51,12 +62,16 @@ const typesByCode: Readonly<Record<number, ColumnType>> = {
 
 export async function openMysql(server: Server, signal: AbortSignal): Promise<Database> {
   const sql = await MysqlConnection.open(server, signal);
-  // Otherwise a value that does not fit may be cut off with only a warning.
-  await sql.query("SET sql_mode = CONCAT(@@sql_mode, ',STRICT_ALL_TABLES')");
+  // Otherwise a value that does not fit may be cut off with only a warning, and the id 0 is replaced.
+  await sql.query("SET sql_mode = CONCAT(@@sql_mode, ',STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO')");
   return {
+    // A second unique column may pass from one row to another.
+    needsEveryRow: true,
     quote: backQuoted,
     typeOf: (kind, { isKey, scale }) =>
       kind === 'decimal' ? `decimal(65, ${scale})` : (isKey ? keyTypes : sqlTypes)[kind],
+    exactTypeOf,
+    columnOfType,
     literal(value) {
       if (typeof value === 'string')
         return `(CONVERT(x'${Buffer.from(value).toString('hex')}' USING utf8mb4))`;
@@ -69,42 +84,90 @@ export async function openMysql(server: Server, signal: AbortSignal): Promise<Da
       /^(1265|1364|1366|3819)$/.test(codeOf(error, 'errno')),
     run: (text) => sql.query(text),
     async write(write) {
-      const changes = (write.others.length > 0 ? write.others : write.keys).map(
-        ({ name }) => `${backQuoted(name)} = VALUES(${backQuoted(name)})`,
-      );
-      const upsert = write.mode === 'upsert' ? `ON DUPLICATE KEY UPDATE ${changes.join()}` : '';
-      for (const [text, values] of statementsOf(write, backQuoted, upsert)) {
+      let count = 0;
+      for (const [text, values] of statementsOf(write, backQuoted, onDuplicateKey(write))) {
         // As a number, 1 would equal the text keys '01' and '1a' too.
-        await sql.query(
-          text,
-          values.map((value) =>
-            typeof value === 'number' || typeof value === 'bigint' ? String(value) : value,
-          ),
+        const texts = values.map((value) =>
+          typeof value === 'number' || typeof value === 'bigint' ? String(value) : value,
         );
+        await sql.query(text, texts).catch((cause: unknown) => {
+          if (codeOf(cause, 'errno') !== OUT_OF_RANGE || !/'exp\(/i.test(String(cause)))
+            throw cause;
+          throw new DataError('a row with another key has the same value in a unique column', {
+            cause,
+          });
+        });
+        if (write.isCounted === true) count += Number((await sql.query('SELECT ROW_COUNT()'))[0]);
       }
+      return count;
     },
     async *select(text, rowsMax) {
       for await (const { fields, rows } of sql.cursor(text, rowsMax))
         yield {
-          columns: fields.map((field) => ({ name: field.name, optional: true, ...typeOf(field) })),
+          columns: fields.map((field) => ({
+            name: field.name,
+            optional: true,
+            isLocalTime: field.columnType === oldTypeCodes.datetime,
+            ...typeOf(field),
+          })),
           rows,
         };
     },
     async columnsOf(table) {
-      const rows = await sql.query<[string, string]>(
-        `SELECT column_name, data_type FROM information_schema.columns
+      const rows = await sql.query<[string, string, string | null, string, string]>(
+        `SELECT column_name, data_type, numeric_scale, extra, is_nullable = 'NO' AND column_default IS NULL
+         FROM information_schema.columns
          WHERE table_schema = ? AND table_name = ?`,
         [server.database, ...table].slice(-2),
       );
-      return rows.map(([name, type]) => ({ name, type }));
+      return rows.map(([name, type, scale, extra, hasNoDefault]) => ({
+        name,
+        ...columnOfType(type),
+        scale: /decimal|int/.test(type) && scale !== null ? Number(scale) : undefined,
+        generated: /(VIRTUAL|STORED) GENERATED/.test(extra) ? 'computed' : undefined,
+        isRequired: hasNoDefault === '1' && !/GENERATED|auto_increment/.test(extra),
+      }));
     },
-    tables: () =>
-      sql.query<[string, string]>(
-        `SELECT table_schema, table_name FROM information_schema.tables
-       WHERE table_schema = DATABASE() AND table_type = 'BASE TABLE' ORDER BY 2`,
-      ),
+    async tables() {
+      const rows = await sql.query<[string, string, string]>(
+        `SELECT table_schema, table_name, table_type FROM information_schema.tables
+         WHERE table_schema = DATABASE() ORDER BY 2`,
+      );
+      return rows.map(([db, table, type]) => ({
+        name: [db, table],
+        isView: type !== 'BASE TABLE',
+      }));
+    },
     [Symbol.dispose]: () => sql[Symbol.dispose](),
   };
+}
+
+/**
+ * MySQL updates the row with which any unique index collides. If that has another key, the first
+ * assignment fails with a number that is out of range, since an expression cannot raise an error.
+ */
+function onDuplicateKey({ mode, keys, others }: Write): string {
+  if (mode !== 'upsert') return '';
+  const names = keys.map(({ name }) => backQuoted(name));
+  const isSame = names.map((name) => `${name} <=> VALUES(${name})`).join(' AND ');
+  const changes = others.map(({ name }) => `${backQuoted(name)} = VALUES(${backQuoted(name)})`);
+  const [first] = names;
+  const guard = `${first} = IF(EXP(IF(${isSame}, 0, 710)), ${first}, ${first})`;
+  return `ON DUPLICATE KEY UPDATE ${[guard, ...changes].join()}`;
+}
+
+function exactTypeOf(schema: Schema): string | undefined {
+  const kind = exactKindOf(schema);
+  if (kind !== 'bits') return kind && exactTypes[kind];
+  const length = Number(schema.parameters?.['length']);
+  return length <= BITS_MAX ? `bit(${length})` : undefined;
+}
+
+function columnOfType(definition: string): Pick<TableColumn, 'type' | 'form'> {
+  const type = definition.replace(/\W.*/, '');
+  if (/point|linestring|polygon|geom/.test(type)) return { type, form: 'shape as bytes' };
+  if (type === 'bit') return { type, form: 'bits as bytes' };
+  return { type, form: type === 'datetime' ? 'local time' : undefined };
 }
 
 function typeOf(field: FieldPacket): ColumnType {

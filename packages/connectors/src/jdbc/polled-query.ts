@@ -1,8 +1,21 @@
 /** Reads the rows of a table or query that come after its offset. */
-import { DataError, type Position, type Schema, type SourceRecord } from '@odradek/connect';
+import {
+  DataError,
+  PermanentError,
+  type Position,
+  type Schema,
+  type SourceRecord,
+  type SourceTask,
+} from '@odradek/connect';
 import { type Cell, type Column, parseCell, structOf } from '../sql/columns.ts';
-import type { Database } from './database.ts';
+import type { Database, ResultColumn } from './database.ts';
 import type { SourceConfig } from './source-settings.ts';
+import type { TimeZone } from './time-zone.ts';
+
+/** Between two looks for rows that are not read. */
+const LOOK_MS = 60_000;
+/** The zones of the world differ by at least this. */
+const FUTURE_SECONDS = 15 * 60;
 
 export interface Origin {
   /** The name of the table, or empty. */
@@ -14,19 +27,25 @@ export interface Origin {
 
 export class PolledQuery {
   readonly #database: Database;
+  readonly #task: SourceTask<SourceConfig>;
   readonly #config: SourceConfig;
   readonly #origin: Origin;
   /** The expressions that rows are ordered by, under their names in the offset. */
   readonly #order = new Map<'timestamp' | 'incrementing', string>();
   #offset: Position | undefined;
+  /** Whether the times of the order have no zone; undefined until a row has shown it. */
+  #isLocalTime: boolean | undefined;
+  #lookDueMs = 0;
 
   constructor(
     database: Database,
-    config: SourceConfig,
+    task: SourceTask<SourceConfig>,
     origin: Origin,
     offset: Position | undefined,
   ) {
     this.#database = database;
+    const { config } = task;
+    this.#task = task;
     this.#config = config;
     this.#origin = origin;
     this.#offset = offset;
@@ -36,6 +55,25 @@ export class PolledQuery {
       this.#order.set('timestamp', times.length === 1 ? times.join() : `COALESCE(${times.join()})`);
     if (config.mode.includes('incrementing'))
       this.#order.set('incrementing', column(config['incrementing.column.name']));
+    const stored = offset?.['columns'] ?? this.#columns;
+    if (stored === this.#columns) return;
+    throw new PermanentError(
+      `the offset of ${this.#title} is a value of ${stored}, not of ${this.#columns}. ` +
+        'Change the settings back, or stop the connector and delete its offsets.',
+    );
+  }
+
+  get #title(): string {
+    return this.#origin.name || 'the query';
+  }
+
+  /** What the offset belongs to. */
+  get #columns(): string {
+    const [times, id] = [
+      this.#config['timestamp.column.name'],
+      this.#config['incrementing.column.name'],
+    ];
+    return [...this.#order.keys()].flatMap((part) => (part === 'timestamp' ? times : id)).join();
   }
 
   /**
@@ -46,29 +84,78 @@ export class PolledQuery {
     const { name, partition: sourcePartition } = this.#origin;
     const topic = this.#config['topic.prefix'] + name;
     const parts = [...this.#order.keys()];
+    const belonging = ['columns', this.#columns];
+    const zone = this.#config['db.timezone'];
+    if (!zone.isUtc && !(await this.#knowsTimes())) return;
     let valueSchema: Schema | undefined;
     let held: { record: SourceRecord; place: readonly Cell[] } | undefined;
     const release = (next: readonly Cell[]): SourceRecord[] => {
       if (held === undefined) return [];
       const { record, place } = held;
       if (place.every((cell, index) => cell === next[index])) return [record];
-      this.#offset = Object.fromEntries(parts.map((part, index) => [part, place[index] ?? null]));
+      this.#offset = Object.fromEntries([
+        ...parts.map((part, index) => [part, place[index] ?? null]),
+        belonging,
+      ]);
       return [{ ...record, sourcePartition, sourceOffset: this.#offset }];
     };
     for await (const batch of this.#database.select(this.#sql(), this.#config['batch.max.rows'])) {
-      const columns = batch.columns.slice(0, batch.columns.length - parts.length);
+      const columns = batch.columns
+        .slice(0, batch.columns.length - parts.length)
+        .map((each) => inZone(each, zone));
       valueSchema ??= structOf(columns, name || undefined);
       yield batch.rows.flatMap((row) => {
         const place = row.slice(columns.length);
         const released = release(place);
         held = {
-          record: { topic, value: valueOf(row, columns, name || 'the query'), valueSchema },
+          record: { topic, value: valueOf(row, columns, this.#title), valueSchema },
           place,
         };
         return released;
       });
     }
     yield release([]);
+    if (parts.length === 0 || performance.now() < this.#lookDueMs) return;
+    const problem = await this.#unreadRows();
+    this.#task.setProblem(this.#origin.from, problem);
+    this.#lookDueMs = problem === undefined ? performance.now() + LOOK_MS : 0;
+  }
+
+  /** False if there is no row with a time yet. */
+  async #knowsTimes(): Promise<boolean> {
+    const time = this.#order.get('timestamp');
+    if (time === undefined || this.#isLocalTime !== undefined) return true;
+    const [first] = await this.#selectOne(time, `${time} IS NOT NULL`);
+    if (first !== undefined) this.#isLocalTime = first.columns[0]?.isLocalTime === true;
+    return first !== undefined;
+  }
+
+  /** Says why rows are passed over, if that is likely. */
+  async #unreadRows(): Promise<string | undefined> {
+    const has = async (condition: string) => (await this.#selectOne('1', condition)).length > 0;
+    const [time, id] = [this.#order.get('timestamp'), this.#order.get('incrementing')];
+    if (time !== undefined) {
+      if (!(await has(`NOT (${this.#isPast(time, -FUTURE_SECONDS)})`))) return undefined;
+      return `${this.#title} has rows with times in the future, which are not read until then. If they are local times, set db.timezone`;
+    }
+    if (this.#offset === undefined) return undefined;
+    const last = literalOf(this.#offset['incrementing'], 'incrementing');
+    if ((await has(`${id} >= ${last}`)) || !(await has(`${id} IS NOT NULL`))) return undefined;
+    return (
+      `all rows of ${this.#title} are below the offset ${last}, and new ones are not read until they pass it. ` +
+      'If the table was replaced, stop the connector and delete its offsets'
+    );
+  }
+
+  #selectOne(what: string, condition: string) {
+    const sql = `SELECT ${what} FROM ${this.#origin.from} AS polled WHERE ${condition} LIMIT 1`;
+    return Array.fromAsync(this.#database.select(sql, 1));
+  }
+
+  #isPast(time: string, delaySeconds: number): string {
+    const aheadMs =
+      this.#isLocalTime === true ? this.#config['db.timezone'].offsetMsAt(Date.now()) : 0;
+    return this.#database.isPast(time, delaySeconds - aheadMs / 1000);
   }
 
   #sql(): string {
@@ -79,7 +166,7 @@ export class PolledQuery {
     const time = this.#order.get('timestamp');
     if (time !== undefined)
       conditions.push(
-        this.#database.isPast(time, Math.ceil(this.#config['timestamp.delay.interval.ms'] / 1000)),
+        this.#isPast(time, Math.ceil(this.#config['timestamp.delay.interval.ms'] / 1000)),
       );
     if (this.#offset !== undefined) {
       const last = [...this.#order.keys()].map((part) => literalOf(this.#offset?.[part], part));
@@ -88,6 +175,15 @@ export class PolledQuery {
     }
     return `${select} WHERE ${conditions.join(' AND ')} ORDER BY ${order.join()}`;
   }
+}
+
+function inZone(column: ResultColumn, zone: TimeZone): Column {
+  if (zone.isUtc || column.isLocalTime !== true) return column;
+  const parse = (text: string): unknown => {
+    const local = column.parse(text);
+    return local instanceof Date ? new Date(zone.instantOf(local.getTime())) : local;
+  };
+  return { ...column, parse };
 }
 
 function valueOf(row: readonly Cell[], columns: readonly Column[], table: string): unknown {

@@ -1,13 +1,20 @@
+import type { Schema } from '@odradek/connect';
 import type { FieldDef } from 'pg';
 import { PostgresConnection } from '../postgresql/connection.ts';
 import { arrayLiteral, textOf } from '../postgresql/literals.ts';
 import { numericType } from '../postgresql/types.ts';
-import { type Column, type ColumnType, doubleQuoted, plainTypes } from '../sql/columns.ts';
+import { type ColumnType, doubleQuoted, plainTypes } from '../sql/columns.ts';
 import type { Server } from '../sql/server.ts';
 import { connectTimes } from '../sql/time.ts';
-import { codeOf, type Database, type Write } from './database.ts';
+import {
+  codeOf,
+  type Database,
+  type ResultColumn,
+  type TableColumn,
+  type Write,
+} from './database.ts';
+import { type ExactKind, exactKindOf, type Kind, kindOf } from './kinds.ts';
 import { onConflict } from './statements.ts';
-import type { Kind } from './values.ts';
 
 const sqlTypes: Readonly<Record<Kind, string>> = {
   int8: 'smallint',
@@ -26,7 +33,19 @@ const sqlTypes: Readonly<Record<Kind, string>> = {
   json: 'jsonb',
 };
 
+const exactTypes: Readonly<Partial<Record<ExactKind, string>>> = {
+  instant: 'timestamptz',
+  'zoned time': 'timetz',
+  interval: 'interval',
+  uuid: 'uuid',
+  'json text': 'json',
+  xml: 'xml',
+  point: 'point',
+};
+
 const NUMERIC_OID = 1700;
+const TIMESTAMP_OID = 1114;
+const BIT_LENGTH_UNKNOWN = 2 ** 31 - 1;
 const typesByOid: Readonly<Record<number, ColumnType>> = {
   16: plainTypes.boolean,
   17: plainTypes.bytes,
@@ -52,6 +71,8 @@ export async function openPostgres(
     writesAtomically: true,
     quote: doubleQuoted,
     typeOf: (kind) => sqlTypes[kind],
+    exactTypeOf,
+    columnOfType,
     literal: (value) => sql.client.escapeLiteral(textOf(value)),
     isPast: (column, delay) => `${column} < date_trunc('second', now()) - interval '${delay} s'`,
     // Equal keys, wrong values, constraints, values too large for an index, and triggers.
@@ -61,7 +82,7 @@ export async function openPostgres(
       const arrays = [...write.keys, ...write.others].map((_, index) =>
         arrayLiteral(write.rows.map((row) => row[index])),
       );
-      await sql.query(statementOf(write), arrays);
+      return (await sql.client.query(statementOf(write), arrays)).rowCount ?? 0;
     },
     async *select(text, rowsMax) {
       await sql.query('BEGIN READ ONLY');
@@ -71,21 +92,58 @@ export async function openPostgres(
     },
     async columnsOf(table) {
       // Without lengths: a cast to varchar(3) would cut off what an assignment refuses.
-      const rows = await sql.query<[string, string]>(
-        `SELECT attname, format_type(coalesce(nullif(typbasetype, 0), atttypid), -1)
-         FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
+      const rows = await sql.query<[string, string, string, string, string, string]>(
+        `SELECT attname, format_type(coalesce(nullif(typbasetype, 0), atttypid), -1),
+           greatest(atttypmod, typtypmod), attidentity, coalesce(to_jsonb(a) ->> 'attgenerated', ''),
+           attnotnull AND NOT atthasdef AND typdefault IS NULL AND attidentity = ''
+         FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid
          WHERE attrelid = to_regclass($1) AND attnum > 0`,
         [table.map(doubleQuoted).join('.')],
       );
-      return rows.map(([name, type]) => ({ name, type }));
+      return rows.map(([name, type, modifier, identity, computed, isRequired]) => ({
+        name,
+        ...columnOfType(type),
+        scale: scaleOf(type, Number(modifier)),
+        length: /^"bit"/.test(type) ? Number(modifier) : undefined,
+        generated: computed === '' ? (identity === 'a' ? 'identity' : undefined) : 'computed',
+        isRequired: isRequired === 't',
+      }));
     },
-    tables: () =>
-      sql.query<string[]>(
-        `SELECT schemaname, tablename FROM pg_tables
-       WHERE schemaname NOT IN ('pg_catalog', 'information_schema') ORDER BY 1, 2`,
-      ),
+    async tables() {
+      const rows = await sql.query<[string, string, string]>(
+        `SELECT nspname, relname, relkind FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+         WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND nspname NOT IN ('pg_catalog', 'information_schema')
+         ORDER BY 1, 2`,
+      );
+      return rows.map(([schema, table, kind]) => ({
+        name: [schema, table],
+        isView: !/[rp]/.test(kind),
+      }));
+    },
     [Symbol.dispose]: () => sql[Symbol.dispose](),
   };
+}
+
+function exactTypeOf(schema: Schema): string | undefined {
+  const { items, parameters } = schema;
+  if (items !== undefined && !['array', 'map'].includes(items.type))
+    return `${exactTypeOf(items) ?? sqlTypes[kindOf(items)]}[]`;
+  const kind = exactKindOf(schema);
+  if (kind !== 'bits') return kind && exactTypes[kind];
+  const length = Number(parameters?.['length']);
+  return length < BIT_LENGTH_UNKNOWN ? `bit(${length})` : 'bit varying';
+}
+
+function columnOfType(type: string): Pick<TableColumn, 'type' | 'form' | 'length'> {
+  if (/^"?bit\b/.test(type))
+    return { type, form: 'bits as text', length: Number(/\d+/.exec(type) ?? 0) };
+  if (/^timestamp($|\[| without)/.test(type)) return { type, form: 'local time' };
+  return { type, form: /^point\b/.test(type) ? 'point as text' : undefined };
+}
+
+function scaleOf(type: string, modifier: number): number | undefined {
+  if (!type.startsWith('numeric') || modifier < 0) return undefined;
+  return Number(numericType(modifier).schema.parameters?.['scale']);
 }
 
 /** One array for each column, so that the statement is short for any number of rows. */
@@ -104,10 +162,18 @@ function statementOf(write: Write): string {
     return `DELETE FROM ${table} AS target USING ${batch} WHERE ${match}`;
   if (write.mode === 'update')
     return `UPDATE ${table} AS target SET ${pairs.join()} FROM ${batch} WHERE ${match}`;
-  return `INSERT INTO ${table} AS target (${names.join()}) SELECT ${values.join()} FROM ${batch} ${onConflict(write)}`;
+  const identity = columns.some(({ generated }) => generated === 'identity')
+    ? 'OVERRIDING SYSTEM VALUE'
+    : '';
+  return `INSERT INTO ${table} AS target (${names.join()}) ${identity} SELECT ${values.join()} FROM ${batch} ${onConflict(write)}`;
 }
 
-function columnOf({ name, dataTypeID: oid, dataTypeModifier: modifier }: FieldDef): Column {
+function columnOf({ name, dataTypeID: oid, dataTypeModifier: modifier }: FieldDef): ResultColumn {
   const type = oid === NUMERIC_OID && modifier >= 0 ? numericType(modifier) : typesByOid[oid];
-  return { name, optional: true, ...(type ?? plainTypes.string) };
+  return {
+    name,
+    optional: true,
+    isLocalTime: oid === TIMESTAMP_OID,
+    ...(type ?? plainTypes.string),
+  };
 }

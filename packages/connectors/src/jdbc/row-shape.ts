@@ -10,6 +10,7 @@ import {
   wrongType,
 } from '@odradek/connect';
 import type { TableName, Write } from './database.ts';
+import { NO_FIELDS } from './placeholders.ts';
 import type { SinkConfig } from './sink-settings.ts';
 
 export interface RowField {
@@ -18,39 +19,72 @@ export interface RowField {
   read(record: SinkRecord): unknown;
 }
 
+/** Debezium's sink chooses the table itself. Records of one table have the same object. */
+export type RowRecord = SinkRecord & { readonly table?: TableName; readonly truncates?: boolean };
+
 export interface RowShape {
   readonly mode: Write['mode'];
   readonly table: TableName;
   readonly keys: readonly RowField[];
   readonly others: readonly RowField[];
+  /** The fields whose values the record lacks. If there are any, the row must exist. */
+  readonly unchanged: readonly string[];
 }
 
 /** Throws `DataError`. */
-export function shapeOf(record: SinkRecord, config: SinkConfig): RowShape {
-  const table = config['table.name.format']
-    .split('.')
-    .map((part) => part.replaceAll('${topic}', () => record.topic));
+export function shapeOf(record: RowRecord, config: SinkConfig): RowShape {
+  const table = tableOf(record, config);
+  if (record.truncates === true)
+    return { mode: 'delete', table, keys: [], others: [], unchanged: [] };
   if (isNull(record.value)) {
     if (config['delete.enabled'])
-      return { mode: 'delete', table, keys: keysOf(record, config), others: [] };
+      return { mode: 'delete', table, keys: keysOf(record, config), others: [], unchanged: [] };
     throw new DataError(
       'the record is a tombstone: set delete.enabled=true, or filter tombstones out',
     );
   }
   const keys = keysOf(record, config);
   const { 'fields.whitelist': wanted, 'insert.mode': mode } = config;
-  const others = fieldsOf(record, 'value').filter(
+  const all = fieldsOf(record, 'value').filter(
     ({ name }) =>
-      (wanted.length === 0 || wanted.includes(name)) && keys.every((key) => key.name !== name),
+      (wanted.length === 0 || wanted.includes(name)) &&
+      config.asDebezium?.isWanted(record.topic, name) !== false &&
+      keys.every((key) => key.name !== name),
   );
-  if (others.length === 0 && (keys.length === 0 || mode === 'update'))
+  if (all.length === 0 && (keys.length === 0 || mode === 'update'))
     throw new DataError('the record has no field to write');
-  return { mode, table, keys, others };
+  const unchanged = unchangedIn(record, config).filter((name) =>
+    all.some((each) => each.name === name),
+  );
+  if (unchanged.length === 0) return { mode, table, keys, others: all, unchanged };
+  // An insert would fail for a required column before it finds the row.
+  const others = all.filter(({ name }) => !unchanged.includes(name));
+  return { mode: 'update', table, keys, others, unchanged };
 }
 
-export function haveSameShape(a: SinkRecord, b: SinkRecord): boolean {
+export function unchangedIn(record: SinkRecord, config: SinkConfig): readonly string[] {
+  return config['insert.mode'] === 'insert'
+    ? NO_FIELDS
+    : config['unavailable.value.placeholder'].fieldsIn(record);
+}
+
+function tableOf({ table, topic }: RowRecord, config: SinkConfig): TableName {
+  const parts =
+    table ??
+    config['table.name.format'].split('.').map((part) => part.replaceAll('${topic}', () => topic));
+  return config.asDebezium?.foldsNames === true ? parts.map(folded) : parts;
+}
+
+/** As PostgreSQL does with a name that has no quotes. */
+export function folded(name: string): string {
+  return name.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
+}
+
+export function haveSameShape(a: RowRecord, b: RowRecord): boolean {
   return (
     a.topic === b.topic &&
+    a.table === b.table &&
+    a.truncates === b.truncates &&
     a.keySchema === b.keySchema &&
     a.valueSchema === b.valueSchema &&
     outline(a.key, a.keySchema) === outline(b.key, b.keySchema) &&

@@ -1,6 +1,7 @@
 import { type ConfigOf, type Properties, setting } from '@odradek/connect';
 import { attemptSettings } from '../tasks/attempts.ts';
 import { connectionSettings } from './connection.ts';
+import { Placeholder } from './placeholders.ts';
 
 export const sinkSettings = {
   ...connectionSettings,
@@ -27,13 +28,24 @@ export const sinkSettings = {
   'delete.enabled': setting.boolean('Whether a tombstone deletes its row.', false),
   'auto.create': setting.boolean('Whether a missing table is created.', false),
   'auto.evolve': setting.boolean('Whether missing columns are added.', false),
+  'unavailable.value.placeholder': setting.parsed((text) => new Placeholder(text))(
+    'What a change event has for a long value that is unchanged. Upserts and updates leave such a column alone.',
+    '__debezium_unavailable_value',
+  ),
   'batch.size': setting.positive('The most records in one transaction.', 3000),
   ...attemptSettings,
 };
 
-export type SinkConfig = ConfigOf<typeof sinkSettings>;
+export type SinkConfig = ConfigOf<typeof sinkSettings> & {
+  /** Set by Debezium's sink, which also creates columns with the types that they had at their source. */
+  readonly asDebezium?: {
+    /** Whether new tables and columns get names in lower case. */
+    readonly foldsNames: boolean;
+    isWanted(topic: string, field: string): boolean;
+  };
+};
 
-export function validateSink(config: SinkConfig): Properties {
+export function validateSink(config: SinkConfig): Properties | undefined {
   const mode = config['pk.mode'];
   if (config['delete.enabled'] && mode !== 'record_key')
     return { 'pk.mode': 'delete.enabled needs pk.mode=record_key' };
@@ -41,5 +53,5 @@ export function validateSink(config: SinkConfig): Properties {
     return { 'pk.mode': `insert.mode=${config['insert.mode']} needs a key: set pk.mode` };
   if (mode === 'kafka' && ![0, 3].includes(config['pk.fields'].length))
     return { 'pk.fields': 'pk.mode=kafka needs three pk.fields: for topic, partition and offset' };
-  return {};
+  return undefined;
 }

@@ -18,8 +18,12 @@ export const sourceSettings = {
     'How old a time must be before its row is read. Make it longer than your transactions.',
     0,
   ),
-  'table.whitelist': setting.list('The tables to read, by default all.', ''),
+  'table.whitelist': setting.list('The tables and views to read, by default all tables.', ''),
   'table.blacklist': setting.list('Tables to leave out.', ''),
+  'table.types': setting.list(
+    'What is read without table.whitelist: `TABLE`, `VIEW` or both.',
+    'TABLE',
+  ),
   query: setting.string('A query to read instead of tables.', ''),
   'topic.prefix': setting.string(
     'Goes before the name of each table. For a query, it is the topic.',
@@ -35,16 +39,18 @@ export const sourceSettings = {
 
 export type SourceConfig = ConfigOf<typeof sourceSettings>;
 
-export function validateSource(config: SourceConfig): Properties {
+export function validateSource(config: SourceConfig): Properties | undefined {
+  if (!config['table.types'].every((type) => /^((PARTITIONED )?TABLE|VIEW)$/i.test(type)))
+    return { 'table.types': 'table.types must be TABLE, VIEW or both' };
   for (const kind of ['incrementing', 'timestamp'] as const) {
     const name = `${kind}.column.name` as const;
     if (config.mode.includes(kind) && config[name].length === 0)
       return { [name]: `mode=${config.mode} needs ${name}` };
   }
-  if (config.query === '') return {};
+  if (config.query === '') return undefined;
   if (config['topic.prefix'] === '')
     return { 'topic.prefix': 'a query needs topic.prefix, which is its topic' };
   return config['table.whitelist'].length > 0
     ? { query: 'give either query or table.whitelist' }
-    : {};
+    : undefined;
 }

@@ -1,6 +1,6 @@
-import { sourceConnector } from '@odradek/connect';
+import { type SourceTask, sourceConnector } from '@odradek/connect';
 import { pause } from '@odradek/world/node';
-import { openDatabase } from './connection.ts';
+import { checkConnection, openDatabase, otherConnectionSettings } from './connection.ts';
 import type { Database, TableName } from './database.ts';
 import { type Origin, PolledQuery } from './polled-query.ts';
 import { type SourceConfig, sourceSettings, validateSource } from './source-settings.ts';
@@ -14,27 +14,33 @@ export const jdbcSource = sourceConnector({
   summary: 'Polls tables or a query of PostgreSQL, MySQL, MariaDB or SQLite for new rows.',
   settings: sourceSettings,
   unsupported: {
-    'query.suffix': USE_QUERY,
+    'query.suffix': { reason: USE_QUERY, unless: [''] },
     'timestamp.initial': USE_QUERY,
-    'timestamp.granularity': USE_QUERY,
-    'table.types': USE_QUERY,
+    'timestamp.granularity': { reason: USE_QUERY, unless: ['connect_logical'] },
     'schema.pattern': USE_LISTS,
     'catalog.pattern': USE_LISTS,
     'table.include.list': USE_LISTS,
     'table.exclude.list': USE_LISTS,
-    'transaction.isolation.mode': "the database's default applies",
+    'transaction.isolation.mode': { reason: "the database's default applies", unless: ['DEFAULT'] },
   },
-  validate: validateSource,
+  otherSettings: [
+    ...otherConnectionSettings,
+    'validate.non.null',
+    'table.poll.interval.ms',
+    'query.retry.attempts',
+  ],
+  validate: (config, { signal }) =>
+    validateSource(config) ?? checkConnection(config, 'read', signal),
 
   async *read(task) {
     const { config } = task;
     using database = await openDatabase(task, 'read');
     const queries = new Map<string, PolledQuery>();
     do {
-      for (const origin of await originsOf(database, config)) {
+      for (const origin of await originsOf(database, task)) {
         const query =
           queries.get(origin.from) ??
-          new PolledQuery(database, config, origin, await task.offsetOf(origin.partition));
+          new PolledQuery(database, task, origin, await task.offsetOf(origin.partition));
         queries.set(origin.from, query);
         yield* query.poll();
       }
@@ -42,7 +48,11 @@ export const jdbcSource = sourceConnector({
   },
 });
 
-async function originsOf(database: Database, config: SourceConfig): Promise<readonly Origin[]> {
+async function originsOf(
+  database: Database,
+  task: SourceTask<SourceConfig>,
+): Promise<readonly Origin[]> {
+  const { config } = task;
   const { query, 'table.whitelist': wanted, 'table.blacklist': unwanted } = config;
   // The line break ends a comment.
   if (query !== '')
@@ -50,14 +60,27 @@ async function originsOf(database: Database, config: SourceConfig): Promise<read
   const isIn = (list: readonly string[], table: TableName): boolean =>
     list.some((name) => name === table.at(-1) || name === table.join('.'));
   const tables = await database.tables();
-  const missing = wanted.find((name) => !tables.some((table) => isIn([name], table)));
+  const missing = wanted.find((each) => !tables.some(({ name }) => isIn([each], name)));
   if (missing !== undefined)
     throw new Error(`the table ${missing} of table.whitelist does not exist`);
-  return tables
-    .filter((table) => (wanted.length === 0 || isIn(wanted, table)) && !isIn(unwanted, table))
-    .map((table) => ({
+  const isOfType = (isView: boolean): boolean =>
+    config['table.types'].some((type) => /view/i.test(type) === isView);
+  const origins = tables
+    .filter(({ name, isView }) => (wanted.length === 0 ? isOfType(isView) : isIn(wanted, name)))
+    .filter(({ name }) => !isIn(unwanted, name))
+    .map(({ name: table }) => ({
       name: table.at(-1) ?? '',
       from: table.map(database.quote).join('.'),
       partition: { table: table.join('.') },
     }));
+  const twins = Map.groupBy(origins, ({ name }) => name)
+    .values()
+    .find((each) => each.length > 1);
+  task.setProblem('none', origins.length === 0 ? 'there is no table to read' : undefined);
+  task.setProblem(
+    'twins',
+    twins &&
+      `${twins.map(({ from }) => from).join(' and ')} share a topic: name one with its schema in table.whitelist`,
+  );
+  return origins;
 }

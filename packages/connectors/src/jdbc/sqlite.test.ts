@@ -6,6 +6,8 @@ import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
 import { schemas } from '@odradek/connect';
 import { testSink, testSource } from '@odradek/connect/testing';
+import { eventually } from '@odradek/world/testing';
+import { debeziumJdbcSink } from './debezium-sink.ts';
 import { jdbcSink } from './sink.ts';
 import { jdbcSource } from './source.ts';
 
@@ -24,6 +26,7 @@ function database(sql = '') {
   file.exec(sql);
   return Object.assign(stack, {
     url: { 'connection.url': `jdbc:sqlite:${path}` },
+    run: (text: string) => file.exec(text),
     rows: () => file.prepare('SELECT * FROM t').all(),
   });
 }
@@ -91,6 +94,51 @@ test('a restart between rows of the same time loses none', async () => {
   assert.deepEqual(
     (await source.take(2)).map(({ value }) => value),
     [{ at: '2024-01-02' }, { at: '2024-01-02' }],
+  );
+});
+
+test('an offset notices a replaced table and another column', async () => {
+  using db = database('CREATE TABLE t (id INTEGER, n INTEGER); INSERT INTO t VALUES (7, 1)');
+  await using source = await testSource(jdbcSource, {
+    ...db.url,
+    mode: 'incrementing',
+    'incrementing.column.name': 'id',
+  });
+  await source.take(1);
+  source.commit();
+  await source.stop();
+  db.run('DELETE FROM t; INSERT INTO t VALUES (1, 1)');
+  await source.restart();
+  await eventually(() => assert.match(source.problems.get('"t"') ?? '', /below the offset 7/));
+  await source.restart({ 'incrementing.column.name': 'n' });
+  await assert.rejects(source.take(1), /offset of t is a value of id, not of n/);
+});
+
+test("Debezium's sink applies envelopes, and says which ones it leaves out", async () => {
+  using db = database('CREATE TABLE t (id INTEGER PRIMARY KEY, n INTEGER)');
+  await using sink = await testSink(debeziumJdbcSink, {
+    ...db.url,
+    topics: 'shop.public.other',
+    'collection.name.format': '${source.table}',
+    'insert.mode': 'upsert',
+    'primary.key.mode': 'record_key',
+    'field.exclude.list': 'shop.public.other:card',
+  });
+  const event = (op: string, id: number, n?: number) => ({
+    key: { id },
+    value: { op, source: { table: 't' }, after: n === undefined ? null : { id, n, card: '4111' } },
+  });
+  const history = [event('r', 1, 1), event('t', 0), event('c', 2, 2), event('c', 3, 3)];
+  history.push(event('u', 2, 4), event('d', 3));
+  await sink.write(history);
+  assert.equal(db.rows().join(' '), '1,1 2,4 3,3');
+  assert.match(sink.logged.join(), /truncate events are left out.*delete events are left out/);
+  await sink.restart({ 'delete.enabled': 'true', 'truncate.enabled': 'true' });
+  await sink.write([...history, { key: { id: 3 } }]);
+  assert.equal(db.rows().join(' '), '2,4');
+  await assert.rejects(
+    sink.restart({ 'primary.key.mode': 'none' }),
+    /needs primary\.key\.mode=record_key/,
   );
 });
 

@@ -7,9 +7,9 @@ import {
   doubleQuoted,
   plainTypes,
 } from '../sql/columns.ts';
-import { codeOf, type Database } from './database.ts';
+import { codeOf, type Database, type ResultColumn, type TableColumn } from './database.ts';
+import type { Kind } from './kinds.ts';
 import { onConflict, statementsOf } from './statements.ts';
-import type { Kind } from './values.ts';
 
 /** Short, because the wait for a lock blocks the thread. */
 const BUSY_MS = 1000;
@@ -56,19 +56,23 @@ export async function openSqlite(path: string, access: 'read' | 'write'): Promis
   return {
     quote: doubleQuoted,
     typeOf: (kind) => sqlTypes[kind],
+    exactTypeOf: () => undefined,
+    columnOfType,
     literal: (value) => String(file.prepare('SELECT quote(?)').get(parameterOf(value))?.[0]),
     // A time is text, or seconds or milliseconds since 1970.
     isPast: (column, delay) =>
-      `coalesce(unixepoch(${column}, 'auto'), ${column} / 1000) < unixepoch() - ${delay}`,
+      `coalesce(unixepoch(${column}, 'auto'), ${column} / 1000) < unixepoch() - (${delay})`,
     isRefusal: (error) => refusals.includes(Number(codeOf(error, 'errcode')) & 0xff),
     run: async (sql) => file.exec(sql),
     async write(write) {
+      let count = 0;
       for (const [sql, values] of statementsOf(write, doubleQuoted, onConflict(write)))
-        file.prepare(sql).run(...values.map(parameterOf));
+        count += Number(file.prepare(sql).run(...values.map(parameterOf)).changes);
+      return count;
     },
     async *select(sql, rowsMax) {
       const statement = file.prepare(sql);
-      let columns: readonly Column[] = [];
+      let columns: readonly ResultColumn[] = [];
       let rows: Cell[][] = [];
       for (const row of statement.iterate()) {
         // An expression has no declared type.
@@ -76,6 +80,7 @@ export async function openSqlite(path: string, access: 'read' | 'write'): Promis
           columns = statement.columns().map(({ name, type }, index) => ({
             name,
             optional: true,
+            isLocalTime: typeof row[index] === 'string' && /^[\d-]+[ T][\d:.]+$/.test(row[index]),
             ...typeOf(type ?? typeof (row[index] ?? '')),
           }));
         if (
@@ -90,15 +95,24 @@ export async function openSqlite(path: string, access: 'read' | 'write'): Promis
     },
     columnsOf: async (table) =>
       texts(
-        'SELECT name, type FROM pragma_table_info(?2, ?1)',
+        'SELECT name, type, hidden > 1, "notnull" AND dflt_value IS NULL AND NOT pk AND NOT hidden FROM pragma_table_xinfo(?2, ?1)',
         ...['main', ...table].slice(-2),
-      ).map(([name = '', type = '']) => ({ name, type })),
+      ).map(([name = '', type = '', isComputed, isRequired]) => ({
+        name,
+        ...columnOfType(type),
+        generated: isComputed === '1' ? 'computed' : undefined,
+        isRequired: isRequired === '1',
+      })),
     tables: async () =>
       texts(
-        "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB 'sqlite_*' ORDER BY 1",
-      ),
+        "SELECT name, type FROM sqlite_schema WHERE type IN ('table', 'view') AND name NOT GLOB 'sqlite_*' ORDER BY 1",
+      ).map(([name = '', type]) => ({ name: [name], isView: type === 'view' })),
     [Symbol.dispose]: () => file[Symbol.dispose](),
   };
+}
+
+function columnOfType(type: string): Pick<TableColumn, 'type' | 'form'> {
+  return { type, form: /datetime|timestamp/i.test(type) ? 'local time' : undefined };
 }
 
 /** A number would be bound as REAL, which a text column stores as `1.0`. */

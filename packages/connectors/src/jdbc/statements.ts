@@ -11,9 +11,9 @@ const LENGTH_MAX = 2_000_000;
 
 export function onConflict({ mode, keys, others }: Write): string {
   if (mode !== 'upsert') return '';
-  const changes = others.map(
-    ({ name }) => `${doubleQuoted(name)} = excluded.${doubleQuoted(name)}`,
-  );
+  const changes = others
+    .filter(({ generated }) => generated === undefined)
+    .map(({ name }) => `${doubleQuoted(name)} = excluded.${doubleQuoted(name)}`);
   const action = changes.length === 0 ? 'NOTHING' : `UPDATE SET ${changes.join()}`;
   return `ON CONFLICT (${keys.map(({ name }) => doubleQuoted(name)).join()}) DO ${action}`;
 }

@@ -1,8 +1,8 @@
 /** Writes records in their order, in one transaction. Neighbours of one shape share a statement. */
-import { DataError, type SinkRecord, toJsonText } from '@odradek/connect';
+import { DataError, PermanentError, type SinkRecord, toJsonText } from '@odradek/connect';
 import { convertEach } from '../tasks/each-record.ts';
 import type { Database, Write } from './database.ts';
-import { haveSameShape, shapeOf } from './row-shape.ts';
+import { haveSameShape, shapeOf, unchangedIn } from './row-shape.ts';
 import type { SinkConfig } from './sink-settings.ts';
 import { Tables } from './tables.ts';
 import { binderOf } from './values.ts';
@@ -12,6 +12,10 @@ type Run = [SinkRecord, ...SinkRecord[]];
 
 interface Step {
   readonly target: Omit<Write, 'rows'>;
+  /** Fields with a placeholder. */
+  readonly unchanged: readonly string[];
+  /** Required columns that the schema of the records lacks. */
+  readonly lacking: readonly string[];
   readonly entries: readonly { readonly record: SinkRecord; readonly row: readonly unknown[] }[];
 }
 
@@ -31,14 +35,19 @@ export class TableWriter implements Disposable {
     const database = this.#database;
     const steps: Step[] = [];
     // Tables are changed first, because that would commit a transaction of MySQL.
-    for (const run of runsOf(records)) steps.push(...(await this.#prepare(run, reject)));
+    for (const run of runsOf(records, this.#config))
+      steps.push(...(await this.#prepare(run, reject)));
     const needsTransaction = steps.length > 1 || database.writesAtomically !== true;
     try {
       if (needsTransaction) await database.run('BEGIN');
-      for (const step of steps) await database.write({ ...step.target, rows: latestRows(step) });
+      for (const step of steps) {
+        const rows =
+          database.needsEveryRow === true ? step.entries.map(({ row }) => row) : latestRows(step);
+        await this.#writeRows(step, rows);
+      }
       if (!needsTransaction) return;
     } catch (error) {
-      if (!database.isRefusal(error)) throw error;
+      if (!this.#isRefusal(error)) throw error;
       if (needsTransaction) await database.run('ROLLBACK');
       await database.run('BEGIN');
       for (const step of steps) await this.#writeSingly(step, reject);
@@ -60,16 +69,23 @@ export class TableWriter implements Disposable {
       record,
       row: found.cells.map((cell) => cell(record)),
     }));
-    return [{ target: found.target, entries }];
+    return entries.length === 0 ? [] : [{ ...found, entries }];
   }
 
   async #layout(sample: SinkRecord) {
     const shape = shapeOf(sample, this.#config);
-    const columns = await this.#tables.columnsFor(shape);
-    if (columns.length === 0) return undefined;
+    const found = await this.#tables.columnsFor(shape);
+    if (found === undefined) return undefined;
+    const { mode, unchanged } = shape;
     const keyCount = shape.keys.length;
-    const cells = [...shape.keys, ...shape.others].map(({ name, schema, read }, index) => {
-      const bind = binderOf(schema, columns[index]?.type ?? '');
+    const written = found.filter(
+      ({ column: { generated } }, index) =>
+        index < keyCount ||
+        generated === undefined ||
+        (generated === 'identity' && mode !== 'update'),
+    );
+    const cells = written.map(({ field: { name, schema, read }, column }, index) => {
+      const bind = binderOf(schema, column, this.#config['db.timezone']);
       return (record: SinkRecord): unknown => {
         const value = bind(read(record));
         if (value === null && index < keyCount)
@@ -77,37 +93,72 @@ export class TableWriter implements Disposable {
         return value;
       };
     });
+    const columns = written.map(({ column }) => column);
+    const [keys, others] = [columns.slice(0, keyCount), columns.slice(keyCount)];
+    const inserts = mode === 'insert' || mode === 'upsert';
     return {
       cells,
-      target: { ...shape, keys: columns.slice(0, keyCount), others: columns.slice(keyCount) },
+      unchanged,
+      lacking: inserts && sample.valueSchema ? this.#tables.lacking(shape, columns) : [],
+      target: { mode, table: shape.table, keys, others, isCounted: unchanged.length > 0 },
     };
   }
 
-  async #writeSingly({ target, entries }: Step, reject: Reject): Promise<void> {
+  async #writeRows({ target, unchanged }: Step, rows: Write['rows']): Promise<void> {
     const database = this.#database;
-    for (const { record, row } of entries) {
+    // Not TRUNCATE, which would commit a transaction of MySQL.
+    if (target.mode === 'delete' && target.keys.length === 0)
+      return void (await database.run(`DELETE FROM ${target.table.map(database.quote).join('.')}`));
+    // Nothing that is written has changed.
+    if (target.mode === 'update' && target.others.length === 0) return;
+    const count = await database.write({ ...target, rows });
+    if (unchanged.length === 0 || count >= rows.length) return;
+    throw new DataError(
+      `it has no row with this key, and the event lacks the unchanged value of ${unchanged.join(', ')}. ` +
+        'Take a snapshot of the table, and set REPLICA IDENTITY FULL if its keys can change',
+    );
+  }
+
+  #isRefusal(error: unknown): error is Error {
+    return error instanceof DataError || this.#database.isRefusal(error);
+  }
+
+  async #writeSingly(step: Step, reject: Reject): Promise<void> {
+    const database = this.#database;
+    const table = step.target.table.join('.');
+    for (const { record, row } of step.entries) {
       await database.run('SAVEPOINT one_row');
       try {
-        await database.write({ ...target, rows: [row] });
+        await this.#writeRows(step, [row]);
       } catch (cause) {
-        if (!(cause instanceof Error && database.isRefusal(cause))) throw cause;
+        if (!this.#isRefusal(cause)) throw cause;
         await database.run('ROLLBACK TO SAVEPOINT one_row');
-        reject(
-          record,
-          new DataError(`${target.table.join('.')} refuses the row: ${cause.message}`, { cause }),
-        );
+        const lacking = step.lacking.find((name) => cause.message.split(/[\s"'`.]/).includes(name));
+        // To skip such records would lose all that follow.
+        if (lacking !== undefined) {
+          throw new PermanentError(
+            `${table} requires the column ${lacking}, which the schema of the records does not have. ` +
+              'Drop it, let it allow null or give it a default, and restart the task.',
+            { cause },
+          );
+        }
+        reject(record, new DataError(`${table} refuses the row: ${cause.message}`, { cause }));
       }
       await database.run('RELEASE SAVEPOINT one_row');
     }
   }
 }
 
-function runsOf(records: readonly SinkRecord[]): readonly Run[] {
+function runsOf(records: readonly SinkRecord[], config: SinkConfig): readonly Run[] {
   const runs: Run[] = [];
+  let unchangedOfRun = '';
   for (const record of records) {
     const run = runs.at(-1);
-    if (run !== undefined && haveSameShape(run[0], record)) run.push(record);
+    const unchanged = unchangedIn(record, config).join('\0');
+    if (run !== undefined && unchanged === unchangedOfRun && haveSameShape(run[0], record))
+      run.push(record);
     else runs.push([record]);
+    unchangedOfRun = unchanged;
   }
   return runs;
 }

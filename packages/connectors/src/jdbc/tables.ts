@@ -1,14 +1,20 @@
 /** The tables that a sink writes to. Creates them and adds columns, if it may. */
 import { DataError, isNull } from '@odradek/connect';
 import { type Database, findColumn, type TableColumn } from './database.ts';
-import type { RowField, RowShape } from './row-shape.ts';
+import { kindOf } from './kinds.ts';
+import { folded, type RowField, type RowShape } from './row-shape.ts';
 import type { SinkConfig } from './sink-settings.ts';
-import { binderOf, kindOf } from './values.ts';
+import { binderOf } from './values.ts';
 
 /** MySQL's limit. The others need no scale. */
 const SCALE_MAX = 30;
 /** PostgreSQL would shorten a longer name without a word. */
 const NAME_BYTES_MAX = 63;
+
+interface Placed {
+  readonly field: RowField;
+  readonly column: TableColumn;
+}
 
 export class Tables {
   readonly #database: Database;
@@ -20,34 +26,50 @@ export class Tables {
     this.#config = config;
   }
 
-  /** The column of each field, keys first; none if there is no table to delete from. Throws `DataError`. */
-  async columnsFor(shape: RowShape): Promise<readonly TableColumn[]> {
+  /** Each field with its column, keys first; undefined if there is no table to delete from. Throws `DataError`. */
+  async columnsFor(shape: RowShape): Promise<readonly Placed[] | undefined> {
     const table = shape.table.map(this.#database.quote).join('.');
     const fields = [...shape.keys, ...shape.others];
     const find = ({ name }: RowField) => findColumn(this.#known.get(table) ?? [], name);
     const load = async () => this.#known.set(table, await this.#database.columnsOf(shape.table));
-    if (!fields.every(find)) await load();
-    if (!fields.every(find)) {
+    const isKnown = (): boolean => (this.#known.get(table)?.length ?? 0) > 0 && fields.every(find);
+    if (!isKnown()) await load();
+    if (!isKnown()) {
       if (this.#known.get(table)?.length !== 0)
         await this.#evolve(
           table,
           fields.filter((field) => !find(field)),
           shape,
         );
-      else if (shape.mode !== 'delete') await this.#create(table, shape);
-      else return [];
+      else if (shape.mode === 'delete') return undefined;
+      else if (shape.unchanged.length === 0) await this.#create(table, shape);
+      else
+        throw new DataError(
+          `the table ${table} does not exist, and the event lacks unchanged values: take a snapshot`,
+        );
       await load();
     }
-    const columns = fields.flatMap((field) => find(field) ?? []);
-    if (columns.length < fields.length) throw new Error(`${table} was changed by another task`);
-    if (new Set(columns).size < columns.length)
+    const placed = fields.map((field) => {
+      const column = find(field);
+      if (column === undefined) throw new Error(`${table} was changed by another task`);
+      return { field, column };
+    });
+    if (new Set(placed.map(({ column }) => column)).size < placed.length)
       throw new DataError(`two fields belong in the same column of ${table}`);
-    return columns;
+    return placed;
+  }
+
+  /** The columns that need a value, and get none from rows of this shape. */
+  lacking(shape: RowShape, written: readonly TableColumn[]): string[] {
+    const all = this.#known.get(shape.table.map(this.#database.quote).join('.')) ?? [];
+    return all.filter((each) => each.isRequired && !written.includes(each)).map(({ name }) => name);
   }
 
   async #create(table: string, { keys, others, table: name }: RowShape): Promise<void> {
     if (!this.#config['auto.create'])
-      throw new DataError(`the table ${table} does not exist: create it, or set auto.create=true`);
+      throw new DataError(
+        `the table ${table} does not exist: create it, or set ${this.#settingFor('auto.create')}`,
+      );
     name.forEach(checkName);
     const parts = [...keys, ...others].map((field) => {
       const isKey = keys.includes(field);
@@ -56,7 +78,7 @@ export class Tables {
       );
     });
     if (keys.length > 0)
-      parts.push(`PRIMARY KEY (${keys.map((key) => this.#database.quote(key.name)).join()})`);
+      parts.push(`PRIMARY KEY (${keys.map((key) => this.#quoted(key.name)).join()})`);
     await this.#database.run(`CREATE TABLE IF NOT EXISTS ${table} (${parts.join(', ')})`);
   }
 
@@ -66,7 +88,7 @@ export class Tables {
     if (missing.some((field) => keys.includes(field)))
       throw new DataError(`${lack}, and a key cannot be added`);
     if (!this.#config['auto.evolve'])
-      throw new DataError(`${lack}: add it, or set auto.evolve=true`);
+      throw new DataError(`${lack}: add it, or set ${this.#settingFor('auto.evolve')}`);
     for (const field of missing)
       await this.#database.run(
         `ALTER TABLE ${table} ADD COLUMN ${this.#definition(field, { isKey: false })}`,
@@ -83,11 +105,20 @@ export class Tables {
       0,
       Math.min(SCALE_MAX, Number(schema.parameters?.['scale'] ?? SCALE_MAX)),
     );
-    const type = this.#database.typeOf(kindOf(schema), { isKey, scale });
-    const fallback = isNull(schema.default)
-      ? ''
-      : ` DEFAULT ${this.#database.literal(binderOf(schema, type)(schema.default))}`;
-    return `${this.#database.quote(name)} ${type}${fallback}`;
+    const database = this.#database;
+    const exact = this.#config.asDebezium && database.exactTypeOf(schema);
+    const type = exact ?? database.typeOf(kindOf(schema), { isKey, scale });
+    if (isNull(schema.default)) return `${this.#quoted(name)} ${type}`;
+    const bind = binderOf(schema, database.columnOfType(type), this.#config['db.timezone']);
+    return `${this.#quoted(name)} ${type} DEFAULT ${database.literal(bind(schema.default))}`;
+  }
+
+  #quoted(name: string): string {
+    return this.#database.quote(this.#config.asDebezium?.foldsNames === true ? folded(name) : name);
+  }
+
+  #settingFor(name: 'auto.create' | 'auto.evolve'): string {
+    return this.#config.asDebezium === undefined ? `${name}=true` : 'schema.evolution=basic';
   }
 }
 

@@ -5,70 +5,101 @@ import {
   Decimal,
   isNull,
   isStruct,
+  parseJson,
   type Schema,
-  type SchemaType,
-  schemas,
+  type Struct,
+  toDisplayText,
   toJsonText,
 } from '@odradek/connect';
-import { isoText } from '../sql/time.ts';
+import { isoText, microsOf } from '../sql/time.ts';
+import type { TableColumn } from './database.ts';
+import { debezium, type Kind, times } from './kinds.ts';
+import type { TimeZone } from './time-zone.ts';
 
-export type Kind =
-  | Exclude<SchemaType, 'array' | 'map' | 'struct'>
-  | 'decimal'
-  | 'date'
-  | 'time'
-  | 'timestamp'
-  | 'json';
-
-const VARIABLE_SCALE = 'io.debezium.data.VariableScaleDecimal';
-const ZONED = 'io.debezium.time.ZonedTimestamp';
 /** Beyond the range of `Date`, a time stands for infinity. */
 const MICROS_MAX = 8_640_000_000_000_000_000n;
 
-/** With the microseconds in one unit. */
-const times = new Map<string | undefined, readonly [Kind, bigint]>([
-  [schemas.date.name, ['date', 1000n]],
-  [schemas.time.name, ['time', 1000n]],
-  [schemas.timestamp.name, ['timestamp', 1000n]],
-  ['io.debezium.time.Date', ['date', 86_400_000_000n]],
-  ['io.debezium.time.Time', ['time', 1000n]],
-  ['io.debezium.time.MicroTime', ['time', 1n]],
-  ['io.debezium.time.Timestamp', ['timestamp', 1000n]],
-  ['io.debezium.time.MicroTimestamp', ['timestamp', 1n]],
-]);
-
-export function kindOf({ type, name }: Schema): Kind {
-  if (name === schemas.decimal(0).name || name === VARIABLE_SCALE) return 'decimal';
-  if (type === 'array' || type === 'map' || type === 'struct') return 'json';
-  return times.get(name)?.[0] ?? type;
-}
+type Binder = (value: unknown) => unknown;
+type Target = Pick<TableColumn, 'type' | 'form' | 'scale' | 'length'>;
 
 /** The result is null, a boolean, a number, text, bytes, or a list of these for an array column. */
-export function binderOf(
+export function binderOf(schema: Schema | undefined, column: Target, zone: TimeZone): Binder {
+  const bind = ofColumnType(schema, column, zone) ?? ofValueType(schema, column, zone);
+  return (value) => (isNull(value) ? null : bind(value));
+}
+
+/** For columns that would misread a value in its usual form. */
+function ofColumnType(
   schema: Schema | undefined,
-  columnType: string,
-): (value: unknown) => unknown {
-  const [kind, unitMicros = 1n] = times.get(schema?.name) ?? [];
-  const takesTimes = /date|time/i.test(columnType);
-  const item = columnType.endsWith('[]')
-    ? binderOf(schema?.items, columnType.slice(0, -2))
-    : undefined;
+  column: Target,
+  zone: TimeZone,
+): Binder | undefined {
+  const { type } = column;
+  const usual = ofValueType(schema, column, zone);
+  if (type.endsWith('[]')) {
+    const item = binderOf(schema?.items, { ...column, type: type.slice(0, -2) }, zone);
+    return (value) => (Array.isArray(value) ? value.map(item) : usual(value));
+  }
+  switch (column.form) {
+    case 'bits as bytes':
+      return (value) => bytesOfBits(bitsOf(value, schema)) ?? value;
+    case 'bits as text':
+      return (value) =>
+        bitsOf(value, schema)
+          ?.toString(2)
+          .padStart(column.length ?? 0, '0') ?? value;
+    case 'shape as bytes':
+      return (value) => (isShape(value) ? bytesOfShape(value) : usual(value));
+    case 'point as text':
+      return (value) => (isShape(value) ? `(${value['x']},${value['y']})` : usual(value));
+  }
+  // As text, 0 would be the year 2000.
+  if (type === 'year') return (value) => (value === 0 ? '0000' : usual(value));
+  if (type === 'interval' && schema?.name === debezium.duration)
+    return (value) => timeText(BigInt(String(value)), 'time');
+  if (type === 'hstore') return (value) => hstoreText(value, schema);
+  return undefined;
+}
+
+function ofValueType(schema: Schema | undefined, column: Target, zone: TimeZone): Binder {
+  const [kind, unitNanos = 1n] = times.get(schema?.name) ?? [];
+  const takesTimes = /date|time/i.test(column.type);
+  const isShifted =
+    !zone.isUtc && column.form === 'local time' && (kind ?? 'timestamp') === 'timestamp';
+  const localText = (micros: bigint): string =>
+    timeText(micros + BigInt(zone.offsetMsAt(Number(micros / 1000n))) * 1000n, 'timestamp');
+  const exact = (decimal: Decimal): string =>
+    // The database would round without a word.
+    String(
+      decimal.scale > (column.scale ?? decimal.scale)
+        ? decimal.withScale(column.scale ?? 0)
+        : decimal,
+    );
   return (value) => {
-    if (isNull(value)) return null;
-    if (typeof value === 'string')
-      return takesTimes && schema?.name === ZONED ? value.replace(/Z$/, '') : value;
-    if (typeof value === 'number' || typeof value === 'bigint')
-      return takesTimes && kind !== undefined ? timeText(BigInt(value) * unitMicros, kind) : value;
+    if (typeof value === 'string') {
+      if (!takesTimes || schema?.name !== debezium.zonedTimestamp) return value;
+      return isShifted && value.endsWith('Z')
+        ? localText(microsOf(value))
+        : value.replace(/Z$/, '');
+    }
+    if (typeof value === 'number' || typeof value === 'bigint') {
+      if (!takesTimes || kind === undefined) return Object.is(value, -0) ? '-0' : value;
+      return timeText((BigInt(value) * unitNanos) / 1000n, kind);
+    }
     if (typeof value === 'boolean') return value;
     if (value instanceof Uint8Array) return asBuffer(value);
-    if (value instanceof Decimal) return String(value);
+    if (value instanceof Decimal) return exact(value);
     if (value instanceof Date) {
       if (Number.isNaN(value.getTime())) throw new DataError('a date is out of range');
-      return timeText(BigInt(value.getTime()) * 1000n, kind);
+      const micros = BigInt(value.getTime()) * 1000n;
+      return isShifted ? localText(micros) : timeText(micros, kind);
     }
-    if (item !== undefined && Array.isArray(value)) return value.map(item);
-    if (schema?.name === VARIABLE_SCALE && isStruct(value) && Buffer.isBuffer(value['value']))
-      return String(Decimal.fromBytes(value['value'], Number(value['scale'])));
+    if (
+      schema?.name === debezium.variableScale &&
+      isStruct(value) &&
+      Buffer.isBuffer(value['value'])
+    )
+      return exact(Decimal.fromBytes(value['value'], Number(value['scale'])));
     return toJsonText(value, schema);
   };
 }
@@ -81,4 +112,37 @@ function timeText(micros: bigint, kind: Kind | undefined): string {
   const [, year, date, time] = /^([+-]?\d+)(.*)T(.*)$/.exec(isoText(micros)) ?? [];
   const [count, era] = Number(year) > 0 ? [Number(year), ''] : [1 - Number(year), ' BC'];
   return `${String(count).padStart(4, '0')}${date}${kind === 'date' ? '' : ` ${time}`}${era}`;
+}
+
+/** Debezium's bits are little-endian. */
+function bitsOf(value: unknown, schema: Schema | undefined): bigint | undefined {
+  if (value instanceof Uint8Array && schema?.name === debezium.bits)
+    return BigInt(`0x0${Buffer.from(value).reverse().toString('hex')}`);
+  if (typeof value === 'number' && Number.isInteger(value) && value >= 0) return BigInt(value);
+  return typeof value === 'boolean' || typeof value === 'bigint' ? BigInt(value) : undefined;
+}
+
+function bytesOfBits(bits: bigint | undefined): Buffer | undefined {
+  const hex = bits === undefined ? undefined : BigInt.asUintN(64, bits).toString(16);
+  return hex === undefined ? undefined : Buffer.from(hex.padStart(16, '0'), 'hex');
+}
+
+function isShape(value: unknown): value is Struct & { readonly wkb: Uint8Array } {
+  return isStruct(value) && value['wkb'] instanceof Uint8Array;
+}
+
+/** MySQL's own form: the id of the reference system, then the well-known binary. */
+function bytesOfShape({ wkb, srid }: Struct & { readonly wkb: Uint8Array }): Buffer {
+  const bytes = Buffer.concat([Buffer.alloc(4), wkb]);
+  bytes.writeUInt32LE(Number(srid ?? 0));
+  return bytes;
+}
+
+function hstoreText(value: unknown, schema: Schema | undefined): unknown {
+  const map: unknown = schema?.name === debezium.json ? parseJson(String(value)) : value;
+  if (!(map instanceof Map || isStruct(map))) return value;
+  const quoted = (text: unknown): string =>
+    isNull(text) ? 'NULL' : `"${toDisplayText(text, undefined).replaceAll(/["\\]/g, '\\$&')}"`;
+  const entries: [unknown, unknown][] = map instanceof Map ? [...map] : Object.entries(map);
+  return entries.map(([key, each]) => `${quoted(key)}=>${quoted(each)}`).join();
 }

@@ -1,0 +1,182 @@
+/** Tables that are copied by change capture and a JDBC sink, and compared by the database itself. */
+import assert from 'node:assert/strict';
+import { type Properties, schemas } from '@odradek/connect';
+import { eventually } from '@odradek/world/testing';
+import type { Checks } from './checks.ts';
+import { captureOf, example, fields, jdbcOf, openSink, openSource } from './examples.ts';
+import type { SqlServer } from './sql-servers.ts';
+
+/** A column's type, and its value in two rows. */
+type Edge = readonly [type: string, first: string, second: string];
+
+const postgresEdges: readonly Edge[] = [
+  ['interval', "'30 minutes'", "'-1 microsecond'"],
+  ['bit(16)', "B'0000000000000101'", "B'1000000000000000'"],
+  ['bit varying', "B'101'", "B'1'"],
+  ['point', "'(1.5,-2)'", "'(0,1e300)'"],
+  ['timestamptz', "'2024-02-29 12:00:00.000001+09'", "'infinity'"],
+  ['timetz', "'12:00:00.5+00'", "'00:00:00+00'"],
+  ['uuid', "'123e4567-e89b-12d3-a456-426614174000'", 'NULL'],
+  ['json', `'{"b": 1.10, "a": []}'`, "'null'"],
+  ['float8', "'-0'", "'NaN'"],
+  ['numeric(20,4)', "'-0.0001'", '0'],
+  ['int[]', "'{1,NULL,3}'", "'{}'"],
+  ['text[]', `'{"a\\"b",NULL,"NULL"}'`, "'{}'"],
+  ['date', "'0044-03-15 BC'", "'9999-12-31'"],
+  ['bytea', "'\\x00ff'", "''"],
+];
+
+const mysqlEdges: readonly Edge[] = [
+  ['bit(16)', '5', '32768'],
+  ['bit(64)', '18446744073709551615', '0'],
+  ['year', '0', '2155'],
+  ['point', 'POINT(1.5, -2)', 'NULL'],
+  ['geometry', "ST_GeomFromText('LINESTRING(0 0,1 1)')", 'NULL'],
+  ['time(6)', "'-838:59:59'", "'00:00:00.000001'"],
+  ['datetime(6)', "'1000-01-01 00:00:00.000001'", "'9999-12-31 23:59:59'"],
+  ['decimal(20,4)', "'-0.0001'", '0'],
+  ['int unsigned', '4294967295', '0'],
+  ['varbinary(4)', "x'00ff'", "''"],
+];
+
+function debeziumSinkOf(server: SqlServer, table: string): Properties {
+  return {
+    ...example('jdbc', 2, server.port),
+    'connection.url': jdbcOf(server, 'sink')['connection.url'] ?? '',
+    'collection.name.format': table,
+  };
+}
+
+async function create(server: SqlServer, table: string, columns: string): Promise<void> {
+  await server.sql(`CREATE TABLE ${table} (${columns}); GRANT ALL ON ${table} TO shop`);
+}
+
+/** MySQL's bits and shapes are bytes, which as text could look alike. */
+async function rowsOf(server: SqlServer, table: string, names = ['*']): Promise<string[]> {
+  const isHex = server.kind !== 'postgresql' && names.length > 1;
+  const list = names.map((name) => (isHex ? `HEX(CONCAT(${name}))` : name));
+  return (await server.sql(`SELECT ${list.join()} FROM ${table} ORDER BY id`)).map(String);
+}
+
+export const copyChecks: Checks<SqlServer> = {
+  async 'edge values arrive unchanged, in a table like the source and in a created one'(server) {
+    const isPostgres = server.kind === 'postgresql';
+    const edges = isPostgres ? postgresEdges : mysqlEdges;
+    const names = edges.map((_, index) => `c${index}`);
+    const columns = [
+      `id int ${isPostgres ? 'GENERATED ALWAYS AS IDENTITY' : 'AUTO_INCREMENT'} PRIMARY KEY`,
+      ...edges.map(([type], index) => `${names[index]} ${type}`),
+    ].join();
+    await create(server, 'edges', columns);
+    await create(server, 'edges_like', columns);
+    const rows = ([1, 2] as const).map(
+      (at) => `(${at - 1}, ${edges.map((edge) => edge[at]).join()})`,
+    );
+    await server.sql(
+      isPostgres
+        ? `INSERT INTO edges OVERRIDING SYSTEM VALUE VALUES ${rows.join()}`
+        : `SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO'; INSERT INTO edges VALUES ${rows.join()}`,
+    );
+    await using source = await openSource(captureOf(server, 'edges'));
+    const events = (await source.take(2)).map((record) => ({ ...record, partition: 0 }));
+    const expected = await rowsOf(server, 'edges', ['id', ...names]);
+    for (const table of ['edges_like', 'edges_created']) {
+      await using sink = await openSink(debeziumSinkOf(server, table));
+      // The second time, they are updates.
+      for (const _ of [1, 2]) await sink.write(events);
+      assert.deepEqual(await rowsOf(server, table, ['id', ...names]), expected, table);
+    }
+  },
+
+  async 'the sink leaves computed columns and unchanged long values alone'(server) {
+    await create(
+      server,
+      'posts',
+      'id int PRIMARY KEY, n int, body text NOT NULL, twice int GENERATED ALWAYS AS (n * 2) STORED',
+    );
+    await using sink = await openSink({
+      ...jdbcOf(server, 'sink'),
+      topics: 'posts',
+      'errors.tolerance': 'all',
+    });
+    const post = (key: number, n: number, body = '__debezium_unavailable_value') => ({
+      key,
+      value: { n, body, twice: 2 * n },
+    });
+    await sink.write([post(1, 1, 'long'), post(1, 2), post(1, 2), post(2, 3)]);
+    assert.deepEqual(await rowsOf(server, 'posts'), ['1,2,long,4']);
+    assert.match(
+      String(sink.rejected.map(({ error }) => error)),
+      /^[^,]*no row with this key.* body\. /,
+    );
+  },
+
+  async 'a unique value may pass between rows, but no row replaces one with another key'(server) {
+    await create(server, 'seats', 'id int PRIMARY KEY, seat int UNIQUE');
+    await using sink = await openSink({
+      ...jdbcOf(server, 'sink'),
+      topics: 'seats',
+      'errors.tolerance': 'all',
+    });
+    const write = (...pairs: (readonly [number, number])[]) =>
+      sink.write(pairs.map(([key, seat]) => ({ key, value: { seat } })));
+    await write([1, 10]);
+    await write([2, 20], [1, 11], [2, 10]);
+    await write([3, 10]);
+    assert.deepEqual(await rowsOf(server, 'seats'), ['1,11', '2,10']);
+    assert.deepEqual(
+      sink.rejected.map(({ record }) => record.key),
+      [3],
+    );
+  },
+
+  async 'a dropped required column and a missing permission fail at once'(server) {
+    await create(server, 'strict', 'id int PRIMARY KEY, a int, gone int NOT NULL');
+    const settings = {
+      ...jdbcOf(server, 'sink'),
+      'errors.tolerance': 'all',
+      'max.retries': '0',
+    };
+    const record = { key: 1, value: { a: 1 }, valueSchema: schemas.struct({ a: schemas.int32 }) };
+    await using sink = await openSink({ ...settings, topics: 'strict' });
+    await assert.rejects(sink.write([record]), /PermanentError: strict requires the column gone/);
+    await sink.restart({ 'table.name.format': 'nowhere.a' });
+    await assert.rejects(
+      sink.write([{ ...record, keySchema: schemas.int32 }]),
+      /(denied[^(]*|does not exist)$/,
+    );
+    await assert.rejects(
+      sink.restart({ 'connection.password': 'wrong' }),
+      /connection\.url: cannot connect/,
+    );
+  },
+
+  async 'db.timezone applies to columns without a zone, and a view can be polled'(server) {
+    const isPostgres = server.kind === 'postgresql';
+    const [local, zoned] = isPostgres
+      ? ['timestamp', 'timestamptz']
+      : ['datetime', 'timestamp NULL'];
+    await create(server, 'visits', `id int PRIMARY KEY, here ${local}, instant ${zoned}`);
+    await server.sql('CREATE VIEW seen AS SELECT * FROM visits; GRANT SELECT ON seen TO shop');
+    const at = new Date(Math.floor(Date.now() / 1000 - 60) * 1000);
+    const tokyo = { 'db.timezone': 'Asia/Tokyo' };
+    await using sink = await openSink({ ...jdbcOf(server, 'sink'), ...tokyo, topics: 'visits' });
+    await sink.write([{ key: 1, value: { here: at, instant: at } }]);
+    const there = new Date(at.getTime() + 9 * 3_600_000).toISOString();
+    assert.equal(
+      String(await server.sql('SELECT here FROM visits')),
+      there.slice(0, 19).replace('T', ' '),
+    );
+    const polled = { ...jdbcOf(server, 'source'), 'table.whitelist': 'seen', mode: 'timestamp' };
+    await using source = await openSource({ ...polled, 'timestamp.column.name': 'here' });
+    await eventually(() => assert.match([...source.problems.values()].join(), /set db\.timezone/));
+    for (const column of ['here', 'instant']) {
+      await source.restart({ ...tokyo, 'timestamp.column.name': column });
+      const records = await source.take(1);
+      assert.deepEqual(
+        [...fields(records, 'here'), ...fields(records, 'instant')],
+        [at.getTime(), at.getTime()],
+      );
+    }
+  },
+};

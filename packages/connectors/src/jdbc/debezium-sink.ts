@@ -1,0 +1,134 @@
+/** Debezium's JDBC sink, which takes change events with their envelopes. */
+import {
+  bySchema,
+  DataError,
+  fieldOf,
+  isNull,
+  isStruct,
+  type Schema,
+  type SinkRecord,
+  type SinkTask,
+  type Struct,
+  sinkConnector,
+} from '@odradek/connect';
+import { convertEach } from '../tasks/each-record.ts';
+import { checkConnection } from './connection.ts';
+import type { TableName } from './database.ts';
+import {
+  commonConfig,
+  type DebeziumConfig,
+  debeziumSettings,
+  withOwnNames,
+} from './debezium-settings.ts';
+import { openSink } from './open-sink.ts';
+import type { RowRecord } from './row-shape.ts';
+import { validateSink } from './sink-settings.ts';
+
+const JAVA = 'Java classes cannot be loaded';
+
+export const debeziumJdbcSink = sinkConnector({
+  name: 'io.debezium.connector.jdbc.JdbcSinkConnector',
+  summary: 'Applies change events to tables of PostgreSQL, MySQL, MariaDB or SQLite.',
+  settings: debeziumSettings,
+  unsupported: {
+    'collection.naming.strategy': JAVA,
+    'table.naming.strategy': JAVA,
+    'column.naming.strategy': JAVA,
+    'database.time_zone': { reason: 'it is called use.time.zone', unless: ['UTC'] },
+  },
+  otherSettings: [
+    'connection.pool.*',
+    'connection.restart.on.errors',
+    'use.reduction.buffer',
+    'hibernate.dialect',
+  ],
+
+  async validate(own, { signal }) {
+    if (own['field.include.list'].length > 0 && own['field.exclude.list'].length > 0)
+      return { 'field.exclude.list': 'give either field.include.list or field.exclude.list' };
+    const config = commonConfig(own);
+    const faults = validateSink(config) ?? (await checkConnection(config, 'write', signal));
+    return Object.fromEntries(Object.entries(faults).map((fault) => fault.map(withOwnNames)));
+  },
+
+  async open(task) {
+    const writer = await openSink({ ...task, config: commonConfig(task.config) });
+    const rows = new Rows(task);
+    return {
+      ...writer,
+      write: (records) => writer.write(convertEach(task, records, (record) => rows.of(record))),
+    };
+  },
+});
+
+const rowSchemaOf = bySchema(
+  (envelope): Schema | null =>
+    envelope.fields?.find(({ name }) => name === 'after')?.schema ?? null,
+);
+
+class Rows {
+  readonly #task: SinkTask<DebeziumConfig>;
+  readonly #format: string;
+  /** The last one, since neighbours of one table must share it to share a statement. */
+  #table: { readonly text: string; readonly name: TableName } | undefined;
+  readonly #warned = new Set<string>();
+
+  constructor(task: SinkTask<DebeziumConfig>) {
+    this.#task = task;
+    this.#format = task.config['collection.name.format'] ?? task.config['table.name.format'];
+  }
+
+  /** Undefined for an event that is not applied. */
+  of(record: SinkRecord): RowRecord | undefined {
+    const { value, valueSchema } = record;
+    if (isNull(value)) {
+      // Its delete event has said which table it is of.
+      if (this.#format.includes('${source.')) return undefined;
+      return this.#ifEnabled('delete', { ...record, table: this.#tableOf(record, undefined) });
+    }
+    if (!isEnvelope(value)) return { ...record, table: this.#tableOf(record, undefined) };
+    const table = this.#tableOf(record, value.source);
+    if (value.op === 'd') return this.#ifEnabled('delete', { ...record, table, value: null });
+    if (value.op === 't') return this.#ifEnabled('truncate', { ...record, table, truncates: true });
+    if (!isStruct(value['after'])) throw new DataError(`the event of type ${value.op} has no row`);
+    const schema = valueSchema && rowSchemaOf(valueSchema);
+    return { ...record, table, value: value['after'], valueSchema: schema ?? undefined };
+  }
+
+  #ifEnabled(what: 'delete' | 'truncate', row: RowRecord): RowRecord | undefined {
+    const { config, log } = this.#task;
+    if (config[`${what}.enabled`]) return row;
+    if (!this.#warned.has(what))
+      log.warn(`${what} events are left out, because ${what}.enabled is false`, {
+        topic: row.topic,
+      });
+    this.#warned.add(what);
+    return undefined;
+  }
+
+  #tableOf({ topic }: SinkRecord, source: Struct | undefined): TableName {
+    const valueOf = (variable: string, field: string | undefined): string => {
+      const found =
+        field === undefined ? topic.replaceAll('.', '_') : source && fieldOf(source, field);
+      if (typeof found === 'string') return found;
+      throw new DataError(`the record has no ${variable} for the name of its table`);
+    };
+    const name = this.#format
+      .split(/\.(?![^{]*\})/)
+      .map((part) => part.replaceAll(/\$\{(?:topic|source\.(\w+))\}/g, valueOf));
+    const text = name.join('\0');
+    if (this.#table?.text !== text) this.#table = { text, name };
+    return this.#table.name;
+  }
+}
+
+function isEnvelope(
+  value: unknown,
+): value is Struct & { readonly op: string; readonly source: Struct } {
+  return (
+    isStruct(value) &&
+    typeof value['op'] === 'string' &&
+    isStruct(value['source']) &&
+    ('after' in value || 'before' in value || value['op'] === 't')
+  );
+}

@@ -1,0 +1,67 @@
+/** The kinds of columns that a sink creates for Connect's schemas. */
+import { type Schema, type SchemaType, schemas } from '@odradek/connect';
+
+export type Kind =
+  | Exclude<SchemaType, 'array' | 'map' | 'struct'>
+  | 'decimal'
+  | 'date'
+  | 'time'
+  | 'timestamp'
+  | 'json';
+
+/** What only Debezium's sink tells from text, numbers and JSON. */
+export type ExactKind =
+  | 'instant'
+  | 'zoned time'
+  | 'interval'
+  | 'uuid'
+  | 'json text'
+  | 'xml'
+  | 'bits'
+  | 'point'
+  | 'shape'
+  | 'year';
+
+export const debezium = {
+  variableScale: 'io.debezium.data.VariableScaleDecimal',
+  zonedTimestamp: 'io.debezium.time.ZonedTimestamp',
+  duration: 'io.debezium.time.MicroDuration',
+  bits: 'io.debezium.data.Bits',
+  json: 'io.debezium.data.Json',
+} as const;
+
+/** With the nanoseconds in one unit. */
+export const times: ReadonlyMap<string | undefined, readonly [Kind, bigint]> = new Map([
+  [schemas.date.name, ['date', 1_000_000n]],
+  [schemas.time.name, ['time', 1_000_000n]],
+  [schemas.timestamp.name, ['timestamp', 1_000_000n]],
+  ['io.debezium.time.Date', ['date', 86_400_000_000_000n]],
+  ['io.debezium.time.Time', ['time', 1_000_000n]],
+  ['io.debezium.time.MicroTime', ['time', 1000n]],
+  ['io.debezium.time.Timestamp', ['timestamp', 1_000_000n]],
+  ['io.debezium.time.MicroTimestamp', ['timestamp', 1000n]],
+]);
+
+const exactKinds: ReadonlyMap<string | undefined, ExactKind> = new Map([
+  [debezium.zonedTimestamp, 'instant'],
+  ['io.debezium.time.ZonedTime', 'zoned time'],
+  [debezium.duration, 'interval'],
+  ['io.debezium.time.Interval', 'interval'],
+  ['io.debezium.time.Year', 'year'],
+  ['io.debezium.data.Uuid', 'uuid'],
+  [debezium.json, 'json text'],
+  ['io.debezium.data.Xml', 'xml'],
+  [debezium.bits, 'bits'],
+  ['io.debezium.data.geometry.Point', 'point'],
+  ['io.debezium.data.geometry.Geometry', 'shape'],
+]);
+
+export function kindOf({ type, name }: Schema): Kind {
+  if (name === schemas.decimal(0).name || name === debezium.variableScale) return 'decimal';
+  if (type === 'array' || type === 'map' || type === 'struct') return 'json';
+  return times.get(name)?.[0] ?? type;
+}
+
+export function exactKindOf({ name }: Schema): ExactKind | undefined {
+  return exactKinds.get(name);
+}

@@ -1,0 +1,59 @@
+/** What both JDBC sinks do with a batch: write it in one transaction, and repeat that after an outage. */
+import {
+  PermanentError,
+  RetriableError,
+  type SinkRecord,
+  type SinkTask,
+  type SinkWriter,
+} from '@odradek/connect';
+import { withAttempts } from '../tasks/attempts.ts';
+import { openDatabase } from './connection.ts';
+import { codeOf } from './database.ts';
+import type { SinkConfig } from './sink-settings.ts';
+import { TableWriter } from './table-writer.ts';
+
+/** Wrong statements, missing schemas, permissions and features; but not tables that have just been changed. */
+const lastingStates = /^(0A|3D|3F|42(?!P01|P07|701|703|S))/;
+
+export async function openSink(task: SinkTask<SinkConfig>): Promise<SinkWriter> {
+  const connect = async () => new TableWriter(await openDatabase(task, 'write'), task.config);
+  let writer: TableWriter | undefined = await connect();
+  const close = (): void => {
+    writer?.[Symbol.dispose]();
+    writer = undefined;
+  };
+  const write = (batch: readonly SinkRecord[]): Promise<void> => {
+    const rejected = new Set<SinkRecord>();
+    let isTolerated = true;
+    const reject = (record: SinkRecord, error: unknown): void => {
+      // Stays false if the task throws.
+      isTolerated = false;
+      task.reject(record, error);
+      isTolerated = true;
+      rejected.add(record);
+    };
+    return withAttempts(task, async () => {
+      try {
+        writer ??= await connect();
+        await writer.write(
+          rejected.size === 0 ? batch : batch.filter((record) => !rejected.has(record)),
+          reject,
+        );
+      } catch (cause) {
+        close();
+        throw isTolerated && cause instanceof Error && !isLasting(cause)
+          ? new RetriableError(cause.message, { cause })
+          : cause;
+      }
+    });
+  };
+  return { recordsMax: task.config['batch.size'], write, close };
+}
+
+/** Such a failure is shown at once. The task's restarts find out when it is mended. */
+function isLasting(error: Error): boolean {
+  return (
+    error instanceof PermanentError ||
+    ['code', 'sqlState'].some((property) => lastingStates.test(codeOf(error, property)))
+  );
+}

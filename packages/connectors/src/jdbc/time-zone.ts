@@ -1,0 +1,45 @@
+/** Converts between instants and the local times of `db.timezone`. */
+import { ConfigError, setting } from '@odradek/connect';
+import { DAY_MS } from '../sql/time.ts';
+
+/** `Intl` fails beyond the range of `Date`, which stands for infinity. */
+const MS_MAX = 8e15;
+
+export class TimeZone {
+  readonly #format: Intl.DateTimeFormat | undefined;
+
+  constructor(timeZone: string) {
+    if (timeZone === 'UTC') return;
+    try {
+      this.#format = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' });
+    } catch {
+      throw new ConfigError('must be a time zone, such as Asia/Tokyo or +09:00');
+    }
+  }
+
+  get isUtc(): boolean {
+    return this.#format === undefined;
+  }
+
+  /** What the local time is ahead of UTC at that instant. */
+  offsetMsAt(instantMs: number): number {
+    if (this.#format === undefined || Math.abs(instantMs) > MS_MAX) return 0;
+    const [, sign, hours = 0, minutes = 0, seconds = 0] =
+      /GMT([+-])(\d+):(\d+)(?::(\d+))?/.exec(this.#format.format(instantMs)) ?? [];
+    const ms = ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
+    return sign === '-' ? -ms : ms;
+  }
+
+  /** Of a local time that occurs twice, the earlier instant. */
+  instantOf(localMs: number): number {
+    const [before, after] = [this.offsetMsAt(localMs - DAY_MS), this.offsetMsAt(localMs + DAY_MS)];
+    const isAfter =
+      this.offsetMsAt(localMs - before) !== before && this.offsetMsAt(localMs - after) === after;
+    return localMs - (isAfter ? after : before);
+  }
+}
+
+export const timeZoneSetting = setting.parsed((text) => new TimeZone(text))(
+  'The zone of times in columns that have none, such as `Asia/Tokyo`.',
+  'UTC',
+);
