@@ -5,6 +5,7 @@ import {
   eachField,
   eachItem,
   entriesOf,
+  legalFieldNames,
   legalName,
   orNull,
   partOf,
@@ -116,9 +117,10 @@ function recordWriter(schema: Schema, about: object, records: Records): Writer {
     if (known?.fields === own.fields) return { type: name, convert: known.convert };
   }
   records.set(name, own);
+  const nameOf = legalFieldNames(schema.fields ?? []);
   const fields = (schema.fields ?? []).map((field) => ({
     ...writerOf(field.schema, records),
-    name: legalName(field.name),
+    name: nameOf(field.name),
     from: field.name,
     schema: field.schema,
   }));

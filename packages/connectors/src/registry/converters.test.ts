@@ -46,6 +46,21 @@ for (const [topic, conversion] of Object.entries(conversions)) {
   });
 }
 
+test('fields whose names are beyond ASCII stay apart', async () => {
+  const text = schemas.string;
+  const schema = schemas.struct({ 名前: text, 住所: text, größe: text });
+  for (const type of ['AVRO', 'PROTOBUF'] as const) {
+    const topic = `names-${type}`;
+    const bytes = await conversions[type].encode(
+      { 名前: 'a', 住所: 'b', größe: 'c' },
+      schema,
+      topic,
+    );
+    const read = await conversions[type].decode(bytes as Buffer, topic);
+    assert.deepEqual(read.value, { _u540d_u524d: 'a', _u4f4f_u6240: 'b', gr__e: 'c' });
+  }
+});
+
 test('unions, enums and references of other writers', async () => {
   for (const [schemaType, schema, written, expected] of [
     [

@@ -87,6 +87,16 @@ export function legalName(name: string): string {
   return name.replaceAll(/\W/g, '_').replace(/^(?=\d|$)/, '_');
 }
 
+/** Fields whose legal names would be equal get the codes of their other characters, as in `_u540d`. */
+export function legalFieldNames(
+  fields: readonly { readonly name: string }[],
+): (name: string) => string {
+  const alike = Map.groupBy(fields, ({ name }) => legalName(name));
+  const code = (unit: string): string => `_u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return (name) =>
+    legalName(alike.get(legalName(name))?.length === 1 ? name : name.replaceAll(/\W|^\d/g, code));
+}
+
 /** Converts each named type once. */
 export class NamedTypes<Result> {
   readonly #known = new Map<string, Result | undefined>();

@@ -5,6 +5,7 @@ import {
   eachField,
   eachItem,
   entriesOf,
+  legalFieldNames,
   legalName,
   orNull,
   partOf,
@@ -96,9 +97,10 @@ function messageOf(
   files: Set<string>,
 ): { text: string; convert: Convert } {
   const lines: string[] = [];
+  const nameOf = legalFieldNames(fields);
   const single = ({ name: field, schema }: Field): Writer => {
     if (schema.type === 'struct') {
-      const type = `${legalName(field).replace(/^./, (first) => first.toUpperCase())}Message`;
+      const type = `${nameOf(field).replace(/^./, (first) => first.toUpperCase())}Message`;
       const { text, convert } = messageOf(type, schema, files);
       lines.push(text);
       return { type, convert };
@@ -119,8 +121,8 @@ function messageOf(
       scale === undefined
         ? ''
         : ` [(confluent.field_meta) = { params: [{ key: "scale", value: "${Number(scale)}" }] }]`;
-    lines.push(`${type} ${legalName(field.name)} = ${index + 1}${option};`);
-    return { name: legalName(field.name), from: field.name, convert: orNull(convert) };
+    lines.push(`${type} ${nameOf(field.name)} = ${index + 1}${option};`);
+    return { name: nameOf(field.name), from: field.name, convert: orNull(convert) };
   });
   return { text: `message ${name} {\n${lines.join('\n')}\n}`, convert: eachField(converted) };
 }

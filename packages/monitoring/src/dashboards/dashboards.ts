@@ -191,6 +191,7 @@ const connect: Dashboard = {
     ],
     ['Records skipped', 'cps', rate('connector', 'kafka_connect_task_error_total_records_skipped')],
     ['Retries', 'cps', rate('connector', 'kafka_connect_task_error_total_retries')],
+    ['Problems of running tasks', 'short', sum('connector', 'odradek_connect_task_problems')],
     ['Restarts after failures', 'short', sum('connector', 'odradek_connect_task_restarts_total')],
     ['Tasks by worker', 'short', sum('instance', 'kafka_connect_worker_task_count')],
   ],

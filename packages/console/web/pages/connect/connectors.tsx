@@ -42,6 +42,18 @@ export function Connectors() {
   );
 }
 
+type Part = { readonly state: string; readonly trace?: string | undefined };
+
+/** A running connector or task has a trace while something keeps it from its work. */
+function stateOf(part: Part, ...tasks: readonly Part[]): string {
+  const hasProblems = part.state === 'RUNNING' && [part, ...tasks].some(({ trace }) => trace);
+  return hasProblems ? 'RUNNING with problems' : part.state;
+}
+
+function whatIsWrong(state: string): string {
+  return state === 'RUNNING' ? 'has problems' : 'failed';
+}
+
 function ConnectorList() {
   return (
     <>
@@ -68,7 +80,7 @@ function ConnectorList() {
                     text={
                       row.tasks.some(({ state }) => state === 'FAILED')
                         ? 'FAILED'
-                        : row.connector.state
+                        : stateOf(row.connector, ...row.tasks)
                     }
                   />
                 ),
@@ -153,17 +165,21 @@ export function Connector({ name }: { name: string }) {
         {({ connector, tasks, type }) => (
           <>
             <Figures
-              of={{ Type: type, Tasks: tasks.length, State: <Badge text={connector.state} /> }}
+              of={{
+                Type: type,
+                Tasks: tasks.length,
+                State: <Badge text={stateOf(connector, ...tasks)} />,
+              }}
             />
             {connector.trace && (
-              <Card title="The connector failed">
+              <Card title={`The connector ${whatIsWrong(connector.state)}`}>
                 <Code text={connector.trace} />
               </Card>
             )}
             {tasks.map(
-              ({ id, trace }) =>
+              ({ id, state, trace }) =>
                 trace && (
-                  <Card title={`Task ${id} failed`}>
+                  <Card title={`Task ${id} ${whatIsWrong(state)}`}>
                     <Code text={trace} />
                   </Card>
                 ),
@@ -176,7 +192,7 @@ export function Connector({ name }: { name: string }) {
                     rows={tasks}
                     columns={[
                       ['Task', ({ id }) => id],
-                      ['State', ({ state }) => <Badge text={state} />],
+                      ['State', (task) => <Badge text={stateOf(task)} />],
                       ['Worker', (row) => row.worker_id],
                     ]}
                   />
