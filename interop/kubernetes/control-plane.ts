@@ -9,7 +9,15 @@ import { freePort } from '../harness/programs/ports.ts';
 import { fromCondaForge, installed, startProcess } from '../harness/programs/servers.ts';
 
 const CONTROLLERS = [
-  ...['statefulset', 'job', 'disruption', 'serviceaccount', 'garbagecollector', 'namespace'],
+  ...[
+    'statefulset',
+    'deployment',
+    'replicaset',
+    'disruption',
+    'serviceaccount',
+    'garbagecollector',
+    'namespace',
+  ],
   ...['persistentvolume-binder', 'pvc-protection'],
 ];
 const COMMAND_MS_MAX = 600_000;

@@ -24,6 +24,30 @@ const steps: Readonly<Record<string, (release: Release) => Promise<void>>> = {
     );
   },
 
+  'resources that cannot be applied are replaced by the next ones, which are applied once': async (
+    release,
+  ) => {
+    const config = { ...base, 'log.retention.ms': 604_800_001 };
+    const withTopic = (topic: object) => ({
+      config,
+      apply: { resources: { topics: [...apply.resources.topics, topic] } },
+    });
+    const log = (): string =>
+      release.pods
+        .filter(({ pod }) => pod.metadata.name.startsWith('kafka-apply'))
+        .map(({ pod }) => release.logOf(pod.metadata.name))
+        .join();
+    const tooWide = withTopic({ name: 'wide', replicationFactor: 4 });
+    await assert.rejects(release.helm('upgrade kafka --wait --timeout 2s', tooWide));
+    await eventually(() => assert.match(log(), /needs 4 brokers/), patience);
+    await release.helm('upgrade kafka --wait --timeout 8m', withTopic({ name: 'next' }));
+    assert.match(log(), /applied: create topic next/);
+    assert.doesNotMatch(log(), /wide/);
+    await release.odradek('topics delete next');
+    await release.kubectl('delete pods -l app.kubernetes.io/component=apply');
+    await eventually(() => assert.match(log(), /applied before/), patience);
+  },
+
   'an upgrade waits while another pod is down': async (release) => {
     const [down, first] = [release.pod('kafka-0'), release.pod('kafka-2')];
     down.isHeld = true;
@@ -107,9 +131,9 @@ const steps: Readonly<Record<string, (release: Release) => Promise<void>>> = {
 };
 
 export async function lifecycle(score: Score, release: Release): Promise<void> {
-  await release.helm('install kafka --wait --wait-for-jobs --timeout 8m', { config: base, apply });
+  await release.helm('install kafka --wait --timeout 8m', { config: base, apply });
   assert.match(await release.odradek('cluster status'), /3 voters/);
-  score.pass('the chart is installed, and its job creates a topic');
+  score.pass('the chart is installed, and applies its topic');
   using load = await release.startLoad(`kafka.${release.namespace}.svc.cluster.local:9092`);
   await load.advances();
   for (const [name, step] of Object.entries(steps)) {

@@ -104,24 +104,34 @@ export class Release {
     });
   }
 
+  async applied(): Promise<void> {
+    await this.kubectl('rollout status deployment/kafka-apply --timeout=8m');
+  }
+
   /** Waits for a warning about the pod. */
   async warned(pod: string, text: RegExp): Promise<void> {
     const words = `get events --field-selector involvedObject.name=${pod},type=Warning`;
     await eventually(async () => assert.match(await this.kubectl(words), text), patience);
   }
 
-  /** Runs `change` until all has settled, and checks that the other nodes of its set were ready whenever one was not. */
+  /** Runs `change` until all has settled, and checks that the other nodes of its set ran whenever one did not. */
   async oneAtATime(change: () => Promise<unknown>): Promise<void> {
     const nameOf = ({ pod }: RunningPod): string => pod.metadata.name;
     const names = this.pods.map(nameOf).filter((name) => /^kafka(-controller)?-\d+$/.test(name));
     const together = new Set<string>();
-    using _ = setInterval(() => {
-      const ready = this.pods.filter(({ isReady }) => isReady).map(nameOf);
-      const down = names.filter((name) => !ready.includes(name));
+    const look = async (): Promise<void> => {
+      const { pods } = this;
+      const runs = await Promise.all(
+        names
+          .map((name) => pods.find((each) => nameOf(each) === name))
+          .map(async (pod) => pod?.isReady === true || pod?.runsNode()),
+      );
+      const down = names.filter((_, index) => runs[index] !== true);
       for (const set of Map.groupBy(down, (name) => name.includes('controller')).values()) {
         if (set.length > 1) together.add(set.join(' and '));
       }
-    }, 20);
+    };
+    using _ = setInterval(() => void look(), 100);
     await change();
     await this.settled();
     assert.deepEqual([...together], []);

@@ -70,7 +70,7 @@ export async function rendered(score: Score, release: Release): Promise<void> {
   };
   await deploy({});
   await release.settled();
-  await release.kubectl('wait --for=condition=complete --timeout=8m jobs --all');
+  await release.applied();
   using load = await release.startLoad(`kafka-external.${release.namespace}.balancer.test:9094`, {
     'security.protocol': 'SASL_SSL',
     'ssl.ca.location': keys.authority,
@@ -79,7 +79,7 @@ export async function rendered(score: Score, release: Release): Promise<void> {
     'sasl.password': 'secret',
   });
   await load.advances();
-  score.pass('a user that the job has created writes and reads through the load balancers');
+  score.pass('a user of the applied resources writes and reads through the load balancers');
   await score.check(
     'there are three controllers, three racks, a schema and a connector',
     async () => {

@@ -19,6 +19,8 @@ import { HOST_ADDRESS, Sandbox } from './sandbox.ts';
 const TURN_MS = 200;
 const RESTART_MS = 2000;
 const SECRETS_MS = 3000;
+const STATUS_PORT = 9405;
+const STATE_MS_MAX = 30_000;
 
 export class RunningPod {
   /** As last seen. */
@@ -54,6 +56,15 @@ export class RunningPod {
       command,
     );
     return run(program, args);
+  }
+
+  /** Asks the pod itself, since its readiness is only probed every few seconds. */
+  async runsNode(): Promise<boolean> {
+    const how = { timeoutMs: STATE_MS_MAX, connection: 'new' } as const;
+    return sendHttp(`http://${this.address}:${STATUS_PORT}/state`, how).then(
+      ({ body }) => JSON.parse(String(body)).phase !== 'starting',
+      () => false,
+    );
   }
 
   kill(): void {
@@ -156,7 +167,9 @@ export class RunningPod {
       this.kill();
       return false;
     };
-    await this.#report(false, 'Running');
+    const isInit =
+      this.pod.spec.initContainers?.some(({ name }) => name === container.name) === true;
+    await this.#report(!isInit && readinessProbe === undefined, 'Running');
     await repeat(startupProbe, async (isWell) => restartUnless(isWell) && !isWell);
     void repeat(livenessProbe, async (isWell) => restartUnless(isWell));
     await repeat(readinessProbe, async (isWell) => {

@@ -123,6 +123,7 @@ export class Sandbox {
     const fields: Readonly<Record<string, string | undefined>> = {
       'metadata.name': metadata.name,
       'metadata.uid': metadata.uid,
+      "metadata.labels['pod-template-hash']": metadata.labels?.['pod-template-hash'],
       'spec.nodeName': spec.nodeName,
       'status.hostIP': HOST_ADDRESS,
     };

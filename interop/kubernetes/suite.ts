@@ -21,6 +21,7 @@ const mistakes: readonly (readonly [object, RegExp])[] = [
   [{ controllers: { replicas: 2 } }, /must be one of 0, 1, 3, 5/],
   [{ config: { 'log.retention.ms': 2 ** 63 } }, /maximum/],
   [{ env: [{ name: 'KAFKA_NUM_PARTITIONS', value: '3' }] }, /put settings into config/],
+  [{ apply: { resources: { connectors: [{ name: 'a' }] } } }, /need connect\.replicas/],
   [{ auth: { secretName: 'passwords' } }, /without TLS/],
   [{ console: { enabled: true } }, /without a login/],
   [{ external: { type: 'NodePort' } }, /without a login/],

@@ -117,7 +117,7 @@ connect:
     requests: { cpu: 200m, memory: 256Mi }
     limits: { memory: 1Gi }
 
-# A Job runs odradek apply whenever one of these values changes.
+# A pod runs odradek apply whenever one of these values changes.
 apply:
   # Topics, users, ACLs, quotas, schemas and connectors, as a map or as the text of a file.
   resources: {}

@@ -86,6 +86,10 @@ export const commands: CommandList = {
     'Writes the default profile in a pod of the Helm chart',
     async () => (await import('./commands/kubernetes/commands.ts')).kubernetesProfile,
   ],
+  'kubernetes apply': [
+    'Applies the resources of the Helm chart in its pod',
+    async () => (await import('./commands/kubernetes/commands.ts')).kubernetesApply,
+  ],
   'cluster status': [
     'Reports the health of the cluster; exit status 1 if something is wrong',
     async () => (await import('./commands/cluster/status.ts')).clusterStatus,
@@ -117,6 +121,10 @@ export const commands: CommandList = {
   'cluster remove-voter': [
     'Removes a voter from the quorum',
     async () => (await import('./commands/cluster/remove-voter.ts')).clusterRemoveVoter,
+  ],
+  'cluster unregister': [
+    'Removes a drained and stopped broker',
+    async () => (await import('./commands/cluster/unregister.ts')).clusterUnregister,
   ],
   quorum: [
     'Describes the controller quorum: leader, voters, lag',

@@ -35,6 +35,17 @@
 {{- if and .Values.apply.prune (not .Values.apply.resources) }}
 {{- fail "apply.prune needs apply.resources" }}
 {{- end }}
+{{- if kindIs "map" .Values.apply.resources }}
+{{- if and .Values.apply.resources.schemas (not .Values.schemaRegistry.enabled) }}
+{{- fail "apply.resources has schemas, which need schemaRegistry.enabled" }}
+{{- end }}
+{{- if and .Values.apply.resources.connectors (not .Values.connect.replicas) }}
+{{- fail "apply.resources has connectors, which need connect.replicas" }}
+{{- end }}
+{{- end }}
+{{- if and .Values.tls.certManager.issuerRef (not .Values.tls.certManager.issuerRef.name) }}
+{{- fail "tls.certManager.issuerRef needs a name" }}
+{{- end }}
 {{- range .Values.env }}
 {{- if hasPrefix "KAFKA_" .name }}
 {{- fail (printf "env has %s, which the nodes would ignore: put settings into config" .name) }}

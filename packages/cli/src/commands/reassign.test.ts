@@ -90,6 +90,11 @@ test('a move says that it waits for the repair of its leader', async () => {
 
 test('unregistering warns if the broker still runs', async () => {
   await using nodes = await ThreeNodes.start();
+  assert.match((await nodes.run('cluster unregister 3')).error, /broker 3 is running/);
+  await nodes.run('topics create kept --replication-factor 3');
+  await eventually(async () =>
+    assert.match((await nodes.run('cluster unregister 3')).error, /has replicas of kept/),
+  );
   const { status, error } = await nodes.run('kafka cluster unregister --id 3');
   assert.equal(status, 0);
   assert.match(error, /Broker 3 was still listed as running/);

@@ -8,6 +8,7 @@ import { variable } from './cluster-spec.ts';
 
 interface Metadata {
   readonly uid: string;
+  readonly annotations?: Readonly<Record<string, string>>;
   readonly labels?: Readonly<Record<string, string>>;
   /** For a pod, the time at which it is killed. */
   readonly deletionTimestamp?: string;
@@ -15,6 +16,7 @@ interface Metadata {
 
 interface Resources {
   statefulsets: { readonly spec: { readonly replicas: number } };
+  configmaps: object;
   pods: object;
   nodes: object;
   services: {
@@ -50,6 +52,15 @@ export class KubernetesApi {
     return JSON.parse(await send('GET', `/${group}${scope}/${kind}/${name}`));
   }
 
+  /** Null removes an annotation. */
+  async annotateConfigMap(
+    name: string,
+    annotations: Readonly<Record<string, string | null>>,
+  ): Promise<void> {
+    const path = `/api/v1/namespaces/${this.#namespace}/configmaps/${name}`;
+    await send('PATCH', path, { metadata: { annotations } });
+  }
+
   /** Adds a warning to what `kubectl describe pod` shows. */
   async warn(pod: string, reason: string, message: string): Promise<void> {
     const time = new Date().toISOString();
@@ -72,7 +83,7 @@ async function send(method: string, path: string, content?: object): Promise<str
   const address = `${host.includes(':') ? `[${host}]` : host}:${variable('KUBERNETES_SERVICE_PORT')}`;
   const { status, statusText, body } = await sendHttp(`https://${address}${path}`, {
     method,
-    headers: { 'content-type': 'application/json' },
+    headers: { 'content-type': `application/${method === 'PATCH' ? 'merge-patch+json' : 'json'}` },
     body: content && JSON.stringify(content),
     // The kubelet replaces the token before it expires.
     login: { token: readText(`${ACCOUNT}/token`).trim() },

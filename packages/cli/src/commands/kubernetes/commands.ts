@@ -20,3 +20,22 @@ export const kubernetesProfile: Command = command({
   examples: ['odradek kubernetes profile'],
   run: async () => writeProfiles(readClusterSpec(), { isNode: false }),
 });
+
+export const kubernetesApply: Command = command({
+  name: 'kubernetes apply',
+  details: 'It does nothing if this version of the values was applied before.',
+  positionals: 'FILE',
+  options: {
+    prune: {
+      type: 'string',
+      multiple: true,
+      value: 'KIND=PATTERN',
+      description: 'as for odradek apply',
+    },
+  },
+  examples: ['odradek kubernetes apply resources.yaml'],
+  run: async ({ options: { prune = [] }, positionals, context }) => {
+    const words = [...positionals, ...prune.map((scope) => `--prune=${scope}`)];
+    return (await import('./applying.ts')).applyOnce(words, context);
+  },
+});

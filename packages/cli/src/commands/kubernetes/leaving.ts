@@ -68,7 +68,7 @@ export async function unregister(
       await admin.unregisterBroker(id, { timeoutMs: UNREGISTER_MS_MAX });
       report.info('unregistered a drained broker', { broker: id });
     } catch (error) {
-      const advice = `run odradek kafka cluster unregister --id ${id}`;
+      const advice = `run odradek cluster unregister ${id}`;
       report.warn('cannot unregister a drained broker', { error: messageOf(error), advice });
     }
   }

@@ -70,7 +70,7 @@ async function start(
   const { spec, pod, state } = site;
   readVolume(site);
   await serveStatus(state);
-  await checkProtocol(site);
+  await checkOtherPods(site);
   writeProfiles(spec, { isNode: true });
   const settings = nodeSettings(spec, pod, await findPlacement(site, signal));
   await prepareVolume(site, settings, signal);
@@ -91,12 +91,20 @@ async function start(
   });
 }
 
-/** The node itself would only find that its controllers close every connection. */
-async function checkProtocol({ spec, state }: Site): Promise<void> {
+/** The node itself would only find that its controllers refuse it. */
+async function checkOtherPods({ spec, pod, state }: Site): Promise<void> {
   const controllers = ordinals(COMBINED_VOTERS).map((ordinal) => controllerPod(spec, ordinal));
-  const other = (await Promise.all(controllers.map(stateOf))).find(
-    (each) => each?.phase === 'running' && each.protocol !== state.protocol,
+  const running = (await Promise.all(controllers.map(stateOf))).flatMap((each) =>
+    each?.phase === 'running' ? each : [],
   );
+  const [first] = running;
+  if (first && state.clusterId && running.every(({ clusterId }) => clusterId !== state.clusterId)) {
+    throw new CommandFailure(
+      `the volume is of the cluster ${state.clusterId}, and ${first.pod} runs in ${first.clusterId}`,
+      `If the volume is left from an earlier cluster, and its data is not needed: kubectl delete persistentvolumeclaim/data-${pod.name} pod/${pod.name}`,
+    );
+  }
+  const other = running.find(({ protocol }) => protocol !== state.protocol);
   if (other === undefined) return;
   throw new CommandFailure(
     `${other.pod} uses ${other.protocol} between nodes, and this pod ${state.protocol}`,

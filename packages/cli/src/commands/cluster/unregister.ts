@@ -1,0 +1,35 @@
+/** Removes a stopped and empty broker from the cluster's metadata. Spec: KIP-631. */
+import { some } from '../../balance/show.ts';
+import { wholeNumber } from '../../command-line/arguments.ts';
+import { command, connectionOptions } from '../../command-line/command.ts';
+import { withClient } from '../../connecting/client.ts';
+import { CommandFailure, UsageMistake } from '../../process/failure.ts';
+
+export const clusterUnregister = command({
+  name: 'cluster unregister',
+  positionals: 'BROKER',
+  options: connectionOptions,
+  examples: ['odradek cluster unregister 4'],
+  run: async ({ options, positionals: [given, ...rest], context }) => {
+    if (given === undefined || rest.length > 0)
+      throw new UsageMistake('name one broker', 'odradek cluster unregister --help');
+    const id = wholeNumber('broker', given);
+    await withClient(options, async (client) => {
+      const admin = client.admin();
+      const { signal } = context;
+      const { brokers } = await admin.describeCluster({ includeFenced: true, signal });
+      const broker = brokers.find((each) => each.id === id);
+      if (broker === undefined) throw new CommandFailure(`broker ${id} is not registered`);
+      const held = (await admin.describeTopics(undefined, { signal }))
+        .filter(({ partitions }) => partitions.some(({ replicas }) => replicas.includes(id)))
+        .map(({ name }) => name);
+      if (held.length > 0) {
+        const advice = `Move them first: odradek cluster drain --broker ${id}`;
+        throw new CommandFailure(`broker ${id} has replicas of ${some(held)}`, advice);
+      }
+      if (!broker.isFenced) throw new CommandFailure(`broker ${id} is running`, 'Stop it first.');
+      await admin.unregisterBroker(id, { signal });
+      context.print(`broker ${id} is unregistered`);
+    });
+  },
+});
