@@ -121,10 +121,10 @@ const steps: Readonly<Record<string, (release: Release) => Promise<void>>> = {
     release.oneAtATime(() => release.kubectl('delete pods -l app.kubernetes.io/component=broker')),
 
   'pods that are all killed start again': async (release) => {
+    const killed = ['kafka-0', 'kafka-1', 'kafka-2'].map((name) => release.pod(name));
     await release.kubectl(
       'delete pods -l app.kubernetes.io/component=broker --force --grace-period=0',
     );
-    const killed = release.pods.filter(({ isReady }) => isReady);
     await eventually(() => assert.ok(!killed.some((pod) => release.pods.includes(pod))), patience);
     await release.settled();
   },
