@@ -1,15 +1,20 @@
 /** Change capture in the harness, where a check decides what is committed before a restart. */
 import assert from 'node:assert/strict';
-import { chownSync, statSync } from 'node:fs';
+import { chownSync, statSync, writeFileSync } from 'node:fs';
+import { rootCertificates } from 'node:tls';
 import { toJsonText } from '@odradek/connect';
 import { eventually } from '@odradek/world/testing';
 import { runOrThrow } from '../harness/programs/command.ts';
+import { binlogChecks, mysqlTlsChecks } from './capture-mysql.ts';
+import { publicationChecks } from './capture-postgresql.ts';
+import { settingChecks } from './capture-settings.ts';
+import { snapshotChecks } from './capture-snapshots.ts';
 import type { Checks } from './checks.ts';
 import { captureOf, fields, openSource } from './examples.ts';
 import { oddTable } from './odd-types.ts';
-import type { SqlServer } from './sql-servers.ts';
+import type { SqlKind, SqlServer } from './sql-servers.ts';
 
-export const captureChecks: Checks<SqlServer> = {
+const captureChecks: Checks<SqlServer> = {
   async 'odd types are the same in the snapshot and in the log'(server) {
     const { create, insert } = oddTable(server.kind, 'odd');
     await server.sql(create + insert(1));
@@ -110,20 +115,20 @@ export const captureChecks: Checks<SqlServer> = {
   },
 
   async 'a wrong password and an untrusted server are reported'(server) {
-    await using source = await openSource({
-      ...captureOf(server, 'none'),
-      'database.password': 'wrong',
-    });
-    await assert.rejects(source.take(1), /cannot connect to 127.0.0.1.*password/);
-    await source.restart({
-      'database.sslmode': 'verify-full',
-      'database.ssl.mode': 'verify_identity',
-    });
-    await assert.rejects(source.take(1), /SSL|secure|certificate/);
+    const own = captureOf(server, 'none');
+    await assert.rejects(
+      openSource({ ...own, 'database.password': 'wrong' }),
+      /database.password: cannot connect to 127.0.0.1.*password/,
+    );
+    const verified =
+      server.kind === 'postgresql'
+        ? { 'database.sslmode': 'verify-full' }
+        : { 'database.ssl.mode': 'verify_identity' };
+    await assert.rejects(openSource({ ...own, ...verified }), /SSL|secure|certificate/);
   },
 };
 
-export const postgresChecks: Checks<SqlServer> = {
+const postgresChecks: Checks<SqlServer> = {
   async 'TOAST values, truncation, and arrays of two dimensions'(server) {
     await server.sql(`CREATE TABLE big (id int PRIMARY KEY, body text, grid int[]);
       ALTER TABLE big ALTER body SET STORAGE EXTERNAL; INSERT INTO big VALUES (1, repeat('x', 9000))`);
@@ -154,12 +159,18 @@ export const postgresChecks: Checks<SqlServer> = {
     await server.sql('ALTER SYSTEM SET ssl = on');
     await server.sql('CREATE TABLE secret AS SELECT 1 AS id');
     await server.crash();
-    await using source = await openSource({
-      ...captureOf(server, 'secret'),
-      'database.sslmode': 'verify-full',
-    });
-    await assert.rejects(source.take(1), /self-signed/);
-    await source.restart({ 'database.sslrootcert': `${cwd}/server.crt` });
+    const own = { ...captureOf(server, 'secret'), 'database.sslmode': 'verify-full' };
+    await assert.rejects(openSource(own), /self-signed/);
+    writeFileSync(`${cwd}/other.crt`, rootCertificates[0] ?? '');
+    await assert.rejects(
+      openSource({
+        ...own,
+        'database.sslmode': 'require',
+        'database.sslrootcert': `${cwd}/other.crt`,
+      }),
+      /self-signed/,
+    );
+    await using source = await openSource({ ...own, 'database.sslrootcert': `${cwd}/server.crt` });
     await source.take(1);
     await server.sql('INSERT INTO secret VALUES (2)');
     assert.deepEqual(fields(await source.take(1), 'after'), [{ id: 2 }]);
@@ -190,4 +201,10 @@ async function purge({ sql }: SqlServer): Promise<void> {
     await sql(`PURGE BINARY LOGS TO '${newest}'`);
     assert.equal((await sql('SHOW BINARY LOGS')).length, 1);
   });
+}
+
+export function captureChecksOf(kind: SqlKind): Checks<SqlServer> {
+  const common = { ...captureChecks, ...settingChecks, ...snapshotChecks };
+  if (kind === 'postgresql') return { ...common, ...postgresChecks, ...publicationChecks };
+  return { ...common, ...binlogChecks, ...(kind === 'mysql' && mysqlTlsChecks) };
 }

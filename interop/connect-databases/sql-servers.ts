@@ -20,10 +20,14 @@ export interface SqlServer extends ServerProcess {
   readonly kind: SqlKind;
   readonly port: number;
   /** On a new connection. A single query returns its rows as text. */
-  sql(text: string): Promise<(string | null)[][]>;
+  sql(text: string, database?: string): Promise<(string | null)[][]>;
 }
 
-export async function startSqlServer(kind: SqlKind): Promise<SqlServer> {
+/** `more` are further arguments for MySQL or MariaDB. */
+export async function startSqlServer(
+  kind: SqlKind,
+  more: readonly string[] = [],
+): Promise<SqlServer> {
   const port = await freePort();
   const folder = temporaryFolder(kind);
   return {
@@ -31,7 +35,7 @@ export async function startSqlServer(kind: SqlKind): Promise<SqlServer> {
     port,
     ...(await (kind === 'postgresql'
       ? startPostgres(port, folder)
-      : startMysql(kind, port, folder))),
+      : startMysql(kind, port, folder, more))),
   };
 }
 
@@ -70,6 +74,7 @@ async function startPostgres(port: number, folder: string) {
   };
   const settings = [
     '--wal_level=logical',
+    '--max_replication_slots=64',
     '--listen_addresses=127.0.0.1',
     '--unix_socket_directories=',
     '--dynamic_shared_memory_type=mmap',
@@ -85,7 +90,7 @@ async function startPostgres(port: number, folder: string) {
   return { ...server, sql };
 }
 
-async function startMysql(kind: SqlKind, port: number, folder: string) {
+async function startMysql(kind: SqlKind, port: number, folder: string, more: readonly string[]) {
   const common = [
     '--no-defaults',
     `--datadir=${join(folder, 'data')}`,
@@ -113,7 +118,7 @@ async function startMysql(kind: SqlKind, port: number, folder: string) {
     return rows as unknown as string[][];
   };
   const settings =
-    '--bind-address=127.0.0.1 --loose-mysqlx=OFF --server-id=1 --log-bin=bin --binlog-format=ROW --binlog-row-metadata=FULL --sql-mode= --default-time-zone=+05:30';
+    '--bind-address=127.0.0.1 --loose-mysqlx=OFF --server-id=1 --log-bin=bin --binlog-format=ROW --binlog-row-metadata=FULL --sql-mode= --secure-file-priv= --default-time-zone=+05:30';
   const server = await startProcess(
     [
       program,
@@ -121,6 +126,7 @@ async function startMysql(kind: SqlKind, port: number, folder: string) {
       `--port=${port}`,
       `--socket=${join(folder, 'socket')}`,
       ...settings.split(' '),
+      ...more,
     ],
     folder,
     () => sql('SELECT 1', ''),

@@ -2,7 +2,8 @@
 
 import { runParts } from '../harness/programs/servers.ts';
 import type { Score, Suite } from '../harness/suite.ts';
-import { captureChecks, postgresChecks } from './capture.ts';
+import { captureChecksOf } from './capture.ts';
+import { checkFailover } from './capture-mysql.ts';
 import { compareWithDebezium } from './debezium.ts';
 import { jdbcChecks } from './jdbc.ts';
 import { survivesKills } from './kills.ts';
@@ -19,7 +20,7 @@ const shortParts = {
   mongodb: checkMongodb,
   opensearch: checkOpensearch,
 };
-const longParts = { debezium: compareWithDebezium, kills: checkKills };
+const longParts = { debezium: compareWithDebezium, failover: checkFailover, kills: checkKills };
 
 export const connectDatabases: Suite = {
   name: 'connect-databases',
@@ -33,7 +34,7 @@ export const connectDatabases: Suite = {
 
 async function checkSql(kind: SqlKind, score: Score): Promise<void> {
   await using server = await startSqlServer(kind);
-  const checks = { ...captureChecks, ...(kind === 'postgresql' && postgresChecks), ...jdbcChecks };
+  const checks = { ...captureChecksOf(kind), ...jdbcChecks };
   for (const [name, check] of Object.entries(checks))
     await score.check(`${kind}: ${name}`, () => check(server));
 }

@@ -210,6 +210,10 @@ export const commands: CommandList = {
     'Deletes connectors',
     async () => (await import('./commands/connect/connectors.ts')).connectDelete,
   ],
+  'connect snapshot': [
+    'Makes a connector for change capture read tables again',
+    async () => (await import('./commands/connect/snapshot.ts')).connectSnapshot,
+  ],
   'connect try': [
     'Shows the first records of a connector after each transform',
     async () => (await import('./commands/connect/try.ts')).connectTry,

@@ -2,6 +2,7 @@
 import type { Plugin } from '@odradek/connect';
 import { eventRouter } from './capture/event-router.ts';
 import { extractNewRecordState } from './capture/extract-new-record-state.ts';
+import { tableRouter } from './capture/table-router.ts';
 import { debeziumJdbcSink } from './jdbc/debezium-sink.ts';
 import { jdbcSink } from './jdbc/sink.ts';
 import { jdbcSource } from './jdbc/source.ts';
@@ -18,6 +19,7 @@ export const databasePlugins: readonly Plugin[] = [
   mysqlSource,
   extractNewRecordState,
   eventRouter,
+  tableRouter,
   jdbcSource,
   jdbcSink,
   debeziumJdbcSink,

@@ -9,6 +9,7 @@ import { eventRouter } from './event-router.ts';
 import { extractNewRecordState } from './extract-new-record-state.ts';
 import { captureSettings } from './settings.ts';
 import { type Change, TableEvents } from './table-events.ts';
+import { tableRouter } from './table-router.ts';
 
 const config = parseConfig(captureSettings, {
   'database.hostname': '',
@@ -61,6 +62,32 @@ test('an outbox routes inserts, drops deletes, and names a missing column', () =
   assert.deepEqual(through(eventRouter, properties, insert), [['outbox.event.a', 'a', { n: 1 }]]);
   assert.deepEqual(through(eventRouter, properties, { op: 'd', before: ['a'] }), []);
   assert.throws(() => through(eventRouter, {}, insert), /no column aggregateid, only id, payload/);
+});
+
+test('the table router keeps the keys of its tables apart, also in tombstones', () => {
+  const routing = { 'topic.regex': '(.*)\\.t', 'topic.replacement': '$1.all' };
+  const routed = (more: Properties) =>
+    through(tableRouter, { ...routing, ...more }, { op: 'd', before: ['a'] }).map((each) =>
+      each.slice(0, 2),
+    );
+  const key = { id: 'a', __dbz__physicalTableIdentifier: 'shop.public.t' };
+  assert.deepEqual(routed({}), [
+    ['shop.public.all', key],
+    ['shop.public.all', key],
+  ]);
+  const named = {
+    'key.field.name': 'shard',
+    'key.field.regex': '.*\\.(\\w+)',
+    'key.field.replacement': '$1',
+  };
+  assert.deepEqual(routed(named)[0], ['shop.public.all', { id: 'a', shard: 't' }]);
+  assert.deepEqual(routed({ 'key.enforce.uniqueness': 'false' })[0]?.[1], { id: 'a' });
+  assert.deepEqual(routed({ 'topic.regex': 'other' })[0], ['shop.public.t', { id: 'a' }]);
+});
+
+test('a key of which a column is left out is refused', () => {
+  const table = { name: 'public.t', columns: [columns[0], undefined], key: ['id', 'payload'] };
+  assert.throws(() => new TableEvents(table, config, schemas.struct({})), /rows would share keys/);
 });
 
 test('times and arrays come back from their text', () => {

@@ -84,6 +84,12 @@ export function zeroOf(schema: Schema): unknown {
   return Object.fromEntries(schema.fields.map((field) => [field.name, zeroOf(field.schema)]));
 }
 
+/** Whether a placeholder can be told from a value. */
+export function holdsText({ type, name, items }: Schema): boolean {
+  if (items !== undefined) return holdsText(items);
+  return type === 'string' || type === 'map' || (type === 'bytes' && name === undefined);
+}
+
 /** Stands for a large value that an update has not changed, and which is therefore not in the log. */
 export function placeholderOf(schema: Schema, text: string, column: string): unknown {
   const { type, name, items } = schema;

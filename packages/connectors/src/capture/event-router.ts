@@ -50,8 +50,12 @@ export const eventRouter = transform({
   unsupported: {
     'table.field.event.schema.version':
       'put the column in a header with table.fields.additional.placement',
-    'table.json.payload.null.behavior': 'an expanded payload keeps its nulls',
+    'table.json.payload.null.behavior': {
+      reason: 'an expanded payload keeps its nulls',
+      unless: ['optional_bytes'],
+    },
   },
+  otherSettings: ['table.field.event.type', 'tracing.*'],
 
   create(config) {
     const placed = (row: Typed, where: string) =>

@@ -43,6 +43,7 @@ export const extractNewRecordState = transform({
   summary: 'Replaces a change event by the row after the change.',
   settings,
   unsupported: { 'drop.fields.header.name': 'use the transform ReplaceField' },
+  otherSettings: ['drop.fields.from.key', 'drop.fields.keep.schema.compatible'],
 
   create(config) {
     const { deletes, keepsTombstones } = deleteHandling(config);

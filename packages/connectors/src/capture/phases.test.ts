@@ -5,17 +5,28 @@ import { type Position, sourceConnector } from '@odradek/connect';
 import { testSource } from '@odradek/connect/testing';
 import { mysqlSettings } from '../mysql/settings.ts';
 import { valuesOf } from '../testing/examples.ts';
-import { type ChangeLog, capture } from './phases.ts';
+import type { ChangeLog } from './change-log.ts';
+import type { Feed } from './feed.ts';
+import { capture } from './phases.ts';
 import type { TableEvents } from './table-events.ts';
 
 /** A table with the rows a, b and c, whose log is at `end`. */
 class Database implements ChangeLog {
+  readonly spaceKind = 'database';
+  readonly origin = 'here';
   end = 10;
   oldest = 0;
   failsInSnapshot = false;
 
-  async whyLost({ pos }: Position) {
-    return Number(pos) < this.oldest ? 'the log was purged' : undefined;
+  refresh = async () => undefined;
+  tables = async () => [{ space: 'shop', table: 't', name: 'shop.t' }];
+  columns = async () => [];
+  adviceFor = async () => '';
+  chunk = async () => undefined;
+  execute = async () => undefined;
+
+  async resume({ pos = 0 }: Position) {
+    return Number(pos) < this.oldest ? { lost: 'the log was purged' } : { from: { pos } };
   }
 
   async begin() {
@@ -27,8 +38,9 @@ class Database implements ChangeLog {
     yield { events: events as unknown as TableEvents, source: {}, batches: this.#batches() };
   }
 
-  async *changes({ pos }: Position) {
-    yield { records: [{ topic: 't', value: `log from ${pos}` }], offset: { pos: this.end } };
+  async *changes({ pos }: Position, feed: Feed) {
+    feed.add({ topic: 't', value: `log from ${pos}` });
+    yield { pos: this.end };
   }
 
   async *#batches() {
@@ -63,7 +75,8 @@ test('a snapshot that fails is repeated, and the log is read from where the firs
   assert.deepEqual(await valuesOf(source, 1), ['a']);
   await assert.rejects(source.take(1), /the connection was lost/);
   source.commit();
-  assert.deepEqual(source.offsets[0]?.offset, { pos: 10, snapshot: true });
+  const stored = source.offsets.find(({ partition }) => partition['part'] === undefined);
+  assert.partialDeepStrictEqual(stored?.offset, { pos: 10, snapshot: true });
 
   Object.assign(database, { failsInSnapshot: false, end: 20 });
   await source.restart();
@@ -82,6 +95,22 @@ test('a snapshot counts as complete only with its last row', async () => {
   source.commit();
   await source.restart();
   assert.deepEqual(await source.takeUpTo(1), []);
+});
+
+test("Debezium's finished snapshot is not repeated, and its unfinished one is", async () => {
+  const offset = { pos: 4, snapshot: 'INITIAL', snapshot_completed: true };
+  await using finished = await start(new Database(), 'initial', offset);
+  assert.deepEqual(await valuesOf(finished, 1), ['log from 4']);
+  await using other = await start(new Database(), 'initial', {
+    ...offset,
+    snapshot_completed: false,
+  });
+  assert.deepEqual(await valuesOf(other, 4), ['a', 'b', 'c', 'log from 4']);
+});
+
+test('the finished snapshot of another server does not count', async () => {
+  await using source = await start(new Database(), 'initial_only', { pos: 4, origin: 'there' });
+  await assert.rejects(source.take(1), /of another server or database/);
 });
 
 for (const mode of ['initial', 'no_data']) {

@@ -1,43 +1,13 @@
 /** The course of a change capture: a snapshot if one is due, and then the database's log. */
-import {
-  ConfigError,
-  type Position,
-  type SourceRecord,
-  type SourceTask,
-  type Struct,
-} from '@odradek/connect';
-import type { Rows } from '../sql/columns.ts';
-import { type CaptureConfig, refuseMasks } from './settings.ts';
-import type { TableEvents } from './table-events.ts';
-
-export interface ChangeLog {
-  /** Why the log cannot be read from this offset, or undefined if it can. */
-  whyLost(offset: Position): Promise<string | undefined>;
-  /** Fixes what `snapshot` sees. Returns an offset from which the log has all later changes. */
-  begin(): Promise<Position>;
-  snapshot(): AsyncIterable<TableRows>;
-  changes(from: Position): AsyncIterable<Batch>;
-}
-
-export interface TableRows {
-  readonly events: TableEvents;
-  readonly source: Struct;
-  readonly batches: AsyncIterable<{ readonly rows: Rows }>;
-}
-
-export interface Batch {
-  readonly records: SourceRecord[];
-  /** Where to go on after them. */
-  readonly offset: Position;
-}
-
-type Task = SourceTask<CaptureConfig>;
+import { ConfigError, type Position, type SourceRecord } from '@odradek/connect';
+import type { Batch, CaptureTask, ChangeLog } from './change-log.ts';
+import { Scope } from './scope.ts';
+import { stream } from './streaming.ts';
 
 export async function* capture(
-  task: Task,
+  task: CaptureTask,
   log: ChangeLog,
 ): AsyncGenerator<readonly SourceRecord[]> {
-  refuseMasks(task.properties);
   const sourcePartition = { server: task.config['topic.prefix'] };
   for await (const { records, offset } of phases(task, log, await task.offsetOf(sourcePartition))) {
     const last = records.pop();
@@ -48,17 +18,28 @@ export async function* capture(
 }
 
 async function* phases(
-  task: Task,
+  task: CaptureTask,
   log: ChangeLog,
   stored: Position | undefined,
 ): AsyncGenerator<Batch> {
   const mode = task.config['snapshot.mode'];
-  const isComplete = stored !== undefined && !stored['snapshot'];
+  const scope = new Scope(task, log);
+  // Debezium leaves `snapshot` in the offset until the first change.
+  const isComplete =
+    stored !== undefined && (!stored['snapshot'] || stored['snapshot_completed'] === true);
   if (mode === 'initial_only') {
-    if (!isComplete) yield* snapshot(log, await log.begin());
+    if (!isComplete) {
+      const start = await log.begin();
+      await scope.survey();
+      yield* snapshot(log, start);
+    } else if ((stored['origin'] ?? log.origin) !== log.origin)
+      throw new ConfigError(
+        "the finished snapshot is of another server or database: reset the connector's offsets to take one of this",
+      );
     return;
   }
-  const lost = stored && (await log.whyLost(stored));
+  const resumed = stored && (await log.resume(stored));
+  const lost = resumed !== undefined && 'lost' in resumed ? resumed.lost : undefined;
   if (lost !== undefined) {
     if (mode !== 'when_needed' && mode !== 'always') {
       throw new ConfigError(
@@ -67,25 +48,28 @@ async function* phases(
     }
     task.log.warn(`taking a new snapshot, because ${lost}`);
   }
-  const usable = lost === undefined ? stored : undefined;
+  const usable = resumed !== undefined && 'from' in resumed ? resumed.from : undefined;
   const isDue =
     mode === 'always' ||
     lost !== undefined ||
     (!isComplete && (mode === 'initial' || mode === 'when_needed'));
   const start = isDue || usable === undefined ? await log.begin() : usable;
+  await (start === usable ? scope.load() : scope.adopt());
   // A repeated snapshot keeps the older offset: rows that were sent before may be deleted by now.
-  const { snapshot: _, ...from } = usable ?? start;
-  if (isDue) yield* snapshot(log, from);
-  else yield { records: [], offset: from };
-  yield* log.changes(from);
+  const from = usable ?? start;
+  // A whole snapshot answers the requests for single tables.
+  const state = isDue ? await scope.answered() : (stored ?? {});
+  if (isDue) yield* snapshot(log, { ...from, ...state });
+  yield* stream(task, log, scope, { from, state });
 }
 
 /** Keeps one batch back, because the last rows are marked as such. */
 async function* snapshot(log: ChangeLog, offset: Position): AsyncGenerator<Batch> {
   let records: SourceRecord[] = [];
   let latest: { snapshot: string } | undefined;
-  for await (const { events, source, batches } of log.snapshot()) {
+  for await (const { events, source, preface = [], batches } of log.snapshot()) {
     let mark = latest === undefined ? 'first' : 'first_in_data_collection';
+    records.push(...preface);
     for await (const { rows } of batches) {
       if (latest !== undefined && mark !== 'true') latest.snapshot = 'last_in_data_collection';
       yield { records, offset: { ...offset, snapshot: true } };

@@ -7,9 +7,13 @@ import { ConfigError, DataError, parseConfig, type Struct } from '@odradek/conne
 import fc from 'fast-check';
 import { jsonText } from '../mysql/binary-json.ts';
 import { Binlog } from '../mysql/binlog.ts';
+import { type Decoder, unicodeDecoders } from '../mysql/charsets.ts';
+import { rowDecoder } from '../mysql/rows.ts';
 import { mysqlSettings } from '../mysql/settings.ts';
+import { eventsOf } from '../mysql/types.ts';
 import { decodeMessage } from '../postgresql/pgoutput.ts';
 import { ByteReader } from './byte-reader.ts';
+import { Feed } from './feed.ts';
 
 const recorded: Record<'postgresql' | 'mysql', { messages: string[] }> = JSON.parse(
   readFileSync(new URL('../../../../vectors/database-logs.json', import.meta.url), 'utf8'),
@@ -31,15 +35,45 @@ const charsets = new Map([
   [255, 'utf8mb4'],
 ]);
 
+const texts = new Map<string, Decoder>([
+  ...Object.entries(unicodeDecoders),
+  ['latin1', (bytes) => bytes.toString('latin1')],
+]);
+
+function openBinlog() {
+  const ignore = () => undefined;
+  const log = { error: ignore, warn: ignore, info: ignore, debug: ignore };
+  const feed = new Feed(
+    { config, log },
+    { publishesSignals: false, onSignal: ignore, waitMsMax: () => 0 },
+  );
+  const binlog = new Binlog(
+    { file: 'bin', pos: 4, changes: 0 },
+    {
+      config,
+      feed,
+      server: { isMariadb: false, charsets },
+      async decodedTable(table) {
+        const { columns, decodeRow } = rowDecoder(table.columns, texts);
+        return { events: eventsOf({ ...table, columns }, config), decodeRow };
+      },
+      onStatement: async () => undefined,
+      setProblem: ignore,
+    },
+  );
+  return { binlog, feed };
+}
+
 const decoders = {
   postgresql: (messages: Buffer[]) =>
     messages.map((bytes) => decodeMessage(new ByteReader(bytes), 0)),
-  mysql(events: Buffer[]) {
-    const binlog = new Binlog({ file: 'bin', pos: 4, changes: 0 }, config, {
-      isMariadb: false,
-      charsets,
-    });
-    return events.flatMap((event) => binlog.apply(event)).map(({ value }) => value as Struct);
+  async mysql(events: Buffer[]) {
+    const { binlog, feed } = openBinlog();
+    for (const event of events) {
+      await binlog.apply(event);
+      while (binlog.hasBacklog) await binlog.applyBacklog();
+    }
+    return feed.take().map(({ value }) => value as Struct);
   },
 };
 
@@ -67,8 +101,8 @@ test("PostgreSQL's messages give the rows of its statements", () => {
   );
 });
 
-test("MySQL's events give the rows of its statements", () => {
-  const events = decoders.mysql(bytesOf('mysql'));
+test("MySQL's events give the rows of its statements", async () => {
+  const events = await decoders.mysql(bytesOf('mysql'));
   assert.deepEqual(
     events.map(({ op }) => op),
     ['c', 'c', 'u', 'd'],
@@ -94,9 +128,9 @@ test("MySQL's events give the rows of its statements", () => {
 });
 
 /** A hang, a stack overflow or a `TypeError` would tell the user nothing. */
-function endsClearly(decode: () => unknown): void {
+async function endsClearly(decode: () => unknown): Promise<void> {
   try {
-    decode();
+    await decode();
   } catch (error) {
     if (error instanceof ConfigError || error instanceof DataError) return;
     assert.match(String(error), /the database's log is cut off|cannot decode the binary log/);
@@ -107,13 +141,10 @@ function seal(event: Buffer): void {
   if (event.length >= 4) event.writeUInt32LE(crc32(event.subarray(0, -4)), event.length - 4);
 }
 
-test('a flipped bit in any event of MySQL is refused, before the offset moves', () => {
+test('a flipped bit in any event of MySQL is refused, before the offset moves', async () => {
   const events = bytesOf('mysql');
-  const binlog = new Binlog({ file: 'bin', pos: 4, changes: 0 }, config, {
-    isMariadb: false,
-    charsets,
-  });
-  binlog.apply(events[0]!);
+  const { binlog } = openBinlog();
+  await binlog.apply(events[0]!);
   for (const event of events.slice(1)) {
     const { offset } = binlog;
     for (const [at, byte] of event.entries()) {
@@ -121,33 +152,33 @@ test('a flipped bit in any event of MySQL is refused, before the offset moves', 
         message: new RegExp(`at bin:${offset.pos}: an event does not match its checksum`),
       });
     }
-    assert.equal(binlog.offset, offset);
-    binlog.apply(event);
+    assert.deepEqual(binlog.offset, offset);
+    await binlog.apply(event);
   }
 });
 
-test("MySQL's format event is checked too, whether or not its file is still open", () => {
+test("MySQL's format event is checked too, whether or not its file is still open", async () => {
   const [format, ...rest] = bytesOf('mysql') as [Buffer, ...Buffer[]];
-  assert.equal(decoders.mysql([Buffer.from(format.with(17, 0)), ...rest]).length, 4);
-  assert.throws(() => decoders.mysql([Buffer.from(format.with(21, 0))]), /its checksum/);
+  assert.equal((await decoders.mysql([Buffer.from(format.with(17, 0)), ...rest])).length, 4);
+  await assert.rejects(decoders.mysql([Buffer.from(format.with(21, 0))]), /its checksum/);
 });
 
-test('a log with binlog_checksum=NONE gives the same rows', () => {
+test('a log with binlog_checksum=NONE gives the same rows', async () => {
   const [format, ...rest] = bytesOf('mysql') as [Buffer, ...Buffer[]];
   const plain = [
     Buffer.from(format.with(format.length - 5, 0)),
     ...rest.map((event) => event.subarray(0, -4)),
   ];
-  const rowsOf = (events: Buffer[]) =>
-    decoders.mysql(events).map(({ before, after }) => [before, after]);
-  assert.deepEqual(rowsOf(plain), rowsOf(bytesOf('mysql')));
+  const rowsOf = async (events: Buffer[]) =>
+    (await decoders.mysql(events)).map(({ before, after }) => [before, after]);
+  assert.deepEqual(await rowsOf(plain), await rowsOf(bytesOf('mysql')));
 });
 
 for (const kind of ['postgresql', 'mysql'] as const) {
-  test(`damaged messages of ${kind} are decoded, or refused with a reason`, () => {
+  test(`damaged messages of ${kind} are decoded, or refused with a reason`, async () => {
     const edits = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 0, max: 255 })), { maxLength: 4 });
-    fc.assert(
-      fc.property(fc.nat(), edits, fc.option(fc.nat()), (which, changes, length) => {
+    await fc.assert(
+      fc.asyncProperty(fc.nat(), edits, fc.option(fc.nat()), (which, changes, length) => {
         const messages = bytesOf(kind);
         const index = which % messages.length;
         const bytes = messages[index]!;
@@ -156,7 +187,7 @@ for (const kind of ['postgresql', 'mysql'] as const) {
           messages[index] = bytes.subarray(0, length % bytes.length);
         // With a wrong checksum, the damage would not reach the decoders.
         if (kind === 'mysql' && index > 0) seal(messages[index]!);
-        endsClearly(() => decoders[kind](messages));
+        return endsClearly(() => decoders[kind](messages));
       }),
       { numRuns: 5000 },
     );

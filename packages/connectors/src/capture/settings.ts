@@ -1,13 +1,15 @@
 /** The settings that Debezium's connectors for relational databases have in common. */
-import { ConfigError, type ConfigOf, type Properties, setting } from '@odradek/connect';
-
-type Matcher = (name: string) => boolean;
-
-/** Regular expressions with commas between them. They match whole names, in any case. */
-export const namePatterns = setting.parsed(
-  (text) => (text === '' ? null : matcherOf(text)),
-  'LIST',
-);
+import {
+  ConfigError,
+  type ConfigOf,
+  type Properties,
+  parseConfig,
+  type Settings,
+  setting,
+} from '@odradek/connect';
+import { type Matcher, matcherOf, namePatterns } from './filters.ts';
+import { withNewerNames } from './java-settings.ts';
+import { type Mask, masksOf } from './masks.ts';
 
 export const captureSettings = {
   'database.hostname': setting.string('The server.'),
@@ -69,59 +71,39 @@ export const captureSettings = {
     'The most rows of a snapshot, or messages of the log, in one batch.',
     2048,
   ),
+  'signal.data.collection': setting.string(
+    'The qualified name of a table whose new rows are signals.',
+    null,
+  ),
+  'incremental.snapshot.chunk.size': setting.positive(
+    'The rows that an incremental snapshot reads at a time.',
+    1024,
+  ),
+  'heartbeat.interval.ms': setting.int('The time between two heartbeats. 0 sends none.', 0),
+  'heartbeat.action.query': setting.string('A statement to run before each heartbeat.', null),
+  'topic.heartbeat.prefix': setting.string(
+    'The topic of heartbeats is this, a dot, and `topic.prefix`.',
+    '__debezium-heartbeat',
+  ),
+  'provide.transaction.metadata': setting.boolean(
+    'Whether events name their transaction, and a topic has its start and end.',
+    false,
+  ),
+  'topic.transaction': setting.string(
+    'That topic is `topic.prefix`, a dot, and this.',
+    'transaction',
+  ),
 };
 
 export type CaptureConfig = ConfigOf<typeof captureSettings> & {
   readonly 'unavailable.value.placeholder'?: string;
+  readonly masks?: readonly Mask[];
 };
 
-const NO_SIGNALS = 'there are no signals and incremental snapshots';
-const NO_HEARTBEATS = 'offsets also advance while the captured tables are idle';
-const WHOLE_TABLES = 'a snapshot has all rows of all captured tables';
-
-export const unsupportedInCapture = {
-  'signal.data.collection': NO_SIGNALS,
-  'signal.enabled.channels': NO_SIGNALS,
-  'heartbeat.interval.ms': NO_HEARTBEATS,
-  'heartbeat.action.query': NO_HEARTBEATS,
-  'snapshot.select.statement.overrides': WHOLE_TABLES,
-  'snapshot.include.collection.list': WHOLE_TABLES,
-  'provide.transaction.metadata': 'there is no transaction topic',
-  'skip.messages.without.change': 'every update is an event',
-  'column.propagate.source.type': 'schemas do not name SQL types',
-  'datatype.propagate.source.type': 'schemas do not name SQL types',
-  'field.name.adjustment.mode': 'fields have the names of their columns',
-  'topic.naming.strategy': 'use the transform RegexRouter',
-  'topic.delimiter': 'use the transform RegexRouter',
-  'post.processors': 'Java classes cannot be loaded',
-  converters: 'Java classes cannot be loaded',
-};
-
-/** These have numbers in their names. To ignore them would publish what was meant to be hidden. */
-export function refuseMasks(properties: Properties): void {
-  const name = Object.keys(properties).find((each) => /^column\.(mask|truncate)\./.test(each));
-  if (name !== undefined)
-    throw new ConfigError(
-      `${name} is not supported: use column.exclude.list, or the transform MaskField`,
-    );
-}
-
-export function isIncluded<Kind extends string>(
-  config: Readonly<Record<`${NoInfer<Kind>}.${'include' | 'exclude'}.list`, Matcher | null>>,
-  kind: Kind,
-  name: string,
-): boolean {
-  return (
-    config[`${kind}.include.list`]?.(name) !== false &&
-    config[`${kind}.exclude.list`]?.(name) !== true
-  );
-}
-
-function matcherOf(text: string): Matcher {
-  // The comma in `\d{1,3}` separates nothing.
-  const choices = text.split(/,(?!\d*\})/).map((each) => each.trim());
-  const pattern = setting.pattern('').parse(`(?i)${choices.join('|')}`);
-  return (name) => pattern.matches(name);
+/** Adds what the definitions cannot express: older names, and masks. */
+export function resolved<Own extends Settings>(settings: Own, given: Properties) {
+  const properties = withNewerNames(given);
+  return { properties, config: { ...parseConfig(settings, properties), masks: masksOf(given) } };
 }
 
 function keyColumnsOf(text: string): readonly { table: Matcher; column: Matcher }[] {

@@ -1,18 +1,36 @@
 /** Makes Debezium's change events of the rows of one table. */
 import { isDeepStrictEqual } from 'node:util';
-import { DataError, type Schema, type SourceRecord, type Struct, schemas } from '@odradek/connect';
+import {
+  ConfigError,
+  DataError,
+  type Schema,
+  type SourceRecord,
+  type Struct,
+  schemas,
+} from '@odradek/connect';
 import { type Cell, type Column, parseCell, structOf } from '../sql/columns.ts';
-import { envelopeSchema, placeholderOf, zeroOf } from './envelope.ts';
-import { type CaptureConfig, isIncluded } from './settings.ts';
+import { envelopeSchema, holdsText, placeholderOf, zeroOf } from './envelope.ts';
+import { isIncluded } from './filters.ts';
+import { masked } from './masks.ts';
+import type { CaptureConfig } from './settings.ts';
 
 /** Undefined is a value that the log does not have. */
 export type Row = readonly (Cell | undefined)[];
+
+/** A constant, or null for an expression such as `now()`. */
+export type ColumnDefault = Cell;
+
+export interface CapturedColumn extends Column {
+  readonly default?: ColumnDefault | undefined;
+  /** The most characters, if the type has a limit. */
+  readonly length?: number | undefined;
+}
 
 interface Table {
   /** Such as `public.orders`. */
   readonly name: string;
   /** In the order of a row's cells. Undefined for one that is left out. */
-  readonly columns: readonly (Column | undefined)[];
+  readonly columns: readonly (CapturedColumn | undefined)[];
   readonly key: readonly string[];
 }
 
@@ -22,11 +40,11 @@ export interface Change {
   readonly after?: Row | undefined;
 }
 
-type Placed = Omit<Column, 'optional'> & { readonly index: number; optional: boolean };
+type Placed = Omit<CapturedColumn, 'optional'> & { readonly index: number; optional: boolean };
 
 export class TableEvents {
+  readonly table: string;
   readonly #config: CaptureConfig;
-  readonly #table: string;
   readonly #topic: string;
   readonly #sourceSchema: Schema;
   readonly #keyColumns: readonly Placed[];
@@ -35,8 +53,8 @@ export class TableEvents {
 
   constructor({ name, columns, key }: Table, config: CaptureConfig, sourceSchema: Schema) {
     this.#config = config;
-    this.#table = name;
-    this.#topic = `${config['topic.prefix']}.${name}`.replaceAll(/[^\w.-]/g, '_');
+    this.table = name;
+    this.#topic = topicOf(config, name);
     this.#sourceSchema = sourceSchema;
     const placed = columns.flatMap((column, index) =>
       column === undefined ? [] : { ...column, index },
@@ -46,9 +64,46 @@ export class TableEvents {
       chosen === undefined
         ? key.flatMap((part) => placed.filter((column) => column.name === part))
         : placed.filter((column) => chosen.column(column.name));
-    this.#valueColumns = placed.filter((column) =>
-      isIncluded(config, 'column', `${name}.${column.name}`),
+    if (chosen === undefined && ![0, key.length].includes(this.#keyColumns.length))
+      throw new ConfigError(
+        `a column of the key of ${name} is left out for its type, so rows would share keys: set include.unknown.datatypes=true, or message.key.columns`,
+      );
+    const maskOf = (column: Placed) =>
+      config.masks?.find(({ columns }) => columns(`${name}.${column.name}`));
+    for (const column of this.#keyColumns) {
+      const mask = maskOf(column);
+      if (mask !== undefined)
+        throw new ConfigError(
+          `${mask.setting} matches ${name}.${column.name}, which is in the key and would be published there: choose another key with message.key.columns`,
+        );
+    }
+    this.#valueColumns = placed
+      .filter((column) => isIncluded(config, 'column', `${name}.${column.name}`))
+      .map((column) => {
+        const mask = maskOf(column);
+        return mask === undefined ? column : masked(column, mask, name);
+      });
+  }
+
+  changesKey({ before, after }: Change): boolean {
+    if (before === undefined || after === undefined) return false;
+    return this.#keyColumns.some(
+      ({ index }) => before[index] !== undefined && before[index] !== after[index],
     );
+  }
+
+  /**
+   * The cells that an update lacks and for which a placeholder will not do: it would look like
+   * data, or the row gets a new key, under which no reader has the old value.
+   */
+  cellsToFetch(change: Change): readonly number[] {
+    const { after = [] } = change;
+    const hasNewKey = this.changesKey(change);
+    return this.#valueColumns
+      .filter(
+        ({ index, schema }) => after[index] === undefined && (hasNewKey || !holdsText(schema)),
+      )
+      .map(({ index }) => index);
   }
 
   /** The event for a row of a snapshot. */
@@ -67,7 +122,7 @@ export class TableEvents {
     if (op === 'd') {
       if (hasOldKey) return this.#withTombstone(event);
       throw new DataError(
-        `the log lacks the key of a row that was deleted from ${this.#table}: set message.key.columns to columns of its replica identity`,
+        `the log lacks the key of a row that was deleted from ${this.table}: set message.key.columns to columns of its replica identity`,
       );
     }
     if (
@@ -119,7 +174,7 @@ export class TableEvents {
     for (const column of columns) {
       const cell = row[column.index];
       const value =
-        cell === undefined ? this.#missing(column, image) : parseCell(column, cell, this.#table);
+        cell === undefined ? this.#missing(column, image) : parseCell(column, cell, this.table);
       struct[column.name] = value;
       if (value === null && !column.optional) {
         // The row is older than the constraint, or its value, such as NaN, has no equivalent.
@@ -135,17 +190,47 @@ export class TableEvents {
     return placeholderOf(
       schema,
       this.#config['unavailable.value.placeholder'] ?? '',
-      `${this.#table}.${name}`,
+      `${this.table}.${name}`,
     );
   }
 
   #describe(): { key: Schema; value: Schema } {
     const forAvro = this.#config['schema.name.adjustment.mode'] === 'avro';
     const name = forAvro ? this.#topic.replaceAll(/-|(?<=^|\.)(?=\d)/g, '_') : this.#topic;
-    const row = schemas.optional(structOf(this.#valueColumns, `${name}.Value`));
+    // A default in the key's schema would change the bytes of keys, and thus their partitions.
+    const columns = this.#valueColumns.map((column) =>
+      this.#keyColumns.includes(column) ? column : withDefault(column),
+    );
+    const row = schemas.optional(structOf(columns, `${name}.Value`));
     return {
       key: structOf(this.#keyColumns, `${name}.Key`),
       value: envelopeSchema(name, row, this.#sourceSchema),
     };
+  }
+}
+
+export function topicOf(config: CaptureConfig, table: string): string {
+  return `${config['topic.prefix']}.${table}`.replaceAll(/[^\w.-]/g, '_');
+}
+
+/** Not for optional columns: converters would write the default in place of each NULL. */
+function withDefault(column: CapturedColumn): Column {
+  const { schema, default: text } = column;
+  const isScalar = !['struct', 'array', 'map'].includes(schema.type);
+  if (text === undefined || column.optional || !isScalar) return column;
+  const value = text === null ? null : constantOf(column, text);
+  return { ...column, schema: { ...schema, default: value ?? zeroOf(schema) } };
+}
+
+/** Null if the schema cannot hold it. The catalog may also be ahead of the log, with another type. */
+function constantOf({ schema, parse }: Column, text: string): unknown {
+  try {
+    const value = parse(text);
+    if (typeof value !== 'number') return value;
+    return (schema.type.startsWith('int') ? Number.isInteger : Number.isFinite)(value)
+      ? value
+      : null;
+  } catch {
+    return null;
   }
 }

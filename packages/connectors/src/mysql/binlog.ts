@@ -1,60 +1,61 @@
-/**
- * Turns events of the binary log into records. The offset `{ file, pos, changes }` is the start of a
- * transaction, where its table maps are, and the number of its row events that have been sent.
- */
+/** Turns the events of the binary log into changes. */
 
 import { crc32 } from 'node:zlib';
-import { ConfigError, type SourceRecord, type Struct } from '@odradek/connect';
+import { ConfigError, type Struct } from '@odradek/connect';
 import { ByteReader } from '../capture/byte-reader.ts';
 import { sourceFields } from '../capture/envelope.ts';
+import type { Feed } from '../capture/feed.ts';
 import type { Change, Row, TableEvents } from '../capture/table-events.ts';
 import type { ServerTraits } from './catalog.ts';
-import { rowDecoder } from './rows.ts';
-import { isCaptured, type MysqlConfig } from './settings.ts';
+import { eventsOfPayload, inflated } from './compression.ts';
+import { GtidSet, uuidOf } from './gtids.ts';
+import { type BinlogOffset, LogPosition, type Place } from './position.ts';
+import { PreparedTransactions } from './prepared.ts';
+import { isRead, type MysqlConfig } from './settings.ts';
+import { parseStatement, type Statement } from './statements.ts';
 import { decodeTableMap, hasBit, packed } from './table-map.ts';
-import { eventsOf } from './types.ts';
+import type { MysqlTable } from './type-codes.ts';
 
 const HEADER_BYTES = 19;
 const CODE_AT = 4;
 const FLAGS_AT = 17;
 /** Set in the format event while its file is open, and left out of the checksum. */
 const IN_USE_FLAG = 1;
+/** In MariaDB's GTID event. */
+const PREPARED_XA_FLAG = 64;
 const CHECKSUM_BYTES = 4;
+/** What LOAD DATA has before its statement, beyond the fields of a query. */
+const LOAD_FIELDS_BYTES = 13;
 const TABLES_MAX = 4096;
 const codes = {
   query: 2,
   rotate: 4,
   format: 15,
   commit: 16,
+  load: 18,
   tableMap: 19,
-  rowsV2: 30,
+  incident: 26,
   gtid: 33,
   anonymousGtid: 34,
+  previousGtids: 35,
+  prepare: 38,
+  partialUpdate: 39,
+  payload: 40,
+  taggedGtid: 42,
   mariadbGtid: 162,
+  compressedQuery: 165,
 };
-const operations: Readonly<Record<number, Change['op']>> = {
-  23: 'c',
-  24: 'u',
-  25: 'd',
-  30: 'c',
-  31: 'u',
-  32: 'd',
-};
-/** Events that hide changes, with their causes. */
-const unreadable: Readonly<Record<number, string>> = {
-  26: 'an incident on the server',
-  39: 'binlog_row_value_options=PARTIAL_JSON',
-  40: 'binlog_transaction_compression=ON',
-  ...Object.fromEntries(
-    [166, 167, 168, 169, 170, 171].map((code) => [code, 'log_bin_compress=ON']),
+/** Each kind has three codes: for inserts, updates and deletes. */
+const rowEvents = new Map(
+  [
+    { first: 23, hasExtra: false, isCompressed: false },
+    { first: 30, hasExtra: true, isCompressed: false },
+    { first: 166, hasExtra: false, isCompressed: true },
+    { first: 169, hasExtra: true, isCompressed: true },
+  ].flatMap((kind) =>
+    (['c', 'u', 'd'] as const).map((op, index) => [kind.first + index, { ...kind, op }] as const),
   ),
-};
-
-export type BinlogOffset = {
-  readonly file: string;
-  readonly pos: number;
-  readonly changes: number;
-};
+);
 
 interface Header {
   readonly seconds: number;
@@ -64,44 +65,82 @@ interface Header {
   readonly end: number;
 }
 
+export interface DecodedTable {
+  readonly events: TableEvents;
+  decodeRow(reader: ByteReader): Row;
+}
+
 interface MappedTable {
   readonly db: string;
   readonly table: string;
   readonly map: Buffer;
-  captured?: { readonly events: TableEvents; readonly decodeRow: (reader: ByteReader) => Row };
+  readonly isRead: boolean;
+  decoded?: DecodedTable;
 }
 
+export interface BinlogParts {
+  readonly config: MysqlConfig;
+  readonly server: Pick<ServerTraits, 'isMariadb' | 'charsets'>;
+  readonly feed: Feed;
+  decodedTable(table: MysqlTable): Promise<DecodedTable>;
+  onStatement(statement: Statement, text: string, source: Struct, id: () => string): Promise<void>;
+  setProblem(key: string, message: string): void;
+}
+
+/** Only events that need the server's catalog give a promise, which must be awaited. */
+type Waiting = Promise<void> | undefined;
+
 export class Binlog {
-  offset: BinlogOffset;
-  readonly #config: MysqlConfig;
-  readonly #server: ServerTraits;
+  readonly #parts: BinlogParts;
+  readonly #position: LogPosition;
+  readonly #prepared = new PreparedTransactions();
   readonly #tables = new Map<number, MappedTable>();
+  /** What is left of a compressed or an XA transaction, with the next step last. */
+  readonly #backlog: (Buffer | (() => void))[] = [];
   /** Unknown until the first format event. */
   #checksumBytes: number | undefined;
-  #changes = 0;
   #gtid: string | null = null;
+  #hasCapturedRows = false;
 
-  constructor(from: BinlogOffset, config: MysqlConfig, server: ServerTraits) {
-    this.offset = from;
-    this.#config = config;
-    this.#server = server;
+  constructor(from: BinlogOffset, parts: BinlogParts) {
+    this.#parts = parts;
+    this.#position = new LogPosition(from);
   }
 
-  apply(event: Buffer): readonly SourceRecord[] {
-    const { file, pos } = this.offset;
+  /** Where the server must begin. */
+  get start(): Place {
+    return this.#position.reading;
+  }
+
+  get offset(): BinlogOffset {
+    return this.#position.offset(this.#prepared.oldest);
+  }
+
+  /** While this is true, `applyBacklog` comes before the next event. */
+  get hasBacklog(): boolean {
+    return this.#backlog.length > 0;
+  }
+
+  apply(event: Buffer): Waiting {
     try {
-      return this.#decode(event);
+      return this.#decode(this.#verified(event));
     } catch (cause) {
-      if (!(cause instanceof RangeError || cause instanceof SyntaxError)) throw cause;
-      throw new RangeError(
-        `cannot decode the binary log in the transaction at ${file}:${pos}: ${cause.message}. Check the file with mysqlbinlog --verify-binlog-checksum`,
-        { cause },
-      );
+      throw this.#explained(cause);
     }
   }
 
-  #decode(event: Buffer): readonly SourceRecord[] {
-    const reader = new ByteReader(this.#verified(event));
+  applyBacklog(): Waiting {
+    const step = this.#backlog.pop();
+    try {
+      if (typeof step === 'function') step();
+      return Buffer.isBuffer(step) ? this.#decode(step) : undefined;
+    } catch (cause) {
+      throw this.#explained(cause);
+    }
+  }
+
+  #decode(event: Buffer): Waiting {
+    const reader = new ByteReader(event);
     const header = {
       seconds: reader.littleEndian(4),
       code: reader.byte(),
@@ -110,33 +149,53 @@ export class Binlog {
       end: reader.littleEndian(4),
     };
     reader.at = HEADER_BYTES;
-    const op = operations[header.code];
-    if (op !== undefined) return this.#rows(op, header, reader);
+    const position = this.#position;
+    const matters = !position.isOld || this.#prepared.isHolding;
     switch (header.code) {
       case codes.rotate:
         // The first one only repeats what was asked for.
-        if (this.#checksumBytes !== undefined) this.#reach(reader.littleEndian(8), reader.text());
+        if (this.#checksumBytes !== undefined)
+          position.reach(reader.littleEndian(8), reader.text());
         this.#checksumBytes = undefined;
+        break;
+      case codes.format:
+        position.beginFile(header.seconds);
+        break;
+      case codes.previousGtids:
+        position.learnGtids(GtidSet.decode(reader));
         break;
       case codes.gtid:
       case codes.anonymousGtid:
+      case codes.taggedGtid:
       case codes.mariadbGtid:
-        this.#reach(header.end - header.size);
-        this.#gtid = gtidOf(header, reader);
+        this.#begin(header, reader);
         break;
       case codes.commit:
-        this.#reach(header.end);
+        this.#commit(header);
+        break;
+      case codes.prepare:
+        this.#prepare(header, { isOnePhase: reader.byte() !== 0 });
+        break;
+      case codes.payload:
+        this.#defer(eventsOfPayload(reader), () => position.reach(header.end));
         break;
       case codes.tableMap:
-        this.#map(reader);
-        break;
+        return matters ? this.#map(reader) : undefined;
       case codes.query:
-        this.#checkStatement(reader);
+      case codes.load:
+      case codes.compressedQuery:
+        return this.#query(header, reader);
+      case codes.incident:
+        if (matters) throw this.#unreadable('an incident on the server');
+        break;
+      case codes.partialUpdate:
+        if (matters && this.#tableOf(reader).isRead)
+          throw this.#unreadable('binlog_row_value_options=PARTIAL_JSON');
         break;
       default:
-        if (header.code in unreadable) throw this.#unreadable(unreadable[header.code]);
+        if (matters) this.#rows(header, reader);
     }
-    return [];
+    return undefined;
   }
 
   /** Returns the event without its CRC-32, if the file has checksums. */
@@ -151,47 +210,104 @@ export class Binlog {
     throw new RangeError('an event does not match its checksum');
   }
 
-  #reach(pos: number, file = this.offset.file): void {
-    if (file === this.offset.file && pos <= this.offset.pos) return;
-    this.offset = { file, pos, changes: 0 };
-    this.#changes = 0;
+  #begin({ code, serverId, end, size }: Header, reader: ByteReader): void {
+    const position = this.#position;
+    position.reach(end - size);
     if (this.#tables.size > TABLES_MAX) this.#tables.clear();
+    this.#prepared.close();
+    this.#hasCapturedRows = false;
+    this.#gtid = null;
+    if (code === codes.gtid) {
+      reader.skip(1);
+      const gtid = { server: uuidOf(reader), number: reader.littleEndian(8) };
+      this.#gtid = `${gtid.server}:${gtid.number}`;
+      position.beginTransaction(gtid);
+      return;
+    }
+    position.beginTransaction(undefined);
+    if (code !== codes.mariadbGtid) return;
+    const sequence = reader.littleEndian(8);
+    this.#gtid = `${reader.littleEndian(4)}-${serverId}-${sequence}`;
+    if (reader.byte() & PREPARED_XA_FLAG) this.#prepared.begin(position.reading);
   }
 
-  #map(reader: ByteReader): void {
+  #commit({ end }: Header): void {
+    if (!this.#position.isOld) this.#parts.feed.commit();
+    this.#position.reach(end);
+  }
+
+  #prepare(header: Header, { isOnePhase }: { readonly isOnePhase: boolean }): void {
+    if (isOnePhase) {
+      this.#defer(this.#prepared.close(), () => this.#commit(header));
+      return;
+    }
+    this.#prepared.prepare();
+    this.#position.reach(header.end);
+  }
+
+  #defer(events: readonly Buffer[], last: () => void): void {
+    this.#backlog.push(last);
+    for (const event of events.toReversed()) this.#backlog.push(event);
+  }
+
+  #map(reader: ByteReader): Waiting {
     const id = reader.littleEndian(6);
     const map = reader.buffer.subarray(reader.at);
-    if (this.#tables.get(id)?.map.equals(map)) return;
+    const known = this.#tables.get(id);
+    if (known?.map.equals(map)) {
+      if (known.isRead) this.#prepared.hold(reader.buffer);
+      return undefined;
+    }
     reader.skip(3);
     const db = reader.terminated();
     reader.skip(1);
     const table = reader.terminated();
-    const mapped: MappedTable = { db, table, map };
+    const mapped = {
+      db,
+      table,
+      map: Buffer.from(map),
+      isRead: isRead(this.#parts.config, db, table),
+    };
     this.#tables.set(id, mapped);
-    if (!isCaptured(this.#config, db, table)) return;
+    if (!mapped.isRead) return undefined;
+    this.#prepared.hold(reader.buffer);
+    return this.#describe(mapped, reader);
+  }
+
+  async #describe(mapped: MappedTable, reader: ByteReader): Promise<void> {
+    const { db, table } = mapped;
+    let layout: ReturnType<typeof decodeTableMap>;
     try {
-      const { columns, key } = decodeTableMap(reader, this.#server);
-      mapped.captured = {
-        events: eventsOf({ db, table, columns, key }, this.#config),
-        decodeRow: rowDecoder(columns),
-      };
+      layout = decodeTableMap(reader, this.#parts.server);
     } catch (cause) {
       throw new ConfigError(
         `cannot read the binary log of ${db}.${table}: ${cause instanceof Error ? cause.message : cause}`,
         { cause },
       );
     }
+    mapped.decoded = await this.#parts.decodedTable({ db, table, ...layout });
   }
 
-  #rows(op: Change['op'], header: Header, reader: ByteReader): readonly SourceRecord[] {
-    if (++this.#changes <= this.offset.changes) return [];
-    this.offset = { ...this.offset, changes: this.#changes };
+  #tableOf(reader: ByteReader): MappedTable {
     const mapped = this.#tables.get(reader.littleEndian(6));
     if (mapped === undefined) throw this.#unreadable('an offset in the middle of a transaction');
-    const { db, table, captured } = mapped;
-    if (captured === undefined) return [];
+    return mapped;
+  }
+
+  #rows(header: Header, reader: ByteReader): void {
+    const kind = rowEvents.get(header.code);
+    if (kind === undefined) return;
+    if (this.#prepared.isHolding) {
+      if (this.#tableOf(reader).isRead) this.#prepared.hold(reader.buffer);
+      return;
+    }
+    if (!this.#position.countChange()) return;
+    const { db, table, decoded } = this.#tableOf(reader);
+    if (decoded === undefined) return;
+    this.#hasCapturedRows = true;
+    const { op } = kind;
     reader.skip(2);
-    if (header.code >= codes.rowsV2) reader.skip(reader.littleEndian(2) - 2);
+    if (kind.hasExtra) reader.skip(reader.littleEndian(2) - 2);
     const columnCount = packed(reader);
     for (let images = op === 'u' ? 2 : 1; images > 0; images--) {
       const present = reader.bytes((columnCount + 7) >> 3);
@@ -199,49 +315,113 @@ export class Binlog {
         if (!hasBit(present, index))
           throw this.#unreadable('a session without binlog_row_image=FULL');
     }
-    const source = {
-      ...binlogSource(this.#config, this.offset, header.seconds * 1e6),
-      db,
-      table,
-      server_id: header.serverId,
-      gtid: this.#gtid,
-      // Newer versions of MariaDB write no positions within a transaction.
-      pos: Math.max(header.end - header.size, this.offset.pos),
-    };
-    const records: SourceRecord[] = [];
-    for (let row = 0; reader.hasMore; row++) {
-      const before = op === 'c' ? undefined : captured.decodeRow(reader);
-      const after = op === 'd' ? undefined : captured.decodeRow(reader);
-      records.push(...captured.events.changed({ op, before, after }, { ...source, row }));
+    const source = { ...this.#source(header), db, table };
+    const rows = kind.isCompressed ? inflated(reader) : reader;
+    for (let row = 0; rows.hasMore; row++) {
+      const change: Change = {
+        op,
+        before: op === 'c' ? undefined : decoded.decodeRow(rows),
+        after: op === 'd' ? undefined : decoded.decodeRow(rows),
+      };
+      this.#parts.feed.change(decoded.events, change, { ...source, row }, this.#transactionId);
     }
-    return records;
   }
 
-  /** A session may log statements instead of rows. Its changes must not go missing unnoticed. */
-  #checkStatement(reader: ByteReader): void {
+  #query(header: Header, reader: ByteReader): Waiting {
     reader.skip(11);
-    reader.skip(reader.littleEndian(2));
-    const current = reader.terminated();
-    const change =
-      /^(?:insert|replace|update|delete)\s+(?:(?:ignore|into|from)\s+)*(?:`?(\w+)`?\.)?`?(\w+)/i;
-    const [, db = current, table] = change.exec(reader.text()) ?? [];
-    if (table !== undefined && isCaptured(this.#config, db, table))
-      throw this.#unreadable(`a change of ${db}.${table} without binlog_format=ROW`);
+    reader.skip(reader.littleEndian(2) + (header.code === codes.load ? LOAD_FIELDS_BYTES : 0));
+    const db = reader.terminated();
+    const text = (header.code === codes.compressedQuery ? inflated(reader) : reader).text();
+    if (text === 'BEGIN') return undefined;
+    if (text === 'COMMIT') this.#commit(header);
+    else if (text.startsWith('XA ')) this.#xa(header, text);
+    else if (!this.#position.isOld) return this.#statement(header, text, db);
+    return undefined;
   }
 
-  #unreadable(cause: string | undefined): ConfigError {
-    const { file, pos } = this.offset;
+  #statement(header: Header, text: string, db: string): Waiting {
+    const { config, setProblem, onStatement } = this.#parts;
+    if (text.startsWith('ROLLBACK TO') && this.#hasCapturedRows)
+      setProblem(
+        'savepoint',
+        `the transaction at ${this.#where()} changed a table without transactions and was rolled back to a savepoint, so changes may have been sent that do not count: compare the copies`,
+      );
+    const statement = parseStatement(text, db);
+    if (statement === undefined) return undefined;
+    if (statement.type === 'function') {
+      setProblem(
+        'function',
+        `a stored function was called at ${this.#where()} without binlog_format=ROW, so its changes are not in the log: if it writes to captured tables, take a new snapshot of them`,
+      );
+      return undefined;
+    }
+    if (statement.type !== 'rows')
+      return this.#position.countChange()
+        ? onStatement(statement, text, this.#source(header), this.#transactionId)
+        : undefined;
+    // A session may log statements instead of rows. Its changes must not go missing unnoticed.
+    const hit = statement.tables.find((each) => isRead(config, each.db, each.table));
+    if (hit === undefined) return undefined;
+    throw this.#unreadable(`a change of ${hit.db}.${hit.table} without binlog_format=ROW`);
+  }
+
+  #xa(header: Header, text: string): void {
+    const [, verb, xid = ''] = text.split(' ');
+    const position = this.#position;
+    const prepared = this.#prepared;
+    if (verb === 'START' && (position.isReplayed || !position.isOld))
+      prepared.begin(position.reading);
+    if (verb === 'END') prepared.xid = xid;
+    if (verb !== 'COMMIT' && verb !== 'ROLLBACK') return;
+    const events = verb === 'COMMIT' && !position.isOld ? prepared.eventsOf(xid) : [];
+    if (events === undefined)
+      this.#parts.setProblem(
+        'xa',
+        `the XA transaction that was committed at ${this.#where()} was prepared before the log was read, so its changes may be missing: take a new snapshot of its tables`,
+      );
+    this.#defer(events ?? [], () => {
+      prepared.forget(xid);
+      this.#commit(header);
+    });
+  }
+
+  #source({ seconds, serverId, end, size }: Header): Struct {
+    const { reading } = this.#position;
+    return {
+      ...binlogSource(this.#parts.config, reading, seconds * 1e6),
+      server_id: serverId,
+      gtid: this.#gtid,
+      // Compressed events, and newer versions of MariaDB, have no positions within a transaction.
+      pos: Math.max(end - size, reading.pos),
+    };
+  }
+
+  readonly #transactionId = (): string => {
+    const { file, pos } = this.#position.reading;
+    return this.#gtid ?? `file=${file},pos=${pos}`;
+  };
+
+  #where(): string {
+    const { file, pos } = this.#position.reading;
+    return `${file}:${pos}`;
+  }
+
+  #explained(cause: unknown): unknown {
+    if (!(cause instanceof RangeError || cause instanceof SyntaxError)) return cause;
+    return new RangeError(
+      `cannot decode the binary log in the transaction at ${this.#where()}: ${cause.message}. Check the file with mysqlbinlog --verify-binlog-checksum`,
+      { cause },
+    );
+  }
+
+  #unreadable(cause: string): ConfigError {
     return new ConfigError(
-      `the changes at ${file}:${pos} cannot be read because of ${cause}. Remove the cause, and reset the connector's offsets for a new snapshot`,
+      `the changes at ${this.#where()} cannot be read because of ${cause}. Remove the cause, and reset the connector's offsets for a new snapshot`,
     );
   }
 }
 
-export function binlogSource(
-  config: MysqlConfig,
-  { file, pos }: BinlogOffset,
-  micros: number,
-): Struct {
+export function binlogSource(config: MysqlConfig, { file, pos }: Place, micros: number): Struct {
   return {
     ...sourceFields('mysql', config['topic.prefix'], micros),
     server_id: 0,
@@ -254,12 +434,7 @@ export function binlogSource(
   };
 }
 
-function gtidOf({ code, serverId }: Header, reader: ByteReader): string | null {
-  if (code === codes.anonymousGtid) return null;
-  if (code === codes.mariadbGtid) {
-    const sequence = reader.littleEndian(8);
-    return `${reader.littleEndian(4)}-${serverId}-${sequence}`;
-  }
-  reader.skip(1);
-  return `${[4, 2, 2, 2, 6].map((size) => reader.bytes(size).toString('hex')).join('-')}:${reader.littleEndian(8)}`;
+/** When the file was begun, if this is its format event. */
+export function creationTimeOf(event: Buffer): number | undefined {
+  return event[CODE_AT] === codes.format ? event.readUInt32LE() : undefined;
 }

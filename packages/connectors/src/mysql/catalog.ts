@@ -1,13 +1,29 @@
 /** What the server says about itself and its tables. */
 import { ConfigError } from '@odradek/connect';
+import type { CapturedTable } from '../capture/change-log.ts';
 import type { Cell } from '../sql/columns.ts';
 import { backQuoted, type MysqlConnection } from './connection.ts';
 import { type MysqlColumn, type MysqlTable, type TypeName, typeNames } from './type-codes.ts';
 
 export interface ServerTraits {
   readonly isMariadb: boolean;
+  /** MySQL's UUID, or MariaDB's number. */
+  readonly identity: string;
+  readonly hasGtids: boolean;
+  /** Whether it stores the names of tables in lower case. */
+  readonly foldsNames: boolean;
+  /** Whether its log has the changes that it replicates from another server. */
+  readonly logsReplicated: boolean;
   /** By the number of a collation. */
   readonly charsets: ReadonlyMap<number, string>;
+}
+
+export interface DescribedTable extends MysqlTable {
+  /** The quoted name, and the expressions for its columns. */
+  readonly from: string;
+  readonly selected: string;
+  /** The SQL type of each column. */
+  readonly definitions: ReadonlyMap<string, string>;
 }
 
 const required = {
@@ -33,26 +49,125 @@ export async function examineServer(sql: MysqlConnection): Promise<ServerTraits>
   );
   return {
     isMariadb: /mariadb/i.test(variables.get('version') ?? ''),
+    identity: variables.get('server_uuid') ?? `server ${variables.get('server_id')}`,
+    hasGtids: variables.get('gtid_mode') === 'ON',
+    foldsNames: variables.get('lower_case_table_names') === '1',
+    logsReplicated:
+      (variables.get('log_replica_updates') ?? variables.get('log_slave_updates')) === 'ON',
     charsets: new Map(rows.map(([id, name]) => [Number(id), name])),
   };
+}
+
+/**
+ * File, position, the databases that are logged and those that are not, and MySQL's GTIDs. The size
+ * in SHOW BINARY LOGS is no position: it counts the header of an encrypted file.
+ */
+export async function logStatus(sql: MysqlConnection): Promise<readonly string[]> {
+  const rows = await sql
+    .query('SHOW BINARY LOG STATUS')
+    .catch(() => sql.query('SHOW MASTER STATUS'));
+  return rows[0] ?? [];
+}
+
+export async function whatTheLogLacks(
+  sql: MysqlConnection,
+  { logsReplicated }: ServerTraits,
+  tables: readonly CapturedTable[],
+): Promise<string | undefined> {
+  const [, , logged = '', ignored = ''] = await logStatus(sql);
+  const unlogged = tables.find(({ space }) =>
+    logged === '' ? ignored.split(',').includes(space) : !logged.split(',').includes(space),
+  );
+  if (unlogged !== undefined)
+    return `the server does not log the changes of ${unlogged.space}: change its binlog_do_db or binlog_ignore_db`;
+  if (logsReplicated) return undefined;
+  const [[, running] = []] = await sql.query("SHOW GLOBAL STATUS LIKE 'Slave_running'");
+  // The statement needs a further right on MariaDB, and the variable is gone in MySQL.
+  const sources =
+    running === undefined ? await sql.query('SHOW REPLICA STATUS').catch(() => []) : [];
+  if (running !== 'ON' && sources.length === 0) return undefined;
+  return 'the server is a replica that does not log what it replicates: set log_replica_updates=ON (MariaDB: log_slave_updates)';
+}
+
+export async function allTables(sql: MysqlConnection): Promise<readonly CapturedTable[]> {
+  const rows = await sql.query<[string, string]>(
+    `SELECT table_schema, table_name FROM information_schema.tables
+     WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY 1, 2`,
+  );
+  return rows.map(([space, table]) => ({ space, table, name: `${space}.${table}` }));
+}
+
+/** Adds what the log does not have, as it is now: defaults, and lengths in characters. */
+export async function withCatalog<Table extends MysqlTable>(
+  sql: MysqlConnection,
+  table: Table,
+  server: ServerTraits,
+): Promise<Table> {
+  const rows = await sql.query<[string, Cell, string, Cell]>(
+    `SELECT column_name, column_default, extra, character_maximum_length
+     FROM information_schema.columns WHERE table_schema = ? AND table_name = ?`,
+    [table.db, table.table],
+  );
+  const found = new Map(rows.map(([name, ...rest]) => [name, rest]));
+  const columns = table.columns.map((column) => {
+    const [text = null, extra = '', length] = found.get(column.name) ?? [];
+    const isLimited = column.type === 'char' || column.type === 'varchar';
+    return {
+      ...column,
+      default: defaultOf(column, text, extra, server),
+      length: isLimited && length ? Number(length) : undefined,
+    };
+  });
+  return { ...table, columns };
 }
 
 export async function describeTable(
   sql: MysqlConnection,
   db: string,
   table: string,
-): Promise<MysqlTable & { query: string }> {
+  server: ServerTraits,
+): Promise<DescribedTable> {
   const from = `${backQuoted(db)}.${backQuoted(table)}`;
-  const columns = (
-    await sql.query<[string, string, Cell, string]>(`SHOW FULL COLUMNS FROM ${from}`)
-  ).map(columnOf);
+  const rows = await sql.query<[string, string, Cell, string]>(`SHOW FULL COLUMNS FROM ${from}`);
+  const columns = rows.map(columnOf);
   // Without a primary key, the server takes the first unique index that has no nulls. It is listed first.
   const parts = (await sql.query(`SHOW KEYS FROM ${from} WHERE Non_unique = 0`)).map(
     ([, , index, , name = '']) => ({ index, name }),
   );
   const first = parts.filter(({ index }) => index === parts[0]?.index).map(({ name }) => name);
   const key = columns.some(({ name, optional }) => optional && first.includes(name)) ? [] : first;
-  return { db, table, columns, key, query: `SELECT ${columns.map(selected).join()} FROM ${from}` };
+  const definitions = new Map(rows.map(([name, definition]) => [name, definition]));
+  const described = { db, table, columns, key, from, definitions };
+  return withCatalog(sql, { ...described, selected: columns.map(selected).join() }, server);
+}
+
+/** As a cell of the column, or null for an expression. */
+function defaultOf(
+  { type, charset }: MysqlColumn,
+  text: Cell,
+  extra: string,
+  { isMariadb }: ServerTraits,
+): Cell | undefined {
+  if (text === null) return undefined;
+  if (extra.includes('DEFAULT_GENERATED')) return null;
+  const bits = type === 'bit' ? /^b'([01]+)'$/.exec(text)?.[1] : undefined;
+  if (bits !== undefined)
+    return BigInt(`0b${bits}`)
+      .toString(16)
+      .padStart(2 * Math.ceil(bits.length / 8), '0');
+  const isBytes = charset === 'binary' && ['char', 'varchar', 'text'].includes(type);
+  const hex = isBytes ? /^(?:0x|x')([\da-f]*)'?$/i.exec(text)?.[1] : undefined;
+  if (hex !== undefined) return hex;
+  // MariaDB prints SQL, and MySQL the value.
+  if (isMariadb && !/^('.*'|-?[\d.]+(e[-+]?\d+)?)$/s.test(text)) return null;
+  const escapes: Record<string, string> = { n: '\n', r: '\r', 0: '\0' };
+  const value =
+    isMariadb && text.startsWith("'")
+      ? text
+          .slice(1, -1)
+          .replaceAll(/'(')|\\(.)/gs, (_, quote, sign) => quote ?? escapes[sign] ?? sign)
+      : text;
+  return isBytes ? Buffer.from(value).toString('hex') : value;
 }
 
 function columnOf([name, definition, collation, nullable]: [

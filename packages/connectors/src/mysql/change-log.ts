@@ -1,86 +1,259 @@
-/** The snapshot and the binary log of MySQL or MariaDB, one after the other on one connection. */
-import type { Position } from '@odradek/connect';
-import type { Batch, ChangeLog, TableRows } from '../capture/phases.ts';
-import { Binlog, type BinlogOffset, binlogSource } from './binlog.ts';
-import { describeTable, type ServerTraits } from './catalog.ts';
-import type { MysqlConnection } from './connection.ts';
-import { isCaptured, type MysqlConfig } from './settings.ts';
+/** The snapshot and the binary log of MySQL or MariaDB. The log has a connection of its own. */
+import { randomInt } from 'node:crypto';
+import type { Position, SourceTask, Struct } from '@odradek/connect';
+import type {
+  CapturedTable,
+  ChangeLog,
+  Chunk,
+  ChunkRequest,
+  TableRows,
+} from '../capture/change-log.ts';
+import type { Feed } from '../capture/feed.ts';
+import type { Matcher } from '../capture/filters.ts';
+import { Binlog, binlogSource, type DecodedTable } from './binlog.ts';
+import {
+  allTables,
+  describeTable,
+  logStatus,
+  type ServerTraits,
+  whatTheLogLacks,
+  withCatalog,
+} from './catalog.ts';
+import { type Decoder, loadDecoder } from './charsets.ts';
+import { nextRows } from './chunks.ts';
+import { MysqlConnection } from './connection.ts';
+import { type BinlogOffset, offsetOf, type Place } from './position.ts';
+import { afterFailover, whyLost } from './resuming.ts';
+import { rowDecoder } from './rows.ts';
+import { schemaChanges } from './schema-changes.ts';
+import { isCaptured, type MysqlConfig, serverOf } from './settings.ts';
+import type { Statement } from './statements.ts';
+import type { MysqlTable } from './type-codes.ts';
 import { eventsOf } from './types.ts';
 
-export class MysqlLog implements ChangeLog {
-  readonly #sql: MysqlConnection;
-  readonly #config: MysqlConfig;
-  readonly #server: ServerTraits;
-  #start: BinlogOffset = { file: '', pos: 0, changes: 0 };
+/** A lock is held by another session: the errors of a timeout and of NOWAIT. */
+const lockErrors = [1205, 3572];
 
-  constructor(sql: MysqlConnection, config: MysqlConfig, server: ServerTraits) {
+export class MysqlLog implements ChangeLog {
+  readonly spaceKind = 'database';
+  readonly origin: string;
+  readonly #sql: MysqlConnection;
+  readonly #task: SourceTask<MysqlConfig>;
+  readonly #server: ServerTraits;
+  readonly #decoders = new Map<string, Decoder>();
+  #tables: readonly CapturedTable[] = [];
+  /** Where the snapshot began, and then how far the log has been read. */
+  #offset: BinlogOffset = { file: '', pos: 0, changes: 0 };
+
+  constructor(sql: MysqlConnection, task: SourceTask<MysqlConfig>, server: ServerTraits) {
+    this.origin = server.identity;
     this.#sql = sql;
-    this.#config = config;
+    this.#task = task;
     this.#server = server;
   }
 
-  async whyLost({ file, pos }: Position): Promise<string | undefined> {
-    const files = await this.#sql.query('SHOW BINARY LOGS');
-    if (files.some(([name, size]) => name === file && Number(size) >= Number(pos)))
-      return undefined;
-    return `the binary log at ${file}:${pos} has been purged (the oldest file is ${files[0]?.[0]})`;
+  async resume(stored: Position): ReturnType<ChangeLog['resume']> {
+    const { origin } = this;
+    const offset = offsetOf(stored);
+    if ((stored['origin'] ?? origin) === origin) {
+      const lost = await whyLost(this.#sql, offset, (from) => this.#events(from));
+      return lost === undefined ? { from: { ...offset, origin } } : { lost };
+    }
+    const found = await afterFailover(this.#sql, offset, this.#server);
+    if (typeof found === 'string') return { lost: found };
+    this.#task.log.warn('the server has changed: going on by GTID', { file: found.file });
+    return { from: { ...found, origin } };
   }
 
   async begin(): Promise<Position> {
     const sql = this.#sql;
-    const { isMariadb } = this.#server;
+    const { isMariadb, hasGtids } = this.#server;
+    const { config, isTrial } = this.#task;
     // MariaDB knows the position of a snapshot. MySQL has to stand still for it.
-    const locks = !isMariadb && this.#config['snapshot.locking.mode'] === 'minimal';
+    const locks = !isMariadb && !isTrial && config['snapshot.locking.mode'] === 'minimal';
     await sql.query('SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ');
     // Writers queue up behind a lock that is waited for.
     await sql.query('SET lock_wait_timeout = 10');
     if (locks) await sql.query('FLUSH TABLES WITH READ LOCK');
-    const newest = (await sql.query('SHOW BINARY LOGS')).at(-1) ?? [];
+    const status = await logStatus(sql);
     await sql.query('START TRANSACTION WITH CONSISTENT SNAPSHOT');
     if (locks) await sql.query('UNLOCK TABLES');
     const [file = '', pos] = isMariadb
       ? (await sql.query("SHOW STATUS LIKE 'binlog_snapshot_%'")).map(([, value]) => value)
-      : newest;
-    this.#start = { file, pos: Number(pos), changes: 0 };
-    return this.#start;
+      : status;
+    const executed = (status[4] ?? '').replaceAll('\n', '');
+    this.#offset = { file, pos: Number(pos), changes: 0, ...(hasGtids && { executed }) };
+    return { ...this.#offset, origin: this.origin };
   }
 
   async *snapshot(): AsyncGenerator<TableRows> {
-    const common = binlogSource(this.#config, this.#start, Date.now() * 1000);
-    const tables = await this.#sql.query<[string, string]>(
-      `SELECT table_schema, table_name FROM information_schema.tables
-       WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY 1, 2`,
-    );
-    for (const [db, table] of tables.filter((name) => isCaptured(this.#config, ...name))) {
-      const described = await describeTable(this.#sql, db, table);
+    const { config } = this.#task;
+    const common = binlogSource(config, this.#offset, Date.now() * 1000);
+    for (const { space: db, table } of this.#tables) {
+      const described = await describeTable(this.#sql, db, table, this.#server);
+      const [[, ddl = ''] = []] = config['include.schema.changes']
+        ? await this.#sql.query(`SHOW CREATE TABLE ${described.from}`)
+        : [];
+      const created = { type: 'create', tables: [{ db, table }] };
       yield {
-        events: eventsOf(described, this.#config),
+        events: eventsOf(described, config),
         source: { ...common, db, table },
-        batches: this.#sql.cursor(described.query, this.#config['max.batch.size']),
+        preface: schemaChanges(config, created, ddl, { ...common, snapshot: 'true' }),
+        batches: this.#sql.cursor(
+          `SELECT ${described.selected} FROM ${described.from}`,
+          config['max.batch.size'],
+        ),
       };
     }
   }
 
-  async *changes({ file, pos, changes }: Position): AsyncGenerator<Batch> {
-    const { 'database.server.id': serverId, 'max.batch.size': countMax } = this.#config;
-    const binlog = new Binlog(
-      { file: String(file), pos: Number(pos), changes: Number(changes ?? 0) },
-      this.#config,
-      this.#server,
-    );
+  async refresh(): Promise<void> {
     await this.#sql.query('COMMIT');
+    await this.#sql.query('SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED');
+    await this.#sql.query('SET lock_wait_timeout = 1');
+  }
+
+  async tables(): Promise<readonly CapturedTable[]> {
+    const all = await allTables(this.#sql);
+    this.#tables = all.filter(({ space, table }) => isCaptured(this.#task.config, space, table));
+    this.#task.setProblem('log', await whatTheLogLacks(this.#sql, this.#server, this.#tables));
+    return this.#tables;
+  }
+
+  async columns(): Promise<readonly string[]> {
+    const names = new Set(this.#tables.map(({ name }) => name));
+    const rows = await this.#sql.query<[string, string, string]>(
+      'SELECT table_schema, table_name, column_name FROM information_schema.columns',
+    );
+    return rows.filter(([db, table]) => names.has(`${db}.${table}`)).map((row) => row.join('.'));
+  }
+
+  async adviceFor(entry: Matcher): Promise<string> {
+    return (await allTables(this.#sql)).some(({ name }) => entry(name))
+      ? 'the other lists of databases and tables leave it out'
+      : 'there is no such table, or the user may not read it; names have the form database.table';
+  }
+
+  async chunk(request: ChunkRequest): Promise<Chunk | undefined> {
+    const { config } = this.#task;
+    const { space: db, table } = request.table;
+    try {
+      const described = await describeTable(this.#sql, db, table, this.#server);
+      const size = config['incremental.snapshot.chunk.size'];
+      return {
+        events: eventsOf(described, config),
+        source: { ...binlogSource(config, this.#offset, Date.now() * 1000), db, table },
+        ...(await nextRows(this.#sql, described, request, {
+          size,
+          locking: await this.#locking(),
+        })),
+      };
+    } catch (error) {
+      if (lockErrors.includes((error as { errno: number }).errno)) return undefined;
+      throw error;
+    }
+  }
+
+  async execute(statement: string): Promise<void> {
+    await this.#sql.query(statement);
+  }
+
+  async *changes(from: Position, feed: Feed): AsyncGenerator<Position> {
+    const binlog = new Binlog(offsetOf(from), {
+      config: this.#task.config,
+      server: this.#server,
+      feed,
+      decodedTable: (table) => this.#decodedTable(table),
+      onStatement: (...args) => this.#onStatement(feed, ...args),
+      setProblem: (key, message) => this.#task.setProblem(key, message),
+    });
+    const position = (): Position => {
+      this.#offset = binlog.offset;
+      return { ...this.#offset, origin: this.origin };
+    };
+    for await (const events of this.#events(binlog.start, feed.waitMsMax)) {
+      for (let index = 0; binlog.hasBacklog || index < events.length; ) {
+        const event = binlog.hasBacklog ? undefined : events[index++];
+        const waiting = event === undefined ? binlog.applyBacklog() : binlog.apply(event);
+        if (waiting !== undefined) await waiting;
+        if (feed.isFull) yield position();
+      }
+      yield position();
+    }
+  }
+
+  async *#events(from: Place, waitMsMax?: () => number): AsyncGenerator<Buffer[]> {
+    const { config, signal, isTrial } = this.#task;
+    using session = await MysqlConnection.open(serverOf(config), signal);
     // Says that checksums and MariaDB's GTIDs are understood. By heartbeats the server notices our end.
-    await this.#sql.query(`SET @master_binlog_checksum = @@global.binlog_checksum,
+    await session.query(`SET @master_binlog_checksum = @@global.binlog_checksum,
       @source_binlog_checksum = @@global.binlog_checksum, @mariadb_slave_capability = 4,
       @master_heartbeat_period = 10000000000`);
-    for await (const events of this.#sql.binlog(binlog.offset, serverId, countMax)) {
-      let records: Batch['records'] = [];
-      for (const event of events) {
-        for (const record of binlog.apply(event)) records.push(record);
-        if (records.length < countMax && event !== events.at(-1)) continue;
-        yield { records, offset: binlog.offset };
-        records = [];
-      }
+    // The server disconnects another reader with the same number.
+    const serverId = isTrial ? randomInt(2 ** 31, 2 ** 32) : config['database.server.id'];
+    yield* session.binlog(from, serverId, config['max.batch.size']).batches(waitMsMax);
+  }
+
+  /**
+   * The log has a transaction a moment before queries see it. GTIDs tell when they do. Otherwise
+   * the rows are read with a shared lock, which is never waited for, so that there is no deadlock.
+   */
+  async #locking(): Promise<string> {
+    if (this.#server.isMariadb) return 'LOCK IN SHARE MODE NOWAIT';
+    const { executed, changes } = this.#offset;
+    const [[isVisible] = []] =
+      executed && changes === 0
+        ? await this.#sql.query('SELECT GTID_SUBSET(?, @@global.gtid_executed)', [executed])
+        : [];
+    return isVisible === '1' ? '' : 'FOR SHARE NOWAIT';
+  }
+
+  async #decodedTable(mapped: MysqlTable): Promise<DecodedTable> {
+    for (const { charset } of mapped.columns)
+      if (!this.#decoders.has(charset))
+        this.#decoders.set(charset, await loadDecoder(this.#sql, charset));
+    const { columns, decodeRow } = rowDecoder(mapped.columns, this.#decoders);
+    const table = await withCatalog(this.#sql, { ...mapped, columns }, this.#server);
+    return { events: eventsOf(table, this.#task.config), decodeRow };
+  }
+
+  async #onStatement(
+    feed: Feed,
+    statement: Statement,
+    text: string,
+    source: Struct,
+    transactionId: () => string,
+  ): Promise<void> {
+    const { config, log } = this.#task;
+    const fold = (name: string): string => (this.#server.foldsNames ? name.toLowerCase() : name);
+    const tables = statement.tables
+      .map(({ db, table }) => ({ db: fold(db), table: fold(table) }))
+      .filter(({ db, table }) => isCaptured(config, db, table));
+    for (const record of schemaChanges(config, { ...statement, tables }, text, source))
+      feed.add(record);
+    for (const { db, table } of tables) {
+      const name = `${db}.${table}`;
+      if (statement.type === 'drop') log.warn('a captured table was dropped', { table: name });
+      if (statement.movesRows)
+        this.#task.setProblem(
+          `partitions ${name}`,
+          `ALTER TABLE has removed or added rows of ${name} without events, so copies of it differ now`,
+        );
+      if (statement.type !== 'truncate') continue;
+      const described = await describeTable(this.#sql, db, table, this.#server).catch(
+        (error: { sqlState?: string }) => {
+          // It has been dropped since.
+          if (error.sqlState?.startsWith('42')) return { db, table, columns: [], key: [] };
+          throw error;
+        },
+      );
+      feed.change(
+        eventsOf(described, config),
+        { op: 't' },
+        { ...source, db, table },
+        transactionId,
+      );
+      feed.commit();
     }
   }
 }

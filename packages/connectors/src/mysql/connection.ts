@@ -51,6 +51,8 @@ export class MysqlConnection implements Disposable {
       maxPreparedStatements: 32,
       rowsAsArray: true,
     });
+    // The driver gives TLS no name for an IP address. Node then compares this, or else "localhost".
+    Object.assign((driver as Driver).stream, { _host: server.host });
     const connection = new MysqlConnection(driver as Driver, signal);
     try {
       // The server must wait while a slow cluster holds a reader back.
@@ -112,7 +114,7 @@ export class MysqlConnection implements Disposable {
     from: { readonly file: string; readonly pos: number },
     serverId: number,
     countMax: number,
-  ): AsyncIterable<Buffer[]> {
+  ): BatchQueue<Buffer> {
     const queue = this.#queue<Buffer>(countMax);
     const request = Buffer.concat([Buffer.alloc(15), Buffer.from(from.file)]);
     request.writeUInt32LE(request.length - 4);

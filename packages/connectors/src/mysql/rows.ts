@@ -1,9 +1,10 @@
 /** Rows of the binary log, as the text that a snapshot reads. */
+import { DataError } from '@odradek/connect';
 import type { ByteReader } from '../capture/byte-reader.ts';
 import type { Row } from '../capture/table-events.ts';
 import { isoText } from '../sql/time.ts';
 import { jsonText } from './binary-json.ts';
-import { decoderOf } from './charsets.ts';
+import type { Decoder } from './charsets.ts';
 import { dateText, datetimeText, decimalText, integerText, timeText } from './packed-values.ts';
 import { hasBit } from './table-map.ts';
 import type { MysqlColumn } from './type-codes.ts';
@@ -12,15 +13,26 @@ type CellDecoder = (reader: ByteReader) => string;
 
 const integerSizes = { tinyint: 1, smallint: 2, mediumint: 3, int: 4, bigint: 8 };
 
-export function rowDecoder(columns: readonly MysqlColumn[]): (reader: ByteReader) => Row {
-  const decoders = columns.map(cellDecoder);
-  return (reader) => {
+/** Also returns the columns with their labels as text. `texts` are by character set. */
+export function rowDecoder(mapped: readonly MysqlColumn[], texts: ReadonlyMap<string, Decoder>) {
+  const decoderOf = ({ charset }: MysqlColumn): Decoder => {
+    const decode = texts.get(charset);
+    if (decode === undefined) throw new DataError(`the character set ${charset} is unknown`);
+    return decode;
+  };
+  const columns = mapped.map((column) => ({
+    ...column,
+    labels: column.labelBytes?.map(decoderOf(column)) ?? [],
+  }));
+  const decoders = columns.map((column) => cellDecoder(column, decoderOf(column)));
+  const decodeRow = (reader: ByteReader): Row => {
     const nulls = reader.bytes((columns.length + 7) >> 3);
     return decoders.map((decode, index) => (hasBit(nulls, index) ? null : decode(reader)));
   };
+  return { columns, decodeRow };
 }
 
-function cellDecoder(column: MysqlColumn): CellDecoder {
+function cellDecoder(column: MysqlColumn, decodeText: Decoder): CellDecoder {
   const { type, size, scale, labels } = column;
   switch (type) {
     case 'float':
@@ -56,17 +68,20 @@ function cellDecoder(column: MysqlColumn): CellDecoder {
       return timeDecoder(column);
     case 'char':
     case 'varchar':
-      return textDecoder(column, size < 256 ? 1 : 2);
+      return textDecoder(column, decodeText, size < 256 ? 1 : 2);
     case 'text':
     case 'geometry':
-      return textDecoder(column, size);
+      return textDecoder(column, decodeText, size);
     default:
       return (reader) => integerText(reader, integerSizes[type], column);
   }
 }
 
-function textDecoder({ type, charset, size }: MysqlColumn, lengthBytes: number): CellDecoder {
-  const decode = decoderOf(charset);
+function textDecoder(
+  { type, charset, size }: MysqlColumn,
+  decode: Decoder,
+  lengthBytes: number,
+): CellDecoder {
   // The log drops the zeros at the end of a BINARY value.
   const digits = type === 'char' && charset === 'binary' ? 2 * size : 0;
   return (reader) => decode(reader.bytes(reader.littleEndian(lengthBytes))).padEnd(digits, '0');

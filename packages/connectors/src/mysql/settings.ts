@@ -1,5 +1,7 @@
 import { ConfigError, type ConfigOf, setting } from '@odradek/connect';
-import { captureSettings, isIncluded, namePatterns } from '../capture/settings.ts';
+import { isIncluded, namePatterns } from '../capture/filters.ts';
+import { type CaptureConfig, captureSettings } from '../capture/settings.ts';
+import { mysqlTlsModes, type Server } from '../sql/server.ts';
 
 const systemDatabases = new Set(['mysql', 'sys', 'information_schema', 'performance_schema']);
 
@@ -17,7 +19,10 @@ export const mysqlSettings = {
     'verify_ca',
     'verify_identity',
   )('Whether to use TLS, and what to check.', 'preferred'),
-  'database.ssl.ca': setting.string('A PEM file with the certificates to trust.', null),
+  'database.ssl.ca': setting.string(
+    'A PEM file with the certificates to trust. They are then checked in every mode with TLS.',
+    null,
+  ),
   'database.include.list': namePatterns('Regular expressions for the databases to capture.', null),
   'database.exclude.list': namePatterns('Databases to leave out.', null),
   'snapshot.locking.mode': setting.oneOf('minimal', 'none')(
@@ -28,10 +33,30 @@ export const mysqlSettings = {
     'With `long`, values from 2^63 on become negative.',
     'long',
   ),
-  'include.schema.changes': setting.oneOf('false')('There is no topic of schema changes.', 'false'),
+  'include.schema.changes': setting.boolean(
+    'Whether the DDL statements of captured tables go to the topic `topic.prefix`.',
+    false,
+  ),
 };
 
-export type MysqlConfig = ConfigOf<typeof mysqlSettings>;
+export type MysqlConfig = ConfigOf<typeof mysqlSettings> & CaptureConfig;
+
+export function serverOf(config: MysqlConfig): Server {
+  return {
+    host: config['database.hostname'],
+    port: config['database.port'],
+    user: config['database.user'],
+    password: config['database.password'],
+    database: '',
+    tls: mysqlTlsModes[config['database.ssl.mode']],
+    files: { ca: config['database.ssl.ca'] },
+  };
+}
+
+/** The signal table is read even if it is not captured. */
+export function isRead(config: MysqlConfig, db: string, table: string): boolean {
+  return `${db}.${table}` === config['signal.data.collection'] || isCaptured(config, db, table);
+}
 
 export function isCaptured(config: MysqlConfig, db: string, table: string): boolean {
   return (

@@ -1,13 +1,21 @@
 import { type Properties, sourceConnector } from '@odradek/connect';
+import { only, otherInCapture, unsupportedInCapture } from '../capture/java-settings.ts';
 import { capture } from '../capture/phases.ts';
-import { unsupportedInCapture } from '../capture/settings.ts';
-import { mysqlTlsModes } from '../sql/server.ts';
-import { examineServer } from './catalog.ts';
+import { resolved } from '../capture/settings.ts';
+import {
+  connectionFault,
+  isSameServer,
+  rivalsOf,
+  settingFaults,
+  topicFaults,
+} from '../capture/validation.ts';
+import { allTables, examineServer } from './catalog.ts';
 import { MysqlLog } from './change-log.ts';
 import { MysqlConnection } from './connection.ts';
-import { mysqlSettings } from './settings.ts';
+import { isCaptured, mysqlSettings, serverOf } from './settings.ts';
 
-const NO_GTIDS = 'offsets are positions in the files of one server';
+const ALL_GTIDS = 'the transactions of all servers are read';
+const USE_SSL_MODE = 'use database.ssl.mode';
 
 export const mysqlSource = sourceConnector({
   name: 'io.debezium.connector.mysql.MySqlConnector',
@@ -17,34 +25,59 @@ export const mysqlSource = sourceConnector({
   supportsExactlyOnce: true,
   unsupported: {
     ...unsupportedInCapture,
-    'gtid.source.includes': NO_GTIDS,
-    'gtid.source.excludes': NO_GTIDS,
-    'include.query': 'events do not have the SQL statement',
+    'gtid.source.includes': ALL_GTIDS,
+    'gtid.source.excludes': ALL_GTIDS,
+    'include.query': only('false', 'events do not have the SQL statement'),
     'database.initial.statements': "use the server's init_connect",
     'database.ssl.truststore': 'use database.ssl.ca',
     'database.ssl.keystore': 'there is no login by certificate',
+    'database.useSSL': only('false', USE_SSL_MODE),
+    'database.requireSSL': only('false', USE_SSL_MODE),
+    'database.verifyServerCertificate': only('false', USE_SSL_MODE),
+  },
+  otherSettings: [
+    ...otherInCapture,
+    'database.whitelist',
+    'database.blacklist',
+    'connect.keep.alive*',
+    'connect.timeout.ms',
+    'database.allowPublicKeyRetrieval',
+    'database.connectionTimeZone',
+    'database.serverTimezone',
+    'database.server.id.offset',
+    'gtid.source.filter.dml.events',
+    'min.row.count.to.stream.results',
+    'use.nongraceful.disconnect',
+  ],
+
+  async validate(_, context): Promise<Properties> {
+    const faults = settingFaults(context.properties);
+    if (Object.keys(faults).length > 0) return faults;
+    const { config, properties } = resolved(mysqlSettings, context.properties);
+    const rivals = rivalsOf(context, /mysql|mariadb/i);
+    const twin = rivals.find(
+      (each) =>
+        isSameServer(properties, each, 3306) &&
+        Number(each['database.server.id']) === config['database.server.id'],
+    );
+    if (twin !== undefined)
+      return {
+        'database.server.id': `the connector ${twin['name']} has the same number, and the server would disconnect them in turn: choose another`,
+      };
+    try {
+      using sql = await MysqlConnection.open(serverOf(config), context.signal);
+      await examineServer(sql);
+      const all = await allTables(sql);
+      const tables = all.filter(({ space, table }) => isCaptured(config, space, table));
+      return topicFaults(properties, rivals, 'database', tables);
+    } catch (error) {
+      return connectionFault(error);
+    }
   },
 
-  validate: (config): Properties =>
-    config['skipped.operations'].includes('t')
-      ? {}
-      : {
-          'skipped.operations':
-            'skipped.operations must include t: TRUNCATE is not captured on MySQL',
-        },
-
-  async *read(task) {
-    const { config } = task;
-    const server = {
-      host: config['database.hostname'],
-      port: config['database.port'],
-      user: config['database.user'],
-      password: config['database.password'],
-      database: '',
-      tls: mysqlTlsModes[config['database.ssl.mode']],
-      files: { ca: config['database.ssl.ca'] },
-    };
-    using sql = await MysqlConnection.open(server, task.signal);
-    yield* capture(task, new MysqlLog(sql, config, await examineServer(sql)));
+  async *read(given) {
+    const task = { ...given, ...resolved(mysqlSettings, given.properties) };
+    using sql = await MysqlConnection.open(serverOf(task.config), task.signal);
+    yield* capture(task, new MysqlLog(sql, task, await examineServer(sql)));
   },
 });

@@ -5,7 +5,6 @@
 import { ConfigError } from '@odradek/connect';
 import { ByteReader } from '../capture/byte-reader.ts';
 import type { ServerTraits } from './catalog.ts';
-import { decoderOf } from './charsets.ts';
 import { type MysqlColumn, type MysqlTable, type TypeName, typeNames } from './type-codes.ts';
 
 /** Each default charset is followed by the number of its alternative, a list for all columns. */
@@ -26,7 +25,7 @@ type Fields = ReadonlyMap<number, ByteReader>;
 /** The reader is after the name of the table. */
 export function decodeTableMap(
   reader: ByteReader,
-  server: ServerTraits,
+  server: Pick<ServerTraits, 'isMariadb' | 'charsets'>,
 ): Pick<MysqlTable, 'columns' | 'key'> {
   const codes = [...sized(reader)];
   const sizes = new ByteReader(sized(reader));
@@ -79,8 +78,7 @@ export function decodeTableMap(
     const lists = listOf(fields.get(fieldCodes[type]), (list) =>
       Array.from({ length: packed(list) }, () => sized(list)),
     );
-    for (const [index, column] of having(type).entries())
-      column.labels = lists[index]?.map(decoderOf(column.charset)) ?? [];
+    for (const [index, column] of having(type).entries()) column.labelBytes = lists[index] ?? [];
   }
   const shapes = listOf(fields.get(fieldCodes.shapes), packed);
   for (const [index, column] of having('geometry').entries()) column.isPoint = shapes[index] === 1;
@@ -145,7 +143,7 @@ function assignCharsets(
   columns: readonly MysqlColumn[],
   fields: Fields,
   code: number,
-  { charsets }: ServerTraits,
+  { charsets }: Pick<ServerTraits, 'charsets'>,
 ): void {
   const withDefault = fields.get(code);
   const usual = withDefault === undefined ? 0 : packed(withDefault);

@@ -47,6 +47,11 @@ export interface MysqlColumn {
   scale: number;
   charset: string;
   labels: readonly string[];
+  /** In the log, the labels are in the column's character set. */
+  labelBytes?: readonly Buffer[];
+  /** Only the catalog has these two. */
+  default?: string | null | undefined;
+  length?: number | undefined;
 }
 
 export interface MysqlTable {

@@ -19,7 +19,7 @@ import type { MysqlConfig } from './settings.ts';
 import type { MysqlColumn, MysqlTable } from './type-codes.ts';
 
 const { string, int32, int64, optional } = schemas;
-const source = sourceSchema('mysql', {
+export const source = sourceSchema('mysql', {
   table: optional(string),
   server_id: int64,
   gtid: optional(string),
@@ -49,6 +49,8 @@ export function eventsOf(
   const typed = columns.map((column) => ({
     name: column.name,
     optional: column.optional,
+    default: column.default,
+    length: column.length,
     ...typeOf(column, config),
   }));
   return new TableEvents({ name: `${db}.${table}`, columns: typed, key }, config, source);

@@ -1,22 +1,18 @@
-/** What PostgreSQL's catalog adds to its log: types, keys, NOT NULL, and the publication. */
-import { ConfigError, type ConnectorContext, schemas } from '@odradek/connect';
+/** What PostgreSQL's catalog adds to its log: types, keys, NOT NULL and defaults. */
+import { type ConnectorContext, schemas } from '@odradek/connect';
 import { sourceSchema } from '../capture/envelope.ts';
-import { isIncluded } from '../capture/settings.ts';
-import { TableEvents } from '../capture/table-events.ts';
+import { type CapturedColumn, type ColumnDefault, TableEvents } from '../capture/table-events.ts';
 import { binaryType, enumType } from '../capture/types.ts';
-import {
-  type Cell,
-  type Column,
-  type ColumnType,
-  doubleQuoted,
-  plainTypes,
-} from '../sql/columns.ts';
+import { type Cell, type ColumnType, plainTypes } from '../sql/columns.ts';
 import type { PostgresConnection } from './connection.ts';
 import { parseArray } from './literals.ts';
 import type { Relation } from './pgoutput.ts';
+import type { PostgresTable } from './publication.ts';
 import type { PostgresConfig } from './settings.ts';
 import { baseType } from './types.ts';
 
+/** The OIDs of `char(n)` and `varchar(n)`. */
+const limitedTextOids = [1042, 1043];
 const { string, int64, optional } = schemas;
 const source = sourceSchema('postgresql', {
   schema: string,
@@ -26,12 +22,13 @@ const source = sourceSchema('postgresql', {
   xmin: optional(int64),
 });
 
-/** Column lists and row filters came with PostgreSQL 15. */
-interface Published {
-  readonly schemaname: string;
-  readonly tablename: string;
-  readonly attnames?: readonly string[];
-  readonly rowfilter?: string | null;
+/** As `pg_get_expr` prints one: a number, a boolean or a quoted text, with casts. */
+const constant = /^(?:(-?[\d.]+|true|false)|'((?:[^']|'')*)')(?:::[\w ."(),]+)?$/;
+
+export interface Described {
+  readonly relation: Relation;
+  readonly events: TableEvents;
+  readonly hasDeferrableKey: boolean;
 }
 
 export class Catalog {
@@ -43,74 +40,40 @@ export class Catalog {
     this.#task = task;
   }
 
-  isCaptured(schema: string, table: string): boolean {
-    const { config } = this.#task;
-    return (
-      isIncluded(config, 'schema', schema) && isIncluded(config, 'table', `${schema}.${table}`)
+  /** The table as it is now, with the columns that the log has. */
+  async relationOf({ oid, space, table, columns: published }: PostgresTable): Promise<Relation> {
+    const all = await this.#attributes(oid);
+    const [[hasList] = []] = await this.#sql.query(
+      `SELECT to_jsonb(r) ->> 'prattrs' IS NOT NULL FROM pg_publication_rel r
+       JOIN pg_publication p ON p.oid = prpubid WHERE pubname = $1
+       AND (prrelid = $2 OR prrelid IN (SELECT relid FROM pg_partition_ancestors($2::oid)))
+       ORDER BY 1 DESC`,
+      [this.#task.config['publication.name'], oid],
     );
+    // Without a list of its own, the publication also has the columns that were added since.
+    const columns =
+      hasList === 't' ? all.filter(({ name }) => published?.includes(name) ?? true) : all;
+    return { oid, schema: space, table, columns, hasDefaultIdentity: true };
   }
 
-  /** Must come before the slot, which sees the catalog as it was at each change. */
-  async publish(): Promise<void> {
-    const {
-      'publication.name': name,
-      'publication.autocreate.mode': mode,
-      'publish.via.partition.root': viaRoot,
-    } = this.#task.config;
-    const [found] = await this.#sql.query(
-      'SELECT puballtables FROM pg_publication WHERE pubname = $1',
-      [name],
+  /** The columns of the primary key, generated ones too. */
+  async keyOf(oid: number): Promise<readonly string[]> {
+    const rows = await this.#sql.query<[string]>(
+      `SELECT attname FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY(conkey)
+       WHERE conrelid = $1 AND contype = 'p' ORDER BY array_position(conkey, attnum)`,
+      [oid],
     );
-    if (found !== undefined && (mode !== 'filtered' || found[0] === 't')) return;
-    if (mode === 'disabled')
-      throw new ConfigError(
-        `the publication ${name} does not exist: create it, or change publication.autocreate.mode`,
-      );
-    const tables = mode === 'filtered' ? `TABLE ${await this.#capturedNames()}` : 'ALL TABLES';
-    await this.#sql.query(
-      found === undefined
-        ? `CREATE PUBLICATION ${doubleQuoted(name)} FOR ${tables} WITH (publish_via_partition_root = ${viaRoot})`
-        : `ALTER PUBLICATION ${doubleQuoted(name)} SET ${tables}`,
-    );
-  }
-
-  /** The captured tables, each with the query for the rows and columns that the log has too. */
-  async *tables(): AsyncGenerator<{ relation: Relation; query: string }> {
-    const tables = await this.#sql.query<[string, string, string]>(
-      `SELECT to_json(p), c.oid, relkind FROM pg_publication_tables p
-       JOIN pg_namespace n ON nspname = schemaname
-       JOIN pg_class c ON relnamespace = n.oid AND relname = tablename
-       WHERE pubname = $1 ORDER BY schemaname, tablename`,
-      [this.#task.config['publication.name']],
-    );
-    for (const [json, oid, kind] of tables) {
-      const {
-        schemaname: schema,
-        tablename: table,
-        attnames,
-        rowfilter,
-      }: Published = JSON.parse(json);
-      if (!this.isCaptured(schema, table)) continue;
-      const columns = (await this.#attributes(Number(oid))).filter(
-        ({ name }) => attnames?.includes(name) ?? true,
-      );
-      const names = columns.map(({ name }) => doubleQuoted(name)).join();
-      const from = `${kind === 'p' ? '' : 'ONLY'} ${doubleQuoted(schema)}.${doubleQuoted(table)}`;
-      yield {
-        relation: { oid: Number(oid), schema, table, columns, hasDefaultIdentity: true },
-        query: `SELECT ${names} FROM ${from} WHERE ${rowfilter ?? true}`,
-      };
-    }
+    return rows.flat();
   }
 
   /** The relation may be older than the catalog, so it wins wherever it says something. */
-  async eventsOf(relation: Relation): Promise<TableEvents> {
+  async describe(relation: Relation): Promise<Described> {
     const { config, log } = this.#task;
     const table = `${relation.schema}.${relation.table}`;
     const current = new Map(
       (await this.#attributes(relation.oid)).map((each) => [each.name, each]),
     );
-    const columns: (Column | undefined)[] = [];
+    const columns: (CapturedColumn | undefined)[] = [];
     for (const { name, typeOid, modifier } of relation.columns) {
       const type = (await this.#typeOf(typeOid, modifier)) ?? unknownType(config);
       if (type === undefined)
@@ -118,44 +81,43 @@ export class Catalog {
           table,
           column: name,
         });
-      columns.push(type && { ...type, name, optional: current.get(name)?.optional ?? true });
+      const attribute = current.get(name);
+      const optional = attribute?.optional ?? true;
+      const fallback = attribute?.default;
+      const length = limitedTextOids.includes(typeOid) && modifier > 0 ? modifier - 4 : undefined;
+      columns.push(type && { ...type, name, optional, default: fallback, length });
     }
+    const hasDeferrableKey = current.values().some(({ isDeferrable }) => isDeferrable);
     const rank = (name: string): number => current.get(name)?.keyIndex ?? 0;
-    const key = (relation.hasDefaultIdentity ? relation.columns : [...current.values()])
+    const key = (
+      relation.hasDefaultIdentity && !hasDeferrableKey ? relation.columns : [...current.values()]
+    )
       .flatMap(({ isIdentity, name }) => (isIdentity ? name : []))
       .sort((a, b) => rank(a) - rank(b));
-    return new TableEvents({ name: table, columns, key }, config, source);
-  }
-
-  async #capturedNames(): Promise<string> {
-    const all = await this.#sql.query<[string, string]>(
-      `SELECT nspname, relname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
-       WHERE relkind IN ('r', 'p') AND relpersistence = 'p'
-       AND nspname NOT IN ('pg_catalog', 'information_schema')`,
-    );
-    const captured = all.filter((name) => this.isCaptured(...name));
-    if (captured.length === 0)
-      throw new ConfigError(
-        'no table matches table.include.list; its names have the form schema.table',
-      );
-    return captured.map((name) => name.map(doubleQuoted).join('.')).join();
+    const events = new TableEvents({ name: table, columns, key }, config, source);
+    return { relation, events, hasDeferrableKey };
   }
 
   async #attributes(oid: number) {
-    const rows = await this.#sql.query<[string, string, string, string, Cell]>(
-      `SELECT attname, atttypid, atttypmod, attnotnull, array_position(conkey, attnum)
+    const rows = await this.#sql.query<[string, string, string, string, Cell, Cell, Cell, Cell]>(
+      `SELECT attname, atttypid, atttypmod, attnotnull, array_position(conkey, attnum), condeferrable,
+         CASE WHEN attidentity = '' THEN pg_get_expr(adbin, adrelid) ELSE 'nextval()' END,
+         array_to_string(attmissingval, '')
        FROM pg_attribute LEFT JOIN pg_constraint ON conrelid = attrelid AND contype = 'p'
+       LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
        WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped AND attgenerated = ''
        ORDER BY attnum`,
       [oid],
     );
-    return rows.map(([name, type, modifier, notNull, keyIndex]) => ({
+    return rows.map(([name, type, modifier, notNull, keyIndex, deferrable, ...rest]) => ({
       name,
       typeOid: Number(type),
       modifier: Number(modifier),
       optional: notNull === 'f',
       isIdentity: keyIndex !== null,
       keyIndex: Number(keyIndex),
+      isDeferrable: deferrable === 't',
+      default: defaultOf(...rest),
     }));
   }
 
@@ -182,6 +144,13 @@ export class Catalog {
       }
     );
   }
+}
+
+/** `ofOlderRows` is what ADD COLUMN gave them. Migrations often drop the default right after that. */
+function defaultOf(expression: Cell, ofOlderRows: Cell): ColumnDefault | undefined {
+  if (expression === null) return ofOlderRows ?? undefined;
+  const [, bare, quoted] = constant.exec(expression) ?? [];
+  return bare ?? quoted?.replaceAll("''", "'") ?? ofOlderRows;
 }
 
 function unknownType(config: PostgresConfig): ColumnType | undefined {

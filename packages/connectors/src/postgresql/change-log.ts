@@ -2,125 +2,210 @@
  * PostgreSQL's log, read through a replication slot. The offset `{ lsn, changes }` stands before the
  * first transaction that commits at `lsn` or later, of which `changes` changes have been sent.
  */
-import type { Position, SourceRecord, SourceTask, Struct } from '@odradek/connect';
+import { ConfigError, type Position, type SourceTask, type Struct } from '@odradek/connect';
+import type { ChangeLog, Chunk, ChunkRequest, TableRows } from '../capture/change-log.ts';
 import { sourceFields } from '../capture/envelope.ts';
-import type { Batch, ChangeLog, TableRows } from '../capture/phases.ts';
-import type { TableEvents } from '../capture/table-events.ts';
-import { Catalog } from './catalog.ts';
-import { PostgresConnection } from './connection.ts';
+import type { Feed } from '../capture/feed.ts';
+import type { Matcher } from '../capture/filters.ts';
+import type { Change } from '../capture/table-events.ts';
+import { Catalog, type Described } from './catalog.ts';
+import type { PostgresConnection } from './connection.ts';
 import { lsnText, parseLsn } from './pgoutput.ts';
-import { replicate } from './replication.ts';
-import { type PostgresConfig, serverOf } from './settings.ts';
+import { type PostgresTable, Publication } from './publication.ts';
+import { openReplication, replicate } from './replication.ts';
+import { isRead, type PostgresConfig } from './settings.ts';
+import { TableReader } from './table-reader.ts';
 
 const BEGIN = 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY';
 
 export class PostgresLog implements ChangeLog {
+  readonly spaceKind = 'schema';
+  readonly origin: string;
   readonly #sql: PostgresConnection;
   readonly #task: SourceTask<PostgresConfig>;
   readonly #catalog: Catalog;
-  /** Set while the snapshot's transaction is open. */
-  #snapshotLsn: number | undefined;
+  readonly #publication: Publication;
+  readonly #reader: TableReader;
+  #tables: readonly PostgresTable[] = [];
+  #isInSnapshot = false;
+  /** Where the snapshot began, and then how far the log has been read. */
+  #lsn = 0;
 
-  constructor(sql: PostgresConnection, task: SourceTask<PostgresConfig>) {
+  private constructor(sql: PostgresConnection, task: SourceTask<PostgresConfig>, origin: string) {
+    this.origin = origin;
     this.#sql = sql;
     this.#task = task;
     this.#catalog = new Catalog(sql, task);
+    this.#publication = new Publication(sql, task);
+    this.#reader = new TableReader(sql, task, this.#catalog);
   }
 
-  async whyLost(offset: Position): Promise<string | undefined> {
+  static async open(
+    sql: PostgresConnection,
+    task: SourceTask<PostgresConfig>,
+  ): Promise<PostgresLog> {
+    // A policy then makes a query fail, instead of hiding rows.
+    await sql.query('SET row_security = off');
+    const [[database] = []] = await sql.query(
+      'SELECT oid FROM pg_database WHERE datname = current_database()',
+    );
+    const [[system] = []] = await sql
+      .query('SELECT system_identifier FROM pg_control_system()')
+      .catch(async () => {
+        // Some hosted servers withhold that function.
+        using session = await openReplication(task);
+        return await session.query('IDENTIFY_SYSTEM');
+      });
+    return new PostgresLog(sql, task, `${system}/${database}`);
+  }
+
+  async resume(offset: Position): ReturnType<ChangeLog['resume']> {
+    const { origin } = this;
     const name = `the replication slot ${this.#task.config['slot.name']}`;
     const slot = await this.#slot();
     const lsn = Number(offset['lsn']);
-    if (slot === undefined) return `${name} no longer exists`;
-    if (slot.isLost) return `${name} fell behind by more than max_slot_wal_keep_size`;
+    if ((offset['origin'] ?? origin) !== origin)
+      return {
+        lost: `the stored offset is of another server or database (${offset['origin']}, not ${origin})`,
+      };
+    if (slot === undefined) return { lost: `${name} no longer exists` };
+    if (slot.isLost) return { lost: `${name} fell behind by more than max_slot_wal_keep_size` };
+    if (!(lsn <= (await this.#end())))
+      return {
+        lost: `the server's log ends before the stored offset ${lsnText(lsn)}, as after a restore`,
+      };
     // Debezium, whose offsets have no `changes`, lets the slot get ahead of them.
-    if (slot.lsn <= lsn || !('changes' in offset)) return undefined;
-    return `${name} was moved to ${lsnText(slot.lsn)}, beyond the stored offset ${lsnText(lsn)}`;
+    if (!('changes' in offset))
+      return { from: { lsn: Math.max(lsn, slot.lsn), changes: 0, origin } };
+    if (slot.lsn <= lsn) return { from: { lsn, changes: Number(offset['changes']), origin } };
+    return {
+      lost: `${name} was moved to ${lsnText(slot.lsn)}, beyond the stored offset ${lsnText(lsn)}`,
+    };
   }
 
   async begin(): Promise<Position> {
-    await this.#catalog.publish();
+    await this.#publication.update();
     const slot = await this.#slot();
-    if (slot?.isLost)
-      await this.#sql.query('SELECT pg_drop_replication_slot($1)', [
-        this.#task.config['slot.name'],
-      ]);
-    if (slot === undefined || slot.isLost) this.#snapshotLsn = await this.#beginWithNewSlot();
-    else {
+    if (this.#publication.isLeftAlone || (slot !== undefined && !slot.isLost)) {
+      this.#lsn = slot?.lsn ?? (await this.#end());
       await this.#sql.query(BEGIN);
-      this.#snapshotLsn = slot.lsn;
+    } else {
+      if (slot !== undefined)
+        await this.#sql.query('SELECT pg_drop_replication_slot($1)', [
+          this.#task.config['slot.name'],
+        ]);
+      this.#lsn = await this.#beginWithNewSlot();
     }
-    return { lsn: this.#snapshotLsn, changes: 0 };
+    this.#isInSnapshot = true;
+    return { lsn: this.#lsn, changes: 0, origin: this.origin };
   }
 
   async *snapshot(): AsyncGenerator<TableRows> {
-    const common = this.#source(Date.now() * 1000, null);
-    for await (const { relation, query } of this.#catalog.tables()) {
-      yield {
-        events: await this.#catalog.eventsOf(relation),
-        source: {
-          ...common,
-          schema: relation.schema,
-          table: relation.table,
-          lsn: this.#snapshotLsn,
-        },
-        batches: this.#sql.cursor(query, this.#task.config['max.batch.size']),
-      };
-    }
+    const micros = Date.now() * 1000;
+    await this.#reader.lock(this.#tables);
+    for (const table of this.#tables)
+      yield await this.#reader.whole(table, this.#sourceOfRead(table, micros));
   }
 
-  async *changes(from: Position): AsyncGenerator<Batch> {
-    await (this.#snapshotLsn === undefined ? this.#catalog.publish() : this.#sql.query('COMMIT'));
-    const tables = new Map<number, { schema: string; table: string; events: TableEvents }>();
-    let offset = { lsn: Number(from['lsn']), changes: Number(from['changes'] ?? 0) };
+  async refresh(): Promise<void> {
+    if (this.#isInSnapshot) await this.#sql.query('COMMIT');
+    this.#isInSnapshot = false;
+    await this.#publication.update();
+  }
+
+  async tables(): Promise<readonly PostgresTable[]> {
+    this.#tables = await this.#publication.tables();
+    return this.#tables;
+  }
+
+  async columns(): Promise<readonly string[]> {
+    const names = new Map(this.#tables.map(({ oid, name }) => [String(oid), name]));
+    const rows = await this.#sql.query<[string, string]>(
+      'SELECT attrelid, attname FROM pg_attribute WHERE attrelid = ANY($1) AND attnum > 0',
+      [[...names.keys()]],
+    );
+    return rows.map(([oid, column]) => `${names.get(oid)}.${column}`);
+  }
+
+  adviceFor(entry: Matcher): Promise<string> {
+    return this.#publication.adviceFor(entry);
+  }
+
+  async chunk(request: ChunkRequest): Promise<Chunk | undefined> {
+    const table = this.#tables.find(({ name }) => name === request.table.name);
+    return table && this.#reader.chunk(table, request, this.#sourceOfRead(table));
+  }
+
+  async execute(statement: string): Promise<void> {
+    await this.#sql.query(statement);
+  }
+
+  async *changes(from: Position, feed: Feed): AsyncGenerator<Position> {
+    if (this.#task.isTrial && (await this.#publication.options()) === undefined) {
+      if (/^(initial|always|when_needed)$/.test(this.#task.config['snapshot.mode'])) return;
+      throw new ConfigError(
+        'a trial creates no publication, so it cannot show changes: try it with snapshot.mode=initial',
+      );
+    }
+    const tables = new Map<number, Described>();
+    let offset = { lsn: Number(from['lsn']), changes: Number(from['changes']) };
     let open: { readonly source: Struct; changes: number } | undefined;
     const reach = (lsn: number): void => {
       if (lsn > offset.lsn) offset = { lsn, changes: 0 };
     };
-    for await (const messages of replicate(this.#task, offset.lsn)) {
-      const records: SourceRecord[] = [];
+    const transactionId = (): string => `${open?.source['txId']}:${offset.lsn}`;
+    for await (const messages of replicate(this.#task, offset.lsn, feed.waitMsMax)) {
       for (const message of messages) {
-        switch (message.type) {
-          case 'begin':
-            reach(message.commitLsn);
-            open = { source: this.#source(message.micros, message.txId), changes: 0 };
-            break;
-          case 'commit':
-            reach(message.endLsn);
-            open = undefined;
-            break;
-          case 'keepalive':
-            if (open === undefined) reach(message.lsn);
-            break;
-          case 'relation': {
-            const { oid, schema, table } = message.relation;
-            if (!this.#catalog.isCaptured(schema, table)) tables.delete(oid);
-            else
-              tables.set(oid, {
-                schema,
-                table,
-                events: await this.#catalog.eventsOf(message.relation),
-              });
-            break;
+        if (message.type === 'change') {
+          if (open === undefined)
+            throw new Error('PostgreSQL has sent a change outside a transaction');
+          if (++open.changes <= offset.changes) continue;
+          offset.changes++;
+          for (const oid of message.oids) {
+            const described = tables.get(oid);
+            if (described === undefined) continue;
+            const { schema, table } = described.relation;
+            const { lsn } = message;
+            const sequence = `["${offset.lsn}","${lsn}"]`;
+            const needsCare = message.after?.includes(undefined) || described.hasDeferrableKey;
+            const change = needsCare ? await this.#checked(described, message) : message;
+            const source = { ...open.source, schema, table, lsn, sequence };
+            feed.change(described.events, change, source, transactionId);
           }
-          case 'change':
-            if (open === undefined)
-              throw new Error('PostgreSQL has sent a change outside a transaction');
-            if (++open.changes <= offset.changes) break;
-            offset.changes++;
-            for (const { schema, table, events } of message.oids.flatMap(
-              (oid) => tables.get(oid) ?? [],
-            )) {
-              const { lsn } = message;
-              const sequence = `["${offset.lsn}","${lsn}"]`;
-              records.push(
-                ...events.changed(message, { ...open.source, schema, table, lsn, sequence }),
-              );
-            }
-        }
+        } else if (message.type === 'begin') {
+          reach(message.commitLsn);
+          this.#reader.noteTransaction(message.txId);
+          open = { source: this.#source(message.micros, message.txId), changes: 0 };
+        } else if (message.type === 'commit') {
+          reach(message.endLsn);
+          open = undefined;
+          feed.commit();
+        } else if (message.type === 'relation') {
+          const { oid, schema, table } = message.relation;
+          if (isRead(this.#task.config, { space: schema, name: `${schema}.${table}` }))
+            tables.set(oid, await this.#catalog.describe(message.relation));
+          else tables.delete(oid);
+        } else if (open === undefined) reach(message.lsn);
       }
-      yield { records, offset: { ...offset } };
+      this.#lsn = offset.lsn;
+      yield { ...offset, origin: this.origin };
     }
+  }
+
+  async #checked(described: Described, change: Change): Promise<Change> {
+    const { relation, events, hasDeferrableKey } = described;
+    if (hasDeferrableKey && events.changesKey(change))
+      this.#task.setProblem(
+        `key ${events.table}`,
+        `a deferrable key of ${events.table} was updated. If two rows had the same key for a moment, a copy by key has lost one: repair it with odradek connect snapshot`,
+      );
+    const indexes = events.cellsToFetch(change);
+    if (change.after === undefined || indexes.length === 0) return change;
+    return { ...change, after: await this.#reader.completed(relation, change.after, indexes) };
+  }
+
+  #sourceOfRead({ space, table }: PostgresTable, micros = Date.now() * 1000): Struct {
+    return { ...this.#source(micros, null), schema: space, table, lsn: this.#lsn };
   }
 
   #source(micros: number, txId: number | null): Struct {
@@ -131,6 +216,15 @@ export class PostgresLog implements ChangeLog {
       txId,
       xmin: null,
     };
+  }
+
+  async #end(): Promise<number> {
+    const [[lsn] = []] = await this.#sql.query(
+      `SELECT CASE WHEN pg_is_in_recovery()
+       THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
+       ELSE pg_current_wal_insert_lsn() END`,
+    );
+    return parseLsn(lsn ?? '0/0');
   }
 
   async #slot(): Promise<{ lsn: number; isLost: boolean } | undefined> {
@@ -144,14 +238,10 @@ export class PostgresLog implements ChangeLog {
 
   /** A new slot exports the snapshot that has exactly what was committed before its start. */
   async #beginWithNewSlot(): Promise<number> {
-    const { config, signal } = this.#task;
-    using session = await PostgresConnection.open(serverOf(config), signal, {
-      replication: 'database',
-    });
-    // A slot that nobody reads would keep the log for ever.
-    const life = config['snapshot.mode'] === 'initial_only' ? 'TEMPORARY' : '';
+    const { config } = this.#task;
+    using session = await openReplication(this.#task);
     const [[, lsn = '', snapshot = ''] = []] = await session.query<string[]>(
-      `CREATE_REPLICATION_SLOT "${config['slot.name']}" ${life} LOGICAL ${config['plugin.name']} EXPORT_SNAPSHOT`,
+      `CREATE_REPLICATION_SLOT "${config['slot.name']}" LOGICAL ${config['plugin.name']} EXPORT_SNAPSHOT`,
     );
     await this.#sql.query(BEGIN);
     await this.#sql.query(`SET TRANSACTION SNAPSHOT ${session.client.escapeLiteral(snapshot)}`);

@@ -1,4 +1,5 @@
 /** The streaming replication protocol: messages come in, and confirmations go out. */
+import { randomBytes } from 'node:crypto';
 import type { SourceTask } from '@odradek/connect';
 import type { Connection } from 'pg';
 import { ByteReader } from '../capture/byte-reader.ts';
@@ -14,15 +15,24 @@ const KEEPALIVE = 'k'.charCodeAt(0);
 
 type CopyConnection = Connection & { sendCopyFromChunk(chunk: Buffer): void };
 
-/** The transactions that commit at `fromLsn` or later. The slot follows the stored offsets. */
+export function openReplication(task: SourceTask<PostgresConfig>): Promise<PostgresConnection> {
+  return PostgresConnection.open(serverOf(task.config), task.signal, { replication: 'database' });
+}
+
+/**
+ * The transactions that commit at `fromLsn` or later. The slot follows the stored offsets. A trial
+ * has a slot of its own, which ends with its connection.
+ */
 export async function* replicate(
   task: SourceTask<PostgresConfig>,
   fromLsn: number,
+  waitMsMax: () => number,
 ): AsyncGenerator<readonly Message[]> {
   const { config } = task;
-  using session = await PostgresConnection.open(serverOf(config), task.signal, {
-    replication: 'database',
-  });
+  using session = await openReplication(task);
+  const slot = task.isTrial ? `trial_${randomBytes(8).toString('hex')}` : config['slot.name'];
+  if (task.isTrial)
+    await session.query(`CREATE_REPLICATION_SLOT "${slot}" TEMPORARY LOGICAL pgoutput`);
   const connection = session.client.connection as CopyConnection;
   const queue = new BatchQueue<Message>(connection.stream, config['max.batch.size']);
   let receivedLsn = fromLsn;
@@ -52,15 +62,17 @@ export async function* replicate(
   const publication = doubleQuoted(config['publication.name']).replaceAll("'", "''");
   session
     .query(
-      `START_REPLICATION SLOT "${config['slot.name']}" LOGICAL ${lsnText(fromLsn)} (proto_version '1', publication_names '${publication}')`,
+      `START_REPLICATION SLOT "${slot}" LOGICAL ${lsnText(fromLsn)} (proto_version '1', publication_names '${publication}')`,
     )
     .then(
       () => queue.end(new Error('PostgreSQL has ended the replication')),
       (error: unknown) => queue.end(error),
     );
-  task.onCommitted((_, offset) => report(Number(offset['lsn'])));
+  task.onCommitted((_, { lsn }) => {
+    if (lsn !== undefined) report(Number(lsn));
+  });
   using _timer = setInterval(report, STATUS_INTERVAL_MS);
-  yield* queue;
+  yield* queue.batches(waitMsMax);
 }
 
 function statusUpdate(receivedLsn: number, storedLsn: number): Buffer {

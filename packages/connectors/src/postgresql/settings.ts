@@ -1,5 +1,7 @@
 import { ConfigError, type ConfigOf, setting } from '@odradek/connect';
-import { captureSettings, namePatterns } from '../capture/settings.ts';
+import type { CapturedTable } from '../capture/change-log.ts';
+import { isIncluded, namePatterns } from '../capture/filters.ts';
+import { type CaptureConfig, captureSettings } from '../capture/settings.ts';
 import { type Server, tlsMode } from '../sql/server.ts';
 
 export const postgresSettings = {
@@ -7,7 +9,10 @@ export const postgresSettings = {
   'database.port': setting.positive("The server's port.", 5432),
   'database.dbname': setting.string('The database.'),
   'database.sslmode': tlsMode('Whether to use TLS, and what to check.', 'prefer'),
-  'database.sslrootcert': setting.string('A PEM file with the certificates to trust.', null),
+  'database.sslrootcert': setting.string(
+    'A PEM file with the certificates to trust. They are then checked in every mode with TLS.',
+    null,
+  ),
   'database.sslcert': setting.string("A PEM file with the client's certificate.", null),
   'database.sslkey': setting.string('A PEM file with its key.', null),
   'plugin.name': setting.oneOf('pgoutput')(
@@ -24,11 +29,11 @@ export const postgresSettings = {
     'filtered',
     'disabled',
   )(
-    '`all_tables` needs a superuser. `filtered` publishes the captured tables that exist at each start.',
+    '`all_tables` needs a superuser. `filtered` adds the captured tables, and removes others if the database has no other slot.',
     'all_tables',
   ),
   'publish.via.partition.root': setting.boolean(
-    'Whether a new publication reports partitions under the name of their table.',
+    'Whether the publication reports partitions under the name of their table.',
     false,
   ),
   'schema.include.list': namePatterns('Regular expressions for the schemas to capture.', null),
@@ -48,7 +53,18 @@ export const postgresSettings = {
   ),
 };
 
-export type PostgresConfig = ConfigOf<typeof postgresSettings>;
+export type PostgresConfig = ConfigOf<typeof postgresSettings> & CaptureConfig;
+
+type Named = Pick<CapturedTable, 'space' | 'name'>;
+
+export function isCaptured(config: PostgresConfig, { space, name }: Named): boolean {
+  return isIncluded(config, 'schema', space) && isIncluded(config, 'table', name);
+}
+
+/** The signal table is read even if it is not captured. */
+export function isRead(config: PostgresConfig, table: Named): boolean {
+  return table.name === config['signal.data.collection'] || isCaptured(config, table);
+}
 
 export function serverOf(config: PostgresConfig): Server {
   return {

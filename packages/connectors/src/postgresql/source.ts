@@ -1,9 +1,18 @@
-import { ConfigError, sourceConnector } from '@odradek/connect';
+import { ConfigError, type Properties, sourceConnector } from '@odradek/connect';
+import { matcherOf } from '../capture/filters.ts';
+import { only, otherInCapture, unsupportedInCapture } from '../capture/java-settings.ts';
 import { capture } from '../capture/phases.ts';
-import { unsupportedInCapture } from '../capture/settings.ts';
+import { resolved } from '../capture/settings.ts';
+import {
+  connectionFault,
+  isSameServer,
+  rivalsOf,
+  settingFaults,
+  topicFaults,
+} from '../capture/validation.ts';
 import { PostgresLog } from './change-log.ts';
 import { PostgresConnection } from './connection.ts';
-import { postgresSettings, serverOf } from './settings.ts';
+import { isCaptured, type PostgresConfig, postgresSettings, serverOf } from './settings.ts';
 
 export const postgresSource = sourceConnector({
   name: 'io.debezium.connector.postgresql.PostgresConnector',
@@ -12,24 +21,92 @@ export const postgresSource = sourceConnector({
   supportsExactlyOnce: true,
   unsupported: {
     ...unsupportedInCapture,
-    'slot.drop.on.stop':
+    'slot.drop.on.stop': only(
+      'false',
       'drop the slot with pg_drop_replication_slot when the connector is deleted',
-    'slot.failover': 'create a failover slot before the first start',
-    'flush.lsn.source': 'the slot always follows the stored offsets',
+    ),
+    'slot.failover': only('false', 'create a failover slot before the first start'),
+    'flush.lsn.source': only('true', 'the slot always follows the stored offsets'),
     'replica.identity.autoset.values': 'use ALTER TABLE … REPLICA IDENTITY',
     'database.initial.statements': 'use ALTER ROLE … SET',
     'database.sslpassword': 'use a key without a password',
     'message.prefix.include.list': 'logical decoding messages are not captured',
-    'money.fraction.digits': 'money has two digits after the point',
+    'money.fraction.digits': only('2', 'money has two digits after the point'),
+  },
+  otherSettings: [
+    ...otherInCapture,
+    'schema.whitelist',
+    'schema.blacklist',
+    'database.whitelist',
+    'database.include.list',
+    'database.server.id',
+    'database.tcpKeepAlive',
+    // As in Debezium, there is no such topic for PostgreSQL.
+    'include.schema.changes',
+    'lsn.flush.timeout.*',
+    'message.prefix.exclude.list',
+    'schema.refresh.mode',
+    'slot.max.retries',
+    'slot.retry.delay.ms',
+    'status.update.interval.ms',
+    'xmin.fetch.interval.ms',
+  ],
+
+  async validate(_, context): Promise<Properties> {
+    const faults = settingFaults(context.properties);
+    if (Object.keys(faults).length > 0) return faults;
+    const { config, properties } = resolved(postgresSettings, context.properties);
+    const rivals = rivalsOf(context, /postgres/i);
+    const conflicts = { ...databaseFault(config, properties), ...slotFault(properties, rivals) };
+    if (Object.keys(conflicts).length > 0) return conflicts;
+    try {
+      using sql = await PostgresConnection.open(serverOf(config), context.signal);
+      await checkServer(sql);
+      const rows = await sql.query<[string, string]>(
+        "SELECT schemaname, tablename FROM pg_tables WHERE schemaname !~ '^(pg_|information_schema$)'",
+      );
+      const tables = rows
+        .map(([space, table]) => ({ space, table, name: `${space}.${table}` }))
+        .filter((table) => isCaptured(config, table));
+      return topicFaults(properties, rivals, 'schema', tables);
+    } catch (error) {
+      return connectionFault(error);
+    }
   },
 
-  async *read(task) {
+  async *read(given) {
+    const task = { ...given, ...resolved(postgresSettings, given.properties) };
     using sql = await PostgresConnection.open(serverOf(task.config), task.signal);
-    const level = (await sql.query('SHOW wal_level'))[0]?.[0];
-    if (level !== 'logical')
-      throw new ConfigError(
-        `PostgreSQL has wal_level=${level}: run ALTER SYSTEM SET wal_level = logical, and restart it`,
-      );
-    yield* capture(task, new PostgresLog(sql, task));
+    await checkServer(sql);
+    yield* capture(task, await PostgresLog.open(sql, task));
   },
 });
+
+async function checkServer(sql: PostgresConnection): Promise<void> {
+  const level = (await sql.query('SHOW wal_level'))[0]?.[0];
+  if (level !== 'logical')
+    throw new ConfigError(
+      `PostgreSQL has wal_level=${level}: run ALTER SYSTEM SET wal_level = logical, and restart it`,
+    );
+}
+
+/** MySQL's list is often copied along. It is harmless if it has the database. */
+function databaseFault(config: PostgresConfig, properties: Properties): Properties {
+  const list = properties['database.include.list'];
+  if (!list || matcherOf(list)(config['database.dbname'])) return {};
+  return {
+    'database.include.list':
+      'this list leaves out database.dbname. Remove it; schemas are chosen by schema.include.list',
+  };
+}
+
+function slotFault(own: Properties, rivals: readonly Properties[]): Properties {
+  const slotOf = (each: Properties): string => each['slot.name'] ?? 'debezium';
+  const rival = rivals.find(
+    (each) => isSameServer(own, each, 5432) && slotOf(each) === slotOf(own),
+  );
+  if (rival === undefined) return {};
+  return {
+    'slot.name': `the connector ${rival['name']} has the same slot, and each would take changes away from the other: choose another name`,
+  };
+}

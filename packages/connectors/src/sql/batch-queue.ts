@@ -33,7 +33,12 @@ export class BatchQueue<Item> implements AsyncIterable<Item[]> {
     this.#wake?.();
   }
 
-  async *[Symbol.asyncIterator](): AsyncGenerator<Item[]> {
+  [Symbol.asyncIterator](): AsyncGenerator<Item[]> {
+    return this.batches();
+  }
+
+  /** With `waitMsMax`, an empty batch comes when nothing has arrived for that long. */
+  async *batches(waitMsMax?: () => number): AsyncGenerator<Item[]> {
     for (;;) {
       while (this.#items.length > 0) yield this.#items.splice(0, this.#countMax);
       if (this.#end?.error !== undefined) throw this.#end.error;
@@ -43,7 +48,10 @@ export class BatchQueue<Item> implements AsyncIterable<Item[]> {
       this.#bytes = 0;
       this.#connection.resume();
       if (hasEnded) return;
+      const timer = waitMsMax && setTimeout(resolve, waitMsMax());
       await promise;
+      clearTimeout(timer);
+      if (this.#items.length === 0 && this.#end === undefined) yield [];
     }
   }
 }

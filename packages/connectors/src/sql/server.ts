@@ -1,6 +1,6 @@
 /** Where a database server is, and how to log in. */
 import { readFileSync } from 'node:fs';
-import type { ConnectionOptions } from 'node:tls';
+import { type ConnectionOptions, checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { setting } from '@odradek/connect';
 
 export const CONNECT_TIMEOUT_MS = 30_000;
@@ -28,14 +28,16 @@ export interface Server {
   readonly files: Readonly<Partial<Record<'ca' | 'cert' | 'key', string | null>>>;
 }
 
-export function tlsOptions({ tls, files }: Server) {
+/** As in libpq, a file with certificates to trust is used in every mode. */
+export function tlsOptions({ host, tls, files }: Server) {
   const contents = Object.entries(files).flatMap(([name, path]) =>
     path === null ? [] : [[name, readFileSync(path)] as const],
   );
   return {
     ...Object.fromEntries(contents),
-    rejectUnauthorized: tls.startsWith('verify'),
-    ...(tls === 'verify-ca' && { checkServerIdentity: () => undefined }),
+    rejectUnauthorized: tls.startsWith('verify') || typeof files.ca === 'string',
+    checkServerIdentity: (_: string, certificate: PeerCertificate) =>
+      tls === 'verify-full' ? checkServerIdentity(host, certificate) : undefined,
   } satisfies ConnectionOptions;
 }
 

@@ -1,0 +1,192 @@
+/** What only the binary log of MySQL and MariaDB has. */
+import assert from 'node:assert/strict';
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually } from '@odradek/world/testing';
+import { temporaryFolder } from '../harness/programs/cache.ts';
+import { runOrThrow } from '../harness/programs/command.ts';
+import { next, restart, showsProblem } from './capture-scenes.ts';
+import type { Checks, Score } from './checks.ts';
+import { captureOf, fields, openSource } from './examples.ts';
+import { type SqlServer, startSqlServer } from './sql-servers.ts';
+
+async function captured(server: SqlServer, table: string, columns = '', more = {}) {
+  await server.sql(
+    `CREATE TABLE ${table} (id int PRIMARY KEY ${columns}); INSERT INTO ${table} (id) VALUES (0)`,
+  );
+  const source = await openSource({ ...captureOf(server, table), ...more });
+  await source.take(1);
+  return source;
+}
+
+export const binlogChecks: Checks<SqlServer> = {
+  async 'an XA transaction is sent when it commits, also after a restart'(server) {
+    await using source = await captured(server, 'twophase', '', { 'max.batch.size': '1' });
+    const work = (name: string, ...ids: number[]) =>
+      `XA START '${name}'; ${ids.map((id) => `INSERT INTO twophase VALUES (${id});`).join('')} XA END '${name}';`;
+    await server.sql(`${work('kept', 1, 2)} XA PREPARE 'kept'`);
+    await server.sql(`${work('undone', 3)} XA PREPARE 'undone'`);
+    await server.sql(`FLUSH BINARY LOGS; ${work('short', 4)} XA COMMIT 'short' ONE PHASE`);
+    assert.deepEqual(await next(source, 1), ['c 4']);
+    await restart(server, source);
+    await eventually(() => server.sql("XA ROLLBACK 'undone'"));
+    await eventually(() => server.sql("XA COMMIT 'kept'"));
+    await server.sql('INSERT INTO twophase VALUES (5)');
+    for (const id of [1, 2, 5]) {
+      assert.deepEqual(await next(source, 1), [`c ${id}`]);
+      await restart(server, source);
+    }
+    assert.doesNotMatch(JSON.stringify(source.offsets), /xaFile/);
+  },
+
+  async 'compressed transactions are read, and resume in their middle'(server) {
+    await using source = await captured(server, 'packed', ', body text', { 'max.batch.size': '1' });
+    const rows = [1, 2]
+      .map((id) => `INSERT INTO packed VALUES (${id}, REPEAT('x', 900));`)
+      .join('');
+    await server.sql(
+      server.kind === 'mysql'
+        ? `SET binlog_transaction_compression = ON; BEGIN; ${rows} COMMIT`
+        : `SET GLOBAL log_bin_compress = ON; BEGIN; ${rows} COMMIT; SET GLOBAL log_bin_compress = OFF`,
+    );
+    const [[file] = []] = (await server.sql('SHOW BINARY LOGS')).slice(-1);
+    assert.match(
+      String(await server.sql(`SHOW BINLOG EVENTS IN '${file}'`)),
+      /_payload|_compressed/,
+    );
+    await server.sql("INSERT INTO packed VALUES (3, REPEAT('x', 900))");
+    for (const id of [1, 2, 3]) {
+      assert.deepEqual(await next(source, 1), [`c ${id} ${'x'.repeat(900)}`]);
+      await restart(server, source);
+    }
+  },
+
+  async 'text is the same in the log as in a query, in any character set'(server) {
+    const texts = {
+      euckr: '똠a한',
+      latin1: '€“é',
+      sjis: '〜ｱ表',
+      ujis: '丂ｱ〜',
+      cp850: 'é░',
+      swe7: 'Åa',
+      utf32: '😀a',
+      ...(server.kind === 'mysql' && { gb18030: '😀中é\u0080' }),
+    };
+    const columns = Object.keys(texts).map((name) => `, in_${name} text CHARACTER SET ${name}`);
+    await using source = await captured(server, 'worded', columns.join(''));
+    await server.sql(`INSERT INTO worded VALUES (1, '${Object.values(texts).join("', '")}')`);
+    assert.deepEqual(await next(source, 1), [`c 1 ${Object.values(texts).join(' ')}`]);
+  },
+
+  async 'a change that is logged as a statement stops the task'(server) {
+    await using source = await captured(server, 'stated');
+    await server.sql(`CREATE TABLE copied_ids (id int); SET binlog_format = STATEMENT;
+      INSERT INTO copied_ids SELECT id FROM stated; SET binlog_format = ROW; INSERT INTO stated VALUES (1)`);
+    assert.deepEqual(await next(source, 1), ['c 1']);
+    await server.sql(
+      'SET binlog_format = STATEMENT; /* app */ UPDATE LOW_PRIORITY stated SET id = id + 5',
+    );
+    await assert.rejects(source.take(1), /a change of shop.stated without binlog_format=ROW/);
+
+    await using loading = await captured(server, 'loaded');
+    const file = join(String(await server.sql('SELECT @@datadir')), `ids-${Date.now()}`);
+    await server.sql(`SELECT 7 INTO OUTFILE '${file}'; SET binlog_format = STATEMENT;
+      LOAD DATA INFILE '${file}' INTO TABLE loaded`);
+    await assert.rejects(loading.take(1), /a change of shop.loaded without binlog_format=ROW/);
+  },
+
+  async 'DDL goes to the schema change topic, and a dropped partition to the status'(server) {
+    await server.sql(`CREATE TABLE shaped (id int PRIMARY KEY) PARTITION BY RANGE (id)
+      (PARTITION low VALUES LESS THAN (5), PARTITION high VALUES LESS THAN MAXVALUE)`);
+    await using source = await openSource({
+      ...captureOf(server, 'shaped'),
+      'include.schema.changes': 'true',
+    });
+    assert.match(String(fields(await source.take(1), 'ddl')), /^CREATE TABLE `shaped`/);
+    await server.sql('CREATE TABLE unshaped (id int); ALTER TABLE shaped ADD n int');
+    const records = await source.take(1);
+    assert.deepEqual(
+      [records[0]?.topic, fields(records, 'ddl'), fields(records, 'tableChanges')],
+      ['shop', ['ALTER TABLE shaped ADD n int'], [[{ type: 'ALTER', id: '"shop"."shaped"' }]]],
+    );
+    await restart(server, source);
+    await server.sql('ALTER TABLE shaped DROP PARTITION low');
+    assert.match(String(fields(await source.take(1), 'ddl')), /DROP PARTITION/);
+    await showsProblem(source, /removed or added rows of shop.shaped without events/);
+  },
+
+  async 'a log that was reset is not taken for the old one'(server) {
+    const reset = server.kind === 'mysql' ? 'RESET BINARY LOGS AND GTIDS' : 'RESET MASTER';
+    const resetLog = () => eventually(() => server.sql(reset));
+    // MariaDB refuses it while it has readers, and notices their end when it writes to them.
+    await server.sql('FLUSH BINARY LOGS');
+    await resetLog();
+    await using source = await captured(server, 'anew', ', body text');
+    await server.sql('INSERT INTO anew VALUES (1, NULL)');
+    await source.take(1);
+    source.commit();
+    await source.stop();
+    const { created } = source.offsets.find(({ offset }) => 'created' in offset)?.offset ?? {};
+    await eventually(async () => assert.ok(Date.now() / 1000 > Number(created) + 1.1));
+    await server.sql('FLUSH BINARY LOGS');
+    await resetLog();
+    await server.sql("INSERT INTO anew VALUES (2, REPEAT('x', 9000))");
+    await source.restart();
+    await assert.rejects(source.take(1), /is not the file of the stored offset/);
+  },
+};
+
+/** MariaDB's server here has no TLS. */
+export const mysqlTlsChecks: Checks<SqlServer> = {
+  async 'a certificate is compared with an IP address'(server) {
+    await server.sql('CREATE TABLE secret (id int PRIMARY KEY); INSERT INTO secret VALUES (1)');
+    const cwd = temporaryFolder('certificates');
+    const openWith = async (name: string) => {
+      const request = `req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=db -addext subjectAltName=${name}`;
+      await runOrThrow('openssl', request.split(' '), { cwd });
+      const data = String(await server.sql('SELECT @@datadir'));
+      copyFileSync(join(cwd, 'key.pem'), join(data, 'server-key.pem'));
+      for (const file of ['server-cert.pem', 'ca.pem'])
+        copyFileSync(join(cwd, 'cert.pem'), join(data, file));
+      await server.sql('ALTER INSTANCE RELOAD TLS');
+      return openSource({
+        ...captureOf(server, 'secret'),
+        'database.ssl.mode': 'verify_identity',
+        'database.ssl.ca': join(cwd, 'cert.pem'),
+      });
+    };
+    await assert.rejects(openWith('DNS:localhost'), /127.0.0.1 is not in the cert/);
+    await using source = await openWith('IP:127.0.0.1');
+    assert.deepEqual(await next(source, 1), ['r 1']);
+  },
+};
+
+export async function checkFailover(score: Score): Promise<void> {
+  const gtids = ['--gtid-mode=ON', '--enforce-gtid-consistency=ON'];
+  await using primary = await startSqlServer('mysql', gtids);
+  await using replica = await startSqlServer('mysql', [...gtids, '--server-id=2']);
+  await score.check('mysql: after a failover, each change comes once', async () => {
+    // Both have made the same database and user for themselves.
+    const executed = async () => String(await primary.sql('SELECT @@global.gtid_executed'));
+    await replica.sql(`RESET BINARY LOGS AND GTIDS; SET GLOBAL gtid_purged = '${await executed()}';
+      CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${primary.port},
+      SOURCE_USER = 'root', SOURCE_AUTO_POSITION = 1, SOURCE_SSL = 1`);
+    await using source = await captured(primary, 'ledger');
+    await primary.sql('INSERT INTO ledger VALUES (1); INSERT INTO ledger VALUES (2)');
+    await source.take(2);
+    await primary.sql('INSERT INTO ledger VALUES (3)');
+    await source.take(1);
+    await restart(primary, source, { 'database.port': String(replica.port) });
+    await assert.rejects(source.take(1), /another server, and this one lacks its transactions/);
+
+    await primary.sql('INSERT INTO ledger VALUES (4)');
+    await replica.sql(`START REPLICA; SELECT WAIT_FOR_EXECUTED_GTID_SET('${await executed()}');
+      STOP REPLICA; FLUSH BINARY LOGS; INSERT INTO ledger VALUES (5)`);
+    await source.restart();
+    const events = await next(source, 1);
+    // The offset may have been stored between the last row and the end of its transaction.
+    assert.deepEqual(events[0] === 'c 3' ? await next(source, 1) : events, ['c 4']);
+    await restart(replica, source);
+    assert.deepEqual(await next(source, 1), ['c 5']);
+  });
+}

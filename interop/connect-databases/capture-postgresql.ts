@@ -1,0 +1,126 @@
+/** Publications, slots and the other things that only PostgreSQL has. */
+import assert from 'node:assert/strict';
+import type { Struct } from '@odradek/connect';
+import { eventually } from '@odradek/world/testing';
+import { next, openTrial, restart, showsProblem } from './capture-scenes.ts';
+import type { Checks } from './checks.ts';
+import { captureOf, fields, openSource } from './examples.ts';
+import type { SqlServer } from './sql-servers.ts';
+
+/** In a database without the slots of other checks. */
+async function ownDatabase(server: SqlServer, name: string) {
+  await server.sql(`CREATE DATABASE ${name}`);
+  const config = (table: string) => ({
+    ...captureOf(server, table),
+    'database.dbname': name,
+    'publication.name': 'common',
+  });
+  return { config, sql: (text: string) => server.sql(text, name) };
+}
+
+export const publicationChecks: Checks<SqlServer> = {
+  async 'a trial and a lone snapshot leave no slot and no publication'(server) {
+    const { config, sql } = await ownDatabase(server, 'untouched');
+    await sql('CREATE TABLE bare AS SELECT 1 AS id');
+    const own = { ...config('bare'), 'publication.autocreate.mode': 'all_tables' };
+    await using trial = await openTrial(own);
+    await using lone = await openSource({ ...own, 'snapshot.mode': 'initial_only' });
+    assert.deepEqual([(await trial.takeUpTo(2)).length, (await lone.takeUpTo(2)).length], [1, 1]);
+    const traces = `SELECT pubname FROM pg_publication
+      UNION SELECT slot_name FROM pg_replication_slots WHERE database = 'untouched'`;
+    assert.deepEqual(await sql(traces), []);
+  },
+
+  async 'two connectors share a publication, and only a lone one removes tables'(server) {
+    const { config, sql } = await ownDatabase(server, 'sharing');
+    await sql(`CREATE TABLE one (id int PRIMARY KEY); CREATE TABLE two (id int PRIMARY KEY);
+      INSERT INTO one VALUES (1); INSERT INTO two VALUES (1)`);
+    await using one = await openSource(config('one'));
+    await one.take(1);
+    await using two = await openSource(config('two'));
+    await two.take(1);
+    await sql('INSERT INTO two VALUES (2)');
+    await two.take(1);
+    await sql('INSERT INTO one VALUES (3)');
+    assert.deepEqual(await next(one, 1), ['c 3']);
+    await two.stop();
+    await eventually(() => sql("SELECT pg_drop_replication_slot('two')"));
+    await restart(server, one);
+    await eventually(async () =>
+      assert.deepEqual(await sql('SELECT tablename FROM pg_publication_tables'), [['one']]),
+    );
+  },
+
+  async 'a partitioned table is named in the status, and captured once the setting is on'(server) {
+    const { config, sql } = await ownDatabase(server, 'parted');
+    await sql(`CREATE TABLE sales (id int PRIMARY KEY) PARTITION BY RANGE (id);
+      CREATE TABLE sales_all PARTITION OF sales DEFAULT; INSERT INTO sales VALUES (1)`);
+    await using source = await openSource(config('sales'));
+    await showsProblem(source, /public.sales is partitioned: set publish.via.partition.root=true/);
+    await restart(server, source, { 'publish.via.partition.root': 'true' });
+    assert.deepEqual(await next(source, 1), ['r 1']);
+    await sql('INSERT INTO sales VALUES (2)');
+    const [record] = await source.take(1);
+    assert.deepEqual([record?.topic, [...source.problems]], ['shop.public.sales', []]);
+  },
+
+  async 'a new table is published while the task runs, unless that would break updates'(server) {
+    await server.sql(`CREATE TABLE new_a (id int PRIMARY KEY); INSERT INTO new_a VALUES (1);
+      CREATE TABLE nudges (id text, type text, data text)`);
+    await using source = await openSource({
+      ...captureOf(server, 'new_a'),
+      'table.include.list': 'public.new_.',
+      // A signal brings the next look at the tables forward.
+      'signal.data.collection': 'public.nudges',
+    });
+    await source.take(1);
+    await server.sql('INSERT INTO new_a VALUES (2)');
+    await source.take(1);
+    await server.sql(`CREATE TABLE new_b (id int PRIMARY KEY); INSERT INTO new_b VALUES (3);
+      CREATE TABLE new_c AS SELECT 4 AS id; INSERT INTO nudges VALUES ('1', 'log', NULL)`);
+    assert.deepEqual(await next(source, 1), ['r 3']);
+    await showsProblem(source, /for lack of a primary key or replica identity: public.new_c/);
+    await server.sql('UPDATE new_c SET id = 5; DELETE FROM new_b');
+    assert.deepEqual(await next(source, 1), ['d 3']);
+  },
+
+  async 'row security stops a snapshot instead of hiding rows'(server) {
+    await server.sql(`CREATE TABLE guarded AS SELECT generate_series(1, 2) AS id;
+      ALTER TABLE guarded ENABLE ROW LEVEL SECURITY; CREATE POLICY few ON guarded USING (id = 1);
+      CREATE USER reader REPLICATION PASSWORD 'secret'; GRANT SELECT ON guarded TO reader;
+      CREATE PUBLICATION guarded FOR TABLE guarded WITH (publish = 'insert')`);
+    await using source = await openSource({
+      ...captureOf(server, 'guarded'),
+      'database.user': 'reader',
+    });
+    await assert.rejects(source.take(1), /row security would hide rows of guarded.*BYPASSRLS/);
+    await server.sql('ALTER ROLE reader BYPASSRLS');
+    await restart(server, source);
+    assert.deepEqual(await next(source, 2), ['r 1', 'r 2']);
+    await showsProblem(source, /the publication guarded leaves out update, delete/);
+  },
+
+  async 'an unchanged long value is fetched where a placeholder would do harm'(server) {
+    await server.sql(`CREATE TABLE toasted (id int PRIMARY KEY, body text, series float8[]);
+      ALTER TABLE toasted ALTER body SET STORAGE EXTERNAL, ALTER series SET STORAGE EXTERNAL;
+      INSERT INTO toasted VALUES (1, repeat('x', 9000), array_fill(0.5, ARRAY[2000]))`);
+    await using source = await openSource(captureOf(server, 'toasted'));
+    const [row] = fields(await source.take(1), 'after') as Struct[];
+    await server.sql('UPDATE toasted SET id = 1');
+    assert.deepEqual(fields(await source.take(1), 'after'), [
+      { ...row, body: '__debezium_unavailable_value' },
+    ]);
+    await server.sql('UPDATE toasted SET id = 2');
+    assert.deepEqual(fields(await source.take(3), 'after')[2], { ...row, id: 2 });
+  },
+
+  async 'an update of a deferrable key is in the status'(server) {
+    await server.sql(`CREATE TABLE shifted (id int PRIMARY KEY DEFERRABLE);
+      ALTER TABLE shifted REPLICA IDENTITY FULL; INSERT INTO shifted VALUES (1), (2)`);
+    await using source = await openSource(captureOf(server, 'shifted'));
+    await source.take(2);
+    await server.sql('UPDATE shifted SET id = id + 1');
+    await source.take(6);
+    await showsProblem(source, /a deferrable key of public.shifted was updated/);
+  },
+};

@@ -1,0 +1,128 @@
+/** Snapshots while tables change, and snapshots of single tables. */
+import assert from 'node:assert/strict';
+import type { Struct } from '@odradek/connect';
+import { eventually } from '@odradek/world/testing';
+import {
+  applyTo,
+  briefly,
+  copyUntil,
+  next,
+  qualified,
+  restart,
+  showsProblem,
+} from './capture-scenes.ts';
+import type { Checks } from './checks.ts';
+import { captureOf, fields, openSource } from './examples.ts';
+import type { SqlServer } from './sql-servers.ts';
+
+const valuesOf = (count: number, row: (id: number) => string): string =>
+  Array.from({ length: count }, (_, index) => `(${row(index + 1)})`).join();
+
+export const snapshotChecks: Checks<SqlServer> = {
+  async 'a table that is rewritten before the snapshot reaches it keeps its rows'(server) {
+    await server.sql(`CREATE TABLE turn_a (id int PRIMARY KEY); INSERT INTO turn_a VALUES (1), (2), (3);
+      CREATE TABLE turn_z (id int PRIMARY KEY, n int); INSERT INTO turn_z VALUES (4, 0), (5, 0)`);
+    await using source = await openSource({
+      ...captureOf(server, 'turn'),
+      'table.include.list': qualified(server, 'turn_.'),
+      'max.batch.size': '1',
+    });
+    await source.take(1);
+    if (server.kind === 'postgresql') {
+      const alter = "SET lock_timeout = '50ms'; ALTER TABLE turn_z ALTER n TYPE bigint";
+      await assert.rejects(server.sql(alter), /lock timeout/);
+    } else {
+      await server.sql('ALTER TABLE turn_z MODIFY n bigint');
+      await assert.rejects(source.take(4), /definition has changed/);
+      await restart(server, source);
+      await source.take(1);
+    }
+    assert.deepEqual(await next(source, 4), ['r 2', 'r 3', 'r 4 0', 'r 5 0']);
+  },
+
+  async 'a table that is added to the list gets a snapshot, which resumes after restarts'(server) {
+    await server.sql(`CREATE TABLE first (id int PRIMARY KEY); INSERT INTO first VALUES (1);
+      CREATE TABLE later (a varchar(9), b int, PRIMARY KEY (a, b));
+      INSERT INTO later VALUES ('a', 9), ('a', 10), ('b''', 1), ('b''', 2), ('c', 0);
+      CREATE TABLE later_keyless (n int); INSERT INTO later_keyless VALUES (7), (7), (7)`);
+    await using source = await openSource({
+      ...captureOf(server, 'first'),
+      'incremental.snapshot.chunk.size': '1',
+    });
+    await source.take(1);
+    await restart(server, source, { 'table.include.list': qualified(server, '(first|later.*)') });
+    for (const row of ['a 9', 'a 10', "b' 1", "b' 2", 'c 0']) {
+      const records = await source.take(1);
+      assert.deepEqual(briefly(records), [`r ${row}`]);
+      assert.equal((fields(records, 'source')[0] as Struct)['snapshot'], 'incremental');
+      await restart(server, source);
+    }
+    assert.deepEqual(await next(source, 3), ['r 7', 'r 7', 'r 7']);
+    await restart(server, source);
+    await server.sql("INSERT INTO later VALUES ('d', 0)");
+    assert.deepEqual(await next(source, 1), ['c d 0']);
+  },
+
+  async 'signals start, limit and stop snapshots, and a wrong one is in the status'(server) {
+    await server.sql(`CREATE TABLE asked (id int PRIMARY KEY); INSERT INTO asked VALUES (1), (2), (3);
+      CREATE TABLE signals (id varchar(42) PRIMARY KEY, type varchar(32), data text)`);
+    const table = qualified(server, 'asked');
+    let count = 0;
+    const signal = (type: string, data: object = {}) =>
+      `INSERT INTO signals VALUES ('s${++count}', '${type}-snapshot', '${JSON.stringify(data)}');`;
+    const where = (filter: string) => ({
+      'data-collections': [table],
+      'additional-conditions': [{ 'data-collection': table, filter }],
+    });
+    await using source = await openSource({
+      ...captureOf(server, 'asked'),
+      'signal.data.collection': qualified(server, 'signals'),
+    });
+    await source.take(3);
+    await server.sql(signal('execute', where('id > 1')));
+    assert.deepEqual(await next(source, 2), ['r 2', 'r 3']);
+    await server.sql(signal('execute', { 'data-collections': ['nowhere'] }));
+    await showsProblem(source, /signal s2 was not obeyed: no captured table matches nowhere/);
+    await server.sql(signal('execute', where('nonsense > 1')));
+    await showsProblem(source, /the snapshot of \w+.asked is retried.*nonsense/);
+    await server.sql(`${signal('stop')} INSERT INTO asked VALUES (4)`);
+    assert.deepEqual(await next(source, 1), ['c 4']);
+    await eventually(async () => assert.deepEqual([...source.problems], []));
+    await server.sql(signal('execute', where('id = 1')) + signal('pause'));
+    await server.sql(signal('resume'));
+    assert.deepEqual(await next(source, 1), ['r 1']);
+  },
+
+  async 'a copy is right after a snapshot between updates, deletes and restarts'(server) {
+    await server.sql(`CREATE TABLE seed (id int PRIMARY KEY); INSERT INTO seed VALUES (0);
+      CREATE TABLE churn (id int PRIMARY KEY, n int);
+      INSERT INTO churn VALUES ${valuesOf(200, (id) => `${id}, 0`)}`);
+    await using source = await openSource({
+      ...captureOf(server, 'seed'),
+      'incremental.snapshot.chunk.size': '7',
+      'max.batch.size': '5',
+    });
+    await source.take(1);
+    await restart(server, source, { 'table.include.list': qualified(server, 'churn') });
+    const copy = new Map<unknown, Struct>();
+    applyTo(copy, await source.take(1));
+    for (let round = 1; round <= 12; round++) {
+      const id = (round * 67) % 199;
+      const writing = server.sql(`UPDATE churn SET n = ${round} WHERE id % 29 = ${round};
+        DELETE FROM churn WHERE id = ${id}; UPDATE churn SET id = -id WHERE id = ${id + 1}`);
+      applyTo(copy, await source.take(9));
+      await writing;
+      if (round % 5 === 0) await restart(server, source);
+    }
+    while (!source.logged.join().includes('the snapshot of a table is complete'))
+      applyTo(copy, await source.takeUpTo(50, { timeoutMs: 100 }));
+    await server.sql('INSERT INTO churn VALUES (1000, 0)');
+    await copyUntil(source, copy, 1000);
+    assert.deepEqual(
+      [...copy.values()]
+        .sort((a, b) => Number(a['id']) - Number(b['id']))
+        .map(({ id, n }) => [`${id}`, `${n}`]),
+      await server.sql('SELECT id, n FROM churn ORDER BY id'),
+    );
+  },
+};

@@ -1,0 +1,77 @@
+/** What a change capture needs from a database. */
+import type { Position, SourceRecord, SourceTask, Struct } from '@odradek/connect';
+import type { Cell, Rows } from '../sql/columns.ts';
+import type { Feed } from './feed.ts';
+import type { Matcher, SpaceKind } from './filters.ts';
+import type { CaptureConfig } from './settings.ts';
+import type { TableEvents } from './table-events.ts';
+
+export type CaptureTask = SourceTask<CaptureConfig>;
+
+export interface ChangeLog {
+  readonly spaceKind: SpaceKind;
+  /** Tells this log from that of another server or database. Offsets have it as `origin`. */
+  readonly origin: string;
+  /** Where to go on after a stored offset, which may be Debezium's, or why that is impossible. */
+  resume(offset: Position): Promise<{ readonly from: Position } | { readonly lost: string }>;
+  /** Fixes what `snapshot` sees. Returns an offset from which the log has all later changes. */
+  begin(): Promise<Position>;
+  snapshot(): AsyncIterable<TableRows>;
+  /** Ends what `begin` began, and makes the log have the tables that match by now. */
+  refresh(): Promise<void>;
+  /** Those that are captured now. */
+  tables(): Promise<readonly CapturedTable[]>;
+  /** The qualified names of the columns of these tables. */
+  columns(): Promise<readonly string[]>;
+  /** What to do about an entry of `table.include.list` that matches none of them. */
+  adviceFor(entry: Matcher): Promise<string>;
+  /** Puts the changes into the feed, and yields the offset after them, also when there were none. */
+  changes(from: Position, feed: Feed): AsyncIterable<Position>;
+  /**
+   * The next rows of a table by its key, or all rows if it has none. They include every change that
+   * the feed has got. Undefined while other transactions are in the way.
+   */
+  chunk(request: ChunkRequest): Promise<Chunk | undefined>;
+  execute(statement: string): Promise<void>;
+}
+
+export interface CapturedTable {
+  readonly space: string;
+  readonly table: string;
+  /** Both, with a dot between them. */
+  readonly name: string;
+  /** If the log has the table only since it was added: changes each time that it is. */
+  readonly membership?: string | undefined;
+}
+
+export interface TableRows {
+  readonly events: TableEvents;
+  readonly source: Struct;
+  /** Records that come before the rows. */
+  readonly preface?: readonly SourceRecord[];
+  readonly batches: AsyncIterable<{ readonly rows: Rows }> | readonly { readonly rows: Rows }[];
+}
+
+/** The keys that are left: those after one, up to the last that the table had at the start. */
+export interface KeyRange {
+  readonly after: readonly Cell[];
+  readonly last: readonly Cell[];
+}
+
+export interface ChunkRequest {
+  readonly table: CapturedTable;
+  /** In SQL. */
+  readonly condition?: string | undefined;
+  readonly range?: KeyRange | undefined;
+}
+
+export interface Chunk extends TableRows {
+  /** Undefined at the end of the table. */
+  readonly rest: KeyRange | undefined;
+}
+
+export interface Batch {
+  readonly records: SourceRecord[];
+  /** Where to go on after them. */
+  readonly offset: Position;
+}

@@ -1,0 +1,65 @@
+/** Collects the records of a log's changes, and takes the signals out of them. */
+import type { SourceRecord, Struct } from '@odradek/connect';
+import type { CaptureTask } from './change-log.ts';
+import type { Change, Row, TableEvents } from './table-events.ts';
+import type { Transactions } from './transactions.ts';
+
+interface FeedParts {
+  readonly transactions?: Transactions | undefined;
+  /** The signal table's rows are published only if the lists have it. */
+  readonly publishesSignals: boolean;
+  onSignal(row: Row): void;
+  waitMsMax(): number;
+}
+
+export class Feed {
+  readonly #task: Pick<CaptureTask, 'config' | 'log'>;
+  readonly #parts: FeedParts;
+  readonly #signalTable: string | undefined;
+  #records: SourceRecord[] = [];
+
+  constructor(task: Pick<CaptureTask, 'config' | 'log'>, parts: FeedParts) {
+    this.#task = task;
+    this.#parts = parts;
+    this.#signalTable = task.config['signal.data.collection'] ?? undefined;
+  }
+
+  get isFull(): boolean {
+    return this.#records.length >= this.#task.config['max.batch.size'];
+  }
+
+  /** How long the log may wait for changes before it yields. */
+  readonly waitMsMax = (): number => this.#parts.waitMsMax();
+
+  /** `transactionId` is called only if transactions are reported. */
+  change(events: TableEvents, change: Change, source: Struct, transactionId: () => string): void {
+    const { table } = events;
+    if (table === this.#signalTable) {
+      if (change.op === 'c' && change.after !== undefined) this.#parts.onSignal(change.after);
+      if (!this.#parts.publishesSignals) return;
+    }
+    const records = events.changed(change, source);
+    if (change.op === 't' && records.length === 0)
+      this.#task.log.warn('a table was truncated, and skipped.operations hides that', { table });
+    const { transactions } = this.#parts;
+    for (const record of records) {
+      if (transactions === undefined || record.value === null) this.#records.push(record);
+      else this.#records.push(...transactions.add(record, table, transactionId()));
+    }
+  }
+
+  commit(): void {
+    const end = this.#parts.transactions?.end();
+    if (end !== undefined) this.#records.push(end);
+  }
+
+  add(record: SourceRecord): void {
+    this.#records.push(record);
+  }
+
+  take(): SourceRecord[] {
+    const records = this.#records;
+    this.#records = [];
+    return records;
+  }
+}

@@ -1,0 +1,68 @@
+/** Shows in the status where the settings do not mean what they seem to. */
+import type { CapturedTable, CaptureTask, ChangeLog } from './change-log.ts';
+import { anyOf, type Matcher } from './filters.ts';
+import { topicOf } from './table-events.ts';
+
+const SHOWN_MAX = 5;
+
+export async function reportGaps(
+  task: CaptureTask,
+  log: ChangeLog,
+  tables: readonly CapturedTable[],
+): Promise<void> {
+  const names = tables.map(({ name }) => name);
+  const report = (key: string, messages: readonly string[]): void => {
+    const more = messages.length > SHOWN_MAX ? [`and ${messages.length - SHOWN_MAX} more`] : [];
+    task.setProblem(key, [...messages.slice(0, SHOWN_MAX), ...more].join('; ') || undefined);
+  };
+  report('tables', await missingTables(task, log, names));
+  report('columns', await missingColumns(task, log));
+  report(
+    'topics',
+    [...Map.groupBy(names, (name) => topicOf(task.config, name))]
+      .filter(([, sharing]) => sharing.length > 1)
+      .map(
+        ([topic, sharing]) =>
+          `${sharing.join(' and ')} share the topic ${topic}, where equal keys replace each other: capture them with connectors that have different values of topic.prefix`,
+      ),
+  );
+}
+
+async function missingTables(
+  { config }: CaptureTask,
+  log: ChangeLog,
+  names: readonly string[],
+): Promise<readonly string[]> {
+  const list = config['table.include.list'];
+  if (list === null)
+    return names.length > 0 ? [] : [`no table is captured: ${await log.adviceFor(anyOf(['.*']))}`];
+  const messages: string[] = [];
+  for (const entry of unmatched(list, names)) {
+    const advice = messages.length < SHOWN_MAX ? await log.adviceFor(anyOf([entry])) : '';
+    messages.push(`${entry} in table.include.list matches no captured table: ${advice}`);
+  }
+  return messages;
+}
+
+/** A mistake in these lists publishes what was to be hidden. */
+async function missingColumns({ config }: CaptureTask, log: ChangeLog): Promise<readonly string[]> {
+  const excluded = config['column.exclude.list'];
+  const lists = [
+    ...(excluded === null ? [] : [{ setting: 'column.exclude.list', columns: excluded }]),
+    ...(config.masks ?? []),
+  ];
+  if (lists.length === 0) return [];
+  const names = await log.columns();
+  return lists.flatMap(({ setting, columns }) =>
+    unmatched(columns, names).map(
+      (entry) =>
+        `${entry} in ${setting} matches no column, so it hides nothing: names have the form ${log.spaceKind}.table.column`,
+    ),
+  );
+}
+
+/** Most entries are plain names, which need no search. */
+function unmatched({ entries }: Matcher, names: readonly string[]): readonly string[] {
+  const plain = new Set(names);
+  return entries.filter((entry) => !plain.has(entry) && !names.some(anyOf([entry])));
+}

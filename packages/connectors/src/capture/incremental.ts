@@ -1,0 +1,123 @@
+/**
+ * Snapshots of single tables, in chunks between the batches of the log. A chunk is at least as new
+ * as all changes before it, and the log brings all later ones, so the last event of each key is
+ * right. That needs no writes to the database.
+ */
+import type { Position, SourceRecord } from '@odradek/connect';
+import type { CaptureTask, ChangeLog, KeyRange } from './change-log.ts';
+import type { Scope } from './scope.ts';
+
+const BUSY_RETRY_MS = 50;
+const BUSY_REPORT_MS = 30_000;
+const FAILED_RETRY_MS = 10_000;
+
+interface Request {
+  readonly table: string;
+  readonly condition?: string | undefined;
+  range?: KeyRange | undefined;
+}
+
+export class IncrementalSnapshots {
+  isPaused: boolean;
+  readonly #task: CaptureTask;
+  readonly #log: ChangeLog;
+  readonly #scope: Scope;
+  /** At most one for each table and condition. */
+  #requests: Request[];
+  #notBefore = 0;
+  #busySince: number | undefined;
+
+  constructor(task: CaptureTask, log: ChangeLog, scope: Scope, { pending, paused }: Position) {
+    this.#task = task;
+    this.#log = log;
+    this.#scope = scope;
+    this.#requests = typeof pending === 'string' ? JSON.parse(pending) : [];
+    this.isPaused = paused === true;
+  }
+
+  /** For the offset. */
+  get state(): Position | undefined {
+    if (this.#requests.length === 0) return undefined;
+    return { pending: JSON.stringify(this.#requests), paused: this.isPaused };
+  }
+
+  /** The time until the next chunk is due. */
+  get waitMs(): number {
+    if (this.#requests.length === 0 || this.isPaused) return Number.POSITIVE_INFINITY;
+    return Math.max(0, this.#notBefore - Date.now());
+  }
+
+  captured(matches: (table: string) => boolean): readonly string[] {
+    return this.#scope.tables.map(({ name }) => name).filter(matches);
+  }
+
+  /** A table that is being read starts again. */
+  add(table: string, condition?: string): void {
+    if (this.#requests.length === 0) this.isPaused = false;
+    const same = this.#requests.find(
+      (each) => each.table === table && each.condition === condition,
+    );
+    if (same === undefined) this.#requests.push({ table, condition });
+    else same.range = undefined;
+  }
+
+  cancel(matches: (table: string) => boolean): void {
+    for (const { table } of this.#requests)
+      if (matches(table)) this.#task.setProblem(`snapshot ${table}`, undefined);
+    this.#requests = this.#requests.filter(({ table }) => !matches(table));
+    this.#notBefore = 0;
+  }
+
+  /** The records of the next chunk. `state` is right for the end of each batch. */
+  async *step(): AsyncGenerator<SourceRecord[]> {
+    const [request] = this.#requests;
+    if (request === undefined) return;
+    const key = `snapshot ${request.table}`;
+    try {
+      yield* this.#read(request, key);
+    } catch (error) {
+      this.#task.signal.throwIfAborted();
+      const reason = error instanceof Error ? error.message : error;
+      this.#task.setProblem(key, `the snapshot of ${request.table} is retried: ${reason}`);
+      this.#postpone(FAILED_RETRY_MS);
+    }
+  }
+
+  async *#read(request: Request, key: string): AsyncGenerator<SourceRecord[]> {
+    const table = this.#scope.tables.find(({ name }) => name === request.table);
+    if (table === undefined) {
+      this.#task.setProblem(key, `there is no snapshot of ${request.table}: it is not captured`);
+      this.#requests.shift();
+      yield [];
+      return;
+    }
+    const chunk = await this.#log.chunk({ ...request, table });
+    if (chunk === undefined) {
+      this.#busySince ??= Date.now();
+      if (Date.now() - this.#busySince > BUSY_REPORT_MS)
+        this.#task.setProblem(key, `the snapshot of ${table.name} waits for open transactions`);
+      this.#notBefore = Date.now() + BUSY_RETRY_MS;
+      return;
+    }
+    this.#busySince = undefined;
+    this.#task.setProblem(key, undefined);
+    const source = { ...chunk.source, snapshot: 'incremental' };
+    let records: SourceRecord[] = [];
+    for await (const { rows } of chunk.batches) {
+      if (records.length > 0) yield records;
+      records = rows.map((row) => chunk.events.read(row, source));
+    }
+    request.range = chunk.rest;
+    if (chunk.rest === undefined) {
+      this.#requests.shift();
+      this.#task.log.info('the snapshot of a table is complete', { table: table.name });
+    }
+    yield records;
+  }
+
+  /** The other tables go first. */
+  #postpone(ms: number): void {
+    this.#requests.push(...this.#requests.splice(0, 1));
+    this.#notBefore = Date.now() + ms;
+  }
+}

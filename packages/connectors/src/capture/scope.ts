@@ -1,0 +1,105 @@
+/**
+ * Which tables are captured, and which of them need a snapshot of their own. Two further source
+ * partitions keep that: `scope` has the lists that were in force, and `request` is written by
+ * `odradek connect snapshot`. Each has an `id` and `tables` to read. The main offset names the ids
+ * that it has taken up, so the three need not be stored together.
+ */
+import { randomUUID } from 'node:crypto';
+import type { Position } from '@odradek/connect';
+import type { CapturedTable, CaptureTask, ChangeLog } from './change-log.ts';
+import { tableFilterOf, tableLists } from './filters.ts';
+import { reportGaps } from './gaps.ts';
+
+const parts = ['scope', 'request'] as const;
+type Part = (typeof parts)[number];
+
+export class Scope {
+  /** As of the last survey. */
+  tables: readonly CapturedTable[] = [];
+  readonly #task: CaptureTask;
+  readonly #log: ChangeLog;
+  readonly #lists: string;
+  #stored: Position = {};
+
+  constructor(task: CaptureTask, log: ChangeLog) {
+    this.#task = task;
+    this.#log = log;
+    this.#lists = JSON.stringify(tableLists(log.spaceKind, task.properties));
+  }
+
+  async survey(): Promise<void> {
+    this.tables = await this.#log.tables();
+    await reportGaps(this.#task, this.#log, this.tables);
+  }
+
+  /** Counts the present tables as complete. */
+  async adopt(): Promise<void> {
+    await this.survey();
+    this.#store([]);
+  }
+
+  async load(): Promise<void> {
+    const stored = await this.#task.offsetOf(this.#partition('scope'));
+    if (stored === undefined) await this.adopt();
+    else this.#stored = stored;
+  }
+
+  /** The ids of the present requests, for the main offset. */
+  async answered(): Promise<Position> {
+    const request = await this.#task.offsetOf(this.#partition('request'));
+    return { ...this.id, ...(request && { request: request['id'] ?? null }) };
+  }
+
+  get id(): Position {
+    return { scope: this.#stored['id'] ?? null };
+  }
+
+  /** The tables of the requests that this offset has not taken up. */
+  async unanswered(offset: Position): Promise<readonly string[]> {
+    const request = await this.#task.offsetOf(this.#partition('request'));
+    return parts.flatMap((part) => {
+      const { id, tables }: Position = (part === 'scope' ? this.#stored : request) ?? {};
+      return id === offset[part] ? [] : (JSON.parse(String(tables ?? '[]')) as string[]);
+    });
+  }
+
+  /** Returns the tables whose earlier rows the log has not delivered. */
+  async update(): Promise<readonly string[]> {
+    await this.#log.refresh();
+    await this.survey();
+    const { lists, members } = this.#stored;
+    if (lists === this.#lists && members === this.#members()) return [];
+    const wasListed = tableFilterOf(this.#log.spaceKind, JSON.parse(String(lists)));
+    const known = new Set(String(members).split(','));
+    const added = this.tables
+      .filter((each) => !wasListed(each) || (each.membership && !known.has(each.membership)))
+      .map(({ name }) => name);
+    const wantsRows = !['no_data', 'never', 'schema_only'].includes(
+      this.#task.config['snapshot.mode'],
+    );
+    if (added.length > 0)
+      this.#task.log.info(`capturing more tables, ${wantsRows ? 'with' : 'without'} their rows`, {
+        tables: added.join(),
+      });
+    this.#store(wantsRows ? added : []);
+    return wantsRows ? added : [];
+  }
+
+  #store(tables: readonly string[]): void {
+    this.#stored = {
+      id: randomUUID(),
+      tables: JSON.stringify(tables),
+      lists: this.#lists,
+      members: this.#members(),
+    };
+    this.#task.advance(this.#partition('scope'), this.#stored);
+  }
+
+  #members(): string {
+    return this.tables.flatMap(({ membership }) => membership ?? []).join();
+  }
+
+  #partition(part: Part): Position {
+    return { server: this.#task.config['topic.prefix'], part };
+  }
+}

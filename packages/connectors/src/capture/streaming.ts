@@ -1,0 +1,82 @@
+/** Follows the log, and does between its batches what is due: signals, chunks, heartbeats, surveys. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Position } from '@odradek/connect';
+import type { Batch, CaptureTask, ChangeLog } from './change-log.ts';
+import { Feed } from './feed.ts';
+import { tableFilterOf } from './filters.ts';
+import { Heartbeats } from './heartbeats.ts';
+import { IncrementalSnapshots } from './incremental.ts';
+import type { Scope } from './scope.ts';
+import { obeySignal } from './signals.ts';
+import type { Row } from './table-events.ts';
+import { Transactions } from './transactions.ts';
+
+const SURVEY_MS = 10_000;
+/** With very many tables, surveys are rarer: the pause is this many times their duration. */
+const SURVEY_PAUSE_FACTOR = 20;
+
+/** `state` is the stored offset, for what it has besides the position in the log. */
+export async function* stream(
+  task: CaptureTask,
+  log: ChangeLog,
+  scope: Scope,
+  { from, state }: { readonly from: Position; readonly state: Position },
+): AsyncGenerator<Batch> {
+  const { config } = task;
+  const snapshots = new IncrementalSnapshots(task, log, scope, state);
+  const heartbeats = new Heartbeats(task, log);
+  const transactions = config['provide.transaction.metadata']
+    ? new Transactions(config, state)
+    : undefined;
+  const signals: Row[] = [];
+  let surveyAt = 0;
+  const feed = new Feed(task, {
+    transactions,
+    publishesSignals: listsSignalTable(task, log),
+    onSignal: (row) => signals.push(row),
+    waitMsMax: () =>
+      Math.min(snapshots.waitMs, heartbeats.waitMs, Math.max(0, surveyAt - Date.now())),
+  });
+  const survey = async (): Promise<void> => {
+    const startedAt = Date.now();
+    for (const table of await scope.update()) snapshots.add(table);
+    surveyAt = Date.now() + Math.max(SURVEY_MS, (Date.now() - startedAt) * SURVEY_PAUSE_FACTOR);
+  };
+  if (state['incremental_snapshot_collections'])
+    task.setProblem(
+      'handover',
+      "Debezium's incremental snapshot was not finished: start it again with odradek connect snapshot",
+    );
+  for (const table of await scope.unanswered(state)) snapshots.add(table);
+  const answered = await scope.answered();
+  await survey();
+
+  const offsetAt = (position: Position): Position => ({
+    ...position,
+    ...answered,
+    ...scope.id,
+    ...snapshots.state,
+    ...transactions?.state,
+  });
+  let latest = offsetAt(from);
+  yield { records: [], offset: latest };
+  for await (const position of log.changes(from, feed)) {
+    // A signal may name a table that has just been created.
+    if (signals.length > 0 || Date.now() >= surveyAt) await survey();
+    for (const row of signals.splice(0)) obeySignal(task, snapshots, row);
+    if (heartbeats.waitMs === 0) feed.add(await heartbeats.beat());
+    const batch = { records: feed.take(), offset: offsetAt(position) };
+    if (batch.records.length > 0 || !isDeepStrictEqual(batch.offset, latest)) yield batch;
+    latest = batch.offset;
+    if (snapshots.waitMs > 0) continue;
+    for await (const records of snapshots.step()) {
+      latest = offsetAt(position);
+      yield { records, offset: latest };
+    }
+  }
+}
+
+function listsSignalTable({ config, properties }: CaptureTask, log: ChangeLog): boolean {
+  const name = config['signal.data.collection'] ?? '';
+  return tableFilterOf(log.spaceKind, properties)({ space: name.split('.')[0] ?? '', name });
+}

@@ -1,0 +1,146 @@
+/** What a statement in the binary log does, and to which tables. It knows no more SQL than that. */
+
+export interface TableName {
+  readonly db: string;
+  readonly table: string;
+}
+
+export interface Statement {
+  /** `rows` are changed by it, and `function` is the call of one that changes unknown rows. */
+  readonly type: 'rows' | 'function' | 'truncate' | 'create' | 'alter' | 'drop';
+  readonly tables: readonly TableName[];
+  /** Rows enter or leave a table without events, as with DROP PARTITION. */
+  readonly movesRows?: boolean;
+}
+
+interface Token {
+  /** In lower case. Empty if it was quoted. */
+  readonly word: string;
+  /** Undefined for punctuation and strings. */
+  readonly name: string | undefined;
+  /** The parentheses around it. */
+  readonly depth: number;
+}
+
+const ignored = String.raw`/\*M?!\d*|\*/|/\*[^]*?\*/|(?:#|--\s).*`;
+const quoted = String.raw`'[^'\\]*(?:\\[^][^'\\]*)*'|"[^"]*(?:""[^"]*)*"|${'`[^`]*(?:``[^`]*)*`'}`;
+const tokenPattern = new RegExp(String.raw`${ignored}|(${quoted})|([\w$\x80-\uffff]+)|(\S)`, 'g');
+const modifiers = new Set(
+  'low_priority high_priority delayed quick ignore into from history table tables if not exists'.split(
+    ' ',
+  ),
+);
+
+/** `db` is the session's database. Undefined for a statement that concerns no table's rows or columns. */
+export function parseStatement(text: string, db: string): Statement | undefined {
+  const tokens = withoutPrefix(tokensOf(text));
+  const find = (...words: string[]): number =>
+    tokens.findIndex(({ word, depth }) => depth === 0 && words.includes(word));
+  const at = (index: number): TableName[] => (index < 0 ? [] : nameAt(tokens, index + 1, db));
+  const listed = (...ends: string[]): TableName[] => listedIn(tokens, find(...ends), db);
+  const verb = tokens[0]?.word;
+  switch (verb) {
+    case 'insert':
+    case 'replace':
+      return { type: 'rows', tables: at(0) };
+    case 'load':
+      return { type: 'rows', tables: at(find('into')) };
+    case 'update':
+    case 'delete':
+      return { type: 'rows', tables: listed('set', 'where', 'order') };
+    case 'select':
+    case 'do':
+      return { type: 'function', tables: [] };
+    case 'truncate':
+      return { type: 'truncate', tables: at(0) };
+    case 'rename':
+      return isAbout(tokens, 'table') ? { type: 'alter', tables: listed() } : undefined;
+    case 'create':
+    case 'alter':
+    case 'drop': {
+      if (isAbout(tokens, 'index')) return { type: 'alter', tables: at(find('on')) };
+      if (!isAbout(tokens, 'table')) return undefined;
+      if (verb === 'drop') return { type: verb, tables: listed() };
+      const tables = at(find('table'));
+      if (verb === 'create')
+        return { type: tokens.some(({ word }) => word === 'select') ? 'rows' : verb, tables };
+      const words = tokens.map(({ word }) => word || '?').join(' ');
+      const movesRows = / (drop|truncate|exchange) partition | import tablespace/.test(words);
+      const other = tokens.findLastIndex(({ word }) => word === 'table');
+      const exchanged = movesRows && other > find('table') ? at(other) : [];
+      return { type: verb, tables: [...tables, ...exchanged], movesRows };
+    }
+    default:
+      return undefined;
+  }
+}
+
+function tokensOf(text: string): Token[] {
+  const tokens: Token[] = [];
+  let depth = 0;
+  for (const [, inQuotes, bare, sign] of text.matchAll(tokenPattern)) {
+    if (sign === ')') depth--;
+    if (inQuotes !== undefined) {
+      const quote = inQuotes.charAt(0);
+      const name =
+        quote === "'" ? undefined : inQuotes.slice(1, -1).replaceAll(quote + quote, quote);
+      tokens.push({ word: '', name, depth });
+    } else if ((bare ?? sign) !== undefined)
+      tokens.push({ word: (bare ?? sign ?? '').toLowerCase(), name: bare, depth });
+    if (sign === '(') depth++;
+  }
+  return tokens;
+}
+
+/** Drops `WITH …` and MariaDB's `SET STATEMENT … FOR`. */
+function withoutPrefix(tokens: readonly Token[]): readonly Token[] {
+  const after = (words: readonly string[], more: number) => {
+    const index = tokens.findIndex(({ word, depth }) => depth === 0 && words.includes(word));
+    return index < 0 ? [] : withoutPrefix(tokens.slice(index + more));
+  };
+  if (tokens[0]?.word === 'with') return after(['update', 'delete', 'select'], 0);
+  return tokens[0]?.word === 'set' ? after(['for'], 1) : tokens;
+}
+
+/** Temporary tables do not count. */
+function isAbout(tokens: readonly Token[], kind: 'table' | 'index'): boolean {
+  const subject = tokens
+    .slice(1, 6)
+    .find(({ word }) => !/^(or|replace|online|ignore|unique|fulltext|spatial)$/.test(word));
+  return subject?.word === kind || subject?.word === `${kind}s`;
+}
+
+function nameAt(tokens: readonly Token[], from: number, db: string): TableName[] {
+  let index = from;
+  while (modifiers.has(tokens[index]?.word ?? '') && !isName(tokens, index)) index++;
+  const [first, dot, second] = tokens.slice(index, index + 3);
+  if (first?.name === undefined) return [];
+  if (dot?.word !== '.') return [{ db, table: first.name }];
+  return [
+    second?.name === undefined ? { db, table: first.name } : { db: first.name, table: second.name },
+  ];
+}
+
+/** Some modifiers are not reserved, and may be the name of a table. */
+function isName(tokens: readonly Token[], index: number): boolean {
+  const word = tokens[index]?.word ?? '';
+  if (word === 'tables')
+    return index > 1 || tokens[0]?.word === 'truncate' || !isAbout(tokens, 'table');
+  return (word === 'history' || word === 'quick') && !(index === 1 && tokens[0]?.word === 'delete');
+}
+
+/** The tables of a list or a join that ends at `end`, without those of subqueries. */
+function listedIn(tokens: readonly Token[], end: number, db: string): TableName[] {
+  const leads = [',', 'join', 'straight_join', 'from', 'using', 'to'];
+  const tables: TableName[] = [];
+  let subquery: number | undefined;
+  for (const [index, { word, depth }] of tokens.slice(0, end < 0 ? undefined : end).entries()) {
+    if (word === 'select') subquery ??= depth;
+    else if (subquery !== undefined && depth < subquery) subquery = undefined;
+    if (subquery !== undefined || !(index === 0 || leads.includes(word))) continue;
+    let next = index + 1;
+    while (word !== 'using' && tokens[next]?.word === '(') next++;
+    if (tokens[next]?.word !== 'select') tables.push(...nameAt(tokens, next, db));
+  }
+  return tables;
+}
