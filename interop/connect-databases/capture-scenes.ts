@@ -41,13 +41,21 @@ export function showsProblem(source: Source, pattern: RegExp): Promise<void> {
   return eventually(async () => assert.match([...source.problems.values()].join('\n'), pattern));
 }
 
-/** PostgreSQL needs a moment to notice that the slot's last reader has gone. */
-export async function restart(
-  { kind, sql }: SqlServer,
+export function restart(
+  server: SqlServer,
   source: Source,
   changes: Properties = {},
 ): Promise<void> {
   source.commit();
+  return crash(server, source, changes);
+}
+
+/** A restart without a commit. PostgreSQL needs a moment to notice that the slot's reader has gone. */
+export async function crash(
+  { kind, sql }: SqlServer,
+  source: Source,
+  changes: Properties = {},
+): Promise<void> {
   await source.stop();
   if (kind === 'postgresql')
     await eventually(async () =>

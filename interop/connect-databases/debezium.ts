@@ -3,8 +3,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type Properties, parseJson } from '@odradek/connect';
 import { startNode } from '../harness/brokers/nodes.ts';
+import { qualified } from './capture-scenes.ts';
 import type { Score } from './checks.ts';
 import { captureOf, example } from './examples.ts';
+import { handOver } from './handover.ts';
 import { oddTable } from './odd-types.ts';
 import { type SqlServer, startSqlServer } from './sql-servers.ts';
 import { readTopic, startDatabaseWorker } from './workers.ts';
@@ -64,18 +66,85 @@ export async function compareWithDebezium(score: Score): Promise<void> {
       `${insert(2)} UPDATE odd SET n = 1 WHERE id = 2; UPDATE odd SET id = 3 WHERE id = 2; DELETE FROM odd WHERE id = 1; ${insert(4)}`,
     );
   for (const [index, { name, server, count }] of cases.entries()) {
-    await score.check(`as Debezium: ${server.kind}, ${name}`, async () => {
-      const expected = await leavesOfTopic(node.bootstrap, `case_${index}_0`, count);
-      const actual = await leavesOfTopic(node.bootstrap, `case_${index}_1`, count);
-      const differences = [...new Set([...expected.keys(), ...actual.keys()])]
-        .filter((path) => !incomparable.test(path) && expected.get(path) !== actual.get(path))
-        .map(
-          (path) =>
-            `${path}: ${actual.get(path)?.slice(0, 90)}, not ${expected.get(path)?.slice(0, 90)}`,
-        );
-      assert.ok(differences.length === 0, `\n${differences.join('\n')}`);
-    });
+    await score.check(`as Debezium: ${server.kind}, ${name}`, () =>
+      compareTopics(node.bootstrap, `case_${index}`, count),
+    );
   }
+  for (const server of [postgres, mysql]) {
+    const scene = { java, ours, bootstrap: node.bootstrap };
+    const history = (name: string) => (server === mysql ? historyIn(node.folder, name) : {});
+    await score.check(
+      `as Debezium: ${server.kind}, masks, defaults, routing and transactions`,
+      () => compareExtras(scene, server, history('extras')),
+    );
+    for (const changes of [0, 2])
+      await score.check(`from Debezium: ${server.kind}, after ${changes} changes`, () =>
+        handOver(scene, server, { changes, more: history(`handed_${changes}`) }),
+      );
+  }
+}
+
+async function compareExtras(
+  { java, ours, bootstrap }: Parameters<typeof handOver>[0],
+  server: SqlServer,
+  more: Properties,
+): Promise<void> {
+  const table = qualified(server, 'extras');
+  const insert = (id: number, text: string) =>
+    `INSERT INTO extras (id, a, b, c, d) VALUES (${id}, ${Array(4).fill(text)});`;
+  await server.sql(`CREATE TABLE extras (id int PRIMARY KEY, a text, b varchar(20), c varchar(20),
+    d varchar(99), n int NOT NULL DEFAULT 5, word varchar(9) NOT NULL DEFAULT 'x',
+    price decimal(4, 2) NOT NULL DEFAULT 1.5); ${insert(1, "'cívka'")}`);
+  const name = `extras_${server.kind}`;
+  for (const [side, worker] of [java, ours].entries()) {
+    await worker.put(`${name}_${side}`, {
+      ...captureOf(server, 'extras'),
+      ...more,
+      'plugin.name': 'pgoutput',
+      'topic.prefix': name,
+      'slot.name': `${name}_${side}`,
+      'database.server.id': `80${side}`,
+      'column.mask.with.3.chars': `${table}.a`,
+      'column.truncate.to.2.chars': `${table}.b`,
+      'column.mask.hash.SHA-256.with.salt.pepper': `${table}.c`,
+      'column.mask.hash.v2.MD5.with.salt.pepper': `${table}.d`,
+      'provide.transaction.metadata': 'true',
+      transforms: 'all,apart',
+      'transforms.all.type': 'io.debezium.transforms.ByLogicalTableRouter',
+      'transforms.all.topic.regex': '(.*)\\.extras',
+      'transforms.all.topic.replacement': '$1.all',
+      'transforms.apart.type': 'org.apache.kafka.connect.transforms.RegexRouter',
+      'transforms.apart.regex': '.*\\.(all|transaction)',
+      'transforms.apart.replacement': `${name}_$1_${side}`,
+    });
+    await readTopic(bootstrap, `${name}_all_${side}`, 1);
+  }
+  await server.sql(`BEGIN; ${insert(2, "'🧵'")} ${insert(3, 'NULL')} COMMIT`);
+  await compareTopics(bootstrap, `${name}_all`, 3, /transaction\.id$/);
+  // Debezium also reports transactions without captured changes, so only the schemas are compared.
+  await compareTopics(bootstrap, `${name}_transaction`, 1, /\.payload\./);
+}
+
+/** The topics whose names end in `_0`, which is Debezium's, and in `_1`. */
+async function compareTopics(bootstrap: string, topic: string, count: number, ignored?: RegExp) {
+  const expected = await leavesOfTopic(bootstrap, `${topic}_0`, count);
+  const actual = await leavesOfTopic(bootstrap, `${topic}_1`, count);
+  const differences = [...new Set([...expected.keys(), ...actual.keys()])]
+    .filter((path) => !incomparable.test(path) && !ignored?.test(path))
+    .filter((path) => expected.get(path) !== actual.get(path))
+    .map(
+      (path) =>
+        `${path}: ${actual.get(path)?.slice(0, 90)}, not ${expected.get(path)?.slice(0, 90)}`,
+    );
+  assert.ok(differences.length === 0, `\n${differences.join('\n')}`);
+}
+
+function historyIn(folder: string, name: string): Properties {
+  return {
+    'include.schema.changes': 'false',
+    'schema.history.internal': 'io.debezium.storage.file.history.FileSchemaHistory',
+    'schema.history.internal.file.filename': join(folder, name),
+  };
 }
 
 function casesOf(postgres: SqlServer, mysql: SqlServer, folder: string): readonly Case[] {
@@ -103,11 +172,7 @@ function casesOf(postgres: SqlServer, mysql: SqlServer, folder: string): readonl
       'transforms.row.add.headers': 'op',
     }),
     on(postgres, 'outbox', 2, example('change-events', 0, postgres.port)),
-    on(mysql, 'events and schemas', 9, {
-      'include.schema.changes': 'false',
-      'schema.history.internal': 'io.debezium.storage.file.history.FileSchemaHistory',
-      'schema.history.internal.file.filename': join(folder, 'history'),
-    }),
+    on(mysql, 'events and schemas', 9, historyIn(folder, 'history')),
   ];
 }
 

@@ -5,6 +5,7 @@ import type { Score, Suite } from '../harness/suite.ts';
 import { captureChecksOf } from './capture.ts';
 import { checkFailover } from './capture-mysql.ts';
 import { compareWithDebezium } from './debezium.ts';
+import { checkHistories } from './histories.ts';
 import { jdbcChecks } from './jdbc.ts';
 import { survivesKills } from './kills.ts';
 import { checkMongodb } from './mongodb.ts';
@@ -20,7 +21,12 @@ const shortParts = {
   mongodb: checkMongodb,
   opensearch: checkOpensearch,
 };
-const longParts = { debezium: compareWithDebezium, failover: checkFailover, kills: checkKills };
+const longParts = {
+  debezium: compareWithDebezium,
+  failover: checkFailover,
+  histories: checkHistories,
+  kills: checkKills,
+};
 
 export const connectDatabases: Suite = {
   name: 'connect-databases',

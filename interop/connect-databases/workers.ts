@@ -14,6 +14,7 @@ import { needed, type ServerProcess, startProcess } from '../harness/programs/se
 import { jarsOf } from '../harness/programs/toolchains.ts';
 
 export interface DatabaseWorker extends ServerProcess {
+  readonly url: string;
   put(name: string, config: Properties): Promise<void>;
 }
 
@@ -47,6 +48,7 @@ export async function startDatabaseWorker(
       : [process.execPath, join(import.meta.dirname, 'worker-main.ts'), JSON.stringify(properties)];
   return {
     ...(await startProcess(command, folder, () => call('/health'))),
+    url,
     put: (name, config) =>
       call(`/connectors/${name}/config`, { method: 'PUT', body: JSON.stringify(config) }),
   };

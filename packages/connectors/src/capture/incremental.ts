@@ -3,7 +3,7 @@
  * as all changes before it, and the log brings all later ones, so the last event of each key is
  * right. That needs no writes to the database.
  */
-import type { Position, SourceRecord } from '@odradek/connect';
+import { DataError, type Position, type SourceRecord } from '@odradek/connect';
 import type { CaptureTask, ChangeLog, KeyRange } from './change-log.ts';
 import type { Scope } from './scope.ts';
 
@@ -77,6 +77,8 @@ export class IncrementalSnapshots {
       yield* this.#read(request, key);
     } catch (error) {
       this.#task.signal.throwIfAborted();
+      // As in the log. Each retry would send the rows before this one again.
+      if (error instanceof DataError) throw error;
       const reason = error instanceof Error ? error.message : error;
       this.#task.setProblem(key, `the snapshot of ${request.table} is retried: ${reason}`);
       this.#postpone(FAILED_RETRY_MS);

@@ -42,6 +42,14 @@ export interface Change {
 
 type Placed = Omit<CapturedColumn, 'optional'> & { readonly index: number; optional: boolean };
 
+/** Defaults in place of an expression, which a sink's column of the same type accepts. */
+const emptyTexts: Readonly<Record<string, string>> = {
+  'io.debezium.data.Uuid': '00000000-0000-0000-0000-000000000000',
+  'io.debezium.data.Json': '{}',
+  'io.debezium.time.ZonedTime': '00:00:00Z',
+  'io.debezium.time.Interval': 'P0Y0M0DT0H0M0S',
+};
+
 export class TableEvents {
   readonly table: string;
   readonly #config: CaptureConfig;
@@ -219,7 +227,7 @@ function withDefault(column: CapturedColumn): Column {
   const isScalar = !['struct', 'array', 'map'].includes(schema.type);
   if (text === undefined || column.optional || !isScalar) return column;
   const value = text === null ? null : constantOf(column, text);
-  return { ...column, schema: { ...schema, default: value ?? zeroOf(schema) } };
+  return { ...column, schema: { ...schema, default: value ?? emptyTexts[schema.name ?? ''] ?? zeroOf(schema) } };
 }
 
 /** Null if the schema cannot hold it. The catalog may also be ahead of the log, with another type. */
