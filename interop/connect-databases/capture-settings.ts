@@ -12,7 +12,7 @@ import {
   sourcePluginOf,
 } from './capture-scenes.ts';
 import type { Checks } from './checks.ts';
-import { captureOf, fields, openSource } from './examples.ts';
+import { captureOf, fields, jdbcOf, openSink, openSource } from './examples.ts';
 import type { SqlServer } from './sql-servers.ts';
 
 export const settingChecks: Checks<SqlServer> = {
@@ -126,7 +126,7 @@ export const settingChecks: Checks<SqlServer> = {
     await server.sql(`CREATE TABLE plans (id int DEFAULT 3 PRIMARY KEY, note varchar(9) DEFAULT 'x');
       INSERT INTO plans VALUES (1, NULL)`);
     await using source = await openSource(captureOf(server, 'plans'));
-    await source.take(1);
+    const first = await source.take(1);
     await server.sql(`ALTER TABLE plans ADD n int NOT NULL DEFAULT -5,
       ADD word varchar(9) NOT NULL DEFAULT 'it''s', ADD day date NOT NULL DEFAULT '1970-01-03',
       ADD price decimal(4, 2) NOT NULL DEFAULT 1.5, ADD flag bit(1) NOT NULL DEFAULT b'1'`);
@@ -147,6 +147,21 @@ export const settingChecks: Checks<SqlServer> = {
     assert.match(String(defaults?.at(-1)), /^\d+/);
     assert.equal(records[0]?.keySchema?.fields?.[0]?.schema.default, undefined);
     assert.equal((fields(records, 'after')[0] as Struct)['note'], null);
+
+    const { 'connection.url': url = '', ...login } = jdbcOf(server, 'sink');
+    await using sink = await openSink({
+      'connector.class': 'io.debezium.connector.jdbc.JdbcSinkConnector',
+      'connection.url': url,
+      'connection.username': login['connection.user'] ?? '',
+      'connection.password': login['connection.password'] ?? '',
+      'collection.name.format': 'copied_plans',
+      'primary.key.mode': 'record_key',
+      'schema.evolution': 'basic',
+    });
+    await sink.write(first);
+    await sink.write(records);
+    const copied = await server.sql('SELECT n, word, price, note FROM copied_plans WHERE id = 1');
+    assert.deepEqual(copied, [['-5', "it's", '1.50', null]]);
   },
 
   async 'a transaction is counted across a restart, and heartbeats run their statement'(server) {

@@ -74,7 +74,7 @@ export function masked<Own extends Column & { readonly length?: number | undefin
       mask.hash(String(parse(text))).slice(0, column.length),
     );
   const stars = '*'.repeat(mask.length);
-  return marked({ masked: 'true' }, () => stars);
+  return { ...marked({ masked: 'true' }, () => stars), inPlaceOfNull: stars };
 }
 
 /** Half a character is dropped. */

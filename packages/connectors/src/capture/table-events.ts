@@ -24,6 +24,8 @@ export interface CapturedColumn extends Column {
   readonly default?: ColumnDefault | undefined;
   /** The most characters, if the type has a limit. */
   readonly length?: number | undefined;
+  /** A mask also hides whether there is a value. */
+  readonly inPlaceOfNull?: string;
 }
 
 interface Table {
@@ -183,7 +185,7 @@ export class TableEvents {
       const cell = row[column.index];
       const value =
         cell === undefined ? this.#missing(column, image) : parseCell(column, cell, this.table);
-      struct[column.name] = value;
+      struct[column.name] = value ?? column.inPlaceOfNull ?? null;
       if (value === null && !column.optional) {
         // The row is older than the constraint, or its value, such as NaN, has no equivalent.
         column.optional = true;
@@ -227,7 +229,10 @@ function withDefault(column: CapturedColumn): Column {
   const isScalar = !['struct', 'array', 'map'].includes(schema.type);
   if (text === undefined || column.optional || !isScalar) return column;
   const value = text === null ? null : constantOf(column, text);
-  return { ...column, schema: { ...schema, default: value ?? emptyTexts[schema.name ?? ''] ?? zeroOf(schema) } };
+  return {
+    ...column,
+    schema: { ...schema, default: value ?? emptyTexts[schema.name ?? ''] ?? zeroOf(schema) },
+  };
 }
 
 /** Null if the schema cannot hold it. The catalog may also be ahead of the log, with another type. */
