@@ -6,7 +6,7 @@ import { connectors } from '@odradek/connectors';
 import { eventually } from '@odradek/world/testing';
 import type { SqlServer } from './sql-servers.ts';
 
-export type Source = Awaited<ReturnType<typeof testSource>>;
+type Source = Awaited<ReturnType<typeof testSource>>;
 
 export function qualified({ kind }: SqlServer, table: string): string {
   return `${kind === 'postgresql' ? 'public' : 'shop'}.${table}`;

@@ -36,7 +36,7 @@ export async function checkHistories(score: Score): Promise<void> {
   }
 }
 
-export async function followHistory(server: SqlServer, seed: number): Promise<void> {
+async function followHistory(server: SqlServer, seed: number): Promise<void> {
   const [fixed, optional] = [`h${seed}_a`, `h${seed}_b`];
   const tables = [fixed, optional];
   const rows = Array.from({ length: 20 }, (_, index) => `(${index + 1}, 0)`);

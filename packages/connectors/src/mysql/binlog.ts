@@ -78,7 +78,7 @@ interface MappedTable {
   decoded?: DecodedTable;
 }
 
-export interface BinlogParts {
+interface BinlogParts {
   readonly config: MysqlConfig;
   readonly server: Pick<ServerTraits, 'isMariadb' | 'charsets'>;
   readonly feed: Feed;

@@ -28,7 +28,6 @@ export const connectSnapshot = command({
     const ask = patiently(remoteWorker(options));
     const path = connectorPath(name);
     const config = await ask<Record<string, string>>(`GET ${path}/config`);
-    const server = config['topic.prefix'];
     if (!/(^|\.)(Postgres|MySql|MariaDb)(Connector)?$/i.test(config['connector.class'] ?? ''))
       throw new CommandFailure(`${name} does not capture the changes of PostgreSQL or MySQL`);
     if (config['snapshot.mode'] === 'initial_only')
@@ -40,7 +39,7 @@ export const connectSnapshot = command({
     await ask(`PUT ${path}/stop`);
     try {
       await untilStopped(ask, path);
-      await request(ask, path, server, tables);
+      await request(ask, path, config['topic.prefix']?.trim() ?? '', tables);
     } finally {
       if (state !== 'STOPPED') await ask(`PUT ${path}/${state === 'PAUSED' ? 'pause' : 'resume'}`);
     }
@@ -51,10 +50,21 @@ export const connectSnapshot = command({
 });
 
 /** The task names the last request that it has taken up in its own offset. */
-async function request(ask: Ask, path: string, server: unknown, tables: readonly string[]) {
+async function request(ask: Ask, path: string, prefix: string, tables: readonly string[]) {
   const { offsets } = await ask<{ offsets: { partition: Fields; offset: Fields | null }[] }>(
     `GET ${path}/offsets`,
   );
+  // The configuration shows a variable in place of its value.
+  const [scope, ...more] = offsets.filter(
+    ({ partition }) =>
+      partition['part'] === 'scope' && (prefix.includes('${') || partition['server'] === prefix),
+  );
+  if (scope === undefined || more.length > 0)
+    throw new CommandFailure(
+      `the connector has no offsets of its own for topic.prefix=${prefix}`,
+      'Let it start once on an Odradek worker.',
+    );
+  const { server } = scope.partition;
   const find = (part?: string) =>
     offsets.find(({ partition }) => partition['server'] === server && partition['part'] === part)
       ?.offset;
