@@ -114,9 +114,9 @@ export const settingChecks: Checks<SqlServer> = {
     await source.take(1);
     source.commit();
     await source.stop();
-    const offsets = source.offsets.map(({ partition, offset: { executed: _, ...offset } }) => ({
+    const offsets = source.offsets.map(({ partition, offset }) => ({
       partition,
-      offset: { ...offset, origin: 'elsewhere' },
+      offset: { ...offset, origin: 'elsewhere', executed: null },
     }));
     await using other = await testSource(sourcePluginOf(own), own, { offsets });
     await assert.rejects(other.take(1), /the stored offset is of another server/);
