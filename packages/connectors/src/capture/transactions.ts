@@ -12,7 +12,7 @@ const valueSchema = versioned(
     status: string,
     id: string,
     event_count: optional(int64),
-    data_collections: optional(array(collection)),
+    data_collections: optional(array(optional(collection))),
     ts_ms: int64,
   },
   'io.debezium.connector.common.TransactionMetadataValue',
