@@ -42,8 +42,8 @@ function tableOf({
 }: Pick<Plugin, 'settings' | 'unsupported'>): string[] {
   const rows = Object.entries(settings).map(([name, setting]) => rowOf(name, setting));
   const refused = Array.from(
-    Map.groupBy(Object.keys(unsupported), (name) => unsupported[name]),
-    ([reason, names]) => `- ${names.map(code).join(', ')}: ${reason}`,
+    Map.groupBy(Object.entries(unsupported), ([, refusal]) => refusalText(refusal)),
+    ([text, entries]) => `- ${entries.map(([name]) => code(name)).join(', ')}${text}`,
   );
   return [
     ...(rows.length > 0 ? ['| setting | default | meaning |', '|---|---|---|', ...rows, ''] : []),
@@ -51,6 +51,12 @@ function tableOf({
       ? ["These settings of Java's plugin are refused:", '', ...refused, '']
       : []),
   ];
+}
+
+function refusalText(refusal: NonNullable<Plugin['unsupported']>[string]): string {
+  if (typeof refusal === 'string') return `: ${refusal}`;
+  const [value = ''] = refusal.unless;
+  return `, unless ${value === '' ? 'empty' : code(value)}: ${refusal.reason}`;
 }
 
 function rowOf(name: string, { default: fallback, documentation, choices }: Setting): string {
