@@ -146,6 +146,13 @@ export async function lifecycle(score: Score, release: Release): Promise<void> {
   }
   await score.check('nothing acknowledged is lost', () => release.checkRecords(load));
   score.say(`${load.acknowledged.length} records were acknowledged`);
+  await score.check('a new cluster in the same release gets the resources too', async () => {
+    await release.helm('upgrade kafka', { config: base, apply, stopped: true });
+    await eventually(() => assert.equal(release.pods.length, 0), patience);
+    await release.kubectl('delete persistentvolumeclaims --all');
+    await release.helm('upgrade kafka --wait --timeout 8m', { config: base, apply });
+    assert.match(await release.odradek('topics list'), new RegExp(TOPIC));
+  });
   await score.check('an uninstallation stops all pods, and keeps their volumes', async () => {
     await release.helm('uninstall kafka');
     await eventually(() => assert.equal(release.pods.length, 0));

@@ -1,7 +1,9 @@
 /**
- * Runs `odradek apply` once for each version of the chart's values. A pod that Kubernetes only moves must
+ * Runs `odradek apply` once for each version of the chart's values and each cluster. A pod that Kubernetes only moves must
  * not run it again, since that would undo manual changes, and prune, at a time that nobody chose.
  */
+import { Patience } from '../../apply/patience.ts';
+import { withClient } from '../../connecting/client.ts';
 import type { Context } from '../../process/context.ts';
 import { apply } from '../apply.ts';
 import { KubernetesApi } from './api.ts';
@@ -9,16 +11,22 @@ import { readClusterSpec, variable } from './cluster-spec.ts';
 import { writeProfiles } from './profile.ts';
 
 const APPLIED = 'odradek/applied-version';
+const WAIT_SECONDS = 600;
 
 export async function applyOnce(words: readonly string[], context: Context): Promise<void> {
   const spec = readClusterSpec();
   const api = new KubernetesApi(spec.namespace);
-  const [name, version] = [`${spec.name}-apply`, variable('TEMPLATE_HASH')];
+  writeProfiles(spec, { isNode: false });
+  const { clusterId } = await withClient({}, (client) =>
+    new Patience(WAIT_SECONDS, context).repeat(() =>
+      client.admin().describeCluster({ signal: context.signal }),
+    ),
+  );
+  const [name, version] = [`${spec.name}-apply`, `${variable('TEMPLATE_HASH')} ${clusterId}`];
   const { annotations } = (await api.get('configmaps', name)).metadata;
   if (annotations?.[APPLIED] === version) return context.print('This version was applied before.');
   // If this version fails halfway, a return to the one before must apply that again.
   await api.annotateConfigMap(name, { [APPLIED]: null });
-  writeProfiles(spec, { isNode: false });
-  await apply.run([...words, '--wait=600'], context);
+  await apply.run([...words, `--wait=${WAIT_SECONDS}`], context);
   await api.annotateConfigMap(name, { [APPLIED]: version });
 }
