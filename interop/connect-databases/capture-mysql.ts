@@ -165,28 +165,33 @@ export async function checkFailover(score: Score): Promise<void> {
   const gtids = ['--gtid-mode=ON', '--enforce-gtid-consistency=ON'];
   await using primary = await startSqlServer('mysql', gtids);
   await using replica = await startSqlServer('mysql', [...gtids, '--server-id=2']);
-  await score.check('mysql: after a failover, each change comes once', async () => {
-    // Both have made the same database and user for themselves.
-    const executed = async () => String(await primary.sql('SELECT @@global.gtid_executed'));
-    await replica.sql(`RESET BINARY LOGS AND GTIDS; SET GLOBAL gtid_purged = '${await executed()}';
+  await score.check(
+    'mysql: after a failover, no change is lost and no whole transaction repeats',
+    async () => {
+      // Both have made the same database and user for themselves.
+      const executed = async () => String(await primary.sql('SELECT @@global.gtid_executed'));
+      await replica.sql(`RESET BINARY LOGS AND GTIDS; SET GLOBAL gtid_purged = '${await executed()}';
       CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${primary.port},
       SOURCE_USER = 'root', SOURCE_AUTO_POSITION = 1, SOURCE_SSL = 1`);
-    await using source = await captured(primary, 'ledger');
-    await primary.sql('INSERT INTO ledger VALUES (1); INSERT INTO ledger VALUES (2)');
-    await source.take(2);
-    await primary.sql('INSERT INTO ledger VALUES (3)');
-    await source.take(1);
-    await restart(primary, source, { 'database.port': String(replica.port) });
-    await assert.rejects(source.take(1), /another server, and this one lacks its transactions/);
+      await using source = await captured(primary, 'ledger');
+      await primary.sql('INSERT INTO ledger VALUES (1); INSERT INTO ledger VALUES (2)');
+      await source.take(2);
+      await primary.sql('INSERT INTO ledger VALUES (3)');
+      await source.take(1);
+      await restart(primary, source, { 'database.port': String(replica.port) });
+      await assert.rejects(source.take(1), /another server, and this one lacks its transactions/);
 
-    await primary.sql('INSERT INTO ledger VALUES (4)');
-    await replica.sql(`START REPLICA; SELECT WAIT_FOR_EXECUTED_GTID_SET('${await executed()}');
+      await primary.sql('INSERT INTO ledger VALUES (4)');
+      await replica.sql(`START REPLICA; SELECT WAIT_FOR_EXECUTED_GTID_SET('${await executed()}');
       STOP REPLICA; FLUSH BINARY LOGS; INSERT INTO ledger VALUES (5)`);
-    await source.restart();
-    const events = await next(source, 1);
-    // The offset may have been stored between the last row and the end of its transaction.
-    assert.deepEqual(events[0] === 'c 3' ? await next(source, 1) : events, ['c 4']);
-    await restart(replica, source);
-    assert.deepEqual(await next(source, 1), ['c 5']);
-  });
+      await source.restart();
+      const events = await next(source, 2);
+      // The offset may have been stored between the last row and the end of its transaction.
+      if (events[0] === 'c 3') events.splice(0, 2, events[1] ?? '', ...(await next(source, 1)));
+      assert.deepEqual(events, ['c 4', 'c 5']);
+      await restart(replica, source);
+      await replica.sql('INSERT INTO ledger VALUES (6)');
+      assert.deepEqual(await next(source, 1), ['c 6']);
+    },
+  );
 }
