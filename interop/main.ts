@@ -64,6 +64,8 @@ if (unknown.length > 0) {
   process.exit(2);
 }
 
+// An S3 connector without keys would otherwise ask the machine's metadata service for some.
+process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
 brokerJava.flags = quickJava;
 goBuild.isQuick = true;
 const later = readLater();

@@ -7,7 +7,10 @@
  */
 import { globSync } from 'node:fs';
 import { seed } from './property-seed.ts';
-import { compileCache as env, root, run } from './run.ts';
+import { compileCache, root, run } from './run.ts';
+
+/** An S3 connector without keys would otherwise ask the machine's metadata service for some. */
+const env = { ...compileCache, AWS_EC2_METADATA_DISABLED: 'true' };
 
 /** More than two cores need, since the longest runs mostly wait. */
 const PROCESSES_AT_ONCE = 4;

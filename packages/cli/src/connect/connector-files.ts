@@ -2,10 +2,10 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import * as z from 'zod/mini';
-import { parseYaml, YamlError, type YamlNode } from '../apply/reading/yaml.ts';
 import { readProperties } from '../connecting/client.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { readText } from '../process/read-text.ts';
+import { parseYaml, YamlError, type YamlNode } from '../process/yaml.ts';
 
 export type ConnectorConfig = Readonly<Record<string, string>> & { readonly name: string };
 

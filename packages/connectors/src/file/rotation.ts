@@ -6,7 +6,7 @@ import { type FileOffset, OpenFile } from './open-file.ts';
 /** All are opened before the first is read, since further rotations rename or delete them. */
 const OPEN_FILES_MAX = 200;
 
-export interface Backlog {
+interface Backlog {
   /** The oldest first. Only the last can be the file that has the name now. */
   readonly files: readonly OpenFile[];
   /** Whether the first has the offset. If not, the file that had it is gone. */

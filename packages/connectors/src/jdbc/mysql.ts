@@ -5,7 +5,7 @@ import { oldTypeCodes, typeCodes } from '../mysql/type-codes.ts';
 import { type ColumnType, plainTypes } from '../sql/columns.ts';
 import type { Server } from '../sql/server.ts';
 import { connectTimes } from '../sql/time.ts';
-import { codeOf, type Database, type TableColumn, type Write } from './database.ts';
+import { codeOf, type Database, type TableColumn, type TableName, type Write } from './database.ts';
 import { type ExactKind, exactKindOf, type Kind } from './kinds.ts';
 import { statementsOf } from './statements.ts';
 
@@ -83,24 +83,7 @@ export async function openMysql(server: Server, signal: AbortSignal): Promise<Da
       /^(2[23]|45)/.test(codeOf(error, 'sqlState')) ||
       /^(1265|1364|1366|3819)$/.test(codeOf(error, 'errno')),
     run: (text) => sql.query(text),
-    async write(write) {
-      let count = 0;
-      for (const [text, values] of statementsOf(write, backQuoted, onDuplicateKey(write))) {
-        // As a number, 1 would equal the text keys '01' and '1a' too.
-        const texts = values.map((value) =>
-          typeof value === 'number' || typeof value === 'bigint' ? String(value) : value,
-        );
-        await sql.query(text, texts).catch((cause: unknown) => {
-          if (codeOf(cause, 'errno') !== OUT_OF_RANGE || !/'exp\(/i.test(String(cause)))
-            throw cause;
-          throw new DataError('a row with another key has the same value in a unique column', {
-            cause,
-          });
-        });
-        if (write.isCounted === true) count += Number((await sql.query('SELECT ROW_COUNT()'))[0]);
-      }
-      return count;
-    },
+    write: (write) => writeRows(sql, write),
     async *select(text, rowsMax) {
       for await (const { fields, rows } of sql.cursor(text, rowsMax))
         yield {
@@ -113,21 +96,7 @@ export async function openMysql(server: Server, signal: AbortSignal): Promise<Da
           rows,
         };
     },
-    async columnsOf(table) {
-      const rows = await sql.query<[string, string, string | null, string, string]>(
-        `SELECT column_name, data_type, numeric_scale, extra, is_nullable = 'NO' AND column_default IS NULL
-         FROM information_schema.columns
-         WHERE table_schema = ? AND table_name = ?`,
-        [server.database, ...table].slice(-2),
-      );
-      return rows.map(([name, type, scale, extra, hasNoDefault]) => ({
-        name,
-        ...columnOfType(type),
-        scale: /decimal|int/.test(type) && scale !== null ? Number(scale) : undefined,
-        generated: /(VIRTUAL|STORED) GENERATED/.test(extra) ? 'computed' : undefined,
-        isRequired: hasNoDefault === '1' && !/GENERATED|auto_increment/.test(extra),
-      }));
-    },
+    columnsOf: (table) => columnsOf(sql, [server.database, ...table].slice(-2)),
     async tables() {
       const rows = await sql.query<[string, string, string]>(
         `SELECT table_schema, table_name, table_type FROM information_schema.tables
@@ -142,6 +111,24 @@ export async function openMysql(server: Server, signal: AbortSignal): Promise<Da
   };
 }
 
+async function writeRows(sql: MysqlConnection, write: Write): Promise<number> {
+  let count = 0;
+  for (const [text, values] of statementsOf(write, backQuoted, onDuplicateKey(write))) {
+    // As a number, 1 would equal the text keys '01' and '1a' too.
+    const texts = values.map((value) =>
+      typeof value === 'number' || typeof value === 'bigint' ? String(value) : value,
+    );
+    await sql.query(text, texts).catch((cause: unknown) => {
+      if (codeOf(cause, 'errno') !== OUT_OF_RANGE || !/'exp\(/i.test(String(cause))) throw cause;
+      throw new DataError('a row with another key has the same value in a unique column', {
+        cause,
+      });
+    });
+    if (write.isCounted === true) count += Number((await sql.query('SELECT ROW_COUNT()'))[0]);
+  }
+  return count;
+}
+
 /**
  * MySQL updates the row with which any unique index collides. If that has another key, the first
  * assignment fails with a number that is out of range, since an expression cannot raise an error.
@@ -154,6 +141,22 @@ function onDuplicateKey({ mode, keys, others }: Write): string {
   const [first] = names;
   const guard = `${first} = IF(EXP(IF(${isSame}, 0, 710)), ${first}, ${first})`;
   return `ON DUPLICATE KEY UPDATE ${[guard, ...changes].join()}`;
+}
+
+async function columnsOf(sql: MysqlConnection, table: TableName): Promise<TableColumn[]> {
+  const rows = await sql.query<[string, string, string | null, string, string]>(
+    `SELECT column_name, data_type, numeric_scale, extra, is_nullable = 'NO' AND column_default IS NULL
+         FROM information_schema.columns
+         WHERE table_schema = ? AND table_name = ?`,
+    table,
+  );
+  return rows.map(([name, type, scale, extra, hasNoDefault]) => ({
+    name,
+    ...columnOfType(type),
+    scale: /decimal|int/.test(type) && scale !== null ? Number(scale) : undefined,
+    generated: /(VIRTUAL|STORED) GENERATED/.test(extra) ? 'computed' : undefined,
+    isRequired: hasNoDefault === '1' && !/GENERATED|auto_increment/.test(extra),
+  }));
 }
 
 function exactTypeOf(schema: Schema): string | undefined {

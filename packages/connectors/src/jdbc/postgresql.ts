@@ -11,6 +11,7 @@ import {
   type Database,
   type ResultColumn,
   type TableColumn,
+  type TableName,
   type Write,
 } from './database.ts';
 import { type ExactKind, exactKindOf, type Kind, kindOf } from './kinds.ts';
@@ -90,25 +91,7 @@ export async function openPostgres(
         yield { columns: fields.map(columnOf), rows };
       await sql.query('COMMIT');
     },
-    async columnsOf(table) {
-      // Without lengths: a cast to varchar(3) would cut off what an assignment refuses.
-      const rows = await sql.query<[string, string, string, string, string, string]>(
-        `SELECT attname, format_type(coalesce(nullif(typbasetype, 0), atttypid), -1),
-           greatest(atttypmod, typtypmod), attidentity, coalesce(to_jsonb(a) ->> 'attgenerated', ''),
-           attnotnull AND NOT atthasdef AND typdefault IS NULL AND attidentity = ''
-         FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid
-         WHERE attrelid = to_regclass($1) AND attnum > 0`,
-        [table.map(doubleQuoted).join('.')],
-      );
-      return rows.map(([name, type, modifier, identity, computed, isRequired]) => ({
-        name,
-        ...columnOfType(type),
-        scale: scaleOf(type, Number(modifier)),
-        length: /^"bit"/.test(type) ? Number(modifier) : undefined,
-        generated: computed === '' ? (identity === 'a' ? 'identity' : undefined) : 'computed',
-        isRequired: isRequired === 't',
-      }));
-    },
+    columnsOf: (table) => columnsOf(sql, table),
     async tables() {
       const rows = await sql.query<[string, string, string]>(
         `SELECT nspname, relname, relkind FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
@@ -122,6 +105,26 @@ export async function openPostgres(
     },
     [Symbol.dispose]: () => sql[Symbol.dispose](),
   };
+}
+
+async function columnsOf(sql: PostgresConnection, table: TableName): Promise<TableColumn[]> {
+  // Without lengths: a cast to varchar(3) would cut off what an assignment refuses.
+  const rows = await sql.query<[string, string, string, string, string, string]>(
+    `SELECT attname, format_type(coalesce(nullif(typbasetype, 0), atttypid), -1),
+           greatest(atttypmod, typtypmod), attidentity, coalesce(to_jsonb(a) ->> 'attgenerated', ''),
+           attnotnull AND NOT atthasdef AND typdefault IS NULL AND attidentity = ''
+         FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid
+         WHERE attrelid = to_regclass($1) AND attnum > 0`,
+    [table.map(doubleQuoted).join('.')],
+  );
+  return rows.map(([name, type, modifier, identity, computed, isRequired]) => ({
+    name,
+    ...columnOfType(type),
+    scale: scaleOf(type, Number(modifier)),
+    length: /^"bit"/.test(type) ? Number(modifier) : undefined,
+    generated: computed === '' ? (identity === 'a' ? 'identity' : undefined) : 'computed',
+    isRequired: isRequired === 't',
+  }));
 }
 
 function exactTypeOf(schema: Schema): string | undefined {

@@ -1,4 +1,4 @@
-import type { SQLInputValue } from 'node:sqlite';
+import type { DatabaseSync, SQLInputValue } from 'node:sqlite';
 import { asBuffer } from '@odradek/connect';
 import {
   type Cell,
@@ -70,29 +70,7 @@ export async function openSqlite(path: string, access: 'read' | 'write'): Promis
         count += Number(file.prepare(sql).run(...values.map(parameterOf)).changes);
       return count;
     },
-    async *select(sql, rowsMax) {
-      const statement = file.prepare(sql);
-      let columns: readonly ResultColumn[] = [];
-      let rows: Cell[][] = [];
-      for (const row of statement.iterate()) {
-        // An expression has no declared type.
-        if (columns.length === 0)
-          columns = statement.columns().map(({ name, type }, index) => ({
-            name,
-            optional: true,
-            isLocalTime: typeof row[index] === 'string' && /^[\d-]+[ T][\d:.]+$/.test(row[index]),
-            ...typeOf(type ?? typeof (row[index] ?? '')),
-          }));
-        if (
-          rows.push(Object.values(row).map((value, index) => cellOf(value, columns[index]))) <
-          rowsMax
-        )
-          continue;
-        yield { columns, rows };
-        rows = [];
-      }
-      if (rows.length > 0) yield { columns, rows };
-    },
+    select: (sql, rowsMax) => select(file, sql, rowsMax),
     columnsOf: async (table) =>
       texts(
         'SELECT name, type, hidden > 1, "notnull" AND dflt_value IS NULL AND NOT pk AND NOT hidden FROM pragma_table_xinfo(?2, ?1)',
@@ -109,6 +87,33 @@ export async function openSqlite(path: string, access: 'read' | 'write'): Promis
       ).map(([name = '', type]) => ({ name: [name], isView: type === 'view' })),
     [Symbol.dispose]: () => file[Symbol.dispose](),
   };
+}
+
+async function* select(
+  file: DatabaseSync,
+  sql: string,
+  rowsMax: number,
+): ReturnType<Database['select']> {
+  const statement = file.prepare(sql);
+  let columns: readonly ResultColumn[] = [];
+  let rows: Cell[][] = [];
+  for (const row of statement.iterate()) {
+    // An expression has no declared type.
+    if (columns.length === 0)
+      columns = statement.columns().map(({ name, type }, index) => ({
+        name,
+        optional: true,
+        isLocalTime: typeof row[index] === 'string' && /^[\d-]+[ T][\d:.]+$/.test(row[index]),
+        ...typeOf(type ?? typeof (row[index] ?? '')),
+      }));
+    if (
+      rows.push(Object.values(row).map((value, index) => cellOf(value, columns[index]))) < rowsMax
+    )
+      continue;
+    yield { columns, rows };
+    rows = [];
+  }
+  if (rows.length > 0) yield { columns, rows };
 }
 
 function columnOfType(type: string): Pick<TableColumn, 'type' | 'form'> {

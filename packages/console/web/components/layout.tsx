@@ -126,7 +126,8 @@ export function Prose({ text }: { text: string }) {
 const tones = {
   good: /^(stable|running|healthy|online|leader|allow|in sync)$/i,
   bad: /^(dead|failed|fenced|offline|critical|deny|overdue)$/i,
-  warning: /rebalanc|reconciling|assign|warning|under-|paused|restarting|behind|not.?ready|problems/i,
+  warning:
+    /rebalanc|reconciling|assign|warning|under-|paused|restarting|behind|not.?ready|problems/i,
 };
 
 export function Badge({ text }: { text: string }) {

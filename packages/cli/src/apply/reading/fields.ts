@@ -1,7 +1,7 @@
 /** Reads the values of a YAML mapping by their types, and collects the mistakes with their lines. */
 import { didYouMean } from '../../command-line/nearest.ts';
+import type { YamlEntry, YamlNode } from '../../process/yaml.ts';
 import { hasVariable } from './variables.ts';
-import type { YamlEntry, YamlNode } from './yaml.ts';
 
 export interface FileReading {
   readonly file: string;

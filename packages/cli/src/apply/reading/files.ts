@@ -3,6 +3,7 @@ import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommandFailure } from '../../process/failure.ts';
 import { readText } from '../../process/read-text.ts';
+import { parseYaml, YamlError } from '../../process/yaml.ts';
 import { readAcls } from './acls.ts';
 import { Fields, type FileReading } from './fields.ts';
 import { readQuotas } from './quotas.ts';
@@ -14,7 +15,6 @@ import {
   readTopics,
   readUsers,
 } from './resources.ts';
-import { parseYaml, YamlError } from './yaml.ts';
 
 const sections = ['topics', 'users', 'acls', 'quotas', 'schemas', 'connectors'];
 

@@ -50,8 +50,13 @@ function stateOf(part: Part, ...tasks: readonly Part[]): string {
   return hasProblems ? 'RUNNING with problems' : part.state;
 }
 
-function whatIsWrong(state: string): string {
-  return state === 'RUNNING' ? 'has problems' : 'failed';
+function Trace({ of, state, trace }: Part & { of: string }) {
+  if (!trace) return null;
+  return (
+    <Card title={`${of} ${state === 'RUNNING' ? 'has problems' : 'failed'}`}>
+      <Code text={trace} />
+    </Card>
+  );
 }
 
 function ConnectorList() {
@@ -171,19 +176,10 @@ export function Connector({ name }: { name: string }) {
                 State: <Badge text={stateOf(connector, ...tasks)} />,
               }}
             />
-            {connector.trace && (
-              <Card title={`The connector ${whatIsWrong(connector.state)}`}>
-                <Code text={connector.trace} />
-              </Card>
-            )}
-            {tasks.map(
-              ({ id, state, trace }) =>
-                trace && (
-                  <Card title={`Task ${id} ${whatIsWrong(state)}`}>
-                    <Code text={trace} />
-                  </Card>
-                ),
-            )}
+            <Trace of="The connector" {...connector} />
+            {tasks.map((task) => (
+              <Trace of={`Task ${task.id}`} {...task} />
+            ))}
             <Tabs
               of={{
                 Tasks: (
