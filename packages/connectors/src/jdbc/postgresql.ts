@@ -121,7 +121,7 @@ async function columnsOf(sql: PostgresConnection, table: TableName): Promise<Tab
     name,
     ...columnOfType(type),
     scale: scaleOf(type, Number(modifier)),
-    length: /^"bit"/.test(type) ? Number(modifier) : undefined,
+    length: type.startsWith('"bit"') ? Number(modifier) : undefined,
     generated: computed === '' ? (identity === 'a' ? 'identity' : undefined) : 'computed',
     isRequired: isRequired === 't',
   }));
