@@ -63,7 +63,7 @@ test("the example of the package's README", async () => {
 test('try shows where a record of a sink fails, and apply changes nothing if a file is invalid', async () => {
   writeFileSync(
     'sink.properties',
-    '\ufeffconnector.class=FileStreamSink\r\ntopics=orders\r\npassword=hunter2',
+    '\ufeffconnector.class=FileStreamSink\r\ntopics=orders\r\nvalue.converter.password=hunter2',
     'utf16le',
   );
   writeFileSync('wrong.properties', 'connector.class=FileStreamSink');
