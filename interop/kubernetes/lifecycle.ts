@@ -147,7 +147,8 @@ export async function lifecycle(score: Score, release: Release): Promise<void> {
   await score.check('nothing acknowledged is lost', () => release.checkRecords(load));
   score.say(`${load.acknowledged.length} records were acknowledged`);
   await score.check('a new cluster in the same release gets the resources too', async () => {
-    await release.helm('upgrade kafka', { config: base, apply, stopped: true });
+    // `kubectl scale` has taken the count of replicas from Helm.
+    await release.helm('upgrade kafka --force-conflicts', { config: base, apply, stopped: true });
     await eventually(() => assert.equal(release.pods.length, 0), patience);
     await release.kubectl('delete persistentvolumeclaims --all');
     await release.helm('upgrade kafka --wait --timeout 8m', { config: base, apply });

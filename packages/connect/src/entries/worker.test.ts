@@ -264,7 +264,12 @@ test('a sink gets one call at a time, and a late failure keeps its batch from be
       close: () => void calls.push('close'),
     }),
   });
-  const properties = { 'consumer.max.poll.records': '2', 'task.restart.enable': 'false' };
+  const properties = {
+    'consumer.max.poll.records': '2',
+    'task.restart.enable': 'false',
+    // A commit would wait for the first write, which waits for the second batch.
+    'offset.flush.interval.ms': '600000',
+  };
   await using worker = await start({ ...properties, 'value.converter': 'Noting' }, slow, noting);
   await worker.put('slow', { 'connector.class': 'Slow', topics: 'late' });
   await becomes(() => statesOf(worker, 'slow'), ['FAILED']);
