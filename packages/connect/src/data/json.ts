@@ -1,32 +1,33 @@
 /** Values as JSON and back, in the form of Java's `JsonConverter`. No number loses digits. */
 
-import { parseExactJson } from '@odradek/world/text/exact-json';
 import { Decimal } from './decimal.ts';
 import { DataError } from './errors.ts';
+import { hasSpellings, spellingOf, withExactNumbers } from './json-numbers.ts';
 import { DATE, DAY_MS, DECIMAL, type Schema, TIME, TIMESTAMP } from './schema.ts';
-import { asBuffer, asInt64, fieldOf, isNull, isStruct, type Struct, wrongType } from './values.ts';
+import { asBuffer, fieldOf, isNull, isStruct, type Struct, wrongType } from './values.ts';
 
 export interface JsonOptions {
   readonly decimals: 'BASE64' | 'NUMERIC';
   /** Whether null becomes the default of its schema. */
   readonly usesDefaults: boolean;
+  /** Whether a whole number with the schema of a float gets `.0`, for readers that guess types. */
+  readonly marksFloats?: boolean;
 }
 
 const readable: JsonOptions = { decimals: 'NUMERIC', usesDefaults: false };
-const longNumber = /[\d.]{16}/;
 
-/** Long integers become `bigint`, and with `exact`, long fractions `Decimal`. Throws `DataError`. */
+/**
+ * A number that a double cannot hold becomes a `bigint` or a `Decimal`; with `exact`, every long
+ * fraction does. Throws `DataError`.
+ */
 export function parseJson(text: string, { exact = false } = {}): unknown {
-  const convert = (source: string, value: number): unknown => {
-    if (source.length < 16) return value;
-    if (/^-?\d{1,1000}$/.test(source)) return asInt64(BigInt(source));
-    return exact ? Decimal.parse(source) : value;
-  };
+  let parsed: unknown;
   try {
-    return parseExactJson(text, longNumber, convert);
+    parsed = JSON.parse(text);
   } catch (error) {
     throw new DataError(`this is not JSON: ${error instanceof Error ? error.message : error}`);
   }
+  return withExactNumbers(parsed, text, exact);
 }
 
 /** Throws `DataError` if the value does not have the schema. */
@@ -42,10 +43,9 @@ export function toJsonText(
   if (schema !== undefined && !hasType(value, schema))
     throw wrongType(schema.name ?? schema.type, value);
   if (typeof value === 'string') return JSON.stringify(value);
-  if (typeof value === 'number' && !Number.isFinite(value)) return `"${value}"`;
+  if (typeof value === 'number') return numberText(value, schema, options);
   if (typeof value !== 'object') return String(value);
-  if (Array.isArray(value))
-    return `[${value.map((item) => toJsonText(item, schema?.items, options)).join()}]`;
+  if (Array.isArray(value)) return arrayText(value, schema, options);
   if (value instanceof Date)
     return String(schema?.name === DATE ? Math.floor(value.getTime() / DAY_MS) : value.getTime());
   if (value instanceof Uint8Array) return `"${asBuffer(value).toString('base64')}"`;
@@ -53,7 +53,9 @@ export function toJsonText(
     if (options.decimals === 'NUMERIC' || schema === undefined) return String(value);
     return `"${value.withScale(scaleOf(schema)).toBytes().toString('base64')}"`;
   }
-  if (!isStruct(value) || schema?.fields === undefined) return mapText(value, schema, options);
+  if (!isStruct(value)) return mapText(value, schema, options);
+  if (schema === undefined) return objectText(value, options);
+  if (schema.fields === undefined) return mapText(value, schema, options);
   let text = '';
   for (const { name, schema: own } of schema.fields) {
     try {
@@ -61,6 +63,33 @@ export function toJsonText(
     } catch (error) {
       throw inField(name, error);
     }
+  }
+  return `{${text}}`;
+}
+
+function numberText(value: number, schema: Schema | undefined, options: JsonOptions): string {
+  if (!Number.isFinite(value)) return `"${value}"`;
+  if (schema?.type !== 'float64' && schema?.type !== 'float32') return String(value);
+  if (Object.is(value, -0)) return '-0.0';
+  return options.marksFloats && /^-?\d+$/.test(String(value)) ? `${value}.0` : String(value);
+}
+
+function arrayText(items: unknown[], schema: Schema | undefined, options: JsonOptions): string {
+  const isSpelled = schema === undefined && hasSpellings(items);
+  const texts = items.map(
+    (item, index) =>
+      (isSpelled && spellingOf(items, index)) || toJsonText(item, schema?.items, options),
+  );
+  return `[${texts.join()}]`;
+}
+
+function objectText(struct: Struct, options: JsonOptions): string {
+  const isSpelled = hasSpellings(struct);
+  let text = '';
+  for (const name of Object.keys(struct)) {
+    const own =
+      (isSpelled && spellingOf(struct, name)) || toJsonText(struct[name], undefined, options);
+    text += `${text === '' ? '' : ','}${JSON.stringify(name)}:${own}`;
   }
   return `{${text}}`;
 }
