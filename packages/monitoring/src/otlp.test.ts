@@ -35,8 +35,17 @@ async function warningsFor(...responses: [status: number, body: string][]): Prom
 }
 
 test('each outage of the collector is reported once, and the export goes on', async () => {
-  assert.deepEqual(await warningsFor([503, ''], [503, ''], [200, ''], [401, '']), [
+  const outage = Array.from({ length: 6 }, (): [number, string] => [503, '']);
+  assert.deepEqual(await warningsFor(...outage, [200, ''], [401, '']), [
     'it answered 503 Service Unavailable',
     'it answered 401 Unauthorized',
   ]);
+});
+
+test('a busy collector is asked again, and a rejected part or a redirect is reported', async () => {
+  const partial = '{"partialSuccess":{"rejectedDataPoints":"1","errorMessage":"too old"}}';
+  assert.deepEqual(
+    await warningsFor([503, ''], [200, '{}'], [200, partial], [200, ''], [307, '']),
+    ['it rejected 1 data points: too old', 'it answered 307 Temporary Redirect'],
+  );
 });

@@ -8,7 +8,7 @@
 import { unescape } from 'node:querystring';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { Report } from '@odradek/world';
-import { sendHttp } from '@odradek/world/node/http';
+import { sendHttp, withRetries } from '@odradek/world/node/http';
 
 type Labels = Readonly<Record<string, string | number>>;
 
@@ -40,6 +40,8 @@ export interface OtlpOptions {
 const CUMULATIVE = 2;
 const POINTS_PER_REQUEST = 2000;
 const TIMEOUT_MS = 10_000;
+const RETRIES = 2;
+const BACKOFF_MS = 1000;
 const nanos = (ms: number): string => `${Math.floor(ms)}000000`;
 
 /** Resolves when the signal is aborted. What cannot be sent is not kept: counters are cumulative. */
@@ -60,6 +62,7 @@ export async function exportMetrics(options: OtlpOptions): Promise<void> {
   }
 }
 
+/** Throws at the end if the collector has rejected a part. */
 async function sendAll(options: OtlpOptions): Promise<void> {
   const families = await options.collect();
   const times = {
@@ -68,18 +71,20 @@ async function sendAll(options: OtlpOptions): Promise<void> {
   };
   let batch = new Map<Family, object[]>();
   let count = 0;
+  let rejection: string | undefined;
   for (const family of families) {
     for (const point of pointsOf(family)) {
       const points = batch.get(family) ?? [];
       batch.set(family, points);
       points.push({ ...times, ...point });
       if (++count % POINTS_PER_REQUEST !== 0) continue;
-      await send(batch, options);
+      rejection = (await send(batch, options)) ?? rejection;
       batch = new Map();
     }
     await nextTurn();
   }
-  if (batch.size > 0) await send(batch, options);
+  if (batch.size > 0) rejection = (await send(batch, options)) ?? rejection;
+  if (rejection !== undefined) throw new Error(rejection);
 }
 
 function* pointsOf(family: Family): Iterable<object> {
@@ -111,7 +116,11 @@ function attributesOf(labels: Labels = {}): object[] {
     .map(([key, value]) => ({ key, value: { stringValue: String(value) } }));
 }
 
-async function send(batch: ReadonlyMap<Family, object[]>, options: OtlpOptions): Promise<void> {
+/** Returns the reason if a part is rejected. */
+async function send(
+  batch: ReadonlyMap<Family, object[]>,
+  options: OtlpOptions,
+): Promise<string | undefined> {
   const metrics = [...batch].map(([{ name, type, help }, dataPoints]) => ({
     name,
     description: help,
@@ -124,7 +133,7 @@ async function send(batch: ReadonlyMap<Family, object[]>, options: OtlpOptions):
   for (const [, name = '', value = ''] of options.headers.matchAll(/([\w-]+)\s*=([^,]*)/g)) {
     headers.set(name.toLowerCase(), unescape(value).trim());
   }
-  const { status, statusText } = await sendHttp(options.endpoint, {
+  const request = {
     method: 'POST',
     headers: Object.fromEntries(headers),
     body: JSON.stringify({
@@ -133,6 +142,26 @@ async function send(batch: ReadonlyMap<Family, object[]>, options: OtlpOptions):
     proxy: 'environment',
     timeoutMs: TIMEOUT_MS,
     signal: options.signal,
-  });
+  } as const;
+  const { status, statusText, body } = await withRetries(
+    () => sendHttp(options.endpoint, request),
+    {
+      retries: RETRIES,
+      backoffMs: BACKOFF_MS,
+      // The next round has newer values.
+      backoffMsMax: options.intervalMs / RETRIES,
+      signal: options.signal,
+    },
+  );
   if (status >= 300) throw new Error(`it answered ${status} ${statusText}`);
+  return rejectionIn(String(body));
+}
+
+function rejectionIn(response: string): string | undefined {
+  try {
+    const { rejectedDataPoints: count, errorMessage = '' } = JSON.parse(response).partialSuccess;
+    return Number(count) > 0 ? `it rejected ${count} data points: ${errorMessage}` : undefined;
+  } catch {
+    return undefined;
+  }
 }
