@@ -2,6 +2,7 @@
 import type { ServiceHost } from '@odradek/broker';
 import type { TlsSettings } from '@odradek/client';
 import type { ConsoleOptions } from '@odradek/console';
+import { ConfigError } from '@odradek/world';
 import { recentLogLines } from '@odradek/world/node';
 import { parseConfig } from '@odradek/world/settings';
 import { consoleOptionsOf, consoleSettings } from '../services/console-settings.ts';
@@ -11,6 +12,11 @@ import type { SocketService } from '../services/service.ts';
 export function nodeConsole(host: ServiceHost): SocketService {
   const { settings, report, listener } = host;
   const chosen = consoleOptionsOf(parseConfig(consoleSettings, Object.fromEntries(settings.texts)));
+  const isOn = settings.get('console.listener') !== '';
+  if (isOn && chosen.oidc !== undefined && host.saslMechanisms === undefined)
+    throw new ConfigError(
+      'console.oidc.issuer.url is set, but the node has no SASL listener, so the console would have no login. Add a listener with OAUTHBEARER, or remove console.oidc.*',
+    );
   return {
     name: 'console',
     setting: 'console.listener',

@@ -47,3 +47,11 @@ test('a service can be off, but one whose port is taken fails the start', async 
     /schema.registry.listener cannot be used/,
   );
 });
+
+test('single sign-on without a SASL listener fails the start', async () => {
+  const settings = {
+    'console.oidc.issuer.url': 'https://127.0.0.1:1',
+    'console.oidc.client.id': 'console',
+  };
+  await assert.rejects(startServer({ settings }), /the console would have no login/);
+});
