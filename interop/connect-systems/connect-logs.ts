@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exampleSource, portOf, valuesOf } from '@odradek/connectors/testing';
+import { eventually } from '@odradek/world/testing';
 import { temporaryFolder } from '../harness/programs/cache.ts';
 import { run, runOrThrow } from '../harness/programs/command.ts';
 import { installed } from '../harness/programs/servers.ts';
@@ -32,6 +33,17 @@ export async function checkSyslog(score: Score): Promise<void> {
       ]);
     });
   }
+  await score.check("Python's SysLogHandler over TCP", async () => {
+    await using source = await exampleSource('logs#syslog', { 'syslog.port': '0' });
+    const program = `import logging.handlers as h, logging, socket
+logging.root.addHandler(h.SysLogHandler(('127.0.0.1', ${await portOf(source)}), socktype=socket.SOCK_STREAM))
+for n in range(200): logging.error(n)`;
+    await runOrThrow(installed('python3'), ['-c', program]);
+    assert.partialDeepStrictEqual(
+      await valuesOf(source, 200),
+      Array.from({ length: 200 }, (_, n) => ({ severity: 3, message: String(n) })),
+    );
+  });
   await score.check('syslog over TLS takes only senders with a certificate', async () => {
     const cwd = temporaryFolder('syslog');
     await runOrThrow(
@@ -61,9 +73,9 @@ export async function checkSyslog(score: Score): Promise<void> {
   });
 }
 
-export function checkJournal(score: Score): Promise<void> {
+export async function checkJournal(score: Score): Promise<void> {
   const writer = installed('systemd-journal-remote', '/lib/systemd');
-  return score.check('the journal of one unit, across boots and a restart', async () => {
+  await score.check('the journal of one unit, across boots and a restart', async () => {
     const directory = temporaryFolder('journal');
     const entries = Array.from(
       { length: 60 },
@@ -81,5 +93,27 @@ export function checkJournal(score: Score): Promise<void> {
       values,
       Array.from({ length: 30 }, (_, n) => new Map([['MESSAGE', `\u001b[1m${2 * n}`]])),
     );
+  });
+  await score.check('the journal from its end loses nothing while the task is down', async () => {
+    const directory = temporaryFolder('journal');
+    const log = async (n: number, unit: string): Promise<void> => {
+      const entry = `__REALTIME_TIMESTAMP=${1.7e15 + n}\n__MONOTONIC_TIMESTAMP=${n}\n_BOOT_ID=${'a'.repeat(32)}\n_SYSTEMD_UNIT=${unit}.service\nMESSAGE=${n}\n\n`;
+      writeFileSync(join(directory, 'export'), entry);
+      await runOrThrow(writer, ['-o', join(directory, 'test.journal'), join(directory, 'export')]);
+    };
+    await log(1, 'shop');
+    await using source = await exampleSource('logs#journal', { directory, start: 'latest' });
+    await eventually(() => {
+      source.commit();
+      assert.equal(source.offsets.length, 1);
+    });
+    await source.stop();
+    await log(2, 'shop');
+    await log(3, 'other');
+    await source.restart();
+    assert.partialDeepStrictEqual(await valuesOf(source, 1), [new Map([['MESSAGE', '2']])]);
+    source.commit();
+    await source.restart({ units: 'other.service' });
+    assert.partialDeepStrictEqual(await valuesOf(source, 1), [new Map([['MESSAGE', '3']])]);
   });
 }

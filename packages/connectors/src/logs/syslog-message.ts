@@ -1,5 +1,7 @@
 /** Parses RFC 5424 and RFC 3164. What is neither is kept whole as the message. */
+import { isUtf8 } from 'node:buffer';
 import { type Struct, schemas } from '@odradek/connect';
+import { utf8OrWindows } from '../file/encoding.ts';
 
 const { optional, string, int32, map } = schemas;
 
@@ -26,6 +28,14 @@ const old =
   /^(?:(?<time>[A-Z][a-z]{2} [ \d]?\d \d\d:\d\d:\d\d|\d{4}-\d\d-\d\dT\S+) (?:(?<host>[^\s[]*[^\s:[]) )?)?(?:(?<app>[^\s:[]+)(?:\[(?<pid>\w+)\])?: )?/;
 const element = /\[([^\s\]]+)((?: [^\s=\]]+="(?:[^"\\]|\\.)*")*)\]/gsy;
 
+/** Senders cut long messages, also inside a character. A byte order mark promises UTF-8 all the same. */
+export function syslogText(frame: Buffer): string {
+  const bytes = frame.at(-1) === 0 ? frame.subarray(0, -1) : frame;
+  return (
+    isUtf8(bytes) || bytes.includes('\uFEFF') ? String(bytes) : utf8OrWindows(bytes)
+  ).trimEnd();
+}
+
 export function parseSyslog(text: string, now: Date): Struct {
   const [head, priority] = /^<(\d{1,3})>/.exec(text) ?? [];
   if (head === undefined || Number(priority) > 191) return { message: text };
@@ -44,14 +54,16 @@ function parseModern(text: string, now: Date): Struct | undefined {
     part === '-' ? null : part,
   );
   const rest = text.slice(match[0].length);
-  const data = new Map<unknown, unknown>();
+  const data = new Map<unknown, Map<unknown, string>>();
   let end = rest.startsWith('-') ? 1 : 0;
   for (const [all, id, parameters = ''] of rest.matchAll(element)) {
     const pairs = parameters.matchAll(/ ([^=]+)="((?:[^"\\]|\\.)*)"/gs);
-    data.set(
-      id,
-      new Map(pairs.map(([, name, value]) => [name, value?.replaceAll(/\\(["\\\]])/g, '$1')])),
-    );
+    const own = data.get(id) ?? new Map<unknown, string>();
+    for (const [, name, escaped = ''] of pairs) {
+      const value = escaped.replaceAll(/\\(["\\\]])/g, '$1');
+      own.set(name, own.has(name) ? `${own.get(name)}\n${value}` : value);
+    }
+    data.set(id, own);
     end += all.length;
   }
   return {

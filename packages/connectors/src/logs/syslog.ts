@@ -1,19 +1,25 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
 import { createServer, isIPv6, type Socket } from 'node:net';
 import {
   type ConfigOf,
+  type Properties,
   type SourceTask,
   schemas,
   setting,
   sourceConnector,
 } from '@odradek/connect';
-import { utf8OrWindows } from '../file/encoding.ts';
+import { demandNone } from '../tasks/checks.ts';
 import { Inbox } from '../tasks/inbox.ts';
 import { listen } from '../tasks/listen.ts';
-import { tlsOptions, tlsSettings } from '../tasks/tls.ts';
+import { tlsFaults, tlsOptions, tlsSettings } from '../tasks/tls.ts';
 import { frames } from './frames.ts';
-import { parseSyslog, syslogSchema } from './syslog-message.ts';
+import { parseSyslog, syslogSchema, syslogText } from './syslog-message.ts';
+
+/** Linux gives at most `net.core.rmem_max`. */
+const RECEIVE_BUFFER_BYTES = 8 * 1024 * 1024;
+const DROP_CHECK_MS = 2000;
 
 const settings = {
   topic: setting.string('The topic to write to.', 'syslog'),
@@ -37,16 +43,15 @@ export const syslogSource = sourceConnector({
   name: 'odradek.SyslogSourceConnector',
   summary: 'Receives syslog messages (RFC 3164 and RFC 5424) over UDP, TCP or TLS.',
   settings,
-  validate: (config) =>
-    config['syslog.listener'] === 'TLS' && config['ssl.certificate.location'] === null
-      ? { 'ssl.certificate.location': 'TLS needs a certificate' }
-      : {},
+  otherSettings: [],
+  validate: faultsOf,
 
   async *read(task) {
+    demandNone(faultsOf(task.config));
     const { topic, 'syslog.listener': transport } = task.config;
     const inbox = new Inbox(task);
     const receive: Receive = (bytes, remoteAddress) => {
-      const text = utf8OrWindows(bytes.at(-1) === 0 ? bytes.subarray(0, -1) : bytes).trimEnd();
+      const text = syslogText(bytes);
       if (text === '') return;
       const parsed = parseSyslog(text, new Date());
       inbox.add(
@@ -69,8 +74,16 @@ export const syslogSource = sourceConnector({
   },
 });
 
+function faultsOf(config: Task['config']): Properties {
+  const transport = config['syslog.listener'];
+  if (transport !== 'TLS') return tlsFaults(config, { plain: `syslog.listener is ${transport}` });
+  return config['ssl.certificate.location'] === null
+    ? { 'ssl.certificate.location': 'TLS needs a certificate' }
+    : {};
+}
+
 async function listenUdp(
-  { config, log }: Task,
+  { config, log, setProblem }: Task,
   inbox: Inbox,
   receive: Receive,
 ): Promise<AsyncDisposable> {
@@ -84,16 +97,33 @@ async function listenUdp(
       if (inbox.isFull) dropped++;
       else receive(bytes, address);
     });
-  stack.use(
-    setInterval(() => {
-      if (dropped > 0)
-        log.warn('messages came faster than they could be written: use TCP', { dropped });
-      dropped = 0;
-    }, 10_000),
-  );
   await once(socket.bind(config['syslog.port'], host), 'listening');
-  log.info('listening', { host, port: socket.address().port });
+  try {
+    socket.setRecvBufferSize(RECEIVE_BUFFER_BYTES);
+  } catch (error) {
+    log.info('the receive buffer keeps its size', { reason: String(error) });
+  }
+  const { port, family } = socket.address();
+  const reportDrops = async (): Promise<void> => {
+    const count = dropped + (await droppedByKernel(port, family));
+    if (count > 0)
+      setProblem(
+        'dropped',
+        `${count} UDP messages were lost since the task started, because they came too fast. Use TCP, or raise net.core.rmem_max`,
+      );
+  };
+  stack.use(setInterval(() => void reportDrops(), DROP_CHECK_MS));
+  log.info('listening', { host, port });
   return stack.move();
+}
+
+/** Only Linux tells: in the last column of its table of sockets. */
+async function droppedByKernel(port: number, family: string): Promise<number> {
+  const table = await readFile(`/proc/net/udp${family === 'IPv6' ? 6 : ''}`, 'latin1').catch(
+    () => '',
+  );
+  const hex = port.toString(16).toUpperCase().padStart(4, '0');
+  return Number(new RegExp(`^ *\\d+: \\w+:${hex} .* (\\d+) *$`, 'm').exec(table)?.[1] ?? 0);
 }
 
 async function listenTcp(
@@ -117,6 +147,9 @@ async function listenTcp(
     config['syslog.listener'] === 'TLS'
       ? (await import('node:tls')).createServer(tlsOptions(config), accept)
       : createServer(accept);
+  server.on('tlsClientError', (error: Error) =>
+    log.warn('a sender has failed the TLS handshake', { reason: error.message }),
+  );
   return listen(
     server,
     { host: config['syslog.listen.address'], port: config['syslog.port'] },

@@ -9,17 +9,18 @@ export const attemptSettings = {
 
 /** Repeats the work while it throws `RetriableError`. */
 export async function withAttempts(
-  { config, log, signal }: ConnectorContext<ConfigOf<typeof attemptSettings>>,
+  { config, signal, setProblem }: ConnectorContext<ConfigOf<typeof attemptSettings>>,
   work: () => Promise<void>,
 ): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await work();
+      await work();
+      return setProblem('attempts', undefined);
     } catch (cause) {
       if (!(cause instanceof RetriableError)) throw cause;
       if (attempt > config['max.retries'])
         throw new Error(`${cause.message} (attempt ${attempt})`, { cause });
-      log.warn('a write has failed, and will be repeated', { reason: cause.message, attempt });
+      setProblem('attempts', `a write has failed, and will be repeated: ${cause.message}`);
       if (!(await pause(config['retry.backoff.ms'], signal))) throw cause;
     }
   }

@@ -28,7 +28,7 @@ export class Inbox {
     while (this.isFull) await this.#room.promise;
   }
 
-  /** `onWritten` is called when the record is in its topic. */
+  /** `onWritten` is called when the record is in its topic, or was dropped or skipped. */
   add(record: SourceRecord, bytes: number, onWritten?: () => void): void {
     if (onWritten !== undefined) this.#waiting.set(record, onWritten);
     this.#records.push(record);

@@ -1,6 +1,6 @@
 /** The keys and certificates of a connector, as PEM files. */
 import { readFileSync } from 'node:fs';
-import { type ConfigOf, setting } from '@odradek/connect';
+import { type ConfigOf, type Properties, setting } from '@odradek/connect';
 import { decodeText, tidyPem } from '@odradek/world/text';
 
 export const tlsSettings = {
@@ -14,6 +14,21 @@ export const tlsSettings = {
     null,
   ),
 };
+
+/** `plain` says why no TLS is used, if that is so. Nobody must believe in a protection that is not there. */
+export function tlsFaults(
+  config: ConfigOf<typeof tlsSettings>,
+  { plain, isServer = false }: { readonly plain?: string | undefined; readonly isServer?: boolean },
+): Properties {
+  const names = ['ssl.certificate.location', 'ssl.key.location', 'ssl.ca.location'] as const;
+  const given = names.filter((name) => config[name] !== null);
+  if (plain !== undefined)
+    return Object.fromEntries(given.map((name) => [name, `TLS is not used, because ${plain}`]));
+  const lonely = given.find((name) => isServer || name === 'ssl.key.location');
+  return lonely === undefined || given.includes('ssl.certificate.location')
+    ? {}
+    : { 'ssl.certificate.location': `${lonely} needs ssl.certificate.location` };
+}
 
 /** For a server or a client of `node:tls`. */
 export function tlsOptions(config: ConfigOf<typeof tlsSettings>): {

@@ -1,4 +1,5 @@
 /** Records as the bytes and names of systems that have no schemas. */
+import { isUtf8 } from 'node:buffer';
 import {
   asBuffer,
   type ConnectRecord,
@@ -40,9 +41,14 @@ export function encodePayload(value: unknown, schema: Schema | undefined): Buffe
 /** Replaces `${topic}` and `${key}`. Neither can add a level to a path, or leave one. */
 export function fillPath(template: string, { topic, key, keySchema }: ConnectRecord): string {
   return template.replaceAll(/\$\{(topic|key)\}/g, (_, name) => {
-    const text = name === 'topic' ? topic : encodePayload(key, keySchema).toString();
+    const bytes = name === 'topic' ? Buffer.from(topic) : encodePayload(key, keySchema);
+    const text = isUtf8(bytes) ? encodeURIComponent(String(bytes)) : percentEncoded(bytes);
     if (/^\.{0,2}$/.test(text))
       throw new DataError(`the ${name} "${text}" cannot be part of a path`);
-    return encodeURIComponent(text);
+    return text;
   });
+}
+
+function percentEncoded(bytes: Buffer): string {
+  return bytes.toString('hex').toUpperCase().replaceAll(/../g, '%$&');
 }
