@@ -12,7 +12,7 @@ import { pause } from '@odradek/world/node';
 import type { HttpRequest, HttpResponse, HttpRoute } from '@odradek/world/node/http';
 import type { HttpLogin } from '@odradek/world/text';
 import { httpUrl, request, StatusError } from './request.ts';
-import { routeOf, routeSettings } from './route.ts';
+import { routeFaults, routeOf, routeSettings } from './route.ts';
 
 export const apiSettings = {
   headers: setting.parsed(parseHeaders, 'PASSWORD')(
@@ -39,6 +39,21 @@ export const apiSettings = {
   'max.response.bytes': setting.positive('A larger answer stops the task.', 16_777_216),
   ...routeSettings,
 };
+
+/** A secret that would not be used means that requests go without the login that the user expects. */
+export function apiFaults(config: ConfigOf<typeof apiSettings>, url: string): Properties {
+  const tokenUrl = config['oauth2.token.url'];
+  const hasClient = config['oauth2.client.id'] + config['oauth2.client.secret'] !== '';
+  return {
+    ...routeFaults(config, [url, tokenUrl]),
+    ...(config['connection.password'] !== '' &&
+      config['connection.user'] === null && {
+        'connection.user': 'connection.password needs connection.user',
+      }),
+    ...(hasClient &&
+      tokenUrl === null && { 'oauth2.token.url': 'an OAuth client needs oauth2.token.url' }),
+  };
+}
 
 type Context = ConnectorContext<ConfigOf<typeof apiSettings>>;
 type Message = Pick<HttpRequest, 'method' | 'headers' | 'body' | 'login'>;

@@ -1,27 +1,26 @@
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
-import { once } from 'node:events';
-import { createServer, type IncomingMessage } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { text } from 'node:stream/consumers';
+import type { IncomingMessage } from 'node:http';
 import test, { type TestContext } from 'node:test';
+import { startBroker } from '@odradek/broker';
+import { PermanentError } from '@odradek/connect';
+import { startWorker } from '@odradek/connect/worker';
+import { eventually } from '@odradek/world/testing';
+import { connectors } from '../index.ts';
 import { exampleSink, exampleSource, portOf, valuesOf } from '../testing/examples.ts';
+import { mockServer } from '../testing/mock-server.ts';
+import { nextLink } from './link-header.ts';
 
 type Handler = (
   request: IncomingMessage,
   body: string,
 ) => [status: number, json?: unknown, headers?: Record<string, string>];
 
-async function serve(t: TestContext, handle: Handler): Promise<string> {
-  const server = createServer((request, response) => {
-    void text(request).then((body) => {
-      const [status, json, headers] = handle(request, body);
-      return response.writeHead(status, headers).end(JSON.stringify(json));
-    });
+function serve(t: TestContext, handle: Handler): Promise<string> {
+  return mockServer(t, (request, body) => {
+    const [status, json, headers = {}] = handle(request, String(body));
+    return [status, JSON.stringify(json), headers];
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  t.after(() => server.close().closeAllConnections());
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
 for (const paging of ['link', 'cursor', 'last-item', 'offset', 'number']) {
@@ -112,4 +111,100 @@ test('a webhook checks what it gets, and answers when the record is written', as
     [await answer, record?.value, record?.headers?.[0]?.value],
     [204, { a: 1 }, 'push'],
   );
+});
+
+test('the next link is found among others, and in a list of relations', () => {
+  for (const header of [
+    '<a>; rel="prev", <b>; rel="last next"',
+    '<a>; title="x, <c>; rel=next"; rel=first, <b>;REL=Next',
+    '<a>; rel="next-archive", <b>; rel=next',
+  ])
+    assert.equal(nextLink(header), 'b');
+});
+
+test('the source notices an offset of other settings, a list that shrinks, and a wrong login', async (t) => {
+  const data = [1, 2];
+  const url = await serve(t, ({ headers }) => (headers.authorization ? [401] : [200, { data }]));
+  const settings = { url: `${url}/`, paging: 'link', 'poll.interval.ms': '5' };
+  await using source = await exampleSource('http#events', settings);
+  await source.take(2);
+  source.commit();
+  data.pop();
+  await source.restart({ url: `${url}/?kind=other` });
+  await eventually(() => assert.deepEqual([...source.problems.keys()], ['query', 'page']));
+  await source.restart({ paging: 'none' });
+  await assert.rejects(source.take(1), /a page of paging=link/);
+  await assert.rejects(source.restart({ 'bearer.token': 'x' }), /url: GET .* 401/);
+});
+
+test('a lasting status blames the record or stops the task, and is not repeated', async (t) => {
+  const paths: string[] = [];
+  const url = await serve(t, ({ url: path = '' }) => {
+    paths.push(path);
+    return [Number(path.slice(1)) || 204];
+  });
+  await using sink = await exampleSink('http#orders', {
+    url: `${url}/\${key}`,
+    'errors.tolerance': 'all',
+  });
+  const write = (...keys: unknown[]) => sink.write(keys.map((key) => ({ key, value: 1 })));
+  await write('404', Buffer.of(0, 200), Buffer.of(0, 201));
+  await assert.rejects(write('303'), /success.statuses=303/);
+  await assert.rejects(write('403'), PermanentError);
+  await sink.restart({ 'success.statuses': '303' });
+  await write('303');
+  await sink.restart({ url: `${url}/404` });
+  await assert.rejects(write('a'), PermanentError);
+  assert.deepEqual(paths, ['/404', '/%00%C8', '/%00%C9', '/303', '/403', '/303', '/404']);
+  assert.equal(sink.rejected.length, 1);
+});
+
+test('a batch has JSON text as it is, and a retry shows in the status', async (t) => {
+  const seen: unknown[] = [];
+  const url = await serve(t, (_, body) => [seen.push([body, sink.problems.size]) > 1 ? 204 : 503]);
+  await using sink = await exampleSink('http#orders', { url, 'retry.backoff.ms': '1' });
+  await sink.write(['{"a":1.0}', Buffer.from('[2]'), '{no', '3'].map((value) => ({ value })));
+  const body = '[{"a":1.0},[2],"{no","3"]';
+  assert.deepEqual([...seen, sink.problems.size], [[body, 0], [body, 1], 0]);
+});
+
+test('settings that would protect nothing are refused', async () => {
+  for (const [name, value, message] of [
+    ['bearer.token', '', /must not be empty/],
+    ['signature.secret', ' ', /must not be empty/],
+    ['ssl.key.location', 'key.pem', /needs ssl.certificate.location/],
+    ['bearer.tokens', 'x', /Did you mean bearer.token/],
+  ] as const)
+    await assert.rejects(exampleSource('http#pushes', { port: '0', [name]: value }), message);
+  await assert.rejects(
+    exampleSink('http#orders', { 'connection.password': 'x' }),
+    /needs connection.user/,
+  );
+});
+
+test('a webhook refuses what the topic cannot take, and goes on', async () => {
+  await using broker = await startBroker();
+  let port: unknown;
+  await using worker = await startWorker({
+    plugins: connectors,
+    logLevel: 'info',
+    properties: { 'bootstrap.servers': broker.bootstrapServers, listeners: 'http://127.0.0.1:0' },
+    report: {
+      error() {},
+      warn() {},
+      debug() {},
+      info: (_, fields) => (port = fields?.['port'] ?? port),
+    },
+  });
+  port = undefined;
+  await worker.put('hook', {
+    'connector.class': 'WebhookSource',
+    topic: 'hooks',
+    port: '0',
+    'producer.override.max.request.size': '2000',
+  });
+  await eventually(() => assert.ok(port));
+  const post = async (value: string) =>
+    (await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body: `"${value}"` })).status;
+  assert.deepEqual([await post('x'.repeat(3000)), await post('x')], [413, 204]);
 });

@@ -35,7 +35,7 @@ export async function request(
   url: string,
   prepare: () => Promise<HttpRequest>,
   policy: Pick<RetryPolicy, 'retries' | 'backoffMs'>,
-  { signal, log }: Pick<ConnectorContext<unknown>, 'signal' | 'log'>,
+  { signal, setProblem }: Pick<ConnectorContext<unknown>, 'signal' | 'setProblem'>,
 ): Promise<HttpResponse> {
   let line = '';
   const send = async (): Promise<HttpResponse> => {
@@ -52,12 +52,12 @@ export async function request(
     ...policy,
     backoffMsMax: PAUSE_MS_MAX,
     signal,
-    onRetry: (outcome, pauseMs) =>
-      log.warn('a request failed and will be sent again', { reason: describe(outcome), pauseMs }),
+    onRetry: (outcome) => setProblem('request', `${describe(outcome)}. It will be sent again`),
   }).catch((error: unknown) => {
     if (!(error instanceof NoResponseError)) throw error;
     throw error.isRetriable ? new Error(describe(error)) : new ConfigError(describe(error));
   });
+  setProblem('request', undefined);
   if (response.status >= 300) throw new StatusError(describe(response), response.status);
   return response;
 }

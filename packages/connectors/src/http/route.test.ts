@@ -33,8 +33,10 @@ const identity = {
 async function listen(t: TestContext, server: http.Server) {
   const requests: string[] = [];
   server.on('request', (request, response) => {
-    requests.push(request.url ?? '');
-    request.resume().on('end', () => response.end('{"items":[{"index":{"status":201}}]}'));
+    if (request.method !== 'GET') requests.push(request.url ?? '');
+    const body =
+      request.method === 'GET' ? '<ListBucketResult/>' : '{"items":[{"index":{"status":201}}]}';
+    request.resume().on('end', () => response.end(body));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());
@@ -84,9 +86,14 @@ for (const [name, open] of Object.entries(sinks)) {
     });
 
     test('refuses a key without a certificate', async (t) => {
-      const { url } = await listen(t, http.createServer());
+      const { url } = await listen(t, https.createServer());
       const key = { 'ssl.key.location': identity['ssl.key.location'] };
       await assert.rejects(writeOne(url, key), /needs ssl.certificate.location/);
+    });
+
+    test('refuses an authority that would not be used', async (t) => {
+      const { url } = await listen(t, http.createServer());
+      await assert.rejects(writeOne(url, trust), /TLS is not used/);
     });
   });
 }

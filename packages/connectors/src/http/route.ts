@@ -1,7 +1,8 @@
 /** The TLS and proxy settings of all connectors that make HTTP requests. */
-import { ConfigError, type ConfigOf, setting } from '@odradek/connect';
+import { ConfigError, type ConfigOf, type Properties, setting } from '@odradek/connect';
 import type { HttpRoute } from '@odradek/world/node/http';
-import { tlsOptions, tlsSettings } from '../tasks/tls.ts';
+import { demandNone } from '../tasks/checks.ts';
+import { tlsFaults, tlsOptions, tlsSettings } from '../tasks/tls.ts';
 
 export const routeSettings = {
   ...tlsSettings,
@@ -11,10 +12,18 @@ export const routeSettings = {
   ),
 };
 
+/** `urls` are all that the connector calls. */
+export function routeFaults(
+  config: ConfigOf<typeof routeSettings>,
+  urls: readonly (string | null)[],
+): Properties {
+  const usesTls = [...urls, config['proxy.url']?.href].some((url) => /^https:/i.test(url ?? ''));
+  return tlsFaults(config, { plain: usesTls ? undefined : 'no URL begins with https://' });
+}
+
 /** Reads the PEM files. */
 export function routeOf(config: ConfigOf<typeof routeSettings>): HttpRoute {
-  if (config['ssl.key.location'] !== null && config['ssl.certificate.location'] === null)
-    throw new ConfigError('ssl.key.location needs ssl.certificate.location');
+  demandNone(tlsFaults(config, {}));
   const { cert, key, ca } = tlsOptions(config);
   const identity =
     cert === undefined || key === undefined ? undefined : { key, certificates: cert };

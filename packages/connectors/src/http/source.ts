@@ -1,18 +1,24 @@
 /** Polls an API. The offset is a page and the number of its items that were read. */
+import { hash } from 'node:crypto';
 import {
   ConfigError,
   type ConfigOf,
   DataError,
   isNull,
+  type Position,
+  type Properties,
+  type SourceTask,
   setting,
   sourceConnector,
   toDisplayText,
 } from '@odradek/connect';
 import { pause } from '@odradek/world/node';
+import { faultsOrProbe, PROBE_TIMEOUT_MS, probeContext } from '../tasks/checks.ts';
 import { valueAt } from '../text/json-pointer.ts';
 import { decodePayload } from '../text/payload.ts';
-import { ApiClient, apiSettings } from './api-client.ts';
-import { httpUrl } from './request.ts';
+import { ApiClient, apiFaults, apiSettings } from './api-client.ts';
+import { nextLink } from './link-header.ts';
+import { httpUrl, StatusError } from './request.ts';
 
 const pointer = setting.parsed((text) => {
   if (text === '' || text.startsWith('/')) return text;
@@ -62,28 +68,31 @@ export const httpSource = sourceConnector({
   summary: 'Polls a JSON API, page by page.',
   settings,
   supportsExactlyOnce: true,
-  validate: ({ paging, url, 'paging.pointer': at, 'paging.size': size }) => ({
-    ...(paging === 'number' && size === null && { 'paging.size': 'paging=number needs it' }),
-    ...(paging !== 'none' &&
-      paging !== 'link' &&
-      !url.includes('${page}') && { url: `paging=${paging} needs \${page} in the URL` }),
-    ...((paging === 'cursor' || paging === 'last-item') &&
-      at === null && { 'paging.pointer': `paging=${paging} needs it` }),
-  }),
+  otherSettings: [],
+  validate: (config, context) =>
+    faultsOrProbe(
+      { ...pagingFaults(config), ...apiFaults(config, config.url) },
+      'url',
+      async () => {
+        const once = { ...config, 'max.retries': 0, 'request.timeout.ms': PROBE_TIMEOUT_MS };
+        const api = new ApiClient(probeContext(once, context));
+        await getPage(api, config, firstPage(config)).catch((error: unknown) => {
+          // The first page may have expired while a stored one is still there.
+          if (!(error instanceof StatusError) || error.status === 401) throw error;
+        });
+      },
+    ),
 
   async *read(task) {
     const { config, signal } = task;
     const { topic, paging, 'key.pointer': keyAt } = config;
     const api = new ApiClient(task);
     const sourcePartition = { url: config.url.replace(/\?.*/, '') };
-    const start = {
-      page:
-        config['paging.first'] ??
-        ({ offset: '0', number: '1' } as Record<string, string>)[paging] ??
-        '',
-      read: 0,
-    };
+    const start = { page: firstPage(config), read: 0 };
+    // The query may hold a secret.
+    const query = hash('sha256', new URL(config.url).search).slice(0, 6);
     const stored = await task.offsetOf(sourcePartition);
+    if (stored !== undefined) checkOffset(task, stored, query);
     let last =
       stored === undefined ? start : { page: String(stored['page']), read: Number(stored['read']) };
     do {
@@ -91,6 +100,14 @@ export const httpSource = sourceConnector({
       for (let page: string | undefined = last.page; page !== undefined && !seen.has(page); ) {
         const { items, next } = await getPage(api, config, page);
         const skipped = page === last.page ? last.read : 0;
+        const hasShrunk =
+          items.length < skipped && paging !== 'none' && config['poll.mode'] === 'new';
+        task.setProblem(
+          'page',
+          hasShrunk
+            ? `the last page has fewer than the ${skipped} items that were read from it, so new items may be missed. For a list that changes, set poll.mode=all`
+            : undefined,
+        );
         const records = [];
         for (const [index, value] of items.entries().drop(skipped)) {
           last =
@@ -102,7 +119,7 @@ export const httpSource = sourceConnector({
             key: keyAt === null ? null : valueAt(value, keyAt),
             value,
             sourcePartition,
-            sourceOffset: last,
+            sourceOffset: { ...last, paging, query },
           });
         }
         yield records;
@@ -115,6 +132,43 @@ export const httpSource = sourceConnector({
     } while (await pause(config['poll.interval.ms'], signal));
   },
 });
+
+function pagingFaults({
+  paging,
+  url,
+  'paging.pointer': at,
+  'paging.size': size,
+}: Config): Properties {
+  return {
+    ...(paging === 'number' && size === null && { 'paging.size': 'paging=number needs it' }),
+    ...(paging !== 'none' &&
+      paging !== 'link' &&
+      !url.includes('${page}') && { url: `paging=${paging} needs \${page} in the URL` }),
+    ...((paging === 'cursor' || paging === 'last-item') &&
+      at === null && { 'paging.pointer': `paging=${paging} needs it` }),
+  };
+}
+
+function firstPage({ paging, 'paging.first': first }: Config): string {
+  return first ?? ({ offset: '0', number: '1' } as Record<string, string>)[paging] ?? '';
+}
+
+/** Another query may select another list, or only have a new key for the API. */
+function checkOffset(
+  { config, setProblem }: SourceTask<Config>,
+  stored: Position,
+  query: string,
+): void {
+  if ((stored['paging'] ?? config.paging) !== config.paging)
+    throw new ConfigError(
+      `the stored offset is a page of paging=${stored['paging']}, not of ${config.paging}. Reset the connector's offsets`,
+    );
+  if ((stored['query'] ?? query) !== query)
+    setProblem(
+      'query',
+      "the query of url has changed, and the task goes on at the stored page. If it now selects another list, reset the connector's offsets",
+    );
+}
 
 async function getPage(
   api: ApiClient,
@@ -139,10 +193,7 @@ async function getPage(
     throw new DataError(`the answer has nothing at items.pointer (${config['items.pointer']})`);
   const items: readonly unknown[] = [found ?? []].flat();
   if (paging === 'link' || paging === 'cursor') {
-    const next =
-      at === null
-        ? /<([^<>]*)>[^<]*?;\s*rel="?next\b/i.exec(String(headers['link'] ?? ''))?.[1]
-        : valueAt(json, at);
+    const next = at === null ? nextLink(String(headers['link'] ?? '')) : valueAt(json, at);
     return { items, next: toDisplayText(next ?? '') || undefined };
   }
   if (paging === 'none' || items.length < (config['paging.size'] ?? 1))

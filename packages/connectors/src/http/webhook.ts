@@ -2,21 +2,29 @@
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import {
+  ConfigError,
   type ConfigOf,
   DataError,
   type SourceRecord,
+  type SourceTask,
   schemas,
   setting,
   sourceConnector,
 } from '@odradek/connect';
 import { HttpError } from '@odradek/rest';
 import { readBody } from '@odradek/world/node/http';
+import { demandNone } from '../tasks/checks.ts';
 import { Inbox } from '../tasks/inbox.ts';
 import { listen } from '../tasks/listen.ts';
-import { tlsOptions, tlsSettings } from '../tasks/tls.ts';
+import { tlsFaults, tlsOptions, tlsSettings } from '../tasks/tls.ts';
 import { decodePayload, payloadFormat } from '../text/payload.ts';
 
 const REQUESTS_MAX = 256;
+
+const nonEmptySecret = setting.parsed((text) => {
+  if (text.trim() !== '') return text;
+  throw new ConfigError('must not be empty. To let everybody in, remove the setting');
+}, 'PASSWORD');
 
 const settings = {
   topic: setting.string('The topic to write to.'),
@@ -25,8 +33,8 @@ const settings = {
   format: payloadFormat('How the body becomes the value.', 'json'),
   'key.header': setting.string('The request header that is the key.', null),
   'copy.headers': setting.list('The request headers that become headers of the record.', ''),
-  'bearer.token': setting.password('Senders must have this bearer token.', null),
-  'signature.secret': setting.password(
+  'bearer.token': nonEmptySecret('Senders must have this bearer token.', null),
+  'signature.secret': nonEmptySecret(
     'Senders must sign the body with HMAC-SHA256 and this secret.',
     null,
   ),
@@ -42,19 +50,21 @@ export const webhookSource = sourceConnector({
   name: 'odradek.WebhookSourceConnector',
   summary: 'Writes the body of each POST request to a topic.',
   settings,
+  otherSettings: [],
+  validate: (config) => tlsFaults(config, { isServer: true }),
 
   async *read(task) {
     const { config, log } = task;
+    demandNone(tlsFaults(config, { isServer: true }));
     const inbox = new Inbox(task);
+    const write = writerTo(inbox, task);
     let requestCount = 0;
     const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
       try {
         if (++requestCount > REQUESTS_MAX || inbox.isFull)
           throw new HttpError(503, 'too many requests: try again');
         const body = await acceptedBody(request, config);
-        await new Promise<void>((resolve) => {
-          inbox.add(recordOf(request, body, config), body.length, resolve);
-        });
+        await write(recordOf(request, body, config), body.length);
         response.writeHead(204).end();
       } catch (error) {
         const status = error instanceof HttpError ? error.status : 400;
@@ -81,11 +91,33 @@ export const webhookSource = sourceConnector({
     using _listener = await listen(server, { host: config.host, port: config.port }, log);
     yield* inbox.batches();
   },
-  validate: (config) =>
-    config['ssl.ca.location'] !== null && config['ssl.certificate.location'] === null
-      ? { 'ssl.certificate.location': 'TLS needs a certificate' }
-      : {},
 });
+
+/** The result rejects with `HttpError` if the worker refuses the record. */
+function writerTo(
+  inbox: Inbox,
+  task: SourceTask<unknown>,
+): (record: SourceRecord, bytes: number) => Promise<void> {
+  const refusals = new WeakMap<SourceRecord, (error: HttpError) => void>();
+  task.onRefused((record, error) => {
+    const reason = error instanceof Error ? error.message : String(error);
+    task.setProblem('refused', `the last request was refused: ${reason}`);
+    // The reason names settings and topics, which are not the sender's business.
+    refusals.get(record)?.(
+      reason.includes('too large')
+        ? new HttpError(413, 'the record is too large for the topic')
+        : new HttpError(422, 'the body cannot be converted to a record'),
+    );
+    return true;
+  });
+  return async (record, bytes) => {
+    await new Promise<void>((resolve, reject) => {
+      refusals.set(record, reject);
+      inbox.add(record, bytes, resolve);
+    });
+    task.setProblem('refused', undefined);
+  };
+}
 
 async function acceptedBody(
   request: IncomingMessage,
