@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseJson } from '@odradek/connect';
 import { eventually } from '@odradek/world/testing';
 import { startNode } from '../harness/brokers/nodes.ts';
 import { temporaryFolder } from '../harness/programs/cache.ts';
@@ -59,6 +60,16 @@ export async function checkOpensearch(score: Score): Promise<void> {
         sink.rejected.map(({ record }) => record.key),
         ['b'],
       );
+    },
+  );
+  await score.check(
+    'opensearch: 10.0 makes a float field, and a recreated topic shows',
+    async () => {
+      const at = (offset: number) => ({ topic: 'prices', partition: 0, offset });
+      await sink.write([{ key: 'a', value: parseJson('{"price":10.0}'), origin: at(7) }]);
+      assert.equal((await get('prices/_mapping')).prices.mappings.properties.price.type, 'float');
+      await sink.write([{ key: 'a', value: { price: 1 }, origin: at(0) }]);
+      assert.match([...sink.problems.values()].join(), /prices-0 are not written/);
     },
   );
   await score.check('opensearch: an upsert waits for a killed server', async () => {

@@ -1,5 +1,7 @@
 /** Records as actions of the bulk API, and schemas as mappings. */
 import {
+  asBuffer,
+  bySchema,
   DataError,
   isNull,
   isStruct,
@@ -40,6 +42,21 @@ const dateNames = [
   'io.debezium.time.ZonedTimestamp',
 ];
 
+/** From `10`, the server would guess an integer field, and cut off the fractions of later values. */
+const markingFloats = { decimals: 'NUMERIC', usesDefaults: false, marksFloats: true } as const;
+
+/** The server reads a date in milliseconds, which is also how it is written without a schema. */
+const withTimestamps: (schema: Schema) => Schema = bySchema((schema) => ({
+  ...schema,
+  optional: true,
+  ...(schema.name === schemas.date.name && schemas.timestamp),
+  ...(schema.items && { items: withTimestamps(schema.items) }),
+  ...(schema.values && { values: withTimestamps(schema.values) }),
+  ...(schema.fields && {
+    fields: schema.fields.map((field) => ({ ...field, schema: withTimestamps(field.schema) })),
+  }),
+}));
+
 /** The offset is the document's version, so a record that comes again cannot undo a later one. */
 export function actionOf(record: SinkRecord, config: SearchConfig): Action | undefined {
   const { value } = record;
@@ -60,8 +77,10 @@ export function actionOf(record: SinkRecord, config: SearchConfig): Action | und
   }
   if (!(isStruct(value) || value instanceof Map))
     throw wrongType('a struct as the document', value);
-  // Without its schema a date is in milliseconds, as the server reads it.
-  const document = toJsonText(value);
+  const document =
+    config['schema.ignore'] && record.valueSchema !== undefined
+      ? toJsonText(value, withTimestamps(record.valueSchema), markingFloats)
+      : toJsonText(value);
   if (!document.startsWith('{')) throw new DataError('the keys of a document must be strings');
   const lines = merges
     ? `{"update":${target}}\n{"doc":${document},"doc_as_upsert":true}\n`
@@ -85,7 +104,8 @@ export function mappingOf({ type, name, fields = [], items = schemas.string }: S
 /** A struct with one field stands for that field. */
 function idOf(key: unknown): string {
   const parts = isStruct(key) ? Object.values(key) : [];
-  const plain = parts.length === 1 ? parts[0] : key;
+  const only = parts.length === 1 ? parts[0] : key;
+  const plain = only instanceof Uint8Array ? asBuffer(only).toString('base64') : only;
   if (isNull(plain) || plain === '')
     throw new DataError('the record has no key: set key.ignore=true');
   const id = typeof plain === 'string' ? plain : toJsonText(plain);

@@ -1,4 +1,5 @@
 /** Sends one bulk request at a time, so that the changes of a document keep their order. */
+import type { TopicPartition } from '@odradek/client';
 import {
   DataError,
   RetriableError,
@@ -6,11 +7,10 @@ import {
   type SinkTask,
   type SinkWriter,
 } from '@odradek/connect';
-import { type HttpRoute, NoResponseError, sendHttp } from '@odradek/world/node/http';
-import { routeOf } from '../http/route.ts';
 import { withAttempts } from '../tasks/attempts.ts';
 import { convertEach } from '../tasks/each-record.ts';
 import { type Action, actionOf, mappingOf } from './documents.ts';
+import { SearchNodes } from './nodes.ts';
 import type { SearchConfig } from './settings.ts';
 
 interface Outcome {
@@ -19,41 +19,52 @@ interface Outcome {
 }
 
 export class IndexWriter implements SinkWriter {
+  readonly recordsMax: number;
   readonly #task: SinkTask<SearchConfig>;
   readonly #indexes = new Set<string>();
-  readonly #route: HttpRoute;
-  #failures = 0;
+  readonly #nodes: SearchNodes;
+  /** The highest version that was in the way of a record, by its partition. */
+  readonly #ahead = new Map<string, number>();
+  /** Falls when the server finds a request too large. */
+  #bytesMax: number;
 
   constructor(task: SinkTask<SearchConfig>) {
     this.#task = task;
-    this.#route = routeOf(task.config);
+    this.recordsMax = task.config['batch.size'];
+    this.#nodes = new SearchNodes(task);
+    this.#bytesMax = task.config['bulk.size.bytes'];
   }
 
   async write(records: readonly SinkRecord[]): Promise<void> {
     const { config } = this.#task;
-    const actions = convertEach(this.#task, records, (record) => actionOf(record, config));
-    const pending: Action[] = [];
-    let bytes = 0;
-    for (const action of actions) {
-      bytes += Buffer.byteLength(action.lines);
-      const isFull =
-        pending.push(action) === config['batch.size'] || bytes >= config['bulk.size.bytes'];
-      if (!isFull && action !== actions.at(-1)) continue;
-      await withAttempts(this.#task, () => this.#send(pending));
-      bytes = 0;
-    }
+    const pending = convertEach(this.#task, records, (record) => actionOf(record, config));
+    while (pending.length > 0) await withAttempts(this.#task, () => this.#send(pending));
+    if (this.#ahead.size > 0) this.#reportConflicts(records);
   }
 
-  /** Removes what is settled. All from the first action that has to be repeated stays. */
+  revoke(partitions: readonly TopicPartition[]): void {
+    for (const id of partitions.map(idOf)) this.#forgetConflicts(id);
+  }
+
+  /** Sends the first actions, and removes what is settled. All from one that has to be repeated stay. */
   async #send(pending: Action[]): Promise<void> {
-    if (!this.#task.config['schema.ignore']) await this.#createIndexes(pending);
-    const { text } = await this.#request(
+    let bytes = 0;
+    const last = pending.findIndex(
+      ({ lines }) => (bytes += Buffer.byteLength(lines)) >= this.#bytesMax,
+    );
+    const actions = pending.slice(0, last + 1 || pending.length);
+    if (!this.#task.config['schema.ignore']) await this.#createIndexes(actions);
+    const { status, text } = await this.#nodes.request(
       'POST',
       '_bulk?filter_path=items.*.status,items.*.error',
-      pending.map(({ lines }) => lines).join(''),
+      {
+        body: actions.map(({ lines }) => lines).join(''),
+        expected: 413,
+      },
     );
+    if (status === 413) return this.#tooLarge(pending, actions.length);
     const outcomes = outcomesIn(text);
-    if (outcomes.length !== pending.length)
+    if (outcomes.length !== actions.length)
       throw new Error('connection.url does not answer as OpenSearch or Elasticsearch does');
     for (const outcome of outcomes) {
       if (pending[0] !== undefined) this.#settle(pending[0], outcome);
@@ -61,10 +72,47 @@ export class IndexWriter implements SinkWriter {
     }
   }
 
+  /** Sends the first half next. A single document is refused, and says nothing about the others. */
+  #tooLarge(pending: Action[], count: number): void {
+    const half = pending.slice(0, count >> 1);
+    if (half.length > 0) {
+      this.#bytesMax = half.reduce((sum, { lines }) => sum + Buffer.byteLength(lines), 0);
+      return;
+    }
+    this.#bytesMax = this.#task.config['bulk.size.bytes'];
+    for (const { record } of pending.splice(0, 1))
+      this.#task.reject(
+        record,
+        new DataError("the document is larger than the server's http.max_content_length"),
+      );
+  }
+
+  /** Records that come again after a restart soon reach the versions that were in their way. */
+  #reportConflicts(records: readonly SinkRecord[]): void {
+    for (const { origin } of records)
+      if (origin.offset >= (this.#ahead.get(idOf(origin)) ?? Infinity))
+        this.#forgetConflicts(idOf(origin));
+    for (const id of this.#ahead.keys())
+      this.#task.setProblem(
+        `versions ${id}`,
+        `records of ${id} are not written, because their documents have versions above their offsets. Unless the task is catching up after a restart, the topic was recreated or keys have changed partitions: rebuild the index`,
+      );
+  }
+
+  #forgetConflicts(id: string): void {
+    this.#ahead.delete(id);
+    this.#task.setProblem(`versions ${id}`, undefined);
+  }
+
   #settle({ record, index }: Action, { status, error }: Outcome): void {
     const { config, log } = this.#task;
+    if (error === undefined) return;
     // A conflict of versions means that this record or a later one is there already.
-    if (error === undefined || (status === 409 && config['write.method'] === 'insert')) return;
+    if (status === 409 && config['write.method'] === 'insert') {
+      const id = idOf(record.origin);
+      const version = Number(/current version \[(\d+)/.exec(error.reason)?.[1] ?? 0);
+      return void this.#ahead.set(id, Math.max(version, this.#ahead.get(id) ?? 0));
+    }
     const message = `the index ${index} refuses a document: ${error.type}: ${error.reason}`;
     if (status !== 400 || !/pars|mapp|illegal_argument|invalid_index_name/.test(error.type))
       throw new RetriableError(message);
@@ -80,47 +128,17 @@ export class IndexWriter implements SinkWriter {
     } of actions) {
       if (valueSchema?.type !== 'struct' || this.#indexes.has(index)) continue;
       const path = encodeURIComponent(index);
-      if ((await this.#request('HEAD', path)).status === 404)
-        await this.#request('PUT', path, JSON.stringify({ mappings: mappingOf(valueSchema) }));
+      if ((await this.#nodes.request('HEAD', path, { expected: 404 })).status === 404)
+        await this.#nodes.request('PUT', path, {
+          body: JSON.stringify({ mappings: mappingOf(valueSchema) }),
+        });
       this.#indexes.add(index);
     }
   }
+}
 
-  async #request(
-    method: string,
-    path: string,
-    body?: string,
-  ): Promise<{ status: number; text: string }> {
-    const { config, signal } = this.#task;
-    const {
-      'connection.url': urls,
-      'connection.username': user,
-      'connection.password': password,
-    } = config;
-    const url = urls[this.#failures % urls.length];
-    const { status, text } = await sendHttp(`${url}/${path}`, {
-      ...this.#route,
-      method,
-      headers: { 'content-type': method === 'POST' ? 'application/x-ndjson' : 'application/json' },
-      body,
-      login: user === null ? undefined : { username: user, password },
-      timeoutMs: config['read.timeout.ms'],
-      signal,
-    }).then(
-      (response) => ({ status: response.status, text: String(response.body) }),
-      (error: Error) => {
-        if (error instanceof NoResponseError && !error.isRetriable)
-          throw new Error(`the request to ${url} failed: ${error.message}`);
-        return { status: 0, text: error.message };
-      },
-    );
-    if (status === 200 || (status === 404 && method === 'HEAD')) return { status, text };
-    this.#failures++;
-    const message = `${url} ${status === 0 ? 'cannot be reached' : `answers ${status}`}: ${text.slice(0, 500)}`;
-    const mayPass =
-      status === 0 || status === 429 || status >= 500 || text.includes('resource_already_exists');
-    throw mayPass ? new RetriableError(message) : new Error(message);
-  }
+function idOf({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`;
 }
 
 /** None if this is not a bulk response, such as the page of a proxy. */

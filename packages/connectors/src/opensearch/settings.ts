@@ -9,6 +9,10 @@ export const searchSettings = {
   )('The URLs of nodes. After a failure the next one is used.'),
   'connection.username': setting.string('The user for basic authentication.', null),
   'connection.password': setting.password("The user's password.", ''),
+  'connection.api.key': setting.parsed(encodedKey, 'PASSWORD')(
+    'An API key of Elasticsearch instead of a user: in its encoded form, or as `ID:KEY`.',
+    null,
+  ),
   'key.ignore': setting.boolean(
     'Whether the ID of a document is `TOPIC+PARTITION+OFFSET` instead of the key.',
     false,
@@ -42,6 +46,11 @@ export const searchSettings = {
 };
 
 export type SearchConfig = ConfigOf<typeof searchSettings>;
+
+function encodedKey(text: string): string {
+  if (!/^[!-~]+$/.test(text)) throw new ConfigError('must be ASCII without spaces, and not empty');
+  return text.includes(':') ? btoa(text) : text;
+}
 
 function baseUrl(text: string): string {
   const url = URL.parse(text.trim());

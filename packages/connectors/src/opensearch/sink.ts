@@ -1,6 +1,9 @@
-import { sinkConnector } from '@odradek/connect';
+import { type Properties, sinkConnector } from '@odradek/connect';
+import { routeFaults } from '../http/route.ts';
+import { faultsOrProbe, PROBE_TIMEOUT_MS, probeContext } from '../tasks/checks.ts';
 import { IndexWriter } from './index-writer.ts';
-import { searchSettings } from './settings.ts';
+import { SearchNodes } from './nodes.ts';
+import { type SearchConfig, searchSettings } from './settings.ts';
 
 export const opensearchSink = sinkConnector({
   name: 'io.confluent.connect.elasticsearch.ElasticsearchSinkConnector',
@@ -12,17 +15,68 @@ export const opensearchSink = sinkConnector({
     'Writes records as documents to OpenSearch or Elasticsearch, with an index for each topic.',
   settings: searchSettings,
   unsupported: {
-    'topic.key.ignore': 'use a second connector with key.ignore',
-    'topic.schema.ignore': 'use a second connector with schema.ignore',
-    'drop.invalid.message': 'use errors.tolerance',
-    'index.write.method': 'use write.method',
+    'topic.key.ignore': { reason: 'use a second connector with key.ignore', unless: [''] },
+    'topic.schema.ignore': { reason: 'use a second connector with schema.ignore', unless: [''] },
+    'drop.invalid.message': { reason: 'use errors.tolerance', unless: ['false'] },
+    'index.write.method': { reason: 'use write.method', unless: ['insert'] },
     'external.version.header': 'the version is the offset',
-    'data.stream.type': 'data streams are not written',
-    'data.stream.enabled': 'data streams are not written',
+    'data.stream.type': { reason: 'data streams are not written', unless: ['none'] },
+    'data.stream.enabled': { reason: 'data streams are not written', unless: ['false'] },
     'elastic.https.ssl.truststore.location': 'use ssl.ca.location',
     'elastic.https.ssl.keystore.location': 'use ssl.certificate.location and ssl.key.location',
     'kerberos.user.principal': 'use basic authentication',
     'proxy.host': 'use proxy.url',
   },
+  otherSettings: [
+    'type.name',
+    'linger.ms',
+    'flush.timeout.ms',
+    'flush.synchronously',
+    'max.buffered.records',
+    'max.in.flight.requests',
+    'max.connection.idle.time.ms',
+    'connection.timeout.ms',
+    'connection.compression',
+    'log.sensitive.data',
+    'elastic.security.protocol',
+    'elastic.https.ssl.protocol',
+    'elastic.https.ssl.enabled.protocols',
+    'elastic.https.ssl.endpoint.identification.algorithm',
+    'elastic.https.ssl.keystore.type',
+    'elastic.https.ssl.truststore.type',
+  ],
+  validate: (config, context) =>
+    faultsOrProbe(faultsOf(config, context.properties), 'connection.url', async () => {
+      const urls = config['connection.url'];
+      const ask = (url: string) => {
+        const own = { ...config, 'connection.url': [url], 'read.timeout.ms': PROBE_TIMEOUT_MS };
+        // Who may write to an index need not be allowed to see the cluster.
+        return new SearchNodes(probeContext(own, context)).request('GET', '', { expected: 403 });
+      };
+      await Promise.any(urls.map(async (url) => ask(url))).catch(({ errors }: AggregateError) => {
+        throw errors[0];
+      });
+    }),
   open: (task) => new IndexWriter(task),
 });
+
+function faultsOf(config: SearchConfig, properties: Properties): Properties {
+  const urls = config['connection.url'];
+  const hasUser = config['connection.username'] !== null;
+  const wantsTls = properties['elastic.security.protocol']?.trim().toUpperCase() === 'SSL';
+  return {
+    ...routeFaults(config, urls),
+    ...(wantsTls &&
+      urls.some((url) => url.startsWith('http:')) && {
+        'connection.url': 'elastic.security.protocol=SSL needs https://',
+      }),
+    ...(hasUser &&
+      config['connection.api.key'] !== null && {
+        'connection.api.key': 'set either it or connection.username',
+      }),
+    ...(!hasUser &&
+      config['connection.password'] !== '' && {
+        'connection.username': 'connection.password needs connection.username',
+      }),
+  };
+}
