@@ -23,6 +23,9 @@ else:
     for each in s3.list_objects_v2(Bucket="lake", Prefix=sys.argv[2])["Contents"]:
         key = each["Key"]
         body = io.BytesIO(s3.get_object(Bucket="lake", Key=key)["Body"].read())
+        if key.startswith("columns/"):
+            print(*(str(value)[-90:] for row in readers["parquet"](body) for value in row.values()))
+            continue
         for row in readers[key.split(".")[-1]](body):
             print(key, row["count"], row["id"], row["price"], row["tags"], dict(row["stock"]), row["to"])
 

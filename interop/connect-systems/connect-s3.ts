@@ -1,8 +1,9 @@
 /** The S3 connectors against SeaweedFS, which checks signatures. Python reads what they write. */
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Properties } from '@odradek/connect';
+import { Decimal, type Properties, schemas } from '@odradek/connect';
 import { exampleSink, exampleSource, order, valuesOf } from '@odradek/connectors/testing';
 import { eventually } from '@odradek/world/testing';
 import { temporaryFolder } from '../harness/programs/cache.ts';
@@ -76,13 +77,44 @@ export async function checkS3(score: Score): Promise<void> {
       },
     );
   }
-  await score.check('S3 with a wrong secret says so', async () => {
-    await using sink = await exampleSink('s3#lake', {
-      ...access,
-      'aws.secret.access.key': 'wrong',
-    });
-    await assert.rejects(sink.write(records(0, 1)), /403.*SignatureDoesNotMatch/s);
+  await score.check('S3 with a wrong secret says so', () =>
+    assert.rejects(
+      exampleSink('s3#lake', { ...access, 'aws.secret.access.key': 'wrong' }),
+      /403.*SignatureDoesNotMatch/s,
+    ),
+  );
+  await score.check('S3: Arrow reads edge decimals from an upload in parts', async () => {
+    const expected = await storeInParts({ ...access, 'topics.dir': 'columns' });
+    assert.equal(await inPython('columns/'), expected);
   });
+}
+
+/** Returns what Python should print. */
+async function storeInParts(properties: Properties): Promise<string> {
+  await using sink = await exampleSink('s3#lake', { ...properties, 's3.part.size': '5242880' });
+  const stated = (scale: number, precision: number) => ({
+    ...schemas.decimal(scale),
+    parameters: { scale: String(scale), 'connect.decimal.precision': String(precision) },
+  });
+  const valueSchema = schemas.struct({
+    plain: schemas.decimal(2),
+    short: stated(0, 2),
+    long: stated(1, 76),
+    hundreds: stated(-2, 3),
+    text: schemas.string,
+  });
+  const rows = [
+    ['0.00', '0', '0.0', '0'],
+    [`-${'9'.repeat(36)}.99`, '-99', `${'9'.repeat(75)}.9`, '99900'],
+  ].map((numbers) => ({ numbers, text: randomBytes(3_000_000).toString('base64') }));
+  const values = rows.map(({ numbers, text }) => {
+    const [plain, short, long, hundreds] = numbers.map((each) => Decimal.parse(each));
+    return { plain, short, long, hundreds, text };
+  });
+  await sink.write(values.map((value) => ({ value, valueSchema, timestamp: 0 })));
+  await using source = await exampleSource('s3#replay', properties);
+  assert.deepEqual(await valuesOf(source, 2), values);
+  return `${rows.flatMap(({ numbers, text }) => [...numbers, text.slice(-90)]).join(' ')}\n`;
 }
 
 async function storeAndReplay(properties: Properties): Promise<void> {

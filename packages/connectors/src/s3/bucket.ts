@@ -1,16 +1,18 @@
-/** The three calls of S3 that the connectors need. */
-import { hash } from 'node:crypto';
+/** From the settings that the sink and the source share to their object store. */
 import {
-  ConfigError,
   type ConfigOf,
   type ConnectorContext,
   type Properties,
   setting,
+  type ValidationContext,
 } from '@odradek/connect';
-import type { HttpRoute } from '@odradek/world/node/http';
-import { httpUrl, request } from '../http/request.ts';
-import { routeOf, routeSettings } from '../http/route.ts';
+import { httpUrl } from '../http/request.ts';
+import { routeFaults, routeOf, routeSettings } from '../http/route.ts';
+import { demandNone, faultsOrProbe, PROBE_TIMEOUT_MS, probeContext } from '../tasks/checks.ts';
 import { OBJECT_BYTES_MAX } from './formats/format.ts';
+import { standardCredentials } from './store/credentials.ts';
+import { ObjectStore } from './store/object-store.ts';
+import { StoreError } from './store/requests.ts';
 
 const TIMEOUT_MS = 300_000;
 
@@ -19,7 +21,7 @@ export const bucketSettings = {
   's3.region': setting.string('Its region.', 'us-east-1'),
   'store.url': httpUrl("The server, if it is not Amazon's.", null),
   'aws.access.key.id': setting.string(
-    "By default the worker's `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and `AWS_SESSION_TOKEN` are used.",
+    "By default the worker's own [credentials](#credentials) are used.",
     null,
   ),
   'aws.secret.access.key': setting.password('The secret of that key.', ''),
@@ -35,102 +37,60 @@ export const bucketSettings = {
   ...routeSettings,
 };
 
-type Context = ConnectorContext<ConfigOf<typeof bucketSettings>>;
+type Config = ConfigOf<typeof bucketSettings>;
 
-export class Bucket {
-  readonly #context: Context;
-  readonly #url: string;
-  readonly #route: HttpRoute;
-  readonly #credentials: { accessKeyId: string; secretAccessKey: string; sessionToken?: string };
-
-  constructor(context: Context) {
-    const {
-      's3.bucket.name': name,
-      's3.region': region,
-      'store.url': server,
-      'aws.access.key.id': id,
-      'aws.secret.access.key': secret,
-    } = context.config;
-    const {
-      AWS_ACCESS_KEY_ID = '',
-      AWS_SECRET_ACCESS_KEY = '',
-      AWS_SESSION_TOKEN = '',
-    } = process.env;
-    this.#context = context;
-    this.#route = routeOf(context.config);
-    this.#url = `${server?.replace(/\/$/, '') ?? `https://s3.${region}.amazonaws.com`}/${encodeURIComponent(name)}`;
-    this.#credentials =
-      id === null
-        ? {
-            accessKeyId: AWS_ACCESS_KEY_ID,
-            secretAccessKey: AWS_SECRET_ACCESS_KEY,
-            sessionToken: AWS_SESSION_TOKEN,
-          }
-        : { accessKeyId: id, secretAccessKey: secret };
-    if (this.#credentials.secretAccessKey === '')
-      throw new ConfigError(
-        'there are no credentials: set aws.access.key.id and aws.secret.access.key',
-      );
-  }
-
-  async put(key: string, body: Buffer, headers: Properties): Promise<void> {
-    await this.#call('PUT', pathOf(key), { body, headers });
-  }
-
-  get(key: string): Promise<Buffer> {
-    return this.#call('GET', pathOf(key));
-  }
-
-  async *keys(prefix: string): AsyncGenerator<string> {
-    const { XMLParser } = await import('fast-xml-parser');
-    const parser = new XMLParser({
-      parseTagValue: false,
-      trimValues: false,
-      htmlEntities: true,
-      stopNodes: ['*.ETag'],
-      isArray: (name) => name === 'Contents',
-    });
-    for (let more = ''; ; ) {
-      const xml = await this.#call(
-        'GET',
-        `?list-type=2&prefix=${encodeURIComponent(prefix)}${more}`,
-      );
-      const page: { Contents?: { Key: string }[]; NextContinuationToken?: string } | undefined =
-        parser.parse(xml).ListBucketResult;
-      if (page === undefined) throw new ConfigError(`${this.#url} does not answer like S3`);
-      for (const { Key } of page.Contents ?? []) yield Key;
-      if (!page.NextContinuationToken) return;
-      more = `&continuation-token=${encodeURIComponent(page.NextContinuationToken)}`;
-    }
-  }
-
-  async #call(
-    method: string,
-    path: string,
-    content?: { body: Buffer; headers: Properties },
-  ): Promise<Buffer> {
-    const { AwsV4Signer } = await import('aws4fetch');
-    const { config } = this.#context;
-    const url = this.#url + path;
-    const body = content?.body;
-    const headers = { ...content?.headers, 'x-amz-content-sha256': hash('sha256', body ?? '') };
-    const signing = { ...this.#credentials, service: 's3', region: config['s3.region'] };
-    const limits = { timeoutMs: TIMEOUT_MS, bytesMax: OBJECT_BYTES_MAX };
-    const sign = async () => {
-      const signed = await new AwsV4Signer({ ...signing, url, method, headers }).sign();
-      return {
-        ...this.#route,
-        ...limits,
-        method,
-        body,
-        headers: Object.fromEntries(signed.headers),
-      };
-    };
-    const policy = { retries: config['s3.part.retries'], backoffMs: config['s3.retry.backoff.ms'] };
-    return (await request(url, sign, policy, this.#context)).body;
-  }
+export function openBucket(
+  { config, signal, setProblem }: ConnectorContext<Config>,
+  timeoutMs = TIMEOUT_MS,
+): ObjectStore {
+  demandNone(keyFaults(config));
+  const { 'aws.access.key.id': accessKeyId, 'aws.secret.access.key': secretAccessKey } = config;
+  const region = config['s3.region'];
+  return new ObjectStore({
+    url: urlOf(config),
+    region,
+    credentials:
+      accessKeyId === null
+        ? standardCredentials(region)
+        : async () => ({ accessKeyId, secretAccessKey }),
+    route: routeOf(config),
+    retries: config['s3.part.retries'],
+    backoffMs: config['s3.retry.backoff.ms'],
+    timeoutMs,
+    bytesMax: OBJECT_BYTES_MAX,
+    signal,
+    onTrouble: (reason) => setProblem('request', reason && `${reason}. It will be sent again`),
+  });
 }
 
-function pathOf(key: string): string {
-  return `/${key.split('/').map(encodeURIComponent).join('/')}`;
+/** Lists one object. A sink may be allowed to write and nothing else. */
+export function checkBucket(
+  config: Config,
+  context: ValidationContext,
+  { mustList, faults = {} }: { readonly mustList: boolean; readonly faults?: Properties },
+): Promise<Properties> {
+  const all = { ...faults, ...keyFaults(config), ...routeFaults(config, [urlOf(config)]) };
+  return faultsOrProbe(all, 's3.bucket.name', async () => {
+    const once = probeContext({ ...config, 's3.part.retries': 0 }, context);
+    try {
+      await openBucket(once, PROBE_TIMEOUT_MS).list(config['topics.dir'], { pageSize: 1 }).next();
+    } catch (error) {
+      if (mustList || !(error instanceof StoreError && error.code === 'AccessDenied')) throw error;
+    }
+  });
+}
+
+function urlOf({
+  'store.url': server,
+  's3.region': region,
+  's3.bucket.name': name,
+}: Config): string {
+  return `${server?.replace(/\/$/, '') ?? `https://s3.${region}.amazonaws.com`}/${encodeURIComponent(name)}`;
+}
+
+/** With half a key, the connector must not act with the worker's identity. */
+function keyFaults(config: Config): Properties {
+  return (config['aws.access.key.id'] === null) === (config['aws.secret.access.key'] === '')
+    ? {}
+    : { 'aws.access.key.id': 'set both aws.access.key.id and aws.secret.access.key, or neither' };
 }

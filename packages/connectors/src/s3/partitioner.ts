@@ -13,6 +13,11 @@ import { valueAt } from '../text/json-pointer.ts';
 
 const DAILY = "'year'=YYYY/'month'=MM/'day'=dd";
 const HOURLY = `${DAILY}/'hour'=HH`;
+/** The year 10000. A later time is in another unit than milliseconds. */
+const TIME_MS_MAX = 253_402_300_800_000;
+const isoTime =
+  /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d(?::?\d\d)?)?)?$/i;
+const mailTime = /^(\w{3}, )?\d\d? \w{3} \d{4} \d\d:\d\d:\d\d (GMT|UTC|[+-]\d{4})$/;
 
 export const partitionerSettings = {
   'partitioner.class': javaClass({
@@ -29,7 +34,7 @@ export const partitionerSettings = {
     timeZone === 'UTC'
       ? null
       : new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' }),
-  )('For the names of directories.', 'UTC'),
+  )('For the names of directories, and for times in text without a zone.', 'UTC'),
   'timestamp.extractor': setting.oneOf(
     'Wallclock',
     'Record',
@@ -57,10 +62,7 @@ export function partitioner(config: Config): (record: SinkRecord, timeMs: number
   return (_, timeMs) => {
     const second = Math.floor(timeMs / 1000);
     if (second !== last.second) {
-      const [, sign, hours = 0, minutes = 0] =
-        /GMT([+-])(\d+):(\d+)/.exec(timezone?.format(timeMs) ?? '') ?? [];
-      const localMs =
-        timeMs + (sign === '-' ? -60_000 : 60_000) * (60 * Number(hours) + Number(minutes));
+      const localMs = timeMs + offsetMs(timezone, timeMs);
       last = { second, directory: format.format(new Date(Math.floor(localMs / stepMs) * stepMs)) };
     }
     return last.directory;
@@ -70,15 +72,35 @@ export function partitioner(config: Config): (record: SinkRecord, timeMs: number
 /** Throws `DataError`. */
 export function timeOf(
   record: SinkRecord,
-  { 'timestamp.extractor': from, 'timestamp.field': name }: Config,
+  { 'timestamp.extractor': from, 'timestamp.field': name, timezone }: Config,
 ): number {
   if (from === 'Wallclock') return Date.now();
   const time = from === 'Record' ? record.timestamp : fieldAt(record, name);
+  const isNumeric = typeof time === 'number' || time instanceof Date;
   const ms =
-    typeof time === 'string' ? Date.parse(time) : new Date(Number(time ?? Number.NaN)).getTime();
-  if (Number.isNaN(ms))
-    throw new DataError(`${from === 'Record' ? 'the record' : `the field ${name}`} has no time`);
-  return ms;
+    typeof time === 'string' ? parseTime(time, timezone) : isNumeric ? Number(time) : Number.NaN;
+  if (Math.abs(ms) < TIME_MS_MAX) return Math.trunc(ms);
+  throw new DataError(
+    from === 'Record'
+      ? 'the record has no time'
+      : `the field ${name} is not a timestamp, milliseconds or ISO text. The transform TimestampConverter can convert it`,
+  );
+}
+
+/** `Date.parse` alone finds a date in almost any text, and takes the worker's zone. */
+function parseTime(text: string, timezone: Config['timezone']): number {
+  if (mailTime.test(text)) return Date.parse(text);
+  const [, day, time = '00:00', zone] = isoTime.exec(text) ?? [];
+  if (day === undefined || new Date(day).getUTCDate() !== Number(day.slice(8))) return Number.NaN;
+  const ms = Date.parse(`${day}T${time}${zone?.replace(/^(.\d\d)$/, '$1:00') ?? 'Z'}`);
+  if (zone !== undefined || Number.isNaN(ms)) return ms;
+  return ms - offsetMs(timezone, ms - offsetMs(timezone, ms));
+}
+
+function offsetMs(timezone: Config['timezone'], timeMs: number): number {
+  const [, sign, hours = 0, minutes = 0] =
+    /GMT([+-])(\d+):(\d+)/.exec(timezone?.format(timeMs) ?? '') ?? [];
+  return (sign === '-' ? -60_000 : 60_000) * (60 * Number(hours) + Number(minutes));
 }
 
 function fieldAt({ value }: SinkRecord, name: string): unknown {

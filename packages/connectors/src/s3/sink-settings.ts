@@ -1,7 +1,10 @@
-import { type ConfigOf, setting } from '@odradek/connect';
+import { ConfigError, type ConfigOf, setting } from '@odradek/connect';
 import { javaClass } from '../tasks/java-class.ts';
 import { bucketSettings } from './bucket.ts';
 import { partitionerSettings } from './partitioner.ts';
+
+/** S3 refuses smaller parts. */
+const PART_BYTES_MIN = 5_242_880;
 
 export const sinkSettings = {
   ...bucketSettings,
@@ -10,6 +13,10 @@ export const sinkSettings = {
     'JsonFormat',
   ),
   's3.compression.type': setting.oneOf('none', 'gzip')('For JSON.', 'none'),
+  'json.decimal.format': setting.oneOf('NUMERIC', 'BASE64')(
+    "For JSON. Confluent's default is `BASE64`.",
+    'NUMERIC',
+  ),
   'avro.codec': setting.oneOf('null', 'deflate', 'zstandard')('For Avro.', 'null'),
   'parquet.codec': setting.oneOf('none', 'snappy', 'gzip', 'zstd')('For Parquet.', 'snappy'),
   'flush.size': setting.positive(
@@ -24,6 +31,10 @@ export const sinkSettings = {
     'When a task holds this many bytes, it uploads its largest partition.',
     67_108_864,
   ),
+  's3.part.size': setting.parsed((text) => {
+    if (/^\d+$/.test(text) && Number(text) >= PART_BYTES_MIN) return Number(text);
+    throw new ConfigError(`must be at least ${PART_BYTES_MIN}`);
+  }, 'INT')('A larger object is uploaded in parts of this size.', 104_857_600),
   'behavior.on.null.values': setting.oneOf('fail', 'ignore')(
     'What to do with a tombstone.',
     'fail',

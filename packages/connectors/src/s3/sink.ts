@@ -1,4 +1,5 @@
 import { sinkConnector } from '@odradek/connect';
+import { checkBucket } from './bucket.ts';
 import { formats } from './formats/all.ts';
 import { sinkSettings } from './sink-settings.ts';
 import { Uploader } from './uploader.ts';
@@ -8,19 +9,55 @@ export const s3Sink = sinkConnector({
   summary: 'Writes the values of records to S3 as NDJSON, Avro or Parquet.',
   settings: sinkSettings,
   unsupported: {
-    's3.credentials.provider.class': 'credentials come from the settings or the environment',
-    's3.sse.customer.key': 'use s3.ssea.name',
-    's3.object.tagging': 'objects get no tags',
-    's3.proxy.url': 'use proxy.url',
-    'store.kafka.keys': 'only values are stored',
-    'store.kafka.headers': 'only values are stored',
-    'directory.delim': 'it is always /',
-    'file.delim': 'it is always +',
-    'filename.offset.zero.pad.width': 'it is always 10',
+    's3.credentials.provider.class': {
+      reason: 'credentials come from the settings or the standard chain',
+      unless: [
+        'com.amazonaws.auth.DefaultAWSCredentialsProviderChain',
+        'software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider',
+      ],
+    },
+    's3.credentials.provider.sts.*': 'assume the role in a profile of the worker',
+    's3.sse.customer.key': { reason: 'use s3.ssea.name', unless: [''] },
+    's3.object.tagging': { reason: 'objects get no tags', unless: ['false'] },
+    's3.proxy.url': { reason: 'use proxy.url', unless: [''] },
+    'store.kafka.keys': { reason: 'only values are stored', unless: ['false'] },
+    'store.kafka.headers': { reason: 'only values are stored', unless: ['false'] },
+    'directory.delim': { reason: 'it is always /', unless: ['/'] },
+    'file.delim': { reason: 'it is always +', unless: ['+'] },
+    'filename.offset.zero.pad.width': { reason: 'it is always 10', unless: ['10'] },
   },
-  validate: (config) =>
-    config['partitioner.class'] === 'field' && config['partition.field.name'].length === 0
-      ? { 'partition.field.name': 'FieldPartitioner needs at least one field' }
-      : {},
+  otherSettings: [
+    'storage.class',
+    'locale',
+    'schema.generator.class',
+    'schemas.cache.config',
+    'enhanced.avro.schema.support',
+    'connect.meta.data',
+    'retry.backoff.ms',
+    'shutdown.timeout.ms',
+    'send.digest',
+    'keys.format.class',
+    'headers.format.class',
+    'format.bytearray.*',
+    's3.compression.level',
+    's3.elastic.buffer.*',
+    's3.http.send.expect.continue',
+    's3.path.style.access.enabled',
+    's3.wan.mode',
+    's3.proxy.user',
+    's3.proxy.password',
+  ],
+  validate: (config, context) => {
+    const hasKms = config['s3.ssea.name'].startsWith('aws:kms');
+    const faults = {
+      ...(config['partitioner.class'] === 'field' &&
+        config['partition.field.name'].length === 0 && {
+          'partition.field.name': 'FieldPartitioner needs at least one field',
+        }),
+      ...(config['s3.sse.kms.key.id'] !== '' &&
+        !hasKms && { 's3.sse.kms.key.id': 'a key needs s3.ssea.name=aws:kms' }),
+    };
+    return checkBucket(config, context, { mustList: false, faults });
+  },
   open: async (task) => new Uploader(task, await formats[task.config['format.class']]()),
 });

@@ -1,16 +1,19 @@
 /** Replays what the sink wrote. For each partition, the offset is an object and a count of its values. */
+import { hash } from 'node:crypto';
 import {
+  ConfigError,
   type ConfigOf,
   DataError,
-  type Position,
   type SourceRecord,
   type SourceTask,
   setting,
   sourceConnector,
 } from '@odradek/connect';
 import { pause } from '@odradek/world/node';
-import { Bucket, bucketSettings } from './bucket.ts';
+import { bucketSettings, checkBucket, openBucket } from './bucket.ts';
 import { formats } from './formats/all.ts';
+import { ReadObjects } from './read-objects.ts';
+import type { ObjectStore } from './store/object-store.ts';
 
 const BATCH_SIZE = 1000;
 /** Of one partition in one round. */
@@ -36,13 +39,17 @@ interface StoredObject {
   readonly key: string;
   readonly format: keyof typeof formats;
   readonly startOffset: number;
+  /** Stands for its content. */
+  readonly tag: string;
 }
 
 interface Progress {
   readonly sourcePartition: { readonly topic: string; readonly partition: number };
-  readonly stored: Position | undefined;
-  /** The start offsets of the objects that may be read next, and the highest that was ever listed. */
-  from: number;
+  readonly done: ReadObjects;
+  /** When the newest object of the last listing, and of the current one, was written. */
+  seenMs: number;
+  newestMs: number;
+  /** The highest start offset that may be read next, and the highest that was ever listed. */
   to: number;
   listed: number;
   objects: StoredObject[];
@@ -53,20 +60,28 @@ export const s3Source = sourceConnector({
   summary: 'Writes the values that the S3 sink has stored to topics again.',
   settings,
   supportsExactlyOnce: true,
+  otherSettings: [],
+  validate: (config, context) => checkBucket(config, context, { mustList: true }),
 
   async *read(task) {
-    const bucket = new Bucket(task);
+    const bucket = openBucket(task);
     const partitions = new Map<string, Progress>();
     for (;;) {
       await findObjects(task, bucket, partitions);
+      task.setProblem(
+        'objects',
+        partitions.size > 0
+          ? undefined
+          : `no object in ${placeOf(task)} is named TOPIC+PARTITION+OFFSET with a topic of topics.regex`,
+      );
       let hasMore = false;
       for (const progress of partitions.values()) {
         for (const object of inOrder(progress.objects.splice(0)))
           yield* replay(task, await bucket.get(object.key), object, progress);
         // A listing can show a new object and miss an older one in another directory. The next shows both.
-        progress.from = Math.max(progress.from, progress.to + 1);
+        hasMore ||= progress.to < progress.listed;
         progress.to = progress.listed;
-        hasMore ||= progress.from <= progress.to;
+        progress.seenMs = progress.newestMs;
       }
       if (!(await pause(hasMore ? 0 : task.config['s3.poll.interval.ms'], task.signal))) return;
     }
@@ -75,48 +90,63 @@ export const s3Source = sourceConnector({
 
 async function findObjects(
   task: Task,
-  bucket: Bucket,
+  bucket: ObjectStore,
   partitions: Map<string, Progress>,
 ): Promise<void> {
-  for await (const key of bucket.keys(task.config['topics.dir'])) {
+  for await (const { key, version, modifiedMs } of bucket.list(task.config['topics.dir'])) {
     const [, topic, partition, start, format] = objectName.exec(key) ?? [];
     if (topic === undefined || !task.config['topics.regex'].matches(topic)) continue;
-    let progress = partitions.get(`${topic}+${partition}`);
-    if (progress === undefined) {
-      const sourcePartition = { topic, partition: Number(partition) };
-      const stored = await task.offsetOf(sourcePartition);
-      progress = {
-        sourcePartition,
-        stored,
-        from: Number(stored?.['startOffset'] ?? 0),
-        to: -1,
-        listed: -1,
-        objects: [],
-      };
-      partitions.set(`${topic}+${partition}`, progress);
-    }
+    const id = `${topic}+${partition}`;
+    const progress = partitions.get(id) ?? (await storedProgress(task, topic, Number(partition)));
+    partitions.set(id, progress);
     const startOffset = Number(start);
     progress.listed = Math.max(progress.listed, startOffset);
-    if (startOffset < progress.from || startOffset > progress.to) continue;
-    if (
-      progress.objects.push({ key, startOffset, format: format as StoredObject['format'] }) <
-      2 * OBJECTS_MAX
-    )
+    progress.newestMs = Math.max(progress.newestMs, modifiedMs);
+    if (startOffset < progress.done.from) {
+      if (modifiedMs > progress.seenMs)
+        task.setProblem(
+          `old ${id}`,
+          `objects of ${id} before offset ${progress.done.from} were written after the source had passed them, and are not read. If the topic was recreated, reset the connector's offsets`,
+        );
       continue;
+    }
+    const tag = hash('sha256', version, 'base64url').slice(0, 8);
+    if (startOffset > progress.to || progress.done.has(startOffset, tag)) continue;
+    progress.objects.push({ key, startOffset, tag, format: format as StoredObject['format'] });
+    if (progress.objects.length < 2 * OBJECTS_MAX) continue;
     progress.objects = inOrder(progress.objects).slice(0, OBJECTS_MAX);
     progress.to = progress.objects.at(-1)?.startOffset ?? -1;
   }
 }
 
+async function storedProgress(task: Task, topic: string, partition: number): Promise<Progress> {
+  const sourcePartition = { topic, partition };
+  const stored = await task.offsetOf(sourcePartition);
+  const place = stored?.['place'] ?? placeOf(task);
+  if (place !== placeOf(task))
+    throw new ConfigError(
+      `the stored offsets are of ${place}, not of ${placeOf(task)}. Reset the connector's offsets; or if the objects were moved, remove "place" from them`,
+    );
+  const seenMs = Number(stored?.['seenMs'] ?? Infinity);
+  const done = new ReadObjects(stored);
+  return { sourcePartition, done, seenMs, newestMs: 0, to: -1, listed: -1, objects: [] };
+}
+
+function placeOf({ config }: Task): string {
+  return `${config['s3.bucket.name']}/${config['topics.dir']}`;
+}
+
 async function* replay(
-  { config }: Task,
+  task: Task,
   bytes: Buffer,
-  { key, format, startOffset }: StoredObject,
-  { sourcePartition, stored }: Progress,
+  { key, format, startOffset, tag }: StoredObject,
+  { sourcePartition, done, newestMs }: Progress,
 ): AsyncGenerator<readonly SourceRecord[]> {
+  const { config } = task;
   const topic = config.topic.replaceAll('${topic}', sourcePartition.topic);
   const partition = config['keep.partitions'] ? sourcePartition.partition : undefined;
-  const skipped = stored?.['startOffset'] === startOffset ? Number(stored['read']) : 0;
+  const skipped = done.countOf(startOffset);
+  const before = { ...done.position, place: placeOf(task), seenMs: newestMs };
   const batch: SourceRecord[] = [];
   let read = 0;
   try {
@@ -129,7 +159,7 @@ async function* replay(
           value,
           valueSchema,
           sourcePartition,
-          sourceOffset: { startOffset, read },
+          sourceOffset: { startOffset, read, ...before },
         });
       if (batch.length === BATCH_SIZE) yield batch.splice(0);
     }
@@ -138,6 +168,7 @@ async function* replay(
       `cannot read value ${read + 1} of ${key}: ${error instanceof Error ? error.message : error}`,
     );
   }
+  done.add(startOffset, tag, read);
   yield batch;
 }
 

@@ -12,10 +12,11 @@ import {
   type SinkTask,
   type SinkWriter,
 } from '@odradek/connect';
-import { Bucket } from './bucket.ts';
+import { openBucket } from './bucket.ts';
 import type { ObjectFormat, ObjectWriter } from './formats/format.ts';
 import { partitioner, timeOf } from './partitioner.ts';
 import type { SinkConfig } from './sink-settings.ts';
+import type { ObjectStore } from './store/object-store.ts';
 
 /** What the heap needs besides the encoded bytes, roughly. */
 const RECORD_BYTES = 100;
@@ -37,7 +38,7 @@ const idOf = ({ topic, partition }: TopicPartition): string => `${topic}+${parti
 export class Uploader implements SinkWriter {
   readonly #task: SinkTask<SinkConfig>;
   readonly #format: ObjectFormat;
-  readonly #bucket: Bucket;
+  readonly #bucket: ObjectStore;
   readonly #directoryOf: ReturnType<typeof partitioner>;
   readonly #pending = new Map<string, Pending>();
   #bytes = 0;
@@ -45,7 +46,7 @@ export class Uploader implements SinkWriter {
   constructor(task: SinkTask<SinkConfig>, format: ObjectFormat) {
     this.#task = task;
     this.#format = format;
-    this.#bucket = new Bucket(task);
+    this.#bucket = openBucket(task);
     this.#directoryOf = partitioner(task.config);
   }
 
@@ -126,7 +127,7 @@ export class Uploader implements SinkWriter {
     const name = `${idOf(origin)}+${String(origin.offset).padStart(10, '0')}${extension}`;
     return {
       key: `${config['topics.dir']}${directory}/${name}`,
-      writer: this.#format.create(valueSchema, compression),
+      writer: this.#format.create(valueSchema, compression, config['json.decimal.format']),
     };
   }
 
@@ -139,7 +140,10 @@ export class Uploader implements SinkWriter {
     }).filter(([, value]) => value !== '');
     // One after the other: the source relies on their order.
     for (const { key, writer } of objects.values())
-      await this.#bucket.put(key, await writer.finish(), Object.fromEntries(headers));
+      await this.#bucket.put(key, await writer.finish(), {
+        headers: Object.fromEntries(headers),
+        partBytes: config['s3.part.size'],
+      });
     this.revoke([first]);
   }
 

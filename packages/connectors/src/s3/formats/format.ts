@@ -4,8 +4,12 @@ import type { Schema } from '@odradek/connect';
 export const OBJECT_BYTES_MAX = 268_435_456;
 
 export interface ObjectFormat {
-  /** Throws `DataError` if the format cannot have this schema. */
-  create(schema: Schema | undefined, compression: string): ObjectWriter;
+  /** Throws `DataError` if the format cannot have this schema. `decimals` is for JSON. */
+  create(
+    schema: Schema | undefined,
+    compression: string,
+    decimals?: 'NUMERIC' | 'BASE64',
+  ): ObjectWriter;
   read(bytes: Buffer): Promise<{
     readonly schema?: Schema;
     readonly values: Iterable<unknown> | AsyncIterable<unknown>;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { DataError, Decimal, schemas } from '@odradek/connect';
 import { order } from '../../testing/examples.ts';
 import { formats } from './all.ts';
 
@@ -21,3 +22,20 @@ for (const [name, compression, expected] of [
     await assert.rejects(read(bytes.subarray(0, -20)));
   });
 }
+
+test('parquet refuses the value that its column cannot hold', async () => {
+  const format = await formats.parquet();
+  for (const [schema, wrong] of [
+    [schemas.int8, 300],
+    [schemas.int32, 3e9],
+    [schemas.int64, 2n ** 63n],
+    [schemas.float32, 1e300],
+    [schemas.time, new Date(2 ** 31)],
+    [schemas.decimal(30), Decimal.parse('999999999.5')],
+    [schemas.struct({}), {}],
+  ] as const)
+    assert.throws(
+      () => format.create(schemas.struct({ a: schema }), 'none').add({ a: wrong }),
+      DataError,
+    );
+});

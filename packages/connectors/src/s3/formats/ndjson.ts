@@ -5,11 +5,12 @@ import { decodeText } from '@odradek/world/text';
 import { OBJECT_BYTES_MAX, type ObjectFormat } from './format.ts';
 
 export const ndjson: ObjectFormat = {
-  create(schema, compression) {
+  create(schema, compression, decimals = 'NUMERIC') {
+    const options = { decimals, usesDefaults: false };
     const lines: Buffer[] = [];
     return {
       add(value) {
-        const line = Buffer.from(`${toJsonText(value, schema)}\n`);
+        const line = Buffer.from(`${toJsonText(value, schema, options)}\n`);
         lines.push(line);
         return line.length;
       },

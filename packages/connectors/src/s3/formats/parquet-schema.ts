@@ -1,5 +1,5 @@
 /** From Connect to Parquet: the elements of the schema, depth first, and values as the library takes them. */
-import { Decimal, type Schema, schemas } from '@odradek/connect';
+import { DataError, Decimal, type Schema, schemas } from '@odradek/connect';
 import type { SchemaElement } from 'hyparquet';
 import {
   type Convert,
@@ -18,6 +18,10 @@ interface Column {
 }
 
 type Type = Omit<SchemaElement, 'name'>;
+
+/** The most that Arrow reads, and the most that nearly all readers do. */
+const PRECISION_MAX = 76;
+const PRECISION_DEFAULT = 38;
 
 const scalars = {
   int8: { type: 'INT32', converted_type: 'INT_8' },
@@ -43,23 +47,19 @@ export function columnOf(name: string, schema: Schema): Column {
   if (schema.name === schemas.date.name)
     return column({ type: 'INT32', converted_type: 'DATE' }, same);
   if (schema.name === schemas.time.name)
-    return column({ type: 'INT32', converted_type: 'TIME_MILLIS' }, Number);
+    return column({ type: 'INT32', converted_type: 'TIME_MILLIS' }, (time) =>
+      integerOf(name, 32)(Number(time)),
+    );
   if (schema.name === schemas.timestamp.name)
     return column({ type: 'INT64', converted_type: 'TIMESTAMP_MILLIS' }, same);
-  if (schema.name === schemas.decimal(0).name) {
-    const scale = Number(schema.parameters?.['scale']);
-    const precision = Number(schema.parameters?.['connect.decimal.precision'] ?? 38);
-    return column(
-      { type: 'BYTE_ARRAY', converted_type: 'DECIMAL', scale, precision },
-      when(Decimal, (value) => value.withScale(scale).unscaled),
-    );
-  }
+  if (schema.name === schemas.decimal(0).name) return column(...decimalOf(name, schema));
   switch (schema.type) {
     case 'struct': {
       const fields = (schema.fields ?? []).map((field) => ({
         name: field.name,
         ...columnOf(field.name, field.schema),
       }));
+      if (fields.length === 0) throw new DataError(`${name}: Parquet has no struct without fields`);
       return column(
         { num_children: fields.length },
         eachField(fields),
@@ -87,10 +87,55 @@ export function columnOf(name: string, schema: Schema): Column {
         ...values.elements,
       );
     }
+    case 'float32':
+      return column(scalars.float32, (value) => {
+        if (Number.isFinite(Math.fround(Number(value))) || !Number.isFinite(value)) return value;
+        throw new DataError(`${name}: the number is too large for float32`);
+      });
     default:
       return column(
         scalars[schema.type],
-        schema.type === 'int64' ? (value) => BigInt(String(value)) : same,
+        schema.type.startsWith('int') ? integerOf(name, Number(schema.type.slice(3))) : same,
       );
   }
+}
+
+function integerOf(name: string, bits: number): Convert {
+  const limit = 2 ** (bits - 1);
+  return (value) => {
+    const whole = value as number | bigint;
+    if (whole < -limit || whole >= limit)
+      throw new DataError(`${name}: the number is too large for int${bits}`);
+    return bits === 64 ? BigInt(whole) : Number(whole);
+  };
+}
+
+/** With a fixed length: otherwise the library writes zero as no bytes, which Arrow refuses. */
+function decimalOf(name: string, { parameters = {} }: Schema): [Type, Convert] {
+  const givenScale = Number(parameters['scale']);
+  const given = parameters['connect.decimal.precision'];
+  // Parquet has no negative scale, and none above the precision.
+  const scale = Math.max(0, givenScale);
+  const digits = given === undefined ? PRECISION_DEFAULT : Number(given) + scale - givenScale;
+  const precision = Math.min(PRECISION_MAX, Math.max(digits, scale));
+  if (scale > precision)
+    throw new DataError(`${name}: readers of Parquet take no scale above ${PRECISION_MAX}`);
+  const limit = 10n ** BigInt(precision);
+  const length = new Decimal(limit - 1n, 0).toBytes().length;
+  return [
+    {
+      type: 'FIXED_LEN_BYTE_ARRAY',
+      type_length: length,
+      converted_type: 'DECIMAL',
+      scale,
+      precision,
+    },
+    when(Decimal, (value) => {
+      const { unscaled } = value.withScale(scale);
+      if (unscaled < limit && unscaled > -limit) return unscaled;
+      throw new DataError(
+        `${name}: the decimal has more than ${precision} digits at scale ${scale}. Its schema can state up to ${PRECISION_MAX} in connect.decimal.precision`,
+      );
+    }),
+  ];
 }

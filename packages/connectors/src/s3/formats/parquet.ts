@@ -52,7 +52,7 @@ export const parquet: ObjectFormat = {
     ) as CompressionCodec;
     return {
       add(value) {
-        // This also checks the value: later, a wrong one would fail the whole file.
+        // This checks the types, and `convert` the ranges: later, a wrong value would fail the whole file.
         const { length } = toJsonText(value, schema);
         const row = convert(value) as Struct;
         for (const { name, data } of columnData) data.push(row[name]);

@@ -1,0 +1,184 @@
+/** The connectors against a store that fails. `interop/` tests them against SeaweedFS. */
+import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
+import test, { type TestContext } from 'node:test';
+import { Decimal, type Properties, schemas } from '@odradek/connect';
+import { testSink, testSource } from '@odradek/connect/testing';
+import { eventually } from '@odradek/world/testing';
+import { valuesOf } from '../testing/examples.ts';
+import { mockServer, type Reply } from '../testing/mock-server.ts';
+import { s3Sink } from './sink.ts';
+import { s3Source } from './source.ts';
+
+const failure = (status: number, code: string): Reply => [
+  status,
+  `<Error><Code>${code}</Code></Error>`,
+];
+const range = (from: number, to: number) => Array.from({ length: to - from }, (_, n) => from + n);
+const records = (from: number, to: number) =>
+  range(from, to).map((offset) => ({
+    value: offset,
+    origin: { topic: 't', partition: 0, offset },
+  }));
+
+/** The next requests get the replies of `planned`. */
+async function setUp(t: TestContext) {
+  const objects = new Map<string, { body: Buffer; digest: string; time: Date }>();
+  const planned: Reply[] = [];
+  const calls: string[] = [];
+  const url = await mockServer(t, ({ method, url: path = '', headers }, body) => {
+    const key = decodeURIComponent(path).slice('/lake/'.length);
+    calls.push(`${method} ${path.split('?')[1] ?? ''}`);
+    if (planned.length > 0) return planned.shift()!;
+    if (method === 'PUT') {
+      if (headers['content-md5'] !== hash('md5', body, 'base64'))
+        return failure(400, 'InvalidRequest');
+      objects.set(key, {
+        body,
+        digest: String(headers['x-amz-meta-sha256']),
+        time: new Date(calls.length * 1000),
+      });
+      return [200];
+    }
+    const found = objects.get(key);
+    if (found) return [200, found.body, { 'x-amz-meta-sha256': found.digest }];
+    const contents = [...objects].map(
+      ([name, { digest, time }]) =>
+        `<Contents><Key>${name}</Key><ETag>"${digest}"</ETag><LastModified>${time.toISOString()}</LastModified></Contents>`,
+    );
+    return [200, `<ListBucketResult>${contents.join('')}</ListBucketResult>`];
+  });
+  const bucket = {
+    'store.url': url,
+    's3.bucket.name': 'lake',
+    'aws.access.key.id': 'id',
+    'aws.secret.access.key': 'secret',
+    's3.retry.backoff.ms': '1',
+  };
+  const sink = (more: Properties) =>
+    testSink(s3Sink, { ...bucket, topics: 't', 'flush.size': '1', ...more });
+  const source = (options = {}) =>
+    testSource(s3Source, { ...bucket, topic: 'o', 's3.poll.interval.ms': '20' }, options);
+  return { objects, planned, calls, sink, source };
+}
+
+for (const isRestarted of [false, true]) {
+  test(`a source that ${isRestarted ? 'is restarted' : 'runs'} reads what the sink adds by writing objects again`, async (t) => {
+    const store = await setUp(t);
+    await using sink = await store.sink({ 'flush.size': '3' });
+    await sink.write(records(0, 6));
+    await using source = await store.source();
+    assert.deepEqual(await valuesOf(source, 6), range(0, 6));
+    source.commit();
+    if (isRestarted) await source.stop();
+    await sink.restart({ 'flush.size': '10' });
+    await sink.write(records(0, 20));
+    if (isRestarted) await source.restart();
+    assert.deepEqual(await valuesOf(source, 17), range(3, 20));
+  });
+}
+
+test('the source goes on at an offset of an older version, and notices what it cannot follow', async (t) => {
+  const store = await setUp(t);
+  await using sink = await store.sink({ 'flush.size': '2' });
+  await sink.write(records(0, 210));
+  const offsets = [
+    { partition: { topic: 't', partition: 0 }, offset: { startOffset: 2, read: 1 } },
+  ];
+  await using source = await store.source({ offsets });
+  assert.deepEqual(await valuesOf(source, 207), range(3, 210));
+  source.commit();
+  await source.restart();
+  await sink.write(records(210, 212));
+  assert.deepEqual([await valuesOf(source, 2), source.problems.size], [[210, 211], 0]);
+  await sink.write(records(0, 2));
+  await eventually(() => assert.match([...source.problems.values()].join(), /are not read/));
+  await source.restart({ 'topics.dir': 'other' });
+  await assert.rejects(source.take(1), /offsets are of lake\/topics\//);
+});
+
+test('the source says that it finds nothing, and refuses a damaged object', async (t) => {
+  const store = await setUp(t);
+  await using source = await store.source();
+  await eventually(() => assert.match(source.problems.get('objects') ?? '', /no object/));
+  await source.stop();
+  await using sink = await store.sink({});
+  await sink.write(records(1, 2));
+  for (const { body } of store.objects.values()) body.write('7');
+  await source.restart();
+  await assert.rejects(source.take(1), /is damaged/);
+});
+
+test('a passing error is retried for one part, and a failed upload is removed', async (t) => {
+  const { sink: open, planned, calls } = await setUp(t);
+  await using sink = await open({ 's3.part.size': '5242880' });
+  const large = [{ value: 'x'.repeat(5_242_880) }];
+  const started: Reply = [
+    200,
+    '<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>',
+  ];
+  const completed: Reply = [200, '<CompleteMultipartUploadResult/>'];
+  planned.push(
+    started,
+    [200],
+    failure(400, 'RequestTimeout'),
+    [200],
+    failure(200, 'InternalError'),
+    completed,
+  );
+  await sink.write(large);
+  planned.push(started, failure(403, 'AccessDenied'), [204]);
+  await assert.rejects(sink.write(large), /403 AccessDenied/);
+  const part = (number: number) => `PUT uploadId=u&partNumber=${number}`;
+  assert.deepEqual(calls.slice(1), [
+    ...['POST uploads=', part(1), part(2), part(2), 'POST uploadId=u', 'POST uploadId=u'],
+    ...['POST uploads=', part(1), 'DELETE uploadId=u'],
+  ]);
+});
+
+test('validation finds a missing bucket, but a sink need not be allowed to list', async (t) => {
+  const { sink, source, planned } = await setUp(t);
+  planned.push(
+    failure(404, 'NoSuchBucket'),
+    failure(403, 'AccessDenied'),
+    failure(403, 'AccessDenied'),
+  );
+  await assert.rejects(sink({}), /s3.bucket.name: .*NoSuchBucket/);
+  await assert.rejects(source(), /AccessDenied/);
+  await using _sink = await sink({ 'store.kafka.keys': 'false', 'storage.class': 'S3Storage' });
+  await assert.rejects(sink({ 's3.sse.kms.key.id': 'k' }), /needs s3.ssea.name/);
+});
+
+test('the time in a field is parsed strictly, and in the zone of the connector', async (t) => {
+  const { sink: open, objects } = await setUp(t);
+  await using sink = await open({
+    'partitioner.class': 'TimeBasedPartitioner',
+    'path.format': 'YYYY-MM-dd-HH',
+    'timestamp.extractor': 'RecordField',
+    timezone: 'Asia/Tokyo',
+    'errors.tolerance': 'all',
+  });
+  const wrong = ['order 12', '2023-02-30', 1.7e15, true, null];
+  const right = [
+    '2024-03-01T23:30:00',
+    '2024-03-01 14:30:00.123456+00',
+    'Fri, 01 Mar 2024 14:30:00 GMT',
+    1_709_303_400_000,
+  ];
+  await sink.write([...wrong, ...right].map((timestamp) => ({ value: { timestamp } })));
+  assert.deepEqual(
+    [...objects.keys()].map((key) => key.split('/')[2]),
+    right.map(() => '2024-03-01-23'),
+  );
+  assert.equal(sink.rejected.length, wrong.length);
+});
+
+test('decimals in JSON are in Base64 on request', async (t) => {
+  const { sink: open, objects } = await setUp(t);
+  await using sink = await open({ 'json.decimal.format': 'BASE64' });
+  await sink.write([{ value: Decimal.parse('2.56'), valueSchema: schemas.decimal(2) }]);
+  assert.deepEqual(
+    [...objects.values()].map(({ body }) => String(body)),
+    ['"AQA="\n'],
+  );
+});

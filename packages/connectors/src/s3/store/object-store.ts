@@ -1,0 +1,117 @@
+/** A bucket of S3, or of a store that speaks its API. This folder knows nothing of Connect. */
+import { hash } from 'node:crypto';
+import { type Answer, StoreError, type StoreOptions, sendToStore } from './requests.ts';
+import { parseXml } from './xml.ts';
+
+const PARTS_MAX = 10_000;
+/** S3's own checksums are not given back by every store, but metadata is. */
+const DIGEST_HEADER = 'x-amz-meta-sha256';
+
+type Headers = Readonly<Record<string, string>>;
+
+export interface ListedObject {
+  readonly key: string;
+  /** Changes when the object gets another content. */
+  readonly version: string;
+  /** Zero if the store does not tell. */
+  readonly modifiedMs: number;
+}
+
+interface Listing {
+  readonly Contents?: { Key: string; ETag?: string; Size?: string; LastModified?: string }[];
+  readonly NextContinuationToken?: string;
+}
+
+/** Its calls throw `StoreError`. */
+export class ObjectStore {
+  readonly #options: StoreOptions;
+
+  constructor(options: StoreOptions) {
+    this.#options = options;
+  }
+
+  /** A body above `partBytes` goes in parts, each of which is retried by itself. */
+  async put(
+    key: string,
+    body: Buffer,
+    { headers: given = {}, partBytes = Infinity }: { headers?: Headers; partBytes?: number } = {},
+  ): Promise<void> {
+    const path = pathOf(key);
+    const headers = { ...given, [DIGEST_HEADER]: hash('sha256', body) };
+    if (body.length <= partBytes) return void (await this.#send('PUT', path, headers, body));
+
+    const started = await this.#send('POST', `${path}?uploads=`, headers, Buffer.alloc(0));
+    const { UploadId } = await this.#read<{ UploadId: string }>(
+      started,
+      'InitiateMultipartUploadResult',
+    );
+    const upload = `${path}?uploadId=${encodeURIComponent(UploadId)}`;
+    try {
+      await this.#putParts(upload, body, Math.max(partBytes, Math.ceil(body.length / PARTS_MAX)));
+    } catch (error) {
+      // The parts cost money until they are removed, also if the caller has been stopped.
+      const once = { ...this.#options, retries: 0, timeoutMs: 2000, signal: undefined };
+      await sendToStore(once, { method: 'DELETE', path: upload }).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  /** Checks the digest of an object that `put` has stored. */
+  async get(key: string): Promise<Buffer> {
+    const { body, headers } = await this.#send('GET', pathOf(key));
+    const digest = headers[DIGEST_HEADER];
+    if (
+      typeof digest === 'string' &&
+      /^[\da-f]{64}$/.test(digest) &&
+      digest !== hash('sha256', body)
+    )
+      throw new StoreError(`${key} is damaged: it does not have its stored SHA-256`, 'BadDigest');
+    return body;
+  }
+
+  /** In the order of the keys. */
+  async *list(prefix: string, { pageSize = 1000 } = {}): AsyncGenerator<ListedObject> {
+    const query = `?list-type=2&max-keys=${pageSize}&prefix=${encodeURIComponent(prefix)}`;
+    for (let more = ''; ; ) {
+      const page = await this.#read<Listing>(
+        await this.#send('GET', query + more),
+        'ListBucketResult',
+      );
+      for (const { Key, ETag, Size, LastModified = '' } of page.Contents ?? [])
+        yield { key: Key, version: `${ETag}/${Size}`, modifiedMs: Date.parse(LastModified) || 0 };
+      if (!page.NextContinuationToken) return;
+      more = `&continuation-token=${encodeURIComponent(page.NextContinuationToken)}`;
+    }
+  }
+
+  async #putParts(upload: string, body: Buffer, partBytes: number): Promise<void> {
+    let parts = '';
+    for (let start = 0, number = 1; start < body.length; start += partBytes, number++) {
+      const part = body.subarray(start, start + partBytes);
+      const { headers } = await this.#send('PUT', `${upload}&partNumber=${number}`, {}, part);
+      parts += `<Part><PartNumber>${number}</PartNumber><ETag>${headers.etag}</ETag></Part>`;
+    }
+    const list = `<CompleteMultipartUpload xmlns="http://s3.amazonaws.com/doc/2006-03-01/">${parts}</CompleteMultipartUpload>`;
+    const completed = await this.#send(
+      'POST',
+      upload,
+      { 'content-type': 'application/xml' },
+      Buffer.from(list),
+    );
+    await this.#read(completed, 'CompleteMultipartUploadResult');
+  }
+
+  #send(method: string, path: string, headers?: Headers, body?: Buffer): Promise<Answer> {
+    return sendToStore(this.#options, { method, path, headers, body });
+  }
+
+  async #read<Content>({ body }: Answer, root: string): Promise<Content> {
+    const content = (await parseXml(body))[root];
+    if (content === undefined) throw new StoreError(`${this.#options.url} does not answer like S3`);
+    return content as Content;
+  }
+}
+
+function pathOf(key: string): string {
+  return `/${key.split('/').map(encodeURIComponent).join('/')}`;
+}
