@@ -1,6 +1,7 @@
 import { addAbortListener } from 'node:events';
-import { ConfigError, setting } from '@odradek/connect';
+import { ConfigError, type Properties, setting } from '@odradek/connect';
 import type * as Driver from 'mongodb';
+import { faultsOrProbe, PROBE_TIMEOUT_MS } from '../tasks/checks.ts';
 
 export type Bson = typeof Driver.BSON;
 
@@ -15,10 +16,14 @@ export const mongoUri = setting.parsed((text) => {
 }, 'PASSWORD')('A connection string, with the login and the options for TLS.');
 
 /** The signal closes it. */
-export async function openMongo(uri: string, signal: AbortSignal): Promise<Mongo> {
+export async function openMongo(
+  uri: string,
+  signal: AbortSignal,
+  options: Driver.MongoClientOptions = {},
+): Promise<Mongo> {
   const { default: driver } = await import('mongodb');
   signal.throwIfAborted();
-  const client = new driver.MongoClient(uri);
+  const client = new driver.MongoClient(uri, options);
   const listening = addAbortListener(signal, () => void client.close().catch(() => undefined));
   await client.connect();
   return {
@@ -29,4 +34,19 @@ export async function openMongo(uri: string, signal: AbortSignal): Promise<Mongo
       await client.close();
     },
   };
+}
+
+/** Connecting includes the login. */
+export function checkMongo(
+  uri: string,
+  signal: AbortSignal,
+  faults: Properties,
+  more?: (mongo: Mongo) => Promise<unknown>,
+): Promise<Properties> {
+  return faultsOrProbe(faults, 'connection.uri', async () => {
+    await using mongo = await openMongo(uri, signal, {
+      serverSelectionTimeoutMS: PROBE_TIMEOUT_MS,
+    });
+    await more?.(mongo);
+  });
 }

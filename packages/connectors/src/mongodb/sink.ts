@@ -3,7 +3,6 @@ import {
   DataError,
   isNull,
   isStruct,
-  type Properties,
   parseJson,
   type SinkRecord,
   setting,
@@ -12,8 +11,8 @@ import {
 } from '@odradek/connect';
 import type { AnyBulkWriteOperation, Document } from 'mongodb';
 import { convertEach, originId } from '../tasks/each-record.ts';
-import { type Bson, mongoUri, openMongo } from './connection.ts';
-import { toBson } from './documents.ts';
+import { type Bson, checkMongo, mongoUri, openMongo } from './connection.ts';
+import { toBson } from './to-bson.ts';
 
 const DOCUMENT_BYTES_MAX = 16_000_000;
 /** The server's codes for a bad value, field name or ID, a failed validation and a duplicate key. */
@@ -25,10 +24,11 @@ const settings = {
   collection: setting.string('The collection.', '${topic}'),
   'document.id': setting.oneOf(
     'key',
+    'whole-key',
     'value',
     'offset',
   )(
-    'Where `_id` comes from: the key, the field `_id` of the value, or `TOPIC+PARTITION+OFFSET`.',
+    'Where `_id` comes from: the key or its field `_id`, the key with all its fields, the field `_id` of the value, or `TOPIC+PARTITION+OFFSET`.',
     'key',
   ),
   'delete.on.null.values': setting.boolean(
@@ -42,10 +42,14 @@ export const mongoSink = sinkConnector({
   summary: 'Replaces and deletes documents in MongoDB.',
   settings,
 
-  validate: (config): Properties =>
-    config['delete.on.null.values'] && config['document.id'] !== 'key'
-      ? { 'document.id': 'delete.on.null.values needs document.id=key' }
-      : {},
+  otherSettings: [],
+  validate(config, { signal }) {
+    const lacksKey = config['delete.on.null.values'] && !config['document.id'].endsWith('key');
+    const faults = lacksKey
+      ? { 'document.id': 'delete.on.null.values needs document.id=key or whole-key' }
+      : {};
+    return checkMongo(config['connection.uri'], signal, faults);
+  },
 
   async open(task) {
     const { config } = task;
@@ -74,8 +78,15 @@ export const mongoSink = sinkConnector({
         }
       }
     };
+    let watchesKeys = config['document.id'] === 'key';
     return {
       async write(records) {
+        if (watchesKeys && records.some(({ key }) => hasMoreThanId(key))) {
+          watchesKeys = false;
+          task.log.warn(
+            'a key has more fields than _id, which alone names the document. Unless _id is unique by itself, set document.id=whole-key',
+          );
+        }
         const kept = records.filter(
           ({ value }) => config['delete.on.null.values'] || !isNull(value),
         );
@@ -97,16 +108,20 @@ function operationOf(
   try {
     const value = toBson(
       typeof record.value === 'string' ? parseJson(record.value) : (record.value ?? {}),
+      typeof record.value === 'string' ? undefined : record.valueSchema,
       bson,
     );
     if (!isStruct(value)) throw wrongType('a struct', value);
     const _id =
-      place === 'key'
-        ? idOf(toBson(record.key, bson))
-        : { value: value['_id'], offset: originId(record) }[place];
+      place === 'value'
+        ? value['_id']
+        : place === 'offset'
+          ? originId(record)
+          : idOf(toBson(record.key, undefined, bson), place);
     if (isNull(_id)) throw new DataError(`the ${place} has no ID; see document.id`);
     // An ID such as `{ $ne: 1 }` would be a query.
-    if (hasOperator(_id) || hasOperator(value)) throw new DataError('a field begins with $');
+    if ((hasOperator(_id) && !isReference(_id)) || hasOperator(value))
+      throw new DataError('a field begins with $');
     const filter: Document = { _id: { $eq: _id } };
     const replacement = { ...value, _id };
     if (bson.serialize(replacement).length > DOCUMENT_BYTES_MAX)
@@ -126,9 +141,18 @@ function hasOperator(value: unknown): boolean {
   return isStruct(value) && Object.keys(value).some((name) => name.startsWith('$'));
 }
 
-/** A struct with one field stands for that field. */
-function idOf(key: unknown): unknown {
+function isReference(value: unknown): boolean {
+  return isStruct(value) && /^\$ref,\$id(,|$)/.test(Object.keys(value).join());
+}
+
+function hasMoreThanId(key: unknown): boolean {
+  return isStruct(key) && '_id' in key && Object.keys(key).length > 1;
+}
+
+/** A struct with one field stands for that field. The keys of a sharded collection have more than `_id`. */
+function idOf(key: unknown, place: 'key' | 'whole-key'): unknown {
   if (!isStruct(key)) return key;
   const parts = Object.values(key);
-  return key['_id'] ?? (parts.length === 1 ? parts[0] : key);
+  if (parts.length === 1) return parts[0];
+  return place === 'key' ? (key['_id'] ?? key) : key;
 }

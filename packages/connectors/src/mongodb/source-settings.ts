@@ -1,0 +1,38 @@
+import {
+  ConfigError,
+  type ConfigOf,
+  isStruct,
+  parseJson,
+  type Struct,
+  setting,
+} from '@odradek/connect';
+import { mongoUri } from './connection.ts';
+
+export const sourceSettings = {
+  'connection.uri': mongoUri,
+  database: setting.string('The database.'),
+  collection: setting.string('The collection, by default all.', null),
+  'topic.prefix': setting.string('Goes before `DATABASE.COLLECTION`, with a dot.', ''),
+  'startup.mode': setting.oneOf('latest', 'copy_existing')(
+    'Whether the first start reports the existing documents as inserts.',
+    'latest',
+  ),
+  pipeline: setting.parsed(stagesOf)('Aggregation stages for the events, as a JSON array.', '[]'),
+  'publish.full.document.only': setting.boolean(
+    'Whether the value is the document instead of the event. A delete is then a tombstone.',
+    false,
+  ),
+  'output.json.mode': setting.oneOf('relaxed', 'canonical')(
+    'The form of Extended JSON. `canonical` keeps the type of every number.',
+    'relaxed',
+  ),
+  'batch.size': setting.positive('The most events in one batch.', 1000),
+};
+
+export type SourceConfig = ConfigOf<typeof sourceSettings>;
+
+function stagesOf(text: string): readonly Struct[] {
+  const stages = parseJson(text);
+  if (Array.isArray(stages) && stages.every(isStruct)) return stages;
+  throw new ConfigError('must be an array of objects');
+}
