@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { eventually } from '@odradek/world/testing';
 import { temporaryFolder } from '../harness/programs/cache.ts';
 import { runOrThrow } from '../harness/programs/command.ts';
 import { freePort } from '../harness/programs/ports.ts';
@@ -31,7 +32,7 @@ export async function checkRedis(score: Score): Promise<void> {
       /^\S+\npage\nü\nat\n\[1\]\n\S+\nvalue\ntext\n$/,
     );
     await cli('SET', 'plain', '1');
-    await assert.rejects(sink.write([{ topic: 'plain', value: 1 }]), /WRONGTYPE/);
+    await assert.rejects(sink.write([{ topic: 'plain', value: 1 }]), /PermanentError.*WRONGTYPE/);
   });
   await score.check('redis: the source resumes after a killed server', async () => {
     await using source = await openSource(example('redis', 0, port));
@@ -46,4 +47,34 @@ export async function checkRedis(score: Score): Promise<void> {
     await source.restart();
     assert.deepEqual(fields(await source.take(1), 'body'), [{ n: '3' }]);
   });
+  await score.check('redis: the sink goes on after its connection was closed', async () => {
+    await using sink = await openSink({ ...example('redis', 1, port), topics: 'idle' });
+    await cli('CLIENT', 'KILL', 'TYPE', 'normal');
+    await cli('PING');
+    await sink.write([{ value: 1 }]);
+    assert.equal(await cli('XLEN', 'idle'), '1\n');
+  });
+  await score.check(
+    'redis: entries that would change are refused, and a new stream shows',
+    async () => {
+      await cli('XADD', 'odd', '5-1', 'a', '1', 'a', '2');
+      await cli('EVAL', String.raw`return redis.call('XADD', 'odd', '6-1', 'a', '\255')`, '0');
+      await cli('XADD', 'odd', '10-1', 'a', '\uFFFD');
+      await using source = await openSource({
+        ...example('redis', 0, port),
+        'redis.stream.name': 'odd',
+        'errors.tolerance': 'all',
+      });
+      assert.deepEqual(fields(await source.take(1), 'body'), [{ a: '\uFFFD' }]);
+      assert.deepEqual(
+        source.rejected.map(({ origin }) => origin['id']),
+        ['5-1', '6-1'],
+      );
+      source.commit();
+      await cli('DEL', 'odd');
+      await cli('XADD', 'odd', '9-1', 'a', '1');
+      await source.restart();
+      await eventually(() => assert.match(source.problems.get('stream') ?? '', /ends at 9-1/));
+    },
+  );
 }

@@ -1,6 +1,7 @@
 import { addAbortListener } from 'node:events';
-import { ConfigError, setting } from '@odradek/connect';
+import { ConfigError, type Properties, setting } from '@odradek/connect';
 import type { Redis } from 'ioredis';
+import { faultsOrProbe } from '../tasks/checks.ts';
 
 const COMMAND_TIMEOUT_MS = 60_000;
 
@@ -9,7 +10,7 @@ export const redisUri = setting.parsed((text) => {
   throw new ConfigError('must begin with redis:// or rediss://');
 }, 'PASSWORD')('`redis://USER:PASSWORD@HOST:PORT/DB`, or `rediss://…` for TLS.');
 
-/** It does not reconnect: the task fails, and the worker starts it again at its offsets. */
+/** It does not reconnect: a command whose reply was lost must not be sent again unnoticed. */
 export async function openRedis(uri: string, signal: AbortSignal): Promise<Redis & Disposable> {
   const { Redis } = await import('ioredis');
   signal.throwIfAborted();
@@ -33,4 +34,10 @@ export async function openRedis(uri: string, signal: AbortSignal): Promise<Redis
   if (failure === undefined) return Object.assign(redis, { [Symbol.dispose]: close });
   close();
   throw new Error(`cannot connect to ${new URL(uri).host}: ${failure.message}`);
+}
+
+export function checkRedis(uri: string, signal: AbortSignal): Promise<Properties> {
+  return faultsOrProbe({}, 'redis.uri', async () => {
+    using _redis = await openRedis(uri, signal);
+  });
 }

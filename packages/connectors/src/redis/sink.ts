@@ -3,12 +3,14 @@ import {
   DataError,
   isNull,
   isStruct,
+  PermanentError,
   setting,
   sinkConnector,
+  spellingOf,
   toJsonText,
 } from '@odradek/connect';
 import { convertEach } from '../tasks/each-record.ts';
-import { openRedis, redisUri } from './connection.ts';
+import { checkRedis, openRedis, redisUri } from './connection.ts';
 
 export const redisSink = sinkConnector({
   name: 'odradek.RedisStreamSinkConnector',
@@ -21,6 +23,8 @@ export const redisSink = sinkConnector({
       null,
     ),
   },
+  otherSettings: [],
+  validate: (config, { signal }) => checkRedis(config['redis.uri'], signal),
 
   async open(task) {
     const {
@@ -29,7 +33,7 @@ export const redisSink = sinkConnector({
       'redis.stream.max.length': lengthMax,
     } = task.config;
     const trim = lengthMax === null ? [] : ['MAXLEN', lengthMax];
-    const redis = await openRedis(uri, task.signal);
+    let redis = await openRedis(uri, task.signal);
     return {
       async write(records) {
         const commands = convertEach(task, records, ({ topic, value }) =>
@@ -37,8 +41,18 @@ export const redisSink = sinkConnector({
             ? undefined
             : ['xadd', name.replaceAll('${topic}', () => topic), ...trim, '*', ...fieldsOf(value)],
         );
-        for (const [error] of (await redis.pipeline(commands).exec()) ?? [])
+        // A server with `timeout` closes idle connections.
+        if (redis.status !== 'ready') {
+          redis[Symbol.dispose]();
+          redis = await openRedis(uri, task.signal);
+        }
+        const replies = (await redis.pipeline(commands).exec()) ?? [];
+        for (const [index, [error]] of replies.entries()) {
+          // Each restart would add the other entries of the batch again.
+          if (/^(WRONGTYPE|NOPERM)/.test(error?.message ?? ''))
+            throw new PermanentError(`cannot add to ${commands[index]?.[1]}: ${error?.message}`);
           if (error !== null) throw error;
+        }
       },
       close: () => redis[Symbol.dispose](),
     };
@@ -47,8 +61,14 @@ export const redisSink = sinkConnector({
 
 /** Names and values in turn. */
 function fieldsOf(value: unknown): readonly (string | Buffer)[] {
+  const struct = isStruct(value) ? value : { value };
   const pairs: unknown[][] =
-    value instanceof Map ? [...value] : Object.entries(isStruct(value) ? value : { value });
+    value instanceof Map
+      ? [...value]
+      : Object.entries(struct).map(([name, content]) => [
+          name,
+          spellingOf(struct, name) ?? content,
+        ]);
   const parts = pairs.filter(([, content]) => !isNull(content)).flat();
   if (parts.length === 0)
     throw new DataError('an entry of a stream needs a field that is not null');

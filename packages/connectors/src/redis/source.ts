@@ -1,5 +1,7 @@
-import { schemas, setting, sourceConnector } from '@odradek/connect';
-import { openRedis, redisUri } from './connection.ts';
+import { isUtf8 } from 'node:buffer';
+import { DataError, type SourceRecord, schemas, setting, sourceConnector } from '@odradek/connect';
+import type { Redis } from 'ioredis';
+import { checkRedis, openRedis, redisUri } from './connection.ts';
 
 const BLOCK_MS = 10_000;
 const { string, bytes } = schemas;
@@ -22,6 +24,8 @@ export const redisSource = sourceConnector({
     topic: setting.string('The topic to write to.'),
     'batch.size': setting.positive('The most entries in one batch.', 500),
   },
+  otherSettings: [],
+  validate: (config, { signal }) => checkRedis(config['redis.uri'], signal),
 
   async *read(task) {
     const { config } = task;
@@ -41,7 +45,9 @@ export const redisSource = sourceConnector({
       id = (await redis.xrevrange(stream, '+', '-', 'COUNT', 1))[0]?.[0] ?? '0-0';
       task.advance(sourcePartition, { id });
     }
-    while (!task.signal.aborted) {
+    const records: SourceRecord[] = [];
+    for (let isIdle = true; !task.signal.aborted; ) {
+      if (isIdle) task.setProblem('stream', await problemOf(redis, stream, id));
       const reply = await redis.xreadBuffer(
         'COUNT',
         config['batch.size'],
@@ -51,21 +57,63 @@ export const redisSource = sourceConnector({
         stream,
         id,
       );
-      yield (reply?.[0]?.[1] ?? []).map(([entryId, fields]) => {
+      const entries = reply?.[0]?.[1] ?? [];
+      isIdle = entries.length === 0;
+      if (!isIdle) task.setProblem('stream', undefined);
+      for (const [entryId, fields] of entries) {
+        const body = bodyOf(fields, config['redis.values']);
         id = String(entryId);
-        const body = new Map<string, unknown>();
-        for (let at = 0; at < fields.length; at += 2)
-          body.set(String(fields[at]), isText ? String(fields[at + 1]) : fields[at + 1]);
-        return {
-          topic,
-          key: id,
-          keySchema: string,
-          value: { id, stream, body },
-          valueSchema,
-          sourcePartition,
-          sourceOffset: { id },
-        };
-      });
+        if (body instanceof DataError) {
+          yield records.splice(0);
+          task.reject({ stream, id }, body);
+          task.advance(sourcePartition, { id });
+        } else {
+          const value = { id, stream, body };
+          records.push({
+            topic,
+            key: id,
+            keySchema: string,
+            value,
+            valueSchema,
+            sourcePartition,
+            sourceOffset: { id },
+          });
+        }
+      }
+      yield records.splice(0);
     }
   },
 });
+
+function bodyOf(
+  fields: readonly Buffer[],
+  type: 'string' | 'bytes',
+): Map<string, unknown> | DataError {
+  const body = new Map<string, unknown>();
+  for (let at = 0; at < fields.length; at += 2) {
+    const name = textOf(fields[at]);
+    const value = type === 'string' ? textOf(fields[at + 1]) : fields[at + 1];
+    if (name === undefined) return new DataError('the name of a field is not UTF-8');
+    if (value === undefined)
+      return new DataError(`the field ${name} is not UTF-8: set redis.values=bytes`);
+    if (body.has(name)) return new DataError(`the entry repeats the field ${name}`);
+    body.set(name, value);
+  }
+  return body;
+}
+
+function textOf(bytes: Buffer | undefined): string | undefined {
+  const text = String(bytes);
+  return bytes !== undefined && (!text.includes('\uFFFD') || isUtf8(bytes)) ? text : undefined;
+}
+
+/** Why nothing comes. A user who may only read is told nothing. */
+async function problemOf(redis: Redis, stream: string, id: string): Promise<string | undefined> {
+  const info = await redis.xinfo('STREAM', stream).catch((error: Error) => error.message);
+  if (!Array.isArray(info))
+    return String(info).includes('no such key') ? `the stream ${stream} does not exist` : undefined;
+  const last = String(info[info.indexOf('last-generated-id') + 1]);
+  return last.localeCompare(id, 'en', { numeric: true }) < 0
+    ? `the stream ${stream} ends at ${last}, before the offset ${id}, so its entries are not read. If it was recreated, reset the connector's offsets`
+    : undefined;
+}
