@@ -181,10 +181,13 @@ async function checkBothWays(east: Client, west: Client): Promise<void> {
 
 function settingsFile(east: string, west: string): string {
   const file = join(temporaryFolder('mirror'), 'mm2.properties');
+  writeFileSync(`${file}.secrets`, `east=${east}`);
   const lines = [
     ...Object.entries({
       ...example('mirror'),
-      'east.bootstrap.servers': east,
+      'config.providers': 'file',
+      'config.providers.file.class': 'org.apache.kafka.common.config.provider.FileConfigProvider',
+      'east.bootstrap.servers': `\${file:${file}.secrets:east}`,
       'west.bootstrap.servers': west,
       'offset.flush.interval.ms': 500,
       'replication.factor': 1,

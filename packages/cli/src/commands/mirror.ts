@@ -2,7 +2,7 @@
 
 import { clientSecurity } from '@odradek/client/properties';
 import { ConfigError, type Properties } from '@odradek/connect';
-import { startWorker } from '@odradek/connect/worker';
+import { startWorker, Variables } from '@odradek/connect/worker';
 import {
   checkDifferent,
   type Flow,
@@ -119,10 +119,18 @@ function checkedFlows(properties: Properties): readonly Flow[] {
   }
 }
 
-async function checkClusters({ name, source, target }: Flow, signal: AbortSignal): Promise<void> {
-  await withClient({ settings: source }, (from) =>
-    withClient({ settings: target }, (to) => checkDifferent(from, to, signal)),
-  ).catch((error: unknown) => {
-    throw error instanceof ConfigError ? new CommandFailure(`${name}: ${error.message}`) : error;
+async function checkClusters(flow: Flow, signal: AbortSignal): Promise<void> {
+  const check = async (): Promise<void> => {
+    const variables = new Variables(flow.worker);
+    await withClient({ settings: variables.resolve(flow.source) }, (from) =>
+      withClient({ settings: variables.resolve(flow.target) }, (to) =>
+        checkDifferent(from, to, signal),
+      ),
+    );
+  };
+  await check().catch((error: unknown) => {
+    throw error instanceof ConfigError
+      ? new CommandFailure(`${flow.name}: ${error.message}`)
+      : error;
   });
 }

@@ -22,6 +22,7 @@ import { Jobs } from '../worker/jobs.ts';
 import { Leader } from '../worker/leader.ts';
 import { Loggers } from '../worker/loggers.ts';
 
+export { Variables } from '../config/variables.ts';
 export type { ConnectorStatus, JobStatus } from '../worker/connectors.ts';
 export { type PreviewOptions, type PreviewStep, preview } from '../worker/preview.ts';
 

@@ -1,17 +1,10 @@
 /** Says where each group of the source would go on in the target, and can commit that there. */
-import type { Admin, CommittedOffset } from '@odradek/client';
-import { type SourceRecord, setting, sourceConnector } from '@odradek/connect';
+import { ConfigError, setting, sourceConnector } from '@odradek/connect';
 import { pause } from '@odradek/world/node';
-import { createInternalTopic, ignoring, openCluster, readToEnd } from './clusters.ts';
-import { OffsetTranslation } from './offset-translation.ts';
+import { Checkpoints } from './checkpoints.ts';
+import { checkClusters, createInternalTopic, openCluster, readToEnd } from './clusters.ts';
+import { commitInTarget } from './group-commit.ts';
 import { ReplicationPolicy } from './policy.ts';
-import {
-  decodePair,
-  encodeCheckpoint,
-  internalRecord,
-  type OffsetPair,
-  partitionKey,
-} from './records.ts';
 import { schedule } from './schedule.ts';
 import {
   intervalMs,
@@ -19,12 +12,15 @@ import {
   mirrorSettings,
   patterns,
   replicationFactor,
+  sharedSettings,
 } from './settings.ts';
 
 export const mirrorCheckpoint = sourceConnector({
   name: 'org.apache.kafka.connect.mirror.MirrorCheckpointConnector',
   summary: 'Translates the offsets of groups, so that consumers can move to the target.',
   unsupported: javaClasses,
+  otherSettings: sharedSettings,
+  validate: ({ enabled }, context) => checkClusters(context, enabled ? ['source', 'target'] : []),
   settings: {
     ...mirrorSettings,
     groups: patterns(
@@ -50,7 +46,11 @@ export const mirrorCheckpoint = sourceConnector({
   },
 
   async *read(task) {
-    const { config, signal, log } = task;
+    const { config, signal, setProblem } = task;
+    if (task.isTrial)
+      throw new ConfigError(
+        'this connector cannot be tried: it needs its internal topics, and commits offsets',
+      );
     const policy = new ReplicationPolicy(config);
     await using source = await openCluster(task, 'source');
     await using target = await openCluster(task, 'target');
@@ -85,87 +85,20 @@ export const mirrorCheckpoint = sourceConnector({
       for (const { id, type } of await source.admin().listGroups({ signal })) {
         if (type === 'share' || !config.groups.matches(id) || config['groups.exclude'].matches(id))
           continue;
-        const { records, offsets } = checkpoints.translate(
+        const { records, standings } = checkpoints.translate(
           id,
           await source.admin().listGroupOffsets(id, undefined, { signal }),
         );
         yield records;
-        if (commits && offsets.length > 0)
-          await commit(target.admin(), id, offsets, signal).catch((error: unknown) =>
-            log.warn('cannot commit in the target', { group: id, reason: String(error) }),
+        if (commits)
+          setProblem(
+            `group ${id}`,
+            await commitInTarget(target.admin(), id, standings, signal).catch(
+              (error: unknown) =>
+                `cannot commit the offsets of the group ${id} in the target: ${error}`,
+            ),
           );
       }
     } while (await pause(Math.min(commitMs, intervalMs(config, 'emit.checkpoints')), signal));
   },
 });
-
-/** Never moves a group back: it may have run in the target meanwhile. */
-async function commit(
-  admin: Admin,
-  group: string,
-  offsets: readonly CommittedOffset[],
-  signal: AbortSignal,
-): Promise<void> {
-  const current = new Map(
-    (await admin.listGroupOffsets(group, undefined, { signal })).map(
-      ({ topic, partition, offset }) => [`${topic}-${partition}`, offset],
-    ),
-  );
-  const ahead = offsets.filter(
-    ({ topic, partition, offset }) => offset > (current.get(`${topic}-${partition}`) ?? -1),
-  );
-  if (ahead.length === 0) return;
-  const described = await admin
-    .describeGroups([group], { signal })
-    .catch(ignoring('GROUP_ID_NOT_FOUND'));
-  if ((described?.[0]?.members.length ?? 0) === 0)
-    await admin.alterGroupOffsets(group, ahead, { signal });
-}
-
-/** Both maps are by the keys of their topics. */
-class Checkpoints {
-  readonly #policy: ReplicationPolicy;
-  readonly #translations = new Map<string, OffsetTranslation>();
-  readonly #latest = new Map<string, OffsetPair | undefined>();
-
-  constructor(policy: ReplicationPolicy) {
-    this.#policy = policy;
-  }
-
-  restore(key: string, value: Buffer | null): void {
-    this.#latest.set(key, decodePair(value, 'checkpoint'));
-  }
-
-  addOffsetSync(key: string, value: Buffer | null): void {
-    const pair = decodePair(value, 'offset sync');
-    if (pair === undefined) return;
-    if (!this.#translations.has(key)) this.#translations.set(key, new OffsetTranslation());
-    this.#translations.get(key)?.add(pair);
-  }
-
-  /** Returns the offsets in the target, and a record for each that is new. */
-  translate(
-    group: string,
-    committed: readonly CommittedOffset[],
-  ): { records: SourceRecord[]; offsets: CommittedOffset[] } {
-    const records: SourceRecord[] = [];
-    const offsets: CommittedOffset[] = [];
-    for (const { topic, partition, offset: upstream, metadata } of committed) {
-      const downstream = this.#translations
-        .get(partitionKey({ topic, partition }).toString('latin1'))
-        ?.translate(upstream);
-      if (downstream === undefined || !this.#policy.isMirrored(topic)) continue;
-      const remote = { topic: this.#policy.remoteName(topic), partition };
-      const encoded = encodeCheckpoint(group, remote, { upstream, downstream }, metadata);
-      const key = encoded.key.toString('latin1');
-      let latest = this.#latest.get(key);
-      // The translation of an old offset gets coarser with time. Only a reset moves a checkpoint back.
-      if (latest === undefined || upstream < latest.upstream || downstream > latest.downstream) {
-        this.#latest.set(key, (latest = { upstream, downstream }));
-        records.push(internalRecord(this.#policy.checkpointsTopic, encoded));
-      }
-      offsets.push({ ...remote, offset: latest.downstream, metadata, leaderEpoch: -1 });
-    }
-    return { records, offsets };
-  }
-}

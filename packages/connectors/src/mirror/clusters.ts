@@ -1,7 +1,13 @@
 /** Clients for the source and the target, and their internal topics. */
 import { BrokerError, Client, type Consumer } from '@odradek/client';
 import { clientSecurity } from '@odradek/client/properties';
-import { ConfigError, type ConnectorContext, type Properties } from '@odradek/connect';
+import {
+  ConfigError,
+  type ConnectorContext,
+  type Properties,
+  type ValidationContext,
+} from '@odradek/connect';
+import { faultsOrProbe, PROBE_TIMEOUT_MS, probeContext } from '../tasks/checks.ts';
 
 /** The client settings for one side. Later prefixes win. */
 export function clientProperties(
@@ -30,6 +36,33 @@ export async function openCluster(
     clientId,
     ...clientSecurity(own),
   });
+}
+
+/** For `validate`: asks each cluster to describe itself. */
+export async function checkClusters(
+  { properties, signal }: ValidationContext,
+  sides: readonly ('source' | 'target')[],
+): Promise<Properties> {
+  const context = probeContext(undefined, { properties, signal });
+  const isSecured = (each: Properties): boolean =>
+    (each['security.protocol'] ?? 'PLAINTEXT').trim().toUpperCase() !== 'PLAINTEXT';
+  const hasPrefixed = (['source', 'target'] as const).some(
+    (side) => 'security.protocol' in clientProperties(context, side),
+  );
+  if (sides.length > 0 && isSecured(properties) && !hasPrefixed)
+    return {
+      'security.protocol':
+        'it applies to no cluster. Put source.cluster. or target.cluster. in front of the security settings',
+    };
+  const faults = await Promise.all(
+    sides.map((side) =>
+      faultsOrProbe({}, `${side}.cluster.bootstrap.servers`, async () => {
+        await using client = await openCluster(context, side);
+        await client.admin().describeCluster({ signal, timeoutMs: PROBE_TIMEOUT_MS });
+      }),
+    ),
+  );
+  return Object.assign({}, ...faults);
 }
 
 /** A mirror of a cluster into itself would copy its own copies without end. */

@@ -15,7 +15,7 @@ export { checkDifferent } from './clusters.ts';
 const BYTES = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 const ofClient = /^(bootstrap\.servers|security\.protocol|ssl\.|sasl\.)/;
 const ofWorker =
-  /^((config|offset|status)\.storage\.|offset\.flush\.|exactly\.once\.source\.|producer\.|scheduled\.rebalance\.)/;
+  /^((config|offset|status)\.storage\.|offset\.flush\.|exactly\.once\.source\.|producer\.|scheduled\.rebalance\.|config\.providers)/;
 
 export const mirrorConnectors: readonly SourceConnector[] = [
   mirrorSource,

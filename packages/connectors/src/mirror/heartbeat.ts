@@ -3,7 +3,7 @@ import { pause } from '@odradek/world/node';
 import { createInternalTopic, openCluster } from './clusters.ts';
 import { HEARTBEATS } from './policy.ts';
 import { encodeHeartbeat, internalRecord } from './records.ts';
-import { flowSettings, intervalMs, replicationFactor } from './settings.ts';
+import { flowSettings, intervalMs, replicationFactor, sharedSettings } from './settings.ts';
 
 export const mirrorHeartbeat = sourceConnector({
   name: 'org.apache.kafka.connect.mirror.MirrorHeartbeatConnector',
@@ -14,6 +14,7 @@ export const mirrorHeartbeat = sourceConnector({
     'emit.heartbeats.interval.seconds': setting.int('How often.', 1),
     'heartbeats.topic.replication.factor': replicationFactor,
   },
+  otherSettings: sharedSettings,
 
   async *tasks({ config }) {
     yield intervalMs(config, 'emit.heartbeats') === Infinity ? [] : [{}];
@@ -22,12 +23,13 @@ export const mirrorHeartbeat = sourceConnector({
   async *read(task) {
     const { config, signal } = task;
     await using target = await openCluster(task, 'target');
-    await createInternalTopic(
-      target,
-      HEARTBEATS,
-      config['heartbeats.topic.replication.factor'],
-      signal,
-    );
+    if (!task.isTrial)
+      await createInternalTopic(
+        target,
+        HEARTBEATS,
+        config['heartbeats.topic.replication.factor'],
+        signal,
+      );
     do {
       yield [
         internalRecord(

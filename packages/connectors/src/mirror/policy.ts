@@ -31,17 +31,30 @@ export class ReplicationPolicy {
 
   /** A topic that came from the target does not go back, so two clusters can mirror each other. */
   isMirrored(topic: string, { heartbeats = false } = {}): boolean {
+    const original = this.#keepsName(topic)
+      ? topic
+      : topic.split(this.#config['replication.policy.separator']).at(-1);
+    const isWanted =
+      this.isChosen(topic) || (heartbeats && original === HEARTBEATS && !this.#isInternal(topic));
+    return isWanted && this.nameInTarget(topic) === undefined;
+  }
+
+  isChosen(topic: string): boolean {
     const config = this.#config;
-    const clusters = this.#keepsName(topic)
-      ? [topic]
-      : topic.split(config['replication.policy.separator']);
-    const original = clusters.pop();
-    const isChosen = config.topics.matches(topic) && !config['topics.exclude'].matches(topic);
     return (
-      (isChosen || (heartbeats && original === HEARTBEATS)) &&
-      !clusters.includes(config['target.cluster.alias']) &&
+      config.topics.matches(topic) &&
+      !config['topics.exclude'].matches(topic) &&
       !this.#isInternal(topic)
     );
+  }
+
+  /** The topic of the target that this one is a copy of, to judge by its name. */
+  nameInTarget(topic: string): string | undefined {
+    if (this.#keepsName(topic)) return undefined;
+    const separator = this.#config['replication.policy.separator'];
+    const parts = topic.split(separator);
+    const index = parts.slice(0, -1).indexOf(this.#config['target.cluster.alias']);
+    return index < 0 ? undefined : parts.slice(index + 1).join(separator);
   }
 
   #keepsName(topic: string): boolean {

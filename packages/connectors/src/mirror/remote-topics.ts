@@ -2,7 +2,7 @@
 import type { Admin, TopicPartition } from '@odradek/client';
 import { type ConfigOf, type ConnectorContext, setting } from '@odradek/connect';
 import { ignoring } from './clusters.ts';
-import { ReplicationPolicy } from './policy.ts';
+import { HEARTBEATS, ReplicationPolicy } from './policy.ts';
 import { mirrorSettings, patterns, replicationFactor } from './settings.ts';
 
 export const topicSettings = {
@@ -66,6 +66,7 @@ export class RemoteTopics {
         (await this.#attempt(`create the copy of ${topic}`, () => this.#grow(topic, has, count)));
       if (isComplete || has > 0) this.#counts.set(topic, isComplete ? count : has);
     }
+    this.#reportLeftOut([...wanted.keys()], present);
     return [...this.#counts].flatMap(([topic, length]) =>
       Array.from({ length }, (_, partition) => ({ topic, partition })),
     );
@@ -114,6 +115,22 @@ export class RemoteTopics {
     });
   }
 
+  #reportLeftOut(topics: readonly string[], present: ReadonlyMap<string, number>): void {
+    const { config, setProblem } = this.#context;
+    const chosen = topics.filter((topic) => this.#policy.isChosen(topic));
+    const mistaken = chosen.filter((topic) => {
+      const original = this.#policy.nameInTarget(topic);
+      return original !== undefined && !present.has(original) && !topic.endsWith(HEARTBEATS);
+    });
+    setProblem('topics', chosen.length > 0 ? undefined : 'no topic of the source matches topics');
+    setProblem(
+      'aliases',
+      mistaken.length === 0
+        ? undefined
+        : `these topics are not mirrored, because their names mark them as copies from ${config['target.cluster.alias']}, which does not have them: ${mistaken.slice(0, 20).join(', ')}. Give the target another alias, or put them into topics.exclude`,
+    );
+  }
+
   async #partitionCounts(admin: Admin): Promise<ReadonlyMap<string, number>> {
     const topics = await admin.describeTopics(undefined, this.#options);
     return new Map(
@@ -157,10 +174,11 @@ export class RemoteTopics {
   async #attempt(what: string, work: () => Promise<void>): Promise<boolean> {
     try {
       await work();
+      this.#context.setProblem(what, undefined);
       return true;
     } catch (error) {
       this.#context.signal.throwIfAborted();
-      this.#context.log.warn(`cannot ${what}`, { reason: String(error) });
+      this.#context.setProblem(what, `cannot ${what}: ${error}`);
       return false;
     }
   }

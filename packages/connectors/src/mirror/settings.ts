@@ -54,12 +54,50 @@ export const mirrorSettings = {
 
 export type MirrorConfig = ConfigOf<typeof mirrorSettings>;
 
-export const javaClasses = Object.fromEntries(
-  ['topic.filter', 'group.filter', 'config.property.filter', 'forwarding.admin'].map((name) => [
-    `${name}.class`,
-    'Java classes cannot be loaded',
-  ]),
-);
+const javaClassOf = (name: string) => ({
+  reason: 'Java classes cannot be loaded',
+  unless: [`org.apache.kafka.${name}`],
+});
+
+export const javaClasses = {
+  'topic.filter.class': javaClassOf('connect.mirror.DefaultTopicFilter'),
+  'group.filter.class': javaClassOf('connect.mirror.DefaultGroupFilter'),
+  'config.property.filter.class': javaClassOf('connect.mirror.DefaultConfigPropertyFilter'),
+  'forwarding.admin.class': javaClassOf('clients.admin.ForwardingAdmin'),
+};
+
+/** MirrorMaker gives each connector the settings of the other two, of its clients and of its worker. */
+export const sharedSettings = [
+  ...['source', 'target', 'consumer', 'producer', 'admin'].map((client) => `${client}.*`),
+  ...['ssl.*', 'sasl.*', 'security.protocol', 'bootstrap.servers'],
+  ...Object.keys(mirrorSettings),
+  ...Object.keys(javaClasses),
+  ...[
+    'groups',
+    'groups.exclude',
+    'config.properties.exclude',
+    'use.defaults.from',
+    'offset.lag.max',
+  ],
+  ...['emit.*', 'sync.*', 'refresh.*', 'heartbeats.*', 'checkpoints.*', 'replication.factor'],
+  ...[
+    'clusters',
+    'group.id',
+    'config.providers*',
+    'config.storage.*',
+    'offset.storage.*',
+    'status.storage.*',
+  ],
+  ...[
+    'offset.flush.*',
+    'exactly.once.source.*',
+    'scheduled.rebalance.*',
+    'dedicated.mode.*',
+    'listeners*',
+    'rest.*',
+  ],
+  ...['metric.*', 'metrics.*', 'add.source.alias.to.metrics', 'use.incremental.alter.configs'],
+];
 
 /** MirrorMaker switches a job off by its flag, or by a negative interval. */
 export function intervalMs<Job extends string>(

@@ -1,6 +1,6 @@
-/** Copies records with their partitions, keys, headers and timestamps. Its offsets are Java's. */
+/** Copies records with their partitions, keys, headers and timestamps. Java can go on from its offsets. */
 
-import type { Client, TopicPartition } from '@odradek/client';
+import type { Client } from '@odradek/client';
 import { consumerProperties, optionsOf } from '@odradek/client/properties';
 import {
   type ConfigOf,
@@ -9,15 +9,21 @@ import {
   setting,
   sourceConnector,
 } from '@odradek/connect';
-import { assert } from '@odradek/world/assert';
 import { pause } from '@odradek/world/node';
-import { checkDifferent, clientProperties, createInternalTopic, openCluster } from './clusters.ts';
+import {
+  checkClusters,
+  checkDifferent,
+  clientProperties,
+  createInternalTopic,
+  openCluster,
+} from './clusters.ts';
 import { OffsetSyncWriter } from './offset-sync-writer.ts';
 import { ReplicationPolicy } from './policy.ts';
 import { rawBytes } from './records.ts';
 import { RemoteTopics, topicSettings } from './remote-topics.ts';
 import { schedule, TICK_MS } from './schedule.ts';
-import { intervalMs, javaClasses } from './settings.ts';
+import { intervalMs, javaClasses, sharedSettings } from './settings.ts';
+import { nameOf, type SourcePartition, SourcePositions } from './source-positions.ts';
 
 const ASSIGNED = 'task.assigned.partitions';
 const SYNC_INTERVAL_MS = 1000;
@@ -32,20 +38,15 @@ const settings = {
 };
 
 type Task = SourceTask<ConfigOf<typeof settings>>;
-type SourcePartition = {
-  readonly cluster: string;
-  readonly partition: number;
-  readonly topic: string;
-};
-
-const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 export const mirrorSource = sourceConnector({
   name: 'org.apache.kafka.connect.mirror.MirrorSourceConnector',
   summary: 'Copies topics from another cluster, with their settings and ACLs.',
   settings,
   unsupported: javaClasses,
+  otherSettings: sharedSettings,
   supportsExactlyOnce: true,
+  validate: ({ enabled }, context) => checkClusters(context, enabled ? ['source', 'target'] : []),
 
   async *tasks(context, tasksMax) {
     const { config, signal } = context;
@@ -77,7 +78,7 @@ export const mirrorSource = sourceConnector({
   async *read(task) {
     const { config, signal } = task;
     await using source = await openCluster(task, 'source');
-    if (!config['emit.offset-syncs.enabled']) return yield* copy(task, source);
+    if (!config['emit.offset-syncs.enabled'] || task.isTrial) return yield* copy(task, source);
 
     await using home = await openCluster(task, config['offset-syncs.topic.location']);
     const { offsetSyncsTopic } = new ReplicationPolicy(config);
@@ -123,32 +124,21 @@ async function* copy(task: Task, source: Client): AsyncGenerator<readonly Source
     }),
     createTopics: false,
   });
-  const partitions = new Map<string, SourcePartition>();
-  for (const [name, topic = '', partition] of task.properties[ASSIGNED]?.matchAll(
-    /([^,]+)-(\d+)/g,
-  ) ?? []) {
-    partitions.set(name, {
-      cluster: config['source.cluster.alias'],
-      partition: Number(partition),
-      topic,
-    });
-  }
-  const starts = await Promise.all(
-    partitions
-      .values()
-      .map(async (partition) => ({ partition, stored: await task.offsetOf(partition) })),
+  const cluster = config['source.cluster.alias'];
+  const partitions = Array.from(
+    task.properties[ASSIGNED]?.matchAll(/([^,]+)-(\d+)/g) ?? [],
+    ([, topic = '', partition]) => ({ cluster, partition: Number(partition), topic }),
   );
-  await consumer.assign([...partitions.values()], { signal });
-  for (const { partition, stored } of starts)
-    if (stored !== undefined) consumer.seek(partition, Number(stored['offset']) + 1);
+  const positions = new SourcePositions(task, source.admin());
+  await positions.restore(consumer, partitions);
 
   while (!signal.aborted) {
     const blocks = await consumer.poll({ timeoutMs: TICK_MS, signal });
     if (blocks.length === 0) yield [];
+    await positions.follow(blocks);
     for (const block of blocks) {
       const topic = policy.remoteName(block.topic);
-      const sourcePartition = partitions.get(nameOf(block));
-      assert(sourcePartition !== undefined, 'only assigned partitions are read');
+      const { sourcePartition, topicId } = positions.of(block);
       yield Array.from(block, ({ key, value, headers, timestamp, offset }) => ({
         topic,
         partition: block.partition,
@@ -162,7 +152,7 @@ async function* copy(task: Task, source: Client): AsyncGenerator<readonly Source
             ? undefined
             : headers.map((header) => ({ key: header.key, value: header.value, schema: rawBytes })),
         sourcePartition,
-        sourceOffset: { offset },
+        sourceOffset: { offset, topicId },
       }));
     }
   }

@@ -1,0 +1,95 @@
+/** Where the mirror reads in the source. An offset has the id of its topic, since a name can be used again. */
+import type { Admin, Consumer, RecordBlock, TopicPartition } from '@odradek/client';
+import type { SourceTask } from '@odradek/connect';
+import { assert } from '@odradek/world/assert';
+
+export type SourcePartition = {
+  readonly cluster: string;
+  readonly partition: number;
+  readonly topic: string;
+};
+
+interface Position {
+  readonly sourcePartition: SourcePartition;
+  topicId: string | null;
+  /** Infinite until it is known. */
+  nextOffset: number;
+}
+
+export const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
+
+export class SourcePositions {
+  readonly #task: SourceTask<unknown>;
+  readonly #admin: Admin;
+  readonly #positions = new Map<string, Position>();
+
+  constructor(task: SourceTask<unknown>, admin: Admin) {
+    this.#task = task;
+    this.#admin = admin;
+  }
+
+  /** Assigns the partitions, and seeks to their stored offsets. Those of Java have no id. */
+  async restore(consumer: Consumer, partitions: readonly SourcePartition[]): Promise<void> {
+    const { log, signal } = this.#task;
+    const offsets = await Promise.all(partitions.map((each) => this.#task.offsetOf(each)));
+    const ids = await this.#topicIds();
+    await consumer.assign(partitions, { signal });
+    const resumed = partitions.filter((sourcePartition, index) => {
+      const topicId = ids.get(sourcePartition.topic) ?? null;
+      const stored = offsets[index];
+      const isSame = (stored?.['topicId'] ?? topicId) === topicId;
+      const nextOffset = stored !== undefined && isSame ? Number(stored['offset']) + 1 : Infinity;
+      this.#positions.set(nameOf(sourcePartition), { sourcePartition, topicId, nextOffset });
+      if (nextOffset < Infinity) consumer.seek(sourcePartition, nextOffset);
+      if (!isSame) {
+        log.warn(
+          'the topic was deleted or recreated: it is copied from its beginning',
+          sourcePartition,
+        );
+        consumer.seekToBeginning([sourcePartition]);
+      }
+      return nextOffset < Infinity && topicId !== null;
+    });
+    // Not awaited: one partition without a leader must not hold up the others.
+    void this.#reportGaps(consumer, resumed).catch(() => undefined);
+  }
+
+  /** The consumer follows a recreated topic by itself, which shows as a step back. */
+  async follow(blocks: readonly RecordBlock[]): Promise<void> {
+    let ids: ReadonlyMap<string, string> | undefined;
+    for (const block of blocks) {
+      const position = this.of(block);
+      if (block.offset < position.nextOffset) {
+        ids ??= await this.#topicIds();
+        position.topicId = ids.get(block.topic) ?? position.topicId;
+      }
+      position.nextOffset = block.nextOffset;
+    }
+  }
+
+  of(partition: TopicPartition): Position {
+    const position = this.#positions.get(nameOf(partition));
+    assert(position !== undefined, 'only assigned partitions are read');
+    return position;
+  }
+
+  async #reportGaps(consumer: Consumer, partitions: readonly SourcePartition[]): Promise<void> {
+    const wanted = new Map(partitions.map((each) => [nameOf(each), this.of(each).nextOffset]));
+    for (const first of await consumer.beginningOffsets(partitions, {
+      signal: this.#task.signal,
+    })) {
+      const from = wanted.get(nameOf(first)) ?? Infinity;
+      if (from < first.offset)
+        this.#task.log.warn('the source has deleted offsets that were not copied', {
+          partition: nameOf(first),
+          from,
+          to: first.offset - 1,
+        });
+    }
+  }
+
+  async #topicIds(): Promise<ReadonlyMap<string, string>> {
+    const topics = await this.#admin.describeTopics(undefined, { signal: this.#task.signal });
+    return new Map(topics.map(({ name, id }) => [name, id]));
+  }
+}
