@@ -1,6 +1,6 @@
 /**
  * What `JSON.parse` loses of numbers. One that a double cannot hold becomes a `bigint` or a `Decimal`.
- * One such as `10.0` stays a number, and its spelling is kept beside the object or array that holds it.
+ * One such as `10.0` stays a number, and its spelling is kept with the object or array that holds it.
  */
 import { Decimal } from './decimal.ts';
 import { DataError } from './errors.ts';
@@ -17,22 +17,27 @@ const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 
 /** V8 skips ahead by the classes that are written out, which makes this far faster than `{16}`. */
 const longNumber = /[\d.][\d.][\d.][\d.][\d.][\d.][\d.][\d.][\d.]{8}/;
 const wholeOrExponent = /(?:\.0+|[eE][+-]?\d+)[\s,}\]]/;
-const spellings = new WeakMap<object, Map<Key, { value: unknown; text: string }>>();
+/** Not enumerable, so that comparisons and copies do not see it. A `WeakMap` would be slower. */
+const spellings = Symbol('spellings');
+
+interface Spelled {
+  readonly [spellings]?: Map<Key, { readonly value: unknown; readonly text: string }>;
+}
 
 /** Has the number at this place written as the text, for as long as it stays there unchanged. */
 export function setSpelling(holder: object, key: Key, text: string): void {
-  const own = spellings.get(holder) ?? new Map();
-  spellings.set(holder, own.set(key, { value: Reflect.get(holder, key), text }));
+  if (!hasSpellings(holder)) Object.defineProperty(holder, spellings, { value: new Map() });
+  (holder as Spelled)[spellings]?.set(key, { value: Reflect.get(holder, key), text });
 }
 
 /** Such as `10.0` or `1e3`, if the number at this place was written so. */
 export function spellingOf(holder: object, key: Key): string | undefined {
-  const found = spellings.get(holder)?.get(key);
+  const found = (holder as Spelled)[spellings]?.get(key);
   return found && Object.is(found.value, Reflect.get(holder, key)) ? found.text : undefined;
 }
 
 export function hasSpellings(holder: object): boolean {
-  return spellings.has(holder);
+  return spellings in holder;
 }
 
 /** `parsed` is what `JSON.parse` has made of the text, and is changed in place. */

@@ -11,7 +11,7 @@ import {
   partitionKey,
 } from './records.ts';
 
-export interface Checkpoint {
+interface Checkpoint {
   pair: OffsetPair;
   /** What the mirror last committed in the target. After a restart, the last checkpoint stands for it. */
   committed: number | undefined;

@@ -2,17 +2,19 @@
  * From BSON to Connect's values, as in Extended JSON 2: `{ $oid }`. It reads the bytes itself, since the
  * driver forgets the types of numbers, and takes the `$ref` "fs.files" for a collection of a database "fs".
  */
-import { asInt64, type Struct, setSpelling } from '@odradek/connect';
+import { isUtf8 } from 'node:buffer';
+import { asInt64, DataError, type Struct, setSpelling } from '@odradek/connect';
 import type { Bson } from './connection.ts';
 
 const [DOUBLE, STRING, DOCUMENT, ARRAY, BOOLEAN, DATE, NULL, INT32, INT64] = [
   1, 2, 3, 4, 8, 9, 10, 16, 18,
 ];
+const OBJECT_ID = 7;
 /** The year 10000. */
 const ISO_MS_MAX = 253_402_300_800_000n;
 
 /** `plain` is relaxed, with a double such as 10.0 written as 10. */
-export type JsonMode = 'plain' | 'relaxed' | 'canonical';
+type JsonMode = 'plain' | 'relaxed' | 'canonical';
 
 export class BsonReader {
   readonly #bson: Bson;
@@ -31,6 +33,7 @@ export class BsonReader {
     return undefined;
   }
 
+  /** Throws `DataError`. */
   read(bytes: Buffer): Struct {
     return this.#fill({}, bytes);
   }
@@ -39,9 +42,7 @@ export class BsonReader {
     for (const [type, nameAt, nameLength, at, length] of this.#bson.onDemand.parseToElements(
       bytes,
     )) {
-      const key = Array.isArray(holder)
-        ? holder.length
-        : bytes.toString('utf8', nameAt, nameAt + nameLength);
+      const key = Array.isArray(holder) ? holder.length : textAt(bytes, nameAt, nameLength);
       const value = this.#valueOf(type, bytes, at, length);
       // An assignment to this name would replace the prototype.
       if (key === '__proto__')
@@ -62,7 +63,9 @@ export class BsonReader {
     const isCanonical = this.#mode === 'canonical';
     switch (type) {
       case STRING:
-        return bytes.toString('utf8', at + 4, at + length - 1);
+        return textAt(bytes, at + 4, length - 5);
+      case OBJECT_ID:
+        return { $oid: bytes.toString('hex', at, at + length) };
       case DOCUMENT:
       case ARRAY:
         return this.#fill(type === ARRAY ? [] : {}, bytes.subarray(at, at + length));
@@ -103,6 +106,12 @@ export class BsonReader {
     });
     return this.#bson.EJSON.serialize(v ?? null, { relaxed: this.#mode !== 'canonical' });
   }
+}
+
+function textAt(bytes: Buffer, at: number, length: number): string {
+  const text = bytes.toString('utf8', at, at + length);
+  if (!text.includes('\uFFFD') || isUtf8(bytes.subarray(at, at + length))) return text;
+  throw new DataError('a document has text that is not UTF-8');
 }
 
 function doubleText(value: number): string {

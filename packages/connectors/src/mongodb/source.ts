@@ -1,4 +1,10 @@
-import { ConfigError, type SourceRecord, type SourceTask, sourceConnector } from '@odradek/connect';
+import {
+  ConfigError,
+  DataError,
+  type SourceRecord,
+  type SourceTask,
+  sourceConnector,
+} from '@odradek/connect';
 import { changes, nextTime } from './changes.ts';
 import { checkMongo, type Mongo, openMongo } from './connection.ts';
 import { BsonReader } from './from-bson.ts';
@@ -29,7 +35,15 @@ export const mongoSource = sourceConnector({
         await task.offsetOf(sourcePartition),
       )) {
         if (events.length > 0) task.setProblem('missing', undefined);
-        const records = events.flatMap((event) => recordOf(event) ?? []);
+        const records = events.flatMap((event) => {
+          try {
+            return recordOf(event) ?? [];
+          } catch (error) {
+            if (!(error instanceof DataError)) throw error;
+            task.reject(sourcePartition, error);
+            return [];
+          }
+        });
         const last = records.pop();
         if (last === undefined) task.advance(sourcePartition, offset);
         yield last === undefined

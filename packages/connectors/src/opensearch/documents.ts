@@ -49,6 +49,7 @@ const markingFloats = { decimals: 'NUMERIC', usesDefaults: false, marksFloats: t
 const withTimestamps: (schema: Schema) => Schema = bySchema((schema) => ({
   ...schema,
   optional: true,
+  keys: undefined,
   ...(schema.name === schemas.date.name && schemas.timestamp),
   ...(schema.items && { items: withTimestamps(schema.items) }),
   ...(schema.values && { values: withTimestamps(schema.values) }),

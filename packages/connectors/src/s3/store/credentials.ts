@@ -1,6 +1,6 @@
 /** Where the keys for S3 come from. */
 
-export interface Credentials {
+interface Credentials {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   readonly sessionToken?: string;

@@ -9,7 +9,7 @@ const DIGEST_HEADER = 'x-amz-meta-sha256';
 
 type Headers = Readonly<Record<string, string>>;
 
-export interface ListedObject {
+interface ListedObject {
   readonly key: string;
   /** Changes when the object gets another content. */
   readonly version: string;

@@ -37,7 +37,7 @@ export interface StoreOptions {
   onTrouble(reason: string | undefined): void;
 }
 
-export interface StoreRequest {
+interface StoreRequest {
   readonly method: string;
   /** With the query. */
   readonly path: string;
