@@ -47,7 +47,7 @@ export async function request(
   const describe = (outcome: HttpResponse | NoResponseError): string =>
     outcome instanceof NoResponseError
       ? `${line} failed: ${outcome.message}`
-      : `${line} was answered with ${outcome.status}: ${outcome.headers.location ?? outcome.body.toString('utf8', 0, 300)}`;
+      : `${line} was answered with ${outcome.status}: ${outcome.headers.location ?? (outcome.body.toString('utf8', 0, 300) || outcome.statusText)}`;
   const response = await withRetries(send, {
     ...policy,
     backoffMsMax: PAUSE_MS_MAX,

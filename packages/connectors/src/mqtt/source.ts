@@ -141,8 +141,13 @@ function receive(client: MqttClient, inbox: Inbox, task: Task): void {
         () =>
           client.connected && new Promise((sent) => client.stream.write(puback(messageId), sent)),
       );
-    void inbox.room().then(() => next(notYet));
+    void whenThereIsRoom(inbox, next);
   };
+}
+
+async function whenThereIsRoom(inbox: Inbox, goOn: (error: Error) => void): Promise<void> {
+  await inbox.room();
+  goOn(notYet);
 }
 
 /** Throws for a bad message, unless errors are tolerated. */
