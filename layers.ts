@@ -523,6 +523,8 @@ export const layers: Readonly<Record<string, Layer>> = {
         'broker',
         'client',
         'streams',
+        'connect',
+        'schema-registry',
       ),
     ],
     class: 'deterministic',

@@ -62,6 +62,8 @@ async function proofsFrom(seed: number): Promise<readonly Proof[]> {
     ...properties,
     simulation('sim-node', 'one node'),
     simulation('sim-clusters', 'clusters', '--nodes', 'any', '--fault-ms', '5000'),
+    simulation('sim-connect', 'Connect', '--nodes', 'any', '--workload', 'connect-workers'),
+    simulation('sim-registry', 'registries', '--nodes', 'any', '--workload', 'schema-registries'),
     simulation('sim-operations', 'operations', '--nodes', 'any', '--workload', 'operations'),
     simulation(
       'sim-compacted',

@@ -14,22 +14,25 @@ import { foundCases } from './found.ts';
 import { isFromKilledProcess } from './machine/dead.ts';
 import { compactedOperations, operations, twoDiskOperations } from './operations/trial.ts';
 import { drawnShape, type Shape } from './shapes.ts';
-import { workloads } from './workloads/all.ts';
+import { serviceWorkloads, workloads } from './workloads/all.ts';
 
 const { argv, execArgv, execPath, permission } = globalThis.process;
 
 /** The seeds that every change has to pass, in addition to past failures (`found.ts`). */
 const FIXED = { from: 1, to: 48 };
 /** And one seed for each workload with three nodes. */
-const FIXED_CLUSTERS: readonly FurtherRun[] = workloads.map((workload, index) => ({
-  seed: 1001 + index,
-  workload,
-  shape: { nodeCount: 3, faultMs: 4000 },
-}));
+const FIXED_CLUSTERS: readonly FurtherRun[] = [...workloads, ...serviceWorkloads].map(
+  (workload, index) => ({
+    seed: 1001 + index,
+    workload,
+    shape: { nodeCount: 3, faultMs: 4000 },
+  }),
+);
 
-/** The last three only run by name, so that each seed keeps its workload. */
+/** All but `workloads` only run by name, so that each seed keeps its workload. */
 const NAMED: readonly AnyWorkload[] = [
   ...workloads,
+  ...serviceWorkloads,
   operations,
   compactedOperations,
   twoDiskOperations,

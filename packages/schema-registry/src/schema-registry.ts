@@ -1,8 +1,9 @@
 /** A registry: its copy of the topic, and the two ways to ask it, over HTTP and from a broker. */
 import { Client, type ClientOptions } from '@odradek/client/any-world';
-import { type AccessControl, type HttpService, Router } from '@odradek/rest';
+import { type AccessControl, forward, type HttpService, Router } from '@odradek/rest';
 import type { CompatibilityLevel } from '@odradek/schemas';
 import type { TlsOptions, World } from '@odradek/world';
+import { withTimeout } from '@odradek/world/node';
 import { Election } from './leader/election.ts';
 import { Writer } from './leader/writer.ts';
 import { moveContextIntoSubject } from './routes/contexts.ts';
@@ -120,6 +121,7 @@ export class SchemaRegistry {
       store,
       election,
       tls,
+      forward,
       stopped: this.#stopping.signal,
     });
     const catchUp = () => store.catchUp();
@@ -132,6 +134,7 @@ export class SchemaRegistry {
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('the registry is stopping'));
     // What is still being written was not acknowledged to anybody.
-    await this.#client.close({ signal: AbortSignal.timeout(CLOSE_MS_MAX) }).catch(() => undefined);
+    const close = (signal: AbortSignal) => this.#client.close({ signal });
+    await withTimeout(this.#world.clock, CLOSE_MS_MAX, close).catch(() => undefined);
   }
 }

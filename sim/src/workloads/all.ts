@@ -1,11 +1,13 @@
 /** All workloads. Each seed runs one of them. */
 import { compact } from './compact.ts';
+import { connectWorkers } from './connect-workers.ts';
 import { consumerGroups, consumerGroupsSynced } from './consumer-groups.ts';
 import { groupChurn, groupChurnSynced } from './group-churn.ts';
 import { idempotence } from './idempotence.ts';
 import { metadataChanges } from './metadata-changes.ts';
 import { plainProduce } from './plain-produce.ts';
 import { produceConsumeOrder } from './produce-consume-order.ts';
+import { schemaRegistries } from './schema-registries.ts';
 import { shareQueue, shareQueueSynced } from './share-queue.ts';
 import { streamsApplication } from './streams-application.ts';
 import { streamsGroups, streamsGroupsSynced } from './streams-groups.ts';
@@ -32,3 +34,5 @@ export const workloads: readonly Workload[] = [
   topicLives,
   streamsApplication,
 ];
+
+export const serviceWorkloads: readonly Workload[] = [connectWorkers, schemaRegistries];

@@ -1,5 +1,5 @@
 /** The clients of a worker and its tasks, from settings with the names of Java's clients. KIP-458. */
-import { Client, type NodeClientOptions, type ProducerOptions } from '@odradek/client';
+import { type Client, type NodeClientOptions, type ProducerOptions } from '@odradek/client';
 import {
   clientProperties,
   consumerProperties,
@@ -23,6 +23,7 @@ export interface ClientChoices {
     | undefined;
 }
 
+export type Connect = (options: NodeClientOptions) => Client;
 type Role = 'producer' | 'consumer' | 'admin';
 
 /** A sink task commits by itself, and tasks with the same instance id would fence each other. */
@@ -39,11 +40,13 @@ export class Clients {
   readonly #worker: Properties;
   readonly #config: WorkerConfig;
   readonly #choices: ClientChoices;
+  readonly #connect: Connect;
 
-  constructor(worker: Properties, config: WorkerConfig, choices: ClientChoices) {
+  constructor(worker: Properties, config: WorkerConfig, choices: ClientChoices, connect: Connect) {
     this.#worker = worker;
     this.#config = config;
     this.#choices = choices;
+    this.#connect = connect;
   }
 
   /** Without a role, the worker's own. */
@@ -54,7 +57,7 @@ export class Clients {
       ...(role && this.#given(role, connector)),
     };
     const { client, security = refuseSecurity } = this.#choices;
-    return new Client({
+    return this.#connect({
       bootstrapServers: this.#config['bootstrap.servers'],
       logLevel: 'error',
       // A sink is often created just before its topics.

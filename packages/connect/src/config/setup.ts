@@ -1,8 +1,12 @@
 /** All that follows from a worker's properties without a connection to the cluster. */
+import { Client } from '@odradek/client';
+import type { Clock, Random } from '@odradek/world';
+import { NodeClock, NodeRandom, withTimeout } from '@odradek/world/node';
 import { ConfigError } from '../data/errors.ts';
 import type { Plugin } from '../plugin/plugin.ts';
 import { type Properties, parseConfig } from '../plugin/settings.ts';
-import { type ClientChoices, Clients, isClientSetting } from './clients.ts';
+import { Time } from '../waiting.ts';
+import { type ClientChoices, Clients, type Connect, isClientSetting } from './clients.ts';
 import { Plugins } from './plugins.ts';
 import { Variables } from './variables.ts';
 import { type WorkerConfig, workerSettings } from './worker-settings.ts';
@@ -20,10 +24,24 @@ export interface Setup {
   readonly plugins: Plugins;
   readonly variables: Variables;
   readonly clients: Clients;
+  readonly time: Time;
+  readonly random: Random;
 }
 
+/** This one, or a simulated one. */
+interface Machine {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly connect: Connect;
+}
+
+const CLOSE_MS_MAX = 3000;
+
 /** Throws `ConfigError`. */
-export async function setUp(options: SetupOptions): Promise<Setup> {
+export async function setUp(
+  options: SetupOptions,
+  { clock, random, connect }: Machine = thisMachine(),
+): Promise<Setup> {
   const variables = new Variables(options.properties ?? {});
   const properties = variables.resolve(options.properties ?? {});
   const config = parseConfig(workerSettings, properties);
@@ -38,8 +56,20 @@ export async function setUp(options: SetupOptions): Promise<Setup> {
     config,
     plugins,
     variables,
-    clients: new Clients(properties, config, options),
+    clients: new Clients(properties, config, options, connect),
+    time: new Time(clock, random),
+    random,
   };
+}
+
+function thisMachine(): Machine {
+  return { clock: new NodeClock(), random: new NodeRandom(), connect: (each) => new Client(each) };
+}
+
+/** Never rejects, and does not wait long for a cluster that is down. */
+export function closeSoon({ time }: Setup, client: Client): Promise<void> {
+  const close = (signal: AbortSignal) => client.close({ signal });
+  return withTimeout(time.clock, CLOSE_MS_MAX, close).catch(() => undefined);
 }
 
 export function unknownSettings({ properties }: Setup): readonly string[] {

@@ -13,7 +13,6 @@ import {
   setting,
   splitList,
 } from '../plugin/settings.ts';
-import { endsWithin } from '../waiting.ts';
 import {
   conditionSettings,
   sinkSettings,
@@ -54,7 +53,7 @@ export async function validate(
   const isValid = findings.checkPlugin('Connector', '', connector);
   for (const each of unknownConnectorSettings(setup.plugins, connector, findings.properties))
     findings.unknown(each);
-  if (isValid) await askConnector(findings, connector, others);
+  if (isValid) await askConnector(findings, setup, connector, others);
   return findings.result(className);
 }
 
@@ -258,6 +257,7 @@ function checkStages(findings: Findings, { plugins }: Setup): void {
 
 async function askConnector(
   findings: Findings,
+  { time }: Setup,
   connector: AnyConnector,
   others: readonly Properties[],
 ): Promise<void> {
@@ -270,7 +270,7 @@ async function askConnector(
       signal: asking.signal,
     }),
   );
-  const faults = (await endsWithin(CONNECTOR_CHECK_MS_MAX, answer))
+  const faults = (await time.endsWithin(CONNECTOR_CHECK_MS_MAX, answer))
     ? await answer.catch((error: unknown) => ({ 'connector.class': messageOf(error) }))
     : {
         'connector.class': `The connector's own checks took more than ${CONNECTOR_CHECK_MS_MAX} ms.`,

@@ -1,25 +1,19 @@
 /** `@odradek/connect/worker`: puts a worker together, and runs it in this process. */
-import { setMaxListeners } from 'node:events';
 import { hostname } from 'node:os';
 import { type AccessControl, HttpListener, type HttpService, Router } from '@odradek/rest';
 import type { Report, ServerTls } from '@odradek/world';
 import { NodeReport, type ReportLevel } from '@odradek/world/node';
 import { nearestName } from '@odradek/world/text';
-import { type Setup, type SetupOptions, setUp, unknownSettings } from '../config/setup.ts';
+import { type SetupOptions, setUp, unknownSettings } from '../config/setup.ts';
 import { type WorkerConfig, workerSettings } from '../config/worker-settings.ts';
 import { ConfigError } from '../data/errors.ts';
-import { GroupMembership } from '../group/group-membership.ts';
-import { alone, type Membership } from '../group/membership.ts';
-import { connectorPath } from '../group/requests.ts';
+import { askWorker, connectorPath } from '../group/requests.ts';
 import type { Properties } from '../plugin/settings.ts';
 import { connectorRoutes } from '../rest/connector-routes.ts';
-import type { Api } from '../rest/route.ts';
 import { workerRoutes } from '../rest/worker-routes.ts';
-import { openStores } from '../storage/stores.ts';
 import { untilAborted } from '../waiting.ts';
-import { type ConnectorStatus, Connectors } from '../worker/connectors.ts';
-import { Jobs } from '../worker/jobs.ts';
-import { Leader } from '../worker/leader.ts';
+import { type Api, assemble } from '../worker/assemble.ts';
+import type { ConnectorStatus } from '../worker/connectors.ts';
 import { Loggers } from '../worker/loggers.ts';
 
 export { Variables } from '../config/variables.ts';
@@ -53,9 +47,6 @@ export interface RunningWorker extends HttpService, AsyncDisposable {
   status(name: string): ConnectorStatus | undefined;
 }
 
-const KEY_CHECK_MS = 5000;
-const CLOSE_MS_MAX = 3000;
-
 /**
  * Resolves when the worker is ready. With `group.id` it is distributed, and otherwise standalone.
  *
@@ -65,6 +56,7 @@ const CLOSE_MS_MAX = 3000;
  * ```
  */
 export async function startWorker(options: WorkerOptions = {}): Promise<RunningWorker> {
+  const { tls } = options;
   const setup = await setUp(options);
   const loggers = new Loggers(
     options.report ?? new NodeReport({ level: 'debug', name: 'connect' }),
@@ -91,7 +83,7 @@ export async function startWorker(options: WorkerOptions = {}): Promise<RunningW
   const listener = await listen(setup.config, options, report, handle);
   stack.defer(() => listener?.close());
   const starting = assemble(
-    { ...setup, ...advertised(setup.config, listener?.port), loggers, report, tls: options.tls },
+    { ...setup, ...advertised(setup.config, listener?.port), loggers, report, tls, askWorker },
     stack,
   );
   await Promise.race([starting, ...(options.signal ? [untilAborted(options.signal)] : [])]);
@@ -121,38 +113,6 @@ export async function startWorker(options: WorkerOptions = {}): Promise<RunningW
     stop,
     [Symbol.asyncDispose]: stop,
   };
-}
-
-/** The stack stops the parts in reverse order: tasks commit before the worker leaves its group. */
-async function assemble(
-  given: Setup & Pick<Api, 'url' | 'workerId' | 'loggers' | 'report' | 'tls'>,
-  stack: AsyncDisposableStack,
-): Promise<Api> {
-  const { config, report, loggers } = given;
-  const client = given.clients.open(given.properties['client.id'] ?? `connect-${given.workerId}`);
-  stack.defer(() =>
-    client.close({ signal: AbortSignal.timeout(CLOSE_MS_MAX) }).catch(() => undefined),
-  );
-  const { signal } = stack.adopt(new AbortController(), (stopping) => stopping.abort());
-  setMaxListeners(0, signal);
-  const { clusterId } = await client.admin().describeCluster({ signal });
-  const stores = await openStores(client, config, report, signal);
-  const connected = { ...given, ...stores, client, clusterId };
-
-  const groupId = config['group.id'];
-  const membership: Membership =
-    groupId === null ? alone(stores.configs, given.url) : new GroupMembership(groupId, connected);
-  stack.defer(() => membership.leave?.());
-  const parts = { ...connected, membership };
-  const leader = new Leader(parts);
-  const jobs = new Jobs(parts, leader);
-  stack.defer(() => jobs.stop());
-  stores.configs.events.on('level', (logger, level) => loggers.set(logger, level));
-  await membership.start(() => jobs.reconcile());
-  await leader.renewSessionKey();
-  signal.throwIfAborted();
-  stack.use(setInterval(() => void leader.renewSessionKey(), KEY_CHECK_MS));
-  return { ...parts, leader, jobs, connectors: new Connectors(parts, leader, jobs) };
 }
 
 async function listen(

@@ -1,6 +1,6 @@
 /** A distributed worker's place in its group, which may have Java workers too. */
 import type { Client, Generation, GroupMember } from '@odradek/client';
-import type { Report, TlsOptions } from '@odradek/world';
+import type { Report, Timer, TlsOptions } from '@odradek/world';
 import { namesOf } from '../config/plugins.ts';
 import type { Setup } from '../config/setup.ts';
 import type { ConfigStore } from '../storage/config-store.ts';
@@ -16,7 +16,7 @@ import {
   PROTOCOL,
   type WorkerMetadata,
 } from './protocol.ts';
-import { askWorker } from './requests.ts';
+import type { askWorker } from './requests.ts';
 
 interface GroupParts extends Setup {
   readonly client: Client;
@@ -24,6 +24,7 @@ interface GroupParts extends Setup {
   readonly report: Report;
   readonly url: string;
   readonly tls: TlsOptions | undefined;
+  readonly askWorker: typeof askWorker;
 }
 
 interface Peer extends WorkerMetadata {
@@ -54,7 +55,7 @@ export class GroupMembership implements Membership {
   #assignor: Assignor | undefined;
   #peers: readonly Peer[] = [];
   #revoking: Promise<void> | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #workAtJoin = '';
 
   constructor(groupId: string, parts: GroupParts) {
@@ -88,13 +89,13 @@ export class GroupMembership implements Membership {
   }
 
   async leave(): Promise<void> {
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     this.isLeader = false;
     await this.#member?.close();
   }
 
   #join(): void {
-    const { client, config, report } = this.#parts;
+    const { client, config, report, time } = this.#parts;
     this.#member = client.groupMember({
       groupId: this.#groupId,
       protocolType: 'connect',
@@ -110,7 +111,7 @@ export class GroupMembership implements Membership {
         this.#joined.reject(error);
         this.#lose();
         void this.leave();
-        this.#timer = setTimeout(() => this.#join(), RETRY_MS);
+        this.#timer = time.clock.after(RETRY_MS, () => this.#join());
       },
     });
   }
@@ -156,10 +157,11 @@ export class GroupMembership implements Membership {
       delayMs,
     });
     this.#revoking = this.#onChange?.();
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     const waitMs = this.isLeader && this.#peers.some(isAwaited) ? RETRY_MS : delayMs;
     if (losesJobs || assignment.hasFailed) this.#member?.rejoin();
-    else if (waitMs > 0) this.#timer = setTimeout(() => this.#member?.rejoin(), waitMs);
+    else if (waitMs > 0)
+      this.#timer = this.#parts.time.clock.after(waitMs, () => this.#member?.rejoin());
     this.#joined.resolve();
   }
 
@@ -175,7 +177,7 @@ export class GroupMembership implements Membership {
     members: ReadonlyMap<string, Buffer>,
     leader: string,
   ): Promise<ReadonlyMap<string, Buffer>> {
-    const { config, configs, url } = this.#parts;
+    const { config, configs, url, time } = this.#parts;
     this.#peers = await Promise.all(
       [...members].map(([id, bytes]) => this.#peerOf(id, decodeMetadata(bytes))),
     );
@@ -183,7 +185,11 @@ export class GroupMembership implements Membership {
       await configs.log.catchUp();
     this.#assignor ??= new Assignor(config['scheduled.rebalance.max.delay.ms']);
     const candidates = this.#peers.map((peer) => this.#candidateOf(peer));
-    const { changes, delayMs } = this.#assignor.assign(configs.jobs, candidates, performance.now());
+    const { changes, delayMs } = this.#assignor.assign(
+      configs.jobs,
+      candidates,
+      time.clock.monotonicMs(),
+    );
     const common = {
       hasFailed: false,
       leader,
@@ -211,7 +217,11 @@ export class GroupMembership implements Membership {
   async #askForPlugins(url: string): Promise<readonly string[] | undefined> {
     try {
       const how = { tls: this.#parts.tls, timeoutMs: PLUGIN_LIST_MS_MAX };
-      const plugins = await askWorker<{ class: string }[]>(url, 'GET /connector-plugins', how);
+      const plugins = await this.#parts.askWorker<{ class: string }[]>(
+        url,
+        'GET /connector-plugins',
+        how,
+      );
       return plugins.flatMap((plugin) => namesOf({ name: plugin.class }));
     } catch (error) {
       this.#parts.report.info('a worker does not tell its plugins yet', {

@@ -4,9 +4,10 @@ import * as z from 'zod/mini';
 import { verifySignature } from '../group/requests.ts';
 import { asProperties, type TargetState } from '../storage/config-store.ts';
 import { positionFormat } from '../storage/offset-store.ts';
+import type { Api } from '../worker/assemble.ts';
 import { changeOffsets, offsetsOf } from '../worker/connector-offsets.ts';
 import { storedConnector } from '../worker/leader.ts';
-import { type Api, configFormat, created, route } from './route.ts';
+import { configFormat, created, route } from './route.ts';
 
 const configuration = [
   route('GET /connectors', {

@@ -13,17 +13,9 @@ import * as z from 'zod/mini';
 import { messageOf } from '../config/properties.ts';
 import { ConfigError, RetriableError } from '../data/errors.ts';
 import { connectorPath, REQUEST_MS_MAX } from '../group/requests.ts';
-import type { Connectors } from '../worker/connectors.ts';
-import type { Jobs } from '../worker/jobs.ts';
-import { Elsewhere, type Leader, rebalancing } from '../worker/leader.ts';
-import type { WorkerParts } from '../worker/parts.ts';
+import type { Api } from '../worker/assemble.ts';
+import { Elsewhere, rebalancing } from '../worker/leader.ts';
 import { permissionFor, publicRoutes } from './permissions.ts';
-
-export interface Api extends WorkerParts {
-  readonly leader: Leader;
-  readonly jobs: Jobs;
-  readonly connectors: Connectors;
-}
 
 export const configFormat = z.record(
   z.string(),

@@ -44,9 +44,9 @@ export const configEntries = {
     { 'include-tasks': includeTasks, 'only-failed': onlyFailed },
   ],
   level: (logger: string, level: string): Entry => [`logger-cluster-${logger}`, { level }],
-  sessionKey: (key: Buffer): Entry => [
+  sessionKey: (key: Buffer, nowMs: number): Entry => [
     'session-key',
-    { key: key.toString('base64'), algorithm: 'HmacSHA256', 'creation-timestamp': Date.now() },
+    { key: key.toString('base64'), algorithm: 'HmacSHA256', 'creation-timestamp': nowMs },
   ],
 } as const;
 

@@ -5,7 +5,7 @@
  */
 import type { Producer } from '@odradek/client';
 import type { Report } from '@odradek/world';
-import type { Setup } from '../config/setup.ts';
+import { closeSoon, type Setup } from '../config/setup.ts';
 import type { Position } from '../data/record.ts';
 import { partitionKey, type SourceOffset } from '../plugin/positions.ts';
 import type { Properties } from '../plugin/settings.ts';
@@ -17,8 +17,6 @@ interface OffsetParts extends Setup {
   readonly offsets: OffsetStore;
   readonly report: Report;
 }
-
-const CLOSE_MS_MAX = 3000;
 
 export class SourceOffsets {
   readonly #name: string;
@@ -35,12 +33,10 @@ export class SourceOffsets {
     const topic = ownTopicOf(parts, properties);
     if (topic === undefined) return new SourceOffsets(name, parts, undefined);
     const client = parts.clients.open(`connector-offsets-${name}`, 'producer', properties);
-    stack.defer(() =>
-      client.close({ signal: AbortSignal.timeout(CLOSE_MS_MAX) }).catch(() => undefined),
-    );
+    stack.defer(() => closeSoon(parts, client));
     const { signal } = stack.adopt(new AbortController(), (closing) => closing.abort());
     const options = { ...topicOf(parts.config, 'offset'), name: topic };
-    const own = new OffsetStore(new TopicLog(client, options, parts.report, signal));
+    const own = new OffsetStore(new TopicLog({ ...parts, client }, options, signal));
     await own.start();
     return new SourceOffsets(name, parts, own);
   }

@@ -1,4 +1,5 @@
 /** What the cluster does run, and which topics it uses, in the format of Java's status topic. */
+import type { Clock } from '@odradek/world';
 import * as z from 'zod/mini';
 import { type JobId, jobId, NO_TASK, parseJobId, parseTaskName } from './job-id.ts';
 import type { Entry, Log } from './log.ts';
@@ -15,10 +16,12 @@ export type Status = z.infer<typeof statusFormat>;
 
 export class StatusStore {
   readonly #log: Log;
+  readonly #clock: Clock;
   readonly #statuses = new Map<JobId, Status>();
   readonly #topics = new Map<string, Set<string>>();
 
-  constructor(log: Log) {
+  constructor(log: Log, clock: Clock) {
+    this.#clock = clock;
     this.#log = log;
   }
 
@@ -50,7 +53,7 @@ export class StatusStore {
     await this.#log.append([
       [
         topicKey(name, connector),
-        { topic: { name, connector, task, discoverTimestamp: Date.now() } },
+        { topic: { name, connector, task, discoverTimestamp: this.#clock.nowMs() } },
       ],
     ]);
   }

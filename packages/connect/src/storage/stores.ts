@@ -1,13 +1,11 @@
 /** Opens the three stores of a worker. */
-import type { Client } from '@odradek/client';
 import type { TopicLayout } from '@odradek/client/compacted-topic';
-import type { Report } from '@odradek/world';
 import type { WorkerConfig } from '../config/worker-settings.ts';
 import { ConfigStore } from './config-store.ts';
 import { LocalLog, type Log } from './log.ts';
 import { OffsetStore } from './offset-store.ts';
 import { StatusStore } from './status-store.ts';
-import { TopicLog } from './topic-log.ts';
+import { type LogParts, TopicLog } from './topic-log.ts';
 
 export interface Stores {
   readonly configs: ConfigStore;
@@ -19,21 +17,17 @@ const suffixes = { config: 'configs', offset: 'offsets', status: 'status' } as c
 type Kind = keyof typeof suffixes;
 
 /** They follow their topics until the signal is aborted. */
-export async function openStores(
-  client: Client,
-  config: WorkerConfig,
-  report: Report,
-  signal: AbortSignal,
-): Promise<Stores> {
+export async function openStores(parts: LogParts, signal: AbortSignal): Promise<Stores> {
+  const { config, time } = parts;
   const logOf = (kind: Kind): Log => {
     if (config['group.id'] === null)
       return new LocalLog(kind === 'offset' ? config['offset.storage.file.filename'] : null);
-    return new TopicLog(client, topicOf(config, kind), report, signal);
+    return new TopicLog(parts, topicOf(config, kind), signal);
   };
   const stores = {
     configs: new ConfigStore(logOf('config')),
     offsets: new OffsetStore(logOf('offset')),
-    statuses: new StatusStore(logOf('status')),
+    statuses: new StatusStore(logOf('status'), time.clock),
   };
   await Promise.all(Object.values(stores).map((store) => store.start()));
   return stores;

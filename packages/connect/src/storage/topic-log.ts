@@ -2,9 +2,14 @@
 import { type Client, type Producer, TimeoutError } from '@odradek/client';
 import { CompactedTopic, type TopicLayout } from '@odradek/client/compacted-topic';
 import type { Report } from '@odradek/world';
-import { NodeClock } from '@odradek/world/node';
+import type { Setup } from '../config/setup.ts';
 import { RetriableError } from '../data/errors.ts';
 import type { Apply, Entry, Log } from './log.ts';
+
+export interface LogParts extends Setup {
+  readonly client: Client;
+  readonly report: Report;
+}
 
 /** Longer than a transaction of a killed worker stays open. */
 const CATCH_UP_MS_MAX = 90_000;
@@ -14,11 +19,11 @@ export class TopicLog implements Log {
   readonly #topic: CompactedTopic;
   readonly #producer: Producer;
 
-  constructor(client: Client, layout: TopicLayout, report: Report, signal: AbortSignal) {
+  constructor({ client, report, time }: LogParts, layout: TopicLayout, signal: AbortSignal) {
     this.#name = layout.name;
     this.#producer = client.producer({ createTopics: false });
     this.#topic = new CompactedTopic(client, layout, {
-      clock: new NodeClock(),
+      clock: time.clock,
       report,
       signal,
       contents: "Connect's state",

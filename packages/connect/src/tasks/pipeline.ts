@@ -1,10 +1,8 @@
 /** Takes records through their stages, and retries, skips or fails as `errors.*` says. KIP-298. */
-import { setTimeout as delay } from 'node:timers/promises';
 import { type CommonConfig, commonSettings } from '../config/connector-settings.ts';
 import { messageOf } from '../config/properties.ts';
 import { ConfigError, DataError, PermanentError, RetriableError } from '../data/errors.ts';
 import { parseConfig } from '../plugin/settings.ts';
-import { backoffMs } from '../waiting.ts';
 import type { Item, Stage, StageName } from './stages.ts';
 import type { TaskParts } from './task.ts';
 
@@ -79,7 +77,8 @@ export class Pipeline<Own extends Item> {
     const { 'errors.retry.timeout': timeoutMs, 'errors.retry.delay.max.ms': longestMs } =
       this.#config;
     const { counters, context, problems } = this.#parts;
-    const dueMs = timeoutMs < 0 ? Infinity : performance.now() + timeoutMs;
+    const { time } = this.#parts.setup;
+    const dueMs = timeoutMs < 0 ? Infinity : time.clock.monotonicMs() + timeoutMs;
     for (let failureCount = 0; !item.isDropped; failureCount++) {
       try {
         await (failureCount === 0 ? firstAttempt : stage.apply(item));
@@ -88,12 +87,13 @@ export class Pipeline<Own extends Item> {
         if (error instanceof ConfigError || error instanceof PermanentError) throw error;
         if (error instanceof RetriableError) {
           // The record is not to blame, so it is never skipped. The task fails, and is restarted.
-          if (performance.now() >= dueMs) throw error;
+          if (time.clock.monotonicMs() >= dueMs) throw error;
           counters.retries++;
           problems.set('stage', `${stage.setting} is being retried: ${error.message}`);
-          await delay(backoffMs(failureCount, FIRST_RETRY_MS, longestMs), undefined, {
-            signal: context.signal,
-          });
+          await time.clock.sleep(
+            time.backoffMs(failureCount, FIRST_RETRY_MS, longestMs),
+            context.signal,
+          );
         } else {
           this.#onBadRecord(item, stage, error);
           item.isDropped = true;

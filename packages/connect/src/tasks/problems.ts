@@ -1,5 +1,6 @@
 /** What keeps a running connector or task from doing all of its work. Its status shows the text. */
 import type { Report } from '@odradek/world';
+import type { Time } from '../waiting.ts';
 
 /** After this time, a call that has not returned is a problem. */
 const SLOW_MS = 30_000;
@@ -7,6 +8,11 @@ const COUNT_MAX = 50;
 
 export class Problems {
   readonly #messages = new Map<string, string>();
+  readonly #time: Time;
+
+  constructor(time: Time) {
+    this.#time = time;
+  }
 
   get count(): number {
     return this.#messages.size;
@@ -37,7 +43,7 @@ export class Problems {
   /** Has the problem while the call takes long. */
   async during<Result>(what: string, call: () => Result | Promise<Result>): Promise<Result> {
     const message = `${what} has taken more than ${SLOW_MS / 1000} s, and has not ended`;
-    using _timer = setTimeout(() => this.set(what, message), SLOW_MS).unref();
+    using _timer = this.#time.after(SLOW_MS, () => this.set(what, message));
     try {
       return await call();
     } finally {

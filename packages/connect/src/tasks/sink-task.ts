@@ -1,5 +1,4 @@
 /** One task of a sink. An offset is committed only after the sink has flushed its record. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   type Consumer,
   isBrokerError,
@@ -8,14 +7,14 @@ import {
   type TopicPartition,
   type WaitOptions,
 } from '@odradek/client';
-import { pause } from '@odradek/world/node';
+import { withTimeout } from '@odradek/world/node';
 import { type SinkConfig, sinkSettings } from '../config/connector-settings.ts';
 import { messageOf } from '../config/properties.ts';
 import { RetriableError } from '../data/errors.ts';
 import type { SinkRecord } from '../data/record.ts';
 import type { PartitionOffset, SinkConnector, SinkWriter } from '../plugin/connector.ts';
 import { parseConfig } from '../plugin/settings.ts';
-import { backoffMs, Serial, untilAborted } from '../waiting.ts';
+import { Serial, type Time, untilAborted } from '../waiting.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { FIRST_RETRY_MS, Pipeline } from './pipeline.ts';
 import { Incoming, type StageName, sinkStages } from './stages.ts';
@@ -41,7 +40,9 @@ export async function runSink(connector: SinkConnector, parts: TaskParts): Promi
   const closing = new AbortController();
   stack.defer(() => closing.abort());
   void untilAborted(context.signal)
-    .then(() => pause(0.8 * setup.config['task.shutdown.graceful.timeout.ms'], closing.signal))
+    .then(() =>
+      setup.time.pause(0.8 * setup.config['task.shutdown.graceful.timeout.ms'], closing.signal),
+    )
     .then(() => closing.abort());
   const writing = { kind: 'TASK_PUT', className: connector.name, setting: 'the sink' };
   const writer = await connector.open({
@@ -80,6 +81,7 @@ const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}-${part
 
 class SinkLoop {
   readonly #parts: LoopParts;
+  readonly #time: Time;
   readonly #consumer: Consumer;
   readonly #recordsMax: number;
   /** The offset after the last record that the sink has got, by partition. */
@@ -101,6 +103,7 @@ class SinkLoop {
       ),
     );
     this.#parts = parts;
+    this.#time = setup.time;
     this.#recordsMax = Math.min(recordsMax, parts.writer.recordsMax ?? recordsMax);
     this.#consumer = client.consumer({
       ...options,
@@ -116,20 +119,20 @@ class SinkLoop {
   async run(): Promise<void> {
     const signal = AbortSignal.any([this.#parts.context.signal, this.#ended.signal]);
     // Another task would write the same records again. The status shows a sink that hangs.
-    using _alive = setInterval(() => this.#consumer.keepAlive(), KEEP_ALIVE_MS);
+    this.#time.every(KEEP_ALIVE_MS, this.#ended.signal, () => this.#consumer.keepAlive());
     this.#parts.onRunning();
     this.#scheduleCommit();
     while (!signal.aborted) {
       try {
         const blocks = await this.#consumer.poll({
-          timeoutMs: Math.max(0, this.#commitDueMs - performance.now()),
+          timeoutMs: Math.max(0, this.#untilCommitMs),
           signal,
         });
         await this.#step(() => this.#deliver(blocks));
       } catch (error) {
         if (!signal.aborted) this.#ended.abort(error);
       }
-      if (performance.now() >= this.#commitDueMs) await this.#step(() => this.#commit());
+      if (this.#untilCommitMs <= 0) await this.#step(() => this.#commit());
     }
     await this.#step(() => this.#commit());
     await this.#writing;
@@ -138,16 +141,21 @@ class SinkLoop {
     this.#ended.abort();
   }
 
+  get #untilCommitMs(): number {
+    return this.#commitDueMs - this.#time.clock.monotonicMs();
+  }
+
   #scheduleCommit(): void {
-    this.#commitDueMs = performance.now() + this.#parts.setup.config['offset.flush.interval.ms'];
+    this.#commitDueMs =
+      this.#time.clock.monotonicMs() + this.#parts.setup.config['offset.flush.interval.ms'];
   }
 
   /** What a sink without `flush` has written is durable, and a restart must not write it again. */
   async #commitAfterFailure(): Promise<void> {
     if (this.#parts.writer.flush !== undefined) return;
-    await this.#store(this.#written, { signal: AbortSignal.timeout(LAST_COMMIT_MS_MAX) }).catch(
-      (error: unknown) =>
-        this.#parts.context.log.warn('cannot commit offsets', { error: String(error) }),
+    const store = (signal: AbortSignal) => this.#store(this.#written, { signal });
+    await withTimeout(this.#time.clock, LAST_COMMIT_MS_MAX, store).catch((error: unknown) =>
+      this.#parts.context.log.warn('cannot commit offsets', { error: String(error) }),
     );
   }
 
@@ -172,7 +180,7 @@ class SinkLoop {
         await this.#convertAndWrite(items.splice(0), [...reached.splice(0), next]);
         if (this.#parts.context.signal.aborted) return;
         // A slow sink needs minutes for one poll, which neither commits nor its group can wait for.
-        if (performance.now() >= this.#commitDueMs) await this.#commit();
+        if (this.#untilCommitMs <= 0) await this.#commit();
         if (this.#consumer.isReaderWanted) return this.#giveBack(next, current.slice(index + 1));
       }
       reached.push({ topic, partition, offset: block.nextOffset });
@@ -211,7 +219,7 @@ class SinkLoop {
       this.#ended.abort(error),
     );
     // The sink sends its request before the next conversion occupies the thread.
-    await nextTurn();
+    await this.#time.nextTurn();
   }
 
   async #write(records: readonly SinkRecord[], reached: readonly PartitionOffset[]): Promise<void> {
@@ -274,7 +282,7 @@ class SinkLoop {
         return result;
       } catch (error) {
         if (!(error instanceof RetriableError)) throw error;
-        const pauseMs = backoffMs(
+        const pauseMs = this.#time.backoffMs(
           failureCount,
           FIRST_RETRY_MS,
           config['errors.retry.delay.max.ms'],
@@ -282,7 +290,8 @@ class SinkLoop {
         context.log.warn('the sink will be retried', { error: error.message, pauseMs });
         problems.set('retry', `the sink is being retried: ${error.message}`);
         counters.retries++;
-        if (!(await pause(pauseMs, context.signal)) || this.#ended.signal.aborted) throw error;
+        if (!(await this.#time.pause(pauseMs, context.signal)) || this.#ended.signal.aborted)
+          throw error;
       }
     }
   }

@@ -2,9 +2,7 @@
  * One task of a source. An offset is stored only after all records before it are written; with
  * exactly-once support, in the same transaction as they are (KIP-618).
  */
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isBrokerError, type Producer, UsageError } from '@odradek/client';
-import { pause } from '@odradek/world/node';
 import { sourceSettings } from '../config/connector-settings.ts';
 import { messageOf } from '../config/properties.ts';
 import { DataError } from '../data/errors.ts';
@@ -37,6 +35,8 @@ const producing = { kind: 'KAFKA_PRODUCE', className: 'Producer', setting: 'the 
 export async function runSource(connector: SourceConnector, parts: SourceParts): Promise<void> {
   const { setup, context, taskId, transactions } = parts;
   const stages = await sourceStages(setup, context.properties);
+  using stack = new DisposableStack();
+  const { signal: ended } = stack.adopt(new AbortController(), (each) => each.abort());
   await using client = setup.clients.open(
     `connector-producer-${context.name}-${taskId}`,
     'producer',
@@ -47,9 +47,9 @@ export async function runSource(connector: SourceConnector, parts: SourceParts):
     ...(transactions && { transactionalId: transactions.id }),
   });
   // A task that has been replaced must not go on writing when a broker comes back.
-  void untilAborted(context.signal).then(() => {
-    const close = () => void producer.close({ timeoutMs: 0 }).catch(() => undefined);
-    setTimeout(close, setup.config['task.shutdown.graceful.timeout.ms']).unref();
+  void untilAborted(context.signal).then(async () => {
+    if (await setup.time.pause(setup.config['task.shutdown.graceful.timeout.ms'], ended))
+      await producer.close({ timeoutMs: 0 }).catch(() => undefined);
   });
   await transactions?.claim(producer);
   await new SourceLoop(parts, producer, stages).run(connector);
@@ -91,7 +91,11 @@ class SourceLoop {
     // What a connector has not committed itself is incomplete.
     const commitBatches = () => (transaction === undefined ? this.#commit() : undefined);
     if (transaction === undefined)
-      void this.#commitEvery(intervalMs ?? setup.config['offset.flush.interval.ms'], signal);
+      setup.time.every(
+        intervalMs ?? setup.config['offset.flush.interval.ms'],
+        signal,
+        commitBatches,
+      );
     this.#parts.onRunning();
     try {
       for await (const batch of this.#read(connector, signal, transaction)) {
@@ -101,7 +105,7 @@ class SourceLoop {
           this.#failed.abort(error);
         });
         // A source that never waits would keep all other tasks from running.
-        await (boundary === 'poll' && batch.length > 0 ? this.#commit() : nextTurn());
+        await (boundary === 'poll' && batch.length > 0 ? this.#commit() : setup.time.nextTurn());
         if (signal.aborted) break;
       }
       await commitBatches();
@@ -221,10 +225,6 @@ class SourceLoop {
     if (this.#onRefused.some((listener) => listener(source, error))) this.#parts.counters.errors++;
     else this.#pipeline.skipOrThrow(origin, stage, error);
   };
-
-  async #commitEvery(intervalMs: number, signal: AbortSignal): Promise<void> {
-    while (await pause(intervalMs, signal)) await this.#commit();
-  }
 
   #commit(outcome: Outcome = 'keep'): Promise<void> {
     const { offsets, transactions, counters } = this.#parts;

@@ -1,13 +1,12 @@
 /** Says in the status of a sink's task that none of its topics exists. */
 import type { Client, Consumer } from '@odradek/client';
-import { pause } from '@odradek/world/node';
 import type { SinkConfig } from '../config/connector-settings.ts';
 import type { TaskParts } from './task.ts';
 
 const CHECK_MS = 5000;
 
 export async function watchSubscription(
-  { config, context, problems }: TaskParts & { readonly config: SinkConfig },
+  { setup, config, context, problems }: TaskParts & { readonly config: SinkConfig },
   client: Client,
   consumer: Consumer,
   ended: AbortSignal,
@@ -20,7 +19,7 @@ export async function watchSubscription(
       : 'topics.regex matches no topic that may be read';
   const isWanted = ({ name }: { readonly name: string }): boolean =>
     pattern?.test(name) ?? topics.includes(name);
-  while (await pause(CHECK_MS, signal)) {
+  while (await setup.time.pause(CHECK_MS, signal)) {
     try {
       // A task also has no partition if there are more tasks than partitions.
       const exists =

@@ -1,7 +1,6 @@
 /** One run of a connector or a task, from its configuration to its end or failure. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Producer } from '@odradek/client';
-import { pause } from '@odradek/world/node';
 import { commonSettings } from '../config/connector-settings.ts';
 import { unknownConnectorSettings } from '../config/unknown-settings.ts';
 import { ConfigError, RetriableError } from '../data/errors.ts';
@@ -14,7 +13,7 @@ import type { Problems } from '../tasks/problems.ts';
 import { runSink } from '../tasks/sink-task.ts';
 import { runSource } from '../tasks/source-task.ts';
 import type { Counters } from '../tasks/task.ts';
-import { backoffMs, untilAborted } from '../waiting.ts';
+import { untilAborted } from '../waiting.ts';
 import type { Leader } from './leader.ts';
 import type { WorkerParts } from './parts.ts';
 
@@ -104,7 +103,7 @@ async function runConnector(
       ...withVariables(task, properties, stored.properties),
       ...javaTaskClass(connector),
     }));
-    await despiteRebalances(signal, async () => {
+    await despiteRebalances(attempt, async () => {
       const current = configs.connectors.get(name) ?? stored;
       if (current.tasksRevision < current.revision || !isDeepStrictEqual(current.tasks, tasks))
         await leader.requestTasks(name, tasks);
@@ -130,12 +129,9 @@ function javaTaskClass({ name }: AnyConnector): Properties {
     : {};
 }
 
-async function claim(
-  producer: Producer,
-  name: string,
-  { configs, leader, membership, stored, signal }: Attempt,
-): Promise<void> {
-  await despiteRebalances(signal, async () => {
+async function claim(producer: Producer, name: string, attempt: Attempt): Promise<void> {
+  const { configs, leader, membership, stored, signal } = attempt;
+  await despiteRebalances(attempt, async () => {
     if (!configs.isFenced(name)) await leader.requestFencing(name);
     // A worker that is out of the group without knowing it would fence its successor.
     if (!(await membership.confirm()))
@@ -148,14 +144,17 @@ async function claim(
     throw new RetriableError('the tasks were configured anew');
 }
 
-async function despiteRebalances(signal: AbortSignal, step: () => Promise<void>): Promise<void> {
+async function despiteRebalances(
+  { signal, time }: Attempt,
+  step: () => Promise<void>,
+): Promise<void> {
   for (let failureCount = 0; ; failureCount++) {
     signal.throwIfAborted();
     try {
       return await step();
     } catch (error) {
       if (failureCount === LEADER_ATTEMPTS_MAX) throw error;
-      await pause(backoffMs(failureCount, 50, 1000), signal);
+      await time.pause(time.backoffMs(failureCount, 50, 1000), signal);
     }
   }
 }

@@ -1,7 +1,6 @@
 /** What users ask about connectors and do with them. Results and errors are those of the REST API. */
 import { HttpError } from '@odradek/rest';
 import { demandValid, type Validation, validate } from '../config/validation.ts';
-import { askWorker } from '../group/requests.ts';
 import type { Properties } from '../plugin/settings.ts';
 import {
   asProperties,
@@ -74,7 +73,7 @@ export class Connectors {
 
   /** A connector that only another worker has is validated there. */
   validate(properties: Properties): Promise<Validation> {
-    const { configs, plugins, membership, tls } = this.#parts;
+    const { configs, plugins, membership, tls, askWorker } = this.#parts;
     const className = properties['connector.class'] ?? '';
     const url =
       plugins.connectorOf(properties) === undefined

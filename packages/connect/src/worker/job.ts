@@ -1,7 +1,6 @@
 /** Keeps one connector or task running with one configuration, and reports its status. */
 import { setMaxListeners } from 'node:events';
 import { isBrokerError, UsageError } from '@odradek/client';
-import { pause } from '@odradek/world/node';
 import { VERSION } from '../config/plugins.ts';
 import { messageOf, traceOf } from '../config/properties.ts';
 import { ConfigError, DataError, PermanentError } from '../data/errors.ts';
@@ -10,7 +9,6 @@ import { type JobId, NO_TASK, parseJobId } from '../storage/job-id.ts';
 import type { Status } from '../storage/status-store.ts';
 import { Problems } from '../tasks/problems.ts';
 import { Counters } from '../tasks/task.ts';
-import { backoffMs, endsWithin } from '../waiting.ts';
 import { runAttempt } from './attempt.ts';
 import type { Leader } from './leader.ts';
 import type { WorkerParts } from './parts.ts';
@@ -32,7 +30,7 @@ export class Job {
   readonly counters: Counters;
   state: Status['state'] = 'UNASSIGNED';
   /** Of the current attempt. */
-  problems: Problems = new Problems();
+  problems: Problems;
   readonly #parts: WorkerParts & { readonly leader: Leader };
   readonly #stopping = new AbortController();
   readonly #running: Promise<void>;
@@ -43,6 +41,7 @@ export class Job {
   constructor(parts: WorkerParts, leader: Leader, order: Order, predecessor: Job | undefined) {
     this.order = order;
     this.counters = predecessor?.counters ?? new Counters();
+    this.problems = new Problems(parts.time);
     this.#parts = { ...parts, leader };
     this.#running = this.#run(predecessor?.stop());
   }
@@ -58,13 +57,13 @@ export class Job {
   }
 
   async #stop(state: Status['state']): Promise<void> {
-    const { config, configs, report } = this.#parts;
+    const { config, configs, report, time } = this.#parts;
     this.#stopping.abort();
     this.#attempt?.abort();
-    if (!(await endsWithin(config['task.shutdown.graceful.timeout.ms'], this.#running)))
+    if (!(await time.endsWithin(config['task.shutdown.graceful.timeout.ms'], this.#running)))
       report.warn('did not stop in time', this.#where);
     const exists = configs.jobsOf(this.#where.connector).includes(this.order.id);
-    await endsWithin(STATUS_MS_MAX, this.#publish(exists ? state : null));
+    await time.endsWithin(STATUS_MS_MAX, this.#publish(exists ? state : null));
   }
 
   get #where() {
@@ -73,13 +72,13 @@ export class Job {
   }
 
   async #run(predecessorStopped: Promise<void> | undefined): Promise<void> {
-    const { config, report } = this.#parts;
+    const { config, report, time } = this.#parts;
     const longestMs = config['task.restart.backoff.max.ms'];
     await predecessorStopped;
     let lastFailure: string | undefined;
     for (let failureCount = 0; !this.isStopping; failureCount++) {
       if (this.order.target !== 'STARTED') return this.#publish(this.order.target);
-      const startMs = performance.now();
+      const startMs = time.clock.monotonicMs();
       try {
         await this.#runOnce(lastFailure);
       } catch (error) {
@@ -88,14 +87,15 @@ export class Job {
             ...this.#where,
             error: messageOf(error),
           });
-        if (performance.now() - startMs > longestMs) failureCount = 0;
+        if (time.clock.monotonicMs() - startMs > longestMs) failureCount = 0;
         const restarts = config['task.restart.enable'] && !isPermanent(error);
         const restartInMs = restarts
-          ? backoffMs(failureCount, config['task.restart.backoff.ms'], longestMs)
+          ? time.backoffMs(failureCount, config['task.restart.backoff.ms'], longestMs)
           : undefined;
         report.error('failed', { ...this.#where, error: messageOf(error), restartInMs });
         void this.#publish('FAILED', traceOf(error));
-        if (restartInMs === undefined || !(await pause(restartInMs, this.#stopping.signal))) return;
+        if (restartInMs === undefined || !(await time.pause(restartInMs, this.#stopping.signal)))
+          return;
         this.counters.restarts++;
         lastFailure = messageOf(error);
       }
@@ -107,23 +107,24 @@ export class Job {
     const { signal } = this.#attempt;
     setMaxListeners(0, signal);
     const { counters } = this;
-    const problems = new Problems();
+    const { time, config } = this.#parts;
+    const problems = new Problems(time);
     this.problems = problems;
     if (lastFailure !== undefined)
       problems.set('restart', `restarted, and has written nothing since it failed: ${lastFailure}`);
     const writtenBefore = counters.written;
     // An idle task would keep the problem for ever.
-    const settledMs = performance.now() + this.#parts.config['task.restart.backoff.max.ms'];
+    const settledMs = time.clock.monotonicMs() + config['task.restart.backoff.max.ms'];
     let published: string | null | undefined;
     const onRunning = (): void => {
       published = problems.text;
       if (!signal.aborted) void this.#publish('RUNNING', published);
     };
-    using _watch = setInterval(() => {
-      if (counters.written > writtenBefore || performance.now() > settledMs)
+    time.every(PROBLEMS_EVERY_MS, signal, () => {
+      if (counters.written > writtenBefore || time.clock.monotonicMs() > settledMs)
         problems.set('restart', undefined);
       if (published !== undefined && published !== problems.text) onRunning();
-    }, PROBLEMS_EVERY_MS).unref();
+    });
     try {
       await runAttempt({ ...this.#parts, ...this.order, counters, problems, signal, onRunning });
     } finally {

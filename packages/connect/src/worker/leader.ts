@@ -1,9 +1,7 @@
 /** The changes that only the leader of the workers makes, one at a time. */
-import { randomBytes } from 'node:crypto';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Producer } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
-import { askWorker, connectorPath } from '../group/requests.ts';
+import { connectorPath } from '../group/requests.ts';
 import type { Properties } from '../plugin/settings.ts';
 import { type ConfigStore, configEntries, type StoredConnector } from '../storage/config-store.ts';
 import type { Entry } from '../storage/log.ts';
@@ -124,7 +122,7 @@ export class Leader {
 
   /** If the change turns out to be for another worker, sends this request there. */
   async orAsk(change: Promise<unknown>, line: string, body?: unknown): Promise<void> {
-    const { configs, tls } = this.#parts;
+    const { configs, tls, askWorker } = this.#parts;
     await change.catch(async (error: unknown) => {
       if (!(error instanceof Elsewhere)) throw error;
       await askWorker(error.url, line, { body, tls, sessionKey: configs.sessionKey?.key });
@@ -134,24 +132,26 @@ export class Leader {
 
   /** Writes a new session key, if this worker leads and one is due. */
   async renewSessionKey(): Promise<void> {
-    const { configs, config, membership, report } = this.#parts;
+    const { configs, config, membership, report, time, random } = this.#parts;
     const lifetimeMs = config['inter.worker.key.ttl.ms'] || Infinity;
     const isDue = (): boolean =>
-      configs.sessionKey === undefined || Date.now() > configs.sessionKey.createdAtMs + lifetimeMs;
+      configs.sessionKey === undefined ||
+      time.clock.nowMs() > configs.sessionKey.createdAtMs + lifetimeMs;
     if (!membership.isLeader || !isDue()) return;
-    await this.change(() => (isDue() ? [configEntries.sessionKey(randomBytes(32))] : [])).catch(
-      (error: unknown) => report.warn('cannot write a session key', { error: String(error) }),
+    const entry = () => configEntries.sessionKey(Buffer.from(random.bytes(32)), time.clock.nowMs());
+    await this.change(() => (isDue() ? [entry()] : [])).catch((error: unknown) =>
+      report.warn('cannot write a session key', { error: String(error) }),
     );
   }
 
   /** With exactly-once support, a former leader must not be able to write. */
   async #fencingProducer(): Promise<Producer | undefined> {
-    const { client, config, membership } = this.#parts;
+    const { client, config, membership, time } = this.#parts;
     if (config['exactly.once.source.support'] === 'disabled') return undefined;
     if (this.#writer?.generation === membership.generation) return this.#writer.producer;
     this.#dropProducer();
     while (!(await membership.confirm())) {
-      await delay(CONFIRM_PAUSE_MS);
+      await time.clock.sleep(CONFIRM_PAUSE_MS);
       this.demand();
     }
     const producer = client.producer({ transactionalId: `connect-cluster-${config['group.id']}` });

@@ -3,17 +3,23 @@ import type { Client } from '@odradek/client';
 import type { Report, TlsOptions } from '@odradek/world';
 import type { Setup } from '../config/setup.ts';
 import type { Membership } from '../group/membership.ts';
+import type { askWorker } from '../group/requests.ts';
 import type { Stores } from '../storage/stores.ts';
 import type { Loggers } from './loggers.ts';
 
-export interface WorkerParts extends Setup, Stores {
+/** The parts that need no cluster. */
+export interface GivenParts extends Setup {
   /** `host:port`, as other workers reach it. */
   readonly workerId: string;
   readonly url: string;
   readonly tls: TlsOptions | undefined;
+  readonly askWorker: typeof askWorker;
+  readonly loggers: Loggers;
+  readonly report: Report;
+}
+
+export interface WorkerParts extends GivenParts, Stores {
   readonly clusterId: string | null;
   readonly client: Client;
   readonly membership: Membership;
-  readonly loggers: Loggers;
-  readonly report: Report;
 }

@@ -3,7 +3,7 @@
  * other registries forward the request to it. Requests wait while a leader is being elected.
  */
 import { isBrokerError, TimeoutError } from '@odradek/client/any-world';
-import { forward, HttpError, isForwarded, type Reply, type RouteRequest } from '@odradek/rest';
+import { type forward, HttpError, isForwarded, type Reply, type RouteRequest } from '@odradek/rest';
 import { exponentialMs, type TlsOptions, type World } from '@odradek/world';
 import { errors } from '../model/errors.ts';
 import type { Decision } from '../rules/catalog.ts';
@@ -14,6 +14,7 @@ interface WriterParts {
   readonly store: SchemaStore;
   readonly election: Election;
   readonly tls: (() => TlsOptions) | undefined;
+  readonly forward: typeof forward;
   readonly stopped: AbortSignal;
 }
 
@@ -102,7 +103,7 @@ export class Writer {
     if (isForwarded(request)) throw moved;
     try {
       const tls = this.#parts.tls?.();
-      const reply = await forward(request, { origin, tls, timeoutMs: LEADER_WAIT_MS });
+      const reply = await this.#parts.forward(request, { origin, tls, timeoutMs: LEADER_WAIT_MS });
       if (reply.status === 500 && String(reply.body).includes(`"error_code":${moved.code}`)) {
         return errors.forwarding(origin, 'it does not lead any more');
       }

@@ -1,7 +1,8 @@
 /** Keeps a `RegistryState` up to date with the topic, and appends to the topic. */
 import type { Client, Producer } from '@odradek/client/any-world';
 import { CompactedTopic } from '@odradek/client/compacted-topic';
-import type { World } from '@odradek/world';
+import type { Clock, World } from '@odradek/world';
+import { withTimeout } from '@odradek/world/node';
 import { decodeEntry, type Entry, encodeEntry } from './entries.ts';
 import { RegistryState } from './state.ts';
 
@@ -20,6 +21,7 @@ export class SchemaStore {
   readonly state = new RegistryState();
   readonly topic: CompactedTopic;
 
+  readonly #clock: Clock;
   readonly #client: Client;
   readonly #options: StoreOptions;
   readonly #stopped: AbortSignal;
@@ -32,6 +34,7 @@ export class SchemaStore {
     signal: AbortSignal,
   ) {
     const { topic: name, replicationFactor, timeoutMs } = options;
+    this.#clock = clock;
     this.#client = client;
     this.#options = options;
     this.#stopped = signal;
@@ -60,13 +63,14 @@ export class SchemaStore {
   async append(entries: readonly Entry[]): Promise<void> {
     if (entries.length === 0) return;
     const { topic, timeoutMs } = this.#options;
-    const dueMs = performance.now() + timeoutMs;
-    this.#producer ??= this.#client.producer(producerOptions);
-    const signal = AbortSignal.any([this.#stopped, AbortSignal.timeout(timeoutMs)]);
+    const dueMs = this.#clock.monotonicMs() + timeoutMs;
+    const producer = (this.#producer ??= this.#client.producer(producerOptions));
     const records = entries.map((entry) => ({ topic, partition: 0, ...encodeEntry(entry) }));
-    const last = (await this.#producer.sendAll(records, { signal })).at(-1);
+    const send = (timeout: AbortSignal) =>
+      producer.sendAll(records, { signal: AbortSignal.any([this.#stopped, timeout]) });
+    const last = (await withTimeout(this.#clock, timeoutMs, send)).at(-1);
     if (last === undefined || last.baseOffset < 0) return this.catchUp();
     const end = { partition: 0, offset: last.baseOffset + last.recordCount };
-    await this.topic.readTo([end], dueMs - performance.now());
+    await this.topic.readTo([end], dueMs - this.#clock.monotonicMs());
   }
 }

@@ -11,6 +11,23 @@ export function pause(delayMs: number, signal: AbortSignalLike): Promise<boolean
   return slept.then(() => true).catch(() => false);
 }
 
+/** The signal is aborted with a `TimeoutError` if the work takes longer. */
+export async function withTimeout<Result>(
+  clock: Pick<Clock, 'after'>,
+  timeoutMs: number,
+  work: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const timeout = new AbortController();
+  const timer = clock.after(timeoutMs, () =>
+    timeout.abort(new DOMException(`no result within ${timeoutMs} ms`, 'TimeoutError')),
+  );
+  try {
+    return await work(timeout.signal);
+  } finally {
+    timer.cancel();
+  }
+}
+
 export class NodeClock implements Clock {
   #tasks: (() => void)[] = [];
   #spare: (() => void)[] = [];

@@ -1,4 +1,4 @@
-export { NodeClock, pause } from './clock.ts';
+export { NodeClock, pause, withTimeout } from './clock.ts';
 export { NodeDisk } from './disk.ts';
 export { fetchText } from './fetch-text.ts';
 export { NodeNetwork, type NodeNetworkOptions } from './network.ts';
