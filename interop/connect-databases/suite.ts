@@ -12,6 +12,7 @@ import { checkMongodb } from './mongodb.ts';
 import { checkOpensearch } from './opensearch.ts';
 import { checkRedis } from './redis.ts';
 import { type SqlKind, startSqlServer } from './sql-servers.ts';
+import { verifyChecks } from './verify.ts';
 
 const shortParts = {
   postgresql: (score: Score) => checkSql('postgresql', score),
@@ -40,7 +41,7 @@ export const connectDatabases: Suite = {
 
 async function checkSql(kind: SqlKind, score: Score): Promise<void> {
   await using server = await startSqlServer(kind);
-  const checks = { ...captureChecksOf(kind), ...jdbcChecks };
+  const checks = { ...captureChecksOf(kind), ...jdbcChecks, ...verifyChecks };
   for (const [name, check] of Object.entries(checks))
     await score.check(`${kind}: ${name}`, () => check(server));
 }

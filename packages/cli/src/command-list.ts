@@ -214,6 +214,10 @@ export const commands: CommandList = {
     'Makes a connector for change capture read tables again',
     async () => (await import('./commands/connect/snapshot.ts')).connectSnapshot,
   ],
+  'connect verify': [
+    'Compares captured tables with their copies, and names the keys that differ',
+    async () => (await import('./commands/connect/verify.ts')).connectVerify,
+  ],
   'connect try': [
     'Shows the first records of a connector after each transform',
     async () => (await import('./commands/connect/try.ts')).connectTry,

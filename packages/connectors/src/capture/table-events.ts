@@ -121,6 +121,21 @@ export class TableEvents {
     return this.#event('r', { after }, source);
   }
 
+  /** An event with nulls for all values, which shows where the table's rows would go. */
+  blank(source: Struct): SourceRecord {
+    const row: Cell[] = [];
+    for (const { index } of [...this.#keyColumns, ...this.#valueColumns]) row[index] = null;
+    return this.read(row, source);
+  }
+
+  /** The columns that have a value in the row, such as NaN, and null in its event. */
+  nulledIn(row: Row, { value }: SourceRecord): readonly string[] {
+    const { after } = value as { readonly after: Struct };
+    return this.#valueColumns
+      .filter(({ name, index }) => after[name] === null && row[index] !== null)
+      .map(({ name }) => name);
+  }
+
   /** An update of the key is a delete and a create, so that compaction removes the old key. */
   changed(change: Change, source: Struct): readonly SourceRecord[] {
     const { op, before, after } = change;

@@ -66,14 +66,14 @@ const rowSchemaOf = bySchema(
     envelope.fields?.find(({ name }) => name === 'after')?.schema ?? null,
 );
 
-class Rows {
-  readonly #task: SinkTask<DebeziumConfig>;
+export class Rows {
+  readonly #task: Pick<SinkTask<DebeziumConfig>, 'config' | 'log'>;
   readonly #format: string;
   /** The last one, since neighbours of one table must share it to share a statement. */
   #table: { readonly text: string; readonly name: TableName } | undefined;
   readonly #warned = new Set<string>();
 
-  constructor(task: SinkTask<DebeziumConfig>) {
+  constructor(task: Pick<SinkTask<DebeziumConfig>, 'config' | 'log'>) {
     this.#task = task;
     this.#format = task.config['collection.name.format'] ?? task.config['table.name.format'];
   }

@@ -117,7 +117,7 @@ function withZeroDates({ schema, parse }: ColumnType, column: MysqlColumn): Colu
 }
 
 /** 0.1 rather than 0.10000000149011612. */
-function shortestFloat(text: string): number {
+export function shortestFloat(text: string): number {
   const exact = Math.fround(Number(text));
   return (
     [6, 7, 8, 9]

@@ -1,0 +1,48 @@
+/** `@odradek/connect/inspection`: a connector as a worker sees it, for tools that do not run it. */
+import type { ConnectRecord } from '../data/record.ts';
+import { configure } from '../plugin/configure.ts';
+import { type Properties, parseConfig } from '../plugin/settings.ts';
+import { Outgoing, sourceStages } from '../tasks/stages.ts';
+import { sinkSettings } from './connector-settings.ts';
+import { type SetupOptions, setUp } from './setup.ts';
+
+export interface InspectedConnector {
+  /** The full name of its plugin. */
+  readonly className: string;
+  /** With the values of variables. */
+  readonly properties: Properties;
+  /** Applies its transforms. Null if they drop the record. */
+  transform(record: ConnectRecord): ConnectRecord | null;
+  /** Whether it is a sink that subscribes to the topic. */
+  reads(topic: string): boolean;
+}
+
+/** Throws `ConfigError`. Connects to nothing. */
+export async function inspect(
+  given: Properties,
+  options: SetupOptions,
+): Promise<InspectedConnector> {
+  const setup = await setUp(options);
+  const properties = setup.variables.resolve(given);
+  const connector = setup.plugins.get(properties['connector.class'] ?? '', 'source', 'sink');
+  configure(connector, properties);
+  const sink = connector.type === 'sink' ? parseConfig(sinkSettings, properties) : undefined;
+  // Its own converters are not used, and may need settings that only its worker has.
+  const stages = await sourceStages(setup, {
+    ...properties,
+    'key.converter': 'StringConverter',
+    'value.converter': 'StringConverter',
+  });
+  const transforms = stages.filter(({ kind }) => kind === 'TRANSFORMATION');
+  return {
+    className: connector.name,
+    properties,
+    transform(record) {
+      const item = new Outgoing(record);
+      for (const { apply } of transforms) if (!item.isDropped) apply(item);
+      return item.isDropped ? null : item.record;
+    },
+    reads: (topic) =>
+      sink !== undefined && (sink['topics.regex']?.test(topic) ?? sink.topics.includes(topic)),
+  };
+}

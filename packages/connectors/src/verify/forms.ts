@@ -1,0 +1,154 @@
+/**
+ * One text for each value that a column can hold, made from its cell and from an event's field. This
+ * shares no conversion with the sink, so that a value which the sink changes gives two texts.
+ */
+import { asBuffer, Decimal, isNull, isStruct, type Schema, toJsonText } from '@odradek/connect';
+import { withoutTrailingZeros } from '../capture/types.ts';
+import type { TableColumn } from '../jdbc/database.ts';
+import { debezium } from '../jdbc/kinds.ts';
+import type { TimeZone } from '../jdbc/time-zone.ts';
+import { shortestFloat } from '../mysql/types.ts';
+import { parseArray, parseHstore } from '../postgresql/literals.ts';
+import type { Form } from './form.ts';
+import { durationForm, timeForm, timestampForm } from './time-forms.ts';
+
+type Target = Pick<TableColumn, 'type' | 'form'>;
+
+export function formOf(column: Target, zone: TimeZone): Form {
+  const type = column.type.toLowerCase();
+  if (type.endsWith('[]')) return arrayForm(formOf({ ...column, type: type.slice(0, -2) }, zone));
+  if (column.form === 'bits as text') return bitsForm('0b0');
+  if (column.form === 'bits as bytes') return bitsForm('0x0');
+  if (column.form === 'point as text') return pointForm;
+  if (column.form === 'shape as bytes') return shapeForm;
+  if (/^(date|datetime|timestamp)\b/.test(type))
+    return timestampForm(column.form === 'local time' ? zone : undefined);
+  if (/^time\b/.test(type)) return timeForm;
+  if (type === 'interval') return durationForm;
+  if (/^jsonb?$/.test(type)) return jsonForm;
+  if (type === 'hstore') return hstoreForm;
+  if (/bytea|blob|binary/.test(type)) return bytesForm;
+  if (
+    /^((tiny|small|medium|big)?int(eger)?|numeric|decimal|real|double|money|year|oid)\b/.test(type)
+  )
+    return numberForm;
+  if (/^bool(ean)?$/.test(type))
+    return { ...numberForm, ofCell: (text) => ({ t: '1', f: '0' })[text] ?? text };
+  // MySQL's, which is selected with all digits of a double.
+  if (column.type === 'float')
+    return { ...numberForm, ofCell: (text) => numberText(String(shortestFloat(text))) };
+  return /^(bp)?char(acter)?$/.test(type) ? paddedForm : textForm;
+}
+
+const numberForm: Form = {
+  ofCell: (text) => numberText(text.replaceAll(/[$,]/g, '')),
+  ofValue(value, schema) {
+    if (typeof value === 'boolean') return String(Number(value));
+    const text = typeof value === 'string' ? value : digitsOf(value, schema);
+    return text && numberText(text);
+  },
+};
+
+const textForm: Form = {
+  ofCell: (text) => text,
+  ofValue(value, schema) {
+    if (typeof value === 'string') return value;
+    const isNested = Array.isArray(value) || value instanceof Map || isStruct(value);
+    return digitsOf(value, schema) ?? (isNested ? toJsonText(value, schema) : undefined);
+  },
+};
+
+/** Spaces at the end mean nothing in `char(n)`. */
+const paddedForm: Form = {
+  ofCell: withoutPadding,
+  ofValue(value, schema) {
+    const text = textForm.ofValue(value, schema);
+    return text && withoutPadding(text);
+  },
+};
+
+const bytesForm: Form = {
+  ofCell: (text) => text.replace('\\x', ''),
+  ofValue(value) {
+    if (typeof value === 'string') return Buffer.from(value).toString('hex');
+    return value instanceof Uint8Array ? asBuffer(value).toString('hex') : undefined;
+  },
+};
+
+const jsonForm: Form = {
+  ofCell: jsonText,
+  ofValue: (value, schema) =>
+    jsonText(typeof value === 'string' ? value : toJsonText(value, schema)),
+};
+
+const hstoreForm: Form = {
+  ofCell: (text) => jsonText(JSON.stringify(Object.fromEntries(parseHstore(text)))),
+  ofValue: (value, schema) =>
+    value instanceof Map
+      ? jsonText(JSON.stringify(Object.fromEntries(value)))
+      : jsonForm.ofValue(value, schema),
+};
+
+const pointForm: Form = {
+  ofCell: (text) => text.slice(1, -1).split(',').map(Number).join(),
+  ofValue: (value) => (isStruct(value) ? `${value['x']},${value['y']}` : undefined),
+};
+
+const shapeForm: Form = {
+  ofCell: (text) => `${Buffer.from(text, 'hex').readUInt32LE()}:${text.slice(8)}`,
+  ofValue: (value) =>
+    isStruct(value) && value['wkb'] instanceof Uint8Array
+      ? `${value['srid'] ?? 0}:${asBuffer(value['wkb']).toString('hex')}`
+      : undefined,
+};
+
+function bitsForm(prefix: string): Form {
+  return {
+    ofCell: (text) => String(BigInt(prefix + text)),
+    ofValue: (value, schema) =>
+      value instanceof Uint8Array && schema?.name === debezium.bits
+        ? String(value.reduceRight((sum, byte) => sum * 256n + BigInt(byte), 0n))
+        : numberForm.ofValue(value, schema),
+  };
+}
+
+function arrayForm(item: Form): Form {
+  return {
+    ofCell: (text) =>
+      JSON.stringify(parseArray(text).map((cell) => (cell === null ? null : item.ofCell(cell)))),
+    ofValue(value, schema) {
+      if (!Array.isArray(value)) return undefined;
+      const items = value.map((each) => (isNull(each) ? null : item.ofValue(each, schema?.items)));
+      return items.includes(undefined) ? undefined : JSON.stringify(items);
+    },
+  };
+}
+
+function digitsOf(value: unknown, schema: Schema | undefined): string | undefined {
+  if (typeof value === 'number' || typeof value === 'bigint' || value instanceof Decimal)
+    return String(value);
+  if (schema?.name !== debezium.variableScale || !isStruct(value)) return undefined;
+  return String(Decimal.fromBytes(value['value'] as Buffer, Number(value['scale'])));
+}
+
+function numberText(text: string): string {
+  if (/^(0|-?[1-9]\d*)$/.test(text) || !/^[-+]?\.?\d/.test(text)) return text;
+  return withoutTrailingZeros(String(Decimal.parse(text)));
+}
+
+function withoutPadding(text: string): string {
+  let end = text.length;
+  while (text[end - 1] === ' ') end--;
+  return text.slice(0, end);
+}
+
+/** With sorted keys and exact numbers. Those become text, so real text gets a mark. */
+function jsonText(text: string): string {
+  const revive = (_: string, value: unknown, context?: { source?: string }): unknown => {
+    if (typeof value === 'number') return numberText(context?.source ?? String(value));
+    if (typeof value === 'string') return `'${value}`;
+    if (!isStruct(value)) return value;
+    return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
+  };
+  return JSON.stringify(JSON.parse(text, revive));
+}

@@ -1,0 +1,75 @@
+/** Reads the captured tables as a trial does: in one snapshot, without a slot or a publication. */
+import { ConfigError, type SourceTask } from '@odradek/connect';
+import type { InspectedConnector } from '@odradek/connect/inspection';
+import type { ChangeLog, TableRows } from '../capture/change-log.ts';
+import { isIncluded } from '../capture/filters.ts';
+import { type CaptureConfig, resolved } from '../capture/settings.ts';
+import { examineServer } from '../mysql/catalog.ts';
+import { MysqlLog } from '../mysql/change-log.ts';
+import { MysqlConnection } from '../mysql/connection.ts';
+import { serverOf as mysqlServerOf, mysqlSettings } from '../mysql/settings.ts';
+import { mysqlSource } from '../mysql/source.ts';
+import { PostgresLog } from '../postgresql/change-log.ts';
+import { PostgresConnection } from '../postgresql/connection.ts';
+import { serverOf as postgresServerOf, postgresSettings } from '../postgresql/settings.ts';
+import { postgresSource } from '../postgresql/source.ts';
+
+interface Reading {
+  readonly signal: AbortSignal;
+  /** For a column that the lists include, but whose type events cannot hold. */
+  onLeftOut(table: string, column: string): void;
+}
+
+export async function* sourceTables(
+  { className, properties }: InspectedConnector,
+  reading: Reading,
+): AsyncGenerator<TableRows> {
+  if (className === postgresSource.name) {
+    const task = trialOf(resolved(postgresSettings, properties), reading);
+    using sql = await PostgresConnection.open(postgresServerOf(task.config), task.signal);
+    yield* snapshotOf(await PostgresLog.open(sql, task));
+  } else if (className === mysqlSource.name) {
+    const task = trialOf(resolved(mysqlSettings, properties), reading);
+    using sql = await MysqlConnection.open(mysqlServerOf(task.config), task.signal);
+    yield* snapshotOf(new MysqlLog(sql, task, await examineServer(sql)));
+  } else
+    throw new ConfigError(
+      `the source must capture the changes of PostgreSQL, MySQL or MariaDB, but is ${className}`,
+    );
+}
+
+async function* snapshotOf(log: ChangeLog): AsyncGenerator<TableRows> {
+  await log.begin();
+  if ((await log.tables()).length === 0)
+    throw new ConfigError('the source captures no table: check its lists of tables');
+  yield* log.snapshot();
+}
+
+/** A snapshot by itself has no offsets, and writes no records. */
+function trialOf<Config extends CaptureConfig>(
+  { config, properties }: Pick<SourceTask<Config>, 'config' | 'properties'>,
+  { signal, onLeftOut }: Reading,
+): SourceTask<Config> {
+  const ignore = (): undefined => undefined;
+  const warn = (_: string, { table, column }: Readonly<Record<string, unknown>> = {}): void => {
+    if (typeof column === 'string' && isIncluded(config, 'column', `${table}.${column}`))
+      onLeftOut(String(table), column);
+  };
+  return {
+    name: properties['name'] ?? '',
+    config,
+    properties,
+    signal,
+    isTrial: true,
+    log: { error: warn, warn, info: ignore, debug: ignore },
+    reject: (_, error) => {
+      throw error;
+    },
+    offsetOf: async () => undefined,
+    setProblem: ignore,
+    advance: ignore,
+    onWritten: ignore,
+    onRefused: ignore,
+    onCommitted: ignore,
+  };
+}
