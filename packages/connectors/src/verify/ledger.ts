@@ -43,16 +43,16 @@ export class Ledger implements Disposable {
   add(side: Side, copy: number, key: string, cells: string): void {
     const sql = this.#statements;
     if (this.#isFirstRound && side === 'source')
-      sql.run`INSERT INTO pairs (copy, key, source, sources) VALUES (${copy}, ${key}, ${cells}, 1)
+      void sql.run`INSERT INTO pairs (copy, key, source, sources) VALUES (${copy}, ${key}, ${cells}, 1)
         ON CONFLICT DO UPDATE SET sources = sources + 1`;
     else if (this.#isFirstRound)
-      sql.run`INSERT INTO pairs (copy, key, target, targets) VALUES (${copy}, ${key}, ${cells}, 1)
+      void sql.run`INSERT INTO pairs (copy, key, target, targets) VALUES (${copy}, ${key}, ${cells}, 1)
         ON CONFLICT DO UPDATE SET target = excluded.target, targets = targets + 1`;
     else if (side === 'source')
-      sql.run`UPDATE pairs SET source = ${cells}, sources = sources + 1
+      void sql.run`UPDATE pairs SET source = ${cells}, sources = sources + 1
         WHERE copy = ${copy} AND key = ${key} AND state = 'open'`;
     else
-      sql.run`UPDATE pairs SET target = ${cells}, targets = targets + 1
+      void sql.run`UPDATE pairs SET target = ${cells}, targets = targets + 1
         WHERE copy = ${copy} AND key = ${key} AND state = 'open'`;
   }
 
