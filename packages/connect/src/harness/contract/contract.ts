@@ -1,5 +1,5 @@
 /** Turns the definitions of checks into those of one subject. */
-import { numberedRows, valueRows } from './rows.ts';
+import { numberedRows, type Row, valueRows } from './rows.ts';
 import { newPlace, type Scene } from './scene.ts';
 import type { Subject } from './subject.ts';
 
@@ -24,8 +24,8 @@ export function contractOf<Id extends string, Own extends Subject<Id>>(
 ): Contract {
   const { seed = 1 } = subject;
   const exemptions: string[] = [];
-  const byReason = Map.groupBy(valueRows(seed), (row) => subject.leavesOut?.(row) || undefined);
-  const values = byReason.get(undefined) ?? [];
+  const all = valueRows(seed);
+  const values = all.filter((row) => !subject.leavesOut?.(row));
   const checks = (Object.keys(definitions) as Id[]).flatMap((id) => {
     const { name, needs, run } = definitions[id];
     const reason = subject.exempt?.[id]?.trim();
@@ -49,9 +49,15 @@ export function contractOf<Id extends string, Own extends Subject<Id>>(
     };
     return { id, name, run: inNewPlace };
   });
-  for (const [reason, rows] of byReason) {
-    const types = [...new Set(rows.map(({ type }) => type))].join(', ');
-    if (reason !== undefined) exemptions.push(`${rows.length} values (${types}): ${reason}`);
-  }
+  exemptions.push(...leftOut(all, subject));
+  for (const [name, converter] of Object.entries(subject.converters ?? {}))
+    exemptions.push(...leftOut(values, converter).map((line) => `through ${name}, ${line}`));
   return { checks, exemptions };
+}
+
+function leftOut(rows: readonly Row[], judge: Pick<Subject, 'leavesOut'>): string[] {
+  return [...Map.groupBy(rows, (row) => judge.leavesOut?.(row))].flatMap(([reason, own]) => {
+    const types = [...new Set(own.map(({ type }) => type))].join(', ');
+    return reason ? `${own.length} values (${types}): ${reason}` : [];
+  });
 }

@@ -4,9 +4,11 @@ import { DataError } from '../../data/errors.ts';
 import type { Typed } from '../../data/schema.ts';
 import type { Conversion } from '../../plugin/plugin.ts';
 import { parseConfig } from '../../plugin/settings.ts';
-import type { Subject } from './subject.ts';
+import type { ContractConverter, Subject } from './subject.ts';
 
-export async function conversionsOf({ converters }: Subject): Promise<[string, Conversion][]> {
+export async function conversionsOf({
+  converters,
+}: Subject): Promise<[string, ContractConverter][]> {
   const json = await jsonConverter.create(parseConfig(jsonConverter.settings, {}), 'value');
   return Object.entries({ JSON: json, ...converters });
 }

@@ -120,7 +120,8 @@ async function checkValues(scene: SinkScene): Promise<void> {
   const rowsByConverter = new Map<string, readonly Row[]>();
   const sent: Row[] = [];
   for (const [name, conversion] of await conversionsOf(scene.subject)) {
-    const rows = shifted(scene.values, 1000 * rowsByConverter.size);
+    const fitting = scene.values.filter((row) => !conversion.leavesOut?.(row));
+    const rows = shifted(fitting, 1000 * rowsByConverter.size);
     rowsByConverter.set(name, rows);
     for (const row of rows) {
       const read = await throughTopic(conversion, run.valueFor(row), `${scene.place.name}_${name}`);

@@ -145,7 +145,8 @@ async function checkValues(scene: SourceScene): Promise<void> {
       const fields = read && run.fieldsOf(read.value);
       if (fields !== undefined) arrived.push(fields);
     }
-    lines.push(...differences([...values, ...later], arrived).map((line) => `${name}: ${line}`));
+    const fitting = [...values, ...later].filter((row) => !conversion.leavesOut?.(row));
+    lines.push(...differences(fitting, arrived).map((line) => `${name}: ${line}`));
   }
   demandNoDifferences(lines, seed);
 }

@@ -27,7 +27,9 @@ export class SourceRun implements AsyncDisposable {
   }
 
   get arrived(): Struct[] {
-    return this.records.flatMap(({ value }) => this.fieldsOf(value) ?? []);
+    return this.records
+      .map(({ value }) => this.fieldsOf(value))
+      .filter((each) => each !== undefined);
   }
 
   fieldsOf(value: unknown): Struct | undefined {

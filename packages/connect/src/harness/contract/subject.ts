@@ -16,6 +16,11 @@ export interface Place {
   readonly signal: AbortSignal;
 }
 
+export interface ContractConverter extends Conversion {
+  /** The reason, if the format has no such value. */
+  leavesOut?(row: Row): string | undefined;
+}
+
 type Awaitable<Result> = Result | Promise<Result>;
 
 export interface Subject<CheckId extends string = never> {
@@ -31,7 +36,7 @@ export interface Subject<CheckId extends string = never> {
   /** The reason, if the system has no such type or value. */
   leavesOut?(row: Row): string | undefined;
   /** Further converters by name. Values always go through JSON with schemas. */
-  readonly converters?: Readonly<Record<string, Conversion>>;
+  readonly converters?: Readonly<Record<string, ContractConverter>>;
   /** The reason for each check that does not apply. */
   readonly exempt?: Readonly<Partial<Record<CheckId, string>>>;
   /** Of the random values; 1 by default. */
