@@ -27,6 +27,7 @@ export async function taskContexts(
     config: configure(connector, properties),
     log,
     signal,
+    discardsRecords: connector.type === 'source',
     setProblem: (key, message) => {
       if (message !== undefined && message !== problems.get(key)) log.warn(message);
       if (message === undefined) problems.delete(key);

@@ -14,6 +14,8 @@ export interface ConnectorContext<Config> {
   readonly log: Report;
   /** Aborted when the work has to stop. Everything that waits must use it. */
   readonly signal: AbortSignal;
+  /** True under `connect try` and `testSource`: no record reaches a topic, so `tasks` prepares none. */
+  readonly discardsRecords?: boolean;
   /**
    * Logs what keeps it from doing all of its work, such as a table that is missing, and shows that
    * in its status. The message replaces the last one with this key, and undefined removes it.

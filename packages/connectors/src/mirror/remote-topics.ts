@@ -63,6 +63,7 @@ export class RemoteTopics {
       const has = present.get(this.#policy.remoteName(topic)) ?? 0;
       const isComplete =
         has >= count ||
+        this.#context.discardsRecords === true ||
         (await this.#attempt(`create the copy of ${topic}`, () => this.#grow(topic, has, count)));
       if (isComplete || has > 0) this.#counts.set(topic, isComplete ? count : has);
     }

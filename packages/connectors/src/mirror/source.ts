@@ -24,6 +24,7 @@ import { RemoteTopics, topicSettings } from './remote-topics.ts';
 import { schedule, TICK_MS } from './schedule.ts';
 import { intervalMs, javaClasses, sharedSettings } from './settings.ts';
 import { nameOf, type SourcePartition, SourcePositions } from './source-positions.ts';
+import { watchSource } from './source-watch.ts';
 
 const ASSIGNED = 'task.assigned.partitions';
 const SYNC_INTERVAL_MS = 1000;
@@ -130,6 +131,7 @@ async function* copy(task: Task, source: Client): AsyncGenerator<readonly Source
     ([, topic = '', partition]) => ({ cluster, partition: Number(partition), topic }),
   );
   const positions = new SourcePositions(task, source.admin());
+  using _watch = watchSource(task, consumer, partitions);
   await positions.restore(consumer, partitions);
 
   while (!signal.aborted) {
