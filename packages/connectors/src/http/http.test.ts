@@ -18,6 +18,8 @@ type Handler = (
 
 function serve(t: TestContext, handle: Handler): Promise<string> {
   return mockServer(t, (request, body) => {
+    // The sink's validation, which any status satisfies.
+    if (request.method === 'OPTIONS') return [405];
     const [status, json, headers = {}] = handle(request, String(body));
     return [status, JSON.stringify(json), headers];
   });
@@ -61,7 +63,8 @@ test('the sink renews its token, retries, keeps its rate, and finds the bad reco
   const url = await serve(t, ({ url: path, method, headers }, body) => {
     if (path === '/token') return [200, { access_token: `t${++tokens}` }];
     if (++calls === 1) return [429, {}, { 'retry-after': '0' }];
-    if (headers.authorization === 'Bearer t1') return [401];
+    // The first token is that of the validation.
+    if (headers.authorization === 'Bearer t2') return [401];
     if (body.includes('bad')) return [422];
     accepted.push(`${method} ${path} ${body}`);
     return [204];
@@ -166,6 +169,14 @@ test('a batch has JSON text as it is, and a retry shows in the status', async (t
   await sink.write(['{"a":1.0}', Buffer.from('[2]'), '{no', '3'].map((value) => ({ value })));
   const body = '[{"a":1.0},[2],"{no","3"]';
   assert.deepEqual([...seen, sink.problems.size], [[body, 0], [body, 1], 0]);
+});
+
+test("the sink's validation finds a wrong OAuth client", async (t) => {
+  const url = await serve(t, () => [401, { error: 'invalid_client' }]);
+  await assert.rejects(
+    exampleSink('http#crm', { url, 'oauth2.token.url': `${url}/token` }),
+    /cannot get an OAuth token.*invalid_client/,
+  );
 });
 
 test('settings that would protect nothing are refused', async () => {

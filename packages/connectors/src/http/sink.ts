@@ -12,6 +12,7 @@ import {
   toJsonText,
 } from '@odradek/connect';
 import { isTemporaryStatus } from '@odradek/world/node/http';
+import { faultsOrProbe, PROBE_TIMEOUT_MS, probeContext } from '../tasks/checks.ts';
 import { encodePayload, fillPath } from '../text/payload.ts';
 import { ApiClient, apiFaults, apiSettings } from './api-client.ts';
 import { httpUrl, StatusError } from './request.ts';
@@ -46,7 +47,16 @@ export const httpSink = sinkConnector({
   summary: 'Sends the values of records to an HTTP API, in order.',
   settings,
   otherSettings: [],
-  validate: (config) => apiFaults(config, config.url),
+  validate: (config, context) =>
+    faultsOrProbe(apiFaults(config, config.url), 'url', async () => {
+      const once = { ...config, 'max.retries': 0, 'request.timeout.ms': PROBE_TIMEOUT_MS };
+      // Not to the path, where a simple receiver would take any request for a record.
+      await new ApiClient(probeContext(once, context))
+        .send(new URL('/', config.url).href, { method: 'OPTIONS', headers: {} })
+        .catch((error: unknown) => {
+          if (!(error instanceof StatusError)) throw error;
+        });
+    }),
 
   open(task) {
     const { url, 'behavior.on.null.values': onNull } = task.config;
