@@ -10,6 +10,8 @@ interface Read {
   readonly count: number;
   /** Of the contents that were read to their end. Directories by the clock can give it several. */
   readonly tags: readonly string[];
+  /** Stands for its first value. An offset of an older version has none. */
+  readonly first?: string | undefined;
 }
 
 export class ReadObjects {
@@ -21,16 +23,17 @@ export class ReadObjects {
   constructor(stored: Position | undefined) {
     this.#from = Number(stored?.['from'] ?? stored?.['startOffset'] ?? 0);
     if (stored === undefined) return;
-    for (const [, start, count, tags = ''] of String(stored['recent']).matchAll(
-      /(\d+):(\d+):(\S*)/g,
+    for (const [, start, count, tags = '', first] of String(stored['recent']).matchAll(
+      /(\d+):(\d+):([\w,-]*)(?:\^(\S+))?/g,
     ))
       this.#recent.set(Number(start), {
         count: Number(count),
         tags: tags.split(',').filter(Boolean),
+        first,
       });
     const startOffset = Number(stored['startOffset']);
-    const tags = this.#recent.get(startOffset)?.tags ?? [];
-    this.#recent.set(startOffset, { count: Number(stored['read']), tags });
+    const known = this.#recent.get(startOffset);
+    this.#recent.set(startOffset, { tags: [], ...known, count: Number(stored['read']) });
   }
 
   /** Objects that start before this offset count as read. */
@@ -42,7 +45,8 @@ export class ReadObjects {
   get position(): Position {
     const parts = Array.from(
       this.#recent,
-      ([start, { count, tags }]) => `${start}:${count}:${tags.join()}`,
+      ([start, { count, tags, first }]) =>
+        `${start}:${count}:${tags.join()}${first ? `,^${first}` : ''}`,
     );
     return { from: this.#from, recent: parts.join(' ') };
   }
@@ -51,14 +55,21 @@ export class ReadObjects {
     return startOffset < this.#from || this.#recent.get(startOffset)?.tags.includes(tag) === true;
   }
 
-  /** An object that starts at the same offset starts with the same values. */
-  countOf(startOffset: number): number {
-    return this.#recent.get(startOffset)?.count ?? 0;
+  /**
+   * Returns how many values of this object were read. One that is written again starts with the same
+   * value, unless it is of a recreated topic.
+   */
+  begin(startOffset: number, first: string): number {
+    const known = this.#recent.get(startOffset);
+    const count = (known?.first ?? first) === first ? (known?.count ?? 0) : 0;
+    this.#recent.set(startOffset, { count, tags: known?.tags ?? [], first });
+    return count;
   }
 
   add(startOffset: number, tag: string, count: number): void {
-    const tags = [...(this.#recent.get(startOffset)?.tags ?? []), tag].slice(-REMEMBERED_MAX);
-    this.#recent.set(startOffset, { count: Math.max(count, this.countOf(startOffset)), tags });
+    const known = this.#recent.get(startOffset);
+    const tags = [...(known?.tags ?? []), tag].slice(-REMEMBERED_MAX);
+    this.#recent.set(startOffset, { ...known, count: Math.max(count, known?.count ?? 0), tags });
     if (this.#recent.size <= REMEMBERED_MAX) return;
     const oldest = Math.min(...this.#recent.keys());
     this.#recent.delete(oldest);

@@ -4,10 +4,12 @@ import {
   ConfigError,
   type ConfigOf,
   DataError,
+  type Position,
   type SourceRecord,
   type SourceTask,
   setting,
   sourceConnector,
+  toJsonText,
 } from '@odradek/connect';
 import { pause } from '@odradek/world/node';
 import { bucketSettings, checkBucket, openBucket } from './bucket.ts';
@@ -110,7 +112,7 @@ async function findObjects(
         );
       continue;
     }
-    const tag = hash('sha256', version, 'base64url').slice(0, 8);
+    const tag = tagOf(version);
     if (startOffset > progress.to || progress.done.has(startOffset, tag)) continue;
     progress.objects.push({ key, startOffset, tag, format: format as StoredObject['format'] });
     if (progress.objects.length < 2 * OBJECTS_MAX) continue;
@@ -145,13 +147,17 @@ async function* replay(
   const { config } = task;
   const topic = config.topic.replaceAll('${topic}', sourcePartition.topic);
   const partition = config['keep.partitions'] ? sourcePartition.partition : undefined;
-  const skipped = done.countOf(startOffset);
-  const before = { ...done.position, place: placeOf(task), seenMs: newestMs };
+  let skipped = 0;
+  let before: Position = {};
   const batch: SourceRecord[] = [];
   let read = 0;
   try {
     const { schema: valueSchema, values } = await (await formats[format]()).read(bytes);
     for await (const value of values) {
+      if (read === 0) {
+        skipped = done.begin(startOffset, tagOf(toJsonText(value)));
+        before = { ...done.position, place: placeOf(task), seenMs: newestMs };
+      }
       if (++read > skipped)
         batch.push({
           topic,
@@ -170,6 +176,10 @@ async function* replay(
   }
   done.add(startOffset, tag, read);
   yield batch;
+}
+
+function tagOf(text: string): string {
+  return hash('sha256', text, 'base64url').slice(0, 8);
 }
 
 function inOrder(objects: readonly StoredObject[]): StoredObject[] {
