@@ -62,6 +62,8 @@ export interface Database extends Disposable {
   run(sql: string): Promise<unknown>;
   /** Returns the number of rows found if `isCounted`. */
   write(write: Write): Promise<number>;
+  /** What to select instead of `ALIAS.*`, if that would lose digits. */
+  exactColumns?(from: string, alias: string): Promise<string>;
   select(
     sql: string,
     rowsMax: number,

@@ -2,7 +2,8 @@ import { DataError, Decimal, type Schema, schemas } from '@odradek/connect';
 import type { FieldPacket } from 'mysql2';
 import { backQuoted, isBinary, MysqlConnection } from '../mysql/connection.ts';
 import { oldTypeCodes, typeCodes } from '../mysql/type-codes.ts';
-import { type ColumnType, plainTypes } from '../sql/columns.ts';
+import { shortestFloat } from '../mysql/types.ts';
+import { type Column, type ColumnType, plainTypes } from '../sql/columns.ts';
 import type { Server } from '../sql/server.ts';
 import { connectTimes } from '../sql/time.ts';
 import { codeOf, type Database, type TableColumn, type TableName, type Write } from './database.ts';
@@ -10,6 +11,10 @@ import { type ExactKind, exactKindOf, type Kind } from './kinds.ts';
 import { statementsOf } from './statements.ts';
 
 const UNSIGNED_FLAG = 32;
+/** The decimals of a float that is not declared with a number of them. */
+const ANY_DECIMALS = 31;
+/** Marks the name of a float that is selected as a double. */
+const WIDENED = 'float as double: ';
 const BITS_MAX = 64;
 const OUT_OF_RANGE = '1690';
 
@@ -84,6 +89,10 @@ export async function openMysql(server: Server, signal: AbortSignal): Promise<Da
       /^(1265|1364|1366|3819)$/.test(codeOf(error, 'errno')),
     run: (text) => sql.query(text),
     write: (write) => writeRows(sql, write),
+    async exactColumns(from, alias) {
+      const fields = await sql.fieldsOf(`SELECT * FROM ${from} AS ${alias} LIMIT 0`);
+      return fields.map((field) => exactColumn(field, alias)).join();
+    },
     async *select(text, rowsMax) {
       for await (const { fields, rows } of sql.cursor(text, rowsMax))
         yield {
@@ -92,6 +101,7 @@ export async function openMysql(server: Server, signal: AbortSignal): Promise<Da
             optional: true,
             isLocalTime: field.columnType === oldTypeCodes.datetime,
             ...typeOf(field),
+            ...narrowed(field),
           })),
           rows,
         };
@@ -171,6 +181,18 @@ function columnOfType(definition: string): Pick<TableColumn, 'type' | 'form'> {
   if (/point|linestring|polygon|geom/.test(type)) return { type, form: 'shape as bytes' };
   if (type === 'bit') return { type, form: 'bits as bytes' };
   return { type, form: type === 'datetime' ? 'local time' : undefined };
+}
+
+/** The server prints six digits of a float, but all of a double. */
+function exactColumn({ name, columnType, decimals }: FieldPacket, alias: string): string {
+  const column = `${alias}.${backQuoted(name)}`;
+  if (columnType !== typeCodes.float || decimals < ANY_DECIMALS) return column;
+  return `${column} + 0e0 AS ${backQuoted(WIDENED + name)}`;
+}
+
+function narrowed({ name }: FieldPacket): Partial<Column> {
+  if (!name.startsWith(WIDENED)) return {};
+  return { name: name.slice(WIDENED.length), schema: schemas.float32, parse: shortestFloat };
 }
 
 function typeOf(field: FieldPacket): ColumnType {

@@ -99,7 +99,11 @@ export class PolledQuery {
       ]);
       return [{ ...record, sourcePartition, sourceOffset: this.#offset }];
     };
-    for await (const batch of this.#database.select(this.#sql(), this.#config['batch.max.rows'])) {
+    const all = (await this.#database.exactColumns?.(this.#origin.from, 'polled')) ?? 'polled.*';
+    for await (const batch of this.#database.select(
+      this.#sql(all),
+      this.#config['batch.max.rows'],
+    )) {
       const columns = batch.columns
         .slice(0, batch.columns.length - parts.length)
         .map((each) => inZone(each, zone));
@@ -158,9 +162,9 @@ export class PolledQuery {
     return this.#database.isPast(time, delaySeconds - aheadMs / 1000);
   }
 
-  #sql(): string {
+  #sql(columns: string): string {
     const order = [...this.#order.values()];
-    const select = `SELECT ${['polled.*', ...order].join()} FROM ${this.#origin.from} AS polled`;
+    const select = `SELECT ${[columns, ...order].join()} FROM ${this.#origin.from} AS polled`;
     if (order.length === 0) return select;
     const conditions = order.map((part) => `${part} IS NOT NULL`);
     const time = this.#order.get('timestamp');

@@ -1,5 +1,5 @@
 import type { DatabaseSync, SQLInputValue } from 'node:sqlite';
-import { asBuffer } from '@odradek/connect';
+import { asBuffer, DataError } from '@odradek/connect';
 import {
   type Cell,
   type Column,
@@ -122,6 +122,7 @@ function columnOfType(type: string): Pick<TableColumn, 'type' | 'form'> {
 
 /** A number would be bound as REAL, which a text column stores as `1.0`. */
 function parameterOf(value: unknown): SQLInputValue {
+  if (Number.isNaN(value)) throw new DataError('SQLite has no NaN, and would store null');
   if (typeof value === 'bigint' && BigInt.asIntN(64, value) !== value) return String(value);
   return typeof value === 'boolean' || Number.isSafeInteger(value)
     ? BigInt(Number(value))

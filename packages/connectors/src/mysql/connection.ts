@@ -81,6 +81,11 @@ export class MysqlConnection implements Disposable {
     );
   }
 
+  /** The columns of a query's result. */
+  async fieldsOf(sql: string): Promise<readonly FieldPacket[]> {
+    return (await this.#driver.promise().query(sql))[1];
+  }
+
   /** No batch is empty. */
   async *cursor(
     sql: string,

@@ -79,7 +79,7 @@ export function actionOf(record: SinkRecord, config: SearchConfig): Action | und
   if (!(isStruct(value) || value instanceof Map))
     throw wrongType('a struct as the document', value);
   const document =
-    config['schema.ignore'] && record.valueSchema !== undefined
+    record.valueSchema !== undefined
       ? toJsonText(value, withTimestamps(record.valueSchema), markingFloats)
       : toJsonText(value);
   if (!document.startsWith('{')) throw new DataError('the keys of a document must be strings');

@@ -74,6 +74,7 @@ function fieldsOf(value: unknown): readonly (string | Buffer)[] {
     throw new DataError('an entry of a stream needs a field that is not null');
   return parts.map((part) => {
     if (part instanceof Uint8Array) return asBuffer(part);
+    if (Object.is(part, -0)) return '-0.0';
     return typeof part === 'string' ? part : toJsonText(part);
   });
 }

@@ -13,6 +13,8 @@ import { parseJson as parseKeepingDigits } from '@odradek/schemas';
 import { valueAt } from '../text/json-pointer.ts';
 import { type Mapping, NamedTypes, partOf } from './mapping.ts';
 
+const NEGATIVE_ZERO = '-0.0';
+const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
 const options = { decimals: 'BASE64', usesDefaults: false } as const;
 /** The first of each is taken where a schema has no `connect.type`. */
 const scalars = new Map<unknown, readonly Schema['type'][]>([
@@ -26,16 +28,33 @@ export const jsonSchema: Mapping = {
   json: true,
   writer: (schema) => ({
     text: JSON.stringify(declare(schema)),
-    convert: (value) => parseKeepingDigits(toJsonText(value, schema, options)),
+    convert(value) {
+      const text = toJsonText(value, schema, options);
+      const json = parseKeepingDigits(text);
+      return text.includes(NEGATIVE_ZERO) ? withSignedZeros(json) : json;
+    },
   }),
   reader({ text }) {
     const schema = connectSchema(JSON.parse(text));
     return {
       schema,
-      convert: (json) => fromJson(parseJson(JSON.stringify(json)), schema, options),
+      convert: (json) =>
+        fromJson(parseJson(JSON.stringify(withSignedZeros(json))), schema, options),
     };
   },
 };
+
+/** `JSON.stringify` would drop the sign. The value is changed in place. */
+function withSignedZeros(json: unknown): unknown {
+  if (Object.is(json, -0)) return rawJSON(NEGATIVE_ZERO);
+  if (typeof json !== 'object' || json === null) return json;
+  const parts = json as Record<string, unknown>;
+  for (const name in parts) {
+    const part = withSignedZeros(parts[name]);
+    if (part !== parts[name]) parts[name] = part;
+  }
+  return json;
+}
 
 function declare(schema: Schema): object {
   const own = {
