@@ -20,6 +20,15 @@ async function captured(server: SqlServer, table: string, columns = '', more = {
 }
 
 export const binlogChecks: Checks<SqlServer> = {
+  async 'validation refuses a server that logs too little, as it does by default'(server) {
+    await server.sql('SET GLOBAL binlog_row_metadata = MINIMAL');
+    try {
+      await assert.rejects(openSource(captureOf(server, 'any')), /binlog_row_metadata=FULL/);
+    } finally {
+      await server.sql('SET GLOBAL binlog_row_metadata = FULL');
+    }
+  },
+
   async 'an XA transaction is sent when it commits, also after a restart'(server) {
     await using source = await captured(server, 'twophase', '', { 'max.batch.size': '1' });
     const work = (name: string, ...ids: number[]) =>
@@ -158,6 +167,23 @@ export const mysqlTlsChecks: Checks<SqlServer> = {
     await assert.rejects(openWith('DNS:localhost'), /127.0.0.1 is not in the cert/);
     await using source = await openWith('IP:127.0.0.1');
     assert.deepEqual(await next(source, 1), ['r 1']);
+  },
+};
+
+export const encryptionChecks: Checks<SqlServer> = {
+  async 'an encrypted log is read from its true end, and after a restart'(server) {
+    await server.sql('SET GLOBAL binlog_encryption = ON');
+    try {
+      assert.equal((await server.sql('SHOW BINARY LOGS')).at(-1)?.[2], 'Yes');
+      await using source = await captured(server, 'sealed');
+      await server.sql('INSERT INTO sealed VALUES (1)');
+      assert.deepEqual(await next(source, 1), ['c 1']);
+      await restart(server, source);
+      await server.sql('FLUSH BINARY LOGS; INSERT INTO sealed VALUES (2)');
+      assert.deepEqual(await next(source, 1), ['c 2']);
+    } finally {
+      await server.sql('SET GLOBAL binlog_encryption = OFF');
+    }
   },
 };
 

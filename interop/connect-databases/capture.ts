@@ -5,7 +5,7 @@ import { rootCertificates } from 'node:tls';
 import { toJsonText } from '@odradek/connect';
 import { eventually } from '@odradek/world/testing';
 import { runOrThrow } from '../harness/programs/command.ts';
-import { binlogChecks, mysqlTlsChecks } from './capture-mysql.ts';
+import { binlogChecks, encryptionChecks, mysqlTlsChecks } from './capture-mysql.ts';
 import { publicationChecks } from './capture-postgresql.ts';
 import { settingChecks } from './capture-settings.ts';
 import { snapshotChecks } from './capture-snapshots.ts';
@@ -206,5 +206,9 @@ async function purge({ sql }: SqlServer): Promise<void> {
 export function captureChecksOf(kind: SqlKind): Checks<SqlServer> {
   const common = { ...captureChecks, ...settingChecks, ...snapshotChecks };
   if (kind === 'postgresql') return { ...common, ...postgresChecks, ...publicationChecks };
-  return { ...common, ...binlogChecks, ...(kind === 'mysql' && mysqlTlsChecks) };
+  return {
+    ...common,
+    ...binlogChecks,
+    ...(kind === 'mysql' && { ...mysqlTlsChecks, ...encryptionChecks }),
+  };
 }

@@ -13,6 +13,7 @@ import {
   type ServerProcess,
   startProcess,
 } from '../harness/programs/servers.ts';
+import { withKeyring } from './mysql-keyring.ts';
 
 export type SqlKind = 'postgresql' | 'mariadb' | 'mysql';
 
@@ -92,15 +93,13 @@ async function startPostgres(port: number, folder: string) {
 }
 
 async function startMysql(kind: SqlKind, port: number, folder: string, more: readonly string[]) {
-  const common = [
-    '--no-defaults',
-    `--datadir=${join(folder, 'data')}`,
-    `--user=${userInfo().username}`,
-  ];
+  const common = [`--datadir=${join(folder, 'data')}`, `--user=${userInfo().username}`];
   const program = kind === 'mysql' ? await fromCondaForge('mysqld') : installed('mariadbd');
-  if (kind === 'mysql') await runOrThrow(program, [...common, '--initialize-insecure']);
+  if (kind === 'mysql')
+    await runOrThrow(program, ['--no-defaults', ...common, '--initialize-insecure']);
   else
     await runOrThrow(installed('mariadb-install-db'), [
+      '--no-defaults',
       ...common,
       '--auth-root-authentication-method=normal',
       '--skip-test-db',
@@ -122,7 +121,7 @@ async function startMysql(kind: SqlKind, port: number, folder: string, more: rea
     '--bind-address=127.0.0.1 --loose-mysqlx=OFF --server-id=1 --log-bin=bin --binlog-format=ROW --binlog-row-metadata=FULL --sql-mode= --secure-file-priv= --default-time-zone=+05:30';
   const server = await startProcess(
     [
-      program,
+      ...(kind === 'mysql' ? withKeyring(program, folder) : [program, '--no-defaults']),
       ...common,
       `--port=${port}`,
       `--socket=${join(folder, 'socket')}`,
