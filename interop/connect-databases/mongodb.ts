@@ -16,7 +16,9 @@ import {
 import { temporaryFolder } from '../harness/programs/cache.ts';
 import { freePort } from '../harness/programs/ports.ts';
 import { fromCondaForge, startProcess } from '../harness/programs/servers.ts';
-import type { Checks, Score } from './checks.ts';
+import type { Score } from '../harness/suite.ts';
+import type { Checks } from './checks.ts';
+import { checkMongodbContracts } from './contract-mongodb.ts';
 import { example, fields, openSink, openSource } from './examples.ts';
 
 export async function checkMongodb(score: Score): Promise<void> {
@@ -85,6 +87,7 @@ export async function checkMongodb(score: Score): Promise<void> {
   );
   for (const [name, check] of Object.entries(moreChecks))
     await score.check(`mongodb: ${name}`, () => check({ client, port }));
+  await checkMongodbContracts(score, client, port);
 }
 
 /** Relaxed JSON has no way to say that a small number is a long. */

@@ -9,7 +9,8 @@ import { runOrThrow } from '../harness/programs/command.ts';
 import { freePort } from '../harness/programs/ports.ts';
 import { needed, startProcess } from '../harness/programs/servers.ts';
 import { jarsOf } from '../harness/programs/toolchains.ts';
-import type { Score } from './checks.ts';
+import type { Score } from '../harness/suite.ts';
+import { checkOpensearchContract } from './contract-opensearch.ts';
 import { blocksOf, example, openSink } from './examples.ts';
 import { startSqlServer } from './sql-servers.ts';
 
@@ -77,6 +78,7 @@ export async function checkOpensearch(score: Score): Promise<void> {
     await Promise.all([server.crash(), sink.write([{ key: 'a', value: { more: true } }])]);
     assert.deepEqual(await get('articles/_source/a'), { n: 2, more: true });
   });
+  await checkOpensearchContract(score, port);
   await score.check(`docs/connect/${GUIDE}.md`, () => followGuide(port, folder));
 }
 

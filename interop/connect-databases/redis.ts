@@ -4,7 +4,8 @@ import { temporaryFolder } from '../harness/programs/cache.ts';
 import { runOrThrow } from '../harness/programs/command.ts';
 import { freePort } from '../harness/programs/ports.ts';
 import { installed, startProcess } from '../harness/programs/servers.ts';
-import type { Score } from './checks.ts';
+import type { Score } from '../harness/suite.ts';
+import { checkRedisContracts } from './contract-redis.ts';
 import { example, fields, openSink, openSource } from './examples.ts';
 
 export async function checkRedis(score: Score): Promise<void> {
@@ -12,14 +13,11 @@ export async function checkRedis(score: Score): Promise<void> {
   const port = await freePort();
   const cli = async (...words: string[]) =>
     (await runOrThrow('redis-cli', ['-e', '-p', String(port), ...words])).stdout;
-  const command = [
-    installed('redis-server'),
-    '--dir',
-    folder,
-    ...`--port ${port} --bind 127.0.0.1 --appendonly yes`.split(' '),
-  ];
+  const flags = `--port ${port} --bind 127.0.0.1 --appendonly yes`.split(' ');
+  const command = [installed('redis-server'), '--dir', folder, ...flags];
   await using server = await startProcess(command, folder, () => cli('DBSIZE'));
 
+  await checkRedisContracts(score, port, cli);
   await score.check('redis: the sink adds entries, and reports a key of another type', async () => {
     await using sink = await openSink(example('redis', 1, port));
     await sink.write([

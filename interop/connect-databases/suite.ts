@@ -4,6 +4,7 @@ import { runParts } from '../harness/programs/servers.ts';
 import type { Score, Suite } from '../harness/suite.ts';
 import { captureChecksOf } from './capture.ts';
 import { checkFailover } from './capture-mysql.ts';
+import { checkSqlContracts } from './contract-sql.ts';
 import { compareWithDebezium } from './debezium.ts';
 import { checkHistories } from './histories.ts';
 import { jdbcChecks } from './jdbc.ts';
@@ -44,6 +45,7 @@ async function checkSql(kind: SqlKind, score: Score): Promise<void> {
   const checks = { ...captureChecksOf(kind), ...jdbcChecks, ...verifyChecks };
   for (const [name, check] of Object.entries(checks))
     await score.check(`${kind}: ${name}`, () => check(server));
+  await checkSqlContracts(score, server);
 }
 
 async function checkKills(score: Score): Promise<void> {

@@ -8,6 +8,7 @@ import { temporaryFolder } from '../harness/programs/cache.ts';
 import { run, runOrThrow } from '../harness/programs/command.ts';
 import { installed } from '../harness/programs/servers.ts';
 import type { Score } from '../harness/suite.ts';
+import { checkJournalContract } from './contract-journal.ts';
 
 export async function checkSyslog(score: Score): Promise<void> {
   const logger = installed('logger');
@@ -75,6 +76,7 @@ for n in range(200): logging.error(n)`;
 
 export async function checkJournal(score: Score): Promise<void> {
   const writer = installed('systemd-journal-remote', '/lib/systemd');
+  await checkJournalContract(score, writer);
   await score.check('the journal of one unit, across boots and a restart', async () => {
     const directory = temporaryFolder('journal');
     const entries = Array.from(

@@ -12,6 +12,7 @@ import { ended, killGroup, runOrThrow, startInBackground } from '../harness/prog
 import { freePort } from '../harness/programs/ports.ts';
 import { installed } from '../harness/programs/servers.ts';
 import type { Score } from '../harness/suite.ts';
+import { checkMqttContracts } from './contract-mqtt.ts';
 
 export async function checkMqtt(score: Score): Promise<void> {
   const port = String(await freePort());
@@ -68,6 +69,7 @@ export async function checkMqtt(score: Score): Promise<void> {
   };
   for (const [name, check] of Object.entries(moreChecks))
     await score.check(`MQTT: ${name}`, () => check(scene));
+  await checkMqttContracts(score, port, scene.log);
   await score.check('MQTT: a killed server fails both tasks', async () => {
     killGroup(server, 'SIGKILL');
     await ended(server);

@@ -12,6 +12,7 @@ import { freePort } from '../harness/programs/ports.ts';
 import { fromCondaForge } from '../harness/programs/servers.ts';
 import { pythonWith } from '../harness/programs/toolchains.ts';
 import type { Score } from '../harness/suite.ts';
+import { checkS3Contracts } from './contract-s3.ts';
 
 const programs = import.meta.dirname;
 /** Keeps boto3 from asking a cloud's metadata service for credentials or a region. */
@@ -87,6 +88,7 @@ export async function checkS3(score: Score): Promise<void> {
     const expected = await storeInParts({ ...access, 'topics.dir': 'columns' });
     assert.equal(await inPython('columns/'), expected);
   });
+  await checkS3Contracts(score, server.url);
 }
 
 /** Returns what Python should print. */
