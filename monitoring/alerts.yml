@@ -145,3 +145,12 @@ groups:
           summary: "The certificate of {{ $labels.listener }} on {{ $labels.instance }} expires soon"
           description: "A listener's certificate expires within two weeks."
           runbook: "Replace the file of `ssl.keystore.location`. The node uses it without a restart."
+      - alert: KafkaKeysRefused
+        expr: "odradek_tls_keys_refused > 0"
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.listener }} on {{ $labels.instance }} has refused its new TLS keys"
+          description: "A listener still uses its former keys, because the new ones are invalid or lack a name. A restart would use the new ones, or fail."
+          runbook: "Find the reason in the node's log, at `cannot reload TLS keys`, and correct the files. If a name is meant to go, restart the node."

@@ -5,6 +5,7 @@ import type { Score, Suite } from '../harness/suite.ts';
 import { captureChecksOf } from './capture.ts';
 import { checkFailover } from './capture-mysql.ts';
 import { checkSqlContracts } from './contract-sql.ts';
+import { checkCopiedHistories } from './copied-histories.ts';
 import { compareWithDebezium } from './debezium.ts';
 import { checkHistories } from './histories.ts';
 import { jdbcChecks } from './jdbc.ts';
@@ -24,6 +25,7 @@ const shortParts = {
   opensearch: checkOpensearch,
 };
 const longParts = {
+  copies: checkCopiedHistories,
   debezium: compareWithDebezium,
   failover: checkFailover,
   histories: checkHistories,

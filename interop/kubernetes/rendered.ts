@@ -28,6 +28,7 @@ const values = {
   monitoring: { dashboards: true },
   apply: {
     env: [{ name: 'SHOP', valueFrom: { secretKeyRef: { name: 'passwords', key: 'shop' } } }],
+    prune: ['users=*', 'acls=*'],
     resources: {
       topics: [{ name: TOPIC, partitions: PARTITIONS, replicationFactor: 3 }],
       users: [{ name: 'shop', password: '${env:SHOP}' }],
@@ -109,6 +110,12 @@ export async function rendered(score: Score, release: Release): Promise<void> {
   await score.check('stopped=true stops all pods', async () => {
     await deploy({ podAnnotations: { version: '2' }, stopped: true });
     await release.settled();
+  });
+  await score.check('the pods of a deleted namespace stop', async () => {
+    await deploy({ connect: { replicas: 0 }, apply: {} });
+    await release.settled();
+    await release.kubectl(`delete namespace ${release.namespace} --wait=false`);
+    await eventually(() => assert.equal(release.pods.length, 0), patience);
   });
 }
 

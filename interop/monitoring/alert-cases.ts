@@ -41,6 +41,7 @@ const healthy: Series = {
   odradek_log_directory_total_bytes: 100,
   odradek_log_directory_usable_bytes: 11,
   odradek_tls_certificate_expiry_seconds: 15 * DAY_SECONDS,
+  odradek_tls_keys_refused: 0,
   process_max_fds: 100,
   process_open_fds: 89,
 };
@@ -69,6 +70,7 @@ const faults: Readonly<Record<string, Series>> = {
   NodeOverloaded: { kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent: 0.09 },
   TooManyOpenFiles: { process_open_fds: 91 },
   CertificateExpires: { odradek_tls_certificate_expiry_seconds: 13 * DAY_SECONDS },
+  KeysRefused: { odradek_tls_keys_refused: 1 },
 };
 
 export async function checkAlertRules(score: Score): Promise<void> {

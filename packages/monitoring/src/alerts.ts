@@ -121,6 +121,12 @@ const alerts: readonly Alert[] = [
     for: '0m',
     summary: 'The certificate of $listener on $instance expires soon',
   },
+  {
+    problem: 'KeysRefused',
+    expr: 'odradek_tls_keys_refused > 0',
+    for: '2m',
+    summary: '$listener on $instance has refused its new TLS keys',
+  },
 ];
 
 /** A rule file. Strings in JSON's form are valid YAML. */

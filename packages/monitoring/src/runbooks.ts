@@ -232,6 +232,15 @@ export const runbooks = {
     meaning: "A listener's certificate expires within two weeks.",
     steps: ['Replace the file of `ssl.keystore.location`. The node uses it without a restart.'],
   },
+  KeysRefused: {
+    severity: 'warning',
+    meaning:
+      'A listener still uses its former keys, because the new ones are invalid or lack a name. A restart would use the new ones, or fail.',
+    steps: [
+      "Find the reason in the node's log, at `cannot reload TLS keys`, and correct the files.",
+      'If a name is meant to go, restart the node.',
+    ],
+  },
 } as const satisfies Record<string, Runbook>;
 
 export type Problem = keyof typeof runbooks;

@@ -17,6 +17,10 @@ rules:
     resources: [pods, services]
     verbs: [get]
   - apiGroups: [""]
+    resources: [namespaces]
+    resourceNames: [{{ quote .Release.Namespace }}]
+    verbs: [get]
+  - apiGroups: [""]
     resources: [events]
     verbs: [create]
 ---

@@ -3,6 +3,8 @@
 {{- $_ := set $sets "controller" (merge (dict "name" (printf "%s-controller" .Release.Name)) .Values.controllers) }}
 {{- end }}
 {{- $config := dict "default.replication.factor" (min 3 .Values.replicas) "min.insync.replicas" 2 }}
+{{- /* The chart itself chooses the names of that certificate. */}}
+{{- if .Values.tls.certManager.issuerRef }}{{ $_ := set $config "ssl.allow.san.changes" true }}{{ end }}
 {{- range $name, $value := .Values.config }}{{ $_ := set $config $name $value }}{{ end }}
 {{- range $component, $set := $sets }}
 ---

@@ -4,7 +4,7 @@ import * as readers from '@odradek/client/credentials';
 import { ConfigError } from '../config/config-error.ts';
 
 export type { JaasEntry, ReadFile, StoreFile, TokenSetting } from '@odradek/client/credentials';
-export { cipherName, expiryMsOf } from '@odradek/client/credentials';
+export { cipherName, expiryMsOf, keyPathBeside } from '@odradek/client/credentials';
 
 export const bytesOf: typeof readers.bytesOf = forNode(readers.bytesOf);
 export const clientTls: typeof readers.clientTls = forNode(readers.clientTls);

@@ -1,6 +1,6 @@
 /**
- * Checks a new certificate of a listener while the node runs: it must have the same names, unless the
- * configuration allows changes, because clients that verify names could no longer connect.
+ * Checks a new certificate of a listener while the node runs: it must be valid, and have the same names
+ * unless the configuration allows changes, because clients that verify names could no longer connect.
  *
  * Spec: KIP-226, KIP-978 (`ssl.allow.dn.changes`, `ssl.allow.san.changes`).
  */
@@ -9,16 +9,31 @@ import { subjectOf, type TlsIdentity } from '@odradek/world';
 import { ConfigError } from '../config/config-error.ts';
 import type { ListenerSettings } from './listener-settings.ts';
 
+interface Occasion {
+  readonly settings: Pick<ListenerSettings, 'get'>;
+  readonly nowMs: number;
+  /** Under which clients reach the listener, if it is known. */
+  readonly host: string | undefined;
+}
+
 /** Throws `ConfigError`. */
-export function checkSameName(
+export function checkRenewal(
   before: TlsIdentity,
   after: TlsIdentity,
-  settings: ListenerSettings,
+  { settings, nowMs, host }: Occasion,
 ): void {
+  if (before.certificates === after.certificates) return;
   const [old, renewed] = [
     new X509Certificate(before.certificates),
     new X509Certificate(after.certificates),
   ];
+  if (!isValidAt(renewed, nowMs)) {
+    throw new ConfigError(
+      `The new certificate is valid only from ${renewed.validFrom} until ${renewed.validTo}`,
+    );
+  }
+  // One that repairs a certificate for the wrong host has other names.
+  if (host !== undefined && !isFor(old, host) && isFor(renewed, host)) return;
   const [oldName, newName] = [subjectOf(old.raw), subjectOf(renewed.raw)];
   if (oldName !== newName && !settings.get('ssl.allow.dn.changes')) {
     throw new ConfigError(
@@ -31,6 +46,15 @@ export function checkSameName(
       `Keystore SubjectAltNames do not match: missing in the new one: ${[...missing].join(', ')}`,
     );
   }
+}
+
+function isValidAt({ validFrom, validTo }: X509Certificate, timeMs: number): boolean {
+  return Date.parse(validFrom) <= timeMs && timeMs <= Date.parse(validTo);
+}
+
+function isFor(certificate: X509Certificate, host: string): boolean {
+  const isAddress = /^\d+(\.\d+){3}$|:/.test(host);
+  return (isAddress ? certificate.checkIP(host) : certificate.checkHost(host)) !== undefined;
 }
 
 function namesOf({ subjectAltName }: X509Certificate): Set<string> {

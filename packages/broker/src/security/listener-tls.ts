@@ -11,6 +11,7 @@ import { ConfigError } from '../config/config-error.ts';
 import {
   bytesOf,
   cipherName,
+  keyPathBeside,
   pemCertificates,
   pemIdentity,
   type ReadFile,
@@ -69,7 +70,8 @@ function commonTls(
 
 /** The configured store files, which are checked for changes. */
 export function storePaths(settings: ListenerSettings): readonly string[] {
-  const paths = [settings.get('ssl.keystore.location'), settings.get('ssl.truststore.location')];
+  const keys = settings.get('ssl.keystore.location');
+  const paths = [keys, keyPathBeside(keys ?? ''), settings.get('ssl.truststore.location')];
   return paths.filter((path) => path !== null);
 }
 

@@ -63,11 +63,21 @@ export class Outgoing {
     const kept = this.#kept.get(listener);
     if (kept?.values === values && kept.files === files) return kept.security;
     const security = {
-      tls: protocol.endsWith('SSL') ? peerTls(settings, this.#parts.readFile) : undefined,
+      tls: protocol.endsWith('SSL') ? this.#tls(settings, kept) : undefined,
       sasl: protocol.startsWith('SASL') ? this.#sasl(settings, listener) : undefined,
     };
     this.#kept.set(listener, { values, files, security });
     return security;
+  }
+
+  /** Like its listeners, which report it, the node keeps its keys while the new ones are unreadable. */
+  #tls(settings: ListenerSettings, kept: Kept | undefined): TlsSettings {
+    try {
+      return peerTls(settings, this.#parts.readFile);
+    } catch (error) {
+      if (kept?.security.tls === undefined) throw error;
+      return kept.security.tls;
+    }
   }
 
   #sasl(settings: ListenerSettings, listener: PeerListener): SaslSettings {

@@ -19,6 +19,8 @@ const kinds = {
 type Kind = keyof typeof kinds;
 
 export class SecurityCounts {
+  /** Why a listener does not use the keys that its settings name, by listener. */
+  readonly refusals: Map<string, string> = new Map();
   readonly #counts = new Map<string, Map<Kind, number>>();
   readonly #expiries = new Map<string, number>();
 
@@ -56,6 +58,16 @@ export class SecurityCounts {
           yield { value: timeMs / 1000, labels: { listener } };
         }
       },
+    };
+    yield {
+      name: 'odradek_tls_keys_refused',
+      type: 'gauge',
+      help: 'Whether a listener has refused new keys, and still uses the former ones.',
+      samples: () =>
+        Array.from(expiries.keys(), (listener) => ({
+          value: Number(this.refusals.has(listener)),
+          labels: { listener },
+        })),
     };
   }
 

@@ -20,7 +20,7 @@ import { CertificateGate, principalOf } from './certificate-gate.ts';
 import { expiryMsOf, type ReadFile } from './credential-readers.ts';
 import { Credentials } from './credentials.ts';
 import { type Login, logIn } from './direct-login.ts';
-import { checkSameName } from './key-changes.ts';
+import { checkRenewal } from './key-changes.ts';
 import { ListenerSettings } from './listener-settings.ts';
 import { listenerTls, storePaths } from './listener-tls.ts';
 import { enabledMechanisms } from './mechanisms/enabled.ts';
@@ -216,26 +216,50 @@ export class Security {
 
   /** After a change, each listener must still have valid keys, with the same names. */
   #checkKeys(values: BrokerValues): void {
-    for (const [name, { identity: before }] of this.#tls) {
-      const settings = new ListenerSettings(values, name, this.#parts.readFile);
-      const { identity } = this.#read(settings);
-      if (before !== undefined && identity !== undefined) checkSameName(before, identity, settings);
+    for (const name of this.#tls.keys()) {
+      try {
+        this.#readRenewed(new ListenerSettings(values, name, this.#parts.readFile));
+      } catch (error) {
+        // Files that are known to be wrong must not block changes of other settings.
+        if (reasonOf(error) !== this.counts.refusals.get(name)) throw error;
+      }
     }
+  }
+
+  #readRenewed(settings: ListenerSettings): ServerTls {
+    const { advertisedBrokerEndpoints, advertisedControllerEndpoints } = this.#parts.config.values;
+    const endpoint = [...advertisedBrokerEndpoints, ...advertisedControllerEndpoints].find(
+      ({ name }) => name === settings.listener,
+    );
+    const occasion = {
+      settings,
+      nowMs: this.#world.clock.nowMs(),
+      host: endpoint?.host || undefined,
+    };
+    const before = this.#tls.get(settings.listener)?.identity;
+    const tls = this.#read(settings);
+    if (before && tls.identity) checkRenewal(before, tls.identity, occasion);
+    return tls;
   }
 
   /** If the new keys are invalid, the listener keeps the old ones. */
   #renewKeys(): void {
+    const { refusals } = this.counts;
     for (const listener of this.#listeners) {
       const before = this.#keys.get(listener.name);
       if (before === undefined) continue;
       try {
-        const tls = this.#read(this.#settingsOf(listener.name));
-        if (keyText(tls) === before) continue;
-        listener.setTls(tls);
-        this.#use(listener.name, tls);
-        this.#world.report.info('reloaded TLS keys', { listener: listener.name });
+        const tls = this.#readRenewed(this.#settingsOf(listener.name));
+        if (keyText(tls) !== before) {
+          listener.setTls(tls);
+          this.#use(listener.name, tls);
+          this.#world.report.info('reloaded TLS keys', { listener: listener.name });
+        }
+        refusals.delete(listener.name);
       } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = reasonOf(error);
+        if (reason === refusals.get(listener.name)) continue;
+        refusals.set(listener.name, reason);
         this.#world.report.error('cannot reload TLS keys', { listener: listener.name, reason });
       }
     }
@@ -245,7 +269,8 @@ export class Security {
     let before = this.#fileTimes();
     const check = (): void => {
       const now = this.#fileTimes();
-      if (now !== before) {
+      // A refused certificate may have become valid.
+      if (now !== before || this.counts.refusals.size > 0) {
         before = now;
         this.#renewKeys();
       }
@@ -270,6 +295,10 @@ export class Security {
       return '';
     }
   }
+}
+
+function reasonOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }
 
 function keyText({ identity, trust }: ServerTls): string {

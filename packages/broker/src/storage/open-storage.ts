@@ -82,6 +82,12 @@ export async function openStorage(
     const formatted = isNew(world, config, paths)
       ? await formatItself(world, config, paths, options)
       : undefined;
+    if (formatted === undefined && options.scramUsers?.length) {
+      world.report.warn(
+        'SCRAM users keep their stored passwords: the variables count only for a new cluster',
+        { advice: 'change or delete them with kafka-configs.sh' },
+      );
+    }
     const verified = verifiedDirectories(world, config, paths);
     for (const [path, { clusterId }] of verified)
       checkClusterId(world.report, path, clusterId, options);

@@ -184,6 +184,8 @@ connectors:${all.map((name) => sink(name)).join('')}`;
   assert.deepEqual(await registry.subjects({ prefix: 'p-' }), ['p-kept']);
   assert.equal(await applied(declare(['p-kept', 'other']), ...words), 'Nothing to change.\n');
   assert.equal((await apply('topics: []', '--prune', 'topics')).status, 2);
+  const last = ['--prune', 'quotas=p-*', '--prune', 'quotas=p-kept'];
+  assert.match(await applied('quotas: []', ...last), /delete quota of .*p-kept/);
 });
 
 test("a connector's secrets reach the worker, and are never printed", async () => {

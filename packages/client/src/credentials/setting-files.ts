@@ -24,6 +24,11 @@ export function textOf(path: string, readFile: ReadFile): string {
 
 /** A PEM key store. In a TLS secret of Kubernetes, the key of `tls.crt` is in `tls.key`. Throws `PropertyError`. */
 export function withKeyBeside(path: string, text: string, readFile: ReadFile): string {
-  if (!/(^|[/\\])tls\.crt$/.test(path) || pemKeys(text).length > 0) return text;
-  return `${text}\n${textOf(path.replace(/crt$/, 'key'), readFile)}`;
+  const keyPath = keyPathBeside(path);
+  if (keyPath === null || pemKeys(text).length > 0) return text;
+  return `${text}\n${textOf(keyPath, readFile)}`;
+}
+
+export function keyPathBeside(path: string): string | null {
+  return /(^|[/\\])tls\.crt$/.test(path) ? path.replace(/crt$/, 'key') : null;
 }

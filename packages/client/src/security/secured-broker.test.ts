@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import test, { suite } from 'node:test';
 import { type RunningBroker, startBroker } from '@odradek/broker';
 import { exampleCertificates } from '@odradek/world/contract';
 import { nodeWorld } from '@odradek/world/node';
+import { eventually } from '@odradek/world/testing';
 import {
   AuthenticationError,
   Client,
@@ -139,6 +143,32 @@ suite('a secured broker', () => {
     const renewed = [set(type, 'PEM'), set(key, server.key)];
     await alter([...renewed, set(chain, server.certificates + authority)]);
     await serves(at(broker, 3, { sasl: plain, tls: trusting }));
+  });
+
+  test('keeps its keys while their files are wrong, and says so', async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), 'keys-'));
+    t.after(() => rmSync(folder, { recursive: true }));
+    const write = ({ key, certificates }: typeof server): void => {
+      writeFileSync(join(folder, 'tls.key'), key);
+      writeFileSync(join(folder, 'tls.crt'), certificates);
+    };
+    write(server);
+    const errors: string[] = [];
+    await using broker = await startBroker({
+      settings: {
+        listeners: 'SSL://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+        'inter.broker.listener.name': 'SSL',
+        'listener.security.protocol.map': 'SSL:SSL,CONTROLLER:PLAINTEXT',
+        'ssl.keystore.type': 'PEM',
+        'ssl.keystore.location': join(folder, 'tls.crt'),
+      },
+      report: { level: 'error', write: (line) => void errors.push(line) },
+    });
+    write(stranger);
+    await eventually(() => assert.match(errors.join(), /cannot reload TLS keys.*does not match/));
+    await using client = at(broker, 0, { tls: trusting });
+    const changes = [set('log.cleaner.threads', '2')];
+    await client.admin().alterConfigs([{ type: 'broker', name: '1', changes }]);
   });
 
   test('reveals no secret in any form', async () => {

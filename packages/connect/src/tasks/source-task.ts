@@ -221,7 +221,8 @@ class SourceLoop {
   }
 
   readonly #skip = ({ source }: Outgoing, stage: StageName, error: unknown): void => {
-    const origin = { ...source.sourcePartition, ...source.sourceOffset };
+    const place = { ...source.sourcePartition, ...source.sourceOffset };
+    const origin = Object.keys(place).length > 0 ? place : { topic: source.topic };
     if (this.#onRefused.some((listener) => listener(source, error))) this.#parts.counters.errors++;
     else this.#pipeline.skipOrThrow(origin, stage, error);
   };

@@ -112,8 +112,11 @@ export async function withCatalog<Table extends MysqlTable>(
   const columns = table.columns.map((column) => {
     const [text = null, extra = '', length] = found.get(column.name) ?? [];
     const isLimited = column.type === 'char' || column.type === 'varchar';
+    // Its default is unknown, and a schema registry refuses a new required field without one.
+    const isGone = found.size > 0 && !found.has(column.name) && !table.key.includes(column.name);
     return {
       ...column,
+      optional: column.optional || isGone,
       default: defaultOf(column, text, extra, server),
       length: isLimited && length ? Number(length) : undefined,
     };

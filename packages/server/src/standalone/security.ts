@@ -1,6 +1,7 @@
 /** What the services have in common that run by themselves: their port, and who may use it. */
 import { parseServiceAddress } from '@odradek/broker';
 import type { NodeClientOptions } from '@odradek/client';
+import { expiryMsOf } from '@odradek/client/credentials';
 import { clientSecurity } from '@odradek/client/properties';
 import { ConfigError, type Report, type ServerTls } from '@odradek/world';
 import { type ConfigOf, type Properties, setting } from '@odradek/world/settings';
@@ -71,6 +72,8 @@ export function renewed(
     try {
       const current = read() ?? tls;
       if (JSON.stringify(current) === JSON.stringify(tls)) return tls;
+      if (current.identity && expiryMsOf(current.identity) < Date.now())
+        throw new ConfigError('the new certificate has expired');
       tls = current;
       report.info('reloaded TLS keys');
     } catch (error) {

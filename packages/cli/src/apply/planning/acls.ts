@@ -27,6 +27,8 @@ export async function planAcls(acls: readonly Acl[], planning: AclPlanning): Pro
     plan.changes.push({ title: `create ACL ${name}`, run: () => admin.createAcls([entry], how) });
 
   const declared = new Set(acls.map(({ name }) => name));
+  const isOwn = ({ permission, principal }: AclEntry): boolean =>
+    caller !== undefined && permission === 'allow' && principal === `User:${caller}`;
   const undeclared = pruning.undeclared('acls', plan, {
     // As a filter, an entry with a code that only newer brokers know would delete others too.
     all: existing.filter(
@@ -34,12 +36,11 @@ export async function planAcls(acls: readonly Acl[], planning: AclPlanning): Pro
     ),
     nameOf: ({ principal }) => principal,
     isDeclared: (entry) => declared.has(aclText(entry)),
+    isKept: (entry) => isOwn(entry) || letsAlter(entry, caller),
   });
   // Deletions run in reverse, so the allowances go first.
   for (const entry of undeclared.toSorted((a, b) => b.permission.localeCompare(a.permission))) {
-    const isOwn = entry.permission === 'allow' && entry.principal === `User:${caller}`;
-    if (caller !== undefined && isOwn)
-      plan.notes.push(`keep ACL ${aclText(entry)}, whose user runs this command`);
+    if (isOwn(entry)) plan.notes.push(`keep ACL ${aclText(entry)}, whose user runs this command`);
     else if (letsAlter(entry, caller))
       plan.notes.push(`keep ACL ${aclText(entry)}, which this command may depend on`);
     else {

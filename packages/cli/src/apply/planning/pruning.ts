@@ -17,6 +17,8 @@ interface Existing<Each> {
   /** What the pattern is compared with. */
   nameOf(each: Each): string;
   isDeclared(each: Each): boolean;
+  /** The caller deletes no such one, even if it is returned. */
+  isKept?(each: Each): boolean;
 }
 
 export class Pruning {
@@ -35,17 +37,27 @@ export class Pruning {
     return this.#scopes.some((scope) => scope.kind === kind && scope.pattern.test(name));
   }
 
-  /** What is to be deleted. A pattern that would lose all its matches suggests the wrong files. */
+  /**
+   * What is to be deleted. A pattern that would lose all its matches suggests the wrong files, unless
+   * they are also named without `*`.
+   */
   undeclared<Each>(kind: Kind, plan: Plan, existing: Existing<Each>): Each[] {
     const found = new Set<Each>();
-    for (const { text, pattern } of this.#scopes.filter((scope) => scope.kind === kind)) {
+    const scopes = this.#scopes.filter((scope) => scope.kind === kind);
+    const names = scopes.filter(({ text }) => !text.includes('*'));
+    const isSafe = (each: Each): boolean =>
+      existing.isKept?.(each) || names.some(({ pattern }) => pattern.test(existing.nameOf(each)));
+    for (const { text, pattern } of scopes) {
       const matches = existing.all.filter((each) => pattern.test(existing.nameOf(each)));
       const others = matches.filter((each) => !existing.isDeclared(each));
-      if (others.length < matches.length) for (const each of others) found.add(each);
-      else if (others.length > 0) {
+      const doubtful = others.filter((each) => !isSafe(each));
+      const [first] = doubtful;
+      if (others.length < matches.length || first === undefined)
+        for (const each of others) found.add(each);
+      else {
         plan.refuse(
           { place: `--prune ${text}` },
-          `this would delete all that it matches (${others.length}), since the files declare none of them. Check the files and the pattern; if they are right, delete one by one with the other commands.`,
+          `this would delete all that it matches now (${doubtful.length}). Check the files and the pattern; if they are right, also name each without *, as in --prune ${kind}=${existing.nameOf(first)}`,
         );
       }
     }

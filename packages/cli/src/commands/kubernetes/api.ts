@@ -19,6 +19,7 @@ interface Resources {
   configmaps: object;
   pods: object;
   nodes: object;
+  namespaces: object;
   services: {
     readonly spec: { readonly ports: readonly { readonly nodePort?: number }[] };
     readonly status: {
@@ -48,7 +49,7 @@ export class KubernetesApi {
     name: string,
   ): Promise<Resources[Kind] & { readonly metadata: Metadata }> {
     const group = kind === 'statefulsets' ? 'apis/apps/v1' : 'api/v1';
-    const scope = kind === 'nodes' ? '' : `/namespaces/${this.#namespace}`;
+    const scope = kind === 'nodes' || kind === 'namespaces' ? '' : `/namespaces/${this.#namespace}`;
     return JSON.parse(await send('GET', `/${group}${scope}/${kind}/${name}`));
   }
 

@@ -32,7 +32,8 @@ export function passwordOf(user: User): string {
 }
 
 export function nodeSecurity(spec: ClusterSpec): Settings {
-  const tls = spec.hasTls ? { ...trust, ...keys } : {};
+  // Nodes are not known by the subject of their certificate.
+  const tls = spec.hasTls ? { ...trust, ...keys, 'ssl.allow.dn.changes': 'true' } : {};
   if (!spec.hasAuth) return tls;
   const { node, admin } = users;
   const login = loginOf('node', ` user_${node.name}=${quoted(passwordOf('node'))}`);

@@ -20,6 +20,8 @@ type Intent =
 /** What is left of the grace period for an orderly stop. */
 const STOP_MS = 20_000;
 const WATCH_MS = 2000;
+/** After this time without a view of the cluster, nobody counts on a pod that has never been ready. */
+const CUT_OFF_MS_MAX = 20_000;
 
 /** Resolves when the node is to stop, with the brokers to unregister after that. */
 export async function untilMayStop(site: Site, admin: Admin, context: Context): Promise<number[]> {
@@ -68,12 +70,14 @@ async function knownIntent(site: Site): Promise<Intent> {
   return intent;
 }
 
-async function intentOf({ api, pod }: Site): Promise<Intent> {
+async function intentOf(site: Site): Promise<Intent> {
+  const { api, pod } = site;
   const now = (reason: string, isExpected = true): Intent => ({ type: 'now', reason, isExpected });
   try {
     const { metadata, spec } = await api.get('statefulsets', pod.statefulSet);
     if (metadata.deletionTimestamp !== undefined) return now('the StatefulSet is being deleted');
     if (spec.replicas === 0) return now('all pods are being stopped');
+    if (await isNamespaceDeleted(site)) return now('the namespace is being deleted');
     const { uid, deletionTimestamp } = (await api.get('pods', pod.name)).metadata;
     if (uid !== variable('POD_UID')) return now('another pod has replaced this one', false);
     if (deletionTimestamp === undefined) return now('the kubelet stops the container');
@@ -85,6 +89,15 @@ async function intentOf({ api, pod }: Site): Promise<Intent> {
       return now(`the pod or its release is gone: ${error.message}`);
     throw error;
   }
+}
+
+/** Kubernetes then deletes the pods before their StatefulSet, and replaces none. */
+function isNamespaceDeleted({ api, spec }: Site): Promise<boolean> {
+  return api.get('namespaces', spec.namespace).then(
+    ({ metadata }) => metadata.deletionTimestamp !== undefined,
+    // The role of an older chart does not allow the request.
+    () => false,
+  );
 }
 
 /** The operator may raise `replicas` again, uninstall, or shorten the grace period. */
@@ -131,12 +144,20 @@ async function untilSafe(
 ): Promise<void> {
   const { spec, pod, state, report } = site;
   const votersWanted = spec.hasSeparateControllers ? replicas : Math.min(replicas, COMBINED_VOTERS);
+  let viewedMs = performance.now();
   await waitUntil(site, { what: 'cannot stop yet', event: 'StopDelayed', signal }, async () => {
     state.phase = 'stopping';
     const { obstacle, interrupted } = await viewForStop(site, admin, { votersWanted, signal }).then(
-      judgeStop,
-      (error: unknown) => ({ obstacle: messageOf(error), interrupted: [] }),
+      (view) => {
+        viewedMs = performance.now();
+        return judgeStop(view);
+      },
+      (error: unknown) => ({ obstacle: messageOf(error).replace(/\.$/, ''), interrupted: [] }),
     );
+    if (state.notReady !== undefined && performance.now() - viewedMs > CUT_OFF_MS_MAX) {
+      report.warn('stopping a pod that has never been ready', { reason: obstacle });
+      return undefined;
+    }
     if (obstacle === undefined && !signal.aborted) {
       if (interrupted.length > 0) {
         const message = 'these have too few members to stay writable while this pod is down';

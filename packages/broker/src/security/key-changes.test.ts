@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { TlsIdentity } from '@odradek/world';
+import { exampleCertificates } from '@odradek/world/contract';
+import { checkRenewal } from './key-changes.ts';
+
+const { server, stranger } = exampleCertificates;
+const VALID_MS = Date.parse('2030-01-01');
+
+function renew(before: TlsIdentity, after: TlsIdentity, nowMs: number): void {
+  const settings = { get: () => false } as Parameters<typeof checkRenewal>[2]['settings'];
+  checkRenewal(before, after, { settings, nowMs, host: 'localhost' });
+}
+
+test('a certificate with other names replaces only one that does not fit the host', () => {
+  assert.throws(() => renew(server, stranger, VALID_MS), /DistinguishedName does not match/);
+  assert.doesNotThrow(() => renew(stranger, server, VALID_MS));
+});
+
+test('a new certificate must be valid now, but an unchanged one need not', () => {
+  for (const nowMs of [0, Date.parse('2200-01-01')]) {
+    assert.throws(() => renew(stranger, server, nowMs), /valid only from .* until/);
+    assert.doesNotThrow(() => renew(server, server, nowMs));
+  }
+});
