@@ -3,6 +3,7 @@ import type { Plugin } from '@odradek/connect';
 import { databasePlugins } from './databases.ts';
 import { fileSink } from './file/sink.ts';
 import { fileSource } from './file/source.ts';
+import { contentFilters } from './filter/filters.ts';
 import { httpSink } from './http/sink.ts';
 import { httpSource } from './http/source.ts';
 import { webhookSource } from './http/webhook.ts';
@@ -33,5 +34,6 @@ export const connectors: readonly Plugin[] = [
   mqttSource,
   s3Sink,
   s3Source,
+  ...contentFilters,
   ...registryConverters,
 ];

@@ -1,0 +1,67 @@
+/** Transforms that drop records by their content. */
+import {
+  ConfigError,
+  DataError,
+  isNull,
+  setting,
+  type Transform,
+  transform,
+} from '@odradek/connect';
+import { GROOVY_ADVICE, groovyCondition } from './groovy-condition.ts';
+import { jsonPathCondition } from './json-path.ts';
+
+function confluentFilter(part: 'key' | 'value'): Transform {
+  return transform({
+    name: `io.confluent.connect.transforms.Filter$${part === 'key' ? 'Key' : 'Value'}`,
+    summary: 'Keeps or drops the records that match [a JSONPath](#conditions).',
+    settings: {
+      'filter.condition': setting.parsed(jsonPathCondition)("Such as `$[?(@.state == 'paid')]`."),
+      'filter.type': setting.oneOf('include', 'exclude')('What happens to a record that matches.'),
+      'missing.or.null.behavior': setting.oneOf(
+        'fail',
+        'include',
+        'exclude',
+      )('For a record without data, or without the path before the `[?(…)]`.', 'fail'),
+    },
+    otherSettings: [],
+    create: (config) => (record) => {
+      const matches = config['filter.condition'](record[part]);
+      if (matches !== undefined)
+        return matches === (config['filter.type'] === 'include') ? record : null;
+      const behavior = config['missing.or.null.behavior'];
+      if (behavior !== 'fail') return behavior === 'include' ? record : null;
+      throw new DataError(
+        `the ${part} is null or lacks the path of filter.condition: set missing.or.null.behavior to include or exclude`,
+      );
+    },
+  });
+}
+
+const debeziumFilter = transform({
+  name: 'io.debezium.transforms.Filter',
+  summary: 'Keeps the records for which [a comparison in Groovy](#conditions) is true.',
+  settings: {
+    language: setting.parsed((text) => {
+      if (text === 'jsr223.groovy') return text;
+      throw new ConfigError(`must be jsr223.groovy. ${GROOVY_ADVICE}`);
+    })('Only `jsr223.groovy`.'),
+    condition: setting.parsed(groovyCondition)("Such as `value.op != 'd'`."),
+    'topic.regex': setting.pattern(
+      'Records of topics that do not match it as a whole are kept.',
+      null,
+    ),
+    'null.handling.mode': setting.oneOf('keep', 'drop', 'evaluate')('For tombstones.', 'keep'),
+  },
+  otherSettings: [],
+  create: (config) => (record) => {
+    if (config['topic.regex']?.testExact(record.topic) === false) return record;
+    const mode = isNull(record.value) ? config['null.handling.mode'] : 'evaluate';
+    return mode === 'keep' || (mode === 'evaluate' && config.condition(record)) ? record : null;
+  },
+});
+
+export const contentFilters: readonly Transform[] = [
+  confluentFilter('key'),
+  confluentFilter('value'),
+  debeziumFilter,
+];
