@@ -7,10 +7,10 @@ import {
   type ValidationContext,
 } from '@odradek/connect';
 import { httpUrl } from '../http/request.ts';
-import { routeFaults, routeOf, routeSettings } from '../http/route.ts';
+import { routeFaults, routeSettings } from '../http/route.ts';
 import { demandNone, faultsOrProbe, PROBE_TIMEOUT_MS, probeContext } from '../tasks/checks.ts';
+import { accessFaults, accessOf, accessSettings, withProxy } from './access.ts';
 import { OBJECT_BYTES_MAX } from './formats/format.ts';
-import { standardCredentials } from './store/credentials.ts';
 import { ObjectStore } from './store/object-store.ts';
 import { StoreError } from './store/requests.ts';
 
@@ -20,11 +20,7 @@ export const bucketSettings = {
   's3.bucket.name': setting.string('The bucket. It must exist.'),
   's3.region': setting.string('Its region.', 'us-east-1'),
   'store.url': httpUrl("The server, if it is not Amazon's.", null),
-  'aws.access.key.id': setting.string(
-    "By default the worker's own [credentials](#credentials) are used.",
-    null,
-  ),
-  'aws.secret.access.key': setting.password('The secret of that key.', ''),
+  ...accessSettings,
   'topics.dir': setting.parsed((text) =>
     text
       .split('/')
@@ -43,17 +39,12 @@ export function openBucket(
   { config, signal, setProblem }: ConnectorContext<Config>,
   timeoutMs = TIMEOUT_MS,
 ): ObjectStore {
-  demandNone(keyFaults(config));
-  const { 'aws.access.key.id': accessKeyId, 'aws.secret.access.key': secretAccessKey } = config;
+  demandNone(accessFaults(config));
   const region = config['s3.region'];
   return new ObjectStore({
     url: urlOf(config),
     region,
-    credentials:
-      accessKeyId === null
-        ? standardCredentials(region)
-        : async () => ({ accessKeyId, secretAccessKey }),
-    route: routeOf(config),
+    ...accessOf(config, region, signal),
     retries: config['s3.part.retries'],
     backoffMs: config['s3.retry.backoff.ms'],
     timeoutMs,
@@ -69,7 +60,11 @@ export function checkBucket(
   context: ValidationContext,
   { mustList, faults = {} }: { readonly mustList: boolean; readonly faults?: Properties },
 ): Promise<Properties> {
-  const all = { ...faults, ...keyFaults(config), ...routeFaults(config, [urlOf(config)]) };
+  const all = {
+    ...faults,
+    ...accessFaults(config),
+    ...routeFaults(withProxy(config), [urlOf(config)]),
+  };
   return faultsOrProbe(all, 's3.bucket.name', async () => {
     const once = probeContext({ ...config, 's3.part.retries': 0 }, context);
     try {
@@ -86,11 +81,4 @@ function urlOf({
   's3.bucket.name': name,
 }: Config): string {
   return `${server?.replace(/\/$/, '') ?? `https://s3.${region}.amazonaws.com`}/${encodeURIComponent(name)}`;
-}
-
-/** With half a key, the connector must not act with the worker's identity. */
-function keyFaults(config: Config): Properties {
-  return (config['aws.access.key.id'] === null) === (config['aws.secret.access.key'] === '')
-    ? {}
-    : { 'aws.access.key.id': 'set both aws.access.key.id and aws.secret.access.key, or neither' };
 }

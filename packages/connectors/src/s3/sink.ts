@@ -9,17 +9,9 @@ export const s3Sink = sinkConnector({
   summary: 'Writes the values of records to S3 as NDJSON, Avro or Parquet.',
   settings: sinkSettings,
   unsupported: {
-    's3.credentials.provider.class': {
-      reason: 'credentials come from the settings or the standard chain',
-      unless: [
-        'com.amazonaws.auth.DefaultAWSCredentialsProviderChain',
-        'software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider',
-      ],
-    },
-    's3.credentials.provider.sts.*': 'assume the role in a profile of the worker',
+    's3.credentials.provider.sts.aws.*': 'use aws.access.key.id and aws.secret.access.key',
     's3.sse.customer.key': { reason: 'use s3.ssea.name', unless: [''] },
     's3.object.tagging': { reason: 'objects get no tags', unless: ['false'] },
-    's3.proxy.url': { reason: 'use proxy.url', unless: [''] },
     'store.kafka.keys': { reason: 'only values are stored', unless: ['false'] },
     'store.kafka.headers': { reason: 'only values are stored', unless: ['false'] },
     'directory.delim': { reason: 'it is always /', unless: ['/'] },
@@ -44,8 +36,6 @@ export const s3Sink = sinkConnector({
     's3.http.send.expect.continue',
     's3.path.style.access.enabled',
     's3.wan.mode',
-    's3.proxy.user',
-    's3.proxy.password',
   ],
   validate: (config, context) => {
     const hasKms = config['s3.ssea.name'].startsWith('aws:kms');
