@@ -15,11 +15,11 @@ export class DateFormat {
   readonly #tokens: readonly Token[];
   readonly #expression: RegExp;
 
-  /** Throws `ConfigError`. */
-  constructor(pattern: string) {
+  /** Throws `ConfigError`. `Y`, the year of the week, is only for those who never parse. */
+  constructor(pattern: string, { onlyFormats = false } = {}) {
     this.#pattern = pattern;
     this.#tokens = tokensOf(pattern);
-    const letter = otherLetter(this.#tokens, 'yMdEHhamsSzZX');
+    const letter = otherLetter(this.#tokens, `yMdEHhamsSzZX${onlyFormats ? 'Y' : ''}`);
     if (letter !== undefined) {
       throw new ConfigError(
         `the date pattern ${pattern} has the letter ${letter}; supported are y M d E H h a m s S z Z X`,

@@ -38,8 +38,8 @@ export const timestampRouter = transform({
   summary: "Puts the record's date into the name of the topic.",
   settings: {
     'topic.format': setting.string('The new topic.', '${topic}-${timestamp}'),
-    'timestamp.format': setting.parsed((text) => new DateFormat(text))(
-      'The form of the date.',
+    'timestamp.format': setting.parsed((text) => new DateFormat(text, { onlyFormats: true }))(
+      'The form of the date. `yyyy` is the year. `YYYY` is that of the week, which from 26 December on may be the next.',
       'yyyyMMdd',
     ),
   },

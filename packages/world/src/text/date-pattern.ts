@@ -1,4 +1,4 @@
-/** Patterns of Java's `SimpleDateFormat`, in English, without weeks, eras and names of zones. */
+/** Patterns of Java's `SimpleDateFormat`, in English, without numbers of weeks, eras and names of zones. */
 
 export const months =
   'January February March April May June July August September October November December'.split(
@@ -7,6 +7,8 @@ export const months =
 const days = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' ');
 export const numbers: Readonly<Record<string, (date: Date) => number>> = {
   y: (date) => date.getUTCFullYear(),
+  // The year of the week's Saturday, as in the United States.
+  Y: (date) => new Date(date.getTime() + (6 - date.getUTCDay()) * 86_400_000).getUTCFullYear(),
   M: (date) => date.getUTCMonth() + 1,
   d: (date) => date.getUTCDate(),
   H: (date) => date.getUTCHours(),
@@ -51,7 +53,10 @@ function textOf(token: Token, date: Date, offsetMinutes: number): string {
   }
   const number = numbers[letter]?.(date);
   if (number !== undefined) {
-    return String(letter === 'y' && width === 2 ? number % 100 : number).padStart(width, '0');
+    return String(letter.toLowerCase() === 'y' && width === 2 ? number % 100 : number).padStart(
+      width,
+      '0',
+    );
   }
   if (letter === 'a') return date.getUTCHours() < 12 ? 'AM' : 'PM';
   if (letter === 'z') return 'UTC';
