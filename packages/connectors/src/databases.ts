@@ -1,5 +1,6 @@
 /** The plugins for databases. Their drivers are loaded when a task starts. */
 import type { Plugin } from '@odradek/connect';
+import { binaryDataConverter } from './capture/binary-data-converter.ts';
 import { eventRouter } from './capture/event-router.ts';
 import { extractNewRecordState } from './capture/extract-new-record-state.ts';
 import { tableRouter } from './capture/table-router.ts';
@@ -20,6 +21,7 @@ export const databasePlugins: readonly Plugin[] = [
   extractNewRecordState,
   eventRouter,
   tableRouter,
+  binaryDataConverter,
   jdbcSource,
   jdbcSink,
   debeziumJdbcSink,
