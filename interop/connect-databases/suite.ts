@@ -13,6 +13,7 @@ import { survivesKills } from './kills.ts';
 import { checkMongodb } from './mongodb.ts';
 import { checkOpensearch } from './opensearch.ts';
 import { checkRedis } from './redis.ts';
+import { signalTopicChecks } from './signal-topic.ts';
 import { type SqlKind, startSqlServer } from './sql-servers.ts';
 import { verifyChecks } from './verify.ts';
 
@@ -44,7 +45,7 @@ export const connectDatabases: Suite = {
 
 async function checkSql(kind: SqlKind, score: Score): Promise<void> {
   await using server = await startSqlServer(kind);
-  const checks = { ...captureChecksOf(kind), ...jdbcChecks, ...verifyChecks };
+  const checks = { ...captureChecksOf(kind), ...jdbcChecks, ...signalTopicChecks, ...verifyChecks };
   for (const [name, check] of Object.entries(checks))
     await score.check(`${kind}: ${name}`, () => check(server));
   await checkSqlContracts(score, server);

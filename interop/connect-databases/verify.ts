@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Properties } from '@odradek/connect';
+import type { Properties, Struct } from '@odradek/connect';
 import { inspect } from '@odradek/connect/inspection';
 import { connectors } from '@odradek/connectors';
 import { type CopyReport, type VerifyOptions, verifyCopies } from '@odradek/connectors/verify';
@@ -111,10 +111,10 @@ export const verifyChecks: Checks<SqlServer> = {
         [],
       );
       assert.notEqual(report.notCompared.length, 0);
-      const { after } = Object(event.value);
+      const after: Struct = Object(event.value).after;
       const optional = await server.sql(`SELECT column_name FROM information_schema.columns
         WHERE table_name = '${table}' AND is_nullable = 'YES' ORDER BY ordinal_position`);
-      const names = optional.map(String).filter((name) => after[name] !== null);
+      const names: string[] = optional.map(String).filter((name) => after[name] !== null);
       await server.sql(`UPDATE ${table} SET ${names.map((name) => `${name} = NULL`).join()}`);
       assert.deepEqual((await reportOf(source, sink)).differences[0]?.columns, names);
     }

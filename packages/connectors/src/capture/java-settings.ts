@@ -28,10 +28,6 @@ const NO_TYPES = 'schemas do not name SQL types';
 const USE_ROUTER = 'use the transform RegexRouter';
 
 export const unsupportedInCapture = {
-  'signal.enabled.channels': only(
-    'source',
-    'signals come from the table signal.data.collection, or from odradek connect snapshot',
-  ),
   'snapshot.select.statement.overrides': WHOLE_TABLES,
   'snapshot.include.collection.list': WHOLE_TABLES,
   'skip.messages.without.change': only('false', 'every update is an event'),
@@ -73,6 +69,8 @@ export const otherInCapture = [
   'retriable.restart.connector.wait.ms',
   'schema.history.internal*',
   'signal.consumer.*',
+  'signal.kafka.groupId',
+  'signal.kafka.poll.timeout.ms',
   'signal.poll.interval.ms',
   'snapshot.fetch.size',
   'snapshot.max.threads',

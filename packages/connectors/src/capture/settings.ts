@@ -75,6 +75,16 @@ export const captureSettings = {
     'The qualified name of a table whose new rows are signals.',
     null,
   ),
+  'signal.enabled.channels': setting.parsed(
+    (text) =>
+      setting.list('').parse(text.toLowerCase()).map(setting.oneOf('source', 'kafka')('').parse),
+    'LIST',
+  )('Where signals come from: `source` is that table, and `kafka` a topic.', 'source'),
+  'signal.kafka.topic': setting.string('That topic, by default `PREFIX-signal`.', null),
+  'signal.kafka.bootstrap.servers': setting.string(
+    'Its cluster. The settings for TLS and a login have the prefix `signal.consumer.`.',
+    null,
+  ),
   'incremental.snapshot.chunk.size': setting.positive(
     'The rows that an incremental snapshot reads at a time.',
     1024,

@@ -7,6 +7,7 @@ import { tableFilterOf } from './filters.ts';
 import { Heartbeats } from './heartbeats.ts';
 import { IncrementalSnapshots } from './incremental.ts';
 import type { Scope } from './scope.ts';
+import { SignalTopic } from './signal-topic.ts';
 import { obeySignal } from './signals.ts';
 import type { Row } from './table-events.ts';
 import { Transactions } from './transactions.ts';
@@ -29,13 +30,21 @@ export async function* stream(
     ? new Transactions(config, state)
     : undefined;
   const signals: Row[] = [];
+  const channels = config['signal.enabled.channels'];
+  await using topic =
+    channels.includes('kafka') && !task.isTrial ? new SignalTopic(task) : undefined;
   let surveyAt = 0;
   const feed = new Feed(task, {
     transactions,
     publishesSignals: listsSignalTable(task, log),
-    onSignal: (row) => signals.push(row),
+    onSignal: (row) => channels.includes('source') && signals.push(row),
     waitMsMax: () =>
-      Math.min(snapshots.waitMs, heartbeats.waitMs, Math.max(0, surveyAt - Date.now())),
+      Math.min(
+        snapshots.waitMs,
+        heartbeats.waitMs,
+        topic?.waitMs ?? Infinity,
+        Math.max(0, surveyAt - Date.now()),
+      ),
   });
   const survey = async (): Promise<void> => {
     const startedAt = Date.now();
@@ -61,6 +70,7 @@ export async function* stream(
   let latest = offsetAt(from);
   yield { records: [], offset: latest };
   for await (const position of log.changes(from, feed)) {
+    signals.push(...(topic?.take() ?? []));
     // A signal may name a table that has just been created.
     if (signals.length > 0 || Date.now() >= surveyAt) await survey();
     for (const row of signals.splice(0)) obeySignal(task, snapshots, row);
@@ -68,6 +78,7 @@ export async function* stream(
     const batch = { records: feed.take(), offset: offsetAt(position) };
     if (batch.records.length > 0 || !isDeepStrictEqual(batch.offset, latest)) yield batch;
     latest = batch.offset;
+    topic?.confirm();
     if (snapshots.waitMs > 0) continue;
     for await (const records of snapshots.step()) {
       latest = offsetAt(position);

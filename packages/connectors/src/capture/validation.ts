@@ -4,8 +4,9 @@ import type { CapturedTable } from './change-log.ts';
 import { matcherOf, type SpaceKind, tableFilterOf } from './filters.ts';
 import { newerNames, withNewerNames } from './java-settings.ts';
 import { isMaskSetting, maskOf } from './masks.ts';
+import { signalSecurity } from './signal-topic.ts';
 
-/** The faults of older names, masks and the signal table. */
+/** The faults of older names, masks and signals. */
 export function settingFaults(properties: Properties): Properties {
   const faults: Record<string, string> = {};
   for (const [name, text] of Object.entries(properties)) {
@@ -22,6 +23,15 @@ export function settingFaults(properties: Properties): Properties {
   }
   if (/^[^.]+$/.test(properties['signal.data.collection'] ?? ''))
     faults['signal.data.collection'] = 'the table needs its schema or database, as in shop.signals';
+  if (/kafka/i.test(properties['signal.enabled.channels'] ?? '')) {
+    if (!properties['signal.kafka.bootstrap.servers']?.trim())
+      faults['signal.kafka.bootstrap.servers'] = 'signals from a topic need its cluster';
+    try {
+      signalSecurity(properties);
+    } catch (error) {
+      faults['signal.consumer.security.protocol'] = messageOf(error);
+    }
+  }
   return faults;
 }
 
