@@ -136,6 +136,23 @@ export const verifyChecks: Checks<SqlServer> = {
     ]);
   },
 
+  async 'verify reads a copy in SQLite, by a key of several columns'(server) {
+    await server.sql(`CREATE TABLE v_lite (day date, name varchar(9), price decimal(6,2), PRIMARY KEY (day, name));
+      INSERT INTO v_lite VALUES ('2024-02-29', 'a', 1.5), ('2024-02-29', 'b''', 2)`);
+    const source = captureOf(server, 'v_lite');
+    const file = join(temporaryFolder('verify'), 'copy.db');
+    const sink = { ...debeziumSinkOf(server), 'connection.url': `jdbc:sqlite:${file}` };
+    await using reader = await openSource(source);
+    await using writer = await openSink(sink);
+    await writer.write((await reader.take(2)).map((record) => ({ ...record, partition: 0 })));
+    await server.sql('UPDATE v_lite SET price = 3 WHERE price = 2');
+    const { differences, notCompared } = await reportOf(source, sink);
+    assert.deepEqual(notCompared, []);
+    assert.deepEqual(differences, [
+      { type: 'changed', key: { day: '2024-02-29', name: "b'" }, columns: ['price'] },
+    ]);
+  },
+
   async 'verify does not report rows in flight, nor call a moving row equal'(server) {
     await server.sql(`CREATE TABLE v_busy (id int PRIMARY KEY, n int);
       CREATE TABLE copy_v_busy (id int PRIMARY KEY, n int); GRANT ALL ON copy_v_busy TO shop;

@@ -1,7 +1,7 @@
 /** The result of `connect verify`, for people. */
 import type { CopyReport, Verification } from '@odradek/connectors/verify';
 
-export type Verdict = 'equal' | 'different' | 'incomplete';
+type Verdict = 'equal' | 'different' | 'incomplete';
 
 const verdictTexts: Readonly<Record<Verdict, string>> = {
   equal: 'The copies are equal.',

@@ -13,7 +13,7 @@ const escapes: Readonly<Record<string, string>> = {
 };
 
 export type Test<Subject> = (subject: Subject) => boolean;
-export type Literal = string | boolean | null | Decimal;
+type Literal = string | boolean | null | Decimal;
 
 /** All methods throw `ConfigError` for text that they do not understand. */
 export class ConditionText {

@@ -1,7 +1,7 @@
 /** Compares the values of fields and literals. */
 import { Decimal } from '@odradek/connect';
 
-export type Numeric = number | bigint | Decimal;
+type Numeric = number | bigint | Decimal;
 
 export const orderTests: Readonly<Record<string, (order: number) => boolean>> = {
   '<': (order) => order < 0,

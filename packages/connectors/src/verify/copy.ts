@@ -16,7 +16,7 @@ const PLAIN_CHARS_MAX = 40;
 const DELETED_FIELD = '__deleted';
 
 /** Both are JSON arrays. */
-export interface Entry {
+interface Entry {
   readonly key: string;
   readonly cells: string;
 }

@@ -3,7 +3,7 @@ import type { Cell } from '../sql/columns.ts';
 import type { Copy } from './copy.ts';
 import type { Ledger, Pair } from './ledger.ts';
 
-export interface Difference {
+interface Difference {
   readonly type: 'missing' | 'extra' | 'changed';
   readonly key: Readonly<Record<string, Cell>>;
   /** Those that differ, in a changed row. */

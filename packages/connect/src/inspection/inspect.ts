@@ -1,10 +1,11 @@
 /** `@odradek/connect/inspection`: a connector as a worker sees it, for tools that do not run it. */
+
+import { sinkSettings } from '../config/connector-settings.ts';
+import { type SetupOptions, setUp } from '../config/setup.ts';
 import type { ConnectRecord } from '../data/record.ts';
 import { configure } from '../plugin/configure.ts';
 import { type Properties, parseConfig } from '../plugin/settings.ts';
 import { Outgoing, sourceStages } from '../tasks/stages.ts';
-import { sinkSettings } from './connector-settings.ts';
-import { type SetupOptions, setUp } from './setup.ts';
 
 export interface InspectedConnector {
   /** The full name of its plugin. */
