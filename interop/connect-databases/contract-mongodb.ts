@@ -23,7 +23,7 @@ export async function checkMongodbContracts(
   const shared = {
     async prepare({ name }: Place) {
       await database.createCollection(name);
-      const options = 'directConnection=true&serverSelectionTimeoutMS=1000';
+      const options = 'directConnection=true&serverSelectionTimeoutMS=3000';
       return {
         'connection.uri': `mongodb://127.0.0.1:${relay.port}/?${options}`,
         database: 'contracts',

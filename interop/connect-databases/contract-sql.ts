@@ -100,6 +100,8 @@ export async function checkSqlContracts(score: Score, server: SqlServer): Promis
   for (const [family, properties] of Object.entries(sinks)) {
     const contract = sinkContract({
       ...shared,
+      // A converter gives a sink the same records for any database, so one of them is enough.
+      converters: kind === 'postgresql' ? registry.converters : {},
       connector: sinkNamed(`${family}.JdbcSinkConnector`),
       prepare: ({ name }) => ({ ...properties, topics: name }),
       read: (place) => select(server, place),

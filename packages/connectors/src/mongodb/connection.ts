@@ -44,8 +44,10 @@ export function checkMongo(
   more?: (mongo: Mongo) => Promise<unknown>,
 ): Promise<Properties> {
   return faultsOrProbe(faults, 'connection.uri', async () => {
+    // The tasks wait no longer than the URI says, so a server that needs longer is of no use.
+    const given = Number(/[?&]serverSelectionTimeoutMS=(\d+)/i.exec(uri)?.[1]) || Infinity;
     await using mongo = await openMongo(uri, signal, {
-      serverSelectionTimeoutMS: PROBE_TIMEOUT_MS,
+      serverSelectionTimeoutMS: Math.min(given, PROBE_TIMEOUT_MS),
     });
     await more?.(mongo);
   });
