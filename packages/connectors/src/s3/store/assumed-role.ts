@@ -8,7 +8,7 @@ const BYTES_MAX = 1 << 20;
 /** Keys are renewed this long before they expire, so that a slow upload still has valid ones. */
 const MARGIN_MS = 300_000;
 
-export interface Role {
+interface Role {
   readonly arn: string;
   readonly sessionName: string;
   readonly externalId: string | null;
