@@ -51,6 +51,8 @@ export async function checkSqlContracts(score: Score, server: SqlServer): Promis
     describe: () => describe(server),
     async replace(place: Place) {
       await sql(`DROP TABLE ${place.name}`);
+      // MySQL keeps the time of a table's creation in whole seconds.
+      if (server.kind !== 'postgresql') await sql('DO SLEEP(1)');
       await create(server, place);
     },
   };
@@ -78,9 +80,6 @@ export async function checkSqlContracts(score: Score, server: SqlServer): Promis
       return { ...jdbcOf(relayed, 'source'), ...own, 'table.whitelist': place.name };
     },
     fieldsOf: withJson,
-    exempt: {
-      longer: 'a query cannot tell a new table that has passed the offset from the old one',
-    },
   });
   await scoreContract(score, `${kind} JDBC source`, polling);
   const { 'connection.url': url = '' } = jdbcOf(relayed, 'sink');

@@ -59,7 +59,6 @@ export async function checkS3Contracts(score: Score, url: string): Promise<void>
       const texts = await Promise.all((await keysOf(place)).map((key) => ask('GET', `/${key}`)));
       return texts.join('').split('\n').filter(Boolean).map(readJson);
     },
-    exempt: { recreated: 'objects are named by offset so that a repetition replaces them' },
   });
   await scoreContract(score, 'S3 sink', sink);
 }

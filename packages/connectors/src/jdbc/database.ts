@@ -70,7 +70,14 @@ export interface Database extends Disposable {
   ): AsyncIterable<{ columns: readonly ResultColumn[]; rows: Rows }>;
   /** None if there is no such table. */
   columnsOf(table: TableName): Promise<readonly TableColumn[]>;
-  tables(): Promise<readonly { readonly name: TableName; readonly isView: boolean }[]>;
+  tables(): Promise<readonly ListedTable[]>;
+}
+
+interface ListedTable {
+  readonly name: TableName;
+  readonly isView: boolean;
+  /** Changes when the table is recreated or rebuilt, if the database tells that. */
+  readonly identity?: string | undefined;
 }
 
 /** Exactly, or else in any case. */

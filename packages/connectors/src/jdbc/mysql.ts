@@ -108,13 +108,14 @@ export async function openMysql(server: Server, signal: AbortSignal): Promise<Da
     },
     columnsOf: (table) => columnsOf(sql, [server.database, ...table].slice(-2)),
     async tables() {
-      const rows = await sql.query<[string, string, string]>(
-        `SELECT table_schema, table_name, table_type FROM information_schema.tables
+      const rows = await sql.query<[string, string, string, string]>(
+        `SELECT table_schema, table_name, table_type, create_time FROM information_schema.tables
          WHERE table_schema = DATABASE() ORDER BY 2`,
       );
-      return rows.map(([db, table, type]) => ({
+      return rows.map(([db, table, type, createdAt]) => ({
         name: [db, table],
         isView: type !== 'BASE TABLE',
+        identity: type === 'BASE TABLE' ? createdAt : undefined,
       }));
     },
     [Symbol.dispose]: () => sql[Symbol.dispose](),

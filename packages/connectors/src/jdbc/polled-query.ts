@@ -23,6 +23,7 @@ export interface Origin {
   /** What comes after FROM. */
   readonly from: string;
   readonly partition: Position;
+  readonly identity?: string | undefined;
 }
 
 export class PolledQuery {
@@ -80,11 +81,12 @@ export class PolledQuery {
    * Rows may share a time, and an offset counts only after the last of them. So each record is kept
    * back until the next row is known.
    */
-  async *poll(): AsyncGenerator<readonly SourceRecord[]> {
+  async *poll(identity: string | undefined): AsyncGenerator<readonly SourceRecord[]> {
+    this.#noteIdentity(identity);
     const { name, partition: sourcePartition } = this.#origin;
     const topic = this.#config['topic.prefix'] + name;
     const parts = [...this.#order.keys()];
-    const belonging = ['columns', this.#columns];
+    const belonging = Object.entries({ columns: this.#columns, ...(identity && { identity }) });
     const zone = this.#config['db.timezone'];
     if (!zone.isUtc && !(await this.#knowsTimes())) return;
     let valueSchema: Schema | undefined;
@@ -95,7 +97,7 @@ export class PolledQuery {
       if (place.every((cell, index) => cell === next[index])) return [record];
       this.#offset = Object.fromEntries([
         ...parts.map((part, index) => [part, place[index] ?? null]),
-        belonging,
+        ...belonging,
       ]);
       return [{ ...record, sourcePartition, sourceOffset: this.#offset }];
     };
@@ -123,6 +125,20 @@ export class PolledQuery {
     const problem = await this.#unreadRows();
     this.#task.setProblem(this.#origin.from, problem);
     this.#lookDueMs = problem === undefined ? performance.now() + LOOK_MS : 0;
+  }
+
+  /** Whether the rows are new cannot be told, since ALTER TABLE may change the identity too. */
+  #noteIdentity(identity: string | undefined): void {
+    const stored = this.#offset?.['identity'];
+    if (this.#offset === undefined || !identity || stored === identity) return;
+    this.#offset = { ...this.#offset, identity };
+    this.#task.advance(this.#origin.partition, this.#offset);
+    if (stored === undefined) return;
+    this.#task.setProblem(
+      `replaced ${this.#origin.from}`,
+      `${this.#title} was recreated, truncated or rebuilt, and its rows up to the offset are not read again. ` +
+        'If they are new, stop the connector and delete its offsets; otherwise restart the task to clear this',
+    );
   }
 
   /** False if there is no row with a time yet. */

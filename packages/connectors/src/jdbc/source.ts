@@ -42,7 +42,7 @@ export const jdbcSource = sourceConnector({
           queries.get(origin.from) ??
           new PolledQuery(database, task, origin, await task.offsetOf(origin.partition));
         queries.set(origin.from, query);
-        yield* query.poll();
+        yield* query.poll(origin.identity);
       }
     } while (await pause(config['poll.interval.ms'], task.signal));
   },
@@ -68,7 +68,8 @@ async function originsOf(
   const origins = tables
     .filter(({ name, isView }) => (wanted.length === 0 ? isOfType(isView) : isIn(wanted, name)))
     .filter(({ name }) => !isIn(unwanted, name))
-    .map(({ name: table }) => ({
+    .map(({ name: table, identity }) => ({
+      identity,
       name: table.at(-1) ?? '',
       from: table.map(database.quote).join('.'),
       partition: { table: table.join('.') },

@@ -28,6 +28,7 @@ async function setUp(t: TestContext) {
   const calls: string[] = [];
   const url = await mockServer(t, ({ method, url: path = '', headers }, body) => {
     const key = decodeURIComponent(path).slice('/lake/'.length);
+    if (method === 'HEAD') return [404];
     calls.push(`${method} ${path.split('?')[1] ?? ''}`);
     if (planned.length > 0) return planned.shift()!;
     if (method === 'PUT') {

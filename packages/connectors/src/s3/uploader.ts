@@ -7,6 +7,7 @@ import type { TopicPartition } from '@odradek/client';
 import {
   DataError,
   type PartitionOffset,
+  PermanentError,
   type Schema,
   type SinkRecord,
   type SinkTask,
@@ -21,6 +22,14 @@ import type { ObjectStore } from './store/object-store.ts';
 /** What the heap needs besides the encoded bytes, roughly. */
 const RECORD_BYTES = 100;
 const OBJECT_BYTES = 1000;
+const STAMP_HEADER = 'x-amz-meta-first-timestamp';
+
+interface PendingObject {
+  readonly key: string;
+  /** The timestamp of its first record, which tells a repetition from a recreated topic. */
+  readonly stamp: string;
+  readonly writer: ObjectWriter;
+}
 
 interface Pending {
   readonly first: PartitionOffset;
@@ -28,7 +37,7 @@ interface Pending {
   readonly openedMs: number;
   readonly schema: Schema | undefined;
   /** By directory, in the order of their first offsets. */
-  readonly objects: Map<string, { readonly key: string; readonly writer: ObjectWriter }>;
+  readonly objects: Map<string, PendingObject>;
   count: number;
   bytes: number;
 }
@@ -112,10 +121,7 @@ export class Uploader implements SinkWriter {
     return pending;
   }
 
-  #newObject(
-    directory: string,
-    { origin, valueSchema }: SinkRecord,
-  ): { key: string; writer: ObjectWriter } {
+  #newObject(directory: string, { origin, valueSchema, timestamp }: SinkRecord): PendingObject {
     const { config } = this.#task;
     const format = config['format.class'];
     const compression =
@@ -127,6 +133,7 @@ export class Uploader implements SinkWriter {
     const name = `${idOf(origin)}+${String(origin.offset).padStart(10, '0')}${extension}`;
     return {
       key: `${config['topics.dir']}${directory}/${name}`,
+      stamp: String(timestamp),
       writer: this.#format.create(valueSchema, compression, config['json.decimal.format']),
     };
   }
@@ -139,11 +146,16 @@ export class Uploader implements SinkWriter {
       'x-amz-acl': config['s3.acl.canned'],
     }).filter(([, value]) => value !== '');
     // One after the other: the source relies on their order.
-    for (const { key, writer } of objects.values())
+    for (const { key, stamp, writer } of objects.values()) {
+      if (((await this.#bucket.headerOf(key, STAMP_HEADER)) ?? stamp) !== stamp)
+        throw new PermanentError(
+          `${key} has other records with the same offsets, and is not replaced. If the topic was recreated, set another topics.dir`,
+        );
       await this.#bucket.put(key, await writer.finish(), {
-        headers: Object.fromEntries(headers),
+        headers: { ...Object.fromEntries(headers), [STAMP_HEADER]: stamp },
         partBytes: config['s3.part.size'],
       });
+    }
     this.revoke([first]);
   }
 

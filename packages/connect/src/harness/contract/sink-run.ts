@@ -15,6 +15,7 @@ export class SinkRun implements AsyncDisposable {
   readonly failures: unknown[] = [];
   readonly #scene: Scene<SinkSubject>;
   readonly #schema: Schema;
+  readonly #startMs = Date.now();
   /** The one partition of the topic. */
   #records: Partial<SinkRecord>[] = [];
   #written = 0;
@@ -42,7 +43,9 @@ export class SinkRun implements AsyncDisposable {
   /** Adds a record to the topic. Its key is the row's ID. */
   append(row: Row, { value, schema: valueSchema }: Typed = this.valueFor(row)): void {
     const origin = { topic: this.#scene.place.name, partition: 0, offset: this.#records.length };
-    this.#records.push({ key: row.id, keySchema: schemas.int32, value, valueSchema, origin });
+    const timestamp = this.#startMs + row.id;
+    const key = { key: row.id, keySchema: schemas.int32 };
+    this.#records.push({ ...key, value, valueSchema, origin, timestamp });
   }
 
   recreateTopic(): void {

@@ -69,6 +69,12 @@ export class ObjectStore {
     return body;
   }
 
+  /** Undefined also if there is no such object, or it may not be read: S3 does not tell these apart. */
+  async headerOf(key: string, name: string): Promise<string | undefined> {
+    const request = { method: 'HEAD', path: pathOf(key), tolerated: [403, 404] };
+    return (await sendToStore(this.#options, request)).headers[name]?.toString();
+  }
+
   /** In the order of the keys. */
   async *list(prefix: string, { pageSize = 1000 } = {}): AsyncGenerator<ListedObject> {
     const query = `?list-type=2&max-keys=${pageSize}&prefix=${encodeURIComponent(prefix)}`;

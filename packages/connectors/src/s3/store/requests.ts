@@ -43,6 +43,8 @@ interface StoreRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: Buffer | undefined;
+  /** Statuses that are no failure. */
+  readonly tolerated?: readonly number[];
 }
 
 export type Answer = Pick<HttpResponse, 'headers' | 'body'>;
@@ -101,7 +103,8 @@ export async function sendToStore(options: StoreOptions, request: StoreRequest):
   }).catch((error: unknown) => {
     throw error instanceof NoResponseError ? new StoreError(describe(error), error.code) : error;
   });
-  if (response.status >= 300) throw new StoreError(describe(response), codeOf(response));
+  if (response.status >= 300 && !request.tolerated?.includes(response.status))
+    throw new StoreError(describe(response), codeOf(response));
   options.onTrouble(undefined);
   return response;
 }
