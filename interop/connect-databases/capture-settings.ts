@@ -122,6 +122,28 @@ export const settingChecks: Checks<SqlServer> = {
     await assert.rejects(other.take(1), /the stored offset is of another server/);
   },
 
+  async 'late events have a schema that may follow that of a snapshot'(server) {
+    await server.sql(`CREATE TABLE late (id int PRIMARY KEY, n int NOT NULL, gone int NOT NULL);
+      INSERT INTO late VALUES (1, 1, 1)`);
+    await using source = await openSource(captureOf(server, 'late'));
+    await source.take(1);
+    source.commit();
+    await source.stop();
+    const widen =
+      server.kind === 'postgresql'
+        ? 'ALTER n TYPE bigint, ALTER n DROP NOT NULL'
+        : 'MODIFY n bigint';
+    await server.sql('INSERT INTO late VALUES (2, 2, 2)');
+    await server.sql(`ALTER TABLE late ${widen}, DROP gone`);
+    await restart(server, source);
+    const [record] = await source.take(1);
+    const row = record?.valueSchema?.fields?.find(({ name }) => name === 'after')?.schema;
+    assert.deepEqual(
+      row?.fields?.map(({ schema }) => `${schema.type}${schema.optional ? '?' : ''}`),
+      ['int32', 'int64?', 'int32?'],
+    );
+  },
+
   async 'a NOT NULL column has its default in the schema, and keys have none'(server) {
     await server.sql(`CREATE TABLE plans (id int DEFAULT 3 PRIMARY KEY, note varchar(9) DEFAULT 'x');
       INSERT INTO plans VALUES (1, NULL)`);

@@ -26,8 +26,9 @@ export class ConnectSystems {
     return all.filter((value) => !this.flushed.has(value));
   }
 
-  source({ clock, random }: World): ReturnType<typeof sourceConnector> {
-    const systems = this;
+  source({ clock, random }: World, onBatch: () => void): ReturnType<typeof sourceConnector> {
+    const forgotten = this.#forgotten;
+    const take = (reached: Map<number, number>) => this.#take(reached);
     return sourceConnector({
       name: 'Source',
       summary: 'Counts in each lane.',
@@ -39,15 +40,17 @@ export class ConnectSystems {
         }));
       },
       async *read({ properties, offsetOf, onCommitted, signal }) {
-        onCommitted(({ lane }, { n }) => void systems.#forgotten.set(lane, Number(n)));
+        onCommitted(({ lane }, { n }) => void forgotten.set(lane, Number(n)));
         const reached = new Map<number, number>();
         for (const lane of (properties['lanes'] ?? '').split(',').map(Number)) {
           const stored = Number((await offsetOf({ lane }))?.['n'] ?? 0);
-          reached.set(lane, Math.max(stored, systems.#forgotten.get(lane) ?? 0));
+          reached.set(lane, Math.max(stored, forgotten.get(lane) ?? 0));
         }
         for (;;) {
           await clock.sleep(random.integer(200), signal);
-          yield systems.#take(reached);
+          const batch = take(reached);
+          if (batch.length > 0) onBatch();
+          yield batch;
         }
       },
     });

@@ -64,7 +64,8 @@ class ConnectWorkers implements RunningWorkload {
       'task.restart.backoff.max.ms': '5000',
     };
     this.#workers = new Instances(context, 'worker', (world, stack) => {
-      const plugins = [this.#systems.source(world), this.#systems.sink(world)];
+      const source = this.#systems.source(world, () => this.#workers.noteWork(world));
+      const plugins = [source, this.#systems.sink(world)];
       const ask = (name: string, line: string, body: unknown) =>
         this.#workers.call(world, name, REQUEST_MS_MAX, (other) => answerWorker(other, line, body));
       return assembleIn(world, { name: world.process.name, properties, plugins, ask }, stack);

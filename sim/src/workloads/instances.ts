@@ -17,6 +17,7 @@ type Start<Service> = (world: SimulatedWorld, stack: AsyncDisposableStack) => Pr
 
 const MISHAPS = ['kill', 'power off', 'freeze', 'stop'] as const;
 const LATENCY_MS_MAX = 20;
+const COMMIT_MS_MAX = 12;
 const RESTART_MS = 1000;
 
 export class Instances<Service> {
@@ -24,6 +25,9 @@ export class Instances<Service> {
   readonly #context: WorkloadContext;
   readonly #start: Start<Service>;
   readonly #all = new Map<string, Instance<Service> & { stack: AsyncDisposableStack }>();
+
+  /** By name: ends the wait of a mishap for its moment. */
+  readonly #lurking = new Map<string, () => void>();
 
   constructor(context: WorkloadContext, prefix: string, start: Start<Service>) {
     this.names = [1, 2, 3].map((number) => `${prefix}-${number}`);
@@ -42,6 +46,11 @@ export class Instances<Service> {
   /** Leaves all of them running. `awayMsMax` above the session timeout makes zombies. */
   async torment(awayMsMax: number): Promise<void> {
     await Promise.all(this.names.map((name) => this.#torment(name, awayMsMax)));
+  }
+
+  /** The instance is about to commit. Mishaps prefer such moments, which chance would rarely hit. */
+  noteWork({ process }: SimulatedWorld): void {
+    this.#lurking.get(process.name)?.();
   }
 
   /** Does nothing for those that run. */
@@ -85,6 +94,9 @@ export class Instances<Service> {
     const machine = cluster.simulation.machine(name);
     while (!this.#context.isOver) {
       await clock.sleep(1000 + random.integer(12_000));
+      const work = new Promise<void>((resolve) => this.#lurking.set(name, resolve));
+      await Promise.race([work, clock.sleep(1000)]);
+      await clock.sleep(random.between(0, COMMIT_MS_MAX));
       const mishap = MISHAPS[random.integer(MISHAPS.length)];
       const instance = this.#all.get(name);
       if (mishap === 'stop' && instance?.service !== undefined) {

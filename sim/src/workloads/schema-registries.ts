@@ -47,6 +47,7 @@ class SchemaRegistries implements RunningWorkload {
           name: world.process.name,
           ask: (name, registration, timeoutMs) =>
             this.#registries.call(world, name, timeoutMs, (it) => it.register(registration, true)),
+          onDecision: () => this.#registries.noteWork(world),
         },
         stack,
       ),

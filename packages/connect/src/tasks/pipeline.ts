@@ -48,7 +48,7 @@ export class Pipeline<Own extends Item> {
     }
     if (!this.isTolerant) {
       throw new DataError(
-        `${setting} failed for the record at ${record}: ${messageOf(error)}. To skip such records, set errors.tolerance=all.`,
+        `${setting} failed for the record at ${record}: ${messageOf(error).replace(/\.$/, '')}. To skip such records, set errors.tolerance=all.`,
         { cause: error },
       );
     }

@@ -97,31 +97,46 @@ export async function allTables(sql: MysqlConnection): Promise<readonly Captured
   return rows.map(([space, table]) => ({ space, table, name: `${space}.${table}` }));
 }
 
-/** Adds what the log does not have, as it is now: defaults, and lengths in characters. */
+/**
+ * Adds what the log does not have, as it is now: defaults, and lengths in characters. A column that has
+ * been widened since is given as it is now: a snapshot may have registered that schema already, and a
+ * schema registry refuses the step back.
+ */
 export async function withCatalog<Table extends MysqlTable>(
   sql: MysqlConnection,
   table: Table,
   server: ServerTraits,
 ): Promise<Table> {
-  const rows = await sql.query<[string, Cell, string, Cell]>(
-    `SELECT column_name, column_default, extra, character_maximum_length
+  const rows = await sql.query<[string, Cell, string, Cell, string, string]>(
+    `SELECT column_name, column_default, extra, character_maximum_length, column_type, is_nullable
      FROM information_schema.columns WHERE table_schema = ? AND table_name = ?`,
     [table.db, table.table],
   );
   const found = new Map(rows.map(([name, ...rest]) => [name, rest]));
   const columns = table.columns.map((column) => {
-    const [text = null, extra = '', length] = found.get(column.name) ?? [];
+    const [text = null, extra = '', length, definition = '', nullable = ''] =
+      found.get(column.name) ?? [];
     const isLimited = column.type === 'char' || column.type === 'varchar';
     // Its default is unknown, and a schema registry refuses a new required field without one.
     const isGone = found.size > 0 && !found.has(column.name) && !table.key.includes(column.name);
     return {
       ...column,
-      optional: column.optional || isGone,
+      type: widerType(column, columnOf([column.name, definition, null, nullable])),
+      optional: column.optional || isGone || nullable === 'YES',
       default: defaultOf(column, text, extra, server),
       length: isLimited && length ? Number(length) : undefined,
     };
   });
   return { ...table, columns };
+}
+
+function widerType(logged: MysqlColumn, current: MysqlColumn): TypeName {
+  const integers: readonly TypeName[] = ['tinyint', 'smallint', 'mediumint', 'int', 'bigint'];
+  const isWider =
+    integers.includes(logged.type) &&
+    integers.indexOf(current.type) > integers.indexOf(logged.type) &&
+    current.isUnsigned === logged.isUnsigned;
+  return isWider ? current.type : logged.type;
 }
 
 export async function describeTable(

@@ -13,6 +13,8 @@ import { baseType } from './types.ts';
 
 /** The OIDs of `char(n)` and `varchar(n)`. */
 const limitedTextOids = [1042, 1043];
+/** smallint, integer and bigint. */
+const integerOids = [21, 23, 20];
 const { string, int64, optional } = schemas;
 const source = sourceSchema('postgresql', {
   schema: string,
@@ -75,13 +77,14 @@ export class Catalog {
     );
     const columns: (CapturedColumn | undefined)[] = [];
     for (const { name, typeOid, modifier } of relation.columns) {
-      const type = (await this.#typeOf(typeOid, modifier)) ?? unknownType(config);
+      const attribute = current.get(name);
+      const oid = widerType(typeOid, attribute?.typeOid ?? typeOid);
+      const type = (await this.#typeOf(oid, modifier)) ?? unknownType(config);
       if (type === undefined)
         log.warn('a column is left out for its type; see include.unknown.datatypes', {
           table,
           column: name,
         });
-      const attribute = current.get(name);
       const optional = attribute?.optional ?? true;
       const fallback = attribute?.default;
       const length = limitedTextOids.includes(typeOid) && modifier > 0 ? modifier - 4 : undefined;
@@ -144,6 +147,12 @@ export class Catalog {
       }
     );
   }
+}
+
+/** A snapshot may have registered the wider type already, and a schema registry refuses the step back. */
+function widerType(logged: number, current: number): number {
+  const rank = integerOids.indexOf(logged);
+  return rank >= 0 && integerOids.indexOf(current) > rank ? current : logged;
 }
 
 /** `ofOlderRows` is what ADD COLUMN gave them. Migrations often drop the default right after that. */

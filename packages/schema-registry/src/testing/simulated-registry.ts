@@ -10,7 +10,7 @@ import { register } from '../rules/register.ts';
 import { SchemaParser } from '../rules/schema-parser.ts';
 import { SchemaStore } from '../store/schema-store.ts';
 
-export interface Registration {
+interface Registration {
   readonly subject: string;
   readonly schema: string;
 }
@@ -31,6 +31,8 @@ interface SimulatedOptions extends ClientOptions {
   readonly name: string;
   /** Leads to `register` on the other host. */
   ask(name: string, registration: Registration, timeoutMs: number): Promise<Reply>;
+  /** The leader is about to write. */
+  readonly onDecision: () => void;
 }
 
 // Loading it later would take real time.
@@ -38,7 +40,7 @@ await loadFormat('AVRO');
 
 export async function startRegistryIn(
   world: World,
-  { name, ask, ...options }: SimulatedOptions,
+  { name, ask, onDecision, ...options }: SimulatedOptions,
   stack: AsyncDisposableStack,
 ): Promise<SimulatedRegistry> {
   const client = new Client(world, { ...options, callTimeoutMs: 10_000 });
@@ -68,7 +70,9 @@ export async function startRegistryIn(
         force: false,
       } as const;
       try {
-        const result = await writer.write(request, () => register(catalog, whole));
+        const result = await writer.write(request, () =>
+          register(catalog, whole).finally(onDecision),
+        );
         return result instanceof Reply ? result : Reply.json(200, result);
       } catch (error) {
         if (!(error instanceof HttpError)) throw error;

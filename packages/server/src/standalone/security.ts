@@ -1,7 +1,7 @@
 /** What the services have in common that run by themselves: their port, and who may use it. */
+import { X509Certificate } from 'node:crypto';
 import { parseServiceAddress } from '@odradek/broker';
 import type { NodeClientOptions } from '@odradek/client';
-import { expiryMsOf } from '@odradek/client/credentials';
 import { clientSecurity } from '@odradek/client/properties';
 import { ConfigError, type Report, type ServerTls } from '@odradek/world';
 import { type ConfigOf, type Properties, setting } from '@odradek/world/settings';
@@ -72,7 +72,8 @@ export function renewed(
     try {
       const current = read() ?? tls;
       if (JSON.stringify(current) === JSON.stringify(tls)) return tls;
-      if (current.identity && expiryMsOf(current.identity) < Date.now())
+      const chain = current.identity?.certificates;
+      if (chain !== undefined && new X509Certificate(chain).validToDate < new Date())
         throw new ConfigError('the new certificate has expired');
       tls = current;
       report.info('reloaded TLS keys');

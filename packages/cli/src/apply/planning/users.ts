@@ -37,14 +37,14 @@ export async function planUsers(users: readonly User[], planning: UserPlanning):
   const declared = new Map(users.map(({ name, mechanisms }) => [name, mechanisms]));
   const caller = callerOf(planning.connection);
   const { sasl } = planning.connection;
-  const isKept = ({ name }: { readonly name: string }) => name === caller && sasl !== undefined;
+  const isKept = (name: string): boolean => name === caller && sasl !== undefined;
   for (const { name, mechanism } of pruning.undeclared('users', plan, {
     all: existing,
     nameOf: (each) => each.name,
     isDeclared: (each) => declared.get(each.name)?.includes(each.mechanism) === true,
-    isKept,
+    isKept: (each) => isKept(each.name),
   })) {
-    if (isKept({ name })) {
+    if (isKept(name)) {
       plan.notes.push(`keep user ${name} (${mechanism}), who runs this command`);
       continue;
     }

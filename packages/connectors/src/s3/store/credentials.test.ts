@@ -30,6 +30,7 @@ async function signersOfWrite(t: TestContext, ...replies: Reply[]): Promise<stri
   const signers: string[] = [];
   const url = await mockServer(t, ({ method, headers }) => {
     if (method === 'GET') return [200, '<ListBucketResult/>'];
+    if (method === 'HEAD') return [404];
     signers.push(
       `${/Credential=(\w+)/.exec(headers.authorization ?? '')?.[1]} ${headers['x-amz-security-token']}`,
     );
