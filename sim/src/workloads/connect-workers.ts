@@ -50,7 +50,7 @@ class ConnectWorkers implements RunningWorkload {
     this.#operator = cluster.client('connect-operator');
     this.#isExactlyOnce = random.chance(0.5);
     const properties = {
-      'bootstrap.servers': String(cluster.bootstrapServers),
+      'bootstrap.servers': cluster.bootstrapServers,
       'group.id': 'workers',
       'key.converter': 'StringConverter',
       'value.converter': 'StringConverter',

@@ -69,14 +69,12 @@ test('a group follows a reset, unless it has run in the target', async () => {
   await create('read', 'x');
   await west.admin().createTopics([{ name: 'east.read' }]);
   const partition = { topic: 'read', partition: 0 };
-  await east
-    .producer()
-    .sendAll(
-      [0, 10].map((offset) => ({
-        topic: 'mm2-offset-syncs.west.internal',
-        ...encodeOffsetSync(partition, { upstream: offset, downstream: offset }),
-      })),
-    );
+  await east.producer().sendAll(
+    [0, 10].map((offset) => ({
+      topic: 'mm2-offset-syncs.west.internal',
+      ...encodeOffsetSync(partition, { upstream: offset, downstream: offset }),
+    })),
+  );
   await using source = await testSource(mirrorCheckpoint, {
     ...flow,
     'sync.group.offsets.enabled': 'true',
