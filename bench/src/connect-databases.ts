@@ -17,7 +17,7 @@ import {
   startSqlServer,
 } from '@odradek/interop';
 import type { BenchRun, Section } from './measuring/bench-run.ts';
-import { cpuSeconds } from './measuring/process-cost.ts';
+import { cpuSeconds, peakResidentMb } from './measuring/process-cost.ts';
 
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter';
 /** 5,000 changes a second. */
@@ -59,6 +59,34 @@ async function measure(run: BenchRun): Promise<void> {
     await measureSink(scene, count);
     await measureCapture(scene);
   }
+  for (const rows of [200_000, 2_000_000]) {
+    await using worker = await startDatabaseWorker('odradek', node.bootstrap);
+    await measureSnapshot({ run, kind: 'odradek', client, database, worker }, rows / run.divisor);
+  }
+}
+
+async function measureSnapshot(scene: Scene, rows: number): Promise<void> {
+  const { run, kind, client, database, worker } = scene;
+  const table = `snapshot_${rows}`;
+  const topic = `shop.public.${table}`;
+  await database.sql(
+    `CREATE TABLE ${table} (id int PRIMARY KEY, note text);
+     INSERT INTO ${table} SELECT id, md5(id::text) FROM generate_series(1, ${rows}) AS id`,
+  );
+  await client.admin().createTopics([{ name: topic, partitions: 1 }]);
+  await worker.put(table, {
+    ...captureOf(database, table),
+    'value.converter': JSON_CONVERTER,
+    'value.converter.schemas.enable': 'false',
+  });
+  await using consumer = client.consumer();
+  await eventually(
+    async () =>
+      assert.equal((await consumer.endOffsets([{ topic, partition: 0 }]))[0]?.offset, rows),
+    { timeoutMs: 300_000 },
+  );
+  const name = `snapshot of ${rows} rows, peak memory`;
+  run.measured.add(kind, { name, unit: 'MB', better: 'lower' }, peakResidentMb(worker.pid()));
 }
 
 async function produceOrders(client: Client, count: number): Promise<void> {

@@ -17,7 +17,7 @@ type Start<Service> = (world: SimulatedWorld, stack: AsyncDisposableStack) => Pr
 
 const MISHAPS = ['kill', 'power off', 'freeze', 'stop'] as const;
 const LATENCY_MS_MAX = 20;
-const COMMIT_MS_MAX = 12;
+const COMMIT_MS_MAX = 3;
 const RESTART_MS = 1000;
 
 export class Instances<Service> {

@@ -23,7 +23,7 @@ import {
   type Permission,
   type Sender,
 } from '@odradek/rest';
-import type { Report } from '@odradek/world';
+import { NetworkError, type Report } from '@odradek/world';
 
 interface ClusterAccessOptions {
   /** Its user needs Describe on the cluster, to read the ACLs. */
@@ -105,8 +105,10 @@ export class ClusterAccess implements AccessControl {
       await client.admin().describeVersions();
       return true;
     } catch (error) {
-      if (error instanceof AuthenticationError) return false;
-      throw new HttpError(503, 'The credentials cannot be checked: the cluster does not answer.');
+      const isRefused = error instanceof AuthenticationError;
+      if (isRefused && !(error.cause instanceof NetworkError)) return false;
+      const reason = isRefused ? 'TLS with the cluster has failed' : 'the cluster does not answer';
+      throw new HttpError(503, `The credentials cannot be checked: ${reason}.`);
     }
   }
 
