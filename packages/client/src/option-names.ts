@@ -92,6 +92,7 @@ const consumer: Names<ConsumerOptions & Deserializers<unknown, unknown>> = {
   onAssigned: true,
   onRevoked: true,
   onLost: true,
+  onOutOfRange: true,
   ...deserializers,
 };
 

@@ -21,7 +21,8 @@ const CONNECTORS = ['Source', 'Sink'] as const;
 const SETUP_MS_MAX = 60_000;
 const CATCH_UP_MS_MAX = 200_000;
 const REQUEST_MS_MAX = 90_000;
-const AWAY_MS_MAX = 12_000;
+const SESSION_MS = 6000;
+const AWAY_MS_MAX = 2 * SESSION_MS;
 
 export const connectWorkers: Workload = {
   name: 'connect-workers',
@@ -59,8 +60,8 @@ class ConnectWorkers implements RunningWorkload {
       'offset.storage.partitions': '2',
       'consumer.max.poll.records': `${1 + random.integer(50)}`,
       'consumer.isolation.level': 'read_committed',
-      'session.timeout.ms': '6000',
-      'scheduled.rebalance.max.delay.ms': `${random.chance(0.5) ? 0 : 5000}`,
+      'session.timeout.ms': `${SESSION_MS}`,
+      'scheduled.rebalance.max.delay.ms': `${random.chance(0.5) ? 0 : 3 * SESSION_MS}`,
       'task.restart.backoff.max.ms': '5000',
     };
     this.#workers = new Instances(context, 'worker', (world, stack) => {
@@ -98,7 +99,20 @@ class ConnectWorkers implements RunningWorkload {
       await clock.sleep(200);
     }
     if (this.#isExactlyOnce) await this.#checkTopic();
+    await this.#checkCrashShows();
     this.#workers.killAll();
+  }
+
+  async #checkCrashShows(): Promise<void> {
+    const { clock } = this.#operator;
+    const crashed = this.#workers.anyName;
+    await clock.sleep(1);
+    this.#context.cluster.simulation.machine(crashed).kill();
+    await clock.sleep(2 * SESSION_MS);
+    for (const { configs, statuses } of this.#workers.services)
+      for (const id of configs.jobs)
+        if (statuses.get(id)?.state === 'RUNNING' && statuses.get(id)?.worker_id === crashed)
+          throw new Violation('the status is true', `${id} is RUNNING on ${crashed}`);
   }
 
   #problem(): string | undefined {

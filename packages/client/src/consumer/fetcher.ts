@@ -384,6 +384,11 @@ export class Fetcher {
         partition: about,
         offset,
       });
+      this.#settings.onOutOfRange?.({
+        topic: partition.topic,
+        partition: partition.partition,
+        offset,
+      });
       return partition.lookUp(reset);
     }
     // Retriable for producers only: the broker's log is damaged there.

@@ -60,6 +60,8 @@ export interface ConsumerOptions {
   readonly onRevoked?: PartitionsListener;
   /** Called after partitions were lost, because this member was away for too long. */
   readonly onLost?: PartitionsListener;
+  /** Called when this offset does not exist, and `autoOffsetReset` skips records or repeats them. */
+  readonly onOutOfRange?: (position: TopicPartition & { readonly offset: number }) => void;
 }
 
 export interface ConsumerSettings extends GroupSettings {
@@ -82,6 +84,7 @@ export interface ConsumerSettings extends GroupSettings {
   readonly onAssigned: PartitionsListener;
   readonly onRevoked: PartitionsListener;
   readonly onLost: PartitionsListener;
+  readonly onOutOfRange: ConsumerOptions['onOutOfRange'];
 }
 
 export function consumerSettings(
@@ -125,6 +128,7 @@ export function consumerSettings(
     onAssigned: options.onAssigned ?? nothing,
     onRevoked: onRevoked ?? nothing,
     onLost: options.onLost ?? onRevoked ?? nothing,
+    onOutOfRange: options.onOutOfRange,
   };
 }
 

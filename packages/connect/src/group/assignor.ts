@@ -13,6 +13,8 @@ export interface Candidate {
 interface Round {
   readonly changes: ReadonlyMap<string, { readonly jobs: JobId[]; readonly revoked: JobId[] }>;
   readonly delayMs: number;
+  /** Their worker is gone, and may return during the delay. */
+  readonly waiting: readonly JobId[];
 }
 
 interface Share {
@@ -59,7 +61,8 @@ export class Assignor {
       jobs: due.filter((job) => plan.get(job) === id && !owners.has(job)),
       revoked: owned.filter((job) => plan.get(job) !== id),
     });
-    return { changes: new Map(workers.map((worker) => [worker.id, changeOf(worker)])), delayMs };
+    const changes = new Map(workers.map((worker) => [worker.id, changeOf(worker)]));
+    return { changes, delayMs, waiting: delayMs > 0 ? [...lost] : [] };
   }
 }
 

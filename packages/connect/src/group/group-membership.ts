@@ -5,6 +5,7 @@ import { namesOf } from '../config/plugins.ts';
 import type { Setup } from '../config/setup.ts';
 import type { ConfigStore } from '../storage/config-store.ts';
 import { type JobId, NO_TASK, parseJobId } from '../storage/job-id.ts';
+import type { StatusStore } from '../storage/status-store.ts';
 import { Assignor, type Candidate } from './assignor.ts';
 import type { Membership } from './membership.ts';
 import {
@@ -21,6 +22,7 @@ import type { askWorker } from './requests.ts';
 interface GroupParts extends Setup {
   readonly client: Client;
   readonly configs: ConfigStore;
+  readonly statuses: StatusStore;
   readonly report: Report;
   readonly url: string;
   readonly tls: TlsOptions | undefined;
@@ -185,11 +187,12 @@ export class GroupMembership implements Membership {
       await configs.log.catchUp();
     this.#assignor ??= new Assignor(config['scheduled.rebalance.max.delay.ms']);
     const candidates = this.#peers.map((peer) => this.#candidateOf(peer));
-    const { changes, delayMs } = this.#assignor.assign(
+    const { changes, delayMs, waiting } = this.#assignor.assign(
       configs.jobs,
       candidates,
       time.clock.monotonicMs(),
     );
+    for (const id of waiting) void this.#showWaiting(id, delayMs);
     const common = {
       hasFailed: false,
       leader,
@@ -200,6 +203,17 @@ export class GroupMembership implements Membership {
     return new Map(
       [...changes].map(([id, change]) => [id, encodeAssignment({ ...common, ...change })]),
     );
+  }
+
+  /** A worker that has crashed could not take back its RUNNING. */
+  async #showWaiting(id: JobId, delayMs: number): Promise<void> {
+    const { statuses, report } = this.#parts;
+    const last = statuses.get(id);
+    if (last?.state !== 'RUNNING') return;
+    const trace = `its worker has left the group. Another takes over within ${Math.ceil(delayMs / 1000)} s (scheduled.rebalance.max.delay.ms)`;
+    await statuses
+      .put(id, { ...last, state: 'UNASSIGNED', trace })
+      .catch((error: unknown) => report.warn('cannot write a status', { error: String(error) }));
   }
 
   async #peerOf(id: string, metadata: WorkerMetadata): Promise<Peer> {

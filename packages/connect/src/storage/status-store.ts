@@ -80,14 +80,15 @@ export class StatusStore {
     }
   }
 
-  /** A worker that was cut off may report the end of a job that another one runs by now. */
+  /** A worker that was cut off may report the end of a job that runs again by now. So may the leader. */
   #isStale(id: JobId, { state, worker_id, generation }: Status): boolean {
     const current = this.#statuses.get(id);
     return (
       state === 'UNASSIGNED' &&
       current !== undefined &&
-      current.worker_id !== worker_id &&
-      current.generation >= generation
+      (current.worker_id === worker_id
+        ? current.generation > generation
+        : current.generation >= generation)
     );
   }
 }

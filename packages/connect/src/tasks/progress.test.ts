@@ -164,3 +164,14 @@ test('a source shows its own problems, and may refuse a record to its sender', a
   await shows(worker, 'sent', 'RUNNING', /^no table matches$/);
   assert.deepEqual(refused, ['large']);
 });
+
+test('records that were deleted before the sink read them show in its status', async () => {
+  await fill('gap', 10);
+  const admin = client.admin();
+  await admin.alterGroupOffsets('connect-gap', [{ topic: 'gap', partition: 0, offset: 2 }]);
+  await admin.deleteRecords([{ topic: 'gap', partition: 0, beforeOffset: 7 }]);
+  await using worker = await start(sinkOf({ write() {} }));
+  await worker.put('gap', sinkFor('gap'));
+  await shows(worker, 'gap', 'RUNNING', /offset 2 of gap-0 does not exist/);
+  await becomes(() => committed('gap'), 10);
+});

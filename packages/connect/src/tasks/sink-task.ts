@@ -112,6 +112,11 @@ class SinkLoop {
       onRevoked: (partitions) =>
         this.#step(() => this.#commit().then(() => this.#release(partitions))),
       onLost: (partitions) => this.#step(() => this.#release(partitions)),
+      onOutOfRange: (position) =>
+        context.setProblem(
+          `gap ${keyOf(position)}`,
+          `offset ${position.offset} of ${keyOf(position)} does not exist, so records may have been deleted before the sink got them. It goes on; restart the task to clear this`,
+        ),
     });
     void watchSubscription(parts, client, this.#consumer, this.#ended.signal);
   }

@@ -67,6 +67,39 @@ test('a new file with the same content, and a truncated one that has grown, are 
   assert.deepEqual(await valuesOf(source, 1), ['longer than before']);
 });
 
+test('lines that are written to a rotated file after the new one has begun are read, once', async () => {
+  const file = fileWith('1\n');
+  await using source = await log(file);
+  await source.take(1);
+  fs.renameSync(file, `${file}.1`);
+  fs.writeFileSync(file, '2\n');
+  assert.deepEqual(await valuesOf(source, 1), ['2']);
+  fs.appendFileSync(`${file}.1`, 'late\n');
+  assert.deepEqual(await valuesOf(source, 1), ['late']);
+  source.commit();
+  await source.stop();
+  fs.appendFileSync(`${file}.1`, 'later\n');
+  fs.appendFileSync(file, '3\n');
+  await source.restart();
+  assert.deepEqual(await valuesOf(source, 2), ['later', '3']);
+});
+
+test('a file that is edited in its middle is read again', async () => {
+  const rows = (changed: string, count: number) =>
+    `n,qty\n${Array.from({ length: count }, (_, n) => `${n},${n === 500 ? changed : 'a'}\n`).join('')}`;
+  const file = fileWith(rows('a', 1000));
+  await using source = await csv(file);
+  await source.take(1000);
+  fs.writeFileSync(`${file}.part`, rows('b', 1000));
+  fs.renameSync(`${file}.part`, file);
+  assert.deepEqual((await valuesOf(source, 1000))[500], { n: '500', qty: 'b' });
+  source.commit();
+  await source.stop();
+  fs.writeFileSync(file, rows('c', 1100));
+  await source.restart();
+  assert.deepEqual((await valuesOf(source, 1100))[500], { n: '500', qty: 'c' });
+});
+
 test('lines that cross chunks and batches come whole', async () => {
   const lines = Array.from({ length: 3000 }, (_, n) =>
     `${n}`.padEnd(n === 7 ? 200_000 : n % 200, '€'),

@@ -8,11 +8,16 @@ import { crc32 } from 'node:zlib';
 import { ifMissing } from './names.ts';
 
 export const CHECKED_BYTES = 1024;
+/** Beyond this, an offset has no `total`, since checking that would hold up the task. */
+const TOTAL_BYTES_MAX = 256 * 1024 * 1024;
+const READ_BYTES = 1024 * 1024;
 
 /** Java's connector stores the position alone. */
 export type FileOffset = {
   readonly position: number;
   readonly checksum?: number;
+  /** The checksum of all bytes before the position, which shows an edit further back. */
+  readonly total?: number;
   readonly inode?: number;
   /** The file's time of modification. If it is deleted, this tells which rotated files are newer. */
   readonly modified?: number;
@@ -61,6 +66,22 @@ export class OpenFile implements AsyncDisposable {
   offsetAt(position: number, before: Buffer): FileOffset {
     const checksum = crc32(before.subarray(Math.max(0, before.length - CHECKED_BYTES)));
     return { position, checksum, inode: this.stats.ino, modified: Math.ceil(this.stats.mtimeMs) };
+  }
+
+  /** Goes on from the `total` of an earlier offset, if it has one. `recent` ends at the position. */
+  async totalAt(
+    position: number,
+    earlier?: FileOffset,
+    recent?: Buffer,
+  ): Promise<number | undefined> {
+    if (position > TOTAL_BYTES_MAX) return undefined;
+    const isUseful = earlier?.total !== undefined && earlier.position <= position;
+    let [at, total] = isUseful ? [earlier.position, earlier.total] : [0, 0];
+    if (recent !== undefined && recent.length >= position - at)
+      return crc32(recent.subarray(recent.length - (position - at)), total);
+    for (; at < position; at += READ_BYTES)
+      total = crc32(await this.read(at, Math.min(READ_BYTES, position - at)), total);
+    return total;
   }
 
   async read(position: number, size: number): Promise<Buffer> {

@@ -13,13 +13,15 @@ interface Backlog {
   readonly hasOffset: boolean;
 }
 
-/** Undefined if the files were renamed meanwhile. They stay open as long as the stack. */
+/**
+ * `fits` says whether the content before the offset is in the live file. Undefined if the files were
+ * renamed meanwhile. They stay open as long as the stack.
+ */
 export async function openBacklog(
   live: OpenFile,
-  offset: FileOffset,
+  { offset, fits }: { readonly offset: FileOffset; readonly fits: boolean },
   stack: AsyncDisposableStack,
 ): Promise<Backlog | undefined> {
-  const fits = await live.has(offset);
   const alone = { files: [live], hasOffset: fits };
   const { modified = Number.POSITIVE_INFINITY } = offset;
   // The start fits any file, also one that was copied and truncated since.
@@ -42,6 +44,20 @@ export async function openBacklog(
   if (fits && offset.position > 0) return alone;
   const newer = similar.filter((each) => isRotation(each) && each.stats.mtimeMs > modified);
   return openAll(newer, alone, stack);
+}
+
+/** The rotated file that has the offset's inode. It is looked for at `lastPath` first. */
+export async function findRotated(
+  path: string,
+  { inode }: FileOffset,
+  lastPath: string | undefined,
+): Promise<FoundFile | undefined> {
+  if (lastPath !== undefined) {
+    const stats = await stat(lastPath).catch(ifMissing);
+    if (stats !== undefined && stats.ino === inode) return { path: lastPath, stats };
+  }
+  const similar = await similarFiles(path);
+  return similar.find((each) => each.stats.ino === inode && isRotationOf(path, each.path));
 }
 
 /** A listing during a rotation can lack a file, or have files that are newer than the open one. */

@@ -10,63 +10,119 @@ import {
 import { TextError } from '@odradek/world/text';
 import type { FoundFile } from './names.ts';
 import { type FileOffset, OpenFile } from './open-file.ts';
-import { openBacklog } from './rotation.ts';
+import { findRotated, openBacklog } from './rotation.ts';
 import type { SourceConfig } from './settings.ts';
 import { FileChanged, type Piece, readPieces } from './text-file.ts';
 
 const LAST_LINE_WAIT_MS = 5000;
+/** A rotated file is followed until it has not changed for this long. */
+const LATE_WRITES_MS = 3_600_000;
+const TOTAL_BYTES_PER_MS = 10_000;
 const beginning: FileOffset = { position: 0 };
 
 type Batches = AsyncGenerator<readonly SourceRecord[]>;
 
+/** A place in a file, which is stored as the offset of its partition. */
+interface Cursor {
+  readonly partition: Position;
+  offset: FileOffset;
+}
+
 export class Tail {
   readonly #task: SourceTask<SourceConfig>;
   readonly #path: string;
-  readonly #partition: Position;
   readonly #headers: readonly Header[] | undefined;
   /** It stays in a rotated file until a record of the next one is read. */
-  #offset: FileOffset;
+  readonly #main: Cursor;
+  /** In the file that was left last. One of several processes may still write to it. */
+  readonly #late: Cursor;
+  #latePath: string | undefined;
   /** What the file looked like when it was last read. */
   #state = '';
+  #totalDueMs = 0;
 
   static async open(task: SourceTask<SourceConfig>, filename: string): Promise<Tail> {
-    const stored = await task.offsetOf({ filename });
-    return new Tail(task, filename, { ...stored, position: Number(stored?.['position'] ?? 0) });
+    const cursorOf = async (partition: Position): Promise<Cursor> => {
+      const stored = await task.offsetOf(partition);
+      return { partition, offset: { ...stored, position: Number(stored?.['position'] ?? 0) } };
+    };
+    const [main, late] = await Promise.all([
+      cursorOf({ filename }),
+      cursorOf({ filename, part: 'rotated' }),
+    ]);
+    return new Tail(task, filename, main, late);
   }
 
-  private constructor(task: SourceTask<SourceConfig>, filename: string, offset: FileOffset) {
+  private constructor(
+    task: SourceTask<SourceConfig>,
+    filename: string,
+    main: Cursor,
+    late: Cursor,
+  ) {
     const key = task.config['file.header'];
     this.#task = task;
     this.#path = filename;
-    this.#partition = { filename };
     this.#headers = key === null ? undefined : [{ key, value: filename, schema: schemas.string }];
-    this.#offset = offset;
+    this.#main = main;
+    this.#late = late;
   }
 
   /** Yields what was written since the last call. */
   async *poll(found: FoundFile): Batches {
-    if (this.#stateOf(found) === this.#state) return;
+    try {
+      yield* this.#readLate();
+      if (this.#stateOf(found) !== this.#state) yield* this.#readOn(found);
+    } catch (error) {
+      // The next poll looks for a copy.
+      if (!(error instanceof FileChanged)) throw error;
+    }
+  }
+
+  async *#readOn(found: FoundFile): Batches {
     await using stack = new AsyncDisposableStack();
     const live = stack.use(await OpenFile.open(found.path));
     if (live === undefined) return;
     // Before it is read, since that may take longer than `last.line.wait.ms`.
     const [state, isFinished] = [this.#stateOf(live), this.#isFinished(live)];
-    if (this.#offset.position === 0 && this.#offset.inode === undefined) this.#startAt(live);
-    const { files = [], hasOffset } = (await openBacklog(live, this.#offset, stack)) ?? {};
+    const main = this.#main;
+    if (main.offset.position === 0 && main.offset.inode === undefined) this.#startAt(live);
+    const known = { offset: main.offset, fits: await this.#fits(live) };
+    const { files = [], hasOffset } = (await openBacklog(live, known, stack)) ?? {};
     if (hasOffset === false) this.#startAgain(files);
-    try {
-      for (const [index, file] of files.entries()) {
-        // A program writes to the renamed file until it has opened the new one.
-        const hasMovedOn = live.stats.size > 0 || files[index + 1] !== live;
-        yield* this.#read(file, index === 0 ? this.#offset : beginning, {
-          isFinished: file === live ? isFinished : hasMovedOn,
-        });
-        if (file === live && (index === 0 || live.stats.size > 0)) this.#state = state;
-      }
-    } catch (error) {
-      // The next poll looks for a copy.
-      if (!(error instanceof FileChanged)) throw error;
+    for (const [index, file] of files.entries()) {
+      // A program writes to the renamed file until it has opened the new one.
+      const hasMovedOn = live.stats.size > 0 || files[index + 1] !== live;
+      yield* this.#read(main, file, index === 0 ? main.offset : beginning, {
+        isFinished: file === live ? isFinished : hasMovedOn,
+      });
+      if (file === live && (index === 0 || live.stats.size > 0)) this.#state = state;
     }
+  }
+
+  async *#readLate(): Batches {
+    const late = this.#late;
+    if (late.offset.inode === undefined || late.offset.inode === this.#main.offset.inode) return;
+    const found = await findRotated(this.#path, late.offset, this.#latePath);
+    this.#latePath = found?.path;
+    if (found !== undefined && found.stats.size > late.offset.position) {
+      await using file = await OpenFile.open(found.path);
+      if (file?.stats.ino === late.offset.inode && (await file.has(late.offset)))
+        yield* this.#read(late, file, late.offset, { isFinished: this.#isFinished(file) });
+    }
+    if (found === undefined || Date.now() - found.stats.mtimeMs > LATE_WRITES_MS)
+      late.offset = beginning;
+  }
+
+  /** A file that only grows is checked as a whole less often, the larger it is. */
+  async #fits(live: OpenFile): Promise<boolean> {
+    const { offset } = this.#main;
+    if (!(await live.has(offset))) return false;
+    const hasGrown = live.stats.ino === offset.inode && live.stats.size > offset.position;
+    if (offset.total === undefined || (hasGrown && performance.now() < this.#totalDueMs))
+      return true;
+    const fits = (await live.totalAt(offset.position)) === offset.total;
+    this.#totalDueMs = fits ? performance.now() + offset.position / TOTAL_BYTES_PER_MS : 0;
+    return fits;
   }
 
   #stateOf(file: FoundFile): string {
@@ -83,8 +139,8 @@ export class Tail {
 
   /** So that the file is found again if it is rotated before its first record. */
   #startAt(file: OpenFile): void {
-    this.#offset = file.offsetAt(0, Buffer.alloc(0));
-    this.#task.advance(this.#partition, this.#offset);
+    this.#main.offset = file.offsetAt(0, Buffer.alloc(0));
+    this.#task.advance(this.#main.partition, this.#main.offset);
   }
 
   #startAgain([oldest]: readonly OpenFile[]): void {
@@ -97,7 +153,12 @@ export class Tail {
     this.#startAt(oldest);
   }
 
-  async *#read(file: OpenFile, from: FileOffset, how: { readonly isFinished: boolean }): Batches {
+  async *#read(
+    cursor: Cursor,
+    file: OpenFile,
+    from: FileOffset,
+    how: { readonly isFinished: boolean },
+  ): Batches {
     const task = this.#task;
     const pieces = readPieces(file, from, {
       ...how,
@@ -112,23 +173,32 @@ export class Tail {
     let { position } = from;
     try {
       for await (const piece of pieces) {
-        const records = this.#recordsOf(file, piece, position);
+        const records = this.#recordsOf(cursor, file, piece, position);
         const last = records.pop();
-        this.#offset = piece.offset;
+        if (cursor === this.#main && (cursor.offset.inode ?? file.stats.ino) !== file.stats.ino) {
+          this.#late.offset = cursor.offset;
+          task.advance(this.#late.partition, cursor.offset);
+        }
+        cursor.offset = piece.offset;
         ({ position } = piece.offset);
-        if (last === undefined) task.advance(this.#partition, piece.offset);
+        if (last === undefined) task.advance(cursor.partition, piece.offset);
         else yield [...records, { ...last, sourceOffset: piece.offset }];
       }
       task.setProblem(this.#path, undefined);
     } catch (error) {
       if (error instanceof LineRefused) throw error.cause;
       if (!(error instanceof DataError || error instanceof TextError)) throw error;
-      task.reject(this.#partition, new DataError(`${file.path}: ${error.message}`));
+      task.reject(this.#main.partition, new DataError(`${file.path}: ${error.message}`));
       task.setProblem(this.#path, `the rest of ${file.path} is not read: ${error.message}`);
     }
   }
 
-  #recordsOf(file: OpenFile, { text, format }: Piece, position: number): SourceRecord[] {
+  #recordsOf(
+    { partition }: Cursor,
+    file: OpenFile,
+    { text, format }: Piece,
+    position: number,
+  ): SourceRecord[] {
     const { config } = this.#task;
     const records: SourceRecord[] = [];
     for (let start = 0, count = 1; start < text.length; count++) {
@@ -141,7 +211,7 @@ export class Tail {
             value,
             valueSchema: format.schema,
             headers: this.#headers,
-            sourcePartition: this.#partition,
+            sourcePartition: partition,
             sourceOffset: undefined,
           });
         }
@@ -156,7 +226,7 @@ export class Tail {
 
   #skipLine({ path }: OpenFile, reason: string): void {
     try {
-      this.#task.reject(this.#partition, new DataError(`${path}: ${reason}`));
+      this.#task.reject(this.#main.partition, new DataError(`${path}: ${reason}`));
     } catch (cause) {
       throw new LineRefused(reason, { cause });
     }

@@ -40,6 +40,7 @@ export async function* readPieces(
   const { encoding, format } = await examine(file, config, { isNew: from.position === 0 });
   if (format === undefined) return;
   let offset = from.position < format.startPosition ? { position: format.startPosition } : from;
+  let summed = from;
   if (offset.unfinished !== undefined) {
     const [next] = /^\r?\n?/.exec(encoding.units(await file.read(offset.position, 4))) ?? [''];
     const position = offset.position + next.length * encoding.unitBytes;
@@ -62,6 +63,8 @@ export async function* readPieces(
       const end = Math.min(first + index * encoding.unitBytes, bytes.length);
       const text = encoding.decode(bytes.subarray(start, end));
       offset = file.offsetAt(position + end - first, bytes.subarray(0, end));
+      const total = await file.totalAt(offset.position, summed, bytes.subarray(0, end));
+      if (total !== undefined) summed = offset = { ...offset, total };
       if (index > units.length && !units.endsWith('\r'))
         offset = { ...offset, unfinished: position + lastStart * encoding.unitBytes };
       yield { text: text.endsWith('\n') ? text : `${text}\n`, format, offset };

@@ -25,3 +25,16 @@ export function mayMatch(filter: string, topic: string): boolean {
     wanted.every((level, index) => level === '#' || level === '+' || level === levels[index])
   );
 }
+
+/** Whether some topic matches both. */
+export function overlap(first: string, second: string): boolean {
+  const [a, b] = [unshared(first).split('/'), unshared(second).split('/')];
+  // A wildcard does not match a first level that begins with $.
+  if (a[0]?.startsWith('$') !== b[0]?.startsWith('$')) return false;
+  for (let at = 0; at < Math.max(a.length, b.length); at++) {
+    const levels = [a[at], b[at]];
+    if (levels.includes('#')) return true;
+    if (levels.includes(undefined) || !(a[at] === b[at] || levels.includes('+'))) return false;
+  }
+  return true;
+}

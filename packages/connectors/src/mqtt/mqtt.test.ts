@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import test from 'node:test';
 import { exampleSink, exampleSource } from '../testing/examples.ts';
-import { mayMatch } from './filters.ts';
+import { mayMatch, overlap } from './filters.ts';
 
 test('filters match as a broker matches them', () => {
   const topics = ['a', 'a/b', 'a/b/c', 'b/b'];
@@ -18,12 +18,20 @@ test('filters match as a broker matches them', () => {
     assert.equal(topics.filter((topic) => mayMatch(filter, topic)).join(' '), expected);
 });
 
+test('filters overlap if some topic matches both', () => {
+  const others = ['a', 'a/#', '+/b', 'a/+/c', 'b/+', '#', '$SYS/#'];
+  const overlapping = (filter: string) => others.filter((each) => overlap(filter, each)).join(' ');
+  assert.equal(overlapping('a/+'), 'a/# +/b #');
+  assert.equal(overlapping('a/#'), 'a a/# +/b a/+/c #');
+});
+
 test('settings that would leave the connection in plain text are refused', async () => {
   for (const [changes, message] of [
     [{ 'mqtt.server.uri': 'mqtt+ssl://127.0.0.1:1' }, /must begin with/],
     [{ 'ssl.ca.location': 'ca.pem' }, /TLS is not used/],
     [{ 'mqtt.password': 'x' }, /needs mqtt.username/],
     [{ 'mqtt.topics': 'a/#/b' }, /whole last level/],
+    [{ 'mqtt.topics': 'a/#,a/+/t', 'mqtt.version': '5' }, /overlaps/],
   ] as const)
     await assert.rejects(
       exampleSource('mqtt#sensors', { 'mqtt.server.uri': 'mqtt://127.0.0.1:1', ...changes }),

@@ -20,7 +20,7 @@ import {
   mqttVersion,
   unlessLost,
 } from './connection.ts';
-import { isFilter, mayMatch, unshared } from './filters.ts';
+import { isFilter, mayMatch, overlap, unshared } from './filters.ts';
 
 /** Given any error, the library goes on to the next message and does not acknowledge this one. */
 const notYet = new Error('not written yet');
@@ -90,8 +90,15 @@ function faultsOf(config: Config, own: Properties, others: readonly Properties[]
       other['mqtt.server.uri'] === own['mqtt.server.uri'] &&
       'mqtt.topics' in other,
   );
+  const twice = filters.find((each, at) =>
+    filters.slice(0, at).some((other) => overlap(each, other)),
+  );
   return {
     ...mqttFaults(config),
+    ...(twice !== undefined &&
+      config['mqtt.version'] !== '3.1.1' && {
+        'mqtt.topics': `${twice} overlaps with an earlier filter, and with MQTT 5 a broker may send a message once for each`,
+      }),
     ...((filters.length === 0 || !filters.every(isFilter)) && {
       'mqtt.topics': 'needs filters in which + is a whole level, and # the whole last level',
     }),

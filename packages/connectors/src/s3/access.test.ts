@@ -46,6 +46,7 @@ test("a role's keys sign the requests, and are kept until they expire", async (t
   const replies: Reply[] = [[200], [400, '<Error><Code>ExpiredToken</Code></Error>']];
   const url = await mockServer(t, ({ method, headers }) => {
     if (method === 'GET') return [200, '<ListBucketResult/>'];
+    if (method === 'HEAD') return [404];
     signers.push(
       `${/Credential=(\w+)/.exec(headers.authorization ?? '')?.[1]} ${headers['x-amz-security-token']}`,
     );

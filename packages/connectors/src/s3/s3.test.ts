@@ -63,6 +63,61 @@ async function setUp(t: TestContext) {
   return { objects, planned, calls, sink, source };
 }
 
+/** A store that keeps metadata, and obeys conditions. */
+async function sinkWithMetadata(t: TestContext) {
+  const objects = new Map<string, { body: string; headers: Record<string, string> }>();
+  const url = await mockServer(t, ({ method, url: key = '', headers }, body) => {
+    const found = objects.get(key);
+    if (method === 'GET') return [200, '<ListBucketResult/>'];
+    if (method === 'HEAD') return found ? [200, '', found.headers] : [404];
+    if (found && headers['if-match'] !== found.headers['etag'])
+      return failure(412, 'PreconditionFailed');
+    const metadata = Object.entries(headers).filter(([name]) => name.startsWith('x-amz-meta-'));
+    const kept = { ...Object.fromEntries(metadata), etag: hash('md5', body) } as Record<
+      string,
+      string
+    >;
+    objects.set(key, { body: String(body), headers: kept });
+    return [200];
+  });
+  const common = { 'store.url': url, 's3.bucket.name': 'lake', topics: 't', name: 'first' };
+  const keys = { 'aws.access.key.id': 'id', 'aws.secret.access.key': 'secret' };
+  return {
+    open: (size: number, more = {}) =>
+      testSink(s3Sink, { ...common, ...keys, 'flush.size': `${size}`, ...more }),
+    contents: () => Array.from(objects.values(), ({ body }) => body.replaceAll('\n', '')),
+  };
+}
+
+const timed = (from: number, to: number, more = {}) =>
+  records(from, to).map((record) => ({ ...record, timestamp: record.value, ...more }));
+
+test('records that come again end their objects where those ended before', async (t) => {
+  const { open, contents } = await sinkWithMetadata(t);
+  for (const [size, count] of [
+    [3, 6],
+    [2, 8],
+    [9, 8],
+  ] as const) {
+    await using sink = await open(size);
+    await sink.write(timed(0, count));
+  }
+  assert.deepEqual(contents(), ['012', '345', '67']);
+});
+
+test('a late upload, another connector and a recreated topic replace nothing', async (t) => {
+  const { open, contents } = await sinkWithMetadata(t);
+  await using late = await open(2);
+  await late.write(timed(0, 1));
+  await using current = await open(3);
+  await current.write(timed(0, 3));
+  await assert.rejects(late.write(timed(1, 2)), /written by somebody else/);
+  await using other = await open(3, { name: 'second' });
+  await assert.rejects(other.write(timed(0, 3, { value: 7 })), /written by the connector first/);
+  await assert.rejects(current.write(timed(0, 3, { value: 7, timestamp: 9 })), /was recreated/);
+  assert.deepEqual(contents(), ['012']);
+});
+
 for (const isRestarted of [false, true]) {
   test(`a source that ${isRestarted ? 'is restarted' : 'runs'} reads what the sink adds by writing objects again`, async (t) => {
     const store = await setUp(t);

@@ -7,7 +7,6 @@ import type { TopicPartition } from '@odradek/client';
 import {
   DataError,
   type PartitionOffset,
-  PermanentError,
   type Schema,
   type SinkRecord,
   type SinkTask,
@@ -16,19 +15,19 @@ import {
 import { openBucket } from './bucket.ts';
 import type { ObjectFormat, ObjectWriter } from './formats/format.ts';
 import { partitioner, timeOf } from './partitioner.ts';
+import { demandRepetition, headersOf, lastOffsetOf } from './provenance.ts';
 import type { SinkConfig } from './sink-settings.ts';
-import type { ObjectStore } from './store/object-store.ts';
+import { hasContent, type Look, type ObjectStore } from './store/object-store.ts';
 
 /** What the heap needs besides the encoded bytes, roughly. */
 const RECORD_BYTES = 100;
 const OBJECT_BYTES = 1000;
-const STAMP_HEADER = 'x-amz-meta-first-timestamp';
 
 interface PendingObject {
   readonly key: string;
-  /** The timestamp of its first record, which tells a repetition from a recreated topic. */
-  readonly stamp: string;
+  readonly firstTimestamp: string;
   readonly writer: ObjectWriter;
+  stored?: Look;
 }
 
 interface Pending {
@@ -38,6 +37,9 @@ interface Pending {
   readonly schema: Schema | undefined;
   /** By directory, in the order of their first offsets. */
   readonly objects: Map<string, PendingObject>;
+  lastOffset: number;
+  /** Where the objects ended that these replace. */
+  endsAt?: number | undefined;
   count: number;
   bytes: number;
 }
@@ -66,14 +68,11 @@ export class Uploader implements SinkWriter {
       const timeMs = this.#orReject(record, () => timeOf(record, config));
       if (timeMs === undefined) continue;
       const before = this.#pending.get(idOf(record.origin));
-      if (
-        before !== undefined &&
-        (isPast(timeMs - before.firstTimeMs, config['rotate.interval.ms']) ||
-          !isDeepStrictEqual(before.schema, record.valueSchema))
-      )
+      if (before !== undefined && this.#endsBefore(before, record, timeMs))
         await this.#upload(before);
       const pending = this.#orReject(record, () => this.#add(record, timeMs));
-      if (pending?.count === config['flush.size']) await this.#upload(pending);
+      if (pending?.count === 1) await this.#findEnd(pending);
+      if (pending !== undefined && this.#isFull(pending)) await this.#upload(pending);
       if (this.#bytes > config['buffer.memory'])
         await this.#upload(
           [...this.#pending.values()].reduce((a, b) => (a.bytes > b.bytes ? a : b)),
@@ -83,7 +82,10 @@ export class Uploader implements SinkWriter {
 
   async flush(): Promise<readonly PartitionOffset[]> {
     for (const pending of this.#pending.values()) {
-      if (isPast(Date.now() - pending.openedMs, this.#task.config['rotate.schedule.interval.ms']))
+      if (
+        pending.endsAt === undefined &&
+        isPast(Date.now() - pending.openedMs, this.#task.config['rotate.schedule.interval.ms'])
+      )
         await this.#upload(pending);
     }
     return Array.from(this.#pending.values(), ({ first }) => first);
@@ -96,6 +98,16 @@ export class Uploader implements SinkWriter {
     }
   }
 
+  #endsBefore(pending: Pending, { origin, valueSchema }: SinkRecord, timeMs: number): boolean {
+    if (!isDeepStrictEqual(pending.schema, valueSchema)) return true;
+    if (pending.endsAt !== undefined) return origin.offset > pending.endsAt;
+    return isPast(timeMs - pending.firstTimeMs, this.#task.config['rotate.interval.ms']);
+  }
+
+  #isFull({ endsAt, lastOffset, count }: Pending): boolean {
+    return endsAt === undefined ? count === this.#task.config['flush.size'] : lastOffset >= endsAt;
+  }
+
   #add(record: SinkRecord, timeMs: number): Pending {
     const { origin, topic, value, valueSchema: schema } = record;
     if (value === null) throw new DataError('the value is null: see behavior.on.null.values');
@@ -106,6 +118,7 @@ export class Uploader implements SinkWriter {
       openedMs: Date.now(),
       schema,
       objects: new Map(),
+      lastOffset: origin.offset,
       count: 0,
       bytes: 0,
     };
@@ -114,6 +127,7 @@ export class Uploader implements SinkWriter {
     const object = known ?? this.#newObject(directory, record);
     const bytes = object.writer.add(value) + (known === undefined ? OBJECT_BYTES : RECORD_BYTES);
     pending.objects.set(directory, object);
+    pending.lastOffset = origin.offset;
     pending.count++;
     pending.bytes += bytes;
     this.#bytes += bytes;
@@ -133,27 +147,36 @@ export class Uploader implements SinkWriter {
     const name = `${idOf(origin)}+${String(origin.offset).padStart(10, '0')}${extension}`;
     return {
       key: `${config['topics.dir']}${directory}/${name}`,
-      stamp: String(timestamp),
+      firstTimestamp: String(timestamp),
       writer: this.#format.create(valueSchema, compression, config['json.decimal.format']),
     };
   }
 
-  async #upload({ objects, first }: Pending): Promise<void> {
-    const { config } = this.#task;
+  async #findEnd(pending: Pending): Promise<void> {
+    for (const object of pending.objects.values()) {
+      object.stored = await this.#bucket.look(object.key);
+      pending.endsAt = lastOffsetOf(object.stored, object.firstTimestamp);
+    }
+  }
+
+  async #upload({ objects, first, lastOffset }: Pending): Promise<void> {
+    const { config, name } = this.#task;
     const headers = Object.entries({
       'x-amz-server-side-encryption': config['s3.ssea.name'],
       'x-amz-server-side-encryption-aws-kms-key-id': config['s3.sse.kms.key.id'],
       'x-amz-acl': config['s3.acl.canned'],
     }).filter(([, value]) => value !== '');
     // One after the other: the source relies on their order.
-    for (const { key, stamp, writer } of objects.values()) {
-      if (((await this.#bucket.headerOf(key, STAMP_HEADER)) ?? stamp) !== stamp)
-        throw new PermanentError(
-          `${key} has other records with the same offsets, and is not replaced. If the topic was recreated, set another topics.dir`,
-        );
-      await this.#bucket.put(key, await writer.finish(), {
-        headers: { ...Object.fromEntries(headers), [STAMP_HEADER]: stamp },
+    for (const { key, firstTimestamp, writer, stored: known } of objects.values()) {
+      const stored = known ?? (await this.#bucket.look(key));
+      const own = { key, connector: name, firstTimestamp, lastOffset };
+      const body = await writer.finish();
+      demandRepetition(stored, own, body);
+      if (hasContent(stored, body)) continue;
+      await this.#bucket.put(key, body, {
+        headers: { ...Object.fromEntries(headers), ...headersOf(own) },
         partBytes: config['s3.part.size'],
+        condition: stored.condition,
       });
     }
     this.revoke([first]);

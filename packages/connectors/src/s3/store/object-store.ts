@@ -17,6 +17,23 @@ interface ListedObject {
   readonly modifiedMs: number;
 }
 
+export interface Look {
+  /** None if there is no such object, or it may not be read. */
+  readonly headers: Answer['headers'];
+  /** Lets a `put` fail if the object has changed since. */
+  readonly condition: Headers;
+}
+
+interface PutOptions {
+  readonly headers?: Headers;
+  readonly partBytes?: number;
+  readonly condition?: Headers;
+}
+
+export function hasContent({ headers }: Look, body: Buffer): boolean {
+  return headers[DIGEST_HEADER] === hash('sha256', body);
+}
+
 interface Listing {
   readonly Contents?: { Key: string; ETag?: string; Size?: string; LastModified?: string }[];
   readonly NextContinuationToken?: string;
@@ -25,20 +42,40 @@ interface Listing {
 /** Its calls throw `StoreError`. */
 export class ObjectStore {
   readonly #options: StoreOptions;
+  /** False once the store has refused one. */
+  #hasConditions = true;
 
   constructor(options: StoreOptions) {
     this.#options = options;
   }
 
   /** A body above `partBytes` goes in parts, each of which is retried by itself. */
-  async put(
-    key: string,
-    body: Buffer,
-    { headers: given = {}, partBytes = Infinity }: { headers?: Headers; partBytes?: number } = {},
-  ): Promise<void> {
+  async put(key: string, body: Buffer, options: PutOptions = {}): Promise<void> {
+    const { condition = {} } = this.#hasConditions ? options : {};
+    try {
+      await this.#put(key, body, { ...options, condition });
+    } catch (error) {
+      if (!(error instanceof StoreError) || Object.keys(condition).length === 0) throw error;
+      if (error.code === 'NotImplemented') {
+        this.#hasConditions = false;
+        this.#options.onTrouble(
+          'the store refuses conditional writes, which guard against late uploads',
+        );
+        return this.put(key, body, options);
+      }
+      if (error.code !== 'PreconditionFailed') throw error;
+      // An attempt whose response was lost may have stored it.
+      if (!hasContent(await this.look(key), body))
+        throw new StoreError(`${key} was written by somebody else meanwhile`, error.code);
+    }
+  }
+
+  async #put(key: string, body: Buffer, options: PutOptions): Promise<void> {
+    const { headers: given = {}, partBytes = Infinity, condition = {} } = options;
     const path = pathOf(key);
     const headers = { ...given, [DIGEST_HEADER]: hash('sha256', body) };
-    if (body.length <= partBytes) return void (await this.#send('PUT', path, headers, body));
+    if (body.length <= partBytes)
+      return void (await this.#send('PUT', path, { ...headers, ...condition }, body));
 
     const started = await this.#send('POST', `${path}?uploads=`, headers, Buffer.alloc(0));
     const { UploadId } = await this.#read<{ UploadId: string }>(
@@ -47,7 +84,12 @@ export class ObjectStore {
     );
     const upload = `${path}?uploadId=${encodeURIComponent(UploadId)}`;
     try {
-      await this.#putParts(upload, body, Math.max(partBytes, Math.ceil(body.length / PARTS_MAX)));
+      await this.#putParts(
+        upload,
+        body,
+        Math.max(partBytes, Math.ceil(body.length / PARTS_MAX)),
+        condition,
+      );
     } catch (error) {
       // The parts cost money until they are removed, also if the caller has been stopped.
       const once = { ...this.#options, retries: 0, timeoutMs: 2000, signal: undefined };
@@ -69,10 +111,13 @@ export class ObjectStore {
     return body;
   }
 
-  /** Undefined also if there is no such object, or it may not be read: S3 does not tell these apart. */
-  async headerOf(key: string, name: string): Promise<string | undefined> {
+  /** What is stored under the key now. */
+  async look(key: string): Promise<Look> {
     const request = { method: 'HEAD', path: pathOf(key), tolerated: [403, 404] };
-    return (await sendToStore(this.#options, request)).headers[name]?.toString();
+    const { status, headers } = await sendToStore(this.#options, request);
+    if (status === 404) return { headers: {}, condition: { 'if-none-match': '*' } };
+    if (status === 403) return { headers: {}, condition: {} };
+    return { headers, condition: headers.etag ? { 'if-match': headers.etag } : {} };
   }
 
   /** In the order of the keys. */
@@ -90,7 +135,12 @@ export class ObjectStore {
     }
   }
 
-  async #putParts(upload: string, body: Buffer, partBytes: number): Promise<void> {
+  async #putParts(
+    upload: string,
+    body: Buffer,
+    partBytes: number,
+    condition: Headers,
+  ): Promise<void> {
     let parts = '';
     for (let start = 0, number = 1; start < body.length; start += partBytes, number++) {
       const part = body.subarray(start, start + partBytes);
@@ -101,7 +151,7 @@ export class ObjectStore {
     const completed = await this.#send(
       'POST',
       upload,
-      { 'content-type': 'application/xml' },
+      { 'content-type': 'application/xml', ...condition },
       Buffer.from(list),
     );
     await this.#read(completed, 'CompleteMultipartUploadResult');

@@ -47,7 +47,7 @@ interface StoreRequest {
   readonly tolerated?: readonly number[];
 }
 
-export type Answer = Pick<HttpResponse, 'headers' | 'body'>;
+export type Answer = Pick<HttpResponse, 'status' | 'headers' | 'body'>;
 
 export class StoreError extends Error {
   override readonly name = 'StoreError';
