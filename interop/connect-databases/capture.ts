@@ -9,6 +9,7 @@ import { binlogChecks, encryptionChecks, mysqlTlsChecks } from './capture-mysql.
 import { publicationChecks } from './capture-postgresql.ts';
 import { settingChecks } from './capture-settings.ts';
 import { snapshotChecks } from './capture-snapshots.ts';
+import { partitionChecks, tableChecks, toastChecks } from './capture-tables.ts';
 import type { Checks } from './checks.ts';
 import { captureOf, fields, openSource } from './examples.ts';
 import { oddTable } from './odd-types.ts';
@@ -204,8 +205,15 @@ async function purge({ sql }: SqlServer): Promise<void> {
 }
 
 export function captureChecksOf(kind: SqlKind): Checks<SqlServer> {
-  const common = { ...captureChecks, ...settingChecks, ...snapshotChecks };
-  if (kind === 'postgresql') return { ...common, ...postgresChecks, ...publicationChecks };
+  const common = { ...captureChecks, ...settingChecks, ...snapshotChecks, ...tableChecks };
+  if (kind === 'postgresql')
+    return {
+      ...common,
+      ...postgresChecks,
+      ...publicationChecks,
+      ...partitionChecks,
+      ...toastChecks,
+    };
   return {
     ...common,
     ...binlogChecks,

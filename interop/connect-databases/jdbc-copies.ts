@@ -130,6 +130,86 @@ export const copyChecks: Checks<SqlServer> = {
     );
   },
 
+  async 'keys that differ in case or in spaces are not merged'(server) {
+    const records = ['x', 'x ', 'X'].map((key, n) => ({
+      key,
+      keySchema: schemas.string,
+      value: { n },
+      valueSchema: schemas.struct({ n: schemas.int32 }),
+    }));
+    const settings = { ...jdbcOf(server, 'sink'), 'errors.tolerance': 'all' };
+    await using sink = await openSink({ ...settings, topics: 'spaced' });
+    await sink.write(records);
+    assert.deepEqual((await rowsOf(server, 'spaced')).toSorted(), ['X,2', 'x ,1', 'x,0']);
+    if (server.kind === 'postgresql') return;
+    await create(server, 'padded', 'id varchar(9) COLLATE utf8mb4_general_ci PRIMARY KEY, n int');
+    await using merging = await openSink({ ...settings, topics: 'padded' });
+    await merging.write(records);
+    assert.deepEqual([await rowsOf(server, 'padded'), merging.rejected.length], [['x,0'], 2]);
+  },
+
+  async 'a value that would change in kind is refused, and lost digits are in the status'(server) {
+    const [single, stamp] =
+      server.kind === 'postgresql' ? ['real', 'timestamp'] : ['float', 'datetime'];
+    await create(
+      server,
+      'narrow',
+      `id int PRIMARY KEY, n int, day date, f ${single}, d decimal(9,1), at ${stamp}(0), doc json`,
+    );
+    await using sink = await openSink({
+      ...jdbcOf(server, 'sink'),
+      topics: 'narrow',
+      'errors.tolerance': 'all',
+    });
+    const write = (...values: object[]) => sink.write(values.map((value, key) => ({ key, value })));
+    const fitting = {
+      n: 2,
+      day: new Date(0),
+      f: 0.1,
+      d: 0.5,
+      at: new Date(1000),
+      doc: '[18446744073709551615, "0.12345678901234567891"]',
+    };
+    await write(fitting, { n: 2.5 }, { day: new Date(1000) });
+    assert.match(String(sink.rejected.map(({ error }) => error)), /the fraction.*the time of day/);
+    assert.deepEqual([await rowsOf(server, 'narrow', ['id']), [...sink.problems]], [['0'], []]);
+    await write({ f: 0.123456789012, d: 0.25, at: new Date(1), doc: '[0.12345678901234567891]' });
+    assert.deepEqual(
+      [...sink.problems.values()].map((message) => /narrow\.(\w+) .* rounds/.exec(message)?.[1]),
+      ['f', 'd', 'at', ...(server.kind === 'mysql' ? ['doc'] : [])],
+    );
+  },
+
+  async 'arrays of dates and numbers are readable as JSON, and a dropped table is in the status'(
+    server,
+  ) {
+    const day = { ...schemas.int32, name: 'io.debezium.time.Date' };
+    const number = schemas.struct(
+      { scale: schemas.int32, value: schemas.bytes },
+      'io.debezium.data.VariableScaleDecimal',
+    );
+    const record = {
+      key: 1,
+      keySchema: schemas.int32,
+      value: { days: [1], numbers: [{ scale: 1, value: Buffer.of(25) }] },
+      valueSchema: schemas.struct({ days: schemas.array(day), numbers: schemas.array(number) }),
+    };
+    await using sink = await openSink({
+      ...jdbcOf(server, 'sink'),
+      topics: 'listed',
+      'retry.backoff.ms': '1',
+    });
+    await sink.write([record]);
+    await server.sql('DROP TABLE listed');
+    await sink.write([record]);
+    assert.deepEqual(await rowsOf(server, 'listed'), ['1,["1970-01-02"],[2.5]']);
+    assert.match([...sink.problems.values()].join(), /listed. was dropped/);
+    await assert.rejects(
+      openSink(debeziumSinkOf(server, '${source.tabel}')),
+      /tabel\} is not known/,
+    );
+  },
+
   async 'a dropped required column and a missing permission fail at once'(server) {
     await create(server, 'strict', 'id int PRIMARY KEY, a int, gone int NOT NULL');
     const settings = {

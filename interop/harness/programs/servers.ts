@@ -31,7 +31,7 @@ export async function runParts(
 export interface ServerProcess extends AsyncDisposable {
   pid(): number;
   /** `kill -9`, and a new start. */
-  crash(): Promise<void>;
+  crash(whileDown?: () => Promise<unknown>): Promise<void>;
 }
 
 export async function startProcess(
@@ -60,8 +60,9 @@ export async function startProcess(
   await ready();
   return {
     pid: () => child.pid ?? 0,
-    async crash() {
+    async crash(whileDown) {
       await kill();
+      await whileDown?.();
       child = launch();
       await ready();
     },

@@ -3,6 +3,7 @@ import type { Position, SourceRecord, SourceTask, Struct } from '@odradek/connec
 import type { Cell, Rows } from '../sql/columns.ts';
 import type { Feed } from './feed.ts';
 import type { Matcher, SpaceKind } from './filters.ts';
+import type { Finding, SnapshotRequest } from './findings.ts';
 import type { CaptureConfig } from './settings.ts';
 import type { TableEvents } from './table-events.ts';
 
@@ -21,6 +22,10 @@ export interface ChangeLog {
   refresh(): Promise<void>;
   /** Those that are captured now. */
   tables(): Promise<readonly CapturedTable[]>;
+  /** What has happened to these tables as a whole since the review that gave this summary. */
+  review(summary: string | undefined): Promise<Review>;
+  /** Whether the log has shown something that has to be reviewed before its offset is stored. */
+  readonly needsReview: boolean;
   /** The qualified names of the columns of these tables. */
   columns(): Promise<readonly string[]>;
   /** What to do about an entry of `table.include.list` that matches none of them. */
@@ -44,6 +49,11 @@ export interface CapturedTable {
   readonly membership?: string | undefined;
 }
 
+export interface Review {
+  readonly findings: readonly Finding[];
+  readonly summary: string | undefined;
+}
+
 export interface TableRows {
   readonly events: TableEvents;
   readonly source: Struct;
@@ -58,10 +68,8 @@ export interface KeyRange {
   readonly last: readonly Cell[];
 }
 
-export interface ChunkRequest {
+export interface ChunkRequest extends Omit<SnapshotRequest, 'table'> {
   readonly table: CapturedTable;
-  /** In SQL. */
-  readonly condition?: string | undefined;
   readonly range?: KeyRange | undefined;
 }
 

@@ -1,6 +1,7 @@
 /** Collects the records of a log's changes, and takes the signals out of them. */
 import type { SourceRecord, Struct } from '@odradek/connect';
 import type { CaptureTask } from './change-log.ts';
+import type { SnapshotRequest } from './findings.ts';
 import type { Change, Row, TableEvents } from './table-events.ts';
 import type { Transactions } from './transactions.ts';
 
@@ -9,7 +10,10 @@ interface FeedParts {
   /** The signal table's rows are published only if the lists have it. */
   readonly publishesSignals: boolean;
   onSignal(row: Row): void;
+  /** Before each change of the table. */
+  onTable?(events: TableEvents): void;
   waitMsMax(): number;
+  snapshotOf?(table: string): SnapshotRequest | undefined;
 }
 
 export class Feed {
@@ -31,6 +35,11 @@ export class Feed {
   /** How long the log may wait for changes before it yields. */
   readonly waitMsMax = (): number => this.#parts.waitMsMax();
 
+  /** The snapshot that the table is waiting for, if any. */
+  snapshotOf(table: string): SnapshotRequest | undefined {
+    return this.#parts.snapshotOf?.(table);
+  }
+
   /** `transactionId` is called only if transactions are reported. */
   change(events: TableEvents, change: Change, source: Struct, transactionId: () => string): void {
     const { table } = events;
@@ -38,6 +47,7 @@ export class Feed {
       if (change.op === 'c' && change.after !== undefined) this.#parts.onSignal(change.after);
       if (!this.#parts.publishesSignals) return;
     }
+    this.#parts.onTable?.(events);
     const records = events.changed(change, source);
     if (change.op === 't' && records.length === 0)
       this.#task.log.warn('a table was truncated, and skipped.operations hides that', { table });

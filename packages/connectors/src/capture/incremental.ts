@@ -5,15 +5,17 @@
  */
 import { DataError, type Position, type SourceRecord } from '@odradek/connect';
 import type { CaptureTask, ChangeLog, KeyRange } from './change-log.ts';
+import { type SnapshotRequest, surplusKey } from './findings.ts';
+import type { HiddenColumns } from './hidden-columns.ts';
 import type { Scope } from './scope.ts';
 
 const BUSY_RETRY_MS = 50;
 const BUSY_REPORT_MS = 30_000;
 const FAILED_RETRY_MS = 10_000;
 
-interface Request {
-  readonly table: string;
-  readonly condition?: string | undefined;
+interface Request extends SnapshotRequest {
+  isFirst?: boolean | undefined;
+  empties?: boolean | undefined;
   range?: KeyRange | undefined;
 }
 
@@ -22,15 +24,23 @@ export class IncrementalSnapshots {
   readonly #task: CaptureTask;
   readonly #log: ChangeLog;
   readonly #scope: Scope;
+  readonly #hidden: HiddenColumns;
   /** At most one for each table and condition. */
   #requests: Request[];
   #notBefore = 0;
   #busySince: number | undefined;
 
-  constructor(task: CaptureTask, log: ChangeLog, scope: Scope, { pending, paused }: Position) {
+  constructor(
+    task: CaptureTask,
+    log: ChangeLog,
+    scope: Scope,
+    hidden: HiddenColumns,
+    { pending, paused }: Position,
+  ) {
     this.#task = task;
     this.#log = log;
     this.#scope = scope;
+    this.#hidden = hidden;
     this.#requests = typeof pending === 'string' ? JSON.parse(pending) : [];
     this.isPaused = paused === true;
   }
@@ -51,14 +61,24 @@ export class IncrementalSnapshots {
     return this.#scope.tables.map(({ name }) => name).filter(matches);
   }
 
+  pendingFor(table: string): SnapshotRequest | undefined {
+    const own = this.#requests.filter((each) => each.table === table);
+    return own.find(({ isFirst }) => isFirst) ?? own[0];
+  }
+
   /** A table that is being read starts again. */
-  add(table: string, condition?: string): void {
+  add(request: SnapshotRequest): void {
+    const { table, condition } = request;
     if (this.#requests.length === 0) this.isPaused = false;
     const same = this.#requests.find(
       (each) => each.table === table && each.condition === condition,
     );
-    if (same === undefined) this.#requests.push({ table, condition });
-    else same.range = undefined;
+    if (same === undefined) this.#requests.push({ ...request });
+    else {
+      same.range = undefined;
+      same.isFirst ||= request.isFirst;
+      same.empties ||= request.empties;
+    }
   }
 
   cancel(matches: (table: string) => boolean): void {
@@ -97,15 +117,25 @@ export class IncrementalSnapshots {
     if (chunk === undefined) {
       this.#busySince ??= Date.now();
       if (Date.now() - this.#busySince > BUSY_REPORT_MS)
-        this.#task.setProblem(key, `the snapshot of ${table.name} waits for open transactions`);
+        this.#task.setProblem(
+          key,
+          `the snapshot of ${table.name} waits for open transactions, or for earlier changes`,
+        );
       this.#notBefore = Date.now() + BUSY_RETRY_MS;
       return;
     }
     this.#busySince = undefined;
     this.#task.setProblem(key, undefined);
     const source = { ...chunk.source, snapshot: 'incremental' };
+    this.#task.setProblem(`rows ${table.name}`, undefined);
     let records: SourceRecord[] = [];
+    if (request.empties === true && request.range === undefined) {
+      records = [...chunk.events.changed({ op: 't' }, chunk.source)];
+      if (records.length > 0) this.#task.setProblem(surplusKey(table.name), undefined);
+    }
     for await (const { rows } of chunk.batches) {
+      // Within the loop, so that an error ends the transaction of the batches.
+      this.#hidden.check(chunk.events);
       if (records.length > 0) yield records;
       records = rows.map((row) => chunk.events.read(row, source));
     }

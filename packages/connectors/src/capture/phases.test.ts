@@ -20,6 +20,8 @@ class Database implements ChangeLog {
 
   refresh = async () => undefined;
   tables = async () => [{ space: 'shop', table: 't', name: 'shop.t' }];
+  review = async () => ({ findings: [], summary: undefined });
+  needsReview = false;
   columns = async () => [];
   adviceFor = async () => '';
   chunk = async () => undefined;

@@ -8,6 +8,7 @@ import { randomUUID } from 'node:crypto';
 import type { Position } from '@odradek/connect';
 import type { CapturedTable, CaptureTask, ChangeLog } from './change-log.ts';
 import { tableFilterOf, tableLists } from './filters.ts';
+import { remedyFor, type SnapshotRequest, wantsRows } from './findings.ts';
 import { reportGaps } from './gaps.ts';
 
 const parts = ['scope', 'request'] as const;
@@ -35,7 +36,7 @@ export class Scope {
   /** Counts the present tables as complete. */
   async adopt(): Promise<void> {
     await this.survey();
-    this.#store([]);
+    this.#store([], (await this.#log.review(undefined)).summary);
   }
 
   async load(): Promise<void> {
@@ -54,43 +55,53 @@ export class Scope {
     return { scope: this.#stored['id'] ?? null };
   }
 
-  /** The tables of the requests that this offset has not taken up. */
-  async unanswered(offset: Position): Promise<readonly string[]> {
+  /** The requests that this offset has not taken up. */
+  async unanswered(offset: Position): Promise<readonly SnapshotRequest[]> {
     const request = await this.#task.offsetOf(this.#partition('request'));
     return parts.flatMap((part) => {
       const { id, tables }: Position = (part === 'scope' ? this.#stored : request) ?? {};
-      return id === offset[part] ? [] : (JSON.parse(String(tables ?? '[]')) as string[]);
+      const entries: readonly (string | SnapshotRequest)[] =
+        id === offset[part] ? [] : JSON.parse(String(tables ?? '[]'));
+      return entries.map((each) => (typeof each === 'string' ? { table: each } : each));
     });
   }
 
-  /** Returns the tables whose earlier rows the log has not delivered. */
-  async update(): Promise<readonly string[]> {
+  /** Returns requests for the rows that the log has not delivered. */
+  async update(): Promise<readonly SnapshotRequest[]> {
     await this.#log.refresh();
     await this.survey();
-    const { lists, members } = this.#stored;
-    if (lists === this.#lists && members === this.#members()) return [];
+    const { lists, members, summary: stored } = this.#stored;
+    const before = typeof stored === 'string' ? stored : undefined;
+    const { findings, summary } = await this.#log.review(before);
+    const isSame = lists === this.#lists && members === this.#members() && summary === before;
+    if (isSame && findings.length === 0) return [];
     const wasListed = tableFilterOf(this.#log.spaceKind, JSON.parse(String(lists)));
     const known = new Set(String(members).split(','));
     const added = this.tables
       .filter((each) => !wasListed(each) || (each.membership && !known.has(each.membership)))
       .map(({ name }) => name);
-    const wantsRows = !['no_data', 'never', 'schema_only'].includes(
-      this.#task.config['snapshot.mode'],
-    );
+    const reads = wantsRows(this.#task);
     if (added.length > 0)
-      this.#task.log.info(`capturing more tables, ${wantsRows ? 'with' : 'without'} their rows`, {
+      this.#task.log.info(`capturing more tables, ${reads ? 'with' : 'without'} their rows`, {
         tables: added.join(),
       });
-    this.#store(wantsRows ? added : []);
-    return wantsRows ? added : [];
+    const requests = [
+      ...(reads ? added.map((table) => ({ table, isFirst: true })) : []),
+      ...findings
+        .filter(({ table, surplus }) => surplus !== undefined || !added.includes(table))
+        .flatMap((finding) => remedyFor(this.#task, finding) ?? []),
+    ];
+    this.#store(requests, summary);
+    return requests;
   }
 
-  #store(tables: readonly string[]): void {
+  #store(tables: readonly SnapshotRequest[], summary: string | undefined): void {
     this.#stored = {
       id: randomUUID(),
       tables: JSON.stringify(tables),
       lists: this.#lists,
       members: this.#members(),
+      ...(summary !== undefined && { summary }),
     };
     this.#task.advance(this.#partition('scope'), this.#stored);
   }

@@ -45,7 +45,7 @@ function execute(snapshots: IncrementalSnapshots, data: Struct): void {
     throw new DataError(`the condition for ${stray.matches.entries} matches none of its tables`);
   for (const table of found) {
     const own = conditions.find(({ matches }) => matches(table))?.filter;
-    snapshots.add(table, own ?? (typeof common === 'string' ? common : undefined));
+    snapshots.add({ table, condition: own ?? (typeof common === 'string' ? common : undefined) });
   }
   const missing = wanted.entries.filter((entry) => !found.some(anyOf([entry])));
   if (missing.length > 0) throw new DataError(`no captured table matches ${missing.join(', ')}`);

@@ -5,6 +5,7 @@ import type { Batch, CaptureTask, ChangeLog } from './change-log.ts';
 import { Feed } from './feed.ts';
 import { tableFilterOf } from './filters.ts';
 import { Heartbeats } from './heartbeats.ts';
+import { HiddenColumns } from './hidden-columns.ts';
 import { IncrementalSnapshots } from './incremental.ts';
 import type { Scope } from './scope.ts';
 import { SignalTopic } from './signal-topic.ts';
@@ -24,7 +25,8 @@ export async function* stream(
   { from, state }: { readonly from: Position; readonly state: Position },
 ): AsyncGenerator<Batch> {
   const { config } = task;
-  const snapshots = new IncrementalSnapshots(task, log, scope, state);
+  const hidden = new HiddenColumns(task, state);
+  const snapshots = new IncrementalSnapshots(task, log, scope, hidden, state);
   const heartbeats = new Heartbeats(task, log);
   const transactions = config['provide.transaction.metadata']
     ? new Transactions(config, state)
@@ -38,6 +40,8 @@ export async function* stream(
     transactions,
     publishesSignals: listsSignalTable(task, log),
     onSignal: (row) => channels.includes('source') && signals.push(row),
+    onTable: (events) => hidden.follow(events),
+    snapshotOf: (table) => snapshots.pendingFor(table),
     waitMsMax: () =>
       Math.min(
         snapshots.waitMs,
@@ -48,7 +52,8 @@ export async function* stream(
   });
   const survey = async (): Promise<void> => {
     const startedAt = Date.now();
-    for (const table of await scope.update()) snapshots.add(table);
+    for (const request of await scope.update()) snapshots.add(request);
+    await hidden.learn(log);
     surveyAt = Date.now() + Math.max(SURVEY_MS, (Date.now() - startedAt) * SURVEY_PAUSE_FACTOR);
   };
   if (state['incremental_snapshot_collections'])
@@ -56,7 +61,7 @@ export async function* stream(
       'handover',
       "Debezium's incremental snapshot was not finished: start it again with odradek connect snapshot",
     );
-  for (const table of await scope.unanswered(state)) snapshots.add(table);
+  for (const request of await scope.unanswered(state)) snapshots.add(request);
   const answered = await scope.answered();
   await survey();
 
@@ -65,6 +70,7 @@ export async function* stream(
     ...answered,
     ...scope.id,
     ...snapshots.state,
+    ...hidden.state,
     ...transactions?.state,
   });
   let latest = offsetAt(from);
@@ -72,7 +78,7 @@ export async function* stream(
   for await (const position of log.changes(from, feed)) {
     signals.push(...(topic?.take() ?? []));
     // A signal may name a table that has just been created.
-    if (signals.length > 0 || Date.now() >= surveyAt) await survey();
+    if (signals.length > 0 || log.needsReview || Date.now() >= surveyAt) await survey();
     for (const row of signals.splice(0)) obeySignal(task, snapshots, row);
     if (heartbeats.waitMs === 0) feed.add(await heartbeats.beat());
     const batch = { records: feed.take(), offset: offsetAt(position) };

@@ -54,6 +54,8 @@ const emptyTexts: Readonly<Record<string, string>> = {
 
 export class TableEvents {
   readonly table: string;
+  /** Also of those that the settings leave out. */
+  readonly columnNames: readonly string[];
   readonly #config: CaptureConfig;
   readonly #topic: string;
   readonly #sourceSchema: Schema;
@@ -69,6 +71,7 @@ export class TableEvents {
     const placed = columns.flatMap((column, index) =>
       column === undefined ? [] : { ...column, index },
     );
+    this.columnNames = placed.map((column) => column.name);
     const chosen = config['message.key.columns'].find(({ table }) => table(name));
     this.#keyColumns =
       chosen === undefined
@@ -104,14 +107,14 @@ export class TableEvents {
 
   /**
    * The cells that an update lacks and for which a placeholder will not do: it would look like
-   * data, or the row gets a new key, under which no reader has the old value.
+   * data, or no reader has the old value, because the row gets a new key or has not been sent.
    */
-  cellsToFetch(change: Change): readonly number[] {
+  cellsToFetch(change: Change, mayBeUnsent: boolean): readonly number[] {
     const { after = [] } = change;
-    const hasNewKey = this.changesKey(change);
+    const isUnknown = mayBeUnsent || this.changesKey(change);
     return this.#valueColumns
       .filter(
-        ({ index, schema }) => after[index] === undefined && (hasNewKey || !holdsText(schema)),
+        ({ index, schema }) => after[index] === undefined && (isUnknown || !holdsText(schema)),
       )
       .map(({ index }) => index);
   }

@@ -20,6 +20,10 @@ export interface TableColumn {
     | undefined;
   /** The digits after the point, if it is an exact number with a limit for them. */
   readonly scale?: number | undefined;
+  /** The digits after the point of a time's seconds. */
+  readonly secondDigits?: number | undefined;
+  /** It keeps the numbers in JSON as doubles. */
+  readonly roundsJson?: boolean;
   /** Of a string of bits with a fixed length. */
   readonly length?: number | undefined;
   /** `computed` takes no value at all, and `identity` none in an update. */
@@ -47,6 +51,8 @@ export interface Database extends Disposable {
   readonly writesAtomically?: boolean;
   /** Whether a key may be in a write twice, and the order of its rows can change the result. */
   readonly needsEveryRow?: boolean;
+  /** Whether a column stores a value as it is, whatever its type. */
+  readonly keepsAnyValue?: boolean;
   quote(name: string): string;
   typeOf(kind: Kind, use: { readonly isKey: boolean; readonly scale: number }): string;
   /** The type that the column had at its source, if this database has that. */

@@ -25,6 +25,9 @@ import type { RowRecord } from './row-shape.ts';
 import { validateSink } from './sink-settings.ts';
 
 const JAVA = 'Java classes cannot be loaded';
+/** With the fields of `source` that other connectors of Debezium have for their tables. */
+const UNKNOWN_VARIABLE =
+  /\$\{(?!(topic|source\.(table|schema|db|name|connector|collection|keyspace|shard))\})[^}]*\}?/;
 
 export const debeziumJdbcSink = sinkConnector({
   name: 'io.debezium.connector.jdbc.JdbcSinkConnector',
@@ -46,6 +49,13 @@ export const debeziumJdbcSink = sinkConnector({
   async validate(own, { signal }) {
     if (own['field.include.list'].length > 0 && own['field.exclude.list'].length > 0)
       return { 'field.exclude.list': 'give either field.include.list or field.exclude.list' };
+    const format =
+      own['collection.name.format'] === null ? 'table.name.format' : 'collection.name.format';
+    const [unknown] = UNKNOWN_VARIABLE.exec(own[format] ?? '') ?? [];
+    if (unknown !== undefined)
+      return {
+        [format]: `${unknown} is not known: use \${topic}, or \${source.FIELD} with table, schema, db, name or connector`,
+      };
     const config = commonConfig(own);
     const faults = validateSink(config) ?? (await checkConnection(config, 'write', signal));
     return Object.fromEntries(Object.entries(faults).map((fault) => fault.map(withOwnNames)));

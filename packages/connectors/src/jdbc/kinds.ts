@@ -62,6 +62,12 @@ export function kindOf({ type, name }: Schema): Kind {
   return times.get(name)?.[0] ?? type;
 }
 
+/** Whether the items of this array are in a form that means nothing without their schema. */
+export function hasEncodedItems(schema: Schema | undefined): boolean {
+  const name = schema?.items?.name;
+  return name === debezium.variableScale || (times.has(name) && /^io\.debezium\./.test(name ?? ''));
+}
+
 export function exactKindOf({ name }: Schema): ExactKind | undefined {
   return exactKinds.get(name);
 }

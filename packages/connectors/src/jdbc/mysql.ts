@@ -34,13 +34,6 @@ const sqlTypes: Readonly<Record<Exclude<Kind, 'decimal'>, string>> = {
   json: 'json',
 };
 
-/** Keys need a length, and must differ if their case does. */
-const keyTypes = {
-  ...sqlTypes,
-  string: 'varchar(255) COLLATE utf8mb4_bin',
-  bytes: 'varbinary(1024)',
-};
-
 const exactTypes: Readonly<Partial<Record<ExactKind, string>>> = {
   instant: 'datetime(6)',
   uuid: 'char(36)',
@@ -69,6 +62,7 @@ export async function openMysql(server: Server, signal: AbortSignal): Promise<Da
   const sql = await MysqlConnection.open(server, signal);
   // Otherwise a value that does not fit may be cut off with only a warning, and the id 0 is replaced.
   await sql.query("SET sql_mode = CONCAT(@@sql_mode, ',STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO')");
+  const keyTypes = await keyTypesOf(sql);
   return {
     // A second unique column may pass from one row to another.
     needsEveryRow: true,
@@ -122,6 +116,17 @@ export async function openMysql(server: Server, signal: AbortSignal): Promise<Da
   };
 }
 
+/** Keys need a length, and must differ if their case or the spaces at their end do. */
+async function keyTypesOf(sql: MysqlConnection): Promise<typeof sqlTypes> {
+  // MariaDB's, MySQL's, and the one of old servers, which ignores those spaces.
+  const [[collation] = []] = await sql.query(
+    `SELECT collation_name FROM information_schema.collations
+     WHERE collation_name IN ('utf8mb4_nopad_bin', 'utf8mb4_0900_bin', 'utf8mb4_bin')
+     ORDER BY LENGTH(collation_name) DESC`,
+  );
+  return { ...sqlTypes, string: `varchar(255) COLLATE ${collation}`, bytes: 'varbinary(1024)' };
+}
+
 async function writeRows(sql: MysqlConnection, write: Write): Promise<number> {
   let count = 0;
   for (const [text, values] of statementsOf(write, backQuoted, onDuplicateKey(write))) {
@@ -131,9 +136,12 @@ async function writeRows(sql: MysqlConnection, write: Write): Promise<number> {
     );
     await sql.query(text, texts).catch((cause: unknown) => {
       if (codeOf(cause, 'errno') !== OUT_OF_RANGE || !/'exp\(/i.test(String(cause))) throw cause;
-      throw new DataError('a row with another key has the same value in a unique column', {
-        cause,
-      });
+      throw new DataError(
+        'a row with another key has the same value in a unique column, or a key that the collation of its column takes for the same',
+        {
+          cause,
+        },
+      );
     });
     if (write.isCounted === true) count += Number((await sql.query('SELECT ROW_COUNT()'))[0]);
   }
@@ -147,7 +155,13 @@ async function writeRows(sql: MysqlConnection, write: Write): Promise<number> {
 function onDuplicateKey({ mode, keys, others }: Write): string {
   if (mode !== 'upsert') return '';
   const names = keys.map(({ name }) => backQuoted(name));
-  const isSame = names.map((name) => `${name} <=> VALUES(${name})`).join(' AND ');
+  // Text is compared as bytes, since a collation may take 'x', 'X' and 'x ' for one key.
+  const isSame = keys
+    .map(({ name, type }) => {
+      const exactly = /char|text/.test(type) ? (text: string) => `CAST(${text} AS BINARY)` : String;
+      return `${exactly(backQuoted(name))} <=> ${exactly(`VALUES(${backQuoted(name)})`)}`;
+    })
+    .join(' AND ');
   const changes = others.map(({ name }) => `${backQuoted(name)} = VALUES(${backQuoted(name)})`);
   const [first] = names;
   const guard = `${first} = IF(EXP(IF(${isSame}, 0, 710)), ${first}, ${first})`;
@@ -155,16 +169,19 @@ function onDuplicateKey({ mode, keys, others }: Write): string {
 }
 
 async function columnsOf(sql: MysqlConnection, table: TableName): Promise<TableColumn[]> {
-  const rows = await sql.query<[string, string, string | null, string, string]>(
-    `SELECT column_name, data_type, numeric_scale, extra, is_nullable = 'NO' AND column_default IS NULL
+  const rows = await sql.query<[string, string, string | null, string, string, string | null]>(
+    `SELECT column_name, data_type, numeric_scale, extra, is_nullable = 'NO' AND column_default IS NULL,
+           datetime_precision
          FROM information_schema.columns
          WHERE table_schema = ? AND table_name = ?`,
     table,
   );
-  return rows.map(([name, type, scale, extra, hasNoDefault]) => ({
+  return rows.map(([name, type, scale, extra, hasNoDefault, secondDigits]) => ({
     name,
     ...columnOfType(type),
     scale: /decimal|int/.test(type) && scale !== null ? Number(scale) : undefined,
+    secondDigits: secondDigits === null ? undefined : Number(secondDigits),
+    roundsJson: type === 'json',
     generated: /(VIRTUAL|STORED) GENERATED/.test(extra) ? 'computed' : undefined,
     isRequired: hasNoDefault === '1' && !/GENERATED|auto_increment/.test(extra),
   }));

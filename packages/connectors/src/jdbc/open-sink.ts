@@ -11,12 +11,18 @@ import { openDatabase } from './connection.ts';
 import { codeOf } from './database.ts';
 import type { SinkConfig } from './sink-settings.ts';
 import { TableWriter } from './table-writer.ts';
+import type { Reports } from './tables.ts';
 
 /** Wrong statements, missing schemas, permissions and features; but not tables that have just been changed. */
 const lastingStates = /^(0A|3D|3F|42(?!P01|P07|701|703|S))/;
 
 export async function openSink(task: SinkTask<SinkConfig>): Promise<SinkWriter> {
-  const connect = async () => new TableWriter(await openDatabase(task, 'write'), task.config);
+  const reports: Reports = {
+    written: new Set(),
+    setProblem: (key, message) => task.setProblem(key, message),
+  };
+  const connect = async () =>
+    new TableWriter(await openDatabase(task, 'write'), task.config, reports);
   let writer: TableWriter | undefined = await connect();
   const close = (): void => {
     writer?.[Symbol.dispose]();

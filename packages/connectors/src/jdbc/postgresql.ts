@@ -44,6 +44,7 @@ const exactTypes: Readonly<Partial<Record<ExactKind, string>>> = {
   point: 'point',
 };
 
+const MICRO_DIGITS = 6;
 const NUMERIC_OID = 1700;
 const TIMESTAMP_OID = 1114;
 const BIT_LENGTH_UNKNOWN = 2 ** 31 - 1;
@@ -122,6 +123,11 @@ async function columnsOf(sql: PostgresConnection, table: TableName): Promise<Tab
     name,
     ...columnOfType(type),
     scale: scaleOf(type, Number(modifier)),
+    secondDigits: type.startsWith('time')
+      ? Number(modifier) < 0
+        ? MICRO_DIGITS
+        : Number(modifier)
+      : undefined,
     length: type.startsWith('"bit"') ? Number(modifier) : undefined,
     generated: computed === '' ? (identity === 'a' ? 'identity' : undefined) : 'computed',
     isRequired: isRequired === 't',

@@ -54,6 +54,7 @@ export async function openSqlite(path: string, access: 'read' | 'write'): Promis
       .all(...values)
       .map((row) => Object.values(row).map(String));
   return {
+    keepsAnyValue: true,
     quote: doubleQuoted,
     typeOf: (kind) => sqlTypes[kind],
     exactTypeOf: () => undefined,

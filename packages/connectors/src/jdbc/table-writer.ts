@@ -2,9 +2,10 @@
 import { DataError, PermanentError, type SinkRecord, toJsonText } from '@odradek/connect';
 import { convertEach } from '../tasks/each-record.ts';
 import type { Database, Write } from './database.ts';
+import { checkOf } from './fit.ts';
 import { haveSameShape, shapeOf, unchangedIn } from './row-shape.ts';
 import type { SinkConfig } from './sink-settings.ts';
-import { Tables } from './tables.ts';
+import { type Reports, Tables } from './tables.ts';
 import { binderOf } from './values.ts';
 
 type Reject = (record: SinkRecord, error: unknown) => void;
@@ -23,11 +24,13 @@ export class TableWriter implements Disposable {
   readonly #database: Database;
   readonly #config: SinkConfig;
   readonly #tables: Tables;
+  readonly #reports: Reports;
 
-  constructor(database: Database, config: SinkConfig) {
+  constructor(database: Database, config: SinkConfig, reports: Reports) {
+    this.#reports = reports;
     this.#database = database;
     this.#config = config;
-    this.#tables = new Tables(database, config);
+    this.#tables = new Tables(database, config, reports);
   }
 
   /** After an error, the writer has to be disposed of, which rolls the transaction back. */
@@ -86,8 +89,19 @@ export class TableWriter implements Disposable {
     );
     const cells = written.map(({ field: { name, schema, read }, column }, index) => {
       const bind = binderOf(schema, column, this.#config['db.timezone']);
+      const losesDigits =
+        this.#database.keepsAnyValue === true ? undefined : checkOf(schema, column);
+      let isReported = false;
       return (record: SinkRecord): unknown => {
         const value = bind(read(record));
+        if (value !== null && losesDigits?.(value) === true && !isReported) {
+          isReported = true;
+          const place = [...shape.table, column.name].join('.');
+          this.#reports.setProblem(
+            `digits ${place}`,
+            `${place} of type ${column.type} rounds values: give it a type that holds them, restart the task, and take a snapshot of the source`,
+          );
+        }
         if (value === null && index < keyCount)
           throw new DataError(`${name} is part of the primary key, but null`);
         return value;
@@ -115,7 +129,7 @@ export class TableWriter implements Disposable {
     if (unchanged.length === 0 || count >= rows.length) return;
     throw new DataError(
       `it has no row with this key, and the event lacks the unchanged value of ${unchanged.join(', ')}. ` +
-        'Take a snapshot of the table, and set REPLICA IDENTITY FULL if its keys can change',
+        'Pass over it with errors.tolerance=all, then run odradek connect snapshot for its table. REPLICA IDENTITY FULL prevents this',
     );
   }
 

@@ -16,12 +16,21 @@ interface Placed {
   readonly column: TableColumn;
 }
 
+/** Outlasts a connection. */
+export interface Reports {
+  /** The tables that the task has written to. */
+  readonly written: Set<string>;
+  setProblem(key: string, message: string): void;
+}
+
 export class Tables {
   readonly #database: Database;
   readonly #config: SinkConfig;
+  readonly #reports: Reports;
   readonly #known = new Map<string, readonly TableColumn[]>();
 
-  constructor(database: Database, config: SinkConfig) {
+  constructor(database: Database, config: SinkConfig, reports: Reports) {
+    this.#reports = reports;
     this.#database = database;
     this.#config = config;
   }
@@ -45,10 +54,11 @@ export class Tables {
       else if (shape.unchanged.length === 0) await this.#create(table, shape);
       else
         throw new DataError(
-          `the table ${table} does not exist, and the event lacks unchanged values: take a snapshot`,
+          `the table ${table} does not exist, and the event lacks unchanged values: pass over it with errors.tolerance=all, then run odradek connect snapshot for its table`,
         );
       await load();
     }
+    this.#reports.written.add(table);
     const placed = fields.map((field) => {
       const column = find(field);
       if (column === undefined) throw new Error(`${table} was changed by another task`);
@@ -80,6 +90,11 @@ export class Tables {
     if (keys.length > 0)
       parts.push(`PRIMARY KEY (${keys.map((key) => this.#quoted(key.name)).join()})`);
     await this.#database.run(`CREATE TABLE IF NOT EXISTS ${table} (${parts.join(', ')})`);
+    if (this.#reports.written.has(table))
+      this.#reports.setProblem(
+        `dropped ${table}`,
+        `the table ${table} was dropped, and has been created again without its earlier rows: take a snapshot of the source, or reset the offsets of this connector`,
+      );
   }
 
   /** New columns allow null, which the older rows have. */

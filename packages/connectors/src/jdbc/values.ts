@@ -13,7 +13,7 @@ import {
 } from '@odradek/connect';
 import { isoText, microsOf } from '../sql/time.ts';
 import type { TableColumn } from './database.ts';
-import { debezium, type Kind, times } from './kinds.ts';
+import { debezium, hasEncodedItems, type Kind, times } from './kinds.ts';
 import type { TimeZone } from './time-zone.ts';
 
 /** Beyond the range of `Date`, a time stands for infinity. */
@@ -39,6 +39,13 @@ function ofColumnType(
   if (type.endsWith('[]')) {
     const item = binderOf(schema?.items, { ...column, type: type.slice(0, -2) }, zone);
     return (value) => (Array.isArray(value) ? value.map(item) : usual(value));
+  }
+  if (hasEncodedItems(schema)) {
+    const item = binderOf(schema?.items, { type: 'timestamp' }, zone);
+    const isNumber = schema?.items?.name === debezium.variableScale;
+    const text = (each: unknown): string =>
+      isNumber ? String(item(each)) : JSON.stringify(item(each));
+    return (value) => (Array.isArray(value) ? `[${value.map(text).join()}]` : usual(value));
   }
   switch (column.form) {
     case 'bits as bytes':

@@ -6,10 +6,12 @@ import type {
   ChangeLog,
   Chunk,
   ChunkRequest,
+  Review,
   TableRows,
 } from '../capture/change-log.ts';
 import type { Feed } from '../capture/feed.ts';
 import type { Matcher } from '../capture/filters.ts';
+import { surplusKey } from '../capture/findings.ts';
 import { Binlog, binlogSource, type DecodedTable } from './binlog.ts';
 import {
   allTables,
@@ -27,7 +29,8 @@ import { afterFailover, whyLost } from './resuming.ts';
 import { rowDecoder } from './rows.ts';
 import { schemaChanges } from './schema-changes.ts';
 import { isCaptured, type MysqlConfig, serverOf } from './settings.ts';
-import type { Statement } from './statements.ts';
+import type { Statement, TableName } from './statements.ts';
+import { TableWatch } from './table-watch.ts';
 import type { MysqlTable } from './type-codes.ts';
 import { eventsOf } from './types.ts';
 
@@ -41,6 +44,7 @@ export class MysqlLog implements ChangeLog {
   readonly #task: SourceTask<MysqlConfig>;
   readonly #server: ServerTraits;
   readonly #decoders = new Map<string, Decoder>();
+  readonly #watch = new TableWatch();
   #tables: readonly CapturedTable[] = [];
   /** Where the snapshot began, and then how far the log has been read. */
   #offset: BinlogOffset = { file: '', pos: 0, changes: 0 };
@@ -50,6 +54,10 @@ export class MysqlLog implements ChangeLog {
     this.#sql = sql;
     this.#task = task;
     this.#server = server;
+  }
+
+  get needsReview(): boolean {
+    return this.#watch.isDue;
   }
 
   async resume(stored: Position): ReturnType<ChangeLog['resume']> {
@@ -118,6 +126,10 @@ export class MysqlLog implements ChangeLog {
     this.#tables = all.filter(({ space, table }) => isCaptured(this.#task.config, space, table));
     this.#task.setProblem('log', await whatTheLogLacks(this.#sql, this.#server, this.#tables));
     return this.#tables;
+  }
+
+  async review(summary: string | undefined): Promise<Review> {
+    return this.#watch.review(summary);
   }
 
   async columns(): Promise<readonly string[]> {
@@ -224,22 +236,33 @@ export class MysqlLog implements ChangeLog {
     source: Struct,
     transactionId: () => string,
   ): Promise<void> {
-    const { config, log } = this.#task;
+    const { config } = this.#task;
     const fold = (name: string): string => (this.#server.foldsNames ? name.toLowerCase() : name);
     const tables = statement.tables
       .map(({ db, table }) => ({ db: fold(db), table: fold(table) }))
       .filter(({ db, table }) => isCaptured(config, db, table));
     for (const record of schemaChanges(config, { ...statement, tables }, text, source))
       feed.add(record);
+    const capturedName = ({ db, table }: TableName): string | undefined =>
+      isCaptured(config, fold(db), fold(table)) ? `${fold(db)}.${fold(table)}` : undefined;
+    for (const [from, to] of (statement.renames ?? []).map((pair) => pair.map(capturedName)))
+      this.#watch.noteRenamed(from, to);
+    const sendsTruncates = !config['skipped.operations'].includes('t');
     for (const { db, table } of tables) {
       const name = `${db}.${table}`;
-      if (statement.type === 'drop') log.warn('a captured table was dropped', { table: name });
+      if (statement.type === 'drop') this.#watch.noteDropped(name);
+      this.#watch.noteColumns(name, statement);
       if (statement.movesRows)
         this.#task.setProblem(
           `partitions ${name}`,
           `ALTER TABLE has removed or added rows of ${name} without events, so copies of it differ now`,
         );
-      if (statement.type !== 'truncate') continue;
+      const isReplaced = statement.type === 'create' && this.#watch.noteCreated(name);
+      if (statement.type !== 'truncate' && !(isReplaced && sendsTruncates)) continue;
+      if (sendsTruncates) {
+        this.#watch.noteEmptied(name);
+        this.#task.setProblem(surplusKey(name), undefined);
+      }
       const described = await describeTable(this.#sql, db, table, this.#server).catch(
         (error: { sqlState?: string }) => {
           // It has been dropped since.

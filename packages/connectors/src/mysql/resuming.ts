@@ -13,7 +13,11 @@ export async function whyLost(
   eventsOf: (from: { file: string; pos: number }) => AsyncIterable<Buffer[]>,
 ): Promise<string | undefined> {
   const sizes = new Map(await sql.query<[string, string]>('SHOW BINARY LOGS'));
-  if (!(Number(sizes.get(file)) >= pos) || !sizes.has(xaFile))
+  const newest = [...sizes.keys()].at(-1) ?? '';
+  const isBeyond = file.localeCompare(newest, 'en', { numeric: true }) > 0;
+  if (isBeyond || Number(sizes.get(file)) < pos)
+    return `the binary log ends before ${file}:${pos}, as after a restore or a reset`;
+  if (!sizes.has(file) || !sizes.has(xaFile))
     return `the binary log at ${file}:${pos} has been purged (the oldest file is ${[...sizes.keys()][0]})`;
   if (created === undefined) return undefined;
   for await (const events of eventsOf({ file, pos: FIRST_EVENT_AT })) {

@@ -36,6 +36,14 @@ test('a statement gives the tables that it changes', () => {
   }
 });
 
+test('ALTER TABLE gives the names that it changes', () => {
+  const text = `ALTER TABLE t ADD COLUMN IF NOT EXISTS A int, DROP b, DROP KEY k, CHANGE c c text,
+    CHANGE COLUMN d e int, RENAME COLUMN f TO \`to\`, RENAME INDEX i TO j, ALTER g DROP DEFAULT, RENAME AS o.u`;
+  const { columns, renames } = parseStatement(text, 'db') ?? {};
+  assert.deepEqual(columns, { added: ['a'], dropped: ['b'], renamed: ['e', 'to'] });
+  assert.deepEqual(renames?.flat().map(nameOf), ['db.t', 'o.u']);
+});
+
 function nameOf({ db, table }: { db: string; table: string }): string {
   return `${db}.${table}`;
 }

@@ -11,6 +11,10 @@ export interface Statement {
   readonly tables: readonly TableName[];
   /** Rows enter or leave a table without events, as with DROP PARTITION. */
   readonly movesRows?: boolean;
+  /** The old and the new name of each table that it renames, in their order. */
+  readonly renames?: readonly (readonly TableName[])[];
+  /** In lower case. `renamed` has the new names. */
+  readonly columns?: Readonly<Record<'added' | 'dropped' | 'renamed', readonly string[]>>;
 }
 
 interface Token {
@@ -53,8 +57,14 @@ export function parseStatement(text: string, db: string): Statement | undefined 
       return { type: 'function', tables: [] };
     case 'truncate':
       return { type: 'truncate', tables: at(0) };
-    case 'rename':
-      return isAbout(tokens, 'table') ? { type: 'alter', tables: listed() } : undefined;
+    case 'rename': {
+      if (!isAbout(tokens, 'table')) return undefined;
+      const tables = listed();
+      const renames = tables.flatMap((_, index) =>
+        index % 2 === 0 ? [tables.slice(index, index + 2)] : [],
+      );
+      return { type: 'alter', tables, renames };
+    }
     case 'create':
     case 'alter':
     case 'drop': {
@@ -68,11 +78,52 @@ export function parseStatement(text: string, db: string): Statement | undefined 
       const movesRows = / (drop|truncate|exchange) partition | import tablespace/.test(words);
       const other = tokens.findLastIndex(({ word }) => word === 'table');
       const exchanged = movesRows && other > find('table') ? at(other) : [];
-      return { type: verb, tables: [...tables, ...exchanged], movesRows };
+      return {
+        type: verb,
+        tables: [...tables, ...exchanged],
+        movesRows,
+        ...namesChangedBy(tokens, tables, db),
+      };
     }
     default:
       return undefined;
   }
+}
+
+/** Looks at the clauses of ALTER TABLE. Their verbs are reserved, so no name can be mistaken for one. */
+function namesChangedBy(
+  tokens: readonly Token[],
+  tables: readonly TableName[],
+  db: string,
+): Pick<Statement, 'renames' | 'columns'> {
+  const columns: Record<'added' | 'dropped' | 'renamed', string[]> = {
+    added: [],
+    dropped: [],
+    renamed: [],
+  };
+  const renames: TableName[][] = [];
+  for (const [index, { word: verb, depth }] of tokens.entries()) {
+    if (depth > 0 || !/^(add|drop|change|rename)$/.test(verb)) continue;
+    const next = tokens[index + 1]?.word ?? '';
+    if (
+      /^(index|key|primary|foreign|unique|constraint|check|partition|default|fulltext|spatial)$/.test(
+        next,
+      )
+    )
+      continue;
+    if (verb === 'rename' && next !== 'column') {
+      renames.push([...tables, ...nameAt(tokens, index + (/^(to|as)$/.test(next) ? 2 : 1), db)]);
+      continue;
+    }
+    const [first = '', second = ''] = tokens
+      .slice(index + 1, index + 7)
+      .filter(({ word }) => !/^(column|if|not|exists|to|\()$/.test(word))
+      .map(({ name }) => name?.toLowerCase());
+    if (verb === 'add') columns.added.push(first);
+    else if (verb === 'drop') columns.dropped.push(first);
+    else if (first !== second) columns.renamed.push(second);
+  }
+  return { renames, columns };
 }
 
 function tokensOf(text: string): Token[] {

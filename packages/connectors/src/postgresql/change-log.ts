@@ -3,18 +3,21 @@
  * first transaction that commits at `lsn` or later, of which `changes` changes have been sent.
  */
 import { ConfigError, type Position, type SourceTask, type Struct } from '@odradek/connect';
-import type { ChangeLog, Chunk, ChunkRequest, TableRows } from '../capture/change-log.ts';
+import type { ChangeLog, Chunk, ChunkRequest, Review, TableRows } from '../capture/change-log.ts';
 import { sourceFields } from '../capture/envelope.ts';
 import type { Feed } from '../capture/feed.ts';
 import type { Matcher } from '../capture/filters.ts';
+import { surplusKey } from '../capture/findings.ts';
 import type { Change } from '../capture/table-events.ts';
 import { Catalog, type Described } from './catalog.ts';
 import type { PostgresConnection } from './connection.ts';
 import { lsnText, parseLsn } from './pgoutput.ts';
 import { type PostgresTable, Publication } from './publication.ts';
 import { openReplication, replicate } from './replication.ts';
+import { hasOtherHistory, type Seen, seenIn, seenText } from './restores.ts';
 import { isRead, type PostgresConfig } from './settings.ts';
 import { TableReader } from './table-reader.ts';
+import { TableWatch } from './table-watch.ts';
 
 const BEGIN = 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY';
 
@@ -26,6 +29,11 @@ export class PostgresLog implements ChangeLog {
   readonly #catalog: Catalog;
   readonly #publication: Publication;
   readonly #reader: TableReader;
+  readonly #watch: TableWatch;
+  /** Where the log ended when a table's last chunk was read. Changes before that may be of rows that it lacked. */
+  readonly #chunks = new Map<string, { readonly lsn: number; readonly isFirst: boolean }>();
+  /** How far the log has to be read before the truncate event of a table that replaces another. */
+  readonly #emptiedAt = new Map<number, number>();
   #tables: readonly PostgresTable[] = [];
   #isInSnapshot = false;
   /** Where the snapshot began, and then how far the log has been read. */
@@ -38,6 +46,11 @@ export class PostgresLog implements ChangeLog {
     this.#catalog = new Catalog(sql, task);
     this.#publication = new Publication(sql, task);
     this.#reader = new TableReader(sql, task, this.#catalog);
+    this.#watch = new TableWatch(sql);
+  }
+
+  get needsReview(): boolean {
+    return this.#watch.isDue;
   }
 
   static async open(
@@ -77,10 +90,16 @@ export class PostgresLog implements ChangeLog {
     // Debezium, whose offsets have no `changes`, lets the slot get ahead of them.
     if (!('changes' in offset))
       return { from: { lsn: Math.max(lsn, slot.lsn), changes: 0, origin } };
-    if (slot.lsn <= lsn) return { from: { lsn, changes: Number(offset['changes']), origin } };
-    return {
-      lost: `${name} was moved to ${lsnText(slot.lsn)}, beyond the stored offset ${lsnText(lsn)}`,
-    };
+    if (slot.lsn > lsn)
+      return {
+        lost: `${name} was moved to ${lsnText(slot.lsn)}, beyond the stored offset ${lsnText(lsn)}`,
+      };
+    if (await hasOtherHistory(this.#sql, this.#task, offset, slot.lsn))
+      return {
+        lost: `the server's log before the stored offset ${lsnText(lsn)} has other transactions than were read, as after a restore`,
+      };
+    const changes = Number(offset['changes']);
+    return { from: this.#position({ lsn, changes }, seenIn(this.#task.config, offset)) };
   }
 
   async begin(): Promise<Position> {
@@ -97,7 +116,7 @@ export class PostgresLog implements ChangeLog {
       this.#lsn = await this.#beginWithNewSlot();
     }
     this.#isInSnapshot = true;
-    return { lsn: this.#lsn, changes: 0, origin: this.origin };
+    return this.#position({ lsn: this.#lsn, changes: 0 });
   }
 
   async *snapshot(): AsyncGenerator<TableRows> {
@@ -118,10 +137,14 @@ export class PostgresLog implements ChangeLog {
     return this.#tables;
   }
 
+  review(summary: string | undefined): Promise<Review> {
+    return this.#watch.review(this.#tables, summary);
+  }
+
   async columns(): Promise<readonly string[]> {
     const names = new Map(this.#tables.map(({ oid, name }) => [String(oid), name]));
     const rows = await this.#sql.query<[string, string]>(
-      'SELECT attrelid, attname FROM pg_attribute WHERE attrelid = ANY($1) AND attnum > 0',
+      'SELECT attrelid, attname FROM pg_attribute WHERE attrelid = ANY($1) AND attnum > 0 AND NOT attisdropped',
       [[...names.keys()]],
     );
     return rows.map(([oid, column]) => `${names.get(oid)}.${column}`);
@@ -133,7 +156,19 @@ export class PostgresLog implements ChangeLog {
 
   async chunk(request: ChunkRequest): Promise<Chunk | undefined> {
     const table = this.#tables.find(({ name }) => name === request.table.name);
-    return table && this.#reader.chunk(table, request, this.#sourceOfRead(table));
+    if (table === undefined) return undefined;
+    if (request.empties === true && request.range === undefined) {
+      // Changes of the former table must not follow the truncate event.
+      const lsn = this.#emptiedAt.get(table.oid) ?? (await this.#end('flush'));
+      this.#emptiedAt.set(table.oid, lsn);
+      if (this.#lsn < lsn) return undefined;
+    }
+    const chunk = await this.#reader.chunk(table, request, this.#sourceOfRead(table));
+    if (chunk === undefined) return undefined;
+    this.#emptiedAt.delete(table.oid);
+    if (chunk.rest === undefined)
+      this.#chunks.set(table.name, { lsn: await this.#end(), isFirst: request.isFirst === true });
+    return chunk;
   }
 
   async execute(statement: string): Promise<void> {
@@ -149,6 +184,7 @@ export class PostgresLog implements ChangeLog {
     }
     const tables = new Map<number, Described>();
     let offset = { lsn: Number(from['lsn']), changes: Number(from['changes']) };
+    let seen = seenIn(this.#task.config, from) ?? { commitLsn: offset.lsn };
     let open: { readonly source: Struct; changes: number } | undefined;
     const reach = (lsn: number): void => {
       if (lsn > offset.lsn) offset = { lsn, changes: 0 };
@@ -163,17 +199,25 @@ export class PostgresLog implements ChangeLog {
           offset.changes++;
           for (const oid of message.oids) {
             const described = tables.get(oid);
-            if (described === undefined) continue;
+            if (described === undefined) {
+              this.#watch.notePassedOver(oid, message.op === 't' || message.before !== undefined);
+              continue;
+            }
+            if (message.op === 't') this.#noteTruncated(oid);
             const { schema, table } = described.relation;
             const { lsn } = message;
             const sequence = `["${offset.lsn}","${lsn}"]`;
             const needsCare = message.after?.includes(undefined) || described.hasDeferrableKey;
-            const change = needsCare ? await this.#checked(described, message) : message;
+            const change = needsCare
+              ? await this.#checked(described, message, feed, offset.lsn)
+              : message;
+            if (change === undefined) continue;
             const source = { ...open.source, schema, table, lsn, sequence };
             feed.change(described.events, change, source, transactionId);
           }
         } else if (message.type === 'begin') {
           reach(message.commitLsn);
+          seen = message;
           this.#reader.noteTransaction(message.txId);
           open = { source: this.#source(message.micros, message.txId), changes: 0 };
         } else if (message.type === 'commit') {
@@ -188,20 +232,52 @@ export class PostgresLog implements ChangeLog {
         } else if (open === undefined) reach(message.lsn);
       }
       this.#lsn = offset.lsn;
-      yield { ...offset, origin: this.origin };
+      yield this.#position(offset, seen);
     }
   }
 
-  async #checked(described: Described, change: Change): Promise<Change> {
+  #position(
+    offset: { lsn: number; changes: number },
+    seen: Seen = { commitLsn: offset.lsn },
+  ): Position {
+    // Without its time, the transaction that an offset is in would count as one that was not read.
+    const isKnown = offset.changes === 0 || seen.micros !== undefined;
+    return {
+      ...offset,
+      origin: this.origin,
+      ...(isKnown && { seen: seenText(this.#task.config, offset.lsn, seen) }),
+    };
+  }
+
+  #noteTruncated(oid: number): void {
+    const table = this.#tables.find((each) => each.oid === oid);
+    if (table === undefined || this.#task.config['skipped.operations'].includes('t')) return;
+    this.#task.setProblem(surplusKey(table.name), undefined);
+    if (table.isPartitioned) this.#watch.noteTruncated(oid);
+  }
+
+  /** Undefined for an update of a row that no reader has, and that is gone by now. */
+  async #checked(
+    described: Described,
+    change: Change,
+    feed: Feed,
+    lsn: number,
+  ): Promise<Change | undefined> {
     const { relation, events, hasDeferrableKey } = described;
     if (hasDeferrableKey && events.changesKey(change))
       this.#task.setProblem(
         `key ${events.table}`,
         `a deferrable key of ${events.table} was updated. If two rows had the same key for a moment, a copy by key has lost one: repair it with odradek connect snapshot`,
       );
-    const indexes = events.cellsToFetch(change);
+    const read = this.#chunks.get(events.table);
+    const snapshot = feed.snapshotOf(events.table) ?? (read && lsn < read.lsn ? read : undefined);
+    const mayBeUnsent = snapshot !== undefined || !this.#watch.knows(relation.oid, events.table);
+    const indexes = events.cellsToFetch(change, mayBeUnsent);
     if (change.after === undefined || indexes.length === 0) return change;
-    return { ...change, after: await this.#reader.completed(relation, change.after, indexes) };
+    const after = await this.#reader.completed(relation, change.after, indexes);
+    if (after !== undefined) return { ...change, after };
+    if (snapshot?.isFirst !== true) return change;
+    return events.changesKey(change) ? { op: 'd', before: change.before } : undefined;
   }
 
   #sourceOfRead({ space, table }: PostgresTable, micros = Date.now() * 1000): Struct {
@@ -218,11 +294,11 @@ export class PostgresLog implements ChangeLog {
     };
   }
 
-  async #end(): Promise<number> {
+  async #end(stage: 'insert' | 'flush' = 'insert'): Promise<number> {
     const [[lsn] = []] = await this.#sql.query(
       `SELECT CASE WHEN pg_is_in_recovery()
        THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
-       ELSE pg_current_wal_insert_lsn() END`,
+       ELSE pg_current_wal_${stage}_lsn() END`,
     );
     return parseLsn(lsn ?? '0/0');
   }

@@ -91,8 +91,15 @@ export class TableReader {
     }
   }
 
-  /** Fills in cells with their present values. A later change of these has an event of its own. */
-  async completed(relation: Relation, row: Row, indexes: readonly number[]): Promise<Row> {
+  /**
+   * Fills in cells with their present values. A later change of these has an event of its own.
+   * Undefined if the row no longer exists.
+   */
+  async completed(
+    relation: Relation,
+    row: Row,
+    indexes: readonly number[],
+  ): Promise<Row | undefined> {
     const { columns } = relation;
     const key = columns.flatMap(({ name, isIdentity }, index) =>
       isIdentity ? { name, cell: row[index] } : [],
@@ -101,23 +108,26 @@ export class TableReader {
     for (let count = 0; count < VISIBLE_RETRIES_MAX && (await this.#isBusy()); count++)
       await delay(VISIBLE_RETRY_MS, undefined, { signal: this.#task.signal });
     const wanted = indexes.flatMap((index) => columns[index] ?? []);
-    const conditions = [
-      ...key.map(({ name }, index) => `${doubleQuoted(name)} = $${index + 1}`),
-      ...wanted.map(({ name, typeOid }) => `${typeOid} = ${typeOf(relation.oid, name, this.#sql)}`),
-    ];
-    const [found] = await this.#sql
+    const conditions = key.map(({ name }, index) => `${doubleQuoted(name)} = $${index + 1}`);
+    const sameTypes = wanted.map(
+      ({ name, typeOid }) => `${typeOid} = ${typeOf(relation.oid, name, this.#sql)}`,
+    );
+    const rows = await this.#sql
       .query(
-        `SELECT ${wanted.map(({ name }) => doubleQuoted(name))}
+        `SELECT ${wanted.map(({ name }) => doubleQuoted(name))}, ${sameTypes.join(' AND ')}
          FROM ${quotedName({ space: relation.schema, table: relation.table })}
          WHERE ${conditions.join(' AND ')}`,
         key.map(({ cell }) => cell),
       )
       .catch((error: { code?: string }) => {
         // The table has changed since, or may not be read.
-        if (/^(42|22)/.test(error.code ?? '')) return [];
+        if (/^(42|22)/.test(error.code ?? '')) return undefined;
         throw error;
       });
-    return row.map((cell, index) => (cell === undefined ? found?.[indexes.indexOf(index)] : cell));
+    if (rows?.length === 0) return undefined;
+    const found = rows?.[0];
+    if (found?.at(-1) !== 't') return row;
+    return row.map((cell, index) => (cell === undefined ? found[indexes.indexOf(index)] : cell));
   }
 
   async #next(

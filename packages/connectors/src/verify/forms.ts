@@ -5,7 +5,7 @@
 import { asBuffer, Decimal, isNull, isStruct, type Schema, toJsonText } from '@odradek/connect';
 import { withoutTrailingZeros } from '../capture/types.ts';
 import type { TableColumn } from '../jdbc/database.ts';
-import { debezium } from '../jdbc/kinds.ts';
+import { debezium, hasEncodedItems } from '../jdbc/kinds.ts';
 import type { TimeZone } from '../jdbc/time-zone.ts';
 import { shortestFloat } from '../mysql/types.ts';
 import { parseArray, parseHstore } from '../postgresql/literals.ts';
@@ -53,6 +53,7 @@ const textForm: Form = {
   ofCell: (text) => text,
   ofValue(value, schema) {
     if (typeof value === 'string') return value;
+    if (hasEncodedItems(schema)) return undefined;
     const isNested = Array.isArray(value) || value instanceof Map || isStruct(value);
     return digitsOf(value, schema) ?? (isNested ? toJsonText(value, schema) : undefined);
   },
@@ -78,7 +79,9 @@ const bytesForm: Form = {
 const jsonForm: Form = {
   ofCell: jsonText,
   ofValue: (value, schema) =>
-    jsonText(typeof value === 'string' ? value : toJsonText(value, schema)),
+    hasEncodedItems(schema)
+      ? undefined
+      : jsonText(typeof value === 'string' ? value : toJsonText(value, schema)),
 };
 
 const hstoreForm: Form = {

@@ -1,0 +1,162 @@
+/** What happens to whole tables and servers, and gives no events for their rows. */
+import assert from 'node:assert/strict';
+import type { Properties } from '@odradek/connect';
+import { runOrThrow } from '../harness/programs/command.ts';
+import { crash, next, qualified, restart, showsProblem } from './capture-scenes.ts';
+import type { Checks } from './checks.ts';
+import { captureOf, openSource } from './examples.ts';
+import { type SqlServer, startSqlServer } from './sql-servers.ts';
+
+/** Captures the tables whose names begin with this one, which has the row 1. Its log has been reached. */
+async function openStreaming(server: SqlServer, table: string, more: Properties = {}) {
+  await server.sql(
+    `CREATE TABLE ${table} (id int PRIMARY KEY, n int); INSERT INTO ${table} VALUES (1, 0)`,
+  );
+  const source = await openSource({
+    ...captureOf(server, table),
+    'table.include.list': qualified(server, `${table}.*`),
+    ...more,
+  });
+  await source.take(1);
+  await server.sql(`UPDATE ${table} SET n = 1`);
+  await source.take(1);
+  return source;
+}
+
+export const tableChecks: Checks<SqlServer> = {
+  async 'a crash of the server is no loss, but the restore of an older copy is'({ kind }) {
+    await using server = await startSqlServer(kind);
+    const query = kind === 'postgresql' ? 'SHOW data_directory' : 'SELECT @@datadir';
+    const data = String(await server.sql(query)).replace(/\/$/, '');
+    await using source = await openStreaming(server, 'kept');
+    const withServerDown = async (action?: () => Promise<unknown>): Promise<void> => {
+      source.commit();
+      await source.stop();
+      await server.crash(action);
+    };
+    await withServerDown(() => runOrThrow('cp', ['-a', data, `${data}.copy`]));
+    for (const id of [2, 3]) {
+      await source.restart();
+      await server.sql(`INSERT INTO kept VALUES (${id}, 0)`);
+      assert.deepEqual(await next(source, 1), [`c ${id} 0`]);
+      await withServerDown();
+    }
+    await withServerDown(async () => {
+      await runOrThrow('mv', [data, `${data}.newer`]);
+      await runOrThrow('mv', [`${data}.copy`, data]);
+    });
+    await server.sql(`INSERT INTO kept VALUES (4, 0); CREATE TABLE filler (body text);
+      ${"INSERT INTO filler VALUES (repeat('x', 1900));".repeat(300)}`);
+    await source.restart();
+    await assert.rejects(
+      source.take(1),
+      /changes are missing.*(other transactions|ends before|not the file)/,
+    );
+    await source.restart({ 'snapshot.mode': 'when_needed' });
+    assert.deepEqual(await next(source, 2), ['r 1 1', 'r 4 0']);
+  },
+
+  async 'a table that was changed under another name gets a snapshot'(server) {
+    await using source = await openStreaming(server, 'roaming');
+    await server.sql(`ALTER TABLE roaming RENAME TO away; UPDATE away SET n = 2;
+      INSERT INTO away VALUES (2, 0); DELETE FROM away WHERE id = 2; ALTER TABLE away RENAME TO roaming`);
+    assert.deepEqual(await next(source, 1), ['r 1 2']);
+    await showsProblem(source, /copies may have rows that \w+.roaming has not/);
+  },
+
+  async 'a renamed table, a renamed column and one that is added again give snapshots'(server) {
+    await using source = await openStreaming(server, 'named');
+    for (const [change, row] of [
+      ['named RENAME TO named_anew', { id: 1, n: 1 }],
+      ['named_anew RENAME COLUMN n TO m', { id: 1, m: 1 }],
+      ['named_anew DROP COLUMN m; ALTER TABLE named_anew ADD m int', { id: 1, m: null }],
+    ] as const) {
+      await server.sql(`ALTER TABLE ${change}`);
+      // A start brings the next look at the tables forward.
+      await restart(server, source);
+      const [record] = await source.take(1);
+      assert.equal(record?.topic, `shop.${qualified(server, 'named_anew')}`);
+      assert.partialDeepStrictEqual(record.value, { op: 'r', after: row });
+    }
+  },
+
+  async 'a masked column that is renamed stops the task until the mask has it'(server) {
+    await server.sql(
+      "CREATE TABLE veiled (id int PRIMARY KEY, pin text); INSERT INTO veiled VALUES (1, 'a')",
+    );
+    const mask = (names: string) => ({
+      'column.mask.with.2.chars': qualified(server, `veiled.${names}`),
+    });
+    await using source = await openSource({ ...captureOf(server, 'veiled'), ...mask('pin') });
+    await source.take(1);
+    await server.sql("UPDATE veiled SET pin = 'b'");
+    await source.take(1);
+    source.commit();
+    await server.sql("ALTER TABLE veiled RENAME COLUMN pin TO code; UPDATE veiled SET code = 'c'");
+    await assert.rejects(source.take(1), /has lost a masked or excluded column/);
+    await crash(server, source);
+    await assert.rejects(source.take(1), /has lost a masked or excluded column/);
+    await crash(server, source, mask('(pin|code)'));
+    assert.deepEqual((await next(source, 2)).toSorted(), ['r 1 **', 'u 1 **']);
+  },
+
+  async 'a table that is created again is truncated, or else named in the status'(server) {
+    await using source = await openStreaming(server, 'reborn', { 'skipped.operations': 'none' });
+    const replace = (id: number) =>
+      server.sql(`INSERT INTO reborn VALUES (9, 9); DROP TABLE reborn;
+        CREATE TABLE reborn (id int PRIMARY KEY); INSERT INTO reborn VALUES (${id})`);
+    await replace(2);
+    await restart(server, source);
+    const op = server.kind === 'postgresql' ? 'r' : 'c';
+    assert.deepEqual(await next(source, 3), ['c 9 9', 't', `${op} 2`]);
+    source.commit();
+    await server.sql('ALTER TABLE reborn ADD n int');
+    await replace(3);
+    await crash(server, source, { 'skipped.operations': 't' });
+    await source.take(2);
+    await showsProblem(source, /copies may have rows that \w+.reborn has not/);
+  },
+};
+
+export const partitionChecks: Checks<SqlServer> = {
+  async 'an attached partition is read, and a truncated or detached one is in the status'(server) {
+    await server.sql(`CREATE TABLE split (id int PRIMARY KEY) PARTITION BY LIST (id);
+      CREATE TABLE split_1 PARTITION OF split FOR VALUES IN (1); INSERT INTO split VALUES (1);
+      CREATE TABLE split_2 (id int PRIMARY KEY); INSERT INTO split_2 VALUES (2)`);
+    await using source = await openSource({
+      ...captureOf(server, 'split'),
+      'publish.via.partition.root': 'true',
+    });
+    await source.take(1);
+    const after = async (change: string): Promise<string[]> => {
+      await server.sql(change);
+      await restart(server, source);
+      return next(source, 1);
+    };
+    assert.deepEqual(await after('ALTER TABLE split ATTACH PARTITION split_2 FOR VALUES IN (2)'), [
+      'r 2',
+    ]);
+    await after('TRUNCATE split_1; UPDATE split SET id = 2');
+    await showsProblem(source, /the partition split_1 was truncated/);
+    await after('ALTER TABLE split DETACH PARTITION split_2; INSERT INTO split VALUES (1)');
+    await showsProblem(source, /a partition of public.split was detached/);
+  },
+};
+
+export const toastChecks: Checks<SqlServer> = {
+  async 'no update has a placeholder before the snapshot of its table'(server) {
+    await server.sql(`CREATE TABLE wordy (id int PRIMARY KEY, n int, body text);
+      ALTER TABLE wordy ALTER body SET STORAGE EXTERNAL; CREATE PUBLICATION terse FOR ALL TABLES;
+      INSERT INTO wordy SELECT id, 0, repeat('x', 9000) FROM generate_series(1, 2) id`);
+    await using source = await openStreaming(server, 'terse', {
+      'publication.autocreate.mode': 'disabled',
+    });
+    source.commit();
+    await source.stop();
+    await server.sql('UPDATE wordy SET n = 1; DELETE FROM wordy WHERE id = 2');
+    await crash(server, source, { 'table.include.list': 'public.wordy' });
+    const events = (await next(source, 4)).map((event) => event.replace(/x{9000}/, 'whole'));
+    assert.deepEqual(events.toSorted(), ['d 2', 'r 1 1 whole', 'tombstone 2', 'u 1 1 whole']);
+    await server.sql('DROP PUBLICATION terse');
+  },
+};

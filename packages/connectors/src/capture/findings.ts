@@ -1,0 +1,51 @@
+/** Changes of whole tables, which give no events for their rows, and what is done about them. */
+import type { CaptureTask } from './change-log.ts';
+
+export interface SnapshotRequest {
+  readonly table: string;
+  /** In SQL. */
+  readonly condition?: string | undefined;
+  /** No reader has these rows yet. */
+  readonly isFirst?: boolean | undefined;
+  /** A truncate event comes before the rows. */
+  readonly empties?: boolean | undefined;
+}
+
+export interface Finding {
+  readonly table: string;
+  /** What has happened, as a clause. */
+  readonly cause: string;
+  /** The rows that copies lack, or have in an older form. */
+  readonly missing?: Pick<SnapshotRequest, 'condition' | 'isFirst'>;
+  /** Whether copies may have rows that the table has not: `all` are of another table. */
+  readonly surplus?: 'some' | 'all' | undefined;
+}
+
+export function wantsRows({ config }: Pick<CaptureTask, 'config'>): boolean {
+  return !['no_data', 'never', 'schema_only'].includes(config['snapshot.mode']);
+}
+
+/** Returns the snapshot that mends the copies, if there is one. The status shows what it cannot mend. */
+export function remedyFor(
+  task: CaptureTask,
+  { table, cause, missing, surplus }: Finding,
+): SnapshotRequest | undefined {
+  const reads = missing !== undefined && wantsRows(task);
+  const empties = reads && surplus === 'all' && !task.config['skipped.operations'].includes('t');
+  const command = `odradek connect snapshot for ${table}`;
+  if (surplus !== undefined && !empties)
+    task.setProblem(
+      surplusKey(table),
+      `${cause}, so copies may have rows that ${table} has not: check with odradek connect verify, or empty them and run ${command}`,
+    );
+  else if (!reads)
+    task.setProblem(`rows ${table}`, `${cause}, so copies lack rows or values: run ${command}`);
+  if (!reads) return undefined;
+  task.log.info(`taking a snapshot, because ${cause}`, { table });
+  return { table, ...missing, empties };
+}
+
+/** Of the problem that a truncate event ends. */
+export function surplusKey(table: string): string {
+  return `surplus ${table}`;
+}

@@ -1,0 +1,69 @@
+/** Finds the values that a column would change without an error, as after a change of type at the source. */
+import { DataError, Decimal, type Schema } from '@odradek/connect';
+import { withoutTrailingZeros } from '../capture/types.ts';
+import { shortestFloat } from '../mysql/types.ts';
+import type { TableColumn } from './database.ts';
+
+/** Gets a value as it is bound. Throws `DataError` if it would change in kind, and returns whether it loses digits. */
+type Check = (value: unknown) => boolean;
+
+const DECIMAL = /^[-+]?\d+(\.\d+)?(e[-+]?\d{1,3})?$/i;
+/** A string, or a number that may have more digits than a double. */
+const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.]{15,}(?:e[-+]?\d+)?/gi;
+
+/** Undefined if the column keeps or refuses every value. */
+export function checkOf(schema: Schema | undefined, column: TableColumn): Check | undefined {
+  const { name, type, scale, secondDigits } = column;
+  if (type.endsWith('[]')) {
+    const item = checkOf(schema?.items, { ...column, type: type.slice(0, -2) });
+    return item && ((value) => Array.isArray(value) && value.map(item).includes(true));
+  }
+  const refuse = (what: string): never => {
+    throw new DataError(
+      `the column ${name} of type ${type} would lose ${what}: change its type, and restart the task`,
+    );
+  };
+  if (/^(tiny|small|medium|big)?int(eger)?$/.test(type))
+    return (value) => decimalsOf(value) > 0 && refuse('the fraction of a number');
+  if (scale !== undefined) return (value) => decimalsOf(value) > Math.max(0, scale);
+  if (type === 'date')
+    return (value) => /[ T](?=\d\d:)[0:.]*[1-9]/.test(String(value)) && refuse('the time of day');
+  if (secondDigits !== undefined) {
+    const finer = new RegExp(String.raw`:\d\d\.\d{${secondDigits}}0*[1-9]`);
+    const isTime = /^time\b/.test(type);
+    return (value) =>
+      isTime && /^\d{4,}-\d\d-/.test(String(value))
+        ? refuse('the date')
+        : finer.test(String(value));
+  }
+  if (/^(real|float)$/.test(type) && schema?.type !== 'float32')
+    return (value) => isChangedBy(shortestFloat, value) && Math.fround(Number(value)) !== value;
+  if (type.startsWith('double'))
+    return (value) => typeof value !== 'number' && isChangedBy(Number, value);
+  return column.roundsJson === true ? (value) => hasLongNumber(String(value)) : undefined;
+}
+
+function decimalsOf(value: unknown): number {
+  if (Number.isInteger(value) || typeof value === 'bigint') return 0;
+  return plainOf(value)?.split('.')[1]?.length ?? 0;
+}
+
+/** Without an exponent. Undefined for what is no finite number. */
+function plainOf(value: unknown): string | undefined {
+  const text = String(value);
+  return DECIMAL.test(text) ? withoutTrailingZeros(String(Decimal.parse(text))) : undefined;
+}
+
+function isChangedBy(store: (text: string) => number, value: unknown): boolean {
+  const text = plainOf(value);
+  return text !== undefined && plainOf(store(text)) !== text;
+}
+
+/** MySQL keeps integers of 64 bits, and makes doubles of all other numbers. */
+function hasLongNumber(json: string): boolean {
+  return json.matchAll(JSON_TOKEN).some(([token]) => {
+    const isKept =
+      /^-?\d+$/.test(token) && BigInt(token) >= -(2n ** 63n) && BigInt(token) < 2n ** 64n;
+    return !isKept && isChangedBy(Number, token);
+  });
+}

@@ -1,0 +1,199 @@
+/**
+ * PostgreSQL's log has no DDL. This compares the catalog with a summary of how it was, to find
+ * tables that were renamed or replaced, partitions that came or went, and columns with new names.
+ */
+import { hash } from 'node:crypto';
+import type { Review } from '../capture/change-log.ts';
+import type { Finding } from '../capture/findings.ts';
+import type { Cell } from '../sql/columns.ts';
+import type { PostgresConnection } from './connection.ts';
+import type { PostgresTable } from './publication.ts';
+
+/** The summary is stored as an offset, which has to fit into a record. */
+const SUMMARY_CHARS_MAX = 400_000;
+const NAME_CHARS = 8;
+const COLUMN_CHARS = 4;
+
+/** `columns` has the hashes of their names by position, where a dropped one keeps its last name. */
+type Shape = readonly [oid: number, columns?: string, files?: Readonly<Record<string, string>>];
+
+interface Summary {
+  /** The highest OID of any table. */
+  readonly newest: number;
+  /** By the hashes of their names. */
+  readonly shapes: Readonly<Record<string, Shape>>;
+}
+
+interface Partition {
+  /** Changes each time that it is attached. */
+  readonly id: string;
+  readonly name: string;
+  readonly file: string;
+}
+
+export class TableWatch {
+  readonly #sql: PostgresConnection;
+  /** The tables whose changes were passed over for their names, and whether any removed a row. */
+  readonly #passedOver = new Map<number, boolean>();
+  readonly #truncated = new Set<number>();
+  #captured = new Map<number, string>();
+  isDue = false;
+
+  constructor(sql: PostgresConnection) {
+    this.#sql = sql;
+  }
+
+  /** Whether the last review had the table under this name. */
+  knows(oid: number, name: string): boolean {
+    return this.#captured.get(oid) === name;
+  }
+
+  notePassedOver(oid: number, removes: boolean): void {
+    this.#passedOver.set(oid, removes || this.#passedOver.get(oid) === true);
+    this.isDue ||= this.#captured.has(oid);
+  }
+
+  /** The log has this for a whole partitioned table, so the new files of its partitions are no news. */
+  noteTruncated(oid: number): void {
+    this.#truncated.add(oid);
+    this.isDue = true;
+  }
+
+  async review(tables: readonly PostgresTable[], stored: string | undefined): Promise<Review> {
+    const before: Summary | undefined = stored === undefined ? undefined : JSON.parse(stored);
+    const [[newest] = []] = await this.#sql.query(
+      "SELECT max(oid::int8) FROM pg_class WHERE relkind IN ('r', 'p') AND relpersistence <> 't'",
+    );
+    const allColumns = await this.#columns(tables);
+    const allPartitions = await this.#partitions(tables);
+    const findings: Finding[] = [];
+    const shapes: Record<string, Shape> = {};
+    for (const table of tables) {
+      const { oid, name } = table;
+      const key = hashOf(name, NAME_CHARS);
+      const old = before?.shapes[key];
+      const [, oldColumns, oldFiles] = old?.[0] === oid ? old : [];
+      const columns = compareColumns(name, allColumns.get(oid) ?? [], oldColumns);
+      const partitions = allPartitions.get(oid) ?? [];
+      const files = Object.fromEntries(partitions.map(({ id, file }) => [id, file]));
+      shapes[key] = table.isPartitioned ? [oid, columns.text, files] : [oid, columns.text];
+      const whole = before && this.#ofWholeTable(table, old, before.newest);
+      findings.push(...(whole ? [whole] : []), ...columns.findings);
+      if (oldFiles) findings.push(...(await this.#ofPartitions(table, partitions, oldFiles)));
+      this.#passedOver.delete(oid);
+    }
+    this.#captured = new Map(tables.map(({ oid, name }) => [oid, name]));
+    this.#truncated.clear();
+    this.isDue = false;
+    return { findings, summary: textOf({ newest: Number(newest), shapes }) };
+  }
+
+  #ofWholeTable(
+    { oid, name: table }: PostgresTable,
+    old: Shape | undefined,
+    newest: number,
+  ): Finding | undefined {
+    const missing = { isFirst: true };
+    if (old !== undefined && old[0] !== oid)
+      return { table, cause: `another table has taken the name ${table}`, missing, surplus: 'all' };
+    const removes = this.#passedOver.get(oid);
+    if (removes !== undefined)
+      return {
+        table,
+        cause: `${table} was changed while it had another name`,
+        missing: old === undefined ? missing : {},
+        surplus: removes ? 'some' : undefined,
+      };
+    // The log has all rows of a table that was created under its name.
+    if (old !== undefined || oid > newest) return undefined;
+    return { table, cause: `an existing table is now captured as ${table}`, missing };
+  }
+
+  async #ofPartitions(
+    { oid, name: table }: PostgresTable,
+    partitions: readonly Partition[],
+    oldFiles: Readonly<Record<string, string>>,
+  ): Promise<readonly Finding[]> {
+    const findings: Finding[] = [];
+    const ids = new Set(partitions.map(({ id }) => id));
+    if (Object.keys(oldFiles).some((id) => !ids.has(id)))
+      findings.push({
+        table,
+        cause: `a partition of ${table} was detached or dropped`,
+        surplus: 'some',
+      });
+    for (const { id, name, file } of partitions) {
+      if (oldFiles[id] === undefined) {
+        const [[condition] = []] = await this.#sql.query(
+          'SELECT pg_get_partition_constraintdef($1)',
+          [Number.parseInt(id, 10)],
+        );
+        const missing = { condition: condition ?? undefined };
+        findings.push({ table, cause: `${table} has the new partition ${name}`, missing });
+      } else if (oldFiles[id] !== file && !this.#truncated.has(oid))
+        findings.push({
+          table,
+          cause: `the partition ${name} was truncated, or rewritten as by VACUUM FULL`,
+          surplus: 'some',
+        });
+    }
+    return findings;
+  }
+
+  /** Null for a dropped one. */
+  async #columns(tables: readonly PostgresTable[]): Promise<ReadonlyMap<number, readonly Cell[]>> {
+    const rows = await this.#sql.query<[string, string]>(
+      `SELECT attrelid, json_agg(CASE WHEN NOT attisdropped THEN attname END ORDER BY attnum)
+       FROM pg_attribute WHERE attrelid = ANY($1) AND attnum > 0 GROUP BY 1`,
+      [tables.map(({ oid }) => oid)],
+    );
+    return new Map(rows.map(([oid, names]) => [Number(oid), JSON.parse(names)]));
+  }
+
+  /** Not by `pg_partition_tree`, which would wait for locks. */
+  async #partitions(tables: readonly PostgresTable[]): Promise<ReadonlyMap<number, Partition[]>> {
+    const rows = await this.#sql.query<[string, string, string, string]>(
+      `WITH RECURSIVE tree (root, id, attached) AS (
+         SELECT id, id, '' FROM unnest($1::oid[]) id UNION ALL
+         SELECT root, inhrelid, attached || '.' || i.xmin FROM tree JOIN pg_inherits i ON inhparent = id)
+       SELECT root, id || attached, relname, relfilenode FROM tree JOIN pg_class c ON c.oid = id
+       WHERE relkind = 'r' ORDER BY id`,
+      [tables.filter(({ isPartitioned }) => isPartitioned).map(({ oid }) => oid)],
+    );
+    const partitions = rows.map(([root, id, name, file]) => ({ root, id, name, file }));
+    return Map.groupBy(partitions, ({ root }) => Number(root));
+  }
+}
+
+function compareColumns(
+  table: string,
+  names: readonly Cell[],
+  before = '',
+): { readonly text: string; readonly findings: readonly Finding[] } {
+  const old: readonly string[] = before.match(new RegExp(`.{${COLUMN_CHARS}}`, 'g')) ?? [];
+  const hashes = names.map((name, at) =>
+    name === null ? (old[at] ?? hashOf('', COLUMN_CHARS)) : hashOf(name, COLUMN_CHARS),
+  );
+  const changed = names.filter((name, at) => {
+    const now = hashes[at] ?? '';
+    return name !== null && (at < old.length ? old[at] !== now : old.includes(now));
+  });
+  const cause = `the column ${changed.join(', ')} of ${table} was renamed, or dropped and added again`;
+  return {
+    text: hashes.join(''),
+    findings: changed.length === 0 ? [] : [{ table, cause, missing: {} }],
+  };
+}
+
+/** With very many tables, the details are left out, and at last all of it. */
+function textOf(summary: Summary): string | undefined {
+  const whole = JSON.stringify(summary);
+  if (whole.length <= SUMMARY_CHARS_MAX) return whole;
+  const shapes = Object.entries(summary.shapes).map(([key, [oid]]) => [key, [oid]]);
+  const brief = JSON.stringify({ ...summary, shapes: Object.fromEntries(shapes) });
+  return brief.length <= SUMMARY_CHARS_MAX ? brief : undefined;
+}
+
+function hashOf(name: string, length: number): string {
+  return hash('sha256', name, 'base64url').slice(0, length);
+}
