@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Properties } from '@odradek/connect';
 import { runOrThrow } from '../harness/programs/command.ts';
-import { crash, next, qualified, restart, showsProblem } from './capture-scenes.ts';
+import { briefly, crash, next, qualified, restart, showsProblem } from './capture-scenes.ts';
 import type { Checks } from './checks.ts';
 import { captureOf, openSource } from './examples.ts';
 import { type SqlServer, startSqlServer } from './sql-servers.ts';
@@ -62,6 +62,11 @@ export const tableChecks: Checks<SqlServer> = {
       INSERT INTO away VALUES (2, 0); DELETE FROM away WHERE id = 2; ALTER TABLE away RENAME TO roaming`);
     assert.deepEqual(await next(source, 1), ['r 1 2']);
     await showsProblem(source, /copies may have rows that \w+.roaming has not/);
+    await server.sql(`ALTER TABLE roaming RENAME TO roaming_too; UPDATE roaming_too SET n = 3;
+      ALTER TABLE roaming_too RENAME TO roaming`);
+    let records = await source.take(1);
+    while (!records[0]?.topic.endsWith('.roaming')) records = await source.take(1);
+    assert.deepEqual(briefly(records), ['r 1 3']);
   },
 
   async 'a renamed table, a renamed column and one that is added again give snapshots'(server) {

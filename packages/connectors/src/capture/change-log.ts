@@ -26,8 +26,8 @@ export interface ChangeLog {
   review(summary: string | undefined): Promise<Review>;
   /** Whether the log has shown something that has to be reviewed before its offset is stored. */
   readonly needsReview: boolean;
-  /** The qualified names of the columns of these tables. */
-  columns(): Promise<readonly string[]>;
+  /** The qualified names of the columns of these tables. `logged` are those that changes have. */
+  columns(which?: 'logged'): Promise<readonly string[]>;
   /** What to do about an entry of `table.include.list` that matches none of them. */
   adviceFor(entry: Matcher): Promise<string>;
   /** Puts the changes into the feed, and yields the offset after them, also when there were none. */

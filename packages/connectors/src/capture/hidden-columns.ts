@@ -38,7 +38,7 @@ export class HiddenColumns {
   /** Takes the tables that have had no change yet from the catalog. */
   async learn(log: ChangeLog): Promise<void> {
     if (this.#lists.length === 0) return;
-    const tables = Map.groupBy(await log.columns(), (name) => name.replace(/\.[^.]*$/, ''));
+    const tables = Map.groupBy(await log.columns('logged'), (name) => name.replace(/\.[^.]*$/, ''));
     for (const [table, names] of tables)
       if (!this.#counts.has(table)) this.#note(table, this.#countsOf(names));
   }

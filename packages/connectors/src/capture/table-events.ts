@@ -34,6 +34,8 @@ interface Table {
   /** In the order of a row's cells. Undefined for one that is left out. */
   readonly columns: readonly (CapturedColumn | undefined)[];
   readonly key: readonly string[];
+  /** Of all columns, if some may be left out. */
+  readonly names?: readonly string[];
 }
 
 export interface Change {
@@ -63,7 +65,7 @@ export class TableEvents {
   readonly #valueColumns: readonly Placed[];
   #schemas: { readonly key: Schema | undefined; readonly value: Schema } | undefined;
 
-  constructor({ name, columns, key }: Table, config: CaptureConfig, sourceSchema: Schema) {
+  constructor({ name, columns, key, names }: Table, config: CaptureConfig, sourceSchema: Schema) {
     this.#config = config;
     this.table = name;
     this.#topic = topicOf(config, name);
@@ -71,7 +73,7 @@ export class TableEvents {
     const placed = columns.flatMap((column, index) =>
       column === undefined ? [] : { ...column, index },
     );
-    this.columnNames = placed.map((column) => column.name);
+    this.columnNames = names ?? placed.map((column) => column.name);
     const chosen = config['message.key.columns'].find(({ table }) => table(name));
     this.#keyColumns =
       chosen === undefined

@@ -97,7 +97,8 @@ export class Catalog {
     )
       .flatMap(({ isIdentity, name }) => (isIdentity ? name : []))
       .sort((a, b) => rank(a) - rank(b));
-    const events = new TableEvents({ name: table, columns, key }, config, source);
+    const names = relation.columns.map(({ name }) => name);
+    const events = new TableEvents({ name: table, columns, key, names }, config, source);
     return { relation, events, hasDeferrableKey };
   }
 

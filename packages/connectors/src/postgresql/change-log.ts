@@ -141,11 +141,12 @@ export class PostgresLog implements ChangeLog {
     return this.#watch.review(this.#tables, summary);
   }
 
-  async columns(): Promise<readonly string[]> {
+  async columns(which?: 'logged'): Promise<readonly string[]> {
     const names = new Map(this.#tables.map(({ oid, name }) => [String(oid), name]));
     const rows = await this.#sql.query<[string, string]>(
-      'SELECT attrelid, attname FROM pg_attribute WHERE attrelid = ANY($1) AND attnum > 0 AND NOT attisdropped',
-      [[...names.keys()]],
+      `SELECT attrelid, attname FROM pg_attribute WHERE attrelid = ANY($1) AND attnum > 0
+       AND NOT attisdropped AND (attgenerated = '' OR $2)`,
+      [[...names.keys()], which !== 'logged'],
     );
     return rows.map(([oid, column]) => `${names.get(oid)}.${column}`);
   }
@@ -226,9 +227,11 @@ export class PostgresLog implements ChangeLog {
           feed.commit();
         } else if (message.type === 'relation') {
           const { oid, schema, table } = message.relation;
-          if (isRead(this.#task.config, { space: schema, name: `${schema}.${table}` }))
+          const name = `${schema}.${table}`;
+          if (isRead(this.#task.config, { space: schema, name })) {
             tables.set(oid, await this.#catalog.describe(message.relation));
-          else tables.delete(oid);
+            this.#watch.noteName(oid, name);
+          } else tables.delete(oid);
         } else if (open === undefined) reach(message.lsn);
       }
       this.#lsn = offset.lsn;

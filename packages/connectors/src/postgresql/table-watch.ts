@@ -35,6 +35,8 @@ export class TableWatch {
   readonly #sql: PostgresConnection;
   /** The tables whose changes were passed over for their names, and whether any removed a row. */
   readonly #passedOver = new Map<number, boolean>();
+  /** The names under which changes were sent, other than those of the last review. */
+  readonly #otherNames = new Map<number, readonly string[]>();
   readonly #truncated = new Set<number>();
   #captured = new Map<number, string>();
   isDue = false;
@@ -46,6 +48,12 @@ export class TableWatch {
   /** Whether the last review had the table under this name. */
   knows(oid: number, name: string): boolean {
     return this.#captured.get(oid) === name;
+  }
+
+  noteName(oid: number, name: string): void {
+    if (this.knows(oid, name)) return;
+    this.#otherNames.set(oid, [...new Set(this.#otherNames.get(oid)).add(name)]);
+    this.isDue ||= this.#captured.has(oid);
   }
 
   notePassedOver(oid: number, removes: boolean): void {
@@ -84,6 +92,7 @@ export class TableWatch {
     }
     this.#captured = new Map(tables.map(({ oid, name }) => [oid, name]));
     this.#truncated.clear();
+    this.#otherNames.clear();
     this.isDue = false;
     return { findings, summary: textOf({ newest: Number(newest), shapes }) };
   }
@@ -96,7 +105,8 @@ export class TableWatch {
     const missing = { isFirst: true };
     if (old !== undefined && old[0] !== oid)
       return { table, cause: `another table has taken the name ${table}`, missing, surplus: 'all' };
-    const removes = this.#passedOver.get(oid);
+    const wasElsewhere = this.#otherNames.get(oid)?.some((name) => name !== table);
+    const removes = this.#passedOver.get(oid) ?? (wasElsewhere ? old !== undefined : undefined);
     if (removes !== undefined)
       return {
         table,
