@@ -56,11 +56,7 @@ export async function* stream(
     await hidden.learn(log);
     surveyAt = Date.now() + Math.max(SURVEY_MS, (Date.now() - startedAt) * SURVEY_PAUSE_FACTOR);
   };
-  if (state['incremental_snapshot_collections'])
-    task.setProblem(
-      'handover',
-      "Debezium's incremental snapshot was not finished: start it again with odradek connect snapshot",
-    );
+  reportHandover(task, state);
   for (const request of await scope.unanswered(state)) snapshots.add(request);
   const answered = await scope.answered();
   await survey();
@@ -91,6 +87,14 @@ export async function* stream(
       yield { records, offset: latest };
     }
   }
+}
+
+function reportHandover(task: CaptureTask, state: Position): void {
+  if (state['incremental_snapshot_collections'])
+    task.setProblem(
+      'handover',
+      "Debezium's incremental snapshot was not finished: start it again with odradek connect snapshot",
+    );
 }
 
 function listsSignalTable({ config, properties }: CaptureTask, log: ChangeLog): boolean {

@@ -64,8 +64,8 @@ export function kindOf({ type, name }: Schema): Kind {
 
 /** Whether the items of this array are in a form that means nothing without their schema. */
 export function hasEncodedItems(schema: Schema | undefined): boolean {
-  const name = schema?.items?.name;
-  return name === debezium.variableScale || (times.has(name) && /^io\.debezium\./.test(name ?? ''));
+  const name = schema?.items?.name ?? '';
+  return name === debezium.variableScale || (times.has(name) && name.startsWith('io.debezium.'));
 }
 
 export function exactKindOf({ name }: Schema): ExactKind | undefined {
