@@ -46,6 +46,25 @@ export async function checkMongodb(score: Score): Promise<void> {
     at: { $date: '2024-02-29T00:00:00Z' },
   };
 
+  await score.check('mongodb: a replaced collection and a changed scope show', async () => {
+    const database = client.db('swaps');
+    const fill = (name: string) => database.collection(name).insertOne({ name });
+    await fill('live');
+    const own = { ...example('mongodb', 0, port), database: 'swaps', collection: 'live' };
+    await using source = await openSource(own);
+    const shows = (pattern: RegExp) =>
+      eventually(async () => {
+        await source.takeUpTo(1, { timeoutMs: 20 });
+        assert.match([...source.problems.values()].join(), pattern);
+      });
+    await source.take(1);
+    await fill('next');
+    await database.renameCollection('next', 'live', { dropTarget: true });
+    await shows(/live was dropped, renamed or replaced/);
+    source.commit();
+    await source.restart({ collection: 'other' });
+    await shows(/the setting collection has changed/);
+  });
   await score.check('mongodb: the sink replaces, deletes and rejects', async () => {
     await using sink = await openSink({
       ...example('mongodb', 1, port),
@@ -179,7 +198,7 @@ const moreChecks: Checks<{ client: MongoClient; port: number }> = {
       await orders.drop();
       assert.partialDeepStrictEqual(fields(await source.take(1), 'fullDocument'), [{ n }]);
     }
-    assert.equal(source.problems.size, 0);
+    assert.deepEqual([...source.problems.keys()], ['replaced orders']);
   },
 
   async 'a time series shows in the status, and collections do not share a topic'({

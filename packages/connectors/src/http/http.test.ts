@@ -171,6 +171,21 @@ test('a batch has JSON text as it is, and a retry shows in the status', async (t
   assert.deepEqual([...seen, sink.problems.size], [[body, 0], [body, 1], 0]);
 });
 
+test('the status shows a first page that only seems to be the last', async (t) => {
+  const url = await serve(t, ({ url: path }) => [200, { data: [{ id: path }], next: 'more' }]);
+  for (const [settings, problem] of [
+    [{ paging: 'cursor', 'paging.pointer': '/nxt' }, /nothing at paging.pointer \(\/nxt\)/],
+    [{ paging: 'number', 'paging.size': '2' }, /lower paging.size/],
+  ] as const) {
+    await using source = await exampleSource('http#events', {
+      url: `${url}/?p=\${page}`,
+      ...settings,
+    });
+    await source.take(1);
+    assert.match(source.problems.get('paging') ?? '', problem);
+  }
+});
+
 test("the sink's validation finds a wrong OAuth client", async (t) => {
   const url = await serve(t, () => [401, { error: 'invalid_client' }]);
   await assert.rejects(
@@ -183,6 +198,7 @@ test('settings that would protect nothing are refused', async () => {
   for (const [name, value, message] of [
     ['bearer.token', '', /must not be empty/],
     ['signature.secret', ' ', /must not be empty/],
+    ['bearer.token', '${env:TOKEN}', /config.providers/],
     ['ssl.key.location', 'key.pem', /needs ssl.certificate.location/],
     ['bearer.tokens', 'x', /Did you mean bearer.token/],
   ] as const)

@@ -1,5 +1,6 @@
 /** Polls an API. The offset is a page and the number of its items that were read. */
 import { hash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import {
   ConfigError,
   type ConfigOf,
@@ -98,7 +99,12 @@ export const httpSource = sourceConnector({
     do {
       const seen = new Set<string>();
       for (let page: string | undefined = last.page; page !== undefined && !seen.has(page); ) {
-        const { items, next } = await getPage(api, config, page);
+        const { items, next, lacksPointer } = await getPage(api, config, page);
+        if (page === start.page && items.length > 0)
+          task.setProblem(
+            'paging',
+            next === undefined ? await doubtOf(api, config, items, lacksPointer) : undefined,
+          );
         const skipped = page === last.page ? last.read : 0;
         const hasShrunk =
           items.length < skipped && paging !== 'none' && config['poll.mode'] === 'new';
@@ -170,11 +176,31 @@ function checkOffset(
     );
 }
 
+/** Says why a first page may only seem to be the last. */
+async function doubtOf(
+  api: ApiClient,
+  config: Config,
+  items: readonly unknown[],
+  lacksPointer: boolean | undefined,
+): Promise<string | undefined> {
+  if (lacksPointer)
+    return `the first page has nothing at paging.pointer (${config['paging.pointer']}), so no other page is read`;
+  if (config.paging !== 'number') return undefined;
+  // Beyond its end, an API may answer with an error, or with its last page again.
+  const second = await getPage(api, config, String(Number(firstPage(config)) + 1)).catch(
+    (error: unknown) => {
+      if (!(error instanceof StatusError || error instanceof DataError)) throw error;
+    },
+  );
+  if (!second?.items.length || isDeepStrictEqual(second.items[0], items[0])) return undefined;
+  return `the first page has ${items.length} items and counts as the last, but another follows: lower paging.size`;
+}
+
 async function getPage(
   api: ApiClient,
   config: Config,
   page: string,
-): Promise<{ items: readonly unknown[]; next: string | undefined }> {
+): Promise<{ items: readonly unknown[]; next: string | undefined; lacksPointer?: boolean }> {
   const { paging, 'paging.pointer': at } = config;
   const url = new URL(
     paging === 'link' ? page : '',
@@ -194,7 +220,11 @@ async function getPage(
   const items: readonly unknown[] = [found ?? []].flat();
   if (paging === 'link' || paging === 'cursor') {
     const next = at === null ? nextLink(String(headers['link'] ?? '')) : valueAt(json, at);
-    return { items, next: toDisplayText(next ?? '') || undefined };
+    return {
+      items,
+      next: toDisplayText(next ?? '') || undefined,
+      lacksPointer: at !== null && next === undefined,
+    };
   }
   if (paging === 'none' || items.length < (config['paging.size'] ?? 1))
     return { items, next: undefined };

@@ -22,6 +22,8 @@ import { decodePayload, payloadFormat } from '../text/payload.ts';
 const REQUESTS_MAX = 256;
 
 const nonEmptySecret = setting.parsed((text) => {
+  if (/^\$\{[\w.-]+:.*\}$/.test(text))
+    throw new ConfigError("is a variable whose provider is not in the worker's config.providers");
   if (text.trim() !== '') return text;
   throw new ConfigError('must not be empty. To let everybody in, remove the setting');
 }, 'PASSWORD');

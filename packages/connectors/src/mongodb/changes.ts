@@ -1,5 +1,5 @@
 /** The events of a change stream as BSON, after the existing documents if those are wanted. */
-import { ConfigError, isStruct, type Position } from '@odradek/connect';
+import { ConfigError, isStruct, type Position, type SourceTask } from '@odradek/connect';
 import type { Document } from 'mongodb';
 import type { Mongo } from './connection.ts';
 import type { SourceConfig } from './source-settings.ts';
@@ -10,14 +10,19 @@ const wrap = { $replaceWith: { _id: '$_id', rawEvent: ['$$ROOT'] } };
 /** Not for the whole client, whose monitor throws an uncaught error when it gets a `bigint`. */
 const readOptions = { fieldsAsRaw: { rawEvent: true }, useBigInt64: true, bsonRegExp: true };
 
+const SILENCE_MS_MAX = 30_000;
+const SILENCE = `MongoDB has not responded for ${SILENCE_MS_MAX / 1000} s`;
+
 interface Batch {
   readonly events: readonly Buffer[];
   readonly offset: Position;
+  /** Of its stream, whose collection or database is gone. */
+  readonly isLast?: boolean;
 }
 
 export async function* changes(
   mongo: Mongo,
-  config: SourceConfig,
+  { config, setProblem, signal }: SourceTask<SourceConfig>,
   stored: Position | undefined,
 ): AsyncGenerator<Batch> {
   const { Timestamp, BSON } = mongo.driver;
@@ -49,13 +54,18 @@ export async function* changes(
     // A drop or a rename closes the stream. The pipeline may hide the event that says so.
     do {
       const events: Document[] = [];
-      do {
-        const event = await stream.tryNext();
-        if (event !== null) events.push(event);
-      } while (stream.bufferedCount() > 0);
+      {
+        // A server answers each second, also without events.
+        using _timer = setTimeout(setProblem, SILENCE_MS_MAX, 'silence', SILENCE);
+        do {
+          const event = await stream.tryNext();
+          if (event !== null) events.push(event);
+        } while (stream.bufferedCount() > 0);
+      }
+      setProblem('silence', undefined);
       const token: unknown = stream.resumeToken ?? events.at(-1)?.['_id'];
       if (isStruct(token)) offset = { token: String(token['_data']) };
-      yield { events: events.map(bytesOf), offset };
+      yield { events: events.map(bytesOf), offset, isLast: stream.closed && !signal.aborted };
     } while (!stream.closed);
   }
 }

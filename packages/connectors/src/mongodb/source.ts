@@ -6,6 +6,7 @@ import {
   sourceConnector,
 } from '@odradek/connect';
 import { changes, nextTime } from './changes.ts';
+import { checkIdentity, reportCollections, reportReplaced } from './collections.ts';
 import { checkMongo, type Mongo, openMongo } from './connection.ts';
 import { BsonReader } from './from-bson.ts';
 import { type SourceConfig, sourceSettings } from './source-settings.ts';
@@ -27,13 +28,15 @@ export const mongoSource = sourceConnector({
     const sourcePartition = { database: config.database, collection: config.collection };
     await using mongo = await openMongo(config['connection.uri'], task.signal);
     await reportCollections(mongo, task);
-    const recordOf = recordMaker(mongo, config);
+    await checkIdentity(mongo, task);
+    const recordOf = recordMaker(mongo, task);
     try {
-      for await (const { events, offset } of changes(
+      for await (const { events, offset, isLast } of changes(
         mongo,
-        config,
+        task,
         await task.offsetOf(sourcePartition),
       )) {
+        if (isLast) reportReplaced(task, config.collection ?? config.database);
         if (events.length > 0) task.setProblem('missing', undefined);
         const records = events.flatMap((event) => {
           try {
@@ -61,27 +64,8 @@ export const mongoSource = sourceConnector({
   },
 });
 
-async function reportCollections({ client }: Mongo, { config, setProblem }: Task): Promise<void> {
-  // These options need no right beyond that to read.
-  const all = await client
-    .db(config.database)
-    .listCollections({}, { nameOnly: true, authorizedCollections: true })
-    .toArray();
-  const chosen = all.filter(({ name }) => name === (config.collection ?? name));
-  const place = [config.database, config.collection].filter(Boolean).join('.');
-  if (chosen.length === 0) setProblem('missing', `${place} does not exist, or may not be read`);
-  for (const { name, type } of chosen)
-    if (type === 'timeseries')
-      setProblem(
-        `series ${name}`,
-        `${name} is left out, because a time series has no change stream`,
-      );
-}
-
-function recordMaker(
-  { driver }: Mongo,
-  config: SourceConfig,
-): (event: Buffer) => SourceRecord | undefined {
+function recordMaker({ driver }: Mongo, task: Task): (event: Buffer) => SourceRecord | undefined {
+  const { config } = task;
   const mode = config['output.json.mode'];
   const values = new BsonReader(driver.BSON, mode);
   // For MongoDB, 1.0 and 1 are the same ID, so they must be the same key.
@@ -90,6 +74,8 @@ function recordMaker(
   return (bytes) => {
     const event = values.read(bytes);
     const { ns, fullDocument, operationType } = event;
+    if (operationType === 'drop' || operationType === 'rename')
+      reportReplaced(task, String(Object(event['to'] ?? ns).coll));
     const value = config['publish.full.document.only'] ? (fullDocument ?? null) : event;
     if (operationType === 'invalidate' || (value === null && operationType !== 'delete'))
       return undefined;

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { DataError, type SourceRecord, schemas, setting, sourceConnector } from '@odradek/connect';
 import type { Redis } from 'ioredis';
+import { checkAnchor, checksumOf } from './anchor.ts';
 import { checkRedis, openRedis, redisUri } from './connection.ts';
 
 const BLOCK_MS = 10_000;
@@ -37,17 +38,16 @@ export const redisSource = sourceConnector({
     );
     const sourcePartition = { stream };
     using redis = await openRedis(config['redis.uri'], task.signal);
-    let id = String(
-      (await task.offsetOf(sourcePartition))?.['id'] ?? config['redis.stream.offset'],
-    );
-    if (id === '$') {
+    let offset = (await task.offsetOf(sourcePartition)) ?? { id: config['redis.stream.offset'] };
+    if (offset['id'] === '$') {
       // Left to the server, `$` would skip what comes between two reads.
-      id = (await redis.xrevrange(stream, '+', '-', 'COUNT', 1))[0]?.[0] ?? '0-0';
-      task.advance(sourcePartition, { id });
+      offset = { id: (await redis.xrevrange(stream, '+', '-', 'COUNT', 1))[0]?.[0] ?? '0-0' };
+      task.advance(sourcePartition, offset);
     }
     const records: SourceRecord[] = [];
     for (let isIdle = true; !task.signal.aborted; ) {
-      if (isIdle) task.setProblem('stream', await problemOf(redis, stream, id));
+      const after = String(offset['id']);
+      if (isIdle) task.setProblem('stream', await problemOf(redis, stream, after));
       const reply = await redis.xreadBuffer(
         'COUNT',
         config['batch.size'],
@@ -55,18 +55,22 @@ export const redisSource = sourceConnector({
         BLOCK_MS,
         'STREAMS',
         stream,
-        id,
+        after,
       );
       const entries = reply?.[0]?.[1] ?? [];
       isIdle = entries.length === 0;
-      if (!isIdle) task.setProblem('stream', undefined);
+      if (!isIdle) {
+        task.setProblem('stream', undefined);
+        await checkAnchor(redis, task, stream, offset);
+      }
       for (const [entryId, fields] of entries) {
         const body = bodyOf(fields, config['redis.values']);
-        id = String(entryId);
+        const id = String(entryId);
+        offset = { id, checksum: checksumOf(fields) };
         if (body instanceof DataError) {
           yield records.splice(0);
           task.reject({ stream, id }, body);
-          task.advance(sourcePartition, { id });
+          task.advance(sourcePartition, offset);
         } else {
           const value = { id, stream, body };
           records.push({
@@ -76,7 +80,7 @@ export const redisSource = sourceConnector({
             value,
             valueSchema,
             sourcePartition,
-            sourceOffset: { id },
+            sourceOffset: offset,
           });
         }
       }
