@@ -127,8 +127,15 @@ test('the next link is found among others, and in a list of relations', () => {
 
 test('the source notices an offset of other settings, a list that shrinks, and a wrong login', async (t) => {
   const data = [1, 2];
-  const url = await serve(t, ({ headers }) => (headers.authorization ? [401] : [200, { data }]));
-  const settings = { url: `${url}/`, paging: 'link', 'poll.interval.ms': '5' };
+  const url = await serve(t, ({ headers }) =>
+    headers.authorization ? [401] : [200, { data, next: null }],
+  );
+  const settings = {
+    url: `${url}/`,
+    paging: 'link',
+    'paging.pointer': '/next',
+    'poll.interval.ms': '5',
+  };
   await using source = await exampleSource('http#events', settings);
   await source.take(2);
   source.commit();
