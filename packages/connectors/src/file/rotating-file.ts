@@ -1,7 +1,6 @@
 /** A file that is appended to, and renamed to `NAME.TIME` when it is large or old enough. */
-import { existsSync } from 'node:fs';
-import { type FileHandle, open, rename, stat } from 'node:fs/promises';
-import { ifMissing } from './names.ts';
+import { existsSync, statSync } from 'node:fs';
+import { type FileHandle, open, rename } from 'node:fs/promises';
 
 interface Limits {
   readonly bytes: number;
@@ -42,7 +41,7 @@ export class RotatingFile {
   async append(text: string): Promise<void> {
     const isDue =
       this.#size >= this.#limits.bytes || Date.now() - this.#openedMs >= this.#limits.ageMs;
-    if (await this.#isMoved()) await this.#finish();
+    if (this.#isMoved()) await this.#finish();
     else if (isDue && this.#size > 0 && this.#isRegular) await this.#rotate();
     const handle = this.#handle ?? (await this.open());
     const bytes = Buffer.from(text);
@@ -61,8 +60,9 @@ export class RotatingFile {
   }
 
   /** Lines for a file that another program has renamed would be lost when it is deleted. */
-  async #isMoved(): Promise<boolean> {
-    return this.#isRegular && (await stat(this.#path).catch(ifMissing))?.ino !== this.#inode;
+  #isMoved(): boolean {
+    // Synchronous, so that the write begins before the worker converts the next batch.
+    return this.#isRegular && statSync(this.#path, { throwIfNoEntry: false })?.ino !== this.#inode;
   }
 
   async #finish(): Promise<void> {
