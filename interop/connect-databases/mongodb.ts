@@ -46,25 +46,9 @@ export async function checkMongodb(score: Score): Promise<void> {
     at: { $date: '2024-02-29T00:00:00Z' },
   };
 
-  await score.check('mongodb: a replaced collection and a changed scope show', async () => {
-    const database = client.db('swaps');
-    const fill = (name: string) => database.collection(name).insertOne({ name });
-    await fill('live');
-    const own = { ...example('mongodb', 0, port), database: 'swaps', collection: 'live' };
-    await using source = await openSource(own);
-    const shows = (pattern: RegExp) =>
-      eventually(async () => {
-        await source.takeUpTo(1, { timeoutMs: 20 });
-        assert.match([...source.problems.values()].join(), pattern);
-      });
-    await source.take(1);
-    await fill('next');
-    await database.renameCollection('next', 'live', { dropTarget: true });
-    await shows(/live was dropped, renamed or replaced/);
-    source.commit();
-    await source.restart({ collection: 'other' });
-    await shows(/the setting collection has changed/);
-  });
+  await score.check('mongodb: a replaced collection and a changed scope show', () =>
+    checkReplacement(client, port),
+  );
   await score.check('mongodb: the sink replaces, deletes and rejects', async () => {
     await using sink = await openSink({
       ...example('mongodb', 1, port),
@@ -214,3 +198,23 @@ const moreChecks: Checks<{ client: MongoClient; port: number }> = {
     assert.match([...source.problems.values()].join(), /series is left out/);
   },
 };
+
+async function checkReplacement(client: MongoClient, port: number): Promise<void> {
+  const database = client.db('swaps');
+  const fill = (name: string) => database.collection(name).insertOne({ name });
+  await fill('live');
+  const own = { ...example('mongodb', 0, port), database: 'swaps', collection: 'live' };
+  await using source = await openSource(own);
+  const shows = (pattern: RegExp) =>
+    eventually(async () => {
+      await source.takeUpTo(1, { timeoutMs: 20 });
+      assert.match([...source.problems.values()].join(), pattern);
+    });
+  await source.take(1);
+  await fill('next');
+  await database.renameCollection('next', 'live', { dropTarget: true });
+  await shows(/live was dropped, renamed or replaced/);
+  source.commit();
+  await source.restart({ collection: 'other' });
+  await shows(/the setting collection has changed/);
+}

@@ -32,18 +32,9 @@ export async function checkRedis(score: Score): Promise<void> {
     await cli('SET', 'plain', '1');
     await assert.rejects(sink.write([{ topic: 'plain', value: 1 }]), /PermanentError.*WRONGTYPE/);
   });
-  await score.check('redis: another stream with the same name and IDs shows', async () => {
-    await cli('XADD', 'twin', '1-0', 'n', 'old');
-    await using source = await openSource({
-      ...example('redis', 0, port),
-      'redis.stream.name': 'twin',
-    });
-    await source.take(1);
-    await cli('DEL', 'twin');
-    for (const id of ['1-0', '2-0']) await cli('XADD', 'twin', id, 'n', 'new');
-    await source.take(1);
-    assert.match([...source.problems.values()].join(), /1-0 of twin is not the one that was read/);
-  });
+  await score.check('redis: another stream with the same name and IDs shows', () =>
+    checkTwin(cli, port),
+  );
   await score.check('redis: the source resumes after a killed server', async () => {
     await using source = await openSource(example('redis', 0, port));
     assert.deepEqual(fields(await source.take(2), 'body'), [
@@ -87,4 +78,20 @@ export async function checkRedis(score: Score): Promise<void> {
       await eventually(() => assert.match(source.problems.get('stream') ?? '', /ends at 9-1/));
     },
   );
+}
+
+async function checkTwin(
+  cli: (...words: string[]) => Promise<string>,
+  port: number,
+): Promise<void> {
+  await cli('XADD', 'twin', '1-0', 'n', 'old');
+  await using source = await openSource({
+    ...example('redis', 0, port),
+    'redis.stream.name': 'twin',
+  });
+  await source.take(1);
+  await cli('DEL', 'twin');
+  for (const id of ['1-0', '2-0']) await cli('XADD', 'twin', id, 'n', 'new');
+  await source.take(1);
+  assert.match([...source.problems.values()].join(), /1-0 of twin is not the one that was read/);
 }
