@@ -33,7 +33,7 @@ const identity = {
 async function listen(t: TestContext, server: http.Server) {
   const requests: string[] = [];
   server.on('request', (request, response) => {
-    if (request.method !== 'GET' && request.method !== 'OPTIONS') requests.push(request.url ?? '');
+    if (request.method === 'POST' || request.method === 'PUT') requests.push(request.url ?? '');
     const body =
       request.method === 'GET' ? '<ListBucketResult/>' : '{"items":[{"index":{"status":201}}]}';
     request.resume().on('end', () => response.end(body));
