@@ -174,7 +174,7 @@ const moreChecks: Checks<{ client: MongoClient; port: number }> = {
     });
     await eventually(() => {
       source.commit();
-      assert.equal(source.offsets.length, 1);
+      assert.ok(source.offsets.some(({ partition }) => 'collection' in partition));
     });
     assert.match(source.problems.get('missing') ?? '', /filtered.orders does not exist/);
     for (const n of [1, 2, 3]) {

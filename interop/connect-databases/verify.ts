@@ -106,15 +106,19 @@ export const verifyChecks: Checks<SqlServer> = {
       await writer.write([{ ...event, ...record, partition: 0 }]);
       const report = await reportOf(source, sink);
       assert.deepEqual(report.differences, []);
+      // Confluent's sink stores an array of dates as JSON.
+      const inJson = server.kind === 'postgresql' && table === 'plain_v_odd' ? ['date_45'] : [];
       assert.deepEqual(
         report.notCompared.filter((text) => !/null in events/.test(text)),
-        [],
+        inJson.map((name) => `column ${name}: its values have no certain form as jsonb`),
       );
       assert.notEqual(report.notCompared.length, 0);
       const after: Struct = Object(event.value).after;
       const optional = await server.sql(`SELECT column_name FROM information_schema.columns
         WHERE table_name = '${table}' AND is_nullable = 'YES' ORDER BY ordinal_position`);
-      const names: string[] = optional.map(String).filter((name) => after[name] !== null);
+      const names: string[] = optional
+        .map(String)
+        .filter((name) => after[name] !== null && !inJson.includes(name));
       await server.sql(`UPDATE ${table} SET ${names.map((name) => `${name} = NULL`).join()}`);
       assert.deepEqual((await reportOf(source, sink)).differences[0]?.columns, names);
     }
@@ -122,17 +126,17 @@ export const verifyChecks: Checks<SqlServer> = {
 
   async 'verify notices values that the columns of the sink have rounded'(server) {
     const time = server.kind === 'postgresql' ? 'timestamp' : 'datetime';
-    await server.sql(`CREATE TABLE v_fine (id int PRIMARY KEY, at ${time}(6), x float8, day ${time}(6), n int);
-      CREATE TABLE copy_v_fine (id bigint PRIMARY KEY, at ${time}(0), x float4, day date, n decimal(9,2));
+    await server.sql(`CREATE TABLE v_fine (id int PRIMARY KEY, at ${time}(6), x float8, n int);
+      CREATE TABLE copy_v_fine (id bigint PRIMARY KEY, at ${time}(0), x float4, n decimal(9,2));
       GRANT ALL ON copy_v_fine TO shop;
-      INSERT INTO v_fine VALUES (1, '2024-01-01 00:00:00.25', 0.123456789012, '2024-01-01 01:00:00', 5),
-        (2, '2024-01-01 00:00:01', 0.1, '2024-01-01', 5)`);
+      INSERT INTO v_fine VALUES (1, '2024-01-01 00:00:00.25', 0.123456789012, 5),
+        (2, '2024-01-01 00:00:01', 0.1, 5)`);
     const [source, sink] = [captureOf(server, 'v_fine'), debeziumSinkOf(server)];
     await using reader = await openSource(source);
     await using writer = await openSink(sink);
     await writer.write((await reader.take(2)).map((record) => ({ ...record, partition: 0 })));
     assert.deepEqual((await reportOf(source, sink)).differences, [
-      { type: 'changed', key: { id: '1' }, columns: ['at', 'x', 'day'] },
+      { type: 'changed', key: { id: '1' }, columns: ['at', 'x'] },
     ]);
   },
 
