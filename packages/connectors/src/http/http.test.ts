@@ -18,8 +18,6 @@ type Handler = (
 
 function serve(t: TestContext, handle: Handler): Promise<string> {
   return mockServer(t, (request, body) => {
-    // The sink's validation, which any status satisfies.
-    if (request.method === 'OPTIONS') return [405];
     const [status, json, headers = {}] = handle(request, String(body));
     return [status, JSON.stringify(json), headers];
   });

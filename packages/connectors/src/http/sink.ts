@@ -50,9 +50,9 @@ export const httpSink = sinkConnector({
   validate: (config, context) =>
     faultsOrProbe(apiFaults(config, config.url), 'url', async () => {
       const once = { ...config, 'max.retries': 0, 'request.timeout.ms': PROBE_TIMEOUT_MS };
-      // Not to the path, where a simple receiver would take any request for a record.
+      // A simple receiver takes any request for a record. Its server refuses an unknown expectation itself.
       await new ApiClient(probeContext(once, context))
-        .send(new URL('/', config.url).href, { method: 'OPTIONS', headers: {} })
+        .send(new URL('/', config.url).href, { method: 'OPTIONS', headers: { expect: 'nothing' } })
         .catch((error: unknown) => {
           if (!(error instanceof StatusError)) throw error;
         });
