@@ -55,8 +55,15 @@ async function followHistory(server: SqlServer, seed: number): Promise<void> {
       applyTo(copies.get(record.topic.split('.')[2] ?? '') ?? assert.fail(), [record]);
   };
   let isListed = false;
+  let mark = 0;
+  const catchUp = async (): Promise<void> => {
+    await server.sql(`INSERT INTO ${fixed} (id, n) VALUES (${--mark}, 0)`);
+    await eventually(() => take(1000).then(() => assert.ok(copies.get(fixed)?.has(mark))));
+  };
   const toggleList = async (): Promise<void> => {
     isListed = !isListed;
+    // An older event could bring back a row that was deleted while its table was not published.
+    if (isListed) await catchUp();
     const list = (isListed ? tables : [fixed]).map((table) => qualified(server, table));
     await restart(server, source, { 'table.include.list': list.join() });
     // Rows that are deleted while a table is not listed get no event.
@@ -77,11 +84,10 @@ async function followHistory(server: SqlServer, seed: number): Promise<void> {
     else await server.sql(statementOf(server, kind, tables[index] ?? '', id, count));
   }
   if (!isListed) await toggleList();
-  await server.sql(`INSERT INTO ${fixed} (id, n) VALUES (0, 0)`);
+  await catchUp();
   await eventually(async () => {
     await take(1000);
     source.commit();
-    assert.ok(copies.get(fixed)?.has(0));
     assert.doesNotMatch(JSON.stringify(source.offsets), /pending/);
   });
   for (const [table, copy] of copies) {
