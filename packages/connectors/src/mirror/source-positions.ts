@@ -51,7 +51,12 @@ export class SourcePositions {
       return nextOffset < Infinity && topicId !== null;
     });
     // Not awaited: one partition without a leader must not hold up the others.
-    void this.#reportGaps(consumer, resumed).catch(() => undefined);
+    void this.#reportGaps(consumer, resumed).catch((error: unknown) => {
+      if (!signal.aborted)
+        log.warn('cannot check whether the source has deleted offsets that were not copied', {
+          error: String(error),
+        });
+    });
   }
 
   /** The consumer follows a recreated topic by itself, which shows as a step back. */
