@@ -93,7 +93,10 @@ export class ObjectStore {
     } catch (error) {
       // The parts cost money until they are removed, also if the caller has been stopped.
       const once = { ...this.#options, retries: 0, timeoutMs: 2000, signal: undefined };
-      await sendToStore(once, { method: 'DELETE', path: upload }).catch(() => undefined);
+      await sendToStore(once, { method: 'DELETE', path: upload }).catch(() => {
+        if (error instanceof StoreError)
+          error.message += `. The uploaded parts of ${key} could not be removed, and still take space`;
+      });
       throw error;
     }
   }
