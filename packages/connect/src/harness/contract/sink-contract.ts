@@ -103,7 +103,7 @@ async function checkRecreated(scene: SinkScene): Promise<void> {
   await run.find(numberedRows(1, 6), 'after their offsets were used twice');
 }
 
-/** Sends the rows, and returns whether the task has failed for good or has a problem. */
+/** Sends the rows, and returns whether the task has failed permanently or has a problem. */
 async function isReported(run: SinkRun, rows: readonly Row[]): Promise<boolean> {
   try {
     await run.send(rows);

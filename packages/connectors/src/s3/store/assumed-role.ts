@@ -13,7 +13,7 @@ interface Role {
   readonly sessionName: string;
   readonly externalId: string | null;
   readonly region: string;
-  /** Of whoever assumes it. */
+  /** Of the identity that assumes the role. */
   readonly credentials: CredentialSource;
   readonly route: HttpRoute;
   readonly signal: AbortSignal;
