@@ -1,5 +1,6 @@
 /** Reads, compares and changes the connectors of a cluster, for `apply` and `connect apply`. */
 import { connectorPath } from '@odradek/connect/remote';
+import { isSecretSetting } from '@odradek/world/text';
 import { CommandFailure } from '../process/failure.ts';
 import type { ConnectorConfig } from './connector-files.ts';
 import type { Ask } from './remote.ts';
@@ -31,7 +32,7 @@ export async function validatedDifference(
 ): Promise<string[]> {
   const checked = await hiding(secrets ?? [], () => validated(ask, after));
   const isSecret = (name: string, value: string): boolean =>
-    /password|secret|token|jaas|user\.info|keystore\.key|:\/\/[^/]*@/i.test(`${name}=${value}`) ||
+    isSecretSetting(name, value) ||
     checked.some(({ definition }) => definition?.name === name && definition.type === 'PASSWORD') ||
     secrets?.some((secret) => after[name]?.includes(secret)) === true;
   // A value that is removed, or left to the worker from now on, may have come from a variable.

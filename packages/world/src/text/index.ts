@@ -12,4 +12,5 @@ export {
   parseProperties,
   propertyValue,
 } from './properties.ts';
+export { isSecretSetting } from './secret-setting.ts';
 export { asUtf8, lineAsUtf8 } from './utf8-stream.ts';

@@ -1,0 +1,7 @@
+/** Tells the secrets among a connector's settings by their text. */
+const secret = /password|secret|token|jaas|user\.info|keystore\.key|:\/\/[^/]*@/i;
+
+/** Rather hides too much than too little. */
+export function isSecretSetting(name: string, value: string): boolean {
+  return secret.test(`${name}=${value}`);
+}
