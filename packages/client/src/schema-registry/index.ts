@@ -18,3 +18,4 @@ export { schemaIdOf } from './schema-id.ts';
 export { RegistrySerde } from './serde.ts';
 export type { RegistrySerdeOptions } from './serde-options.ts';
 export { RegistryError } from './transport.ts';
+export { loadWriteOf } from './writing.ts';
