@@ -423,6 +423,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'schemas',
       'world',
       'world/src/node',
+      'world/src/text',
     ),
     class: 'outside',
   },

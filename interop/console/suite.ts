@@ -22,9 +22,11 @@ export const webConsole: Suite = {
     const { chromium } = await import('playwright-core');
     const { checkShop } = await import('./shop.ts');
     const { checkLogins } = await import('./logins.ts');
+    const { checkMessages } = await import('./messages.ts');
     const isChosen = (word: string): boolean => only.has(word);
     await using browser = await chromium.launch({ executablePath, args: offline });
     if (isChosen('views') || isChosen('tasks')) await checkShop(score, browser, target, isChosen);
+    if (isChosen('messages') && target === 'odradek') await checkMessages(score, browser);
     if (isChosen('logins') && target === 'odradek') await checkLogins(score, browser);
   },
 };

@@ -27,11 +27,13 @@ export const apiRoutes = [
     }),
   ),
   route('POST /api/messages', {
-    summary: 'Reads messages, and reports its progress as lines of JSON',
+    summary: 'Reads or replays messages, and reports its progress as lines of JSON',
     body: messageQuery,
     handle: async ({ body, incoming, outgoing }, parts) => {
       const session = parts.sessions.find(cookieOf(incoming, 'session'));
       if (session === undefined) return loginNeeded(parts);
+      if (body.replay !== undefined && parts.options.isReadOnly)
+        throw new HttpError(403, 'This console is read-only.');
       await session.requests.take();
       if (outgoing.closed) return undefined;
       const gone = new AbortController();

@@ -11,7 +11,8 @@ export const formats = ['auto', 'text', 'integer', 'float', 'hex'] as const;
 type Format = (typeof formats)[number];
 
 export interface Decoded {
-  readonly format: Exclude<Format, 'auto'> | 'schema' | 'masked';
+  /** `utf-8` is text with control characters. */
+  readonly format: Exclude<Format, 'auto'> | 'utf-8' | 'latin-1' | 'schema' | 'masked';
   readonly text: string;
   readonly schemaId?: number | string;
 }
@@ -21,8 +22,16 @@ type Part = 'key' | 'value';
 /** Other binary data can look like an id. After this many unknown ones, no more are looked up. */
 const UNKNOWN_IDS_MAX = 20;
 const controlCharacter = /[^\t\n\r -\uffff]/;
+/** Of the control characters, only those of FIX and of colors pass, or random bytes would too. */
+// oxlint-disable-next-line no-control-regex
+const latin1Text = /^[\x01\x1b\t\n\r -~\xa0-\xff]*$/;
+const SAMPLE_LENGTH = 1024;
 
 export class Decoder {
+  /** Set if the registry failed. No more schemas are looked up then. */
+  outage: string | undefined;
+  /** Set if binary data seems to name a schema, but could not be read with it. */
+  doubt: string | undefined;
   readonly #where: { readonly topic: string; readonly part: Part };
   readonly #format: Format;
   readonly #unknownIds = new Set<number | string>();
@@ -31,36 +40,48 @@ export class Decoder {
   constructor(registry: RegistryClient | undefined, topic: string, part: Part, format: Format) {
     this.#where = { topic, part };
     this.#format = format;
-    if (format === 'auto')
-      this.#serde = registry && new RegistrySerde(registry, { json: true, validate: false });
+    this.#serde = registry && new RegistrySerde(registry, { json: true, validate: false });
   }
 
   /** Only returns a promise while a schema is fetched. */
   decode(record: Parameters<typeof schemaIdOf>[0]): Decoded | null | Promise<Decoded> {
-    const bytes = record[this.#where.part];
+    const { part } = this.#where;
+    const bytes = record[part];
     if (bytes === null) return null;
-    const serde = this.#serde;
-    const schemaId = serde && schemaIdOf(record, this.#where.part);
-    if (!serde || !schemaId || this.#unknownIds.has(schemaId))
-      return decodeBytes(bytes, this.#format);
+    const schemaId = this.#format === 'auto' && schemaIdOf(record, part);
+    if (!schemaId) return decodeBytes(bytes, this.#format);
+
+    const guess = (reason: string): Decoded => {
+      const guessed = decodeBytes(bytes);
+      if (guessed.format === 'hex' && this.outage === undefined)
+        this.doubt ??= `Some ${part}s seem to have the schema ${schemaId}, but were not decoded: ${reason}`;
+      return guessed;
+    };
+    if (this.#serde === undefined) return guess('this console has no schema registry.');
+    if (this.outage || this.#unknownIds.has(schemaId) || this.#unknownIds.size >= UNKNOWN_IDS_MAX)
+      return guess('the registry does not know it.');
 
     const show = (value: unknown): Decoded => ({
       format: 'schema',
       text: JSON.stringify(value),
       schemaId,
     });
-    const guess = (error: unknown): Decoded => {
-      if (error instanceof RegistryError) {
-        this.#unknownIds.add(schemaId);
-        if (error.isRetriable || this.#unknownIds.size >= UNKNOWN_IDS_MAX) this.#serde = undefined;
-      }
-      return decodeBytes(bytes);
+    const fail = (error: unknown): Decoded => {
+      const reason = error instanceof Error ? error.message : String(error);
+      if (
+        error instanceof RegistryError &&
+        (error.isRetriable || [401, 403].includes(error.status))
+      )
+        this.outage = `The ${part}s that have a schema were not decoded, so their fields were not searched: ${reason}`;
+      else if (error instanceof RegistryError) this.#unknownIds.add(schemaId);
+      // Other errors can quote the record, which may have masked fields.
+      return guess(error instanceof RegistryError ? reason : 'they cannot be read with it.');
     };
     try {
-      const value = serde.deserialize(bytes, this.#where, record);
-      return value instanceof Promise ? value.then(show).catch(guess) : show(value);
+      const value = this.#serde.deserialize(bytes, this.#where, record);
+      return value instanceof Promise ? value.then(show).catch(fail) : show(value);
     } catch (error) {
-      return guess(error);
+      return fail(error);
     }
   }
 }
@@ -84,5 +105,19 @@ export function decodeBytes(bytes: Buffer, format: Format = 'auto'): Decoded {
       text: String(isLong ? bytes.readBigInt64BE() : bytes.readInt32BE()),
     };
   }
-  return { format: 'hex', text: bytes.toString('hex') };
+  return (
+    (format === 'auto' && unusualText(bytes)) || { format: 'hex', text: bytes.toString('hex') }
+  );
+}
+
+/** Text with control characters, or in Latin-1, if those are at most a quarter of it. */
+function unusualText(bytes: Buffer): Decoded | undefined {
+  if (bytes.includes(0)) return undefined;
+  const isLatin1 = !isUtf8(bytes);
+  const text = bytes.toString(isLatin1 ? 'latin1' : 'utf8');
+  if (isLatin1 && !latin1Text.test(text)) return undefined;
+  const sample = text.slice(0, SAMPLE_LENGTH);
+  const unusual = sample.replaceAll(isLatin1 ? /[\t\n\r -~]/g : /[\t\n\r -\uffff]/g, '');
+  if (unusual.length * 4 > sample.length) return undefined;
+  return { format: isLatin1 ? 'latin-1' : 'utf-8', text };
 }

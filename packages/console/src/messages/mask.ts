@@ -2,7 +2,7 @@
 import { parseJson } from '@odradek/schemas';
 import type { Decoded } from './decoder.ts';
 
-const HIDDEN = '••••';
+export const HIDDEN = '••••';
 const hidden: Decoded = { format: 'masked', text: HIDDEN };
 
 export class Mask {

@@ -2,8 +2,8 @@
  * Collects one page of messages from several partitions, ordered by time. Within a partition the
  * order of offsets wins, so that paging shows each message exactly once, whatever its timestamp.
  */
-import { type Message, previewOf } from './message.ts';
-import type { Range } from './scanner.ts';
+import type { Message } from './message.ts';
+import type { Range } from './ranges.ts';
 
 interface Lane {
   /** What is neither on this page nor known not to match. */
@@ -24,14 +24,22 @@ const LANES_AT_ONCE = 32;
 export class Page {
   readonly #lanes = new Map<number, Lane>();
   readonly #isBackward: boolean;
+  readonly #size: number;
+  readonly #preview: (message: Message) => Message;
   readonly #entries: { message: Message; rank: number; lane: Lane }[] = [];
 
-  constructor(ranges: readonly Range[], direction: 'forward' | 'backward') {
+  constructor(
+    ranges: readonly Range[],
+    direction: 'forward' | 'backward',
+    { size = PAGE_SIZE, preview = (message: Message) => message } = {},
+  ) {
+    this.#size = size;
+    this.#preview = preview;
     this.#isBackward = direction === 'backward';
     for (const rest of ranges)
       this.#lanes.set(rest.partition, {
         rest,
-        windowSize: PAGE_SIZE + 1,
+        windowSize: size + 1,
         rank: -Infinity,
         isClosed: false,
         found: [],
@@ -77,8 +85,8 @@ export class Page {
     if (lane === undefined) return;
     // One more than fits, since that one marks where the next page begins.
     const nearest = (all: readonly Message[]) =>
-      this.#isBackward ? all.slice(-PAGE_SIZE - 1) : all.slice(0, PAGE_SIZE + 1);
-    lane.found = nearest([...lane.found, ...nearest(matches).map(previewOf)]);
+      this.#isBackward ? all.slice(-this.#size - 1) : all.slice(0, this.#size + 1);
+    lane.found = nearest([...lane.found, ...nearest(matches).map(this.#preview)]);
   }
 
   /** After these windows were read to their ends. */
@@ -94,7 +102,7 @@ export class Page {
       }
       lane.found = [];
     }
-    const surplus = this.#entries.sort((a, b) => a.rank - b.rank).splice(PAGE_SIZE);
+    const surplus = this.#entries.sort((a, b) => a.rank - b.rank).splice(this.#size);
     for (const { lane, message } of surplus.reverse()) {
       lane.isClosed = true;
       this.#continueAt(lane, message.offset);

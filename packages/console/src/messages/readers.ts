@@ -1,103 +1,81 @@
-/** The three ways to read a topic: a page, live, and an export. All viewers share their limits. */
+/** The ways to read a topic: a page, live, an export and a replay. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SpecialTime } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
 import { Pace } from '../sessions/pace.ts';
 import type { Session } from '../sessions/session.ts';
 import { type Message, type MessageQuery, type Progress, previewOf } from './message.ts';
 import { Page } from './page.ts';
-import { type Range, Scanner } from './scanner.ts';
+import { type Plan, planOf, type Range } from './ranges.ts';
+import { replay } from './replay.ts';
+import { Scanner } from './scanner.ts';
+import { Slots } from './slots.ts';
 
 type Step = Omit<Progress, 'scannedCount' | 'totalCount'>;
+type Preview = (message: Message) => Message;
 
-const READERS_MAX = 32;
-/** A reader with an expression has a thread and an interpreter, and counts as this many. */
-const SANDBOX_WEIGHT = 6;
 const BYTES_PER_SECOND = 64 * 1024 * 1024;
 const SEARCH_MS_MAX = 30_000;
 const REPORT_MS = 250;
 const LIVE_COUNT_MAX = 50;
+const POLL_COUNT_MAX = 200;
 const EXPORT_LENGTH_MAX = 128 * 1024 * 1024;
+const SKIPPING = 'Messages arrive faster than they can be shown, so some are skipped.';
 
 export class Readers {
   readonly #bytes = new Pace(BYTES_PER_SECOND);
-  #count = 0;
+  readonly #searches = new Slots('searches', { perUser: 12, total: 64 });
+  /** Each has a thread and an interpreter. */
+  readonly #expressions = new Slots('searches with an expression', { perUser: 2, total: 6 });
 
   async *read(
     session: Session,
     query: MessageQuery,
     signal: AbortSignal,
   ): AsyncGenerator<Progress> {
-    const weight = query.expression === '' ? 1 : SANDBOX_WEIGHT;
-    if (this.#count + weight > READERS_MAX)
-      throw new HttpError(429, 'Too many searches are running. Try again shortly.');
-    this.#count += weight;
-    try {
-      const { ranges, warning } = await rangesOf(session, query);
-      const totalCount =
-        query.from === 'live' ? 0 : ranges.reduce((sum, { start, end }) => sum + end - start, 0);
-      await using scanner = new Scanner(session, query, this.#bytes, signal);
-      for await (const step of stepsOf(scanner, ranges, query)) {
-        yield {
-          ...step,
-          totalCount,
-          scannedCount: scanner.scannedCount,
-          warning: step.warning ?? warning ?? scanner.warning,
-        };
-      }
-    } finally {
-      this.#count -= weight;
+    const user = session.user?.name;
+    using _search = this.#searches.take(user);
+    using _expression = query.expression === '' ? undefined : this.#expressions.take(user);
+    const plan = await planOf(session.admin, query);
+    const isLive = query.from === 'live';
+    const totalCount = isLive
+      ? 0
+      : plan.ranges.reduce((sum, { start, end }) => sum + end - start, 0);
+    await using scanner = new Scanner(session, query, this.#bytes, signal);
+    for await (const step of stepsOf(scanner, plan, query, session)) {
+      // A poll continues at what it could not read, so nothing is left out there.
+      const isPoll = isLive && query.cursor !== undefined;
+      yield {
+        ...step,
+        totalCount,
+        scannedCount: scanner.scannedCount,
+        warning: joined([step.warning, ...(isPoll ? [] : plan.gaps), ...scanner.warnings]),
+        delay: isPoll ? joined(plan.gaps) : undefined,
+      };
     }
   }
 }
 
-async function rangesOf(
-  { admin }: Session,
-  { topic, partition, from, at, cursor, includesUncommitted }: MessageQuery,
-) {
-  const [described] = await admin.describeTopics([topic]);
-  const chosen = (described?.partitions ?? []).filter(
-    (each) => (partition ?? each.partition) === each.partition,
-  );
-  if (chosen.length === 0)
-    throw new HttpError(404, `Topic ${topic} has no partition ${partition}.`);
-  const led = chosen.filter(({ leader }) => leader >= 0);
-  const isolation = includesUncommitted ? 'read_uncommitted' : 'read_committed';
-  const offsetsAt = async (timestamp: number) => {
-    const found = await admin.listOffsets(
-      led.map(({ partition }) => ({ topic, partition, timestamp })),
-      { isolation },
-    );
-    return new Map(
-      found.filter(({ offset }) => offset >= 0).map((each) => [each.partition, each.offset]),
-    );
-  };
-  const [starts, ends] = await Promise.all([
-    offsetsAt(from === 'time' ? at : SpecialTime.earliest),
-    offsetsAt(SpecialTime.latest),
-  ]);
-  const ranges = Array.from(ends, ([partition, end]): Range => {
-    const whole = { topic, partition, start: starts.get(partition) ?? end, end };
-    if (from === 'live') return { ...whole, start: end, end: Infinity };
-    if (from === 'newest')
-      return cursor ? { ...whole, end: Math.min(end, cursor[partition] ?? 0) } : whole;
-    if (cursor) return { ...whole, start: Math.max(whole.start, cursor[partition] ?? end) };
-    return from === 'offset' ? { ...whole, start: Math.max(whole.start, at) } : whole;
-  });
-  return {
-    ranges: ranges.filter(({ start, end }) => start < end),
-    warning: led.length < chosen.length ? 'Partitions without a leader were left out.' : undefined,
-  };
+function joined(lines: readonly (string | undefined)[]): string | undefined {
+  return lines.filter(Boolean).join('\n') || undefined;
 }
 
 function stepsOf(
   scanner: Scanner,
-  ranges: readonly Range[],
-  { from, exportCount }: MessageQuery,
+  plan: Plan,
+  query: MessageQuery,
+  session: Session,
 ): AsyncGenerator<Step> {
+  const { from, exportCount, cursor } = query;
+  const { ranges } = plan;
+  const preview: Preview = (message) => previewOf(message, query.columns);
+  if (query.replay !== undefined) return replay(scanner, ranges, query, session);
   if (exportCount !== undefined) return readWhole(scanner, ranges, exportCount);
-  if (from === 'live') return follow(scanner, ranges);
-  return readPage(scanner, new Page(ranges, from === 'newest' ? 'backward' : 'forward'));
+  if (from === 'live')
+    return cursor ? poll(scanner, plan, preview) : follow(scanner, ranges, preview);
+  return readPage(
+    scanner,
+    new Page(ranges, from === 'newest' ? 'backward' : 'forward', { preview }),
+  );
 }
 
 async function* readPage(scanner: Scanner, page: Page): AsyncGenerator<Step> {
@@ -123,17 +101,29 @@ async function* readPage(scanner: Scanner, page: Page): AsyncGenerator<Step> {
   yield { messages, next, warning: hasOvertime && next ? warning : undefined };
 }
 
-async function* follow(scanner: Scanner, ranges: readonly Range[]): AsyncGenerator<Step> {
+/** The newest of what has arrived since the last poll. */
+async function* poll(
+  scanner: Scanner,
+  { ranges, ends }: Plan,
+  preview: Preview,
+): AsyncGenerator<Step> {
+  const page = new Page(ranges, 'backward', { size: POLL_COUNT_MAX, preview });
+  for await (const _ of readPage(scanner, page));
+  yield { messages: page.messages.reverse(), next: ends, warning: page.next && SKIPPING };
+}
+
+async function* follow(
+  scanner: Scanner,
+  ranges: readonly Range[],
+  preview: Preview,
+): AsyncGenerator<Step> {
   const isReportDue = every(REPORT_MS);
   let messages: Message[] = [];
   let warning: string | undefined;
   yield { messages };
   for await (const matches of scanner.scan(ranges)) {
-    if (messages.length + matches.length > LIVE_COUNT_MAX)
-      warning = 'Messages arrive faster than they can be shown, so some are skipped.';
-    messages = [...messages, ...matches.slice(-LIVE_COUNT_MAX).map(previewOf)].slice(
-      -LIVE_COUNT_MAX,
-    );
+    if (messages.length + matches.length > LIVE_COUNT_MAX) warning = SKIPPING;
+    messages = [...messages, ...matches.slice(-LIVE_COUNT_MAX).map(preview)].slice(-LIVE_COUNT_MAX);
     if (!isReportDue()) continue;
     yield { messages, warning };
     // Lets records gather, so that the broker does not answer a fetch for each one.
@@ -149,6 +139,8 @@ async function* readWhole(
 ): AsyncGenerator<Step> {
   let count = 0;
   let length = 0;
+  // Carries the warnings even if there is nothing to read.
+  yield { messages: [] };
   for await (const matches of scanner.scan(ranges)) {
     const messages = matches.slice(0, countMax - count);
     count += messages.length;

@@ -26,6 +26,8 @@ const variables: Readonly<Record<string, (message: Message) => string | number>>
 export class Sandbox {
   /** The first exception. A message for which the expression throws does not match. */
   warning: string | undefined;
+  /** Set if the expression got a key or value as hex, in which it finds no text. */
+  doubt: string | undefined;
   readonly #expression: string;
   #worker: Worker | undefined;
 
@@ -43,6 +45,10 @@ export class Sandbox {
         name: 'filter',
       });
       await verdictOf(this.#worker, START_MS_MAX);
+    }
+    for (const part of ['key', 'value'] as const) {
+      if (this.#expression.includes(part) && messages.some((each) => each[part]?.format === 'hex'))
+        this.doubt = `The expression got binary ${part}s as hex. Contains looks for text in them.`;
     }
     const columns = used.map(([, jsonIn]) => `[${messages.map(jsonIn).join()}]`);
     this.#worker.postMessage({
@@ -65,8 +71,10 @@ function jsonOf(content: Content | null): string {
   const { text } = content;
   if (content.format === 'hex' || !jsonStart.test(text)) return JSON.stringify(text);
   try {
-    JSON.parse(text);
-    return text;
+    // This also removes a byte order mark.
+    const json = text.trim();
+    JSON.parse(json);
+    return json;
   } catch {
     return JSON.stringify(text);
   }

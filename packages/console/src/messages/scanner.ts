@@ -1,18 +1,15 @@
 /** Reads ranges of a topic, and takes each record through decoding, masking and the filters. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Consumer, RecordBlock, TopicPartition } from '@odradek/client';
+import type { Consumer, RecordBlock } from '@odradek/client';
 import type { Pace } from '../sessions/pace.ts';
 import type { Session } from '../sessions/session.ts';
+import { withoutSecrets } from './connect-secrets.ts';
 import { type Decoded, Decoder, decodeBytes } from './decoder.ts';
 import { Mask } from './mask.ts';
 import type { Content, Message, MessageQuery } from './message.ts';
+import type { Range } from './ranges.ts';
 import { Sandbox } from './sandbox.ts';
-
-export interface Range extends TopicPartition {
-  readonly start: number;
-  /** Exclusive. */
-  readonly end: number;
-}
+import { hasText } from './text-search.ts';
 
 /** Small fetches keep each of the broker's turns short. */
 const FETCH_BYTES_MAX = 192 * 1024;
@@ -31,6 +28,7 @@ export class Scanner {
   readonly #text: string;
   readonly #sandbox: Sandbox | undefined;
   readonly #keepsBytes: boolean;
+  #hasMasked = false;
 
   constructor(
     { client, registry, options }: Session,
@@ -51,7 +49,7 @@ export class Scanner {
     );
     this.#text = query.text.toLowerCase();
     this.#sandbox = query.expression.trim() === '' ? undefined : new Sandbox(query.expression);
-    this.#keepsBytes = query.exportCount !== undefined;
+    this.#keepsBytes = query.exportCount !== undefined || query.replay !== undefined;
     this.consumer = client.consumer({
       autoOffsetReset: 'earliest',
       createTopics: false,
@@ -64,8 +62,23 @@ export class Scanner {
     });
   }
 
-  get warning(): string | undefined {
-    return this.#sandbox?.warning;
+  /** What could not be looked at so far. */
+  get warnings(): readonly (string | undefined)[] {
+    const decoders = [this.#keys, this.#values];
+    const isThorough = this.#text !== '' || this.#sandbox !== undefined || this.#keepsBytes;
+    const undecoded = decoders.flatMap(({ outage, doubt }) => [
+      outage,
+      isThorough ? doubt : undefined,
+    ]);
+    return [
+      // These quote what looks like a schema id, which may be a part of masked data.
+      ...(this.#mask && undecoded.some(Boolean)
+        ? ['Some messages could not be decoded, and are masked entirely.']
+        : undecoded),
+      this.#sandbox?.warning,
+      this.#sandbox?.doubt,
+      isThorough && this.#hasMasked ? 'What is masked is neither searched nor copied.' : undefined,
+    ];
   }
 
   /** Yields matches, each time of one partition. While nothing arrives, it yields empty lists. */
@@ -104,20 +117,31 @@ export class Scanner {
       if (offset >= end) break;
       this.scannedCount++;
       const record = { key: view.key, value: view.value, headers: view.headers };
+      // Everything else sees only the replacement, in whatever format.
+      const replacement = withoutSecrets(block.topic, record);
+      record.value = replacement ?? record.value;
+      const isMasked = replacement !== undefined || this.#mask !== undefined;
+      this.#hasMasked ||= isMasked;
       const key = this.#keys.decode(record);
       const value = this.#values.decode(record);
+      const shown = (part: Decoded | null, bytes: Buffer | null, name?: string): Content | null => {
+        if (this.#mask !== undefined) return this.#mask.apply(part, name);
+        if (isMasked || !this.#keepsBytes || !part || !bytes) return part;
+        return { ...part, base64: bytes.toString('base64') };
+      };
       const message: Message = {
         partition: block.partition,
         offset,
         timestamp,
-        key: this.#shown(key instanceof Promise ? await key : key, record.key),
-        value: this.#shown(value instanceof Promise ? await value : value, record.value),
+        key: shown(key instanceof Promise ? await key : key, record.key),
+        value: shown(value instanceof Promise ? await value : value, record.value),
         headers: record.headers.map(({ key, value }) => {
           const bytes = value && Buffer.from(value);
-          return { key, value: this.#shown(bytes && decodeBytes(bytes), bytes, key) };
+          return { key, value: shown(bytes && decodeBytes(bytes), bytes, key) };
         }),
+        isMasked: isMasked || undefined,
       };
-      if (!this.#hasText(message)) continue;
+      if (!hasText(this.#text, message, this.#mask ? undefined : record)) continue;
       length += (message.key?.text.length ?? 0) + (message.value?.text.length ?? 0);
       if (batch.push(message) < BATCH_COUNT_MAX && length < BATCH_LENGTH_MAX) continue;
       yield await this.#filtered(batch);
@@ -130,20 +154,5 @@ export class Scanner {
   #filtered(batch: readonly Message[]): Promise<readonly Message[]> {
     this.#signal.throwIfAborted();
     return this.#sandbox?.filter(batch) ?? nextTurn(batch);
-  }
-
-  #shown(part: Decoded | null, bytes: Buffer | null, name?: string): Content | null {
-    if (this.#mask !== undefined) return this.#mask.apply(part, name);
-    return this.#keepsBytes && part && bytes ? { ...part, base64: bytes.toString('base64') } : part;
-  }
-
-  #hasText({ key, value, headers }: Message): boolean {
-    if (this.#text === '') return true;
-    const has = (text = ''): boolean => text.toLowerCase().includes(this.#text);
-    return (
-      has(value?.text) ||
-      has(key?.text) ||
-      headers.some((each) => has(each.key) || has(each.value?.text))
-    );
   }
 }

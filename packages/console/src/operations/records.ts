@@ -1,17 +1,12 @@
 /** Sends records, and consumes them for the tour. */
-import { ClientError, type RecordPart, SpecialTime } from '@odradek/client';
-import { RegistrySerde } from '@odradek/client/schema-registry';
+import { SpecialTime } from '@odradek/client';
 import { partitionsOf } from '@odradek/monitoring/reset';
 import { HttpError } from '@odradek/rest';
-import { parseJson } from '@odradek/schemas';
 import * as z from 'zod/mini';
-import { type Session, TIMEOUT_MS } from '../sessions/session.ts';
+import { content, encodeRecord, registryOf } from '../messages/encoder.ts';
+import { openProducer } from '../messages/producer.ts';
 import { change, index, name, query } from './operation.ts';
 
-const content = z.object({
-  encoding: z.enum(['text', 'json', 'schema', 'base64', 'null']),
-  text: z.string(),
-});
 const header = z.object({ key: z.string(), value: content });
 const CONSUME_MS = 3000;
 
@@ -29,26 +24,26 @@ export const recordOperations = {
       const { length } = await partitionsOf(session.admin, [topic]);
       if ((partition ?? 0) >= length)
         throw new HttpError(404, `Topic ${topic} has no partition ${partition}.`);
-      const asValue = { topic, part: 'value' } as const;
-      await using producer = session.client.producer({
-        createTopics: false,
-        lingerMs: 0,
-        requestTimeoutMs: TIMEOUT_MS / 2,
-        deliveryTimeoutMs: TIMEOUT_MS,
-      });
-      const sent = await producer.send({
-        topic,
-        partition,
-        key: await encode(key, { topic, part: 'key' }, session),
-        value: await encode(value, asValue, session),
-        headers: await Promise.all(
-          headers.map(async (each) => ({
-            key: each.key,
-            value: await encode(each.value, asValue, session),
-          })),
-        ),
-      });
+      const record = await encodeRecord({ topic, key, value, headers }, session);
+      await using producer = openProducer(session);
+      const sent = await producer.send({ ...record, partition });
       return { partition: sent.partition, offset: sent.offset };
+    },
+  ),
+
+  /** What a message can be written with. Versions and types are those of the subject, if it exists. */
+  schemaChoices: query(
+    { subject: z.string(), version: z.optional(index) },
+    async ({ subject, version }, session) => {
+      const registry = registryOf(session);
+      const subjects = (await registry.subjects()).sort();
+      if (!subjects.includes(subject)) return { subjects, versions: [], messageTypes: [] };
+      const schema = await registry.parse(await registry.version(subject, version), { subject });
+      return {
+        subjects,
+        versions: await registry.versions(subject),
+        messageTypes: schema.type === 'PROTOBUF' ? schema.recordNames() : [],
+      };
     },
   ),
 
@@ -85,35 +80,3 @@ export const recordOperations = {
     return { count: blocks.reduce((sum, block) => sum + block.recordCount, 0) };
   }),
 };
-
-async function encode(
-  { encoding, text }: z.output<typeof content>,
-  where: RecordPart,
-  { registry }: Session,
-): Promise<Uint8Array | string | null> {
-  try {
-    switch (encoding) {
-      case 'null':
-        return null;
-      case 'text':
-        return text;
-      case 'json':
-        JSON.parse(text);
-        return text;
-      case 'base64':
-        return Buffer.from(atob(text), 'latin1');
-      case 'schema':
-        if (registry === undefined) throw new Error('this console has no schema registry');
-        return await new RegistrySerde(registry, { json: true, version: 'latest' }).serialize(
-          parseJson(text),
-          where,
-        );
-    }
-  } catch (error) {
-    if (error instanceof ClientError || !(error instanceof Error)) throw error;
-    throw new HttpError(
-      422,
-      `The ${where.part} cannot be encoded as ${encoding}: ${error.message}`,
-    );
-  }
-}

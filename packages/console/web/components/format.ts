@@ -26,10 +26,7 @@ export function time(ms: number): string {
     : local.toISOString().replace('T', ' ').slice(0, -1);
 }
 
-const json = JSON as JSON & {
-  rawJSON?(text: string): unknown;
-  isRawJSON?(value: unknown): boolean;
-};
+const json = JSON as JSON & { rawJSON?(text: string): unknown };
 
 /** `undefined` if it is not JSON. Numbers keep their digits when they are written again. */
 export function parseExactly(text: string): unknown {
@@ -44,23 +41,6 @@ export function parseExactly(text: string): unknown {
 
 export function indented(text: string): string {
   return JSON.stringify(parseExactly(text), null, 2) ?? text;
-}
-
-/** The leaves of a JSON object, by their dotted paths. */
-export function fieldsOf(
-  value: unknown,
-  path: readonly string[] = [],
-): [path: string, text: string][] {
-  const isObject =
-    typeof value === 'object' &&
-    value !== null &&
-    !Array.isArray(value) &&
-    !json.isRawJSON?.(value);
-  if (isObject && path.length < 4)
-    return Object.entries(value).flatMap(([key, each]) => fieldsOf(each, [...path, key]));
-  return path.length === 0
-    ? []
-    : [[path.join('.'), typeof value === 'string' ? value : JSON.stringify(value)]];
 }
 
 /** From lines of `name=value`. */

@@ -1,15 +1,20 @@
 /** One whole message. */
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import type { Content } from '../../../src/messages/message.ts';
-import { bytes, indented, parseExactly, time } from '../../components/format.ts';
+import { bytes, parseExactly, time } from '../../components/format.ts';
 import { Dialog } from '../../components/forms.tsx';
-import { Code, Empty, Failure } from '../../components/layout.tsx';
+import { Empty, Failure } from '../../components/layout.tsx';
 import { Table } from '../../components/table.tsx';
 import { setParameters } from '../../state/location.ts';
+import { withPictures } from './editing.ts';
+import { JsonTree, LongText } from './json-tree.tsx';
 import { Produce } from './produce.tsx';
 import { type Query, useReading } from './reading.ts';
 
-const HIGHLIGHT_LENGTH_MAX = 50_000;
+/** Of longer JSON, only the first level is open. */
+const OPEN_LENGTH_MAX = 5000;
+const OPEN_DEPTH = 8;
+const TEXT_LENGTH_AT_ONCE = 20_000;
 
 export function Details({
   query,
@@ -21,11 +26,12 @@ export function Details({
   mayResend: boolean;
 }) {
   const [partition = 0, at = 0] = place.split('-').map(Number);
-  const { messages, isRunning, error } = useReading({
+  const { messages, isRunning, error, warning } = useReading({
     ...query,
     partition,
     at,
     from: 'offset',
+    until: undefined,
     cursor: undefined,
     text: '',
     expression: '',
@@ -42,7 +48,7 @@ export function Details({
       {!message && !isRunning && !error && (
         <Empty
           title="There is no message at this offset"
-          text="It may have been deleted or compacted."
+          text={(messages.length === 0 && warning) || 'It may have been deleted or compacted.'}
         />
       )}
       {message && (
@@ -51,7 +57,11 @@ export function Details({
             <span class="muted grow">
               {time(message.timestamp)} ({message.timestamp})
             </span>
-            {mayResend && <Produce topic={query.topic} original={message} />}
+            {message.isMasked ? (
+              <span class="badge">masked</span>
+            ) : (
+              mayResend && <Produce topic={query.topic} original={message} />
+            )}
           </div>
           <Part title="Key" content={message.key} />
           <Part title="Value" content={message.value} />
@@ -61,7 +71,7 @@ export function Details({
               rows={message.headers}
               columns={[
                 ['Header', ({ key }) => key],
-                ['Value', ({ value }) => value?.text ?? <i>null</i>, 'wide'],
+                ['Value', ({ value }) => (value ? withPictures(value.text) : <i>null</i>), 'wide'],
               ]}
             />
           )}
@@ -73,6 +83,11 @@ export function Details({
 
 function Part({ title, content }: { title: string; content: Content | null }) {
   const [isRaw, setRaw] = useState(false);
+  const json = useMemo(
+    () =>
+      content && /^\s*[[{]/.test(content.text) ? parseExactly(content.text.trim()) : undefined,
+    [content],
+  );
   if (content === null)
     return (
       <h3>
@@ -80,7 +95,7 @@ function Part({ title, content }: { title: string; content: Content | null }) {
       </h3>
     );
   const { text, format, schemaId, base64 } = content;
-  const isJson = typeof parseExactly(text) === 'object' && /^\s*[[{]/.test(text);
+  const isJson = json !== undefined;
   return (
     <>
       <div class="row">
@@ -105,23 +120,13 @@ function Part({ title, content }: { title: string; content: Content | null }) {
           </button>
         )}
       </div>
-      {isJson && !isRaw ? <Json text={indented(text)} /> : <Code text={text} />}
-    </>
-  );
-}
-
-function Json({ text }: { text: string }) {
-  if (text.length > HIGHLIGHT_LENGTH_MAX) return <Code text={text} />;
-  const pieces = text.split(/("(?:[^"\\]|\\.)*":?)/);
-  return (
-    <pre tabIndex={0}>
-      {pieces.map((piece, index) =>
-        index % 2 === 0 ? (
-          piece
-        ) : (
-          <span class={piece.endsWith(':') ? 'property' : 'string'}>{piece}</span>
-        ),
+      {isJson && !isRaw ? (
+        <JsonTree value={json} openDepth={text.length > OPEN_LENGTH_MAX ? 1 : OPEN_DEPTH} />
+      ) : (
+        <pre tabIndex={0}>
+          <LongText text={withPictures(text)} lengthAtOnce={TEXT_LENGTH_AT_ONCE} />
+        </pre>
       )}
-    </pre>
+    </>
   );
 }

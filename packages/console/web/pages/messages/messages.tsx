@@ -1,20 +1,22 @@
 /** The messages of a topic. */
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Content, Message } from '../../../src/messages/message.ts';
-import { count, fieldsOf, parseExactly, time } from '../../components/format.ts';
-import { Dialog } from '../../components/forms.tsx';
+import { count, time } from '../../components/format.ts';
 import { Failure } from '../../components/layout.tsx';
 import { type Column, Table } from '../../components/table.tsx';
 import { events } from '../../state/api.ts';
-import { useEvent } from '../../state/hooks.ts';
-import { linkWith, parameter, setParameters } from '../../state/location.ts';
+import { useEvent, useSession } from '../../state/hooks.ts';
+import { linkWith, parameter } from '../../state/location.ts';
+import { ColumnPicker } from './columns.tsx';
 import { Details } from './details.tsx';
+import { withPictures } from './editing.ts';
 import { Export } from './export.tsx';
-import { currentQuery, cursorText, type Query, type Reading, useReading } from './reading.ts';
+import { Pager } from './pager.tsx';
+import { currentQuery, type Reading, useReading } from './reading.ts';
+import { Replay } from './replay.tsx';
 import { SearchForm } from './search-form.tsx';
 
 const CELL_LENGTH_MAX = 200;
-const FIELDS_MAX = 200;
 
 export function Messages({
   topic,
@@ -26,11 +28,19 @@ export function Messages({
   fields?: readonly string[];
 }) {
   const query = currentQuery(topic);
-  const reading = useReading(query);
+  const chosen = parameter('columns') ? parameter('columns').split('\n') : fields;
+  const [columns, setColumns] = useState(chosen);
+  const reading = useReading({ ...query, columns: [...columns] });
   const { messages, isRunning, next } = reading;
   const isLive = query.from === 'live';
   useEvent(events, 'change', () => isLive || reading.restart());
-  const chosen = parameter('columns') ? parameter('columns').split('\n') : fields;
+  // A new column repeats the search only if the previews may lack it.
+  const lacksColumn =
+    chosen.some((path) => !columns.includes(path)) && messages.some((each) => each.hasMoreFields);
+  useLayoutEffect(() => {
+    if (lacksColumn) setColumns(chosen);
+  });
+  const { isReadOnly } = useSession();
   const hint =
     query.text || query.expression
       ? 'Nothing matches this search.'
@@ -59,9 +69,11 @@ export function Messages({
         )}
         <ColumnPicker messages={messages} chosen={chosen} />
         <Export query={query} />
+        {!isReadOnly && <Replay query={query} messages={messages} />}
       </div>
       <Failure error={reading.error} />
       {reading.warning && <p class="notice warning">{reading.warning}</p>}
+      {reading.delay && <p class="notice">{reading.delay}</p>}
       {(messages.length > 0 || (isLive && reading.hasAnswer) || !(isRunning || reading.error)) && (
         <MessageTable
           messages={messages}
@@ -89,15 +101,12 @@ function MessageTable({
   const rows = messages.map((each) => ({
     ...each,
     place: `${each.partition}-${each.offset}`,
-    fields: new Map(fields.length > 0 ? fieldsIn(each) : []),
+    fields: new Map(each.fields),
   }));
   const values: Column<(typeof rows)[number]>[] =
     fields.length === 0
       ? [['Value', (row) => cellOf(row.value), 'code']]
-      : fields.map((path) => [
-          path,
-          (row) => <span class="key">{row.fields.get(path)?.slice(0, CELL_LENGTH_MAX)}</span>,
-        ]);
+      : fields.map((path) => [path, (row) => <span class="key">{row.fields.get(path)}</span>]);
   return (
     <div class="messages">
       <Table
@@ -117,88 +126,17 @@ function MessageTable({
   );
 }
 
-function ColumnPicker({
-  messages,
-  chosen,
-}: {
-  messages: readonly Message[];
-  chosen: readonly string[];
-}) {
-  const [paths, setPaths] = useState<string[]>();
-  const open = (): void =>
-    setPaths(
-      [...new Set([...chosen, ...messages.flatMap(fieldsIn).map(([path]) => path)])].slice(
-        0,
-        FIELDS_MAX,
-      ),
-    );
-  const toggle = (path: string): void =>
-    setParameters({
-      columns: (chosen.includes(path)
-        ? chosen.filter((each) => each !== path)
-        : [...chosen, path]
-      ).join('\n'),
-    });
-  return (
-    <>
-      <button type="button" onClick={open}>
-        Columns
-      </button>
-      {paths && (
-        <Dialog title="Columns" onClose={() => setPaths(undefined)}>
-          <p class="muted">
-            {paths.length > 0
-              ? 'Show these fields instead of the whole value.'
-              : 'The values on this page have no fields.'}
-          </p>
-          {paths.map((path) => (
-            <label key={path} class="check">
-              <input
-                type="checkbox"
-                checked={chosen.includes(path)}
-                onChange={() => toggle(path)}
-              />
-              {path}
-            </label>
-          ))}
-        </Dialog>
-      )}
-    </>
-  );
-}
-
-function fieldsIn({ value }: Message): [string, string][] {
-  return fieldsOf(parseExactly(value?.text ?? ''));
-}
-
 function cellOf(content: Content | null) {
   if (content === null || content.text === '')
     return <i class="muted">{content === null ? 'null' : 'empty'}</i>;
   return (
     <>
       {content.format !== 'text' && <span class="badge">{content.format}</span>}{' '}
-      {content.text.slice(0, CELL_LENGTH_MAX)}
+      {withPictures(content.text.slice(0, CELL_LENGTH_MAX))}
     </>
   );
 }
 
 function summaryOf({ messages, scannedCount, totalCount }: Reading): string {
   return `${count(messages.length)} shown, ${count(scannedCount)}${totalCount > 0 ? ` of ${count(totalCount)}` : ''} scanned`;
-}
-
-function Pager({ query, next }: { query: Query; next: Reading['next'] }) {
-  return (
-    <div class="row end">
-      {query.cursor && (
-        <a class="button" href={linkWith({ cursor: '' })}>
-          First page
-        </a>
-      )}
-      {next && (
-        <a class="button" href={linkWith({ cursor: cursorText(next) })}>
-          Next page
-        </a>
-      )}
-    </div>
-  );
 }

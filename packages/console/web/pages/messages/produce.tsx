@@ -1,54 +1,67 @@
-/** Sends a new message, or an existing one again. What is not edited keeps its exact bytes. */
-import type { Content, Message } from '../../../src/messages/message.ts';
-import { pairsOf } from '../../components/format.ts';
+/** Sends a new message, or an existing one again. */
+import { useState } from 'preact/hooks';
+import type { Message } from '../../../src/messages/message.ts';
 import { Action, Field, numberIn, type Values } from '../../components/forms.tsx';
-import { call, type Input } from '../../state/api.ts';
+import { call } from '../../state/api.ts';
 import { setParameters } from '../../state/location.ts';
+import { type Encoded, editable, edited, editedHeaders, headerLine } from './editing.ts';
+import { SchemaChoice, schemaIn } from './schema-choice.tsx';
 
-type Encoded = Input<'produce'>['value'];
+type Part = 'key' | 'value';
 
-const encodings = {
+interface Props {
+  readonly topic: string;
+  readonly original?: Message | undefined;
+}
+
+const encodings: Record<Encoded['encoding'], string> = {
   text: 'Text',
   json: 'JSON',
-  schema: 'JSON, with the latest schema',
+  schema: 'JSON, with a chosen schema',
+  'latin-1': 'Text in Latin-1',
+  int32: 'Integer of 4 bytes',
+  int64: 'Integer of 8 bytes',
+  double: 'Float of 8 bytes',
+  hex: 'Hex',
   base64: 'Base64',
   null: 'Null',
 };
 
-export function Produce({ topic, original }: { topic: string; original?: Message }) {
-  const headerLines =
-    original?.headers.map(({ key, value }) => `${key}=${value?.text ?? ''}`).join('\n') ?? '';
-  const partOf = (values: Values, part: 'key' | 'value'): Encoded => {
-    const [text, encoding] = [values(part), values(`${part}Encoding`) as Encoded['encoding']];
-    const before = editable(original?.[part]);
-    if (original && encoding === before.encoding && isUnchanged(text, before.text))
-      return exact(original[part]);
-    if (encoding === 'null' && text !== '')
-      throw new Error(`A null ${part} has no text. Clear it, or choose another encoding.`);
-    return { text, encoding: part === 'key' && text === '' ? 'null' : encoding };
-  };
+export function Produce({ topic, original }: Props) {
   const send = async (values: Values): Promise<string> => {
-    const headers =
-      original && isUnchanged(values('headers'), headerLines)
-        ? original.headers.map(({ key, value }) => ({ key, value: exact(value) }))
-        : pairsOf(values('headers')).map(([key, text]) => ({
-            key,
-            value: { encoding: 'text', text } as const,
-          }));
     const { partition, offset } = await call('produce', {
       topic: values('topic') || topic,
       partition: numberIn(values('partition')),
-      key: partOf(values, 'key'),
-      value: partOf(values, 'value'),
-      headers,
+      key: partIn(values, 'key', original),
+      value: partIn(values, 'value', original),
+      headers: editedHeaders(original?.headers ?? [], values('headers')),
     });
     setParameters({ message: '' });
     return `Sent to partition ${partition}, offset ${offset}`;
   };
-  const [key, value] = [editable(original?.key), editable(original?.value)];
   return (
     <Action label={original ? 'Send again' : 'Send message'} tone="primary" submit={send}>
-      {original && <Field name="topic" label="Topic" value={topic} required />}
+      <Fields topic={topic} original={original} />
+    </Action>
+  );
+}
+
+function Fields({ topic, original }: Props) {
+  const [target, setTarget] = useState(topic);
+  const [key, value] = [initial('key', original), initial('value', original)];
+  const [chosen, choose] = useState({ value: value.encoding, key: key.encoding });
+  const encodingField = (part: Part, label: string, { encoding }: typeof key) => (
+    <Field
+      name={`${part}Encoding`}
+      label={label}
+      choices={encoding === 'own' ? { own: 'JSON, with its own schema', ...encodings } : encodings}
+      value={encoding}
+      onChange={(each) => choose({ ...chosen, [part]: each })}
+    />
+  );
+  return (
+    <>
+      {original && <Field name="topic" label="Topic" value={topic} onChange={setTarget} required />}
       <Field name="value" label="Value" type="lines" value={value.text} />
       <Field
         name="key"
@@ -58,37 +71,42 @@ export function Produce({ topic, original }: { topic: string; original?: Message
         hint="Optional. Messages with the same key stay in order."
       />
       <div class="columns">
-        <Field
-          name="valueEncoding"
-          label="Value encoding"
-          choices={encodings}
-          value={value.encoding}
-        />
-        <Field name="keyEncoding" label="Key encoding" choices={encodings} value={key.encoding} />
+        {encodingField('value', 'Value encoding', value)}
+        {encodingField('key', 'Key encoding', key)}
       </div>
+      {chosen.value === 'schema' && <SchemaChoice topic={target} part="value" />}
+      {chosen.key === 'schema' && <SchemaChoice topic={target} part="key" />}
       <Field
         name="headers"
         label="Headers"
         type="lines"
-        value={headerLines}
-        hint="One name=value on each line."
+        value={original?.headers.map(headerLine).join('\n')}
+        hint={`One name=value on each line.${original ? ' A number or hex stays one when you edit it.' : ''}`}
       />
-      <Field name="partition" label="Partition" type="number" placeholder="Chosen by the key" />
-    </Action>
+      <Field
+        name="partition"
+        label="Partition"
+        type="number"
+        value={target === topic ? original?.partition : ''}
+        placeholder="Chosen by the key"
+      />
+    </>
   );
 }
 
-function editable(content: Content | null = { format: 'text', text: '' }): Encoded {
-  return content?.format === 'text' || content?.format === 'schema'
-    ? { encoding: content.format, text: content.text }
-    : exact(content);
+function initial(part: Part, original: Message | undefined): { encoding: string; text: string } {
+  if (original === undefined) return { encoding: 'text', text: '' };
+  const { encoding, text } = editable(original[part]);
+  return { encoding: encoding === 'schema' ? 'own' : encoding, text };
 }
 
-function exact(content: Content | null): Encoded {
-  return { encoding: content === null ? 'null' : 'base64', text: content?.base64 ?? '' };
-}
-
-/** A text area normalizes line ends. */
-function isUnchanged(edited: string, before: string): boolean {
-  return edited === before.replaceAll(/\r\n?/g, '\n');
+function partIn(values: Values, part: Part, original: Message | undefined): Encoded {
+  const [text, encoding] = [values(part), values(`${part}Encoding`)];
+  if (encoding === 'null' && text !== '')
+    throw new Error(`A null ${part} has no text. Clear it, or choose another encoding.`);
+  const isCleared = part === 'key' && text === '' && initial(part, original).text !== '';
+  if (original && !isCleared && encoding === initial(part, original).encoding)
+    return edited(original[part], text);
+  if (part === 'key' && text === '') return { encoding: 'null', text };
+  return { encoding: encoding as Encoded['encoding'], text, ...schemaIn(values, part) };
 }

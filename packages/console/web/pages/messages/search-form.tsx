@@ -17,7 +17,7 @@ const HOUR_MS = 3_600_000;
 
 export function SearchForm({ onSearch }: { onSearch: () => void }) {
   const from = parameter('from');
-  const hasAdvanced = advanced.some(parameter);
+  const hasAdvanced = advanced.some(parameter) || (parameter('until') !== '' && from !== 'time');
   const [isOpen, setOpen] = useState(hasAdvanced);
   useLayoutEffect(() => setOpen((was) => was || hasAdvanced), [hasAdvanced]);
 
@@ -28,6 +28,7 @@ export function SearchForm({ onSearch }: { onSearch: () => void }) {
       ...Object.fromEntries(given),
       cursor: '',
       at: from === 'time' ? Date.parse(values('at')) : values('at'),
+      until: values('until') && Date.parse(values('until')),
     });
     onSearch();
   };
@@ -46,10 +47,11 @@ export function SearchForm({ onSearch }: { onSearch: () => void }) {
             name="at"
             label="Local time"
             type="datetime-local"
-            value={time(numberParameter('at') ?? 0).replace(' ', 'T')}
+            value={localTime(numberParameter('at') ?? 0)}
             required
           />
         )}
+        {from === 'time' && <Until />}
         {from === 'offset' && (
           <Field {...field('at')} label="Offset" type="number" placeholder="0" />
         )}
@@ -68,26 +70,46 @@ export function SearchForm({ onSearch }: { onSearch: () => void }) {
         </button>
       </div>
       <div class="row fields" hidden={!isOpen}>
-        <Field
-          {...field('expression')}
-          label="JavaScript expression"
-          type="search"
-          placeholder="value.total > 100 && headers.source === 'web'"
-        />
-        <Field {...field('keyFormat')} label="Key format" choices={formats} />
-        <Field {...field('valueFormat')} label="Value format" choices={formats} />
-        <Field
-          {...field('isolation')}
-          label="Transactions"
-          choices={{ '': 'Committed', uncommitted: 'Also open and aborted' }}
-        />
+        <AdvancedFields hasUntil={from !== 'time' && from !== 'live'} />
       </div>
     </form>
   );
 }
 
+function AdvancedFields({ hasUntil }: { hasUntil: boolean }) {
+  return (
+    <>
+      <Field
+        {...field('expression')}
+        label="JavaScript expression"
+        type="search"
+        placeholder="value.total > 100 && headers.source === 'web'"
+      />
+      {hasUntil && <Until />}
+      <Field {...field('keyFormat')} label="Key format" choices={formats} />
+      <Field {...field('valueFormat')} label="Value format" choices={formats} />
+      <Field
+        {...field('isolation')}
+        label="Transactions"
+        choices={{ '': 'Committed', uncommitted: 'Also open and aborted' }}
+      />
+    </>
+  );
+}
+
+function Until() {
+  const until = numberParameter('until');
+  return (
+    <Field name="until" label="Until" type="datetime-local" value={until && localTime(until)} />
+  );
+}
+
 function field(name: string) {
   return { name, value: parameter(name) };
+}
+
+function localTime(ms: number): string {
+  return time(ms).replace(' ', 'T');
 }
 
 function start(from: string): void {
