@@ -10,6 +10,7 @@ import { HIDDEN } from './mask.ts';
 
 const NODE_CONFIG_TOPIC = '_connect-configs';
 const keyStart = /^(?:connector-|task-|session-key$)/;
+const keyInitials = [...Buffer.from('cts')];
 const KEY_START_BYTES = 'session-key'.length + 1;
 /** The topic does not say which settings a plugin declares as passwords. These names usually are. */
 const passwordName =
@@ -22,8 +23,9 @@ export function withoutSecrets(
   topic: string,
   { key, value }: Pick<ConsumerRecord, 'key' | 'value'>,
 ): Buffer | undefined {
-  if (!key || !value || !keyStart.test(key.toString('latin1', 0, KEY_START_BYTES)))
-    return undefined;
+  // This runs for every record of a search, and comparing one byte is faster than making a string.
+  if (!key || !value || !keyInitials.includes(key[0] ?? 0)) return undefined;
+  if (!keyStart.test(key.toString('latin1', 0, KEY_START_BYTES))) return undefined;
   const json = jsonIn(value);
   const session = sessionKey.safeParse(json).data;
   if (session) return bytesOf({ ...session, key: HIDDEN });
