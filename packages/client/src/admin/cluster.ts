@@ -171,7 +171,9 @@ export async function describeLogDirectories(
   brokers: readonly number[] | undefined,
   options: DescribeLogDirectoriesOptions,
 ): Promise<readonly LogDirectory[]> {
-  await cluster.retry('describing log directories', options, () => cluster.metadata.refresh());
+  await cluster.retry('describing log directories', options, () =>
+    cluster.metadata.refreshBrokers(),
+  );
   const ids = brokers ?? [...cluster.metadata.topology.brokers.keys()];
   const { partitions } = options;
   const topics = partitions === undefined ? null : partitionsByTopic(partitions);

@@ -30,7 +30,7 @@ export async function listGroups(
 ): Promise<readonly GroupListing[]> {
   const body = { statesFilter: options.states ?? [], typesFilter: options.types ?? [] };
   const answers = await cluster.retry('listing groups', options, async (attempt) => {
-    await cluster.metadata.refresh();
+    await cluster.metadata.refreshBrokers();
     return Promise.all(
       [...cluster.metadata.topology.brokers.keys()].map(async (id) => {
         const answer = await cluster.node(id, wire.listGroups, body, attempt);

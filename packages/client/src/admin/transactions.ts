@@ -51,7 +51,7 @@ export async function listTransactions(
   options: ListTransactionsOptions,
 ): Promise<readonly TransactionListing[]> {
   const { states = [], producerIds = [], longerThanMs = -1, idPattern = null } = options;
-  await cluster.metadata.refresh();
+  await cluster.metadata.refreshBrokers();
   const listed: TransactionListing[] = [];
   for (const coordinatorId of cluster.metadata.topology.brokers.keys()) {
     const about = `listing transactions of broker ${coordinatorId}`;

@@ -48,6 +48,7 @@ export class Metadata {
   /** When requests began to fail; undefined while they succeed. */
   #failingSinceMs: number | undefined;
   readonly #refreshing = new SharedTask(() => this.#refreshUsed());
+  readonly #refreshingBrokers = new SharedTask(() => this.#requestTopics([]));
   readonly #refreshingNew = new SharedTask(() => this.#requestNew());
 
   /** `forgetConnections` closes the connections to the old brokers when the client rebootstraps. */
@@ -139,6 +140,11 @@ export class Metadata {
     if (response.errorCode !== errorCode.NONE)
       throw new BrokerError(response.errorCode, 'metadata');
     this.topology.apply(response);
+  }
+
+  /** Like `refresh`, but only for the list of brokers, however many topics are in use. */
+  refreshBrokers(): Promise<void> {
+    return this.#refreshingBrokers.run();
   }
 
   /** Like `refresh`, but only for new topics. */
