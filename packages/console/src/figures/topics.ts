@@ -57,6 +57,15 @@ export async function measureTopics(sources: Sources, topics: readonly TopicDesc
   return { atMs: sample.atMs, rows, partitions };
 }
 
+/** Much cheaper than `measureTopics`, and enough to sort by size. */
+export async function measureSizes(admin: Admin, topics: readonly TopicDescription[]) {
+  const sizes = await sizesOf(admin, partitionsIn(topics));
+  return topics.map(({ name, partitions }) => ({
+    name,
+    bytes: sumOf(partitions, ({ partition }) => sizes.get(keyOf({ topic: name, partition }))),
+  }));
+}
+
 interface Condition {
   /** Brokers that do not respond, and are not fenced. */
   readonly lost: ReadonlySet<number>;

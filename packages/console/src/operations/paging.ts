@@ -19,7 +19,7 @@ interface Measurable<Row> {
   readonly nameField: keyof Row & string;
   measure(names: readonly string[]): Promise<readonly Row[]>;
   /** May answer from a cache, since it only decides which rows are on the page. */
-  measureAll(): Promise<readonly Row[]>;
+  measureAll(field: string): Promise<readonly Partial<NoInfer<Row>>[]>;
 }
 
 const PAGE_SIZE = 25;
@@ -46,14 +46,16 @@ export function pageOf<Row>(
 export async function measuredPageOf<Row>(list: Measurable<Row>, input: Paging) {
   const { names, nameField } = list;
   const { sort = '' } = input;
-  const isByName = ['', nameField, `-${nameField}`].includes(sort);
+  const field = sort.replace(/^-/, '');
+  const needsAll =
+    field !== '' &&
+    field !== nameField &&
+    pageOf(names, { filter: input.filter }, String).pageCount > 1;
+  const nameOf = (row: Partial<Row>): string => String(row[nameField]);
   const known = new Map(
-    (isByName ? [] : await list.measureAll()).map((row) => [row[nameField], row]),
+    (needsAll ? await list.measureAll(field) : []).map((row) => [nameOf(row), row]),
   );
-  const all = names.map(
-    (name) => known.get(name as Row[typeof nameField]) ?? ({ [nameField]: name } as Row),
-  );
-  const nameOf = (row: Row): string => String(row[nameField]);
+  const all = names.map((name) => known.get(name) ?? ({ [nameField]: name } as Partial<Row>));
   const page = pageOf(all, input, nameOf);
   const measured = new Map(
     (await list.measure(page.rows.map(nameOf))).map((row) => [nameOf(row), row]),

@@ -3,7 +3,11 @@ import { type TestContext, test } from 'node:test';
 import { Cached } from './cached.ts';
 
 /** The answers are 1, 2, 3 and so on, and each takes its time on a simulated clock. */
-function counter(context: TestContext, loadsMs: readonly number[]) {
+function counter(
+  context: TestContext,
+  loadsMs: readonly number[],
+  method: 'get' | 'getForOrder' = 'get',
+) {
   let [nowMs, count] = [0, 0];
   context.mock.method(performance, 'now', () => nowMs);
   const cached = new Cached(async () => {
@@ -12,7 +16,7 @@ function counter(context: TestContext, loadsMs: readonly number[]) {
   });
   return (waitMs: number) => {
     nowMs += waitMs;
-    return cached.get();
+    return cached[method]();
   };
 }
 
@@ -36,4 +40,9 @@ test('one slow answer among cheap ones is replaced soon', async (context) => {
 test('so is a slow first answer', async (context) => {
   const after = counter(context, [300, 0]);
   assert.deepEqual([await after(0), await after(2000)], [1, 2]);
+});
+
+test('paging through a sorted list does not repeat a slow first answer', async (context) => {
+  const after = counter(context, [300, 300], 'getForOrder');
+  assert.deepEqual([await after(0), await after(2000), await after(30_000)], [1, 1, 2]);
 });

@@ -28,13 +28,20 @@ export class Cached<Value> {
   async get(): Promise<Value> {
     const known = this.#known;
     if (known === undefined || this.ageMs > STALE_MS_MAX) return this.refresh();
-    if (this.ageMs <= Math.min(FRESH_MS_MAX, FRESH_MS_MIN + REUSE_FACTOR * known.costMs))
-      return known.value;
+    if (this.ageMs <= freshMsOf(known.costMs)) return known.value;
     const next = this.refresh();
     // After a failure the next caller waits, and so gets to see the error.
     next.catch(() => this.clear());
     if (known.costMs > PATIENCE_MS / 2) return known.value;
     return Promise.race([next, sleep(PATIENCE_MS, known.value)]);
+  }
+
+  /** For what only orders a list. Unlike `get`, it does not replace a single slow answer soon. */
+  async getForOrder(): Promise<Value> {
+    const known = this.#known;
+    return known !== undefined && this.ageMs <= freshMsOf(this.#lastLoadMs)
+      ? known.value
+      : this.get();
   }
 
   clear(): void {
@@ -60,4 +67,8 @@ export class Cached<Value> {
       if (this.#loading === loading) this.#loading = undefined;
     }
   }
+}
+
+function freshMsOf(costMs: number): number {
+  return Math.min(FRESH_MS_MAX, FRESH_MS_MIN + REUSE_FACTOR * costMs);
 }

@@ -11,7 +11,7 @@ import { probeBrokers } from '../figures/brokers.ts';
 import { describeDisks } from '../figures/disks.ts';
 import { measureGroups } from '../figures/groups.ts';
 import { briefly } from '../figures/partial.ts';
-import { measureTopics } from '../figures/topics.ts';
+import { measureSizes, measureTopics } from '../figures/topics.ts';
 import type { History } from '../history/history.ts';
 import type { Mover } from '../moves/mover.ts';
 import { Cached } from './cached.ts';
@@ -70,6 +70,7 @@ export class Session {
   );
   readonly brokers = new Cached(() => probeBrokers(this.admin));
   readonly disks = new Cached(async () => describeDisks(this.admin, await this.brokers.refresh()));
+  readonly sizes = new Cached(async () => measureSizes(this.admin, await this.topics.get()));
   readonly allTopics: Cached<TopicFigures> = new Cached(async () => {
     const { atMs, rows } = await measureTopics(this, await this.topics.refresh());
     return { atMs, rows };
@@ -107,8 +108,8 @@ export class Session {
 
   /** After a change, so that the user sees its effect. */
   clearCaches(): void {
-    const { topics, groups, diagnosis, placement, disks, allTopics, allGroups } = this;
-    for (const each of [topics, groups, diagnosis, placement, disks, allTopics, allGroups])
+    const { topics, groups, diagnosis, placement, disks, sizes, allTopics, allGroups } = this;
+    for (const each of [topics, groups, diagnosis, placement, disks, sizes, allTopics, allGroups])
       each.clear();
   }
 
