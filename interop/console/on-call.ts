@@ -117,6 +117,7 @@ const failing: Record<string, (visitor: Visitor, cluster: NodeCluster) => Promis
     await visitor.go('');
     await visitor.sees('2 of 3');
     await visitor.sees('clicks-2');
+    await visitor.sees(/^odradek .* --bootstrap-server \S+:\d+$/);
     await visitor.page.locator('.figures').getByText('incomplete').waitFor();
     await visitor.inspect('down-overview');
   },
@@ -132,6 +133,11 @@ const failing: Record<string, (visitor: Visitor, cluster: NodeCluster) => Promis
     await visitor.go('topics');
     await visitor.seesRow({ Topic: 'orders', Status: 'Unknown' });
     await visitor.inspect('lost-topics');
+    for (const path of ['connect', 'connect/archive']) {
+      await visitor.go(path);
+      await visitor.sees('Possibly stale: the controller quorum has no leader');
+      await visitor.inspect(`lost-${path.replace('/', '-')}`);
+    }
   },
 };
 

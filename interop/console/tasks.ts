@@ -56,6 +56,13 @@ export const tasks: Record<string, (visitor: Visitor, client: Client) => Promise
     assert.equal(start?.offset, 1);
     await visitor.act('Add partitions');
     await visitor.sees('Add partitions: done');
+    await visitor.press('Delete');
+    await client.admin().deleteTopics(['notes']);
+    await client.admin().createTopics([{ name: 'notes', partitions: 17 }]);
+    await visitor.page.locator('.figures').getByText('17', { exact: true }).waitFor();
+    await visitor.submit('Delete', { 'Type notes to confirm': 'notes' });
+    await visitor.sees(/notes was deleted and recreated/);
+    await visitor.press('Close');
     await visitor.act('Delete', { 'Type notes to confirm': 'notes' });
     await visitor.sees('Delete: done');
   },

@@ -1,5 +1,11 @@
 /** `@odradek/monitoring`: a diagnosis of a cluster, and files for Prometheus and Grafana. */
 
+export {
+  type ConnectionFlags,
+  connectedFinding,
+  connectedText,
+  flagsText,
+} from './doctor/advice.ts';
 export { textOf as affectedText } from './doctor/check.ts';
 export { unusableDisks } from './doctor/cluster-checks.ts';
 export { type DiagnoseOptions, type Diagnosis, diagnose, examine } from './doctor/diagnose.ts';

@@ -1,7 +1,7 @@
 /** Which brokers work. Without a quorum nobody fences a lost broker, so each one is asked. */
 import type { Admin } from '@odradek/client';
-import { describeBrokers } from '@odradek/monitoring';
-import { ifUnavailable } from './partial.ts';
+import { describeBrokers, quorumIfLed } from '@odradek/monitoring';
+import { briefly, ifUnavailable } from './partial.ts';
 
 const PROBE_MS = 1500;
 
@@ -15,4 +15,12 @@ export async function probeBrokers(admin: Admin) {
     return { ...broker, state: answer === undefined ? 'Unreachable' : 'Online' };
   });
   return (await Promise.all(probing)).sort((a, b) => a.id - b.id);
+}
+
+/** `undefined` if the user may not describe the quorum, or the cluster has ZooKeeper. */
+export function isQuorumLost(admin: Admin, signal: AbortSignal): Promise<boolean | undefined> {
+  return quorumIfLed(admin, { ...briefly, signal, lane: 'quorum' }).then(
+    (quorum) => quorum === undefined,
+    ifUnavailable,
+  );
 }

@@ -64,7 +64,7 @@ function moveOne(view: BalanceView, goal: Extract<Goal, { type: 'partition' }>):
   if (new Set(after).size < after.length) return refused('Name each broker only once.');
   if (after.length < before.length)
     return refused(
-      `${keyOf(goal)} has ${before.length} replicas, so name as many brokers. \`odradek topics alter --replication-factor\` removes replicas.`,
+      `${keyOf(goal)} has ${before.length} replicas, so name as many brokers. \`odradek topics alter ${topic} --replication-factor ${Math.max(1, after.length)}\` removes replicas.`,
     );
   const added = after.filter((id) => !before.includes(id));
   const open = view.brokers.filter(({ standing }) => standing === 'open').map(({ id }) => id);

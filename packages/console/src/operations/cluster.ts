@@ -1,13 +1,22 @@
 /** The cluster as a whole: brokers, settings and the log. */
-import { absentVoters, describeBrokers, quorumIfLed, runbooks } from '@odradek/monitoring';
+
+import {
+  absentVoters,
+  describeBrokers,
+  flagsText,
+  quorumIfLed,
+  runbooks,
+} from '@odradek/monitoring';
 import { keyOf } from '@odradek/monitoring/lag';
 import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
-import { probeBrokers } from '../figures/brokers.ts';
+import { isQuorumLost, probeBrokers } from '../figures/brokers.ts';
 import { briefly, sumOf } from '../figures/partial.ts';
 import { partitionsIn } from '../figures/partitions.ts';
+import { connectionOf } from './advice.ts';
 import { change, demandAlter, index, name, query } from './operation.ts';
 import { pageOf, paging } from './paging.ts';
+import { demandSameTopic, topicId } from './same-topic.ts';
 
 const resource = { type: z.enum(['topic', 'broker', 'group']), name };
 
@@ -19,6 +28,7 @@ export const clusterOperations = {
     return {
       clusterId,
       operations,
+      connectionFlags: flagsText(connectionOf(options)),
       user: user?.name,
       isReadOnly: options.isReadOnly === true,
       hasRegistry: options.registry !== undefined,
@@ -86,6 +96,14 @@ export const clusterOperations = {
     return { ...quorum, absent: [...absentVoters(quorum).values()] };
   }),
 
+  /** Why what services keep in topics may be out of date. */
+  outage: query({}, async (_, { slowAdmin, brokers, signal }) => {
+    const [isLost, probed] = await Promise.all([isQuorumLost(slowAdmin, signal), brokers.get()]);
+    if (isLost) return { cause: 'the controller quorum has no leader' };
+    const silent = probed.find(({ state }) => state === 'Unreachable');
+    return { cause: silent && `broker ${silent.id} is unreachable` };
+  }),
+
   settings: query(resource, async (input, { admin }) => {
     const described = await admin.describeConfigs([input], { includeDocumentation: true });
     return described.flatMap(({ entries }) => entries).sort((a, b) => a.name.localeCompare(b.name));
@@ -93,14 +111,16 @@ export const clusterOperations = {
 
   /** Without a value, the setting returns to its default. */
   alterSetting: change(
-    { ...resource, setting: name, value: z.optional(z.string()) },
-    ({ setting, value, ...owner }, { admin }) =>
-      admin.alterConfigs([
+    { ...resource, setting: name, value: z.optional(z.string()), topicId },
+    async ({ setting, value, topicId, ...owner }, { admin }) => {
+      await demandSameTopic(admin, owner.name, topicId);
+      await admin.alterConfigs([
         {
           ...owner,
           changes: [{ name: setting, value, operation: value === undefined ? 'delete' : 'set' }],
         },
-      ]),
+      ]);
+    },
   ),
 
   log: query({}, async (_, { admin, options }) => {

@@ -49,7 +49,7 @@ export const groupOperations = {
               listed.filter(({ id }) => ids.includes(id)),
             )
           ).rows,
-        measureAll: async () => (await session.allGroups.get()).rows,
+        measureAll: async () => (await session.allGroups.getForOrder()).rows,
       },
       input,
     );
@@ -159,7 +159,21 @@ export const groupOperations = {
     );
   }),
 
-  abortTransaction: change({ id: name }, ({ id }, { admin }) => admin.fenceProducer(id)),
+  /** `startMs` tells the transaction that the user saw from later ones of the same producer. */
+  abortTransaction: change(
+    { id: name, startMs: z.optional(z.int()) },
+    async ({ id, startMs }, { admin }) => {
+      if (startMs !== undefined) {
+        const current = await admin.describeTransaction(id);
+        if (current?.state !== 'Ongoing' || current.startMs !== startMs)
+          throw new HttpError(
+            409,
+            `Nothing was aborted, because that transaction of ${id} has ended in the meantime, or is ending. Close this dialog, and look at the list again.`,
+          );
+      }
+      return admin.fenceProducer(id);
+    },
+  ),
 };
 
 /** The client would wait for a missing partition to appear. */

@@ -1,4 +1,5 @@
 /** Moving partitions between brokers. */
+
 import type { Admin } from '@odradek/client';
 import { planBalance } from '@odradek/machines/balance';
 import { keyOf } from '@odradek/monitoring/lag';
@@ -8,6 +9,7 @@ import * as z from 'zod/mini';
 import { briefly, ifUnavailable, sumOf } from '../figures/partial.ts';
 import { BALANCE_MOVES_MAX, planFor } from '../moves/plans.ts';
 import { clientOptionsOf } from '../sessions/session.ts';
+import { connectedTexts } from './advice.ts';
 import { change, demandAlter, index, name, query } from './operation.ts';
 import { pageOf, paging } from './paging.ts';
 
@@ -36,10 +38,10 @@ export const moveOperations = {
     };
   }),
 
-  previewMoves: query({ goal }, async ({ goal }, { slowAdmin, signal }) => {
+  previewMoves: query({ goal }, async ({ goal }, { slowAdmin, signal, options }) => {
     const { moves, refusals } = await planFor(slowAdmin, goal, signal);
     const bytes = sumOf(moves, (move) => (move.type === 'replica' ? move.bytes : 0)) ?? 0;
-    return { moveCount: moves.length, bytes, refusals };
+    return { moveCount: moves.length, bytes, refusals: connectedTexts(refusals, options) };
   }),
 
   startMoves: change(
@@ -47,7 +49,8 @@ export const moveOperations = {
     async ({ goal, bytesPerSecond }, { admin, slowAdmin, signal, mover, options, user }) => {
       await demandAlter(admin, 'Moving partitions');
       const { moves, refusals } = await planFor(slowAdmin, goal, signal);
-      if (refusals.length > 0) throw new HttpError(409, refusals.join('\n'));
+      if (refusals.length > 0)
+        throw new HttpError(409, connectedTexts(refusals, options).join('\n'));
       mover.start(clientOptionsOf(options, user?.sasl), { goal, moves, bytesPerSecond });
     },
   ),
@@ -63,10 +66,12 @@ export const moveOperations = {
   ),
 
   /** Also those that the controller or the command line began. */
-  moves: query(paging, async (input, { admin, slowAdmin, mover }) => {
+  moves: query(paging, async (input, { admin, slowAdmin, mover, options }) => {
     // A user who may list them sees the names of all moving partitions, and so may see the job.
     const ongoing = await slowAdmin.listReassignments(briefly);
-    return { job: mover.progress, ...pageOf(await withProgress(admin, ongoing), input, keyOf) };
+    const { progress } = mover;
+    const job = progress && { ...progress, notes: connectedTexts(progress.notes, options) };
+    return { job, ...pageOf(await withProgress(admin, ongoing), input, keyOf) };
   }),
 };
 

@@ -223,3 +223,51 @@ test('a new password replaces that of each mechanism', async () => {
   assert.deepEqual(await topicsWith('new'), []);
   await assert.rejects(topicsWith('old'), /authenticat/i);
 });
+
+test('a change that was meant for a topic spares a new one of the same name', async () => {
+  const topic = 'recreated';
+  const create = async () => {
+    await admin.createTopics([{ name: topic, partitions: 1 }]);
+    return (await operations.topic.run({ topic }, root)).id;
+  };
+  const topicId = await create();
+  await operations.deleteTopic.run({ topic, topicId }, root);
+  const newId = await create();
+  const setting = { type: 'topic', name: topic, setting: 'retention.ms', value: '1' } as const;
+  for (const change of [
+    () => operations.deleteTopic.run({ topic, topicId }, root),
+    () => operations.emptyTopic.run({ topic, topicId }, root),
+    () => operations.addPartitions.run({ name: topic, count: 2, topicId }, root),
+    () => operations.alterSetting.run({ ...setting, topicId }, root),
+  ])
+    await assert.rejects(change, /deleted and recreated/);
+  assert.equal((await operations.topic.run({ topic }, root)).id, newId);
+});
+
+test('sorting by size, or a single page, does not measure everything', async (context) => {
+  root.clearCaches();
+  const { mock } = context.mock.method(root.allTopics, 'refresh');
+  const { rows } = await operations.topics.run({ sort: '-bytes' }, root);
+  assert.deepEqual(
+    ['t29', 't1'].map((name) => rows.some((row) => row.name === name)),
+    [true, false],
+  );
+  const few = await operations.topics.run({ sort: '-messageCount', filter: 't2' }, root);
+  assert.deepEqual([few.rows[0]?.name, mock.callCount()], ['t29', 0]);
+});
+
+test('a missing permission for the quorum is no outage', async () => {
+  for (const session of [root, ann])
+    assert.deepEqual(await operations.outage.run({}, session), { cause: undefined });
+});
+
+test('an abort spares a later transaction of the same producer', async () => {
+  const id = 'checkout';
+  await admin.createAcls([{ ...forRoot, resourceType: 'transactional_id' }]);
+  await using sender = root.client.producer({ transactionalId: id });
+  await sender.transaction(async () => {
+    await sender.send({ topic: 't0', value: 'x' });
+    const startMs = (await root.admin.describeTransaction(id))!.startMs - 1;
+    await assert.rejects(operations.abortTransaction.run({ id, startMs }, root), { status: 409 });
+  });
+});

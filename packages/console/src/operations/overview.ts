@@ -1,4 +1,5 @@
 /** The parts of the first page. Each is asked for separately, so that one can fail without the others. */
+
 import { describeBrokers, diagnose } from '@odradek/monitoring';
 import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
@@ -6,6 +7,7 @@ import { isUnknown } from '../figures/groups.ts';
 import { ifUnavailable, sumOf } from '../figures/partial.ts';
 import { chartOf, readings } from '../history/charts.ts';
 import { keys } from '../history/sample.ts';
+import { connectedDiagnosis } from './advice.ts';
 import { query } from './operation.ts';
 import { sorted } from './sorting.ts';
 
@@ -45,9 +47,13 @@ export const overviewOperations = {
 
   health: query(
     { watchesGroups: z.optional(z.boolean()) },
-    async ({ watchesGroups }, { slowAdmin, diagnosis, signal }) => {
-      if (watchesGroups) return diagnose(slowAdmin, { watchMs: WATCH_MS, signal });
-      return { ...(await diagnosis.get()), ageMs: diagnosis.ageMs };
+    async ({ watchesGroups }, { slowAdmin, diagnosis, signal, options }) => {
+      if (watchesGroups)
+        return connectedDiagnosis(
+          await diagnose(slowAdmin, { watchMs: WATCH_MS, signal }),
+          options,
+        );
+      return { ...connectedDiagnosis(await diagnosis.get(), options), ageMs: diagnosis.ageMs };
     },
   ),
 

@@ -1,4 +1,5 @@
 /** Topics and their partitions. */
+
 import { isBrokerError, PartialError, SpecialTime } from '@odradek/client';
 import { keyOf } from '@odradek/monitoring/lag';
 import { partitionsOf } from '@odradek/monitoring/reset';
@@ -12,7 +13,11 @@ import { keys } from '../history/sample.ts';
 import { Mask } from '../messages/mask.ts';
 import { change, index, name, query } from './operation.ts';
 import { measuredPageOf, pageOf, paging } from './paging.ts';
+import { demandSameTopic, topicId } from './same-topic.ts';
 import { lossOf } from './service-topics.ts';
+
+/** Before Kafka 2.8, topics have no ids. */
+const NO_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
 
 export const topicOperations = {
   topics: query({ ...paging, includesInternal: z.optional(z.boolean()) }, async (input, session) =>
@@ -24,7 +29,10 @@ export const topicOperations = {
         nameField: 'name',
         measure: async (names) =>
           (await measureTopics(session, await currentTopics(session, names))).rows,
-        measureAll: async () => (await session.allTopics.get()).rows,
+        measureAll: async (field) =>
+          field === 'bytes'
+            ? session.sizes.getForOrder()
+            : (await session.allTopics.getForOrder()).rows,
       },
       input,
     ),
@@ -40,6 +48,7 @@ export const topicOperations = {
     if (summary === undefined) throw new HttpError(404, `There is no topic ${topic}.`);
     return {
       ...summary,
+      id: described[0]?.id === NO_TOPIC_ID ? undefined : described[0]?.id,
       operations: described[0]?.operations,
       isMasked: Mask.of(topic, session.options.maskedFields) !== undefined,
       loss: lossOf(topic),
@@ -73,11 +82,15 @@ export const topicOperations = {
     (topic, { admin }) => admin.createTopics([topic]),
   ),
 
-  addPartitions: change({ name, count: index }, (topic, { admin }) =>
-    admin.createPartitions([topic]),
+  addPartitions: change(
+    { name, count: index, topicId },
+    async ({ name, count, topicId }, { admin }) => {
+      await demandSameTopic(admin, name, topicId);
+      await admin.createPartitions([{ name, count }]);
+    },
   ),
 
-  emptyTopic: change({ topic: name }, async ({ topic }, { admin }) => {
+  emptyTopic: change({ topic: name, topicId }, async ({ topic, topicId }, { admin }) => {
     const [described] = await admin.describeTopics([topic]);
     const offline = described?.partitions.find(({ leader }) => leader < 0);
     if (offline !== undefined)
@@ -86,6 +99,7 @@ export const topicOperations = {
         `Nothing was deleted, because partition ${offline.partition} of ${topic} has no leader. The Overview says why.`,
       );
     const partitions = await partitionsOf(admin, [topic]);
+    await demandSameTopic(admin, topic, topicId);
     await admin
       .deleteRecords(partitions.map((each) => ({ ...each, beforeOffset: SpecialTime.latest })))
       .catch((error: unknown) => {
@@ -98,5 +112,8 @@ export const topicOperations = {
       });
   }),
 
-  deleteTopic: change({ topic: name }, ({ topic }, { admin }) => admin.deleteTopics([topic])),
+  deleteTopic: change({ topic: name, topicId }, async ({ topic, topicId }, { admin }) => {
+    await demandSameTopic(admin, topic, topicId);
+    await admin.deleteTopics([topicId === undefined ? topic : { id: topicId }]);
+  }),
 };

@@ -139,7 +139,10 @@ export function Dialog({
   );
 }
 
-interface ActionProps extends FormProps {
+interface ActionProps<Target> extends Omit<FormProps, 'submit'> {
+  /** Identifies what is changed. The page goes on refreshing, so `submit` gets it as it was on opening. */
+  readonly target?: Target;
+  readonly submit: (values: Values, target: Target | undefined) => Promise<unknown>;
   readonly title?: string;
   readonly isAllowed?: boolean;
   /** A name that the user has to type, for what cannot be undone. */
@@ -147,31 +150,32 @@ interface ActionProps extends FormProps {
 }
 
 /** A button that opens a form for a change. If `submit` resolves with a text, that is announced. */
-export function Action({
+export function Action<Target>({
   label,
   title = label,
   tone,
   isAllowed = true,
   confirm,
+  target,
   submit,
   children,
-}: ActionProps) {
-  const [isOpen, setOpen] = useState(false);
+}: ActionProps<Target>) {
+  const [opened, setOpened] = useState<{ target: Target | undefined }>();
   if (useSession().isReadOnly || !isAllowed) return null;
   const finish = async (values: Values): Promise<void> => {
     if (confirm !== undefined && values('confirm') !== confirm)
       throw new Error(`The name is not ${confirm}.`);
-    const result = await submit(values);
-    setOpen(false);
+    const result = await submit(values, opened?.target);
+    setOpened(undefined);
     announceChange(typeof result === 'string' ? result : `${title}: done`);
   };
   return (
     <>
-      <button type="button" class={tone} aria-label={title} onClick={() => setOpen(true)}>
+      <button type="button" class={tone} aria-label={title} onClick={() => setOpened({ target })}>
         {label}
       </button>
-      {isOpen && (
-        <Dialog title={title} onClose={() => setOpen(false)}>
+      {opened && (
+        <Dialog title={title} onClose={() => setOpened(undefined)}>
           <Form label={label === 'Edit' ? 'Save' : label} tone={tone} submit={finish}>
             {children}
             {confirm !== undefined && (

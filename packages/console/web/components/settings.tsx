@@ -10,8 +10,9 @@ import { Filter, Table } from './table.tsx';
 import { unitHint, withoutUnit, withUnit } from './units.ts';
 
 type Setting = Output<'settings'>[number];
+type Owner = Input<'settings'> & { topicId?: string | undefined };
 
-export function Settings({ mayAlter, ...owner }: Input<'settings'> & { mayAlter: boolean }) {
+export function Settings({ mayAlter, ...owner }: Owner & { mayAlter: boolean }) {
   const isOwn = ({ source }: Setting): boolean =>
     source === `DYNAMIC_${owner.type.toUpperCase()}_CONFIG`;
   const actions = (each: Setting) =>
@@ -22,7 +23,8 @@ export function Settings({ mayAlter, ...owner }: Input<'settings'> & { mayAlter:
           label="Reset"
           title={`Reset ${each.name}`}
           isAllowed={isOwn(each)}
-          submit={() => call('alterSetting', { ...owner, setting: each.name })}
+          target={owner.topicId}
+          submit={(_, topicId) => call('alterSetting', { ...owner, topicId, setting: each.name })}
         >
           <p>{resetText(each)}</p>
         </Action>
@@ -84,14 +86,16 @@ function documentationOf({ documentation }: Setting): string {
   return documentation?.replaceAll(/<\/?(?:a|b|br|code|em|i|li|p|ul)\b[^>]*>/g, ' ') ?? '';
 }
 
-function Edit({ owner, setting }: { owner: Input<'settings'>; setting: Setting }) {
+function Edit({ owner, setting }: { owner: Owner; setting: Setting }) {
   return (
     <Action
       label="Edit"
       title={`Edit ${setting.name}`}
-      submit={(values) =>
+      target={owner.topicId}
+      submit={(values, topicId) =>
         call('alterSetting', {
           ...owner,
+          topicId,
           setting: setting.name,
           value: withoutUnit(setting.name, values('value')),
         })

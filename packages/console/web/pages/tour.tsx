@@ -81,7 +81,7 @@ export function Tour() {
 
 function Steps({ current }: { current: number }) {
   const { run, isBusy, error } = useTask();
-  const { isReadOnly } = useSession();
+  const { isReadOnly, connectionFlags } = useSession();
   const button = (title: string, task: () => Promise<unknown>) =>
     !isReadOnly && (
       <button
@@ -110,7 +110,7 @@ function Steps({ current }: { current: number }) {
             </div>
             {index === current && button(step.title, step.run)}
           </div>
-          {index === current && <Code text={step.command} />}
+          {index === current && <Code text={`${step.command} ${connectionFlags}`} />}
         </section>
       ))}
       {current === steps.length && (

@@ -17,6 +17,7 @@ import { call, type Input, type Output } from '../../state/api.ts';
 import { useQuery, useSession } from '../../state/hooks.ts';
 import { link, paging, parameter } from '../../state/location.ts';
 import { ConnectorForm } from './connector-form.tsx';
+import { ConnectStates } from './states.tsx';
 
 export function Connectors() {
   const plugin = parameter('plugin');
@@ -65,26 +66,28 @@ function ConnectorList() {
           </a>
         )}
       </div>
-      <Loaded answer={useQuery('connectors', paging())}>
-        {(page) => (
-          <Table
-            of="connectors"
-            {...page}
-            hint="A source writes to topics, and a sink reads from them."
-            columns={[
-              ['Connector', 'name', ({ name }) => <LinkTo section="connect" name={name} />],
-              ['State', '-severity', ({ state }) => <Badge text={state} />],
-              ['Type', 'type', (row) => row.type],
-              [
-                'Running tasks',
-                '-runningCount',
-                ({ tasks, runningCount }) => `${runningCount} of ${tasks.length}`,
-                'number',
-              ],
-            ]}
-          />
-        )}
-      </Loaded>
+      <ConnectStates>
+        <Loaded answer={useQuery('connectors', paging())}>
+          {(page) => (
+            <Table
+              of="connectors"
+              {...page}
+              hint="A source writes to topics, and a sink reads from them."
+              columns={[
+                ['Connector', 'name', ({ name }) => <LinkTo section="connect" name={name} />],
+                ['State', '-severity', ({ state }) => <Badge text={state} />],
+                ['Type', 'type', (row) => row.type],
+                [
+                  'Running tasks',
+                  '-runningCount',
+                  ({ tasks, runningCount }) => `${runningCount} of ${tasks.length}`,
+                  'number',
+                ],
+              ]}
+            />
+          )}
+        </Loaded>
+      </ConnectStates>
     </>
   );
 }
@@ -153,7 +156,7 @@ export function Connector({ name }: { name: string }) {
       </Heading>
       <Loaded answer={answer}>
         {({ connector, tasks, type, state, runningCount }) => (
-          <>
+          <ConnectStates>
             <Figures
               of={{
                 Type: type,
@@ -172,7 +175,7 @@ export function Connector({ name }: { name: string }) {
                 Settings: !isReadOnly && <ConnectorSettings name={name} />,
               }}
             />
-          </>
+          </ConnectStates>
         )}
       </Loaded>
     </>

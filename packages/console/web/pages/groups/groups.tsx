@@ -112,12 +112,13 @@ function Transactions() {
               [
                 'Actions',
                 undefined,
-                ({ transactionalId: id }) => (
+                ({ transactionalId: id, startMs }) => (
                   <Action
                     label="Abort"
                     title={`Abort ${id}`}
                     tone="danger"
-                    submit={() => call('abortTransaction', { id })}
+                    target={startMs}
+                    submit={(_, seenMs) => call('abortTransaction', { id, startMs: seenMs })}
                   >
                     <p>
                       Discards the transaction's messages, and fences its producer, which has to be

@@ -1,4 +1,5 @@
 /** The first page: is all well, and if not, what to do. Each part loads, and can fail, by itself. */
+
 import { Chart } from '../../components/chart.tsx';
 import { Fact, Lag, Loaded, Sum, Unknown, waitText } from '../../components/facts.tsx';
 import { bytes, count, rate } from '../../components/format.ts';
@@ -7,6 +8,7 @@ import { Table } from '../../components/table.tsx';
 import type { Output } from '../../state/api.ts';
 import { type Answer, useQuery, useSession } from '../../state/hooks.ts';
 import { link } from '../../state/location.ts';
+import { ConnectStates } from '../connect/states.tsx';
 import { Health } from './health.tsx';
 
 export function Overview() {
@@ -32,12 +34,7 @@ export function Overview() {
       <div class="columns">
         <Throughput />
         <WorstGroups />
-        {hasConnect && (
-          <Connectors
-            answer={connectors}
-            isInDoubt={down.some(({ state }) => state === 'Unreachable')}
-          />
-        )}
+        {hasConnect && <Connectors answer={connectors} />}
         <Card title="Connect a client">
           <p class="muted">
             Any Kafka client works with this setting. New to event streaming?{' '}
@@ -170,13 +167,7 @@ function WorstGroups() {
   );
 }
 
-function Connectors({
-  answer,
-  isInDoubt,
-}: {
-  answer: Answer<Output<'connectorSummary'>>;
-  isInDoubt: boolean;
-}) {
+function Connectors({ answer }: { answer: Answer<Output<'connectorSummary'>> }) {
   const { count: total, runningCount } = answer.value ?? {};
   return (
     <Card
@@ -185,13 +176,7 @@ function Connectors({
     >
       <Loaded answer={answer}>
         {({ rows }) => (
-          <div class={isInDoubt ? 'stack stale' : 'stack'}>
-            {isInDoubt && rows.length > 0 && (
-              <p class="notice warning">
-                Connect keeps these states in the cluster, so they may be stale while brokers are
-                unreachable.
-              </p>
-            )}
+          <ConnectStates isEmpty={rows.length === 0}>
             <Table
               of="connectors"
               rows={rows}
@@ -211,7 +196,7 @@ function Connectors({
                 ],
               ]}
             />
-          </div>
+          </ConnectStates>
         )}
       </Loaded>
     </Card>

@@ -66,7 +66,12 @@ export function Topic({ name }: { name: string }) {
                   <Acls topic={name} isAllowed={may(session, 'alter')} />
                 ),
                 Settings: may(topic, 'describe_configs') && (
-                  <Settings type="topic" name={name} mayAlter={may(topic, 'alter_configs')} />
+                  <Settings
+                    type="topic"
+                    name={name}
+                    topicId={topic.id}
+                    mayAlter={may(topic, 'alter_configs')}
+                  />
                 ),
               }}
             />
@@ -78,28 +83,42 @@ export function Topic({ name }: { name: string }) {
 }
 
 function TopicActions({ name, topic }: TopicProps) {
-  const removal = { tone: 'danger', confirm: name, isAllowed: may(topic, 'delete') } as const;
+  const removal = {
+    tone: 'danger',
+    confirm: name,
+    target: topic.id,
+    isAllowed: may(topic, 'delete'),
+  } as const;
   const loss = topic.loss && <p class="notice bad">{topic.loss}</p>;
   return (
     <>
       <Action
         {...removal}
         label="Delete"
-        submit={() =>
-          call('deleteTopic', { topic: name }).then(() => location.assign(link(['topics'])))
+        submit={(_, topicId) =>
+          call('deleteTopic', { topic: name, topicId }).then(() =>
+            location.assign(link(['topics'])),
+          )
         }
       >
         <p>Deletes the topic and all its messages. This cannot be undone.</p>
         {loss}
       </Action>
-      <Action {...removal} label="Empty" submit={() => call('emptyTopic', { topic: name })}>
+      <Action
+        {...removal}
+        label="Empty"
+        submit={(_, topicId) => call('emptyTopic', { topic: name, topicId })}
+      >
         <p>Deletes all messages, and keeps the topic. This cannot be undone.</p>
         {loss}
       </Action>
       <Action
         label="Add partitions"
         isAllowed={may(topic, 'alter')}
-        submit={(values) => call('addPartitions', { name, count: Number(values('count')) })}
+        target={topic.id}
+        submit={(values, topicId) =>
+          call('addPartitions', { name, topicId, count: Number(values('count')) })
+        }
       >
         <Field
           name="count"
