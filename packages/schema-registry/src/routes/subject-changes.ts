@@ -1,6 +1,5 @@
 /** `/subjects`: the routes that register and delete. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { flag, text } from '@odradek/rest';
+import { flag, Reply, text } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { errors, unlessInvalid } from '../model/errors.ts';
 import { optional, optionalList } from '../model/fields.ts';
@@ -13,16 +12,15 @@ import {
   withoutMigrations,
   withoutRules,
 } from '../model/rule-set.ts';
-import { LATEST, type Schema, type SchemaVersion, schemaOf, schemaType } from '../model/schema.ts';
+import { LATEST, type SchemaVersion, schemaOf, schemaType } from '../model/schema.ts';
 import { deleteSubject, deleteVersion } from '../rules/delete.ts';
 import { visible } from '../rules/find.ts';
 import { findRegistered, register } from '../rules/register.ts';
+import { isLarge, pauseIfLarge, withSchemaText } from '../work/large-text.ts';
 import { demandReferences, permission, permittedSubject } from './permissions.ts';
 import { parseVersion, route } from './route.ts';
 import { show } from './show.ts';
 import { versionOf } from './subjects.ts';
-
-const LARGE_SCHEMA_LENGTH = 100_000;
 
 const tagsType = optionalList(
   z.object({
@@ -77,7 +75,7 @@ export const subjectChangeRoutes = [
         await pauseIfLarge(body);
         const { entries, result } = await register(registry, registration);
         await pauseIfLarge(result);
-        return { entries, result: answerOf(await show(registry, result, query)) };
+        return { entries, result: await answerOf(await show(registry, result, query)) };
       });
       await pauseIfLarge(body);
       return answer;
@@ -105,7 +103,7 @@ export const subjectChangeRoutes = [
           normalize: false,
           force: false,
         });
-        return { entries, result: answerOf(result) };
+        return { entries, result: await answerOf(result) };
       });
     },
   }),
@@ -132,15 +130,11 @@ export const subjectChangeRoutes = [
   }),
 ];
 
-/** Each step copies or hashes the text, and a broker may share this event loop. */
-async function pauseIfLarge({ schema }: Schema): Promise<void> {
-  // The first may still run before the loop has looked at its sockets again.
-  if (schema.length > LARGE_SCHEMA_LENGTH) await nextTurn().then(() => nextTurn());
-}
-
-function answerOf(registered: SchemaVersion): object {
+async function answerOf(registered: SchemaVersion): Promise<object> {
   const { id, version, guid } = registered;
-  return { id, version, guid, ...schemaOf(registered) };
+  const answer = { id, version, guid, ...schemaOf(registered) };
+  if (!isLarge(answer)) return answer;
+  return new Reply(200, await withSchemaText(JSON.stringify({ ...answer, schema: '' }), answer));
 }
 
 function changedRules(

@@ -15,7 +15,10 @@ export async function faultsOf(
 ): Promise<readonly string[]> {
   const config = configInForce(catalog, candidate.subject);
   const level = config.compatibilityLevel;
-  let faults = config.validateFields === true ? reservationFaults(candidate, earlier.at(-1)) : [];
+  let faults =
+    config.validateFields === true
+      ? await reservationFaults(catalog, candidate, earlier.at(-1))
+      : [];
   for (const version of versionsToCompare(candidate, earlier, config)) {
     if (faults.length >= FAULTS_MAX) break;
     if (version.schemaType !== candidate.schemaType) {
@@ -55,10 +58,14 @@ function sentences(faults: readonly Incompatibility[], version: number): string[
   ]);
 }
 
-function reservationFaults(candidate: Candidate, previous: Schema | undefined): string[] {
+async function reservationFaults(
+  { parser }: Catalog,
+  candidate: Candidate,
+  previous: Schema | undefined,
+): Promise<string[]> {
   const reserved = new Set(reservedFields(candidate.metadata));
   const dropped = reservedFields(previous?.metadata).filter((name) => !reserved.has(name));
-  const used = candidate.parsed.fieldNames.filter((name) => reserved.has(name));
+  const used = await parser.run('fieldsAmong', [candidate.parsed], reserved);
   return [
     ...dropped.map((name) => `The name '${name}' was reserved: keep it in confluent:reserved.`),
     ...used.map((name) => `The name '${name}' is reserved: give the field another one.`),

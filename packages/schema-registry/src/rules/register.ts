@@ -14,6 +14,7 @@ import {
 import { checkSubject, contextOf } from '../model/subjects.ts';
 import type { Entry } from '../store/entries.ts';
 import type { RegistryState } from '../store/state.ts';
+import { pauseIfLarge } from '../work/large-text.ts';
 import { type Candidate, candidateOf, withInherited } from './candidate.ts';
 import type { Catalog, Decision } from './catalog.ts';
 import { faultsOf } from './compatibility.ts';
@@ -123,6 +124,7 @@ async function nextVersion(
   );
   const faults = force ? [] : await faultsOf(catalog, candidate, live);
   if (faults.length > 0) throw errors.incompatible(subject, faults);
+  await pauseIfLarge(candidate);
   const guid = guidOf(candidate);
   return versionOf(candidate, { version: next, id: idFor(catalog.state, candidate, guid), guid });
 }

@@ -1,4 +1,5 @@
 /** Parses schemas together with those that they refer to, and caches the results. */
+import { isDeepStrictEqual } from 'node:util';
 import {
   type FoundReference,
   referenceKey,
@@ -13,24 +14,37 @@ import { LATEST, type Reference, type Schema, type SchemaVersion } from '../mode
 import { relativeTo } from '../model/subjects.ts';
 import type { RegistryState } from '../store/state.ts';
 import { type PayloadChecks, SchemaWork } from '../work/schema-work.ts';
-import type { Argument, Description, OneOrTwo, Result, Source, TaskName } from '../work/tasks.ts';
+import {
+  type Argument,
+  type OneOrTwo,
+  type Result,
+  type Source,
+  sizeOf,
+  type TaskName,
+} from '../work/tasks.ts';
 
 const CACHED_MAX = 2000;
 /** In characters of text. A small schema is kept parsed, and takes some ten times as many bytes. */
 const CACHED_SIZE_MAX = 16_000_000;
+/** Of one text, with other references or checks. */
+const VARIANTS_MAX = 64;
 const REFERENCES_SIZE_MAX = 8_000_000;
 const REFERENCES_MAX = 1000;
 
 /** A valid schema. What was parsed may be in another thread, so the parser does all further work. */
-export interface KnownSchema extends Description {
+export interface KnownSchema {
+  /** The canonical text. */
+  readonly text: string;
   readonly source: Source;
 }
 
 export class SchemaParser {
   readonly #state: RegistryState;
-  readonly #cache = new LRUCache<string, KnownSchema>({
+  /** By the text alone, since a longer key would copy it at each look-up. */
+  readonly #cache = new LRUCache<string, readonly KnownSchema[]>({
     max: CACHED_MAX,
     maxSize: CACHED_SIZE_MAX,
+    sizeCalculation: (variants) => variants.reduce((sum, { source }) => sum + sizeOf(source), 0),
   });
 
   readonly #work: SchemaWork;
@@ -54,12 +68,14 @@ export class SchemaParser {
     }
     if (schema.schema.trim() === '') throw errors.invalidSchema('the field "schema" is empty');
     const references = this.#dependenciesOf(type, schema);
-    const key = [type, isNew, JSON.stringify([...references]), schema.schema].join(' ');
-    const cached = this.#cache.get(key);
-    if (cached !== undefined) return cached;
     const source = { key: this.#nextKey++, type, text: schema.schema, references, isNew };
-    const known = { ...(await this.run('describe', [{ source }], undefined)), source };
-    this.#cache.set(key, known, { size: key.length });
+    const cached = this.#cache.get(source.text)?.find((each) => isSameVariant(each.source, source));
+    if (cached !== undefined) return cached;
+    const text = await this.run('describe', [{ source }], undefined);
+    // An equal copy would double the memory, and be compared character by character.
+    const known = { text: text === source.text ? source.text : text, source };
+    const others = this.#cache.get(source.text) ?? [];
+    this.#cache.set(source.text, [known, ...others].slice(0, VARIANTS_MAX));
     return known;
   }
 
@@ -124,4 +140,9 @@ export class SchemaParser {
     visit(root, []);
     return referenceTexts(found);
   }
+}
+
+function isSameVariant(one: Source, other: Source): boolean {
+  if (one.type !== other.type || one.isNew !== other.isNew) return false;
+  return isDeepStrictEqual([...one.references], [...other.references]);
 }

@@ -29,7 +29,11 @@ export async function answerQuestion(
   if (first === undefined) return { refusal: `the registry has no schema ${id}` };
   const parsed = await parser.parse(first).catch((error: Error) => unlessInvalid(error) ?? error);
   if (parsed instanceof Error) return { refusal: `schema ${id} cannot be used: ${parsed.message}` };
-  const subjects = subjectsFor(question, parsed.recordNames).map((name) =>
+  const recordNames =
+    question.strategy === 'TopicNameStrategy'
+      ? []
+      : await parser.run('recordNames', [parsed], undefined);
+  const subjects = subjectsFor(question, recordNames).map((name) =>
     resolveSubject(state, qualified(context, name)),
   );
   const isOfTopic = ({ subject }: SchemaVersion): boolean => subjects.includes(subject);

@@ -3,7 +3,9 @@ import type { Client, Producer } from '@odradek/client/any-world';
 import { CompactedTopic } from '@odradek/client/compacted-topic';
 import type { Clock, World } from '@odradek/world';
 import { withTimeout } from '@odradek/world/node';
-import { decodeEntry, type Entry, encodeEntry } from './entries.ts';
+import type { SchemaVersion } from '../model/schema.ts';
+import { isLarge, withSchemaText } from '../work/large-text.ts';
+import { decodeEntry, type Entry, encodeEntry, type StoredRecord } from './entries.ts';
 import { KeySpellings } from './key-spellings.ts';
 import { RegistryState } from './state.ts';
 
@@ -31,6 +33,8 @@ export class SchemaStore {
   readonly #stopped: AbortSignal;
   readonly #spellings = new KeySpellings();
   #producer: Producer | undefined;
+  /** The last large version that was sent, until it is read back. */
+  #sent: { value: Buffer; withoutText: string; version: SchemaVersion } | undefined;
 
   constructor(
     { clock, report }: World,
@@ -53,7 +57,7 @@ export class SchemaStore {
   /** Resolves when the whole topic is read. */
   async start(): Promise<void> {
     await this.topic.start((record) => {
-      const entry = decodeEntry(record);
+      const entry = this.#decode(record);
       if (entry === undefined) return;
       this.#spellings.note(entry, record);
       this.state.apply(entry);
@@ -88,8 +92,10 @@ export class SchemaStore {
     const { topic, timeoutMs } = this.#options;
     const dueMs = this.#clock.monotonicMs() + timeoutMs;
     const producer = (this.#producer ??= this.#client.producer(producerOptions));
-    const records = entries
-      .flatMap((entry) => this.#spellings.withTombstones(encodeEntry(entry)))
+    const encoded: StoredRecord[] = [];
+    for (const entry of entries) encoded.push(await this.#encode(entry));
+    const records = encoded
+      .flatMap((record) => this.#spellings.withTombstones(record))
       .map((record) => ({ topic, partition: 0, ...record }));
     const send = (timeout: AbortSignal) =>
       producer.sendAll(records, { signal: AbortSignal.any([this.#stopped, timeout]) });
@@ -97,5 +103,27 @@ export class SchemaStore {
     if (last === undefined || last.baseOffset < 0) return this.catchUp();
     const end = { partition: 0, offset: last.baseOffset + last.recordCount };
     await this.topic.readTo([end], dueMs - this.#clock.monotonicMs());
+  }
+
+  async #encode(entry: Entry): Promise<StoredRecord> {
+    if (entry.type !== 'version' || !isLarge(entry.version)) return encodeEntry(entry);
+    const { version } = entry;
+    const record = encodeEntry({ ...entry, version: { ...version, schema: '' } });
+    const withoutText = String(record.value);
+    const value = await withSchemaText(withoutText, version);
+    this.#sent = { value, withoutText, version };
+    return { ...record, value };
+  }
+
+  /** A large text that this registry has just written is not parsed and hashed again. */
+  #decode(record: StoredRecord): Entry | undefined {
+    const sent = this.#sent;
+    const { key, value, headers, timestamp = 0 } = record;
+    if (!(value instanceof Uint8Array && sent?.value.equals(value))) return decodeEntry(record);
+    this.#sent = undefined;
+    const entry = decodeEntry({ key, value: sent.withoutText, headers, timestamp });
+    if (entry?.type !== 'version') return entry;
+    const { schema, guid } = sent.version;
+    return { ...entry, version: { ...entry.version, schema, guid } };
   }
 }

@@ -1,10 +1,11 @@
 /** A thread for the work on schemas and payloads that would hold a broker's event loop too long. */
+import { constants, getPriority, setPriority } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { parentPort } from 'node:worker_threads';
+import { parentPort, workerData } from 'node:worker_threads';
 import { loadFormat, type ParsedSchema, SchemaError } from '@odradek/schemas';
 import { LRUCache } from 'lru-cache';
 import type { FromThread, Outcome, PayloadFault, Payloads, ToThread } from './messages.ts';
-import { FAULTS_MAX, runTask, type Source } from './tasks.ts';
+import { FAULTS_MAX, runTask, type Source, sizeOf } from './tasks.ts';
 
 const CACHED_MAX = 500;
 /** In characters of text. */
@@ -13,6 +14,10 @@ const CACHED_SIZE_MAX = 16_000_000;
 const TURN_MS = 5;
 
 const cache = new LRUCache<number, ParsedSchema>({ max: CACHED_MAX, maxSize: CACHED_SIZE_MAX });
+
+// Linux sets the priority of this thread, other systems that of the whole process.
+if (workerData === 'background' && process.platform === 'linux')
+  setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
 
 parentPort?.on('message', (request: ToThread) => void answer(request));
 
@@ -42,8 +47,7 @@ async function perform({ job, schemas }: ToThread): Promise<Outcome> {
 async function parse({ key, type, text, references, isNew }: Source): Promise<ParsedSchema> {
   const format = await loadFormat(type);
   const parsed = cache.get(key) ?? format.parse(text, { references, isNew });
-  const size = [text, ...references.values()].reduce((sum, each) => sum + each.length, 1);
-  cache.set(key, parsed, { size });
+  cache.set(key, parsed, { size: 1 + sizeOf({ text, references }) });
   return parsed;
 }
 

@@ -17,6 +17,7 @@ import {
   type Result,
   runTask,
   type Source,
+  sizeOf,
   type TaskName,
 } from './tasks.ts';
 import { Thread } from './thread.ts';
@@ -48,7 +49,7 @@ export interface PayloadChecks {
 
 export class SchemaWork {
   /** Two, so that producers do not wait for a registration. */
-  readonly #threads = { tasks: new Thread(), payloads: new Thread() };
+  readonly #threads = { tasks: new Thread('background'), payloads: new Thread('normal') };
   /** `null` for those that are left to the threads. */
   readonly #parsed = new WeakMap<Source, ParsedSchema | null>();
   readonly #yields: boolean;
@@ -112,11 +113,7 @@ export class SchemaWork {
   async #parseIfSmall(source: Source): Promise<ParsedSchema | null> {
     const known = this.#parsed.get(source);
     if (known !== undefined) return known;
-    const size = [source.text, ...source.references.values()].reduce(
-      (sum, each) => sum + each.length,
-      0,
-    );
-    if (size > SMALL_SCHEMA_MAX[source.type]) return null;
+    if (sizeOf(source) > SMALL_SCHEMA_MAX[source.type]) return null;
     const format = await loadFormat(source.type);
     const result = await this.#briefly(() => format.parse(source.text, source));
     const parsed = result === TOO_LONG ? null : result;

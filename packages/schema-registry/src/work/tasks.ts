@@ -19,13 +19,17 @@ export interface Source {
   readonly isNew: boolean;
 }
 
-export type Description = Pick<ParsedSchema, 'text'> & {
-  readonly recordNames: readonly string[];
-  readonly fieldNames: readonly string[];
-};
+/** In characters, with its references. */
+export function sizeOf({ text, references }: Pick<Source, 'text' | 'references'>): number {
+  return references.values().reduce((sum, each) => sum + each.length, text.length);
+}
 
 interface Signatures {
-  describe: { argument: undefined; result: Description };
+  /** The canonical text. */
+  describe: { argument: undefined; result: string };
+  recordNames: { argument: undefined; result: readonly string[] };
+  /** Those of the schema's field names that are among the given ones. */
+  fieldsAmong: { argument: ReadonlySet<string>; result: readonly string[] };
   normalize: { argument: undefined; result: string };
   format: { argument: string; result: string };
   tags: { argument: undefined; result: readonly SchemaTags[] };
@@ -51,11 +55,9 @@ const tasks: {
     argument: Argument<Name>,
   ) => Result<Name>;
 } = {
-  describe: ([schema]) => ({
-    text: schema.text,
-    recordNames: schema.recordNames(),
-    fieldNames: schema.fieldNames(),
-  }),
+  describe: ([schema]) => schema.text,
+  recordNames: ([schema]) => schema.recordNames(),
+  fieldsAmong: ([schema], names) => schema.fieldNames().filter((name) => names.has(name)),
   normalize: ([schema]) => schema.normalizedText(),
   format: ([schema], format) => schema.formatted(format),
   tags: ([schema]) => schema.tags(),

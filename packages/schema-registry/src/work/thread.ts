@@ -12,13 +12,21 @@ const IDLE_MS = 60_000;
 /** With about the stack of a main thread, it accepts only schemas that clients can parse too. */
 const resourceLimits = { maxOldGenerationSizeMb: 1024, stackSizeMb: 1.2 };
 
+/** In the background, a thread gives way to the broker on a core that they share. */
+type Priority = 'normal' | 'background';
+
 export class Thread {
   /** By id. Requests bound how many these are: by their bodies, and one batch for a connection. */
   readonly #waiting = new Map<number, (outcome: Outcome) => void>();
+  readonly #priority: Priority;
   #worker: Worker | undefined;
   #idleTimer: NodeJS.Timeout | undefined;
   #nextId = 0;
   #isStopped = false;
+
+  constructor(priority: Priority) {
+    this.#priority = priority;
+  }
 
   /** Rejects with a `SchemaError`, or with an `Error` if the thread has failed. */
   async run(job: Job, sources: readonly Source[]): Promise<unknown> {
@@ -48,7 +56,12 @@ export class Thread {
 
   #start(): Worker {
     // Flags of the process, such as --input-type, may be wrong for a thread.
-    const worker = new Worker(threadUrl, { name: 'schemas', execArgv: [], resourceLimits });
+    const worker = new Worker(threadUrl, {
+      name: 'schemas',
+      execArgv: [],
+      resourceLimits,
+      workerData: this.#priority,
+    });
     const endIfIdle = () => (this.#waiting.size === 0 ? void this.#end('idle') : undefined);
     const timer = setTimeout(endIfIdle, IDLE_MS).unref();
     this.#idleTimer = timer;
