@@ -32,6 +32,8 @@ export {
 export {
   type CodecOptions,
   type CompatibilityPolicy,
+  type FieldCheck,
+  type FieldCheckOptions,
   type Format,
   type FormatOptions,
   type ParsedSchema,

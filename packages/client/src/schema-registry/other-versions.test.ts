@@ -73,7 +73,7 @@ test('times get the units of the latest version at any depth, also in their JSON
 });
 
 test('a field that is added in place is written, beside a time that becomes a date', async () => {
-  const { read, write } = await subjectOf(
+  const { read, write, warnings } = await subjectOf(
     'added',
     [
       { schema: record('P', { at: time('timestamp-micros') }) },
@@ -85,6 +85,7 @@ test('a field that is added in place is written, beside a time that becomes a da
     at: new Date(1_798_436_340_000),
     fee: 3,
   });
+  assert.deepEqual(warnings, ['at']);
 });
 
 test('a time that the program may have converted is written as it is, with one warning', async () => {
@@ -345,6 +346,7 @@ const worst = (...symbols: string[]) => ({
 for (const [field, stored, value, own] of [
   ['Fault.FIRE', worst('OTHER', 'FIRE'), { worst: 'FIRE' }, worst('OTHER')],
   ['A.floors', proto('int32 floors = 2;'), { floors: 5 }, proto('reserved 2; double floors = 3;')],
+  ['A.tip', proto('int32 n = 1; int32 tip = 2;'), { tip: 5 }, proto('int32 n = 1;')],
   ['A.points', proto('int64 points = 1;'), { points: 5_000_000_000n }, proto('int32 points = 1;')],
   ['A.tags', proto('repeated string tags = 1;'), { tags: ['x', 'y'] }, proto('string tags = 1;')],
 ] as const) {
@@ -365,3 +367,79 @@ for (const [field, stored, value, own] of [
     assert.deepEqual(fields, [field]);
   });
 }
+
+const line = record('Line', { n: 'int' });
+const taxed = { n: 1, tax: 2 };
+const nestings = [
+  ['at.tax', line, { n: 1 }, taxed],
+  ['at.tax', ['null', line], null, taxed],
+  ['at.[].tax', { type: 'array', items: line }, [{ n: 1, tax: null }], [{ n: 1 }, taxed]],
+  ['at.[].tax', { type: 'map', values: line }, { tax: { n: 1 } }, { b: taxed }],
+  [
+    'at.Line.tax',
+    [record('Taxed', { n: 'int', tax: 'int' }), line],
+    { Taxed: taxed },
+    { Line: taxed },
+  ],
+  ['at.at.at.x', ['null', 'Sum'], { at: null }, { at: { at: { at: null, x: 0 } } }],
+] as const;
+
+for (const [index, [path, at, whole, wider]] of nestings.entries()) {
+  test(`a field that the schema of a store lacks is named once: ${JSON.stringify(wider)}`, async () => {
+    for (const part of ['key', 'value'] as const) {
+      for (const json of [false, true]) {
+        const where = { topic: `nested-${index}-changelog`, part };
+        const serde = new RegistrySerde(new RegistryClient({ url }), {
+          schema: record('Sum', { at }),
+          json,
+        });
+        const dropped: unknown[] = [];
+        await serde.prepare(where.topic, part, {}, { onDropped: (...all) => dropped.push(all) });
+        await serde.serialize({ at: whole }, where);
+        assert.equal(dropped.length, 0);
+        for (const each of [wider, wider]) await serde.serialize({ at: each }, where);
+        assert.deepEqual(dropped, [[where.topic, path, part]]);
+      }
+    }
+  });
+}
+
+test('a key of state loses only what the version chosen for it lacks', async () => {
+  const registry = new RegistryClient({ url });
+  const where = { topic: 'chosen', part: 'key' } as const;
+  const { id } = await registry.register('chosen-key', avroKey(bib, { name: 'race', type: 'int' }));
+  await registry.register('chosen-key', avroKey(bib));
+  const serde = new RegistrySerde(registry);
+  const dropped: string[] = [];
+  await serde.prepare(
+    'chosen',
+    'key',
+    {},
+    { chooseKeySchema: async () => id, onDropped: (_, field) => dropped.push(field) },
+  );
+  await serde.serialize({ bib: 7, race: 1, year: 2026 }, where);
+  assert.deepEqual(dropped, ['year']);
+});
+
+test('a producer is warned of each field that its schema lacks', async (t) => {
+  const warn = t.mock.method(process, 'emitWarning', () => undefined);
+  const serde = new RegistrySerde(new RegistryClient({ url }), { schema: line });
+  await serde.serialize({ ...taxed, tip: 1 }, { topic: 'produced', part: 'value' });
+  assert.match(warn.mock.calls.map((call) => call.arguments).join(), /field tax.*field tip/);
+});
+
+test('Protobuf refuses a field that its schema lacks at any depth', async () => {
+  const schema = proto(
+    'A one = 1; repeated A list = 2; map<string, A> all = 3; oneof of { A own = 4; }',
+  );
+  const { write } = await subjectOf('nested-proto', [schema], {});
+  const wider = { tax: 1 };
+  for (const value of [wider, { one: wider }, { list: [{}, wider] }, { all: { k: wider } }])
+    for (const json of [false, true])
+      await assert.rejects(write(value, { ...schema, json }), /tax/);
+  for (const choice of [
+    { case: 'own', value: wider },
+    { case: 'own', value: {}, ...wider },
+  ])
+    await assert.rejects(write({ of: choice }, schema), /tax/);
+});

@@ -11,7 +11,6 @@ interface InternalWrite {
   readonly latest: Writer;
   /** Decodes what was written. */
   read(bytes: Buffer): unknown;
-  onDropped(field: string): void;
 }
 
 export class OwnVersions {
@@ -25,7 +24,7 @@ export class OwnVersions {
   }
 
   /** A value that fits no version exactly gets the latest. */
-  write(value: unknown, { latest, read, onDropped }: InternalWrite): Buffer | Promise<Buffer> {
+  write(value: unknown, { latest, read }: InternalWrite): Buffer | Promise<Buffer> {
     const usual = roundTrip(latest.write, value, read);
     if (usual !== undefined && isDeepStrictEqual(usual.back, value)) return usual.bytes;
     for (const id of this.seen) {
@@ -33,10 +32,9 @@ export class OwnVersions {
       const other = write && roundTrip(write, value, read);
       if (other !== undefined && isDeepStrictEqual(other.back, value)) return other.bytes;
     }
-    if (usual === undefined) return latest.write(value, undefined);
-    const field = droppedField(value, usual.back, latest.names);
-    if (field !== undefined) onDropped(field);
-    return usual.bytes;
+    const bytes = usual?.bytes ?? latest.write(value, undefined);
+    latest.checkFields?.(value);
+    return bytes;
   }
 }
 
@@ -53,24 +51,6 @@ export function roundTrip(
     back.catch(() => undefined);
   } catch {
     // The value is not of this version.
-  }
-  return undefined;
-}
-
-/** The path of the first field that `back` lacks, unless it was renamed. */
-export function droppedField(
-  value: unknown,
-  back: unknown,
-  names: Writer['names'],
-): string | undefined {
-  if (!hasFields(value) || !hasFields(back)) return undefined;
-  for (const [name, field] of Object.entries(value)) {
-    const isGone = field !== undefined && field !== null && !(name in back);
-    const isWrapper = isGone && names.records.has(name.slice(name.lastIndexOf('.') + 1));
-    if (isWrapper && Object.keys(value).length === 1) return droppedField(field, back, names);
-    if (isGone && !names.aliases.has(name)) return name;
-    const inner = droppedField(field, back[name], names);
-    if (inner !== undefined) return `${Array.isArray(value) ? '[]' : name}.${inner}`;
   }
   return undefined;
 }

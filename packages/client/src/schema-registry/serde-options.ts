@@ -138,6 +138,8 @@ export interface PassingOptions extends RegistrySerdeOptions {
   /** Nothing can wait there, so all messages of a Protobuf schema are loaded with it. */
   readonly isInternal?: boolean;
   readonly warnings?: Warnings;
+  /** Is told of a field that is left out of what is written. */
+  readonly onDropped?: (field: string) => void;
 }
 
 /** Transforms in both directions undo each other, as encryption does, so those run for each topic. */

@@ -10,7 +10,6 @@ import type { InternalTopic, PrepareOptions } from '../serdes/preparation.ts';
 import type { RecordPart, Serde } from '../serdes/serde.ts';
 import { Cache } from './cache.ts';
 import type { RegisteredSchema } from './definitions.ts';
-import { DroppedFields } from './dropped-fields.ts';
 import { foreseeId } from './dry-run.ts';
 import { OwnVersions } from './own-versions.ts';
 import { joinPeers, type Peer, refreshPeers } from './peers.ts';
@@ -51,7 +50,6 @@ export class RegistrySerde<Read = unknown, Written = Read> implements Serde<Read
   readonly #warnings: Warnings;
   /** By topic, the schema that keys stay with although there are later ones. */
   readonly #keyIds = new Map<string, number>();
-  readonly #dropped = new DroppedFields();
   readonly #writesLatest: boolean;
   readonly #asPeer: Peer = { refresh: () => this.#refreshOthers() };
   #hasJoined = false;
@@ -71,7 +69,11 @@ export class RegistrySerde<Read = unknown, Written = Read> implements Serde<Read
         this.#warnOfStale(topic, error),
       );
     this.#writers = { key: writers(), value: writers() };
-    this.#readers = new Cache(registry.cacheCapacity, readsLatest(options) ? refreshMs : Infinity);
+    this.#readers = new Cache(
+      registry.cacheCapacity,
+      readsLatest(options) ? refreshMs : Infinity,
+      (key, error) => this.#warnOfStale(key.slice(key.lastIndexOf(' ') + 1), error),
+    );
   }
 
   /**
@@ -116,13 +118,7 @@ export class RegistrySerde<Read = unknown, Written = Read> implements Serde<Read
     if (this.#own?.hasOthers(writer) && this.#isBorrowing(where))
       return this.#writeOwn(this.#own, writer, content, where);
     const bytes = writer.write(content, headers);
-    // Who gives a `schema` has chosen its fields. A `version` may be inherited from another subject.
-    const mayDrop =
-      this.#onDropped !== undefined && this.#options.schema === undefined && writer.ignoresFields;
-    // With the id in a header, the bytes alone cannot be read.
-    const isReadable = !(bytes instanceof Promise) && where.part === 'value' && !headers?.length;
-    if (mayDrop && isReadable && this.#dropped.isDue(where.topic, writer, content))
-      this.#checkFields(writer, content, bytes, where);
+    writer.checkFields?.(content);
     return bytes;
   }
 
@@ -142,7 +138,7 @@ export class RegistrySerde<Read = unknown, Written = Read> implements Serde<Read
     ) as Read | Promise<Read>;
   }
 
-  /** The closures are here and in `#checkFields`, so that `serialize` allocates nothing for them. */
+  /** The closure is here, so that `serialize` allocates nothing for it. */
   #writeOwn(
     own: OwnVersions,
     latest: Writer,
@@ -152,13 +148,16 @@ export class RegistrySerde<Read = unknown, Written = Read> implements Serde<Read
     return own.write(content, {
       latest,
       read: (bytes) => this.deserialize(bytes, where),
-      onDropped: (field) => this.#onDropped?.(where.topic, field),
     });
   }
 
-  #checkFields(writer: Writer, content: Written, bytes: Buffer, where: RecordPart): void {
-    const field = this.#dropped.find(writer, content, () => this.deserialize(bytes, where));
-    if (field !== undefined) this.#onDropped?.(where.topic, field);
+  #warnOfDropped({ topic, part }: RecordPart, field: string): void {
+    if (this.#onDropped !== undefined) return this.#onDropped(topic, field, part);
+    this.#warnings.warn(`a ${part} loses the field ${field}, which its schema lacks`, {
+      topic,
+      field,
+      todo: `add it to the schema, or remove it from the ${part}`,
+    });
   }
 
   async #foresee(
@@ -246,7 +245,8 @@ export class RegistrySerde<Read = unknown, Written = Read> implements Serde<Read
   #optionsFor({ topic, part }: RecordPart): PassingOptions {
     const passesOn = part === 'value' && this.#passing.has(topic);
     const isInternal = this.#internal[part].has(topic);
-    return { ...this.#options, passesOn, isInternal, warnings: this.#warnings };
+    const onDropped = (field: string): void => this.#warnOfDropped({ topic, part }, field);
+    return { ...this.#options, passesOn, isInternal, onDropped, warnings: this.#warnings };
   }
 
   async #loadWriter(where: RecordPart): Promise<Writer> {
@@ -327,7 +327,6 @@ export class RegistrySerde<Read = unknown, Written = Read> implements Serde<Read
         }
       }),
     );
-    this.#dropped.reset();
   }
 
   #warnOfStale(topic: string, error: unknown): void {
@@ -362,5 +361,8 @@ async function writeLater(
   content: unknown,
   headers: NewHeader[] | undefined,
 ): Promise<Buffer> {
-  return (await writer).write(content, headers);
+  const { write, checkFields } = await writer;
+  const bytes = write(content, headers);
+  checkFields?.(content);
+  return bytes;
 }

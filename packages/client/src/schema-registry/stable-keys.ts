@@ -3,7 +3,7 @@
  * stay with the version that the state began with. Only a key that needs a later one gets the first that holds it.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { SchemaError, ValueError } from '@odradek/schemas';
+import { type FieldCheck, SchemaError, ValueError } from '@odradek/schemas';
 import { ClientError } from '../errors/errors.ts';
 import type { RecordPart } from '../serdes/serde.ts';
 import { unknownCount } from './earlier-versions.ts';
@@ -13,13 +13,14 @@ import type { RegistryClient } from './registry-client.ts';
 import { decodeId, encodeId, sizeOfId } from './schema-id.ts';
 import type { PassingOptions } from './serde-options.ts';
 import { RegistryError } from './transport.ts';
-import { loadWriteOf, type Write, type Writer } from './writing.ts';
+import { fieldCheckOf, loadWriteOf, type Write, type Writer } from './writing.ts';
 
 type Read = (bytes: Buffer) => unknown;
 
 interface Version {
   readonly write: Write;
   readonly read: Read;
+  readonly checkFields?: FieldCheck | undefined;
 }
 
 export async function loadStableWriter(
@@ -43,6 +44,10 @@ export async function loadStableWriter(
   const load = async (id: number): Promise<Version> => ({
     read: await readOf(id),
     write: await loadWriteOf(registry, options, where, id),
+    checkFields: fieldCheckOf(
+      await registry.parse(await registry.schema(id, subject), { subject }),
+      options,
+    ),
   });
   const first = await load(firstId).catch((cause: unknown) => {
     if (!(cause instanceof RegistryError) || cause.isRetriable || cause.status !== 404) throw cause;
@@ -81,7 +86,7 @@ export async function loadStableWriter(
     );
     return bytes;
   };
-  return { ...latest, id: firstId, knownIds, write };
+  return { ...latest, id: firstId, knownIds, write, checkFields: undefined };
 }
 
 /**
@@ -108,14 +113,19 @@ function isSameKey(
 
 function writeKey(key: unknown, first: Version, later: readonly Version[]): ReturnType<Write> {
   let best = roundTrip(first.write, key, first.read);
-  for (const { write, read } of later) {
+  let chosen = first;
+  for (const version of later) {
     if (best !== undefined && isDeepStrictEqual(best.back, key)) break;
-    const other = roundTrip(write, key, read);
-    if (best === undefined || (other !== undefined && keepsMore(key, other.back, best.back)))
-      best = other;
+    const other = roundTrip(version.write, key, version.read);
+    if (other === undefined || (best !== undefined && !keepsMore(key, other.back, best.back)))
+      continue;
+    best = other;
+    chosen = version;
   }
   // This reports why no version takes the key.
-  return best?.bytes ?? first.write(key, undefined);
+  const bytes = best?.bytes ?? first.write(key, undefined);
+  chosen.checkFields?.(key);
+  return bytes;
 }
 
 /** Whether `one` has a part of the key that `other` has lost. The defaults that either adds do not count. */

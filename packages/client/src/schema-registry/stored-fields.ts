@@ -17,6 +17,24 @@ const widerTypes: Readonly<Record<number, readonly number[]>> = {
   17: [18],
 };
 
+const risks = [
+  {
+    find: renumberedField,
+    message: 'stored values have a field under another number, so its value is lost',
+    todo: 'go back to its number. For another type, add a field with another name, and copy the value in the application',
+  },
+  {
+    find: narrowedField,
+    message: 'stored values have a field with another type, so its values may be cut off',
+    todo: 'go back to its type, unless the new one holds all its values',
+  },
+  {
+    find: missingField,
+    message: 'stored values may have a field that the schema of the serde lacks',
+    todo: 'add it to the schema if it is still needed. An update keeps it only by copying the whole message, as with { ...value }, and never with `json: true`',
+  },
+];
+
 /** A step of reading, which warns at the first value. Undefined if no field is at risk. */
 export function watchingStoredFields(
   written: Codec,
@@ -24,22 +42,15 @@ export function watchingStoredFields(
   topic: string,
   warnings: Warnings | undefined,
 ): RuleStep | undefined {
-  const moved = renumberedField(written, read);
-  const field = moved ?? narrowedField(written, read);
-  if (field === undefined) return undefined;
-  const [message, todo] =
-    moved === undefined
-      ? [
-          'stored values have a field with another type, so its values may be cut off',
-          'go back to its type, unless the new one holds all its values',
-        ]
-      : [
-          'stored values have a field under another number, so its value is lost',
-          'go back to its number. For another type, add a field with another name, and copy the value in the application',
-        ];
+  const found = risks.flatMap(({ find, ...texts }) => {
+    const field = find(written, read);
+    return field === undefined ? [] : { field, ...texts };
+  });
+  if (found.length === 0) return undefined;
   let hasWarned = false;
   return (value) => {
-    if (!hasWarned) warnings?.warn(message, { topic, field, todo });
+    if (!hasWarned)
+      for (const { message, field, todo } of found) warnings?.warn(message, { topic, field, todo });
     hasWarned = true;
     return value;
   };
@@ -57,6 +68,18 @@ function narrowedField(written: Codec, read: Codec): string | undefined {
       return before.scalar !== now.scalar && !widerTypes[before.scalar]?.includes(now.scalar);
     });
     if (narrowed !== undefined) return `${type.typeName}.${narrowed.name}`;
+  }
+  return undefined;
+}
+
+function missingField(written: Codec, read: Codec): string | undefined {
+  for (const type of written.descriptors ?? []) {
+    if (type.kind !== 'message') continue;
+    const fields = read.descriptors?.getMessage(type.typeName)?.fields;
+    const missing = type.fields.find(({ name, number }) =>
+      fields?.every((now) => now.number !== number && now.name !== name),
+    );
+    if (missing !== undefined) return `${type.typeName}.${missing.name}`;
   }
   return undefined;
 }

@@ -16,6 +16,8 @@ interface TimeWriting {
   readonly converts: boolean;
   /** Is told once of a field that is written as it is, although it may have another unit. */
   onDoubt(field: string): void;
+  /** Is told of a field that is converted to a coarser unit, once for each schema that it comes from. */
+  onRounded(field: string): void;
 }
 
 /** The last step of reading. Undefined for a schema without such times. */
@@ -44,6 +46,13 @@ export function keepingUnits(writing: TimeWriting): RuleStep | undefined {
     if (!differences.has(source)) differences.set(source, fieldWithOtherUnit(schema, source));
     return differences.get(source);
   };
+  const converted = new WeakSet<ParsedSchema>();
+  const convert = (value: unknown, source: ParsedSchema): unknown => {
+    const rounded = converted.has(source) ? undefined : coarserField(schema, source);
+    converted.add(source);
+    if (rounded !== undefined) writing.onRounded(rounded);
+    return schema.convertTimes?.(value, source);
+  };
   const doubt = (field: string | undefined): void => {
     if (field === undefined || hasWarned) return;
     hasWarned = true;
@@ -53,7 +62,7 @@ export function keepingUnits(writing: TimeWriting): RuleStep | undefined {
     const source = (value as { [TIME_SCHEMA]?: ParsedSchema } | null | undefined)?.[TIME_SCHEMA];
     if (source !== undefined) {
       const field = differenceTo(source);
-      if (field !== undefined && converts) return schema.convertTimes?.(value, source);
+      if (field !== undefined && converts) return convert(value, source);
       doubt(field);
     } else if (converts && checkedCount < read.size) {
       // A function has built this value, perhaps from one that was read.
@@ -74,6 +83,13 @@ function fieldWithOtherUnit(target: ParsedSchema, source: ParsedSchema): string 
   return read.find(
     ({ name, unitNanos, isNumber }) =>
       isNumber && written.some((each) => each.name === name && each.unitNanos !== unitNanos),
+  )?.name;
+}
+
+function coarserField(target: ParsedSchema, source: ParsedSchema): string | undefined {
+  const [written = [], read = []] = [target.timeFields?.(), source.timeFields?.()];
+  return read.find(({ name, unitNanos }) =>
+    written.some((each) => each.name === name && each.unitNanos > unitNanos),
   )?.name;
 }
 

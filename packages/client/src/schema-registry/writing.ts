@@ -1,5 +1,11 @@
 /** Prepares everything for writing to one topic, so that a record only has to be encoded. */
-import { type Codec, inSequence, type ParsedSchema, type RuleStep } from '@odradek/schemas';
+import {
+  type Codec,
+  type FieldCheck,
+  inSequence,
+  type ParsedSchema,
+  type RuleStep,
+} from '@odradek/schemas';
 import type { NewHeader } from '@odradek/wire/records';
 import { ClientError } from '../errors/errors.ts';
 import type { RecordPart } from '../serdes/serde.ts';
@@ -25,10 +31,8 @@ export interface Writer {
   readonly subject: string;
   readonly id: number;
   readonly write: Write;
-  /** The other formats refuse unknown fields, or keep them. */
-  readonly ignoresFields: boolean;
-  /** Avro: what it takes besides its fields: their former names, and records' names as wrappers of unions. */
-  readonly names: { readonly aliases: ReadonlySet<string>; readonly records: ReadonlySet<string> };
+  /** Reports the fields that `write` has left out of a value. */
+  readonly checkFields: FieldCheck | undefined;
   /** Set if it chooses a version for each key: the ids that its subject had when it was loaded. */
   readonly knownIds?: ReadonlySet<number | string>;
 }
@@ -63,23 +67,16 @@ export async function loadWriter(
   return {
     subject,
     id,
-    ignoresFields: schema.type === 'AVRO',
-    names: namesOf(schema),
+    checkFields: fieldCheckOf(schema, options),
     write: await writeFor({ registry, options, where, registered, schema, earlier }, message),
   };
 }
 
-function namesOf(schema: ParsedSchema): Writer['names'] {
-  const names = { aliases: new Set<string>(), records: new Set<string>() };
-  if (schema.type !== 'AVRO') return names;
-  JSON.parse(schema.formatted('resolved'), (_key, value: unknown) => {
-    const { type, name, aliases } = (value ?? {}) as Record<string, unknown>;
-    const former = Array.isArray(aliases) ? aliases : [];
-    if (type !== 'record') for (const each of former) names.aliases.add(each);
-    else for (const each of [name, ...former]) names.records.add(`${each}`.replace(/.*\./, ''));
-    return value;
-  });
-  return names;
+export function fieldCheckOf(
+  schema: ParsedSchema,
+  { json, onDropped }: PassingOptions,
+): FieldCheck | undefined {
+  return onDropped && schema.fieldCheck?.({ json, onUnknown: onDropped });
 }
 
 /** For the schema that a record was read with. */
@@ -193,7 +190,16 @@ function timeStep({ registry, options, where, schema }: Target): RuleStep | unde
       'a time is written as it is, although values were read with another unit for it',
       { topic: where.topic, field, todo },
     );
-  return keepingUnits({ registry, schema, converts, onDoubt });
+  const onRounded = (field: string): void =>
+    options.warnings?.warn(
+      'the latest version has a coarser unit for a time, so it may be rounded down',
+      {
+        topic: where.topic,
+        field,
+        todo: 'register a version with the finer unit, if that precision is needed',
+      },
+    );
+  return keepingUnits({ registry, schema, converts, onDoubt, onRounded });
 }
 
 /** `own` is the schema to register or look up. Without it, the serde writes with a version of the subject. */

@@ -8,8 +8,8 @@ export interface InternalTopic {
 
 /** These apply to any topic. */
 export interface PrepareOptions {
-  /** Is told when the latest version of a subject lacks a field of a value. */
-  onDropped?(topic: string, field: string): void;
+  /** Is told when a field is left out because the schema lacks it. */
+  onDropped?(topic: string, field: string, part?: 'key' | 'value'): void;
   /** Gets the warnings that would otherwise be those of the process. */
   onWarning?(message: string, facts: Readonly<Record<string, string>>): void;
   /**

@@ -3,6 +3,8 @@ import { asBuffer } from '../model/bytes.ts';
 import type { Codec } from '../model/codec.ts';
 import type {
   CodecOptions,
+  FieldCheck,
+  FieldCheckOptions,
   Format,
   FormatOptions,
   ParsedSchema,
@@ -21,6 +23,7 @@ import { avroCodec } from './values/codec.ts';
 import { Input } from './values/input.ts';
 import { skip } from './values/skip.ts';
 import { convertTimes, timeFieldsOf } from './values/times.ts';
+import { unknownFieldCheck } from './values/unknown-fields.ts';
 
 export const avro: Format = {
   parse: (text, options = {}) => new ParsedAvro(text, options),
@@ -82,6 +85,10 @@ class ParsedAvro implements ParsedSchema {
       throw new SchemaError('', differentFormats(this.type, writer.type).message);
     }
     return withinLimits(() => avroCodec(this.#document, writer.#document.root, onSkipped));
+  }
+
+  fieldCheck(options: FieldCheckOptions): FieldCheck {
+    return withinLimits(() => unknownFieldCheck(this.#document, options));
   }
 
   timeFields(): readonly TimeField[] {

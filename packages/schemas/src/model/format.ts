@@ -52,6 +52,8 @@ export interface ParsedSchema {
   checkPayload(payload: Uint8Array): string | undefined;
   /** Building a codec takes time: keep it for many records. Throws a `SchemaError`. */
   codec(options?: CodecOptions): Codec;
+  /** Avro, whose codec leaves out the fields that the schema lacks. The other formats refuse or keep them. */
+  fieldCheck?(options: FieldCheckOptions): FieldCheck;
   /** Avro: the fields that hold times, at any depth. */
   timeFields?(): readonly TimeField[];
   /** Avro: a copy of a value of `source`, with its times in the units of this schema. */
@@ -88,4 +90,14 @@ export interface CodecOptions {
   readonly onRounded?: (() => void) | undefined;
   /** JSON Schema: all numbers that would be written differently are raw JSON, as from `parseJsonExactly`. */
   readonly exact?: boolean | undefined;
+}
+
+/** Looks at a value that was encoded. */
+export type FieldCheck = (value: unknown) => void;
+
+export interface FieldCheckOptions {
+  /** Whether values are in their plain JSON form. */
+  readonly json?: boolean | undefined;
+  /** Called once for each field that is left out and not null, with a path such as `lines.[].tax`. */
+  onUnknown(path: string): void;
 }

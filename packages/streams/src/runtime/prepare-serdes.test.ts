@@ -51,7 +51,7 @@ test('a serde of a store that always answers with a promise stops the instance',
     );
   }));
 
-test('a field that a serde drops in an internal topic is logged once', (t) =>
+test('each field that a serde drops in an internal topic is logged once', (t) =>
   playApplication(async (application) => {
     const warn = t.mock.method(application.world.report, 'warn');
     let options: PrepareOptions | undefined;
@@ -61,7 +61,7 @@ test('a field that a serde drops in an internal topic is logged once', (t) =>
         options ??= given;
       },
       serialize(text: string, { topic }: RecordPart) {
-        options?.onDropped?.(topic, 'cents');
+        for (const field of ['cents', 'tip']) options?.onDropped?.(topic, field);
         return Buffer.from(text);
       },
     };
@@ -72,7 +72,10 @@ test('a field that a serde drops in an internal topic is logged once', (t) =>
     const losses = warn.mock.calls.filter(({ arguments: [text] }) => /loses a field/.test(text));
     assert.deepEqual(
       losses.map(({ arguments: [, facts] }) => [facts?.['topic'], facts?.['field']]),
-      [['app-last-changelog', 'cents']],
+      [
+        ['app-last-changelog', 'cents'],
+        ['app-last-changelog', 'tip'],
+      ],
     );
   }));
 

@@ -8,6 +8,7 @@ import type { InstanceParts } from './parts.ts';
 import type { KeySchemas } from './versions/key-schemas.ts';
 
 const parts = ['key', 'value'] as const;
+const WARNED_MAX = 10_000;
 
 /** By the name of a store that is filled from an input, the ids of the schemas that it converts records to. */
 export type StoreSchemas = ReadonlyMap<string, readonly number[]>;
@@ -58,13 +59,15 @@ function warningsTo(report: Report): PrepareOptions {
   const warned = new Set<string>();
   return {
     onWarning: (message, facts) => report.warn(message, facts),
-    onDropped(topic, field) {
-      if (warned.has(topic)) return;
-      warned.add(topic);
-      report.warn('a value loses a field that the latest version of its schema lacks', {
+    onDropped(topic, field, part = 'value') {
+      const place = `${topic} ${part} ${field}`;
+      if (warned.has(place)) return;
+      if (warned.size === WARNED_MAX) warned.clear();
+      warned.add(place);
+      report.warn(`a ${part} loses a field that its schema lacks`, {
         topic,
         field,
-        todo: 'register a version with all fields for this topic, or give the operator a serde with such a schema',
+        todo: `add the field to the serde's schema, or to the topic's subject if the serde has none. If it is not needed, remove it from the ${part}`,
       });
     },
   };

@@ -105,6 +105,22 @@ export class JsonReader {
     }
   }
 
+  /** The branch that `json` names, if it is a wrapper. */
+  wrapperOf(schema: UnionSchema, json: unknown): ReturnType<Union['namedBy']> {
+    const union = Union.of(schema);
+    const direct = union.taking(exactNumber(json))?.schema;
+    const mayBeWrapper =
+      this.#style === 'standard' ||
+      (this.#isPlain && (union.isWrappedInJson || !hasKeysOf(direct, json)));
+    return mayBeWrapper ? union.namedBy(json) : undefined;
+  }
+
+  /** The branch for a value without a wrapper. */
+  branchOf(schema: UnionSchema, json: unknown, budget?: Budget): AvroSchema | undefined {
+    const direct = Union.of(schema).taking(exactNumber(json))?.schema;
+    return direct ?? this.#firstFitting(schema, plainJson(json), budget);
+  }
+
   #record({ fields }: RecordSchema, json: JsonObject): JsonObject {
     if (this.#style === 'exact') refuseUnknown(fields, json);
     const record: JsonObject = {};
@@ -131,20 +147,20 @@ export class JsonReader {
   #union(schema: UnionSchema, json: unknown): unknown {
     if (json === null || json === undefined) return null;
     const union = Union.of(schema);
-    const direct = union.taking(exactNumber(json))?.schema;
-    const mayBeWrapper =
-      this.#style === 'standard' ||
-      (this.#isPlain && (union.isWrappedInJson || !hasKeysOf(direct, json)));
-    const named = mayBeWrapper ? union.namedBy(json) : undefined;
+    const named = this.wrapperOf(schema, json);
     if (named !== undefined && isObject(json))
       return union.wrap(this.value(named.schema, json[named.name]), named.schema);
-    const branch = direct ?? this.#firstFitting(schema, plainJson(json));
+    const branch = this.branchOf(schema, json, this.#budget);
     return branch === undefined ? json : union.wrap(this.value(branch, json), branch);
   }
 
-  #firstFitting({ branches }: UnionSchema, json: unknown): AvroSchema | undefined {
+  #firstFitting(
+    { branches }: UnionSchema,
+    json: unknown,
+    budget = new Budget(),
+  ): AvroSchema | undefined {
     return (
-      branches.find((branch) => isValidDefault(json, branch, this.#budget)) ??
+      branches.find((branch) => isValidDefault(json, branch, budget)) ??
       branches.find((branch) => conversionOf(branch) !== undefined)
     );
   }

@@ -85,7 +85,12 @@ function caseWriter(field: DescField, { fields }: DescOneof): Write {
   const cases =
     field === fields[0] ? new Set<unknown>(fields.map(({ localName }) => localName)) : undefined;
   return (value) => {
-    if (isRecord(value) && value['case'] === field.localName) return write(value['value']);
+    if (isRecord(value) && value['case'] === field.localName) {
+      for (const key in value)
+        if (key !== 'case' && key !== 'value' && value[key] !== undefined)
+          throw new ValueError(`a oneof has no field "${key}", only case and value`);
+      return write(value['value']);
+    }
     if (cases === undefined) return;
     if (
       isRecord(value) &&
