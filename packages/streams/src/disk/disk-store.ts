@@ -14,6 +14,8 @@ export interface Checkpoint {
   readonly identity: string;
   /** The offset of the first record that is not in the store, by `topic-partition`. */
   readonly offsets: Readonly<Record<string, number>>;
+  /** By the wall clock. Files of earlier versions lack it. */
+  readonly savedAtMs?: number;
 }
 
 interface Saved extends Checkpoint {

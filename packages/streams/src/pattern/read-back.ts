@@ -4,19 +4,15 @@
  */
 import { serdes } from '@odradek/client/any-world';
 import type { Codec } from '../records/codec.ts';
-import { isObject } from '../records/copy.ts';
+import { RoundTripCheck } from '../records/round-trip.ts';
 import type { Serde } from '../records/serde.ts';
 import type { WaitingEvent } from './partial-match.ts';
-
-const CHECK_EVERY = 1000;
-/** Deeper data is most likely cyclic. */
-const DEPTH_MAX = 16;
 
 export class ReadBack {
   readonly #codec: Codec<unknown>;
   readonly #isText: boolean;
-  #count = 0;
-  /** Is told which part of an event has come back as another type. */
+  readonly #check = new RoundTripCheck({ onChanged: (change) => this.onChanged?.(change) });
+  /** Is told which part of an event is lost, or has come back as another type. */
   onChanged: ((change: string) => void) | undefined;
 
   constructor(serde: Serde<unknown>, codec: Codec<unknown>) {
@@ -29,20 +25,6 @@ export class ReadBack {
     if (event.isReadBack || (this.#isText && typeof value === 'string')) return;
     event.value = this.#codec.readBytes(this.#codec.writeBytes(value));
     event.isReadBack = true;
-    if (this.#count++ % CHECK_EVERY !== 0) return;
-    const change = changeOf('event', value, event.value, 0);
-    if (change !== undefined) this.onChanged?.(change);
+    if (this.#check.isDue(value)) this.#check.compare('event', value, event.value);
   }
-}
-
-function changeOf(path: string, value: unknown, back: unknown, depth: number): string | undefined {
-  if (!isObject(value) || ArrayBuffer.isView(value) || depth === DEPTH_MAX) return undefined;
-  const lost = [Date, Map, Set].find((type) => value instanceof type && !(back instanceof type));
-  if (lost !== undefined) return `${path} is no longer a ${lost.name}`;
-  if (!isObject(back)) return undefined;
-  for (const [name, field] of Object.entries(value)) {
-    const change = changeOf(`${path}.${name}`, field, Reflect.get(back, name), depth + 1);
-    if (change !== undefined) return change;
-  }
-  return undefined;
 }

@@ -11,6 +11,7 @@ import { type ByteString, bufferOf, byteString, longAt, longBytes, textOf } from
 import { count } from './counts.ts';
 import { isPreparable } from './preparable.ts';
 import { shown } from './results.ts';
+import { type ChangeListener, mayBeJson, RoundTripCheck } from './round-trip.ts';
 import {
   type Deserializer,
   deserializerOf,
@@ -26,17 +27,23 @@ type WholeRecord = Parameters<client.Deserializer<unknown>['deserialize']>[2];
 export class Writer<Type> {
   readonly #serializer: client.Serializer<Type>;
   readonly #where: RecordPart;
+  readonly #check: RoundTripCheck | undefined;
 
-  constructor(serializer: Serializer<Type>, where: RecordPart) {
+  constructor(serializer: Serializer<Type>, where: RecordPart, listener?: ChangeListener) {
     this.#serializer = serializerOf(serializer);
+    const mayChange = 'deserialize' in this.#serializer && !Object.is(serializer, count);
+    this.#check = listener && mayChange ? new RoundTripCheck(listener) : undefined;
     this.#where = where;
   }
 
   write(content: Type, headers?: NewHeader[]): Content {
     const written = this.#serializer.serialize(content, this.#where, headers);
-    return typeof written === 'string' || written instanceof Uint8Array
-      ? written
-      : this.#refuse(content, written);
+    if (typeof written !== 'string' && !(written instanceof Uint8Array))
+      return this.#refuse(content, written);
+    const check = typeof content === 'string' ? undefined : this.#check;
+    if (check !== undefined && mayBeJson(written) && check.isDue(content))
+      this.#readBack(check, content, written);
+    return written;
   }
 
   /** For callers that can wait. */
@@ -45,6 +52,18 @@ export class Writer<Type> {
     const isValid =
       typeof written === 'string' || written instanceof Uint8Array || written instanceof Promise;
     return isValid ? written : this.#refuse(content, written);
+  }
+
+  #readBack(check: RoundTripCheck, content: Type, written: Content): void {
+    const serde = this.#serializer as client.Serde<Type>;
+    const where = this.#where;
+    try {
+      const back = serde.deserialize(Buffer.from(written), where, noRecord(where));
+      if (back instanceof Promise) back.catch(() => undefined);
+      else check.compare(where.part, content, back);
+    } catch {
+      // The write has succeeded. Whoever reads these bytes gets the error.
+    }
   }
 
   #refuse(content: Type, written: unknown): never {
@@ -91,22 +110,12 @@ export class Codec<Type> {
   readonly #isText: boolean;
   readonly #isCount: boolean;
 
-  constructor(serde: Serde<Type>, where: RecordPart) {
-    this.#writer = new Writer(serde, where);
+  constructor(serde: Serde<Type>, where: RecordPart, listener?: ChangeListener) {
+    this.#writer = new Writer(serde, where, listener);
     this.#reader = new Reader(serde, where);
     this.#isText = Object.is(serde, client.serdes.string);
     this.#isCount = Object.is(serde, count);
-    this.#none = {
-      topic: where.topic,
-      partition: -1,
-      offset: -1,
-      timestamp: -1,
-      hasLogAppendTime: false,
-      key: null,
-      value: null,
-      headers: [],
-      size: 0,
-    };
+    this.#none = noRecord(where);
   }
 
   write(content: Type): Content {
@@ -139,6 +148,20 @@ export class Codec<Type> {
     const own = bytes.slice(start);
     return this.#isText ? (textOf(own) as Type) : this.read(bufferOf(own));
   }
+}
+
+function noRecord(where: RecordPart): WholeRecord {
+  return {
+    topic: where.topic,
+    partition: -1,
+    offset: -1,
+    timestamp: -1,
+    hasLogAppendTime: false,
+    key: null,
+    value: null,
+    headers: [],
+    size: 0,
+  };
 }
 
 /** Why another try would not help a serde that has returned a promise. */

@@ -44,6 +44,16 @@ export class ChangelogExpiry {
     const behindMs = this.#world.clock.nowMs() - streamTimeMs;
     for (const { name, changelog } of stores) {
       if (changelog.historyMs === undefined || streamTimeMs < 0 || this.#warned.has(name)) continue;
+      if (told.sourceTopics.includes(changelogs.get(name) ?? '')) {
+        this.#warned.add(name);
+        this.#world.report.warn(
+          'a table with a history is restored from its input, so it loses the rows that compaction removes there',
+          {
+            store: name,
+            todo: 'if that topic is compacted, do not use reuse.ktable.source.topics',
+          },
+        );
+      }
       const topic = told.changelogTopics.find((each) => each.name === changelogs.get(name));
       const lagMs = Number(topic?.configs?.['min.compaction.lag.ms'] ?? Infinity);
       if (behindMs + changelog.historyMs <= lagMs) continue;

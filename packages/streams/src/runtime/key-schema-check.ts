@@ -6,7 +6,7 @@
 import type { RecordBlock } from '@odradek/client/any-world';
 import { isPreparable } from '../records/preparable.ts';
 import type { InstanceParts } from './parts.ts';
-import { schemaIdOf } from './versions/last-keys.ts';
+import { schemaIdOf } from './versions/key-samples.ts';
 
 const ID_HEADER = '__key_schema_id';
 const IN_HEADER = 'an id in a header';
@@ -63,6 +63,7 @@ export class KeySchemaCheck {
         this.#parts.world.report.warn('cannot compare the schemas of old and new keys', {
           topic,
           error: String(error),
+          todo: 'restart the instance to compare them again',
         });
       },
     );

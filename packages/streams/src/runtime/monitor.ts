@@ -135,10 +135,14 @@ export class Monitor {
       this.#warnOfKeyless(task.state);
       this.#warnForOperators(task.state);
       const { failures } = task.state;
-      const { lastSkipped, skippedCount: total } = failures;
+      const { lastSkipped, skippedCount, skippedAgainCount: inRestore } = failures;
       if (lastSkipped === undefined) continue;
       const last = new ProcessingError(lastSkipped, lastSkipped.error).message;
-      parts.world.report.warn('a task has skipped records', { total, last });
+      parts.world.report.warn('a task has skipped records', {
+        total: skippedCount + inRestore,
+        ...(inRestore > 0 ? { inRestore } : {}),
+        last,
+      });
       failures.lastSkipped = undefined;
       this.#warnAtMs = this.#nowMs() + WARN_EVERY_MS;
     }

@@ -4,7 +4,7 @@
  */
 import type { World } from '@odradek/world';
 import type { InputRecord, InputRecords } from '../task/incoming.ts';
-import { PREFIX_BYTES, schemaIdOf } from './versions/last-keys.ts';
+import { PREFIX_BYTES, schemaIdOf } from './versions/key-samples.ts';
 
 const KEYS_MAX = 4096;
 

@@ -1,6 +1,9 @@
 /** The files of a task's stores and their positions in the changelogs, which are saved together. */
-import type { DiskStore } from '../disk/disk-store.ts';
+import type { World } from '@odradek/world';
+import type { Checkpoint, DiskStore } from '../disk/disk-store.ts';
 import type { StateDirectory } from '../disk/state-directory.ts';
+import { isPreparable } from '../records/preparable.ts';
+import { readsOnlyBytes } from '../records/serde.ts';
 import type { Store, StoreDefinition } from '../stores/definition.ts';
 import { Changelog } from './changelog.ts';
 import { type LogBounds, nameOf } from './log-bounds.ts';
@@ -9,6 +12,8 @@ import type { StoreSchemas } from './prepare-serdes.ts';
 
 /** Increase it when a store changes its layout on disk. Older files are then restored again. */
 const FORMAT_VERSION = 1;
+/** The default of a topic's `delete.retention.ms`. */
+const TOMBSTONES_KEPT_MS = 86_400_000;
 
 export class TaskStorage {
   /** By the name of the store. */
@@ -16,13 +21,15 @@ export class TaskStorage {
   readonly changelogs: Changelog[] = [];
   /** The stores that are restored from a changelog whose first records were deleted. */
   readonly trimmed = new Set<string>();
+  readonly #world: World;
   readonly #task: string;
   readonly #directory: StateDirectory | undefined;
   readonly #inMemory: readonly string[];
   readonly #schemas: StoreSchemas;
   readonly #identities = new Map<string, string>();
 
-  constructor(task: string, { directory, settings, storeSchemas }: InstanceParts) {
+  constructor(task: string, { directory, settings, storeSchemas, world }: InstanceParts) {
+    this.#world = world;
     this.#task = task;
     this.#directory = directory;
     this.#inMemory = settings.inMemoryStores;
@@ -30,10 +37,8 @@ export class TaskStorage {
   }
 
   /** Opens a store that is restored from these partitions, unless it is open already. */
-  open(
-    { name, isPersistent, changelog }: StoreDefinition<Store>,
-    logs: readonly LogBounds[],
-  ): void {
+  open(definition: StoreDefinition<Store>, logs: readonly LogBounds[]): void {
+    const { name, isPersistent, changelog } = definition;
     if (this.#identities.has(name)) return;
     const topicIds = new Set(logs.map(({ topicId }) => topicId));
     const identity = [
@@ -54,6 +59,7 @@ export class TaskStorage {
         logs.every((log) => contains(log, saved.offsets[nameOf(log)])),
     );
     if (store !== undefined) this.disk.set(name, store);
+    if (store?.checkpoint !== undefined) this.#warnIfOutdated(definition, store.checkpoint, logs);
     for (const log of logs) {
       const offset = store?.checkpoint?.offsets[nameOf(log)] ?? log.startOffset;
       if (store?.checkpoint === undefined && offset > 0) this.trimmed.add(name);
@@ -73,13 +79,39 @@ export class TaskStorage {
     for (const [name, identity] of this.#identities) {
       const own = this.changelogs.filter(({ store }) => store === name);
       const offsets = Object.fromEntries(own.map((each) => [nameOf(each), each.offset]));
-      this.disk.get(name)?.save({ identity, offsets });
+      this.disk.get(name)?.save({ identity, offsets, savedAtMs: this.#world.clock.nowMs() });
     }
   }
 
   /** Discards the changes since the last checkpoint. */
   close(): void {
     for (const store of this.disk.values()) this.#directory?.closeStore(store);
+  }
+
+  #warnIfOutdated(
+    { name: store, changelog, copiedTopic, serdes }: StoreDefinition<Store>,
+    { offsets, savedAtMs = Infinity }: Checkpoint,
+    logs: readonly LogBounds[],
+  ): void {
+    const { clock, report } = this.#world;
+    // The marker of its own last transaction may follow the checkpoint.
+    const isBehind = logs.some((log) => (offsets[nameOf(log)] ?? Infinity) + 1 < log.endOffset);
+    if (changelog.isCompacted && isBehind && clock.nowMs() - savedAtMs > TOMBSTONES_KEPT_MS)
+      report.warn(
+        'the files of a store are over a day old, so it may keep rows that were deleted',
+        {
+          store,
+          task: this.#task,
+          savedAt: new Date(savedAtMs).toISOString(),
+          todo: "unless its changelog's delete.retention.ms reaches back to then, stop the instance and call cleanUp()",
+        },
+      );
+    if (copiedTopic === undefined || serdes === undefined) return;
+    if (!isPreparable(serdes.value) && !readsOnlyBytes(serdes.value))
+      report.warn('the files of a global table have its rows as an earlier run has read them', {
+        store,
+        todo: 'call cleanUp() if its serde has changed. That is not needed for a deserializer whose only parameter is the bytes',
+      });
   }
 }
 

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { serdes } from '@odradek/client/any-world';
 import { partitionForKey } from '@odradek/wire/records';
 import type { World } from '@odradek/world';
-import { TimeWindows } from '../index.ts';
+import { z } from 'zod';
+import { StreamsBuilder, TimeWindows } from '../index.ts';
 import { playApplication, texts, topologyOf } from '../testing/application.ts';
+import { Deployment } from './versions/deployment.ts';
+import { readFirstKeys, readLastKeys } from './versions/key-samples.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -75,3 +79,149 @@ for (const shift of [0, 1]) {
       assert.equal(/joins miss them.*rows.*murmur2_random/.test(warnings()), shift === 1);
     }));
 }
+
+const json = serdes.json<object>();
+for (const [change, value, odd, places] of [
+  ['value.at is no longer a Date', json, { at: new Date(0) }, 'app-moved-repartition,rows'],
+  [
+    'value.at.[] is no longer a Set',
+    json,
+    { at: [1, new Set([1])] },
+    'app-moved-repartition,out,rows',
+  ],
+  ['value.at is null instead of NaN', json, { at: Number.NaN }, 'app-moved-repartition,out,rows'],
+  [
+    'value.tip is lost',
+    z.object({ at: z.number() }),
+    { at: 1, tip: 2 },
+    'app-moved-repartition,rows',
+  ],
+  ['nothing changes', z.object({ at: z.coerce.date() }), { at: new Date(0) }, ''],
+] as const) {
+  test(`one value among others is logged if its serde changes it: ${change}`, (t) =>
+    playApplication(async (app) => {
+      const warn = t.mock.method(app.world.report, 'warn');
+      await app.write('in', 'a=usual a=usual a=odd a=usual');
+      const topology = topologyOf((builder) => {
+        const stream = builder
+          .stream('in', texts)
+          .mapValues((text): object => (text === 'odd' ? odd : { at: 1 }));
+        stream.toTable({ value, store: 'rows' });
+        stream.repartition({ value, name: 'moved' });
+        stream.to('out', { value });
+      });
+      await app.runThrough(topology);
+      const logged = warn.mock.calls.flatMap(({ arguments: [, facts] }) =>
+        facts?.['change'] ? [facts] : [],
+      );
+      assert.equal(
+        logged
+          .map((facts) => facts['store'] ?? facts['topic'])
+          .sort()
+          .join(),
+        places,
+      );
+      for (const facts of logged) assert.equal(facts['change'], change);
+    }));
+}
+
+test('the records that a restore skips are counted in its warning', (t) =>
+  playApplication(async (app) => {
+    const builder = new StreamsBuilder();
+    builder.table('in', { ...texts, value: json, store: 'rows' });
+    const topology = builder.build({ optimize: 'all' });
+    await app.write('in', 'a=bad b=bad c={}');
+    await app.runThrough(topology, { onDeserializationError: 'continue' });
+    const warnings = warningsOf(t, app.world);
+    await app.runThrough(topology, { onDeserializationError: 'continue' });
+    assert.match(warnings(), /skipped records.*"total":2,"inRestore":2/);
+  }));
+
+test('keys whose schemas cannot be compared are logged once, and processed', (t) =>
+  playApplication(async (app) => {
+    const warnings = warningsOf(t, app.world);
+    t.mock.method(Deployment.prototype, 'readKeyIdsAtEnds', () =>
+      Promise.reject(new Error('no leader')),
+    );
+    const key = { ...serdes.string, prepare: async () => undefined };
+    await using streams = await app.start(
+      topologyOf((builder) => builder.table('in', { ...texts, key, store: 'rows' })),
+    );
+    for (const value of ['x', 'y']) {
+      await app.write('in', `\0\0\0\0\x01k=${value}`);
+      await app.caughtUp(streams);
+    }
+    assert.equal(warnings().match(/cannot compare the schemas.*"in".*no leader/g)?.length, 1);
+  }));
+
+test('only a few keys at each end of a topic are sampled', () =>
+  playApplication(async (app) => {
+    const keys = Array.from({ length: 5000 }, (_, index) => `${index}`);
+    await app.write('in', keys.map((key) => `${key}=x`).join(' '));
+    const sample = async (read: typeof readFirstKeys) =>
+      (await read(app.client, 'in', {}))?.map(({ key }) => `${key}`);
+    assert.deepEqual(await sample(readFirstKeys), keys.slice(0, 16));
+    assert.deepEqual(await sample(readLastKeys), keys.slice(-16));
+  }));
+
+for (const processingGuarantee of ['at_least_once', 'exactly_once_v2'] as const) {
+  test(`a deleted output topic is logged long before its records time out: ${processingGuarantee}`, (t) =>
+    playApplication(
+      async (app) => {
+        const warnings = warningsOf(t, app.world);
+        const topology = topologyOf((builder) => builder.stream('in', texts).to('out', texts));
+        await using streams = await app.start(topology, { processingGuarantee });
+        await app.write('in', 'a=1');
+        await app.until(async () => (await app.read('out')) !== '');
+        await app.client.admin().deleteTopics(['out']);
+        const startMs = app.world.clock.nowMs();
+        await app.write('in', 'a=2');
+        await Promise.race([streams.run(), app.until(() => /"topic":"out"/.test(warnings()))]);
+        assert.ok(app.world.clock.nowMs() - startMs < 15_000);
+        await app.client.admin().createTopics([{ name: 'out', partitions: 1 }]);
+        await app.until(async () => (await app.read('out')) === 'a=2');
+      },
+      { 'auto.create.topics.enable': 'false' },
+    ));
+}
+
+test('files that may have missed deletions, or have the view of another serde, are logged', (t) =>
+  playApplication(async (app) => {
+    const warnings = warningsOf(t, app.world);
+    const value = { ...serdes.string, deserialize: (bytes: Buffer, _where: object) => `${bytes}` };
+    const topology = topologyOf((builder) =>
+      builder
+        .stream('in', texts)
+        .joinGlobalTable(
+          builder.globalTable('other', { ...texts, value, store: 'rows' }),
+          String,
+          String,
+        ),
+    );
+    const run = async () => {
+      await app.write('other', 'a=1@1 b=2@1');
+      await app.runThrough(topology, { stateDir: '/state' });
+      return [/earlier run.*rows/.test(warnings()), /over a day old.*rows/.test(warnings())];
+    };
+    assert.deepEqual(
+      [await run(), await run()],
+      [
+        [false, false],
+        [true, false],
+      ],
+    );
+    const { clock } = app.world;
+    const nowMs = clock.nowMs.bind(clock);
+    t.mock.method(clock, 'nowMs', () => nowMs() + 2 * DAY_MS);
+    assert.deepEqual(await run(), [true, true]);
+  }));
+
+test('a history that is restored from its input is logged', (t) =>
+  playApplication(async (app) => {
+    const warnings = warningsOf(t, app.world);
+    const builder = new StreamsBuilder();
+    builder.table('in', { ...texts, store: 'rows', historyMs: 1000 });
+    await app.write('in', 'a=x');
+    await app.runThrough(builder.build({ optimize: 'all' }));
+    assert.match(warnings(), /restored from its input.*rows/);
+  }));

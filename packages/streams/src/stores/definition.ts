@@ -2,6 +2,7 @@
 
 import type { Content } from '@odradek/wire/records';
 import type { Headers } from '../records/headers.ts';
+import type { ChangeListener } from '../records/round-trip.ts';
 import type { Serde } from '../records/serde.ts';
 import type { ByteStores } from './byte-store.ts';
 
@@ -27,6 +28,8 @@ export interface Changelog {
    * must keep those bytes: a serde would write only the fields that it knows, and run its rules again.
    */
   readonly inputValue?: () => Content | undefined;
+  /** Is told of values that the store's serde changes. */
+  readonly listener?: ChangeListener;
   /** Without a time, it is the one at which it is written. */
   log(key: Content, value: Content | null, timestamp: number | undefined, headers: Headers): void;
 }

@@ -61,8 +61,12 @@ export class JoinBuffer<Key, Value> implements Store {
     this.#graceMs = graceMs;
     this.#bytes = context.bytes.open(definition.name);
     this.#changelog = context.changelogOf(definition);
-    this.#keys = new KeyCodec(key, this.#changelog.topic);
-    this.#values = new Codec(value, { topic: this.#changelog.topic, part: 'value' });
+    this.#keys = new KeyCodec(key, this.#changelog.topic, this.#changelog.listener);
+    this.#values = new Codec(
+      value,
+      { topic: this.#changelog.topic, part: 'value' },
+      this.#changelog.listener,
+    );
   }
 
   /** Says whether it waits now: one that comes later than the grace does not. */

@@ -34,8 +34,12 @@ export class JoinWindowStore<Key, Value> implements Store {
     this.#number = context.bytes.number('sequence', 0);
     this.#bytes = new WindowBytes(definition.name, context.bytes, { retentionMs });
     this.#changelog = context.changelogOf(definition);
-    this.#keys = new KeyCodec(key, this.#changelog.topic);
-    this.#values = new Codec(value, { topic: this.#changelog.topic, part: 'value' });
+    this.#keys = new KeyCodec(key, this.#changelog.topic, this.#changelog.listener);
+    this.#values = new Codec(
+      value,
+      { topic: this.#changelog.topic, part: 'value' },
+      this.#changelog.listener,
+    );
   }
 
   get size(): number {

@@ -6,6 +6,7 @@
 import type { Content } from '@odradek/wire/records';
 import { type ByteString, byteString } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
+import type { ChangeListener } from '../records/round-trip.ts';
 import type { Serde } from '../records/serde.ts';
 
 export class KeyCodec<Key> {
@@ -16,8 +17,8 @@ export class KeyCodec<Key> {
   /** The same as bytes. */
   bytes: ByteString = '';
 
-  constructor(serde: Serde<Key>, topic: string) {
-    this.#codec = new Codec(serde, { topic, part: 'key' });
+  constructor(serde: Serde<Key>, topic: string, listener?: ChangeListener) {
+    this.#codec = new Codec(serde, { topic, part: 'key' }, listener);
   }
 
   write(key: Key): ByteString {

@@ -59,8 +59,8 @@ export class KeyValueStoreWithHeaders<Key, Value> implements Store {
     this.#current = context.current;
     this.#bytes = context.bytes.open(name);
     this.#changelog = changelog;
-    this.#keys = new KeyCodec(key, changelog.topic);
-    this.#values = new Codec(value, { topic: changelog.topic, part: 'value' });
+    this.#keys = new KeyCodec(key, changelog.topic, changelog.listener);
+    this.#values = new Codec(value, { topic: changelog.topic, part: 'value' }, changelog.listener);
   }
 
   get(key: Key): ValueWithHeaders<Value> | null {

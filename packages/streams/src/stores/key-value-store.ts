@@ -35,8 +35,12 @@ export class KeyValueStore<Key, Value> implements Store {
     this.#recent = entriesMax === undefined ? undefined : new RecentKeys(entriesMax);
     this.#bytes = context.bytes.open(definition.name);
     this.#changelog = context.changelogOf(definition);
-    this.#keys = new KeyCodec(key, this.#changelog.topic);
-    this.#values = new Codec(value, { topic: this.#changelog.topic, part: 'value' });
+    this.#keys = new KeyCodec(key, this.#changelog.topic, this.#changelog.listener);
+    this.#values = new Codec(
+      value,
+      { topic: this.#changelog.topic, part: 'value' },
+      this.#changelog.listener,
+    );
   }
 
   get size(): number {

@@ -74,8 +74,12 @@ export class SuppressBuffer<Key, Value> implements Store {
     this.#size = bytes.number('size', 0);
     this.#bytes = bytes.number('bytes', 0);
     this.#changelog = context.changelogOf(definition);
-    this.#keys = new KeyCodec(key, this.#changelog.topic);
-    this.#values = new Codec(value, { topic: this.#changelog.topic, part: 'value' });
+    this.#keys = new KeyCodec(key, this.#changelog.topic, this.#changelog.listener);
+    this.#values = new Codec(
+      value,
+      { topic: this.#changelog.topic, part: 'value' },
+      this.#changelog.listener,
+    );
   }
 
   get size(): number {

@@ -49,8 +49,12 @@ export class TimestampedKeyValueStore<Key, Value> implements TableValues<Key, Va
     this.name = definition.name;
     this.#bytes = context.bytes.open(definition.name);
     this.#changelog = context.changelogOf(definition);
-    this.#keys = new KeyCodec(key, this.#changelog.topic);
-    this.#values = new Codec(value, { topic: this.#changelog.topic, part: 'value' });
+    this.#keys = new KeyCodec(key, this.#changelog.topic, this.#changelog.listener);
+    this.#values = new Codec(
+      value,
+      { topic: this.#changelog.topic, part: 'value' },
+      this.#changelog.listener,
+    );
   }
 
   get size(): number {

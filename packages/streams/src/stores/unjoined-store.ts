@@ -73,11 +73,15 @@ export class UnjoinedStore<Key, Left, Right> implements Store {
     this.#changelog = context.changelogOf(definition);
     const { topic } = context.changelogOf(sides.left);
     this.#keys = new KeyCodec(key, topic);
-    this.#left = new Codec(left, { topic, part: 'value' });
-    this.#right = new Codec(right, {
-      topic: context.changelogOf(sides.right).topic,
-      part: 'value',
-    });
+    this.#left = new Codec(left, { topic, part: 'value' }, this.#changelog.listener);
+    this.#right = new Codec(
+      right,
+      {
+        topic: context.changelogOf(sides.right).topic,
+        part: 'value',
+      },
+      this.#changelog.listener,
+    );
   }
 
   get size(): number {

@@ -58,8 +58,12 @@ export class VersionedKeyValueStore<Key, Value> implements TableValues<Key, Valu
     this.#last = context.bytes.open(definition.name);
     this.#ended = new Segments(definition.name, context.bytes, { retentionMs: historyMs });
     this.#changelog = context.changelogOf(definition);
-    this.#keys = new KeyCodec(key, this.#changelog.topic);
-    this.#values = new Codec(value, { topic: this.#changelog.topic, part: 'value' });
+    this.#keys = new KeyCodec(key, this.#changelog.topic, this.#changelog.listener);
+    this.#values = new Codec(
+      value,
+      { topic: this.#changelog.topic, part: 'value' },
+      this.#changelog.listener,
+    );
   }
 
   /** How many keys have a value. */

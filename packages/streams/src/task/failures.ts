@@ -60,6 +60,8 @@ export class Failures {
   readonly #output: TaskOutput;
   readonly #effects: Effects;
   skippedCount = 0;
+  /** Records that a restore has left out. The metrics have counted them when they were input. */
+  skippedAgainCount = 0;
   /** The last failure that was skipped, for the log. */
   lastSkipped: RecordFailure | undefined;
 
@@ -111,6 +113,7 @@ export class Failures {
     if (failure.error instanceof InfrastructureError) return false;
     const handler = this.#handlers[failure.stage];
     if ((typeof handler === 'function' ? handler(failure) : handler) !== 'continue') return false;
+    this.skippedAgainCount++;
     this.lastSkipped = failure;
     return true;
   }

@@ -6,7 +6,9 @@ import { Writer } from '../records/codec.ts';
 import { type Headers, hasAnyOf, withHeaders } from '../records/headers.ts';
 import { isPreparable } from '../records/preparable.ts';
 import { immediate, isAbsent, orNull, shown } from '../records/results.ts';
+import type { ChangeListener } from '../records/round-trip.ts';
 import { serializerOf } from '../records/serde.ts';
+import { formatOf } from '../records/serde-kinds.ts';
 import type { SinkNode } from '../topology/nodes.ts';
 import { type AsyncWork, type Operator } from '../topology/operator.ts';
 import { serdeFailure } from './failures.ts';
@@ -198,13 +200,21 @@ export class Sink implements Operator<unknown, unknown> {
     };
   }
 
+  /** Other programs read an output, so only what plain JSON loses is known to be lost there. */
+  #listenerFor(topic: string, serde: object): ChangeListener | undefined {
+    const listener = this.#task.changeListener('topic', topic);
+    const isInternal = this.#topic !== this.#node.topic;
+    if (isInternal) return listener;
+    return formatOf(serde) === 'json' ? { ...listener, acceptsToJson: true } : undefined;
+  }
+
   #writersFor(topic: string): Writers {
     const known = this.#writers.get(topic);
     if (known !== undefined) return known;
     const { key, value } = this.#node;
     const made = {
-      key: new Writer(key, { topic, part: 'key' }),
-      value: new Writer(value, { topic, part: 'value' }),
+      key: new Writer(key, { topic, part: 'key' }, this.#listenerFor(topic, key)),
+      value: new Writer(value, { topic, part: 'value' }, this.#listenerFor(topic, value)),
       recordCount: 0,
     };
     this.#writers.set(topic, made);

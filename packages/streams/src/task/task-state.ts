@@ -4,6 +4,7 @@ import type { Serializer } from '@odradek/client/any-world';
 import type { Content } from '@odradek/wire/records';
 import { type Headers, NO_HEADERS } from '../records/headers.ts';
 import { isPreparable } from '../records/preparable.ts';
+import type { ChangeListener } from '../records/round-trip.ts';
 import { readsOnlyBytes } from '../records/serde.ts';
 import { MemoryByteStores } from '../stores/byte-store.ts';
 import {
@@ -131,7 +132,23 @@ export class TaskState implements StoreHost {
     return {
       bytes: this.environment.disk?.get(store) ?? new MemoryByteStores(),
       current: this.current,
-      changelogOf: (definition) => this.#changelogOf(definition),
+      changelogOf: (definition) => ({
+        ...this.#changelogOf(definition),
+        listener: this.changeListener('store', store),
+      }),
+    };
+  }
+
+  changeListener(kind: 'store' | 'topic', name: string): ChangeListener {
+    const message = 'a serde does not read back what it was given';
+    const todo =
+      'keep times as numbers and collections as arrays or objects, or use a serde that keeps this field';
+    return {
+      onChanged: (change) =>
+        this.warnings.set(`${kind} ${name} ${change}`, {
+          message,
+          facts: { [kind]: name, change, todo },
+        }),
     };
   }
 

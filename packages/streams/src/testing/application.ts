@@ -20,6 +20,7 @@ export function topologyOf(define: (builder: StreamsBuilder) => unknown): Topolo
 
 export function playApplication(
   script: (application: Application) => Promise<void>,
+  settings: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   return playWithBroker(
     async (context) => {
@@ -29,7 +30,7 @@ export function playApplication(
         .createTopics(['in', 'other', 'out'].map((name) => ({ name, partitions: 1 })));
       await script(application);
     },
-    { settings: quickGroups, untilMs: 200_000 },
+    { settings: { ...quickGroups, ...settings }, untilMs: 200_000 },
   );
 }
 

@@ -4,7 +4,7 @@ import { INTERVAL_MS_MIN } from '../../stores/segments.ts';
 import { isGenerated } from '../../topology/generated-name.ts';
 import type { TopicSizes } from '../group/topic-sizes.ts';
 import { detourOf, problemOf, problemOfShortcut } from './detours.ts';
-import type { PlacedKey } from './last-keys.ts';
+import type { PlacedKey } from './key-samples.ts';
 import type { Manifest, StoreEntry } from './manifest.ts';
 import { doubtOfSchemas, problemOfCounts, problemOfOrigin, storeInputsOf } from './origins.ts';
 

@@ -21,8 +21,8 @@ import {
 } from './changes.ts';
 import { type DeployedApplication, describeDeployed } from './deployed.ts';
 import { detourOf } from './detours.ts';
+import { type PlacedKey, readFirstKeys, readLastKeys, schemaIdOf } from './key-samples.ts';
 import type { KeySchemas } from './key-schemas.ts';
-import { type PlacedKey, readFirstKeys, readLastKeys, schemaIdOf } from './last-keys.ts';
 import { type Manifest, manifestOf, neededPartitions } from './manifest.ts';
 import { problemOfCounts } from './origins.ts';
 import { ownersOf } from './owners.ts';

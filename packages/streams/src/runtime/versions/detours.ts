@@ -4,7 +4,7 @@
  */
 import { partitionForKey } from '@odradek/wire/records';
 import type { TopicSizes } from '../group/topic-sizes.ts';
-import { type PlacedKey, schemaIdOf } from './last-keys.ts';
+import { type PlacedKey, schemaIdOf } from './key-samples.ts';
 import type { Manifest, StoreEntry } from './manifest.ts';
 
 interface Detour {

@@ -5,6 +5,9 @@ import { findBounds } from '../log-bounds.ts';
 const PARTITIONS_MAX = 8;
 /** Enough to get past the markers of transactions. */
 const OFFSETS_MAX = 16;
+const KEYS_PER_PARTITION_MAX = 16;
+/** A broker returns the first batch even if it is larger. */
+const FIRST_BYTES_MAX = 16_384;
 const READ_MS_MAX = 3000;
 export const PREFIX_BYTES = 5;
 
@@ -19,7 +22,7 @@ export async function readLastKeys(
   topic: string,
   options: WaitOptions,
 ): Promise<readonly PlacedKey[] | undefined> {
-  return await readKeys(client, topic, options, OFFSETS_MAX);
+  return await readKeys(client, topic, options, 'last');
 }
 
 export async function readFirstKeys(
@@ -27,14 +30,14 @@ export async function readFirstKeys(
   topic: string,
   options: WaitOptions,
 ): Promise<readonly PlacedKey[] | undefined> {
-  return await readKeys(client, topic, options, Number.POSITIVE_INFINITY);
+  return await readKeys(client, topic, options, 'first');
 }
 
 async function readKeys(
   client: Client,
   topic: string,
   options: WaitOptions,
-  offsetsBeforeEnd: number,
+  end: 'first' | 'last',
 ): Promise<readonly PlacedKey[] | undefined> {
   const all = await findBounds(client.admin(), [topic], () => true, options);
   if (all.every(({ endOffset }) => endOffset === 0)) return undefined;
@@ -43,10 +46,11 @@ async function readKeys(
   await using consumer = client.consumer({
     fetchWaitMsMax: 100,
     isolation: 'read_uncommitted',
+    ...(end === 'first' ? { partitionBytesMax: FIRST_BYTES_MAX } : {}),
   });
   await consumer.assign(logs, options);
   for (const log of logs)
-    consumer.seek(log, Math.max(log.startOffset, log.endOffset - offsetsBeforeEnd));
+    consumer.seek(log, Math.max(log.startOffset, end === 'last' ? log.endOffset - OFFSETS_MAX : 0));
   const keys: PlacedKey[] = [];
   const unread = new Set(logs.map(({ partition }) => partition));
   while (unread.size > 0) {
@@ -55,8 +59,11 @@ async function readKeys(
     if (blocks.length === 0) break;
     for (const block of fresh) {
       consumer.pause([block]);
-      for (const { key } of block)
+      const countMax = keys.length + KEYS_PER_PARTITION_MAX;
+      for (const { key } of block) {
         if (key !== null) keys.push({ key: Buffer.from(key), partition: block.partition });
+        if (keys.length === countMax) break;
+      }
     }
   }
   return keys;
