@@ -283,6 +283,14 @@ export class Consumer<Key = Buffer, Value = Buffer>
     return this.#offsets.membership;
   }
 
+  /**
+   * The time since the coordinator last renewed the session; infinite without one. Beyond the
+   * session timeout, other members may have this consumer's partitions.
+   */
+  get sessionAgeMs(): number {
+    return this.#reader.sessionAgeMs;
+  }
+
   /** The group's leader and assignor; empty without a group, or if not known. */
   get leadership(): GroupLeadership {
     return this.#reader.leadership;

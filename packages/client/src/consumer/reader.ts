@@ -247,6 +247,10 @@ export class Reader {
     this.#setWaiting({ isWaiting: this.#isWaiting });
   }
 
+  get sessionAgeMs(): number {
+    return this.#world.clock.monotonicMs() - (this.#member?.renewedMs ?? Number.NEGATIVE_INFINITY);
+  }
+
   /** The leader and assignor of the group. */
   get leadership(): GroupLeadership {
     return this.#member?.leadership ?? NO_LEADERSHIP;

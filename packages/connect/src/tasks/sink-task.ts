@@ -17,9 +17,9 @@ import type { PartitionOffset, SinkConnector, SinkWriter } from '../plugin/conne
 import { parseConfig } from '../plugin/settings.ts';
 import { Serial, type Time, untilAborted } from '../waiting.ts';
 import { DeadLetters } from './dead-letters.ts';
-import { FreezeWatch } from './freeze-watch.ts';
 import { KnownTopics } from './known-topics.ts';
 import { FIRST_RETRY_MS, Pipeline } from './pipeline.ts';
+import { type Activity, SESSION_LOST, SessionWatch } from './session-watch.ts';
 import { Incoming, type StageName, sinkStages } from './stages.ts';
 import { watchSubscription } from './subscription-watch.ts';
 import type { TaskParts } from './task.ts';
@@ -100,8 +100,10 @@ class SinkLoop {
   /** The sink's work on the last batch. A failure ends the task, and does not reject this. */
   #writing: Promise<void> | undefined;
   #commitDueMs = 0;
-  readonly #freezes: FreezeWatch;
-  #isInCall = false;
+  readonly #session: SessionWatch;
+  #activity: Activity = 'idle';
+  /** Whether the sink has records to write or to flush. Without any, it can wait for a new session. */
+  #holdsRecords = false;
 
   constructor(parts: LoopParts, stack: AsyncDisposableStack) {
     const { setup, context, config, taskId } = parts;
@@ -115,7 +117,6 @@ class SinkLoop {
     );
     this.#parts = parts;
     this.#time = setup.time;
-    this.#freezes = new FreezeWatch(setup.time.clock, options);
     this.#knownTopics = new KnownTopics({
       ...parts,
       store: parts.workerOffsets,
@@ -128,7 +129,10 @@ class SinkLoop {
       autoCommit: false,
       onRevoked: (partitions) =>
         this.#step(() => this.#commit().then(() => this.#release(partitions))),
-      onLost: (partitions) => this.#step(() => this.#release(partitions)),
+      onLost: (partitions) => {
+        if (this.#holdsRecords) this.#dropRecords(SESSION_LOST);
+        return this.#step(() => this.#release(partitions));
+      },
       onOutOfRange: (position) =>
         context.setProblem(
           `gap ${keyOf(position)}`,
@@ -136,6 +140,7 @@ class SinkLoop {
           { lasts: true },
         ),
     });
+    this.#session = new SessionWatch(setup.time.clock, this.#consumer, options);
     void watchSubscription(parts, client, this.#consumer, this.#ended.signal);
   }
 
@@ -143,7 +148,7 @@ class SinkLoop {
     const signal = AbortSignal.any([this.#parts.context.signal, this.#ended.signal]);
     // Another task would write the same records again. The status shows a sink that hangs.
     this.#time.every(KEEP_ALIVE_MS, this.#ended.signal, () => {
-      if (!this.#endIfFrozen()) this.#consumer.keepAlive();
+      if (this.#checkSession()) this.#consumer.keepAlive();
     });
     this.#parts.onRunning();
     this.#scheduleCommit();
@@ -166,30 +171,37 @@ class SinkLoop {
     this.#ended.abort();
   }
 
-  /** The task then restarts from the committed offsets. */
-  #endIfFrozen(): boolean {
-    const frozenMs = this.#freezes.frozenMs();
-    if (frozenMs === undefined) return false;
-    const cause = `the worker stood still for ${Math.round(frozenMs / 1000)} s, so another task may have taken over`;
-    if (this.#isInCall)
-      this.#parts.context.setProblem(
-        'freeze',
-        `${cause}. A write was under way, and may have replaced newer data: compare the copy, or reset the connector's offsets to before the freeze`,
+  /** Returns whether the task may go on. */
+  #checkSession(): boolean {
+    const cause = this.#session.check(this.#activity);
+    if (cause !== undefined) this.#dropRecords(cause);
+    return cause === undefined;
+  }
+
+  /** Ends the task, which then restarts from the committed offsets. */
+  #dropRecords(cause: string): void {
+    const { context, closing } = this.#parts;
+    if (closing.signal.aborted && this.#ended.signal.aborted) return;
+    const message = `${cause}, so another task may have taken over`;
+    if (this.#activity === 'writing')
+      context.setProblem(
+        'session',
+        `${message}. A write was under way, and may have replaced newer data: compare the copy, or reset the connector's offsets to before that time`,
         { lasts: true },
       );
-    this.#ended.abort(new Error(cause));
-    this.#parts.closing.abort();
-    return true;
+    this.#ended.abort(new Error(message));
+    closing.abort();
   }
 
   async #call<Result>(call: () => Result | Promise<Result>): Promise<Result> {
-    if (this.#endIfFrozen()) this.#ended.signal.throwIfAborted();
-    this.#isInCall = true;
     try {
+      if (this.#holdsRecords) this.#activity = 'about to write';
+      if (!this.#checkSession()) this.#ended.signal.throwIfAborted();
+      if (this.#holdsRecords) this.#activity = 'writing';
       return await this.#parts.problems.during('a write of the sink', call);
     } finally {
-      this.#endIfFrozen();
-      this.#isInCall = false;
+      this.#checkSession();
+      this.#activity = 'idle';
     }
   }
 
@@ -274,7 +286,11 @@ class SinkLoop {
 
   async #write(records: readonly SinkRecord[], reached: readonly Reached[]): Promise<void> {
     const { writer, deadLetters, counters } = this.#parts;
-    if (records.length > 0) await this.#retrying(() => writer.write(records));
+    if (records.length > 0) {
+      this.#holdsRecords = true;
+      await this.#retrying(() => writer.write(records));
+      this.#holdsRecords = writer.flush !== undefined;
+    }
     await deadLetters?.send();
     counters.written += records.length;
     for (const each of reached) this.#written.set(keyOf(each), each);
@@ -289,6 +305,7 @@ class SinkLoop {
     const { writer, deadLetters } = this.#parts;
     await this.#untilWritten();
     const keptBack = (await this.#retrying(() => writer.flush?.())) ?? [];
+    this.#holdsRecords = keptBack.length > 0;
     await deadLetters?.send();
     await this.#store(this.#safeOffsets(keptBack));
     this.#scheduleCommit();
@@ -332,6 +349,7 @@ class SinkLoop {
     await this.#untilWritten();
     for (const partition of partitions) this.#written.delete(keyOf(partition));
     await this.#parts.writer.revoke?.(partitions);
+    if (this.#written.size === 0) this.#holdsRecords = false;
   }
 
   async #retrying<Result>(call: () => Result | Promise<Result>): Promise<Result> {

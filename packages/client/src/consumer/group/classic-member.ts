@@ -57,6 +57,10 @@ export class ClassicMember implements Participant {
     return { generationId: this.#generationId, memberId: this.#memberId, groupInstanceId };
   }
 
+  get renewedMs(): number | undefined {
+    return this.#generationId === NO_GENERATION ? undefined : this.#heartbeat.renewedMs;
+  }
+
   /** Whether `update` has work to do. */
   get needsUpdate(): boolean {
     return this.#mustJoin || this.#isLost || this.#failure !== undefined;
@@ -136,6 +140,7 @@ export class ClassicMember implements Participant {
       const assigned = await requestSync(this.#parts, joined, counts?.byTopic ?? new Map());
       this.#counts = counts;
       if (this.#hasLeft) return;
+      this.#heartbeat.renewedMs = this.#parts.cluster.world.clock.monotonicMs();
       this.#heartbeat.start({ memberId: this.#memberId, generationId: this.#generationId });
       await this.#applyAssignment(assigned);
       counters.rebalances.end();

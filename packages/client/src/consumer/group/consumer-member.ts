@@ -42,6 +42,7 @@ interface Reported {
 export class ConsumerMember<Target> implements Participant {
   /** The coordinator does not send it. */
   readonly leadership = NO_LEADERSHIP;
+  #renewedMs: number | undefined;
   readonly #parts: GroupParts;
   readonly #host: MemberHost;
   readonly #dialect: GroupDialect<Target>;
@@ -88,6 +89,10 @@ export class ConsumerMember<Target> implements Participant {
     const { groupInstanceId } = this.#parts.settings;
     const generationId = this.#epoch > JOIN_EPOCH ? this.#epoch : NO_MEMBERSHIP;
     return { generationId, memberId: this.#memberId, groupInstanceId };
+  }
+
+  get renewedMs(): number | undefined {
+    return this.#isLost ? undefined : this.#renewedMs;
   }
 
   get needsUpdate(): boolean {
@@ -224,6 +229,7 @@ export class ConsumerMember<Target> implements Participant {
     const before = epoch === JOIN_EPOCH ? undefined : this.#reported;
     const isOwnedKnown =
       before?.owned === reported.owned && before.targetCount === reported.targetCount;
+    const sentMs = this.#nowMs();
     const answer = await this.#heartbeat(epoch, {
       isIntroduction: before === undefined,
       topics: before?.topics === reported.topics ? undefined : topics,
@@ -244,6 +250,7 @@ export class ConsumerMember<Target> implements Participant {
     this.#reported = reported;
     if (!this.#isActive) return 0;
     this.#epoch = answer.memberEpoch;
+    this.#renewedMs = sentMs;
     counters.joins.end();
     this.#intervalMs = answer.heartbeatIntervalMs;
     if (answer.target !== null) {
@@ -294,6 +301,7 @@ export class ConsumerMember<Target> implements Participant {
   }
 
   #forgetMembership(): void {
+    this.#renewedMs = undefined;
     this.#epoch = JOIN_EPOCH;
     this.#reported = undefined;
     this.#target = undefined;

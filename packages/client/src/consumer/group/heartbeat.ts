@@ -19,6 +19,8 @@ interface HeartbeatEvents {
 }
 
 export class Heartbeat {
+  /** When the member joined, or sent the last heartbeat that renewed its session. */
+  renewedMs = Number.NEGATIVE_INFINITY;
   readonly #parts: GroupParts;
   readonly #events: HeartbeatEvents;
   #membership: Membership | undefined;
@@ -73,7 +75,7 @@ export class Heartbeat {
     counters.heartbeats
       .measure(coordinators.ask(groupId, wire.heartbeat, body, { lane, timeoutMs, codeOf }))
       .then(
-        (answer) => this.#onAnswer(membership, answer.errorCode),
+        (answer) => this.#onAnswer(membership, answer.errorCode, nowMs),
         () => undefined,
       )
       .finally(() => {
@@ -81,10 +83,11 @@ export class Heartbeat {
       });
   }
 
-  #onAnswer(membership: Membership, code: number): void {
+  #onAnswer(membership: Membership, code: number, sentMs: number): void {
     if (this.#membership !== membership) return;
     switch (code) {
       case errorCode.NONE:
+        this.renewedMs = sentMs;
         this.#answeredMs = this.#nowMs();
         return;
       case errorCode.COORDINATOR_NOT_AVAILABLE:
@@ -92,6 +95,7 @@ export class Heartbeat {
       case errorCode.NOT_COORDINATOR:
         return;
       case errorCode.REBALANCE_IN_PROGRESS:
+        this.renewedMs = sentMs;
         this.#answeredMs = this.#nowMs();
         return this.#events.onError(code);
       default:

@@ -30,6 +30,8 @@ export const NO_LEADERSHIP: GroupLeadership = { leaderId: '', assignor: '' };
  * a record.
  */
 export interface Participant {
+  /** When its session was last renewed, on the monotonic clock. Undefined without a session. */
+  readonly renewedMs: number | undefined;
   /** The identity for commits. Its generation or epoch is -1 while there is no membership. */
   readonly identity: CommitIdentity;
   readonly leadership: GroupLeadership;
