@@ -1,6 +1,8 @@
-/** Topics that were deleted while batches wait for them. Those would otherwise expire minutes later, without a word until then. */
+/** Topics and partitions that were deleted while batches wait for them. Those would otherwise expire minutes later, without a word until then. */
 import type { Cluster } from '../cluster/cluster.ts';
+import { ClientError } from '../errors/errors.ts';
 import type { ProducerSettings } from './options.ts';
+import type { PartitionQueue } from './partition-queue.ts';
 
 /** A broker may learn of a new topic a little later than another. */
 const REPORT_AFTER_MS = 3000;
@@ -32,6 +34,18 @@ export class MissingTopics {
       todo: 'create it again',
     });
     this.#settings.onTopicMissing?.(topic, { isMissing: true });
+  }
+
+  /** The error for the batches of a partition that its recreated topic does not have. */
+  fatalError({ topic, index, first }: PartitionQueue, nowMs: number): Error | undefined {
+    const { topology } = this.#cluster.metadata;
+    const count = topology.topic(topic)?.partitions.length ?? 0;
+    if (count === 0 || index < count || !topology.wasRecreated(topic)) return undefined;
+    if (first === undefined || nowMs - first.createdMs < REPORT_AFTER_MS) return undefined;
+    return new ClientError(
+      `${topic}-${index}: not written, because the topic was recreated with fewer partitions (${count})`,
+      { isRetriable: true, advice: 'Send the records again.' },
+    );
   }
 
   found(topic: string): void {

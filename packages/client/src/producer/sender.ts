@@ -142,7 +142,8 @@ export class Sender {
       }
       if (this.#transactions?.mayWrite(queue.topic, queue.index) === false) continue;
       const node = this.#nodeFor(queue);
-      const refusal = node === undefined ? undefined : this.#nodes.fatalError(node);
+      const refusal =
+        node === undefined ? this.#missing.fatalError(queue, nowMs) : this.#nodes.fatalError(node);
       if (refusal !== undefined) {
         for (const batch of queue.takeExpired(() => true)) this.#fail(batch, refusal);
         active.delete(queue);

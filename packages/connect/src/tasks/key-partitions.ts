@@ -50,6 +50,7 @@ export class KeyPartitions {
       }
       if (pin === null) continue;
       const asBefore = Buffer.concat([pin.firstPrefix, Buffer.from(key).subarray(pin.prefixBytes)]);
+      item.isPinned = true;
       item.record = { ...record, partition: partitionForKey(asBefore, pin.partitionCount) };
     }
   }

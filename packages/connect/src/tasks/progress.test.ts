@@ -327,3 +327,50 @@ test('after a freeze beyond its session, a sink drops what it holds, and warns o
   assert.deepEqual([runs[0], runs.at(-1)], [['0'], ['0', '1', '2']]);
   await shows(worker, 'frozen', 'RUNNING', /stood still for \d+ s.*may have replaced newer data/);
 });
+
+for (const type of ['int32', 'int64'] as const) {
+  test(`a source goes on when its topic returns with fewer partitions, with keys of int32 and then ${type}`, async () => {
+    const topic = `shrunk-${type}`;
+    await client.admin().createTopics([{ name: topic, partitions: 5 }]);
+    const recreated = Promise.withResolvers<void>();
+    const rows = (id: typeof type, value: string) =>
+      numbered(20).map((n) => ({
+        topic,
+        key: { id: Number(n) },
+        keySchema: schemas.struct({ id: schemas[id] }, 'Key'),
+        value: value + n,
+      }));
+    let runCount = 0;
+    const source = sourceConnector({
+      ...description,
+      name: 'Keyed',
+      async *read(task) {
+        if (runCount++ === 0) yield [...rows('int32', 'old'), ...rows(type, 'old')];
+        await recreated.promise;
+        if (type === 'int64') {
+          // The producer learns the new count before it gets keys whose partitions the worker chooses.
+          const written = Promise.withResolvers<void>();
+          task.onWritten(() => written.resolve());
+          yield [{ topic, partition: 0, value: 'first' }];
+          await written.promise;
+        }
+        yield rows(type, 'new');
+      },
+    });
+    await using worker = await start(source, {
+      'key.converter': 'JsonConverter',
+      'producer.delivery.timeout.ms': '3600000',
+    });
+    await worker.put(topic, { 'connector.class': 'Keyed' });
+    await firstRecords(client, topic, 40);
+    await client.admin().deleteTopics([topic]);
+    await client.admin().createTopics([{ name: topic, partitions: 1 }]);
+    recreated.resolve();
+    await using other = new Client({ bootstrapServers: broker.bootstrapServers });
+    const consumer = other.consumer({ topics: topic, autoOffsetReset: 'earliest' });
+    const missing = new Set(rows(type, 'new').map(({ value }) => value));
+    for await (const { value } of consumer.records({ signal: AbortSignal.timeout(60_000) }))
+      if (missing.delete(String(value)) && missing.size === 0) break;
+    assert.equal(missing.size, 0);
+  });
+}

@@ -221,7 +221,7 @@ class SourceLoop {
         if (full !== undefined) await full;
       } catch (error) {
         if (!(error instanceof UsageError)) throw error;
-        this.#skip(item, producing, explained(error, item.topic));
+        this.#refuse(item, error);
       }
     }
   }
@@ -251,9 +251,18 @@ class SourceLoop {
       return item.isDropped ? undefined : (await this.#producer.send(item)).offset;
     } catch (error) {
       if (!(error instanceof UsageError) && !isBrokerError(error, 'MESSAGE_TOO_LARGE')) throw error;
-      this.#skip(item, producing, explained(error, item.topic));
+      this.#refuse(item, error);
       return undefined;
     }
+  }
+
+  #refuse(item: Outgoing, error: unknown): void {
+    // Not the record's fault: a restart counts the partitions again.
+    if (item.isPinned && / has partitions 0 to /.test(messageOf(error)))
+      throw new Error(`the topic ${item.topic} was recreated with fewer partitions`, {
+        cause: error,
+      });
+    this.#skip(item, producing, explained(error, item.topic));
   }
 
   readonly #skip = ({ source }: Outgoing, stage: StageName, error: unknown): void => {

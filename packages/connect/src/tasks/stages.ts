@@ -33,6 +33,8 @@ export class Outgoing implements Item {
   readonly source: SourceRecord;
   record: ConnectRecord;
   isDropped = false;
+  /** Whether the worker has chosen its partition, from a count that may be outdated. */
+  isPinned = false;
   key: Content | null = null;
   value: Content | null = null;
   headers: { readonly key: string; readonly value: Content | null }[] | undefined = undefined;
