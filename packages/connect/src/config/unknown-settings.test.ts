@@ -13,6 +13,14 @@ const setup = await setUp({
   plugins: [
     sinkConnector({ name: 'Lenient', summary: '', settings, open }),
     sinkConnector({
+      name: 'Local',
+      summary: '',
+      settings,
+      open,
+      otherSettings: [],
+      opensNoConnection: true,
+    }),
+    sinkConnector({
       ...{ name: 'Strict', summary: '', settings, open },
       otherSettings: ['history.*'],
       unsupported: {
@@ -66,4 +74,22 @@ test('an unsupported setting is refused by its value', async () => {
   assert.deepEqual(await findings(harmless), { errors: '', warnings: '' });
   assert.match((await findings({ 'heartbeat.ms': '5' })).errors, /only supported as "0": there/);
   assert.match((await findings({ 'column.hash.12': 'a' })).errors, /^column\.hash\.12 is not supp/);
+});
+
+test('a login is only warned of if the connector opens no connection', async () => {
+  const local = (name: string) => findings({ 'connector.class': 'Local', [name]: 'a' });
+  assert.deepEqual(await local('connection.password'), {
+    errors: '',
+    warnings: 'connection.password is not a setting of Local. Remove it.',
+  });
+  assert.match((await findings({ 'connection.password': 'a' })).errors, /or security/);
+  for (const name of [
+    'password',
+    'file.password',
+    'ssl.key.password',
+    'consumer.sasl.jaas.config',
+    'security.protocol',
+    'fields.mask',
+  ])
+    assert.match((await local(name)).errors, /or security/, name);
 });

@@ -30,6 +30,8 @@ const ofWorker = [
 ];
 const unsafeWords =
   /(white|black|allow|deny|block)list|include|exclude|filter|mask|truncate|redact|ssl|tls|sasl|auth|password|secret|token|credential|encrypt|kerberos|security/i;
+/** Other passwords may ask for encryption, or be meant for the task's Kafka clients or converters. */
+const loginPasswords = ['connection.password', 'database.password'];
 
 export function unknownConnectorSettings(
   plugins: Plugins,
@@ -93,8 +95,10 @@ function unknownTo(
     .filter((name) => !known.some((pattern) => matchesName(pattern, name)))
     .map((name) => {
       const nearest = nearestName(name, own);
+      const isIdleLogin = plugin.opensNoConnection === true && loginPasswords.includes(name);
       // Without the list, the plugin may read the setting from its properties.
-      const isUnsafe = otherSettings !== undefined && unsafeWords.test(`${name} ${nearest ?? ''}`);
+      const isUnsafe =
+        otherSettings !== undefined && !isIdleLogin && unsafeWords.test(`${name} ${nearest ?? ''}`);
       const effect = isUnsafe ? ', and it looks like a filter, a mask or security' : '';
       const advice = nearest === undefined ? 'Remove it.' : `Did you mean ${prefix}${nearest}?`;
       const message = `${prefix}${name} is not a setting of ${plugin.name}${effect}. ${advice}`;

@@ -20,4 +20,6 @@ export interface Description<Own extends Settings = Settings> {
    * empty one, an unknown setting that looks like a filter, a mask or security is refused.
    */
   readonly otherSettings?: readonly string[];
+  /** It logs in nowhere, so a stray `connection.password` or `database.password` only gets a warning. */
+  readonly opensNoConnection?: boolean;
 }

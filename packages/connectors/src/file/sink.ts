@@ -24,6 +24,7 @@ export const fileSink = sinkConnector({
   },
 
   otherSettings: [],
+  opensNoConnection: true,
 
   async *tasks({ config }, tasksMax) {
     const rotates = (config['rotate.bytes'] ?? config['rotate.interval.ms']) !== null;

@@ -15,6 +15,7 @@ export const fileSource = sourceConnector({
   summary: 'Follows files of text, CSV or NDJSON as they grow and are rotated.',
   settings: sourceSettings,
   otherSettings: [],
+  opensNoConnection: true,
   supportsExactlyOnce: true,
 
   async *read(task) {

@@ -32,6 +32,7 @@ export const journaldSource = sourceConnector({
   supportsExactlyOnce: true,
   settings,
   otherSettings: [],
+  opensNoConnection: true,
 
   async *read(task) {
     const { topic, directory, start } = task.config;
