@@ -134,6 +134,16 @@ export function isCompressedRotationOf(path: string, other: string): boolean {
   return compressionSuffix.test(other) && isRotationOf(path, other.replace(compressionSuffix, ''));
 }
 
+/** For a file whose name starts alike. Also true of `app.log.gz` and `app-2024-01-31.log.gz`. */
+export function mayBeCompressedFrom(path: string, other: string): boolean {
+  if (!compressionSuffix.test(other)) return false;
+  const plain = other.replace(compressionSuffix, '');
+  const [own, others] = [path, plain].map((each) =>
+    basename(each).replaceAll(/[-._]\d[\d_TZ-]*/g, ''),
+  );
+  return own === others;
+}
+
 /** Whether a file lies between these two by their numbers, as between `app.log.3` and `app.log.1`. */
 export function skipsNumber(one: string, other: string): boolean {
   const [first, second] = [one, other].map((path) => Number(/\.(\d{1,4})$/.exec(path)?.[1]));

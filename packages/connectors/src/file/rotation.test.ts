@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { exampleSource } from '../testing/examples.ts';
 
@@ -206,3 +207,23 @@ test('a rotation to a name that the glob matches is in the status', async () => 
   await source.take(1);
   assert.match([...source.problems.values()].join(), /rotated from \S+app.log, so its lines/);
 });
+
+for (const name of ['app.log.1.gz', 'app.log.gz', 'app-2024-01-31.0.log.gz']) {
+  test(`a rotation straight to ${name} is in the status, unless all of it was read`, async () => {
+    for (const unread of ['b\n', '']) {
+      using folder = fs.mkdtempDisposableSync(join(tmpdir(), 'odradek-rotation-'));
+      const file = join(folder.path, 'app.log');
+      fs.writeFileSync(file, 'a\n');
+      await using source = await exampleSource('files#app-log', { file, 'poll.interval.ms': '1' });
+      await source.take(1);
+      source.commit();
+      await source.stop();
+      fs.writeFileSync(join(folder.path, name), gzipSync(`a\n${unread}`));
+      fs.rmSync(file);
+      fs.writeFileSync(file, 'c\n');
+      await source.restart();
+      assert.equal((await source.take(1))[0]?.value, 'c');
+      assert.match([...source.problems.values()].join(), unread ? /may be missing/ : /^$/);
+    }
+  });
+}

@@ -1,5 +1,5 @@
 /** Finds the file that has an offset after rotations, and those that were written after it. */
-import { stat } from 'node:fs/promises';
+import { open, stat } from 'node:fs/promises';
 import {
   differsOnlyInNumbers,
   type FoundFile,
@@ -7,6 +7,7 @@ import {
   isCompressedRotationOf,
   isNumbered,
   isRotationOf,
+  mayBeCompressedFrom,
   similarFiles,
   skipsNumber,
 } from './names.ts';
@@ -14,6 +15,8 @@ import { type FileOffset, OpenFile } from './open-file.ts';
 
 /** All are opened before the first is read, since further rotations rename or delete them. */
 const OPEN_FILES_MAX = 200;
+/** A gzip file ends with the size of its content, modulo 2^32 (RFC 1952). */
+const GZIP_SIZE_BYTES = 4;
 
 interface Known {
   readonly offset: FileOffset;
@@ -90,6 +93,20 @@ export async function hasHole(
   );
 }
 
+/** For an offset whose file is gone: whether lines after it may be in compressed files. */
+export async function hasCompressedRest(
+  path: string,
+  { position, modified = 0 }: FileOffset,
+): Promise<boolean> {
+  // Some programs keep only the seconds of a file's time.
+  const sinceMs = Math.floor(modified / 1000) * 1000;
+  const [first, ...later] = (await similarFiles(path)).filter(
+    (each) => mayBeCompressedFrom(path, each.path) && each.stats.mtimeMs >= sinceMs,
+  );
+  if (first === undefined) return false;
+  return later.length > 0 || (await gzippedSizeOf(first)) !== position % 2 ** 32;
+}
+
 /** The rotated file that has the offset's inode. It is looked for at `lastPath` first. */
 export async function findRotated(
   path: string,
@@ -134,4 +151,14 @@ async function reopened({ path, stats }: FoundFile): Promise<OpenFile | undefine
   if (file?.stats.ino === stats.ino) return file;
   await file?.[Symbol.asyncDispose]();
   return undefined;
+}
+
+/** Undefined for another format, or if the file cannot be read. */
+async function gzippedSizeOf({ path, stats }: FoundFile): Promise<number | undefined> {
+  if (!path.endsWith('.gz') || stats.size < GZIP_SIZE_BYTES) return undefined;
+  await using file = await open(path).catch(() => undefined);
+  const end = await file?.read(Buffer.alloc(GZIP_SIZE_BYTES), {
+    position: stats.size - GZIP_SIZE_BYTES,
+  });
+  return end?.buffer.readUInt32LE();
 }

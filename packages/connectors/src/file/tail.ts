@@ -10,7 +10,7 @@ import {
 import { TextError } from '@odradek/world/text';
 import type { FoundFile } from './names.ts';
 import { type FileOffset, OpenFile } from './open-file.ts';
-import { findRotated, hasHole, openBacklog } from './rotation.ts';
+import { findRotated, hasCompressedRest, hasHole, openBacklog } from './rotation.ts';
 import type { SourceConfig } from './settings.ts';
 import { FileChanged, type Piece, readPieces } from './text-file.ts';
 
@@ -149,7 +149,7 @@ export class Tail {
     const hasRotated =
       files.length > 1 || (files.length > 0 && main.offset.inode !== live.stats.ino);
     if (hasRotated && (await hasHole(this.#path, files, main.offset))) this.#reportGap();
-    if (hasOffset === false) this.#startAgain(files);
+    if (hasOffset === false) await this.#startAgain(files);
     else if (main.offset.inode === NO_INODE && files[0] !== undefined) this.#startAt(files[0]);
     else if (files[0] === live) this.#reportRewritten(live);
     for (const [index, file] of files.entries()) {
@@ -203,9 +203,9 @@ export class Tail {
     this.#task.advance(this.#main.partition, this.#main.offset);
   }
 
-  #startAgain([oldest]: readonly OpenFile[]): void {
+  async #startAgain([oldest]: readonly OpenFile[]): Promise<void> {
     if (oldest === undefined) return;
-    if (oldest.path === this.#path)
+    if (oldest.path === this.#path && !(await hasCompressedRest(this.#path, this.#main.offset)))
       this.#task.log.warn(
         'the file was truncated or replaced: reading it from the start; unread lines of the old one are lost',
         {
@@ -232,7 +232,7 @@ export class Tail {
   #reportGap(): void {
     this.#task.setProblem(
       `gap ${this.#path}`,
-      `a rotated file was deleted or compressed, and lines of it may be missing: ${this.#path} goes on with the files that are left. Restart the task to clear this`,
+      `a rotated file was deleted or compressed, and lines of it may be missing: ${this.#path} goes on with the files that are left. With logrotate, use delaycompress. Restart the task to clear this`,
       { lasts: true },
     );
   }
