@@ -1,76 +1,37 @@
-/** Turns the events of the binary log into changes. */
+/** Follows the transactions of the binary log, and turns their events into changes. */
 
 import { isAscii } from 'node:buffer';
-import { crc32 } from 'node:zlib';
 import { ConfigError, type Struct } from '@odradek/connect';
 import { ByteReader } from '../capture/byte-reader.ts';
 import { sourceFields } from '../capture/envelope.ts';
 import type { Feed } from '../capture/feed.ts';
 import type { Change, Row, TableEvents } from '../capture/table-events.ts';
+import {
+  Checksums,
+  codes,
+  decodeBeginning,
+  decodeHeader,
+  decodeQuery,
+  decodeTableName,
+  fullRowsOf,
+  type Header,
+  rowEvents,
+  USES_TEMPORARY_TABLE,
+} from './binlog-events.ts';
 import type { Cascades } from './cascades.ts';
 import type { ServerTraits } from './catalog.ts';
 import type { Decoder } from './charsets.ts';
-import { eventsOfPayload, inflated } from './compression.ts';
-import { GtidSet, uuidOf } from './gtids.ts';
+import { eventsOfPayload } from './compression.ts';
+import { GtidSet } from './gtids.ts';
 import { HeldTransactions } from './held-transactions.ts';
 import { type BinlogOffset, LogPosition, type Place } from './position.ts';
 import { collationIn } from './query-charset.ts';
 import { isRead, type MysqlConfig } from './settings.ts';
 import { parseStatement, type Statement } from './statements.ts';
-import { decodeTableMap, hasBit, packed } from './table-map.ts';
+import { decodeTableMap } from './table-map.ts';
 import type { MysqlTable } from './type-codes.ts';
 
-const HEADER_BYTES = 19;
-const CODE_AT = 4;
-const FLAGS_AT = 17;
-/** Set in the format event while its file is open, and left out of the checksum. */
-const IN_USE_FLAG = 1;
-/** In MariaDB's GTID event. */
-const PREPARED_XA_FLAG = 64;
-const CHECKSUM_BYTES = 4;
-/** A flag of the header, `LOG_EVENT_THREAD_SPECIFIC_F`. */
-const USES_TEMPORARY_TABLE = 4;
-/** What LOAD DATA has before its statement, beyond the fields of a query. */
-const LOAD_FIELDS_BYTES = 13;
 const TABLES_MAX = 4096;
-const codes = {
-  query: 2,
-  rotate: 4,
-  format: 15,
-  commit: 16,
-  load: 18,
-  tableMap: 19,
-  incident: 26,
-  gtid: 33,
-  anonymousGtid: 34,
-  previousGtids: 35,
-  prepare: 38,
-  partialUpdate: 39,
-  payload: 40,
-  taggedGtid: 42,
-  mariadbGtid: 162,
-  compressedQuery: 165,
-};
-/** Each kind has three codes: for inserts, updates and deletes. */
-const rowEvents = new Map(
-  [
-    { first: 23, hasExtra: false, isCompressed: false },
-    { first: 30, hasExtra: true, isCompressed: false },
-    { first: 166, hasExtra: false, isCompressed: true },
-    { first: 169, hasExtra: true, isCompressed: true },
-  ].flatMap((kind) =>
-    (['c', 'u', 'd'] as const).map((op, index) => [kind.first + index, { ...kind, op }] as const),
-  ),
-);
-
-interface Header {
-  readonly seconds: number;
-  readonly code: number;
-  readonly serverId: number;
-  readonly size: number;
-  readonly end: number;
-  readonly flags: number;
-}
 
 export interface DecodedTable {
   readonly events: TableEvents;
@@ -106,8 +67,7 @@ export class Binlog {
   readonly #tables = new Map<number, MappedTable>();
   /** What is left of a compressed or a held transaction, with the next step last. */
   readonly #backlog: (Buffer | (() => void))[] = [];
-  /** Unknown until the first format event. */
-  #checksumBytes: number | undefined;
+  #checksums = new Checksums();
   #gtid: string | null = null;
   #hasCapturedRows = false;
   #lastEnd = 0;
@@ -139,7 +99,7 @@ export class Binlog {
 
   apply(event: Buffer): Waiting {
     try {
-      return this.#decode(this.#verified(event));
+      return this.#decode(this.#checksums.verified(event));
     } catch (cause) {
       throw this.#explained(cause);
     }
@@ -157,24 +117,15 @@ export class Binlog {
 
   #decode(event: Buffer): Waiting {
     const reader = new ByteReader(event);
-    const header = {
-      seconds: reader.littleEndian(4),
-      code: reader.byte(),
-      serverId: reader.littleEndian(4),
-      size: reader.littleEndian(4),
-      end: reader.littleEndian(4),
-      flags: reader.littleEndian(2),
-    };
-    reader.at = HEADER_BYTES;
+    const header = decodeHeader(reader);
     this.#lastEnd = header.code === codes.rotate ? 0 : header.end;
     const position = this.#position;
     const matters = !position.isOld || this.#held.isHolding;
     switch (header.code) {
       case codes.rotate:
         // The first one only repeats what was asked for.
-        if (this.#checksumBytes !== undefined)
-          position.reach(reader.littleEndian(8), reader.text());
-        this.#checksumBytes = undefined;
+        if (this.#checksums.hasSeenFormat) position.reach(reader.littleEndian(8), reader.text());
+        this.#checksums = new Checksums();
         break;
       case codes.format:
         position.beginFile(header.seconds);
@@ -216,36 +167,17 @@ export class Binlog {
     return undefined;
   }
 
-  /** Returns the event without its CRC-32, if the file has checksums. */
-  #verified(event: Buffer): Buffer {
-    const isFormat = event[CODE_AT] === codes.format;
-    // The byte before a format event's checksum names the algorithm of the file; 0 is none.
-    if (isFormat) this.#checksumBytes ??= event.at(-1 - CHECKSUM_BYTES) === 0 ? 0 : CHECKSUM_BYTES;
-    if (this.#checksumBytes !== CHECKSUM_BYTES) return event;
-    const body = event.subarray(0, -CHECKSUM_BYTES);
-    const covered = isFormat ? body.with(FLAGS_AT, body.readUInt8(FLAGS_AT) & ~IN_USE_FLAG) : body;
-    if (crc32(covered) === event.readUInt32LE(body.length)) return body;
-    throw new RangeError('an event does not match its checksum');
-  }
-
-  #begin({ code, serverId, end, size }: Header, reader: ByteReader): void {
+  #begin(header: Header, reader: ByteReader): void {
     const position = this.#position;
-    position.reach(end - size);
+    position.reach(header.end - header.size);
     if (this.#tables.size > TABLES_MAX) this.#tables.clear();
     this.#held.close();
     this.#hasCapturedRows = false;
-    this.#gtid = null;
-    if (code === codes.gtid) {
-      reader.skip(1);
-      const gtid = { server: uuidOf(reader), number: reader.littleEndian(8) };
-      this.#gtid = `${gtid.server}:${gtid.number}`;
-      position.beginTransaction(gtid);
-    } else position.beginTransaction(undefined);
-    if (!position.isOld) this.#held.begin(position.reading, { isXa: false });
-    if (code !== codes.mariadbGtid) return;
-    const sequence = reader.littleEndian(8);
-    this.#gtid = `${reader.littleEndian(4)}-${serverId}-${sequence}`;
-    if (reader.byte() & PREPARED_XA_FLAG) this.#held.begin(position.reading, { isXa: true });
+    const { id, mysqlGtid, isXa } = decodeBeginning(header, reader);
+    this.#gtid = id;
+    position.beginTransaction(mysqlGtid);
+    if (isXa === true || !position.isOld)
+      this.#held.begin(position.reading, { isXa: isXa === true });
   }
 
   #commit(header: Header): void {
@@ -293,10 +225,7 @@ export class Binlog {
       this.#held.hold(reader.buffer, known);
       return undefined;
     }
-    reader.skip(3);
-    const db = reader.terminated();
-    reader.skip(1);
-    const table = reader.terminated();
+    const { db, table } = decodeTableName(reader);
     const mapped = {
       db,
       table,
@@ -344,17 +273,9 @@ export class Binlog {
     if (child !== undefined && op === 'd')
       this.#reportCascade(child, `rows of ${db}.${table} were deleted`);
     if (decoded === undefined) return;
-    reader.skip(2);
-    if (kind.hasExtra) reader.skip(reader.littleEndian(2) - 2);
-    const columnCount = packed(reader);
-    for (let images = op === 'u' ? 2 : 1; images > 0; images--) {
-      const present = reader.bytes((columnCount + 7) >> 3);
-      for (let index = 0; index < columnCount; index++)
-        if (!hasBit(present, index))
-          throw this.#unreadable('a session without binlog_row_image=FULL');
-    }
+    const rows = fullRowsOf(kind, reader);
+    if (rows === undefined) throw this.#unreadable('a session without binlog_row_image=FULL');
     const source = { ...this.#source(header), db, table };
-    const rows = kind.isCompressed ? inflated(reader) : reader;
     for (let row = 0; rows.hasMore; row++) {
       const change: Change = {
         op,
@@ -376,14 +297,7 @@ export class Binlog {
   }
 
   #query(header: Header, reader: ByteReader): Waiting {
-    reader.skip(11);
-    const size = reader.littleEndian(2);
-    reader.skip(header.code === codes.load ? LOAD_FIELDS_BYTES : 0);
-    const variables = reader.bytes(size);
-    const db = reader.terminated();
-    const rest = header.code === codes.compressedQuery ? inflated(reader) : reader;
-    const bytes = rest.buffer.subarray(rest.at);
-    const text = rest.text();
+    const { db, variables, bytes, text } = decodeQuery(header, reader);
     if (text === 'BEGIN') return undefined;
     if (text === 'COMMIT') this.#commit(header);
     else if (text.startsWith('XA ')) this.#xa(header, text);
@@ -508,9 +422,4 @@ export function binlogSource(config: MysqlConfig, { file, pos }: Place, micros: 
     thread: null,
     query: null,
   };
-}
-
-/** When the file was begun, if this is its format event. */
-export function creationTimeOf(event: Buffer): number | undefined {
-  return event[CODE_AT] === codes.format ? event.readUInt32LE() : undefined;
 }

@@ -1,5 +1,5 @@
 /** Whether a server has the log at a stored offset, or the same transactions in a log of its own. */
-import { creationTimeOf } from './binlog.ts';
+import { creationTimeOf } from './binlog-events.ts';
 import type { ServerTraits } from './catalog.ts';
 import type { MysqlConnection } from './connection.ts';
 import type { BinlogOffset } from './position.ts';
