@@ -42,6 +42,28 @@ export const publicationChecks: Checks<SqlServer> = {
     assert.deepEqual(await server.sql('SELECT id, n FROM cased'), [['ab', '2']]);
   },
 
+  async 'numerics keep their zeros outside the key, and dropped array bounds are in the status'(
+    server,
+  ) {
+    const { config, sql } = await ownDatabase(server, 'exact');
+    await sql(`CREATE TABLE bounded (id numeric PRIMARY KEY, n numeric, a int[], b int[]);
+      INSERT INTO bounded VALUES (1.0, 1.0, '[0:1]={7,8}', '{7,8}')`);
+    await using source = await openSource(config('bounded'));
+    assert.deepEqual(fields(await source.take(1), 'after'), [
+      {
+        id: { scale: 0, value: 'AQ==' },
+        n: { scale: 1, value: 'Cg==' },
+        a: [7, 8],
+        b: [7, 8],
+      },
+    ]);
+    await showsProblem(source, /bounded\.a has arrays whose first index is not 1/);
+    assert.doesNotMatch([...source.problems.values()].join(), /bounded\.b/);
+    await sql('UPDATE bounded SET b[0] = 6');
+    await source.take(1);
+    await showsProblem(source, /bounded\.b has arrays/);
+  },
+
   async 'a column may be called __proto__'(server) {
     const { config, sql } = await ownDatabase(server, 'odd_name');
     await sql(

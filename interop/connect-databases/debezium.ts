@@ -1,7 +1,7 @@
 /** Debezium on Java's worker, and our connectors on ours, capture the same tables. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { type Properties, parseJson } from '@odradek/connect';
+import { Decimal, type Properties, parseJson } from '@odradek/connect';
 import { startNode } from '../harness/brokers/nodes.ts';
 import { qualified } from './capture-scenes.ts';
 import type { Score } from './checks.ts';
@@ -21,6 +21,7 @@ interface Case {
 /** Times of reading, positions of the two snapshots, and texts about the program. */
 const incomparable =
   /\.(ts_[mun]s|doc)$|source\.(version|sequence|thread)$|^\.0\..*source\.(lsn|txId)$/;
+const COMPARED_SCALE = 30;
 const unwrap = {
   transforms: 'row',
   'transforms.row.type': 'io.debezium.transforms.ExtractNewRecordState',
@@ -195,6 +196,11 @@ async function leavesOfTopic(
 
 function leaves(tree: unknown, path: string): [string, string][] {
   if (typeof tree !== 'object' || tree === null) return [[path, `${typeof tree} ${tree}`]];
+  // Debezium drops the trailing zeros of a numeric without a scale, so only the numbers are compared.
+  if (path.includes('.value.payload.') && 'scale' in tree && 'value' in tree) {
+    const number = Decimal.fromBytes(Buffer.from(String(tree.value), 'base64'), Number(tree.scale));
+    return [[path, String(number.withScale(COMPARED_SCALE))]];
+  }
   return Object.entries(tree).flatMap(([name, child]) =>
     leaves(child, `${path}.${child?.field ?? name}`),
   );

@@ -2,7 +2,7 @@
 import type { SourceRecord, Struct } from '@odradek/connect';
 import type { CaptureTask } from './change-log.ts';
 import { type SnapshotRequest, surplusKey } from './findings.ts';
-import { reportLossyKey } from './lossy-keys.ts';
+import { reportLosses } from './losses.ts';
 import type { Change, Row, TableEvents } from './table-events.ts';
 import type { Transactions } from './transactions.ts';
 
@@ -51,7 +51,7 @@ export class Feed {
     }
     this.#parts.onTable?.(events, Number(source['ts_ms']));
     const records = events.changed(change, source);
-    reportLossyKey(this.#task, events);
+    reportLosses(this.#task, events);
     if (change.op === 't' && records.length === 0)
       this.#task.setProblem(
         surplusKey(table),

@@ -7,7 +7,7 @@ import { DataError, type Position, type SourceRecord } from '@odradek/connect';
 import type { CaptureTask, ChangeLog, KeyRange } from './change-log.ts';
 import { type SnapshotRequest, surplusKey } from './findings.ts';
 import type { HiddenColumns } from './hidden-columns.ts';
-import { reportLossyKey } from './lossy-keys.ts';
+import { reportLosses } from './losses.ts';
 import type { Scope } from './scope.ts';
 
 const BUSY_RETRY_MS = 50;
@@ -165,7 +165,7 @@ export class IncrementalSnapshots {
       else this.#hidden.check(chunk.events);
       if (records.length > 0) yield records;
       records = rows.map((row) => chunk.events.read(row, source));
-      reportLossyKey(this.#task, chunk.events);
+      reportLosses(this.#task, chunk.events);
     }
     request.range = chunk.rest;
     if (chunk.rest === undefined) {

@@ -2,7 +2,7 @@
 import { ConfigError, type Position, type SourceRecord } from '@odradek/connect';
 import { eachUnlessSilent, unlessSilent } from '../tasks/silence.ts';
 import type { Batch, CaptureTask, ChangeLog } from './change-log.ts';
-import { reportLossyKey } from './lossy-keys.ts';
+import { reportLosses } from './losses.ts';
 import { Scope } from './scope.ts';
 import { stream } from './streaming.ts';
 
@@ -85,7 +85,7 @@ async function* snapshot(
         records.push(events.read(row, latest));
         mark = 'true';
       }
-      reportLossyKey(task, events);
+      reportLosses(task, events);
     }
   }
   if (latest !== undefined) latest.snapshot = 'last';

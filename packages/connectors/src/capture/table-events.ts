@@ -11,7 +11,7 @@ import {
 import { type Cell, type Column, parseCell, structOf } from '../sql/columns.ts';
 import { envelopeSchema, holdsText, placeholderOf, zeroOf } from './envelope.ts';
 import { anyOf, isIncluded } from './filters.ts';
-import { lossOf } from './lossy-keys.ts';
+import { lossOf, type ValueLoss } from './losses.ts';
 import { masked } from './masks.ts';
 import type { CaptureConfig } from './settings.ts';
 
@@ -67,6 +67,9 @@ export class TableEvents {
   /** The key columns that are watched for values that their type cannot hold. */
   #lossyColumns: readonly Placed[];
   #keyLoss: string | undefined;
+  /** The columns whose type may drop a part of a value, and has not yet. */
+  #watchedColumns: readonly Placed[];
+  readonly #valueLosses: ValueLoss[] = [];
   #schemas: { readonly key: Schema | undefined; readonly value: Schema } | undefined;
 
   constructor({ name, columns, key, names }: Table, config: CaptureConfig, sourceSchema: Schema) {
@@ -74,11 +77,13 @@ export class TableEvents {
     this.table = name;
     this.#topic = topicOf(config, name);
     this.#sourceSchema = sourceSchema;
-    const placed = columns.flatMap((column, index) =>
-      column === undefined ? [] : { ...column, index },
-    );
-    this.columnNames = names ?? placed.map((column) => column.name);
     const chosen = config['message.key.columns'].find(({ table }) => table(name));
+    const placed = columns.flatMap((column, index) => {
+      if (column === undefined) return [];
+      const isKey = key.includes(column.name) || chosen?.column(column.name) === true;
+      return { ...column, index, parse: (isKey ? column.parseKey : undefined) ?? column.parse };
+    });
+    this.columnNames = names ?? placed.map((column) => column.name);
     this.#keyColumns =
       chosen === undefined
         ? key.flatMap((part) => placed.filter((column) => column.name === part))
@@ -105,6 +110,9 @@ export class TableEvents {
         const mask = maskOf(column);
         return mask === undefined ? column : masked(column, mask, name);
       });
+    this.#watchedColumns = [...new Set([...this.#keyColumns, ...this.#valueColumns])].filter(
+      ({ lossIn }) => lossIn !== undefined,
+    );
   }
 
   get hasKey(): boolean {
@@ -116,6 +124,11 @@ export class TableEvents {
     const loss = this.#keyLoss;
     this.#keyLoss = undefined;
     return loss;
+  }
+
+  /** The first loss of each column, once. */
+  takeValueLoss(): ValueLoss | undefined {
+    return this.#valueLosses.shift();
   }
 
   /** Whether the key has a column that is not among these. */
@@ -208,6 +221,7 @@ export class TableEvents {
   #event(op: string, rows: Omit<Change, 'op'>, source: Struct): SourceRecord {
     const key = this.#struct(this.#keyColumns, rows.after ?? rows.before, 'before');
     if (this.#lossyColumns.length > 0) this.#watchKey(rows.after ?? rows.before);
+    if (this.#watchedColumns.length > 0) this.#watchValues(rows.after);
     const now = Date.now();
     const value = {
       before: this.#struct(this.#valueColumns, rows.before, 'before'),
@@ -230,6 +244,18 @@ export class TableEvents {
       if (loss === undefined) continue;
       this.#keyLoss = `the key column ${name} of ${this.table} has ${loss}`;
       this.#lossyColumns = [];
+    }
+  }
+
+  #watchValues(row: Row | undefined): void {
+    for (const column of this.#watchedColumns) {
+      const loss = column.lossIn?.(row?.[column.index] ?? '');
+      if (loss === undefined) continue;
+      this.#valueLosses.push({ column: `${this.table}.${column.name}`, loss });
+      this.#watchedColumns = this.#watchedColumns.toSpliced(
+        this.#watchedColumns.indexOf(column),
+        1,
+      );
     }
   }
 

@@ -11,6 +11,7 @@ import {
   toDisplayText,
   toJsonText,
 } from '@odradek/connect';
+import { withoutTrailingZeros } from '../capture/types.ts';
 import { isoText, microsOf, microsOfTime } from '../sql/time.ts';
 import type { TableColumn } from './database.ts';
 import { debezium, hasEncodedItems, type Kind, times } from './kinds.ts';
@@ -82,6 +83,8 @@ function ofValueType(schema: Schema | undefined, column: Target, zone: TimeZone)
     !zone.isUtc && column.form === 'local time' && (kind ?? 'timestamp') === 'timestamp';
   // PostgreSQL would drop the offset of a text. SQLite keeps the text.
   const dropsOffset = column.form === 'local time' && column.secondDigits !== undefined;
+  // 5.00 is the same key as 5, and PostgreSQL does not take it for an integer.
+  const dropsZeros = column.isKey === true || /int(eger)?$/.test(column.type);
   const localText = (micros: bigint): string => {
     const instantMs = Number(micros / 1000n);
     const text = timeText(micros + BigInt(zone.offsetMsAt(instantMs)) * 1000n, 'timestamp');
@@ -121,8 +124,10 @@ function ofValueType(schema: Schema | undefined, column: Target, zone: TimeZone)
       schema?.name === debezium.variableScale &&
       isStruct(value) &&
       Buffer.isBuffer(value['value'])
-    )
-      return exactText(Decimal.fromBytes(value['value'], Number(value['scale'])), column);
+    ) {
+      const text = exactText(Decimal.fromBytes(value['value'], Number(value['scale'])), column);
+      return dropsZeros ? withoutTrailingZeros(text) : text;
+    }
     return toJsonText(value, schema);
   };
 }

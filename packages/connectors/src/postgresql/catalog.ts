@@ -6,11 +6,10 @@ import { type CapturedColumn, type ColumnDefault, TableEvents } from '../capture
 import { binaryType, enumType } from '../capture/types.ts';
 import { type Cell, type ColumnType, plainTypes } from '../sql/columns.ts';
 import type { PostgresConnection } from './connection.ts';
-import { parseArray } from './literals.ts';
 import { identityOf, type Relation } from './pgoutput.ts';
 import type { PostgresTable } from './publication.ts';
 import type { PostgresConfig } from './settings.ts';
-import { baseType } from './types.ts';
+import { arrayType, baseType } from './types.ts';
 
 /** The OIDs of `char(n)` and `varchar(n)`. */
 const limitedTextOids = [1042, 1043];
@@ -200,12 +199,7 @@ export class Catalog {
     if (category !== 'A' || !name.startsWith('_'))
       return baseType(name, modifier, this.#task.config);
     const item = await this.#typeOf(Number(itemOid), modifier);
-    return (
-      item && {
-        schema: schemas.array(optional(item.schema)),
-        parse: (text) => parseArray(text).map((cell) => (cell === null ? null : item.parse(cell))),
-      }
-    );
+    return item && arrayType(item);
   }
 }
 

@@ -13,7 +13,7 @@ import {
 } from '../capture/types.ts';
 import { type ColumnType, exactDecimal, plainTypes } from '../sql/columns.ts';
 import { isoText, microsOfTime } from '../sql/time.ts';
-import { parseHstore, parseInterval } from './literals.ts';
+import { parseArray, parseHstore, parseInterval } from './literals.ts';
 import type { PostgresConfig } from './settings.ts';
 
 const { optional, struct } = schemas;
@@ -53,16 +53,15 @@ const fixedTypes = new Map<string, ColumnType>(
   }),
 );
 
-const variableScale = semantic(
-  'data.VariableScaleDecimal',
-  'struct',
-  (text) => {
-    if (!/\d/.test(text)) return null;
-    const decimal = Decimal.parse(withoutTrailingZeros(text));
-    return { scale: decimal.scale, value: decimal.toBytes() };
-  },
-  struct({ scale: schemas.int32, value: schemas.bytes }),
-);
+const variableScale: ColumnType = {
+  ...semantic(
+    'data.VariableScaleDecimal',
+    'struct',
+    scaledDecimal,
+    struct({ scale: schemas.int32, value: schemas.bytes }),
+  ),
+  parseKey: (text) => scaledDecimal(withoutTrailingZeros(text)),
+};
 
 /** `modifier` has what is in parentheses after the name, or is -1. */
 export function baseType(
@@ -128,6 +127,26 @@ export function baseType(
 /** The scale has 11 bits and may be negative. */
 export function numericType(modifier: number): ColumnType {
   return exactDecimal((modifier - 4) >> 16, ((modifier - 4) << 21) >> 21);
+}
+
+export function arrayType({ schema, parse, parseKey = parse }: ColumnType): ColumnType {
+  const each = (parseItem: ColumnType['parse']) => (text: string) =>
+    parseArray(text).map((cell) => (cell === null ? null : parseItem(cell)));
+  return {
+    schema: schemas.array(optional(schema)),
+    parse: each(parse),
+    parseKey: each(parseKey),
+    lossIn: (text) =>
+      text.startsWith('[')
+        ? 'arrays whose first index is not 1. Events have their items but not their bounds, so the items have other indexes in copies'
+        : undefined,
+  };
+}
+
+function scaledDecimal(text: string): unknown {
+  if (!/\d/.test(text)) return null;
+  const decimal = Decimal.parse(text);
+  return { scale: decimal.scale, value: decimal.toBytes() };
 }
 
 function except(

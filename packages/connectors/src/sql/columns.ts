@@ -9,6 +9,10 @@ export interface ColumnType {
   readonly schema: Schema;
   /** Null for a value that the schema cannot hold. */
   parse(text: string): unknown;
+  /** In place of `parse` for a key column, if equal values can have several texts. */
+  readonly parseKey?: (text: string) => unknown;
+  /** What `parse` drops of this value, if anything. */
+  readonly lossIn?: (text: string) => string | undefined;
 }
 
 export interface Column extends ColumnType {

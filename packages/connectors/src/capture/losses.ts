@@ -1,7 +1,12 @@
-/** Finds keys whose conversion loses what may tell two rows apart. Most such keys stay unique, so it only warns. */
+/** Warns of values that lose a part in their events. In a key, that part may tell two rows apart, though most such keys stay unique. */
 import { type Schema, schemas } from '@odradek/connect';
 import { isZeroDate } from '../sql/time.ts';
 import type { CaptureTask } from './change-log.ts';
+
+export interface ValueLoss {
+  readonly column: string;
+  readonly loss: string;
+}
 
 type Loss = (cell: string) => string | undefined;
 
@@ -32,10 +37,20 @@ export function lossOf({ name }: Schema): Loss | undefined {
   return losses.get(name);
 }
 
-export function reportLossyKey(
+export function reportLosses(
   task: Pick<CaptureTask, 'setProblem'>,
-  events: { readonly table: string; takeKeyLoss(): string | undefined },
+  events: {
+    readonly table: string;
+    takeKeyLoss(): string | undefined;
+    takeValueLoss(): ValueLoss | undefined;
+  },
 ): void {
+  for (let each = events.takeValueLoss(); each !== undefined; each = events.takeValueLoss())
+    task.setProblem(
+      `value ${each.column}`,
+      `${each.column} has ${each.loss}. If readers depend on that, change these values in the table`,
+      { lasts: true },
+    );
   const loss = events.takeKeyLoss();
   if (loss === undefined) return;
   task.setProblem(
