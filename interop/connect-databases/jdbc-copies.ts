@@ -21,6 +21,8 @@ const postgresEdges: readonly Edge[] = [
   ['json', `'{"b": 1.10, "a": []}'`, "'null'"],
   ['float8', "'-0'", "'NaN'"],
   ['numeric(20,4)', "'-0.0001'", '0'],
+  ['numeric', '1.500', '0.00'],
+  ['numeric[]', "'{1.50,100}'", 'NULL'],
   ['int[]', "'{1,NULL,3}'", "'{}'"],
   ['text[]', `'{"a\\"b",NULL,"NULL"}'`, "'{}'"],
   ['date', "'0044-03-15 BC'", "'9999-12-31'"],
@@ -158,6 +160,35 @@ export const copyChecks: Checks<SqlServer> = {
     if (server.kind === 'postgresql') return;
     await sink.write([{ key: 2, value: { late: 500_000 } }]);
     assert.match([...sink.problems.values()].join(), /reads numbers as the digits/);
+  },
+
+  async 'a time that is negative or beyond a day arrives, in PostgreSQL in an interval'(server) {
+    const isPostgres = server.kind === 'postgresql';
+    const valueSchema = schemas.struct({
+      span: { ...schemas.int64, name: 'io.debezium.time.MicroTime' },
+    });
+    const records = [86_400e6, -500_000, -3_020_399e6, 90_000e6].map((span, key) => ({
+      key,
+      keySchema: schemas.int32,
+      value: { span },
+      valueSchema,
+    }));
+    await using sink = await openSink({ ...jdbcOf(server, 'sink'), topics: 'spans' });
+    await sink.write(records.slice(0, 1));
+    if (isPostgres) {
+      for (const record of records.slice(1))
+        await assert.rejects(sink.write([record]), /column span .* change its type to interval/);
+      await server.sql('ALTER TABLE spans ALTER span TYPE interval');
+      await sink.restart();
+    }
+    await sink.write(records.slice(1));
+    const seconds = isPostgres
+      ? 'extract(epoch FROM span)'
+      : 'TIME_TO_SEC(span) DIV 1 + SIGN(span) * MICROSECOND(span) / 1e6';
+    assert.deepEqual(
+      (await rowsOf(server, 'spans', [seconds])).map(Number),
+      [86_400, -0.5, -3_020_399, 90_000],
+    );
   },
 
   async 'a unique value may pass between rows, but no row replaces one with another key'(server) {
@@ -304,6 +335,20 @@ export const copyChecks: Checks<SqlServer> = {
       );
     await written;
     assert.match([...sink.problems.values()].join(), /\(id\) has no primary key or unique index/);
+  },
+
+  async 'a record from before a key was widened gets advice that keeps the new key'(server) {
+    await create(server, 'rekeyed', 'id int, part int, a int, PRIMARY KEY (id, part)');
+    const former = { key: { id: 1 }, value: { part: 1, a: 1 } };
+    await using sink = await openSink({
+      ...jdbcOf(server, 'sink'),
+      topics: 'rekeyed',
+      'pk.fields': 'id,part',
+    });
+    await assert.rejects(sink.write([former]), /lacks part.* keep the new key/);
+    await sink.restart({ 'pk.fields': '' });
+    const said = await sink.write([former]).then(() => [...sink.problems.values()].join(), String);
+    assert.match(said, /keep the new key/);
   },
 
   async 'a dropped required column and a missing permission fail at once'(server) {

@@ -12,6 +12,7 @@ const DECIMAL = /^[-+]?\d+(\.\d+)?(e[-+]?\d{1,3})?$/i;
 const EXPONENT = /\de[-+]?\d+$/i;
 const PADDED = /^([\s+]|-?0\d)|\s$/;
 const ISO_TIME = /^(-?infinity|(\d{4,}[-/]\d\d[-/]\d\d)?([ T]?-?\d+:\d\d(:\d\d(\.\d+)?)?)?( BC)?)$/;
+const OUTSIDE_DAY = /^(-\d+:|(2[5-9]|[3-9]\d|[1-9]\d{2,}):|24:[0:.]*[1-9])/;
 const OFFSET = /(?<=:\d\d(\.\d+)?) ?(Z|UTC|[+-]\d\d(:?\d\d)?)$/;
 /** A string, or a number that may have more digits than a double. */
 const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.]{15,}(?:e[-+]?\d+)?/gi;
@@ -36,10 +37,17 @@ export function checkOf(schema: Schema | undefined, column: TableColumn): Check 
   if (secondDigits !== undefined) {
     const finer = new RegExp(String.raw`:\d\d\.\d{${secondDigits}}0*[1-9]`);
     const isTime = /^time\b/.test(type);
-    return (value) =>
-      isTime && /^\d{4,}-\d\d-/.test(String(value))
-        ? refuse('the date')
-        : finer.test(String(value));
+    // PostgreSQL's. MySQL's `time` is also a duration.
+    const isTimeOfDay = type.startsWith('time with');
+    return (value) => {
+      const text = String(value);
+      if (isTime && /^\d{4,}-\d\d-/.test(text)) refuse('the date');
+      if (isTimeOfDay && OUTSIDE_DAY.test(text))
+        throw new DataError(
+          `the column ${name} holds only times of day, and ${text} is a duration, as TIME of MySQL and MariaDB can be: change its type to interval, which keeps its values, and restart the task`,
+        );
+      return finer.test(text);
+    };
   }
   if (/^(real|float)$/.test(type) && schema?.type !== 'float32')
     return (value) => isChangedBy(shortestFloat, value) && Math.fround(Number(value)) !== value;

@@ -9,6 +9,7 @@ import { connectTimes } from '../sql/time.ts';
 import {
   codeOf,
   type Database,
+  FORMER_KEY_ADVICE,
   type ResultColumn,
   type TableColumn,
   type TableName,
@@ -136,8 +137,7 @@ export async function openPostgres(
 function lackOfKey({ table, keys }: Write, cause: unknown): PermanentError {
   const names = keys.map(({ name }) => name).join(', ');
   return new PermanentError(
-    `the records have the key (${names}), which is not the primary key or a unique index of ${table.join('.')}: make it one, and restart the task. ` +
-      "If they are from before a change of the source's key, skip them instead: stop the connector, move its group's offsets to the end with odradek groups reset-offsets, empty the table, resume, and run odradek connect snapshot",
+    `the records have the key (${names}), which is not the primary key or a unique index of ${table.join('.')}. ${FORMER_KEY_ADVICE}. Otherwise make it one, and restart the task`,
     { cause },
   );
 }

@@ -9,7 +9,7 @@ import {
   schemas,
   wrongType,
 } from '@odradek/connect';
-import type { TableName, Write } from './database.ts';
+import { FORMER_KEY_ADVICE, type TableName, type Write } from './database.ts';
 import { NO_FIELDS } from './placeholders.ts';
 import type { SinkConfig } from './sink-settings.ts';
 
@@ -124,7 +124,7 @@ function outline(value: unknown, schema: Schema | undefined): string | boolean {
 
 function keysOf(
   record: SinkRecord,
-  { 'pk.mode': mode, 'pk.fields': names }: SinkConfig,
+  { 'pk.mode': mode, 'pk.fields': names, asDebezium }: SinkConfig,
 ): readonly RowField[] {
   if (mode === 'none') return [];
   if (mode === 'kafka') {
@@ -152,7 +152,9 @@ function keysOf(
   return names.map((name) => {
     const field = fields.find((each) => each.name === name);
     if (field === undefined)
-      throw new DataError(`the ${part} lacks ${name}, which pk.fields names`);
+      throw new DataError(
+        `the ${part} lacks ${name}, which ${asDebezium === undefined ? 'pk.fields' : 'primary.key.fields'} names. ${FORMER_KEY_ADVICE}`,
+      );
     return field;
   });
 }

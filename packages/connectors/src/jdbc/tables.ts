@@ -1,6 +1,6 @@
 /** The tables that a sink writes to. Creates them and adds columns, if it may. */
 import { DataError, isNull, PermanentError, type SinkTask } from '@odradek/connect';
-import { type Database, findColumn, type TableColumn } from './database.ts';
+import { type Database, FORMER_KEY_ADVICE, findColumn, type TableColumn } from './database.ts';
 import type { FieldLists } from './field-lists.ts';
 import { hasStandInDefault, kindOf } from './kinds.ts';
 import { folded, type RowField, type RowShape } from './row-shape.ts';
@@ -179,7 +179,7 @@ export class Tables {
     if ((await this.#database.hasUniqueIndex?.(shape.table, keys)) === false)
       this.#reports.setProblem(
         `index ${table}`,
-        `${place} has no primary key or unique index, so a changed row may be there twice: remove the older ones, add the key, and restart the task`,
+        `${place} has no primary key or unique index, so a changed row may be there twice. ${FORMER_KEY_ADVICE}. Otherwise remove the older ones, add the key, and restart the task`,
       );
   }
 

@@ -45,6 +45,7 @@ export const durationForm: Form = {
   ofCell: durationText,
   ofValue(value, schema) {
     if (typeof value === 'string') return durationText(value);
+    if (times.get(schema?.name)?.[0] === 'time') return `0 0 ${timeForm.ofValue(value, schema)}`;
     return schema?.name === debezium.duration ? `0 0 ${value}` : undefined;
   },
 };
