@@ -1,9 +1,8 @@
 /** As whom a connector talks to its store, and through which proxy. */
 import { type ConfigOf, type Properties, setting } from '@odradek/connect';
+import type { StoreOptions } from '@odradek/object-store/s3';
+import { assumedRole, type CredentialSource, standardCredentials } from '@odradek/object-store/s3';
 import { routeOf, routeSettings } from '../http/route.ts';
-import { assumedRole } from './store/assumed-role.ts';
-import { type CredentialSource, standardCredentials } from './store/credentials.ts';
-import type { StoreOptions } from './store/requests.ts';
 
 const ROLE_PROVIDER = 'io.confluent.connect.s3.auth.AwsAssumeRoleCredentialsProvider';
 const ROLE_ARN = 's3.credentials.provider.sts.role.arn';
@@ -47,7 +46,7 @@ export function accessOf(
   const route = routeOf(withProxy(config));
   const credentials: CredentialSource =
     accessKeyId === null
-      ? standardCredentials(region)
+      ? standardCredentials(region, 'aws.access.key.id and aws.secret.access.key')
       : async () => ({ accessKeyId, secretAccessKey });
   const arn = config[ROLE_ARN];
   if (arn === null) return { route, credentials };

@@ -6,13 +6,12 @@ import {
   setting,
   type ValidationContext,
 } from '@odradek/connect';
+import { S3Bucket, StoreError } from '@odradek/object-store/s3';
 import { httpUrl } from '../http/request.ts';
 import { routeFaults, routeSettings } from '../http/route.ts';
 import { demandNone, faultsOrProbe, PROBE_TIMEOUT_MS, probeContext } from '../tasks/checks.ts';
 import { accessFaults, accessOf, accessSettings, withProxy } from './access.ts';
 import { OBJECT_BYTES_MAX } from './formats/format.ts';
-import { ObjectStore } from './store/object-store.ts';
-import { StoreError } from './store/requests.ts';
 
 const TIMEOUT_MS = 300_000;
 
@@ -38,10 +37,10 @@ type Config = ConfigOf<typeof bucketSettings>;
 export function openBucket(
   { config, signal, setProblem }: ConnectorContext<Config>,
   timeoutMs = TIMEOUT_MS,
-): ObjectStore {
+): S3Bucket {
   demandNone(accessFaults(config));
   const region = config['s3.region'];
-  return new ObjectStore({
+  return new S3Bucket({
     url: urlOf(config),
     region,
     ...accessOf(config, region, signal),

@@ -1,7 +1,8 @@
 /** The objects of a partition around an offset. After a rewind, a new object could overlap them. */
+
+import type { S3Bucket } from '@odradek/object-store/s3';
+import { StoreError } from '@odradek/object-store/s3';
 import { hasOffset } from './provenance.ts';
-import type { ObjectStore } from './store/object-store.ts';
-import { StoreError } from './store/requests.ts';
 
 /** A listing cannot go backwards, so it starts this many full objects before the offset. */
 const OBJECTS_BEFORE = 10;
@@ -23,7 +24,7 @@ export function keyAt(prefix: string, offset: number): string {
 
 /** Finds none if the sink may not list the bucket. */
 export async function neighboursOf(
-  bucket: ObjectStore,
+  bucket: S3Bucket,
   prefix: string,
   { offset, flushSize }: { readonly offset: number; readonly flushSize: number },
 ): Promise<Neighbours> {

@@ -1,6 +1,6 @@
 /** An object's metadata says which records it has, so that only a repetition of them replaces it. */
 import { PermanentError } from '@odradek/connect';
-import { hasContent, type Look } from './store/object-store.ts';
+import { hasContent, type Look } from '@odradek/object-store/s3';
 
 const FIRST_TIMESTAMP = 'x-amz-meta-first-timestamp';
 const LAST_OFFSET = 'x-amz-meta-last-offset';

@@ -11,11 +11,11 @@ import {
   sourceConnector,
   toJsonText,
 } from '@odradek/connect';
+import type { S3Bucket } from '@odradek/object-store/s3';
 import { pause } from '@odradek/world/node';
 import { bucketSettings, checkBucket, openBucket } from './bucket.ts';
 import { formats } from './formats/all.ts';
 import { ReadObjects } from './read-objects.ts';
-import type { ObjectStore } from './store/object-store.ts';
 
 const BATCH_SIZE = 1000;
 /** Of one partition in one round. */
@@ -92,7 +92,7 @@ export const s3Source = sourceConnector({
 
 async function findObjects(
   task: Task,
-  bucket: ObjectStore,
+  bucket: S3Bucket,
   partitions: Map<string, Progress>,
 ): Promise<void> {
   for await (const { key, version, modifiedMs } of bucket.list(task.config['topics.dir'])) {

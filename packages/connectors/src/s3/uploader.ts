@@ -13,14 +13,13 @@ import {
   type SinkTask,
   type SinkWriter,
 } from '@odradek/connect';
+import { hasContent, type Look, type S3Bucket, StoreError } from '@odradek/object-store/s3';
 import { openBucket } from './bucket.ts';
 import type { ObjectFormat, ObjectWriter } from './formats/format.ts';
 import { keyAt, neighboursOf } from './neighbours.ts';
 import { partitioner, timeOf } from './partitioner.ts';
 import { demandRepetition, hasProvenance, headersOf, lastOffsetOf } from './provenance.ts';
 import type { SinkConfig } from './sink-settings.ts';
-import { hasContent, type Look, type ObjectStore } from './store/object-store.ts';
-import { StoreError } from './store/requests.ts';
 
 /** What the heap needs besides the encoded bytes, roughly. */
 const RECORD_BYTES = 100;
@@ -56,7 +55,7 @@ const idOf = ({ topic, partition }: TopicPartition): string => `${topic}+${parti
 export class Uploader implements SinkWriter {
   readonly #task: SinkTask<SinkConfig>;
   readonly #format: ObjectFormat;
-  readonly #bucket: ObjectStore;
+  readonly #bucket: S3Bucket;
   readonly #directoryOf: ReturnType<typeof partitioner>;
   readonly #pending = new Map<string, Pending>();
   /** The partitions that have passed the objects of earlier runs. */

@@ -10,7 +10,7 @@ interface Credentials {
 export type CredentialSource = (options: { forceRefresh: boolean }) => Promise<Credentials>;
 
 /** Amazon's standard chain: the environment, profiles, a web identity, the container, the instance. */
-export function standardCredentials(region: string): CredentialSource {
+export function standardCredentials(region: string, keyNames: string): CredentialSource {
   const {
     AWS_ACCESS_KEY_ID: accessKeyId,
     AWS_SECRET_ACCESS_KEY: secretAccessKey,
@@ -25,7 +25,7 @@ export function standardCredentials(region: string): CredentialSource {
     );
     return (await chain)(options).catch((cause: Error) => {
       throw new Error(
-        `there are no credentials for S3: ${cause.message}. Set aws.access.key.id and aws.secret.access.key, or give the process a role`,
+        `there are no credentials for S3: ${cause.message}. Set ${keyNames}, or give the process a role`,
         { cause },
       );
     });

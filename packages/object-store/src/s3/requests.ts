@@ -1,5 +1,5 @@
 /** One request to S3: signed (Signature Version 4), with checksums, and repeated where that may help. */
-import { hash } from 'node:crypto';
+import { StoreError } from '@odradek/world';
 import {
   type HttpResponse,
   type HttpRoute,
@@ -7,6 +7,7 @@ import {
   sendHttp,
   withRetries,
 } from '@odradek/world/node/http';
+import { digestOf } from '../transfers.ts';
 import type { CredentialSource } from './credentials.ts';
 
 const PAUSE_MS_MAX = 300_000;
@@ -34,7 +35,7 @@ export interface StoreOptions {
   readonly bytesMax: number;
   readonly signal: AbortSignal | undefined;
   /** Gets the reason before each retry, and undefined after a success. */
-  onTrouble(reason: string | undefined): void;
+  onTrouble?(reason: string | undefined): void;
 }
 
 interface StoreRequest {
@@ -42,23 +43,12 @@ interface StoreRequest {
   /** With the query. */
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  readonly body?: Buffer | undefined;
+  readonly body?: Uint8Array | undefined;
   /** Statuses that are no failure. */
   readonly tolerated?: readonly number[];
 }
 
 export type Answer = Pick<HttpResponse, 'status' | 'headers' | 'body'>;
-
-export class StoreError extends Error {
-  override readonly name = 'StoreError';
-  /** The store's, such as `NoSuchBucket`; or the system's, such as `ECONNREFUSED`. */
-  readonly code: string | undefined;
-
-  constructor(message: string, code?: string) {
-    super(message);
-    this.code = code;
-  }
-}
 
 export async function sendToStore(options: StoreOptions, request: StoreRequest): Promise<Answer> {
   const { AwsV4Signer } = await import('aws4fetch');
@@ -67,9 +57,9 @@ export async function sendToStore(options: StoreOptions, request: StoreRequest):
   const url = options.url + path;
   const headers = {
     ...request.headers,
-    'x-amz-content-sha256': hash('sha256', body ?? ''),
+    'x-amz-content-sha256': await digestOf('sha256', body ?? Buffer.alloc(0), 'hex'),
     // A bucket with Object Lock demands a checksum, and every store knows this one.
-    ...(body !== undefined && { 'content-md5': hash('md5', body, 'base64') }),
+    ...(body !== undefined && { 'content-md5': await digestOf('md5', body, 'base64') }),
   };
   let forceRefresh = false;
   const send = async (): Promise<HttpResponse> => {
@@ -99,13 +89,13 @@ export async function sendToStore(options: StoreOptions, request: StoreRequest):
     backoffMs: options.backoffMs,
     backoffMsMax: PAUSE_MS_MAX,
     signal,
-    onRetry: (outcome) => options.onTrouble(describe(outcome)),
+    onRetry: (outcome) => options.onTrouble?.(describe(outcome)),
   }).catch((error: unknown) => {
     throw error instanceof NoResponseError ? new StoreError(describe(error), error.code) : error;
   });
   if (response.status >= 300 && !request.tolerated?.includes(response.status))
     throw new StoreError(describe(response), codeOf(response));
-  options.onTrouble(undefined);
+  options.onTrouble?.(undefined);
   return response;
 }
 

@@ -1,7 +1,10 @@
-/** A bucket of S3, or of a store that speaks its API. This folder knows nothing of Connect. */
+/** A bucket of S3, or of a store that speaks its API. */
+
 import { hash } from 'node:crypto';
-import { type Answer, StoreError, type StoreOptions, sendToStore } from './requests.ts';
-import { parseXml } from './xml.ts';
+import { StoreError } from '@odradek/world';
+import { pathOf } from '../transfers.ts';
+import { parseXml } from '../xml.ts';
+import { type Answer, type StoreOptions, sendToStore } from './requests.ts';
 
 const PARTS_MAX = 10_000;
 /** S3's own checksums are not given back by every store, but metadata is. */
@@ -11,6 +14,7 @@ type Headers = Readonly<Record<string, string>>;
 
 interface ListedObject {
   readonly key: string;
+  readonly size: number;
   /** Changes when the object gets another content. */
   readonly version: string;
   /** Zero if the store does not tell. */
@@ -41,7 +45,7 @@ interface Listing {
 }
 
 /** Its calls throw `StoreError`. */
-export class ObjectStore {
+export class S3Bucket {
   readonly #options: StoreOptions;
   #hasConditions = true;
 
@@ -134,7 +138,12 @@ export class ObjectStore {
         'ListBucketResult',
       );
       for (const { Key, ETag, Size, LastModified = '' } of page.Contents ?? [])
-        yield { key: Key, version: `${ETag}/${Size}`, modifiedMs: Date.parse(LastModified) || 0 };
+        yield {
+          key: Key,
+          size: Number(Size),
+          version: `${ETag}/${Size}`,
+          modifiedMs: Date.parse(LastModified) || 0,
+        };
       if (!page.NextContinuationToken) return;
       more = `&continuation-token=${encodeURIComponent(page.NextContinuationToken)}`;
     }
@@ -171,8 +180,4 @@ export class ObjectStore {
     if (content === undefined) throw new StoreError(`${this.#options.url} does not answer like S3`);
     return content as Content;
   }
-}
-
-function pathOf(key: string): string {
-  return `/${key.split('/').map(encodeURIComponent).join('/')}`;
 }

@@ -1,4 +1,4 @@
-/** The responses of S3. Values stay text, and what is not XML has no elements. */
+/** The responses of S3 and Azure. Values stay text, and what is not XML has no elements. */
 
 export async function parseXml(body: Buffer): Promise<Readonly<Record<string, unknown>>> {
   const { XMLParser } = await import('fast-xml-parser');
@@ -7,7 +7,7 @@ export async function parseXml(body: Buffer): Promise<Readonly<Record<string, un
     trimValues: false,
     htmlEntities: true,
     stopNodes: ['*.ETag'],
-    isArray: (name) => name === 'Contents',
+    isArray: (name) => name === 'Contents' || name === 'Blob',
   });
   try {
     return parser.parse(body);

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after, type TestContext } from 'node:test';
 import { testSink } from '@odradek/connect/testing';
-import { mockServer, type Reply } from '../../testing/mock-server.ts';
-import { s3Sink } from '../sink.ts';
+import { mockServer, type Reply } from '../testing/mock-server.ts';
+import { s3Sink } from './sink.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'odradek-aws-'));
 after(() => rmSync(folder, { recursive: true }));

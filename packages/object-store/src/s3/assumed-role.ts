@@ -1,7 +1,7 @@
 /** The keys of a role, from the action AssumeRole of Amazon's Security Token Service. */
 import { type HttpRoute, NoResponseError, sendHttp } from '@odradek/world/node/http';
+import { parseXml } from '../xml.ts';
 import type { CredentialSource } from './credentials.ts';
-import { parseXml } from './xml.ts';
 
 const TIMEOUT_MS = 30_000;
 const BYTES_MAX = 1 << 20;
