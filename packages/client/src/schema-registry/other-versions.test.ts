@@ -428,6 +428,23 @@ test('a producer is warned of each field that its schema lacks', async (t) => {
   assert.match(warn.mock.calls.map((call) => call.arguments).join(), /field tax.*field tip/);
 });
 
+test('an unknown field is found in any order of keys, and in an object that is reused', async () => {
+  const where = { topic: 'reused', part: 'value' } as const;
+  const schema = record('Three', { a: 'int', b: ['null', 'int'], c: 'int' });
+  const serde = new RegistrySerde(new RegistryClient({ url }), { schema });
+  const dropped: string[] = [];
+  await serde.prepare('reused', 'value', {}, { onDropped: (_, field) => dropped.push(field) });
+  const write = async (value: object) =>
+    assert.deepEqual([...(await serde.serialize(value, where)).subarray(5)], [2, 0, 6]);
+  const reused = { c: 3, b: null, a: 1 };
+  await write(reused);
+  await write(Object.assign(reused, { last: 1 }));
+  await write({ first: 1, a: 1, b: null, c: 3 });
+  for (const instead of [null, 1]) await write({ a: 1, instead, c: 3 });
+  await write(Object.defineProperty({ a: 1, b: null, beside: 1 }, 'c', { get: () => 3 }));
+  assert.deepEqual(dropped, ['last', 'first', 'instead', 'beside']);
+});
+
 test('Protobuf refuses a field that its schema lacks at any depth', async () => {
   const schema = proto(
     'A one = 1; repeated A list = 2; map<string, A> all = 3; oneof of { A own = 4; }',

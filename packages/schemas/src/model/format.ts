@@ -92,7 +92,7 @@ export interface CodecOptions {
   readonly exact?: boolean | undefined;
 }
 
-/** Looks at a value that was encoded. */
+/** Looks at a value that was just encoded, and has not been changed since. */
 export type FieldCheck = (value: unknown) => void;
 
 export interface FieldCheckOptions {

@@ -9,6 +9,7 @@ import { Decoders } from './decoder.ts';
 import { Encoders } from './encoder.ts';
 import { Input } from './input.ts';
 import { JsonReader, toJson } from './json-values.ts';
+import { lastEncoded } from './last-encoded.ts';
 import { valueTypeOf } from './value-type.ts';
 
 export function avroCodec(
@@ -30,11 +31,14 @@ export function avroCodec(
     name: root.type === 'record' ? root.name : undefined,
     messageIndexes: noBytes,
     encode: (value, prefix = noBytes) => {
+      lastEncoded.document = document;
+      lastEncoded.wholeValue = value;
       try {
         output.begin(prefix);
         write(value);
         return output.end();
       } catch (error) {
+        lastEncoded.wholeValue = undefined;
         throw asValueError(error);
       }
     },

@@ -15,10 +15,17 @@ import type {
 import { underAlias, unwrapped } from './aliases.ts';
 import { conversionOf } from './conversions.ts';
 import { defaultOf } from './json-values.ts';
+import { lastEncoded } from './last-encoded.ts';
 import { fineTimestamps } from './time-units.ts';
 import { Union } from './unions.ts';
 
 type Write = (value: unknown) => void;
+
+interface FieldWriter {
+  readonly name: string;
+  readonly write: Write;
+  readonly field: RecordField;
+}
 
 export class Encoders {
   readonly #document: AvroDocument;
@@ -55,18 +62,35 @@ export class Encoders {
   }
 
   #record(schema: RecordSchema): Write {
-    const fields: { name: string; write: Write; field: RecordField }[] = [];
+    const fields: FieldWriter[] = [];
+    const names = new Set(schema.fields.map(({ name }) => name));
+    /** By position, a name that was there before. Values of one shape then need no look-up. */
+    const usualKeys = [...names];
     const writeRecord: Write = (value) => {
       if (!isRecord(value)) throw mismatch(`the record ${schema.name}`, value);
-      for (const { name, write, field } of fields) {
-        const given = value[name];
-        try {
-          // A function is inherited, as for a field named `constructor`.
-          const isMissing = given === undefined || typeof given === 'function';
-          write(isMissing ? this.#missing(field, value, schema) : given);
-        } catch (error) {
-          throw ValueError.within(name, error);
+      let next = 0;
+      let position = 0;
+      try {
+        // V8 reads the key of a for-in loop faster than any other, which pays for seeing all keys.
+        for (const key in value) {
+          const entry = fields[next];
+          if (entry !== undefined && entry.name === key) {
+            const given = value[key];
+            entry.write(isMissing(given) ? this.#missing(entry.field, value, schema) : given);
+            next++;
+          } else if (usualKeys[position] !== key) {
+            if (!names.has(key)) lastEncoded.wholeValue = undefined;
+            else if (position < usualKeys.length) usualKeys[position] = key;
+          }
+          position++;
         }
+        for (; next < fields.length; next++) {
+          const { name, write, field } = fields[next] as FieldWriter;
+          const given = value[name];
+          write(isMissing(given) ? this.#missing(field, value, schema) : given);
+        }
+      } catch (error) {
+        throw ValueError.within(fields[next]?.name ?? schema.name, error);
       }
     };
     // Before its fields, which may contain it.
@@ -184,6 +208,11 @@ function fixedWriter({ size }: FixedSchema): Write {
     if (value.length !== size) throw mismatch(`${size} bytes`, value.length);
     output.raw(value);
   };
+}
+
+/** A function is inherited, as for a field named `constructor`. */
+function isMissing(given: unknown): boolean {
+  return given === undefined || typeof given === 'function';
 }
 
 function isRecord(value: unknown): value is JsonObject {

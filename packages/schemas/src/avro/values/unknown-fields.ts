@@ -6,6 +6,7 @@ import type { FieldCheck, FieldCheckOptions } from '../../model/format.ts';
 import type { JsonObject } from '../../model/json-text.ts';
 import type { AvroDocument, AvroSchema, RecordSchema, UnionSchema } from '../schema/schema.ts';
 import { JsonReader } from './json-values.ts';
+import { lastEncoded } from './last-encoded.ts';
 import { branchName, Union } from './unions.ts';
 
 /** An object that is used as a map has no end of names. */
@@ -18,7 +19,10 @@ type Visit = (value: JsonObject, depth: number) => void;
 export function unknownFieldCheck(document: AvroDocument, options: FieldCheckOptions): FieldCheck {
   const visit = new Visitors(document, options).of(document.root);
   return (value) => {
-    if (typeof value === 'object' && value !== null) visit?.(value as JsonObject, 0);
+    const isWhole = lastEncoded.wholeValue === value && lastEncoded.document === document;
+    // The program may change the value before it writes it again.
+    lastEncoded.wholeValue = undefined;
+    if (!isWhole && typeof value === 'object' && value !== null) visit?.(value as JsonObject, 0);
   };
 }
 
