@@ -1,10 +1,13 @@
 /** Reads the JSON bodies of requests, with limits for each one and for all together. */
 import type { IncomingMessage } from 'node:http';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { decodeText } from '@odradek/world/text';
 import { HttpError } from './http-error.ts';
 
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
 const ALL_BYTES_MAX = 64 * 1024 * 1024;
+/** Each step takes milliseconds for a megabyte, and a broker may share this event loop. */
+const TURN_BYTES_MAX = 128 * 1024;
 const TOO_LARGE = `The body is larger than ${BODY_BYTES_MAX} bytes.`;
 const jsonType = /^application\/(?:(?:[\w.-]+\+)?json|octet-stream)\s*(?:;|$)/i;
 
@@ -16,6 +19,7 @@ export class Bodies {
     const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
     const chunks: Buffer[] = [];
     let size = 0;
+    let pauseAtSize = TURN_BYTES_MAX;
     const fail = (code: number, message: string): void => {
       // The rest is read and dropped, so that the client gets to see the response.
       request.off('data', onData).off('end', onEnd).off('close', onClose);
@@ -28,6 +32,11 @@ export class Bodies {
       this.#heldBytes += chunk.length;
       if (size > BODY_BYTES_MAX) fail(413, TOO_LARGE);
       else if (this.#heldBytes > ALL_BYTES_MAX) fail(503, 'Too many large requests. Try again.');
+      else if (size > pauseAtSize) {
+        pauseAtSize = size + TURN_BYTES_MAX;
+        request.pause();
+        setImmediate(() => request.resume());
+      }
     };
     const onEnd = (): void => {
       request.off('close', onClose);
@@ -46,7 +55,7 @@ export class Bodies {
 }
 
 /** Accepts files as editors save them, since people send those with `curl --data-binary`. */
-export function parseBody(bytes: Buffer, contentType = 'application/json'): unknown {
+export async function parseBody(bytes: Buffer, contentType = 'application/json'): Promise<unknown> {
   if (bytes.length === 0) return undefined;
   if (!jsonType.test(contentType)) {
     throw new HttpError(
@@ -55,11 +64,23 @@ export function parseBody(bytes: Buffer, contentType = 'application/json'): unkn
     );
   }
   try {
-    return JSON.parse(decodeText(bytes));
+    if (bytes.length <= TURN_BYTES_MAX) return JSON.parse(decodeText(bytes));
+    await yieldToSockets();
+    const text = decodeText(bytes);
+    await yieldToSockets();
+    const json: unknown = JSON.parse(text);
+    await yieldToSockets();
+    return json;
   } catch (error) {
     throw new HttpError(
       400,
       `The body is not JSON: ${error instanceof Error ? error.message : ''}`,
     );
   }
+}
+
+async function yieldToSockets(): Promise<void> {
+  // The first may still run before the loop has looked at its sockets again.
+  await nextTurn();
+  await nextTurn();
 }

@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { get } from 'node:http';
 import { type TestContext, test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import * as z from 'zod/mini';
 import { json } from '../../world/contract/written-files.ts';
+import { parseBody } from './bodies.ts';
 import {
   type AccessControl,
   flag,
@@ -79,6 +81,15 @@ test('a route gets typed parameters, and a body however it was saved', async (t)
       how,
     );
   }
+});
+
+test('a large body arrives whole, and other work runs while it is parsed', async (t) => {
+  const url = await serve(t);
+  const body = { version: 1, text: '"€'.repeat(300_000) };
+  const bytes = Buffer.from(JSON.stringify(body));
+  assert.partialDeepStrictEqual(await (await post(`${url}/echo/a`, bytes)).json(), { body });
+  assert.equal((await post(`${url}/echo/a`, bytes.subarray(0, -1))).status, 400);
+  assert.equal(await Promise.race([parseBody(bytes), nextTurn('other work')]), 'other work');
 });
 
 test('wrong requests are told the cause, and a bug tells nothing', async (t) => {

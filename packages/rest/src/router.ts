@@ -103,7 +103,7 @@ export class Router<Service> {
     const query = queryOf(match);
     const bytes = route.body === undefined ? noBytes : await this.#bodies.read(incoming);
     try {
-      const json = parseBody(bytes, incoming.headers['content-type']);
+      const json = await parseBody(bytes, incoming.headers['content-type']);
       const body = route.body && validated(route.body, json, 422, 'body');
       const request = { params, query, body, caller, bytes, incoming, outgoing };
       const result = await route.handle(request, this.#options.service);
