@@ -11,6 +11,7 @@ type Note = (name: string, unit: string, value: number) => void;
 
 const MESSAGE_COUNT = 1_000_000;
 const TOPIC_COUNT = 1000;
+const READING_MS = 1500;
 const executablePath = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
 
 export const webConsole: Section = {
@@ -167,6 +168,27 @@ async function measureClicks(
     note(`${what}, p50`, 'ms', percentile(times, 0.5));
     note(`${what}, p95`, 'ms', percentile(times, 0.95));
     note(`${what}, slowest`, 'ms', percentile(times, 1));
+  }
+  await measureFirstSorts(page, url, note);
+}
+
+async function measureFirstSorts(page: Page, url: string, note: Note): Promise<void> {
+  // A change empties the console's caches.
+  const body = Buffer.from('{"id":"t999"}');
+  const response = await fetch(`${url}/api/deleteGroup`, { method: 'POST', body });
+  if (!response.ok) throw new Error(await response.text());
+  for (const [list, title] of [
+    ['topics', 'Messages'],
+    ['groups', 'Lag'],
+  ] as const) {
+    await timeToShow(page, list);
+    await sleep(READING_MS);
+    const answered = page.waitForEvent('requestfinished', (request) =>
+      Boolean(request.postData()?.includes('"sort":"-')),
+    );
+    await page.getByRole('button', { name: title, exact: true }).click();
+    const name = `response to the first sort of ${list}, ${READING_MS} ms after the list opened`;
+    note(name, 'ms', (await answered).timing().responseEnd);
   }
 }
 

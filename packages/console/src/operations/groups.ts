@@ -50,9 +50,14 @@ export const groupOperations = {
             )
           ).rows,
         measureAll: async () => (await session.allGroups.getForOrder()).rows,
+        ageMsOf: () => session.allGroups.ageMs,
       },
       input,
     );
+  }),
+
+  prepareGroupSort: query({}, async (_, session) => {
+    await session.allGroups.getForOrder();
   }),
 
   group: query({ id: name, ...paging }, async (input, session) => {

@@ -256,6 +256,20 @@ test('sorting by size, or a single page, does not measure everything', async (co
   assert.deepEqual([few.rows[0]?.name, mock.callCount()], ['t29', 0]);
 });
 
+test('a prepared sort measures only its page, and tells the age of its order', async (context) => {
+  root.clearCaches();
+  await operations.prepareTopicSort.run({}, root);
+  await operations.prepareGroupSort.run({}, root);
+  for (const cached of [root.allTopics, root.sizes, root.allGroups]) {
+    context.mock.getter(cached, 'ageMs', () => 900);
+    context.mock.method(cached, 'refresh', () => assert.fail('measured again'));
+  }
+  for (const sort of ['-messageCount', '-bytes'])
+    assert.equal((await operations.topics.run({ sort }, root)).orderAgeMs, 900);
+  assert.equal((await operations.groups.run({ sort: '-lag' }, root)).orderAgeMs, 900);
+  assert.equal((await operations.groups.run({}, root)).orderAgeMs, undefined);
+});
+
 test('a missing permission for the quorum is no outage', async () => {
   for (const session of [root, ann])
     assert.deepEqual(await operations.outage.run({}, session), { cause: undefined });

@@ -20,6 +20,8 @@ interface Measurable<Row> {
   measure(names: readonly string[]): Promise<readonly Row[]>;
   /** May answer from a cache, since it only decides which rows are on the page. */
   measureAll(field: string): Promise<readonly Partial<NoInfer<Row>>[]>;
+  /** Of what `measureAll` has just given, if it has a cache. */
+  ageMsOf?(field: string): number;
 }
 
 const PAGE_SIZE = 25;
@@ -55,6 +57,7 @@ export async function measuredPageOf<Row>(list: Measurable<Row>, input: Paging) 
   const known = new Map(
     (needsAll ? await list.measureAll(field) : []).map((row) => [nameOf(row), row]),
   );
+  const orderAgeMs = needsAll ? list.ageMsOf?.(field) : undefined;
   const all = names.map((name) => known.get(name) ?? ({ [nameField]: name } as Partial<Row>));
   const page = pageOf(all, input, nameOf);
   const measured = new Map(
@@ -62,6 +65,7 @@ export async function measuredPageOf<Row>(list: Measurable<Row>, input: Paging) 
   );
   return {
     ...page,
+    ...(orderAgeMs !== undefined && { orderAgeMs }),
     rows: sorted(
       page.rows.flatMap((row) => measured.get(nameOf(row)) ?? []),
       sort,

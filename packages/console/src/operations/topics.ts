@@ -33,10 +33,16 @@ export const topicOperations = {
           field === 'bytes'
             ? session.sizes.getForOrder()
             : (await session.allTopics.getForOrder()).rows,
+        ageMsOf: (field) => (field === 'bytes' ? session.sizes : session.allTopics).ageMs,
       },
       input,
     ),
   ),
+
+  prepareTopicSort: query({}, async (_, session) => {
+    await session.allTopics.getForOrder();
+    await session.sizes.getForOrder();
+  }),
 
   topic: query({ topic: name, ...paging }, async ({ topic, page, sort }, session) => {
     const described = await session.admin.describeTopics([topic], { includeOperations: true });

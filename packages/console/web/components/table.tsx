@@ -3,8 +3,11 @@ import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { sorted } from '../../src/operations/sorting.ts';
 import { parameter, setParameters } from '../state/location.ts';
-import { count } from './format.ts';
+import { count, duration } from './format.ts';
 import { Empty } from './layout.tsx';
+
+/** A page is refreshed at this interval anyway. */
+const FRESH_ORDER_MS = 3000;
 
 type Field<Row> = keyof Row & string;
 
@@ -28,6 +31,8 @@ interface TableProps<Row> {
   /** Set if the server has cut the rows into pages, and so has to sort them too. */
   readonly page?: number;
   readonly pageCount?: number;
+  /** The age of the figures that decided which rows are on this page. */
+  readonly orderAgeMs?: number;
 }
 
 export function Table<Row>({
@@ -39,6 +44,7 @@ export function Table<Row>({
   count: total,
   page,
   pageCount = 1,
+  orderAgeMs = 0,
 }: TableProps<Row>) {
   const [ownOrder, setOwnOrder] = useState('');
   const order = page === undefined ? ownOrder : parameter('sort');
@@ -72,6 +78,11 @@ export function Table<Row>({
       </section>
       {page !== undefined && pageCount > 1 && (
         <Pager page={page} pageCount={pageCount} total={`${count(total)} ${of}`} />
+      )}
+      {orderAgeMs > FRESH_ORDER_MS && (
+        <p class="muted">
+          The rows of this page were chosen by figures from {duration(orderAgeMs)} ago.
+        </p>
       )}
     </>
   );

@@ -15,6 +15,10 @@ export interface Answer<Value> {
 const REFRESH_MS = 3000;
 const LATE_MS = 8000;
 const LATE_MS_MIN = 500;
+/** Someone who only passes through a list causes no measurement. */
+const PREPARE_AFTER_MS = 300;
+/** Often enough for the server to renew its measurement before that expires. */
+const PREPARE_EVERY_MS = 8000;
 
 /** Asks again at intervals while the tab is visible, and after each change. 0 asks only once. */
 export function useQuery<N extends Name>(
@@ -66,6 +70,28 @@ export function useQuery<N extends Name>(
     };
   }, [name, JSON.stringify(input)]);
   return answer;
+}
+
+/** Has all rows of a long list measured while the user reads it, so that a sort need not wait. */
+export function usePreparedSort(
+  name: 'prepareTopicSort' | 'prepareGroupSort',
+  { value }: Answer<{ readonly page: number; readonly pageCount: number }>,
+): void {
+  const isLong = (value?.pageCount ?? 1) > 1;
+  useLayoutEffect(() => {
+    if (!isLong) return undefined;
+    let isOpen = true;
+    const prepare = async (): Promise<void> => {
+      // After a failure the sort measures for itself, and shows the error.
+      if (!document.hidden) await call(name, {}).catch(() => undefined);
+      if (isOpen) timer = window.setTimeout(() => void prepare(), PREPARE_EVERY_MS);
+    };
+    let timer = window.setTimeout(() => void prepare(), PREPARE_AFTER_MS);
+    return () => {
+      isOpen = false;
+      clearTimeout(timer);
+    };
+  }, [name, isLong, value?.page]);
 }
 
 export function useEvent<Kind extends Event>(

@@ -5,7 +5,7 @@ import { Action } from '../../components/forms.tsx';
 import { Badge, Heading, LinkTo, Tabs } from '../../components/layout.tsx';
 import { Filter, Table } from '../../components/table.tsx';
 import { call } from '../../state/api.ts';
-import { useQuery } from '../../state/hooks.ts';
+import { usePreparedSort, useQuery } from '../../state/hooks.ts';
 import { paging } from '../../state/location.ts';
 import { Problem } from '../overview/health.tsx';
 
@@ -46,6 +46,7 @@ export function StreamsApplications() {
 
 function GroupList({ type, ...table }: { of: string; hint: string; type?: string }) {
   const answer = useQuery('groups', { ...paging(), type });
+  usePreparedSort('prepareGroupSort', answer);
   return (
     <>
       <Filter label={`Filter ${table.of}`} />

@@ -7,7 +7,7 @@ import { Badge, Heading, LinkTo } from '../../components/layout.tsx';
 import { Filter, Table } from '../../components/table.tsx';
 import { withoutUnit, withUnit } from '../../components/units.ts';
 import { call, type Output } from '../../state/api.ts';
-import { useQuery } from '../../state/hooks.ts';
+import { usePreparedSort, useQuery } from '../../state/hooks.ts';
 import { link, paging, parameter, setParameters } from '../../state/location.ts';
 
 const DEFAULT = "The cluster's default";
@@ -20,6 +20,8 @@ const policies = {
 
 export function Topics() {
   const includesInternal = parameter('internal') !== '';
+  const answer = useQuery('topics', { ...paging(), includesInternal });
+  usePreparedSort('prepareTopicSort', answer);
   return (
     <>
       <Heading title="Topics" about="Named logs of messages, divided into partitions.">
@@ -38,7 +40,7 @@ export function Topics() {
           Internal topics
         </label>
       </div>
-      <Loaded answer={useQuery('topics', { ...paging(), includesInternal })}>
+      <Loaded answer={answer}>
         {(page) => (
           <Table
             of="topics"
