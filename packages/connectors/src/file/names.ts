@@ -159,8 +159,13 @@ export function isNumbered(path: string, other: string): boolean {
   return /\d/.test(basename(other).slice(parse(path).name.length));
 }
 
-export function differsOnlyInNumbers(one: string, other: string): boolean {
-  return basename(one).replaceAll(/\d+/g, '0') === basename(other).replaceAll(/\d+/g, '0');
+/** Only the numbers that rotation has added may differ: `gate10.log.1` is not from `gate1.log`. */
+export function isRotatedAlike(path: string, rotated: string, other: string): boolean {
+  const { name, base } = parse(path);
+  const own = basename(rotated).startsWith(base) ? base : name;
+  const addedTo = (each: string): string =>
+    basename(each).slice(own.length).replaceAll(/\d+/g, '0');
+  return basename(other).startsWith(own) && addedTo(rotated) === addedTo(other);
 }
 
 /** For `catch`: files come and go while we look at them. */

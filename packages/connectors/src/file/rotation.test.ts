@@ -7,7 +7,7 @@ import test from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import { exampleSource } from '../testing/examples.ts';
+import { exampleSource, valuesOf } from '../testing/examples.ts';
 
 const steps = fc.array(
   fc.constantFrom(
@@ -226,4 +226,66 @@ for (const name of ['app.log.1.gz', 'app.log.gz', 'app-2024-01-31.0.log.gz']) {
       assert.match([...source.problems.values()].join(), unread ? /may be missing/ : /^$/);
     }
   });
+}
+
+for (const [name, rotated, foreign] of [
+  ['gate1.log', 'gate1.log.1', 'gate10.log.1'],
+  ['gate1.log', 'gate1-2024-01-31.log', 'gate10-2024-01-31.log'],
+  ['access.node1', 'access.node1.1', 'access.node2.1'],
+] as const) {
+  test(`${foreign} is not read as a rotation of ${name}`, async () => {
+    using folder = fs.mkdtempDisposableSync(join(tmpdir(), 'odradek-rotation-'));
+    const at = (file: string): string => join(folder.path, file);
+    fs.writeFileSync(at(name), 'a\n');
+    await using source = await stoppedAfter(1, at(name));
+    fs.appendFileSync(at(name), 'b\n');
+    fs.utimesSync(at(name), 1000, 1000);
+    fs.renameSync(at(name), at(rotated));
+    fs.writeFileSync(at(foreign), 'foreign\n');
+    fs.writeFileSync(at(name), 'c\n');
+    await source.restart();
+    assert.deepEqual(await valuesOf(source, 2), ['b', 'c']);
+  });
+}
+
+test('another log with the same beginning is not taken for the copy of a truncated one', async () => {
+  using folder = fs.mkdtempDisposableSync(join(tmpdir(), 'odradek-rotation-'));
+  const at = (file: string): string => join(folder.path, file);
+  fs.writeFileSync(at('gate.log'), 'banner\n');
+  await using source = await stoppedAfter(1, at('gate.log'));
+  fs.writeFileSync(at('gate.log.1'), 'banner\nb\n');
+  fs.utimesSync(at('gate.log.1'), 1000, 1000);
+  fs.writeFileSync(at('gate2.log'), 'banner\nforeign\n');
+  fs.writeFileSync(at('gate.log'), 'c\n');
+  await source.restart();
+  assert.deepEqual(await valuesOf(source, 2), ['b', 'c']);
+});
+
+for (const [how, before] of [
+  ['renameSync', 'a\n'],
+  ['renameSync', ''],
+  ['copyFileSync', 'a\n'],
+] as const) {
+  test(`a rotation by ${how} into another directory after ${before.length} bytes is in the status`, async () => {
+    using folder = fs.mkdtempDisposableSync(join(tmpdir(), 'odradek-rotation-'));
+    const at = (file: string): string => join(folder.path, file);
+    fs.mkdirSync(at('old'));
+    fs.writeFileSync(at('app.log'), before);
+    fs.writeFileSync(at('other.log'), 'x\n');
+    await using source = await stoppedAfter(before ? 2 : 1, at('*.log'));
+    fs.appendFileSync(at('app.log'), 'b\n');
+    fs[how](at('app.log'), at('old/app.log.1'));
+    fs.writeFileSync(at('app.log'), 'c\n');
+    await source.restart();
+    assert.deepEqual(await valuesOf(source, 1), ['c']);
+    assert.match([...source.problems.values()].join(), /app.log was .* may be missing.*noolddir/);
+  });
+}
+
+async function stoppedAfter(count: number, file: string): ReturnType<typeof exampleSource> {
+  const source = await exampleSource('files#app-log', { file, 'poll.interval.ms': '1' });
+  await source.take(count);
+  source.commit();
+  await source.stop();
+  return source;
 }

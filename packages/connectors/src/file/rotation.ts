@@ -1,15 +1,17 @@
 /** Finds the file that has an offset after rotations, and those that were written after it. */
 import { open, stat } from 'node:fs/promises';
+import { basename } from 'node:path';
 import {
-  differsOnlyInNumbers,
   type FoundFile,
   ifMissing,
   isCompressedRotationOf,
   isNumbered,
+  isRotatedAlike,
   isRotationOf,
   mayBeCompressedFrom,
   similarFiles,
   skipsNumber,
+  withoutDate,
 } from './names.ts';
 import { type FileOffset, OpenFile } from './open-file.ts';
 
@@ -52,17 +54,23 @@ export async function openBacklog(
   const isRotation = ({ path }: FoundFile): boolean =>
     isRotationOf(live.path, path) && !isTailed(path);
   const renamed = similar.filter(({ stats }) => stats.ino === offset.inode);
+  // Other logs may begin with the same lines, so this one's own names are tried first.
+  const { own = [], others = [] } = Object.groupBy(similar.toReversed(), ({ path }) =>
+    isRotationOf(live.path, path) || basename(withoutDate(path)) === basename(live.path)
+      ? 'own'
+      : 'others',
+  );
   // An editor saves under a new inode; `copytruncate` keeps the inode and copies the content.
   const candidates = fits
     ? renamed.filter(({ path }) => isNumbered(live.path, path))
-    : [...renamed, ...similar.toReversed()];
+    : [...renamed, ...own, ...others];
   for (const old of candidates) {
     await using file = await reopened(old);
     if (file === undefined) return undefined;
     if (!(await file.has(offset))) continue;
     // The file that has the offset shows how this log's rotated files are named.
     const isAlike = ({ path }: FoundFile): boolean =>
-      differsOnlyInNumbers(old.path, path) && !isTailed(path);
+      isRotatedAlike(live.path, old.path, path) && !isTailed(path);
     const newer = similar
       .slice(similar.indexOf(old) + 1)
       .filter((each) => isRotation(each) || isAlike(each));
@@ -93,18 +101,19 @@ export async function hasHole(
   );
 }
 
-/** For an offset whose file is gone: whether lines after it may be in compressed files. */
-export async function hasCompressedRest(
+/** For an offset whose file is gone: whether it was compressed, and may have unread lines then. */
+export async function findCompressed(
   path: string,
   { position, modified = 0 }: FileOffset,
-): Promise<boolean> {
+): Promise<'none' | 'read' | 'unread'> {
   // Some programs keep only the seconds of a file's time.
   const sinceMs = Math.floor(modified / 1000) * 1000;
   const [first, ...later] = (await similarFiles(path)).filter(
     (each) => mayBeCompressedFrom(path, each.path) && each.stats.mtimeMs >= sinceMs,
   );
-  if (first === undefined) return false;
-  return later.length > 0 || (await gzippedSizeOf(first)) !== position % 2 ** 32;
+  if (first === undefined) return 'none';
+  const isRead = later.length === 0 && (await gzippedSizeOf(first)) === position % 2 ** 32;
+  return isRead ? 'read' : 'unread';
 }
 
 /** The rotated file that has the offset's inode. It is looked for at `lastPath` first. */

@@ -10,7 +10,7 @@ import {
 import { TextError } from '@odradek/world/text';
 import type { FoundFile } from './names.ts';
 import { type FileOffset, OpenFile } from './open-file.ts';
-import { findRotated, hasCompressedRest, hasHole, openBacklog } from './rotation.ts';
+import { findCompressed, findRotated, hasHole, openBacklog } from './rotation.ts';
 import type { SourceConfig } from './settings.ts';
 import { FileChanged, type Piece, readPieces } from './text-file.ts';
 
@@ -151,6 +151,9 @@ export class Tail {
     if (hasRotated && (await hasHole(this.#path, files, main.offset))) this.#reportGap();
     if (hasOffset === false) await this.#startAgain(files);
     else if (main.offset.inode === NO_INODE && files[0] !== undefined) this.#startAt(files[0]);
+    // The start fits any file, so only the inode shows that an empty one is gone.
+    else if (files[0] === live && hasRotated && main.offset.position === 0)
+      await this.#startAgain(files);
     else if (files[0] === live) this.#reportRewritten(live);
     for (const [index, file] of files.entries()) {
       // A program writes to the renamed file until it has opened the new one.
@@ -205,15 +208,26 @@ export class Tail {
 
   async #startAgain([oldest]: readonly OpenFile[]): Promise<void> {
     if (oldest === undefined) return;
-    if (oldest.path === this.#path && !(await hasCompressedRest(this.#path, this.#main.offset)))
-      this.#task.log.warn(
-        'the file was truncated or replaced: reading it from the start; unread lines of the old one are lost',
-        {
-          file: this.#path,
-        },
-      );
-    else this.#reportGap();
+    const compressed = await findCompressed(this.#path, this.#main.offset);
+    if (oldest.path !== this.#path || compressed === 'unread') this.#reportGap();
+    else if (compressed === 'none') this.#reportReplaced();
     this.#startAt(oldest);
+  }
+
+  /** That is normal for a file that is delivered as a whole, but not for a log. */
+  #reportReplaced(): void {
+    const [task, file] = [this.#task, this.#path];
+    if (task.config.format === 'text' || file.endsWith('.log'))
+      task.setProblem(
+        `gap ${file}`,
+        `${file} was truncated or replaced, and its old content is not beside it, so lines may be missing: it is read from the start. With logrotate, use noolddir`,
+        { lasts: true },
+      );
+    else
+      task.log.warn(
+        'the file was truncated or replaced: reading it from the start; unread lines of the old one are lost',
+        { file },
+      );
   }
 
   /** An editor's save, a newer copy and a second delivery look alike, so what was read is skipped. */
