@@ -248,3 +248,15 @@ test('a webhook refuses what the topic cannot take, and goes on', async () => {
     (await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body: `"${value}"` })).status;
   assert.deepEqual([await post('x'.repeat(3000)), await post('x')], [413, 204]);
 });
+
+test('the status of the sink names a topic whose placeholder for a long value it has sent', async (t) => {
+  const url = await serve(t, () => [200, { access_token: 't' }]);
+  for (const size of ['1', '4']) {
+    const settings = { url, 'oauth2.token.url': url, 'batch.max.size': size };
+    await using sink = await exampleSink('http#crm', settings);
+    await sink.write([{ value: { note: 'whole' } }]);
+    assert.equal(sink.problems.size, 0);
+    await sink.write([{ value: { note: '__debezium_unavailable_value' } }]);
+    assert.match([...sink.problems.values()].join(), /REPLICA IDENTITY FULL/);
+  }
+});

@@ -13,6 +13,7 @@ import {
   toJsonText,
 } from '@odradek/connect';
 import { isTemporaryStatus } from '@odradek/world/node/http';
+import { reportPlaceholder } from '../capture/placeholder.ts';
 import { faultsOrProbe, PROBE_TIMEOUT_MS, probeContext } from '../tasks/checks.ts';
 import { encodePayload, fillPath } from '../text/payload.ts';
 import { ApiClient, apiFaults, apiSettings } from './api-client.ts';
@@ -96,15 +97,18 @@ async function deliver(task: Task, api: ApiClient, records: readonly SinkRecord[
       throw new DataError('the value is null: see behavior.on.null.values');
     const url = fillPath(config.url, first);
     if (first.value === null) await api.send(url, { method: 'DELETE', headers: {} });
-    else
+    else {
+      const body =
+        config['batch.max.size'] > 1
+          ? `[${records.map(itemOf).join()}]`
+          : encodePayload(first.value, first.valueSchema);
+      reportPlaceholder(task, first.topic, body);
       await api.send(url, {
         method: config['request.method'],
         headers: { 'content-type': 'application/json' },
-        body:
-          config['batch.max.size'] > 1
-            ? `[${records.map(itemOf).join()}]`
-            : encodePayload(first.value, first.valueSchema),
+        body,
       });
+    }
   } catch (caught) {
     const error = caught instanceof StatusError ? judged(caught, first, config) : caught;
     if (error === undefined) return;

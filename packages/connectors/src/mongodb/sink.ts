@@ -10,13 +10,12 @@ import {
   wrongType,
 } from '@odradek/connect';
 import type { AnyBulkWriteOperation, Document } from 'mongodb';
+import { UNCHANGED } from '../capture/placeholder.ts';
 import { convertEach, originId } from '../tasks/each-record.ts';
 import { type Bson, checkMongo, mongoUri, openMongo } from './connection.ts';
 import { toBson } from './to-bson.ts';
 
 const DOCUMENT_BYTES_MAX = 16_000_000;
-/** What a change event of PostgreSQL has for a long value that an update has left alone. */
-const UNCHANGED = '__debezium_unavailable_value';
 /** The server's codes for a bad value, field name or ID, a failed validation and a duplicate key. */
 const refusals = new Set([2, 52, 53, 66, 121, 11_000]);
 

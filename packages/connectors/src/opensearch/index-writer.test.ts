@@ -107,3 +107,9 @@ test('the status shows records that lose against higher versions, until the task
   await sink.write(records.slice(0, 1));
   assert.equal(sink.problems.size, 0);
 });
+
+test('the placeholder for a long value is in the status', async (t) => {
+  const { sink } = await setUp(t, [[ok]]);
+  await sink.write([{ key: 'a', value: { note: '__debezium_unavailable_value' } }]);
+  assert.match([...sink.problems.values()].join(), /a record of t .*REPLICA IDENTITY FULL/);
+});

@@ -7,6 +7,7 @@ import {
   type SinkTask,
   type SinkWriter,
 } from '@odradek/connect';
+import { reportPlaceholder } from '../capture/placeholder.ts';
 import { withAttempts } from '../tasks/attempts.ts';
 import { convertEach } from '../tasks/each-record.ts';
 import { type Action, actionOf, mappingOf } from './documents.ts';
@@ -38,6 +39,7 @@ export class IndexWriter implements SinkWriter {
   async write(records: readonly SinkRecord[]): Promise<void> {
     const { config } = this.#task;
     const pending = convertEach(this.#task, records, (record) => actionOf(record, config));
+    for (const { record, lines } of pending) reportPlaceholder(this.#task, record.topic, lines);
     while (pending.length > 0) await withAttempts(this.#task, () => this.#send(pending));
     if (this.#ahead.size > 0) this.#reportConflicts(records);
   }
