@@ -2,17 +2,26 @@
 import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type ByteRange, type ObjectStore, type StoredObject, StoreError } from '@odradek/world';
+import {
+  type ByteRange,
+  Limiter,
+  type ObjectStore,
+  type StoredObject,
+  StoreError,
+} from '@odradek/world';
 
 /** Files are written here, and renamed when they are complete. */
 const DRAFTS = '.drafts';
 const DRAFT_AGE_MS_MAX = 24 * 60 * 60 * 1000;
 const RENAMES_MAX = 5;
-const FILES_AT_ONCE = 64;
+/** A mount that hangs keeps its threads. The other half of Node's pool stays free for the local disks. */
+const THREADS_EACH = Math.max(1, Math.floor((Number(process.env['UV_THREADPOOL_SIZE']) || 4) / 4));
 
 export class DirectoryStore implements ObjectStore {
   readonly url: string;
   readonly #root: string;
+  readonly #writes = new Limiter(() => THREADS_EACH);
+  readonly #reads = new Limiter(() => THREADS_EACH);
   /** From then on, a directory without the drafts' folder was unmounted or removed: it is not empty. */
   #isPrepared = false;
 
@@ -21,7 +30,37 @@ export class DirectoryStore implements ObjectStore {
     this.#root = root;
   }
 
-  async put(key: string, body: Uint8Array): Promise<void> {
+  put(key: string, body: Uint8Array): Promise<void> {
+    return this.#writes.run(() => this.#put(key, body));
+  }
+
+  async get(key: string, range?: ByteRange): Promise<Uint8Array | undefined> {
+    const path = this.#pathOf(key);
+    return this.#read(() => (range === undefined ? fs.readFile(path) : readRange(path, range)));
+  }
+
+  async *list(prefix: string): AsyncGenerator<StoredObject> {
+    const folder = prefix.slice(0, prefix.lastIndexOf('/') + 1);
+    const entries = await this.#read(() =>
+      fs.readdir(this.#pathOf(folder), { withFileTypes: true }),
+    );
+    for (const entry of entries ?? []) {
+      const key = folder + entry.name;
+      if (!key.startsWith(prefix) || entry.name === DRAFTS || key === 'lost+found') continue;
+      const status = await this.#read(() => fs.stat(this.#pathOf(key)));
+      if (entry.isDirectory()) yield* this.list(`${key}/`);
+      else if (status !== undefined) yield { key, size: status.size };
+    }
+  }
+
+  delete(key: string): Promise<void> {
+    return this.#writes.run(() => this.#delete(key));
+  }
+
+  /** No file stays open between calls. */
+  close(): void {}
+
+  async #put(key: string, body: Uint8Array): Promise<void> {
     const draft = join(this.#root, DRAFTS, randomUUID());
     try {
       await (this.#isPrepared ? this.#checkMounted() : this.#prepare());
@@ -37,33 +76,7 @@ export class DirectoryStore implements ObjectStore {
     }
   }
 
-  async get(key: string, range?: ByteRange): Promise<Uint8Array | undefined> {
-    const path = this.#pathOf(key);
-    return this.#unlessAbsent(range === undefined ? fs.readFile(path) : readRange(path, range));
-  }
-
-  async *list(prefix: string): AsyncGenerator<StoredObject> {
-    const folder = prefix.slice(0, prefix.lastIndexOf('/') + 1);
-    const entries = await this.#unlessAbsent(
-      fs.readdir(this.#pathOf(folder), { withFileTypes: true }),
-    );
-    const files: string[] = [];
-    for (const entry of entries ?? []) {
-      const key = folder + entry.name;
-      if (!key.startsWith(prefix) || entry.name === DRAFTS || key === 'lost+found') continue;
-      if (entry.isDirectory()) yield* this.list(`${key}/`);
-      else files.push(key);
-    }
-    for (let at = 0; at < files.length; at += FILES_AT_ONCE) {
-      const found = files.slice(at, at + FILES_AT_ONCE).map(async (key) => {
-        const status = await this.#unlessAbsent(fs.stat(this.#pathOf(key)));
-        return status === undefined ? [] : [{ key, size: status.size }];
-      });
-      yield* (await Promise.all(found)).flat();
-    }
-  }
-
-  async delete(key: string): Promise<void> {
+  async #delete(key: string): Promise<void> {
     const path = this.#pathOf(key);
     await this.#unlessAbsent(fs.unlink(path));
     for (let folder = dirname(path); folder !== this.#root; folder = dirname(folder)) {
@@ -75,8 +88,9 @@ export class DirectoryStore implements ObjectStore {
     }
   }
 
-  /** No file stays open between calls. */
-  close(): void {}
+  #read<Result>(call: () => Promise<Result>): Promise<Result | undefined> {
+    return this.#reads.run(() => this.#unlessAbsent(call()));
+  }
 
   #pathOf(key: string): string {
     if (key.split(/[/\\]/).includes('..'))
