@@ -102,12 +102,14 @@ export class Appender {
   }
 
   #notAppended(batch: Buffer, verdict: KnownBatch | LogError, nowMs: number): AppendResult {
-    const { bounds, producers, segments } = this.#parts;
-    if (!('errorCode' in verdict)) return appendedBefore(verdict, bounds.start);
+    const { producers, segments } = this.#parts;
+    if (!('errorCode' in verdict)) return appendedBefore(verdict, this.#startOffset);
     if (verdict.errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return this.#refused(verdict);
     const state = producers.get(batchProducerId(batch, 0));
     const retried = findRetriedBatch(batch, state, { segments, nowMs });
-    return retried === undefined ? this.#refused(verdict) : appendedBefore(retried, bounds.start);
+    return retried === undefined
+      ? this.#refused(verdict)
+      : appendedBefore(retried, this.#startOffset);
   }
 
   #appendReplicated(records: Buffer, options: AppendOptions): AppendResult {
@@ -115,7 +117,7 @@ export class Appender {
     const error = validateReplicatedBatches(records, next, options.leaderEpoch, this.#valid);
     if (error !== undefined) return this.#refused(error);
     const batches = this.#valid.records;
-    if (batches.length === 0) return appended(-1, -1, -1, this.#parts.bounds.start);
+    if (batches.length === 0) return appended(-1, -1, -1, this.#startOffset);
     const nowMs = this.#world.clock.nowMs();
     const isCurrent = batchMagic(batches, 0) === CURRENT_MAGIC;
     const first = isCurrent ? batchBaseOffset(batches, 0) : next;
@@ -215,12 +217,16 @@ export class Appender {
   }
 
   #appended(firstOffset: number, logAppendTimeMs: number): AppendResult {
-    const { start, end } = this.#parts.bounds;
-    return appended(firstOffset, end - 1, logAppendTimeMs, start);
+    return appended(firstOffset, this.#parts.bounds.end - 1, logAppendTimeMs, this.#startOffset);
+  }
+
+  get #startOffset(): number {
+    const { remoteStart, start } = this.#parts.bounds;
+    return remoteStart ?? start;
   }
 
   #refused(error: LogError): AppendResult {
-    return refused(error, this.#parts.bounds.start);
+    return refused(error, this.#startOffset);
   }
 }
 

@@ -1,6 +1,6 @@
 /** The face of the package: a partition's log, a directory of logs, and their configuration. */
 
-export { isIntact, lastOffsetOf, leaderEpochOf } from './batches/batch-walk.ts';
+export { isIntact, lastOffsetOf, leaderEpochOf, maxTimestampOf } from './batches/batch-walk.ts';
 export {
   type Damage,
   DamagedLog,
@@ -62,5 +62,7 @@ export {
   type ProducerRules,
   type VerificationGuard,
 } from './producers.ts';
+export { findRecord } from './record-search.ts';
+export { countToDelete, type RetainedSegment } from './retention.ts';
 export { expireSetAside, listSetAside } from './set-aside.ts';
 export type { AbortedTransaction } from './transaction-index.ts';

@@ -46,6 +46,8 @@ export interface LogBounds {
   start: number;
   /** The offset that the next record gets. */
   end: number;
+  /** The first offset in remote storage, if records before `start` are there. */
+  remoteStart?: number | undefined;
 }
 
 export interface AppendOptions {

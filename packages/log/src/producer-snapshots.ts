@@ -4,6 +4,7 @@
  *
  * Spec: Kafka's `.snapshot` files, named after the offset up to which they hold.
  */
+import type { RemotePartState } from '@odradek/wire/records';
 import type { Disk } from '@odradek/world';
 import { offsetName, SNAPSHOT_SUFFIX } from './file-names.ts';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts';
@@ -15,6 +16,8 @@ export class ProducerSnapshots {
   readonly #directory: string;
   /** In ascending order. */
   readonly #offsets: number[];
+  /** Has the snapshot at the beginning of a tiered log's local segments. */
+  remote: RemotePartState | undefined;
 
   constructor(disk: Disk, directory: string, offsets: readonly number[]) {
     this.#disk = disk;
@@ -57,7 +60,19 @@ export class ProducerSnapshots {
       if (states !== undefined) return { offset: candidate, states };
       this.removeWhere((other) => other === candidate);
     }
-    return undefined;
+    return this.#readRemote(offset);
+  }
+
+  /** Forgets all producers but those that remote records before `offset` have left. */
+  resetTo(offset: number, producers: Producers): void {
+    producers.clear();
+    for (const state of this.#readRemote(offset)?.states ?? []) producers.restore(state);
+  }
+
+  #readRemote(offset: number): { offset: number; states: ProducerState[] } | undefined {
+    if (this.remote === undefined || this.remote.endOffset > offset) return undefined;
+    const states = decodeProducerSnapshot(this.remote.producers);
+    return states && { offset: this.remote.endOffset, states };
   }
 
   removeWhere(goes: (offset: number) => boolean): void {

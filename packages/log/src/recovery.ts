@@ -6,7 +6,12 @@
  * Spec: Kafka's behaviour on start.
  */
 
-import { batchBaseOffset, batchMagic, CURRENT_MAGIC } from '@odradek/wire/records';
+import {
+  batchBaseOffset,
+  batchMagic,
+  CURRENT_MAGIC,
+  type RemotePartState,
+} from '@odradek/wire/records';
 import type { Disk, World } from '@odradek/world';
 import { findEnd } from './batch-search.ts';
 import type { LogFacts } from './batches/expectation.ts';
@@ -30,6 +35,7 @@ import { writePartitionMetadata } from './partition-metadata.ts';
 import { rebuildProducers, replayProducers } from './producer-recovery.ts';
 import { ProducerSnapshots } from './producer-snapshots.ts';
 import { Producers } from './producers.ts';
+import { REMOTE_PART_FILE, readRemotePart } from './remote-part.ts';
 import { scanSegments } from './scan.ts';
 import { Segment, type SegmentOptions } from './segment.ts';
 import { SEGMENT_LIST_FILE, writeSegmentList } from './segment-list.ts';
@@ -58,6 +64,24 @@ export function loadLog(world: World, options: LogOptions): LoadedLog {
     .list(directory)
     .filter((entry) => entry.type === 'file')
     .map((entry) => entry.name);
+  const remote = found.includes(REMOTE_PART_FILE)
+    ? readRemotePart(world, directory, found)
+    : undefined;
+  const logStartOffset = Math.max(options.logStartOffset, remote?.endOffset ?? 0);
+  return loadFiles(world, { ...options, logStartOffset }, { found, directoryIsNew, remote });
+}
+
+interface Contents {
+  /** The names of all files. */
+  readonly found: readonly string[];
+  readonly directoryIsNew: boolean;
+  readonly remote: RemotePartState | undefined;
+}
+
+function loadFiles(world: World, options: LogOptions, contents: Contents): LoadedLog {
+  const { disk } = world;
+  const { directory } = options;
+  const { found, directoryIsNew, remote } = contents;
   const read = found.includes(LEADER_EPOCH_FILE)
     ? LeaderEpochs.read(disk, `${directory}/${LEADER_EPOCH_FILE}`)
     : { epochs: new LeaderEpochs(`${directory}/${LEADER_EPOCH_FILE}`, []), damaged: false };
@@ -93,6 +117,7 @@ export function loadLog(world: World, options: LogOptions): LoadedLog {
     snapshots: new ProducerSnapshots(disk, directory, snapshotOffsets),
     known: new KnownDamage(world, options, () => factsOf(loading)),
   };
+  loading.snapshots.remote = remote;
   loading.known.suspected = traces.suspected;
   if (traces.lostStart !== undefined) addSegment(loading, traces.lostStart, 'empty');
   for (const base of bases.sort((a, b) => a - b)) addSegment(loading, base, 'found');
@@ -269,7 +294,7 @@ function finish(
     // The log start offset is behind the last record: the remaining segments are of no use.
     for (const segment of list.splice(0)) segment.remove();
     epochs.clear();
-    producers.clear();
+    snapshots.resetTo(options.logStartOffset, producers);
     snapshots.removeWhere(() => true);
     endOffset = options.logStartOffset;
   }

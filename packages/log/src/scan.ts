@@ -35,7 +35,8 @@ export function scanSegments(loading: Loading, from: number): void {
     const segment = list[index];
     if (segment === undefined) break;
     // Producers with records only before the log start are forgotten, as in Kafka.
-    if (index > from && progress.nextOffset <= options.logStartOffset) producers.clear();
+    if (index > from && progress.nextOffset <= options.logStartOffset)
+      snapshots.resetTo(segment.baseOffset, producers);
     // For a later truncation, or the next start.
     if (segment.baseOffset > options.logStartOffset) {
       producers.endOffset = segment.baseOffset;

@@ -59,7 +59,7 @@ export function restartParts(
   parts.discard(segments.take(0, segments.count));
   epochs.clear();
   snapshots.removeWhere(() => true);
-  producers.clear();
+  snapshots.resetTo(offset, producers);
   producers.endOffset = offset;
   segments.add(Segment.create(world.disk, segmentOptions(world, { directory, config }, offset)));
 }

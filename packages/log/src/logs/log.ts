@@ -8,6 +8,7 @@
  * Spec: Kafka's log; see FORMAT.md for the files.
  */
 
+import type { RemotePartState } from '@odradek/wire/records';
 import type { DiskError, Timer, World } from '@odradek/world';
 import { Appender } from '../appender.ts';
 import { Compactor } from '../compaction/compactor.ts';
@@ -32,6 +33,8 @@ import type { ProducerSnapshots } from '../producer-snapshots.ts';
 import type { Producers, VerificationGuard } from '../producers.ts';
 import { LogReader } from '../reader.ts';
 import { loadLog } from '../recovery.ts';
+import { RemotePart } from '../remote-part.ts';
+import type { RetainedSegment } from '../retention.ts';
 import { writeSegmentList } from '../segment-list.ts';
 import type { Segments } from '../segments.ts';
 import { bytesFrom, setAside } from '../set-aside.ts';
@@ -50,6 +53,7 @@ export class Log {
   readonly compactor: Compactor;
   readonly integrity: Integrity;
   readonly completeness: Completeness;
+  readonly remote: RemotePart;
   readonly #world: World;
   readonly #segments: Segments;
   readonly #epochs: LeaderEpochs;
@@ -82,7 +86,7 @@ export class Log {
     this.#epochs = loaded.epochs;
     this.#producers = loaded.producers;
     this.#snapshots = loaded.snapshots;
-    this.#bounds = { start: loaded.logStartOffset, end: loaded.endOffset };
+    this.#bounds = { start: loaded.logStartOffset, end: loaded.endOffset, remoteStart: undefined };
     this.#syncedMs = world.clock.nowMs();
     this.#isAsLeft = options.cleanShutdown && !loaded.namesDiffer;
     this.#endAsLeft = loaded.endOffset;
@@ -123,8 +127,10 @@ export class Log {
     this.compactor = new Compactor(world, changed, options.cleanedOffset ?? -1);
     this.integrity = new Integrity(world, { ...changed, compactor: this.compactor, log: this });
     this.completeness = new Completeness(world, changed);
+    this.remote = new RemotePart(world, parts, loaded.snapshots.remote);
     this.#removal = new Removal(world, {
       ...changed,
+      remote: this.remote,
       compactor: this.compactor,
       onStartDeleted: () => this.#onSegmentsChanged(),
       onRemoved: () => {
@@ -138,7 +144,7 @@ export class Log {
     return new Log(world, options);
   }
 
-  /** The first offset that may be read. */
+  /** The first offset that may be read here. A tiered log has earlier ones in `remote`. */
   get logStartOffset(): number {
     return this.#bounds.start;
   }
@@ -212,7 +218,8 @@ export class Log {
 
   /** −1 when no epoch is known. */
   get latestEpoch(): number {
-    return this.#epochs.latestEpoch;
+    const { latestEpoch } = this.#epochs;
+    return latestEpoch >= 0 ? latestEpoch : (this.remote.state?.epochs.at(-1)?.epoch ?? -1);
   }
 
   /**
@@ -305,7 +312,8 @@ export class Log {
   }
 
   offsetForLeaderEpoch(epoch: number): EpochEnd {
-    return this.#epochs.endOf(epoch, this.#bounds.end);
+    const epochs = epoch === this.#epochs.latestEpoch ? this.#epochs : this.remote.epochs;
+    return epochs.endOf(epoch, this.#bounds.end);
   }
 
   /** Records that are appended from now on belong to `epoch`. */
@@ -389,13 +397,50 @@ export class Log {
     this.#removal.deleteRecordsBefore(offset);
   }
 
-  /** Deletes the segments that are beyond the topic's retention. Answers how many. */
-  applyRetention(highWatermark: number, config: CleanupConfig = this.config): number {
-    return this.#removal.applyRetention(highWatermark, config);
+  /** The records below `offset`, where a segment begins, are in remote storage. False if the log has changed. */
+  async deleteLocalBefore(offset: number): Promise<boolean> {
+    if (offset <= this.#bounds.start) return false;
+    const state = this.remote.stateAt(offset);
+    const isSaved = await this.remote.replaceInBackground(state, () => !this.#isClosed);
+    if (isSaved) this.#removal.deleteLocalBefore(offset);
+    return isSaved;
   }
 
-  hasExpiredSegments(highWatermark: number): boolean {
-    return this.#removal.countExpired(highWatermark, this.config) > 0;
+  /** Not at the same time as `deleteLocalBefore`. */
+  async saveRemoteStart(): Promise<void> {
+    const { state } = this.remote;
+    if (state !== undefined) await this.remote.replaceInBackground(state, () => !this.#isClosed);
+  }
+
+  /** Empties the local log, which goes on after these remote records. Done when `truncateTo` would be. */
+  startAfterRemote(state: RemotePartState): Promise<void> {
+    return this.#removal.startAfterRemote(state);
+  }
+
+  /** For a copy of `source` that has reached its local start. */
+  startLike(source: Log): void {
+    this.remote.replace(source.remote.state);
+    this.#removal.deleteLocalBefore(source.logStartOffset);
+  }
+
+  /** Deletes the segments that are beyond the topic's retention. Answers how many were local. */
+  applyRetention(
+    highWatermark: number,
+    config: CleanupConfig = this.config,
+    remote?: readonly RetainedSegment[],
+  ): number {
+    return this.#removal.applyRetention(
+      highWatermark,
+      config,
+      remote ?? this.remote.summaryFrom(0),
+    );
+  }
+
+  hasExpiredSegments(highWatermark: number, remote?: readonly RetainedSegment[]): boolean {
+    return (
+      this.#removal.countExpired(highWatermark, this.config, remote ?? this.remote.summaryFrom(0)) >
+      0
+    );
   }
 
   /**
@@ -469,6 +514,7 @@ export class Log {
       this.#deletions.finish();
       if (options.clean && this.#queue.failure === undefined) {
         const hasChanged = !this.#isAsLeft || this.#bounds.end !== this.#endAsLeft;
+        this.remote.save();
         if (hasChanged) this.#leaveInOrder();
         if (options.syncedByOwner === true) this.#durability.writeAll();
         else if (this.#bounds.end > 0) await this.sync();

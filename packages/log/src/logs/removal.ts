@@ -5,6 +5,8 @@
  * Segments are removed whole; their files go some time later (`deletions.ts`).
  * Spec: KIP-101 (truncation), KIP-107 (deletion).
  */
+
+import type { RemotePartState } from '@odradek/wire/records';
 import type { World } from '@odradek/world';
 import { assert } from '@odradek/world/assert';
 import type { Compactor } from '../compaction/compactor.ts';
@@ -16,7 +18,8 @@ import type { LogBounds } from '../options.ts';
 import type { ProducerSnapshots } from '../producer-snapshots.ts';
 import type { Producers } from '../producers.ts';
 import type { LogReader } from '../reader.ts';
-import { countToDelete } from '../retention.ts';
+import type { RemotePart } from '../remote-part.ts';
+import { countToDelete, type RetainedSegment } from '../retention.ts';
 import type { Segment } from '../segment.ts';
 import type { Segments } from '../segments.ts';
 import { restartParts, truncateParts } from '../truncation.ts';
@@ -34,6 +37,7 @@ interface RemovalParts {
   readonly durability: Durability;
   readonly deletions: Deletions;
   readonly compactor: Compactor;
+  readonly remote: RemotePart;
   readonly config: () => LogConfig;
   /** Begins a new segment at the end of the log. */
   readonly roll: () => void;
@@ -54,6 +58,11 @@ export class Removal {
   }
 
   deleteRecordsBefore(offset: number): void {
+    this.#parts.remote.deleteBefore(offset);
+    this.deleteLocalBefore(offset);
+  }
+
+  deleteLocalBefore(offset: number): void {
     const { bounds, epochs, producers, segments, onRemoved } = this.#parts;
     if (offset <= bounds.start) return;
     bounds.start = Math.min(offset, bounds.end);
@@ -66,20 +75,30 @@ export class Removal {
     this.#parts.onStartDeleted();
   }
 
-  countExpired(highWatermark: number, config: CleanupConfig): number {
+  countExpired(
+    highWatermark: number,
+    config: CleanupConfig,
+    remote: readonly RetainedSegment[],
+  ): number {
     const { bounds, segments } = this.#parts;
-    return countToDelete(segments.all, config, {
+    return countToDelete(remote.length === 0 ? segments.all : remote.concat(segments.all), config, {
       nowMs: this.#world.clock.nowMs(),
       highWatermark,
-      logStartOffset: bounds.start,
+      logStartOffset: bounds.remoteStart ?? bounds.start,
       endOffset: bounds.end,
     });
   }
 
   /** Answers how many segments were deleted. */
-  applyRetention(highWatermark: number, config: CleanupConfig): number {
-    const { segments, roll } = this.#parts;
-    const count = this.countExpired(highWatermark, config);
+  applyRetention(
+    highWatermark: number,
+    config: CleanupConfig,
+    remote: readonly RetainedSegment[],
+  ): number {
+    const { segments, roll, bounds } = this.#parts;
+    const expired = this.countExpired(highWatermark, config, remote);
+    if (expired > 0) this.deleteRecordsBefore(remote[expired]?.baseOffset ?? bounds.start);
+    const count = Math.max(0, expired - remote.length);
     // One segment always stays: its name says with which offset the log goes on.
     if (count === segments.count) roll();
     const next = segments.at(count)?.baseOffset;
@@ -117,7 +136,16 @@ export class Removal {
   ): Promise<void> {
     return this.#whenWritten(() => {
       beforeRemoval?.();
+      if (offset > this.#parts.bounds.start) this.#parts.remote.replace(undefined);
       this.#startAt(offset, logStartOffset);
+    });
+  }
+
+  startAfterRemote(state: RemotePartState): Promise<void> {
+    return this.#whenWritten(() => {
+      // First: after a crash, a log that starts late without this file would have its beginning deleted.
+      this.#parts.remote.replace(state);
+      this.#startAt(state.endOffset, state.endOffset);
     });
   }
 
@@ -157,6 +185,7 @@ export class Removal {
     durability.truncateTo(endOffset);
     reader.forget();
     compactor.truncated();
+    this.#parts.remote.truncated();
   }
 
   #remove(segments: readonly Segment[]): void {

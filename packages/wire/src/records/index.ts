@@ -25,6 +25,7 @@ export {
   type RecordHeader,
   RecordView,
 } from './record.ts';
+export * from './remote-part.ts';
 export { readUtf8 } from './text.ts';
 export * from './validate.ts';
 export { layOutByWords, layOutRecord, seen as laidOut } from './walk.ts';
