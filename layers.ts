@@ -114,6 +114,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'shares',
         'storage',
         'telemetry',
+        'tier',
       ),
       ...packages('log', 'machines', 'world', 'world/src/text'),
     ],
@@ -122,7 +123,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/broker/src/main.ts': {
     purpose: 'The node on this machine: as a process, and inside another one.',
     imports: [
-      ...broker('config', 'process', 'storage'),
+      ...broker('config', 'process', 'storage', 'tier'),
       ...packages('broker', 'log/src/compaction-thread', 'object-store', 'world', 'world/src/node'),
     ],
     class: 'outside',
@@ -295,6 +296,14 @@ export const layers: Readonly<Record<string, Layer>> = {
     ],
     class: 'deterministic',
   },
+  'packages/broker/src/tier': {
+    purpose: 'Tiered storage: uploads segments to an object store, reads them, and deletes them.',
+    imports: [
+      ...broker('config', 'coordination', 'jobs', 'metadata', 'peers', 'replicas', 'report'),
+      ...packages('client/src/connection.ts', 'log', 'machines', 'wire', 'world'),
+    ],
+    class: 'deterministic',
+  },
   'packages/broker/src/api': {
     purpose: 'One file per API of the protocol.',
     imports: [
@@ -392,7 +401,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     class: 'outside',
   },
   'packages/object-store': {
-    purpose: 'A directory, S3 or Azure Blob Storage, for tiered storage, backups and connectors.',
+    purpose: 'A directory, S3 or Azure Blob Storage, for tiered storage and connectors.',
     imports: packages('world', 'world/src/node'),
     class: 'outside',
   },
@@ -539,6 +548,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'raft',
         'machines',
         'broker',
+        'broker/src/tier',
         'client',
         'streams',
         'connect',

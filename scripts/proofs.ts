@@ -82,6 +82,7 @@ async function proofsFrom(seed: number): Promise<readonly Proof[]> {
       '--workload',
       'two-disk-operations',
     ),
+    simulation('sim-tiered', 'tiered storage', '--nodes', 'any', '--workload', 'tiered-operations'),
     {
       name: 'examples',
       proves: 'each example passes on three nodes, with a node and its applications killed midway',

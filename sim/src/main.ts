@@ -12,7 +12,12 @@ import { Explorer, type ExplorerOptions, type FurtherRun } from './explorer.ts';
 import { CLUSTER_FAULTS, LINK_FAULTS } from './faults/faults.ts';
 import { foundCases } from './found.ts';
 import { isFromKilledProcess } from './machine/dead.ts';
-import { compactedOperations, operations, twoDiskOperations } from './operations/trial.ts';
+import {
+  compactedOperations,
+  operations,
+  tieredOperations,
+  twoDiskOperations,
+} from './operations/trial.ts';
 import { drawnShape, type Shape } from './shapes.ts';
 import { serviceWorkloads, workloads } from './workloads/all.ts';
 
@@ -28,6 +33,11 @@ const FIXED_CLUSTERS: readonly FurtherRun[] = [...workloads, ...serviceWorkloads
     shape: { nodeCount: 3, faultMs: 4000 },
   }),
 );
+const FIXED_TIERED: readonly FurtherRun[] = [1, 2, 3, 4].map((seed) => ({
+  seed,
+  workload: tieredOperations,
+  shape: { nodeCount: 3 },
+}));
 
 /** All but `workloads` only run by name, so that each seed keeps its workload. */
 const NAMED: readonly AnyWorkload[] = [
@@ -36,6 +46,7 @@ const NAMED: readonly AnyWorkload[] = [
   operations,
   compactedOperations,
   twoDiskOperations,
+  tieredOperations,
 ];
 
 const USAGE = `npm run sim [-- OPTIONS]
@@ -112,7 +123,7 @@ function optionsFrom(args: readonly string[]): ExplorerOptions {
     from,
     to,
     workloads: known,
-    further: isFixed ? FIXED_CLUSTERS : [],
+    further: isFixed ? [...FIXED_CLUSTERS, ...FIXED_TIERED] : [],
     cases,
     shapeOf: (seed) => ({ ...shapeOf(seed), ...chosen }),
     once: values.once,

@@ -206,6 +206,7 @@ export class Broker {
     parts.compactions.start();
     parts.backgroundCheck.start();
     parts.repairs.start();
+    parts.tier?.start();
   }
 
   /** Ends in order. Calling it again waits for the same end. */
@@ -218,6 +219,7 @@ export class Broker {
     const parts = this.#parts;
     this.#isReady = false;
     for (const job of this.#jobs) job.stop();
+    parts.tier?.stop();
     parts.security.stop();
     parts.authorizerMetrics?.stop();
     const { ofBrokers } = parts.listeners;

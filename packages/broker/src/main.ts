@@ -2,6 +2,7 @@
  * The node as a process, and the node inside another one. Only this file and `process/` use the
  * machine directly.
  */
+
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { compactInThread } from '@odradek/log/in-thread';
@@ -16,6 +17,7 @@ import type { BrokerOptions } from './node-parts.ts';
 import { processUsage } from './process/process-usage.ts';
 import { checkRuntime } from './process/runtime.ts';
 import { foundsCluster, type NewCluster } from './storage/founding.ts';
+import type { MakeTier } from './tier/tier.ts';
 
 export interface StartBrokerOptions extends Pick<BrokerOptions, 'schemas'> {
   /** The port for clients; a free one by default. */
@@ -148,6 +150,7 @@ const ofMachine = {
   readFile,
   fetchText,
   lookUp,
+  openTier,
 } satisfies Partial<BrokerOptions>;
 /** Other threads see the machine's disk, and none that is in memory. */
 const withDisk = { ...ofMachine, compactInThread } satisfies Partial<BrokerOptions>;
@@ -173,4 +176,16 @@ async function lookUp(host: string): Promise<readonly string[]> {
 
 async function profile(durationMs: number): Promise<object> {
   return (await import('./process/profile.ts')).profileProcess(durationMs);
+}
+
+async function openTier(url: string): Promise<MakeTier> {
+  const { openObjectStore } = await import('@odradek/object-store');
+  const { tierOn } = await import('./tier/tier.ts');
+  try {
+    return tierOn(await openObjectStore(url));
+  } catch (error) {
+    throw error instanceof ConfigError
+      ? new ConfigError(`remote.log.storage.url: ${error.message}`)
+      : error;
+  }
 }

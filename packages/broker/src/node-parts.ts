@@ -1,7 +1,7 @@
 /** The parts of a node, connected to each other. `broker.ts` starts and stops them. */
 
 import type { BeginCompaction } from '@odradek/log';
-import type { World } from '@odradek/world';
+import { ConfigError, type World } from '@odradek/world';
 import { Forwarding } from './api/forwarding/forwarding.ts';
 import { auditedApis, handlers } from './api/handlers.ts';
 import type { Audit } from './audit/audit.ts';
@@ -35,6 +35,7 @@ import { integrityMetrics } from './report/integrity-metrics.ts';
 import { configuredRegistry, nodeMetrics } from './report/node-metrics.ts';
 import type { ProcessUsage } from './report/process-metrics.ts';
 import { RequestMetrics } from './report/request-metrics.ts';
+import { tierMetrics } from './report/tier-metrics.ts';
 import { type Authorizer, configuredAuthorizer } from './security/authorization.ts';
 import { AuthorizerMetrics } from './security/authorizer-metrics.ts';
 import { type ListenerSecurity, Security, type SecurityParts } from './security/security.ts';
@@ -42,6 +43,7 @@ import { Shares } from './shares/shares.ts';
 import type { NewCluster } from './storage/founding.ts';
 import { openStorage, type Storage } from './storage/open-storage.ts';
 import { ClientTelemetry } from './telemetry/client-telemetry.ts';
+import type { MakeTier, Tier } from './tier/tier.ts';
 
 export interface BrokerOptions extends NewCluster {
   /** The name under which others reach this machine, for listeners on all interfaces. */
@@ -58,12 +60,15 @@ export interface BrokerOptions extends NewCluster {
   readonly lookUp?: LookUp;
   /** Where the world's disk is one that other threads see. */
   readonly compactInThread?: BeginCompaction | undefined;
+  /** Loads tiered storage with the store of `remote.log.storage.url`. */
+  readonly openTier?: (url: string) => Promise<MakeTier>;
   /** Without it, topics with a schema contract refuse all records. */
   readonly schemas?: SchemaSource | undefined;
 }
 
 /** What a node has before it is made. */
 interface Opened {
+  readonly makeTier: ((parts: NodeParts) => Tier) | undefined;
   readonly storage: Storage;
   readonly security: Security;
   readonly authorizer: Authorizer | undefined;
@@ -102,6 +107,7 @@ export class NodeParts {
   readonly compactions: Compactions;
   readonly backgroundCheck: BackgroundCheck;
   readonly repairs: Repairs;
+  readonly tier: Tier | undefined;
 
   /** Throws `ConfigError` and `StorageError`, before anything is started. */
   static async open(
@@ -118,9 +124,10 @@ export class NodeParts {
     });
     const secured = security.ofAll(config.static.endpoints);
     const authorizer = configuredAuthorizer(config.static, heard.report);
+    const makeTier = await loadTier(config, options);
     const auditFile = openAuditFile(heard.disk, config.static, auditedApis);
     const storage = await openStorage(heard, config.static, options);
-    const opened = { storage, security, authorizer, auditFile, secured };
+    const opened = { storage, security, authorizer, auditFile, secured, makeTier };
     return new NodeParts(heard, config, opened, options);
   }
 
@@ -167,11 +174,8 @@ export class NodeParts {
       this.backgroundCheck.suspect(replica);
     };
     const ofLogs = { config, metadata: this.metadata, replicas, endOfTurn: this.#turn };
-    this.shares = new Shares(world, {
-      ...ofLogs,
-      peers: this.peers,
-      overtaken: this.replicas.overtaken,
-    });
+    const { overtaken } = replicas;
+    this.shares = new Shares(world, { ...ofLogs, peers: this.peers, overtaken });
     this.groups = new GroupCoordinator(world, { ...ofLogs, shareState: this.shares.state });
     this.transactions = makeTransactions(world, {
       ...ofLogs,
@@ -190,6 +194,7 @@ export class NodeParts {
       replicas: this.replicas,
       security,
     });
+    this.tier = opened.makeTier?.(this);
     this.listeners = this.#makeListeners(opened.secured);
     this.#measure();
   }
@@ -204,6 +209,7 @@ export class NodeParts {
         forwarding: this.forwarding,
         peers: this.peers,
         replicas: this.replicas,
+        tier: this.tier,
         contracts: new Contracts(this.world, this.#options.schemas),
         groups: this.groups,
         shares: this.shares,
@@ -242,10 +248,24 @@ export class NodeParts {
     });
     this.metrics.addAll(families);
     this.metrics.addAll(integrityMetrics(this.backgroundCheck, this.repairs));
+    this.metrics.addAll(tierMetrics(this));
     this.metrics.addAll(this.forwarding.metrics.families());
     this.metrics.addAll(this.security.counts.families());
     this.metrics.addAll(this.authorizerMetrics?.families() ?? []);
     if (this.audit !== undefined) this.metrics.addAll(auditMetrics(this.audit));
     this.metrics.addSource(() => this.telemetry.families());
   }
+}
+
+async function loadTier(
+  config: NodeConfig,
+  { openTier }: BrokerOptions,
+): Promise<Opened['makeTier']> {
+  const url = config.get('remote.log.storage.url');
+  if (url === null || !config.static.roles.includes('broker')) return undefined;
+  if (openTier === undefined)
+    throw new ConfigError('remote.log.storage.url needs the option openTier.');
+  const makeTier = await openTier(url);
+  return ({ world, metadata, membership, replicas, peers, storage: { clusterId } }) =>
+    makeTier({ world, config, metadata, membership, replicas, peers, clusterId });
 }

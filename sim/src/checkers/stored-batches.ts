@@ -24,6 +24,9 @@ export interface StoredBatch {
   readonly bytes: Buffer;
 }
 
+/** On a disk or in the remote store. */
+export type HeldBatch = Pick<StoredBatch, 'baseOffset' | 'endOffset' | 'bytes'>;
+
 const HEADER_BYTES = 61;
 const LEADER_EPOCH_AT = 12;
 const MAGIC_AT = 16;

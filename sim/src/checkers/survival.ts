@@ -7,7 +7,7 @@ import { batchCrc } from '@odradek/wire/records';
 import type { Probes } from '../cluster/probes.ts';
 import type { Drive } from '../disk/drive.ts';
 import type { DiskImage } from '../disk/image.ts';
-import { intactBatches, type StoredBatch } from './stored-batches.ts';
+import { type HeldBatch, intactBatches } from './stored-batches.ts';
 import { Violation } from './violation.ts';
 
 interface Acknowledged {
@@ -20,7 +20,7 @@ interface Acknowledged {
 /** The key of a batch in a compacted log. */
 export type KeyOf = (batch: Buffer) => string;
 
-type Stored = Pick<StoredBatch, 'baseOffset' | 'bytes'>;
+type Stored = Pick<HeldBatch, 'baseOffset' | 'bytes'>;
 
 /** Identifies a batch by its offset and content. */
 export function batchKey({ baseOffset, bytes }: Stored): string {
@@ -42,6 +42,8 @@ export class Survival {
 
   /** The highest offset of a DeleteRecords request, whether it took effect or not. */
   deletedBefore = 0;
+  batchesOn: (image: DiskImage) => readonly HeldBatch[] = (image) =>
+    intactBatches(image, this.name);
 
   constructor(name: string, replicas: () => readonly Drive[], probes: Probes, keyOf?: KeyOf) {
     this.#keyOf = keyOf;
@@ -103,7 +105,7 @@ export class Survival {
     };
   }
 
-  hasOtherCopies(drive: Drive, batches: readonly StoredBatch[]): boolean {
+  hasOtherCopies(drive: Drive, batches: readonly HeldBatch[]): boolean {
     const others = this.#countOtherCopies(drive);
     return batches.every((batch) => others.has(batchKey(batch)));
   }
@@ -111,7 +113,7 @@ export class Survival {
   /** Whether replacing the disk would leave a range in the middle that no replica can repair. */
   wouldLeaveGap(drive: Drive, image: DiskImage, { wasDamaged = false } = {}): boolean {
     const left = this.#countOtherCopies(drive);
-    for (const batch of intactBatches(image, this.name)) left.set(batchKey(batch), 1);
+    for (const batch of this.batchesOn(image)) left.set(batchKey(batch), 1);
     const isReplaced = this.#replacedOnAny();
     const kept = this.#copiesOn(drive)
       .filter((batch) => wasDamaged || !isReplaced(batch))
@@ -143,8 +145,8 @@ export class Survival {
     return ({ bytes, baseOffset }) => baseOffset < (last.get(keyOf(bytes)) ?? -1);
   }
 
-  #noteTear(drive: Drive, written: readonly StoredBatch[]): void {
-    const left = new Set(intactBatches(drive.image, this.name).map(batchKey));
+  #noteTear(drive: Drive, written: readonly HeldBatch[]): void {
+    const left = new Set(this.batchesOn(drive.image).map(batchKey));
     const torn = written.find((batch) => !left.has(batchKey(batch)));
     if (torn !== undefined) this.#tears.set(drive, { offset: torn.baseOffset, left });
   }
@@ -161,8 +163,8 @@ export class Survival {
     return counts;
   }
 
-  #copiesOn(drive: Drive): readonly StoredBatch[] {
-    const batches = intactBatches(drive.image, this.name);
+  #copiesOn(drive: Drive): readonly HeldBatch[] {
+    const batches = this.batchesOn(drive.image);
     const tear = this.#tears.get(drive);
     if (tear === undefined) return batches;
     const { offset, left } = tear;

@@ -4,6 +4,7 @@
  *
  * A node that stops is restarted automatically. `faults.ts` decides which faults happen.
  */
+
 import type { Address, World } from '@odradek/world';
 import { AssertionError } from '@odradek/world/assert';
 import type { Unsynced } from '../disk/operations.ts';
@@ -12,6 +13,7 @@ import type { SimulatedRandom } from '../engine/random.ts';
 import type { ReportedLine } from '../engine/report.ts';
 import type { SimulatedMachine, SimulatedWorld } from '../machine/machine.ts';
 import type { Simulation } from '../machine/simulation.ts';
+import { SimulatedStore } from '../store/store.ts';
 import { CLIENT_PORT, type Member, SimulatedNode } from './node.ts';
 import type { Probes } from './probes.ts';
 import { RoutedAsker } from './routed-asker.ts';
@@ -58,6 +60,8 @@ interface ClusterListener {
 export class Cluster {
   readonly simulation: Simulation;
   readonly nodes: readonly SimulatedNode[];
+  /** For nodes with `remote.log.storage.url`. */
+  readonly store: SimulatedStore;
   /** Internal errors that nodes logged in past lives. */
   readonly internalErrors: ReportedLine[] = [];
   /** The first node that stopped by itself although its disk had no error. */
@@ -75,6 +79,7 @@ export class Cluster {
   constructor(simulation: Simulation, options: ClusterOptions) {
     this.simulation = simulation;
     this.#random = simulation.random.fork('cluster');
+    this.store = new SimulatedStore(simulation.random.fork('store'));
     this.#probes = options.probes;
     const nodes: SimulatedNode[] = [];
     const members = membersOf(options);
@@ -85,6 +90,7 @@ export class Cluster {
           machine: simulation.machine(name, { skew: this.#skew() }),
           roles,
           members,
+          store: this.store,
           settings: {
             ...options.settings,
             ...(roles.includes('controller') ? options.controllerSettings : {}),

@@ -3,10 +3,13 @@
  *
  * `cluster.ts` restarts nodes that stop.
  */
+
 import { Broker, type BrokerInsides, standaloneSettings } from '@odradek/broker';
+import { tierOn } from '@odradek/broker/tier';
 import type { Unsynced } from '../disk/operations.ts';
 import type { ReportedLine } from '../engine/report.ts';
 import type { SimulatedMachine, SimulatedWorld } from '../machine/machine.ts';
+import type { SimulatedStore } from '../store/store.ts';
 
 export const CLIENT_PORT = 9092;
 export const CONTROLLER_PORT = 9093;
@@ -32,6 +35,7 @@ interface NodeOptions {
   readonly roles: readonly Role[];
   /** All nodes of the cluster, including this one. */
   readonly members: readonly Member[];
+  readonly store?: SimulatedStore;
   /** Override the settings of a standalone node. */
   readonly settings: Readonly<Record<string, string>>;
   /** Gets the log lines of each life at its end. */
@@ -47,6 +51,8 @@ export class SimulatedNode {
   readonly id: number;
   readonly machine: SimulatedMachine;
   readonly roles: readonly Role[];
+  /** For the next start. */
+  store: SimulatedStore | undefined;
   #settings: ReadonlyMap<string, string>;
   readonly #onEnd: (lines: readonly ReportedLine[]) => void;
   readonly #onFailure: (node: SimulatedNode) => void;
@@ -63,6 +69,7 @@ export class SimulatedNode {
     this.id = options.id;
     this.machine = options.machine;
     this.roles = options.roles;
+    this.store = options.store;
     this.#onEnd = options.onEnd;
     this.#onFailure = options.onFailure;
     this.#settings = settingsOf(options);
@@ -110,8 +117,11 @@ export class SimulatedNode {
   }
 
   /** For the next start. */
-  configure(name: string, value: string): void {
-    this.#settings = new Map(this.#settings).set(name, value);
+  configure(name: string, value: string | undefined): void {
+    const settings = new Map(this.#settings);
+    if (value === undefined) settings.delete(name);
+    else settings.set(name, value);
+    this.#settings = settings;
   }
 
   /**
@@ -127,10 +137,12 @@ export class SimulatedNode {
     const world = this.machine.boot();
     this.#world = world;
     this.#lines = () => world.report.lines;
+    const { store } = this;
     try {
       const broker = await Broker.open(world, this.#settings, {
         hostName: this.name,
         clusterId: CLUSTER_ID,
+        ...(store && { openTier: async () => tierOn(store.open(world.clock)) }),
       });
       this.#broker = broker;
       broker.onFailure = (failure) => this.#giveUp(world, failure);

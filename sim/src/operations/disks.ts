@@ -31,6 +31,7 @@ const BESIDE_LOG = [
   'compaction-basis',
   'last-in-sync',
   'partition.metadata',
+  'remote-log',
 ];
 
 interface LostDisk {

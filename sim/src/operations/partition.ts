@@ -8,7 +8,8 @@ import {
   batchPositions,
   isBatchCrcValid,
 } from '@odradek/wire/records';
-import { intactBatches, type StoredBatch } from '../checkers/stored-batches.ts';
+import { wholeLog } from '../checkers/remote-batches.ts';
+import type { StoredBatch } from '../checkers/stored-batches.ts';
 import { batchKey, type KeyOf, Survival } from '../checkers/survival.ts';
 import type { Respondent } from '../cluster/asker.ts';
 import type { DiskImage } from '../disk/image.ts';
@@ -52,6 +53,7 @@ export class WrittenPartition implements TopicPartition {
       site.probes,
       keyOf,
     );
+    this.survival.batchesOn = (image) => wholeLog(site.cluster.store, image, this.name);
   }
 
   async produceUntil(isOver: () => boolean): Promise<void> {
@@ -152,7 +154,8 @@ export class WrittenPartition implements TopicPartition {
     const [first, ...others] = this.site.replicasOf(this).map(({ name, machine }) => ({
       name,
       log: Buffer.concat(
-        intactBatches(machine.drive.image, this.name)
+        this.survival
+          .batchesOn(machine.drive.image)
           .filter(({ baseOffset }) => baseOffset >= this.survival.deletedBefore)
           .map(({ bytes }) => bytes),
       ),

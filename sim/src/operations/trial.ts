@@ -5,6 +5,7 @@
  * Unlike in `../trial.ts`, faults may destroy records; `checkers/survival.ts` knows which. Actions
  * run one after the other, and one that has to wait delays the rest of the plan.
  */
+
 import { Agreement } from '../checkers/agreement.ts';
 import { Violation } from '../checkers/violation.ts';
 import { Cluster } from '../cluster/cluster.ts';
@@ -16,6 +17,7 @@ import { FaultInjector } from '../faults/fault-injector.ts';
 import { type Plan, printedFault } from '../faults/faults.ts';
 import { Simulation } from '../machine/simulation.ts';
 import { createTopic } from '../requests/questions.ts';
+import { TIER_SETTINGS, TIERED_TOPIC } from '../store/store.ts';
 import { Diagnosis } from './diagnosis.ts';
 import { Disks } from './disks.ts';
 import { WrittenPartition } from './partition.ts';
@@ -34,6 +36,7 @@ export interface OperationsWorkload {
   readonly actionTypes: readonly Action['type'][];
   readonly isCompacted: boolean;
   readonly hasTwoDisks: boolean;
+  readonly isTiered?: boolean;
 }
 
 export const operations: OperationsWorkload = {
@@ -57,6 +60,13 @@ export const twoDiskOperations: OperationsWorkload = {
   actionTypes: [...ACTION_TYPES, ...TWO_DISK_ACTION_TYPES, ...TWO_DISK_ACTION_TYPES],
   isCompacted: false,
   hasTwoDisks: true,
+};
+
+export const tieredOperations: OperationsWorkload = {
+  ...twoDiskOperations,
+  name: 'tiered-operations',
+  actionTypes: [...ACTION_TYPES, ...TWO_DISK_ACTION_TYPES],
+  isTiered: true,
 };
 
 interface OperationsOptions {
@@ -121,8 +131,12 @@ export class OperationsTrial {
       faultMs = FAULTS_MS,
       faultTypes,
     } = options;
-    const { actionTypes, isCompacted, hasTwoDisks } = options.workload;
-    this.#topicConfigs = { ...SEGMENTS, ...(isCompacted ? COMPACTED : {}) };
+    const { actionTypes, isCompacted, hasTwoDisks, isTiered = false } = options.workload;
+    this.#topicConfigs = {
+      ...SEGMENTS,
+      ...(isCompacted ? COMPACTED : {}),
+      ...(isTiered ? TIERED_TOPIC : {}),
+    };
     const simulation = new Simulation({ seed, trace });
     const random = simulation.random.fork('plan');
     const areInLog = random.chance(VOTERS_IN_LOG_SHARE);
@@ -134,6 +148,7 @@ export class OperationsTrial {
         ...SETTINGS,
         ...(isCompacted ? CLEANER : {}),
         ...(hasTwoDisks ? TWO_DISKS : {}),
+        ...(isTiered ? TIER_SETTINGS : {}),
         ...(areInLog ? { 'controller.quorum.voters': '' } : {}),
       },
       controllerSettings: { 'controller.quorum.auto.join.enable': String(areInLog) },
@@ -184,7 +199,9 @@ export class OperationsTrial {
     const producing = this.#partitions.map((each) =>
       each.produceUntil(() => this.#isOver).catch(this.#failure.reject),
     );
+    this.#cluster.store.beginFaults();
     await this.#inject();
+    this.#cluster.store.endFaults();
     this.#isOver = true;
     site.note('faults end');
     for (const node of this.#cluster.present) this.#cluster.keepRunning(node);

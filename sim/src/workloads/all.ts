@@ -12,7 +12,7 @@ import { shareQueue, shareQueueSynced } from './share-queue.ts';
 import { streamsApplication, streamsVersions } from './streams-application.ts';
 import { streamsGroups, streamsGroupsSynced } from './streams-groups.ts';
 import { topicLives } from './topic-lives.ts';
-import { transactions, transactionsSynced } from './transactions.ts';
+import { transactions, transactionsSynced, transactionsTiered } from './transactions.ts';
 import type { Workload } from './workload.ts';
 
 export const workloads: readonly Workload[] = [
@@ -39,4 +39,5 @@ export const serviceWorkloads: readonly Workload[] = [
   connectWorkers,
   schemaRegistries,
   streamsVersions,
+  transactionsTiered,
 ];

@@ -2,12 +2,14 @@
  * Transactions over several partitions and a group's offsets, while nodes fail: readers with
  * read_committed see each committed transaction as a whole, and no others. Spec: KIP-98, KIP-890.
  */
+
 import { Client } from '@odradek/client/any-world';
 import { TransactionHistory } from '../checkers/transactions.ts';
 import { originOf } from '../checkers/values.ts';
 import { Violation } from '../checkers/violation.ts';
 import { POWER_FAULTS, PROCESS_FAULTS } from '../faults/faults.ts';
 import { committedOffsets, createTopic, fetchRecords } from '../requests/questions.ts';
+import { TIER_SETTINGS, TIERED_TOPIC } from '../store/store.ts';
 import { TransactionalWriter } from './transactional-writer.ts';
 import {
   type RunningWorkload,
@@ -45,20 +47,30 @@ export const transactionsSynced: Workload = {
   begin: (context) => new Transfers(context),
 };
 
+/** The same on a tiered topic, so that most transactions are read from the store. */
+export const transactionsTiered: Workload = {
+  ...transactionsSynced,
+  name: 'transactions-tiered',
+  settings: { ...transactionsSynced.settings, ...TIER_SETTINGS },
+  begin: (context) => new Transfers(context, { ...TIERED_TOPIC, 'internal.segment.bytes': '8000' }),
+};
+
 type Contents = Map<string, { writer: string; number: number }[]>;
 
 class Transfers implements RunningWorkload {
   readonly #context: WorkloadContext;
   readonly #history = new TransactionHistory();
   readonly #writers: string[] = [];
+  readonly #configs: Readonly<Record<string, string>>;
   #checks = 0;
 
-  constructor(context: WorkloadContext) {
+  constructor(context: WorkloadContext, configs = SMALL_SEGMENTS) {
+    this.#configs = configs;
     this.#context = context;
   }
 
   async setup(): Promise<void> {
-    const wish = { name: TOPIC, partitionCount: PARTITION_COUNT, configs: SMALL_SEGMENTS };
+    const wish = { name: TOPIC, partitionCount: PARTITION_COUNT, configs: this.#configs };
     const { witness } = this.#context;
     await witness.eventually('a topic', (asker) => createTopic(asker, wish), SETUP_MS_MAX);
     if (this.#context.random.chance(OLD_VERSION)) await this.#useOldVersion();
@@ -76,7 +88,10 @@ class Transfers implements RunningWorkload {
       }).run(),
     );
     const reading = Array.from({ length: READER_COUNT }, (_, index) => this.#readAlong(index));
+    const { store } = this.#context.cluster;
+    store.beginFaults();
     await Promise.all([...writing, ...reading]);
+    store.endFaults();
   }
 
   async check(): Promise<void> {

@@ -2,6 +2,7 @@
  * The parts of a broker that request handlers use. `broker.ts` creates, starts and stops them. Handlers
  * never import each other.
  */
+
 import type { World } from '@odradek/world';
 import type { Audit } from '../audit/audit.ts';
 import type { NodeConfig } from '../config/node-config.ts';
@@ -14,6 +15,7 @@ import type { MetricRegistry } from '../metrics/registry.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { ClientQuotas } from '../quotas/client-quotas.ts';
 import type { ReplicaSet } from '../replicas/replica-set.ts';
+import type { TierStatus } from '../report/tier-metrics.ts';
 import type { Authorizer } from '../security/authorization.ts';
 import type { Security } from '../security/security.ts';
 import type { Shares } from '../shares/shares.ts';
@@ -36,6 +38,8 @@ export interface BrokerParts extends TransactionParts {
   readonly peers: Peers;
   /** All partitions that this node holds. */
   readonly replicas: ReplicaSet;
+  /** Tiered storage, if the node has a store. */
+  readonly tier?: TierStatus | undefined;
   /** Checks the schemas of produced records, for topics that ask for it. */
   readonly contracts: Contracts;
   readonly groups: GroupCoordinator;

@@ -73,7 +73,7 @@ suite('rules for a node’s settings', () => {
     assert.match(refusal(policy) ?? '', /This node accepts none here\.$/);
     assert.match(
       refusal({ 'remote.log.storage.system.enable': 'true' }) ?? '',
-      /This node has no remote storage\.$/,
+      /Name the store in remote\.log\.storage\.url\.$/,
     );
   });
 

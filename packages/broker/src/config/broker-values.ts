@@ -207,6 +207,12 @@ export class BrokerValues {
     return { name: normalised, protocol };
   }
 
+  get hasRemoteStorage(): boolean {
+    return (
+      this.get('remote.log.storage.url') !== null || this.get('remote.log.storage.system.enable')
+    );
+  }
+
   get logRollMs(): number {
     return this.get('log.roll.ms') ?? this.get('log.roll.hours') * HOUR_MS;
   }

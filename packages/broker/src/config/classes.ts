@@ -62,9 +62,24 @@ export function checkClasses(values: BrokerValues): void {
   for (const [name, known] of Object.entries(knownClasses)) {
     checkClass(values, name as BrokerConfigName, known);
   }
-  if (!values.get('remote.log.storage.system.enable')) return;
-  const storage = 'remote.log.storage.manager.class.name';
-  throw invalidValue(storage, values.get(storage), 'This node has no remote storage.');
+  checkRemoteStorage(values);
+}
+
+function checkRemoteStorage(values: BrokerValues): void {
+  const [enable, url] = ['remote.log.storage.system.enable', 'remote.log.storage.url'] as const;
+  const hasUrl = values.get(url) !== null;
+  if (hasUrl && values.isSet(enable) && !values.get(enable))
+    throw invalidValue(enable, 'false', `${url} enables tiered storage. Remove one of the two.`);
+  if (!values.hasRemoteStorage) return;
+  const plugin = 'remote.log.storage.manager.class.name';
+  if (values.get(plugin) !== null)
+    throw invalidValue(
+      plugin,
+      values.get(plugin),
+      `Java plugins cannot be loaded, and their objects cannot be read. Use ${url}.`,
+    );
+  if (!hasUrl && values.roles.includes('broker'))
+    throw invalidValue(enable, 'true', `Name the store in ${url}.`);
 }
 
 function checkClass(values: BrokerValues, name: BrokerConfigName, known: readonly string[]): void {

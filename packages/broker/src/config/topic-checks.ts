@@ -32,10 +32,13 @@ export function checkTopicConfigs(
 }
 
 function checkRemote(broker: BrokerValues, values: TopicValues): void {
-  if (!broker.get('remote.log.storage.system.enable')) {
+  if (!broker.hasRemoteStorage) {
+    const advice = broker.roles.includes('broker')
+      ? ''
+      : ` Set remote.log.storage.url on controller ${broker.nodeId} too.`;
     throw new ConfigError(
       'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with ' +
-        'remote log storage.',
+        `remote log storage.${advice}`,
     );
   }
   const policy = values.get('cleanup.policy');

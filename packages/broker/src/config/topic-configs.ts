@@ -77,14 +77,12 @@ export const topicConfigs = {
     update: 'cluster-wide',
     documentation:
       'How long a segment in remote storage also stays on local disk; -2 takes retention.ms.',
-    noEffect: 'there is no tiered storage',
   }),
   'local.retention.bytes': long(-2, 'MEDIUM', {
     valid: atLeast(-2),
     update: 'cluster-wide',
     documentation:
       'How much of a tiered partition also stays on local disk; -2 takes retention.bytes.',
-    noEffect: 'there is no tiered storage',
   }),
   'max.compaction.lag.ms': long(longMax, 'MEDIUM', {
     valid: atLeast(1),
@@ -135,17 +133,14 @@ export const topicConfigs = {
     documentation:
       'Whether segments of the topic are kept in remote storage. It cannot be undone without ' +
       'a decision about the remote data.',
-    noEffect: 'there is no tiered storage, and true is refused',
   }),
   'remote.log.copy.disable': boolean(false, 'MEDIUM', {
     update: 'cluster-wide',
     documentation: 'Whether a tiered topic stops copying to remote storage and only reads from it.',
-    noEffect: 'there is no tiered storage',
   }),
   'remote.log.delete.on.disable': boolean(false, 'MEDIUM', {
     update: 'cluster-wide',
     documentation: 'Whether the remote data is deleted when remote storage is turned off.',
-    noEffect: 'there is no tiered storage',
   }),
   'retention.bytes': long(-1, 'MEDIUM', {
     update: 'cluster-wide',

@@ -61,6 +61,14 @@ export class TopicValues {
     return fallback === required ? null : fallback;
   }
 
+  get isUploaded(): boolean {
+    return this.get('remote.storage.enable') && !this.get('remote.log.copy.disable');
+  }
+
+  get isRemoteDeleted(): boolean {
+    return !this.get('remote.storage.enable') && this.get('remote.log.delete.on.disable');
+  }
+
   get logConfig(): LogConfig {
     this.#logConfig ??= this.#makeLogConfig();
     return this.#logConfig;

@@ -6,7 +6,7 @@
  */
 
 import type { NewTopic } from '@odradek/machines/cluster';
-import { AUDIT_TOPIC } from '@odradek/machines/cluster';
+import { AUDIT_TOPIC, REMOTE_METADATA_TOPIC } from '@odradek/machines/cluster';
 import type { NodeConfig } from '../config/node-config.ts';
 
 export const OFFSETS_TOPIC = '__consumer_offsets';
@@ -17,6 +17,7 @@ export type InternalTopicName =
   | typeof OFFSETS_TOPIC
   | typeof TRANSACTIONS_TOPIC
   | typeof SHARE_STATE_TOPIC
+  | typeof REMOTE_METADATA_TOPIC
   | typeof AUDIT_TOPIC;
 
 /** A week, and one GiB for each partition, so that the audit does not fill the disk. */
@@ -32,6 +33,10 @@ const settingsOf = {
   [SHARE_STATE_TOPIC]: [
     'share.coordinator.state.topic.num.partitions',
     'share.coordinator.state.topic.replication.factor',
+  ],
+  [REMOTE_METADATA_TOPIC]: [
+    'rlmm.config.remote.log.metadata.topic.num.partitions',
+    'rlmm.config.remote.log.metadata.topic.replication.factor',
   ],
   [AUDIT_TOPIC]: ['audit.log.topic.num.partitions', 'audit.log.topic.replication.factor'],
 } as const;
@@ -83,6 +88,11 @@ function configsOf(
         ['segment.bytes', config.get('share.coordinator.state.topic.segment.bytes')],
         ['retention.ms', '-1'],
         ['min.insync.replicas', config.get('share.coordinator.state.topic.min.isr')],
+      ];
+    case REMOTE_METADATA_TOPIC:
+      return [
+        ['cleanup.policy', 'delete'],
+        ['retention.ms', '-1'],
       ];
     case AUDIT_TOPIC:
       return [

@@ -42,7 +42,7 @@ export class CopySearch {
   async *copiesOf(damage: Damage): AsyncGenerator<Copy> {
     const { replica, acceptsLoss } = this.#parts;
     const { toOffset } = damage;
-    let offset = Math.min(Math.max(damage.fromOffset, replica.logStartOffset), toOffset);
+    let offset = Math.min(Math.max(damage.fromOffset, replica.log.logStartOffset), toOffset);
     // Records before the log start offset need no copy: the first piece covers them.
     let { fromOffset } = damage;
     if (offset === toOffset) yield { fromOffset, toOffset, batches: NO_BATCHES };

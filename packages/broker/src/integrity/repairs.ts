@@ -183,6 +183,8 @@ export class Repairs {
   #dropLostStart({ topic, partition, log, isLeader, highWatermark }: Replica): boolean {
     const [first] = log.integrity.damages;
     if (first === undefined || !isLeader || !log.config.cleanupDelete) return false;
+    // The remote records before them would be deleted too.
+    if (log.remote.state !== undefined) return false;
     const isStart = log.segments.first.size === 0 && first.fromOffset <= log.logStartOffset;
     const isWholeFolder = log.epochs.epochOf(first.fromOffset) < 0;
     if (!isStart || isWholeFolder || first.toOffset > highWatermark) return false;

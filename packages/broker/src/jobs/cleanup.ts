@@ -35,7 +35,9 @@ export class Cleanup {
     const due: Replica[] = [];
     for (const replica of replicas) {
       this.#unlessBusy(replica, () => {
-        const isDue = replica.isLeader && replica.log.hasExpiredSegments(replica.highWatermark);
+        const isDue =
+          replica.isLeader &&
+          replica.log.hasExpiredSegments(replica.highWatermark, replica.remote?.retained());
         if (isDue && this.#isPaused()) return;
         if (isDue && this.#peers.mayDiffer(replica, CLEANUP_SETTINGS)) due.push(replica);
         else this.#retain(replica);

@@ -206,13 +206,13 @@ export class DirectoryMoves {
     move.mayBeAhead = false;
     if (isOutdated(move)) {
       move.emptiedCount = source.emptiedCount;
-      await log.truncateFullyAndStartAt(source.logStartOffset);
+      await restartLike(log, source);
     }
     move.emptiedCount ??= source.emptiedCount;
     await truncateLike(log, source);
     const left = source.writtenEndOffset - log.endOffset;
     if (left > 0 && log.endOffset < source.logStartOffset) {
-      await log.truncateFullyAndStartAt(source.logStartOffset);
+      await restartLike(log, source);
     }
     const copied = this.#copy(source, log);
     log.flushWrites();
@@ -238,13 +238,16 @@ export class DirectoryMoves {
     const copied = this.#copy(source, future.log);
     future.log.flushWrites();
     const isWhole = future.log.writtenEndOffset === source.endOffset;
-    if (copied < PIECE_BYTES && isWhole) this.#swap(move);
+    if (copied >= PIECE_BYTES || !isWhole) return;
+    future.log.startLike(source);
+    this.#swap(move);
   }
 
   /** Copies one piece. Answers how many bytes it has. */
   #copy(source: Log, log: Log): number {
     const upTo = source.writtenEndOffset;
-    if (log.endOffset >= upTo) return 0;
+    // If the source has deleted them meanwhile, the next step starts again.
+    if (log.endOffset >= upTo || log.endOffset < source.logStartOffset) return 0;
     const options = { bytesMax: PIECE_BYTES, upTo, minOneBatch: true };
     const { records, errorCode: code } = source.read(log.endOffset, options);
     if (code !== errorCode.NONE) throw new MoveFailure(`records cannot be read: error ${code}`);
@@ -259,9 +262,7 @@ export class DirectoryMoves {
     if (result.errorCode !== errorCode.NONE) {
       throw new MoveFailure(result.errorMessage ?? `error ${result.errorCode}`);
     }
-    if (log.logStartOffset < source.logStartOffset) {
-      log.deleteRecordsBefore(source.logStartOffset);
-    }
+    log.startLike(source);
     return records.length;
   }
 
@@ -341,6 +342,12 @@ function isOutdated({ replica: { log }, emptiedCount }: Move): boolean {
   return log.config.cleanupCompact && emptiedCount !== log.emptiedCount;
 }
 
+function restartLike(log: Log, { remote: { state }, logStartOffset }: Log): Promise<void> {
+  return state === undefined
+    ? log.truncateFullyAndStartAt(logStartOffset)
+    : log.startAfterRemote(state);
+}
+
 /** Truncates the future log where the current one was truncated since, like a follower's. */
 export async function truncateLike(log: Log, source: Log): Promise<void> {
   if (log.latestEpoch < 0) return;
@@ -352,6 +359,6 @@ export async function truncateLike(log: Log, source: Log): Promise<void> {
   // emptied.
   const { latestEpoch } = source;
   const shared = latestEpoch < 0 ? -1 : log.offsetForLeaderEpoch(latestEpoch).endOffset;
-  if (shared < 0) await log.truncateFullyAndStartAt(source.logStartOffset);
+  if (shared < 0) await restartLike(log, source);
   else await log.truncateTo(Math.min(shared, source.endOffset));
 }

@@ -33,6 +33,9 @@ export function endFor(replica: Replica, limit: ReadLimit): number {
   }
 }
 
+/** More than any `min.bytes`: waiting would not add to remote records. */
+const ENOUGH_BYTES = 2 ** 31;
+
 interface WaitOptions {
   readonly bytesMin: number;
   readonly waitMsMax: number;
@@ -127,6 +130,8 @@ export function readableBytes(partition: AwaitedPartition): number {
   if (replica.closed) return 0;
   const upTo = endFor(replica, partition.upTo);
   if (fetchOffset >= upTo) return 0;
+  if (replica.isRemote(fetchOffset))
+    return replica.remote?.isAtHand(fetchOffset) === true ? ENOUGH_BYTES : 0;
   try {
     const located = replica.log.locate(fetchOffset, { bytesMax, upTo, minOneBatch: true });
     return located.errorCode === 0 ? located.size : 0;

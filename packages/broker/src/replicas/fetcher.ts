@@ -13,7 +13,7 @@ import { fetchVerdict } from '@odradek/machines/replication';
 import type { Encodable } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode, errorName } from '@odradek/wire/errors';
-import { batchBaseOffset } from '@odradek/wire/records';
+import { batchBaseOffset, remotePartIn } from '@odradek/wire/records';
 import { DiskError, isShortage, type World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import { type BufferPool, isPooled } from '../net/buffer-pool.ts';
@@ -322,7 +322,7 @@ export class Fetcher {
     const { errorCode: code, divergingEpoch } = answer;
     try {
       if (code !== errorCode.NONE) {
-        this.#refused(followed, code);
+        this.#refused(followed, answer);
       } else if (divergingEpoch.epoch >= 0) {
         this.#schedule.leave(followed, 'truncating');
         this.#truncation.diverged(followed, divergingEpoch);
@@ -434,7 +434,13 @@ export class Fetcher {
     else this.#schedule.delayAfterError(followed);
   }
 
-  #refused(followed: FollowedPartition, code: number): void {
+  #refused(followed: FollowedPartition, { errorCode: code, unknownTags }: PartitionAnswer): void {
+    const remote = remotePartIn(unknownTags);
+    if (remote !== undefined) {
+      this.#schedule.leave(followed, 'truncating');
+      this.#truncation.moved(followed, remote);
+      return;
+    }
     const { replica, requested } = followed;
     const asked = requested?.leaderEpoch ?? -1;
     switch (fetchVerdict(code, { asked, current: replica.leaderEpoch })) {

@@ -56,7 +56,8 @@ export class FollowedPartition {
 
   /** What the next fetch asks for: the same object when the session has that already. */
   nextPosition(): RequestedPosition {
-    const { endOffset, logStartOffset, latestEpoch, writtenEndOffset } = this.replica.log;
+    const { endOffset, latestEpoch, writtenEndOffset } = this.replica.log;
+    const { logStartOffset } = this.replica;
     // The leader counts what a follower has fetched as replicated.
     const isWritten = writtenEndOffset === endOffset;
     assert(isWritten, 'fetch offset = written end offset', endOffset, writtenEndOffset);

@@ -2,6 +2,7 @@
  * Compares the last batch of a follower with its leader's, by content. Epochs and offsets normally
  * identify a batch, but a cluster that goes on from restored metadata uses epochs a second time.
  */
+
 import type { EpochEnd } from '@odradek/log';
 import { errorCode } from '@odradek/wire/errors';
 import {
@@ -11,7 +12,9 @@ import {
   batchProducerId,
   batchRecordCount,
   hasDeleteHorizon,
+  type RemotePartState,
   readRecords,
+  remotePartIn,
 } from '@odradek/wire/records';
 import { firstIntactBatch } from '../hosting/first-batch.ts';
 import { type Asking, fetchFromLeader, leaderEpochEnd } from './leader-offsets.ts';
@@ -27,7 +30,9 @@ export const COMPARE_AGAIN_MS = 200;
 export async function compareLastBatch(
   replica: Replica,
   asking: Asking,
-): Promise<'same' | 'different' | 'compacted' | 'retry' | EpochEnd> {
+): Promise<
+  'same' | 'different' | 'compacted' | 'retry' | EpochEnd | { readonly replacedBy: RemotePartState }
+> {
   const { log, endOffset } = replica;
   const fetchOffset = endOffset - 1;
   const epoch = log.epochs.epochOf(fetchOffset);
@@ -40,6 +45,11 @@ export async function compareLastBatch(
   if (response?.errorCode === errorCode.OFFSET_OUT_OF_RANGE) {
     // The leader does not know the epoch, or its log starts later and replaces this one as a whole.
     return epoch > replica.leaderEpoch ? 'different' : 'same';
+  }
+  // The leader's local log starts later, and replaces this one.
+  if (response?.errorCode === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
+    const state = remotePartIn(response.unknownTags);
+    return state === undefined ? 'retry' : { replacedBy: state };
   }
   if (response?.errorCode !== errorCode.NONE) return 'retry';
   if (response.divergingEpoch.epoch >= 0) return response.divergingEpoch;

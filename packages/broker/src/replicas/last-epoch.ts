@@ -1,8 +1,8 @@
 /** The leader epoch of a log's last record. A leader's own epoch may not have any records yet. */
 import type { EpochStart, Log } from '@odradek/log';
 
-export function lastRecordEpoch({ epochs, endOffset }: Log): EpochStart | undefined {
-  return epochs.starts.findLast(({ startOffset }) => startOffset < endOffset);
+export function lastRecordEpoch({ remote, endOffset }: Log): EpochStart | undefined {
+  return remote.epochs.starts.findLast(({ startOffset }) => startOffset < endOffset);
 }
 
 /** Whether the log is newer than the metadata, which was then restored from an older copy. */

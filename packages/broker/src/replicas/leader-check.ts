@@ -41,7 +41,7 @@ export class LeaderCheck {
     const { replica } = followed;
     const { topic, partition } = replica;
     const { isCurrent, clock, report } = this.#parts;
-    let offset = replica.logStartOffset;
+    let offset = replica.log.logStartOffset;
     let failures = 0;
     let lastCause: string | undefined;
     report.info('a replica must be copied again, and checks its leader first', {

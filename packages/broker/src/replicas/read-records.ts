@@ -5,10 +5,12 @@
  *
  * Where the connection takes files, many records are not read at all: it sends them from the file.
  */
-import type { LocatedRecords, ReadOptions } from '@odradek/log';
+
+import type { AbortedTransaction, LocatedRecords, ReadOptions } from '@odradek/log';
 import { errorCode } from '@odradek/wire/errors';
 import type { LentRange } from '@odradek/world';
 import type { BufferPool } from '../net/buffer-pool.ts';
+import { unreachable } from './remote-records.ts';
 import type { Replica } from './replica.ts';
 
 /** Records as views into `buffer`, which goes back to the pool when they have been sent. */
@@ -16,6 +18,8 @@ export interface RecordsRead {
   readonly errorCode: number;
   readonly records: Buffer;
   readonly buffer: Buffer | undefined;
+  /** Only for remote records: the local log knows those of its own. */
+  readonly aborted?: readonly AbortedTransaction[];
 }
 
 interface RecordsLent {
@@ -52,6 +56,7 @@ export function readRecords(
   options: RecordsWanted,
   pool: BufferPool,
 ): RecordsRead | Promise<RecordsRead> {
+  if (replica.isRemote(fetchOffset)) return readRemote(replica, fetchOffset, options);
   return orUnreadable(replica, () =>
     readLocated(replica, replica.log.locate(fetchOffset, options), options, pool),
   );
@@ -64,12 +69,18 @@ export function lendRecords(
   options: RecordsWanted,
   pool: BufferPool,
 ): RecordsToSend | Promise<RecordsToSend> {
+  if (replica.isRemote(fetchOffset)) return readRemote(replica, fetchOffset, options);
   return orUnreadable<RecordsToSend>(replica, () => {
     const located = replica.log.locate(fetchOffset, options);
     const records = lendLocated(replica, located);
     if (records !== undefined) return { errorCode: 0, records };
     return readLocated(replica, located, options, pool);
   });
+}
+
+function readRemote({ remote }: Replica, offset: number, options: RecordsWanted): RecordsRead {
+  // A follower's next fetch tells it that the records have moved.
+  return options.isFollower === true ? empty : (remote?.read(offset, options) ?? unreachable);
 }
 
 function orUnreadable<Read>(

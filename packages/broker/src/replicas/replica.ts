@@ -11,12 +11,14 @@ import type { AppendOptions, AppendResult, CleanupConfig, Log } from '@odradek/l
 import { isInternalTopic } from '@odradek/machines/cluster';
 import type { FollowerFetch } from '@odradek/machines/replication';
 import { errorCode } from '@odradek/wire/errors';
+import type { RemotePartState } from '@odradek/wire/records';
 import { DiskError, isShortage } from '@odradek/world';
 import { assert } from '@odradek/world/assert';
 import type { SchemaContract } from '../config/schema-contract.ts';
 import { OffsetWaiters } from '../hosting/offset-waiters.ts';
 import type { Flushable, Turn } from '../net/turn.ts';
 import type { Leadership } from './leadership.ts';
+import type { RemoteRecords } from './remote-records.ts';
 import { alone, type Following, followingFrom, type ReplicaRole } from './replica-role.ts';
 import type { SpaceReserve } from './space-reserve.ts';
 import { TopicTraffic } from './topic-traffic.ts';
@@ -60,6 +62,8 @@ export class Replica implements Flushable {
   unconfirmedEndOffset = 0;
   /** The high watermark before a truncation that could not set its records aside yet. */
   uncutHighWatermark = 0;
+  /** Set for a tiered topic, if the broker has a store. */
+  remote: RemoteRecords | undefined;
   /** Of its log directory. */
   reserve: SpaceReserve | undefined;
   /** Called for each response of a leader. */
@@ -151,8 +155,14 @@ export class Replica implements Flushable {
     return this.log.lastStableOffset(this.highWatermark);
   }
 
+  /** Of the whole log, with its remote records. */
   get logStartOffset(): number {
-    return this.log.logStartOffset;
+    return this.log.remote.state?.startOffset ?? this.log.logStartOffset;
+  }
+
+  /** Whether the record is only in remote storage. */
+  isRemote(offset: number): boolean {
+    return offset < this.log.logStartOffset && offset >= this.logStartOffset;
   }
 
   get endOffset(): number {
@@ -275,7 +285,8 @@ export class Replica implements Flushable {
    * and once it leads, all replicas take over its log start offset.
    */
   applyRetention(config?: CleanupConfig): void {
-    this.log.applyRetention(this.isLeader ? this.highWatermark : this.logStartOffset, config);
+    const upTo = this.isLeader ? this.highWatermark : this.logStartOffset;
+    this.log.applyRetention(upTo, config, this.remote?.retained());
   }
 
   /** Removes what the leader does not have. Nothing may be appended until it is done. */
@@ -288,9 +299,14 @@ export class Replica implements Flushable {
     return this.#truncated(offset, () => this.log.truncateFullyAndStartAt(offset));
   }
 
+  /** Empties the local log, and takes over the leader's remote records. */
+  startAfterRemote(state: RemotePartState): void | Promise<void> {
+    return this.#truncated(state.endOffset, () => this.log.startAfterRemote(state));
+  }
+
   /** Empties the log and keeps its files. Nothing may be appended until it is done. */
   setAllAside(onSetAside: (path: string) => void): void | Promise<void> {
-    return this.#truncated(this.logStartOffset, () => this.log.setAllAside(onSetAside));
+    return this.#truncated(this.log.logStartOffset, () => this.log.setAllAside(onSetAside));
   }
 
   /** A truncation that is not durable yet. */
@@ -383,13 +399,13 @@ export class Replica implements Flushable {
     const { cleanedOffset } = compactor;
     const durable = truncate()?.then(() => {
       const isLower =
-        this.logStartOffset < logStartOffset || compactor.cleanedOffset < cleanedOffset;
+        this.log.logStartOffset < logStartOffset || compactor.cleanedOffset < cleanedOffset;
       return isLower && !this.closed ? this.onRewound?.() : undefined;
     });
     const role = this.#role;
     assert(role.type === 'following', 'only followers truncate their logs', role.type, offset);
     const kept = Math.min(role.highWatermark, offset);
-    role.highWatermark = Math.max(kept, this.logStartOffset);
+    role.highWatermark = Math.max(kept, this.log.logStartOffset);
     role.leaderHighWatermark = role.highWatermark;
     this.#notifiedOffset = -1;
     if (durable === undefined) return undefined;

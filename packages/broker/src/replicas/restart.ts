@@ -72,5 +72,7 @@ async function startWithLeader(
 
 function startsLateAndIsEmpty({ log }: Replica): boolean {
   const { size, logStartOffset, endOffset } = log;
+  // A tiered log still has the epochs of its remote records.
+  if (log.remote.state !== undefined) return false;
   return logStartOffset > 0 && (size === 0 || logStartOffset === endOffset);
 }

@@ -8,10 +8,11 @@
  * The rules are in `machines/replication/follower.ts`.
  * Spec: KIP-101, KIP-279, KIP-595 (divergence in answers).
  */
+
 import type { EpochEnd } from '@odradek/log';
 import { realignment, truncationFor } from '@odradek/machines/replication';
 import { errorCode } from '@odradek/wire/errors';
-import { batchBaseOffset } from '@odradek/wire/records';
+import { batchBaseOffset, type RemotePartState } from '@odradek/wire/records';
 import type { Clock, Report } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import { firstIntactBatch } from '../hosting/first-batch.ts';
@@ -101,6 +102,15 @@ export class Truncation {
       .catch((error: unknown) => failed(followed, error));
   }
 
+  /** The records that this replica lacks are only in remote storage, and stay there. */
+  moved(followed: FollowedPartition, state: RemotePartState): void {
+    const { replica } = followed;
+    const { topic, partition, endOffset: from } = replica;
+    const fields = { topic, partition, from, to: state.endOffset };
+    this.#parts.report.info('a replica starts after the records in remote storage', fields);
+    this.#fetchWhen(replica.startAfterRemote(state), followed);
+  }
+
   /** Removes epochs from the end of the log until its last batch is the leader's. */
   async #verify(followed: FollowedPartition): Promise<void> {
     const { replica } = followed;
@@ -114,6 +124,8 @@ export class Truncation {
       if (result === 'same' || last === undefined) replica.isUnverified = false;
       else if (result === 'retry') await clock.sleep(COMPARE_AGAIN_MS);
       else if (result === 'different') await this.#cut(replica, last.startOffset);
+      else if (typeof result === 'object' && 'replacedBy' in result)
+        await replica.startAfterRemote(result.replacedBy);
       else if (result !== 'compacted') await this.#cut(replica, agreedOffset(replica, result));
       else {
         const isElectable = refill.isElectable(replica);

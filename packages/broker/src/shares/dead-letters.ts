@@ -15,7 +15,7 @@ import { DiskError, exponentialMs, type World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Metadata } from '../metadata/metadata.ts';
 import type { Replica } from '../replicas/replica.ts';
-import { recordsBetween } from './records-between.ts';
+import { NotLoaded, recordsBetween } from './records-between.ts';
 import type { SharedPartition } from './shared-partition.ts';
 
 export interface DeadLettersParts {
@@ -78,11 +78,16 @@ export class DeadLetters {
       this.#later(partition, letter, attempt);
       return;
     }
-    const error = this.#append(queue, partition, letter, (failure) => {
-      if (failure === errorCode.NONE) partition.deadLettersStored(letter);
-      else this.#later(partition, letter, attempt);
-    });
-    if (error !== errorCode.NONE) this.#later(partition, letter, attempt);
+    try {
+      const error = this.#append(queue, partition, letter, (failure) => {
+        if (failure === errorCode.NONE) partition.deadLettersStored(letter);
+        else this.#later(partition, letter, attempt);
+      });
+      if (error !== errorCode.NONE) this.#later(partition, letter, attempt);
+    } catch (error) {
+      if (!(error instanceof NotLoaded)) throw error;
+      this.#later(partition, letter, attempt);
+    }
   }
 
   /** The reason why the group's dead-letter queue cannot be used; undefined if it can. */

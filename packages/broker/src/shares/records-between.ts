@@ -2,6 +2,7 @@
  * Reads the records between two offsets of a log, without control records. It is used for dead letters,
  * not to deliver records to consumers.
  */
+
 import { errorCode } from '@odradek/wire/errors';
 import {
   batchLastOffset,
@@ -12,11 +13,15 @@ import {
   type RecordView,
   readRecords,
 } from '@odradek/wire/records';
+import { unreachable } from '../replicas/remote-records.ts';
 import type { Replica } from '../replicas/replica.ts';
 
 const READ_BYTES = 1024 * 1024;
 
-/** Throws `DiskError`, or `RecordsError` if the bytes are not valid records. */
+/** The records are being read from remote storage. */
+export class NotLoaded extends Error {}
+
+/** Throws `NotLoaded`, `DiskError`, or `RecordsError` if the bytes are not valid records. */
 export function* recordsBetween(
   replica: Replica,
   firstOffset: number,
@@ -26,8 +31,12 @@ export function* recordsBetween(
   while (next <= lastOffset) {
     const upTo = Math.min(replica.highWatermark, replica.endOffset);
     const options = { bytesMax: READ_BYTES, upTo, minOneBatch: true };
-    const { records, errorCode: code } = replica.log.read(next, options);
+    const isRemote = replica.isRemote(next);
+    const { records, errorCode: code } = isRemote
+      ? (replica.remote?.read(next, options) ?? unreachable)
+      : replica.log.read(next, options);
     if (code === errorCode.CORRUPT_MESSAGE) throw new RecordsError(RecordsFault.crc);
+    if (records.length === 0 && isRemote) throw new NotLoaded();
     if (records.length === 0) return;
     for (let at = 0; at < records.length; at += batchSize(records, at)) {
       const isControl = isControlBatch(records, at);

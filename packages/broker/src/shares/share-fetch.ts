@@ -193,6 +193,9 @@ export class ShareFetch implements ShareWaiter {
       return { ...nothing, errorCode: 0 };
     }
     if (code !== 0 || records.length === 0) return nothing;
+    // Their segment was deleted during the read, and with it the list of its aborted transactions.
+    if (read.aborted === undefined && fetchOffset < partition.replica.log.logStartOffset)
+      return nothing;
     const { memberId, mode, batchSize } = this.#options;
     const batches = boundsOf(records);
     const first = batches.baseOffsets[0] ?? 0;
@@ -205,7 +208,7 @@ export class ShareFetch implements ShareWaiter {
       recordsMax: this.#recordsLeft,
       fetchOffset,
       batches,
-      aborted: this.#aborted(partition, records, fetchOffset),
+      aborted: this.#aborted(partition, read, fetchOffset),
     });
     if (acquired.length === 0) return nothing;
     return { partition, errorCode: 0, records: sliceFor(records, acquired), acquired };
@@ -213,10 +216,13 @@ export class ShareFetch implements ShareWaiter {
 
   #aborted(
     { replica, settings, readableEnd }: SharedPartition,
-    records: Buffer,
+    { records, aborted }: RecordsRead,
     fetchOffset: number,
   ): ReturnType<typeof abortedBatches> {
     if (!settings.readsCommittedOnly) return [];
-    return abortedBatches(records, [...replica.log.abortedTransactions(fetchOffset, readableEnd)]);
+    return abortedBatches(
+      records,
+      aborted ?? replica.log.abortedTransactions(fetchOffset, readableEnd),
+    );
   }
 }

@@ -6,6 +6,7 @@
  * The rules are in `machines/shares/share-partition.ts`.
  * Spec: KIP-932.
  */
+
 import {
   type AcknowledgementBatch,
   type AcquiredRecords,
@@ -21,6 +22,7 @@ import {
 } from '@odradek/machines/shares';
 import { errorCode, errorMessage } from '@odradek/wire/errors';
 import type { World } from '@odradek/world';
+import { StoreError } from '@odradek/world';
 import type { ShareStatePersister } from '../coordination/share-state-persister.ts';
 import type { OvertakenReaders } from '../replicas/overtaken-readers.ts';
 import type { Replica } from '../replicas/replica.ts';
@@ -243,10 +245,26 @@ export class SharedPartition {
       this.end(fromCoordinator(state));
       return;
     }
+    const isNew = state.startOffset < 0;
+    const offset = isNew
+      ? initialOffset(this.replica, this.settings.offsetReset, this.#parts.world)
+      : state.startOffset;
+    if (typeof offset === 'number') return this.#begin(state, offset);
+    offset.then(
+      (found) => this.#begin(state, found),
+      (error: unknown) => {
+        if (!(error instanceof StoreError)) this.replica.diskFailed(error);
+        this.end(failed(errorCode.KAFKA_STORAGE_ERROR));
+      },
+    );
+  }
+
+  #begin(state: ReadShareState, offset: number): void {
+    if (this.#failure !== undefined) return;
     try {
       this.#records = new SharePartition(state, {
         leaderEpoch: this.#leaderEpoch,
-        initialOffset: initialOffset(this.replica, this.settings.offsetReset, this.#parts.world),
+        initialOffset: offset,
         settings: this.settings,
       });
     } catch (error) {

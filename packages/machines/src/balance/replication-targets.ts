@@ -5,7 +5,7 @@
  * The highest factor that is set on a broker applies; then the one that a service has declared; then
  * the default.
  */
-import { AUDIT_TOPIC } from '../cluster/topic-names.ts';
+import { AUDIT_TOPIC, REMOTE_METADATA_TOPIC } from '../cluster/topic-names.ts';
 
 export interface ReplicationTarget {
   readonly factor: number;
@@ -29,6 +29,7 @@ const factorSettings = {
   __transaction_state: 'transaction.state.log.replication.factor',
   __share_group_state: 'share.coordinator.state.topic.replication.factor',
   [AUDIT_TOPIC]: 'audit.log.topic.replication.factor',
+  [REMOTE_METADATA_TOPIC]: 'rlmm.config.remote.log.metadata.topic.replication.factor',
 };
 
 /** The settings that `replicationTargets` reads from each broker. None changes while it runs. */

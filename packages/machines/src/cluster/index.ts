@@ -58,4 +58,10 @@ export {
   supportedFeatures,
   supportedUnstableFeatures,
 } from './supported-features.ts';
-export { AUDIT_TOPIC, isInternalTopic, METADATA_TOPIC, topicNameRefusal } from './topic-names.ts';
+export {
+  AUDIT_TOPIC,
+  isInternalTopic,
+  METADATA_TOPIC,
+  REMOTE_METADATA_TOPIC,
+  topicNameRefusal,
+} from './topic-names.ts';

@@ -7,6 +7,8 @@
 export const METADATA_TOPIC = '__cluster_metadata';
 /** The topic of audit logs, where they are enabled. Not one of Kafka's. */
 export const AUDIT_TOPIC = '__odradek_audit';
+/** As in Kafka, it is not marked as internal. */
+export const REMOTE_METADATA_TOPIC = '__remote_log_metadata';
 
 const INTERNAL_TOPICS: ReadonlySet<string> = new Set([
   '__consumer_offsets',

@@ -1,4 +1,5 @@
 /** What a node keeps from its Connect worker. */
+import { fileURLToPath } from 'node:url';
 import type { ServiceHost } from '@odradek/broker';
 
 type Settings = ServiceHost['settings'];
@@ -11,6 +12,7 @@ export function protectedPathsOf(settings: Settings): string[] {
     ...settings.get('connect.protected.paths'),
     ...settings.logDirectories,
     settings.metadataDirectory,
+    directoryOf(settings.get('remote.log.storage.url') ?? ''),
     ...keys,
     settings.get('audit.log.file'),
     settings.get('connect.worker.config') ?? '',
@@ -28,4 +30,10 @@ export function workerEnvironment(settings: Settings): NodeJS.ProcessEnv {
         !(/^(KAFKA|ODRADEK)_.*(PASSWORD|SECRET|JAAS|KEY)/.test(name) && values.has(value)),
     ),
   );
+}
+
+/** Empty for a store that is no directory. */
+function directoryOf(url: string): string {
+  if (/^file:/i.test(url)) return fileURLToPath(url);
+  return /^(s3|azure):/i.test(url) ? '' : url;
 }

@@ -146,5 +146,6 @@ function deleteHere(replica: Replica, offset: number): number {
   const target = offset === TO_HIGH_WATERMARK ? replica.highWatermark : offset;
   if (target < 0 || target > replica.highWatermark) return errorCode.OFFSET_OUT_OF_RANGE;
   replica.log.deleteRecordsBefore(target);
+  replica.log.remote.save();
   return errorCode.NONE;
 }

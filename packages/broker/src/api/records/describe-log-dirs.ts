@@ -4,6 +4,7 @@
  *   their file systems. Tagged fields of our own name unrepaired damage and, on request, gauges of health.
  * Since: 2 flexible · 3 error of the whole response · 4 total and usable bytes (KIP-827) · 5 cordoned.
  */
+
 import {
   type HealthGauge,
   hasHealthGauges,
@@ -15,6 +16,7 @@ import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { DiskError } from '@odradek/world';
 import { type ReplicaDirectory } from '../../replicas/replica-set.ts';
+import { tierGauges } from '../../report/tier-metrics.ts';
 import { type BrokerParts } from '../broker-parts.ts';
 import { handler } from '../handler.ts';
 
@@ -50,7 +52,9 @@ export const describeLogDirs = handler(wire.describeLogDirs, {
       wanted === undefined || (topics.has(topic) && wanted.has(`${topic}-${partition}`));
     return {
       errorCode: 0,
-      unknownTags: hasHealthGauges(request.unknownTags) ? healthGaugesTags(gaugesOf(broker)) : [],
+      unknownTags: hasHealthGauges(request.unknownTags)
+        ? healthGaugesTags([...gaugesOf(broker), ...tierGauges(broker, isWanted)])
+        : [],
       results: broker.replicas.directories.map((directory) => {
         if (directory.failed) {
           return { logDir: directory.path, errorCode: errorCode.KAFKA_STORAGE_ERROR, topics: [] };

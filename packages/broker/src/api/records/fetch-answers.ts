@@ -7,6 +7,7 @@
 import { type Encodable, type UnreadableRange, unreadableRangesTags } from '@odradek/wire';
 import type * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
+import { remotePartTags } from '@odradek/wire/records';
 import type { FetchPartition } from '../../replicas/fetch-session.ts';
 import type { OpenScope } from '../../replicas/fetch-sessions.ts';
 import { endFor, type ReadLimit } from '../../replicas/fetch-wait.ts';
@@ -130,8 +131,17 @@ export class FetchAnswers {
       response.currentLeader = this.#hints.leaderOf({ name, topicId, partition });
     }
     if (this.#options.isRepair) response.unknownTags = [...unreadableRangesTags(lackingAt(item))];
+    if (replica !== undefined && item.errorCode === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE)
+      this.#addRemotePart(response, replica, wanted);
     if (replica === undefined || item.errorCode !== 0) return response;
-    if (this.#options.limit === 'stable') {
+    let records = item.read?.records ?? noRecords;
+    if (this.#options.limit === 'stable' && wanted.fetchOffset < replica.log.logStartOffset) {
+      const aborted =
+        item.read !== undefined && 'aborted' in item.read ? item.read.aborted : undefined;
+      response.abortedTransactions = [...(aborted ?? [])];
+      // Their segment was deleted during the read, and with it the list of its aborted transactions.
+      if (aborted === undefined) records = noRecords;
+    } else if (this.#options.limit === 'stable') {
       if (replica.log.integrity.hidesAborts(wanted.fetchOffset)) {
         response.errorCode = this.#storageError(damageCode(replica));
         return response;
@@ -149,8 +159,29 @@ export class FetchAnswers {
     response.highWatermark = replica.highWatermark;
     response.lastStableOffset = replica.lastStableOffset;
     response.logStartOffset = replica.logStartOffset;
-    response.records = item.read?.records ?? noRecords;
+    response.records = records;
     return response;
+  }
+
+  /** With it, a follower starts without reading the store. An empty one may skip all that is uploaded (KIP-1023). */
+  #addRemotePart(response: PartitionResponse, replica: Replica, wanted: FetchPartition): void {
+    const { remote, segments } = replica.log;
+    if (replica.closed || remote.state === undefined) return;
+    const skips =
+      wanted.lastFetchedEpoch < 0 &&
+      this.#broker.config.get('follower.fetch.last.tiered.offset.enable');
+    const tieredEnd = skips
+      ? Math.min(replica.remote?.knownEndOffset ?? -1, replica.highWatermark)
+      : -1;
+    const start = segments.at(segments.indexOf(tieredEnd))?.baseOffset ?? -1;
+    response.logStartOffset = replica.logStartOffset;
+    try {
+      response.unknownTags = remotePartTags(
+        remote.stateAt(Math.max(start, remote.state.endOffset, replica.log.logStartOffset)),
+      );
+    } catch (error) {
+      replica.diskFailed(error);
+    }
   }
 
   /**
@@ -171,7 +202,7 @@ function lackingAt({ replica, wanted: { fetchOffset: fromOffset } }: FetchItem):
   const upTo = (toOffset: number): UnreadableRange[] => [
     { topic, partition, fromOffset, toOffset },
   ];
-  if (fromOffset < log.logStartOffset) return upTo(log.logStartOffset);
+  if (fromOffset < replica.logStartOffset) return upTo(replica.logStartOffset);
   if (fromOffset >= log.endOffset) return upTo(Number.MAX_SAFE_INTEGER);
   const damage = log.integrity.damageFrom(fromOffset);
   return damage !== undefined && damage.fromOffset <= fromOffset ? upTo(damage.toOffset) : [];

@@ -40,15 +40,15 @@ export function roleRefusal(replica: Replica, wanted: FetchPartition, reader: Re
  * uncommitted offset is valid; there are just no records to read yet.
  */
 export function divergence(
-  { log }: Replica,
+  { log, logStartOffset }: Replica,
   { fetchOffset, lastFetchedEpoch }: FetchPartition,
 ): number | DivergingEpoch | undefined {
   if (lastFetchedEpoch >= 0) {
     const { epoch, endOffset } = log.offsetForLeaderEpoch(lastFetchedEpoch);
     if (endOffset < 0 || epoch < 0) return errorCode.OFFSET_OUT_OF_RANGE;
-    if (fetchOffset < log.logStartOffset) return errorCode.OFFSET_OUT_OF_RANGE;
+    if (fetchOffset < logStartOffset) return errorCode.OFFSET_OUT_OF_RANGE;
     if (epoch < lastFetchedEpoch || endOffset < fetchOffset) return { epoch, endOffset };
   }
-  const isInRange = fetchOffset >= log.logStartOffset && fetchOffset <= log.endOffset;
+  const isInRange = fetchOffset >= logStartOffset && fetchOffset <= log.endOffset;
   return isInRange ? undefined : errorCode.OFFSET_OUT_OF_RANGE;
 }

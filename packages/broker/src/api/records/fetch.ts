@@ -49,6 +49,8 @@ const READ_COMMITTED = 1;
 const DEBUGGING_REPLICA = -2;
 /** The first version in which a consumer may be sent to a follower. */
 const FOLLOWERS_SINCE = 11;
+/** For remote records; less than the timeout of a repair. */
+const COMPARISON_WAIT_MS = 4000;
 const browsers = /^(odradek-console|console-consumer)$/;
 
 export const fetch = handler(wire.fetch, {
@@ -81,6 +83,8 @@ class Reading {
   readonly #isDebugging: boolean;
   /** Another broker needs records for its damaged log: see `integrity/peer-records.ts`. */
   readonly #isRepair: boolean;
+  #waitMsMax: number;
+  #bytesMin: number;
   #scope: OpenScope = {
     errorCode: 0,
     session: undefined,
@@ -98,6 +102,8 @@ class Reading {
     this.#context = context;
     this.#broker = broker;
     this.#access = access;
+    this.#waitMsMax = request.maxWaitMs;
+    this.#bytesMin = request.minBytes;
     const followerId = Math.max(request.replicaId, request.replicaState.replicaId);
     const mayReadFollowers = followerId < 0 && context.apiVersion >= FOLLOWERS_SINCE;
     this.#reader = { followerId, mayReadFollowers };
@@ -204,6 +210,9 @@ class Reading {
     const parts = divergence(replica, item.wanted);
     if (typeof parts !== 'number') {
       item.divergingEpoch = parts;
+      if (parts !== undefined || !replica.isRemote(item.wanted.fetchOffset)) return;
+      if (this.#fromFollower()) item.errorCode = errorCode.OFFSET_MOVED_TO_TIERED_STORAGE;
+      else this.#awaitRemote();
       return;
     }
     item.errorCode = parts;
@@ -213,6 +222,15 @@ class Reading {
     if (this.#fromFollower() || this.#isDebugging || fetchOffset <= 0 || browsers.test(clientId))
       return;
     this.#broker.replicas.overtaken.note(`client ${clientId}`, replica, fetchOffset);
+  }
+
+  /** As in Kafka, also a fetch that does not wait for new records waits for remote ones. */
+  #awaitRemote(): void {
+    this.#waitMsMax = Math.max(
+      this.#isDebugging ? COMPARISON_WAIT_MS : this.#waitMsMax,
+      this.#broker.config.get('remote.fetch.max.wait.ms'),
+    );
+    this.#bytesMin = Math.max(this.#bytesMin, 1);
   }
 
   /** Before the response: a follower confirms the records below its offset, which may commit them. */
@@ -268,9 +286,8 @@ class Reading {
   }
 
   #mustWait(): boolean {
-    const { maxWaitMs } = this.#request;
-    const bytesMin = Math.min(this.#request.minBytes, this.#bytesMax());
-    if (maxWaitMs <= 0 || bytesMin <= 0) return false;
+    const bytesMin = Math.min(this.#bytesMin, this.#bytesMax());
+    if (this.#waitMsMax <= 0 || bytesMin <= 0) return false;
     if (this.#items.length === 0) return this.#scope.incremental;
     if (!this.#items.every(isReading)) return false;
     let bytes = 0;
@@ -294,8 +311,8 @@ class Reading {
       { clock, turn: this.#broker.replicas.turn },
       this.#awaited(),
       {
-        bytesMin: Math.min(this.#request.minBytes, this.#bytesMax()),
-        waitMsMax: this.#request.maxWaitMs,
+        bytesMin: Math.min(this.#bytesMin, this.#bytesMax()),
+        waitMsMax: this.#waitMsMax,
         listens: session === undefined,
         done: () => {
           this.#context.whenClosed = undefined;
@@ -360,6 +377,9 @@ class Reading {
     const take = (item: FetchItem, read: RecordsToSend): void => {
       item.read = read;
       if (read.errorCode !== 0) item.errorCode = read.errorCode;
+      // A comparison would take an empty response for missing records.
+      else if (this.#isDebugging && 'aborted' in read && read.records.length === 0)
+        item.errorCode = errorCode.REQUEST_TIMED_OUT;
       bytesLeft = Math.max(0, bytesLeft - read.records.length);
       if (read.records.length > 0) minOneBatch = false;
     };

@@ -9,8 +9,10 @@
 
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
+import { StoreError } from '@odradek/world';
 import { NO_TOPIC_ID } from '../../replicas/fetch-sessions.ts';
 import { damageCode } from '../../replicas/read-records.ts';
+import { wholeMaxTimestampOffset, wholeOffsetForTimestamp } from '../../replicas/remote-offsets.ts';
 import { type Replica } from '../../replicas/replica.ts';
 import { type RequestContext } from '../../requests/request-context.ts';
 import { split, topicCode, whenAnswered } from '../access/refusals.ts';
@@ -67,17 +69,28 @@ export const listOffsets = handler(wire.listOffsets, {
   },
   handle: (request, context, broker) => {
     const repeated = repeatedPartitions(request);
-    return {
-      topics: request.topics.map((topic) => ({
-        name: topic.name,
-        partitions: topic.partitions.map((wanted) => {
-          if (repeated.has(`${topic.name}-${wanted.partitionIndex}`)) {
-            return failure(wanted, errorCode.INVALID_REQUEST);
-          }
-          return lookUp(topic.name, wanted, request, context, broker);
-        }),
-      })),
-    };
+    const searches: Promise<unknown>[] = [];
+    const topics = request.topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map((wanted) => {
+        if (repeated.has(`${name}-${wanted.partitionIndex}`))
+          return failure(wanted, errorCode.INVALID_REQUEST);
+        const found = lookUp(name, wanted, request, context, broker);
+        if (!(found instanceof Promise)) return found;
+        const late = failure(wanted, errorCode.REQUEST_TIMED_OUT);
+        searches.push(found.then((result) => Object.assign(late, result)));
+        return late;
+      }),
+    }));
+    if (searches.length === 0) return { topics };
+    const timeoutMs =
+      request.timeoutMs || broker.config.get('remote.list.offsets.request.timeout.ms');
+    return new Promise((resolve, reject) => {
+      const timer = broker.world.clock.after(timeoutMs, () => resolve({ topics }));
+      Promise.all(searches)
+        .finally(() => timer.cancel())
+        .then(() => resolve({ topics }), reject);
+    });
   },
 });
 
@@ -87,7 +100,7 @@ function lookUp(
   request: wire.ListOffsetsRequest,
   context: RequestContext,
   broker: BrokerParts,
-): Found {
+): Found | Promise<Found> {
   const since = specialSince[wanted.timestamp] ?? 0;
   if (wanted.timestamp < special.earliestPendingUpload || context.apiVersion < since) {
     return failure(wanted, errorCode.UNSUPPORTED_VERSION);
@@ -99,17 +112,26 @@ function lookUp(
   const code = checkLeaderEpoch(found, wanted.currentLeaderEpoch);
   if (code !== 0) return failure(wanted, code);
   const end = endFor(found, request);
-  if (isNotAvailable(found, wanted.timestamp, end, request)) {
-    const isKnown = context.apiVersion >= NOT_AVAILABLE_SINCE;
-    return failure(
-      wanted,
-      isKnown ? errorCode.OFFSET_NOT_AVAILABLE : errorCode.LEADER_NOT_AVAILABLE,
-    );
-  }
-  const answer = offsetFor(found, wanted.timestamp, end);
-  if (mayHaveMissed(found, wanted.timestamp, answer)) return failure(wanted, damageCode(found));
-  const leaderEpoch = context.apiVersion >= LEADER_EPOCH_SINCE ? answer.leaderEpoch : -1;
-  return { partitionIndex: partition, errorCode: 0, ...answer, leaderEpoch };
+  const wasBehind = found.isWatermarkBehind;
+  const { timestamp } = wanted;
+  const respond = (answer: OffsetAnswer): Found => {
+    if (isNotAvailable(wasBehind, timestamp, answer, request)) {
+      const isKnown = context.apiVersion >= NOT_AVAILABLE_SINCE;
+      return failure(
+        wanted,
+        isKnown ? errorCode.OFFSET_NOT_AVAILABLE : errorCode.LEADER_NOT_AVAILABLE,
+      );
+    }
+    if (mayHaveMissed(found, timestamp, answer)) return failure(wanted, damageCode(found));
+    const leaderEpoch = context.apiVersion >= LEADER_EPOCH_SINCE ? answer.leaderEpoch : -1;
+    return { partitionIndex: partition, errorCode: 0, ...answer, leaderEpoch };
+  };
+  const answer = offsetFor(found, timestamp, end, broker);
+  if (!(answer instanceof Promise)) return respond(answer);
+  return answer.then(respond, (error: unknown) => {
+    if (!(error instanceof StoreError)) found.diskFailed(error);
+    return failure(wanted, errorCode.KAFKA_STORAGE_ERROR);
+  });
 }
 
 /**
@@ -117,15 +139,15 @@ function lookUp(
  * latest offset, nor that there are no records after a timestamp.
  */
 function isNotAvailable(
-  replica: Replica,
+  isWatermarkBehind: boolean,
   timestamp: number,
-  end: number,
+  { offset }: OffsetAnswer,
   { replicaId }: wire.ListOffsetsRequest,
 ): boolean {
-  if (replicaId !== CONSUMER || !replica.isWatermarkBehind) return false;
+  if (replicaId !== CONSUMER || !isWatermarkBehind) return false;
   if (timestamp === special.earliest || timestamp === special.earliestLocal) return false;
   if (timestamp === special.latest) return true;
-  return offsetFor(replica, timestamp, end).offset < 0 && timestamp >= special.max;
+  return offset < 0 && timestamp >= special.max;
 }
 
 /** The latest offset: for followers the log end offset, for consumers that of the isolation level. */
@@ -136,23 +158,38 @@ function endFor(replica: Replica, request: wire.ListOffsetsRequest): number {
     : replica.highWatermark;
 }
 
-function offsetFor(replica: Replica, timestamp: number, end: number): OffsetAnswer {
+function offsetFor(
+  replica: Replica,
+  timestamp: number,
+  end: number,
+  { config }: BrokerParts,
+): OffsetAnswer | Promise<OffsetAnswer> {
   const { log } = replica;
+  const visible = (found: OffsetAnswer | undefined): OffsetAnswer =>
+    found === undefined || found.offset >= end ? none : found;
   switch (timestamp) {
     case special.latest:
       return { timestamp: -1, offset: end, leaderEpoch: replica.leaderEpoch };
     case special.earliest:
-    case special.earliestLocal: {
-      const offset = log.logStartOffset;
-      return { timestamp: -1, offset, leaderEpoch: earliestEpoch(replica) };
-    }
+      return withEpoch(replica, replica.logStartOffset);
+    case special.earliestLocal:
+      return withEpoch(replica, log.logStartOffset);
     case special.latestTiered:
     case special.earliestPendingUpload:
-      return none;
+      if (replica.remote === undefined || !config.topic(replica.topic).get('remote.storage.enable'))
+        return none;
+      return replica.remote.tieredEndOffset().then((tieredEnd) => {
+        if (timestamp === special.latestTiered)
+          return tieredEnd < 0 ? none : visible(withEpoch(replica, tieredEnd - 1));
+        return visible(withEpoch(replica, Math.max(tieredEnd, replica.logStartOffset)));
+      });
     default: {
-      const found =
-        timestamp === special.max ? log.maxTimestampOffset() : log.offsetForTimestamp(timestamp);
-      return found === undefined || found.offset >= end ? none : found;
+      const isMax = timestamp === special.max;
+      if (log.remote.state === undefined)
+        return visible(isMax ? log.maxTimestampOffset() : log.offsetForTimestamp(timestamp));
+      return (
+        isMax ? wholeMaxTimestampOffset(replica) : wholeOffsetForTimestamp(replica, timestamp)
+      ).then(visible);
     }
   }
 }
@@ -163,10 +200,8 @@ function mayHaveMissed({ log }: Replica, timestamp: number, { offset }: OffsetAn
   return timestamp >= 0 && log.integrity.isDamagedBefore(offset < 0 ? undefined : offset);
 }
 
-/** The epoch of the first record; −1 if the known epochs begin later. */
-function earliestEpoch({ log }: Replica): number {
-  const first = log.epochs.starts[0];
-  return first !== undefined && first.startOffset <= log.logStartOffset ? first.epoch : -1;
+function withEpoch({ log }: Replica, offset: number): OffsetAnswer {
+  return { timestamp: -1, offset, leaderEpoch: log.remote.epochs.epochOf(offset) };
 }
 
 function failure(wanted: Wanted, code: number): Found {

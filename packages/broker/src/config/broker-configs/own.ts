@@ -11,12 +11,14 @@ import { auditConfigs } from './audit.ts';
 import { integrityConfigs } from './integrity.ts';
 import { metricsConfigs } from './metrics.ts';
 import { serviceConfigs } from './services.ts';
+import { tierConfigs } from './tier.ts';
 
 export const ownConfigs = {
   ...auditConfigs,
   ...serviceConfigs,
   ...metricsConfigs,
   ...integrityConfigs,
+  ...tierConfigs,
   'java.security.auth.login.config': string(null, 'MEDIUM', {
     internal: true,
     documentation:

@@ -5,25 +5,26 @@ import { topicConfigs } from '../topic-configs.ts';
 
 export const remoteStorageConfigs = {
   'remote.log.storage.system.enable': boolean(false, 'MEDIUM', {
-    documentation: 'Whether this cluster can keep segments in remote storage.',
+    documentation:
+      'Whether this cluster can keep segments in remote storage. remote.log.storage.url implies it.',
   }),
   'remote.log.storage.manager.impl.prefix': string('rsm.config.', 'MEDIUM', {
     valid: nonEmpty,
     documentation: 'The prefix of settings that are passed to the remote storage.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'the stores are built in; see remote.log.storage.url',
   }),
   'remote.log.metadata.manager.impl.prefix': string('rlmm.config.', 'MEDIUM', {
     valid: nonEmpty,
     documentation: 'The prefix of settings that are passed to the store of remote log metadata.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'the stores are built in; see remote.log.storage.url',
   }),
   'remote.log.storage.manager.class.name': string(null, 'MEDIUM', {
     valid: nonEmpty,
-    documentation: 'The class of the remote storage.',
+    documentation: 'The class of a Java plugin for remote storage, which cannot be loaded.',
   }),
   'remote.log.storage.manager.class.path': string(null, 'MEDIUM', {
     documentation: 'Where the class of the remote storage is loaded from.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'the stores are built in; see remote.log.storage.url',
   }),
   'remote.log.metadata.manager.class.name': string(
     'org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager',
@@ -31,93 +32,89 @@ export const remoteStorageConfigs = {
     {
       valid: nonEmpty,
       documentation: 'The class of the store of remote log metadata.',
-      noEffect: 'there is no tiered storage',
+      noEffect: 'the stores are built in; see remote.log.storage.url',
     },
   ),
   'remote.log.metadata.manager.class.path': string(null, 'MEDIUM', {
     documentation: 'Where the class of the store of remote log metadata is loaded from.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'the stores are built in; see remote.log.storage.url',
   }),
   'remote.log.metadata.manager.listener.name': string(null, 'MEDIUM', {
     valid: nonEmpty,
     documentation:
       'The listener through which the store of remote log metadata reaches the cluster.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'the stores are built in; see remote.log.storage.url',
   }),
   'remote.log.metadata.custom.metadata.max.bytes': int(128, 'LOW', {
     valid: atLeast(0),
     documentation: 'The most bytes of its own that a remote storage may attach to a segment.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'the stores are built in; see remote.log.storage.url',
   }),
   'remote.log.index.file.cache.total.size.bytes': long(1073741824, 'LOW', {
     valid: atLeast(1),
     update: 'cluster-wide',
     documentation: 'The disk space for indexes fetched from remote storage.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'indexes are small, and are cached in memory',
   }),
   'remote.log.index.file.cache.ttl.ms': long(900000, 'LOW', {
     valid: atLeast(-1),
     internal: true,
     documentation: 'How long an index fetched from remote storage stays after its last use.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'indexes are small, and are cached in memory',
   }),
   'remote.log.manager.thread.pool.size': int(2, 'MEDIUM', {
     valid: atLeast(1),
     documentation:
       'Threads for leaders and followers of tiered topics. Deprecated: see the pools by task.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'the copier and expiration settings limit the tasks',
   }),
   'remote.log.manager.copier.thread.pool.size': int(10, 'MEDIUM', {
     valid: atLeast(1),
     update: 'cluster-wide',
     documentation: 'How many segments are copied to remote storage at the same time.',
-    noEffect: 'there is no tiered storage',
   }),
   'remote.log.manager.expiration.thread.pool.size': int(10, 'MEDIUM', {
     valid: atLeast(1),
     update: 'cluster-wide',
     documentation: 'How many partitions are cleaned up in remote storage at the same time.',
-    noEffect: 'there is no tiered storage',
   }),
   'remote.log.manager.follower.thread.pool.size': int(2, 'MEDIUM', {
     valid: atLeast(1),
     update: 'cluster-wide',
     documentation: 'How many followers of tiered topics read remote metadata at the same time.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'the copier and expiration settings limit the tasks',
   }),
   'remote.log.manager.task.interval.ms': long(30000, 'LOW', {
     valid: atLeast(1),
     documentation: 'How often the tasks of a tiered partition run.',
-    noEffect: 'there is no tiered storage',
   }),
   'remote.log.manager.task.retry.backoff.ms': long(500, 'LOW', {
     valid: atLeast(1),
     internal: true,
     documentation: 'How long a failed task waits at first before it runs again.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'a failed task runs again after remote.log.manager.task.interval.ms',
   }),
   'remote.log.manager.task.retry.backoff.max.ms': long(30000, 'LOW', {
     valid: atLeast(1),
     internal: true,
     documentation: 'How long a failed task waits at most before it runs again.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'a failed task runs again after remote.log.manager.task.interval.ms',
   }),
   'remote.log.manager.task.retry.jitter': double(0.2, 'LOW', {
     valid: between(0, 0.5),
     internal: true,
     documentation: 'The random part of the pause after a failed task.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'a failed task runs again after remote.log.manager.task.interval.ms',
   }),
   'remote.log.reader.threads': int(10, 'MEDIUM', {
     valid: atLeast(1),
     update: 'cluster-wide',
     documentation: 'How many reads from remote storage run at the same time.',
-    noEffect: 'there is no tiered storage',
   }),
   'remote.log.reader.max.pending.tasks': int(100, 'MEDIUM', {
     valid: atLeast(1),
-    documentation: 'How many reads from remote storage may wait; more are refused.',
-    noEffect: 'there is no tiered storage',
+    documentation:
+      'How many reads from remote storage may wait before searches by time are refused.',
   }),
   'log.local.retention.ms': {
     ...topicConfigs['local.retention.ms'],
@@ -133,45 +130,41 @@ export const remoteStorageConfigs = {
     valid: atLeast(1),
     update: 'cluster-wide',
     documentation: 'The most bytes copied to remote storage in a second.',
-    noEffect: 'there is no tiered storage',
   }),
   'remote.log.manager.copy.quota.window.num': int(11, 'MEDIUM', {
     valid: atLeast(1),
     documentation: 'How many samples the rate of copying is measured over.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'the rate is limited continuously',
   }),
   'remote.log.manager.copy.quota.window.size.seconds': int(1, 'MEDIUM', {
     valid: atLeast(1),
     documentation: 'How long one sample of the rate of copying lasts.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'the rate is limited continuously',
   }),
   'remote.log.manager.fetch.max.bytes.per.second': long(longMax, 'MEDIUM', {
     valid: atLeast(1),
     update: 'cluster-wide',
     documentation: 'The most bytes fetched from remote storage in a second.',
-    noEffect: 'there is no tiered storage',
   }),
   'remote.log.manager.fetch.quota.window.num': int(11, 'MEDIUM', {
     valid: atLeast(1),
     documentation: 'How many samples the rate of remote fetches is measured over.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'the rate is limited continuously',
   }),
   'remote.log.manager.fetch.quota.window.size.seconds': int(1, 'MEDIUM', {
     valid: atLeast(1),
     documentation: 'How long one sample of the rate of remote fetches lasts.',
-    noEffect: 'there is no tiered storage',
+    noEffect: 'the rate is limited continuously',
   }),
   'remote.fetch.max.wait.ms': int(500, 'MEDIUM', {
     valid: atLeast(1),
     update: 'cluster-wide',
     documentation:
       'How long a fetch waits for remote storage before it is answered with what there is.',
-    noEffect: 'there is no tiered storage',
   }),
   'remote.list.offsets.request.timeout.ms': long(30000, 'MEDIUM', {
     valid: atLeast(1),
     update: 'cluster-wide',
     documentation: 'How long a request for offsets waits for remote storage.',
-    noEffect: 'there is no tiered storage',
   }),
 } as const;

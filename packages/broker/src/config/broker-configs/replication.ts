@@ -90,6 +90,5 @@ export const replicationConfigs = {
     documentation:
       'Whether a new follower of a tiered topic begins after the last offset in remote ' +
       'storage.',
-    noEffect: 'there is no tiered storage',
   }),
 } as const;

@@ -1,0 +1,20 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { ServiceHost } from '@odradek/broker';
+import { protectedPathsOf } from './node-secrets.ts';
+
+test("file connectors cannot read the tier's directory", () => {
+  const paths = {
+    'file:///mnt/old%20records': ['/mnt/old records'],
+    tier: ['tier'],
+    's3://bucket/a': [],
+  };
+  for (const [url, expected] of Object.entries(paths)) {
+    const get = (name: string): string => (name === 'remote.log.storage.url' ? url : '');
+    const settings = { texts: new Map(), logDirectories: [], metadataDirectory: '', get };
+    assert.deepEqual(protectedPathsOf(settings as unknown as ServiceHost['settings']), [
+      ...expected,
+      '/proc',
+    ]);
+  }
+});
