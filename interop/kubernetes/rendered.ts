@@ -69,6 +69,13 @@ export async function rendered(score: Score, release: Release): Promise<void> {
     const manifests = await release.helm('template kafka', { ...values, ...more });
     await release.kubectl('apply -f', release.file('manifests.yaml', manifests));
   };
+  await score.check('the values for tiered storage reach the nodes', async () => {
+    const tieredStorage = { url: 's3://history', secret: 'store-keys' };
+    const manifests = await release.helm('template kafka', { ...values, tieredStorage });
+    assert.equal(manifests.match(/remote\.log\.storage\.url\W+s3:\/\/history/g)?.length, 2);
+    assert.equal(manifests.match(/secretRef: \{name: "store-keys"/g)?.length, 1);
+    await release.kubectl('apply --dry-run=server -f', release.file('tiered.yaml', manifests));
+  });
   await deploy({});
   await release.settled();
   await release.applied();

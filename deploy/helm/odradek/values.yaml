@@ -62,6 +62,12 @@ podSecurityContext:
 # Variables for the nodes, to which config can refer.
 env: []
 
+tieredStorage:
+  # s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX
+  url: ''
+  # A Secret with variables such as AWS_ACCESS_KEY_ID or AZURE_STORAGE_KEY.
+  secret: ''
+
 # TLS on all listeners, with one of these two.
 tls:
   # A secret with tls.crt, tls.key and ca.crt.

@@ -229,6 +229,24 @@ const alerts: readonly Alert[] = [
     for: '2m',
     summary: '$listener on $instance has refused its new TLS keys',
   },
+  {
+    problem: 'RemoteStorageFails',
+    expr: 'odradek_remote_storage_failing > 0',
+    for: '5m',
+    summary: 'Tiered storage fails on $instance',
+  },
+  {
+    problem: 'RemoteRecordsUnreadable',
+    expr: 'odradek_remote_storage_unreadable > 0',
+    for: '2m',
+    summary: '$instance cannot read records from remote storage',
+  },
+  {
+    problem: 'RemoteStoreNotShared',
+    expr: 'odradek_remote_storage_unshared > 0',
+    for: '5m',
+    summary: '$instance does not share a remote store with all brokers',
+  },
 ];
 
 /** A rule file. Strings in JSON's form are valid YAML. */

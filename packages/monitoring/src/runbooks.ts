@@ -366,6 +366,33 @@ export const runbooks = {
       'If a name is meant to go, restart the node.',
     ],
   },
+  RemoteStorageFails: {
+    severity: 'warning',
+    meaning:
+      'Requests to the store of tiered storage fail. Local segments are kept, so disks fill, and consumers of remote records wait.',
+    steps: [
+      'Correct the cause that the doctor names: the server, `remote.log.storage.url`, the credentials or their permissions. Uploads resume by themselves.',
+      'If a disk will not last, enlarge it. Lowering `retention.ms` also frees space, but deletes the older remote records too.',
+    ],
+  },
+  RemoteRecordsUnreadable: {
+    severity: 'critical',
+    meaning:
+      'Objects of a tiered partition are missing or damaged. Consumers cannot get past these offsets.',
+    steps: [
+      'If `remote.log.storage.url` or a mount has changed, change it back. Otherwise restore the objects, and look for a lifecycle rule that deletes them.',
+      'To give up all records up to the last named offset, delete them with `kafka-delete-records.sh`.',
+    ],
+  },
+  RemoteStoreNotShared: {
+    severity: 'warning',
+    meaning:
+      'A broker has no remote store, has another one, or cannot write to it. As a leader, it cannot serve what the others have uploaded.',
+    steps: [
+      'Give all nodes the same `remote.log.storage.url`. A directory must be one shared file system.',
+      'If brokers have uploaded to different stores, first copy all objects into the one that stays.',
+    ],
+  },
 } as const satisfies Record<string, Runbook>;
 
 export type Problem = keyof typeof runbooks;

@@ -289,3 +289,30 @@ groups:
           summary: "{{ $labels.listener }} on {{ $labels.instance }} has refused its new TLS keys"
           description: "A listener still uses its former keys, because the new ones are invalid, untrusted or lack a name. A restart would use the new ones, or fail."
           runbook: "Find the reason in the node's log, at `cannot reload TLS keys`, and correct the files. If a name is meant to go, restart the node."
+      - alert: KafkaRemoteStorageFails
+        expr: "odradek_remote_storage_failing > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Tiered storage fails on {{ $labels.instance }}"
+          description: "Requests to the store of tiered storage fail. Local segments are kept, so disks fill, and consumers of remote records wait."
+          runbook: "Correct the cause that the doctor names: the server, `remote.log.storage.url`, the credentials or their permissions. Uploads resume by themselves. If a disk will not last, enlarge it. Lowering `retention.ms` also frees space, but deletes the older remote records too."
+      - alert: KafkaRemoteRecordsUnreadable
+        expr: "odradek_remote_storage_unreadable > 0"
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot read records from remote storage"
+          description: "Objects of a tiered partition are missing or damaged. Consumers cannot get past these offsets."
+          runbook: "If `remote.log.storage.url` or a mount has changed, change it back. Otherwise restore the objects, and look for a lifecycle rule that deletes them. To give up all records up to the last named offset, delete them with `kafka-delete-records.sh`."
+      - alert: KafkaRemoteStoreNotShared
+        expr: "odradek_remote_storage_unshared > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} does not share a remote store with all brokers"
+          description: "A broker has no remote store, has another one, or cannot write to it. As a leader, it cannot serve what the others have uploaded."
+          runbook: "Give all nodes the same `remote.log.storage.url`. A directory must be one shared file system. If brokers have uploaded to different stores, first copy all objects into the one that stays."

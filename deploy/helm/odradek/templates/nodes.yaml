@@ -5,6 +5,7 @@
 {{- $config := dict "default.replication.factor" (min 3 .Values.replicas) "min.insync.replicas" 2 }}
 {{- /* The chart itself chooses the names of that certificate. */}}
 {{- if .Values.tls.certManager.issuerRef }}{{ $_ := set $config "ssl.allow.san.changes" true }}{{ end }}
+{{- with (.Values.tieredStorage).url }}{{ $_ := set $config "remote.log.storage.url" . }}{{ end }}
 {{- range $name, $value := .Values.config }}{{ $_ := set $config $name $value }}{{ end }}
 {{- range $component, $set := $sets }}
 ---
@@ -45,6 +46,10 @@ spec:
             - name: HOST_IP
               valueFrom: {fieldRef: {fieldPath: status.hostIP}}
             {{- with $.Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
+          {{- if and ($.Values.tieredStorage).secret (eq $component "broker") }}
+          envFrom:
+            - secretRef: {name: {{ quote $.Values.tieredStorage.secret }}}
+          {{- end }}
           ports:
             {{- if eq $component "broker" }}
             - {name: clients, containerPort: 9092}

@@ -10,6 +10,8 @@ const named: Readonly<Record<string, number>> = {
   latest: -1,
   earliest: -2,
   'max-timestamp': -3,
+  'earliest-local': -4,
+  'latest-tiered': -5,
 };
 
 export const offsets = command({
@@ -25,7 +27,8 @@ export const offsets = command({
     time: {
       type: 'string',
       value: 'TIME',
-      description: 'latest, earliest, max-timestamp, -1h, 2026-01-31T12:00, or ms since 1970',
+      description:
+        'latest, earliest, earliest-local, latest-tiered, max-timestamp, -1h, 2026-01-31T12:00, or ms since 1970',
     },
     ...connectionOptions,
     ...outputOptions,

@@ -17,6 +17,8 @@ interface Verifying {
 
 interface Cleanup {
   readonly isCompacted: boolean;
+  /** All replicas share the remote records, so there is nothing to compare in them. */
+  readonly isTiered: boolean;
   /** -1 if records do not expire. */
   readonly retentionMs: number;
 }
@@ -58,12 +60,13 @@ async function cleanupOf(admin: Admin, name: string, signal: AbortSignal): Promi
   const policy = setting('cleanup.policy');
   return {
     isCompacted: policy.includes('compact'),
+    isTiered: setting('remote.storage.enable') === 'true',
     retentionMs: policy.includes('delete') ? Number(setting('retention.ms')) : -1,
   };
 }
 
 async function problemsOf(
-  { name: topic, id: topicId, isCompacted, retentionMs }: TopicDescription & Cleanup,
+  { name: topic, id: topicId, isCompacted, isTiered, retentionMs }: TopicDescription & Cleanup,
   { partition, leader, replicas: brokers }: PartitionDescription,
   { admin, progress, signal }: Verifying,
 ): Promise<ReplicaProblem[]> {
@@ -87,7 +90,7 @@ async function problemsOf(
   try {
     const endOffset = (): Promise<number> => offsetAt(SpecialTime.latest);
     const toOffset = await endOffset();
-    let fromOffset = await offsetAt(SpecialTime.earliest);
+    let fromOffset = await offsetAt(isTiered ? SpecialTime.earliestLocal : SpecialTime.earliest);
     for (let attempt = 1; ; attempt++) {
       const problems = await compareReplicas({
         brokers,

@@ -233,10 +233,10 @@ export class Admin {
     return ofCluster.describeLogDirectories(this.#cluster, brokers, options);
   }
 
-  /** Metrics of a broker's certificates, open files and set-aside records. Only Odradek reports them. */
+  /** Metrics of a broker's health, and the remote sizes of `partitions`. Only Odradek reports them. */
   describeGauges(
     broker: number,
-    options: AskOptions = {},
+    options: ofCluster.DescribeLogDirectoriesOptions = {},
   ): ReturnType<typeof ofCluster.describeGauges> {
     return ofCluster.describeGauges(this.#cluster, broker, options);
   }

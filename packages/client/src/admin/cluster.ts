@@ -211,12 +211,12 @@ export async function describeLogDirectories(
 export async function describeGauges(
   cluster: Cluster,
   broker: number,
-  options: AskOptions,
+  options: DescribeLogDirectoriesOptions,
 ): Promise<readonly HealthGauge[] | undefined> {
   const about = `describing the health of broker ${broker}`;
   // Older versions have no tagged fields.
   const body = (version: number) => ({
-    topics: [],
+    topics: partitionsByTopic(options.partitions ?? []),
     unknownTags: version >= 2 ? healthGaugesTags([]) : [],
   });
   return cluster.retry(about, options, async (attempt) => {

@@ -30,6 +30,15 @@ export function sizesOf(admin: Admin, partitions: readonly Partition[]) {
   );
 }
 
+/** In tiered storage. Apache Kafka does not report them. */
+export function remoteSizesOf(admin: Admin, partitions: readonly Partition[]) {
+  return askLeaders(partitions, async (leader, led) =>
+    ((await admin.describeGauges(leader, { partitions: led, ...briefly })) ?? [])
+      .filter(({ name, value }) => name === 'odradek_remote_log_bytes' && value >= 0)
+      .map(({ subject, value }) => [subject.replace(',', '-'), value]),
+  );
+}
+
 async function askLeaders(
   partitions: readonly Partition[],
   ask: (leader: number, led: readonly Partition[]) => Promise<[string, number][]>,

@@ -4,7 +4,7 @@ import { keyOf } from '@odradek/monitoring/lag';
 import { readings, totalAt } from '../history/charts.ts';
 import { keys, sampleOf } from '../history/sample.ts';
 import { briefly, ifUnavailable, lacksSome, sumOf } from './partial.ts';
-import { offsetsAt, type Partition, partitionsIn, sizesOf } from './partitions.ts';
+import { offsetsAt, type Partition, partitionsIn, remoteSizesOf, sizesOf } from './partitions.ts';
 import type { Sources } from './sources.ts';
 
 type Measured = Partition & {
@@ -36,6 +36,11 @@ export async function measureTopics(sources: Sources, topics: readonly TopicDesc
     sources.brokers.get(),
     damagedTopics(sources),
   ]);
+  const remoteSizes = await remoteSizesOf(
+    admin,
+    all.filter(({ topic }) => settings.get(topic)?.isTiered === true),
+  );
+  const remoteSizeOf = (each: Measured): number | undefined => remoteSizes.get(keyOf(each));
   const partitions = all.map((each): Measured => {
     const key = keyOf(each);
     return { ...each, start: starts.get(key), end: ends.get(key), bytes: sizes.get(key) };
@@ -52,6 +57,13 @@ export async function measureTopics(sources: Sources, topics: readonly TopicDesc
       minInSync: settings.get(name)?.minInSync ?? 1,
     }),
     ...settings.get(name),
+    remote:
+      settings.get(name)?.isTiered === true
+        ? {
+            bytes: sumOf(byTopic.get(name) ?? [], remoteSizeOf),
+            isPartial: lacksSome(byTopic.get(name) ?? [], remoteSizeOf),
+          }
+        : undefined,
     rate: totalAt(history, [keys.topicEnd(name)], readings.produced, sample.atMs),
   }));
   return { atMs: sample.atMs, rows, partitions };
@@ -119,7 +131,13 @@ async function settingsOf(admin: Admin, topics: readonly TopicDescription[]) {
   const described = await admin
     .describeConfigs(resources, {
       ...briefly,
-      keys: ['cleanup.policy', 'retention.ms', 'retention.bytes', 'min.insync.replicas'],
+      keys: [
+        'cleanup.policy',
+        'retention.ms',
+        'retention.bytes',
+        'min.insync.replicas',
+        'remote.storage.enable',
+      ],
     })
     .catch(ifUnavailable);
   return new Map(
@@ -132,6 +150,7 @@ async function settingsOf(admin: Admin, topics: readonly TopicDescription[]) {
         name,
         {
           minInSync: Number(valueOf('min.insync.replicas')),
+          isTiered: valueOf('remote.storage.enable') === 'true',
           isCompacted: policy.includes('compact'),
           retentionMs: limit('retention.ms'),
           retentionBytes: limit('retention.bytes'),

@@ -1,5 +1,7 @@
 /** Checks what only a broker knows of itself: certificates, open files, and records that were set aside or missed. */
+
 import { type Patient, respondingIds, type Symptoms } from './check.ts';
+import { tierSymptoms } from './tier-check.ts';
 
 const EXPIRY_WARNING_MS = 14 * 86_400_000;
 const OPEN_FILES_SHARE_MAX = 0.9;
@@ -16,6 +18,7 @@ export async function checkNodes(patient: Patient): Promise<Symptoms> {
   const place = ({ subject, broker }: (typeof gauges)[number]): string =>
     `${subject} on broker ${broker}`;
   return {
+    ...(await tierSymptoms(patient, gauges)),
     CertificateExpires: named('odradek_tls_certificate_expiry_seconds')
       .filter(({ value }) => value * 1000 - nowMs < EXPIRY_WARNING_MS)
       .map((each) => `${place(each)}, at ${new Date(each.value * 1000).toISOString()}`),

@@ -36,7 +36,7 @@ export function Topic({ name }: { name: string }) {
               of={{
                 Messages: <MessageCount {...topic} />,
                 'Messages/s': rate(topic.rate),
-                Size: <Sum of={topic.bytes} isPartial={topic.isSizePartial} format={bytes} />,
+                ...sizesOf(topic),
                 Retention: <Retention {...topic} />,
                 Partitions: count(topic.partitionCount),
                 Status: <Badge text={topic.status} />,
@@ -173,4 +173,13 @@ function Partitions({ name, topic }: TopicProps) {
       ]}
     />
   );
+}
+
+function sizesOf({ remote, ...topic }: Output<'topic'>) {
+  const local = <Sum of={topic.bytes} isPartial={topic.isSizePartial} format={bytes} />;
+  if (remote === undefined) return { Size: local };
+  return {
+    'Local size': local,
+    'Remote size': <Sum of={remote.bytes} isPartial={remote.isPartial} format={bytes} />,
+  };
 }
