@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { SpecialTime } from '@odradek/client';
 import { type Run, runExample } from '@odradek/example-runner';
 import { audit } from './audit.ts';
 import { generate, type Request, SPAN_MS } from './data.ts';
@@ -56,6 +57,8 @@ await runExample({
     const dead = async () => (await run.read({ topics: 'payments.dead-letters' })).length;
     await run.expect('the two malformed commands are dead letters', dead, 2);
 
+    if (run.cluster.isOwn) await moveLedgerToTier(run);
+    else run.say('the ledger stays local, since this cluster may have no tiered storage');
     const deposits = requests.filter(({ value }) => value.type === 'deposit');
     const total = deposits.reduce((sum, { value }) => sum + value.cents, 0);
     for (const minutes of [0, 20, 60]) {
@@ -70,6 +73,24 @@ await runExample({
     }
   },
 });
+
+async function moveLedgerToTier(run: Run): Promise<void> {
+  const admin = run.client.admin();
+  const topic = ledger.topics;
+  const changes = [
+    { name: 'remote.storage.enable', operation: 'set', value: 'true' },
+    { name: 'local.retention.bytes', operation: 'set', value: '0' },
+  ] as const;
+  await admin.alterConfigs([{ type: 'topic', name: topic, changes }]);
+  const [described] = await admin.describeTopics([topic]);
+  const sumAt = async (timestamp: number): Promise<number> => {
+    const asked = described?.partitions.map(({ partition }) => ({ topic, partition, timestamp }));
+    return (await admin.listOffsets(asked ?? [])).reduce((sum, { offset }) => sum + offset, 0);
+  };
+  const localCount = async () =>
+    (await sumAt(SpecialTime.latest)) - (await sumAt(SpecialTime.earliestLocal));
+  await run.expect('the whole ledger has moved to tiered storage', localCount, 0);
+}
 
 /** Whether a transfer is covered depends on when credits arrive, so its entry's balance must show that. */
 async function checkBookings(run: Run, requests: readonly Request[]): Promise<void> {

@@ -45,6 +45,8 @@ export async function startNodes(
       'node.id': id,
       'process.roles': 'broker,controller',
       'log.dirs': `node-${id}`,
+      'remote.log.storage.url': 'tier',
+      'remote.log.manager.task.interval.ms': 1000,
       listeners: `PLAINTEXT://${open},CONTROLLER://${quorum}${hasLogins ? `,SASL_PLAINTEXT://${login}` : ''}`,
       'listener.security.protocol.map':
         'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT',
