@@ -38,3 +38,4 @@ export { freePort } from './harness/programs/ports.ts';
 export type { Properties } from './harness/programs/properties.ts';
 export { NotInstalled } from './harness/programs/servers.ts';
 export { type Found, goProgram, java, javaClasses } from './harness/programs/toolchains.ts';
+export { directoryTier, quickTier, startMinio } from './tiered-storage/stores.ts';

@@ -49,6 +49,7 @@ import { soak } from './soak/suite.ts';
 import { streams } from './streams/suite.ts';
 import { streamsEquivalence } from './streams-equivalence/suite.ts';
 import { streamsKills } from './streams-kills/suite.ts';
+import { tieredStorage } from './tiered-storage/suite.ts';
 import { transactions } from './transactions/suite.ts';
 
 export const suites: readonly Suite[] = [
@@ -66,6 +67,7 @@ export const suites: readonly Suite[] = [
   mixedRecovery,
   dataDirectory,
   compaction,
+  tieredStorage,
   crash,
   operations,
   lines,

@@ -5,6 +5,7 @@
  * While the log is filled, its records are too young for compaction. A config change then allows
  * it. The end is read from the cleaner's checkpoint, which has the same format in both brokers.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
@@ -14,7 +15,8 @@ import { encodeRequestFrame } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { BatchBuilder, batchRecordCount } from '@odradek/wire/records';
 import type { BenchRun, Section } from './measuring/bench-run.ts';
-import { exchange, produceFrame, produceRequest } from './measuring/probe.ts';
+import { Probe } from './measuring/latency-probe.ts';
+import { exchange, produceFrame } from './measuring/probe.ts';
 
 const MEGABYTES = 512;
 const SEGMENT_BYTES = 64 * 1024 * 1024;
@@ -78,38 +80,6 @@ async function measureCompaction(run: BenchRun, node: BrokerNode, load: Load): P
   add('speed', 'MB/s', 'higher', bytes / 1e6 / ((endMs - startMs) / 1000));
   add('producer p99 at rest', 'ms', 'lower', rest);
   add('producer p99 meanwhile', 'ms', 'lower', meanwhile);
-}
-
-/** Sends one record at a time over one connection. */
-class Probe {
-  readonly #socket: Socket;
-  readonly #request = produceRequest('probe');
-  #startMs = 0;
-
-  constructor(port: number) {
-    this.#socket = connect({ host: '127.0.0.1', port, noDelay: true });
-  }
-
-  get elapsedMs(): number {
-    return performance.now() - this.#startMs;
-  }
-
-  /** The 99th percentile of the latencies while `isRunning` returns true. */
-  async run(isRunning: () => boolean): Promise<number> {
-    this.#startMs = performance.now();
-    const delays: number[] = [];
-    while (isRunning()) {
-      const sentMs = performance.now();
-      await exchange(this.#socket, this.#request);
-      delays.push(performance.now() - sentMs);
-    }
-    delays.sort((a, b) => a - b);
-    return delays[Math.floor(delays.length * 0.99)] ?? 0;
-  }
-
-  close(): void {
-    this.#socket.destroy();
-  }
 }
 
 /**

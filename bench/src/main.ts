@@ -6,6 +6,7 @@
  * changed since the last stored run; `--alone` only measures our broker, and `--on apache` only
  * Apache Kafka. `--store` keeps the run of `applications` for the manual. Results never make the command fail.
  */
+
 import { parseArgs } from 'node:util';
 import { java, type NodeKind } from '@odradek/interop';
 import { aclLoads } from './acl-loads.ts';
@@ -34,6 +35,7 @@ import { shareQueue } from './share-queue.ts';
 import { starts } from './starts.ts';
 import { streams } from './streams.ts';
 import { changeTable, comparisonTable } from './table.ts';
+import { tier } from './tier/tier.ts';
 import { tlsLoads } from './tls-loads.ts';
 import { transactions } from './transactions.ts';
 import { webConsole } from './web-console.ts';
@@ -49,6 +51,7 @@ const sections: readonly Section[] = [
   manyTopics,
   partitions,
   compaction,
+  tier,
   clientLoads,
   serdes,
   connectDatabases,

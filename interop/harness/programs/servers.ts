@@ -83,6 +83,7 @@ const condaPrograms = {
   mongod: 'mongodb=8.3',
   'docker-compose': 'docker-compose=5.5',
   weed: 'seaweedfs=4.18',
+  minio: 'minio-server=2025.01.20',
   etcd: 'etcd=3.4',
   'kube-apiserver': 'kubernetes-server=1.34',
   'kube-controller-manager': 'kubernetes-server=1.34',
