@@ -522,7 +522,6 @@ export const layers: Readonly<Record<string, Layer>> = {
         'connectors',
         'log',
         'monitoring',
-        'object-store',
         'rest',
         'schemas',
         'server',
