@@ -40,6 +40,13 @@ export class DirectoryStore implements ObjectStore {
   }
 
   async *list(prefix: string): AsyncGenerator<StoredObject> {
+    for await (const { key } of this.keys(prefix)) {
+      const status = await this.#read(() => fs.stat(this.#pathOf(key)));
+      if (status !== undefined) yield { key, size: status.size };
+    }
+  }
+
+  async *keys(prefix: string): AsyncGenerator<Pick<StoredObject, 'key'>> {
     const folder = prefix.slice(0, prefix.lastIndexOf('/') + 1);
     const entries = await this.#read(() =>
       fs.readdir(this.#pathOf(folder), { withFileTypes: true }),
@@ -47,9 +54,8 @@ export class DirectoryStore implements ObjectStore {
     for (const entry of entries ?? []) {
       const key = folder + entry.name;
       if (!key.startsWith(prefix) || entry.name === DRAFTS || key === 'lost+found') continue;
-      const status = await this.#read(() => fs.stat(this.#pathOf(key)));
-      if (entry.isDirectory()) yield* this.list(`${key}/`);
-      else if (status !== undefined) yield { key, size: status.size };
+      if (entry.isDirectory()) yield* this.keys(`${key}/`);
+      else yield { key };
     }
   }
 

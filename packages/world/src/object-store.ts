@@ -13,6 +13,8 @@ export interface ObjectStore {
   get(key: string, range?: ByteRange): Promise<Uint8Array | undefined>;
   /** The objects whose keys begin with the text, in any order. */
   list(prefix: string): AsyncIterable<StoredObject>;
+  /** Like `list`, for a store that is much faster without the sizes. */
+  keys?(prefix: string): AsyncIterable<Pick<StoredObject, 'key'>>;
   /** Also succeeds if there is no such object. */
   delete(key: string): Promise<void>;
   /** Lets calls that wait for a server fail. */

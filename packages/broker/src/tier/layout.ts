@@ -106,7 +106,7 @@ export class PartitionLayout {
     let prefix = this.#named(from);
     while (!last.startsWith(prefix)) prefix = prefix.slice(0, -1);
     const listing: Listing = { segments: [], pending: [], starts: [] };
-    for await (const { key } of store.list(prefix))
+    for await (const { key } of store.keys?.(prefix) ?? store.list(prefix))
       addTo(listing, key.slice(key.lastIndexOf('/') + 1));
     return listing;
   }
