@@ -38,13 +38,18 @@ export class StateDirectory {
     this.processId = processIdIn(world, path);
   }
 
-  /** Opens a store. It is empty if its files are damaged, or if its checkpoint is not usable. */
-  open(task: string, name: string, isUsable: (checkpoint: Checkpoint) => boolean): DiskStore {
+  /** Opens a store. It is empty if its files are damaged, or if `whyUnusable` gives a reason. */
+  open(
+    task: string,
+    name: string,
+    whyUnusable: (checkpoint: Checkpoint) => string | undefined,
+  ): DiskStore {
     const directory = `${this.#path}/${task}/${fileName(name)}`;
-    let reason = 'it does not match its changelog';
+    let reason: string | undefined;
     try {
       const store = this.#openAt(directory);
-      if (store.checkpoint === undefined || isUsable(store.checkpoint)) return store;
+      reason = store.checkpoint && whyUnusable(store.checkpoint);
+      if (reason === undefined) return store;
       this.closeStore(store);
     } catch (error) {
       if (!(error instanceof DamagedStoreError)) throw error;

@@ -44,6 +44,8 @@ const RETRY_MS = 1000;
 /** Instances that start together can choose different protocols, and one of them has to choose again. */
 const CHOICES_MAX = 5;
 const SLOW_START_MS = 10_000;
+const SLOW_CLUSTER =
+  "waiting for the cluster; check that the brokers are reachable and that the application's topics have leaders";
 
 export class KafkaStreams implements AsyncDisposable {
   readonly topology: Topology;
@@ -248,15 +250,26 @@ export class KafkaStreams implements AsyncDisposable {
 
   /** A registry that hangs must neither go unnoticed nor hold up `close`. */
   async #prepareSerdes(): Promise<void> {
-    const { clock, report } = this.#world;
+    const { report } = this.#world;
     const stopped = Promise.withResolvers<void>();
     this.#stop.signal.addEventListener('abort', () => stopped.resolve(), { once: true });
-    const timer = clock.after(SLOW_START_MS, () =>
-      report.warn('cannot start yet: serdes are still loading their schemas; check the registry'),
-    );
     const prepared = prepareSerdes(this.topology, this.applicationId, this.#keySchemas, report);
-    const schemas = await Promise.race([prepared, stopped.promise]).finally(() => timer.cancel());
+    const schemas = await this.#warnUntil(
+      Promise.race([prepared, stopped.promise]),
+      'serdes are still loading their schemas; check the registry',
+    );
     this.#storeSchemas = schemas ?? this.#storeSchemas;
+  }
+
+  /** Says at intervals why the start takes so long, until `step` has ended. */
+  #warnUntil<Result>(step: Promise<Result>, reason: string): Promise<Result> {
+    const { clock, report } = this.#world;
+    const warn = (): void => {
+      report.warn(`cannot start yet: ${reason}`);
+      timer = clock.after(SLOW_START_MS, warn);
+    };
+    let timer = clock.after(SLOW_START_MS, warn);
+    return step.finally(() => timer.cancel());
   }
 
   /** Waits for the cluster, as the start of a member does. */
@@ -265,7 +278,7 @@ export class KafkaStreams implements AsyncDisposable {
     const { clock, report } = this.#world;
     for (;;) {
       try {
-        return await ask(this.#deploymentFor(this.#client, signal));
+        return await this.#warnUntil(ask(this.#deploymentFor(this.#client, signal)), SLOW_CLUSTER);
       } catch (error) {
         if (signal.aborted || !isRetriableError(error)) throw error;
         report.warn('cannot start yet', { error: error.message });
@@ -285,10 +298,13 @@ export class KafkaStreams implements AsyncDisposable {
         // An application with only global stores has no group.
         if (this.#subtopologies.length === 0) protocol = 'streams';
         else
-          [protocol] = await Promise.all([
-            chooseProtocol(this.#client.admin(), settings, { signal }),
-            deployment.demandSafe(),
-          ]);
+          [protocol] = await this.#warnUntil(
+            Promise.all([
+              chooseProtocol(this.#client.admin(), settings, { signal }),
+              deployment.demandSafe(),
+            ]),
+            SLOW_CLUSTER,
+          );
         if (protocol === 'streams' && Object.keys(settings.classicGroup).length > 0)
           report.warn(
             'classicGroup has no effect on a streams group: use the settings streams.* of the group',

@@ -51,13 +51,7 @@ export class TaskStorage {
     ].join();
     this.#identities.set(name, identity);
     const directory = isPersistent && !this.#inMemory.includes(name) ? this.#directory : undefined;
-    const store = directory?.open(
-      this.#task,
-      name,
-      (saved) =>
-        saved.identity === identity &&
-        logs.every((log) => contains(log, saved.offsets[nameOf(log)])),
-    );
+    const store = directory?.open(this.#task, name, (saved) => whyUnusable(saved, identity, logs));
     if (store !== undefined) this.disk.set(name, store);
     if (store?.checkpoint !== undefined) this.#warnIfOutdated(definition, store.checkpoint, logs);
     for (const log of logs) {
@@ -113,6 +107,25 @@ export class TaskStorage {
         todo: 'call cleanUp() if its serde has changed. That is not needed for a deserializer whose only parameter is the bytes',
       });
   }
+}
+
+function whyUnusable(
+  saved: Checkpoint,
+  identity: string,
+  logs: readonly LogBounds[],
+): string | undefined {
+  if (saved.identity === identity) {
+    const log = logs.find((each) => !contains(each, saved.offsets[nameOf(each)]));
+    return log && `${nameOf(log)} no longer contains the offset of its checkpoint`;
+  }
+  const before = saved.identity.split(',');
+  const [format, retention, history] = identity.split(',');
+  if (before[0] !== format) return 'its files have the format of another release';
+  if (before[1] !== retention) return 'its retention has changed';
+  if (before[2] !== history) return 'its history has changed';
+  if (logs.some(({ topicId }) => !before.includes(topicId)))
+    return 'its changelog was recreated, or is another topic';
+  return logs.length === 0 ? 'it no longer has a changelog' : 'the schema of its serde has changed';
 }
 
 function contains({ startOffset, endOffset }: LogBounds, offset = startOffset): boolean {

@@ -225,3 +225,36 @@ test('a history that is restored from its input is logged', (t) =>
     await app.runThrough(builder.build({ optimize: 'all' }));
     assert.match(warnings(), /restored from its input.*rows/);
   }));
+
+test('a store that is deleted and restored is logged with the cause', (t) =>
+  playApplication(async (app) => {
+    const warnings = warningsOf(t, app.world);
+    const run = async (graceMs: number, stateDir = '/state'): Promise<void> => {
+      const windows = new TimeWindows({ sizeMs: DAY_MS, graceMs });
+      const topology = topologyOf((builder) =>
+        builder.stream('in', texts).groupByKey().windowedBy(windows).count({ store: 'days' }),
+      );
+      await app.write('in', 'a=x');
+      await app.runThrough(topology, { stateDir });
+    };
+    const topic = 'app-days-changelog';
+    await run(0);
+    await run(1000);
+    assert.match(warnings(), /deleting a store.*its retention has changed/);
+    await run(1000, '/elsewhere');
+    await app.client.admin().deleteRecords([{ topic, partition: 0, beforeOffset: 3 }]);
+    await run(1000);
+    assert.match(warnings(), /deleting a store.*app-days-changelog.0 no longer contains/);
+    await app.client.admin().deleteTopics([topic]);
+    await run(1000);
+    assert.match(warnings(), /deleting a store.*its changelog was recreated/);
+  }));
+
+test('an instance warns as long as its start waits for the cluster', (t) =>
+  playApplication(async (app) => {
+    const warnings = warningsOf(t, app.world);
+    const topology = topologyOf((builder) => builder.stream('in', texts).groupByKey().count());
+    await Promise.all([app.restartBroker(25_000), app.runThrough(topology)]);
+    await app.world.clock.sleep(30_000);
+    assert.equal(warnings().match(/waiting for the cluster/g)?.length, 2);
+  }));
