@@ -282,6 +282,7 @@ tieredScenario(
     await stage.start([3]);
     await stage.recover();
     await tier.fill(10, [3]);
+    await stage.logged(/segments that the log has lost/);
     await stage.start([1, 2]);
     await tier.fill(20);
     await stage.stop([3]);
@@ -354,5 +355,23 @@ tieredScenario(
       autoOffsetReset: 'earliest',
     });
     for await (const { value } of letters) return assert.equal(String(value), 'wanted');
+  },
+);
+
+tieredScenario(
+  'a leader that has lost its file deletes no objects, and an empty file brings them back',
+  async (tier, stage) => {
+    const path = '/data/t-0/remote-log';
+    await tier.fill();
+    await stage.stop(ALL);
+    for (const id of ALL) stage.liveDisk(id).remove(path);
+    await stage.start(ALL);
+    await tier.fill();
+    await tier.untilProblems(/t-0 starts at offset \d+, but no deletion after 0 is known/);
+    await stage.stop(ALL);
+    for (const id of ALL) stage.liveDisk(id).replaceFile(path, new Uint8Array());
+    await stage.start(ALL);
+    await stage.partition.checkServed();
+    await tier.untilProblems(NONE);
   },
 );

@@ -378,14 +378,14 @@ export const runbooks = {
   RemoteRecordsUnreadable: {
     severity: 'critical',
     meaning:
-      'Objects of a tiered partition are missing or damaged. Consumers cannot get past these offsets.',
+      'Consumers cannot read some remote records of a partition. Mostly, objects are missing or damaged.',
     steps: [
       'If `remote.log.storage.url` or a mount has changed, change it back. Otherwise restore the objects, and look for a lifecycle rule that deletes them.',
       'To give up all records up to the last named offset, delete them with `kafka-delete-records.sh`.',
     ],
   },
   RemoteStoreNotShared: {
-    severity: 'warning',
+    severity: 'critical',
     meaning:
       'A broker has no remote store, has another one, or cannot write to it. As a leader, it cannot serve what the others have uploaded.',
     steps: [

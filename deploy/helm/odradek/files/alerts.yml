@@ -305,13 +305,13 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} cannot read records from remote storage"
-          description: "Objects of a tiered partition are missing or damaged. Consumers cannot get past these offsets."
+          description: "Consumers cannot read some remote records of a partition. Mostly, objects are missing or damaged."
           runbook: "If `remote.log.storage.url` or a mount has changed, change it back. Otherwise restore the objects, and look for a lifecycle rule that deletes them. To give up all records up to the last named offset, delete them with `kafka-delete-records.sh`."
       - alert: KafkaRemoteStoreNotShared
         expr: "odradek_remote_storage_unshared > 0"
         for: 5m
         labels:
-          severity: warning
+          severity: critical
         annotations:
           summary: "{{ $labels.instance }} does not share a remote store with all brokers"
           description: "A broker has no remote store, has another one, or cannot write to it. As a leader, it cannot serve what the others have uploaded."

@@ -64,6 +64,8 @@ export class Replica implements Flushable {
   uncutHighWatermark = 0;
   /** Set for a tiered topic, if the broker has a store. */
   remote: RemoteRecords | undefined;
+  /** Up to here it has deleted records as a leader, by retention or on request, since it was opened. */
+  deletedOffset = 0;
   /** Of its log directory. */
   reserve: SpaceReserve | undefined;
   /** Called for each response of a leader. */
@@ -285,8 +287,10 @@ export class Replica implements Flushable {
    * and once it leads, all replicas take over its log start offset.
    */
   applyRetention(config?: CleanupConfig): void {
-    const upTo = this.isLeader ? this.highWatermark : this.logStartOffset;
+    const start = this.logStartOffset;
+    const upTo = this.isLeader ? this.highWatermark : start;
     this.log.applyRetention(upTo, config, this.remote?.retained());
+    if (this.logStartOffset > start) this.deletedOffset = this.logStartOffset;
   }
 
   /** Removes what the leader does not have. Nothing may be appended until it is done. */

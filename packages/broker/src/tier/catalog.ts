@@ -36,6 +36,7 @@ export class Catalog {
   readonly #context: TierContext;
   #loaded: { readonly contents: Contents; readonly isCurrent: () => boolean } | undefined;
   #loading: Promise<Contents> | undefined;
+  #otherCount = 0;
   #isClosed = false;
 
   constructor(context: TierContext, replica: Replica) {
@@ -138,8 +139,31 @@ export class Catalog {
     if (!isCurrent() || localStart !== this.replica.log.logStartOffset) throw new Superseded();
     const contents = { ...listing, coverage, listedMs: world.clock.monotonicMs() };
     this.#loaded = { contents, isCurrent };
-    if (this.replica.isLeader) this.#skipDeleted(contents);
+    if (this.replica.isLeader) {
+      this.#skipDeleted(contents);
+      this.#reportOtherHistory(contents);
+    }
     return contents;
+  }
+
+  #reportOtherHistory({ segments }: Contents): void {
+    const { log, logStartOffset } = this.replica;
+    const { epochs } = log.remote;
+    const { length: count } = segments.filter(
+      ({ endOffset, epoch }) =>
+        endOffset > logStartOffset &&
+        (endOffset > log.endOffset || ![epoch, -1].includes(epochs.epochOf(endOffset - 1))),
+    );
+    if (count > this.#otherCount) {
+      const message =
+        'the remote store has segments that the log has lost in a recovery or restore; they are kept, but not served';
+      this.#context.world.report.warn(message, {
+        partition: this.name,
+        count,
+        objects: this.layout.root,
+      });
+    }
+    this.#otherCount = count;
   }
 
   /** A replica that was offline, or has crashed, may have an older log start offset. */

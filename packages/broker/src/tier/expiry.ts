@@ -15,6 +15,7 @@ export class Expiry {
   readonly #catalog: Catalog;
   /** When each mark was first found without its upload, by id. */
   #abandonedMs = new Map<string, number>();
+  #intendedStart = 0;
 
   constructor(context: TierContext, catalog: Catalog) {
     this.#context = context;
@@ -24,6 +25,7 @@ export class Expiry {
   /** True if more may be due. */
   async run(contents: Contents, uploadId: string | undefined): Promise<boolean> {
     const { limiters, counts } = this.#context;
+    this.#checkStart(contents);
     const due = contents.segments.filter(this.#dueTest()).sort((a, b) => a.endOffset - b.endOffset);
     const abandoned = this.#abandoned(contents, uploadId);
     if (due.length === 0 && abandoned.length === 0) return false;
@@ -40,10 +42,46 @@ export class Expiry {
     return due.length > SEGMENTS_AT_ONCE;
   }
 
+  /**
+   * A leader that has lost its file `remote-log`, or does not know it, moves the start of all replicas to
+   * its first local record. So objects only go as far as a deletion is known to be intended.
+   */
+  #checkStart({ segments, starts }: Contents): void {
+    const { world, config, problems } = this.#context;
+    const { replica, name } = this.#catalog;
+    const { logStartOffset, deletedOffset, topic, log } = replica;
+    const { retentionMs, retentionBytes } = log.config;
+    const intended = config.topic(topic).isRemoteDeleted
+      ? logStartOffset
+      : Math.max(deletedOffset, ...starts);
+    const expiredMs = retentionMs < 0 ? -1 : world.clock.nowMs() - retentionMs;
+    const isUnexplained = segments.some(
+      ({ endOffset, maxTimestamp }) =>
+        endOffset > intended && endOffset <= logStartOffset && maxTimestamp >= expiredMs,
+    );
+    this.#intendedStart = isUnexplained ? intended : logStartOffset;
+    // The former leader may have applied `retention.bytes` in its last seconds.
+    const isFull =
+      isUnexplained &&
+      retentionBytes >= 0 &&
+      segments.reduce(
+        (sum, { endOffset, size }) => sum + (endOffset > logStartOffset ? size : 0),
+        log.size,
+      ) >= retentionBytes;
+    if (!isUnexplained || isFull) return problems.clear(this);
+    problems.set(
+      this,
+      'unreadable',
+      `${name} starts at offset ${logStartOffset}, but no deletion after ${intended} is known, so those objects are kept: ` +
+        'see "A log that starts too late" in docs/operate/tiered-storage.md',
+    );
+  }
+
   /** Followers must know the start first: one of them may be the next leader. */
   get #startOffset(): number {
     const { leadership, logStartOffset } = this.#catalog.replica;
-    return leadership?.leader.lowWatermark(logStartOffset) ?? logStartOffset;
+    const known = leadership?.leader.lowWatermark(logStartOffset) ?? logStartOffset;
+    return Math.min(known, this.#intendedStart);
   }
 
   #dueTest(): (segment: RemoteSegment) => boolean {

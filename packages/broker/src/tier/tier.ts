@@ -20,7 +20,7 @@ import { TieredReplica } from './tiered-replica.ts';
 
 const INDEX_CACHE_BYTES = 32 * 1024 * 1024;
 const INDEX_ENTRY_BYTES = 128;
-const INPUT_TICKS = 20;
+const INPUT_WINDOW_MS = 600_000;
 const LISTINGS_AT_ONCE = 10;
 /** Requests have much longer, and a network mount may hang without end. */
 const SILENCE_MS_MAX = 20_000;
@@ -40,7 +40,7 @@ export class Tier implements TierStatus, Job {
   readonly #running = new Map<object, { readonly sinceMs: number }>();
   readonly #owners = { check: {}, deletedTopics: {} };
   /** How many bytes the tiered topics had received at the last ticks. */
-  readonly #inputs: { readonly atMs: number; readonly bytes: number }[] = [];
+  #inputs: { readonly atMs: number; readonly bytes: number }[] = [];
   #job: Job | undefined;
 
   constructor(parts: TierParts) {
@@ -120,7 +120,11 @@ export class Tier implements TierStatus, Job {
     void this.#run(check, () => this.#check.run());
     void this.#run(deletedTopics, () => this.#deletedTopics.run());
     void journal.flush();
-    if (this.#inputs.push(this.#input()) > INPUT_TICKS) this.#inputs.shift();
+    const input = this.#input();
+    // The sum falls when a topic leaves this broker.
+    this.#inputs = [...this.#inputs, input].filter(
+      ({ atMs, bytes }) => input.atMs - atMs < INPUT_WINDOW_MS && bytes <= input.bytes,
+    );
     blocks.dropIdle();
     indexes.dropIdle();
   }

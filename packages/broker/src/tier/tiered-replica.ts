@@ -62,7 +62,8 @@ export class TieredReplica {
 
   close(): void {
     this.#catalog.close();
-    for (const owner of [this, this.#catalog, this.#downloads]) this.#context.problems.clear(owner);
+    for (const owner of [this, this.#catalog, this.#downloads, this.#expiry])
+      this.#context.problems.clear(owner);
   }
 
   /** True if more is to be done. */
@@ -77,7 +78,7 @@ export class TieredReplica {
     if (isRemoteDeleted && replica.isLeader) this.#dropRemoteRecords();
     await replica.log.saveRemoteStart();
     await this.#downloads.retryFailed();
-    if (!replica.isLeader) problems.clear(this);
+    if (!replica.isLeader) for (const owner of [this, this.#expiry]) problems.clear(owner);
     const contents = replica.isLeader ? await this.#checkedContents() : undefined;
     // One step may be all that fails: a full store takes no uploads, and a policy may forbid deletions.
     const steps = [
@@ -125,6 +126,7 @@ export class TieredReplica {
     const to = log.remote.state?.endOffset;
     if (to === undefined) return;
     log.deleteRecordsBefore(Math.max(to, log.logStartOffset));
+    this.#replica.deletedOffset = log.logStartOffset;
     const message =
       'remote storage was switched off: records that are not on this leader are deleted';
     this.#context.world.report.warn(message, { topic, partition, from, to });

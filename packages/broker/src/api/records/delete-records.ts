@@ -146,6 +146,7 @@ function deleteHere(replica: Replica, offset: number): number {
   const target = offset === TO_HIGH_WATERMARK ? replica.highWatermark : offset;
   if (target < 0 || target > replica.highWatermark) return errorCode.OFFSET_OUT_OF_RANGE;
   replica.log.deleteRecordsBefore(target);
+  replica.deletedOffset = Math.max(replica.deletedOffset, target);
   replica.log.remote.save();
   return errorCode.NONE;
 }
