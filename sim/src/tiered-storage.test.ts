@@ -375,3 +375,24 @@ tieredScenario(
     await tier.untilProblems(NONE);
   },
 );
+
+tieredScenario(
+  'restored disks wait for the objects that were deleted after their backup',
+  async (tier, stage) => {
+    const ids = stage.cluster.nodes.map(({ id }) => id);
+    await tier.fill();
+    await stage.stop(ids);
+    const copies = ids.map((id) => stage.disk(id));
+    const objects = new Map(tier.store.objects);
+    await stage.start(ids);
+    await tier.configure({ 'retention.ms': '1000' });
+    await tier.until('the objects are deleted', () => tier.store.keys(/index$/).length === 0);
+    await stage.stop(ids);
+    for (const [index, id] of ids.entries()) stage.replaceDisk(id, copies[index]);
+    await stage.start(ids);
+    await stage.logged(/lacks offsets 0 to/);
+    for (const [key, bytes] of objects) tier.store.objects.set(key, bytes);
+    await stage.site.sleep(30_000);
+    await stage.partition.checkServed();
+  },
+);

@@ -140,7 +140,7 @@ export class Catalog {
     const contents = { ...listing, coverage, listedMs: world.clock.monotonicMs() };
     this.#loaded = { contents, isCurrent };
     if (this.replica.isLeader) {
-      this.#skipDeleted(contents);
+      this.#recoverStart(contents);
       this.#reportOtherHistory(contents);
     }
     return contents;
@@ -166,14 +166,18 @@ export class Catalog {
     this.#otherCount = count;
   }
 
-  /** A replica that was offline, or has crashed, may have an older log start offset. */
-  #skipDeleted(contents: Contents): void {
+  /**
+   * After the file `remote-log` was damaged. A known start never yields to the store: it may be that of a
+   * restored backup, whose objects are still to come.
+   */
+  #recoverStart(contents: Contents): void {
     const { topic, partition, log, logStartOffset: from } = this.replica;
     const gap = this.gapIn(contents);
-    if (gap?.fromOffset !== from) return;
+    const isUnknown = from === 0 && log.remote.state?.epochs[0]?.startOffset !== 0;
+    if (!isUnknown || gap?.fromOffset !== from) return;
     const to = Math.min(gap.toOffset, Math.max(...contents.starts));
     if (to <= from) return;
-    this.#context.world.report.info('an earlier leader has deleted remote records', {
+    this.#context.world.report.warn('the log start offset was taken from the remote store', {
       topic,
       partition,
       from,

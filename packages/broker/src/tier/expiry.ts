@@ -9,6 +9,7 @@ import { deleteAll, type Pending, type RemoteSegment } from './layout.ts';
 const NOTHING: Buffer = Buffer.alloc(0);
 /** Uploads get their turn in between. */
 const SEGMENTS_AT_ONCE = 20;
+const INTERVALS_TO_SAVE = 1.5;
 
 export class Expiry {
   readonly #context: TierContext;
@@ -16,6 +17,8 @@ export class Expiry {
   /** When each mark was first found without its upload, by id. */
   #abandonedMs = new Map<string, number>();
   #intendedStart = 0;
+  /** Replicas save a new start with their next task. Until then, a crash would bring back the old one. */
+  #saved = { start: 0, next: 0, sinceMs: 0 };
 
   constructor(context: TierContext, catalog: Catalog) {
     this.#context = context;
@@ -27,19 +30,24 @@ export class Expiry {
     const { limiters, counts } = this.#context;
     this.#checkStart(contents);
     const due = contents.segments.filter(this.#dueTest()).sort((a, b) => a.endOffset - b.endOffset);
+    const savedStart = this.#savedStart();
+    const ready = due.filter(
+      ({ endOffset }) => endOffset <= savedStart || savedStart >= this.#startOffset,
+    );
     const abandoned = this.#abandoned(contents, uploadId);
     if (due.length === 0 && abandoned.length === 0) return false;
     try {
       await limiters.delete.run(async () => {
         if (due.length > 0) await this.#markStart(contents);
-        for (const segment of due.slice(0, SEGMENTS_AT_ONCE)) await this.#delete(contents, segment);
+        for (const segment of ready.slice(0, SEGMENTS_AT_ONCE))
+          await this.#delete(contents, segment);
         if (abandoned.length > 0) await this.#removeRemains(abandoned);
       });
     } catch (error) {
       if (!(error instanceof Superseded)) counts.delete.errors++;
       throw error;
     }
-    return due.length > SEGMENTS_AT_ONCE;
+    return ready.length > SEGMENTS_AT_ONCE;
   }
 
   /**
@@ -82,6 +90,15 @@ export class Expiry {
     const { leadership, logStartOffset } = this.#catalog.replica;
     const known = leadership?.leader.lowWatermark(logStartOffset) ?? logStartOffset;
     return Math.min(known, this.#intendedStart);
+  }
+
+  #savedStart(): number {
+    const { world, config } = this.#context;
+    const nowMs = world.clock.monotonicMs();
+    const { next, sinceMs } = this.#saved;
+    if (nowMs - sinceMs > INTERVALS_TO_SAVE * config.get('remote.log.manager.task.interval.ms'))
+      this.#saved = { start: next, next: this.#startOffset, sinceMs: nowMs };
+    return this.#saved.start;
   }
 
   #dueTest(): (segment: RemoteSegment) => boolean {
