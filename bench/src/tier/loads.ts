@@ -48,7 +48,15 @@ export async function tierUpTo(admin: Admin, offset: number, localBytes = 0): Pr
 
 /** Returns MB/s. */
 export async function readAll(port: number, endOffset: number): Promise<number> {
-  const options = { clientId: 'bench', connectTimeoutMs: 10_000, responseBytesMax: 64 * MIB };
+  // Otherwise this reader's garbage collector is what is measured.
+  const memory = Buffer.alloc(2 * MIB);
+  const frameMemory = (size: number): Buffer => memory.subarray(0, size);
+  const options = {
+    frameMemory,
+    clientId: 'bench',
+    connectTimeoutMs: 10_000,
+    responseBytesMax: memory.length,
+  };
   const connection = await openConnection(nodeWorld(), { host: '127.0.0.1', port }, options);
   const startMs = performance.now();
   let bytes = 0;

@@ -149,9 +149,9 @@ export class DirectoryStore implements ObjectStore {
   }
 }
 
-async function readRange(path: string, { position, length }: ByteRange): Promise<Buffer> {
+async function readRange(path: string, { position, length, into }: ByteRange): Promise<Uint8Array> {
   await using file = await fs.open(path);
-  const buffer = Buffer.allocUnsafeSlow(length);
+  const buffer = into ?? Buffer.allocUnsafeSlow(length);
   let size = 0;
   while (size < length) {
     const { bytesRead } = await file.read(buffer, size, length - size, position + size);

@@ -25,6 +25,8 @@ export interface ByteRange {
   readonly position: number;
   /** At least 1. */
   readonly length: number;
+  /** Memory of that length, which the store may use for its result. */
+  readonly into?: Uint8Array;
 }
 
 export interface StoredObject {

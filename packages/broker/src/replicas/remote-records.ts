@@ -10,7 +10,8 @@ import { errorCode } from '@odradek/wire/errors';
 export interface RemoteRead {
   readonly errorCode: number;
   readonly records: Buffer;
-  readonly buffer: undefined;
+  /** Goes back to the pool when the records have been sent. */
+  readonly buffer: Buffer | undefined;
   /** The aborted transactions that touch the records. */
   readonly aborted: readonly AbortedTransaction[];
 }

@@ -97,14 +97,17 @@ export class Downloads {
   }
 
   async #getChecked({ key, range, crc }: Download): Promise<Buffer> {
-    const { store, counts, throttles } = this.#context;
-    const bytes = await store.get(key, range);
+    const { store, counts, throttles, replicas } = this.#context;
+    // Fresh memory for each block would keep the garbage collector busy, and delay producers.
+    const into = range && replicas.pool.take(range.length);
+    const bytes = await store.get(key, range && into && { ...range, into });
     if (bytes === undefined) throw new StoreError(`${key} is missing in ${store.url}`, UNREADABLE);
     if (crc32c(bytes) !== crc)
       throw new StoreError(`${key} in ${store.url} has a wrong checksum`, UNREADABLE);
     counts.fetch.bytes += bytes.length;
     await throttles.fetch.did(bytes.length);
-    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    if (into?.buffer !== bytes.buffer) into?.set(bytes);
+    return into ?? Buffer.from(bytes);
   }
 
   #forgetFailed(): void {

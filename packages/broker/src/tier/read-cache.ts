@@ -40,6 +40,8 @@ export class ReadCache<Value> {
   readonly #sizeOf: (value: Value) => number;
   readonly #entries = new Map<string, Cached<Value>>();
   #bytes = 0;
+  /** Gets each value that is evicted. */
+  onEvicted: ((value: Value) => void) | undefined;
 
   constructor(clock: Clock, bytesMax: () => number, sizeOf: (value: Value) => number) {
     this.#clock = clock;
@@ -124,8 +126,9 @@ export class ReadCache<Value> {
     }
   }
 
-  #remove(key: string, { size }: Cached<Value>): void {
+  #remove(key: string, { size, value }: Cached<Value>): void {
     this.#entries.delete(key);
     this.#bytes -= size;
+    if (value !== undefined) this.onEvicted?.(value);
   }
 }

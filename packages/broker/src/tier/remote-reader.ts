@@ -65,6 +65,9 @@ export class RemoteReader implements RemoteRecords {
       end += size;
     }
     if (end === start) return withoutRecords(errorCode.NONE);
+    // A copy, because the block's memory may be used again before the response is sent.
+    const buffer = this.#context.replicas.pool.take(end - start);
+    bytes.copy(buffer, 0, start, end);
     this.#context.blocks.mark(entry, nextOffset >= found.endOffset ? 'finished' : 'used');
     this.#readAhead(found.endOffset, entry.streak + 1);
     const aborted = index.aborted.filter(
@@ -72,8 +75,8 @@ export class RemoteReader implements RemoteRecords {
     );
     return {
       errorCode: errorCode.NONE,
-      records: bytes.subarray(start, end),
-      buffer: undefined,
+      records: buffer,
+      buffer,
       aborted,
     };
   }

@@ -45,6 +45,7 @@ export class Tier implements TierStatus, Job {
 
   constructor(parts: TierParts) {
     this.#context = contextOf(parts);
+    this.#context.blocks.onEvicted = (block) => parts.replicas.pool.give(block);
     this.#check = new StoreCheck(this.#context);
     this.#deletedTopics = new DeletedTopics(this.#context);
   }
@@ -181,7 +182,7 @@ function contextOf(parts: TierParts): TierContext {
     blocks: new ReadCache(
       clock,
       () => config.get('remote.log.read.cache.bytes'),
-      ({ length }) => length,
+      ({ buffer }) => buffer.byteLength,
     ),
     indexes: new ReadCache(
       clock,
