@@ -64,9 +64,9 @@ env: []
 
 tieredStorage:
   # s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX
-  url: ''
+  url: ""
   # A Secret with variables such as AWS_ACCESS_KEY_ID or AZURE_STORAGE_KEY.
-  secret: ''
+  secret: ""
 
 # TLS on all listeners, with one of these two.
 tls:
