@@ -106,10 +106,10 @@ const faults: Readonly<Record<string, Series>> = {
   TooManyOpenFiles: { process_open_fds: 91 },
   CertificateExpires: { odradek_tls_certificate_expiry_seconds: 13 * DAY_SECONDS },
   LoginsFail: { [FAILED_LOGINS]: `0+5x${MINUTES}` },
+  KeysRefused: { odradek_tls_keys_refused: 1 },
   RemoteStorageFails: { odradek_remote_storage_failing: 1 },
   RemoteRecordsUnreadable: { odradek_remote_storage_unreadable: 1 },
   RemoteStoreNotShared: { odradek_remote_storage_unshared: 1 },
-  KeysRefused: { odradek_tls_keys_refused: 1 },
 };
 
 export async function checkAlertRules(score: Score): Promise<void> {
