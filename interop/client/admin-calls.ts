@@ -2,7 +2,6 @@
  * Calls of the admin client in a suitable order. The name is that of the method, with a suffix
  * after a colon if there are several.
  */
-import { setTimeout as delay } from 'node:timers/promises';
 import type { AclEntry, Admin, ConfigResource } from '@odradek/client';
 import type { AdminScene } from './scene.ts';
 
@@ -58,26 +57,24 @@ const ofTopics: readonly AdminCall[] = [
   call('describeConfigs: missing', (admin) =>
     admin.describeConfigs([{ type: 'topic', name: 'nowhere' }]),
   ),
-  call('alterConfigs', async (admin) => {
+  call('alterConfigs', async (admin, scene) => {
     const changes = [
       { name: 'retention.ms', operation: 'delete' },
       { name: 'cleanup.policy', operation: 'append', value: 'compact' },
     ] as const;
     await admin.alterConfigs([{ ...topic, changes }]);
+    await scene.untilApplied();
     return admin.describeConfigs([topic], { keys });
   }),
   call('alterConfigs: nonsense', (admin) => {
     const changes = [{ name: 'retention.ms', operation: 'set', value: 'soon' }] as const;
     return admin.alterConfigs([{ ...topic, changes }]);
   }),
-  call('listConfigResources', async (admin) => {
+  call('listConfigResources', async (admin, scene) => {
     const changes = [{ name: 'interval.ms', operation: 'set', value: '60000' }] as const;
     await admin.alterConfigs([{ type: 'clientMetrics', name: 'm', changes }]);
-    // The controller has answered, but the broker may know it a moment later.
-    for (;;) {
-      const listed = await admin.listConfigResources(['clientMetrics']);
-      if (listed.length > 0) return [listed, await admin.listConfigResources()];
-    }
+    await scene.untilApplied();
+    return [await admin.listConfigResources(['clientMetrics']), await admin.listConfigResources()];
   }),
 ];
 
@@ -249,12 +246,9 @@ const ofUsers: readonly AdminCall[] = [
   call('alterClientQuotas: nonsense', (admin) =>
     admin.alterClientQuotas([{ entity: { user: 'ann' }, values: { no_such_rate: 1000 } }]),
   ),
-  call('describeClientQuotas', async (admin) => {
-    const describe = () => admin.describeClientQuotas([{ type: 'user' }, { type: 'client-id' }]);
-    // A broker applies a change shortly after the controller has made it.
-    for (let look = 0; look < 100 && (await describe()).length === 0; look += 1) await delay(50);
-    return describe();
-  }),
+  call('describeClientQuotas', (admin) =>
+    admin.describeClientQuotas([{ type: 'user' }, { type: 'client-id' }]),
+  ),
   call('alterScramUsers', (admin) =>
     admin.alterScramUsers([{ name: 'ann', mechanism: 'SCRAM-SHA-256', password: 'secret' }]),
   ),

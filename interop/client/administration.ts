@@ -75,7 +75,10 @@ async function start(kind: NodeKind): Promise<BrokerNode> {
 async function answersOf(node: BrokerNode): Promise<readonly string[]> {
   await using scene = await AdminScene.open(node);
   const answers: string[] = [];
-  for (const call of adminCalls) answers.push(await answerTo(call, scene));
+  for (const call of adminCalls) {
+    answers.push(await answerTo(call, scene));
+    await scene.untilApplied();
+  }
   return answers;
 }
 

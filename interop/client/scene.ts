@@ -65,6 +65,23 @@ export class AdminScene {
     await this.#joinStreams();
   }
 
+  /**
+   * Apache's controller answers before its broker has applied a change. Changes are applied in order,
+   * so a later one shows when that is done. It takes two: those that arrive together become visible in any order.
+   */
+  async untilApplied(): Promise<void> {
+    const { admin } = this;
+    const brokers = { type: 'broker', name: '' } as const;
+    for (const value of ['1000001', '1000000']) {
+      const change = { name: 'max.connections', operation: 'set', value } as const;
+      await admin.alterConfigs([{ ...brokers, changes: [change] }]);
+      await until('the broker has applied the metadata', async () => {
+        const [described] = await admin.describeConfigs([brokers]);
+        return described?.entries.some((entry) => entry.value === value) === true;
+      });
+    }
+  }
+
   async leave(): Promise<void> {
     await Promise.all(this.#members.splice(0).map((member) => member.close()));
   }
