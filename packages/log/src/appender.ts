@@ -135,6 +135,9 @@ export class Appender {
   }
 
   #segmentForAll(batches: Buffer, nowMs: number): Segment {
+    // A new segment would have no more room for them than an empty one.
+    if (this.#parts.segments.active.size === 0)
+      return this.#segmentFor(batches, 0, batchSize(batches, 0), nowMs);
     let lastOffset = 0;
     let maxTimestamp = -1;
     for (let at = 0; at < batches.length; at += batchSize(batches, at)) {
