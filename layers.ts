@@ -401,7 +401,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     class: 'outside',
   },
   'packages/object-store': {
-    purpose: 'A directory, S3 or Azure Blob Storage, for tiered storage and connectors.',
+    purpose: 'A directory, S3 or Azure Blob Storage, for tiered storage, backups and connectors.',
     imports: packages('world', 'world/src/node'),
     class: 'outside',
   },
@@ -522,6 +522,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'connectors',
         'log',
         'monitoring',
+        'object-store',
         'rest',
         'schemas',
         'server',

@@ -342,6 +342,22 @@ export const commands: CommandList = {
     'Prints the completion script for a shell',
     async () => (await import('./commands/completion.ts')).completion,
   ],
+  backup: [
+    'Copies a running cluster to a directory, S3 or Azure',
+    async () => (await import('./commands/backup/take.ts')).backup,
+  ],
+  'backup list': [
+    'Lists the backups in a store, or the topics of one',
+    async () => (await import('./commands/backup/list.ts')).backupList,
+  ],
+  'backup verify': [
+    'Reads a backup and checks it, without a cluster',
+    async () => (await import('./commands/backup/verify.ts')).backupVerify,
+  ],
+  restore: [
+    'Fills a new cluster from a backup, or brings back a topic',
+    async () => (await import('./commands/backup/restore.ts')).restore,
+  ],
   'storage format': [
     'Formats the directories of a node',
     async () => (await import('./commands/storage.ts')).storageFormat,

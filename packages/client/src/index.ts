@@ -13,6 +13,7 @@ export {
   aclWords,
 } from './admin/acls.ts';
 export { Admin } from './admin/admin.ts';
+export type { StoredBatches } from './admin/backup-requests.ts';
 export type {
   ClientQuota,
   QuotaChange,

@@ -4,6 +4,13 @@
  * (`@odradek/wire/records`).
  */
 export { apiOf, apis } from './apis.ts';
+export {
+  backupTags,
+  hasBackupTag,
+  type ScramKeys,
+  scramKeysIn,
+  scramKeysTags,
+} from './backup-tags.ts';
 export { type Api, api } from './codec/api.ts';
 export { decode, decodeFrom, encode, encodeChunks, encodeInto } from './codec/codec.ts';
 export { complete, defaultValue } from './codec/defaults.ts';

@@ -1,5 +1,5 @@
 /**
- * Named objects outside the cluster, for tiered storage. Keys are paths with `/`, and no
+ * Named objects outside the cluster, for tiered storage and backups. Keys are paths with `/`, and no
  * key is a folder of another. A finished call is seen by all later ones, on every machine.
  *
  * Calls reject with a `StoreError`. A `put` or `delete` that has failed may still take effect.

@@ -1,4 +1,4 @@
-/** Counts what a verification has read, and shows it on standard error while it takes long. */
+/** Counts what a verification or a copy has read, and shows it on standard error while it takes long. */
 import type { Context } from '../process/context.ts';
 
 const SHOW_MS = 2000;
@@ -6,11 +6,13 @@ const SHOW_MS = 2000;
 export class Progress {
   readonly #context: Context;
   readonly #total: number;
+  readonly #verb: string;
   #shownMs = performance.now();
   partitions = 0;
   bytes = 0;
 
-  constructor(context: Context, total: number) {
+  constructor(context: Context, total: number, verb = 'checked') {
+    this.#verb = verb;
     this.#context = context;
     this.#total = total;
   }
@@ -25,6 +27,6 @@ export class Progress {
     this.bytes += bytes;
     if (performance.now() - this.#shownMs < SHOW_MS) return;
     this.#shownMs = performance.now();
-    this.#context.printError(`checked ${this.text}`);
+    this.#context.printError(`${this.#verb} ${this.text}`);
   }
 }

@@ -17,6 +17,7 @@ import {
   type OffsetQuestion,
 } from '../offsets/find-offsets.ts';
 import * as acls from './acls.ts';
+import { BackupRequests } from './backup-requests.ts';
 import * as quotas from './client-quotas.ts';
 import * as ofCluster from './cluster.ts';
 import * as configs from './configs.ts';
@@ -167,7 +168,7 @@ export class Admin {
   listGroupOffsets(
     groupId: string,
     partitions?: readonly TopicPartition[],
-    options: AskOptions = {},
+    options: committed.FetchCommittedOptions = {},
   ): Promise<readonly committed.CommittedOffset[]> {
     const { cluster, coordinators } = this.#groups;
     return committed.fetchCommitted(cluster, coordinators, groupId, partitions, options);
@@ -244,6 +245,11 @@ export class Admin {
   /** About a megabyte of committed batches as one replica stores them. It is not retried. */
   readReplica(position: ReplicaPosition, options: AskOptions = {}): Promise<Buffer> {
     return readReplica(this.#cluster, position, options);
+  }
+
+  /** The requests of `odradek backup` and `odradek restore`. */
+  get backup(): BackupRequests {
+    return new BackupRequests(this.#cluster);
   }
 
   /** The log directory of each replica, and the one it is being moved to. */

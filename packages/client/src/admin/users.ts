@@ -90,7 +90,7 @@ function salted(world: World, change: ScramChange) {
   }));
 }
 
-function checkUsers(results: readonly (Outcome & { readonly user: string })[]): void {
+export function checkUsers(results: readonly (Outcome & { readonly user: string })[]): void {
   const failures = failuresOf(results, ({ user }) => ({ key: user, about: 'user' }));
   throwFailures(failures, results.length);
 }

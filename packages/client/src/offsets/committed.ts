@@ -44,13 +44,18 @@ export const NO_MEMBER: CommitIdentity = {
   groupInstanceId: null,
 };
 
+export interface FetchCommittedOptions extends AskOptions {
+  /** Waits while a transaction has offsets pending. The default is true. */
+  readonly requireStable?: boolean;
+}
+
 /** Fetches the committed offsets of these partitions, or of all. Retries if necessary. */
 export function fetchCommitted(
   cluster: Cluster,
   coordinators: Coordinators,
   groupId: string,
   partitions: readonly KnownPartition[] | undefined,
-  options: AskOptions = {},
+  options: FetchCommittedOptions = {},
 ): Promise<readonly CommittedOffset[]> {
   const about = `fetching the offsets of group ${groupId}`;
   const topics = partitions === undefined ? [] : byTopic(partitions);
@@ -59,7 +64,7 @@ export function fetchCommitted(
     partitionIndexes: each.map(({ partition }) => partition),
   }));
   const body = {
-    requireStable: true,
+    requireStable: options.requireStable ?? true,
     groups: [{ groupId, topics: partitions === undefined ? null : wanted }],
   };
   // To fetch the offsets of all topics, use a version with names, because the answer could not be

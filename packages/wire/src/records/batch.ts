@@ -150,6 +150,13 @@ export function batchBaseSequence(buffer: Buffer, at: number): number {
   return int32At(buffer, at + BASE_SEQUENCE_AT);
 }
 
+/** Makes it the batch of a producer that is neither idempotent nor transactional. */
+export function removeBatchProducer(buffer: Buffer, at: number): void {
+  buffer.writeInt16BE(batchAttributes(buffer, at) & ~TRANSACTIONAL_BIT, at + ATTRIBUTES_AT);
+  buffer.fill(0xff, at + PRODUCER_ID_AT, at + RECORD_COUNT_AT);
+  sealBatch(buffer, at);
+}
+
 export function batchLastSequence(buffer: Buffer, at: number): number {
   const base = batchBaseSequence(buffer, at);
   return base === NO_SEQUENCE ? NO_SEQUENCE : addToSequence(base, batchLastOffsetDelta(buffer, at));

@@ -1,12 +1,13 @@
 /**
  * AlterUserScramCredentials (51), version 0.
  * Does: sets and deletes the SCRAM credentials of users. The client sends a salted password, of which
- *   only two derived keys are stored.
+ *   only two derived keys are stored. A restore sends those two instead, one after the other.
  * Since: 0. Spec: KIP-554, RFC 5802 §3 (the keys).
  */
 
 import { createHash, createHmac } from 'node:crypto';
 import { scramMechanism } from '@odradek/machines/cluster';
+import { hasBackupTag } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { nameIn } from '../../audit/details/security.ts';
 import { codeOf } from '../../audit/outcome.ts';
@@ -41,18 +42,28 @@ export const alterUserScramCredentials = handler(wire.alterUserScramCredentials,
     const { users } = await metadata.submit({
       type: 'alterScramCredentials',
       deletions,
-      upsertions: upsertions.map(({ name, mechanism, iterations, salt, saltedPassword }) => ({
-        name,
-        mechanism,
-        iterations,
-        // Copied, because the buffer of the request is reused.
-        salt: Buffer.from(salt),
-        ...keysOf(mechanism, saltedPassword),
-      })),
+      upsertions: upsertions.map(
+        ({ name, mechanism, iterations, salt, saltedPassword, unknownTags }) => ({
+          name,
+          mechanism,
+          iterations,
+          // Copied, because the buffer of the request is reused.
+          salt: Buffer.from(salt),
+          ...(hasBackupTag(unknownTags)
+            ? halvesOf(saltedPassword)
+            : keysOf(mechanism, saltedPassword)),
+        }),
+      ),
     });
     return { results: users };
   },
 });
+
+function halvesOf(keys: Buffer): { storedKey: Buffer; serverKey: Buffer } {
+  const copy = Buffer.from(keys);
+  const size = copy.length >> 1;
+  return { storedKey: copy.subarray(0, size), serverKey: copy.subarray(size) };
+}
 
 function keysOf(
   mechanism: number,

@@ -1,11 +1,13 @@
 /**
  * DescribeUserScramCredentials (50), version 0.
  * Does: returns the SCRAM mechanisms of users, with their iterations, but neither keys nor salts.
+ *   A backup gets those in a tagged field, if it may also change them.
  * Since: 0. Spec: KIP-554.
  */
-import { type Encodable } from '@odradek/wire';
+import { type Encodable, hasBackupTag, scramKeysTags } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
+import { type Failure, failureOf } from '../../requests/error-answer.ts';
 import { handler } from '../handler.ts';
 
 type Result = NonNullable<
@@ -14,9 +16,13 @@ type Result = NonNullable<
 type Credentials = NonNullable<Result['credentialInfos']>;
 
 export const describeUserScramCredentials = handler(wire.describeUserScramCredentials, {
-  permissions: ['Describe Cluster'],
-  failed: ({ users }, failure) => ({ ...failure, results: (users ?? []).map(() => failure) }),
-  handle: ({ users }, _context, { metadata }) => {
+  permissions: ['Describe Cluster', 'Alter Cluster'],
+  check: (request, access, proceed) =>
+    access.mayCluster(hasBackupTag(request.unknownTags) ? 'Alter' : 'Describe')
+      ? proceed(request)
+      : failed(request, failureOf(errorCode.CLUSTER_AUTHORIZATION_FAILED)),
+  failed,
+  handle: ({ users, unknownTags }, _context, { metadata }) => {
     const known = new Map<string, Credentials[number][]>();
     for (const { name, mechanism, iterations } of metadata.state.scramCredentials.values()) {
       const credentials = known.get(name);
@@ -28,6 +34,9 @@ export const describeUserScramCredentials = handler(wire.describeUserScramCreden
     return {
       errorCode: errorCode.NONE,
       errorMessage: null,
+      unknownTags: hasBackupTag(unknownTags)
+        ? scramKeysTags([...metadata.state.scramCredentials.values()])
+        : [],
       results: [...new Set(asked)].map((user) => {
         const isRepeated = asked.indexOf(user) !== asked.lastIndexOf(user);
         return resultOf(user, known.get(user), isRepeated);
@@ -35,6 +44,13 @@ export const describeUserScramCredentials = handler(wire.describeUserScramCreden
     };
   },
 });
+
+function failed(
+  { users }: wire.DescribeUserScramCredentialsRequest,
+  failure: Failure,
+): Failure & { results: Failure[] } {
+  return { ...failure, results: (users ?? []).map(() => failure) };
+}
 
 function resultOf(user: string, credentials: Credentials | undefined, isRepeated: boolean): Result {
   if (isRepeated) {

@@ -3,7 +3,7 @@
  * transactional id; without it the whole request is refused.
  * Spec: the table of operations and resources on protocols in Kafka's documentation; KIP-98.
  */
-import type { Encodable } from '@odradek/wire';
+import { type Encodable, hasBackupTag } from '@odradek/wire';
 import type * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { BATCH_HEADER_SIZE, isTransactionalBatch } from '@odradek/wire/records';
@@ -14,21 +14,22 @@ import { failure } from './produce-answers.ts';
 
 type Answer = Encodable<typeof wire.produce.response>;
 
-export const checkProduce: Check<
-  wire.ProduceRequest,
-  Answer,
-  'Write Topic' | 'Write TransactionalId'
-> = (request, access, proceed) => {
-  const { transactionalId, topicData, acks } = request;
-  const isRefused =
-    hasTransactionalRecords(request) &&
-    (transactionalId === null || !access.may('Write', 'TransactionalId', transactionalId));
+type Asked = 'Write Topic' | 'Write TransactionalId' | 'Alter Cluster';
+
+export const checkProduce: Check<wire.ProduceRequest, Answer, Asked> = (
+  request,
+  access,
+  proceed,
+) => {
+  const { topicData, acks } = request;
+  const refusal = refusalOfRequest(request, access);
+  const isRefused = refusal !== errorCode.NONE;
   const topics = isRefused
     ? { allowed: [], refused: topicData }
     : split(topicData, (topic) => mayWrite(topic, access));
   if (topics.refused.length === 0) return proceed(request);
   if (acks === 0) access.context.refuse('a Produce request with acks=0 was not authorized');
-  const code = isRefused ? errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED : topicCode.errorCode;
+  const code = isRefused ? refusal : topicCode.errorCode;
   const responses = topics.refused.map(({ name, topicId, partitionData }) => ({
     name,
     topicId,
@@ -40,6 +41,17 @@ export const checkProduce: Check<
     responses: [...(answer.responses ?? []), ...responses],
   }));
 };
+
+function refusalOfRequest(request: wire.ProduceRequest, access: AccessTo<Asked>): number {
+  const { transactionalId, unknownTags } = request;
+  // A restore bypasses the topic's rules for schemas, sizes and timestamps.
+  if (hasBackupTag(unknownTags) && !access.mayCluster('Alter'))
+    return errorCode.CLUSTER_AUTHORIZATION_FAILED;
+  const isRefused =
+    hasTransactionalRecords(request) &&
+    (transactionalId === null || !access.may('Write', 'TransactionalId', transactionalId));
+  return isRefused ? errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED : errorCode.NONE;
+}
 
 function hasTransactionalRecords({ topicData }: wire.ProduceRequest): boolean {
   for (const { partitionData } of topicData) {

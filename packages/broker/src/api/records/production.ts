@@ -2,7 +2,7 @@
 
 import type { AppendOptions, AppendResult } from '@odradek/log';
 import { AUDIT_TOPIC } from '@odradek/machines/cluster';
-import type { Encodable } from '@odradek/wire';
+import { type Encodable, hasBackupTag } from '@odradek/wire';
 import type * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import {
@@ -27,6 +27,7 @@ import {
   success,
 } from './produce-answers.ts';
 import { ProduceWaits } from './produce-waits.ts';
+import { appendRestored } from './restored-batches.ts';
 import {
   type BatchAppender,
   followsEndedTransaction,
@@ -113,6 +114,7 @@ export class Production implements BatchAppender {
       return failure(partition.index, found);
     }
     found.traffic.produceRequests++;
+    if (hasBackupTag(this.#request.unknownTags)) return this.#restore(found, partition);
     const { refusedBatches } = this.#broker.replicas;
     const refusal =
       this.#refusal(found, partition.records) ||
@@ -130,6 +132,11 @@ export class Production implements BatchAppender {
       return this.#transactional.append(found, partition.index, partition.records);
     }
     return this.appendBatch(found, partition.index, partition.records, found.clientAppend);
+  }
+
+  #restore(replica: Replica, { index, records }: PartitionRequest): PartitionResponse {
+    const result = spaceRefusal(replica, records) || appendRestored(replica, records);
+    return this.#respond(replica, index, records?.length ?? 0, result, undefined);
   }
 
   appendBatch(

@@ -1,0 +1,159 @@
+/** The backups of one cluster in an object store. */
+import { randomBytes } from 'node:crypto';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { openObjectStore } from '@odradek/object-store';
+import { crc32c } from '@odradek/wire/records';
+import { ConfigError, type ObjectStore, StoreError } from '@odradek/world';
+import { CommandFailure } from '../process/failure.ts';
+import { type Checkpoint, type Chunk, FORMAT, type Manifest } from './manifest.ts';
+
+type Folder = 'backups' | 'unfinished';
+
+const ID = String.raw`\d{8}T\d{6}\.\d{3}Z-[\da-f]{4}`;
+const DOCUMENT_KEY = new RegExp(String.raw`^\w+/(${ID})\.json\.gz$`);
+const CHUNK_KEY = new RegExp(String.raw`^records/${ID}/.+\.batches$`);
+
+export class DamagedBackup extends CommandFailure {
+  constructor(message: string) {
+    super(
+      message,
+      'Choose another backup with --id. While the cluster exists, take a new one with --full.',
+    );
+  }
+}
+
+export async function withArchive<Result>(
+  url: string,
+  task: (archive: Archive) => Promise<Result>,
+): Promise<Result> {
+  let store: ObjectStore | undefined;
+  try {
+    store = await openObjectStore(url);
+    return await task(new Archive(store));
+  } catch (error) {
+    if (error instanceof StoreError || error instanceof ConfigError)
+      throw new CommandFailure(error.message);
+    throw error;
+  } finally {
+    store?.close();
+  }
+}
+
+/** Ids sort in the order in which backups began, also if the clock was set back. */
+export function nextId(newest: string | undefined): string {
+  const newestMs =
+    newest === undefined
+      ? 0
+      : Date.parse(newest.replace(/^(....)(..)(..T..)(..)(.*Z)-.*/, '$1-$2-$3:$4:$5'));
+  const time = new Date(Math.max(Date.now(), newestMs + 1)).toISOString();
+  return `${time.replaceAll(/[-:]/g, '')}-${randomBytes(2).toString('hex')}`;
+}
+
+export class Archive {
+  readonly #store: ObjectStore;
+  #chunkCount = 0;
+
+  constructor(store: ObjectStore) {
+    this.#store = store;
+  }
+
+  get url(): string {
+    return this.#store.url;
+  }
+
+  /** The oldest first. */
+  async ids(folder: Folder): Promise<readonly string[]> {
+    const objects = await Array.fromAsync(this.#store.list(`${folder}/`));
+    return objects.flatMap(({ key }) => DOCUMENT_KEY.exec(key)?.[1] ?? []).sort();
+  }
+
+  /** The newest first; only the one with this id, if it is given. Throws if there is none. */
+  async choose(id: string | undefined): Promise<readonly [string, ...string[]]> {
+    const ids = await this.ids('backups');
+    const [newest, ...older] = ids.filter((each) => each === (id ?? each)).reverse();
+    if (newest !== undefined) return [newest, ...older];
+    throw ids.length === 0
+      ? new CommandFailure(`there is no finished backup in ${this.url}`, 'Check the URL.')
+      : new CommandFailure(
+          `there is no backup "${id}" in ${this.url}`,
+          `The newest is ${ids.at(-1)}.`,
+        );
+  }
+
+  async manifest(id: string): Promise<Manifest> {
+    const manifest = await this.#read<Manifest>('backups', id);
+    if (manifest === undefined) throw new DamagedBackup(`the backup ${id} has just been deleted`);
+    return manifest;
+  }
+
+  checkpoint(id: string): Promise<Checkpoint | undefined> {
+    return this.#read('unfinished', id);
+  }
+
+  write(folder: Folder, id: string, document: Manifest | Checkpoint): Promise<void> {
+    return this.#store.put(keyOf(folder, id), gzipSync(JSON.stringify(document)));
+  }
+
+  delete(folder: Folder, id: string): Promise<void> {
+    return this.#store.delete(keyOf(folder, id));
+  }
+
+  /** By key. Other files in the same place are not listed, and so never deleted. */
+  async chunkSizes(): Promise<ReadonlyMap<string, number>> {
+    const sizes = new Map<string, number>();
+    for await (const { key, size } of this.#store.list('records/'))
+      if (CHUNK_KEY.test(key)) sizes.set(key, size);
+    return sizes;
+  }
+
+  /** No key is used twice, so an upload that arrives late replaces nothing. */
+  async writeChunk(
+    id: string,
+    topic: string,
+    bytes: Buffer,
+  ): Promise<Pick<Chunk, 'key' | 'size' | 'crc32c'>> {
+    const key = `records/${id}/${topic}/${this.#chunkCount++}.batches`;
+    await this.#store.put(key, bytes);
+    return { key, size: bytes.length, crc32c: crc32c(bytes) };
+  }
+
+  async readChunk(chunk: Chunk): Promise<Buffer> {
+    const found = await this.#store.get(chunk.key);
+    if (found === undefined) throw new DamagedBackup(`${chunk.key} is missing`);
+    const bytes = Buffer.from(found.buffer, found.byteOffset, found.length);
+    if (bytes.length !== chunk.size || crc32c(bytes) !== chunk.crc32c)
+      throw new DamagedBackup(`${chunk.key} is damaged: its checksum differs`);
+    return bytes;
+  }
+
+  deleteChunk(key: string): Promise<void> {
+    return this.#store.delete(key);
+  }
+
+  async #read<Document extends Manifest | Checkpoint>(
+    folder: Folder,
+    id: string,
+  ): Promise<Document | undefined> {
+    const key = keyOf(folder, id);
+    const bytes = await this.#store.get(key);
+    if (bytes === undefined) return undefined;
+    let document: Document | null;
+    try {
+      // The checksum of gzip shows that this is what was written.
+      document = JSON.parse(gunzipSync(bytes).toString()) as Document | null;
+    } catch (error) {
+      throw new DamagedBackup(
+        `${key} is damaged: ${error instanceof Error ? error.message : String(error)}`,
+      );
+    }
+    if (document?.format === FORMAT) return document;
+    throw new CommandFailure(
+      `${key} has format ${document?.format}, and this version reads format ${FORMAT}`,
+      'Use the version of Odradek that wrote it, or a later one.',
+    );
+  }
+}
+
+function keyOf(folder: Folder, id: string): string {
+  return `${folder}/${id}.json.gz`;
+}

@@ -1,0 +1,315 @@
+/** What a restore brings back, and what it refuses. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import test from 'node:test';
+import { Client } from '@odradek/client';
+import { BatchBuilder, ControlType, transactionMarkerBatch } from '@odradek/wire/records';
+import fc from 'fast-check';
+import { clientOptionsOf } from '../connecting/client.ts';
+import { bulk, newFolder, Site } from '../testing/backup-scene.ts';
+import { run } from '../testing/stage.ts';
+import { ThreeNodes } from '../testing/three-nodes.ts';
+import { fillers } from './batches.ts';
+import type { Job } from './job.ts';
+import { checkRestore } from './restoring/checks.ts';
+import { planRestore } from './restoring/plan.ts';
+import { runRestore } from './restoring/restore-run.ts';
+
+const t0 = { topic: 't', partition: 0 };
+const DAY_MS = 86_400_000;
+const secured = {
+  listeners: 'PLAINTEXT://127.0.0.1:0,LOGIN://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+  'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+  'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+};
+
+async function restoreAll(job: Job, replicationFactor = 1): Promise<void> {
+  const choice = {
+    id: undefined,
+    topics: [],
+    newName: undefined,
+    untilMs: Infinity,
+    replicationFactor,
+    configs: {},
+  };
+  const plan = await planRestore(job, choice);
+  await runRestore(job, plan, await checkRestore(job, plan));
+}
+
+function loginFile(folder: string, name: string, password: string): string {
+  const jaas = `org.apache.kafka.common.security.scram.ScramLoginModule required username="${name}" password="${password}";`;
+  writeFileSync(
+    `${folder}/login`,
+    `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\nsasl.jaas.config=${jaas}`,
+  );
+  return `${folder}/login`;
+}
+
+const offsetOf = async ({ admin }: Site, group: string) =>
+  (await admin.listGroupOffsets(group))[0]?.offset;
+
+test('any history of transactions, deletions and backups comes back as its committed records', async (t) => {
+  const actions = fc.constantFrom(
+    'send',
+    'send',
+    'send',
+    'plain',
+    'commit',
+    'abort',
+    'delete',
+    'backup',
+  );
+  const history = fc.array(fc.tuple(actions, fc.nat(1), fc.nat(3)), {
+    minLength: 30,
+    maxLength: 50,
+  });
+  for (const [index, steps] of fc.sample(history, { seed: 35, numRuns: 8 }).entries()) {
+    const [url, site, restored] = [newFolder(t), await Site.start(t), await Site.start(t)];
+    const configs = { 'message.timestamp.type': index % 2 === 0 ? 'CreateTime' : 'LogAppendTime' };
+    await site.admin.createTopics([{ name: 't', configs }]);
+    const producers = (['gzip', 'none'] as const).map((compression) =>
+      site.client.producer({ transactionalId: compression, compression }),
+    );
+    for (const producer of producers) {
+      await producer.initTransactions();
+      producer.beginTransaction();
+    }
+    const end = async (which: number, isCommit: boolean): Promise<void> => {
+      const producer = producers[which]!;
+      await (isCommit ? producer.commitTransaction() : producer.abortTransaction());
+      producer.beginTransaction();
+    };
+    for (const [action, which, count] of [...steps, ['backup', 0, 0] as const]) {
+      const record = { ...t0, key: 'k', value: `v${count}`, headers: { h: 'ü' } };
+      if (action === 'send')
+        await Promise.all(Array.from({ length: count + 1 }, () => producers[which]!.send(record)));
+      else if (action === 'plain') await site.write('t', 'tombstone');
+      else if (action === 'delete') {
+        const [start = 0, last = 0] = await site.bounds('t');
+        await site.admin.deleteRecords([{ ...t0, beforeOffset: Math.min(start + count, last) }]);
+      } else if (action === 'backup') {
+        await Promise.all([end(which, true), end(1 - which, false)]);
+        await site.run(`backup ${url} --keep 1`);
+      } else await end(which, action === 'commit');
+    }
+    await restored.run(`restore ${url}`);
+    const expected = await site.records('t', 'read_committed');
+    assert.ok(expected.length > 0);
+    assert.deepEqual(await restored.records('t'), expected);
+    assert.equal((await restored.bounds('t'))[0], (await site.bounds('t'))[0]);
+  }
+});
+
+test('settings, offsets, users, ACLs and quotas come back', async (t) => {
+  const [url, site] = [newFolder(t), await Site.start(t, { ...secured, 'log.retention.ms': '-1' })];
+  const { admin } = site;
+  const group = { type: 'group', name: 'queue' } as const;
+  const user = (name: string, password: string) =>
+    ({ name, mechanism: 'SCRAM-SHA-512', password }) as const;
+  await admin.createTopics([{ name: 't', configs: { 'compression.type': 'lz4' } }]);
+  await site.write('t', 'a=1', 'b=2');
+  await admin.alterGroupOffsets('g', [{ ...t0, offset: 1, metadata: 'note' }]);
+  await admin.alterGroupOffsets('ahead', [{ ...t0, offset: 9 }]);
+  await admin.alterShareGroupOffsets('queue', [{ ...t0, startOffset: 1 }]);
+  await admin.alterConfigs([
+    {
+      ...group,
+      changes: [{ name: 'share.auto.offset.reset', operation: 'set', value: 'earliest' }],
+    },
+    {
+      type: 'broker',
+      name: '',
+      changes: [{ name: 'log.roll.ms', operation: 'set', value: '77777' }],
+    },
+  ]);
+  await admin.alterScramUsers([user('reader', 'secret'), user('admin', 'old')]);
+  await admin.alterScramUsers([{ ...user('reader', 'other'), mechanism: 'SCRAM-SHA-256' }]);
+  await admin.alterClientQuotas([
+    { entity: { user: null }, values: { producer_byte_rate: 1e9 } },
+    { entity: { ip: '192.0.2.1' }, values: { connection_creation_rate: 5 } },
+  ]);
+  await site.run('acls add --allow-principal User:reader --operation Read --topic t');
+  await site.run(`backup ${url}`);
+  assert.match(await (await Site.start(t)).run(`restore ${url}`, 1), /has no authorizer/);
+
+  const restored = await Site.start(t, secured);
+  await restored.admin.alterScramUsers([user('admin', 'new')]);
+  await restored.run(`restore ${url} --dry-run`);
+  assert.deepEqual(await restored.admin.listTopics(), []);
+  assert.match(
+    await restored.run(`restore ${url}`),
+    /t gets retention.ms=-1[^]*present passwords: admin\n/,
+  );
+  assert.match(await restored.run(`restore ${url}`), /present passwords: admin\n/);
+  const stateOf = (each: Site) =>
+    Promise.all([
+      each.admin.listGroupOffsets('g'),
+      each.admin.listShareGroupOffsets('queue'),
+      each.admin.describeConfigs([group]),
+      each.admin.describeScramUsers(['reader']),
+      each.admin.describeAcls(),
+      each.admin.describeClientQuotas([{ type: 'ip' }]),
+      each.admin.describeClientQuotas([{ type: 'user' }]),
+      ...['retention.ms', 'segment.ms', 'compression.type'].map((key) => each.setting('t', key)),
+    ]);
+  assert.deepEqual(await stateOf(restored), await stateOf(site));
+  assert.equal(await offsetOf(restored, 'ahead'), 2);
+  const logIn = async (name: string, password: string) =>
+    (
+      await run(
+        `topics list --bootstrap-server ${restored.addresses[1]} --command-config ${loginFile(url, name, password)}`,
+      )
+    ).status;
+  assert.deepEqual(
+    [await logIn('reader', 'secret'), await logIn('admin', 'new'), await logIn('admin', 'old')],
+    [0, 0, 1],
+  );
+});
+
+test('keys and restored batches need Alter on the cluster, and a hidden topic fails a backup', async (t) => {
+  const [url, site] = [newFolder(t), await Site.start(t, secured)];
+  const [created] = await site.admin.createTopics([{ name: 't' }, { name: 'hidden' }]);
+  await site.write('hidden', 'a=1');
+  await site.admin.alterScramUsers([{ name: 'job', mechanism: 'SCRAM-SHA-512', password: 'p' }]);
+  await site.run('acls add --allow-principal User:job --operation All --topic t');
+  await site.run(
+    'acls add --allow-principal User:job --operation Describe --operation DescribeConfigs --cluster',
+  );
+  const login = {
+    'bootstrap-server': site.addresses[1],
+    'command-config': loginFile(url, 'job', 'p'),
+  };
+  const backup = (more: string) =>
+    run(
+      `backup ${url} --bootstrap-server ${site.addresses[1]} --command-config ${url}/login${more}`,
+    );
+  assert.match((await backup('')).error, /needs Alter on the cluster/);
+  assert.match((await backup(' --without users')).error, /hidden.*TOPIC_AUTHORIZATION_FAILED/);
+  assert.match((await backup(' --without users --exclude hidden')).out, /1 topic,/);
+  await using client = new Client(clientOptionsOf(login));
+  await assert.rejects(
+    client
+      .admin()
+      .backup.appendBatches({ ...t0, topicId: created!.id }, Buffer.concat([...fillers(0, 5)]), {}),
+    /CLUSTER_AUTHORIZATION_FAILED/,
+  );
+});
+
+test('a broker takes restored batches only at the end of the log, and only plain ones', async (t) => {
+  const [url, site] = [newFolder(t), await Site.start(t)];
+  const [created] = await site.admin.createTopics([{ name: 't' }]);
+  const append = (...batches: Buffer[]) =>
+    site.admin.backup.appendBatches({ ...t0, topicId: created!.id }, Buffer.concat(batches), {});
+  const producer = { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: false };
+  const idempotent = new BatchBuilder({ producer });
+  idempotent.append({ timestamp: 1, key: null, value: 'v' });
+  const marker = transactionMarkerBatch(
+    { timestampMs: 1, baseOffset: 1 },
+    { ...producer, type: ControlType.commit, coordinatorEpoch: 0 },
+  );
+  for (const batches of [
+    [idempotent.build()],
+    [...fillers(0, 1), marker],
+    [...fillers(0, 1), Buffer.alloc(70)],
+    [],
+  ])
+    await assert.rejects(append(...batches), /INVALID_RECORD/);
+  assert.equal(await append(...fillers(1, 2)), false);
+  assert.equal(await append(...fillers(0, 9e9)), true);
+  assert.equal(await append(...fillers(0, 1)), false);
+  await site.write('t', 'a=1');
+  await site.admin.deleteRecords([{ ...t0, beforeOffset: 9e9 }]);
+  await site.run(`backup ${url}`);
+  await site.run(`restore ${url} --topic t --as u`);
+  assert.equal(await site.summary('u'), '9000000000:a=1');
+});
+
+test('a deleted topic comes back with its offsets, also if a producer has created it again', async (t) => {
+  const [url, site] = [newFolder(t), await Site.start(t)];
+  await site.write('t', 'a=1', 'b=2');
+  await site.admin.alterGroupOffsets('g', [{ ...t0, offset: 1 }]);
+  await site.run(`backup ${url}`);
+  assert.match(await site.run(`restore ${url}`, 1), /the cluster that was backed up/);
+  assert.match(await site.run(`restore ${url} --topic t`, 1), /t still exists/);
+  await site.run('topics delete t');
+  await site.run(`backup ${url}`);
+  await run(`produce --topic t --bootstrap-server ${site.addresses[0]}`, { input: 'new\n' });
+  assert.match(await site.run(`restore ${url} --topic t`, 1), /t-0 has records that are not from/);
+  await site.run(`backup ${url}`);
+  await site.run('topics delete t');
+  const [, id] = /--id (\S+) for the earlier/.exec(await site.run(`restore ${url} --topic t`, 1))!;
+  await site.run(`restore ${url} --topic t --id ${id}`);
+  assert.equal(await site.summary('t'), '0:a=1 1:b=2');
+  assert.equal(await offsetOf(site, 'g'), 1);
+});
+
+test('--until leaves out later records wherever they are, and old ones do not expire at once', async (t) => {
+  const [url, site, restored] = [
+    newFolder(t),
+    await Site.start(t, { 'log.initial.task.delay.ms': '600000' }),
+    await Site.start(t),
+  ];
+  const beginMs = Date.now() - 10 * DAY_MS;
+  const producer = site.client.producer({ compression: 'zstd' });
+  await Promise.all(
+    [1, 9, 2, 8].map((ms) =>
+      producer.send({ ...t0, key: 'k', value: `${ms}`, timestamp: beginMs + ms }),
+    ),
+  );
+  await site.admin.alterGroupOffsets('g', [{ ...t0, offset: 4 }]);
+  await site.run(`backup ${url}`);
+  assert.match(
+    await restored.run(`restore ${url} --until ${beginMs + 2}`),
+    /back to the beginning[^]*set it back to 604800000/,
+  );
+  await restored.write('t', 'k=new');
+  assert.equal(await restored.summary('t'), '0:k=1 2:k=2 4:k=new');
+  assert.equal(await offsetOf(restored, 'g'), 0);
+  assert.ok(Number(await restored.setting('t', 'retention.ms')) > 10 * DAY_MS);
+});
+
+test('an interrupted restore is continued, unless a producer has come between', async (t) => {
+  const [url, site, first, second] = [
+    newFolder(t),
+    await Site.start(t),
+    await Site.start(t),
+    await Site.start(t),
+  ];
+  await site.write('t', ...bulk());
+  await site.run(`backup ${url}`);
+  await assert.rejects(
+    restoreAll(await first.job(url, async (count) => assert.equal(count, 0, 'store down'))),
+    /store down/,
+  );
+  await first.run(`restore ${url}`);
+  assert.deepEqual(await first.records('t'), await site.records('t'));
+  await assert.rejects(
+    restoreAll(await second.job(url, async (count) => count === 1 && second.write('t', 'a=1'))),
+    /not from this backup/,
+  );
+});
+
+test('one node is restored into three while the leader changes, and those into one', async (t) => {
+  const [url, site, last] = [newFolder(t), await Site.start(t), await Site.start(t)];
+  await site.admin.createTopics([{ name: 't', configs: { 'min.insync.replicas': '2' } }]);
+  await site.write('t', ...bulk());
+  await site.admin.deleteRecords([{ ...t0, beforeOffset: 2 }]);
+  await site.run(`backup ${url}/one`);
+  await using nodes = await ThreeNodes.start();
+  const three = new Site(nodes.bootstrapServers);
+  await using _client = three.client;
+  const job = await three.job(`${url}/one`, async (count) => {
+    if (count !== 1) return;
+    const { leader } = (await three.admin.describeTopics(['t']))[0]!.partitions[0]!;
+    await three.admin.alterReassignments([
+      { ...t0, replicas: [1, 2, 3].filter((id) => id !== leader) },
+    ]);
+  });
+  await restoreAll(job, 3);
+  await three.run('cluster verify');
+  await three.run(`backup ${url}/three`);
+  assert.match(await last.run(`restore ${url}/three`), /fewer replicas than before: t/);
+  assert.deepEqual(await last.records('t'), await site.records('t'));
+});

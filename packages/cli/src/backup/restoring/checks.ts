@@ -1,0 +1,93 @@
+/** Finds what would make a restore fail or do harm, before anything is changed. */
+import { ClientError } from '@odradek/client';
+import { CommandFailure } from '../../process/failure.ts';
+import { DamagedBackup } from '../archive.ts';
+import { inLanes, type Job, namesText } from '../job.ts';
+import { chunksOf } from '../manifest.ts';
+import { readAcls } from '../taking/cluster-state.ts';
+import type { Plan } from './plan.ts';
+import { OccupiedTopic, restoredEndOffset } from './restore-partition.ts';
+import { type Destination, newTopicOf, targetsOf } from './topics.ts';
+
+export async function checkRestore(job: Job, plan: Plan): Promise<Destination> {
+  const { admin, archive, ask } = job;
+  const { clusterId, brokers } = await admin.describeCluster({ signal: ask.signal });
+  if (clusterId === plan.backup.clusterId && plan.choice.topics.length === 0)
+    await checkIsNew(job, plan);
+  for (const { id } of brokers) {
+    if ((await admin.backup.readScramKeys(id, ask)) !== undefined) continue;
+    throw new CommandFailure(
+      `broker ${id} cannot restore offsets: it is Apache Kafka or an older Odradek`,
+      'Upgrade all nodes first.',
+    );
+  }
+  if (plan.acls.length > 0 && (await readAcls(job)) === undefined)
+    throw new CommandFailure(
+      'the backup has ACLs, and this cluster has no authorizer: everybody could read its topics',
+      'Set authorizer.class.name on all nodes, or add --without acls.',
+    );
+  const sizes = await archive.chunkSizes();
+  const lost = chunksOf(plan.topics).find(({ key, size }) => sizes.get(key) !== size);
+  if (lost !== undefined) throw new DamagedBackup(`${lost.key} is missing or cut off`);
+  const topicIds = await checkTopics(job, plan, brokers.length);
+  await checkGroups(job, plan);
+  return { brokerCount: brokers.length, topicIds };
+}
+
+/** A new cluster may have been formatted with the old id, but its topics have other ids. */
+async function checkIsNew({ admin, ask }: Job, { backup }: Plan): Promise<void> {
+  const ids = new Set((await admin.listTopics(ask)).map(({ id }) => id));
+  if (backup.topics.some(({ id }) => ids.has(id)))
+    throw new CommandFailure(
+      'this is the cluster that was backed up',
+      'Name a new cluster with --bootstrap-server, or a deleted topic with --topic.',
+    );
+}
+
+async function checkTopics(
+  job: Job,
+  plan: Plan,
+  brokerCount: number,
+): Promise<ReadonlyMap<string, string>> {
+  const { admin, ask } = job;
+  const existing = new Map(
+    (await admin.describeTopics(undefined, ask)).map((each) => [each.name, each]),
+  );
+  const topicIds = new Map<string, string>();
+  await inLanes(plan.topics, async (topic) => {
+    const { name, partitions } = topic;
+    const found = existing.get(name);
+    if (found === undefined) {
+      await admin
+        .createTopics([newTopicOf(topic, plan, brokerCount)], { ...ask, validateOnly: true })
+        .catch((error: unknown) => {
+          if (!(error instanceof ClientError)) throw error;
+          throw new CommandFailure(
+            error.message,
+            `Prepare the cluster for ${name}, change a setting with --config NAME=VALUE, or leave it out with --exclude.`,
+          );
+        });
+      return;
+    }
+    if (found.id === topic.id) throw new OccupiedTopic(`${name} still exists`);
+    if (found.partitions.length !== partitions.length)
+      throw new OccupiedTopic(
+        `${name} exists with ${found.partitions.length} partitions, and has ${partitions.length} in the backup`,
+      );
+    for (const target of targetsOf(topic, found.id)) await restoredEndOffset(job, target);
+    topicIds.set(name, found.id);
+  });
+  return topicIds;
+}
+
+async function checkGroups({ admin, ask }: Job, { groups }: Plan): Promise<void> {
+  const planned = new Set(groups.map(({ id }) => id));
+  const active = (await admin.listGroups(ask)).filter(
+    ({ id, state }) => planned.has(id) && !/^(empty|dead)$/i.test(state),
+  );
+  if (active.length > 0)
+    throw new CommandFailure(
+      `the offsets of groups with members cannot be set: ${namesText(active.map(({ id }) => id))}`,
+      'Stop them first. With --without groups, they begin where their auto.offset.reset says.',
+    );
+}

@@ -1,0 +1,101 @@
+/** Writes the copy of one partition, from wherever an earlier attempt has stopped. */
+import { SpecialTime } from '@odradek/client';
+import { batchCrc } from '@odradek/wire/records';
+import { pause } from '@odradek/world/node';
+import { CommandFailure } from '../../process/failure.ts';
+import type { Progress } from '../../verify/progress.ts';
+import { batchesIn, endOffsetOf } from '../batches.ts';
+import type { Job } from '../job.ts';
+import { type LogSource, restoredLog } from './restored-log.ts';
+
+export interface PartitionTarget extends LogSource {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partition: number;
+}
+
+/** The broker checks a request in one turn of its event loop. */
+const REQUEST_BYTES = 1024 * 1024;
+const RETRY_MS = 200;
+
+export class OccupiedTopic extends CommandFailure {
+  constructor(reason: string) {
+    super(
+      reason,
+      'Stop its clients and delete the topic, leave it out with --exclude, or restore it under another name with --topic and --as.',
+    );
+  }
+}
+
+export async function restorePartition(
+  job: Job,
+  target: PartitionTarget,
+  { lane, progress }: { readonly lane: string; readonly progress: Progress },
+): Promise<void> {
+  const { admin, archive, ask } = job;
+  let advancedMs = performance.now();
+  const writeFrom = async (offset: number): Promise<boolean> => {
+    for await (const batches of restoredLog(archive, target, offset)) {
+      for (const records of requestsOf(batches)) {
+        if (!(await admin.backup.appendBatches(target, records, { ...ask, lane }))) return false;
+        progress.read(records.length);
+        advancedMs = performance.now();
+      }
+    }
+    return true;
+  };
+  // After a lost response, the log ends behind its high watermark until the followers have caught up.
+  while (!(await writeFrom(await restoredEndOffset(job, target)))) {
+    if (performance.now() - advancedMs >= ask.timeoutMs)
+      throw new CommandFailure(
+        `${target.topic}-${target.partition} does not commit its records`,
+        'Run odradek doctor.',
+      );
+    await pause(RETRY_MS, ask.signal);
+  }
+}
+
+/**
+ * Throws if the partition has other records. Its last batch tells, since a broker takes restored
+ * batches only at their own offsets.
+ */
+export async function restoredEndOffset(
+  { admin, archive, ask }: Job,
+  target: PartitionTarget,
+): Promise<number> {
+  const { topic, partition, copy } = target;
+  const [latest] = await admin.listOffsets(
+    [{ topic, partition, timestamp: SpecialTime.latest }],
+    ask,
+  );
+  const endOffset = latest?.offset ?? 0;
+  if (endOffset === 0) return 0;
+  const offset = endOffset - 1;
+  const read = await admin.backup.readBatches(
+    { ...target, offset, leaderEpoch: -1, bytesMax: 1 },
+    ask,
+  );
+  if (read.type === 'outOfRange' && endOffset === copy.startOffset) return endOffset;
+  const [found] = read.type === 'batches' ? batchesIn(read.records) : [];
+  const expected = (await restoredLog(archive, target, offset).next()).value?.[0];
+  if (
+    found !== undefined &&
+    expected !== undefined &&
+    endOffsetOf(expected) === endOffset &&
+    batchCrc(found, 0) === batchCrc(expected, 0)
+  )
+    return endOffset;
+  throw new OccupiedTopic(`${topic}-${partition} has records that are not from this backup`);
+}
+
+function* requestsOf(batches: readonly Buffer[]): Generator<Buffer, void> {
+  let from = 0;
+  let size = 0;
+  for (const [index, batch] of batches.entries()) {
+    size += batch.length;
+    if (size < REQUEST_BYTES && index < batches.length - 1) continue;
+    yield Buffer.concat(batches.slice(from, index + 1));
+    from = index + 1;
+    size = 0;
+  }
+}

@@ -1,0 +1,142 @@
+/** Creates topics so that the new cluster keeps their records, and fills them. */
+import { isBrokerError, type NewTopic } from '@odradek/client';
+import { pause } from '@odradek/world/node';
+import type { Progress } from '../../verify/progress.ts';
+import { inLanes, type Job, namesText, warn } from '../job.ts';
+import { type Configs, chunksOf, hasPolicy, settingOf } from '../manifest.ts';
+import type { Plan, PlannedTopic } from './plan.ts';
+import { type PartitionTarget, restorePartition } from './restore-partition.ts';
+import { setConfigs } from './state.ts';
+
+export interface Destination {
+  readonly brokerCount: number;
+  /** The ids of the planned topics that exist, empty or restored in part. */
+  readonly topicIds: ReadonlyMap<string, string>;
+}
+
+const RETRY_MS = 50;
+const HOUR_MS = 3_600_000;
+
+export function newTopicOf(topic: PlannedTopic, { choice }: Plan, brokerCount: number): NewTopic {
+  const { name, configs, partitions } = topic;
+  const replicationFactor =
+    choice.replicationFactor ?? Math.min(topic.replicationFactor, brokerCount);
+  return { name, configs, partitions: partitions.length, replicationFactor };
+}
+
+export function targetsOf(
+  { name, partitions, untilMs }: PlannedTopic,
+  topicId: string,
+): readonly PartitionTarget[] {
+  return partitions.map((copy, partition) => ({ topic: name, topicId, partition, copy, untilMs }));
+}
+
+/** Returns the ids by name. */
+export async function prepareTopics(
+  job: Job,
+  plan: Plan,
+  { brokerCount, topicIds }: Destination,
+): Promise<ReadonlyMap<string, string>> {
+  const { admin, ask } = job;
+  const ids = new Map(topicIds);
+  await inLanes(
+    plan.topics.filter(({ name }) => !ids.has(name)),
+    async (topic) => {
+      for (const { name, id } of await admin.createTopics(
+        [newTopicOf(topic, plan, brokerCount)],
+        ask,
+      ))
+        ids.set(name, id);
+    },
+  );
+  const fewer: string[] = [];
+  const single: string[] = [];
+  await inLanes(plan.topics, async (topic) => {
+    const resource = { type: 'topic', name: topic.name } as const;
+    const [described] = await whenKnown(job, () => admin.describeConfigs([resource], ask));
+    const current = new Map(described?.entries.map(({ name, value }) => [name, value]));
+    const pinned = Object.entries(topic.defaults).filter(
+      ([name, value]) => !(name in topic.configs) && current.get(name) !== value,
+    );
+    if (pinned.length > 0)
+      warn(
+        job,
+        `${topic.name} gets ${pinned.map((each) => each.join('=')).join(', ')}, which it had from its former brokers`,
+      );
+    await setConfigs(job, {
+      ...resource,
+      configs: {
+        ...Object.fromEntries(pinned),
+        ...topic.configs,
+        ...longerRetention(job, plan, topic),
+      },
+    });
+    const [placed] = await whenKnown(job, () => admin.describeTopics([topic.name], ask));
+    const replicaCount = placed?.partitions[0]?.replicas.length ?? 0;
+    if (replicaCount < (plan.choice.replicationFactor ?? topic.replicationFactor))
+      fewer.push(topic.name);
+    else if (replicaCount === 1 && brokerCount > 1) single.push(topic.name);
+  });
+  const advice = 'odradek topics alter TOPIC --replication-factor N adds more';
+  if (fewer.length > 0)
+    warn(job, `with fewer replicas than before: ${namesText(fewer.sort())}. ${advice}`);
+  if (single.length > 0) warn(job, `with one replica: ${namesText(single.sort())}. ${advice}`);
+  return ids;
+}
+
+export async function fillTopics(
+  job: Job,
+  topics: readonly PlannedTopic[],
+  ids: ReadonlyMap<string, string>,
+  progress: Progress,
+): Promise<void> {
+  const { admin, ask } = job;
+  const targets = topics.flatMap((topic) => targetsOf(topic, ids.get(topic.name) ?? ''));
+  // Kafka deletes no records of the others. They begin with empty batches instead.
+  const deletable = new Set(
+    topics.filter((topic) => hasPolicy(topic, 'delete')).map(({ name }) => name),
+  );
+  await inLanes(targets, async (target, lane) => {
+    const { topic, partition, copy } = target;
+    await restorePartition(job, target, { lane, progress });
+    if (copy.startOffset > 0 && deletable.has(topic))
+      await admin.deleteRecords([{ topic, partition, beforeOffset: copy.startOffset }], {
+        ...ask,
+        lane,
+      });
+    progress.partitions++;
+  });
+}
+
+/** Retention goes by the clock, and would delete within minutes what has aged in the backup. */
+function longerRetention(job: Job, { backup, choice }: Plan, topic: PlannedTopic): Configs {
+  const retentionMs = Number(settingOf(topic, 'retention.ms'));
+  if (retentionMs < 0 || !hasPolicy(topic, 'delete') || 'retention.ms' in choice.configs) return {};
+  const oldestMs = chunksOf([topic]).reduce(
+    (least, chunk) => Math.min(least, chunk.oldestMs ?? least),
+    Infinity,
+  );
+  const soonMs = Date.now() + HOUR_MS;
+  if (oldestMs + retentionMs > soonMs) return {};
+  const neededMs = Math.max(soonMs - oldestMs, retentionMs + soonMs - backup.timeMs);
+  const longerMs = Math.ceil(neededMs / HOUR_MS) * HOUR_MS;
+  warn(
+    job,
+    `${topic.name} gets retention.ms=${longerMs}, since restored records would expire within an hour. Once they are read, set it back to ${retentionMs}`,
+  );
+  return { 'retention.ms': String(longerMs) };
+}
+
+/** The broker that is asked may learn of a new topic a little later. */
+async function whenKnown<Result>({ ask }: Job, describe: () => Promise<Result>): Promise<Result> {
+  const dueMs = performance.now() + ask.timeoutMs;
+  for (;;) {
+    try {
+      return await describe();
+    } catch (error) {
+      if (!isBrokerError(error, 'UNKNOWN_TOPIC_OR_PARTITION') || performance.now() >= dueMs)
+        throw error;
+      await pause(RETRY_MS, ask.signal);
+    }
+  }
+}

@@ -1,0 +1,212 @@
+/**
+ * One backup. A round takes a cut and copies up to it. Retention and compaction go on meanwhile, so
+ * rounds are repeated, each with less to copy, until one was not overtaken. The manifest comes last.
+ */
+import { ClientError } from '@odradek/client';
+import { pause } from '@odradek/world/node';
+import { CommandFailure } from '../../process/failure.ts';
+import { Progress } from '../../verify/progress.ts';
+import { nextId } from '../archive.ts';
+import { inLanes, type Job, namesText, warn } from '../job.ts';
+import {
+  chunksOf,
+  copyKey,
+  FORMAT,
+  type Manifest,
+  type PartitionCopy,
+  type TopicCopy,
+} from '../manifest.ts';
+import { readClusterState } from './cluster-state.ts';
+import { type Cut, checkAllVisible, takeCut } from './cut.ts';
+import { earlierCopies, previousBackup } from './earlier-copies.ts';
+import { PartitionCopier } from './partition-copier.ts';
+
+const ROUNDS_MAX = 20;
+const CHECKPOINT_MS = 30_000;
+const RETRY_MS = 500;
+/** The manifest is one JSON text, and a string has at most 512 MB. */
+const CHUNKS_MAX = 1_000_000;
+
+export async function takeBackup(
+  job: Job,
+  { isFull }: { readonly isFull: boolean },
+): Promise<Manifest> {
+  const { admin, archive, ask } = job;
+  const { clusterId } = await admin.describeCluster({ signal: ask.signal });
+  const previous = await previousBackup(job, clusterId);
+  const ids = [...(await archive.ids('backups')), ...(await archive.ids('unfinished'))];
+  const id = nextId(ids.sort().at(-1));
+  // A missing permission shows now, and not after hours of copying.
+  await readClusterState(job);
+  const run = new BackupRun(job, id);
+  const { cut, topics } = await run.withCheckpoints(async () =>
+    run.copyAll(isFull ? new Map() : await earlierCopies(job, previous)),
+  );
+  await checkStored(job, topics);
+  const { omissions, ...state } = await readClusterState(job);
+  const excluded = cut.excluded.length === 0 ? [] : [`the topics ${namesText(cut.excluded)}`];
+  const { timeMs, groups } = cut;
+  const manifest = {
+    format: FORMAT,
+    id,
+    clusterId,
+    timeMs,
+    topics,
+    groups,
+    ...state,
+    omissions: [...omissions, ...excluded],
+  };
+  await archive.write('backups', id, manifest);
+  await archive.delete('unfinished', id);
+  warnOfMissed(job, previous, topics);
+  return manifest;
+}
+
+class BackupRun {
+  readonly #job: Job;
+  readonly #id: string;
+  readonly #copiers = new Map<string, PartitionCopier>();
+
+  constructor(job: Job, id: string) {
+    this.#job = job;
+    this.#id = id;
+  }
+
+  /** They let the next backup go on from here, and keep others from deleting what this one uses. */
+  async withCheckpoints<Result>(task: () => Promise<Result>): Promise<Result> {
+    await this.#checkpoint(Date.now());
+    const save = (timeMs: number): Promise<void> =>
+      this.#checkpoint(timeMs).catch((error: unknown) =>
+        warn(this.#job, `the progress was not saved: ${String(error)}`),
+      );
+    let saving: Promise<void> | undefined;
+    const timer = setInterval(() => {
+      saving ??= save(Date.now()).finally(() => {
+        saving = undefined;
+      });
+    }, CHECKPOINT_MS);
+    const [outcome] = await Promise.allSettled([task()]);
+    clearInterval(timer);
+    await saving;
+    if (outcome.status === 'fulfilled') return outcome.value;
+    await save(0);
+    throw outcome.reason;
+  }
+
+  async copyAll(
+    earlier: ReadonlyMap<string, PartitionCopy>,
+  ): Promise<{ cut: Cut; topics: readonly TopicCopy[] }> {
+    const { context } = this.#job;
+    for (let round = 1; ; round++) {
+      const cut = await this.#cut();
+      const copierOf = (topicId: string, partition: number): PartitionCopier => {
+        const key = copyKey(topicId, partition);
+        const copier =
+          this.#copiers.get(key) ??
+          new PartitionCopier(this.#job, this.#id, partition, earlier.get(key));
+        this.#copiers.set(key, copier);
+        return copier;
+      };
+      const tasks = cut.topics.flatMap((topic) =>
+        topic.partitions.map((bounds, index) => ({
+          topic,
+          bounds,
+          copier: copierOf(topic.id, index),
+        })),
+      );
+      const progress = new Progress(context, tasks.length, 'copied');
+      const disturbances: string[] = [];
+      await inLanes(tasks, async ({ topic, bounds, copier }, lane) => {
+        const disturbance = await copier.copyUpTo({
+          ...bounds,
+          topic,
+          cutMs: cut.timeMs,
+          lane,
+          progress,
+        });
+        if (disturbance !== undefined) disturbances.push(disturbance);
+        progress.partitions++;
+      });
+      const [reason] = disturbances;
+      if (reason === undefined) {
+        const topics = cut.topics.map((topic) => ({
+          ...topic,
+          partitions: topic.partitions.map((_, index) => copierOf(topic.id, index).copy),
+        }));
+        return { cut, topics };
+      }
+      if (round === ROUNDS_MAX)
+        throw new CommandFailure(
+          `the backup did not catch up in ${round} rounds: ${reason}`,
+          "Raise the topic's retention.ms, delete.retention.ms or min.compaction.lag.ms, or leave it out with --exclude.",
+        );
+      context.printError(`catching up: ${reason}`);
+    }
+  }
+
+  async #cut(): Promise<Cut> {
+    const { ask, context } = this.#job;
+    const dueMs = performance.now() + ask.timeoutMs;
+    for (let told = ''; ; await pause(RETRY_MS, ask.signal)) {
+      const cut = await checkAllVisible(this.#job)
+        .then(() => takeCut(this.#job))
+        .catch(reasonIfTemporary);
+      if (typeof cut !== 'string') return cut;
+      if (performance.now() >= dueMs)
+        throw new CommandFailure(
+          cut,
+          'Run odradek doctor. A topic that is offline can be left out with --exclude.',
+        );
+      if (cut !== told) context.printError(`waiting: ${cut}`);
+      told = cut;
+    }
+  }
+
+  #checkpoint(timeMs: number): Promise<void> {
+    const copies = Object.fromEntries(Array.from(this.#copiers, ([key, { copy }]) => [key, copy]));
+    return this.#job.archive.write('unfinished', this.#id, { format: FORMAT, timeMs, copies });
+  }
+}
+
+function reasonIfTemporary(error: unknown): string {
+  if (error instanceof ClientError && (error.isRetriable || error.name === 'TimeoutError'))
+    return error.message;
+  throw error;
+}
+
+async function checkStored({ archive }: Job, topics: readonly TopicCopy[]): Promise<void> {
+  const chunks = chunksOf(topics);
+  if (chunks.length > CHUNKS_MAX)
+    throw new CommandFailure(
+      `the backup would have ${chunks.length} objects, and the limit is ${CHUNKS_MAX}`,
+      'Join the small ones with --full, or divide the topics among several URLs with --exclude.',
+    );
+  const sizes = await archive.chunkSizes();
+  const lost = chunks.find(({ key, size }) => sizes.get(key) !== size);
+  if (lost !== undefined)
+    throw new CommandFailure(
+      `${lost.key} was removed from ${archive.url} during the backup`,
+      'Repeat the backup.',
+    );
+}
+
+function warnOfMissed(
+  job: Job,
+  previous: Manifest | undefined,
+  topics: readonly TopicCopy[],
+): void {
+  const before = new Map(previous?.topics.map(({ id, partitions }) => [id, partitions]));
+  const missed = topics.filter(
+    ({ id, name, partitions }) =>
+      // Streams deletes these as soon as it has processed them.
+      !name.endsWith('-repartition') &&
+      partitions.some(
+        ({ startOffset }, index) => startOffset > (before.get(id)?.[index]?.endOffset ?? Infinity),
+      ),
+  );
+  if (missed.length > 0)
+    warn(
+      job,
+      `records of ${namesText(missed.map(({ name }) => name))} were written and deleted since the last backup, and are in none. To keep them all, back up more often`,
+    );
+}

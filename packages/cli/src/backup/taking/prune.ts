@@ -1,0 +1,33 @@
+/** Deletes old backups, and the objects that no remaining one uses. */
+import { inLanes, type Job, unlessDamaged, warn } from '../job.ts';
+import { chunksOf } from '../manifest.ts';
+
+/** A running backup writes a checkpoint twice a minute. The rest allows for clocks that differ. */
+const ABANDONED_MS = 15 * 60_000;
+
+/** Returns the ids of the deleted backups. */
+export async function prune(job: Job, keep: number): Promise<readonly string[]> {
+  const { archive } = job;
+  const expired = (await archive.ids('backups')).slice(0, -keep);
+  for (const id of expired) await archive.delete('backups', id);
+  // In this order: a backup has a checkpoint before its first chunk, and until it has a manifest.
+  const unused = new Set((await archive.chunkSizes()).keys());
+  for (const id of await archive.ids('unfinished')) {
+    const checkpoint = await unlessDamaged(job, archive.checkpoint(id));
+    if (Date.now() - (checkpoint?.timeMs ?? 0) < ABANDONED_MS) {
+      warn(job, `the backup ${id} may still be running, so unused objects are deleted next time`);
+      return expired;
+    }
+    await archive.delete('unfinished', id);
+  }
+  for (const id of await archive.ids('backups')) {
+    const manifest = await unlessDamaged(job, archive.manifest(id));
+    if (manifest === undefined) {
+      warn(job, `unused objects are kept as long as the backup ${id} is`);
+      return expired;
+    }
+    for (const { key } of chunksOf(manifest.topics)) unused.delete(key);
+  }
+  await inLanes(unused, (key) => archive.deleteChunk(key));
+  return expired;
+}

@@ -1,0 +1,41 @@
+/** Copies a running cluster to an object store. */
+import { warn } from '../../backup/job.ts';
+import { chunksOf, sizeOf } from '../../backup/manifest.ts';
+import { takeBackup } from '../../backup/taking/backup-run.ts';
+import { prune } from '../../backup/taking/prune.ts';
+import { wholeNumber } from '../../command-line/arguments.ts';
+import { command, connectionOptions } from '../../command-line/command.ts';
+import { bytesText } from '../../process/output.ts';
+import { contentsText, jobOptions, urlOf, withJob } from './options.ts';
+
+export const backup = command({
+  name: 'backup',
+  positionals: 'URL',
+  details:
+    'It copies only what the earlier backups there lack. See also backup list, backup verify and restore.',
+  options: {
+    ...connectionOptions,
+    keep: {
+      type: 'string',
+      value: 'COUNT',
+      description: 'afterwards delete all but that many backups (default: keep all)',
+    },
+    full: { type: 'boolean', description: 'copy everything again' },
+    ...jobOptions,
+  },
+  examples: ['odradek backup /mnt/backups', 'odradek backup s3://backups/production --keep 30'],
+  run: ({ options, positionals, context }) => {
+    const keep = options.keep === undefined ? undefined : wholeNumber('keep', options.keep, 1);
+    return withJob(urlOf('backup', positionals), options, context, async (job) => {
+      const manifest = await takeBackup(job, { isFull: options.full === true });
+      const { id, topics, omissions } = manifest;
+      const added = chunksOf(topics).filter(({ key }) => key.includes(id));
+      for (const omission of omissions) warn(job, `the backup lacks ${omission}`);
+      context.print(
+        `backup ${id}: ${contentsText(manifest)}, of which ${bytesText(sizeOf(added))} are new`,
+      );
+      if (keep === undefined) return;
+      for (const deleted of await prune(job, keep)) context.print(`deleted backup ${deleted}`);
+    });
+  },
+});
