@@ -4,6 +4,7 @@ import { adminTools } from './admin-tools/suite.ts';
 import { apacheTests } from './apache-tests/suite.ts';
 import { apacheTools } from './apache-tools/suite.ts';
 import { authorization } from './authorization/suite.ts';
+import { backup } from './backup/suite.ts';
 import { client } from './client/suite.ts';
 import { clusterTools } from './cluster-tools/suite.ts';
 import { clusterTransactions } from './cluster-transactions/suite.ts';
@@ -68,6 +69,7 @@ export const suites: readonly Suite[] = [
   dataDirectory,
   compaction,
   tieredStorage,
+  backup,
   crash,
   operations,
   lines,
