@@ -116,6 +116,21 @@ export async function similarFiles(path: string): Promise<readonly FoundFile[]> 
   );
 }
 
+/** The same in the subdirectories, except those that have a log of this name themselves. */
+export async function similarFilesBelow(path: string): Promise<readonly FoundFile[]> {
+  const found: FoundFile[] = [];
+  for (const folder of await foldersIn(dirname(path))) {
+    const twin = join(dirname(path), folder, basename(path));
+    try {
+      if ((await stat(twin).catch(ifMissing)) === undefined)
+        found.push(...(await similarFiles(twin)));
+    } catch {
+      // The folders of other programs need not be readable.
+    }
+  }
+  return found;
+}
+
 /** For files of one tick of the file system's clock: dates rise, and numbers fall towards the newest. */
 function byName(one: string, other: string): number {
   return one.localeCompare(other, 'en', { numeric: true }) * (isDated(one) ? 1 : -1);
@@ -142,6 +157,15 @@ export function mayBeCompressedFrom(path: string, other: string): boolean {
     basename(each).replaceAll(/[-._]\d[\d_TZ-]*/g, ''),
   );
   return own === others;
+}
+
+/** By any of the usual names: `app.log.1`, `app.1.log`, `app-2024-01-31.log`, also compressed. */
+export function mayBeCopyOf(path: string, other: string): boolean {
+  const plain = basename(other).replace(compressionSuffix, '');
+  return (
+    isRotationOf(path, plain) ||
+    [plain, withoutDate(plain), plain.replace(/\.\d+(?=\.\w+$)/, '')].includes(basename(path))
+  );
 }
 
 /** Whether a file lies between these two by their numbers, as between `app.log.3` and `app.log.1`. */

@@ -282,6 +282,40 @@ for (const [how, before] of [
   });
 }
 
+/** The files that appear, what the log has afterwards, the lines that are read, and the status. */
+const afterEmpty = {
+  'is copied beside itself': [{ 'app.log.1': 'b\n' }, 'c\n', ['b', 'c'], /^$/],
+  'is compressed': [{ 'app.log.1.gz': gzipSync('b\n') }, 'c\n', ['c'], /1.gz is not read/],
+  'is copied to a date': [{ 'app-20240131.log': 'b\n' }, 'c\n', ['c'], /31.log is not read/],
+  'is copied to a folder': [{ 'old/app.log.1': 'b\n' }, 'c\n', ['c'], /old.app.log.1 is not read/],
+  'is emptied without a copy': [{}, '', [], /has changed and is empty, so lines may be missing/],
+  'is compressed while empty': [{ 'app.log.1.gz': gzipSync('') }, '', [], /^$/],
+  'only grows': [
+    { 'old/app.log': '', 'old/app.log.1': 'b\n', 'app-2.log': 'b\n' },
+    'c\n',
+    ['c'],
+    /^$/,
+  ],
+} as const;
+
+for (const [name, [copies, content, lines, status]] of Object.entries(afterEmpty)) {
+  test(`the status is true of a log that was last seen empty and ${name}`, async () => {
+    using folder = fs.mkdtempDisposableSync(join(tmpdir(), 'odradek-rotation-'));
+    const at = (file: string): string => join(folder.path, file);
+    fs.mkdirSync(at('old'));
+    fs.writeFileSync(at('app.log'), '');
+    fs.utimesSync(at('app.log'), 1000, 1000);
+    fs.writeFileSync(at('other.log'), 'x\n');
+    await using source = await stoppedAfter(1, at('{app,other}.log'));
+    for (const [file, bytes] of Object.entries(copies)) fs.writeFileSync(at(file), bytes);
+    fs.writeFileSync(at('app.log'), content);
+    fs.appendFileSync(at('other.log'), 'y\n');
+    await source.restart();
+    assert.deepEqual(await valuesOf(source, lines.length + 1), [...lines, 'y']);
+    assert.match([...source.problems.values()].join(), status);
+  });
+}
+
 async function stoppedAfter(count: number, file: string): ReturnType<typeof exampleSource> {
   const source = await exampleSource('files#app-log', { file, 'poll.interval.ms': '1' });
   await source.take(count);

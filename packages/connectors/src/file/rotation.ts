@@ -9,7 +9,9 @@ import {
   isRotatedAlike,
   isRotationOf,
   mayBeCompressedFrom,
+  mayBeCopyOf,
   similarFiles,
+  similarFilesBelow,
   skipsNumber,
   withoutDate,
 } from './names.ts';
@@ -114,6 +116,34 @@ export async function findCompressed(
   if (first === undefined) return 'none';
   const isRead = later.length === 0 && (await gzippedSizeOf(first)) === position % 2 ** 32;
   return isRead ? 'read' : 'unread';
+}
+
+/**
+ * For a file of which nothing was read, so that no checksum shows a truncation: what else does,
+ * as a clause. Undefined if nothing suggests that lines were lost.
+ */
+export async function signOfTruncation(
+  live: OpenFile,
+  { offset: { modified = Number.POSITIVE_INFINITY }, isTailed }: Known,
+): Promise<string | undefined> {
+  if (live.stats.mtimeMs <= modified) return undefined;
+  // A backlog has the plain rotations beside the file.
+  const beside = (await similarFiles(live.path)).filter(
+    ({ path }) => !isRotationOf(live.path, path),
+  );
+  const copies = [...beside, ...(await similarFilesBelow(live.path))].filter(
+    ({ path, stats }) =>
+      stats.mtimeMs > modified &&
+      stats.ino !== live.stats.ino &&
+      mayBeCopyOf(live.path, path) &&
+      !isTailed(path),
+  );
+  for (const copy of copies)
+    if (((await gzippedSizeOf(copy)) ?? copy.stats.size) > 0)
+      return `its copy ${copy.path} is not read`;
+  // A write sets the time before the size, so the size at the opening is not enough.
+  const isEmpty = live.stats.size === 0 && (await live.read(0, 1)).length === 0;
+  return isEmpty && copies.length === 0 ? 'it has changed and is empty' : undefined;
 }
 
 /** The rotated file that has the offset's inode. It is looked for at `lastPath` first. */

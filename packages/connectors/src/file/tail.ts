@@ -10,7 +10,7 @@ import {
 import { TextError } from '@odradek/world/text';
 import type { FoundFile } from './names.ts';
 import { type FileOffset, OpenFile } from './open-file.ts';
-import { findCompressed, findRotated, hasHole, openBacklog } from './rotation.ts';
+import { findCompressed, findRotated, hasHole, openBacklog, signOfTruncation } from './rotation.ts';
 import type { SourceConfig } from './settings.ts';
 import { FileChanged, type Piece, readPieces } from './text-file.ts';
 
@@ -154,6 +154,8 @@ export class Tail {
     // The start fits any file, so only the inode shows that an empty one is gone.
     else if (files[0] === live && hasRotated && main.offset.position === 0)
       await this.#startAgain(files);
+    else if (files[0] === live && main.offset.position === 0)
+      this.#noteTruncation(live, await signOfTruncation(live, known));
     else if (files[0] === live) this.#reportRewritten(live);
     for (const [index, file] of files.entries()) {
       // A program writes to the renamed file until it has opened the new one.
@@ -214,10 +216,22 @@ export class Tail {
     this.#startAt(oldest);
   }
 
-  /** That is normal for a file that is delivered as a whole, but not for a log. */
+  #noteTruncation(live: OpenFile, sign: string | undefined): void {
+    if (sign === undefined) return;
+    const message = `${this.#path} was probably truncated, since ${sign}, so lines may be missing. With logrotate, use noolddir, delaycompress and names such as app.log.1`;
+    if (this.#isLog) this.#task.setProblem(`gap ${this.#path}`, message, { lasts: true });
+    else this.#task.log.warn(message);
+    this.#startAt(live);
+  }
+
+  /** A truncation is normal for a file that is delivered as a whole, but not for a log. */
+  get #isLog(): boolean {
+    return this.#task.config.format === 'text' || this.#path.endsWith('.log');
+  }
+
   #reportReplaced(): void {
     const [task, file] = [this.#task, this.#path];
-    if (task.config.format === 'text' || file.endsWith('.log'))
+    if (this.#isLog)
       task.setProblem(
         `gap ${file}`,
         `${file} was truncated or replaced, and its old content is not beside it, so lines may be missing: it is read from the start. With logrotate, use noolddir`,
@@ -235,7 +249,7 @@ export class Tail {
     const { position, inode = stats.ino, modified = Number.POSITIVE_INFINITY } = this.#main.offset;
     const isRewritten =
       inode !== stats.ino || (stats.size === position && stats.mtimeMs > modified);
-    if (position === 0 || !isRewritten || stats.mtimeMs === this.#rewrittenMs) return;
+    if (!isRewritten || stats.mtimeMs === this.#rewrittenMs) return;
     this.#rewrittenMs = stats.mtimeMs;
     this.#task.log.warn(
       'the file was written again with the same beginning, which is skipped; under another name, all of it would be read',
