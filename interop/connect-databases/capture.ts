@@ -113,6 +113,7 @@ const captureChecks: Checks<SqlServer> = {
     await assert.rejects(source.take(1), /(no longer exists|purged).*snapshot.mode=when_needed/);
     await source.restart({ 'snapshot.mode': 'when_needed' });
     assert.deepEqual(fields(await source.take(2), 'op'), ['r', 'r']);
+    assert.match([...source.problems.values()].join(), /deleted in the gap .* copies may keep/);
   },
 
   async 'a wrong password and an untrusted server are reported'(server) {

@@ -77,6 +77,16 @@ export function reportSurplus(task: CaptureTask, table: string, cause: string): 
   );
 }
 
+/** For a gap in the log, which a new snapshot of all tables follows. */
+export function reportLostChanges(task: CaptureTask, cause: string): void {
+  const effect = isOutbox(task)
+    ? 'Events that were deleted from the outbox in the gap are missing, and those still in it are sent again'
+    : 'Rows that were deleted in the gap get no event, so copies may keep them: check with odradek connect verify, or empty the copies and run odradek connect snapshot';
+  task.setProblem('lost changes', `a new snapshot was started, because ${cause}. ${effect}`, {
+    lasts: true,
+  });
+}
+
 export function reportOutboxGap(task: CaptureTask, table: string, cause: string): void {
   task.setProblem(
     `outbox ${table}`,

@@ -2,6 +2,7 @@
 import { ConfigError, type Position, type SourceRecord } from '@odradek/connect';
 import { eachUnlessSilent, unlessSilent } from '../tasks/silence.ts';
 import type { Batch, CaptureTask, ChangeLog } from './change-log.ts';
+import { reportLostChanges } from './findings.ts';
 import { reportLosses } from './losses.ts';
 import { Scope } from './scope.ts';
 import { stream } from './streaming.ts';
@@ -48,7 +49,7 @@ async function* phases(
         `changes are missing, because ${lost}. Set snapshot.mode=when_needed to take a new snapshot; it will not report rows that were deleted in the meantime`,
       );
     }
-    task.log.warn(`taking a new snapshot, because ${lost}`);
+    reportLostChanges(task, lost);
   }
   const usable = resumed !== undefined && 'from' in resumed ? resumed.from : undefined;
   const isDue =
