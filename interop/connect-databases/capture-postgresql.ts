@@ -349,6 +349,25 @@ export const publicationChecks: Checks<SqlServer> = {
     assert.deepEqual(fields(await source.take(3), 'after')[2], { ...row, id: 2 });
   },
 
+  async 'the status names a table whose events have a placeholder'(server) {
+    await server.sql(`CREATE TABLE wordy (id int PRIMARY KEY, body text);
+      ALTER TABLE wordy ALTER body SET STORAGE EXTERNAL; INSERT INTO wordy VALUES (1, repeat('x', 9000))`);
+    const cases = [
+      [{}, /^events of public.wordy have __debezium_unavailable_value .*IDENTITY FULL/],
+      [{ 'unavailable.value.warning': 'false' }, /^$/],
+      [{ 'column.exclude.list': 'public.wordy.body' }, /^$/],
+    ] as const;
+    for (const [settings, expected] of cases) {
+      await using source = await openSource({ ...captureOf(server, 'wordy'), ...settings });
+      await source.take(1);
+      await server.sql('UPDATE wordy SET id = 1');
+      await source.take(1);
+      assert.match([...source.problems.values()].join(), expected);
+      await source.stop();
+      await eventually(() => server.sql("SELECT pg_drop_replication_slot('wordy')"));
+    }
+  },
+
   async 'an update is in the status if the replica identity lacks the key'(server) {
     await server.sql(`CREATE TABLE coded_a (id int PRIMARY KEY, code text NOT NULL UNIQUE);
       ALTER TABLE coded_a REPLICA IDENTITY USING INDEX coded_a_code_key;

@@ -29,6 +29,9 @@ export async function checkRedis(score: Score): Promise<void> {
       await cli('XRANGE', 'clicks', '-', '+'),
       /^\S+\npage\nü\nat\n\[1\]\n\S+\nvalue\ntext\n$/,
     );
+    assert.equal(sink.problems.size, 0);
+    await sink.write([{ topic: 'notes', value: { note: '__debezium_unavailable_value' } }]);
+    assert.match([...sink.problems.values()].join(), /REPLICA IDENTITY FULL/);
     await cli('SET', 'plain', '1');
     await assert.rejects(sink.write([{ topic: 'plain', value: 1 }]), /PermanentError.*WRONGTYPE/);
   });

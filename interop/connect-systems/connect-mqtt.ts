@@ -57,6 +57,9 @@ export async function checkMqtt(score: Score): Promise<void> {
       (await runOrThrow('mosquitto_sub', ['-p', port, '-v', '-C', '1', '-t', 'devices/+'])).stdout,
       'devices/a%2F%23 {"on":true}\n',
     );
+    assert.equal(sink.problems.size, 0);
+    await sink.write([{ key: 'a/#', value: { note: '__debezium_unavailable_value' } }]);
+    assert.match([...sink.problems.values()].join(), /REPLICA IDENTITY FULL/);
     await sink.restart({ 'mqtt.topic': 'sensors/b' });
     const values = Array.from({ length: 500 }, (_, index) => index);
     await sink.write(values.map((value) => ({ value })));

@@ -3,6 +3,7 @@ import type { SourceRecord, Struct } from '@odradek/connect';
 import type { CaptureTask } from './change-log.ts';
 import { type SnapshotRequest, surplusKey } from './findings.ts';
 import { reportLosses } from './losses.ts';
+import { reportPlaceholdersOf } from './placeholder.ts';
 import type { Change, Row, TableEvents } from './table-events.ts';
 import type { Transactions } from './transactions.ts';
 
@@ -52,6 +53,7 @@ export class Feed {
     this.#parts.onTable?.(events, Number(source['ts_ms']));
     const records = events.changed(change, source);
     reportLosses(this.#task, events);
+    if (events.takeFirstPlaceholder()) reportPlaceholdersOf(this.#task, table);
     if (change.op === 't' && records.length === 0)
       this.#task.setProblem(
         surplusKey(table),

@@ -1,7 +1,21 @@
 /** What a change event of PostgreSQL has for a long value that an update has left alone. */
 import type { SinkTask } from '@odradek/connect';
+import type { CaptureTask } from './change-log.ts';
 
 export const UNCHANGED = '__debezium_unavailable_value';
+
+/** The source cannot know its readers, so this covers every sink and consumer. */
+export function reportPlaceholdersOf(
+  task: Pick<CaptureTask, 'config' | 'setProblem'>,
+  table: string,
+): void {
+  if (task.config['unavailable.value.warning'] === false) return;
+  task.setProblem(
+    `placeholder ${table}`,
+    `events of ${table} have ${task.config['unavailable.value.placeholder']} instead of long values that an update has not changed, and most sinks write that as data: set REPLICA IDENTITY FULL on the table and on each of its partitions, and run odradek connect snapshot for it. If all readers know the placeholder, as the JDBC sinks do, set unavailable.value.warning=false`,
+    { lasts: true },
+  );
+}
 
 /** For a sink that sends values as they are, so that the placeholder can replace the real one. */
 export function reportPlaceholder(

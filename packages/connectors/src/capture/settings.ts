@@ -107,6 +107,7 @@ export const captureSettings = {
 
 export type CaptureConfig = ConfigOf<typeof captureSettings> & {
   readonly 'unavailable.value.placeholder'?: string;
+  readonly 'unavailable.value.warning'?: boolean;
   readonly masks?: readonly Mask[];
 };
 

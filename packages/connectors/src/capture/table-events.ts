@@ -70,6 +70,7 @@ export class TableEvents {
   /** The columns whose type may drop a part of a value, and has not yet. */
   #watchedColumns: readonly Placed[];
   readonly #valueLosses: ValueLoss[] = [];
+  #placeholders: 'none' | 'new' | 'taken' = 'none';
   #schemas: { readonly key: Schema | undefined; readonly value: Schema } | undefined;
 
   constructor({ name, columns, key, names }: Table, config: CaptureConfig, sourceSchema: Schema) {
@@ -129,6 +130,13 @@ export class TableEvents {
   /** The first loss of each column, once. */
   takeValueLoss(): ValueLoss | undefined {
     return this.#valueLosses.shift();
+  }
+
+  /** True once, after the first event that has a placeholder. */
+  takeFirstPlaceholder(): boolean {
+    if (this.#placeholders !== 'new') return false;
+    this.#placeholders = 'taken';
+    return true;
   }
 
   /** Whether the key has a column that is not among these. */
@@ -284,6 +292,7 @@ export class TableEvents {
 
   #missing({ name, schema, optional }: Column, image: 'before' | 'after'): unknown {
     if (image === 'before') return optional ? null : zeroOf(schema);
+    if (this.#placeholders === 'none') this.#placeholders = 'new';
     return placeholderOf(
       schema,
       this.#config['unavailable.value.placeholder'] ?? '',

@@ -5,6 +5,7 @@ import {
   setting,
   sinkConnector,
 } from '@odradek/connect';
+import { reportPlaceholder } from '../capture/placeholder.ts';
 import { faultsOrProbe, probeContext } from '../tasks/checks.ts';
 import { convertEach } from '../tasks/each-record.ts';
 import { encodePayload, fillPath } from '../text/payload.ts';
@@ -65,6 +66,7 @@ export const mqttSink = sinkConnector({
         HEADER_BYTES_MAX + topicBytes + payload.length > maximumPacketSize
       )
         throw new DataError('the message or its topic is too large for the MQTT broker');
+      if (retain) reportPlaceholder(task, record.topic, payload);
       return { record, topic, payload };
     };
     const publish = ({ record, topic, payload }: ReturnType<typeof messageOf>): Promise<unknown> =>

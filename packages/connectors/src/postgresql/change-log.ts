@@ -32,8 +32,6 @@ export class PostgresLog implements ChangeLog {
   readonly #publication: Publication;
   readonly #reader: TableReader;
   readonly #watch: TableWatch;
-  /** The tables for which a placeholder was logged. */
-  readonly #withPlaceholders = new Set<string>();
   /** Where the log ended when a table's last chunk was read. Changes before that may be of rows that it lacked. */
   readonly #chunks = new Map<string, { readonly lsn: number; readonly isFirst: boolean }>();
   #tables: readonly PostgresTable[] = [];
@@ -301,22 +299,11 @@ export class PostgresLog implements ChangeLog {
     const snapshot = feed.snapshotOf(events.table) ?? (read && lsn < read.lsn ? read : undefined);
     const mayBeUnsent = snapshot !== undefined || !this.#watch.knows(relation.oid, events.table);
     const indexes = events.cellsToFetch(change, mayBeUnsent);
-    if (indexes.length === 0 && change.after?.includes(undefined))
-      this.#notePlaceholder(events.table);
     if (change.after === undefined || indexes.length === 0) return change;
     const after = await this.#reader.completed(relation, change.after, indexes);
     if (after !== undefined) return { ...change, after };
     if (snapshot?.isFirst !== true) return change;
     return events.changesKey(change) ? { op: 'd', before: change.before } : undefined;
-  }
-
-  #notePlaceholder(table: string): void {
-    if (this.#withPlaceholders.has(table)) return;
-    this.#withPlaceholders.add(table);
-    this.#task.log.warn(
-      'the log lacks a long value that an update has not changed, so events have a placeholder for it. Sinks other than the JDBC ones write that: set REPLICA IDENTITY FULL for them',
-      { table },
-    );
   }
 
   #sourceOfRead({ space, table }: PostgresTable, micros = Date.now() * 1000): Struct {

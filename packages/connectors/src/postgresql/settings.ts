@@ -51,6 +51,10 @@ export const postgresSettings = {
     'Stands for an unchanged TOAST value.',
     '__debezium_unavailable_value',
   ),
+  'unavailable.value.warning': setting.boolean(
+    'Whether the status names the tables whose events have the placeholder.',
+    true,
+  ),
 };
 
 export type PostgresConfig = ConfigOf<typeof postgresSettings> & CaptureConfig;

@@ -9,6 +9,7 @@ import {
   spellingOf,
   toJsonText,
 } from '@odradek/connect';
+import { reportPlaceholder } from '../capture/placeholder.ts';
 import { convertEach } from '../tasks/each-record.ts';
 import { checkRedis, openRedis, redisUri } from './connection.ts';
 
@@ -36,11 +37,12 @@ export const redisSink = sinkConnector({
     let redis = await openRedis(uri, task.signal);
     return {
       async write(records) {
-        const commands = convertEach(task, records, ({ topic, value }) =>
-          isNull(value)
-            ? undefined
-            : ['xadd', name.replaceAll('${topic}', () => topic), ...trim, '*', ...fieldsOf(value)],
-        );
+        const commands = convertEach(task, records, ({ topic, value }) => {
+          if (isNull(value)) return undefined;
+          const fields = fieldsOf(value);
+          for (const field of fields) reportPlaceholder(task, topic, field);
+          return ['xadd', name.replaceAll('${topic}', () => topic), ...trim, '*', ...fields];
+        });
         // A server with `timeout` closes idle connections.
         if (redis.status !== 'ready') {
           redis[Symbol.dispose]();
