@@ -350,21 +350,21 @@ export const publicationChecks: Checks<SqlServer> = {
   },
 
   async 'the status names a table whose events have a placeholder'(server) {
-    await server.sql(`CREATE TABLE wordy (id int PRIMARY KEY, body text);
-      ALTER TABLE wordy ALTER body SET STORAGE EXTERNAL; INSERT INTO wordy VALUES (1, repeat('x', 9000))`);
+    await server.sql(`CREATE TABLE prosy (id int PRIMARY KEY, body text);
+      ALTER TABLE prosy ALTER body SET STORAGE EXTERNAL; INSERT INTO prosy VALUES (1, repeat('x', 9000))`);
     const cases = [
-      [{}, /^events of public.wordy have __debezium_unavailable_value .*IDENTITY FULL/],
+      [{}, /^events of public.prosy have __debezium_unavailable_value .*IDENTITY FULL/],
       [{ 'unavailable.value.warning': 'false' }, /^$/],
-      [{ 'column.exclude.list': 'public.wordy.body' }, /^$/],
+      [{ 'column.exclude.list': 'public.prosy.body' }, /^$/],
     ] as const;
     for (const [settings, expected] of cases) {
-      await using source = await openSource({ ...captureOf(server, 'wordy'), ...settings });
+      await using source = await openSource({ ...captureOf(server, 'prosy'), ...settings });
       await source.take(1);
-      await server.sql('UPDATE wordy SET id = 1');
+      await server.sql('UPDATE prosy SET id = 1');
       await source.take(1);
       assert.match([...source.problems.values()].join(), expected);
       await source.stop();
-      await eventually(() => server.sql("SELECT pg_drop_replication_slot('wordy')"));
+      await eventually(() => server.sql("SELECT pg_drop_replication_slot('prosy')"));
     }
   },
 

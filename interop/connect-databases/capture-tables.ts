@@ -56,6 +56,16 @@ export const tableChecks: Checks<SqlServer> = {
     assert.deepEqual(await next(source, 2), ['r 1 1', 'r 4 0']);
   },
 
+  async 'an outage of the server is retriable'(server) {
+    await using source = await openStreaming(server, 'absent');
+    source.commit();
+    await server.crash();
+    await assert.rejects(source.take(1), /^RetriableError/);
+    await server.sql('INSERT INTO absent VALUES (2, 0)');
+    await source.restart();
+    assert.deepEqual(await next(source, 1), ['c 2 0']);
+  },
+
   async 'a table that was changed under another name gets a snapshot'(server) {
     await using source = await openStreaming(server, 'roaming');
     await server.sql(`ALTER TABLE roaming RENAME TO away; UPDATE away SET n = 2;

@@ -18,23 +18,9 @@ export async function checkRedis(score: Score): Promise<void> {
   await using server = await startProcess(command, folder, () => cli('DBSIZE'));
 
   await checkRedisContracts(score, port, cli);
-  await score.check('redis: the sink adds entries, and reports a key of another type', async () => {
-    await using sink = await openSink(example('redis', 1, port));
-    await sink.write([
-      { value: { page: 'ü', at: [1], none: null } },
-      { value: null },
-      { value: 'text' },
-    ]);
-    assert.match(
-      await cli('XRANGE', 'clicks', '-', '+'),
-      /^\S+\npage\nü\nat\n\[1\]\n\S+\nvalue\ntext\n$/,
-    );
-    assert.equal(sink.problems.size, 0);
-    await sink.write([{ topic: 'notes', value: { note: '__debezium_unavailable_value' } }]);
-    assert.match([...sink.problems.values()].join(), /REPLICA IDENTITY FULL/);
-    await cli('SET', 'plain', '1');
-    await assert.rejects(sink.write([{ topic: 'plain', value: 1 }]), /PermanentError.*WRONGTYPE/);
-  });
+  await score.check('redis: the sink adds entries, and reports a key of another type', () =>
+    checkSink(cli, port),
+  );
   await score.check('redis: another stream with the same name and IDs shows', () =>
     checkTwin(cli, port),
   );
@@ -97,4 +83,25 @@ async function checkTwin(
   for (const id of ['1-0', '2-0']) await cli('XADD', 'twin', id, 'n', 'new');
   await source.take(1);
   assert.match([...source.problems.values()].join(), /1-0 of twin is not the one that was read/);
+}
+
+async function checkSink(
+  cli: (...words: string[]) => Promise<string>,
+  port: number,
+): Promise<void> {
+  await using sink = await openSink(example('redis', 1, port));
+  await sink.write([
+    { value: { page: 'ü', at: [1], none: null } },
+    { value: null },
+    { value: 'text' },
+  ]);
+  assert.match(
+    await cli('XRANGE', 'clicks', '-', '+'),
+    /^\S+\npage\nü\nat\n\[1\]\n\S+\nvalue\ntext\n$/,
+  );
+  await cli('SET', 'plain', '1');
+  await assert.rejects(sink.write([{ topic: 'plain', value: 1 }]), /PermanentError.*WRONGTYPE/);
+  assert.equal(sink.problems.size, 0);
+  await sink.write([{ topic: 'notes', value: { note: '__debezium_unavailable_value' } }]);
+  assert.match([...sink.problems.values()].join(), /REPLICA IDENTITY FULL/);
 }

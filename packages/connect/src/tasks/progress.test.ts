@@ -143,6 +143,30 @@ test('the status and the metrics show a sink that is retried, until it succeeds'
   await shows(worker, 'retried', 'RUNNING');
 });
 
+for (const [Failure, restarts, state, trace] of [
+  [RetriableError, true, 'RUNNING', /^retrying: down\nrows were lost[^\n]*$/],
+  [RetriableError, false, 'FAILED', /^RetriableError: down(?!.*by itself)/s],
+  [Error, true, 'FAILED', /^Error: down.*restarts by itself/s],
+] as const) {
+  test(`a source is ${state} after ${Failure.name}, with task.restart.enable=${restarts}`, async () => {
+    const source = sourceConnector({
+      ...description,
+      name: 'Source',
+      read(task) {
+        task.setProblem('passing', 'no table matches');
+        task.setProblem('gap', 'rows were lost', { lasts: true });
+        throw new Failure('down');
+      },
+    });
+    await using worker = await start(source, {
+      'task.restart.enable': String(restarts),
+      'task.restart.backoff.ms': '60000',
+    });
+    await worker.put('away', { 'connector.class': 'Source' });
+    await shows(worker, 'away', state, trace);
+  });
+}
+
 test('the status shows a pattern that matches no topic', async () => {
   await using worker = await start(sinkOf({ write() {} }));
   await worker.put('lonely', { 'connector.class': 'Sink', 'topics.regex': 'nothing.*' });

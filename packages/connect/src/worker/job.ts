@@ -3,7 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { isBrokerError, UsageError } from '@odradek/client';
 import { VERSION } from '../config/plugins.ts';
 import { messageOf, traceOf } from '../config/properties.ts';
-import { ConfigError, DataError, PermanentError } from '../data/errors.ts';
+import { ConfigError, DataError, PermanentError, RetriableError } from '../data/errors.ts';
 import type { StoredConnector, TargetState } from '../storage/config-store.ts';
 import { type JobId, NO_TASK, parseJobId } from '../storage/job-id.ts';
 import type { Status } from '../storage/status-store.ts';
@@ -61,8 +61,9 @@ export class Job {
 
   async #stop(state: Status['state']): Promise<void> {
     const { config, configs, report, time } = this.#parts;
-    // The status of a failed task has shown only its failure.
-    const isAcknowledged = state === 'RESTARTING' && this.state === 'RUNNING';
+    // The status of a failed task has shown only its failure, and a restart between retries is meant to hurry them.
+    const isAcknowledged =
+      state === 'RESTARTING' && this.state === 'RUNNING' && this.#attempt?.signal.aborted === false;
     this.#stopping.abort();
     this.#attempt?.abort();
     if (!(await time.endsWithin(config['task.shutdown.graceful.timeout.ms'], this.#running)))
@@ -98,14 +99,31 @@ export class Job {
         const restartInMs = restarts
           ? time.backoffMs(failureCount, config['task.restart.backoff.ms'], longestMs)
           : undefined;
-        report.error('failed', { ...this.#where, error: messageOf(error), restartInMs });
-        void this.#publish('FAILED', traceOf(error));
+        this.#reportFailure(error, restartInMs);
         if (restartInMs === undefined || !(await time.pause(restartInMs, this.#stopping.signal)))
           return;
         this.counters.restarts++;
         lastFailure = messageOf(error);
       }
     }
+  }
+
+  #reportFailure(error: unknown, restartInMs: number | undefined): void {
+    const { report, time } = this.#parts;
+    this.#attempt?.abort();
+    const details = { ...this.#where, error: messageOf(error), restartInMs };
+    if (restartInMs === undefined || !(error instanceof RetriableError)) {
+      report.error('failed', details);
+      const outlook = restartInMs === undefined ? '' : '\nIt restarts by itself after a pause.';
+      void this.#publish('FAILED', traceOf(error) + outlook);
+      return;
+    }
+    report.warn('will be retried', details);
+    const { lasting } = this.problems;
+    this.problems = new Problems(time);
+    this.problems.set('retry', `retrying: ${error.message}`);
+    this.problems.inherit(lasting);
+    void this.#publish('RUNNING', this.problems.text);
   }
 
   async #runOnce(lastFailure: string | undefined): Promise<void> {
@@ -116,10 +134,10 @@ export class Job {
     const { time, config } = this.#parts;
     const problems = new Problems(time);
     this.problems = problems;
-    if (this.#where.task !== undefined) problems.inherit(await this.#lasting.load());
-    signal.throwIfAborted();
     if (lastFailure !== undefined)
       problems.set('restart', `restarted, and has written nothing since it failed: ${lastFailure}`);
+    if (this.#where.task !== undefined) problems.inherit(await this.#lasting.load());
+    signal.throwIfAborted();
     const writtenBefore = counters.written;
     // An idle task would keep the problem for ever.
     const settledMs = time.clock.monotonicMs() + config['task.restart.backoff.max.ms'];

@@ -1,5 +1,6 @@
-import { type SourceTask, sourceConnector } from '@odradek/connect';
+import { type SourceRecord, type SourceTask, sourceConnector } from '@odradek/connect';
 import { pause } from '@odradek/world/node';
+import { markingOutages } from '../sql/outage.ts';
 import { eachUnlessSilent, unlessSilent } from '../tasks/silence.ts';
 import { checkConnection, openDatabase, otherConnectionSettings } from './connection.ts';
 import type { Database, TableName } from './database.ts';
@@ -33,21 +34,23 @@ export const jdbcSource = sourceConnector({
   validate: (config, { signal }) =>
     validateSource(config) ?? checkConnection(config, 'read', signal),
 
-  async *read(task) {
-    const { config } = task;
-    using database = await openDatabase(task, 'read');
-    const queries = new Map<string, PolledQuery>();
-    do {
-      for (const origin of await unlessSilent(task, originsOf(database, task))) {
-        const query =
-          queries.get(origin.from) ??
-          new PolledQuery(database, task, origin, await task.offsetOf(origin.partition));
-        queries.set(origin.from, query);
-        yield* eachUnlessSilent(task, query.poll(origin.identity));
-      }
-    } while (await pause(config['poll.interval.ms'], task.signal));
-  },
+  read: (task) => markingOutages(read(task)),
 });
+
+async function* read(task: SourceTask<SourceConfig>): AsyncGenerator<readonly SourceRecord[]> {
+  const { config } = task;
+  using database = await openDatabase(task, 'read');
+  const queries = new Map<string, PolledQuery>();
+  do {
+    for (const origin of await unlessSilent(task, originsOf(database, task))) {
+      const query =
+        queries.get(origin.from) ??
+        new PolledQuery(database, task, origin, await task.offsetOf(origin.partition));
+      queries.set(origin.from, query);
+      yield* eachUnlessSilent(task, query.poll(origin.identity));
+    }
+  } while (await pause(config['poll.interval.ms'], task.signal));
+}
 
 async function originsOf(
   database: Database,

@@ -1,6 +1,7 @@
 /** A connection to MySQL or MariaDB, in UTC, on which all values are text. */
 import { addAbortListener } from 'node:events';
 import type { Socket } from 'node:net';
+import { RetriableError } from '@odradek/connect';
 import type { Connection, FieldPacket } from 'mysql2';
 import { BatchQueue } from '../sql/batch-queue.ts';
 import type { Cell, Rows } from '../sql/columns.ts';
@@ -141,7 +142,8 @@ export class MysqlConnection implements Disposable {
           this.#driver.sequenceId = 1;
           this.#driver.write(request);
         } else if (packet.isError()) queue.end(packet.asError('utf8'));
-        else if (packet.isEOF()) queue.end(new Error('the server has ended the binary log'));
+        else if (packet.isEOF())
+          queue.end(new RetriableError('the server has ended the binary log'));
         else {
           const event = Buffer.from(packet.readBuffer().subarray(1));
           queue.push(event, event.length);

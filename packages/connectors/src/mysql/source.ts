@@ -1,4 +1,9 @@
-import { type Properties, sourceConnector } from '@odradek/connect';
+import {
+  type Properties,
+  type SourceRecord,
+  type SourceTask,
+  sourceConnector,
+} from '@odradek/connect';
 import { only, otherInCapture, unsupportedInCapture } from '../capture/java-settings.ts';
 import { capture } from '../capture/phases.ts';
 import { resolved } from '../capture/settings.ts';
@@ -9,6 +14,7 @@ import {
   settingFaults,
   topicFaults,
 } from '../capture/validation.ts';
+import { markingOutages } from '../sql/outage.ts';
 import { allTables, examineServer } from './catalog.ts';
 import { MysqlLog } from './change-log.ts';
 import { MysqlConnection } from './connection.ts';
@@ -75,9 +81,11 @@ export const mysqlSource = sourceConnector({
     }
   },
 
-  async *read(given) {
-    const task = { ...given, ...resolved(mysqlSettings, given.properties) };
-    using sql = await MysqlConnection.open(serverOf(task.config), task.signal);
-    yield* capture(task, new MysqlLog(sql, task, await examineServer(sql)));
-  },
+  read: (task) => markingOutages(read(task)),
 });
+
+async function* read(given: SourceTask<unknown>): AsyncGenerator<readonly SourceRecord[]> {
+  const task = { ...given, ...resolved(mysqlSettings, given.properties) };
+  using sql = await MysqlConnection.open(serverOf(task.config), task.signal);
+  yield* capture(task, new MysqlLog(sql, task, await examineServer(sql)));
+}

@@ -1,6 +1,7 @@
 /** The streaming replication protocol: messages come in, and confirmations go out. */
+
 import { randomBytes } from 'node:crypto';
-import type { SourceTask } from '@odradek/connect';
+import { RetriableError, type SourceTask } from '@odradek/connect';
 import type { Connection } from 'pg';
 import { ByteReader } from '../capture/byte-reader.ts';
 import { BatchQueue } from '../sql/batch-queue.ts';
@@ -71,7 +72,7 @@ export async function* replicate(
     }
   });
   session.query(startStatement(slot, fromLsn, config['publication.name'])).then(
-    () => queue.end(new Error('PostgreSQL has ended the replication')),
+    () => queue.end(new RetriableError('PostgreSQL has ended the replication')),
     (error: unknown) => queue.end(error),
   );
   task.onCommitted((_, { lsn }) => {
@@ -95,7 +96,7 @@ function reportSilence(
   const silence = `PostgreSQL has sent nothing on the replication connection for ${seconds} s or more`;
   const problem = `${silence}: the task reconnects after five minutes, or when it is restarted`;
   task.setProblem('replication', count >= silentIntervals.report ? problem : undefined);
-  if (count >= silentIntervals.reconnect) queue.end(new Error(silence));
+  if (count >= silentIntervals.reconnect) queue.end(new RetriableError(silence));
 }
 
 function statusUpdate(

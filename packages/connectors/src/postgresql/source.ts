@@ -1,4 +1,10 @@
-import { ConfigError, type Properties, sourceConnector } from '@odradek/connect';
+import {
+  ConfigError,
+  type Properties,
+  type SourceRecord,
+  type SourceTask,
+  sourceConnector,
+} from '@odradek/connect';
 import { matcherOf } from '../capture/filters.ts';
 import { only, otherInCapture, unsupportedInCapture } from '../capture/java-settings.ts';
 import { capture } from '../capture/phases.ts';
@@ -10,6 +16,7 @@ import {
   settingFaults,
   topicFaults,
 } from '../capture/validation.ts';
+import { markingOutages } from '../sql/outage.ts';
 import { PostgresLog } from './change-log.ts';
 import { PostgresConnection } from './connection.ts';
 import { isCaptured, type PostgresConfig, postgresSettings, serverOf } from './settings.ts';
@@ -74,13 +81,15 @@ export const postgresSource = sourceConnector({
     }
   },
 
-  async *read(given) {
-    const task = { ...given, ...resolved(postgresSettings, given.properties) };
-    using sql = await PostgresConnection.open(serverOf(task.config), task.signal);
-    await checkServer(sql);
-    yield* capture(task, await PostgresLog.open(sql, task));
-  },
+  read: (task) => markingOutages(read(task)),
 });
+
+async function* read(given: SourceTask<unknown>): AsyncGenerator<readonly SourceRecord[]> {
+  const task = { ...given, ...resolved(postgresSettings, given.properties) };
+  using sql = await PostgresConnection.open(serverOf(task.config), task.signal);
+  await checkServer(sql);
+  yield* capture(task, await PostgresLog.open(sql, task));
+}
 
 async function checkServer(sql: PostgresConnection): Promise<void> {
   const level = (await sql.query('SHOW wal_level'))[0]?.[0];

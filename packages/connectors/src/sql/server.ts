@@ -1,7 +1,8 @@
 /** Where a database server is, and how to log in. */
 import { readFileSync } from 'node:fs';
 import { type ConnectionOptions, checkServerIdentity, type PeerCertificate } from 'node:tls';
-import { setting } from '@odradek/connect';
+import { RetriableError, setting } from '@odradek/connect';
+import { isOutage } from './outage.ts';
 
 export const CONNECT_TIMEOUT_MS = 30_000;
 
@@ -43,7 +44,8 @@ export function tlsOptions({ host, tls, files }: Server) {
 
 export function cannotConnect({ host, port }: Server, cause: unknown): Error {
   const reason: unknown = cause instanceof AggregateError ? cause.errors[0] : cause;
-  return new Error(
+  const Failure = isOutage(reason) ? RetriableError : Error;
+  return new Failure(
     `cannot connect to ${host}:${port}: ${reason instanceof Error ? reason.message : reason}`,
     { cause },
   );
