@@ -11,6 +11,8 @@ export interface Cached<Value> {
   state: 'ahead' | 'wanted' | 'used' | 'finished';
   /** How many blocks a reader had read in a row when this one was requested. */
   streak: number;
+  /** How long it took to load. */
+  loadMs: number;
   size: number;
   touchedMs: number;
 }
@@ -28,6 +30,8 @@ const ABANDONED_MS = 15_000;
 /** An entry that is read in parts keeps its place between two fetches. */
 const IN_USE_MS = 1000;
 const RETRY_MS = 1000;
+/** What loads this fast is not kept for other readers: filling fresh memory would delay producers. */
+const CHEAP_MS = 40;
 const IDLE_MS = 60_000;
 /** Bounds the number of entries. */
 const ENTRY_SIZE_MIN = 16 * 1024;
@@ -69,6 +73,7 @@ export class ReadCache<Value> {
       error: undefined,
       state,
       streak: 0,
+      loadMs: 0,
       size,
       touchedMs: nowMs,
     };
@@ -101,11 +106,13 @@ export class ReadCache<Value> {
     );
     this.#bytes += size - entry.size;
     entry.size = size;
+    entry.loadMs = this.#clock.monotonicMs() - entry.touchedMs;
     entry.touchedMs = this.#clock.monotonicMs();
     onDone();
   }
 
   #makeRoom(size: number, state: 'ahead' | 'wanted'): boolean {
+    this.#evict(0, (entry) => entry.state === 'finished' && entry.loadMs < CHEAP_MS);
     const target = this.#bytesMax() * (state === 'ahead' ? AHEAD_SHARE : 1) - size;
     this.#evict(target, (entry, ageMs) => entry.state === 'finished' || ageMs > ABANDONED_MS);
     if (state === 'ahead') return this.#bytes <= target;

@@ -29,6 +29,8 @@ interface Found {
 
 const LOADING = errorCode.NONE;
 const BLOCKS_AHEAD_MAX = 16;
+/** About what a fast reader needs for a block. Reading ahead only has to bridge the time of a load. */
+const BLOCK_MS = 10;
 /** The least time between two listings for readers. */
 const LIST_AGAIN_MS = 2000;
 
@@ -69,7 +71,7 @@ export class RemoteReader implements RemoteRecords {
     const buffer = this.#context.replicas.pool.take(end - start);
     bytes.copy(buffer, 0, start, end);
     this.#context.blocks.mark(entry, nextOffset >= found.endOffset ? 'finished' : 'used');
-    this.#readAhead(found.endOffset, entry.streak + 1);
+    this.#readAhead(found.endOffset, entry);
     const aborted = index.aborted.filter(
       ({ firstOffset, lastOffset }) => lastOffset >= offset && firstOffset < nextOffset,
     );
@@ -213,11 +215,12 @@ export class RemoteReader implements RemoteRecords {
     return LOADING;
   }
 
-  #readAhead(offset: number, streak: number): void {
+  #readAhead(offset: number, last: Cached<Buffer>): void {
     const { indexes, blocks } = this.#context;
     const { known, replica } = this.#catalog;
     const localStart = replica.log.logStartOffset;
-    let left = Math.min(4 ** (streak - 1), BLOCKS_AHEAD_MAX);
+    const streak = last.streak + 1;
+    let left = Math.min(4 ** last.streak, 1 + Math.floor(last.loadMs / BLOCK_MS), BLOCKS_AHEAD_MAX);
     for (const { segment, fromOffset, toOffset } of known?.coverage.from(offset) ?? []) {
       let next = Math.max(offset, fromOffset);
       if (left <= 0 || next >= localStart) return;
