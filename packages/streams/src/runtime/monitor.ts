@@ -183,16 +183,21 @@ export class Monitor {
   }
 
   #warnOfTimes(state: TaskState): void {
-    const { report } = this.#member.parts.world;
+    const { report, clock } = this.#member.parts.world;
     const { late, lateCount: total, ahead } = state;
     if (late !== undefined) {
-      report.warn(
-        'a task has dropped late records; a longer grace period would keep such records',
-        {
-          total,
-          ...late,
-        },
-      );
+      const aheadMs = state.streamTimeMs - clock.nowMs();
+      // Most of the record's lateness is the task's lead over the clock.
+      if (aheadMs > late.behindMs / 2)
+        report.warn(
+          'a task has dropped late records, and a record from the future has put its stream time ahead of the clock; set timestampAheadMsMax, and rename the stores whose windows it has closed',
+          { total, ...late, aheadMs },
+        );
+      else
+        report.warn(
+          'a task has dropped late records; a longer grace period would keep such records',
+          { total, ...late },
+        );
       state.late = undefined;
       this.#warnAtMs = this.#nowMs() + WARN_EVERY_MS;
     }

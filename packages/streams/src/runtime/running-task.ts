@@ -147,7 +147,7 @@ export class RunningTask {
     const { clock } = this.#parts.world;
     const untilMs = clock.monotonicMs() + TURN_MS;
     task.resumeInputs();
-    this.#idleTime?.advance(clock.monotonicMs(), this.#caughtUpAgoMs);
+    this.#idleTime?.advance(clock.monotonicMs(), clock.nowMs(), this.#caughtUpAgoMs);
     let readyCount = inputs.length;
     let isIdling = false;
     let count = 0;

@@ -1,6 +1,7 @@
 /**
  * Lets event time advance without records (`idleTimeoutMs`). It stays that timeout behind the latest
  * record, plus the time for which no input has had one. So it never runs faster than the wall clock.
+ * Nor does it pass the wall clock: it reaches operators that a wrong timestamp has never reached.
  */
 import type { Incoming } from './incoming.ts';
 import type { Task } from './task.ts';
@@ -16,15 +17,21 @@ export class IdleTime {
   readonly #inputs: readonly Incoming[];
   readonly #timeoutMs: number;
   readonly #quiet = new Map<Incoming, { readonly count: number; readonly sinceMs: number }>();
+  readonly #reachedMs = new Map<Incoming, number>();
+  #floorMs: number;
   #lastMs = -Infinity;
 
   constructor(task: Task, inputs: readonly Incoming[], timeoutMs: number) {
     this.#task = task;
     this.#inputs = inputs;
     this.#timeoutMs = timeoutMs;
+    const { marks, environment } = task.state;
+    const markMs = marks.get(MARK) ?? -1;
+    this.#floorMs = markMs > environment.nowMs() ? -1 : markMs;
   }
 
-  advance(nowMs: number, caughtUpAgoMs: CaughtUp): void {
+  /** `nowMs` measures durations; `wallClockMs` is compared with timestamps. */
+  advance(nowMs: number, wallClockMs: number, caughtUpAgoMs: CaughtUp): void {
     const { environment, marks } = this.#task.state;
     // Time must not overtake records that wait for a call.
     if (Math.abs(nowMs - this.#lastMs) < environment.emitEveryMs || this.#task.isAwaiting) return;
@@ -33,17 +40,35 @@ export class IdleTime {
     this.#lastMs = nowMs;
     const inputs = this.#inputs;
     const quietMs = inputs.map((input) => this.#quietMs(input, nowMs, caughtUpAgoMs(input)));
-    const taskTimeMs = Math.max(...inputs.map((input) => input.partitionTimeMs));
-    if (taskTimeMs < 0) return;
+    const reachedMs = inputs.map((input) => this.#reached(input, wallClockMs));
+    const allQuietMs = Math.min(...quietMs);
+    const highestMs = Math.max(...inputs.map((input) => input.partitionTimeMs));
+    if (highestMs < 0) return;
+    const taskTimeMs = this.#isIdle(allQuietMs) ? highestMs : Math.max(...reachedMs);
+    const idleMs = Math.min(taskTimeMs + allQuietMs, wallClockMs);
     const times = new Map<string, number>();
-    for (const [index, { source, partitionTimeMs }] of inputs.entries()) {
-      const isIdle = (quietMs[index] ?? 0) >= this.#timeoutMs;
-      const latestMs = isIdle ? taskTimeMs + Math.min(...quietMs) : partitionTimeMs;
-      const timeMs = Math.max(Math.floor(latestMs - this.#timeoutMs), marks.get(MARK) ?? -1);
+    for (const [index, { source }] of inputs.entries()) {
+      const latestMs = this.#isIdle(quietMs[index] ?? 0) ? idleMs : (reachedMs[index] ?? -1);
+      const timeMs = Math.max(Math.floor(latestMs - this.#timeoutMs), this.#floorMs);
       times.set(source.name, Math.min(timeMs, times.get(source.name) ?? timeMs));
     }
-    marks.set(MARK, Math.min(...times.values()));
+    this.#floorMs = Math.min(...times.values());
+    marks.set(MARK, this.#floorMs);
     this.#task.advanceTime(times);
+  }
+
+  #isIdle(quietMs: number): boolean {
+    return quietMs > 0 && quietMs >= this.#timeoutMs;
+  }
+
+  /** The time of a busy input: that of its earliest recent record, so that an outlier does not count. */
+  #reached(input: Incoming, wallClockMs: number): number {
+    const { earliestRecentMs } = input;
+    if (earliestRecentMs !== Infinity && earliestRecentMs <= wallClockMs) {
+      this.#reachedMs.set(input, earliestRecentMs);
+      input.earliestRecentMs = Infinity;
+    }
+    return this.#reachedMs.get(input) ?? -1;
   }
 
   /** Time without a response from the broker does not count: records may have arrived there. */

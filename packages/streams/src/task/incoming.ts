@@ -62,6 +62,8 @@ export class Incoming implements Timed {
   readonly #waiting: InputRecords[] = [];
   /** The latest time of the partition so far. */
   partitionTimeMs = -1;
+  /** The earliest time among the records that were processed since `IdleTime` has reset it. */
+  earliestRecentMs = Infinity;
   /** The offset after all records that were added; -1 if unknown. The runtime sets it. */
   endOffset = -1;
   processedCount = 0;
@@ -134,6 +136,7 @@ export class Incoming implements Timed {
   /** Goes on to the next record. Whoever wants something of the first has taken it. */
   advance(): void {
     this.processedCount++;
+    if (this.timeMs < this.earliestRecentMs) this.earliestRecentMs = this.timeMs;
     this.partitionTimeMs = Math.max(this.partitionTimeMs, this.timeMs);
     this.#read();
   }

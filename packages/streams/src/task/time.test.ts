@@ -188,3 +188,50 @@ test('the dead letter of a record from the future has the present time, which br
     [['early', true]],
   );
 });
+
+const countsIn = (store: string, ignoredKey = '') =>
+  topologyOf((builder) =>
+    builder
+      .stream('in', texts)
+      .filter((_, key) => key !== ignoredKey)
+      .groupByKey()
+      .windowedBy(sessions)
+      .emitStrategy('on-window-close')
+      .count({ store })
+      .toStream()
+      .map((count, { key }) => [key, `${count}`])
+      .to('out', texts),
+  );
+
+for (const remedy of ['a new store', 'a filter'])
+  test(`idleness does not carry a time in the future past ${remedy}`, (t) =>
+    playApplication(async (application) => {
+      const { clock, report } = application.world;
+      const warn = t.mock.method(report, 'warn');
+      const options = { idleTimeoutMs: 2000, acceptedLosses: ['old'] };
+      await application.write('in', `bad=x@${clock.nowMs() + 3_000_000}`);
+      if (remedy === 'a new store') {
+        await application.write('in', 'lost=x');
+        await using _first = await application.start(countsIn('old'), options);
+        await clock.sleep(12_000);
+        assert.ok(warn.mock.calls.some(({ arguments: [text] }) => /late.*future/.test(text)));
+      }
+      await application.write('in', 'backlog=x');
+      await clock.sleep(20_000);
+      await using _second = await application.start(countsIn('new', 'bad'), options);
+      await clock.sleep(6000);
+      await application.write('in', 'live=x');
+      await clock.sleep(6000);
+      assert.equal(await application.read('out'), 'backlog=1 live=1');
+    }));
+
+test('a filtered time in the future does not make a backlog late', () => {
+  const { driver, pipe } = drive((input) => unanswered(input.filter((value) => value !== 'bad')), {
+    idleTimeoutMs: 1000,
+    nowMs: 100_000,
+  });
+  pipe(200_000, 'bad');
+  pipe(5000);
+  pipe(6000);
+  assert.equal(driver.droppedCount, 0);
+});

@@ -43,6 +43,8 @@ export class TopologyTestDriver implements Disposable {
   readonly #task: Task;
   readonly #global: Task;
   readonly #idleTime: IdleTime | undefined;
+  /** Without `nowMs`, the clock says nothing about which timestamps are in the future. */
+  readonly #isClockSet: boolean;
   readonly #written = new Map<string, WrittenRecord[]>();
   /** Output that has not yet been fed back to the topology's own sources. */
   #fresh: WrittenRecord[] = [];
@@ -60,6 +62,7 @@ export class TopologyTestDriver implements Disposable {
     this.#topology = topology;
     this.#applicationId = applicationId;
     this.#nowMs = nowMs;
+    this.#isClockSet = options.nowMs !== undefined;
     const environment = (): TaskEnvironment => ({
       applicationId,
       partition: 0,
@@ -151,7 +154,7 @@ export class TopologyTestDriver implements Disposable {
   advanceWallClock(byMs: number): void {
     this.#nowMs += byMs;
     this.#task.punctuateByWallClock();
-    this.#idleTime?.advance(this.#nowMs, () => 0);
+    this.#advanceIdleTime();
     this.#task.flush();
     this.#complete();
   }
@@ -250,10 +253,15 @@ export class TopologyTestDriver implements Disposable {
     this.#feedBack();
     while (this.#task.process()) {
       this.#task.punctuateByStreamTime();
-      this.#idleTime?.advance(this.#nowMs, () => 0);
+      this.#advanceIdleTime();
       this.#task.flush();
       this.#feedBack();
     }
+  }
+
+  #advanceIdleTime(): void {
+    const wallClockMs = this.#isClockSet ? this.#nowMs : Infinity;
+    this.#idleTime?.advance(this.#nowMs, wallClockMs, () => 0);
   }
 
   /** Feeds output back to the subtopologies that read it. */
