@@ -306,7 +306,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot read records from remote storage"
           description: "Consumers cannot read some remote records of a partition. Mostly, objects are missing or damaged."
-          runbook: "If `remote.log.storage.url` or a mount has changed, change it back. Otherwise restore the objects, and look for a lifecycle rule that deletes them. To give up these records and all before them, run `odradek delete-records TOPIC:PARTITION:OFFSET` with the offset after the last named one."
+          runbook: "If `remote.log.storage.url` or a mount has changed, change it back. Otherwise restore the objects, and look for a lifecycle rule that deletes them. To give up these records and all before them, run `odradek delete-records TOPIC:PARTITION:OFFSET`. The offset is that of the first record to keep."
       - alert: KafkaRemoteStoreNotShared
         expr: "odradek_remote_storage_unshared > 0"
         for: 5m

@@ -40,6 +40,8 @@ export class Scene implements AsyncDisposable {
   /** One for each node. */
   readonly disks: readonly string[];
   readonly certificates: string;
+  /** The directory of tiered storage. */
+  readonly store: string;
   readonly consoleUrl: string;
   /** The longest time that a diagnosis has taken. */
   slowestMs = 0;
@@ -49,6 +51,7 @@ export class Scene implements AsyncDisposable {
     await using stack = new AsyncDisposableStack();
     const disks = [1, 2, 3].map(() => temporaryFolder('disk'));
     const certificates = temporaryFolder('certificates');
+    const store = join(temporaryFolder('tier'), 'store');
     await createAuthority(certificates);
     await createCertificate(certificates, 365);
     const targets: string[] = [];
@@ -65,6 +68,8 @@ export class Scene implements AsyncDisposable {
       'ssl.keystore.location': join(certificates, 'node.store.pem'),
       'ssl.truststore.type': 'PEM',
       'ssl.truststore.location': join(certificates, 'ca.pem'),
+      'remote.log.storage.url': `file://${store}`,
+      'remote.log.manager.task.interval.ms': 2000,
       'offsets.topic.num.partitions': 3,
       'transaction.state.log.num.partitions': 3,
     });
@@ -79,14 +84,21 @@ export class Scene implements AsyncDisposable {
     const logFile = join(certificates, 'console.log');
     const child = startInBackground(join(root, 'bin/odradek'), args, { logFile });
     stack.defer(() => killGroup(child, 'SIGKILL'));
-    const parts = { cluster, client, traffic, prometheus, disks, certificates, consoleUrl };
+    const parts = { cluster, client, traffic, prometheus, disks, certificates, store, consoleUrl };
     return new Scene(parts, stack.move());
   }
 
   private constructor(
     parts: Pick<
       Scene,
-      'cluster' | 'client' | 'traffic' | 'prometheus' | 'disks' | 'certificates' | 'consoleUrl'
+      | 'cluster'
+      | 'client'
+      | 'traffic'
+      | 'prometheus'
+      | 'disks'
+      | 'certificates'
+      | 'store'
+      | 'consoleUrl'
     >,
     stack: AsyncDisposableStack,
   ) {
@@ -97,6 +109,7 @@ export class Scene implements AsyncDisposable {
     this.prometheus = parts.prometheus;
     this.disks = parts.disks;
     this.certificates = parts.certificates;
+    this.store = parts.store;
     this.consoleUrl = parts.consoleUrl;
     this.#stack = stack;
   }

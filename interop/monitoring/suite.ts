@@ -17,6 +17,7 @@ import { nodeIncidents } from './node-incidents.ts';
 import type { Prometheus } from './prometheus.ts';
 import { queriesOf } from './queries.ts';
 import { Scene } from './scene.ts';
+import { tierIncidents } from './tier-incidents.ts';
 
 export const monitoring: Suite = {
   name: 'monitoring',
@@ -46,7 +47,8 @@ async function runMonitoring(score: Score, { words, isNamed, all }: SuiteOptions
   );
   await score.check('healthy traffic raises nothing', () => scene.expectWell());
   const wanted = words.length > 0 ? words : isNamed || all ? [''] : shortRun;
-  for (const [name, incident] of Object.entries({ ...applicationIncidents, ...nodeIncidents })) {
+  const incidents = { ...applicationIncidents, ...tierIncidents, ...nodeIncidents };
+  for (const [name, incident] of Object.entries(incidents)) {
     if (!wanted.some((word) => name.includes(word))) continue;
     const failedBefore = score.failed;
     await score.check(name, async () => {

@@ -381,7 +381,7 @@ export const runbooks = {
       'Consumers cannot read some remote records of a partition. Mostly, objects are missing or damaged.',
     steps: [
       'If `remote.log.storage.url` or a mount has changed, change it back. Otherwise restore the objects, and look for a lifecycle rule that deletes them.',
-      'To give up these records and all before them, run `odradek delete-records TOPIC:PARTITION:OFFSET` with the offset after the last named one.',
+      'To give up these records and all before them, run `odradek delete-records TOPIC:PARTITION:OFFSET`. The offset is that of the first record to keep.',
     ],
   },
   RemoteStoreNotShared: {

@@ -8,6 +8,7 @@ import type {
   QuorumDescription,
   TopicPartition,
 } from '@odradek/client';
+import type { HealthGauge } from '@odradek/wire';
 import type { Problem } from '../runbooks.ts';
 
 export interface Patient {
@@ -48,6 +49,17 @@ export function textOf(affected: string | Affected): string {
 
 export function respondingIds({ brokers, silent }: Patient): number[] {
   return brokers.map(({ id }) => id).filter((id) => !silent.has(id));
+}
+
+export type BrokerGauge = HealthGauge & { readonly broker: number };
+
+/** Apache Kafka has none. */
+export async function gaugesOf(patient: Patient): Promise<BrokerGauge[]> {
+  const { admin, how } = patient;
+  const ofBrokers = respondingIds(patient).map(async (broker) =>
+    ((await admin.describeGauges(broker, how)) ?? []).map((gauge) => ({ ...gauge, broker })),
+  );
+  return (await Promise.all(ofBrokers)).flat();
 }
 
 const REQUESTS_AT_ONCE = 20;

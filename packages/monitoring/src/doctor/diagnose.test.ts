@@ -17,6 +17,7 @@ test('a check whose request fails is named as not checked, and a bug is not hidd
     { check: 'groups', reason: 'refused' },
   );
   assert.ok(!checked.includes('groups') && checked.includes('brokers'));
+  assert.ok(checked.includes('nodes') && !checked.includes('tiered storage'));
 
   listGroups.mock.mockImplementation(() => Promise.reject(new TypeError('a bug')));
   await assert.rejects(diagnose(admin), /a bug/);

@@ -2,7 +2,7 @@
 
 import { type Admin, ClientError, isBrokerError } from '@odradek/client';
 import { some } from '../moves/some.ts';
-import type { Patient, Symptoms } from './check.ts';
+import { gaugesOf, type Patient, type Symptoms } from './check.ts';
 import { checkBrokers, checkDisks, checkQuorum, checkReplicas } from './cluster-checks.ts';
 import { checkConnect } from './connect-check.ts';
 import { checkDamage } from './damage-check.ts';
@@ -13,6 +13,7 @@ import { checkNodes } from './node-check.ts';
 import { describePatient, outcomeOf, type PatientOptions } from './patient.ts';
 import { checkInternalTopics, checkRegistry, type Registry } from './service-checks.ts';
 import { checkThrottles } from './throttle-check.ts';
+import { checkTier } from './tier-check.ts';
 import { checkTransactions } from './transaction-check.ts';
 
 export interface DiagnoseOptions extends PatientOptions {
@@ -39,7 +40,7 @@ export interface Diagnosis {
 /** These rely on metadata that only an active controller keeps current. */
 const ofMetadata: ReadonlySet<string> = new Set(['brokers', 'replicas']);
 /** These leave out brokers that do not respond. */
-const ofEachBroker: ReadonlySet<string> = new Set(['disks', 'logs', 'nodes']);
+const ofEachBroker: ReadonlySet<string> = new Set(['disks', 'logs', 'nodes', 'tiered storage']);
 /** Brokers leave out of these what a user may not describe, and do not say so. */
 const ofVisible: ReadonlySet<string> = new Set([
   'replicas',
@@ -63,7 +64,9 @@ export async function examine(
     (found) => found.idleGroups,
     () => new Set<string>(),
   );
-  const checks: Readonly<Record<string, Promise<Symptoms>>> = {
+  const gauges = gaugesOf(patient);
+  // A check that does not apply to this cluster has no outcome, and is not listed.
+  const checks: Readonly<Record<string, Promise<Symptoms | undefined>>> = {
     brokers: checkBrokers(patient),
     quorum: checkQuorum(patient),
     replicas: checkReplicas(patient),
@@ -73,7 +76,8 @@ export async function examine(
     'internal topics': checkInternalTopics(patient),
     logs: checkDamage(patient),
     throttles: checkThrottles(patient),
-    nodes: checkNodes(patient),
+    nodes: gauges.then((all) => checkNodes(patient, all)),
+    'tiered storage': gauges.then((all) => checkTier(patient, all)),
     connectors: connect.then((found) => found.symptoms),
     ...(registry && { 'the schema registry': checkRegistry(registry) }),
   };
@@ -84,9 +88,10 @@ export async function examine(
   const notChecked: { check: string; reason: string }[] = [];
   for (const [index, check] of Object.keys(checks).entries()) {
     const outcome = outcomes[index];
+    if (outcome === undefined) continue;
     if (!(outcome instanceof ClientError)) {
       Object.assign(symptoms, outcome);
-      remarks.push(...(outcome?.remarks ?? []));
+      remarks.push(...(outcome.remarks ?? []));
     }
     const reason = outcome instanceof ClientError ? outcome.message : gapOf(check, patient);
     if (reason === undefined) checked.push(check);

@@ -1,24 +1,16 @@
 /** Checks what only a broker knows of itself: certificates, open files, and records that were set aside or missed. */
 
-import { type Patient, respondingIds, type Symptoms } from './check.ts';
-import { tierSymptoms } from './tier-check.ts';
+import type { BrokerGauge, Patient, Symptoms } from './check.ts';
 
 const EXPIRY_WARNING_MS = 14 * 86_400_000;
 const OPEN_FILES_SHARE_MAX = 0.9;
 
-export async function checkNodes(patient: Patient): Promise<Symptoms> {
-  const { admin, how, nowMs } = patient;
-  const ofBrokers = respondingIds(patient).map(async (broker) =>
-    ((await admin.describeGauges(broker, how)) ?? []).map((gauge) => ({ ...gauge, broker })),
-  );
-  const gauges = (await Promise.all(ofBrokers)).flat();
+export function checkNodes({ nowMs }: Patient, gauges: readonly BrokerGauge[]): Symptoms {
   const named = (wanted: string) => gauges.filter(({ name }) => name === wanted);
   const valueOf = (name: string, id: number): number =>
     named(name).find(({ broker }) => broker === id)?.value ?? Number.NaN;
-  const place = ({ subject, broker }: (typeof gauges)[number]): string =>
-    `${subject} on broker ${broker}`;
+  const place = ({ subject, broker }: BrokerGauge): string => `${subject} on broker ${broker}`;
   return {
-    ...(await tierSymptoms(patient, gauges)),
     CertificateExpires: named('odradek_tls_certificate_expiry_seconds')
       .filter(({ value }) => value * 1000 - nowMs < EXPIRY_WARNING_MS)
       .map((each) => `${place(each)}, at ${new Date(each.value * 1000).toISOString()}`),

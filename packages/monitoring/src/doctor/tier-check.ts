@@ -1,21 +1,20 @@
 /** Names what fails in tiered storage, and how long the disks last without it. */
-import type { HealthGauge } from '@odradek/wire';
-import type { Patient, Symptoms } from './check.ts';
+import type { Affected, BrokerGauge, Patient, Symptoms } from './check.ts';
 
-type BrokerGauge = HealthGauge & { readonly broker: number };
-
+const PREFIX = 'odradek_remote_storage_';
 const units = [
   ['days', 86_400],
   ['hours', 3600],
   ['minutes', 60],
 ] as const;
 
-export async function tierSymptoms(
+/** `undefined` if no broker tells of tiered storage. */
+export async function checkTier(
   { admin, how }: Pick<Patient, 'admin' | 'how'>,
   gauges: readonly BrokerGauge[],
-): Promise<Symptoms> {
-  const named = (kind: string) =>
-    gauges.filter(({ name }) => name === `odradek_remote_storage_${kind}`);
+): Promise<Symptoms | undefined> {
+  if (!gauges.some(({ name }) => name.startsWith(PREFIX))) return undefined;
+  const named = (kind: string) => gauges.filter(({ name }) => name === PREFIX + kind);
   const text = ({ broker, subject }: BrokerGauge): string => `broker ${broker}: ${subject}`;
   // The failures of one broker mostly have one cause.
   const failing = new Map(
@@ -44,7 +43,20 @@ export async function tierSymptoms(
     RemoteStorageFails: [...failing.values()]
       .toReversed()
       .map((each) => `${text(each)} (${outlookOf(each.broker)})`),
-    RemoteRecordsUnreadable: named('unreadable').map(text),
+    RemoteRecordsUnreadable: named('unreadable').map((each) => ({
+      text: text(each),
+      names: namesIn(each.subject),
+    })),
     RemoteStoreNotShared: named('unshared').map(text),
   };
+}
+
+/** Only a reason that names lost offsets gets a command that deletes records. */
+function namesIn(reason: string): Affected['names'] {
+  const [, topic, partition, last] =
+    /^([\w.-]+)-(\d+), offsets \d+ to (\d+): /.exec(reason) ??
+    /^([\w.-]+)-(\d+): .* lacks (?:offset|offsets \d+ to) (\d+)$/.exec(reason) ??
+    [];
+  if (topic === undefined) return {};
+  return { TOPIC: topic, PARTITION: Number(partition), OFFSET: Number(last) + 1 };
 }
