@@ -1,11 +1,13 @@
 /** Three nodes with traffic, as the person on call sees them: well, with a node down, and without a quorum. */
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@odradek/client';
 import type { Browser } from 'playwright-core';
 import { type NodeCluster, startCluster } from '../harness/brokers/cluster.ts';
+import { temporaryFolder } from '../harness/programs/cache.ts';
 import { freePort } from '../harness/programs/ports.ts';
 import { countOrders } from './shop.ts';
 import { type Checks, Visitor } from './visitor.ts';
@@ -21,13 +23,18 @@ export async function checkOnCall(score: Checks, browser: Browser): Promise<void
   ];
   await using cluster = await startCluster({
     kind: 'odradek',
-    properties: { 'auto.replica.rebalance.enable': 'false' },
+    properties: {
+      'auto.replica.rebalance.enable': 'false',
+      'remote.log.storage.url': `file://${temporaryFolder('tier')}`,
+      'remote.log.manager.task.interval.ms': 1000,
+    },
     propertiesOf: (id) =>
       id === 1 ? { 'console.listener': url, 'connect.listener': connect } : {},
   });
   const recorded = delay(RECORDING_MS);
   await using client = new Client({ bootstrapServers: cluster.bootstrap, logLevel: 'error' });
   await createTopics(client);
+  await createTieredTopic(client);
   using traffic = sendOrders(client);
   await using app = countOrders(cluster.bootstrap);
   app.run().catch((error: unknown) => score.fail('the Streams application', String(error)));
@@ -85,6 +92,14 @@ const well: Record<string, (visitor: Visitor) => Promise<void>> = {
     await visitor.inspect('three-offsets');
   },
 
+  async 'a tiered topic has a local and a remote size'(visitor) {
+    await visitor.go('topics/history?tab=partitions');
+    await visitor.sees(/Local size\s*5\.3 MiB\s*Remote size\s*3\.5 MiB/);
+    await visitor.inspect('three-tiered');
+    await visitor.go('topics');
+    await visitor.sees('remote: 3.5 MiB');
+  },
+
   async 'moves a partition'(visitor) {
     await visitor.go('topics/clicks?tab=partitions');
     await visitor.act('Move clicks-0', { Brokers: '2' }, 'Move');
@@ -111,6 +126,9 @@ const failing: Record<string, (visitor: Visitor, cluster: NodeCluster) => Promis
     await visitor.go('topics');
     await visitor.seesRow({ Topic: 'clicks', Status: 'Offline', Messages: '≥ 2,000 incomplete' });
     await visitor.inspect('down-topics');
+    await visitor.go('topics/history?tab=partitions');
+    await visitor.sees(/Remote size\s*≥ 2\.3 MiB incomplete/);
+    await visitor.inspect('down-tiered');
     await visitor.go('flow');
     await visitor.sees('incomplete');
     await visitor.inspect('down-flow');
@@ -133,10 +151,16 @@ const failing: Record<string, (visitor: Visitor, cluster: NodeCluster) => Promis
     await visitor.go('topics');
     await visitor.seesRow({ Topic: 'orders', Status: 'Unknown' });
     await visitor.inspect('lost-topics');
-    for (const path of ['connect', 'connect/archive']) {
+    for (const path of [
+      'connect',
+      'connect/archive',
+      'flow',
+      'cluster/2',
+      'topics/orders?tab=partitions',
+    ]) {
       await visitor.go(path);
       await visitor.sees('Possibly stale: the controller quorum has no leader');
-      await visitor.inspect(`lost-${path.replace('/', '-')}`);
+      await visitor.inspect(`lost-${path.replaceAll(/\W/g, '-')}`);
     }
   },
 };
@@ -170,6 +194,19 @@ async function createTopics(client: Client): Promise<void> {
       group,
       [0, 1, 2].map((partition) => ({ topic, partition, offset: 0 })),
     );
+}
+
+/** Each record fills a segment, and each partition uploads two of its three. */
+async function createTieredTopic(client: Client): Promise<void> {
+  const configs = {
+    'remote.storage.enable': 'true',
+    'segment.bytes': '1048576',
+    'min.insync.replicas': '1',
+  };
+  await client.admin().createTopics([{ name: 'history', assignments: [[1], [2], [3]], configs }]);
+  await using producer = client.producer();
+  for (let n = 0; n < 9; n++)
+    await producer.send({ topic: 'history', partition: n % 3, value: randomBytes(600 * 1024) });
 }
 
 function sendOrders(client: Client): Disposable {

@@ -67,6 +67,33 @@ export const tasks: Record<string, (visitor: Visitor, client: Client) => Promise
     await visitor.sees('Delete: done');
   },
 
+  async 'a dialog does not act on a topic that was recreated behind it'(visitor, client) {
+    const admin = client.admin();
+    let partitions = 10;
+    const create = async (): Promise<void> => {
+      await admin.createTopics([{ name: 'drafts', partitions: ++partitions }]);
+      await using producer = client.producer();
+      await producer.send({ topic: 'drafts', partition: 0, value: 'draft' });
+    };
+    await create();
+    for (const [search, opener, button, fields] of [
+      ['', 'Replay', 'Send', { Messages: 'all', 'Send to': 'returns' }],
+      ['', 'Send message', 'Send message', {}],
+      ['?message=0-0', 'Send again', 'Send again', {}],
+      ['?tab=partitions', 'Move drafts-0', 'Move', {}],
+    ] as const) {
+      await visitor.go(`topics/drafts${search}`);
+      await visitor.press(opener);
+      await admin.deleteTopics(['drafts']);
+      await create();
+      await visitor.page.locator('.figures').getByText(`${partitions}`, { exact: true }).waitFor();
+      await visitor.submit(button, fields);
+      await visitor.sees(/drafts was deleted and recreated/);
+      await visitor.press('Close');
+    }
+    await admin.deleteTopics(['drafts']);
+  },
+
   async 'sorts tables, and is warned of deleting the schemas'(visitor) {
     const firstCell = visitor.page.locator('main td').first();
     await visitor.go('groups?filter=ing');
@@ -197,6 +224,9 @@ export async function connectTask(visitor: Visitor, folder: string): Promise<voi
   const file = join(folder, 'lines.txt');
   writeFileSync(file, 'a line from a file\n');
   await visitor.go('connect?tab=plugins');
+  // Two plugins are called JdbcSinkConnector.
+  await visitor.sees('io.confluent.connect.jdbc');
+  await visitor.inspect('plugins');
   await visitor.page.getByRole('link', { name: /Set up .*File.*Source/ }).click();
   await visitor.submit('Save connector', { 'name (required)': 'lines' });
   await visitor.sees(/topic: /);

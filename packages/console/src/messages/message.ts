@@ -32,6 +32,8 @@ export const messageQuery = z.object({
     z.object({
       /** By default, the one that each dead letter names. */
       topic: z.optional(z.string().check(z.minLength(1))),
+      /** The id of the topic in which the user chose the messages. */
+      sourceId: z.optional(z.string()),
       /** Only these messages. */
       places: z.optional(z.array(z.object({ partition: offset, offset })).check(z.maxLength(200))),
       dropsErrorHeaders: z.optional(z.boolean()),

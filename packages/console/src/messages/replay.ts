@@ -2,6 +2,7 @@
 import type { ProducerRecord } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
 import { LRUCache } from 'lru-cache';
+import { demandSameTopic } from '../sessions/same-topic.ts';
 import type { Session } from '../sessions/session.ts';
 import { errorHeader, originOf } from './dead-letters.ts';
 import type { Content, Message, MessageQuery, Progress, Replayed } from './message.ts';
@@ -20,11 +21,12 @@ const TOPICS_MAX = 1000;
 export async function* replay(
   scanner: Scanner,
   ranges: readonly Range[],
-  { from, replay: options = {} }: MessageQuery,
+  { topic: source, from, replay: options = {} }: MessageQuery,
   session: Session,
 ): AsyncGenerator<Step> {
   if (from === 'live')
     throw new HttpError(422, 'A live view cannot be replayed. Choose a range of messages.');
+  await demandSameTopic(session.admin, source, options.sourceId);
   await using producer = openProducer(session);
   const partitionCounts = new LRUCache<string, Promise<number>>({
     max: TOPICS_MAX,

@@ -13,10 +13,10 @@ import * as z from 'zod/mini';
 import { isQuorumLost, probeBrokers } from '../figures/brokers.ts';
 import { briefly, sumOf } from '../figures/partial.ts';
 import { partitionsIn } from '../figures/partitions.ts';
+import { demandSameTopic, topicId } from '../sessions/same-topic.ts';
 import { connectionOf } from './advice.ts';
 import { change, demandAlter, index, name, query } from './operation.ts';
 import { pageOf, paging } from './paging.ts';
-import { demandSameTopic, topicId } from './same-topic.ts';
 
 const resource = { type: z.enum(['topic', 'broker', 'group']), name };
 

@@ -8,6 +8,7 @@ import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { briefly, ifUnavailable, sumOf } from '../figures/partial.ts';
 import { BALANCE_MOVES_MAX, planFor } from '../moves/plans.ts';
+import { demandSameTopic, topicId } from '../sessions/same-topic.ts';
 import { clientOptionsOf } from '../sessions/session.ts';
 import { connectedTexts } from './advice.ts';
 import { change, demandAlter, index, name, query } from './operation.ts';
@@ -21,6 +22,7 @@ const goal = z.union([
   z.object({
     type: z.literal('partition'),
     topic: name,
+    topicId,
     partition: index,
     replicas: z.array(index),
   }),
@@ -49,6 +51,7 @@ export const moveOperations = {
     async ({ goal, bytesPerSecond }, { admin, slowAdmin, signal, mover, options, user }) => {
       await demandAlter(admin, 'Moving partitions');
       const { moves, refusals } = await planFor(slowAdmin, goal, signal);
+      if (goal.type === 'partition') await demandSameTopic(admin, goal.topic, goal.topicId);
       if (refusals.length > 0)
         throw new HttpError(409, connectedTexts(refusals, options).join('\n'));
       mover.start(clientOptionsOf(options, user?.sasl), { goal, moves, bytesPerSecond });

@@ -234,7 +234,11 @@ test('a change that was meant for a topic spares a new one of the same name', as
   await operations.deleteTopic.run({ topic, topicId }, root);
   const newId = await create();
   const setting = { type: 'topic', name: topic, setting: 'retention.ms', value: '1' } as const;
+  const text = { encoding: 'text', text: 'late' } as const;
+  const place = { topic, topicId, partition: 0 };
   for (const change of [
+    () => operations.produce.run({ ...place, key: text, value: text, headers: [] }, root),
+    () => operations.startMoves.run({ goal: { type: 'partition', ...place, replicas: [1] } }, root),
     () => operations.deleteTopic.run({ topic, topicId }, root),
     () => operations.emptyTopic.run({ topic, topicId }, root),
     () => operations.addPartitions.run({ name: topic, count: 2, topicId }, root),

@@ -5,6 +5,7 @@ import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { content, encodeRecord, registryOf } from '../messages/encoder.ts';
 import { openProducer } from '../messages/producer.ts';
+import { demandSameTopic, topicId } from '../sessions/same-topic.ts';
 import { change, index, name, query } from './operation.ts';
 
 const header = z.object({ key: z.string(), value: content });
@@ -14,12 +15,14 @@ export const recordOperations = {
   produce: change(
     {
       topic: name,
+      topicId,
       partition: z.optional(index),
       key: content,
       value: content,
       headers: z.array(header),
     },
-    async ({ topic, partition, key, value, headers }, session) => {
+    async ({ topic, topicId, partition, key, value, headers }, session) => {
+      await demandSameTopic(session.admin, topic, topicId);
       // A producer would wait for a missing topic or partition to appear.
       const { length } = await partitionsOf(session.admin, [topic]);
       if ((partition ?? 0) >= length)

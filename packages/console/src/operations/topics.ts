@@ -11,9 +11,9 @@ import { measureTopics } from '../figures/topics.ts';
 import { chartOf, readings } from '../history/charts.ts';
 import { keys } from '../history/sample.ts';
 import { Mask } from '../messages/mask.ts';
+import { demandSameTopic, topicId } from '../sessions/same-topic.ts';
 import { change, index, name, query } from './operation.ts';
 import { measuredPageOf, pageOf, paging } from './paging.ts';
-import { demandSameTopic, topicId } from './same-topic.ts';
 import { lossOf } from './service-topics.ts';
 
 /** Before Kafka 2.8, topics have no ids. */

@@ -71,15 +71,15 @@ export function Sum({
 }) {
   if (of === undefined || !isPartial) return <>{format(of)}</>;
   return (
-    <>
-      ≥ {format(of)}{' '}
+    <span class="partial">
+      <span>≥ {format(of)}</span>{' '}
       <span
         class="badge warning"
         title="This leaves out what is offline, did not answer, or has no committed offset."
       >
         incomplete
       </span>
-    </>
+    </span>
   );
 }
 

@@ -141,7 +141,7 @@ export function Dialog({
 
 interface ActionProps<Target> extends Omit<FormProps, 'submit'> {
   /** Identifies what is changed. The page goes on refreshing, so `submit` gets it as it was on opening. */
-  readonly target?: Target;
+  readonly target?: Target | undefined;
   readonly submit: (values: Values, target: Target | undefined) => Promise<unknown>;
   readonly title?: string;
   readonly isAllowed?: boolean;

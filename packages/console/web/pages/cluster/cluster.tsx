@@ -4,6 +4,7 @@ import { Loaded } from '../../components/facts.tsx';
 import { bytes, count, time } from '../../components/format.ts';
 import { Action } from '../../components/forms.tsx';
 import { Badge, Empty, Figures, Heading, LinkTo, Tabs } from '../../components/layout.tsx';
+import { ReplicaStates } from '../../components/outage.tsx';
 import { Settings } from '../../components/settings.tsx';
 import { Filter, Table } from '../../components/table.tsx';
 import { call } from '../../state/api.ts';
@@ -37,7 +38,11 @@ export function Broker({ name }: { name: string }) {
       <BrokerFigures broker={Number(name)} />
       <Tabs
         of={{
-          Replicas: <Replicas broker={Number(name)} />,
+          Replicas: (
+            <ReplicaStates>
+              <Replicas broker={Number(name)} />
+            </ReplicaStates>
+          ),
           Settings: may(session, 'describe_configs') && (
             <Settings type="broker" name={name} mayAlter={may(session, 'alter_configs')} />
           ),

@@ -156,18 +156,26 @@ function Preview({ goal }: { goal: Goal }) {
 
 export function MovePartition({
   topic,
+  topicId,
   partition,
   replicas,
 }: {
   topic: string;
+  topicId: string | undefined;
   partition: number;
   replicas: readonly number[];
 }) {
-  const move = async (values: Values): Promise<string> => {
+  const move = async (values: Values, openedId: string | undefined): Promise<string> => {
     if (!/^\d+(\s*,\s*\d+)*$/.test(values('replicas').trim()))
       throw new Error('Brokers must be ids with commas between them, such as 1, 2, 3.');
     return start(
-      { type: 'partition', topic, partition, replicas: values('replicas').split(',').map(Number) },
+      {
+        type: 'partition',
+        topic,
+        topicId: openedId,
+        partition,
+        replicas: values('replicas').split(',').map(Number),
+      },
       values,
     );
   };
@@ -176,6 +184,7 @@ export function MovePartition({
       label="Move"
       title={`Move ${topic}-${partition}`}
       isAllowed={may(useSession(), 'alter')}
+      target={topicId}
       submit={move}
     >
       <Field

@@ -101,7 +101,17 @@ function Plugins() {
           of="plugins"
           rows={rows.map((row) => ({ ...row, name: row.class.split('.').at(-1) }))}
           columns={[
-            ['Plugin', 'name', (row) => <strong title={row.class}>{row.name}</strong>],
+            [
+              'Plugin',
+              'name',
+              (row) => (
+                <>
+                  <strong>{row.name}</strong>
+                  <small>{row.class.split('.').slice(0, -1).join('.')}</small>
+                </>
+              ),
+              'wide',
+            ],
             ['Type', 'type', (row) => <Badge text={row.type} />],
             ['Version', 'version', (row) => row.version],
             [

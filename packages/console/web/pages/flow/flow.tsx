@@ -2,6 +2,7 @@
 import { Lag, Loaded, waitText } from '../../components/facts.tsx';
 import { count, rate } from '../../components/format.ts';
 import { Badge, Empty, Heading, LinkTo, type Parent } from '../../components/layout.tsx';
+import { StaleInOutage } from '../../components/outage.tsx';
 import { Filter } from '../../components/table.tsx';
 import type { Output } from '../../state/api.ts';
 import { useQuery } from '../../state/hooks.ts';
@@ -24,41 +25,43 @@ export function Flow() {
     <>
       <Heading title="Flow" about="Where data comes from, and who reads it." />
       <Filter label="Filter by any name" />
-      <Loaded answer={useQuery('flow', { filter: parameter('filter') }, 5000)}>
-        {(flows) => (
-          <>
-            {flows.connectError && (
-              <p class="notice warning">Connectors are missing. {flows.connectError}</p>
-            )}
-            {flows.unknownCount > 0 && (
-              <p class="notice warning">
-                Groups that are missing because their offsets cannot be fetched:{' '}
-                {count(flows.unknownCount)}
-              </p>
-            )}
-            {flows.topics.length === 0 ? (
-              <Empty
-                title="Nothing to show"
-                text="A topic appears when a connector writes it or a group reads it, or when the filter matches its name."
-              />
-            ) : (
-              <FlowMap {...flows} />
-            )}
-            {flows.unplaced.map(({ name, state }) => (
-              <div key={name} class="row">
-                <LinkTo section="connect" name={name} />
-                <Badge text={state} />
-                <span class="muted">is not on the map, because its topics are not known.</span>
-              </div>
-            ))}
-            <small>
-              {flows.omittedCount > 0 &&
-                `${count(flows.omittedCount)} more do not fit; use the filter. `}
-              Brokers do not know which topics a producer or a Streams application writes.
-            </small>
-          </>
-        )}
-      </Loaded>
+      <StaleInOutage effect="A connector or group may be missing, or be shown as running although no data flows.">
+        <Loaded answer={useQuery('flow', { filter: parameter('filter') }, 5000)}>
+          {(flows) => (
+            <>
+              {flows.connectError && (
+                <p class="notice warning">Connectors are missing. {flows.connectError}</p>
+              )}
+              {flows.unknownCount > 0 && (
+                <p class="notice warning">
+                  Groups that are missing because their offsets cannot be fetched:{' '}
+                  {count(flows.unknownCount)}
+                </p>
+              )}
+              {flows.topics.length === 0 ? (
+                <Empty
+                  title="Nothing to show"
+                  text="A topic appears when a connector writes it or a group reads it, or when the filter matches its name."
+                />
+              ) : (
+                <FlowMap {...flows} />
+              )}
+              {flows.unplaced.map(({ name, state }) => (
+                <div key={name} class="row">
+                  <LinkTo section="connect" name={name} />
+                  <Badge text={state} />
+                  <span class="muted">is not on the map, because its topics are not known.</span>
+                </div>
+              ))}
+              <small>
+                {flows.omittedCount > 0 &&
+                  `${count(flows.omittedCount)} more do not fit; use the filter. `}
+                Brokers do not know which topics a producer or a Streams application writes.
+              </small>
+            </>
+          )}
+        </Loaded>
+      </StaleInOutage>
     </>
   );
 }
@@ -116,8 +119,8 @@ function FlowMap({ sources, topics, readers }: Flows) {
             name={box.name}
             state={box.state}
           >
-            {kinds[box.type] ?? 'Group'} · {rate(box.rate)}/s · lag <Lag {...box} />
-            {Boolean(box.waitMs) && ` (${waitText(box)})`}
+            {kinds[box.type] ?? 'Group'} · lag <Lag {...box} />
+            {Boolean(box.waitMs) && ` (${waitText(box)})`} · {rate(box.rate)}/s
             <span class="unseen">, reads {box.topics.join(', ')}</span>
           </Box>
         ))}

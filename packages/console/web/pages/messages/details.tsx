@@ -16,15 +16,14 @@ const OPEN_LENGTH_MAX = 5000;
 const OPEN_DEPTH = 8;
 const TEXT_LENGTH_AT_ONCE = 20_000;
 
-export function Details({
-  query,
-  place,
-  mayResend,
-}: {
-  query: Query;
-  place: string;
-  mayResend: boolean;
-}) {
+interface Props {
+  readonly query: Query;
+  readonly topicId: string | undefined;
+  readonly place: string;
+  readonly mayResend: boolean;
+}
+
+export function Details({ query, topicId, place, mayResend }: Props) {
   const [partition = 0, at = 0] = place.split('-').map(Number);
   const { messages, isRunning, error, warning } = useReading({
     ...query,
@@ -45,6 +44,11 @@ export function Details({
       onClose={() => setParameters({ message: '' })}
     >
       <Failure error={error} />
+      {!message && isRunning && (
+        <div class="loading" role="status">
+          Loading…
+        </div>
+      )}
       {!message && !isRunning && !error && (
         <Empty
           title="There is no message at this offset"
@@ -60,7 +64,7 @@ export function Details({
             {message.isMasked ? (
               <span class="badge">masked</span>
             ) : (
-              mayResend && <Produce topic={query.topic} original={message} />
+              mayResend && <Produce topic={query.topic} topicId={topicId} original={message} />
             )}
           </div>
           <Part title="Key" content={message.key} />

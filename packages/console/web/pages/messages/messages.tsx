@@ -18,19 +18,18 @@ import { SearchForm } from './search-form.tsx';
 
 const CELL_LENGTH_MAX = 200;
 
-export function Messages({
-  topic,
-  mayResend = false,
-  fields = [],
-}: {
-  topic: string;
-  mayResend?: boolean;
-  fields?: readonly string[];
-}) {
+interface Props {
+  readonly topic: string;
+  readonly topicId?: string | undefined;
+  readonly mayResend?: boolean;
+  readonly fields?: readonly string[];
+}
+
+export function Messages({ topic, topicId, mayResend = false, fields = [] }: Props) {
   const query = currentQuery(topic);
   const chosen = parameter('columns') ? parameter('columns').split('\n') : fields;
   const [columns, setColumns] = useState(chosen);
-  const reading = useReading({ ...query, columns: [...columns] });
+  const reading = useReading({ ...query, columns: [...columns] }, topicId);
   const { messages, isRunning, next } = reading;
   const isLive = query.from === 'live';
   useEvent(events, 'change', () => isLive || reading.restart());
@@ -69,7 +68,7 @@ export function Messages({
         )}
         <ColumnPicker messages={messages} chosen={chosen} />
         <Export query={query} />
-        {!isReadOnly && <Replay query={query} messages={messages} />}
+        {!isReadOnly && <Replay query={query} topicId={topicId} messages={messages} />}
       </div>
       <Failure error={reading.error} />
       {reading.warning && <p class="notice warning">{reading.warning}</p>}
@@ -83,7 +82,12 @@ export function Messages({
       )}
       <Pager query={query} next={next} />
       {parameter('message') && (
-        <Details query={query} place={parameter('message')} mayResend={mayResend} />
+        <Details
+          query={query}
+          topicId={topicId}
+          place={parameter('message')}
+          mayResend={mayResend}
+        />
       )}
     </>
   );

@@ -27,10 +27,12 @@ const encodings: Record<Encoded['encoding'], string> = {
   null: 'Null',
 };
 
-export function Produce({ topic, original }: Props) {
-  const send = async (values: Values): Promise<string> => {
+export function Produce({ topic, topicId, original }: Props & { topicId: string | undefined }) {
+  const send = async (values: Values, openedId: string | undefined): Promise<string> => {
+    const destination = values('topic') || topic;
     const { partition, offset } = await call('produce', {
-      topic: values('topic') || topic,
+      topic: destination,
+      topicId: destination === topic ? openedId : undefined,
       partition: numberIn(values('partition')),
       key: partIn(values, 'key', original),
       value: partIn(values, 'value', original),
@@ -40,7 +42,12 @@ export function Produce({ topic, original }: Props) {
     return `Sent to partition ${partition}, offset ${offset}`;
   };
   return (
-    <Action label={original ? 'Send again' : 'Send message'} tone="primary" submit={send}>
+    <Action
+      label={original ? 'Send again' : 'Send message'}
+      tone="primary"
+      target={topicId}
+      submit={send}
+    >
       <Fields topic={topic} original={original} />
     </Action>
   );

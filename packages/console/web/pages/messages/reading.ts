@@ -39,10 +39,11 @@ export function cursorText(next: Progress['next'] = {}): string {
     .join('_');
 }
 
-export function useReading(query: Query) {
+/** Reads again when `topicId` changes, since the topic was then recreated. */
+export function useReading(query: Query, topicId?: string) {
   const [reading, setReading] = useState(begun);
   const [round, setRound] = useState(0);
-  const stopping = useMemo(() => new AbortController(), [JSON.stringify(query), round]);
+  const stopping = useMemo(() => new AbortController(), [JSON.stringify(query), topicId, round]);
   const end = (outcome = {}): void =>
     setReading((last) => ({ ...last, ...outcome, isRunning: false }));
   useLayoutEffect(() => {

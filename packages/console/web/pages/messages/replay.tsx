@@ -11,6 +11,7 @@ import type { Query } from './reading.ts';
 
 interface Props {
   readonly query: Query;
+  readonly topicId: string | undefined;
   readonly messages: readonly Message[];
 }
 
@@ -18,28 +19,28 @@ type Outcome = Partial<Progress> & { readonly isRunning: boolean; readonly error
 
 const PREVIEW_LENGTH = 100;
 
-export function Replay({ query, messages }: Props) {
+export function Replay({ query, topicId, messages }: Props) {
   // The list stays as it was when the dialog was opened.
-  const [listed, setListed] = useState<readonly Message[]>();
+  const [listed, setListed] = useState<Omit<Props, 'query'>>();
   return (
     <>
       <button
         type="button"
         disabled={query.from === 'live' || messages.every((each) => each.isMasked)}
-        onClick={() => setListed(messages)}
+        onClick={() => setListed({ topicId, messages })}
       >
         Replay
       </button>
       {listed && (
         <Dialog title="Replay" onClose={() => setListed(undefined)}>
-          <ReplayForm query={query} messages={listed} />
+          <ReplayForm query={query} {...listed} />
         </Dialog>
       )}
     </>
   );
 }
 
-function ReplayForm({ query, messages }: Props) {
+function ReplayForm({ query, topicId, messages }: Props) {
   const [scope, setScope] = useState('selected');
   const [outcome, setOutcome] = useState<Outcome>();
   const [stopping] = useState(() => new AbortController());
@@ -53,6 +54,7 @@ function ReplayForm({ query, messages }: Props) {
       throw new Error('Select at least one message.');
     const replay = {
       topic: values('topic').trim() || undefined,
+      sourceId: topicId,
       places: scope === 'selected' ? places : undefined,
       dropsErrorHeaders: values('errorHeaders') === 'drop',
     };

@@ -4,6 +4,7 @@ import { Loaded, Sum } from '../../components/facts.tsx';
 import { bytes, count, rate } from '../../components/format.ts';
 import { Action, Field } from '../../components/forms.tsx';
 import { Badge, Card, Empty, Figures, Heading, LinkTo, Tabs } from '../../components/layout.tsx';
+import { ReplicaStates } from '../../components/outage.tsx';
 import { Settings } from '../../components/settings.tsx';
 import { type Column, Table } from '../../components/table.tsx';
 import { call, type Output } from '../../state/api.ts';
@@ -45,7 +46,11 @@ export function Topic({ name }: { name: string }) {
             <Tabs
               of={{
                 Messages: may(topic, 'read') ? (
-                  <Messages topic={name} mayResend={may(topic, 'write') && !topic.isMasked} />
+                  <Messages
+                    topic={name}
+                    topicId={topic.id}
+                    mayResend={may(topic, 'write') && !topic.isMasked}
+                  />
                 ) : (
                   <Empty
                     title="You may not read this topic"
@@ -57,7 +62,9 @@ export function Topic({ name }: { name: string }) {
                     <Card title="Messages per second">
                       <Chart points={topic.chart} />
                     </Card>
-                    <Partitions name={name} topic={topic} />
+                    <ReplicaStates>
+                      <Partitions name={name} topic={topic} />
+                    </ReplicaStates>
                   </>
                 ),
                 Consumers: <Consumers topic={name} />,
@@ -129,7 +136,7 @@ function TopicActions({ name, topic }: TopicProps) {
           hint="Partitions cannot be removed, and keys will map to other partitions than before. A Streams application with state stops until it is adapted."
         />
       </Action>
-      {may(topic, 'write') && <Produce topic={name} />}
+      {may(topic, 'write') && <Produce topic={name} topicId={topic.id} />}
     </>
   );
 }
@@ -140,7 +147,7 @@ function Partitions({ name, topic }: TopicProps) {
   const move: Column<(typeof topic.partitions.rows)[number]> = [
     'Actions',
     undefined,
-    (row) => <MovePartition {...row} />,
+    (row) => <MovePartition {...row} topicId={topic.id} />,
     'actions',
   ];
   return (
@@ -168,7 +175,7 @@ function Partitions({ name, topic }: TopicProps) {
         ['In sync', 'inSyncReplicas', (row) => row.inSyncReplicas.join(', ')],
         ['First offset', '-start', (row) => count(row.start), 'number'],
         ['End offset', '-end', (row) => count(row.end), 'number'],
-        ['Size', '-bytes', (row) => bytes(row.bytes), 'number'],
+        [topic.remote ? 'Local size' : 'Size', '-bytes', (row) => bytes(row.bytes), 'number'],
         ...(mayMove ? [move] : []),
       ]}
     />

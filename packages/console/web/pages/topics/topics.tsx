@@ -51,12 +51,7 @@ export function Topics() {
               ['Status', '-severity', ({ status }) => <Badge text={status} />],
               ['Messages', '-messageCount', (row) => <MessageCount {...row} />, 'number'],
               ['Messages/s', '-rate', (row) => rate(row.rate), 'number'],
-              [
-                'Size',
-                '-bytes',
-                (row) => <Sum of={row.bytes} isPartial={row.isSizePartial} format={bytes} />,
-                'number',
-              ],
+              ['Size', '-bytes', (row) => <Size {...row} />, 'number'],
               ['Retention', '-retentionMs', (row) => <Retention {...row} />],
               ['Partitions', '-partitionCount', (row) => count(row.partitionCount), 'number'],
               ['Replicas', '-replicationFactor', (row) => row.replicationFactor, 'number'],
@@ -160,4 +155,17 @@ async function create(values: Values): Promise<void> {
     ),
   });
   location.assign(link(['topics', name]));
+}
+
+function Size({ remote, ...topic }: Output<'topics'>['rows'][number]) {
+  return (
+    <>
+      <Sum of={topic.bytes} isPartial={topic.isSizePartial} format={bytes} />
+      {remote && (
+        <small>
+          remote: <Sum of={remote.bytes} isPartial={remote.isPartial} format={bytes} />
+        </small>
+      )}
+    </>
+  );
 }

@@ -2,10 +2,9 @@
 import type { Admin } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
-import { name } from './operation.ts';
 
 /** Of the topic that the user saw when the dialog was opened. */
-export const topicId = z.optional(name);
+export const topicId = z.optional(z.string().check(z.minLength(1)));
 
 export async function demandSameTopic(
   admin: Admin,
