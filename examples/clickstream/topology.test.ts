@@ -19,3 +19,12 @@ test('pages count at once, and a visit when it has ended', () => {
   assert.deepEqual(rowsOf('funnel'), ['/cart 1', 'visits 1']);
   assert.deepEqual(rowsOf('also-viewed'), ['/a\t/b 1', '/b\t/a 1']);
 });
+
+test('a record without a value ends visits, even ahead of the clock, and is no visit itself', () => {
+  using driver = new TopologyTestDriver(clickstreamTopology(), { idleTimeoutMs: 2000, nowMs: 0 });
+  const input = driver.createInputTopic('clickstream.clicks', clicks);
+  input.pipeInput({ key: 'v1', value: '/a', timestamp: 0 });
+  for (const hour of [1, 2])
+    input.pipeInput({ key: 'time', value: null, timestamp: hour * 3_600_000 });
+  assert.equal(driver.query({ store: 'funnel', type: 'key', key: 'visits' }).rows[0]?.value, 1);
+});

@@ -19,14 +19,18 @@ export const stores = ['pages', 'funnel', 'also-viewed'];
 
 export function clickstreamTopology(): Topology {
   const builder = new StreamsBuilder();
-  const pages = builder.stream('clickstream.clicks', clicks).filter((page) => page !== null);
+  const all = builder.stream('clickstream.clicks', clicks);
+  const pages = all.filter((page) => page !== null);
   pages.groupBy((page) => page, { ...clicks, name: 'by-page' }).count({ store: 'pages' });
 
-  const visits = pages
-    .mapValues(
-      (page): Visit =>
-        funnel.includes(page) ? { products: [], steps: [page] } : { products: [page], steps: [] },
-    )
+  const visits = all
+    .mapValues((page): Visit => {
+      // A record without a value only moves the time.
+      if (page === null) return { products: [], steps: [] };
+      return funnel.includes(page)
+        ? { products: [], steps: [page] }
+        : { products: [page], steps: [] };
+    })
     .groupByKey({ value: serdes.json<Visit>() })
     .windowedBy(new SessionWindows({ gapMs: GAP_MS, graceMs: 60_000 }))
     .emitStrategy('on-window-close')
@@ -38,7 +42,8 @@ export function clickstreamTopology(): Topology {
       { store: 'sessions' },
     )
     .toStream()
-    .filter((visit) => visit !== null);
+    .filter((visit) => visit !== null)
+    .filter(({ products, steps }) => products.length + steps.length > 0);
 
   visits
     .flatMapValues(({ steps }) => ['visits', ...steps])
