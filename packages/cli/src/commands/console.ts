@@ -29,7 +29,7 @@ export const webConsole = command({
       if (url === undefined) return undefined;
       if (!/^https?:\/\//.test(url) || !URL.canParse(url))
         throw new UsageMistake(`${url} is not one http(s) URL`);
-      return { url, tls: { trust: client.tls?.trust } };
+      return /https:/i.test(url) ? { url, tls: { trust: client.tls?.trust } } : { url };
     });
     const starting = startStandaloneConsole(properties, { client, registry, connect });
     await using _console = await starting.catch((error: Error) => {

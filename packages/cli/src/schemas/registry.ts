@@ -33,10 +33,11 @@ export function openRegistry(
       .map(([name, value]) => [name.slice(PREFIX.length), value]),
   );
   const { tls } = clientSecurity(new Map([...own, ['security.protocol', 'SSL']]));
+  const hasTlsSettings = own.keys().some((name) => name.startsWith('ssl.'));
   return new RegistryClient({
     url,
     auth: authOf(new Map([...all, ...own])),
-    tls: typeof tls === 'object' ? tls : undefined,
+    tls: hasTlsSettings && typeof tls === 'object' ? tls : undefined,
     ...patience,
     signal,
   });

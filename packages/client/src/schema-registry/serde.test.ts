@@ -192,3 +192,14 @@ test('a Protobuf value that names its message is written as that one, or refused
   for (const each of [{ message: 'Refund' }, { subjectStrategy: 'record' }] as const)
     await assert.rejects(write('named', { ...options, ...each }, order), /Refund, found Order/);
 });
+
+test('a number that is too large for a float is refused', async () => {
+  for (const [schemaType, schema] of [
+    ['AVRO', { type: 'record', name: 'V', fields: [{ name: 'v', type: 'float' }] }],
+    ['PROTOBUF', 'syntax = "proto3"; message V { float v = 1; }'],
+  ] as const) {
+    const writeFloat = (v: number) => write(`float-${schemaType}`, { schemaType, schema }, { v });
+    for (const v of [1e40, -1e40]) await assert.rejects(writeFloat(v), /range of a 32-bit float/);
+    for (const v of [3.4028235e38, Infinity, NaN]) await writeFloat(v);
+  }
+});

@@ -84,3 +84,14 @@ test('TLS checks the server and presents the client’s certificate', async (t) 
   for (const tls of [{ identity }, { trust }, { trust, identity, serverName: 'other' }])
     await assert.rejects(new RegistryClient({ url, tls, retries: 0 }).subjects(), /cannot reach/);
 });
+
+test('TLS on only one side is explained', async (t) => {
+  const warn = t.mock.method(process, 'emitWarning', () => undefined);
+  const url = await listen(t, http.createServer(echo));
+  await new RegistryClient({ url, tls: {} }).subjects();
+  assert.match(String(warn.mock.calls[0]?.arguments[0]), /not encrypted/);
+  await assert.rejects(
+    new RegistryClient({ url: url.replace('http', 'https'), retries: 0 }).subjects(),
+    /does not answer with TLS/,
+  );
+});

@@ -69,6 +69,11 @@ export class Transport {
     const [first, ...others] = texts.map(parseUrl);
     if (first === undefined) throw new ClientError('no URL of a schema registry is given');
     this.#urls = [first, ...others];
+    const plain = this.#urls.find(({ protocol }) => protocol === 'http:');
+    if (options.tls !== undefined && plain !== undefined)
+      process.emitWarning(
+        `requests to the schema registry at ${plain.origin} are not encrypted, although TLS settings are given; use an https:// URL`,
+      );
   }
 
   async request(method: string, path: string, body?: unknown): Promise<unknown> {
@@ -89,10 +94,10 @@ export class Transport {
     const response = await withRetries(() => askEach(this.#urls), policy).catch(
       (error: unknown) => {
         if (!(error instanceof NoResponseError)) throw error;
-        throw new RegistryError(
-          `cannot reach the schema registry at ${origin}: ${error.message}`,
-          0,
-        );
+        const reason = /wrong.version.number|packet.length.too.long/i.test(error.message)
+          ? 'it does not answer with TLS; use an http:// URL, or the port of its TLS listener'
+          : error.message;
+        throw new RegistryError(`cannot reach the schema registry at ${origin}: ${reason}`, 0);
       },
     );
     const { status } = response;

@@ -1,4 +1,5 @@
 /** Writes records one after the other into a shared slab, so that none needs a copy. */
+import { mismatch } from './value-error.ts';
 
 const SLAB_BYTES = 64 * 1024;
 
@@ -82,6 +83,8 @@ class Output {
   }
 
   float(value: number): void {
+    if (!Number.isFinite(Math.fround(value)) && Number.isFinite(value))
+      throw mismatch('a number in the range of a 32-bit float', value);
     this.#reserve(4);
     this.#position = this.#bytes.writeFloatLE(value, this.#position);
   }

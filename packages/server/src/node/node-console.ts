@@ -38,7 +38,9 @@ export function nodeConsole(host: ServiceHost, stopping: AbortSignal): SocketSer
         const [registry, connect] = [
           urls.get('schema.registry.listener'),
           isOpenToAll ? undefined : urls.get('connect.listener'),
-        ].map((url) => (url === undefined ? undefined : { url, tls }));
+        ].map((url) =>
+          url === undefined ? undefined : { url, tls: url.startsWith('https:') ? tls : undefined },
+        );
         return {
           ...chosen,
           client: { bootstrapServers: host.listenerAddress, tls },
