@@ -132,7 +132,7 @@ export type { RequestObserver, RequestOutcome, SentRequest } from './net/observe
 export type { CommittedOffset, OffsetToCommit } from './offsets/committed.ts';
 export { type FoundOffset, type OffsetQuestion, SpecialTime } from './offsets/find-offsets.ts';
 export type { GroupMembership } from './offsets/transactional-offsets.ts';
-export { type OptionNames, unknownOptions } from './option-names.ts';
+export { clientOptionNames, type OptionNames, unknownOptions } from './option-names.ts';
 export type { Acknowledgement, RangeAcknowledgement } from './producer/delivery.ts';
 export type { Partitioner, ProducerOptions } from './producer/options.ts';
 export type { Content, ProducerHeaders, ProducerRecord } from './producer/record.ts';

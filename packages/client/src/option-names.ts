@@ -114,8 +114,10 @@ const shareConsumer: OptionNames<ShareConsumerOptions & Deserializers<unknown, u
   ...deserializers,
 };
 
+export const clientOptionNames: readonly string[] = Object.keys(client);
+
 const kinds = {
-  client: Object.keys(client),
+  client: clientOptionNames,
   producer: Object.keys(producer),
   consumer: Object.keys(consumer),
   'share consumer': Object.keys(shareConsumer),

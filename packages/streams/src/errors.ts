@@ -63,3 +63,8 @@ function placeOf({ topic, partition, offset }: NonNullable<ProcessingPlace['reco
     ? `at a record from ${topic}-${partition}`
     : `at ${topic}-${partition}, offset ${offset}`;
 }
+
+/** A value that should be a number, for a message. The text "5" must not look like 5. */
+export function shown(value: unknown): string {
+  return typeof value === 'string' ? `the string ${JSON.stringify(value)}` : String(value);
+}

@@ -1,6 +1,6 @@
 /** Operators whose function returns a promise. `task/async-calls.ts` schedules the calls. */
 
-import { TopologyError } from '../errors.ts';
+import { shown, TopologyError } from '../errors.ts';
 import { copyOf } from '../records/copy.ts';
 import type { AsyncLimits, OperatorSupplier } from '../topology/operator.ts';
 
@@ -46,7 +46,9 @@ function awaiting<Key, Value, Result>(
   for (const [name, limit] of Object.entries(limits)) {
     const least = name.startsWith('retr') ? 0 : 1;
     if (Number.isSafeInteger(limit) && limit >= least) continue;
-    throw new TopologyError(`${name} is ${limit}; it must be an integer of at least ${least}`);
+    throw new TopologyError(
+      `${name} is ${shown(limit)}; it must be an integer of at least ${least}`,
+    );
   }
   return (context) => {
     const call = context.openAsync(limits);

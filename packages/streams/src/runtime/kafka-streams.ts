@@ -92,6 +92,8 @@ export class KafkaStreams implements AsyncDisposable {
     this.#openDatabase = openDatabase;
     this.#locator = new StoreLocator(this, world.clock);
     this.#client = new Client(world, settings.client);
+    for (const facts of settings.ignoredOptions)
+      world.report.warn('unknown option of a Streams application, ignored', facts);
     for (const facts of topology.ignoredOptions)
       world.report.warn('unknown option of an operator, ignored', facts);
     for (const node of topology.doubtfulMerges)

@@ -2,10 +2,13 @@
 import {
   type ClientOptions,
   type ConsumerOptions,
+  clientOptionNames,
   type ProducerOptions,
   type TopicPartition,
   UsageError,
+  unknownOptions,
 } from '@odradek/client/any-world';
+import { shown } from '../errors.ts';
 import type { ErrorOptions } from '../task/failures.ts';
 import type { Topology } from '../topology/topology.ts';
 
@@ -106,6 +109,7 @@ export interface StreamsSettings extends DefaultedOptions, OptionalOptions {
   readonly isExactlyOnce: boolean;
   readonly endpoint: Endpoint | undefined;
   readonly client: ClientOptions;
+  readonly ignoredOptions: ReturnType<typeof unknownOptions>;
 }
 
 const defaults: DefaultedOptions & Required<OptionalOptions> = {
@@ -161,16 +165,15 @@ export function streamsSettings(
   const { bootstrapServers, applicationServer, processingGuarantee } = options;
   const isExactlyOnce = processingGuarantee === 'exactly_once_v2';
   const given = Object.entries(options).filter(([, value]) => value !== undefined);
-  // The client warns about the names that it does not know either.
-  const { own = [], others = [] } = Object.groupBy(given, ([name]) =>
-    name in defaults ? 'own' : 'others',
-  );
+  const own = given.filter(([name]) => name in defaults);
+  const others = given.filter(([name]) => clientOptionNames.includes(name));
   const settings = {
     ...defaults,
     ...(isExactlyOnce ? { commitIntervalMs: EXACTLY_ONCE_COMMIT_INTERVAL_MS } : {}),
     ...Object.fromEntries(own),
     applicationId,
     isExactlyOnce,
+    ignoredOptions: unknownOptions(options, [...Object.keys(defaults), ...clientOptionNames]),
     endpoint: applicationServer === undefined ? undefined : endpointOf(applicationServer),
     client: { clientId: applicationId, bootstrapServers, ...Object.fromEntries(others) },
   };
@@ -191,7 +194,7 @@ function* problemsOf(settings: StreamsSettings, topology: Topology): Generator<s
   for (const [name, minimum] of minimums) {
     const value = settings[name];
     if (value === undefined || (typeof value === 'number' && value >= minimum)) continue;
-    yield `${name} is ${value}; it must be a number of at least ${minimum}`;
+    yield `${name} is ${shown(value)}; it must be a number of at least ${minimum}`;
   }
   if (isExactlyOnce && settings.commitIntervalMs >= settings.transactionTimeoutMs) {
     yield `commitIntervalMs must be below transactionTimeoutMs (${settings.transactionTimeoutMs})`;
@@ -234,7 +237,7 @@ function* groupProblemsOf({
   for (const [name, value = 0] of Object.entries(classicGroup)) {
     if (!known.includes(name)) yield `classicGroup has no ${name}; it has ${known.join(', ')}`;
     if (!Number.isInteger(value) || value < 0)
-      yield `classicGroup.${name} is ${value}; it must be a whole number`;
+      yield `classicGroup.${name} is ${shown(value)}; it must be a whole number`;
   }
 }
 

@@ -1,5 +1,6 @@
 /** Values by keys, for processors: without a time of their own. */
 
+import { shown } from '../errors.ts';
 import { type ByteString, bufferOf, byteString } from '../records/bytes.ts';
 import { Codec } from '../records/codec.ts';
 import { NO_HEADERS } from '../records/headers.ts';
@@ -111,7 +112,7 @@ export function keyValueStore<Key, Value>(
   const { name, isLogged = true, entriesMax } = options;
   if (entriesMax !== undefined && !(Number.isSafeInteger(entriesMax) && entriesMax >= 1)) {
     throw new RangeError(
-      `entriesMax of ${name} is ${entriesMax}; it must be an integer of at least 1`,
+      `entriesMax of ${name} is ${shown(entriesMax)}; it must be an integer of at least 1`,
     );
   }
   const definition: StoreDefinition<KeyValueStore<Key, Value>> = new StoreDefinition({

@@ -5,6 +5,7 @@
  * period. Records that arrive later are dropped.
  */
 
+import { shown } from '../errors.ts';
 import { refuseShortNames } from './duration.ts';
 
 /** Stands for Java's `Long.MAX_VALUE`. */
@@ -130,5 +131,5 @@ function checked<Options extends object>(options: Options): Options {
 
 function whole(name: string, value: number): number {
   if (Number.isSafeInteger(value)) return value;
-  throw new RangeError(`${name} is ${value}; it must be an integer`);
+  throw new RangeError(`${name} is ${shown(value)}; it must be an integer`);
 }
