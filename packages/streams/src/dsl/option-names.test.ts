@@ -70,3 +70,29 @@ test('a source without a serde is refused', () => {
     /needs a serde as its option key/,
   );
 });
+
+test('unknown options of an application are logged once, with the name that was meant', (t) =>
+  playApplication(async (application) => {
+    const warn = t.mock.method(application.world.report, 'warn');
+    const topology = topologyOf((builder) => builder.stream('in', texts).to('out'));
+    await application.create(topology, { processingGuarante: 'x', clientID: 'x' } as never).close();
+    assert.deepEqual(
+      warn.mock.calls.map(({ arguments: [, facts] }) => facts),
+      [
+        { option: 'processingGuarante', meant: 'processingGuarantee' },
+        { option: 'clientID', meant: 'clientId' },
+      ],
+    );
+  }));
+
+test('misspelled choices of suppress are refused', () => {
+  for (const options of [{ until: 'window-close' }, { forMs: 1, whenFull: 'emi' }] as never[])
+    assert.throws(
+      () => topologyOf((builder) => builder.table('in', texts).suppress(options)),
+      /of suppress is ".*"; use/,
+    );
+});
+
+test('a number that is given as a string is called a string', () => {
+  assert.throws(() => new TimeWindows({ sizeMs: '5' as never }), /sizeMs is the string "5"/);
+});

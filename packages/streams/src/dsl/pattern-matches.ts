@@ -52,6 +52,7 @@ export function matchPattern<Key, Value, Steps extends StepType>(
     graph.childrenOf(output).length > 0 ? output.name : undefined;
   const node: GraphNode = {
     name,
+    delayMs: limits.graceMs,
     write: (topology, parents) => {
       const outputs = {
         matches: nameIfRead(matches.node),

@@ -34,6 +34,7 @@ export function suppressed<Key, Value>(
   options: Suppressed,
 ): KTable<Key, Value> {
   const { graph } = factory;
+  checkChoices(options);
   if (parts.source.historyMs !== undefined) {
     throw new TopologyError(`${parts.name} has a history: its updates cannot be held back`);
   }
@@ -52,6 +53,7 @@ export function suppressed<Key, Value>(
   const source = new SuppressedTable(parts.source, buffer);
   const node: GraphNode = {
     name,
+    delayMs: 'forMs' in options ? options.forMs : longest('openMs', graph, parts.node),
     write: (topology, parents) => {
       topology.addOperator(name, source.operator(suppression), parents);
       topology.addStateStore(buffer, [name]);
@@ -60,6 +62,15 @@ export function suppressed<Key, Value>(
   };
   graph.add(node, [parts.node]);
   return factory.table({ ...parts, name, node, source, lineage: lineageOf(parts) });
+}
+
+/** Without type checks, any other text would count as one of the choices. */
+function checkChoices(options: SuppressedBuffer & { until?: string; whenFull?: string }): void {
+  const { until = 'window-closes', whenFull = 'emit' } = options;
+  if (until !== 'window-closes')
+    throw new TopologyError(`until of suppress is "${until}"; use "window-closes"`);
+  if (whenFull !== 'emit' && whenFull !== 'fail')
+    throw new TopologyError(`whenFull of suppress is "${whenFull}"; use "emit" or "fail"`);
 }
 
 function suppressionOf<Key>(
@@ -76,7 +87,7 @@ function suppressionOf<Key>(
     };
   }
   return {
-    ...{ recordsMax, bytesMax, waitMs: graceOf(graph, parent), whenFull: 'fail' },
+    ...{ recordsMax, bytesMax, waitMs: longest('graceMs', graph, parent), whenFull: 'fail' },
     waitsFromMs: (key) => {
       if (typeof key === 'object' && key !== null && 'endMs' in key) return Number(key.endMs);
       throw new TypeError('only tables of windows can wait until windows close');
@@ -85,14 +96,14 @@ function suppressionOf<Key>(
   };
 }
 
-/** The longest grace period of the windows upstream of a table. */
-function graceOf(graph: Graph, node: GraphNode): number {
-  if (node.graceMs !== undefined) return node.graceMs;
+/** The longest such span of the windows upstream of a table. */
+function longest(span: 'graceMs' | 'openMs', graph: Graph, node: GraphNode): number {
+  if (node[span] !== undefined) return node[span];
   const parents = graph.parentsOf(node);
   if (parents.length === 0) {
     throw new TopologyError(
       `${node.name} has no windows: only what is aggregated by windows can wait until they close`,
     );
   }
-  return Math.max(...parents.map((parent) => graceOf(graph, parent)));
+  return Math.max(...parents.map((parent) => longest(span, graph, parent)));
 }

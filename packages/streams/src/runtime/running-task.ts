@@ -67,7 +67,7 @@ export class RunningTask {
     }
     const { idleTimeoutMs } = parts.settings;
     if (idleTimeoutMs !== undefined)
-      this.#idleTime = new IdleTime(task, this.inputs, idleTimeoutMs);
+      this.#idleTime = new IdleTime(parts.topology, task, this.inputs, idleTimeoutMs);
     parts.consumer.resume(this.inputs);
     this.holdOutput();
   }
@@ -76,6 +76,13 @@ export class RunningTask {
   get hasAdvanced(): boolean {
     if (this.task.state.hasEmitted) return true;
     return this.position.some(({ topic, offset }) => offset !== this.#committed.get(topic));
+  }
+
+  /** Whether records wait to be processed, here or on the broker. */
+  get hasBacklog(): boolean {
+    return this.inputs.some(
+      (input) => !input.isEmpty || (this.#parts.consumer.lag(input) ?? 0) > 0,
+    );
   }
 
   get isStarved(): boolean {

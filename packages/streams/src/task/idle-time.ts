@@ -3,6 +3,8 @@
  * record, plus the time for which no input has had one. So it never runs faster than the wall clock.
  * Nor does it pass the wall clock: it reaches operators that a wrong timestamp has never reached.
  */
+import type { Topology } from '../topology/topology.ts';
+import { upstreamDelayMs } from '../topology/upstream-delay.ts';
 import type { Incoming } from './incoming.ts';
 import type { Task } from './task.ts';
 
@@ -16,16 +18,21 @@ export class IdleTime {
   readonly #task: Task;
   readonly #inputs: readonly Incoming[];
   readonly #timeoutMs: number;
+  /** For each input. A quiet topic may still get results that an earlier task holds back. */
+  readonly #delaysMs: readonly number[];
   readonly #quiet = new Map<Incoming, { readonly count: number; readonly sinceMs: number }>();
   readonly #reachedMs = new Map<Incoming, number>();
   #floorMs: number;
   #lastMs = -Infinity;
 
-  constructor(task: Task, inputs: readonly Incoming[], timeoutMs: number) {
+  constructor(topology: Topology, task: Task, inputs: readonly Incoming[], timeoutMs: number) {
     this.#task = task;
     this.#inputs = inputs;
     this.#timeoutMs = timeoutMs;
     const { marks, environment } = task.state;
+    // The earlier task may itself wait for idleness, which it notices and acts on at intervals.
+    const extraMs = timeoutMs + 2 * environment.emitEveryMs;
+    this.#delaysMs = inputs.map(({ source }) => upstreamDelayMs(topology, source, extraMs));
     const markMs = marks.get(MARK) ?? -1;
     this.#floorMs = markMs > environment.nowMs() ? -1 : markMs;
   }
@@ -49,7 +56,8 @@ export class IdleTime {
     const times = new Map<string, number>();
     for (const [index, { source }] of inputs.entries()) {
       const latestMs = this.#isIdle(quietMs[index] ?? 0) ? idleMs : (reachedMs[index] ?? -1);
-      const timeMs = Math.max(Math.floor(latestMs - this.#timeoutMs), this.#floorMs);
+      const behindMs = this.#timeoutMs + (this.#delaysMs[index] ?? 0);
+      const timeMs = Math.max(Math.floor(latestMs - behindMs), this.#floorMs);
       times.set(source.name, Math.min(timeMs, times.get(source.name) ?? timeMs));
     }
     this.#floorMs = Math.min(...times.values());

@@ -235,3 +235,40 @@ test('a filtered time in the future does not make a backlog late', () => {
   pipe(6000);
   assert.equal(driver.droppedCount, 0);
 });
+
+const countedAgain = <Key, Value>(results: KStream<Key, Value>) =>
+  results
+    .map(() => ['all', 'x'])
+    .groupByKey(texts)
+    .windowedBy(new TimeWindows({ sizeMs: 10 }))
+    .emitStrategy('on-window-close')
+    .count()
+    .toStream();
+
+for (const [name, define] of Object.entries(waiting))
+  test(`idleness behind a repartition waits for the results of ${name}`, () => {
+    const { driver, pipe, results } = drive(
+      (input, builder) => countedAgain(define(input, builder) as Input),
+      { idleTimeoutMs: 10 },
+    );
+    for (let timeMs = 5000; timeMs < 8000; timeMs += 5) {
+      if ([5095, 5100, 5400, 5900].includes(timeMs)) pipe(timeMs);
+      driver.advanceWallClock(5);
+    }
+    assert.ok(results.length >= 3);
+    assert.equal(driver.droppedCount, 0);
+  });
+
+test('an idle task waits for the final results of the task before it', () =>
+  playApplication(async (application) => {
+    const counts: unknown[] = [];
+    const windows = new TimeWindows({ sizeMs: 10_000 });
+    const topology = topologyOf((builder) => {
+      const table = builder.stream('in', texts).groupByKey().windowedBy(windows).count();
+      countedAgain(table.suppress(final).toStream()).foreach((count) => counts.push(count));
+    });
+    await application.write('in', 'a=x@9000 b=x@10000');
+    await using _streams = await application.start(topology, { idleTimeoutMs: 2000 });
+    await application.world.clock.sleep(40_000);
+    assert.deepEqual(counts, [1, 1]);
+  }));

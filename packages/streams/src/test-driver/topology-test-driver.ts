@@ -42,7 +42,8 @@ export class TopologyTestDriver implements Disposable {
   readonly #applicationId: string;
   readonly #task: Task;
   readonly #global: Task;
-  readonly #idleTime: IdleTime | undefined;
+  /** One for each subtopology, as in an application. */
+  readonly #idleTimes: IdleTime[] = [];
   /** Without `nowMs`, the clock says nothing about which timestamps are in the future. */
   readonly #isClockSet: boolean;
   readonly #written = new Map<string, WrittenRecord[]>();
@@ -83,8 +84,11 @@ export class TopologyTestDriver implements Disposable {
     // Nodes are created in the order in which they were added, regardless of their subtopology.
     const nodes = Array.from(topology.nodes.values()).filter((node) => local.has(node));
     this.#task = new Task(topology, nodes, environment(), this.#global);
-    if (idleTimeoutMs !== undefined)
-      this.#idleTime = new IdleTime(this.#task, this.#task.inputs, idleTimeoutMs);
+    if (idleTimeoutMs === undefined) return;
+    for (const group of groups.get(false) ?? []) {
+      const inputs = this.#task.inputs.filter(({ source }) => group.nodes.includes(source));
+      this.#idleTimes.push(new IdleTime(topology, this.#task, inputs, idleTimeoutMs));
+    }
   }
 
   get nowMs(): number {
@@ -261,7 +265,11 @@ export class TopologyTestDriver implements Disposable {
 
   #advanceIdleTime(): void {
     const wallClockMs = this.#isClockSet ? this.#nowMs : Infinity;
-    this.#idleTime?.advance(this.#nowMs, wallClockMs, () => 0);
+    for (const idleTime of this.#idleTimes) {
+      // An input with records on their way is not idle.
+      this.#feedBack();
+      idleTime.advance(this.#nowMs, wallClockMs, () => 0);
+    }
   }
 
   /** Feeds output back to the subtopologies that read it. */

@@ -68,6 +68,8 @@ export class Topology {
   readonly storeOrigins = new Map<string, string>();
   /** The asynchronous operators whose pending calls hold back all input, or that of other topics. */
   readonly holdingCalls = new Map<string, 'all' | 'others'>();
+  /** By node: how far the time of a result that it holds back can be behind that of its input. */
+  readonly delaysMs = new Map<string, number>();
   /** Logged when an instance is created. */
   readonly doubtfulMerges: string[] = [];
   /** Options that their operators do not have. An application logs them, since a builder has no log. */

@@ -31,6 +31,10 @@ export interface GraphNode {
   readonly reads?: readonly string[];
   /** The grace period of a windowed aggregation. */
   readonly graceMs?: number;
+  /** How long after a record's time its window can still be open. */
+  readonly openMs?: number;
+  /** For `Topology.delaysMs`. */
+  readonly delayMs?: number;
   /** Set on left and outer joins, which also process records with a null key. */
   readonly takesNullKeys?: boolean;
   /** What the optimizer may assume. `passes` and `merges` leave keys and values as they are. */
@@ -177,6 +181,7 @@ export class Graph {
           topology,
           Array.from(place.parents, ({ name }) => name),
         );
+      if (node.delayMs !== undefined) topology.delaysMs.set(node.name, node.delayMs);
       waiting.delete(node);
     }
     topology.doubtfulMerges.push(...this.doubtfulMerges);

@@ -11,13 +11,14 @@ import type { KTable } from '../k-table.ts';
 import type { DslFactory } from '../parts.ts';
 import type { Member } from './cogrouped-k-stream.ts';
 import { aggregationNode } from './group-node.ts';
+import type { WindowTiming } from './window-aggregations.ts';
 
 interface Cogroup<Key, Aggregate, TableKey> {
   readonly name: string | undefined;
   readonly store: StoreDefinition<Store>;
   readonly key: Serde<TableKey>;
   readonly value: Serde<Aggregate>;
-  readonly graceMs?: number;
+  readonly timing?: WindowTiming;
   /** The aggregation of one stream. */
   readonly add: (member: Member<Key, Aggregate>) => {
     readonly source: TableSource<TableKey, Aggregate>;
@@ -31,15 +32,14 @@ export function cogroupedTable<Key, Aggregate, TableKey>(
   cogroup: Cogroup<Key, Aggregate, TableKey>,
 ): KTable<TableKey, Aggregate> {
   const { graph } = factory;
-  const { name: given, store, key, value, graceMs } = cogroup;
+  const { name: given, store, key, value, timing } = cogroup;
   const parents = members.map((member) => member.parentFor(store.name));
   const sources: TableSource<TableKey, Aggregate>[] = [];
   const nodes = members.map((member, index) => {
     const name = graph.name(given && `${given}-cogroup-agg-${index}`, 'COGROUPKSTREAM-AGGREGATE-');
     const { source, operator } = cogroup.add(member);
     sources.push(source);
-    const grace = graceMs === undefined ? {} : { graceMs };
-    const node = aggregationNode({ name, store, operator, source, key, value, ...grace });
+    const node = aggregationNode({ name, store, operator, source, key, value, timing });
     graph.add(node, parents.slice(index, index + 1));
     return node;
   });

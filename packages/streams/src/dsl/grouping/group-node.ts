@@ -11,6 +11,7 @@ import type { GraphNode } from '../graph/graph.ts';
 import { repartitionNode } from '../graph/repartition.ts';
 import type { KTable } from '../k-table.ts';
 import type { DslFactory, StreamParts } from '../parts.ts';
+import type { WindowTiming } from './window-aggregations.ts';
 
 /** What an aggregation adds to the topology. */
 interface AggregationNode<KeyIn, ValueIn, Key, Value> {
@@ -20,7 +21,7 @@ interface AggregationNode<KeyIn, ValueIn, Key, Value> {
   readonly source: TableSource<Key, Value>;
   readonly key: Serde<Key> | undefined;
   readonly value: Serde<Value> | undefined;
-  readonly graceMs?: number;
+  readonly timing?: WindowTiming | undefined;
 }
 
 export class GroupNode<Key, Value> {
@@ -62,11 +63,11 @@ export function aggregationNode<KeyIn, ValueIn, Key, Value>({
   name,
   store,
   operator,
-  graceMs,
+  timing,
 }: AggregationNode<KeyIn, ValueIn, Key, Value>): GraphNode {
   return {
     name,
-    ...(graceMs === undefined ? {} : { graceMs }),
+    ...timing,
     write: (topology, parents) => {
       topology.addOperator(name, operator(), parents);
       topology.addStateStore(store, [name]);

@@ -93,8 +93,8 @@ export class TimeWindowedKStream<Key, Value> {
     const key = requiredSerde(options.key ?? this.#group.parts.key, 'key', name);
     const value = requiredSerde<Aggregate>(options.value, 'value', name);
     const parts = { name: storeName, key, value, options, emit: this.#emit };
-    const { store, graceMs, ...made } = aggregationsBy(this.#windows, parts);
-    const node = { name, store, graceMs, key: made.key, value };
+    const { store, timing, ...made } = aggregationsBy(this.#windows, parts);
+    const node = { name, store, timing, key: made.key, value };
     const table = this.#group.table({ ...node, ...made.with(aggregation) });
     this.#late.aggregation ??= table.parts.node;
     return table;

@@ -25,11 +25,17 @@ interface WindowAggregation<Key, Value, Aggregate> {
   readonly operator: () => OperatorSupplier<Key | null, Value, Windowed<Key>, Aggregate | null>;
 }
 
+export interface WindowTiming {
+  /** How long after its end a window is final. */
+  readonly graceMs: number;
+  readonly openMs: number;
+  readonly delayMs: number;
+}
+
 interface WindowAggregations<Key, Aggregate> {
   readonly store: StoreDefinition<Store>;
   readonly key: Serde<Windowed<Key>>;
-  /** How long after its end a window is final. */
-  readonly graceMs: number;
+  readonly timing: WindowTiming;
   with<Value>(
     aggregation: SessionAggregation<Key, Value, Aggregate>,
   ): WindowAggregation<Key, Value, Aggregate>;
@@ -75,7 +81,7 @@ function byTime<Key, Aggregate>(
     store,
     key: timeWindowed(key, sizeMs),
     // A sliding window includes its end, and so closes a millisecond later.
-    graceMs: windows.type === 'time' ? graceMs : graceMs + 1,
+    timing: timingOf(sizeMs, windows.type === 'time' ? graceMs : graceMs + 1, emit),
     with: (aggregation) => {
       const source = new WindowedTable(store, emit);
       const operator = (): ReturnType<typeof aggregatedByTime<Key, never, Aggregate>> =>
@@ -107,7 +113,7 @@ function bySession<Key, Aggregate>(
   return {
     store,
     key: sessionWindowed(key),
-    graceMs: graceMs + 1,
+    timing: timingOf(0, graceMs + 1, emit),
     with: (aggregation) => {
       const source = new SessionTable(store, emit);
       return { source, operator: () => aggregatedBySession(source, windows, aggregation) };
@@ -122,4 +128,9 @@ function retentionOf(
 ): number {
   if (retentionMs === undefined || retentionMs >= neededMs) return retentionMs ?? neededMs;
   throw new RangeError(`retentionMs of ${store} is ${retentionMs}; its windows need ${neededMs}`);
+}
+
+function timingOf(sizeMs: number, graceMs: number, emit: EmitStrategy): WindowTiming {
+  const openMs = sizeMs + graceMs;
+  return { graceMs, openMs, delayMs: emit === 'on-window-close' ? openMs : 0 };
 }

@@ -66,9 +66,9 @@ function aggregateBy<Key, Aggregate>(
   const value = requiredSerde<Aggregate>(options.value, 'value', name);
   const parts = { name: storeName, key, value, options, emit: 'on-window-update' } as const;
   const aggregations = aggregationsBy(windows, parts);
-  const { store, graceMs } = aggregations;
+  const { store, timing } = aggregations;
   return cogroupedTable(factory, members, {
-    ...{ name: options.name, store, key: aggregations.key, value, graceMs },
+    ...{ name: options.name, store, key: aggregations.key, value, timing },
     add: (member) => aggregations.with(member.aggregation(initializer, merger)),
   });
 }

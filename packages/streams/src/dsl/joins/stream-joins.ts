@@ -103,14 +103,14 @@ function joinPartitioned<Key, Value, Other, Result>(
   graph.add({ ...otherWindowed, isOmitted: hasOneStore }, [other.node]);
   const node: GraphNode = {
     name: names.merge,
+    delayMs: unjoined === undefined ? 0 : retentionMs,
     takesNullKeys: isOuter.left || isOuter.right,
     write: (topology) => {
       const shared = unjoined === undefined ? [] : [unjoined];
       alignSides(graph, topology, own.node, other.node);
       if (hasOneStore()) {
-        topology.addOperator(names.merge, joinedWithItself({ windows, store, joiner }), [
-          names.windowed,
-        ]);
+        const operator = joinedWithItself({ windows, store, joiner });
+        topology.addOperator(names.merge, operator, [names.windowed]);
         topology.connect(names.merge, [store.name]);
         return;
       }

@@ -40,6 +40,7 @@ export function joinTable<Key, Value, Other, Result>(
   const joining = joinNode(name, { ...join, buffer }, stores);
   const node: GraphNode = {
     ...joining,
+    delayMs: options.graceMs ?? 0,
     write: (topology, parents) => {
       topology.copartition([...graph.topicsOf(own.node), ...graph.topicsOf(table.parts.node)]);
       graph.orderCalls(topology, table.parts.node, own.node);
