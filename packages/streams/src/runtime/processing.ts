@@ -13,6 +13,8 @@ import { type RunningTask } from './running-task.ts';
 const ROUND_MS_MAX = 1000;
 /** How often waiting calls are checked for their timeout. */
 const CALL_CHECK_MS = 10;
+/** A backlog is processed for this many times as long as the last commit took. */
+const WORK_PER_COMMIT = 3;
 
 export class Processing {
   readonly timings = { process: new Timings(), commit: new Timings(), poll: new Timings() };
@@ -22,6 +24,8 @@ export class Processing {
   /** Tasks that were left out of a commit when their checkpoint was due. */
   readonly #unsaved = new WeakSet<AssignedTask>();
   #commitAtMs: number;
+  /** Until then, a backlog puts off the next commit. */
+  #backlogUntilMs = -Infinity;
   #checkpointAtMs: number;
   #isWoken = false;
   #wake: (() => void) | undefined;
@@ -79,7 +83,7 @@ export class Processing {
 
   async commitIfDue(output: RecordOutput): Promise<void> {
     const wishes = this.#tasks.running.map(({ task }) => task.takeCommitWish());
-    if (this.untilCommitMs > 0 && !wishes.includes(true)) return;
+    if (!this.#isCommitDue() && !wishes.includes(true)) return;
     await this.#commitFinished(output).catch(this.#explain);
     this.#purge.startIfDue();
     this.#checkpointIfDue();
@@ -135,10 +139,26 @@ export class Processing {
       await output.commit(offsets, consumer);
       for (const each of this.#tasks.all) if (!each.task.isDraining) each.noteCommit(output);
       this.#purge.note(offsets);
-      this.timings.commit.add(this.#nowMs() - startMs);
+      this.#noteCommitTime(this.#nowMs() - startMs);
     }
     for (const each of running) each.holdOutput();
     this.#commitAtMs = this.#nowMs() + settings.commitIntervalMs;
+  }
+
+  #isCommitDue(): boolean {
+    if (this.untilCommitMs > 0) return false;
+    if (this.#nowMs() >= this.#backlogUntilMs) return true;
+    return !this.#tasks.running.some(({ hasBacklog }) => hasBacklog);
+  }
+
+  /** Nothing is processed during a commit, so slow commits at a short interval would starve a backlog. */
+  #noteCommitTime(tookMs: number): void {
+    const { commitIntervalMs, transactionTimeoutMs } = this.#parts.settings;
+    this.timings.commit.add(tookMs);
+    if (commitIntervalMs === 0) return;
+    // The transaction must also have room for a commit that is slower than this one.
+    const roomMs = (transactionTimeoutMs - tookMs) / 4;
+    this.#backlogUntilMs = this.#nowMs() + Math.min(WORK_PER_COMMIT * tookMs, roomMs);
   }
 
   #checkpointIfDue(): void {
