@@ -2,7 +2,7 @@
  * Deletes the local segments that are past `local.retention.*`. Every replica lists the store for itself
  * just before, so none relies on another broker's word or on an old listing.
  */
-import { type CleanupConfig, countToDelete } from '@odradek/log';
+import { type CleanupConfig, countToDelete, type RetainedSegment } from '@odradek/log';
 import type { TopicValues } from '../config/topic-values.ts';
 import { type Catalog, Superseded } from './catalog.ts';
 import type { TierContext } from './context.ts';
@@ -16,8 +16,10 @@ export async function applyLocalRetention(context: TierContext, catalog: Catalog
   const isCurrent = catalog.watch();
   if (!isCurrent() || replica.isUnverified || replica.truncating !== undefined) return;
   const from = log.logStartOffset;
-  const count = countToDelete(log.segments.all, localRetention(config.topic(topic)), {
-    nowMs: world.clock.nowMs(),
+  const nowMs = world.clock.nowMs();
+  const aged = log.segments.all.map((segment) => withoutFutureTime(segment, nowMs));
+  const count = countToDelete(aged, localRetention(config.topic(topic)), {
+    nowMs,
     highWatermark: replica.highWatermark,
     logStartOffset: from,
     endOffset: log.endOffset,
@@ -51,6 +53,13 @@ export async function applyLocalRetention(context: TierContext, catalog: Catalog
       from,
       to,
     });
+}
+
+/** One record from a wrong clock would keep its segment, and all later ones, on the disk. */
+function withoutFutureTime(segment: RetainedSegment, nowMs: number): RetainedSegment {
+  if (segment.maxTimestamp <= nowMs) return segment;
+  const { baseOffset, size } = segment;
+  return { baseOffset, size, maxTimestamp: -1, modifiedMs: () => segment.modifiedMs() };
 }
 
 function localRetention(values: TopicValues): CleanupConfig {
