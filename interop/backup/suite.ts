@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client } from '@odradek/client';
+import { until } from '@odradek/world/testing';
+import kafkajs from 'kafkajs';
 import { Tool } from '../apache-tools/tool.ts';
 import { type NodeCluster, startCluster } from '../harness/brokers/cluster.ts';
 import { scripts, startNode } from '../harness/brokers/nodes.ts';
@@ -44,6 +46,13 @@ async function destroyAndRestore(score: Score): Promise<void> {
     async () => {
       assert.equal((await values(bootstrap)).length, original.length);
       assert.deepEqual(await javaLines(bootstrap, original.length, 'read_uncommitted'), original);
+    },
+  );
+  await score.check(
+    'KafkaJS gets past unused offsets, with one batch in each response',
+    async () => {
+      const count = 30;
+      assert.deepEqual((await kafkaJsValues(bootstrap, count)).slice(0, count), numbers(0, count));
     },
   );
   await score.check('the copier goes on from its offset, and skips nothing', async () => {
@@ -133,6 +142,27 @@ async function javaLines(
   const lines = stdout.split('\n').filter((line) => line.includes('Offset:'));
   assert.equal(lines.length, count, stderr);
   return lines;
+}
+
+async function kafkaJsValues(bootstrap: string, count: number): Promise<readonly string[]> {
+  const kafka = new kafkajs.Kafka({ brokers: [bootstrap], logLevel: kafkajs.logLevel.NOTHING });
+  const consumer = kafka.consumer({
+    groupId: 'kafkajs',
+    maxBytesPerPartition: 1,
+    maxWaitTimeInMs: 100,
+  });
+  const read: string[] = [];
+  await consumer.connect();
+  try {
+    await consumer.subscribe({ topic: 'output', fromBeginning: true });
+    await consumer.run({
+      eachMessage: async ({ message }) => void read.push(String(message.value)),
+    });
+    await until('KafkaJS has read them', () => read.length >= count);
+    return read;
+  } finally {
+    await consumer.disconnect();
+  }
 }
 
 async function values(bootstrap: string): Promise<readonly string[]> {

@@ -4,8 +4,10 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { openObjectStore } from '@odradek/object-store';
 import { crc32c } from '@odradek/wire/records';
 import { ConfigError, type ObjectStore, StoreError } from '@odradek/world';
+import type { Context } from '../process/context.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { type Checkpoint, type Chunk, FORMAT, type Manifest } from './manifest.ts';
+import { watched } from './watched-store.ts';
 
 type Folder = 'backups' | 'unfinished';
 
@@ -24,12 +26,13 @@ export class DamagedBackup extends CommandFailure {
 
 export async function withArchive<Result>(
   url: string,
+  context: Context,
   task: (archive: Archive) => Promise<Result>,
 ): Promise<Result> {
   let store: ObjectStore | undefined;
   try {
     store = await openObjectStore(url);
-    return await task(new Archive(store));
+    return await task(new Archive(watched(store, context)));
   } catch (error) {
     if (error instanceof StoreError || error instanceof ConfigError)
       throw new CommandFailure(error.message);

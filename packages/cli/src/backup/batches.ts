@@ -22,7 +22,7 @@ import {
 } from '@odradek/wire/records';
 
 /** Offsets within a batch and within a segment have 31 bits. */
-const FILLER_OFFSETS_MAX = 2 ** 30;
+export const BATCH_OFFSETS_MAX = 2 ** 30;
 
 export function* batchesIn(records: Buffer): Generator<Buffer, void> {
   for (const at of batchPositions(records)) yield records.subarray(at, at + batchSize(records, at));
@@ -41,6 +41,7 @@ export function endOffsetOf(batch: Buffer): number {
 export function filtered(
   batch: Buffer,
   isKept: (record: RecordView) => boolean,
+  baseOffset?: number,
 ): Buffer | undefined {
   const codec = isLegacy(batch) ? Compression.none : batchCompression(batch, 0);
   const isAppendTime =
@@ -50,7 +51,7 @@ export function filtered(
     if (!isKept(record)) continue;
     const { offset, timestamp, key, value, headers } = record;
     builder ??= new BatchBuilder({
-      baseOffset: offset,
+      baseOffset: baseOffset ?? offset,
       compression: isKnownCompression(codec) ? codec : Compression.none,
       logAppendTimeMs: isAppendTime ? batchMaxTimestamp(batch, 0) : undefined,
     });
@@ -61,11 +62,11 @@ export function filtered(
 
 /** Empty batches, as compaction leaves them, that take up offsets without records. */
 export function* fillers(fromOffset: number, toOffset: number): Generator<Buffer, void> {
-  for (let baseOffset = fromOffset; baseOffset < toOffset; baseOffset += FILLER_OFFSETS_MAX) {
+  for (let baseOffset = fromOffset; baseOffset < toOffset; baseOffset += BATCH_OFFSETS_MAX) {
     yield emptyBatch({
       ...NO_PRODUCER,
       baseOffset,
-      lastOffsetDelta: Math.min(toOffset - baseOffset, FILLER_OFFSETS_MAX) - 1,
+      lastOffsetDelta: Math.min(toOffset - baseOffset, BATCH_OFFSETS_MAX) - 1,
       leaderEpoch: NO_LEADER_EPOCH,
       timestampType: TimestampType.createTime,
       maxTimestamp: NO_TIMESTAMP,

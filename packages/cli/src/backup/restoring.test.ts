@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import test from 'node:test';
-import { Client } from '@odradek/client';
+import { Client, SpecialTime } from '@odradek/client';
 import { BatchBuilder, ControlType, transactionMarkerBatch } from '@odradek/wire/records';
+import { eventually } from '@odradek/world/testing';
 import fc from 'fast-check';
 import { clientOptionsOf } from '../connecting/client.ts';
 import { bulk, newFolder, Site } from '../testing/backup-scene.ts';
@@ -66,7 +67,7 @@ test('any history of transactions, deletions and backups comes back as its commi
     maxLength: 50,
   });
   for (const [index, steps] of fc.sample(history, { seed: 35, numRuns: 8 }).entries()) {
-    const [url, site, restored] = [newFolder(t), await Site.start(t), await Site.start(t)];
+    const [url, site, restored] = [newFolder(), await Site.start(t), await Site.start(t)];
     const configs = { 'message.timestamp.type': index % 2 === 0 ? 'CreateTime' : 'LogAppendTime' };
     await site.admin.createTopics([{ name: 't', configs }]);
     const producers = (['gzip', 'none'] as const).map((compression) =>
@@ -103,7 +104,7 @@ test('any history of transactions, deletions and backups comes back as its commi
 });
 
 test('settings, offsets, users, ACLs and quotas come back', async (t) => {
-  const [url, site] = [newFolder(t), await Site.start(t, { ...secured, 'log.retention.ms': '-1' })];
+  const [url, site] = [newFolder(), await Site.start(t, { ...secured, 'log.retention.ms': '-1' })];
   const { admin } = site;
   const group = { type: 'group', name: 'queue' } as const;
   const user = (name: string, password: string) =>
@@ -169,7 +170,7 @@ test('settings, offsets, users, ACLs and quotas come back', async (t) => {
 });
 
 test('keys and restored batches need Alter on the cluster, and a hidden topic fails a backup', async (t) => {
-  const [url, site] = [newFolder(t), await Site.start(t, secured)];
+  const [url, site] = [newFolder(), await Site.start(t, secured)];
   const [created] = await site.admin.createTopics([{ name: 't' }, { name: 'hidden' }]);
   await site.write('hidden', 'a=1');
   await site.admin.alterScramUsers([{ name: 'job', mechanism: 'SCRAM-SHA-512', password: 'p' }]);
@@ -198,7 +199,7 @@ test('keys and restored batches need Alter on the cluster, and a hidden topic fa
 });
 
 test('a broker takes restored batches only at the end of the log, and only plain ones', async (t) => {
-  const [url, site] = [newFolder(t), await Site.start(t)];
+  const [url, site] = [newFolder(), await Site.start(t)];
   const [created] = await site.admin.createTopics([{ name: 't' }]);
   const append = (...batches: Buffer[]) =>
     site.admin.backup.appendBatches({ ...t0, topicId: created!.id }, Buffer.concat(batches), {});
@@ -227,7 +228,7 @@ test('a broker takes restored batches only at the end of the log, and only plain
 });
 
 test('a deleted topic comes back with its offsets, also if a producer has created it again', async (t) => {
-  const [url, site] = [newFolder(t), await Site.start(t)];
+  const [url, site] = [newFolder(), await Site.start(t)];
   await site.write('t', 'a=1', 'b=2');
   await site.admin.alterGroupOffsets('g', [{ ...t0, offset: 1 }]);
   await site.run(`backup ${url}`);
@@ -247,7 +248,7 @@ test('a deleted topic comes back with its offsets, also if a producer has create
 
 test('--until leaves out later records wherever they are, and old ones do not expire at once', async (t) => {
   const [url, site, restored] = [
-    newFolder(t),
+    newFolder(),
     await Site.start(t, { 'log.initial.task.delay.ms': '600000' }),
     await Site.start(t),
   ];
@@ -262,17 +263,19 @@ test('--until leaves out later records wherever they are, and old ones do not ex
   await site.run(`backup ${url}`);
   assert.match(
     await restored.run(`restore ${url} --until ${beginMs + 2}`),
-    /back to the beginning[^]*set it back to 604800000/,
+    /set it back to 604800000[^]*back to the beginning/,
   );
   await restored.write('t', 'k=new');
   assert.equal(await restored.summary('t'), '0:k=1 2:k=2 4:k=new');
   assert.equal(await offsetOf(restored, 'g'), 0);
+  await site.run(`restore ${url} --topic t --as none --until ${beginMs}`);
+  assert.deepEqual(await site.bounds('none'), [4, 4]);
   assert.ok(Number(await restored.setting('t', 'retention.ms')) > 10 * DAY_MS);
 });
 
 test('an interrupted restore is continued, unless a producer has come between', async (t) => {
   const [url, site, first, second] = [
-    newFolder(t),
+    newFolder(),
     await Site.start(t),
     await Site.start(t),
     await Site.start(t),
@@ -292,7 +295,7 @@ test('an interrupted restore is continued, unless a producer has come between', 
 });
 
 test('one node is restored into three while the leader changes, and those into one', async (t) => {
-  const [url, site, last] = [newFolder(t), await Site.start(t), await Site.start(t)];
+  const [url, site, last] = [newFolder(), await Site.start(t), await Site.start(t)];
   await site.admin.createTopics([{ name: 't', configs: { 'min.insync.replicas': '2' } }]);
   await site.write('t', ...bulk());
   await site.admin.deleteRecords([{ ...t0, beforeOffset: 2 }]);
@@ -312,4 +315,55 @@ test('one node is restored into three while the leader changes, and those into o
   await three.run(`backup ${url}/three`);
   assert.match(await last.run(`restore ${url}/three`), /fewer replicas than before: t/);
   assert.deepEqual(await last.records('t'), await site.records('t'));
+});
+
+test("remote records are restored, but not the former brokers' record of their uploads", async (t) => {
+  const url = newFolder();
+  const tier = {
+    'remote.log.storage.url': `file://${url}/tier`,
+    'remote.log.manager.task.interval.ms': '20',
+  };
+  const [site, tiered, plain] = [
+    await Site.start(t, tier),
+    await Site.start(t, tier),
+    await Site.start(t),
+  ];
+  await site.admin.createTopics([
+    { name: 't', configs: { 'remote.storage.enable': 'true', 'local.retention.ms': '1' } },
+  ]);
+  // A clock that is ahead does not keep a segment on the disk.
+  await site.client
+    .producer()
+    .send({ ...t0, key: 'a', value: '1', timestamp: Date.now() + 3_000_000 });
+  const untilUploaded = (each: Site) =>
+    eventually(async () => {
+      const [local] = await each.admin.listOffsets([
+        { ...t0, timestamp: SpecialTime.earliestLocal },
+      ]);
+      assert.equal(local?.offset, 1);
+      assert.equal((await each.admin.listTopics()).length, 2);
+    });
+  await untilUploaded(site);
+  assert.match(await site.run(`backup ${url}/backups`), / 1 topic,/);
+  await tiered.run(`restore ${url}/backups`);
+  await untilUploaded(tiered);
+  await tiered.run(`restore ${url}/backups`);
+  assert.match(await plain.run(`restore ${url}/backups`, 1), /--config NAME=VALUE/);
+  await plain.run(`restore ${url}/backups --config remote.storage.enable=false`);
+  for (const each of [tiered, plain]) assert.equal(await each.summary('t'), '0:a=1');
+});
+
+test('a share group that has acknowledged all records gets none of them again', async (t) => {
+  const [url, site, restored] = [newFolder(), await Site.start(t), await Site.start(t)];
+  await site.write('t', 'a=1');
+  await site.admin.alterShareGroupOffsets('queue', [{ ...t0, startOffset: 0 }]);
+  const consumer = site.client.shareConsumer({ groupId: 'queue', topics: 't' });
+  const reading = Array.fromAsync(consumer.records());
+  await eventually(async () =>
+    assert.equal((await site.admin.listShareGroupOffsets('queue'))[0]?.lag, 0),
+  );
+  await Promise.all([consumer.close(), reading]);
+  await site.run(`backup ${url}`);
+  await restored.run(`restore ${url}`);
+  assert.equal((await restored.admin.listShareGroupOffsets('queue'))[0]?.startOffset, 1);
 });

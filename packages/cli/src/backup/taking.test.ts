@@ -26,7 +26,7 @@ async function untilCompactedAway(site: Site, pattern: RegExp): Promise<void> {
 }
 
 test('a backup copies only new records, and deletions in the cluster leave earlier ones whole', async (t) => {
-  const [url, site] = [newFolder(t), await Site.start(t)];
+  const [url, site] = [newFolder(), await Site.start(t)];
   await site.write('t', 'a=1', 'b=2');
   const [, first] = /backup (\S+):/.exec(await site.run(`backup ${url}`))!;
   assert.match(await site.run(`backup ${url}`), /of which 0 B/);
@@ -45,7 +45,7 @@ test('a backup copies only new records, and deletions in the cluster leave earli
 });
 
 test('it waits for an open transaction, since a group may have written behind it', async (t) => {
-  const [url, site] = [newFolder(t), await Site.start(t)];
+  const [url, site] = [newFolder(), await Site.start(t)];
   await site.write('t', 'a=1');
   const producer = site.client.producer({ transactionalId: 'x' });
   await producer.initTransactions();
@@ -67,7 +67,7 @@ test('it waits for an open transaction, since a group may have written behind it
 });
 
 test('a key whose tombstone came and went between two backups stays deleted', async (t) => {
-  const [url, site] = [newFolder(t), await Site.start(t, quickCleaner)];
+  const [url, site] = [newFolder(), await Site.start(t, quickCleaner)];
   await site.admin.createTopics([
     { name: 't', configs: { ...compacted, 'delete.retention.ms': '1' } },
   ]);
@@ -81,7 +81,7 @@ test('a key whose tombstone came and went between two backups stays deleted', as
 });
 
 test('a key that is overwritten and compacted during the backup is not lost', async (t) => {
-  const [url, site] = [newFolder(t), await Site.start(t, quickCleaner)];
+  const [url, site] = [newFolder(), await Site.start(t, quickCleaner)];
   await site.admin.createTopics([{ name: 't', configs: compacted }]);
   await site.write('t', ...bulk(), 'key=old');
   const job = await site.job(url, async (count) => {
@@ -95,7 +95,7 @@ test('a key that is overwritten and compacted during the backup is not lost', as
 });
 
 test('if a group purges its input during the backup, its output is in it', async (t) => {
-  const [url, site] = [newFolder(t), await Site.start(t)];
+  const [url, site] = [newFolder(), await Site.start(t)];
   await site.admin.createTopics([{ name: 'output' }]);
   await site.write('t', ...bulk());
   await site.admin.alterGroupOffsets('g', [{ ...t0, offset: 0 }]);
@@ -113,7 +113,7 @@ test('if a group purges its input during the backup, its output is in it', async
 });
 
 test('a topic that is recreated during the backup is not mixed with the old one', async (t) => {
-  const [url, site] = [newFolder(t), await Site.start(t)];
+  const [url, site] = [newFolder(), await Site.start(t)];
   await site.write('t', ...bulk());
   const job = await site.job(url, async (count) => {
     if (count > 0) return;
@@ -126,7 +126,7 @@ test('a topic that is recreated during the backup is not mixed with the old one'
 });
 
 test('a failed backup leaves the one before usable, and the next continues it', async (t) => {
-  const [url, site] = [newFolder(t), await Site.start(t)];
+  const [url, site] = [newFolder(), await Site.start(t)];
   await site.write('t', 'a=1');
   await site.run(`backup ${url}`);
   await site.write('t', ...bulk());
@@ -140,7 +140,7 @@ test('a failed backup leaves the one before usable, and the next continues it', 
 });
 
 test('--keep deletes nothing that a running backup uses', async (t) => {
-  const [url, site] = [newFolder(t), await Site.start(t)];
+  const [url, site] = [newFolder(), await Site.start(t)];
   await site.write('t', ...bulk());
   const job = await site.job(url, async (count) => {
     if (count === 1) assert.match(await site.run(`backup ${url} --keep 1`), /may still be running/);
@@ -149,8 +149,8 @@ test('--keep deletes nothing that a running backup uses', async (t) => {
   assert.match((await run(`backup verify ${url} --id ${id}`)).out, /24 records/);
 });
 
-test('a log that has other records at the same offsets is copied again', async (t) => {
-  const folder = newFolder(t);
+test('a log that has other records at the same offsets is copied again', async () => {
+  const folder = newFolder();
   const on = async (disk: string, task: (site: Site) => Promise<unknown>): Promise<void> => {
     await using broker = await startBroker({ dataDirectory: `${folder}/${disk}` });
     const site = new Site(broker.bootstrapServers);
@@ -169,7 +169,7 @@ test('a log that has other records at the same offsets is copied again', async (
 });
 
 test('damage is named, and the next backup replaces it', async (t) => {
-  const [url, site] = [newFolder(t), await Site.start(t)];
+  const [url, site] = [newFolder(), await Site.start(t)];
   const verify = async (status: number): Promise<string> => {
     const outcome = await run(`backup verify ${url}`);
     assert.equal(outcome.status, status, outcome.error);
@@ -195,7 +195,7 @@ test('damage is named, and the next backup replaces it', async (t) => {
 });
 
 test('another cluster cannot displace the backups', async (t) => {
-  const url = newFolder(t);
+  const url = newFolder();
   await (await Site.start(t)).run(`backup ${url}`);
   assert.match(
     await (await Site.start(t)).run(`backup ${url} --keep 1`, 1),

@@ -1,9 +1,9 @@
 /** Brokers and a directory for tests of backups. */
 import assert from 'node:assert/strict';
-import { mkdtempDisposableSync } from 'node:fs';
+import { mkdtempDisposableSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TestContext } from 'node:test';
+import { after, type TestContext } from 'node:test';
 import { startBroker } from '@odradek/broker';
 import { type Admin, Client, SpecialTime } from '@odradek/client';
 import { openObjectStore } from '@odradek/object-store';
@@ -11,10 +11,12 @@ import { Archive } from '../backup/archive.ts';
 import type { Job } from '../backup/job.ts';
 import { captured, run } from './stage.ts';
 
-export function newFolder(t: TestContext): string {
-  const folder = mkdtempDisposableSync(join(tmpdir(), 'odradek-backup-'));
-  t.after(() => folder.remove());
-  return folder.path;
+// Removed last, since brokers write there until they stop.
+const root = mkdtempDisposableSync(join(tmpdir(), 'odradek-backup-'));
+after(() => root.remove());
+
+export function newFolder(): string {
+  return mkdtempSync(join(root.path, 'test-'));
 }
 
 export class Site {

@@ -112,6 +112,12 @@ export function batchLastOffset(buffer: Buffer, at: number): number {
   return batchBaseOffset(buffer, at) + batchLastOffsetDelta(buffer, at);
 }
 
+/** It may lie behind the last record, as after compaction. */
+export function setBatchLastOffset(buffer: Buffer, at: number, offset: number): void {
+  buffer.writeInt32BE(offset - batchBaseOffset(buffer, at), at + LAST_OFFSET_DELTA_AT);
+  sealBatch(buffer, at);
+}
+
 export function batchBaseTimestamp(buffer: Buffer, at: number): number {
   return readInt64(buffer, at + BASE_TIMESTAMP_AT);
 }

@@ -1,8 +1,8 @@
 /** Finds what would make a restore fail or do harm, before anything is changed. */
-import { ClientError } from '@odradek/client';
+import { isBrokerError, type TopicDescription } from '@odradek/client';
 import { CommandFailure } from '../../process/failure.ts';
 import { DamagedBackup } from '../archive.ts';
-import { inLanes, type Job, namesText } from '../job.ts';
+import { inLanes, type Job, namesText, warn } from '../job.ts';
 import { chunksOf } from '../manifest.ts';
 import { readAcls } from '../taking/cluster-state.ts';
 import type { Plan } from './plan.ts';
@@ -61,7 +61,7 @@ async function checkTopics(
       await admin
         .createTopics([newTopicOf(topic, plan, brokerCount)], { ...ask, validateOnly: true })
         .catch((error: unknown) => {
-          if (!(error instanceof ClientError)) throw error;
+          if (!isBrokerError(error, 'INVALID_CONFIG')) throw error;
           throw new CommandFailure(
             error.message,
             `Prepare the cluster for ${name}, change a setting with --config NAME=VALUE, or leave it out with --exclude.`,
@@ -77,7 +77,30 @@ async function checkTopics(
     for (const target of targetsOf(topic, found.id)) await restoredEndOffset(job, target);
     topicIds.set(name, found.id);
   });
+  warnOfReplicas(job, plan, brokerCount, existing);
   return topicIds;
+}
+
+function warnOfReplicas(
+  job: Job,
+  plan: Plan,
+  brokerCount: number,
+  existing: ReadonlyMap<string, TopicDescription>,
+): void {
+  const fewer: string[] = [];
+  const single: string[] = [];
+  for (const topic of plan.topics) {
+    const count =
+      existing.get(topic.name)?.partitions[0]?.replicas.length ??
+      newTopicOf(topic, plan, brokerCount).replicationFactor ??
+      1;
+    if (count < (plan.choice.replicationFactor ?? topic.replicationFactor)) fewer.push(topic.name);
+    else if (count === 1 && brokerCount > 1) single.push(topic.name);
+  }
+  const advice = 'odradek topics alter TOPIC --replication-factor N adds more';
+  if (fewer.length > 0)
+    warn(job, `with fewer replicas than before: ${namesText(fewer)}. ${advice}`);
+  if (single.length > 0) warn(job, `with one replica: ${namesText(single)}. ${advice}`);
 }
 
 async function checkGroups({ admin, ask }: Job, { groups }: Plan): Promise<void> {

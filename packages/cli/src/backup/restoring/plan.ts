@@ -4,12 +4,15 @@ import { type Job, namesText, unlessDamaged } from '../job.ts';
 import {
   type ClusterState,
   type Configs,
+  chunksOf,
   type GroupCopy,
   hasPolicy,
   type Manifest,
   roleOf,
+  settingOf,
   type TopicCopy,
 } from '../manifest.ts';
+import { hasRecords } from './restored-log.ts';
 
 interface RestoreChoice {
   readonly id: string | undefined;
@@ -34,11 +37,13 @@ export interface Plan extends ClusterState {
   readonly warnings: readonly string[];
 }
 
+const HOUR_MS = 3_600_000;
+
 export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan> {
   const { untilMs, newName } = choice;
   const isWhole = choice.topics.length === 0;
   const backup = await chooseBackup(job, choice);
-  const topics = backup.topics
+  const chosen = backup.topics
     .filter(({ name }) => (isWhole || choice.topics.includes(name)) && !job.isExcluded(name))
     .map((topic) => ({
       ...topic,
@@ -47,7 +52,13 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
       // A record with an earlier timestamp may have a later schema.
       untilMs: isWhole && roleOf(topic) === 'schemas' ? Infinity : untilMs,
     }));
-  const warnings = warningsOf(backup, topics, choice);
+  const warnings = warningsOf(backup, chosen, choice);
+  const topics = await Array.fromAsync(chosen, (topic) =>
+    withoutEmptyRanges(
+      job,
+      'retention.ms' in choice.configs ? topic : keptLonger(topic, backup, warnings),
+    ),
+  );
   let groups = job.without.has('groups') || newName !== undefined ? [] : backup.groups;
   if (isWhole && untilMs < backup.timeMs) {
     const earlier = await backupBefore(job, untilMs);
@@ -76,6 +87,34 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
     acls: has('acls') ? backup.acls : [],
     quotas: has('quotas') ? backup.quotas : [],
   };
+}
+
+/** Retention goes by the clock, and would delete within minutes what has aged in the backup. */
+function keptLonger(topic: PlannedTopic, backup: Manifest, warnings: string[]): PlannedTopic {
+  const retentionMs = Number(settingOf(topic, 'retention.ms'));
+  if (retentionMs < 0 || !hasPolicy(topic, 'delete')) return topic;
+  const oldestMs = chunksOf([topic]).reduce(
+    (least, chunk) => Math.min(least, chunk.oldestMs ?? least),
+    Infinity,
+  );
+  const soonMs = Date.now() + HOUR_MS;
+  if (oldestMs + retentionMs > soonMs) return topic;
+  const neededMs = Math.max(soonMs - oldestMs, retentionMs + soonMs - backup.timeMs);
+  const longerMs = Math.ceil(neededMs / HOUR_MS) * HOUR_MS;
+  warnings.push(
+    `${topic.name} gets retention.ms=${longerMs}, since restored records would expire within an hour. Once they are read, set it back to ${retentionMs}`,
+  );
+  return { ...topic, configs: { ...topic.configs, 'retention.ms': String(longerMs) } };
+}
+
+/** A partition that gets no record starts at its end, so that no consumer has to pass empty batches. */
+async function withoutEmptyRanges({ archive }: Job, topic: PlannedTopic): Promise<PlannedTopic> {
+  const partitions = await Array.fromAsync(topic.partitions, async (copy) =>
+    (await hasRecords(archive, { copy, untilMs: topic.untilMs }))
+      ? copy
+      : { ...copy, startOffset: copy.endOffset, chunks: [] },
+  );
+  return { ...topic, partitions };
 }
 
 /** Of those that have the topics, the first one after the time, or else the newest. */

@@ -1,10 +1,10 @@
 /** Writes the copy of one partition, from wherever an earlier attempt has stopped. */
 import { SpecialTime } from '@odradek/client';
-import { batchCrc } from '@odradek/wire/records';
+import { batchBaseOffset, batchCrc } from '@odradek/wire/records';
 import { pause } from '@odradek/world/node';
 import { CommandFailure } from '../../process/failure.ts';
 import type { Progress } from '../../verify/progress.ts';
-import { batchesIn, endOffsetOf } from '../batches.ts';
+import { batchesIn } from '../batches.ts';
 import type { Job } from '../job.ts';
 import { type LogSource, restoredLog } from './restored-log.ts';
 
@@ -77,14 +77,11 @@ export async function restoredEndOffset(
   );
   if (read.type === 'outOfRange' && endOffset === copy.startOffset) return endOffset;
   const [found] = read.type === 'batches' ? batchesIn(read.records) : [];
-  const expected = (await restoredLog(archive, target, offset).next()).value?.[0];
-  if (
-    found !== undefined &&
-    expected !== undefined &&
-    endOffsetOf(expected) === endOffset &&
-    batchCrc(found, 0) === batchCrc(expected, 0)
-  )
-    return endOffset;
+  if (found !== undefined) {
+    const expected = (await restoredLog(archive, target, batchBaseOffset(found, 0)).next())
+      .value?.[0];
+    if (expected !== undefined && batchCrc(found, 0) === batchCrc(expected, 0)) return endOffset;
+  }
   throw new OccupiedTopic(`${topic}-${partition} has records that are not from this backup`);
 }
 

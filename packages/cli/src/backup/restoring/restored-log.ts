@@ -1,7 +1,12 @@
-/** The batches that a partition gets from its copy. They are the same each time, so a restore can be continued. */
-import { batchBaseOffset, batchMaxTimestamp } from '@odradek/wire/records';
+/**
+ * The batches that a partition gets from its copy. They are the same each time, so a restore can be continued.
+ *
+ * Offsets without records become part of a neighbouring batch, as after compaction. A broker would take a gap between
+ * batches for damage, and KafkaJS does not get past a response that has only empty batches.
+ */
+import { batchBaseOffset, batchMaxTimestamp, setBatchLastOffset } from '@odradek/wire/records';
 import type { Archive } from '../archive.ts';
-import { batchesIn, endOffsetOf, fillers, filtered } from '../batches.ts';
+import { BATCH_OFFSETS_MAX, batchesIn, endOffsetOf, fillers, filtered } from '../batches.ts';
 import type { PartitionCopy } from '../manifest.ts';
 
 export interface LogSource {
@@ -10,34 +15,51 @@ export interface LogSource {
   readonly untilMs: number;
 }
 
-/** The batches that end behind the offset, without a gap, in lists that are not empty. */
+/** Extending the batch before a gap is cheap, but KafkaJS may need a fetch for each of those offsets. */
+const SMALL_GAP_MAX = 100;
+
+/** From the offset at which a batch begins, without a gap, in lists that are not empty. */
 export async function* restoredLog(
   archive: Archive,
-  source: LogSource,
+  { copy, untilMs }: LogSource,
   offset: number,
 ): AsyncGenerator<readonly Buffer[], void> {
-  const { chunks, startOffset, endOffset } = source.copy;
-  const due = (batches: Iterable<Buffer>): Buffer[][] => {
-    const rest = [...batches].filter((batch) => endOffsetOf(batch) > offset);
-    return rest.length === 0 ? [] : [rest];
-  };
-  yield* due(fillers(0, startOffset));
-  let next = startOffset;
-  for (const chunk of chunks) {
-    if (chunk.endOffset > offset)
-      yield* due(filled(await archive.readChunk(chunk), next, chunk.endOffset, source.untilMs));
-    next = chunk.endOffset;
+  const { chunks, startOffset, endOffset } = copy;
+  if (offset < startOffset) yield [...fillers(offset, startOffset)];
+  const fromOffset = Math.max(offset, startOffset);
+  const batches: Buffer[] = [];
+  let next = fromOffset;
+  for (const chunk of chunks.filter((each) => each.endOffset > fromOffset)) {
+    for (const batch of keptBatches(await archive.readChunk(chunk), fromOffset, untilMs)) {
+      const baseOffset = batchBaseOffset(batch, 0);
+      const gap = baseOffset - next;
+      if (gap <= 0 || (gap <= SMALL_GAP_MAX && extendLast(batches, baseOffset)))
+        batches.push(batch);
+      else batches.push(...beginningAt(next, batch));
+      next = endOffsetOf(batches.at(-1) ?? batch);
+    }
+    // The last one may still be extended.
+    if (batches.length > 1) yield batches.splice(0, batches.length - 1);
   }
-  yield* due(fillers(next, endOffset));
+  if (next < endOffset && !extendLast(batches, endOffset))
+    batches.push(...fillers(next, endOffset));
+  if (batches.length > 0) yield batches;
 }
 
-function* filled(
+export async function hasRecords(archive: Archive, { copy, untilMs }: LogSource): Promise<boolean> {
+  if (untilMs === Infinity) return copy.chunks.length > 0;
+  for (const chunk of copy.chunks) {
+    const [first] = keptBatches(await archive.readChunk(chunk), copy.startOffset, untilMs);
+    if (first !== undefined) return true;
+  }
+  return false;
+}
+
+function* keptBatches(
   records: Buffer,
   fromOffset: number,
-  toOffset: number,
   untilMs: number,
 ): Generator<Buffer, void> {
-  let next = fromOffset;
   for (const stored of batchesIn(records)) {
     if (endOffsetOf(stored) <= fromOffset) continue;
     const isWhole =
@@ -45,10 +67,21 @@ function* filled(
     const batch = isWhole
       ? stored
       : filtered(stored, ({ offset, timestamp }) => offset >= fromOffset && timestamp <= untilMs);
-    if (batch === undefined) continue;
-    yield* fillers(next, batchBaseOffset(batch, 0));
-    yield batch;
-    next = endOffsetOf(batch);
+    if (batch !== undefined) yield batch;
   }
-  yield* fillers(next, toOffset);
+}
+
+function extendLast(batches: readonly Buffer[], endOffset: number): boolean {
+  const last = batches.at(-1);
+  if (last === undefined || endOffset - batchBaseOffset(last, 0) > BATCH_OFFSETS_MAX) return false;
+  setBatchLastOffset(last, 0, endOffset - 1);
+  return true;
+}
+
+function beginningAt(offset: number, batch: Buffer): readonly Buffer[] {
+  const rebuilt =
+    endOffsetOf(batch) - offset > BATCH_OFFSETS_MAX
+      ? undefined
+      : filtered(batch, () => true, offset);
+  return rebuilt === undefined ? [...fillers(offset, batchBaseOffset(batch, 0)), batch] : [rebuilt];
 }

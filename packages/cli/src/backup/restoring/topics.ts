@@ -2,8 +2,8 @@
 import { isBrokerError, type NewTopic } from '@odradek/client';
 import { pause } from '@odradek/world/node';
 import type { Progress } from '../../verify/progress.ts';
-import { inLanes, type Job, namesText, warn } from '../job.ts';
-import { type Configs, chunksOf, hasPolicy, settingOf } from '../manifest.ts';
+import { inLanes, type Job, warn } from '../job.ts';
+import { hasPolicy } from '../manifest.ts';
 import type { Plan, PlannedTopic } from './plan.ts';
 import { type PartitionTarget, restorePartition } from './restore-partition.ts';
 import { setConfigs } from './state.ts';
@@ -15,7 +15,6 @@ export interface Destination {
 }
 
 const RETRY_MS = 50;
-const HOUR_MS = 3_600_000;
 
 export function newTopicOf(topic: PlannedTopic, { choice }: Plan, brokerCount: number): NewTopic {
   const { name, configs, partitions } = topic;
@@ -49,8 +48,6 @@ export async function prepareTopics(
         ids.set(name, id);
     },
   );
-  const fewer: string[] = [];
-  const single: string[] = [];
   await inLanes(plan.topics, async (topic) => {
     const resource = { type: 'topic', name: topic.name } as const;
     const [described] = await whenKnown(job, () => admin.describeConfigs([resource], ask));
@@ -68,19 +65,9 @@ export async function prepareTopics(
       configs: {
         ...Object.fromEntries(pinned),
         ...topic.configs,
-        ...longerRetention(job, plan, topic),
       },
     });
-    const [placed] = await whenKnown(job, () => admin.describeTopics([topic.name], ask));
-    const replicaCount = placed?.partitions[0]?.replicas.length ?? 0;
-    if (replicaCount < (plan.choice.replicationFactor ?? topic.replicationFactor))
-      fewer.push(topic.name);
-    else if (replicaCount === 1 && brokerCount > 1) single.push(topic.name);
   });
-  const advice = 'odradek topics alter TOPIC --replication-factor N adds more';
-  if (fewer.length > 0)
-    warn(job, `with fewer replicas than before: ${namesText(fewer.sort())}. ${advice}`);
-  if (single.length > 0) warn(job, `with one replica: ${namesText(single.sort())}. ${advice}`);
   return ids;
 }
 
@@ -106,25 +93,6 @@ export async function fillTopics(
       });
     progress.partitions++;
   });
-}
-
-/** Retention goes by the clock, and would delete within minutes what has aged in the backup. */
-function longerRetention(job: Job, { backup, choice }: Plan, topic: PlannedTopic): Configs {
-  const retentionMs = Number(settingOf(topic, 'retention.ms'));
-  if (retentionMs < 0 || !hasPolicy(topic, 'delete') || 'retention.ms' in choice.configs) return {};
-  const oldestMs = chunksOf([topic]).reduce(
-    (least, chunk) => Math.min(least, chunk.oldestMs ?? least),
-    Infinity,
-  );
-  const soonMs = Date.now() + HOUR_MS;
-  if (oldestMs + retentionMs > soonMs) return {};
-  const neededMs = Math.max(soonMs - oldestMs, retentionMs + soonMs - backup.timeMs);
-  const longerMs = Math.ceil(neededMs / HOUR_MS) * HOUR_MS;
-  warn(
-    job,
-    `${topic.name} gets retention.ms=${longerMs}, since restored records would expire within an hour. Once they are read, set it back to ${retentionMs}`,
-  );
-  return { 'retention.ms': String(longerMs) };
 }
 
 /** The broker that is asked may learn of a new topic a little later. */

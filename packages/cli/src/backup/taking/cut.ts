@@ -2,7 +2,12 @@
  * Chooses the offsets at which a backup ends. Nothing stops the cluster for that, so the order makes
  * it safe: whatever refers to records is taken before them, and whatever they refer to after them.
  */
-import { isBrokerError, SpecialTime, type TopicDescription } from '@odradek/client';
+import {
+  isBrokerError,
+  SpecialTime,
+  type TopicDescription,
+  type TopicPartition,
+} from '@odradek/client';
 import { assert } from '@odradek/world/assert';
 import { inLanes, type Job } from '../job.ts';
 import { type Configs, copyKey, type GroupCopy, roleOf, type TopicCopy } from '../manifest.ts';
@@ -44,12 +49,15 @@ export async function takeCut(job: Job): Promise<Cut | string> {
   const { admin, ask } = job;
   const timeMs = Date.now();
   const before = await admin.describeTopics(undefined, ask);
-  const topics = before.filter(({ name, isInternal }) => !isInternal && !job.isExcluded(name));
+  const topics = before.filter((topic) => !isOfBrokers(topic) && !job.isExcluded(topic.name));
   const coordinators = before.filter(({ name }) => name === GROUPS_TOPIC);
   const settings = await readSettings(job, topics);
   const starts = await offsetsOf(job, topics, SpecialTime.earliest);
   const stable = await offsetsOf(job, topics, SpecialTime.latest, 'read_committed');
-  const groups = job.without.has('groups') ? [] : await readGroups(job, coordinators);
+  const ids = new Map(topics.map(({ name, id }) => [name, id]));
+  const stableOf = ({ topic, partition }: TopicPartition): number =>
+    stable.get(copyKey(ids.get(topic) ?? '', partition)) ?? 0;
+  const groups = job.without.has('groups') ? [] : await readGroups(job, coordinators, stableOf);
   const offsets = await offsetsOf(job, topics, SpecialTime.latest);
   const data = await offsetsOf(job, topics, SpecialTime.latest);
   const schemas = await offsetsOf(job, topics, SpecialTime.latest);
@@ -60,7 +68,7 @@ export async function takeCut(job: Job): Promise<Cut | string> {
     timeMs,
     groups,
     excluded: before
-      .filter(({ name, isInternal }) => !isInternal && job.isExcluded(name))
+      .filter((topic) => !isOfBrokers(topic) && job.isExcluded(topic.name))
       .map(({ name }) => name),
     topics: topics.map(({ name, id, partitions }) => {
       const topic = { name, id, ...found(settings, name) };
@@ -99,12 +107,19 @@ export async function checkAllVisible(job: Job): Promise<void> {
   }
 }
 
+/** As in Kafka, the tier's topic is not marked as internal. */
+function isOfBrokers({ name, isInternal }: Pick<TopicDescription, 'name' | 'isInternal'>): boolean {
+  return isInternal || name === '__remote_log_metadata';
+}
+
 /** A group whose coordinator moves while the brokers are asked may be listed by none. */
 function shapeOf(job: Job, topics: readonly TopicDescription[]): string {
   return topics
     .flatMap(({ name, id, isInternal, partitions }) => {
       if (name === GROUPS_TOPIC) return partitions.map(({ leaderEpoch }) => leaderEpoch).join();
-      return isInternal || job.isExcluded(name) ? [] : `${id}:${partitions.length}`;
+      return isOfBrokers({ name, isInternal }) || job.isExcluded(name)
+        ? []
+        : `${id}:${partitions.length}`;
     })
     .sort()
     .join();
@@ -152,6 +167,7 @@ async function readSettings(
 async function readGroups(
   job: Job,
   coordinators: readonly TopicDescription[],
+  earlierEndOf: (partition: TopicPartition) => number,
 ): Promise<readonly GroupCopy[]> {
   const { admin, ask } = job;
   // Fails if a coordinator is offline. Its groups would just be missing from the list.
@@ -162,7 +178,8 @@ async function readGroups(
       type === 'share'
         ? (await admin.listShareGroupOffsets(id, undefined, ask)).map((each) => ({
             ...each,
-            offset: each.startOffset,
+            // The stored start offset stays behind the last acknowledgements.
+            offset: Math.max(each.startOffset, each.lag === 0 ? earlierEndOf(each) : -1),
             metadata: '',
           }))
         : // A busy application always has offsets pending. The older ones are safe.

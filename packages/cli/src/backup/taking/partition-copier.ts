@@ -201,7 +201,11 @@ export class PartitionCopier {
       const read = await admin.backup.readBatches(position, { ...ask, lane });
       if (read.type !== 'batches' || read.records.length > 0) return read;
       const isOpen = read.lastStableOffset <= offset && offset < read.highWatermark;
-      const reason = `${this.#nameIn(task)} ${isOpen ? 'has an open transaction' : 'returns no records'} at offset ${offset}`;
+      const isTiered = settingOf(topic, 'remote.storage.enable') === 'true';
+      const cause = isOpen
+        ? 'has an open transaction'
+        : `returns no records${isTiered ? ' from tiered storage' : ''}`;
+      const reason = `${this.#nameIn(task)} ${cause} at offset ${offset}`;
       const waitedMs = performance.now() - beganMs;
       if (waitedMs >= ask.timeoutMs)
         throw new CommandFailure(

@@ -16,7 +16,7 @@ export const backupList = command({
   },
   examples: ['odradek backup list /mnt/backups'],
   run: ({ options: { id, json }, positionals, context }) =>
-    withArchive(urlOf('backup list', positionals), async (archive) => {
+    withArchive(urlOf('backup list', positionals), context, async (archive) => {
       const ids = await archive.choose(id);
       if (id === undefined) return listBackups(archive, ids.toReversed(), context, json);
       const topics = (await archive.manifest(id)).topics.map((topic) => ({

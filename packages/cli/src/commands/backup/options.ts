@@ -57,7 +57,7 @@ export function withJob<Result>(
   const without = new Set(parts.filter((part) => named.includes(part)));
   const patterns = (options.exclude ?? []).map(patternOf);
   const isExcluded = (topic: string): boolean => patterns.some((pattern) => pattern.test(topic));
-  return withArchive(url, (archive) =>
+  return withArchive(url, context, (archive) =>
     withClient(options, (client) =>
       task({ admin: client.admin(), archive, context, ask, without, isExcluded }),
     ),

@@ -20,7 +20,7 @@ export const backupVerify = command({
   options: { id: { type: 'string', value: 'ID', description: 'the backup (default: the newest)' } },
   examples: ['odradek backup verify /mnt/backups'],
   run: ({ options, positionals, context }) =>
-    withArchive(urlOf('backup verify', positionals), async (archive) => {
+    withArchive(urlOf('backup verify', positionals), context, async (archive) => {
       const [id] = await archive.choose(options.id);
       const manifest = await archive.manifest(id);
       const copies = manifest.topics.flatMap(({ name, partitions }) =>

@@ -1,0 +1,34 @@
+/** Says when a store hangs. Its own timeouts take minutes, and a mount has none. */
+import type { ObjectStore } from '@odradek/world';
+import type { Context } from '../process/context.ts';
+
+const TELL_MS = 10_000;
+
+export function watched(store: ObjectStore, context: Context): ObjectStore {
+  let pending = 0;
+  let timer: NodeJS.Timeout | undefined;
+  const watch = async <Result>(call: Promise<Result>): Promise<Result> => {
+    if (pending++ === 0)
+      timer = setInterval(
+        () => context.printError(`waiting: no response from ${store.url}`),
+        TELL_MS,
+      );
+    try {
+      return await call;
+    } finally {
+      if (--pending === 0) clearInterval(timer);
+      else timer?.refresh();
+    }
+  };
+  return {
+    url: store.url,
+    put: (key, body) => watch(store.put(key, body)),
+    get: (key, range) => watch(store.get(key, range)),
+    delete: (key) => watch(store.delete(key)),
+    close: () => store.close(),
+    list: (prefix) => {
+      const objects = store.list(prefix)[Symbol.asyncIterator]();
+      return { [Symbol.asyncIterator]: () => ({ next: () => watch(objects.next()) }) };
+    },
+  };
+}
