@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import test from 'node:test';
 import { Client, SpecialTime } from '@odradek/client';
 import { BatchBuilder, ControlType, transactionMarkerBatch } from '@odradek/wire/records';
-import { eventually } from '@odradek/world/testing';
+import { eventually, until } from '@odradek/world/testing';
 import fc from 'fast-check';
 import { clientOptionsOf } from '../connecting/client.ts';
 import { bulk, newFolder, Site } from '../testing/backup-scene.ts';
@@ -143,7 +143,7 @@ test('settings, offsets, users, ACLs and quotas come back', async (t) => {
     await restored.run(`restore ${url}`),
     /t gets retention.ms=-1[^]*present passwords: admin\n/,
   );
-  assert.match(await restored.run(`restore ${url}`), /present passwords: admin\n/);
+  assert.match(await restored.run(`restore ${url} --exclude t`), /present passwords: admin\n/);
   const stateOf = (each: Site) =>
     Promise.all([
       each.admin.listGroupOffsets('g'),
@@ -286,7 +286,17 @@ test('an interrupted restore is continued, unless a producer has come between', 
     restoreAll(await first.job(url, async (count) => assert.equal(count, 0, 'store down'))),
     /store down/,
   );
+  assert.match(
+    await first.run(`restore ${url} --until 1`, 1),
+    /unfinished restore with other options/,
+  );
+  assert.match(
+    await first.run(`backup ${newFolder()}`),
+    /lacks the rest of the unfinished restore of t/,
+  );
   await first.run(`restore ${url}`);
+  assert.deepEqual(await first.admin.listGroups(), []);
+  assert.match(await first.run(`restore ${url}`, 1), /t has records already/);
   assert.deepEqual(await first.records('t'), await site.records('t'));
   await assert.rejects(
     restoreAll(await second.job(url, async (count) => count === 1 && second.write('t', 'a=1'))),
@@ -341,13 +351,12 @@ test("remote records are restored, but not the former brokers' record of their u
         { ...t0, timestamp: SpecialTime.earliestLocal },
       ]);
       assert.equal(local?.offset, 1);
-      assert.equal((await each.admin.listTopics()).length, 2);
+      await each.admin.describeTopics(['__remote_log_metadata']);
     });
   await untilUploaded(site);
   assert.match(await site.run(`backup ${url}/backups`), / 1 topic,/);
   await tiered.run(`restore ${url}/backups`);
   await untilUploaded(tiered);
-  await tiered.run(`restore ${url}/backups`);
   assert.match(await plain.run(`restore ${url}/backups`, 1), /--config NAME=VALUE/);
   await plain.run(`restore ${url}/backups --config remote.storage.enable=false`);
   for (const each of [tiered, plain]) assert.equal(await each.summary('t'), '0:a=1');
@@ -366,4 +375,36 @@ test('a share group that has acknowledged all records gets none of them again', 
   await site.run(`backup ${url}`);
   await restored.run(`restore ${url}`);
   assert.equal((await restored.admin.listShareGroupOffsets('queue'))[0]?.startOffset, 1);
+});
+
+test('--until undoes a deletion, a compaction and a setting that the next backup has', async (t) => {
+  const [url, site, restored] = [
+    newFolder(),
+    await Site.start(t, { 'log.cleaner.backoff.ms': '10' }),
+    await Site.start(t),
+  ];
+  const topics = ['t', 'emptied', 'compacted'];
+  for (const topic of topics) await site.write(topic, 'a=1');
+  await site.run(`backup ${url}`);
+  for (const topic of topics) await site.write(topic, 'b=2');
+  const untilMs = Date.now();
+  await until('the clock has moved', () => Date.now() > untilMs);
+  await site.run('delete-records t:0:1 emptied:0:2');
+  await site.run('configs alter topic compacted --set cleanup.policy=compact --set segment.ms=1');
+  await eventually(async () => {
+    await site.write('compacted', 'a=wrong');
+    assert.doesNotMatch(await site.summary('compacted'), /a=1/);
+  });
+  await site.run(`backup ${url}`);
+  await restored.run(`restore ${url} --until 2026-02-30`, 2);
+  assert.match(
+    await restored.run(`restore ${url} --until ${untilMs}`),
+    /records of emptied were deleted before a backup had them[^]*settings of compacted changed/,
+  );
+  assert.deepEqual(await Promise.all(topics.map((topic) => restored.summary(topic))), [
+    '0:a=1 1:b=2',
+    '0:a=1',
+    '0:a=1 1:b=2',
+  ]);
+  assert.equal(await restored.setting('compacted', 'cleanup.policy'), 'delete');
 });

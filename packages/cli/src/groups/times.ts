@@ -40,5 +40,7 @@ export function parseMoment(text: string, nowMs: number): number | undefined {
   );
   if (date === null) return undefined;
   const [, day, minute = '00:00', seconds = ':00', zone = ''] = date;
+  // Date.parse takes 30 February for a day of March.
+  if (new Date(day ?? '').getUTCDate() !== Number(day?.slice(-2))) return undefined;
   return parseTime(`${day}T${minute}${seconds}${zone}`);
 }

@@ -8,6 +8,7 @@ import { readAcls } from '../taking/cluster-state.ts';
 import type { Plan } from './plan.ts';
 import { OccupiedTopic, restoredEndOffset } from './restore-partition.ts';
 import { type Destination, newTopicOf, targetsOf } from './topics.ts';
+import { markOf, readMarks } from './unfinished.ts';
 
 export async function checkRestore(job: Job, plan: Plan): Promise<Destination> {
   const { admin, archive, ask } = job;
@@ -54,6 +55,8 @@ async function checkTopics(
     (await admin.describeTopics(undefined, ask)).map((each) => [each.name, each]),
   );
   const topicIds = new Map<string, string>();
+  // Only on demand, since asking creates the topic of the groups.
+  let marks: Promise<ReadonlyMap<string, string>> | undefined;
   await inLanes(plan.topics, async (topic) => {
     const { name, partitions } = topic;
     const found = existing.get(name);
@@ -74,7 +77,16 @@ async function checkTopics(
       throw new OccupiedTopic(
         `${name} exists with ${found.partitions.length} partitions, and has ${partitions.length} in the backup`,
       );
-    for (const target of targetsOf(topic, found.id)) await restoredEndOffset(job, target);
+    const mark = (await (marks ??= readMarks(job))).get(name);
+    if (mark !== undefined && mark !== markOf(plan))
+      throw new CommandFailure(
+        `${name} has an unfinished restore with other options`,
+        `Continue it with ${mark}, or delete the topic.`,
+      );
+    for (const target of targetsOf(topic, found.id)) {
+      if ((await restoredEndOffset(job, target)) > 0 && mark === undefined)
+        throw new OccupiedTopic(`${name} has records already, as after a finished restore`);
+    }
     topicIds.set(name, found.id);
   });
   warnOfReplicas(job, plan, brokerCount, existing);

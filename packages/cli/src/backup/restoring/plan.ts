@@ -12,6 +12,7 @@ import {
   settingOf,
   type TopicCopy,
 } from '../manifest.ts';
+import { joinedTopics } from './point-in-time.ts';
 import { hasRecords } from './restored-log.ts';
 
 interface RestoreChoice {
@@ -43,16 +44,24 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
   const { untilMs, newName } = choice;
   const isWhole = choice.topics.length === 0;
   const backup = await chooseBackup(job, choice);
-  const chosen = backup.topics
-    .filter(({ name }) => (isWhole || choice.topics.includes(name)) && !job.isExcluded(name))
-    .map((topic) => ({
+  const selected = backup.topics.filter(
+    ({ name }) => (isWhole || choice.topics.includes(name)) && !job.isExcluded(name),
+  );
+  const warnings = warningsOf(backup, selected, choice);
+  const isBetween = untilMs < backup.timeMs;
+  const earlier = isBetween ? await backupBefore(job, untilMs) : undefined;
+  // A record with an earlier timestamp may have a later schema.
+  const { whole = [], cut = [] } = Object.groupBy(selected, (topic) =>
+    isWhole && roleOf(topic) === 'schemas' ? 'whole' : 'cut',
+  );
+  const chosen = [...whole, ...(isBetween ? joinedTopics(cut, earlier, warnings) : cut)].map(
+    (topic) => ({
       ...topic,
       name: newName ?? topic.name,
       configs: { ...topic.configs, ...choice.configs },
-      // A record with an earlier timestamp may have a later schema.
-      untilMs: isWhole && roleOf(topic) === 'schemas' ? Infinity : untilMs,
-    }));
-  const warnings = warningsOf(backup, chosen, choice);
+      untilMs: whole.includes(topic) ? Infinity : untilMs,
+    }),
+  );
   const topics = await Array.fromAsync(chosen, (topic) =>
     withoutEmptyRanges(
       job,
@@ -60,8 +69,7 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
     ),
   );
   let groups = job.without.has('groups') || newName !== undefined ? [] : backup.groups;
-  if (isWhole && untilMs < backup.timeMs) {
-    const earlier = await backupBefore(job, untilMs);
+  if (isWhole && isBetween) {
     const ids = new Set(backup.topics.map(({ id }) => id));
     const deleted = earlier?.topics.filter(({ id }) => !ids.has(id)).map(({ name }) => name) ?? [];
     if (deleted.length > 0)
@@ -72,7 +80,9 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
       groups = rewound(backup, earlier);
       const to =
         earlier === undefined ? 'the beginning' : `their offsets in the backup ${earlier.id}`;
-      warnings.push(`what groups wrote after that time is left out, so they go back to ${to}`);
+      warnings.push(
+        `what groups wrote after that time is left out, so they go back to ${to}, and write their output since then a second time`,
+      );
     }
   }
   const has = (part: keyof ClusterState): boolean => isWhole && !job.without.has(part);
@@ -206,7 +216,7 @@ function withinTopics(
 
 function warningsOf(
   backup: Manifest,
-  topics: readonly PlannedTopic[],
+  topics: readonly TopicCopy[],
   choice: RestoreChoice,
 ): string[] {
   const warnings =
@@ -215,13 +225,6 @@ function warningsOf(
   if (busy.length > 0)
     warnings.push(
       `the backup was taken during writes to ${namesText(busy)}. A transaction of that moment may be there in part, and applications may process its input again`,
-    );
-  const compacted = topics
-    .filter((topic) => topic.untilMs < backup.timeMs && hasPolicy(topic, 'compact'))
-    .map(({ name }) => name);
-  if (compacted.length > 0)
-    warnings.push(
-      `in ${namesText(compacted)}, a key that changed after that time is missing if its earlier value was already compacted. An earlier backup has it: choose one with --id`,
     );
   if (Number.isFinite(choice.untilMs) && choice.untilMs > backup.timeMs)
     warnings.push(`the backup ends before that time, at ${new Date(backup.timeMs).toISOString()}`);

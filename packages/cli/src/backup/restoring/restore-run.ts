@@ -5,6 +5,7 @@ import { roleOf } from '../manifest.ts';
 import type { Plan } from './plan.ts';
 import { restoreAccess, restoreGroups, setConfigs } from './state.ts';
 import { type Destination, fillTopics, prepareTopics } from './topics.ts';
+import { removeMarks, setMarks } from './unfinished.ts';
 
 /** Starts the workers of the nodes. */
 const CONNECTORS_FLAG = 'connect.has.connectors';
@@ -16,6 +17,7 @@ export async function runRestore(job: Job, plan: Plan, destination: Destination)
     await setConfigs(job, { ...each, configs: Object.fromEntries(configs) });
   }
   const ids = await prepareTopics(job, plan, destination);
+  await setMarks(job, plan);
   const progress = new Progress(
     job.context,
     topics.flatMap(({ partitions }) => partitions).length,
@@ -32,6 +34,7 @@ export async function runRestore(job: Job, plan: Plan, destination: Destination)
     plan.backup.settings.some(({ configs }) => CONNECTORS_FLAG in configs)
   )
     await setConfigs(job, { type: 'broker', name: '', configs: { [CONNECTORS_FLAG]: 'true' } });
-  // Last, since ACLs and quotas may also apply to this command.
+  // Late, since ACLs and quotas may also apply to this command.
   await restoreAccess(job, plan);
+  await removeMarks(job, plan);
 }

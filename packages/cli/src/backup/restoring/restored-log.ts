@@ -26,10 +26,11 @@ export async function* restoredLog(
 ): AsyncGenerator<readonly Buffer[], void> {
   const { chunks, startOffset, endOffset } = copy;
   if (offset < startOffset) yield [...fillers(offset, startOffset)];
-  const fromOffset = Math.max(offset, startOffset);
+  let fromOffset = Math.max(offset, startOffset);
   const batches: Buffer[] = [];
   let next = fromOffset;
-  for (const chunk of chunks.filter((each) => each.endOffset > fromOffset)) {
+  for (const chunk of chunks) {
+    if (chunk.endOffset <= fromOffset) continue;
     for (const batch of keptBatches(await archive.readChunk(chunk), fromOffset, untilMs)) {
       const baseOffset = batchBaseOffset(batch, 0);
       const gap = baseOffset - next;
@@ -38,6 +39,8 @@ export async function* restoredLog(
       else batches.push(...beginningAt(next, batch));
       next = endOffsetOf(batches.at(-1) ?? batch);
     }
+    // The chunks of two backups can overlap.
+    fromOffset = chunk.endOffset;
     // The last one may still be extended.
     if (batches.length > 1) yield batches.splice(0, batches.length - 1);
   }

@@ -14,6 +14,7 @@ import {
   FORMAT,
   type Manifest,
   type PartitionCopy,
+  RESTORE_GROUP,
   type TopicCopy,
 } from '../manifest.ts';
 import { readClusterState } from './cluster-state.ts';
@@ -45,7 +46,14 @@ export async function takeBackup(
   await checkStored(job, topics);
   const { omissions, ...state } = await readClusterState(job);
   const excluded = cut.excluded.length === 0 ? [] : [`the topics ${namesText(cut.excluded)}`];
-  const { timeMs, groups } = cut;
+  const { timeMs } = cut;
+  const groups = cut.groups.filter((group) => group.id !== RESTORE_GROUP);
+  const unfinished = cut.groups
+    .filter((group) => group.id === RESTORE_GROUP)
+    .map(
+      ({ offsets }) =>
+        `the rest of the unfinished restore of ${namesText(offsets.map(({ topic }) => topic))}`,
+    );
   const manifest = {
     format: FORMAT,
     id,
@@ -54,7 +62,7 @@ export async function takeBackup(
     topics,
     groups,
     ...state,
-    omissions: [...omissions, ...excluded],
+    omissions: [...omissions, ...excluded, ...unfinished],
   };
   await archive.write('backups', id, manifest);
   await archive.delete('unfinished', id);

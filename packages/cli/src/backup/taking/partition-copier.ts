@@ -86,7 +86,7 @@ export class PartitionCopier {
     }
     warn(
       this.#job,
-      `${this.#nameIn(task)} no longer has the record at offset ${endOffset - 1} that was backed up, as after an unclean election. It is copied again; earlier backups keep what it had`,
+      `${this.#nameIn(task)} no longer has the record at offset ${endOffset - 1} that was backed up, as after an unclean election or compaction. It is copied again; earlier backups keep what it had`,
     );
     return false;
   }
