@@ -1,7 +1,9 @@
 /** Fills tiered topics, and reads them as fast as one consumer with default sizes could. */
+
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { type Admin, SpecialTime } from '@odradek/client';
 import { narrowed, openConnection } from '@odradek/client/connection';
 import { eventually } from '@odradek/interop';
@@ -47,7 +49,11 @@ export async function tierUpTo(admin: Admin, offset: number, localBytes = 0): Pr
 }
 
 /** Returns MB/s. */
-export async function readAll(port: number, endOffset: number): Promise<number> {
+export async function readAll(
+  port: number,
+  endOffset: number,
+  megabytesPerSecond = Infinity,
+): Promise<number> {
   // Otherwise this reader's garbage collector is what is measured.
   const memory = Buffer.alloc(2 * MIB);
   const frameMemory = (size: number): Buffer => memory.subarray(0, size);
@@ -76,6 +82,8 @@ export async function readAll(port: number, endOffset: number): Promise<number> 
       fetchOffset = batchLastOffset(records, at) + 1;
       bytes += batchSize(records, at);
     }
+    const aheadMs = startMs + bytes / 1000 / megabytesPerSecond - performance.now();
+    if (aheadMs > 0) await delay(aheadMs);
   }
   connection.destroy();
   return bytes / 1000 / (performance.now() - startMs);

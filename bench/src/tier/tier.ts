@@ -24,6 +24,8 @@ import { Probe } from '../measuring/latency-probe.ts';
 import { fill, MIB, readAll, TOPIC, tierUpTo } from './loads.ts';
 
 const BYTES = 1024 * MIB;
+/** A rate that both brokers reach. */
+const PACED_MB_PER_SECOND = 150;
 const DELAY_MS = 50;
 /** The default of `remote.log.reader.threads`. */
 const DOWNLOADS_AT_ONCE = 10;
@@ -70,8 +72,10 @@ async function fromDirectory(run: BenchRun, kind: NodeKind): Promise<void> {
   await probe.run(() => probe.elapsedMs < 5000);
   add(run, kind, 'producer p99 during uploads', await p99During(tierUpTo(client.admin(), end)));
   add(run, kind, 'producer p99 during a cold read', await p99During(readAll(node.port, end)));
-  probe.close();
   add(run, kind, 'cold read from a directory', [await readAll(node.port, end), 'MB/s']);
+  const paced = await p99During(readAll(node.port, end, PACED_MB_PER_SECOND));
+  add(run, kind, `producer p99 during a cold read at ${PACED_MB_PER_SECOND} MB/s`, paced);
+  probe.close();
 }
 
 async function fromMinio(run: BenchRun): Promise<void> {

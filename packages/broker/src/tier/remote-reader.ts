@@ -28,9 +28,9 @@ interface Found {
 }
 
 const LOADING = errorCode.NONE;
-const BLOCKS_AHEAD_MAX = 16;
+const BLOCKS_AHEAD_MAX = 32;
 /** About what a fast reader needs for a block. Reading ahead only has to bridge the time of a load. */
-const BLOCK_MS = 10;
+const BLOCK_MS = 5;
 /** The least time between two listings for readers. */
 const LIST_AGAIN_MS = 2000;
 

@@ -3,7 +3,7 @@ import type { AbortedTransaction } from '@odradek/log';
 import { readInt64, writeInt64 } from '@odradek/wire/records';
 
 /** The size of a block, unless it is the last one or has very large batches. */
-export const BLOCK_BYTES: number = 4 * 1024 * 1024;
+export const BLOCK_BYTES: number = 2 * 1024 * 1024;
 
 /** Whole batches that are read, checked and cached together. */
 export type Block = Readonly<Record<(typeof blockFields)[number], number>>;

@@ -21,7 +21,8 @@ import { TieredReplica } from './tiered-replica.ts';
 const INDEX_CACHE_BYTES = 32 * 1024 * 1024;
 const INDEX_ENTRY_BYTES = 128;
 const INPUT_WINDOW_MS = 600_000;
-const LISTINGS_AT_ONCE = 10;
+/** Each holds the names of a partition's segments in memory. */
+const LISTINGS_AT_ONCE = 3;
 /** Requests have much longer, and a network mount may hang without end. */
 const SILENCE_MS_MAX = 20_000;
 

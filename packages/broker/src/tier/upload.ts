@@ -15,7 +15,7 @@ import { BLOCK_BYTES, type Block, encodeIndex } from './segment-index.ts';
 /** What consumers fetch by default, so that a block is used up by whole fetches. */
 const READ_BYTES = 1024 * 1024;
 const READS_PER_BLOCK = BLOCK_BYTES / READ_BYTES;
-const BLOCKS_PER_PART = 2;
+const BLOCKS_PER_PART = 4;
 const NOTHING: Buffer = Buffer.alloc(0);
 
 export interface UploadPlan
