@@ -244,6 +244,8 @@ test('a deleted topic comes back with its offsets, also if a producer has create
   await site.run(`restore ${url} --topic t --id ${id}`);
   assert.equal(await site.summary('t'), '0:a=1 1:b=2');
   assert.equal(await offsetOf(site, 'g'), 1);
+  assert.match(await site.run(`backup ${url} --keep 1 --without groups`), /deletes the last backup of .*: t/);
+  assert.match(await site.run(`restore ${url} --topic t --as u`), /the backup lacks the groups/);
 });
 
 test('--until leaves out later records wherever they are, and old ones do not expire at once', async (t) => {
@@ -291,8 +293,8 @@ test('an interrupted restore is continued, unless a producer has come between', 
     /unfinished restore with other options/,
   );
   assert.match(
-    await first.run(`backup ${newFolder()}`),
-    /lacks the rest of the unfinished restore of t/,
+    await first.run(`backup ${newFolder()} --without groups`, 1),
+    /the restore of t is not finished/,
   );
   await first.run(`restore ${url}`);
   assert.deepEqual(await first.admin.listGroups(), []);
@@ -357,7 +359,7 @@ test("remote records are restored, but not the former brokers' record of their u
   assert.match(await site.run(`backup ${url}/backups`), / 1 topic,/);
   await tiered.run(`restore ${url}/backups`);
   await untilUploaded(tiered);
-  assert.match(await plain.run(`restore ${url}/backups`, 1), /--config NAME=VALUE/);
+  assert.match(await plain.run(`restore ${url}/backups`, 1), /--config remote.storage.enable=false/);
   await plain.run(`restore ${url}/backups --config remote.storage.enable=false`);
   for (const each of [tiered, plain]) assert.equal(await each.summary('t'), '0:a=1');
 });

@@ -67,7 +67,7 @@ async function checkTopics(
           if (!isBrokerError(error, 'INVALID_CONFIG')) throw error;
           throw new CommandFailure(
             error.message,
-            `Prepare the cluster for ${name}, change a setting with --config NAME=VALUE, or leave it out with --exclude.`,
+            `Prepare the cluster for ${name}, change a setting with --config ${/remote|tier/i.test(error.message) ? 'remote.storage.enable=false' : 'NAME=VALUE'}, or leave it out with --exclude.`,
           );
         });
       return;

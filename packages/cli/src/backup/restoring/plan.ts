@@ -74,7 +74,7 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
     const deleted = earlier?.topics.filter(({ id }) => !ids.has(id)).map(({ name }) => name) ?? [];
     if (deleted.length > 0)
       warnings.push(
-        `deleted around that time, and not restored: ${namesText(deleted)}. Restore them with --topic and --id ${earlier?.id}`,
+        `deleted around that time, so their records are not restored: ${namesText(deleted)}. Delete any new topic of that name, and restore them with --topic and --id ${earlier?.id}`,
       );
     if (groups.length > 0) {
       groups = rewound(backup, earlier);
@@ -220,7 +220,7 @@ function warningsOf(
   choice: RestoreChoice,
 ): string[] {
   const warnings =
-    choice.topics.length > 0 ? [] : backup.omissions.map((each) => `the backup lacks ${each}`);
+    backup.omissions.map((each) => `the backup lacks ${each}`);
   const busy = topics.filter(({ wasBusy }) => wasBusy).map(({ name }) => name);
   if (busy.length > 0)
     warnings.push(

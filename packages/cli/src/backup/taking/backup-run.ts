@@ -48,12 +48,6 @@ export async function takeBackup(
   const excluded = cut.excluded.length === 0 ? [] : [`the topics ${namesText(cut.excluded)}`];
   const { timeMs } = cut;
   const groups = cut.groups.filter((group) => group.id !== RESTORE_GROUP);
-  const unfinished = cut.groups
-    .filter((group) => group.id === RESTORE_GROUP)
-    .map(
-      ({ offsets }) =>
-        `the rest of the unfinished restore of ${namesText(offsets.map(({ topic }) => topic))}`,
-    );
   const manifest = {
     format: FORMAT,
     id,
@@ -62,7 +56,7 @@ export async function takeBackup(
     topics,
     groups,
     ...state,
-    omissions: [...omissions, ...excluded, ...unfinished],
+    omissions: [...omissions, ...excluded],
   };
   await archive.write('backups', id, manifest);
   await archive.delete('unfinished', id);

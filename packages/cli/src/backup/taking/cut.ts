@@ -9,8 +9,10 @@ import {
   type TopicPartition,
 } from '@odradek/client';
 import { assert } from '@odradek/world/assert';
-import { inLanes, type Job } from '../job.ts';
-import { type Configs, copyKey, type GroupCopy, roleOf, type TopicCopy } from '../manifest.ts';
+import { CommandFailure } from '../../process/failure.ts';
+import { readMarks } from '../restoring/unfinished.ts';
+import { inLanes, type Job, namesText } from '../job.ts';
+import { type Configs, copyKey, type GroupCopy, RESTORE_GROUP, roleOf, type TopicCopy } from '../manifest.ts';
 
 export interface Bounds {
   readonly startOffset: number;
@@ -51,6 +53,7 @@ export async function takeCut(job: Job): Promise<Cut | string> {
   const before = await admin.describeTopics(undefined, ask);
   const topics = before.filter((topic) => !isOfBrokers(topic) && !job.isExcluded(topic.name));
   const coordinators = before.filter(({ name }) => name === GROUPS_TOPIC);
+  if (coordinators.length > 0) await checkNotRestoring(job);
   const settings = await readSettings(job, topics);
   const starts = await offsetsOf(job, topics, SpecialTime.earliest);
   const stable = await offsetsOf(job, topics, SpecialTime.latest, 'read_committed');
@@ -105,6 +108,15 @@ export async function checkAllVisible(job: Job): Promise<void> {
       if (!isBrokerError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
     });
   }
+}
+
+/** A fragment would pass for the topic, and `--keep` would delete the backup that has the rest. */
+async function checkNotRestoring(job: Job): Promise<void> {
+  // By the list, since reading the marks needs a permission for their group.
+  if (!(await job.admin.listGroups(job.ask)).some(({ id }) => id === RESTORE_GROUP)) return;
+  const topics = [...(await readMarks(job)).keys()];
+  if (topics.length > 0)
+    throw new CommandFailure(`the restore of ${namesText(topics)} is not finished`, 'Wait for it, repeat its command if it was interrupted, or delete those topics.');
 }
 
 /** As in Kafka, the tier's topic is not marked as internal. */

@@ -1,5 +1,5 @@
 /** Deletes old backups, and the objects that no remaining one uses. */
-import { inLanes, type Job, unlessDamaged, warn } from '../job.ts';
+import { inLanes, type Job, namesText, unlessDamaged, warn } from '../job.ts';
 import { chunksOf } from '../manifest.ts';
 
 /** A running backup writes a checkpoint twice a minute. The rest allows for clocks that differ. */
@@ -9,6 +9,7 @@ const ABANDONED_MS = 15 * 60_000;
 export async function prune(job: Job, keep: number): Promise<readonly string[]> {
   const { archive } = job;
   const expired = (await archive.ids('backups')).slice(0, -keep);
+  await warnOfLastCopies(job, expired);
   for (const id of expired) await archive.delete('backups', id);
   // In this order: a backup has a checkpoint before its first chunk, and until it has a manifest.
   const unused = new Set((await archive.chunkSizes()).keys());
@@ -30,4 +31,17 @@ export async function prune(job: Job, keep: number): Promise<readonly string[]> 
   }
   await inLanes(unused, (key) => archive.deleteChunk(key));
   return expired;
+}
+
+async function warnOfLastCopies(job: Job, expired: readonly string[]): Promise<void> {
+  const names = new Map<string, string>();
+  for (const id of await job.archive.ids('backups')) {
+    const isExpired = expired.includes(id);
+    if (!isExpired && names.size === 0) return;
+    for (const topic of (await unlessDamaged(job, job.archive.manifest(id)))?.topics ?? []) {
+      if (isExpired) names.set(topic.id, topic.name);
+      else names.delete(topic.id);
+    }
+  }
+  if (names.size > 0) warn(job, `--keep deletes the last backup of these deleted or excluded topics: ${namesText([...names.values()])}`);
 }
