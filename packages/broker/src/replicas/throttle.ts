@@ -12,6 +12,7 @@ export class Throttle {
   readonly #bytesPerSecond: () => number;
   #startMs: number;
   #bytes = 0;
+  #waitCount = 0;
   #stopped = false;
 
   constructor(clock: Clock, bytesPerSecond: () => number) {
@@ -40,13 +41,15 @@ export class Throttle {
   async #waitUntilDue(): Promise<void> {
     const startMs = this.#startMs;
     const bytes = this.#bytes;
+    const number = ++this.#waitCount;
     // Work that is reported meanwhile counts from the end of this wait on.
     this.#startMs += (bytes / this.#bytesPerSecond()) * 1000;
     this.#bytes = 0;
     while (!this.#stopped) {
       const untilMs = startMs + (bytes / this.#bytesPerSecond()) * 1000;
       const leftMs = untilMs - this.#clock.monotonicMs();
-      this.#startMs = Math.min(this.#startMs, untilMs);
+      // Otherwise it would cancel the time that later waits have reserved.
+      if (number === this.#waitCount) this.#startMs = Math.min(this.#startMs, untilMs);
       if (leftMs <= 0) return;
       await this.#clock.sleep(Math.min(leftMs, PERIOD_MS));
     }
