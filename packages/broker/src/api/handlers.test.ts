@@ -24,6 +24,8 @@ test('every API is authorized before its handler runs, or is listed here with a 
 });
 
 const unwritten: ReadonlyMap<string, string> = new Map([
+  ['DescribeUserScramCredentials', 'changes nothing: Alter lets a backup read the keys'],
+  ['Produce', 'is sampled, also in a restore, whose topics and settings are audited'],
   ['Metadata', 'tells of the topics that it makes by itself'],
   ['DescribeCluster', 'only shows the controllers to who may change them'],
   ['StreamsGroupHeartbeat', 'makes only topics that a topology needs'],

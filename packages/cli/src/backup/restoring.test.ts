@@ -244,7 +244,10 @@ test('a deleted topic comes back with its offsets, also if a producer has create
   await site.run(`restore ${url} --topic t --id ${id}`);
   assert.equal(await site.summary('t'), '0:a=1 1:b=2');
   assert.equal(await offsetOf(site, 'g'), 1);
-  assert.match(await site.run(`backup ${url} --keep 1 --without groups`), /deletes the last backup of .*: t/);
+  assert.match(
+    await site.run(`backup ${url} --keep 1 --without groups`),
+    /deletes the last backup of .*: t/,
+  );
   assert.match(await site.run(`restore ${url} --topic t --as u`), /the backup lacks the groups/);
 });
 
@@ -359,7 +362,10 @@ test("remote records are restored, but not the former brokers' record of their u
   assert.match(await site.run(`backup ${url}/backups`), / 1 topic,/);
   await tiered.run(`restore ${url}/backups`);
   await untilUploaded(tiered);
-  assert.match(await plain.run(`restore ${url}/backups`, 1), /--config remote.storage.enable=false/);
+  assert.match(
+    await plain.run(`restore ${url}/backups`, 1),
+    /--config remote.storage.enable=false/,
+  );
   await plain.run(`restore ${url}/backups --config remote.storage.enable=false`);
   for (const each of [tiered, plain]) assert.equal(await each.summary('t'), '0:a=1');
 });

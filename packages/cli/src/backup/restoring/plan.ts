@@ -219,8 +219,7 @@ function warningsOf(
   topics: readonly TopicCopy[],
   choice: RestoreChoice,
 ): string[] {
-  const warnings =
-    backup.omissions.map((each) => `the backup lacks ${each}`);
+  const warnings = backup.omissions.map((each) => `the backup lacks ${each}`);
   const busy = topics.filter(({ wasBusy }) => wasBusy).map(({ name }) => name);
   if (busy.length > 0)
     warnings.push(

@@ -10,9 +10,16 @@ import {
 } from '@odradek/client';
 import { assert } from '@odradek/world/assert';
 import { CommandFailure } from '../../process/failure.ts';
-import { readMarks } from '../restoring/unfinished.ts';
 import { inLanes, type Job, namesText } from '../job.ts';
-import { type Configs, copyKey, type GroupCopy, RESTORE_GROUP, roleOf, type TopicCopy } from '../manifest.ts';
+import {
+  type Configs,
+  copyKey,
+  type GroupCopy,
+  RESTORE_GROUP,
+  roleOf,
+  type TopicCopy,
+} from '../manifest.ts';
+import { readMarks } from '../restoring/unfinished.ts';
 
 export interface Bounds {
   readonly startOffset: number;
@@ -116,7 +123,10 @@ async function checkNotRestoring(job: Job): Promise<void> {
   if (!(await job.admin.listGroups(job.ask)).some(({ id }) => id === RESTORE_GROUP)) return;
   const topics = [...(await readMarks(job)).keys()];
   if (topics.length > 0)
-    throw new CommandFailure(`the restore of ${namesText(topics)} is not finished`, 'Wait for it, repeat its command if it was interrupted, or delete those topics.');
+    throw new CommandFailure(
+      `the restore of ${namesText(topics)} is not finished`,
+      'Wait for it, repeat its command if it was interrupted, or delete those topics.',
+    );
 }
 
 /** As in Kafka, the tier's topic is not marked as internal. */

@@ -43,5 +43,9 @@ async function warnOfLastCopies(job: Job, expired: readonly string[]): Promise<v
       else names.delete(topic.id);
     }
   }
-  if (names.size > 0) warn(job, `--keep deletes the last backup of these deleted or excluded topics: ${namesText([...names.values()])}`);
+  if (names.size > 0)
+    warn(
+      job,
+      `--keep deletes the last backup of these deleted or excluded topics: ${namesText([...names.values()])}`,
+    );
 }
