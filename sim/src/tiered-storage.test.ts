@@ -396,3 +396,17 @@ tieredScenario(
     await stage.partition.checkServed();
   },
 );
+
+tieredScenario(
+  'uploads that hang are named, although small requests succeed',
+  async (tier, stage) => {
+    tier.store.hangs = (key) => key.endsWith('.log');
+    await stage.write(20);
+    await stage.site.sleep(70_000);
+    assert.match(await tier.problems(), /has not responded to a request/);
+    tier.store.hangs = () => false;
+    await tier.fill();
+    await stage.site.sleep(5000);
+    assert.match(await tier.problems(), NONE);
+  },
+);

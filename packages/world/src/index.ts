@@ -34,7 +34,13 @@ export type {
   Network,
 } from './network.ts';
 export { NetworkError } from './network.ts';
-export { type ByteRange, type ObjectStore, type StoredObject, StoreError } from './object-store.ts';
+export {
+  type ByteRange,
+  type ObjectStore,
+  observedStore,
+  type StoredObject,
+  StoreError,
+} from './object-store.ts';
 export { place } from './place.ts';
 export type { KeyQuestion, Pool } from './pool.ts';
 export type { Random } from './random.ts';

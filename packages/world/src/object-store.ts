@@ -44,3 +44,24 @@ export class StoreError extends Error {
     this.code = code;
   }
 }
+
+/** Passes each call, and each step of a listing, through `observe`. */
+export function observedStore(
+  store: ObjectStore,
+  observe: <Result>(call: Promise<Result>) => Promise<Result>,
+): ObjectStore {
+  const steps = <Item>(items: AsyncIterable<Item>): AsyncIterable<Item> => {
+    const iterator = items[Symbol.asyncIterator]();
+    return { [Symbol.asyncIterator]: () => ({ next: () => observe(iterator.next()) }) };
+  };
+  return {
+    url: store.url,
+    put: (key, body) => observe(store.put(key, body)),
+    get: (key, range) => observe(store.get(key, range)),
+    list: (prefix) => steps(store.list(prefix)),
+    // Not observed: it is for listings so long that the cost of each step counts.
+    keys: (prefix) => store.keys?.(prefix) ?? store.list(prefix),
+    delete: (key) => observe(store.delete(key)),
+    close: () => store.close(),
+  };
+}

@@ -25,6 +25,7 @@ export class SimulatedStore {
   /** The chance of each kind of fault, for each request. */
   #faultShare = 0;
   refuses: (call: string, key: string) => boolean = () => false;
+  hangs: (key: string) => boolean = () => false;
   readonly #random: SimulatedRandom;
 
   constructor(random: SimulatedRandom) {
@@ -79,6 +80,7 @@ export class SimulatedStore {
     const isHit = (): boolean => this.#random.chance(this.#faultShare);
     const slowMs = (): number => this.#random.between(0, SLOW_MS_MAX);
     await clock.sleep(isHit() ? slowMs() : this.latencyMs / 2);
+    while (this.hangs(key)) await clock.sleep(SLOW_MS_MAX);
     if (this.refuses(call, key) || isHit()) throw new StoreError(`${call} ${key} was refused`);
     if (isHit()) {
       clock.after(slowMs(), effect);

@@ -4,7 +4,7 @@
  *
  * Spec: KIP-405, KIP-950 (switching off), KIP-956 (quotas), KIP-1005 and KIP-1023 (offsets).
  */
-import { Limiter, type ObjectStore, StoreError } from '@odradek/world';
+import { Limiter, type ObjectStore, observedStore, StoreError } from '@odradek/world';
 import { every, type Job } from '../jobs/every.ts';
 import type { Replica } from '../replicas/replica.ts';
 import { Throttle } from '../replicas/throttle.ts';
@@ -25,6 +25,7 @@ const INPUT_WINDOW_MS = 600_000;
 const LISTINGS_AT_ONCE = 3;
 /** Requests have much longer, and a network mount may hang without end. */
 const SILENCE_MS_MAX = 20_000;
+const REQUEST_MS_MAX = 60_000;
 
 export type MakeTier = (parts: Omit<TierParts, 'store'>) => Tier;
 
@@ -39,13 +40,18 @@ export class Tier implements TierStatus, Job {
   readonly #deletedTopics: DeletedTopics;
   /** When each of the two above began its run, while that lasts. */
   readonly #running = new Map<object, { readonly sinceMs: number }>();
+  /** The requests to the store that are under way, the oldest first. */
+  readonly #requests = new Set<{ readonly sinceMs: number }>();
   readonly #owners = { check: {}, deletedTopics: {} };
   /** How many bytes the tiered topics had received at the last ticks. */
   #inputs: { readonly atMs: number; readonly bytes: number }[] = [];
   #job: Job | undefined;
 
   constructor(parts: TierParts) {
-    this.#context = contextOf(parts);
+    this.#context = contextOf({
+      ...parts,
+      store: observedStore(parts.store, (call) => this.#timed(call)),
+    });
     this.#context.blocks.onEvicted = (block) => parts.replicas.pool.give(block);
     this.#check = new StoreCheck(this.#context);
     this.#deletedTopics = new DeletedTopics(this.#context);
@@ -119,6 +125,7 @@ export class Tier implements TierStatus, Job {
         'failing',
         `${store.url} has not responded for ${Math.round(silentMs / 1000)} s`,
       );
+    this.#reportHanging();
     void this.#run(check, () => this.#check.run());
     void this.#run(deletedTopics, () => this.#deletedTopics.run());
     void journal.flush();
@@ -129,6 +136,26 @@ export class Tier implements TierStatus, Job {
     );
     blocks.dropIdle();
     indexes.dropIdle();
+  }
+
+  #timed<Result>(call: Promise<Result>): Promise<Result> {
+    const request = { sinceMs: this.#context.world.clock.monotonicMs() };
+    this.#requests.add(request);
+    return call.finally(() => this.#requests.delete(request));
+  }
+
+  /** Large requests may hang while the small ones of the check succeed. They fail only after all retries. */
+  #reportHanging(): void {
+    const { world, problems, store } = this.#context;
+    const [oldest] = this.#requests;
+    const waitedMs = world.clock.monotonicMs() - (oldest?.sinceMs ?? Infinity);
+    if (waitedMs <= REQUEST_MS_MAX) problems.clear(this.#requests);
+    else
+      problems.set(
+        this.#requests,
+        'failing',
+        `${store.url} has not responded to a request for ${Math.round(waitedMs / 1000)} s`,
+      );
   }
 
   #input(): { atMs: number; bytes: number } {

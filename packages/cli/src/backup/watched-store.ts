@@ -1,5 +1,5 @@
 /** Says when a store hangs. Its own timeouts take minutes, and a mount has none. */
-import type { ObjectStore } from '@odradek/world';
+import { type ObjectStore, observedStore } from '@odradek/world';
 import type { Context } from '../process/context.ts';
 
 const TELL_MS = 10_000;
@@ -20,15 +20,5 @@ export function watched(store: ObjectStore, context: Context): ObjectStore {
       else timer?.refresh();
     }
   };
-  return {
-    url: store.url,
-    put: (key, body) => watch(store.put(key, body)),
-    get: (key, range) => watch(store.get(key, range)),
-    delete: (key) => watch(store.delete(key)),
-    close: () => store.close(),
-    list: (prefix) => {
-      const objects = store.list(prefix)[Symbol.asyncIterator]();
-      return { [Symbol.asyncIterator]: () => ({ next: () => watch(objects.next()) }) };
-    },
-  };
+  return observedStore(store, watch);
 }
