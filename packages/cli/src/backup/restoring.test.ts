@@ -244,6 +244,11 @@ test('a deleted topic comes back with its offsets, also if a producer has create
   await site.run(`restore ${url} --topic t --id ${id}`);
   assert.equal(await site.summary('t'), '0:a=1 1:b=2');
   assert.equal(await offsetOf(site, 'g'), 1);
+  await site.run(`backup ${url}`);
+  const untilMs = Date.now();
+  await until('the clock has moved', () => Date.now() > untilMs);
+  await site.run(`backup ${url}`);
+  await site.run(`restore ${url} --topic t --as v --until ${untilMs}`);
   assert.match(
     await site.run(`backup ${url} --keep 1 --without groups`),
     /deletes the last backup of .*: t/,

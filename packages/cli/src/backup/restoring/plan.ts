@@ -142,7 +142,7 @@ async function chooseBackup(job: Job, { id, topics, untilMs }: RestoreChoice): P
       `${id === undefined ? 'no backup has' : 'this backup does not have'} ${topics.join(' and ')}`,
       'odradek backup list with --id shows the topics of a backup.',
     );
-  if (id === undefined && topics.length > 0) await checkUnambiguous(job, chosen, topics);
+  if (id === undefined && topics.length > 0) await checkUnambiguous(job, chosen, topics, untilMs);
   return chosen;
 }
 
@@ -151,6 +151,7 @@ async function checkUnambiguous(
   job: Job,
   chosen: Manifest,
   topics: readonly string[],
+  untilMs: number,
 ): Promise<void> {
   for (const id of await job.archive.choose(undefined)) {
     const older = id < chosen.id ? await unlessDamaged(job, job.archive.manifest(id)) : undefined;
@@ -163,6 +164,13 @@ async function checkUnambiguous(
         `${recreated} was deleted and created again, and the backups have both topics`,
         `Add --id ${id} for the earlier one, or --id ${chosen.id} for the later one.`,
       );
+    // The topic is the same on both sides of the time, so still older ones are not meant.
+    if (
+      older.timeMs <= untilMs &&
+      untilMs < chosen.timeMs &&
+      topics.every((name) => idIn(older, name) !== undefined)
+    )
+      return;
   }
 }
 

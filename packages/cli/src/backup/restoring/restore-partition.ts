@@ -71,10 +71,15 @@ export async function restoredEndOffset(
   const endOffset = latest?.offset ?? 0;
   if (endOffset === 0) return 0;
   const offset = endOffset - 1;
-  const read = await admin.backup.readBatches(
-    { ...target, offset, leaderEpoch: -1, bytesMax: 1 },
-    ask,
-  );
+  const position = { ...target, offset, leaderEpoch: -1, bytesMax: 1 };
+  const dueMs = performance.now() + ask.timeoutMs;
+  let read = await admin.backup.readBatches(position, ask);
+  // A fetch returns nothing while the batch is loaded from tiered storage.
+  while (read.type === 'batches' && read.records.length === 0 && read.lastStableOffset > offset) {
+    if (performance.now() >= dueMs)
+      throw new CommandFailure(`${topic}-${partition} returns no records`, 'Run odradek doctor.');
+    read = await admin.backup.readBatches(position, ask);
+  }
   if (read.type === 'outOfRange' && endOffset === copy.startOffset) return endOffset;
   const [found] = read.type === 'batches' ? batchesIn(read.records) : [];
   if (found !== undefined) {
