@@ -12,6 +12,8 @@ import { INSTALL_TIMEOUT_MS } from '../harness/programs/toolchains.ts';
 
 export const checkout: string = join(import.meta.dirname, '../..');
 const AUTHORITIES = '/etc/ssl/certs/ca-certificates.crt';
+/** A build has three installations, and compiles all packages while other suites use the processors. */
+const BUILD_TIMEOUT_MS = 4 * INSTALL_TIMEOUT_MS;
 
 export interface Image {
   /** The folder with its files. */
@@ -37,7 +39,7 @@ export async function buildImage(): Promise<Image> {
   writeFileSync(env.CONTAINERS_STORAGE_CONF, `[storage]\n${storage}`);
   const program = installed('buildah');
   const buildah: Buildah = async (...args) =>
-    (await runOrThrow(program, args, { env, timeoutMs: INSTALL_TIMEOUT_MS })).stdout.trim();
+    (await runOrThrow(program, args, { env, timeoutMs: BUILD_TIMEOUT_MS })).stdout.trim();
   await commitBase(buildah, 'localhost/base');
   const cache = join(homedir(), '.npm');
   mkdirSync(cache, { recursive: true });
