@@ -410,3 +410,23 @@ tieredScenario(
     assert.match(await tier.problems(), NONE);
   },
 );
+
+tieredScenario(
+  "a tiered topic does not take compaction from the brokers' default",
+  async (tier, stage) => {
+    const admin = tier.client.admin();
+    const changes = [{ name: 'log.cleanup.policy', operation: 'set', value: 'compact' } as const];
+    await admin.alterConfigs([{ type: 'broker', name: '', changes }]);
+    assert.equal((await stage.logged(/tiered topic is not compacted/))['retention'], 'has stopped');
+    assert.ok(ALL.every((id) => !tier.replica(id).log.config.cleanupCompact));
+    const [described] = await admin.describeConfigs([{ type: 'topic', name: 't' }]);
+    assert.equal(described?.entries.find(({ name }) => name === 'cleanup.policy')?.value, '');
+    await tier.configure({ 'retention.ms': '-1' });
+    await tier.fill();
+    await stage.partition.checkServed();
+    await assert.rejects(
+      admin.createTopics([{ name: 'u', configs: TIERED_TOPIC }]),
+      /only supports topics with cleanup.policy=delete/,
+    );
+  },
+);

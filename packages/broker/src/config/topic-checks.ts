@@ -27,11 +27,16 @@ export function checkTopicConfigs(
     const lags = `min.compaction.lag.ms (${minLag}) > max.compaction.lag.ms (${maxLag})`;
     throw new ConfigError(`conflict topic config setting ${lags}`, 'configuration');
   }
-  if (values.get('remote.storage.enable')) checkRemote(broker, values);
-  else checkTurnedOff(values, existing);
+  const wasTiered = existing.get('remote.storage.enable')?.toLowerCase() === 'true';
+  if (values.get('remote.storage.enable')) checkRemote(broker, values, { wasTiered });
+  else if (wasTiered) checkTurnedOff(values);
 }
 
-function checkRemote(broker: BrokerValues, values: TopicValues): void {
+function checkRemote(
+  broker: BrokerValues,
+  values: TopicValues,
+  { wasTiered }: { readonly wasTiered: boolean },
+): void {
   if (!broker.hasRemoteStorage) {
     const advice = broker.roles.includes('broker')
       ? ''
@@ -42,7 +47,8 @@ function checkRemote(broker: BrokerValues, values: TopicValues): void {
     );
   }
   const policy = values.get('cleanup.policy');
-  if (policy.length > 0 && policy.join(',') !== 'delete') {
+  const wasCompacted = !wasTiered && values.ignoresDefaultCompaction;
+  if (wasCompacted || (policy.length > 0 && policy.join(',') !== 'delete')) {
     throw new ConfigError(
       'Remote log storage only supports topics with cleanup.policy=delete or cleanup.policy ' +
         'being an empty list.',
@@ -100,9 +106,8 @@ function checkSameRetention({ name, local, totalName, total }: LocalRetention): 
   );
 }
 
-function checkTurnedOff(values: TopicValues, existing: ReadonlyMap<string, string>): void {
-  const was = existing.get('remote.storage.enable')?.toLowerCase() === 'true';
-  if (!was || values.get('remote.log.delete.on.disable')) return;
+function checkTurnedOff(values: TopicValues): void {
+  if (values.get('remote.log.delete.on.disable')) return;
   throw new ConfigError(
     'It is invalid to disable remote storage without deleting remote data. If you want to keep ' +
       'the remote data and turn to read only, please set ' +

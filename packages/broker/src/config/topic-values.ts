@@ -49,16 +49,28 @@ export class TopicValues {
     if (type === undefined || !isTopicConfig(name)) return null;
     const brokerName = topicToBroker[name];
     const asSet = brokerName === undefined ? undefined : this.#broker.shownText(brokerName);
-    return derived(name) || asSet === undefined ? valueText(type, this.#value(name)) : asSet;
+    const isDerived = derived(name) || (name === 'cleanup.policy' && this.ignoresDefaultCompaction);
+    return isDerived || asSet === undefined ? valueText(type, this.#value(name)) : asSet;
   }
 
   #value(name: TopicConfigName): ConfigValue {
     const own = this.#own.get(name);
     if (own !== undefined) return own.value;
+    if (name === 'cleanup.policy' && this.ignoresDefaultCompaction)
+      return this.#broker.get('log.cleanup.policy').filter((policy) => policy !== 'compact');
     const brokerName = topicToBroker[name];
     if (brokerName !== undefined) return fromBroker(this.#broker, name) ?? null;
     const fallback = topicConfigs[name].default;
     return fallback === required ? null : fallback;
+  }
+
+  /** A tiered topic is never compacted, but a broker's default can change after the topic was checked. */
+  get ignoresDefaultCompaction(): boolean {
+    return (
+      !this.isOwn('cleanup.policy') &&
+      this.get('remote.storage.enable') &&
+      this.#broker.get('log.cleanup.policy').includes('compact')
+    );
   }
 
   get isUploaded(): boolean {

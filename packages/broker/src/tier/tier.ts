@@ -45,6 +45,8 @@ export class Tier implements TierStatus, Job {
   readonly #owners = { check: {}, deletedTopics: {} };
   /** How many bytes the tiered topics had received at the last ticks. */
   #inputs: { readonly atMs: number; readonly bytes: number }[] = [];
+  /** The topics that were named for ignoring a default of `compact`, while they do. */
+  #uncompacted: ReadonlySet<string> = new Set();
   #job: Job | undefined;
 
   constructor(parts: TierParts) {
@@ -126,6 +128,7 @@ export class Tier implements TierStatus, Job {
         `${store.url} has not responded for ${Math.round(silentMs / 1000)} s`,
       );
     this.#reportHanging();
+    this.#warnOfDefaultCompaction();
     void this.#run(check, () => this.#check.run());
     void this.#run(deletedTopics, () => this.#deletedTopics.run());
     void journal.flush();
@@ -156,6 +159,27 @@ export class Tier implements TierStatus, Job {
         'failing',
         `${store.url} has not responded to a request for ${Math.round(waitedMs / 1000)} s`,
       );
+  }
+
+  #warnOfDefaultCompaction(): void {
+    const { config, world } = this.#context;
+    const topics = new Set(
+      this.#replicas
+        .keys()
+        .map(({ topic }) => topic)
+        .filter((topic) => config.topic(topic).ignoresDefaultCompaction),
+    );
+    for (const topic of topics.difference(this.#uncompacted)) {
+      world.report.warn(
+        'a tiered topic is not compacted, although log.cleanup.policy asks for it',
+        {
+          topic,
+          retention: config.topic(topic).logConfig.cleanupDelete ? 'goes on' : 'has stopped',
+          advice: 'set cleanup.policy=delete on the topic',
+        },
+      );
+    }
+    this.#uncompacted = topics;
   }
 
   #input(): { atMs: number; bytes: number } {

@@ -27,7 +27,7 @@ export class Uploader {
   async uploadNext(contents: Contents): Promise<boolean> {
     const { limiters, counts, journal } = this.#context;
     const plan = this.#plan(contents);
-    if (this.#upload?.isCurrent() !== true || this.#upload.plan.startOffset !== plan?.startOffset) {
+    if (this.#upload?.isCurrent() !== true || !hasSameOffsets(this.#upload.plan, plan)) {
       this.#upload = plan && new Upload(this.#context, this.#catalog, plan);
       if (this.#upload === undefined) return false;
       contents.pending.push(this.#upload.pending);
@@ -92,4 +92,9 @@ export class Uploader {
       modifiedMs: segment.modifiedMs(),
     };
   }
+}
+
+/** A compaction that began before the topic was tiered can still join segments. */
+function hasSameOffsets(begun: UploadPlan, plan: UploadPlan | undefined): boolean {
+  return begun.startOffset === plan?.startOffset && begun.endOffset === plan.endOffset;
 }
