@@ -40,3 +40,20 @@ test('a store that is not shared comes before the records that seem lost because
   const [first] = findingsOf({ RemoteRecordsUnreadable: ['a'], RemoteStoreNotShared: ['b'] });
   assert.equal(first?.problem, 'RemoteStoreNotShared');
 });
+
+test('records are not given up while brokers have different stores', async () => {
+  const gauges = [
+    ['unreadable', 'pay-0: a/ of file:///typo lacks offsets 0 to 99'],
+    ['unshared', 'file:///typo has nothing from broker 2'],
+  ].map(([kind, subject = '']) => ({
+    broker: 1,
+    name: `odradek_remote_storage_${kind}`,
+    subject,
+    value: 1,
+  }));
+  const findings = findingsOf((await checkTier({} as Patient, gauges))!);
+  assert.deepEqual(
+    findings.map(({ problem, affectedCount }) => [problem, affectedCount]),
+    [['RemoteStoreNotShared', 2]],
+  );
+});

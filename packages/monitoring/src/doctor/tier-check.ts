@@ -39,15 +39,18 @@ export async function checkTier(
     const [unit, size] = units.find(([, each]) => seconds >= 2 * each) ?? ['seconds', 1];
     return `its disk lasts about ${Math.floor(seconds / size)} ${unit} at the current rate`;
   };
+  const [unshared, unreadable] = [named('unshared'), named('unreadable')];
+  // Records that seem lost may be in the other store, so nobody is advised to give them up.
+  const [elsewhere, lost] = unshared.length > 0 ? [unreadable, []] : [[], unreadable];
   return {
     RemoteStorageFails: [...failing.values()]
       .toReversed()
       .map((each) => `${text(each)} (${outlookOf(each.broker)})`),
-    RemoteRecordsUnreadable: named('unreadable').map((each) => ({
+    RemoteRecordsUnreadable: lost.map((each) => ({
       text: text(each),
       names: namesIn(each.subject),
     })),
-    RemoteStoreNotShared: named('unshared').map(text),
+    RemoteStoreNotShared: [...unshared, ...elsewhere].map(text),
   };
 }
 
