@@ -84,6 +84,13 @@ suite('plans', () => {
     }
   });
 
+  test('that name log directories are refused', () => {
+    const plan = (directory: string) =>
+      `{"partitions":[{"topic":"t","partition":0,"replicas":[1],"log_dirs":["${directory}"]}]}`;
+    assert.equal(readPlan(plan('any'), 'plan.json').length, 1);
+    assert.throws(() => readPlan(plan('/d2'), 'plan.json'), /names log directories for t-0/);
+  });
+
   test('list each broker once, by id', () => {
     assert.deepEqual(brokerIds('brokers', '3,1'), [3, 1]);
     for (const bad of ['', '1,', '1,1', 'a', '-1']) {
