@@ -53,11 +53,15 @@ export function isResultUnknown(error: Error): boolean {
   return error.code === REQUEST_TIMED_OUT || error.code === NOT_ENOUGH_REPLICAS_AFTER_APPEND;
 }
 
+/** For the message of an error, so that nobody takes it for proof that the records are absent. */
+export function doubtAbout({ mayBeWritten }: ProducerBatch): string {
+  return mayBeWritten ? ' (an earlier attempt may have written the batch)' : '';
+}
+
 /** Creates the refusal from an answer with an error code. */
 export function refusalOf(where: string, batch: ProducerBatch, answer: PartitionAnswer): Refusal {
   const { errorCode: code, errorMessage, recordErrors } = answer;
-  const doubt = batch.mayBeWritten ? ' (an earlier attempt may have written the batch)' : '';
-  const about = `writing to ${where}${doubt}`;
+  const about = `writing to ${where}${doubtAbout(batch)}`;
   if (code === errorCode.MESSAGE_TOO_LARGE && batch.recordCount === 1) {
     const said = errorMessage ?? 'it is larger than max.message.bytes of the topic';
     const detail = `a record of ${batch.plainSize} bytes: ${said}`;

@@ -21,6 +21,7 @@ import { type Node, Nodes } from './nodes.ts';
 import type { ProducerSettings } from './options.ts';
 import type { PartitionQueue } from './partition-queue.ts';
 import {
+  doubtAbout,
   isResultUnknown,
   isSequenceError,
   type PartitionAnswer,
@@ -379,7 +380,7 @@ export class Sender {
       const cause =
         this.#nodes.leaderError(topic, index) ?? batch.lastError ?? this.#identity.retryError;
       const why = cause === undefined ? '' : `: ${cause.message}`;
-      const what = `${topic}-${index}: not written within ${deliveryTimeoutMs} ms${why}`;
+      const what = `${topic}-${index}: not written within ${deliveryTimeoutMs} ms${why}${doubtAbout(batch)}`;
       this.#fail(batch, new TimeoutError(what, cause));
     }
   }

@@ -71,6 +71,19 @@ suite('a producer whose broker cannot be reached', () => {
       assert.ok(tookMs < 1000, `${tookMs} ms`);
     }));
 
+  test('says of an expired batch that it may be written, if a response was lost', () =>
+    play(async (context) => {
+      context.broker.addTopic('t', 1);
+      serveProduce(context.broker);
+      context.broker.on(wire.produce.request, wire.produce.response, () => 'silence');
+      await using client = clientOf(context);
+      const producer = client.producer({ requestTimeoutMs: 1000, deliveryTimeoutMs: 5000 });
+      await assert.rejects(
+        producer.send({ topic: 't', value: 'v' }),
+        /not written within 5000 ms.*may have written the batch/,
+      );
+    }));
+
   test('rejects records in time if it gets no producer id', () =>
     play(async (context) => {
       context.broker.addTopic('t', 1);

@@ -4,7 +4,7 @@ import { partitionsOf } from '@odradek/monitoring/reset';
 import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { content, encodeRecord, registryOf } from '../messages/encoder.ts';
-import { openProducer } from '../messages/producer.ts';
+import { openProducer, throwWithDoubt } from '../messages/producer.ts';
 import { demandSameTopic, topicId } from '../sessions/same-topic.ts';
 import { change, index, name, query } from './operation.ts';
 
@@ -29,7 +29,7 @@ export const recordOperations = {
         throw new HttpError(404, `Topic ${topic} has no partition ${partition}.`);
       const record = await encodeRecord({ topic, key, value, headers }, session);
       await using producer = openProducer(session);
-      const sent = await producer.send({ ...record, partition });
+      const sent = await producer.send({ ...record, partition }).catch(throwWithDoubt);
       return { partition: sent.partition, offset: sent.offset };
     },
   ),
