@@ -20,7 +20,7 @@ export const runbooks = {
     steps: [
       'Read the end of its log, and start it again. It catches up by itself.',
       'If it runs, check that it reaches the controllers, and that its machine is not overloaded.',
-      'If it will not come back, `odradek cluster drain --broker ID` copies its replicas to other brokers, and `odradek cluster unregister ID` then removes it.',
+      'If it will not come back, `odradek cluster drain --broker ID` copies its replicas to other brokers, and `odradek cluster unregister ID` then removes it. If no other broker can take them, add one first.',
     ],
   },
   BrokerUnreachable: {
@@ -269,10 +269,10 @@ export const runbooks = {
   GroupAhead: {
     severity: 'critical',
     meaning:
-      "A group's offset is beyond the end of a partition, as after a restore or an unclean election. It may skip new records.",
+      "A group's offset is beyond the end of a partition, as after a restore, an unclean election or the recreation of its topic. It may skip new records.",
     steps: [
-      'Stop its members, and move it to the end that is shown: `odradek groups reset-offsets GROUP --topic TOPIC:PARTITION --to-offset END --execute`.',
-      'If producers have written since the loss, use `--to-datetime` with the time of the loss instead.',
+      'Stop its members. If nothing was written since the loss, move it to the end that is shown: `odradek groups reset-offsets GROUP --topic TOPIC:PARTITION --to-offset END --execute`.',
+      'Otherwise that would skip the new records: use `--to-datetime` with the time of the loss instead, or `--to-earliest` for a recreated topic.',
       'For a share group, use `kafka-share-groups.sh --reset-offsets`.',
     ],
   },

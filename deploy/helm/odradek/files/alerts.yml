@@ -9,7 +9,7 @@ groups:
         annotations:
           summary: "{{ $value }} brokers of {{ $labels.job }} are down"
           description: "A broker has lost its session with the controller, or was unregistered while it had replicas. Its partitions have one replica less."
-          runbook: "Read the end of its log, and start it again. It catches up by itself. If it runs, check that it reaches the controllers, and that its machine is not overloaded. If it will not come back, `odradek cluster drain --broker ID` copies its replicas to other brokers, and `odradek cluster unregister ID` then removes it."
+          runbook: "Read the end of its log, and start it again. It catches up by itself. If it runs, check that it reaches the controllers, and that its machine is not overloaded. If it will not come back, `odradek cluster drain --broker ID` copies its replicas to other brokers, and `odradek cluster unregister ID` then removes it. If no other broker can take them, add one first."
       - alert: KafkaBrokerUnreachable
         expr: "up == 0 and on (job, instance) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d]) or last_over_time(kafka_brokers[1d])) unless on (job) max by (job) (kafka_controller_kafkacontroller_fencedbrokercount and on (job, instance) kafka_controller_kafkacontroller_activecontrollercount == 1) > 0"
         for: 2m
@@ -188,8 +188,8 @@ groups:
           severity: critical
         annotations:
           summary: "The group {{ $labels.consumergroup }} is beyond the end of {{ $labels.topic }}"
-          description: "A group's offset is beyond the end of a partition, as after a restore or an unclean election. It may skip new records."
-          runbook: "Stop its members, and move it to the end that is shown: `odradek groups reset-offsets GROUP --topic TOPIC:PARTITION --to-offset END --execute`. If producers have written since the loss, use `--to-datetime` with the time of the loss instead. For a share group, use `kafka-share-groups.sh --reset-offsets`."
+          description: "A group's offset is beyond the end of a partition, as after a restore, an unclean election or the recreation of its topic. It may skip new records."
+          runbook: "Stop its members. If nothing was written since the loss, move it to the end that is shown: `odradek groups reset-offsets GROUP --topic TOPIC:PARTITION --to-offset END --execute`. Otherwise that would skip the new records: use `--to-datetime` with the time of the loss instead, or `--to-earliest` for a recreated topic. For a share group, use `kafka-share-groups.sh --reset-offsets`."
       - alert: KafkaStreamsNotReady
         expr: "sum by (job) (kafka_server_group_coordinator_metrics_streams_group_count{state=\"NotReady\"}) > 0"
         for: 5m

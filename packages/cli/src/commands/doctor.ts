@@ -46,6 +46,8 @@ export const doctor = command({
       for (const finding of options.json === true ? [] : findings) {
         // More may have turned up while groups were watched.
         if (finding.affectedCount <= (printed.get(finding.problem) ?? 0)) continue;
+        if (printed.has(finding.problem))
+          print('This finding has grown while groups were watched:');
         print(findingLines(finding, options).join('\n'));
         printed.set(finding.problem, finding.affectedCount);
       }

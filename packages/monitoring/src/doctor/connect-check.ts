@@ -52,19 +52,13 @@ export async function checkConnect(
   const troubled = served.filter(({ state, trace }) => state === 'RUNNING' && trace !== '');
   const halted = served.filter(({ state }) => state === 'PAUSED' || state === 'STOPPED');
   const unassigned = served.filter(({ state }) => state === 'UNASSIGNED');
-  const waiting = [...new Set(unassigned.map(({ connector }) => connector))];
   const down = unserved.filter(({ task, state }) => task === undefined && state !== 'STOPPED');
   return {
     symptoms: {
       ConnectWorkersDown: down.map(({ connector, worker }) => `${connector}, last on ${worker}`),
       ConnectorFailed: failed.map(affected),
       ConnectorHasProblems: troubled.map(affected),
-      remarks:
-        waiting.length === 0
-          ? []
-          : [
-              `Connectors or their tasks wait for a worker: ${some(waiting)}. Those of a lost worker move after \`scheduled.rebalance.max.delay.ms\`, five minutes by default.`,
-            ],
+      remarks: [...remarkOnUnassigned(unassigned), ...remarkOnHalted(halted)],
     },
     idleGroups: new Set(
       [...unserved, ...failed, ...troubled, ...halted, ...unassigned].map(
@@ -72,6 +66,25 @@ export async function checkConnect(
       ),
     ),
   };
+}
+
+function remarkOnUnassigned(jobs: readonly JobStatus[]): string[] {
+  if (jobs.length === 0) return [];
+  return [
+    `Connectors or their tasks wait for a worker: ${connectorsOf(jobs)}. Those of a lost worker move after \`scheduled.rebalance.max.delay.ms\`, five minutes by default.`,
+  ];
+}
+
+/** A pause is meant, but a forgotten one ends with records that retention has deleted. */
+function remarkOnHalted(jobs: readonly JobStatus[]): string[] {
+  if (jobs.length === 0) return [];
+  return [
+    `These connectors are paused or stopped, and their lag is not checked: ${connectorsOf(jobs)}.`,
+  ];
+}
+
+function connectorsOf(jobs: readonly JobStatus[]): string {
+  return some([...new Set(jobs.map(({ connector }) => connector))]);
 }
 
 function statusTopicsOf({ partitions }: Patient, groups: readonly GroupListing[]): string[] {

@@ -5,7 +5,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Admin } from '@odradek/client';
-import { describeInternalTopics } from '@odradek/monitoring';
+import { connectedText, describeInternalTopics } from '@odradek/monitoring';
 import { look } from '@odradek/monitoring/balance';
 import { cordon, OutdatedPlan, planDrain } from '@odradek/monitoring/moves';
 import { settledView } from '../../balance/settled-view.ts';
@@ -73,10 +73,11 @@ export const clusterDrain = command({
         );
       }
       const scope = { leaving, internal: await describeInternalTopics(admin, { signal }) };
+      const connected = (line: string): string => connectedText(line, options);
       if (options['dry-run'] === true) {
         const { moves, advice } = planDrain(view, scope);
         if (moves.length > 0) context.print(movesTable(moves));
-        for (const line of advice) context.printError(line);
+        for (const line of advice) context.printError(connected(line));
         return;
       }
       // Only a running broker can change its own settings.
@@ -88,7 +89,7 @@ export const clusterDrain = command({
         const { moves, advice } = await currentPlan(admin, scope, context);
         if (moves.length + advice.length === 0) break;
         if (moves.length === 0 || round > ROUNDS_MAX)
-          throw new DrainIncomplete(`${named} ${verb} not empty`, advice);
+          throw new DrainIncomplete(`${named} ${verb} not empty`, advice.map(connected));
         context.print(movesTable(moves));
         await verifyKeptReplicas(admin, moves, context);
         await move(admin, moves, bytesPerSecond, context).catch((error: unknown) => {

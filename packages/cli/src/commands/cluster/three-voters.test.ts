@@ -47,7 +47,9 @@ suite('a quorum of three', () => {
     );
     await nodes.startNode(dead);
     await nodes.untilWell();
-    await eventually(async () => assert.match(await advice(), /wide --replication-factor 2/));
+    await eventually(async () =>
+      assert.match(await advice(), /wide --replication-factor 2 --bootstrap-server /),
+    );
     await succeeds('topics delete wide');
   });
 

@@ -37,7 +37,7 @@ export function Connectors() {
       ) : (
         <Empty
           title="No Connect worker"
-          text="Set `connect.listener=http://localhost:8083` on this node, or start `odradek console` with `--connect URL`. A console without a login that other machines can reach does not use a worker on localhost."
+          text="This console knows no worker, so its pages leave out the connectors that may run elsewhere. Set `connect.listener=http://localhost:8083` on this node, or start `odradek console` with `--connect URL`. A console without a login that other machines can reach does not use a worker on localhost."
         />
       )}
     </>

@@ -150,5 +150,7 @@ function cellOf(content: Content | null) {
 }
 
 function summaryOf({ messages, scannedCount, totalCount }: Reading): string {
-  return `${count(messages.length)} shown, ${count(scannedCount)}${totalCount > 0 ? ` of ${count(totalCount)}` : ''} scanned`;
+  // The total counts offsets, and markers or compaction leave some of them without a message.
+  const total = ` of ${scannedCount < totalCount ? 'up to ' : ''}${count(totalCount)}`;
+  return `${count(messages.length)} shown, ${count(scannedCount)}${totalCount > 0 ? total : ''} scanned`;
 }
