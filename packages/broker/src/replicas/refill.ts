@@ -49,7 +49,7 @@ export class Refill {
     if (!lacksRecords(records, log.endOffset)) return 'append';
     if (followed.fill === undefined) {
       if (!this.#isMetadataCurrent) return 'wait';
-      if (log.completeness.isOverdue)
+      if (log.completeness.isOverdue && !this.#lacksOnlyUncommitted(followed, highWatermark))
         return this.mayBegin(replica, followed.errors) ? 'refill' : 'wait';
     } else if (log.size > 0) this.#warnIfSlow(replica, followed.fill);
     basis.extend({ offset: highWatermark, epoch: followed.leaderEpoch });
@@ -91,6 +91,21 @@ export class Refill {
     const found = state.topicsById.get(topicId)?.partitions[partition];
     if (found === undefined || !this.#isMetadataCurrent) return undefined;
     return found.isr.includes(nodeId) || found.eligibleLeaderReplicas.includes(nodeId);
+  }
+
+  /**
+   * Those are never compacted, so their gaps come from a restore. A new leader's high watermark can be
+   * behind what it has compacted, but a replica that is electable or has reached its epoch is not.
+   */
+  #lacksOnlyUncommitted(
+    { replica, leaderEpoch }: FollowedPartition,
+    highWatermark: number,
+  ): boolean {
+    const { endOffset, latestEpoch } = replica.log;
+    return (
+      endOffset >= highWatermark &&
+      (latestEpoch === leaderEpoch || this.isElectable(replica) === true)
+    );
   }
 
   /** It has the registration of this process. */
