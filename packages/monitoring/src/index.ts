@@ -20,6 +20,7 @@ export {
   stoppedBrokersOf,
 } from './doctor/health.ts';
 export { describeBrokers, describePatient, outcomeOf } from './doctor/patient.ts';
+export { RESTORE_GROUP } from './doctor/restore-check.ts';
 export { monitoringFiles } from './files.ts';
 export { describeInternalTopics } from './internal-topics.ts';
 export { runbooks } from './runbooks.ts';

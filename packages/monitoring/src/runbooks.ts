@@ -393,6 +393,15 @@ export const runbooks = {
       'If brokers have uploaded to different stores, first copy all objects into the one that stays.',
     ],
   },
+  RestoreUnfinished: {
+    severity: 'critical',
+    meaning:
+      'A restore is running or was interrupted. These topics may be incomplete, and backups of this cluster fail.',
+    steps: [
+      'Keep clients away from them. Groups, connectors, users and ACLs come at the end.',
+      'If the restore has stopped, repeat its command, and it continues. To give it up, delete these topics.',
+    ],
+  },
 } as const satisfies Record<string, Runbook>;
 
 export type Problem = keyof typeof runbooks;

@@ -3,9 +3,6 @@ import type { AclEntry, ClientQuota, ConfigResource } from '@odradek/client';
 
 export const FORMAT = 1;
 
-/** Has an offset in each topic whose restore is unfinished. */
-export const RESTORE_GROUP = 'odradek-unfinished-restore';
-
 export type Configs = Readonly<Record<string, string>>;
 
 /** One object with batches of a partition. */

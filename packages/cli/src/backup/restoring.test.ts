@@ -304,6 +304,9 @@ test('an interrupted restore is continued, unless a producer has come between', 
     await first.run(`backup ${newFolder()} --without groups`, 1),
     /the restore of t is not finished/,
   );
+  const diagnosis = await first.run('doctor', 1);
+  assert.match(diagnosis, /^CRITICAL: A restore is running or was interrupted.*\n +t \(--id /);
+  assert.doesNotMatch(diagnosis, /odradek groups/);
   await first.run(`restore ${url}`);
   assert.deepEqual(await first.admin.listGroups(), []);
   assert.match(await first.run(`restore ${url}`, 1), /t has records already/);
@@ -335,6 +338,24 @@ test('one node is restored into three while the leader changes, and those into o
   await three.run(`backup ${url}/three`);
   assert.match(await last.run(`restore ${url}/three`), /fewer replicas than before: t/);
   assert.deepEqual(await last.records('t'), await site.records('t'));
+});
+
+test('followers take the gaps of a restored compacted topic without copying it again', async (t) => {
+  const [url, site] = [newFolder(), await Site.start(t, { 'log.cleaner.enable': 'false' })];
+  const configs = { 'cleanup.policy': 'compact', 'delete.retention.ms': '0' };
+  await site.admin.createTopics([{ name: 't', configs }]);
+  const producer = site.client.producer();
+  const untilMs = Date.now() - 1000;
+  // Each request of the restore has a gap, since every other record is left out.
+  for (const [index, value] of bulk().entries())
+    await producer.send({ ...t0, key: `${index}`, value, timestamp: untilMs + (index % 2) });
+  await site.run(`backup ${url}`);
+  await using nodes = await ThreeNodes.start();
+  const three = new Site(nodes.bootstrapServers);
+  await using _client = three.client;
+  await three.run(`restore ${url} --until ${untilMs} --replication-factor 3`);
+  assert.equal((await three.records('t')).length, 12);
+  await three.run('cluster verify');
 });
 
 test("remote records are restored, but not the former brokers' record of their uploads", async (t) => {
@@ -403,6 +424,9 @@ test('--until undoes a deletion, a compaction and a setting that the next backup
   const untilMs = Date.now();
   await until('the clock has moved', () => Date.now() > untilMs);
   await site.run('delete-records t:0:1 emptied:0:2');
+  await site.run(
+    'kafka configs --alter --entity-type users --entity-name late --add-config producer_byte_rate=1000',
+  );
   await site.run('configs alter topic compacted --set cleanup.policy=compact --set segment.ms=1');
   await eventually(async () => {
     await site.write('compacted', 'a=wrong');
@@ -412,7 +436,7 @@ test('--until undoes a deletion, a compaction and a setting that the next backup
   await restored.run(`restore ${url} --until 2026-02-30`, 2);
   assert.match(
     await restored.run(`restore ${url} --until ${untilMs}`),
-    /records of emptied were deleted before a backup had them[^]*settings of compacted changed/,
+    /records of emptied were deleted before a backup had them[^]*settings of compacted changed[^]*quotas may have changed after that time/,
   );
   assert.deepEqual(await Promise.all(topics.map((topic) => restored.summary(topic))), [
     '0:a=1 1:b=2',

@@ -8,6 +8,7 @@ import { eventually } from '@odradek/world/testing';
 import { bulk, newFolder, Site } from '../testing/backup-scene.ts';
 import { run } from '../testing/stage.ts';
 import { takeBackup } from './taking/backup-run.ts';
+import { prune } from './taking/prune.ts';
 
 const quickCleaner = { 'log.cleaner.backoff.ms': '10' };
 const compacted = {
@@ -146,7 +147,13 @@ test('--keep deletes nothing that a running backup uses', async (t) => {
     if (count === 1) assert.match(await site.run(`backup ${url} --keep 1`), /may still be running/);
   });
   const { id } = await takeBackup(job, { isFull: false });
+  assert.ok(!(await prune(job, 1, id)).includes(id));
   assert.match((await run(`backup verify ${url} --id ${id}`)).out, /24 records/);
+});
+
+test('a mistyped subcommand or URL does not become a directory', async () => {
+  for (const typo of ['verfy', 's3//bucket'])
+    assert.match((await run(`backup ${typo}`)).error, /For a new directory, write \.\//);
 });
 
 test('a log that has other records at the same offsets is copied again', async () => {

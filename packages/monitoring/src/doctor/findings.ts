@@ -25,6 +25,7 @@ const causes: readonly Problem[] = [
   'RemoteStoreNotShared',
   'RemoteStorageFails',
   'RemoteRecordsUnreadable',
+  'RestoreUnfinished',
   'TransactionHangs',
   'ThrottleLeftOver',
   'TransactionOpen',

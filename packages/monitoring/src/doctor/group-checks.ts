@@ -22,6 +22,7 @@ import {
 } from './group-offsets.ts';
 import { checkProgress, remarkOnHeld, remarkOnUnread } from './group-progress.ts';
 import { type GroupWatch, hasRecords } from './group-watch.ts';
+import { checkRestore, RESTORE_GROUP } from './restore-check.ts';
 
 /** `idleSinks` are the groups of connectors that are paused, or have a finding of their own. */
 export async function checkGroups(
@@ -41,7 +42,7 @@ async function lookAt(
   watch: GroupWatch,
   idleSinks: ReadonlySet<string>,
 ): Promise<Symptoms> {
-  const groups = await patient.groups();
+  const groups = (await patient.groups()).filter(({ id }) => id !== RESTORE_GROUP);
   const offsets = await offsetsOf(patient, groups);
   const read = limitedTo(patient, offsets);
   // After the offsets, since groups and partitions advance meanwhile.
@@ -74,6 +75,7 @@ async function lookAt(
     ends,
   });
   return {
+    ...(await checkRestore(patient)),
     GroupAhead: aheadOf(offsets, ends),
     GroupMissedRecords: own
       .filter((each) => each.offset < (starts.get(nameOf(each)) ?? 0))

@@ -12,7 +12,7 @@ import {
   settingOf,
   type TopicCopy,
 } from '../manifest.ts';
-import { joinedTopics } from './point-in-time.ts';
+import { joinedTopics, warningsOfState } from './point-in-time.ts';
 import { hasRecords } from './restored-log.ts';
 
 interface RestoreChoice {
@@ -86,17 +86,14 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
     }
   }
   const has = (part: keyof ClusterState): boolean => isWhole && !job.without.has(part);
-  return {
-    backup,
-    choice,
-    topics,
-    warnings,
-    groups: withinTopics(groups, topics),
+  const state = {
     settings: has('settings') ? backup.settings : [],
     users: has('users') ? backup.users : [],
     acls: has('acls') ? backup.acls : [],
     quotas: has('quotas') ? backup.quotas : [],
   };
+  if (isBetween) warnings.push(...warningsOfState(backup, earlier, state));
+  return { backup, choice, topics, warnings, groups: withinTopics(groups, topics), ...state };
 }
 
 /** Retention goes by the clock, and would delete within minutes what has aged in the backup. */

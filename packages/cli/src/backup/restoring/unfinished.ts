@@ -3,8 +3,8 @@
  * offsets of a group, since those have room for a text, and go when their topic is deleted.
  */
 import { isBrokerError } from '@odradek/client';
+import { RESTORE_GROUP } from '@odradek/monitoring';
 import type { Job } from '../job.ts';
-import { RESTORE_GROUP } from '../manifest.ts';
 import type { Plan } from './plan.ts';
 
 /** The options that decide which records are written. */

@@ -3,6 +3,7 @@
  * rounds are repeated, each with less to copy, until one was not overtaken. The manifest comes last.
  */
 import { ClientError } from '@odradek/client';
+import { RESTORE_GROUP } from '@odradek/monitoring';
 import { pause } from '@odradek/world/node';
 import { CommandFailure } from '../../process/failure.ts';
 import { Progress } from '../../verify/progress.ts';
@@ -14,7 +15,6 @@ import {
   FORMAT,
   type Manifest,
   type PartitionCopy,
-  RESTORE_GROUP,
   type TopicCopy,
 } from '../manifest.ts';
 import { readClusterState } from './cluster-state.ts';

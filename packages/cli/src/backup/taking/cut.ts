@@ -8,17 +8,11 @@ import {
   type TopicDescription,
   type TopicPartition,
 } from '@odradek/client';
+import { RESTORE_GROUP } from '@odradek/monitoring';
 import { assert } from '@odradek/world/assert';
 import { CommandFailure } from '../../process/failure.ts';
 import { inLanes, type Job, namesText } from '../job.ts';
-import {
-  type Configs,
-  copyKey,
-  type GroupCopy,
-  RESTORE_GROUP,
-  roleOf,
-  type TopicCopy,
-} from '../manifest.ts';
+import { type Configs, copyKey, type GroupCopy, roleOf, type TopicCopy } from '../manifest.ts';
 import { readMarks } from '../restoring/unfinished.ts';
 
 export interface Bounds {

@@ -5,10 +5,13 @@ import { chunksOf } from '../manifest.ts';
 /** A running backup writes a checkpoint twice a minute. The rest allows for clocks that differ. */
 const ABANDONED_MS = 15 * 60_000;
 
-/** Returns the ids of the deleted backups. */
-export async function prune(job: Job, keep: number): Promise<readonly string[]> {
+/** Returns the ids of the deleted backups. `ownId` stays, also if a later one has overtaken it. */
+export async function prune(job: Job, keep: number, ownId: string): Promise<readonly string[]> {
   const { archive } = job;
-  const expired = (await archive.ids('backups')).slice(0, -keep);
+  const ids = await archive.ids('backups');
+  if (ids.at(-1) !== ownId)
+    warn(job, `the backup ${ids.at(-1)} ran at the same time, and may keep older objects in use`);
+  const expired = ids.slice(0, -keep).filter((id) => id !== ownId);
   await warnOfLastCopies(job, expired);
   for (const id of expired) await archive.delete('backups', id);
   // In this order: a backup has a checkpoint before its first chunk, and until it has a manifest.

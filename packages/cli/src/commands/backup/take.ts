@@ -1,10 +1,13 @@
 /** Copies a running cluster to an object store. */
+import { existsSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
 import { warn } from '../../backup/job.ts';
 import { chunksOf, sizeOf } from '../../backup/manifest.ts';
 import { takeBackup } from '../../backup/taking/backup-run.ts';
 import { prune } from '../../backup/taking/prune.ts';
 import { wholeNumber } from '../../command-line/arguments.ts';
 import { command, connectionOptions } from '../../command-line/command.ts';
+import { UsageMistake } from '../../process/failure.ts';
 import { bytesText } from '../../process/output.ts';
 import { contentsText, jobOptions, urlOf, withJob } from './options.ts';
 
@@ -26,7 +29,9 @@ export const backup = command({
   examples: ['odradek backup /mnt/backups', 'odradek backup s3://backups/production --keep 30'],
   run: ({ options, positionals, context }) => {
     const keep = options.keep === undefined ? undefined : wholeNumber('keep', options.keep, 1);
-    return withJob(urlOf('backup', positionals), options, context, async (job) => {
+    const url = urlOf('backup', positionals);
+    refuseTypo(url);
+    return withJob(url, options, context, async (job) => {
       const manifest = await takeBackup(job, { isFull: options.full === true });
       const { id, topics, omissions } = manifest;
       const added = chunksOf(topics).filter(({ key }) => key.includes(id));
@@ -35,7 +40,16 @@ export const backup = command({
         `backup ${id}: ${contentsText(manifest)}, of which ${bytesText(sizeOf(added))} are new`,
       );
       if (keep === undefined) return;
-      for (const deleted of await prune(job, keep)) context.print(`deleted backup ${deleted}`);
+      for (const deleted of await prune(job, keep, id)) context.print(`deleted backup ${deleted}`);
     });
   },
 });
+
+/** `backup verfy` or `backup s3//bucket` would succeed, into a new local directory. */
+function refuseTypo(url: string): void {
+  if (url === '' || /^\.|:/.test(url) || isAbsolute(url) || existsSync(url)) return;
+  throw new UsageMistake(
+    `${url} is neither a subcommand, a URL nor an existing directory. For a new directory, write ./${url}`,
+    'odradek backup --help',
+  );
+}
