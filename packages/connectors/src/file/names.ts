@@ -111,9 +111,23 @@ export async function similarFiles(path: string): Promise<readonly FoundFile[]> 
   const paths = (await visibleIn(dirname(path))).filter(
     (each) => basename(each).startsWith(name) && basename(each) !== base,
   );
-  return (await regularFiles(paths)).toSorted(
-    (a, b) => a.stats.mtimeMs - b.stats.mtimeMs || byName(a.path, b.path),
-  );
+  return (await regularFiles(paths)).toSorted(byLastWrite);
+}
+
+function byLastWrite(one: FoundFile, other: FoundFile): number {
+  return one.stats.mtimeMs - other.stats.mtimeMs || byName(one.path, other.path);
+}
+
+/**
+ * For rotations of one log, the oldest first. A late write makes an older file the last one written, but
+ * names alone may count either way, and a copy is created after its original. So two of the three decide.
+ */
+export function byRotation(one: FoundFile, other: FoundFile): number {
+  const byCreation = Math.sign(one.stats.birthtimeMs - other.stats.birthtimeMs);
+  const isNamedSo =
+    hasDate(one.path) === hasDate(other.path) &&
+    Math.sign(byName(one.path, other.path)) === byCreation;
+  return byCreation !== 0 && isNamedSo ? byCreation : byLastWrite(one, other);
 }
 
 /** The same in the subdirectories, except those that have a log of this name themselves. */
@@ -133,7 +147,11 @@ export async function similarFilesBelow(path: string): Promise<readonly FoundFil
 
 /** For files of one tick of the file system's clock: dates rise, and numbers fall towards the newest. */
 function byName(one: string, other: string): number {
-  return one.localeCompare(other, 'en', { numeric: true }) * (isDated(one) ? 1 : -1);
+  return one.localeCompare(other, 'en', { numeric: true }) * (hasDate(one) ? 1 : -1);
+}
+
+function hasDate(name: string): boolean {
+  return isDated(name) || withoutDate(name) !== name;
 }
 
 function isDated(name: string): boolean {

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
+import { until } from '@odradek/world/testing';
 import fc from 'fast-check';
 import { exampleSource, valuesOf } from '../testing/examples.ts';
 
@@ -322,4 +323,40 @@ async function stoppedAfter(count: number, file: string): ReturnType<typeof exam
   source.commit();
   await source.stop();
   return source;
+}
+
+for (const [naming, first, older, newer] of [
+  ['numbers', '.1', '.2', '.1'],
+  ['dates', '-20240130', '-20240130', '-20240131'],
+] as const) {
+  for (const isStopped of [false, true]) {
+    test(`a late write does not change the order of files with ${naming}, ${isStopped ? 'stopped' : 'running'}`, async () => {
+      using folder = fs.mkdtempDisposableSync(join(tmpdir(), 'odradek-rotation-'));
+      const file = join(folder.path, 'app.log');
+      const clock = join(folder.path, 'clock');
+      const nextTick = () =>
+        until('the clock of the file system has moved', () => {
+          fs.writeFileSync(clock, 'tick');
+          return fs.statSync(clock).mtimeMs > fs.statSync(file).mtimeMs;
+        });
+      fs.writeFileSync(file, 'a\n');
+      await using source = await exampleSource('files#app-log', { file, 'poll.interval.ms': '1' });
+      const lines = await valuesOf(source, 1);
+      source.commit();
+      if (isStopped) await source.stop();
+      await nextTick();
+      fs.renameSync(file, file + first);
+      fs.writeFileSync(file, 'b\n');
+      if (!isStopped) lines.push(...(await valuesOf(source, 1)));
+      await nextTick();
+      fs.appendFileSync(file + first, 'late\n');
+      if (!isStopped) lines.push(...(await valuesOf(source, 1)));
+      fs.renameSync(file + first, file + older);
+      fs.renameSync(file, file + newer);
+      fs.writeFileSync(file, 'c\n');
+      if (isStopped) await source.restart();
+      while (lines.at(-1) !== 'c') lines.push(...(await valuesOf(source, 1)));
+      assert.deepEqual(lines, isStopped ? ['a', 'late', 'b', 'c'] : ['a', 'b', 'late', 'c']);
+    });
+  }
 }

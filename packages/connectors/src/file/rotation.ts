@@ -2,6 +2,7 @@
 import { open, stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import {
+  byRotation,
   type FoundFile,
   ifMissing,
   isCompressedRotationOf,
@@ -74,13 +75,13 @@ export async function openBacklog(
     const isAlike = ({ path }: FoundFile): boolean =>
       isRotatedAlike(live.path, old.path, path) && !isTailed(path);
     const newer = similar
-      .slice(similar.indexOf(old) + 1)
-      .filter((each) => isRotation(each) || isAlike(each));
+      .filter((each) => (isRotation(each) || isAlike(each)) && byRotation(old, each) < 0)
+      .sort(byRotation);
     return openAll([old, ...newer], { ...alone, hasOffset: true }, stack);
   }
   if (fits && offset.position > 0) return alone;
   const newer = similar.filter((each) => isRotation(each) && each.stats.mtimeMs > modified);
-  return openAll(newer, alone, stack);
+  return openAll(newer.sort(byRotation), alone, stack);
 }
 
 /** Whether a file is missing from a backlog, besides the one that had the offset. */
