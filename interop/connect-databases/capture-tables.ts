@@ -95,6 +95,15 @@ export const tableChecks: Checks<SqlServer> = {
     }
   },
 
+  async 'a key column that is replaced warns of the rows under the former keys'(server) {
+    await using source = await openStreaming(server, 'new_keys');
+    await server.sql('ALTER TABLE new_keys DROP COLUMN id');
+    await server.sql('ALTER TABLE new_keys ADD id serial PRIMARY KEY');
+    await restart(server, source);
+    await source.take(1);
+    await showsProblem(source, /a key column of .*new_keys was renamed or replaced, so copies may/);
+  },
+
   async 'changes from before a migration do not follow its snapshot'(server) {
     await using source = await openStreaming(server, 'migrated');
     source.commit();

@@ -11,6 +11,8 @@ export interface SnapshotRequest {
   readonly isRenamed?: boolean | undefined;
   /** A truncate event comes before the rows. */
   readonly empties?: boolean | undefined;
+  /** These were renamed or replaced. If the key has one, the rows may come under other keys. */
+  readonly newColumns?: readonly string[] | undefined;
 }
 
 export interface Finding {
@@ -18,7 +20,7 @@ export interface Finding {
   /** What has happened, as a clause. */
   readonly cause: string;
   /** The rows that copies lack, or have in an older form. */
-  readonly missing?: Pick<SnapshotRequest, 'condition' | 'isFirst' | 'isRenamed'>;
+  readonly missing?: Pick<SnapshotRequest, 'condition' | 'isFirst' | 'isRenamed' | 'newColumns'>;
   /** No row has come or gone. */
   readonly isOfColumns?: boolean;
   /** Whether copies may have rows that the table has not: `all` are of another table. */

@@ -5,7 +5,7 @@
  */
 import { DataError, type Position, type SourceRecord } from '@odradek/connect';
 import type { CaptureTask, ChangeLog, KeyRange } from './change-log.ts';
-import { type SnapshotRequest, surplusKey } from './findings.ts';
+import { reportSurplus, type SnapshotRequest, surplusKey } from './findings.ts';
 import type { HiddenColumns } from './hidden-columns.ts';
 import { reportLosses } from './losses.ts';
 import type { Scope } from './scope.ts';
@@ -17,6 +17,7 @@ const FAILED_RETRY_MS = 10_000;
 interface Request extends SnapshotRequest {
   isFirst?: boolean | undefined;
   empties?: boolean | undefined;
+  newColumns?: readonly string[] | undefined;
   range?: KeyRange | undefined;
 }
 
@@ -95,6 +96,7 @@ export class IncrementalSnapshots {
       same.range = undefined;
       same.isFirst ||= request.isFirst;
       same.empties ||= request.empties;
+      same.newColumns = [...new Set([...(same.newColumns ?? []), ...(request.newColumns ?? [])])];
     }
   }
 
@@ -153,6 +155,12 @@ export class IncrementalSnapshots {
       records = [...chunk.events.changed({ op: 't' }, chunk.source)];
       if (records.length > 0) this.#task.setProblem(surplusKey(table.name), undefined);
     }
+    if (request.empties !== true && chunk.events.hasKeyAmong(request.newColumns ?? []))
+      reportSurplus(
+        this.#task,
+        table.name,
+        `a key column of ${table.name} was renamed or replaced`,
+      );
     if (!chunk.events.hasKey && request.isFirst !== true && records.length === 0)
       this.#task.setProblem(
         `keyless ${table.name}`,

@@ -144,6 +144,12 @@ export class TableEvents {
     return this.#keyColumns.some(({ name }) => !names.includes(name));
   }
 
+  /** MySQL's statements may spell a name in another case. */
+  hasKeyAmong(names: readonly string[]): boolean {
+    const lowered = names.map((name) => name.toLowerCase());
+    return this.#keyColumns.some(({ name }) => lowered.includes(name.toLowerCase()));
+  }
+
   hasOldKey({ before }: Change): boolean {
     return (
       before !== undefined && this.#keyColumns.every(({ index }) => before[index] !== undefined)

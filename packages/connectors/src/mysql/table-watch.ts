@@ -73,7 +73,7 @@ export class TableWatch {
     const changed = [...columns.renamed, ...again];
     if (changed.length === 0) return;
     const cause = `the column ${changed.join(', ')} of ${table} was renamed, or dropped and added again`;
-    this.#add({ table, cause, missing: {}, isOfColumns: true });
+    this.#add({ table, cause, missing: { newColumns: changed }, isOfColumns: true });
   }
 
   #add(finding: Finding): void {

@@ -192,14 +192,17 @@ function compareColumns(
   const hashes = names.map((name, at) =>
     name === null ? (old[at] ?? hashOf('', COLUMN_CHARS)) : hashOf(name, COLUMN_CHARS),
   );
-  const changed = names.filter((name, at) => {
+  const changed = names.filter((name, at): name is string => {
     const now = hashes[at] ?? '';
     return name !== null && (at < old.length ? old[at] !== now : old.includes(now));
   });
   const cause = `the column ${changed.join(', ')} of ${table} was renamed, or dropped and added again`;
   return {
     text: hashes.join(''),
-    findings: changed.length === 0 ? [] : [{ table, cause, missing: {}, isOfColumns: true }],
+    findings:
+      changed.length === 0
+        ? []
+        : [{ table, cause, missing: { newColumns: changed }, isOfColumns: true }],
   };
 }
 
