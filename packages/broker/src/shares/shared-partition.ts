@@ -282,9 +282,23 @@ export class SharedPartition {
       this.end(failed(errorCode.UNKNOWN_SERVER_ERROR));
       return;
     }
+    if (state.startOffset < 0 && this.settings.offsetReset.type !== 'earliest')
+      this.#storeStart(this.#records);
     this.#warnIfAhead(this.#records);
     this.#takeDeadLetters();
     this.wake();
+  }
+
+  /** Until the first acknowledgement, each load would choose a later start, and skip the records between. */
+  #storeStart(records: SharePartition): void {
+    this.#write(records, records.startChange(), ({ errorCode: code }) => {
+      if (code === errorCode.NONE) return;
+      const { topic, partition } = this.replica;
+      this.#parts.world.report.warn(
+        'the start offset of a share group was not stored, and may move on before its first acknowledgement',
+        { groupId: this.key.groupId, topic, partition, reason: errorMessage(code) },
+      );
+    });
   }
 
   #warnIfAhead({ startOffset, inFlight }: SharePartition): void {
@@ -299,10 +313,11 @@ export class SharedPartition {
 
   #store(change: StateChange, done: Done): void {
     const records = this.#records;
-    if (records === undefined || change.batches.length === 0) {
-      done(success);
-      return;
-    }
+    if (records === undefined || change.batches.length === 0) done(success);
+    else this.#write(records, change, done);
+  }
+
+  #write(records: SharePartition, change: StateChange, done: Done): void {
     const write = (): ShareStateWrite => records.writeOf(change);
     this.#writeCount += 1;
     this.#parts.state.write(this.key, write, (outcome) => {

@@ -155,6 +155,11 @@ export class SharePartition {
     return change;
   }
 
+  /** A change without records: storing it stores the start offset. */
+  startChange(): StateChange {
+    return new StateChange('');
+  }
+
   /** What is to be stored of a change. */
   writeOf({ batches }: StateChange): ShareStateWrite {
     return {
