@@ -19,6 +19,8 @@ const limits: Readonly<Record<string, string>> = {
   'min.compaction.lag.ms': 'earlier values of a key are removed sooner',
 };
 const POLICY = 'cleanup.policy';
+const TIERED = 'remote.storage.enable';
+const REMOTE_LOSS = 'the records that are only in remote storage are deleted';
 
 export function configDifference(
   { configs }: Topic,
@@ -49,6 +51,8 @@ export function configDifference(
     difference.details.push(...changeLines(name, value));
     if (name === POLICY || Object.hasOwn(limits, name))
       difference.warnings.push(`may destroy data: ${name} returns to the brokers' default`);
+    if (name === TIERED && value === 'true')
+      difference.warnings.push(`destroys data: ${REMOTE_LOSS}`);
   }
   return difference;
 }
@@ -66,6 +70,7 @@ function isSame({ type, value }: ConfigEntry, wanted: string): boolean {
 }
 
 function lossOf(name: string, before: string, after: string): string | undefined {
+  if (name === TIERED) return before === 'true' ? REMOTE_LOSS : undefined;
   if (name === POLICY) {
     const added = wordsOf(after).filter((word) => !wordsOf(before).includes(word));
     if (added.includes('delete'))
