@@ -28,3 +28,12 @@ test('a name in a command is one word for the shell, or is not filled in', () =>
     'GROUP',
   ]);
 });
+
+test('advice says so if its commands cover only the first of several things', () => {
+  const lastStep = (...groups: string[]) =>
+    findingsOf({
+      GroupAbandoned: groups.map((GROUP) => ({ text: GROUP, names: { GROUP } })),
+    })[0]?.steps.at(-1);
+  assert.match(lastStep('a', 'b') ?? '', /for the first line/);
+  assert.match(lastStep('a', 'a') ?? '', /groups delete a/);
+});

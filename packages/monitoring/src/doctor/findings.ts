@@ -43,17 +43,25 @@ export function findingsOf(symptoms: Symptoms): Finding[] {
     const [first] = all;
     if (first === undefined) return [];
     const { severity, meaning, steps } = runbooks[problem];
-    const names = typeof first === 'string' ? {} : first.names;
+    const listed = all.slice(0, LISTED_MAX);
+    const advice = stepsFor(first, steps);
+    if (listed.some((each) => stepsFor(each, steps).join() !== advice.join()))
+      advice.push('These commands are for the first line. Adapt them for the others.');
     return {
       problem,
       severity,
       meaning,
-      steps: steps.map((step) => step.replaceAll(/`[^`]+`/g, (code) => filledIn(code, names))),
-      affected: all.slice(0, LISTED_MAX).map(textOf),
+      steps: advice,
+      affected: listed.map(textOf),
       affectedCount: all.length,
     };
   });
   return findings.sort((a, b) => a.severity.localeCompare(b.severity));
+}
+
+function stepsFor(affected: Affected | string, steps: readonly string[]): string[] {
+  const names = typeof affected === 'string' ? {} : affected.names;
+  return steps.map((step) => step.replaceAll(/`[^`]+`/g, (code) => filledIn(code, names)));
 }
 
 function filledIn(command: string, names: Affected['names']): string {
