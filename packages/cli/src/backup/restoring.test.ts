@@ -278,7 +278,10 @@ test('--until leaves out later records wherever they are, and old ones do not ex
   await restored.write('t', 'k=new');
   assert.equal(await restored.summary('t'), '0:k=1 2:k=2 4:k=new');
   assert.equal(await offsetOf(restored, 'g'), 0);
-  await site.run(`restore ${url} --topic t --as none --until ${beginMs}`);
+  assert.match(
+    await site.run(`restore ${url} --topic t --as none --until ${beginMs}`),
+    /all records of none are later than that time/,
+  );
   assert.deepEqual(await site.bounds('none'), [4, 4]);
   assert.ok(Number(await restored.setting('t', 'retention.ms')) > 10 * DAY_MS);
 });
@@ -409,6 +412,57 @@ test('a share group that has acknowledged all records gets none of them again', 
   await site.run(`backup ${url}`);
   await restored.run(`restore ${url}`);
   assert.equal((await restored.admin.listShareGroupOffsets('queue'))[0]?.startOffset, 1);
+});
+
+test('a share group that has fetched but acknowledged nothing skips no record', async (t) => {
+  const [url, site, restored] = [newFolder(), await Site.start(t), await Site.start(t)];
+  await site.write('t', 'before=1');
+  const startOf = async ({ admin }: Site) =>
+    (await admin.listShareGroupOffsets('queue'))[0]?.startOffset;
+  const consumer = site.client.shareConsumer({ groupId: 'queue', topics: 't' });
+  const reading = Array.fromAsync(consumer.records());
+  await eventually(async () => assert.equal(await startOf(site), 1));
+  await Promise.all([consumer.close(), reading]);
+  await site.write('t', 'waiting=1');
+  await site.run(`backup ${url}`);
+  await restored.run(`restore ${url}`);
+  assert.equal(await startOf(restored), 1);
+  for await (const { key } of site.client.shareConsumer({ groupId: 'queue', topics: 't' }))
+    return assert.equal(String(key), 'waiting');
+});
+
+test('--until takes the state of a Streams application from the backup that has its offsets', async (t) => {
+  const [url, site, restored] = [newFolder(), await Site.start(t), await Site.start(t)];
+  const [counts, keyed, added] = [
+    'app-counts-changelog',
+    'app-by-key-repartition',
+    'app-new-changelog',
+  ];
+  const process = async (count: number) => {
+    for (const topic of ['t', counts, keyed]) await site.write(topic, `k=${count}`);
+    await site.admin.alterGroupOffsets(
+      'app',
+      ['t', keyed].map((topic) => ({ topic, partition: 0, offset: count })),
+    );
+  };
+  await process(1);
+  await site.run(`backup ${url}`);
+  await process(2);
+  await site.write(added, 'k=1');
+  const untilMs = Date.now();
+  await until('the clock has moved', () => Date.now() > untilMs);
+  await process(3);
+  await site.run(`backup ${url}`);
+  assert.match(await restored.run(`restore ${url} --until ${untilMs}`), /state of Streams/);
+  assert.deepEqual(
+    await Promise.all(['t', counts, keyed, added].map((topic) => restored.summary(topic))),
+    ['0:k=1 1:k=2', '0:k=1', '0:k=1', ''],
+  );
+  const offsets = await restored.admin.listGroupOffsets('app');
+  assert.deepEqual(
+    offsets.map(({ offset }) => offset),
+    [1, 1],
+  );
 });
 
 test('--until undoes a deletion, a compaction and a setting that the next backup has', async (t) => {

@@ -1,6 +1,6 @@
 /** Chooses the backup, and what of it is restored. It asks no cluster. */
 import { CommandFailure } from '../../process/failure.ts';
-import { type Job, namesText, unlessDamaged } from '../job.ts';
+import { type Job, unlessDamaged } from '../job.ts';
 import {
   type ClusterState,
   type Configs,
@@ -12,8 +12,16 @@ import {
   settingOf,
   type TopicCopy,
 } from '../manifest.ts';
-import { joinedTopics, warningsOfState } from './point-in-time.ts';
+import { joinedTopics } from './point-in-time.ts';
 import { hasRecords } from './restored-log.ts';
+import { earlierState, isStateOf } from './streams-state.ts';
+import {
+  warningsOf,
+  warningsOfDeleted,
+  warningsOfEmptied,
+  warningsOfRewind,
+  warningsOfState,
+} from './warnings.ts';
 
 interface RestoreChoice {
   readonly id: string | undefined;
@@ -44,16 +52,22 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
   const { untilMs, newName } = choice;
   const isWhole = choice.topics.length === 0;
   const backup = await chooseBackup(job, choice);
-  const selected = backup.topics.filter(
-    ({ name }) => (isWhole || choice.topics.includes(name)) && !job.isExcluded(name),
-  );
-  const warnings = warningsOf(backup, selected, choice);
   const isBetween = untilMs < backup.timeMs;
   const earlier = isBetween ? await backupBefore(job, untilMs) : undefined;
-  // A record with an earlier timestamp may have a later schema.
-  const { whole = [], cut = [] } = Object.groupBy(selected, (topic) =>
-    isWhole && roleOf(topic) === 'schemas' ? 'whole' : 'cut',
+  let groups = job.without.has('groups') || newName !== undefined ? [] : backup.groups;
+  const rewinds = isWhole && isBetween && groups.length > 0;
+  const isChosen = ({ name }: TopicCopy): boolean =>
+    (isWhole || choice.topics.includes(name)) && !job.isExcluded(name);
+  const states = rewinds ? earlierState(backup, earlier).filter(isChosen) : [];
+  const selected = backup.topics.filter(
+    (topic) => isChosen(topic) && !(rewinds && isStateOf(groups, topic)),
   );
+  const warnings = warningsOf(backup, [...selected, ...states], untilMs);
+  // A record with an earlier timestamp may have a later schema.
+  const { schemas = [], cut = [] } = Object.groupBy(selected, (topic) =>
+    isWhole && roleOf(topic) === 'schemas' ? 'schemas' : 'cut',
+  );
+  const whole = [...schemas, ...states];
   const chosen = [...whole, ...(isBetween ? joinedTopics(cut, earlier, warnings) : cut)].map(
     (topic) => ({
       ...topic,
@@ -68,22 +82,11 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
       'retention.ms' in choice.configs ? topic : keptLonger(topic, backup, warnings),
     ),
   );
-  let groups = job.without.has('groups') || newName !== undefined ? [] : backup.groups;
-  if (isWhole && isBetween) {
-    const ids = new Set(backup.topics.map(({ id }) => id));
-    const deleted = earlier?.topics.filter(({ id }) => !ids.has(id)).map(({ name }) => name) ?? [];
-    if (deleted.length > 0)
-      warnings.push(
-        `deleted around that time, so their records are not restored: ${namesText(deleted)}. Delete any new topic of that name, and restore them with --topic and --id ${earlier?.id}`,
-      );
-    if (groups.length > 0) {
-      groups = rewound(backup, earlier);
-      const to =
-        earlier === undefined ? 'the beginning' : `their offsets in the backup ${earlier.id}`;
-      warnings.push(
-        `what groups wrote after that time is left out, so they go back to ${to}, and write their output since then a second time`,
-      );
-    }
+  warnings.push(...warningsOfEmptied(chosen, topics));
+  if (isWhole && isBetween) warnings.push(...warningsOfDeleted(backup, earlier, states));
+  if (rewinds) {
+    groups = rewound(groups, topics, earlier);
+    warnings.push(...warningsOfRewind(earlier, states));
   }
   const has = (part: keyof ClusterState): boolean => isWhole && !job.without.has(part);
   const state = {
@@ -183,12 +186,14 @@ async function backupBefore({ archive }: Job, timeMs: number): Promise<Manifest 
   return undefined;
 }
 
-function rewound(backup: Manifest, earlier: Manifest | undefined): readonly GroupCopy[] {
+function rewound(
+  groups: readonly GroupCopy[],
+  topics: readonly TopicCopy[],
+  earlier: Manifest | undefined,
+): readonly GroupCopy[] {
   const earlierIds = new Set(earlier?.topics.map(({ id }) => id));
-  const same = new Set(
-    backup.topics.filter(({ id }) => earlierIds.has(id)).map(({ name }) => name),
-  );
-  return backup.groups.map((group) => {
+  const same = new Set(topics.filter(({ id }) => earlierIds.has(id)).map(({ name }) => name));
+  return groups.map((group) => {
     const before = earlier?.groups
       .find(({ id }) => id === group.id)
       ?.offsets.filter(({ topic }) => same.has(topic));
@@ -217,20 +222,4 @@ function withinTopics(
     });
     return offsets.length === 0 ? [] : { ...group, offsets };
   });
-}
-
-function warningsOf(
-  backup: Manifest,
-  topics: readonly TopicCopy[],
-  choice: RestoreChoice,
-): string[] {
-  const warnings = backup.omissions.map((each) => `the backup lacks ${each}`);
-  const busy = topics.filter(({ wasBusy }) => wasBusy).map(({ name }) => name);
-  if (busy.length > 0)
-    warnings.push(
-      `the backup was taken during writes to ${namesText(busy)}. A transaction of that moment may be there in part, and applications may process its input again`,
-    );
-  if (Number.isFinite(choice.untilMs) && choice.untilMs > backup.timeMs)
-    warnings.push(`the backup ends before that time, at ${new Date(backup.timeMs).toISOString()}`);
-  return warnings;
 }

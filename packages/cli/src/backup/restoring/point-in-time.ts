@@ -4,13 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { namesText } from '../job.ts';
-import {
-  type ClusterState,
-  hasPolicy,
-  type Manifest,
-  type PartitionCopy,
-  type TopicCopy,
-} from '../manifest.ts';
+import { hasPolicy, type Manifest, type PartitionCopy, type TopicCopy } from '../manifest.ts';
 
 export function joinedTopics(
   topics: readonly TopicCopy[],
@@ -52,25 +46,6 @@ export function joinedTopics(
       `settings of ${namesText(altered)} changed around that time. They are taken from the backup before it, ${earlier?.id}`,
     );
   return joined;
-}
-
-/** The earlier backup would bring back access that was revoked, so these come from the later one. */
-export function warningsOfState(
-  later: Manifest,
-  earlier: Manifest | undefined,
-  restored: ClusterState,
-): string[] {
-  const names = { users: 'users', acls: 'ACLs', quotas: 'quotas', settings: 'other settings' };
-  const textsOf = (items: readonly unknown[]) => new Set(items.map((each) => JSON.stringify(each)));
-  const changed = (['users', 'acls', 'quotas', 'settings'] as const).filter(
-    (part) =>
-      restored[part] === later[part] &&
-      textsOf(later[part]).symmetricDifference(textsOf(earlier?.[part] ?? [])).size > 0,
-  );
-  if (changed.length === 0) return [];
-  return [
-    `${changed.map((part) => names[part]).join(', ')} may have changed after that time. They are taken from the backup after it, ${later.id}: check them`,
-  ];
 }
 
 function joinedCopy(

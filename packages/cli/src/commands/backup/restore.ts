@@ -1,4 +1,5 @@
 /** Fills a running cluster from a backup: a new one wholly, or any with single topics. */
+import { DamagedBackup } from '../../backup/archive.ts';
 import { warn } from '../../backup/job.ts';
 import { checkRestore } from '../../backup/restoring/checks.ts';
 import { planRestore } from '../../backup/restoring/plan.ts';
@@ -83,7 +84,9 @@ export const restore = command({
         await runRestore(job, plan, destination);
       } catch (error) {
         context.printError(
-          'The restore is incomplete. Start no clients yet: the same command continues it.',
+          error instanceof DamagedBackup
+            ? 'The restore is incomplete. Start no clients yet, and delete its topics before you restore another backup.'
+            : 'The restore is incomplete. Start no clients yet: the same command continues it.',
         );
         throw error;
       }

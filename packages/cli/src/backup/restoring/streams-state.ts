@@ -1,0 +1,33 @@
+/**
+ * With `--until`, groups go back to the backup before that time. The state of a Streams application
+ * must go back with its offsets, or it would count the records between the two again.
+ */
+import type { GroupCopy, Manifest, TopicCopy } from '../manifest.ts';
+
+/** Behind the application's id. The last two belong to foreign-key joins. */
+const INTERNAL_NAME =
+  /^.+-(changelog|repartition|subscription-(registration|response)(-\d+)?-topic)$/i;
+
+export function isStateOf(groups: readonly GroupCopy[], { name }: TopicCopy): boolean {
+  return groups.some(
+    ({ id }) => name.startsWith(`${id}-`) && INTERNAL_NAME.test(name.slice(id.length + 1)),
+  );
+}
+
+/** As the earlier backup has them. Those that came later are empty. */
+export function earlierState(later: Manifest, earlier: Manifest | undefined): readonly TopicCopy[] {
+  const isState = (topic: TopicCopy): boolean => isStateOf(later.groups, topic);
+  const kept = earlier?.topics.filter(isState) ?? [];
+  const names = new Set(kept.map(({ name }) => name));
+  const added = later.topics.filter((topic) => isState(topic) && !names.has(topic.name));
+  const emptied = added.map((topic) => ({
+    ...topic,
+    partitions: topic.partitions.map((copy) => ({
+      ...copy,
+      startOffset: 0,
+      endOffset: 0,
+      chunks: [],
+    })),
+  }));
+  return [...kept, ...emptied];
+}
