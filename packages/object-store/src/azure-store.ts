@@ -6,6 +6,7 @@ import { createHmac } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { type ByteRange, type ObjectStore, type StoredObject, StoreError } from '@odradek/world';
 import {
+  type HttpRequest,
   type HttpResponse,
   NoResponseError,
   sendHttp,
@@ -71,7 +72,7 @@ export class AzureStore implements ObjectStore {
       // A length of zero is signed as an empty line.
       ...(body.length > 0 && { 'content-length': String(body.length) }),
     };
-    await this.#send('PUT', pathOf(this.#location.prefix + key), headers, body);
+    await this.#send('PUT', pathOf(this.#location.prefix + key), headers, { body });
   }
 
   async get(key: string, range?: ByteRange): Promise<Uint8Array | undefined> {
@@ -79,6 +80,7 @@ export class AzureStore implements ObjectStore {
       'GET',
       pathOf(this.#location.prefix + key),
       rangeHeaders(range),
+      { into: range?.into },
     );
     return isAbsent(response) ? undefined : bytesIn(response, range);
   }
@@ -115,7 +117,7 @@ export class AzureStore implements ObjectStore {
     method: string,
     path: string,
     given: Headers = {},
-    body?: Uint8Array,
+    bytes: Pick<HttpRequest, 'body' | 'into'> = {},
   ): Promise<HttpResponse> {
     const { containerUrl, account, login } = this.#location;
     const { signal } = this.#closing;
@@ -133,7 +135,7 @@ export class AzureStore implements ObjectStore {
           .digest('base64');
         headers['authorization'] = `SharedKey ${account}:${signature}`;
       }
-      return sendHttp(url, { ...limits, proxy: 'environment', method, headers, body, signal });
+      return sendHttp(url, { ...limits, ...bytes, proxy: 'environment', method, headers, signal });
     };
     const failed = `${method} ${url.origin}${url.pathname} failed`;
     const response = await withRetries(send, {

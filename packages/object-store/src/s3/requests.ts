@@ -44,6 +44,8 @@ interface StoreRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: Uint8Array | undefined;
+  /** Memory that may be used for the response's body. */
+  readonly into?: Uint8Array | undefined;
   /** Statuses that are no failure. */
   readonly tolerated?: readonly number[];
 }
@@ -53,7 +55,7 @@ export type Answer = Pick<HttpResponse, 'status' | 'headers' | 'body'>;
 export async function sendToStore(options: StoreOptions, request: StoreRequest): Promise<Answer> {
   const { AwsV4Signer } = await import('aws4fetch');
   const { region, route, timeoutMs, bytesMax, signal } = options;
-  const { method, path, body } = request;
+  const { method, path, body, into } = request;
   const url = options.url + path;
   const headers = {
     ...request.headers,
@@ -70,6 +72,7 @@ export async function sendToStore(options: StoreOptions, request: StoreRequest):
       ...route,
       method,
       body,
+      into,
       headers: signed,
       timeoutMs,
       bytesMax,

@@ -43,6 +43,7 @@ export class S3Store implements ObjectStore {
       method: 'GET',
       path: pathOf(this.#prefix + key),
       headers: rangeHeaders(range),
+      into: range?.into,
       tolerated: [RANGE_NOT_SATISFIABLE],
     }).catch(unlessAbsent);
     return response && bytesIn(response, range);

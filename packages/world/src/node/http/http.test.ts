@@ -42,6 +42,14 @@ test('sends method, path, body and login as they are given', async (t) => {
   assert.equal(await textOf(`${url}/b`, { timeoutMs, login: { token: 't' } }), 'GET /b Bearer t ');
 });
 
+test('reads a body of the announced length into the given memory, and no other', async (t) => {
+  const url = await plain(t, hello);
+  const [fitting, short] = [Buffer.alloc(5), Buffer.alloc(4)];
+  for (const into of [fitting, short])
+    assert.equal(await textOf(url, { timeoutMs, into }), 'hello');
+  assert.deepEqual([String(fitting), short], ['hello', Buffer.alloc(4)]);
+});
+
 test('does not follow a redirect', async (t) => {
   const url = await plain(t, (_, response) => response.writeHead(302, { location: '/b' }).end());
   assert.equal((await sendHttp(url, { timeoutMs })).status, 302);

@@ -23,6 +23,8 @@ export interface HttpRequest extends HttpRoute {
   readonly timeoutMs: number;
   /** For the body of the response, also after decompression; 64 MiB by default. */
   readonly bytesMax?: number | undefined;
+  /** Memory for a body that announces exactly this length. */
+  readonly into?: Uint8Array | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -51,7 +53,7 @@ const BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 
 /** Resolves for any status. Rejects with `NoResponseError`, or with the reason of the signal. */
 export async function sendHttp(url: string | URL, request: HttpRequest): Promise<HttpResponse> {
-  const { signal, timeoutMs, bytesMax = BYTES_MAX_DEFAULT } = request;
+  const { signal, timeoutMs } = request;
   signal?.throwIfAborted();
   const outgoing = open(url, request);
   // Settled here, since a destroyed request stays silent while it waits for a proxy's tunnel.
@@ -69,7 +71,7 @@ export async function sendHttp(url: string | URL, request: HttpRequest): Promise
   signal?.addEventListener('abort', onAbort);
   outgoing
     .on('error', onError)
-    .on('response', (incoming) => void responseOf(incoming, bytesMax).then(resolve, onError))
+    .on('response', (incoming) => void responseOf(incoming, request).then(resolve, onError))
     .end(request.body);
   return promise.finally(() => {
     timer.cancel();
@@ -114,13 +116,27 @@ function open(address: string | URL, request: HttpRequest): http.ClientRequest {
   }
 }
 
-async function responseOf(incoming: http.IncomingMessage, bytesMax: number): Promise<HttpResponse> {
+async function responseOf(
+  incoming: http.IncomingMessage,
+  { into, bytesMax = BYTES_MAX_DEFAULT }: HttpRequest,
+): Promise<HttpResponse> {
   const { statusCode: status = 0, statusMessage: statusText = '', headers } = incoming;
-  const sent = await readBody(incoming, bytesMax);
+  const fits = into?.length === Number(headers['content-length']) && into.length <= bytesMax;
+  const sent = await (fits ? readInto(incoming, into) : readBody(incoming, bytesMax));
   const body = sent && (await decoded(sent, headers['content-encoding'] ?? '', bytesMax));
   if (body !== undefined) return { status, statusText, headers, body };
   const message = `the response is larger than the limit of ${bytesMax} bytes`;
   throw new NoResponseError(message, 'ETOOLARGE', { isRetriable: false });
+}
+
+/** Chunks that are kept until the end of a large body cause full garbage collections. */
+async function readInto(stream: AsyncIterable<Uint8Array>, into: Uint8Array): Promise<Buffer> {
+  let size = 0;
+  for await (const chunk of stream) {
+    into.set(chunk, size);
+    size += chunk.length;
+  }
+  return Buffer.from(into.buffer, into.byteOffset, size);
 }
 
 /** Undefined if the result is larger than the limit. */
