@@ -95,3 +95,11 @@ test('TLS on only one side is explained', async (t) => {
     /does not answer with TLS/,
   );
 });
+
+test('a wrong path is not taken for a missing schema', async (t) => {
+  const server = http.createServer((_, response) =>
+    response.writeHead(404).end('{"error_code":404,"message":"HTTP 404 Not Found"}'),
+  );
+  const registry = new RegistryClient({ url: `${await listen(t, server)}/api/v1` });
+  await assert.rejects(registry.subjects(), { message: /check the path/, isRetriable: true });
+});

@@ -107,6 +107,12 @@ export class Transport {
       message = `${origin} answered ${method} ${path} with status ${status}, and not as a schema registry`,
       error_code: code,
     } = json ?? {};
+    // A registry has its own codes for what is missing. This one means a wrong path, and no record is at fault.
+    if (code === 404)
+      throw new RegistryError(
+        `${origin} has no route for ${method} ${path}: check the path in the URL of the schema registry`,
+        status,
+      );
     throw new RegistryError(message, status, code);
   }
 
