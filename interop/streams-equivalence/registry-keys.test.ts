@@ -196,3 +196,14 @@ test('a query finds keys that their producer has written with another version', 
   ]);
   for (const id of drivers) assert.equal(await rowsOf(`key?key=${JSON.stringify({ id })}`), 1);
 });
+
+test('a version that is refused registers no schema', async () => {
+  const name = 'refused-keys';
+  const { count } = await sceneOf(name);
+  const [last, refused] = [plain(name, { schema: first }), plain(name, { schema: second })];
+  assert.deepEqual(await count(last), [1]);
+  const subject = `${name}-trips-changelog-key`;
+  const versions = await registry.versions(subject);
+  await assert.rejects(count(refused), /does not fit the state/);
+  assert.deepEqual(await registry.versions(subject), versions);
+});

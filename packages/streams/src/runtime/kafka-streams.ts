@@ -34,7 +34,7 @@ import {
   type StreamsState,
   streamsSettings,
 } from './options.ts';
-import { prepareSerdes, type StoreSchemas, tryOutSerdes } from './prepare-serdes.ts';
+import { hasSchemas, prepareSerdes, type StoreSchemas, tryOutSerdes } from './prepare-serdes.ts';
 import { type Subtopology, subtopologiesOf, topicsOf } from './subtopologies.ts';
 import type { StateChange } from './versions/changes.ts';
 import { Deployment } from './versions/deployment.ts';
@@ -255,12 +255,28 @@ export class KafkaStreams implements AsyncDisposable {
     const { report } = this.#world;
     const stopped = Promise.withResolvers<void>();
     this.#stop.signal.addEventListener('abort', () => stopped.resolve(), { once: true });
-    const prepared = prepareSerdes(this.topology, this.applicationId, this.#keySchemas, report);
+    const prepared = this.#refuseUnsafeVersion().then(() =>
+      prepareSerdes(this.topology, this.applicationId, this.#keySchemas, report),
+    );
     const schemas = await this.#warnUntil(
       Promise.race([prepared, stopped.promise]),
       'serdes are still loading their schemas; check the registry',
     );
     this.#storeSchemas = schemas ?? this.#storeSchemas;
+  }
+
+  /** Before any schema is registered: the version that goes on running would follow it. */
+  async #refuseUnsafeVersion(): Promise<void> {
+    if (this.#subtopologies.length === 0 || !hasSchemas(this.topology)) return;
+    const keySchemas = new KeySchemas();
+    try {
+      await tryOutSerdes(this.topology, this.applicationId, keySchemas);
+    } catch (error) {
+      // A registry may refuse this user the check, and still take the schemas.
+      if (isRetriableError(error) || !(error instanceof Error && 'status' in error)) throw error;
+      this.#world.report.warn('schemas are registered without a check', { reason: error.message });
+    }
+    await this.#askCluster((deployment) => deployment.demandAccepted(), keySchemas);
   }
 
   /** Says at intervals why the start takes so long, until `step` has ended. */
@@ -275,12 +291,16 @@ export class KafkaStreams implements AsyncDisposable {
   }
 
   /** Waits for the cluster, as the start of a member does. */
-  async #askCluster<Result>(ask: (deployment: Deployment) => Promise<Result>): Promise<Result> {
+  async #askCluster<Result>(
+    ask: (deployment: Deployment) => Promise<Result>,
+    keySchemas?: KeySchemas,
+  ): Promise<Result> {
     const { signal } = this.#stop;
     const { clock, report } = this.#world;
     for (;;) {
       try {
-        return await this.#warnUntil(ask(this.#deploymentFor(this.#client, signal)), SLOW_CLUSTER);
+        const deployment = this.#deploymentFor(this.#client, signal, keySchemas);
+        return await this.#warnUntil(ask(deployment), SLOW_CLUSTER);
       } catch (error) {
         if (signal.aborted || !isRetriableError(error)) throw error;
         report.warn('cannot start yet', { error: error.message });

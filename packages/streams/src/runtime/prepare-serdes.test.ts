@@ -58,7 +58,7 @@ test('each field that a serde drops in an internal topic is logged once', (t) =>
     const value = {
       ...serdes.string,
       async prepare(_topic: string, _part: string, _internal?: object, given?: PrepareOptions) {
-        options ??= given;
+        if (given?.isDryRun !== true) options ??= given;
       },
       serialize(text: string, { topic }: RecordPart) {
         for (const field of ['cents', 'tip']) options?.onDropped?.(topic, field);

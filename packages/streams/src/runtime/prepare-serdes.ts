@@ -31,6 +31,15 @@ export async function tryOutSerdes(
   await prepareAll(topology, applicationId, keySchemas, { isDryRun: true });
 }
 
+/** Whether `prepareSerdes` has anything to do. */
+export function hasSchemas({ nodes, stores, globalStores }: Topology): boolean {
+  const pairs = [
+    ...nodes.values().filter((node) => node.type === 'sink'),
+    ...[...stores.values(), ...globalStores.values()].flatMap(({ serdes }) => serdes ?? []),
+  ];
+  return pairs.some((pair) => parts.some((part) => isPreparable(pair[part])));
+}
+
 async function prepareAll(
   topology: Topology,
   applicationId: string,

@@ -93,6 +93,11 @@ export class Deployment {
   }
 
   /** Throws if this version would lose or misread state. */
+  async demandAccepted(): Promise<void> {
+    await this.#unlessForbidden(async () => demandAccepted(await this.check()));
+  }
+
+  /** Likewise, and warns of what is accepted but doubtful. */
   async demandSafe(): Promise<void> {
     await this.#unlessForbidden(async () => {
       const { changes, next, deployed } = await this.#compare();
