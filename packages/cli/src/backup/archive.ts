@@ -76,7 +76,10 @@ export class Archive {
     const [newest, ...older] = ids.filter((each) => each === (id ?? each)).reverse();
     if (newest !== undefined) return [newest, ...older];
     throw ids.length === 0
-      ? new CommandFailure(`there is no finished backup in ${this.url}`, 'Check the URL.')
+      ? new CommandFailure(
+          `there is no finished backup in ${this.url}`,
+          'Check the URL. If the first backup was interrupted, run it again.',
+        )
       : new CommandFailure(
           `there is no backup "${id}" in ${this.url}`,
           `The newest is ${ids.at(-1)}.`,

@@ -1,6 +1,8 @@
 /** What the steps of a backup or a restore share. */
-import type { Admin } from '@odradek/client';
+import { type Admin, ClientError } from '@odradek/client';
+import { pause } from '@odradek/world/node';
 import type { Context } from '../process/context.ts';
+import { CommandFailure } from '../process/failure.ts';
 import { type Archive, DamagedBackup } from './archive.ts';
 import type { Part } from './manifest.ts';
 
@@ -16,6 +18,10 @@ export interface Job {
 
 const LANES = 8;
 const NAMES_MAX = 10;
+const RETRY_MS = 500;
+const SLOW_MS = 10_000;
+/** Short, since a broker or topic that has gone is asked for until then. */
+export const ATTEMPT_MS = 5000;
 
 /** Each lane has its own connections. After a failure no task begins, and those under way are awaited. */
 export async function inLanes<Item>(
@@ -32,6 +38,39 @@ export async function inLanes<Item>(
   };
   await Promise.all(Array.from({ length: LANES }, (_, index) => work(`backup-${index}`)));
   if (errors.length > 0) throw errors[0];
+}
+
+/** Repeats `attempt` while it returns a reason or fails for a passing one, and prints each new reason. */
+export async function patiently<Result extends object>(
+  { ask, context }: Job,
+  attempt: () => Promise<Result | string>,
+  advice: string,
+): Promise<Result> {
+  const dueMs = performance.now() + ask.timeoutMs;
+  for (let told = ''; ; await pause(RETRY_MS, ask.signal)) {
+    const outcome = await attempt().catch(reasonIfTemporary);
+    if (typeof outcome !== 'string') return outcome;
+    if (performance.now() >= dueMs) throw new CommandFailure(outcome, advice);
+    if (outcome !== told) context.printError(`waiting: ${outcome}`);
+    told = outcome;
+  }
+}
+
+function reasonIfTemporary(error: unknown): string {
+  if (error instanceof ClientError && (error.isRetriable || error.name === 'TimeoutError'))
+    return error.message;
+  throw error;
+}
+
+/** For a request that the client repeats by itself, in silence. */
+export function tellIfSlow<Result>(
+  { context }: Job,
+  subject: string,
+  request: Promise<Result>,
+): Promise<Result> {
+  const text = `waiting: ${subject} does not respond. odradek doctor may name the cause`;
+  const timer = setTimeout(() => context.printError(text), SLOW_MS);
+  return request.finally(() => clearTimeout(timer));
 }
 
 export function namesText(names: readonly string[]): string {

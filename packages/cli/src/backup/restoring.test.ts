@@ -465,6 +465,58 @@ test('--until takes the state of a Streams application from the backup that has 
   );
 });
 
+test('--until follows topics that were deleted, restored or recreated between two backups', async (t) => {
+  const [url, site, restored] = [newFolder(), await Site.start(t), await Site.start(t)];
+  const topics = ['gone', 'other', 'repaired', 'too-late'];
+  const commit = (offset: number, names: readonly string[]) =>
+    site.admin.alterGroupOffsets(
+      'g',
+      names.map((topic) => ({ topic, partition: 0, offset })),
+    );
+  for (const topic of topics) await site.write(topic, 'a=1');
+  await commit(1, topics);
+  await site.run(`backup ${url}`);
+  await site.admin.deleteTopics(topics);
+  await site.run(`restore ${url} --topic repaired`);
+  await site.write('repaired', 'b=2');
+  await site.write('other', 'x=1', 'y=2');
+  await commit(2, ['other', 'repaired']);
+  const untilMs = Date.now();
+  await until('the clock has moved', () => Date.now() > untilMs);
+  await site.write('too-late', 'z=1');
+  await site.run(`backup ${url}`);
+  assert.match(
+    await restored.run(`restore ${url} --until ${untilMs}`),
+    /without later records: gone, too-late\n.*recreated before that time: other\./,
+  );
+  assert.deepEqual(await Promise.all(topics.map((topic) => restored.summary(topic))), [
+    '0:a=1',
+    '0:x=1 1:y=2',
+    '0:a=1 1:b=2',
+    '0:a=1',
+  ]);
+  const offsets = await restored.admin.listGroupOffsets('g');
+  assert.deepEqual(Object.fromEntries(offsets.map(({ topic, offset }) => [topic, offset])), {
+    gone: 1,
+    other: 0,
+    repaired: 1,
+    'too-late': 1,
+  });
+});
+
+test('a restore does not wait for a broker that has just died', async (t) => {
+  const [url, site, restored] = [newFolder(), await Site.start(t), await Site.start(t)];
+  await site.write('t', 'a=1');
+  await site.run(`backup ${url}`);
+  const cluster = await restored.admin.describeCluster();
+  const brokers = [...cluster.brokers, { ...cluster.brokers[0]!, id: 99 }];
+  t.mock
+    .method(restored.admin, 'describeCluster')
+    .mock.mockImplementationOnce(() => Promise.resolve({ ...cluster, brokers }));
+  await restoreAll(await restored.job(url, () => Promise.resolve()));
+  assert.equal(await restored.summary('t'), '0:a=1');
+});
+
 test('--until undoes a deletion, a compaction and a setting that the next backup has', async (t) => {
   const [url, site, restored] = [
     newFolder(),

@@ -2,7 +2,7 @@
 import { isBrokerError, type TopicDescription } from '@odradek/client';
 import { CommandFailure } from '../../process/failure.ts';
 import { DamagedBackup } from '../archive.ts';
-import { inLanes, type Job, namesText, warn } from '../job.ts';
+import { ATTEMPT_MS, inLanes, type Job, namesText, patiently, warn } from '../job.ts';
 import { chunksOf } from '../manifest.ts';
 import { readAcls } from '../taking/cluster-state.ts';
 import type { Plan } from './plan.ts';
@@ -11,17 +11,14 @@ import { type Destination, newTopicOf, targetsOf } from './topics.ts';
 import { markOf, readMarks } from './unfinished.ts';
 
 export async function checkRestore(job: Job, plan: Plan): Promise<Destination> {
-  const { admin, archive, ask } = job;
-  const { clusterId, brokers } = await admin.describeCluster({ signal: ask.signal });
+  const { archive } = job;
+  const { clusterId, brokers } = await patiently(
+    job,
+    () => checkBrokers(job),
+    'Run odradek doctor.',
+  );
   if (clusterId === plan.backup.clusterId && plan.choice.topics.length === 0)
     await checkIsNew(job, plan);
-  for (const { id } of brokers) {
-    if ((await admin.backup.readScramKeys(id, ask)) !== undefined) continue;
-    throw new CommandFailure(
-      `broker ${id} cannot restore offsets: it is Apache Kafka or an older Odradek`,
-      'Upgrade all nodes first.',
-    );
-  }
   if (plan.acls.length > 0 && (await readAcls(job)) === undefined)
     throw new CommandFailure(
       'the backup has ACLs, and this cluster has no authorizer: everybody could read its topics',
@@ -33,6 +30,20 @@ export async function checkRestore(job: Job, plan: Plan): Promise<Destination> {
   const topicIds = await checkTopics(job, plan, brokers.length);
   await checkGroups(job, plan);
   return { brokerCount: brokers.length, topicIds };
+}
+
+/** A broker that has just died is still listed, so each attempt lists them again. */
+async function checkBrokers({ admin, ask }: Job): ReturnType<Job['admin']['describeCluster']> {
+  const cluster = await admin.describeCluster({ signal: ask.signal });
+  for (const { id } of cluster.brokers) {
+    const keys = await admin.backup.readScramKeys(id, { ...ask, timeoutMs: ATTEMPT_MS });
+    if (keys !== undefined) continue;
+    throw new CommandFailure(
+      `broker ${id} cannot restore offsets: it is Apache Kafka or an older Odradek`,
+      'Upgrade all nodes first.',
+    );
+  }
+  return cluster;
 }
 
 /** A new cluster may have been formatted with the old id, but its topics have other ids. */

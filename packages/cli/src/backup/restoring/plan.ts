@@ -13,14 +13,15 @@ import {
   type TopicCopy,
 } from '../manifest.ts';
 import { joinedTopics } from './point-in-time.ts';
+import { topicsAtTime } from './recreated-topics.ts';
 import { hasRecords } from './restored-log.ts';
 import { earlierState, isStateOf } from './streams-state.ts';
 import {
   warningsOf,
-  warningsOfDeleted,
   warningsOfEmptied,
   warningsOfRewind,
   warningsOfState,
+  warningsOfUncut,
 } from './warnings.ts';
 
 interface RestoreChoice {
@@ -54,19 +55,25 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
   const backup = await chooseBackup(job, choice);
   const isBetween = untilMs < backup.timeMs;
   const earlier = isBetween ? await backupBefore(job, untilMs) : undefined;
-  let groups = job.without.has('groups') || newName !== undefined ? [] : backup.groups;
-  const rewinds = isWhole && isBetween && groups.length > 0;
+  const hasGroups = !job.without.has('groups') && newName === undefined;
+  const rewinds = isWhole && isBetween && hasGroups;
+  let groups = hasGroups ? [...backup.groups, ...((rewinds && earlier?.groups) || [])] : [];
   const isChosen = ({ name }: TopicCopy): boolean =>
     (isWhole || choice.topics.includes(name)) && !job.isExcluded(name);
-  const states = rewinds ? earlierState(backup, earlier).filter(isChosen) : [];
-  const selected = backup.topics.filter(
-    (topic) => isChosen(topic) && !(rewinds && isStateOf(groups, topic)),
-  );
+  const states = rewinds ? earlierState(groups, backup, earlier).filter(isChosen) : [];
+  const isWanted = (topic: TopicCopy): boolean =>
+    isChosen(topic) && !(rewinds && isStateOf(groups, topic));
+  let selected: readonly TopicCopy[] = backup.topics.filter(isWanted);
   const warnings = warningsOf(backup, [...selected, ...states], untilMs);
+  if (isWhole && earlier !== undefined) {
+    const between = { archive: job.archive, earlier, untilMs, isWanted };
+    selected = await topicsAtTime(selected, between, warnings);
+  }
   // A record with an earlier timestamp may have a later schema.
   const { schemas = [], cut = [] } = Object.groupBy(selected, (topic) =>
     isWhole && roleOf(topic) === 'schemas' ? 'schemas' : 'cut',
   );
+  if (isBetween) warnings.push(...warningsOfUncut(schemas));
   const whole = [...schemas, ...states];
   const chosen = [...whole, ...(isBetween ? joinedTopics(cut, earlier, warnings) : cut)].map(
     (topic) => ({
@@ -83,9 +90,8 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
     ),
   );
   warnings.push(...warningsOfEmptied(chosen, topics));
-  if (isWhole && isBetween) warnings.push(...warningsOfDeleted(backup, earlier, states));
-  if (rewinds) {
-    groups = rewound(groups, topics, earlier);
+  if (rewinds && groups.length > 0) {
+    groups = rewound(backup, earlier, topics);
     warnings.push(...warningsOfRewind(earlier, states));
   }
   const has = (part: keyof ClusterState): boolean => isWhole && !job.without.has(part);
@@ -186,25 +192,33 @@ async function backupBefore({ archive }: Job, timeMs: number): Promise<Manifest 
   return undefined;
 }
 
+/** Where the earlier backup has no offset in this very topic, a group goes to the beginning. */
 function rewound(
-  groups: readonly GroupCopy[],
-  topics: readonly TopicCopy[],
+  later: Manifest,
   earlier: Manifest | undefined,
-): readonly GroupCopy[] {
+  topics: readonly TopicCopy[],
+): GroupCopy[] {
   const earlierIds = new Set(earlier?.topics.map(({ id }) => id));
   const same = new Set(topics.filter(({ id }) => earlierIds.has(id)).map(({ name }) => name));
-  return groups.map((group) => {
-    const before = earlier?.groups
-      .find(({ id }) => id === group.id)
-      ?.offsets.filter(({ topic }) => same.has(topic));
-    const offsets = group.offsets.map(
-      (each) =>
-        before?.find(
-          ({ topic, partition }) => topic === each.topic && partition === each.partition,
-        ) ?? { ...each, offset: 0, metadata: '' },
-    );
-    return { ...group, offsets };
-  });
+  const versions = [
+    ...later.groups.map((group) => ({
+      ...group,
+      offsets: group.offsets.map((each) => ({ ...each, offset: 0, metadata: '' })),
+    })),
+    ...(earlier?.groups ?? []).map((group) => ({
+      ...group,
+      offsets: group.offsets.map((each) =>
+        same.has(each.topic) ? each : { ...each, offset: 0, metadata: '' },
+      ),
+    })),
+  ];
+  const groups = new Map<string, GroupCopy>();
+  for (const group of versions) {
+    const all = [...(groups.get(group.id)?.offsets ?? []), ...group.offsets];
+    const offsets = new Map(all.map((each) => [`${each.topic} ${each.partition}`, each]));
+    groups.set(group.id, { ...group, offsets: [...offsets.values()] });
+  }
+  return [...groups.values()];
 }
 
 /** With an offset out of range, a consumer would go to the end by default. */

@@ -15,6 +15,7 @@ export function joinedTopics(
   const incomplete: string[] = [];
   const compacted: string[] = [];
   const altered: string[] = [];
+  const grown: string[] = [];
   const joined = topics.map((topic) => {
     const before = earlierTopics.get(topic.id);
     const { configs, defaults } = before ?? topic;
@@ -22,6 +23,7 @@ export function joinedTopics(
     if (isCompacted) compacted.push(topic.name);
     if (!isDeepStrictEqual([configs, defaults], [topic.configs, topic.defaults]))
       altered.push(topic.name);
+    if (topic.partitions.length > (before ?? topic).partitions.length) grown.push(topic.name);
     if (
       topic.partitions.some(
         ({ startOffset }, index) => startOffset > (before?.partitions[index]?.endOffset ?? 0),
@@ -45,6 +47,8 @@ export function joinedTopics(
     warnings.push(
       `settings of ${namesText(altered)} changed around that time. They are taken from the backup before it, ${earlier?.id}`,
     );
+  if (grown.length > 0)
+    warnings.push(`${namesText(grown)} got more partitions around that time, and keep them`);
   return joined;
 }
 

@@ -5,7 +5,7 @@ import { pause } from '@odradek/world/node';
 import { CommandFailure } from '../../process/failure.ts';
 import type { Progress } from '../../verify/progress.ts';
 import { batchesIn } from '../batches.ts';
-import type { Job } from '../job.ts';
+import { type Job, tellIfSlow } from '../job.ts';
 import { type LogSource, restoredLog } from './restored-log.ts';
 
 export interface PartitionTarget extends LogSource {
@@ -37,7 +37,9 @@ export async function restorePartition(
   const writeFrom = async (offset: number): Promise<boolean> => {
     for await (const batches of restoredLog(archive, target, offset)) {
       for (const records of requestsOf(batches)) {
-        if (!(await admin.backup.appendBatches(target, records, { ...ask, lane }))) return false;
+        const appending = admin.backup.appendBatches(target, records, { ...ask, lane });
+        if (!(await tellIfSlow(job, `${target.topic}-${target.partition}`, appending)))
+          return false;
         progress.read(records.length);
         advancedMs = performance.now();
       }
@@ -59,14 +61,13 @@ export async function restorePartition(
  * Throws if the partition has other records. Its last batch tells, since a broker takes restored
  * batches only at their own offsets.
  */
-export async function restoredEndOffset(
-  { admin, archive, ask }: Job,
-  target: PartitionTarget,
-): Promise<number> {
+export async function restoredEndOffset(job: Job, target: PartitionTarget): Promise<number> {
+  const { admin, archive, ask } = job;
   const { topic, partition, copy } = target;
-  const [latest] = await admin.listOffsets(
-    [{ topic, partition, timestamp: SpecialTime.latest }],
-    ask,
+  const [latest] = await tellIfSlow(
+    job,
+    `${topic}-${partition}`,
+    admin.listOffsets([{ topic, partition, timestamp: SpecialTime.latest }], ask),
   );
   const endOffset = latest?.offset ?? 0;
   if (endOffset === 0) return 0;

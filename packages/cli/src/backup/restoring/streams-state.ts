@@ -15,8 +15,12 @@ export function isStateOf(groups: readonly GroupCopy[], { name }: TopicCopy): bo
 }
 
 /** As the earlier backup has them. Those that came later are empty. */
-export function earlierState(later: Manifest, earlier: Manifest | undefined): readonly TopicCopy[] {
-  const isState = (topic: TopicCopy): boolean => isStateOf(later.groups, topic);
+export function earlierState(
+  groups: readonly GroupCopy[],
+  later: Manifest,
+  earlier: Manifest | undefined,
+): readonly TopicCopy[] {
+  const isState = (topic: TopicCopy): boolean => isStateOf(groups, topic);
   const kept = earlier?.topics.filter(isState) ?? [];
   const names = new Set(kept.map(({ name }) => name));
   const added = later.topics.filter((topic) => isState(topic) && !names.has(topic.name));

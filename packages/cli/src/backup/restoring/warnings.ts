@@ -32,16 +32,12 @@ export function warningsOfEmptied(
   return [`all records of ${namesText(names)} are later than that time, so none is restored`];
 }
 
-export function warningsOfDeleted(
-  later: Manifest,
-  earlier: Manifest | undefined,
-  states: readonly TopicCopy[],
-): string[] {
-  const ids = new Set([...later.topics, ...states].map(({ id }) => id));
-  const deleted = earlier?.topics.filter(({ id }) => !ids.has(id)).map(({ name }) => name) ?? [];
-  if (deleted.length === 0) return [];
+/** Only their names tell that they are a registry's. */
+export function warningsOfUncut(schemas: readonly TopicCopy[]): string[] {
+  const names = schemas.map(({ name }) => name).filter((name) => name !== '_schemas');
+  if (names.length === 0) return [];
   return [
-    `deleted around that time, so their records are not restored: ${namesText(deleted)}. Delete any new topic of that name, and restore them with --topic and --id ${earlier?.id}`,
+    `${namesText(names)} may hold schemas, and keep their records after that time. Otherwise leave them out with --exclude, and restore them with --topic`,
   ];
 }
 

@@ -2,13 +2,11 @@
  * One backup. A round takes a cut and copies up to it. Retention and compaction go on meanwhile, so
  * rounds are repeated, each with less to copy, until one was not overtaken. The manifest comes last.
  */
-import { ClientError } from '@odradek/client';
 import { RESTORE_GROUP } from '@odradek/monitoring';
-import { pause } from '@odradek/world/node';
 import { CommandFailure } from '../../process/failure.ts';
 import { Progress } from '../../verify/progress.ts';
 import { nextId } from '../archive.ts';
-import { inLanes, type Job, namesText, warn } from '../job.ts';
+import { inLanes, type Job, namesText, patiently, warn } from '../job.ts';
 import {
   chunksOf,
   copyKey,
@@ -24,7 +22,6 @@ import { PartitionCopier } from './partition-copier.ts';
 
 const ROUNDS_MAX = 20;
 const CHECKPOINT_MS = 30_000;
-const RETRY_MS = 500;
 /** The manifest is one JSON text, and a string has at most 512 MB. */
 const CHUNKS_MAX = 1_000_000;
 
@@ -146,34 +143,18 @@ class BackupRun {
     }
   }
 
-  async #cut(): Promise<Cut> {
-    const { ask, context } = this.#job;
-    const dueMs = performance.now() + ask.timeoutMs;
-    for (let told = ''; ; await pause(RETRY_MS, ask.signal)) {
-      const cut = await checkAllVisible(this.#job)
-        .then(() => takeCut(this.#job))
-        .catch(reasonIfTemporary);
-      if (typeof cut !== 'string') return cut;
-      if (performance.now() >= dueMs)
-        throw new CommandFailure(
-          cut,
-          'Run odradek doctor. A topic that is offline can be left out with --exclude.',
-        );
-      if (cut !== told) context.printError(`waiting: ${cut}`);
-      told = cut;
-    }
+  #cut(): Promise<Cut> {
+    return patiently(
+      this.#job,
+      () => checkAllVisible(this.#job).then(() => takeCut(this.#job)),
+      'Run odradek doctor. A topic that is offline can be left out with --exclude.',
+    );
   }
 
   #checkpoint(timeMs: number): Promise<void> {
     const copies = Object.fromEntries(Array.from(this.#copiers, ([key, { copy }]) => [key, copy]));
     return this.#job.archive.write('unfinished', this.#id, { format: FORMAT, timeMs, copies });
   }
-}
-
-function reasonIfTemporary(error: unknown): string {
-  if (error instanceof ClientError && (error.isRetriable || error.name === 'TimeoutError'))
-    return error.message;
-  throw error;
 }
 
 async function checkStored({ archive }: Job, topics: readonly TopicCopy[]): Promise<void> {

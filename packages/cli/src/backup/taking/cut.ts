@@ -11,7 +11,7 @@ import {
 import { RESTORE_GROUP } from '@odradek/monitoring';
 import { assert } from '@odradek/world/assert';
 import { CommandFailure } from '../../process/failure.ts';
-import { inLanes, type Job, namesText } from '../job.ts';
+import { ATTEMPT_MS, inLanes, type Job, namesText } from '../job.ts';
 import { type Configs, copyKey, type GroupCopy, roleOf, type TopicCopy } from '../manifest.ts';
 import { readMarks } from '../restoring/unfinished.ts';
 
@@ -35,8 +35,6 @@ export interface Cut {
 type Offsets = ReadonlyMap<string, number>;
 
 const GROUPS_TOPIC = '__consumer_offsets';
-/** Short, since a topic that was deleted meanwhile is asked for until then. */
-const ATTEMPT_MS = 5000;
 const keptDefaults = new Set([
   'cleanup.policy',
   'retention.ms',
