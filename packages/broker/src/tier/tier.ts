@@ -23,6 +23,8 @@ const INDEX_ENTRY_BYTES = 128;
 const INPUT_WINDOW_MS = 600_000;
 /** Each holds the names of a partition's segments in memory. */
 const LISTINGS_AT_ONCE = 3;
+/** Blocks are small for the sake of producers, so more must be under way to cover a store's delay. */
+const READS_PER_THREAD = 2;
 /** Requests have much longer, and a network mount may hang without end. */
 const SILENCE_MS_MAX = 20_000;
 const REQUEST_MS_MAX = 60_000;
@@ -243,7 +245,7 @@ function contextOf(parts: TierParts): TierContext {
     ),
     limiters: {
       copy: new Limiter(() => config.get('remote.log.manager.copier.thread.pool.size')),
-      fetch: new Limiter(() => config.get('remote.log.reader.threads')),
+      fetch: new Limiter(() => READS_PER_THREAD * config.get('remote.log.reader.threads')),
       delete: new Limiter(() => config.get('remote.log.manager.expiration.thread.pool.size')),
       list: new Limiter(() => LISTINGS_AT_ONCE),
     },
