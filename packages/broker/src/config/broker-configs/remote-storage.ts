@@ -109,7 +109,7 @@ export const remoteStorageConfigs = {
   'remote.log.reader.threads': int(10, 'MEDIUM', {
     valid: atLeast(1),
     update: 'cluster-wide',
-    documentation: 'How many reads from remote storage run at the same time.',
+    documentation: 'Each allows two reads from remote storage at the same time.',
   }),
   'remote.log.reader.max.pending.tasks': int(100, 'MEDIUM', {
     valid: atLeast(1),
