@@ -67,19 +67,22 @@ test('it waits for an open transaction, since a group may have written behind it
   assert.equal(await site.summary('u'), '0:a=1 2:b=2');
 });
 
-test('a key whose tombstone came and went between two backups stays deleted', async (t) => {
-  const [url, site] = [newFolder(), await Site.start(t, quickCleaner)];
-  await site.admin.createTopics([
-    { name: 't', configs: { ...compacted, 'delete.retention.ms': '1' } },
-  ]);
-  await site.write('t', 'gone=1', 'kept=1');
-  await site.run(`backup ${url}`);
-  await site.write('t', 'gone');
-  await untilCompactedAway(site, /gone/);
-  await site.run(`backup ${url}`);
-  await site.run(`restore ${url} --topic t --as u --config cleanup.policy=delete`);
-  assert.match(await site.summary('u'), /^1:kept=1( \d+:roll=1)+$/);
-});
+for (const policy of ['compact', 'delete']) {
+  test(`a key whose tombstone came and went between two backups stays deleted, if the policy is then ${policy}`, async (t) => {
+    const [url, site] = [newFolder(), await Site.start(t, quickCleaner)];
+    await site.admin.createTopics([
+      { name: 't', configs: { ...compacted, 'delete.retention.ms': '1' } },
+    ]);
+    await site.write('t', 'gone=1', 'kept=1');
+    await site.run(`backup ${url}`);
+    await site.write('t', 'gone');
+    await untilCompactedAway(site, /gone/);
+    await site.run(`configs alter topic t --set cleanup.policy=${policy}`);
+    await site.run(`backup ${url}`);
+    await site.run(`restore ${url} --topic t --as u --config cleanup.policy=delete`);
+    assert.match(await site.summary('u'), /^1:kept=1( \d+:roll=1)+$/);
+  });
+}
 
 test('a key that is overwritten and compacted during the backup is not lost', async (t) => {
   const [url, site] = [newFolder(), await Site.start(t, quickCleaner)];

@@ -147,7 +147,7 @@ class BackupRun {
     return patiently(
       this.#job,
       () => checkAllVisible(this.#job).then(() => takeCut(this.#job)),
-      'Run odradek doctor. A topic that is offline can be left out with --exclude.',
+      'Run odradek doctor, or raise --timeout. A topic that is offline can be left out with --exclude.',
     );
   }
 

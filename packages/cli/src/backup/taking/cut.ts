@@ -43,6 +43,8 @@ const keptDefaults = new Set([
   'min.compaction.lag.ms',
   'max.message.bytes',
   'message.timestamp.type',
+  'message.timestamp.before.max.ms',
+  'message.timestamp.after.max.ms',
 ]);
 
 /** Returns the reason if it must be repeated. */

@@ -104,15 +104,14 @@ export class PartitionCopier {
       }
       if (read.type !== 'batches') return this.#startAgain(task, pending.endOffset);
       const hasGaps = this.#take(task, read, pending);
-      if (hasGaps && hasPolicy(task.topic, 'compact')) {
-        if (!isFull && this.#mayLackTombstones(task)) {
-          this.#startAt(this.copy.startOffset);
-          return this.#copyRest(task);
-        }
-        // The only value that a key has now may lie behind the cut.
-        if (read.highWatermark > task.endOffset)
-          disturbance = 'was compacted while it was written to';
+      // Whatever the policy is now: it may have been another one since the last backup.
+      if (hasGaps && !isFull && this.#mayLackTombstones(task)) {
+        this.#startAt(this.copy.startOffset);
+        return this.#copyRest(task);
       }
+      // The only value that a key has now may lie behind the cut.
+      if (hasGaps && hasPolicy(task.topic, 'compact') && read.highWatermark > task.endOffset)
+        disturbance = 'was compacted while it was written to';
       task.progress.read(read.records.length);
       if (pending.size >= CHUNK_BYTES || pending.endOffset >= task.endOffset) {
         await this.#store(task, pending);
