@@ -4,7 +4,7 @@ import { cpSync, existsSync, globSync, readFileSync, rmSync, writeFileSync } fro
 import test from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { startBroker } from '@odradek/broker';
-import { eventually } from '@odradek/world/testing';
+import { eventually, until } from '@odradek/world/testing';
 import { bulk, newFolder, Site } from '../testing/backup-scene.ts';
 import { run } from '../testing/stage.ts';
 import { takeBackup } from './taking/backup-run.ts';
@@ -159,7 +159,7 @@ test('a mistyped subcommand or URL does not become a directory', async () => {
     assert.match((await run(`backup ${typo}`)).error, /For a new directory, write \.\//);
 });
 
-test('a log that has other records at the same offsets is copied again', async () => {
+test('a log that has other records at the same offsets is copied again, and --until gets those of its time', async () => {
   const folder = newFolder();
   const on = async (disk: string, task: (site: Site) => Promise<unknown>): Promise<void> => {
     await using broker = await startBroker({ dataDirectory: `${folder}/${disk}` });
@@ -170,11 +170,26 @@ test('a log that has other records at the same offsets is copied again', async (
   await on('one', (site) => site.write('t', 'a=1'));
   cpSync(`${folder}/one`, `${folder}/two`, { recursive: true });
   await on('one', (site) => site.write('t', 'b=lost').then(() => site.run(`backup ${folder}/b`)));
+  const laterTime = async (): Promise<number> => {
+    const timeMs = Date.now();
+    await until('the clock has moved', () => Date.now() > timeMs);
+    return timeMs;
+  };
+  const beforeLossMs = await laterTime();
   await on('two', async (site) => {
     await site.write('t', 'b=2', 'c=3');
+    const afterLossMs = await laterTime();
     assert.match(await site.run(`backup ${folder}/b`), /no longer has the record at offset 1/);
     await site.run(`restore ${folder}/b --topic t --as u`);
     assert.equal(await site.summary('u'), '0:a=1 1:b=2 2:c=3');
+    for (const [name, untilMs, expected] of [
+      ['before', beforeLossMs, '0:a=1 1:b=lost'],
+      ['after', afterLossMs, '0:a=1 1:b=2 2:c=3'],
+    ] as const) {
+      const line = `restore ${folder}/b --topic t --as ${name} --until ${untilMs}`;
+      assert.match(await site.run(line), /t lost records (around|before) that time/);
+      assert.equal(await site.summary(name), expected);
+    }
   });
 });
 

@@ -13,7 +13,7 @@ import {
   type TopicCopy,
 } from '../manifest.ts';
 import { joinedTopics } from './point-in-time.ts';
-import { topicsAtTime } from './recreated-topics.ts';
+import { splitAtLosses, topicsAtTime } from './recreated-topics.ts';
 import { hasRecords } from './restored-log.ts';
 import { earlierState, isStateOf } from './streams-state.ts';
 import {
@@ -65,9 +65,10 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
     isChosen(topic) && !(rewinds && isStateOf(groups, topic));
   let selected: readonly TopicCopy[] = backup.topics.filter(isWanted);
   const warnings = warningsOf(backup, [...selected, ...states], untilMs);
-  if (isWhole && earlier !== undefined) {
-    const between = { archive: job.archive, earlier, untilMs, isWanted };
-    selected = await topicsAtTime(selected, between, warnings);
+  if (earlier !== undefined) {
+    const between = { archive: job.archive, earlier, untilMs };
+    if (isWhole) selected = await topicsAtTime(selected, between, isWanted, warnings);
+    selected = await splitAtLosses(selected, between, warnings);
   }
   // A record with an earlier timestamp may have a later schema.
   const { schemas = [], cut = [] } = Object.groupBy(selected, (topic) =>

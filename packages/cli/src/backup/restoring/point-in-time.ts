@@ -31,7 +31,7 @@ export function joinedTopics(
     )
       incomplete.push(topic.name);
     const partitions = topic.partitions.map((copy, index) =>
-      joinedCopy(before?.partitions[index], copy, { isCompacted }),
+      joinedCopy(before?.partitions[index], copy),
     );
     return { ...topic, configs, defaults, partitions };
   });
@@ -52,15 +52,8 @@ export function joinedTopics(
   return joined;
 }
 
-function joinedCopy(
-  before: PartitionCopy | undefined,
-  after: PartitionCopy,
-  { isCompacted }: { readonly isCompacted: boolean },
-): PartitionCopy {
+function joinedCopy(before: PartitionCopy | undefined, after: PartitionCopy): PartitionCopy {
   if (before === undefined) return after;
-  const hasLost =
-    isCompacted || after.startOffset > before.startOffset || after.endOffset < before.endOffset;
-  if (!hasLost) return after;
   return {
     ...before,
     endOffset: Math.max(before.endOffset, after.endOffset),

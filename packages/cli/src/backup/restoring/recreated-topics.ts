@@ -1,21 +1,21 @@
 /** Which topic a name meant at a time between two backups, if they do not have the same one. */
-import { crc32c, type RecordView, readRecords } from '@odradek/wire/records';
 import type { Archive } from '../archive.ts';
 import { namesText } from '../job.ts';
-import type { Manifest, PartitionCopy, TopicCopy } from '../manifest.ts';
+import type { Manifest, TopicCopy } from '../manifest.ts';
+import { compareEnds } from './compare-copies.ts';
 import { hasRecords } from './restored-log.ts';
 
 interface Between {
   readonly archive: Archive;
   readonly earlier: Manifest;
   readonly untilMs: number;
-  readonly isWanted: (topic: TopicCopy) => boolean;
 }
 
 /** One that continues an earlier topic gets its id, so that the offsets of groups still count in it. */
 export async function topicsAtTime(
   later: readonly TopicCopy[],
-  { archive, earlier, untilMs, isWanted }: Between,
+  { archive, earlier, untilMs }: Between,
+  isWanted: (topic: TopicCopy) => boolean,
   warnings: string[],
 ): Promise<readonly TopicCopy[]> {
   const topics = new Map(later.map((topic) => [topic.name, topic]));
@@ -45,6 +45,42 @@ export async function topicsAtTime(
   return [...topics.values()];
 }
 
+/**
+ * After an unclean election or a restore of disks, the backups have different records at the same offsets.
+ * A topic where that began before the time gets another id, so that nothing of the earlier backup counts for it.
+ */
+export async function splitAtLosses(
+  topics: readonly TopicCopy[],
+  { archive, earlier, untilMs }: Between,
+  warnings: string[],
+): Promise<readonly TopicCopy[]> {
+  const earlierTopics = new Map(earlier.topics.map((topic) => [topic.id, topic]));
+  const [early, late]: [string[], string[]] = [[], []];
+  const split = await Array.fromAsync(topics, async (topic) => {
+    let [differentMs, isShorter] = [Infinity, false];
+    for (const [index, before] of earlierTopics.get(topic.id)?.partitions.entries() ?? []) {
+      const after = topic.partitions[index] ?? before;
+      differentMs = Math.min(differentMs, (await compareEnds(archive, before, after)).differentMs);
+      isShorter ||= after.endOffset < before.endOffset;
+    }
+    if (differentMs <= untilMs) {
+      early.push(topic.name);
+      return { ...topic, id: `${topic.id} after a loss` };
+    }
+    if (isShorter || differentMs < Infinity) late.push(topic.name);
+    return topic;
+  });
+  if (early.length > 0)
+    warnings.push(
+      `${namesText(early)} lost records before that time, which only the backup ${earlier.id} has: restore that with --id, --topic and --as. In a whole cluster, groups read these topics from the start`,
+    );
+  if (late.length > 0)
+    warnings.push(
+      `${namesText(late)} lost records around that time. Those of the backup ${earlier.id} are restored, and not what took their offsets`,
+    );
+  return split;
+}
+
 async function hasAnyRecord(archive: Archive, topic: TopicCopy, untilMs: number): Promise<boolean> {
   for (const copy of topic.partitions)
     if (await hasRecords(archive, { copy, untilMs })) return true;
@@ -61,36 +97,9 @@ async function isRestoredFrom(
   for (const [index, copy] of before.partitions.entries()) {
     const other = after.partitions[index];
     if (other === undefined || other.endOffset < copy.endOffset) return false;
-    const results = await compareEnds(archive, copy, other);
-    if (results.has('different')) return false;
-    hasSame ||= results.has('same');
+    const result = await compareEnds(archive, copy, other);
+    if (result.differentMs < Infinity) return false;
+    hasSame ||= result.hasSame;
   }
   return hasSame;
-}
-
-/** The last records of `before`, as far as `after` has records at their offsets. */
-async function compareEnds(
-  archive: Archive,
-  before: PartitionCopy,
-  after: PartitionCopy,
-): Promise<ReadonlySet<'same' | 'different'>> {
-  const results = new Set<'same' | 'different'>();
-  const last = before.chunks.at(-1);
-  const other =
-    last &&
-    (after.chunks.find(({ endOffset }) => endOffset >= last.endOffset) ?? after.chunks.at(-1));
-  if (last === undefined || other === undefined) return results;
-  const known = new Map<number, string>();
-  for (const record of readRecords(await archive.readChunk(last)))
-    known.set(record.offset, fingerprintOf(record));
-  for (const record of readRecords(await archive.readChunk(other))) {
-    const expected = known.get(record.offset);
-    if (expected !== undefined)
-      results.add(expected === fingerprintOf(record) ? 'same' : 'different');
-  }
-  return results;
-}
-
-function fingerprintOf({ timestamp, key, value }: RecordView): string {
-  return `${timestamp} ${key && crc32c(key)} ${value && crc32c(value)}`;
 }
