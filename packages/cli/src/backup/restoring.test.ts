@@ -487,7 +487,7 @@ test('--until follows topics that were deleted, restored or recreated between tw
   await site.run(`backup ${url}`);
   assert.match(
     await restored.run(`restore ${url} --until ${untilMs}`),
-    /without later records: gone, too-late\n.*recreated before that time: other\./,
+    /without later records: gone, too-late\n.*recreated around that time: other\./,
   );
   assert.deepEqual(await Promise.all(topics.map((topic) => restored.summary(topic))), [
     '0:a=1',
@@ -502,6 +502,28 @@ test('--until follows topics that were deleted, restored or recreated between tw
     repaired: 1,
     'too-late': 1,
   });
+});
+
+test('--until does not bring back what an earlier restore has left out', async (t) => {
+  const [url, site, restored] = [newFolder(), await Site.start(t), await Site.start(t)];
+  const writeUntilNow = async (record: string): Promise<number> => {
+    await site.write('t', record);
+    const nowMs = Date.now();
+    await until('the clock has moved', () => Date.now() > nowMs);
+    return nowMs;
+  };
+  const beforeMistakeMs = await writeUntilNow('a=good');
+  await site.write('t', 'a=bad');
+  await site.run(`backup ${url}`);
+  await site.admin.deleteTopics(['t']);
+  await site.run(`restore ${url} --topic t --until ${beforeMistakeMs}`);
+  const afterRepairMs = await writeUntilNow('b=new');
+  await site.run(`backup ${url}`);
+  assert.match(
+    await restored.run(`restore ${url} --until ${afterRepairMs}`),
+    /as that restore left/,
+  );
+  assert.equal(await restored.summary('t'), '0:a=good 2:b=new');
 });
 
 test('a restore does not wait for a broker that has just died', async (t) => {

@@ -154,6 +154,16 @@ test('--keep deletes nothing that a running backup uses', async (t) => {
   assert.match((await run(`backup verify ${url} --id ${id}`)).out, /24 records/);
 });
 
+test('--keep counts only the backups that can be read', async (t) => {
+  const [url, site] = [newFolder(), await Site.start(t)];
+  const manifests = () => globSync(`${url}/backups/*.json.gz`).sort();
+  for (let count = 0; count < 3; count++) await site.run(`backup ${url}`);
+  const [, readable = '', damaged = ''] = manifests();
+  writeFileSync(damaged, '');
+  await site.run(`backup ${url} --keep 2`);
+  assert.deepEqual(manifests().slice(0, -1), [readable, damaged]);
+});
+
 test('a mistyped subcommand or URL does not become a directory', async () => {
   for (const typo of ['verfy', 's3//bucket'])
     assert.match((await run(`backup ${typo}`)).error, /For a new directory, write \.\//);

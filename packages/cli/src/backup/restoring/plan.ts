@@ -65,9 +65,11 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
     isChosen(topic) && !(rewinds && isStateOf(groups, topic));
   let selected: readonly TopicCopy[] = backup.topics.filter(isWanted);
   const warnings = warningsOf(backup, [...selected, ...states], untilMs);
+  let restored: readonly string[] = [];
   if (earlier !== undefined) {
     const between = { archive: job.archive, earlier, untilMs };
-    if (isWhole) selected = await topicsAtTime(selected, between, isWanted, warnings);
+    if (isWhole)
+      ({ topics: selected, restored } = await topicsAtTime(selected, between, isWanted, warnings));
     selected = await splitAtLosses(selected, between, warnings);
   }
   // A record with an earlier timestamp may have a later schema.
@@ -92,7 +94,7 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
   );
   warnings.push(...warningsOfEmptied(chosen, topics));
   if (rewinds && groups.length > 0) {
-    groups = rewound(backup, earlier, topics);
+    groups = rewound(backup, earlier, topics, restored);
     warnings.push(...warningsOfRewind(earlier, states));
   }
   const has = (part: keyof ClusterState): boolean => isWhole && !job.without.has(part);
@@ -198,9 +200,11 @@ function rewound(
   later: Manifest,
   earlier: Manifest | undefined,
   topics: readonly TopicCopy[],
+  restored: readonly string[],
 ): GroupCopy[] {
   const earlierIds = new Set(earlier?.topics.map(({ id }) => id));
-  const same = new Set(topics.filter(({ id }) => earlierIds.has(id)).map(({ name }) => name));
+  const kept = topics.filter(({ id }) => earlierIds.has(id)).map(({ name }) => name);
+  const same = new Set([...kept, ...restored]);
   const versions = [
     ...later.groups.map((group) => ({
       ...group,

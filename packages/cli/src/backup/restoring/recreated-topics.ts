@@ -11,22 +11,25 @@ interface Between {
   readonly untilMs: number;
 }
 
-/** One that continues an earlier topic gets its id, so that the offsets of groups still count in it. */
+/**
+ * `restored` names the topics in which the earlier offsets of groups still count, although they have a new id.
+ * They are not joined with the earlier backup: their restore may have left records out on purpose.
+ */
 export async function topicsAtTime(
   later: readonly TopicCopy[],
   { archive, earlier, untilMs }: Between,
   isWanted: (topic: TopicCopy) => boolean,
   warnings: string[],
-): Promise<readonly TopicCopy[]> {
+): Promise<{ readonly topics: readonly TopicCopy[]; readonly restored: readonly string[] }> {
   const topics = new Map(later.map((topic) => [topic.name, topic]));
   const deleted: string[] = [];
   const recreated: string[] = [];
+  const restored: string[] = [];
   for (const before of earlier.topics.filter(isWanted)) {
     const { name, id } = before;
     const after = topics.get(name);
     if (after?.id === id) continue;
-    if (after !== undefined && (await isRestoredFrom(archive, before, after)))
-      topics.set(name, { ...after, id });
+    if (after !== undefined && (await isRestoredFrom(archive, before, after))) restored.push(name);
     else if (after !== undefined && (await hasAnyRecord(archive, after, untilMs)))
       recreated.push(name);
     else {
@@ -40,9 +43,13 @@ export async function topicsAtTime(
     );
   if (recreated.length > 0)
     warnings.push(
-      `recreated before that time: ${namesText(recreated)}. Groups read them from the start, so reset an application that has counted the same records before. The former topics are in the backup ${earlier.id}, for --topic with --as`,
+      `recreated around that time: ${namesText(recreated)}. Groups read them from the start, so reset an application that has counted the same records before. Records that only the former topics had are in the backup ${earlier.id}, for --topic with --as`,
     );
-  return [...topics.values()];
+  if (restored.length > 0)
+    warnings.push(
+      `restored around that time, and taken as that restore left them: ${namesText(restored)}. What it left out is in the backup ${earlier.id}`,
+    );
+  return { topics: [...topics.values()], restored };
 }
 
 /**

@@ -11,7 +11,7 @@ export async function prune(job: Job, keep: number, ownId: string): Promise<read
   const ids = await archive.ids('backups');
   if (ids.at(-1) !== ownId)
     warn(job, `the backup ${ids.at(-1)} ran at the same time, and may keep older objects in use`);
-  const expired = ids.slice(0, -keep).filter((id) => id !== ownId);
+  const expired = (await olderThanKept(job, ids, keep)).filter((id) => id !== ownId);
   await warnOfLastCopies(job, expired);
   for (const id of expired) await archive.delete('backups', id);
   // In this order: a backup has a checkpoint before its first chunk, and until it has a manifest.
@@ -34,6 +34,21 @@ export async function prune(job: Job, keep: number, ownId: string): Promise<read
   }
   await inLanes(unused, (key) => archive.deleteChunk(key));
   return expired;
+}
+
+/** A backup whose manifest cannot be read does not count as one that is kept. */
+async function olderThanKept(
+  job: Job,
+  ids: readonly string[],
+  keep: number,
+): Promise<readonly string[]> {
+  if (ids.length <= keep) return [];
+  let keptCount = 0;
+  for (const [index, id] of [...ids.entries()].reverse()) {
+    if ((await unlessDamaged(job, job.archive.manifest(id))) !== undefined) keptCount++;
+    if (keptCount === keep) return ids.slice(0, index);
+  }
+  return [];
 }
 
 async function warnOfLastCopies(job: Job, expired: readonly string[]): Promise<void> {

@@ -85,7 +85,7 @@ export const restore = command({
       } catch (error) {
         context.printError(
           error instanceof DamagedBackup
-            ? 'The restore is incomplete. Start no clients yet, and delete its topics before you restore another backup.'
+            ? 'The restore is incomplete. Start no clients yet, and delete its topics before you take or restore another backup.'
             : 'The restore is incomplete. Start no clients yet: the same command continues it.',
         );
         throw error;
