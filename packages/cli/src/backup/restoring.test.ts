@@ -526,6 +526,24 @@ test('--until does not bring back what an earlier restore has left out', async (
   assert.equal(await restored.summary('t'), '0:a=good 2:b=new');
 });
 
+test('--until looks past a backup without the topic, and makes room for what it joins', async (t) => {
+  const [url, site] = [newFolder(), await Site.start(t)];
+  await site.admin.createTopics([{ name: 't', configs: { 'retention.bytes': '100' } }]);
+  await site.write('t', 'a=1');
+  await site.run(`backup ${url}`);
+  await site.run(`backup ${url} --exclude t`);
+  await site.write('t', 'b=2');
+  const untilMs = Date.now();
+  await until('the clock has moved', () => Date.now() > untilMs);
+  await site.run('delete-records t:0:1');
+  await site.run(`backup ${url}`);
+  const restore = `restore ${url} --topic t --as u --until`;
+  assert.match(await site.run(`${restore} ${Math.floor(untilMs / 1000)}`, 2), /not seconds/);
+  assert.match(await site.run(`${restore} ${untilMs}`), /u gets retention.bytes=.* back to 100/);
+  assert.equal(await site.summary('u'), '0:a=1 1:b=2');
+  assert.ok(Number(await site.setting('u', 'retention.bytes')) > 200);
+});
+
 test('a restore does not wait for a broker that has just died', async (t) => {
   const [url, site, restored] = [newFolder(), await Site.start(t), await Site.start(t)];
   await site.write('t', 'a=1');

@@ -4,17 +4,15 @@ import { type Job, unlessDamaged } from '../job.ts';
 import {
   type ClusterState,
   type Configs,
-  chunksOf,
   type GroupCopy,
-  hasPolicy,
   type Manifest,
   roleOf,
-  settingOf,
   type TopicCopy,
 } from '../manifest.ts';
 import { joinedTopics } from './point-in-time.ts';
 import { splitAtLosses, topicsAtTime } from './recreated-topics.ts';
 import { hasRecords } from './restored-log.ts';
+import { keptLarger, keptLonger } from './retention.ts';
 import { earlierState, isStateOf } from './streams-state.ts';
 import {
   warningsOf,
@@ -47,14 +45,12 @@ export interface Plan extends ClusterState {
   readonly warnings: readonly string[];
 }
 
-const HOUR_MS = 3_600_000;
-
 export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan> {
   const { untilMs, newName } = choice;
   const isWhole = choice.topics.length === 0;
   const backup = await chooseBackup(job, choice);
   const isBetween = untilMs < backup.timeMs;
-  const earlier = isBetween ? await backupBefore(job, untilMs) : undefined;
+  const earlier = isBetween ? await backupBefore(job, choice) : undefined;
   const hasGroups = !job.without.has('groups') && newName === undefined;
   const rewinds = isWhole && isBetween && hasGroups;
   let groups = hasGroups ? [...backup.groups, ...((rewinds && earlier?.groups) || [])] : [];
@@ -86,12 +82,11 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
       untilMs: whole.includes(topic) ? Infinity : untilMs,
     }),
   );
-  const topics = await Array.fromAsync(chosen, (topic) =>
-    withoutEmptyRanges(
-      job,
-      'retention.ms' in choice.configs ? topic : keptLonger(topic, backup, warnings),
-    ),
-  );
+  const topics = await Array.fromAsync(chosen, (topic) => {
+    const longer = 'retention.ms' in choice.configs ? topic : keptLonger(topic, backup, warnings);
+    const kept = 'retention.bytes' in choice.configs ? longer : keptLarger(longer, warnings);
+    return withoutEmptyRanges(job, kept);
+  });
   warnings.push(...warningsOfEmptied(chosen, topics));
   if (rewinds && groups.length > 0) {
     groups = rewound(backup, earlier, topics, restored);
@@ -106,24 +101,6 @@ export async function planRestore(job: Job, choice: RestoreChoice): Promise<Plan
   };
   if (isBetween) warnings.push(...warningsOfState(backup, earlier, state));
   return { backup, choice, topics, warnings, groups: withinTopics(groups, topics), ...state };
-}
-
-/** Retention goes by the clock, and would delete within minutes what has aged in the backup. */
-function keptLonger(topic: PlannedTopic, backup: Manifest, warnings: string[]): PlannedTopic {
-  const retentionMs = Number(settingOf(topic, 'retention.ms'));
-  if (retentionMs < 0 || !hasPolicy(topic, 'delete')) return topic;
-  const oldestMs = chunksOf([topic]).reduce(
-    (least, chunk) => Math.min(least, chunk.oldestMs ?? least),
-    Infinity,
-  );
-  const soonMs = Date.now() + HOUR_MS;
-  if (oldestMs + retentionMs > soonMs) return topic;
-  const neededMs = Math.max(soonMs - oldestMs, retentionMs + soonMs - backup.timeMs);
-  const longerMs = Math.ceil(neededMs / HOUR_MS) * HOUR_MS;
-  warnings.push(
-    `${topic.name} gets retention.ms=${longerMs}, since restored records would expire within an hour. Once they are read, set it back to ${retentionMs}`,
-  );
-  return { ...topic, configs: { ...topic.configs, 'retention.ms': String(longerMs) } };
 }
 
 /** A partition that gets no record starts at its end, so that no consumer has to pass empty batches. */
@@ -187,10 +164,15 @@ function idIn(backup: Manifest | undefined, topic: string): string | undefined {
   return backup?.topics.find(({ name }) => name === topic)?.id;
 }
 
-async function backupBefore({ archive }: Job, timeMs: number): Promise<Manifest | undefined> {
+/** For single topics, the last one that has any of them. */
+async function backupBefore(
+  { archive }: Job,
+  { untilMs, topics }: RestoreChoice,
+): Promise<Manifest | undefined> {
   for (const id of await archive.choose(undefined)) {
     const backup = await archive.manifest(id);
-    if (backup.timeMs <= timeMs) return backup;
+    const hasTopic = topics.length === 0 || topics.some((name) => idIn(backup, name) !== undefined);
+    if (backup.timeMs <= untilMs && hasTopic) return backup;
   }
   return undefined;
 }

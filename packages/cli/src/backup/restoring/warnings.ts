@@ -45,7 +45,10 @@ export function warningsOfRewind(
   earlier: Manifest | undefined,
   states: readonly TopicCopy[],
 ): string[] {
-  const to = earlier === undefined ? 'the beginning' : `their offsets in the backup ${earlier.id}`;
+  const to =
+    earlier === undefined
+      ? 'the beginning'
+      : `their offsets in the backup ${earlier.id}, or to the beginning where it has none`;
   const ofGroups = `what groups wrote after that time is left out, so they go back to ${to}, and write their output since then a second time. Readers of that output get it twice`;
   if (states.length === 0) return [ofGroups];
   const names = namesText(states.map(({ name }) => name));

@@ -64,6 +64,8 @@ export const restore = command({
     const untilMs = until === undefined ? Infinity : parseMoment(until, Date.now());
     if (untilMs === undefined)
       throw new UsageMistake(`--until needs a time such as 2026-01-31T10:00, not "${until}"`, HELP);
+    if (/^\d{10}$/.test(until ?? ''))
+      throw new UsageMistake(`--until takes milliseconds, not seconds: write ${until}000`, HELP);
     const choice = {
       id,
       topics,
