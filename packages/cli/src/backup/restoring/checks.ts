@@ -122,7 +122,10 @@ function warnOfReplicas(
   }
   const advice = 'odradek topics alter TOPIC --replication-factor N adds more';
   if (fewer.length > 0)
-    warn(job, `with fewer replicas than before: ${namesText(fewer)}. ${advice}`);
+    warn(
+      job,
+      `with fewer replicas than before: ${namesText(fewer)}. Their min.insync.replicas counts only up to that number. ${advice}`,
+    );
   if (single.length > 0) warn(job, `with one replica: ${namesText(single)}. ${advice}`);
 }
 

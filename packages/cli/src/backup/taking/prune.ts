@@ -64,6 +64,6 @@ async function warnOfLastCopies(job: Job, expired: readonly string[]): Promise<v
   if (names.size > 0)
     warn(
       job,
-      `--keep deletes the last backup of these deleted or excluded topics: ${namesText([...names.values()])}`,
+      `--keep deletes the last backup of these deleted or excluded topics, not counting new ones of the same name: ${namesText([...names.values()])}`,
     );
 }
