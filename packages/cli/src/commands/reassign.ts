@@ -15,7 +15,13 @@ import type { Context } from '../process/context.ts';
 import { CommandFailure, UsageMistake } from '../process/failure.ts';
 import { show } from '../process/output.ts';
 import { readText } from '../process/read-text.ts';
-import { brokerIds, type Placement, readPlan, spread } from '../reassign/placements.ts';
+import {
+  brokerIds,
+  namesDirectory,
+  type Placement,
+  readPlan,
+  spread,
+} from '../reassign/placements.ts';
 import { executionOptions, move, throttleOf } from './cluster/balance.ts';
 
 const HELP = 'odradek reassign --help';
@@ -72,7 +78,12 @@ export const reassign = command({
       if (options.cancel === true) return cancel(admin, positionals, context);
       const { signal } = context;
       const topics = await admin.describeTopics(chosen.topics, { signal });
-      const moves = movesTo(chosen.place(topics), topics);
+      const placements = chosen.place(topics);
+      if (placements.some(namesDirectory))
+        context.printError(
+          'warning: log_dirs of the plan are ignored. odradek kafka reassign-partitions follows them',
+        );
+      const moves = movesTo(placements, topics);
       if (options['dry-run'] === true) return context.print(reassignmentJson(moves));
       await move(admin, moves, bytesPerSecond, context);
       if (moves.length === 0) context.printError('all partitions are there already');

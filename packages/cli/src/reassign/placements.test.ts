@@ -3,7 +3,7 @@ import test, { suite } from 'node:test';
 import type { TopicDescription } from '@odradek/client';
 import fc from 'fast-check';
 import { CommandFailure, UsageMistake } from '../process/failure.ts';
-import { brokerIds, readPlan, spread } from './placements.ts';
+import { brokerIds, namesDirectory, readPlan, spread } from './placements.ts';
 
 function topicOf(placements: readonly (readonly number[])[]): TopicDescription {
   const partitions = placements.map((replicas, partition) => ({
@@ -84,11 +84,11 @@ suite('plans', () => {
     }
   });
 
-  test('that name log directories are refused', () => {
+  test('may name log directories, which is noticed', () => {
     const plan = (directory: string) =>
       `{"partitions":[{"topic":"t","partition":0,"replicas":[1],"log_dirs":["${directory}"]}]}`;
-    assert.equal(readPlan(plan('any'), 'plan.json').length, 1);
-    assert.throws(() => readPlan(plan('/d2'), 'plan.json'), /names log directories for t-0/);
+    assert.deepEqual(readPlan(plan('any'), 'plan.json').map(namesDirectory), [false]);
+    assert.deepEqual(readPlan(plan('/d2'), 'plan.json').map(namesDirectory), [true]);
   });
 
   test('list each broker once, by id', () => {

@@ -31,21 +31,15 @@ export function readPlan(text: string, file: string): readonly Placement[] {
     throw new CommandFailure(`${file} is not JSON: ${String(error)}`);
   }
   const partitions = isObject(plan) ? plan['partitions'] : undefined;
-  if (!Array.isArray(partitions) || !partitions.every(isPlacement))
-    throw new CommandFailure(
-      `${file} is not a valid plan`,
-      'A plan looks like {"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}.',
-    );
-  const placed = partitions.find(namesDirectory);
-  if (placed !== undefined)
-    throw new CommandFailure(
-      `${file} names log directories for ${placed.topic}-${placed.partition}, and this command only chooses brokers`,
-      'Remove log_dirs from the plan, or execute it with odradek kafka reassign-partitions.',
-    );
-  return partitions;
+  if (Array.isArray(partitions) && partitions.every(isPlacement)) return partitions;
+  throw new CommandFailure(
+    `${file} is not a valid plan`,
+    'A plan looks like {"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}.',
+  );
 }
 
-function namesDirectory(placement: object): boolean {
+/** For a placement of `readPlan`. */
+export function namesDirectory(placement: Placement): boolean {
   const directories = 'log_dirs' in placement ? placement.log_dirs : undefined;
   return Array.isArray(directories) && directories.some((directory) => directory !== 'any');
 }
