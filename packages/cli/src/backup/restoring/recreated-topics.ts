@@ -39,7 +39,7 @@ export async function topicsAtTime(
   }
   if (deleted.length > 0)
     warnings.push(
-      `deleted around that time, and restored as the backup ${earlier.id} has them, without later records: ${namesText(deleted)}`,
+      `deleted or excluded around that time, and restored as the backup ${earlier.id} has them, without later records: ${namesText(deleted)}`,
     );
   if (recreated.length > 0)
     warnings.push(

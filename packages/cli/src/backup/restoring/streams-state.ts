@@ -14,14 +14,14 @@ export function isStateOf(groups: readonly GroupCopy[], { name }: TopicCopy): bo
   );
 }
 
-/** As the earlier backup has them. Those that came later are empty. */
+/** As the earlier backup has them. They are empty if it lacks them, or their application's offsets. */
 export function earlierState(
   groups: readonly GroupCopy[],
   later: Manifest,
   earlier: Manifest | undefined,
 ): readonly TopicCopy[] {
   const isState = (topic: TopicCopy): boolean => isStateOf(groups, topic);
-  const kept = earlier?.topics.filter(isState) ?? [];
+  const kept = earlier?.topics.filter((topic) => isStateOf(earlier.groups, topic)) ?? [];
   const names = new Set(kept.map(({ name }) => name));
   const added = later.topics.filter((topic) => isState(topic) && !names.has(topic.name));
   const emptied = added.map((topic) => ({
