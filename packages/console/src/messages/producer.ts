@@ -18,6 +18,6 @@ export function throwWithDoubt(error: unknown): never {
     throw error;
   throw new HttpError(
     503,
-    `${error.message}\nThe message may have been written all the same. Look for it before you send it again.`,
+    `${error.message}\nThe message may have been written all the same. Look for it before you send it again.\n${error.advice}`.trim(),
   );
 }
