@@ -94,8 +94,9 @@ export class Refill {
   }
 
   /**
-   * Those are never compacted, so their gaps come from a restore. A new leader's high watermark can be
-   * behind what it has compacted, but a replica that is electable or has reached its epoch is not.
+   * Uncommitted records are never compacted, so gaps among them come from a restore. The high watermark
+   * alone is no proof, since a new leader may have compacted beyond it. But an electable replica has those
+   * records already, and so has one that has reached the leader's epoch.
    */
   #lacksOnlyUncommitted(
     { replica, leaderEpoch }: FollowedPartition,
