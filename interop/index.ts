@@ -1,9 +1,9 @@
 /** The exports for other packages of the workspace: brokers as processes, and other tools. */
 
 export { eventually } from '@odradek/world/testing';
-export { captureOf, jdbcOf } from './connect-databases/examples.ts';
-export { type SqlServer, startSqlServer } from './connect-databases/sql-servers.ts';
-export { type DatabaseWorker, startDatabaseWorker } from './connect-databases/workers.ts';
+export { captureOf, jdbcOf } from './connect/connect-databases/examples.ts';
+export { type SqlServer, startSqlServer } from './connect/connect-databases/sql-servers.ts';
+export { type DatabaseWorker, startDatabaseWorker } from './connect/connect-databases/workers.ts';
 export {
   type ClusterOptions,
   formatCluster,
@@ -38,4 +38,4 @@ export { freePort } from './harness/programs/ports.ts';
 export type { Properties } from './harness/programs/properties.ts';
 export { NotInstalled } from './harness/programs/servers.ts';
 export { type Found, goProgram, java, javaClasses } from './harness/programs/toolchains.ts';
-export { directoryTier, quickTier, startMinio } from './tiered-storage/stores.ts';
+export { directoryTier, quickTier, startMinio } from './operating/tiered-storage/stores.ts';

@@ -13,7 +13,10 @@ import { root } from './run.ts';
 /** Parts without unused exports. */
 const clean: readonly string[] = ['packages', 'bench', 'sim', 'interop'];
 /** Applications that tests hand to a compiler or to a command, which use their exports. */
-const applications = ['interop/packages/types.ts', 'interop/released-data/application.ts'];
+const applications = [
+  'interop/distribution/packages/types.ts',
+  'interop/released-data/application.ts',
+];
 
 /** What one file says about others and itself. */
 interface Module {

@@ -10,7 +10,7 @@ import { temporaryFolder } from '../harness/programs/cache.ts';
 import { ended, killGroup, runOrThrow, startInBackground } from '../harness/programs/command.ts';
 import { freePort } from '../harness/programs/ports.ts';
 import { propertiesText, singleNodeProperties } from '../harness/programs/properties.ts';
-import { directoryTier } from '../tiered-storage/stores.ts';
+import { directoryTier } from '../operating/tiered-storage/stores.ts';
 
 /** The first release had only the broker, in one process. */
 export const FIRST_RELEASE = 'ffe6ecd';

@@ -1,6 +1,6 @@
 /**
  * The examples of the API reference. None is written here: each is a program of the manual, or a file
- * that `odradek connect new` writes. `interop/site/examples.test.ts` says which tests run them.
+ * that `odradek connect new` writes. `interop/distribution/site/examples.test.ts` says which tests run them.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

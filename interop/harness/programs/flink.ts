@@ -8,7 +8,10 @@ export async function flinkProgram(
   name: string,
   sources: readonly string[],
 ): Promise<Found<string>> {
-  const jars = await jarsOf(join(import.meta.dirname, '../../flink-cep/pom.xml'), 'flink-cep');
+  const jars = await jarsOf(
+    join(import.meta.dirname, '../../processing/flink-cep/pom.xml'),
+    'flink-cep',
+  );
   if (!jars.ok) return jars;
   const classes = await javaClasses(name, sources, jars.value);
   return classes.ok ? { ok: true, value: classPathOf(jars.value, classes.value) } : classes;

@@ -1,4 +1,4 @@
-// A day of an application with franz-go: see interop/daily/daily.ts, whose arguments and lines are the
+// A day of an application with franz-go: see interop/faults/daily/daily.ts, whose arguments and lines are the
 // same.
 package main
 

@@ -1,4 +1,4 @@
-/** Features that have no twin in interop/streams-equivalence. */
+/** Features that have no twin in interop/processing/streams-equivalence. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,4 +1,4 @@
-/** What the comparison with Flink CEP in interop/flink-cep does not cover. */
+/** What the comparison with Flink CEP in interop/processing/flink-cep does not cover. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { serdes } from '@odradek/client/any-world';

@@ -1,0 +1,46 @@
+/**
+ * Commands of the suite "admin-tools" for consumers of share groups. They are separate because our
+ * own scripts run them too, and must have the same output as Apache Kafka's tools.
+ */
+import { commands, type ToolCommand } from '../../harness/tool-command.ts';
+
+const readers = ['printers', 'droppers', 'measured', 'witnesses', 'syncers', 'asyncers'];
+const SHOWN = '--formatter-property print.offset=true --formatter-property print.delivery=true';
+
+export const shareToolCommands: readonly ToolCommand[] = [
+  ...commands('topics', ['--create --topic shared']),
+  { tool: 'console-producer', args: '--topic shared', stdin: 'one\ntwo\nthree\nfour\n' },
+  ...commands(
+    'configs',
+    readers.map(
+      (group) =>
+        `--alter --entity-type groups --entity-name ${group}` +
+        ' --add-config share.auto.offset.reset=earliest',
+    ),
+  ),
+  ...commands('console-share-consumer', [
+    `--topic shared --group printers --max-messages 4 --release ${SHOWN}`,
+    `--topic shared --group printers --max-messages 4 --enable-systest-events ${SHOWN}`,
+    '--topic shared --group printers --timeout-ms 1000',
+    `--topic shared --group droppers --max-messages 4 --reject --property print.key=true`,
+    '--topic shared --group droppers --max-messages 0',
+    '--topic shared --group droppers --reject --release',
+    '--topic shared --group droppers --command-property group.id=printers',
+    '--topic shared --group droppers --property a=b --formatter-property a=b',
+    '--group droppers',
+  ]),
+  ...commands('share-consumer-perf-test', [
+    '--topic shared --group measured --num-records 4 --show-consumer-stats',
+    '--topic shared --group measured --messages 1 --timeout 1000 --hide-header',
+    '--topic shared --group measured --messages 1 --num-records 1',
+    '--topic shared --group measured',
+  ]),
+  // With automatic acknowledgement, Kafka's tool would wait for more records.
+  ...commands('verifiable-share-consumer', [
+    '--topic shared --group-id witnesses --max-messages 0',
+    '--topic shared --group-id syncers --max-messages 4 --acknowledgement-mode sync --verbose',
+    '--topic shared --group-id asyncers --max-messages 4 --acknowledgement-mode async' +
+      ' --offset-reset-strategy earliest',
+    '--topic shared --group-id witnesses --offset-reset-strategy never',
+  ]),
+];

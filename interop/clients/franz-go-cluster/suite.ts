@@ -1,0 +1,67 @@
+/**
+ * The suite "franz-go-cluster": the client's own tests of its package kgo with a cluster of three
+ * nodes, while one node after the other is restarted. It takes about ten minutes, so it only runs
+ * when named. SASL is tested with a single node.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
+import { type NodeCluster, startCluster } from '../../harness/brokers/cluster.ts';
+import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
+import { type GoRun, kgoTests, runAndJudge } from '../franz-go/kgo-tests.ts';
+
+const records = { usual: 5000, all: 50_000 };
+/** The time between the restart of one node and the stop of the next. */
+const REST_MS = 3000;
+const TIMEOUT_MS = 1_500_000;
+/** Tests that need a listener with SASL, or only wait. */
+const LEFT_OUT = 'SCRAM|SASL|TestIssue337|TestIssue434|TestIssue523';
+
+export const franzGoCluster: Suite = {
+  name: 'franz-go-cluster',
+  proves: 'franz-go’s own tests pass with three nodes that are restarted repeatedly',
+  runsOnlyWhenNamed: true,
+  run: runFranzGoCluster,
+};
+
+async function runFranzGoCluster(score: Score, options: SuiteOptions): Promise<void> {
+  const program = await kgoTests();
+  if (!program.ok) return score.skip('franz-go-cluster', program.missing);
+  await using cluster = await startCluster({ kind: options.target });
+  const environment = {
+    KGO_SEEDS: cluster.bootstrap,
+    KGO_TEST_RF: '3',
+    KGO_TEST_RECORDS: String(options.all ? records.all : records.usual),
+  };
+  const at: GoRun = {
+    ...program.value,
+    environment,
+    leftOut: LEFT_OUT,
+    remark: '',
+    timeoutMs: TIMEOUT_MS,
+  };
+  const ended = new AbortController();
+  const restarts = restartInTurn(cluster, ended.signal);
+  // If a node does not restart, the suite fails after the tests.
+  restarts.catch(() => undefined);
+  await runAndJudge(score, at, options.words.join('|') || '.');
+  ended.abort();
+  const count = await restarts;
+  score.say(`nodes were restarted ${count} times`);
+  await score.check('each node was restarted', async () => {
+    if (count < cluster.nodes.length) throw new Error(`${count} restarts`);
+  });
+}
+
+/** Returns the number of restarts until the signal. */
+async function restartInTurn(cluster: NodeCluster, signal: AbortSignal): Promise<number> {
+  let count = 0;
+  while (!signal.aborted) {
+    for (const node of cluster.nodes) {
+      await delay(REST_MS);
+      if (signal.aborted) break;
+      await node.restart();
+      await cluster.whenComplete();
+      count++;
+    }
+  }
+  return count;
+}

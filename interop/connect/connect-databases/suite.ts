@@ -1,0 +1,91 @@
+/** The suite "connect-databases". `--only mysql` runs one part, and `--all` adds the long ones. */
+
+import { checkExample } from '../../harness/programs/example.ts';
+import { runParts } from '../../harness/programs/servers.ts';
+import type { Score, Suite } from '../../harness/suite.ts';
+import { captureChecksOf } from './capture.ts';
+import { checkFailover } from './capture-mysql.ts';
+import { checkSqlContracts } from './contract-sql.ts';
+import { checkCopiedHistories, checkMigrations } from './copied-histories.ts';
+import { compareWithDebezium } from './debezium.ts';
+import { checkHistories } from './histories.ts';
+import { jdbcChecks } from './jdbc.ts';
+import { keyChecks } from './jdbc-keys.ts';
+import { survivesKills } from './kills.ts';
+import { checkMongodb } from './mongodb.ts';
+import { checkOpensearch } from './opensearch.ts';
+import { checkRedis } from './redis.ts';
+import { releasedOffsetChecks } from './released-offsets.ts';
+import { renameChecks } from './renames.ts';
+import { signalTopicChecks } from './signal-topic.ts';
+import { type SqlKind, startPostgres18, startSqlServer } from './sql-servers.ts';
+import { verifyChecks } from './verify.ts';
+
+const shortParts = {
+  postgresql: (score: Score) => checkSql('postgresql', score),
+  'postgresql-18': checkPostgres18,
+  mariadb: (score: Score) => checkSql('mariadb', score),
+  mysql: (score: Score) => checkSql('mysql', score),
+  migrations: checkMigrations,
+  redis: checkRedis,
+  mongodb: checkMongodb,
+  opensearch: checkOpensearch,
+};
+const longParts = {
+  debezium: compareWithDebezium,
+  failover: checkFailover,
+  histories: checkHistories,
+  kills: checkKills,
+};
+
+export const connectDatabases: Suite = {
+  name: 'connect-databases',
+  proves:
+    "the database connectors work with real servers, survive kills, and give Debezium's events",
+  runsInCi: true,
+  hasLongRun: true,
+  async run(score, { only, all }) {
+    const isLong = all || !only.isEmpty;
+    await runParts(score, only, isLong ? { ...shortParts, ...longParts } : shortParts);
+    if (isLong) await checkCopiedHistories(score, only);
+  },
+};
+
+async function checkSql(kind: SqlKind, score: Score): Promise<void> {
+  await using server = await startSqlServer(kind);
+  const checks = {
+    ...captureChecksOf(kind),
+    ...jdbcChecks,
+    ...keyChecks,
+    ...releasedOffsetChecks,
+    ...renameChecks,
+    ...signalTopicChecks,
+    ...verifyChecks,
+  };
+  for (const [name, check] of Object.entries(checks))
+    await score.check(`${kind}: ${name}`, () => check(server));
+  await checkSqlContracts(score, server);
+  if (kind !== 'postgresql') return;
+  await score.check('postgresql: the example "customer-sync" reads its table', () =>
+    checkExample(
+      'customer-sync',
+      `--postgres=postgresql://postgres:secret@127.0.0.1:${server.port}/shop`,
+    ),
+  );
+}
+
+async function checkPostgres18(score: Score): Promise<void> {
+  await using server = await startPostgres18();
+  for (const [name, check] of Object.entries({ ...captureChecksOf(server.kind), ...jdbcChecks }))
+    await score.check(`postgresql-18: ${name}`, () => check(server));
+}
+
+async function checkKills(score: Score): Promise<void> {
+  for (const kind of ['postgresql', 'mariadb'] as const) {
+    await using server = await startSqlServer(kind);
+    await score.check(
+      `${kind}: kills of database, worker and broker lose and repeat no change`,
+      () => survivesKills(server),
+    );
+  }
+}

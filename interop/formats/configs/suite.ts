@@ -1,0 +1,10 @@
+/** The suite "configs". Its checks are in `run.ts`. */
+import { checkListSuite } from '../../harness/check-list.ts';
+import type { Suite } from '../../harness/suite.ts';
+import { runConfigs } from './run.ts';
+
+export const configs: Suite = checkListSuite(
+  'configs',
+  'every setting is defined, read and described as Apache Kafka does',
+  runConfigs,
+);

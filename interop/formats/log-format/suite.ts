@@ -1,0 +1,10 @@
+/** The suite "log-format". Its checks are in `run.ts`. */
+import { checkListSuite } from '../../harness/check-list.ts';
+import type { Suite } from '../../harness/suite.ts';
+import { runLogFormat } from './run.ts';
+
+export const logFormat: Suite = checkListSuite(
+  'log-format',
+  'Apache Kafka’s dump tool and its log read our logs without a complaint',
+  runLogFormat,
+);

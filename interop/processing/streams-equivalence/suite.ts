@@ -1,0 +1,10 @@
+/** The suite "streams-equivalence". Its checks are in `run.ts`. */
+import { checkListSuite } from '../../harness/check-list.ts';
+import type { Suite } from '../../harness/suite.ts';
+import { runStreamsEquivalence } from './run.ts';
+
+export const streamsEquivalence: Suite = checkListSuite(
+  'streams-equivalence',
+  'topologies of Kafka Streams write here what they write in Java, record for record',
+  () => runStreamsEquivalence(),
+);
