@@ -51,7 +51,12 @@ export type {
   GroupType,
 } from './admin/group-descriptions.ts';
 export type { GroupListing, ListGroupsOptions, MemberToRemove } from './admin/groups.ts';
-export { prepareInternalTopic } from './admin/internal-topics.ts';
+export {
+  DECLARED_ROLES,
+  prepareInternalTopic,
+  type ServiceRole,
+  serviceRoles,
+} from './admin/internal-topics.ts';
 export type {
   Election,
   ElectionOutcome,

@@ -1,5 +1,7 @@
 /** `@odradek/monitoring`: a diagnosis of a cluster, and files for Prometheus and Grafana. */
 
+export { describeInternalTopics, minInSyncOf } from '@odradek/operations/topics';
+export { RESTORE_GROUP } from '@odradek/wire/backup-mark';
 export {
   type ConnectionFlags,
   connectedFinding,
@@ -15,12 +17,9 @@ export { GroupWatch } from './doctor/group-watch.ts';
 export {
   absentVoters,
   awaitedVoters,
-  minInSyncOf,
   quorumIfLed,
   stoppedBrokersOf,
 } from './doctor/health.ts';
 export { describeBrokers, describePatient, outcomeOf } from './doctor/patient.ts';
-export { RESTORE_GROUP } from './doctor/restore-check.ts';
 export { monitoringFiles } from './files.ts';
-export { describeInternalTopics } from './internal-topics.ts';
 export { runbooks } from './runbooks.ts';

@@ -4,6 +4,8 @@
  */
 
 export const BACKUP_GROUP = 'odradek-last-backup';
+/** Has an offset in each topic that is being restored, with the options of the restore as its metadata. */
+export const RESTORE_GROUP = 'odradek-unfinished-restore';
 /** It exists wherever a group does, and is never deleted. */
 export const backupMarkPlace = { topic: '__consumer_offsets', partition: 0 } as const;
 

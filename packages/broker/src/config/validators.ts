@@ -13,6 +13,12 @@ export const topicFactors: Validator = validator('TOPIC:FACTOR,...', (name, valu
   );
 });
 
+export const topicRoles: Validator = validator('TOPIC:ROLE,...', (name, value, type) => {
+  if (Array.isArray(value) && value.every((entry) => /^[\w.-]+:[a-z-]+$/.test(entry))) return;
+  const advice = 'Each entry must be TOPIC:ROLE, such as _schemas:schemas';
+  throw invalidValue(name, shownValue(type, value), advice);
+});
+
 export const gzipLevel: Validator = validator('[1,...,9] or -1', (name, value, type) => {
   if (typeof value !== 'number') throw invalidValue(name, null, 'Value must be non-null');
   if (value === -1 || (value >= 1 && value <= 9)) return;

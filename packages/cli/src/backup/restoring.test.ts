@@ -1,20 +1,18 @@
 /** What a restore brings back, and what it refuses. */
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import test from 'node:test';
 import { Client, SpecialTime } from '@odradek/client';
+import { type BackupJob, checkRestore, planRestore, runRestore } from '@odradek/operations/backup';
 import { BatchBuilder, ControlType, transactionMarkerBatch } from '@odradek/wire/records';
 import { eventually, until } from '@odradek/world/testing';
 import fc from 'fast-check';
+import { fillers } from '../../../operations/src/batches.ts';
 import { clientOptionsOf } from '../connecting/client.ts';
 import { bulk, newFolder, Site } from '../testing/backup-scene.ts';
 import { run } from '../testing/stage.ts';
 import { ThreeNodes } from '../testing/three-nodes.ts';
-import { fillers } from './batches.ts';
-import type { Job } from './job.ts';
-import { checkRestore } from './restoring/checks.ts';
-import { planRestore } from './restoring/plan.ts';
-import { runRestore } from './restoring/restore-run.ts';
 
 const t0 = { topic: 't', partition: 0 };
 const secured = {
@@ -25,17 +23,8 @@ const secured = {
   'super.users': 'User:ANONYMOUS',
 };
 
-async function restoreAll(job: Job, replicationFactor = 1): Promise<void> {
-  const choice = {
-    id: undefined,
-    topics: [],
-    newName: undefined,
-    untilMs: Infinity,
-    replicationFactor,
-    configs: {},
-  };
-  const plan = await planRestore(job, choice);
-  await runRestore(job, plan, await checkRestore(job, plan));
+async function restoreAll(job: BackupJob, replicationFactor = 1): Promise<void> {
+  await runRestore(job, await checkRestore(job, await planRestore(job, { replicationFactor })));
 }
 
 function loginFile(folder: string, name: string, password: string): string {

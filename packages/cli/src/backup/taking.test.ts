@@ -1,15 +1,15 @@
 /** Backups of a cluster that changes before, while and after they are taken. */
+
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import test from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { startBroker } from '@odradek/broker';
+import { pruneBackups, takeBackup } from '@odradek/operations/backup';
 import { eventually, until } from '@odradek/world/testing';
+import { markBackup } from '../../../operations/src/backup/taking/mark.ts';
 import { bulk, newFolder, Site } from '../testing/backup-scene.ts';
 import { run } from '../testing/stage.ts';
-import { takeBackup } from './taking/backup-run.ts';
-import { markBackup } from './taking/mark.ts';
-import { prune } from './taking/prune.ts';
 
 const quickCleaner = { 'log.cleaner.backoff.ms': '10' };
 const compacted = {
@@ -151,7 +151,7 @@ test('--keep deletes nothing that a running backup uses', async (t) => {
     if (count === 1) assert.match(await site.run(`backup ${url} --keep 1`), /may still be running/);
   });
   const { id } = await takeBackup(job, { isFull: false });
-  assert.ok(!(await prune(job, 1, id)).includes(id));
+  assert.ok(!(await pruneBackups(job, 1, id)).includes(id));
   assert.match((await run(`backup verify ${url} --id ${id}`)).out, /24 records/);
 });
 

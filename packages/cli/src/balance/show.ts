@@ -1,9 +1,7 @@
 /** Prints plans and loads, for people and for Kafka's tools. */
 import { type BalanceMove, type BalanceView, brokerFigures, bytesInWords } from '@odradek/broker';
-import type { DirectoryMove } from '@odradek/monitoring/moves';
+import type { DirectoryMove } from '@odradek/operations/moves';
 import { tableOf } from '../process/output.ts';
-
-export { some } from '@odradek/monitoring/moves';
 
 export function figuresTable(view: BalanceView): string {
   const figures = new Map(brokerFigures(view).map((each) => [each.broker, each]));

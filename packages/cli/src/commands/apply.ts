@@ -1,25 +1,29 @@
 /** Makes the topics, users, ACLs, quotas, schemas and connectors of a cluster what files say. */
+import { topicConfigs } from '@odradek/broker';
 import { Client } from '@odradek/client';
-import { untilMetadataIsCurrent } from '@odradek/monitoring/moves';
-import { Patience } from '../apply/patience.ts';
-import { planAcls } from '../apply/planning/acls.ts';
-import { callerOf } from '../apply/planning/caller.ts';
-import { planConnectors } from '../apply/planning/connectors.ts';
-import { Plan } from '../apply/planning/plan.ts';
-import { Pruning } from '../apply/planning/pruning.ts';
-import { planQuotas } from '../apply/planning/quotas.ts';
-import { planSchemas } from '../apply/planning/schemas.ts';
-import { planTopics } from '../apply/planning/topics.ts';
-import { planUsers } from '../apply/planning/users.ts';
+import {
+  type ApplyPlan,
+  checkApply,
+  type Obstacle,
+  type PruneScope,
+  planApply,
+  pruneKinds,
+  runApply,
+} from '@odradek/operations/apply';
+import type { ClusterContext } from '@odradek/operations/context';
 import { readResources } from '../apply/reading/files.ts';
-import { runSteps } from '../apply/run-steps.ts';
+import { schemaResources } from '../apply/schema-files.ts';
 import { wholeNumber } from '../command-line/arguments.ts';
 import { command, connectionOptions } from '../command-line/command.ts';
-import { remoteOptions } from '../connect/remote.ts';
+import { didYouMean } from '../command-line/nearest.ts';
+import { remoteOptions, remoteWorker } from '../connect/remote.ts';
 import { clientOptionsOf } from '../connecting/client.ts';
-import { CommandFailure, UsageMistake } from '../process/failure.ts';
+import { operate } from '../operating/operate.ts';
+import type { Context } from '../process/context.ts';
+import { UsageMistake } from '../process/failure.ts';
 import { registryOptions } from '../schemas/options.ts';
-import { executionOptions, move, throttleOf } from './cluster/balance.ts';
+import { openRegistry } from '../schemas/registry.ts';
+import { executionOptions, throttleOf } from './cluster/balance.ts';
 
 export const apply = command({
   name: 'apply',
@@ -53,41 +57,77 @@ export const apply = command({
   ],
   run: async ({ options, positionals, context }) => {
     if (positionals.length === 0) throw new UsageMistake('no file given', 'odradek apply --help');
-    const pruning = new Pruning(options.prune ?? []);
-    const patience = new Patience(wholeNumber('wait', options.wait ?? '0'), context);
+    const prune = (options.prune ?? []).map(scopeOf);
+    const waitMs = wholeNumber('wait', options.wait ?? '0') * 1000;
     const bytesPerSecond = throttleOf(options.throttle);
-    const resources = readResources(positionals, { mayDelete: options.prune !== undefined });
+    const declared = readResources(positionals, { mayDelete: prune.length > 0 });
+    const resources = { ...declared, schemas: schemaResources(declared.schemas, options, context) };
+    const needs = (kind: 'schemas' | 'connectors'): boolean =>
+      declared[kind].length > 0 || prune.some((scope) => scope.kind === kind);
     const connection = clientOptionsOf(options);
+    const registry = needs('schemas') ? openRegistry(options, context) : undefined;
+    const askWorker = needs('connectors') ? remoteWorker(options) : undefined;
     await using client = new Client(connection);
-    const admin = client.admin();
-    const plan = await patience.repeat(async () => {
-      const planning = { plan: new Plan(), pruning, admin, context };
-      await planTopics(resources.topics, {
-        ...planning,
-        move: (moves) => move(admin, moves, bytesPerSecond, context),
-      });
-      await planUsers(resources.users, { ...planning, connection });
-      await planAcls(resources.acls, { ...planning, caller: callerOf(connection) });
-      await planQuotas(resources.quotas, planning);
-      await planSchemas(resources.schemas, { ...planning, choice: options });
-      await planConnectors(resources.connectors, { ...planning, choice: options });
-      return planning.plan;
+    await operate(client.admin(), context, async (operation) => {
+      const how = { connection, prune, waitMs, bytesPerSecond, registry, askWorker };
+      const plan = await planApply(operation, resources, how);
+      if (planText(plan) !== '') context.print(planText(plan));
+      checkApply({ obstacles: plan.obstacles.map(withSuggestion) });
+      if (plan.steps.length === 0) return context.print('Nothing to change.');
+      if (options['dry-run'] === true) return context.print('Nothing was changed.');
+      context.print('');
+      await runAndTell(operation, plan, context);
     });
-
-    const { steps, obstacles } = plan;
-    if (plan.text() !== '') context.print(plan.text());
-    if (obstacles.length > 0)
-      throw new CommandFailure(
-        ['this cannot be applied, and nothing was changed:', ...obstacles].join('\n'),
-      );
-    if (steps.length === 0) return context.print('Nothing to change.');
-    if (options['dry-run'] === true) return context.print('Nothing was changed.');
-    context.print('');
-    await runSteps(steps, patience, context);
-    const { topics, users, acls, quotas } = resources;
-    // What starts next may ask any broker.
-    if (topics.length + users.length + acls.length + quotas.length > 0)
-      await untilMetadataIsCurrent(admin, context.signal);
-    context.print(`Applied ${steps.length} ${steps.length === 1 ? 'change' : 'changes'}.`);
   },
 });
+
+async function runAndTell(
+  operation: ClusterContext,
+  plan: ApplyPlan,
+  context: Context,
+): Promise<void> {
+  const { steps } = plan;
+  let count = 0;
+  const onEvent: ClusterContext['onEvent'] = (event) => {
+    if (event.type === 'applied') count++;
+    operation.onEvent(event);
+  };
+  try {
+    await runApply({ ...operation, onEvent }, plan);
+  } catch (error) {
+    const lines = steps
+      .slice(count)
+      .map(({ title }, index) => `${index === 0 ? 'failed' : 'not applied'}: ${title}`);
+    const summary = `Applied ${count} of ${steps.length} changes. Another run continues from there.`;
+    context.printError([...lines, summary].join('\n'));
+    throw error;
+  }
+  context.print(`Applied ${count} ${count === 1 ? 'change' : 'changes'}.`);
+}
+
+function planText({ steps, notes }: ApplyPlan): string {
+  const lines = steps.flatMap(({ title, details = [], warnings = [] }) => [
+    title,
+    ...details.map((line) => `  ${line}`),
+    ...warnings.map((line) => `  ! ${line}`),
+  ]);
+  return [...lines, ...notes].join('\n');
+}
+
+/** Only for a config that the cluster has refused, since other clusters may know more than ours. */
+function withSuggestion(obstacle: Obstacle): Obstacle {
+  const { config, reason } = obstacle;
+  if (config === undefined || Object.hasOwn(topicConfigs, config)) return obstacle;
+  return { ...obstacle, reason: reason + didYouMean(config, Object.keys(topicConfigs)) };
+}
+
+function scopeOf(text: string): PruneScope {
+  const [, word = text, pattern = ''] = /^(.*?)=(.*)$/s.exec(text) ?? [];
+  const kind = pruneKinds.find((each) => each === word);
+  if (kind !== undefined && pattern !== '') return { kind, pattern };
+  const meant = kind === undefined ? didYouMean(word, pruneKinds) : '';
+  throw new UsageMistake(
+    `--prune ${text}: must be KIND=PATTERN, such as 'topics=shop-*', for ${pruneKinds.join(', ')}${meant}`,
+    'odradek apply --help',
+  );
+}

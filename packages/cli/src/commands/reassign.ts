@@ -4,13 +4,16 @@
  *
  * `cluster balance` makes its own plan. Spec: KIP-455.
  */
+
 import type { BalanceMove } from '@odradek/broker';
 import type { Admin, TopicDescription } from '@odradek/client';
+import { moveUnverified } from '@odradek/operations/moves';
 import { reassignmentJson } from '../balance/show.ts';
 import { wholeNumber } from '../command-line/arguments.ts';
 import { command, connectionOptions, outputOptions } from '../command-line/command.ts';
 import { withClient } from '../connecting/client.ts';
 import { clearThrottles } from '../kafka/reassign-partitions-throttles.ts';
+import { operate } from '../operating/operate.ts';
 import type { Context } from '../process/context.ts';
 import { CommandFailure, UsageMistake } from '../process/failure.ts';
 import { show } from '../process/output.ts';
@@ -22,7 +25,7 @@ import {
   readPlan,
   spread,
 } from '../reassign/placements.ts';
-import { executionOptions, move, throttleOf } from './cluster/balance.ts';
+import { executionOptions, throttleOf } from './cluster/balance.ts';
 
 const HELP = 'odradek reassign --help';
 
@@ -85,7 +88,9 @@ export const reassign = command({
         );
       const moves = movesTo(placements, topics);
       if (options['dry-run'] === true) return context.print(reassignmentJson(moves));
-      await move(admin, moves, bytesPerSecond, context);
+      await operate(admin, context, (operation) =>
+        moveUnverified(operation, moves, { bytesPerSecond }),
+      );
       if (moves.length === 0) context.printError('all partitions are there already');
     });
   },

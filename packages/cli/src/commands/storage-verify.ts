@@ -2,6 +2,7 @@
  * Checks every batch in log directories, and changes nothing. The exit status is 1 if a log is damaged
  * or could not be read.
  */
+
 import { basename, dirname, resolve } from 'node:path';
 import { readCheckpoint, UnreadableCheckpoint } from '@odradek/broker';
 import {
@@ -12,12 +13,13 @@ import {
   storedLogs,
   verifyLog,
 } from '@odradek/log';
+import { Progress } from '@odradek/operations/context';
 import { type Disk, DiskError, type World } from '@odradek/world';
 import { nodeWorld } from '@odradek/world/node';
 import { command, outputOptions } from '../command-line/command.ts';
+import { operationContextOf, progressText } from '../operating/operate.ts';
 import type { Context } from '../process/context.ts';
 import { CommandFailure, UsageMistake } from '../process/failure.ts';
-import { Progress } from '../verify/progress.ts';
 
 export const storageVerify = command({
   name: 'storage verify',
@@ -29,7 +31,7 @@ export const storageVerify = command({
       throw new UsageMistake('no directory given', 'odradek storage verify --help');
     const world = nodeWorld();
     const logs = positionals.flatMap((path) => logsAt(world, resolve(path)));
-    const progress = new Progress(context, logs.length);
+    const progress = new Progress(operationContextOf(context), logs.length, 'checked');
     const problems: { partition: string; problem: string }[] = [];
     const found = (partition: string, problem: string): void => {
       problems.push({ partition, problem });
@@ -49,7 +51,7 @@ export const storageVerify = command({
     context.print(
       options.json === true
         ? JSON.stringify({ partitions, bytes, problems }, null, 2)
-        : `checked ${progress.text}: ${verdict}`,
+        : `checked ${progressText(progress)}: ${verdict}`,
     );
     return problems.length === 0 ? 0 : 1;
   },

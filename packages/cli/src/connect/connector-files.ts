@@ -1,14 +1,14 @@
 /** The configuration of a connector in a file: properties, or JSON or YAML as the REST API has it. */
+
 import { readdirSync, statSync } from 'node:fs';
 import { join, parse } from 'node:path';
+import type { ConnectorConfig } from '@odradek/operations/apply';
 import { propertyEntries } from '@odradek/world/text';
 import * as z from 'zod/mini';
 import { readProperties } from '../connecting/client.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { readText } from '../process/read-text.ts';
 import { parseYaml, YamlError, type YamlNode } from '../process/yaml.ts';
-
-export type ConnectorConfig = Readonly<Record<string, string>> & { readonly name: string };
 
 const flat = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
 /** `tasks` and `type` are in the response to `GET /connectors/NAME`. */

@@ -1,12 +1,14 @@
 /** For the commands that talk to a worker's REST API. */
 
+import { ClientError } from '@odradek/client';
 import { clientSecurity } from '@odradek/client/properties';
 import { askWorker } from '@odradek/connect/remote';
+import type { AskWorker } from '@odradek/operations/apply';
 import { HttpError } from '@odradek/rest';
 import { authorizationOf } from '@odradek/world/text';
 import { connectionOptions } from '../command-line/command.ts';
 import { type ConnectionChoice, settingsOf } from '../connecting/client.ts';
-import { CommandFailure, UsageMistake } from '../process/failure.ts';
+import { UsageMistake } from '../process/failure.ts';
 
 const URL_DEFAULT = 'http://localhost:8083';
 
@@ -25,13 +27,14 @@ export interface WorkerChoice extends ConnectionChoice {
 }
 
 /** The worker does not answer, is starting, or is in a rebalance. */
-export class WorkerUnavailable extends CommandFailure {}
-
-/** `line` is such as `GET /connectors`. */
-export type Ask = <Answer = unknown>(line: string, body?: unknown) => Promise<Answer>;
+export class WorkerUnavailable extends ClientError {
+  constructor(message: string, advice = '') {
+    super(message, { advice, isRetriable: true });
+  }
+}
 
 /** Logs in as the profile does at the brokers. */
-export function remoteWorker(options: WorkerChoice): Ask {
+export function remoteWorker(options: WorkerChoice): AskWorker {
   const ownUrl = urlOf(options);
   const url = options.url ?? ownUrl;
   if (url === undefined)
@@ -61,7 +64,7 @@ export function remoteWorker(options: WorkerChoice): Ask {
         // Java's worker answers 404 until its resources are registered.
         const isStarting = error.status === 404 && line.startsWith('GET /connectors?');
         const isTemporary = isStarting || [409, 502, 503, 504].includes(error.status);
-        throw new (isTemporary ? WorkerUnavailable : CommandFailure)(error.message);
+        throw isTemporary ? new WorkerUnavailable(error.message) : new ClientError(error.message);
       }
       const mayHaveTls = url.startsWith('http:') && /hang up|ECONNRESET/.test(String(error));
       throw new WorkerUnavailable(

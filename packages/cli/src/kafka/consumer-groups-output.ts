@@ -1,7 +1,7 @@
 /** The tables of `kafka-consumer-groups.sh`. */
 import type { GroupDescription, GroupListing, TopicPartition } from '@odradek/client';
 import type { LagRow } from '@odradek/monitoring/lag';
-import type { PlannedOffset } from '@odradek/monitoring/reset';
+import type { PlannedOffset } from '@odradek/operations/offsets';
 import { padded } from './table.ts';
 
 const MISSING = '-';

@@ -6,7 +6,7 @@ import {
   type TopicPartition,
 } from '@odradek/client';
 import { lagRows } from '@odradek/monitoring/lag';
-import { type PlannedOffset, partitionsOf, ResetProblem } from '@odradek/monitoring/reset';
+import { type PlannedOffset, partitionsOf, ResetProblem } from '@odradek/operations/offsets';
 import { type ParsedOptions, wholeNumber } from '../command-line/arguments.ts';
 import { withClient } from '../connecting/client.ts';
 import type { Context } from '../process/context.ts';

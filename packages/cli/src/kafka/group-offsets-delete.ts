@@ -1,7 +1,7 @@
 /** The `--delete-offsets` action of Kafka's group tools. */
 import { type Admin, BrokerError, PartialError, type TopicPartition } from '@odradek/client';
 import { keyOf } from '@odradek/monitoring/lag';
-import { somePartitions } from '@odradek/monitoring/reset';
+import { somePartitions } from '@odradek/operations/offsets';
 import type { Context } from '../process/context.ts';
 import { statusTable } from './consumer-groups-output.ts';
 import { isClientError, javaMessage, javaText } from './java-errors.ts';

@@ -3,7 +3,7 @@
  * selecting and listing groups.
  */
 import type { Admin } from '@odradek/client';
-import { ResetProblem } from '@odradek/monitoring/reset';
+import { ResetProblem } from '@odradek/operations/offsets';
 import { wholeNumber } from '../command-line/arguments.ts';
 import { withClient } from '../connecting/client.ts';
 import type { Context } from '../process/context.ts';

@@ -1,5 +1,5 @@
 /** Offsets of groups as CSV, for `--from-file` and `--export`. */
-import type { PlannedOffset } from '@odradek/monitoring/reset';
+import type { PlannedOffset } from '@odradek/operations/offsets';
 import { ToolMistake } from './tool.ts';
 
 /**

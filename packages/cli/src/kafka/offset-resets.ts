@@ -6,7 +6,7 @@ import {
   planReset,
   type ResetTarget,
   somePartitions,
-} from '@odradek/monitoring/reset';
+} from '@odradek/operations/offsets';
 import { parseDuration } from '@odradek/world/text';
 import { type ParsedOptions, wholeNumber } from '../command-line/arguments.ts';
 import { parseTime } from '../groups/times.ts';

@@ -6,7 +6,7 @@ import {
   type GroupDescription,
   isBrokerError,
 } from '@odradek/client';
-import { type PlannedOffset, partitionsOf } from '@odradek/monitoring/reset';
+import { type PlannedOffset, partitionsOf } from '@odradek/operations/offsets';
 import type { ParsedOptions } from '../command-line/arguments.ts';
 import type { Context } from '../process/context.ts';
 import { planTable } from './consumer-groups-output.ts';

@@ -3,7 +3,7 @@
  * to the end. Missing topics are reported and skipped.
  */
 import { type Admin, SpecialTime, type TopicPartition } from '@odradek/client';
-import { offsetsAt, type PlannedOffset, partitionsOf } from '@odradek/monitoring/reset';
+import { offsetsAt, type PlannedOffset, partitionsOf } from '@odradek/operations/offsets';
 import { parseDuration } from '@odradek/world/text';
 import { readSettings } from '../connecting/client.ts';
 import { parseTime } from '../groups/times.ts';

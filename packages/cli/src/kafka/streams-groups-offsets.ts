@@ -1,7 +1,7 @@
 /** The offsets of a streams group in input topics and internal topics. */
 import type { Admin, GroupDescription, TopicPartition } from '@odradek/client';
 import { keyOf } from '@odradek/monitoring/lag';
-import { partitionsOf } from '@odradek/monitoring/reset';
+import { partitionsOf } from '@odradek/operations/offsets';
 import type { Context } from '../process/context.ts';
 import { isClientError, JavaFailure } from './java-errors.ts';
 import { checkPartitions } from './offset-resets.ts';

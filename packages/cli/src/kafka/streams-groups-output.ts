@@ -1,6 +1,6 @@
 /** The output of `kafka-streams-groups.sh`. */
 import type { GroupDescription, Task, Tasks } from '@odradek/client';
-import type { PlannedOffset } from '@odradek/monitoring/reset';
+import type { PlannedOffset } from '@odradek/operations/offsets';
 import type { Context } from '../process/context.ts';
 import type { StreamsOffset } from './streams-groups-offsets.ts';
 import { table } from './table.ts';

@@ -3,7 +3,7 @@
  * `streams-groups-topics.ts` handles internal topics.
  */
 import type { Admin } from '@odradek/client';
-import type { PlannedOffset } from '@odradek/monitoring/reset';
+import type { PlannedOffset } from '@odradek/operations/offsets';
 import type { Context } from '../process/context.ts';
 import { deleteOffsets, deleteTopicOffsets } from './group-offsets-delete.ts';
 import { deleteGroups, printDeletion } from './groups-delete.ts';

@@ -1,8 +1,10 @@
 /** Decides whether a node can stop without leaving a partition or the quorum with too few members. */
+
 import type { Admin, PartitionDescription, QuorumDescription } from '@odradek/client';
 import { minInSyncOf } from '@odradek/monitoring';
-import { untilMetadataIsCurrent } from '@odradek/monitoring/moves';
-import { some } from '../balance/show.ts';
+import { untilMetadataIsCurrent } from '@odradek/operations/moves';
+import { nodeWorld } from '@odradek/world/node';
+import { some } from '@odradek/world/text';
 
 interface Replicas extends Omit<PartitionDescription, 'partition'> {
   readonly topic: string;
@@ -87,7 +89,7 @@ export async function describeStop(
     signal,
   }: Omit<StopView, 'partitions' | 'quorum'> & { readonly signal: AbortSignal },
 ): Promise<StopView> {
-  await untilMetadataIsCurrent(admin, signal);
+  await untilMetadataIsCurrent({ admin, world: nodeWorld(), signal });
   const quorum = await admin.describeQuorum({ signal });
   const held = (await replicasOf(admin, nodeId, signal)).filter(({ inSyncReplicas }) =>
     inSyncReplicas.includes(nodeId),

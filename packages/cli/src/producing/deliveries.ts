@@ -93,10 +93,10 @@ export class Deliveries {
 export function failureOf(error: unknown, line: number): Error {
   if (!(error instanceof ClientError))
     return error instanceof Error ? error : new Error(`${error}`);
-  const isTooLarge = error instanceof RecordTooLargeError;
-  const message = error.message.replace('requestBytesMax', 'max.request.size');
-  const advice = isTooLarge
-    ? 'Raise it with --command-property max.request.size=BYTES, and max.message.bytes of the topic.'
-    : error.advice;
-  return new CommandFailure(`line ${line}: ${message}`, advice);
+  if (!(error instanceof RecordTooLargeError))
+    return new CommandFailure(`line ${line}: ${error.message}`, error.advice);
+  return new CommandFailure(
+    `line ${line}: a record of ${error.size} bytes is above max.request.size of ${error.requestBytesMax}`,
+    'Raise it with --command-property max.request.size=BYTES, and max.message.bytes of the topic.',
+  );
 }

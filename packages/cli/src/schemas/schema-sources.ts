@@ -1,4 +1,5 @@
 /** Loads the schemas that a command names: files with all that they import, or registered versions. */
+
 import { statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import {
@@ -7,26 +8,14 @@ import {
   type SchemaDefinition,
   type SchemaReference,
 } from '@odradek/client/schema-registry';
-import {
-  loadFormat,
-  type ParsedSchema,
-  SchemaError,
-  type SchemaType,
-  schemaTypes,
-} from '@odradek/schemas';
+import { type LoadedSchema, naming, registeredSchema } from '@odradek/operations/schemas';
+import { loadFormat, type ParsedSchema, type SchemaType, schemaTypes } from '@odradek/schemas';
 import type { ParsedOptions } from '../command-line/arguments.ts';
 import type { Context } from '../process/context.ts';
 import { CommandFailure, UsageMistake } from '../process/failure.ts';
 import { readText } from '../process/read-text.ts';
 import { type fileOptions, REGISTRY_URL_DEFAULT } from './options.ts';
 import { openRegistry, type RegistryChoice, subjectAndVersion } from './registry.ts';
-
-export interface LoadedSchema {
-  /** The file, or `SUBJECT@VERSION`. */
-  readonly title: string;
-  readonly definition: SchemaDefinition;
-  readonly schema: ParsedSchema;
-}
 
 type Reference = InlineReference | SchemaReference;
 
@@ -66,13 +55,9 @@ export class SchemaSources {
     return isFile(text) ? this.file(text) : this.subject(text);
   }
 
-  async subject(text: string): Promise<LoadedSchema & { subject: string; version: number }> {
-    const { subject, version: choice } = subjectAndVersion(text);
-    const definition = await this.registry.version(subject, choice);
-    const { version } = definition;
-    const title = `${subject}@${version}`;
-    const schema = await naming(title, () => this.registry.parse(definition, { subject }));
-    return { title, definition, schema, subject, version };
+  subject(text: string): ReturnType<typeof registeredSchema> {
+    const { subject, version } = subjectAndVersion(text);
+    return registeredSchema(this.registry, subject, version);
   }
 
   async file(file: string, { isNew = false } = {}): Promise<LoadedSchema> {
@@ -218,18 +203,6 @@ export class SchemaSources {
 
 export function isFile(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === false;
-}
-
-/** Reports a `SchemaError` as a failure of the command, with the schema's title. */
-export async function naming<Result>(
-  title: string,
-  task: () => Result | Promise<Result>,
-): Promise<Result> {
-  try {
-    return await task();
-  } catch (error) {
-    throw error instanceof SchemaError ? new CommandFailure(`${title}: ${error.message}`) : error;
-  }
 }
 
 function typeOf(file: string, text: string, given: string | undefined): SchemaType {

@@ -1,4 +1,5 @@
 /** Brokers and a directory for tests of backups. */
+
 import assert from 'node:assert/strict';
 import { mkdtempDisposableSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,8 +8,9 @@ import { after, type TestContext } from 'node:test';
 import { startBroker } from '@odradek/broker';
 import { type Admin, Client, SpecialTime } from '@odradek/client';
 import { openObjectStore } from '@odradek/object-store';
-import { Archive } from '../backup/archive.ts';
-import type { Job } from '../backup/job.ts';
+import { type BackupJob, backupJob } from '@odradek/operations/backup';
+import type { ObjectStore } from '@odradek/world';
+import { operationContextOf } from '../operating/operate.ts';
 import { captured, run } from './stage.ts';
 
 // Removed last, since brokers write there until they stop.
@@ -91,28 +93,20 @@ export class Site {
   }
 
   /** `onChunk` runs before each chunk is stored or read, and gets their count so far. */
-  async job(url: string, onChunk: (count: number) => Promise<unknown>): Promise<Job> {
+  async job(url: string, onChunk: (count: number) => Promise<unknown>): Promise<BackupJob> {
     const store = await openObjectStore(url);
     let count = 0;
     const before = async (key: string) => key.endsWith('.batches') && onChunk(count++);
-    const archive = new Archive({
+    const observed: ObjectStore = {
       url,
       put: (key, body) => before(key).then(() => store.put(key, body)),
       get: (key) => before(key).then(() => store.get(key)),
       list: (prefix) => store.list(prefix),
       delete: (key) => store.delete(key),
       close: () => store.close(),
-    });
-    const { context } = captured();
-    const ask = { signal: context.signal, timeoutMs: 60_000 };
-    return {
-      admin: this.admin,
-      archive,
-      context,
-      ask,
-      without: new Set(),
-      isExcluded: () => false,
     };
+    const context = { ...operationContextOf(captured().context), admin: this.admin };
+    return backupJob(context, observed, { timeoutMs: 60_000 });
   }
 }
 

@@ -1,5 +1,5 @@
 /** Finds groups that would skip new records because a partition has become shorter. */
-import { type Admin, ClientError } from '@odradek/client';
+import { type Admin, ClientError, isBrokerError, PartialError } from '@odradek/client';
 import { describePatient, groupsAhead, runbooks } from '@odradek/monitoring';
 
 /** Returns the problems in words. Without `topics`, for all topics. */
@@ -17,9 +17,16 @@ export async function verifyGroupOffsets(
     return [[meaning, ...ahead, ...steps].join('\n  ')];
   } catch (error) {
     if (!(error instanceof ClientError) || signal.aborted) throw error;
-    const advice = error.message.includes('UNSTABLE_OFFSET_COMMIT')
+    const advice = isUnstable(error)
       ? '\n  A transaction with offsets is still open. Verify again once its transaction.timeout.ms has passed.'
       : '';
     return [`the offsets of groups were not checked: ${error.message}${advice}`];
   }
+}
+
+/** The client repeats the request, so the code may be the cause of a timeout. */
+function isUnstable(error: unknown): boolean {
+  if (error instanceof PartialError) return error.failures.values().some(isUnstable);
+  if (isBrokerError(error, 'UNSTABLE_OFFSET_COMMIT')) return true;
+  return error instanceof ClientError && isUnstable(error.cause);
 }

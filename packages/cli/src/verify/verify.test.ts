@@ -7,9 +7,9 @@ import { startBroker } from '@odradek/broker';
 import { Client } from '@odradek/client';
 import { BatchBuilder, ControlType, transactionMarkerBatch } from '@odradek/wire/records';
 import { eventually } from '@odradek/world/testing';
+import { compareReplicas } from '../../../operations/src/verify/compare-replicas.ts';
 import { run } from '../testing/stage.ts';
 import { ThreeNodes } from '../testing/three-nodes.ts';
-import { compareReplicas } from './compare-replicas.ts';
 
 test('the commands find a flipped bit, and nothing once its loss is accepted', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'odradek-verify-'));

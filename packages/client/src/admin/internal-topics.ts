@@ -1,8 +1,19 @@
-/** The replication of topics in which a service keeps its own state. */
+/** Declares and replicates the topics in which a service keeps its own state. */
 import type { Report } from '@odradek/world';
 import { ClientError, isBrokerError } from '../errors/errors.ts';
 import type { Admin } from './admin.ts';
 
+/** What a service may declare a topic to be. */
+export const serviceRoles = [
+  'schemas',
+  'connect-configs',
+  'connect-offsets',
+  'connect-status',
+] as const;
+export type ServiceRole = (typeof serviceRoles)[number];
+
+/** The cluster's setting with a list of `topic:role`. */
+export const DECLARED_ROLES = 'internal.topic.roles';
 const DECLARED_FACTORS = 'internal.topic.replication.factors';
 /** A service should also start while the cluster has no controller. */
 const TIMEOUT_MS = 3000;
@@ -12,6 +23,8 @@ interface InternalTopic {
   readonly name: string;
   /** -1 is the cluster's default. */
   readonly replicationFactor: number;
+  /** Lets the doctor, `apply --prune`, backups and the console tell the topic from a user's. */
+  readonly role?: ServiceRole;
 }
 
 /**
@@ -25,8 +38,14 @@ export async function prepareInternalTopic<Result>(
   create: (replicationFactor: number) => Promise<Result>,
   { report, signal }: { readonly report: Report; readonly signal: AbortSignal },
 ): Promise<Result> {
-  const { name, replicationFactor: factor } = topic;
-  const refusal = await declare(admin, topic, signal);
+  const { name, replicationFactor: factor, role } = topic;
+  const [refusal, roleRefusal] = await Promise.all([
+    declare(admin, DECLARED_FACTORS, { name, value: factor > 0 ? factor : undefined }, signal),
+    role && declare(admin, DECLARED_ROLES, { name, value: role }, signal),
+  ]);
+  // No warning, since that is usual with Apache Kafka, and the usual names are still recognized.
+  if (roleRefusal !== undefined)
+    report.debug('cannot declare the role of a topic', { topic: name, reason: roleRefusal });
   const { brokers } = await admin.describeCluster({ signal });
   for (let possible = Math.min(factor, brokers.length); ; possible -= 1) {
     try {
@@ -55,21 +74,22 @@ export async function prepareInternalTopic<Result>(
 /** Returns the reason if that fails. Apache Kafka refuses to append to a setting that it does not know. */
 async function declare(
   admin: Admin,
-  { name, replicationFactor }: InternalTopic,
+  setting: string,
+  { name, value }: { readonly name: string; readonly value: string | number | undefined },
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const how = { signal, timeoutMs: TIMEOUT_MS };
-  const change = (operation: 'append' | 'subtract', value: string) =>
+  const change = (operation: 'append' | 'subtract', entries: string) =>
     admin.alterConfigs(
-      [{ ...allBrokers, changes: [{ name: DECLARED_FACTORS, operation, value }] }],
+      [{ ...allBrokers, changes: [{ name: setting, operation, value: entries }] }],
       how,
     );
   try {
     const [described] = await admin.describeConfigs([allBrokers], how);
-    const list = described?.entries.find((each) => each.name === DECLARED_FACTORS)?.value ?? '';
+    const list = described?.entries.find((each) => each.name === setting)?.value ?? '';
     const declared = list.split(',').filter((each) => each.startsWith(`${name}:`));
-    const entry = `${name}:${replicationFactor}`;
-    if (replicationFactor > 0 && !declared.includes(entry)) await change('append', entry);
+    const entry = `${name}:${value}`;
+    if (value !== undefined && !declared.includes(entry)) await change('append', entry);
     const outdated = declared.filter((each) => each !== entry);
     if (outdated.length > 0) await change('subtract', outdated.join());
     return undefined;

@@ -1,6 +1,7 @@
 /** Creates topics that are missing, and checks that an existing one can hold a service's state. */
 import { type Clock, ConfigError } from '@odradek/world';
 import type { Admin } from '../admin/admin.ts';
+import type { ServiceRole } from '../admin/internal-topics.ts';
 import type { NewTopic } from '../admin/topics.ts';
 import { isBrokerError } from '../errors/errors.ts';
 
@@ -9,6 +10,8 @@ export interface TopicLayout {
   /** For a new topic. `single` if the order of all records matters, which is then checked. */
   readonly partitions: number | 'single';
   readonly replicationFactor: number;
+  /** Is declared in the cluster. */
+  readonly role?: ServiceRole;
   /** Further settings for a new topic. */
   readonly configs?: Readonly<Record<string, string>>;
 }

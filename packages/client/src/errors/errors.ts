@@ -126,10 +126,12 @@ export class UsageError extends ClientError {
 /** A record does not fit into a request. */
 export class RecordTooLargeError extends UsageError {
   readonly size: number;
+  readonly requestBytesMax: number;
 
   constructor(size: number, requestBytesMax: number) {
     super(`a record of ${size} bytes is above requestBytesMax of ${requestBytesMax}`);
     this.size = size;
+    this.requestBytesMax = requestBytesMax;
   }
 }
 

@@ -36,6 +36,7 @@ export async function openStores(parts: LogParts, signal: AbortSignal): Promise<
 export function topicOf(config: WorkerConfig, kind: Kind): TopicLayout {
   return {
     name: config[`${kind}.storage.topic`] ?? `${config['group.id']}-${suffixes[kind]}`,
+    role: `connect-${suffixes[kind]}`,
     partitions: kind === 'config' ? 'single' : config[`${kind}.storage.partitions`],
     replicationFactor: config[`${kind}.storage.replication.factor`],
   };

@@ -1,6 +1,5 @@
 /** What the console's routes have in common. */
 import { BrokerError, ClientError } from '@odradek/client';
-import { ResetProblem } from '@odradek/monitoring/reset';
 import { HttpError, routeFor } from '@odradek/rest';
 import type { Readers } from '../messages/readers.ts';
 import type { Mover } from '../moves/mover.ts';
@@ -20,7 +19,6 @@ export const route = routeFor<Parts>();
 
 /** Turns the errors of the client into answers. */
 export function explained(error: unknown): unknown {
-  if (error instanceof ResetProblem) return new HttpError(422, error.message);
   if (!(error instanceof ClientError)) return error;
   if (error instanceof BrokerError) return new HttpError(422, error.message);
   return new HttpError(error.isRetriable ? 503 : 422, `${error.message}\n${error.advice}`.trim());

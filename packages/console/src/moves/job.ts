@@ -2,11 +2,14 @@
  * Carries out a plan, ten partitions at a time. It has its own connections with the credentials of
  * the user who began it, so that it goes on, and removes its throttle, after that user has left.
  */
+
 import { Client, ClientError, type NodeClientOptions } from '@odradek/client';
 import type { BalanceMove } from '@odradek/machines/balance';
 import { keyOf } from '@odradek/monitoring/lag';
-import { cordon, execute, OutdatedPlan } from '@odradek/monitoring/moves';
-import { type Goal, planFor } from './plans.ts';
+import type { OperationEvent } from '@odradek/operations/context';
+import { DrainIncomplete, drainBrokers, moveReplicas } from '@odradek/operations/moves';
+import { nodeWorld } from '@odradek/world/node';
+import type { Goal } from './plans.ts';
 
 interface Order {
   readonly goal: Goal;
@@ -24,7 +27,6 @@ export interface JobProgress {
 }
 
 const NOTES_MAX = 10;
-const ROUNDS_MAX = 5;
 
 export class Job {
   readonly progress: JobProgress;
@@ -32,13 +34,16 @@ export class Job {
   readonly #order: Order;
   readonly #stopping = new AbortController();
   readonly #ended: Promise<void>;
-  #moves: readonly BalanceMove[] = [];
+  /** Those that are executed now. A drain may plan several times. */
+  #moves: readonly BalanceMove[];
+  #earlierCount = 0;
 
   constructor(connection: NodeClientOptions, order: Order) {
     const { goal, moves } = order;
     this.progress = { goal, state: 'Running', moveCount: moves.length, movedCount: 0, notes: [] };
     this.#client = new Client(connection);
     this.#order = order;
+    this.#moves = goal.type === 'drain' ? [] : moves;
     this.#ended = this.#run();
   }
 
@@ -49,9 +54,16 @@ export class Job {
   }
 
   async #run(): Promise<void> {
-    const { goal, moves } = this.#order;
+    const { goal, moves, bytesPerSecond } = this.#order;
+    const context = {
+      admin: this.#client.admin(),
+      world: nodeWorld(),
+      signal: this.#stopping.signal,
+      onEvent: (event: OperationEvent) => this.#show(event),
+    };
     try {
-      await (goal.type === 'drain' ? this.#drain(goal.broker) : this.#move(moves));
+      if (goal.type === 'drain') await drainBrokers(context, [goal.broker], { bytesPerSecond });
+      else await moveReplicas(context, moves, { bytesPerSecond });
       this.progress.state = 'Done';
     } catch (error) {
       const isStopped = this.#stopping.signal.aborted;
@@ -62,37 +74,26 @@ export class Job {
     await this.#client.close().catch((error: unknown) => this.#noteFailure(error));
   }
 
-  async #drain(broker: number): Promise<void> {
-    const admin = this.#client.admin();
-    const { signal } = this.#stopping;
-    // Only a running broker can change its own settings.
-    const { brokers } = await admin.describeCluster({ signal });
-    if (brokers.some(({ id }) => id === broker)) await cordon(admin, [broker], true);
-    // Until the controller has seen the cordon, it may add replicas.
-    for (let round = 0; round < ROUNDS_MAX; round++) {
-      const { moves, refusals } = await planFor(admin, this.#order.goal, signal);
-      if (refusals.length > 0) throw new ClientError(refusals.join('\n'));
-      if (moves.length === 0) return;
-      await this.#move(moves).catch((error: unknown) => {
-        if (!(error instanceof OutdatedPlan)) throw error;
-        this.#note('Partitions have changed meanwhile, so the rest is planned again.');
-      });
-    }
-    throw new ClientError(`Broker ${broker} keeps getting replicas. Drain it again.`);
-  }
-
-  #move(moves: readonly BalanceMove[]): Promise<void> {
+  #show(event: OperationEvent): void {
     const { progress } = this;
-    const earlierCount = progress.movedCount;
-    progress.moveCount = earlierCount + moves.length;
-    this.#moves = moves;
-    return execute(this.#client.admin(), moves, {
-      bytesPerSecond: this.#order.bytesPerSecond,
-      signal: this.#stopping.signal,
-      moved: (count) => (progress.movedCount = earlierCount + count),
-      waits: (reason) => this.#note(reason),
-      warn: (text) => this.#note(text),
-    });
+    switch (event.type) {
+      case 'moves-planned':
+        this.#moves = event.moves;
+        this.#earlierCount = progress.movedCount;
+        progress.moveCount = progress.movedCount + event.moves.length;
+        return;
+      case 'moved':
+        progress.movedCount = this.#earlierCount + event.count;
+        return;
+      case 'plan-outdated':
+        return this.#note('Partitions have changed meanwhile, so the rest is planned again.');
+      case 'waiting':
+        return this.#note(event.reason);
+      case 'warning':
+        return this.#note(event.message);
+      default:
+        return;
+    }
   }
 
   async #cancel(): Promise<void> {
@@ -106,7 +107,9 @@ export class Job {
   }
 
   #noteFailure(error: unknown): void {
-    this.#note(error instanceof ClientError ? error.message : String(error));
+    const causes = error instanceof DrainIncomplete ? error.causes : [];
+    const message = error instanceof ClientError ? error.message : String(error);
+    this.#note([message, ...causes].join('\n'));
   }
 
   #note(text: string): void {

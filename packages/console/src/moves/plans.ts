@@ -1,15 +1,15 @@
 /** Turns what a user wants into moves. */
-import type { Admin } from '@odradek/client';
+import type { TopicPartition } from '@odradek/client';
 import { type BalanceMove, type BalanceView, planBalance } from '@odradek/machines/balance';
-import { describeInternalTopics } from '@odradek/monitoring';
-import { look } from '@odradek/monitoring/balance';
 import { keyOf } from '@odradek/monitoring/lag';
+import { type ClusterContext, isOperationError } from '@odradek/operations/context';
 import {
+  describePlacement,
   lackOfRoom,
-  planDrain,
+  previewDrain,
   ROOM_ADVICE,
   untilMetadataIsCurrent,
-} from '@odradek/monitoring/moves';
+} from '@odradek/operations/moves';
 
 export type Goal =
   | { readonly type: 'balance' }
@@ -29,34 +29,32 @@ interface Plan {
 
 export const BALANCE_MOVES_MAX = 100;
 
-export async function planFor(admin: Admin, goal: Goal, signal: AbortSignal): Promise<Plan> {
-  await untilMetadataIsCurrent(admin, signal);
-  const leaving = new Set(goal.type === 'drain' ? [goal.broker] : []);
-  const view = await look(admin, { leaving, signal });
+export async function planFor(context: ClusterContext, goal: Goal): Promise<Plan> {
+  const { admin, signal } = context;
+  await untilMetadataIsCurrent(context);
+  if (goal.type === 'drain') return drain(context, goal.broker);
+  const view = await describePlacement(admin, { leaving: new Set(), signal });
   const moving = view.partitions.find(({ isMoving }) => isMoving);
-  if (moving !== undefined)
-    return refused(`${keyOf(moving)} is being moved already. Wait until that is done.`);
-  switch (goal.type) {
-    case 'balance':
-      return { moves: planBalance(view, { movesMax: BALANCE_MOVES_MAX }).moves, refusals: [] };
-    case 'drain':
-      return drain(view, goal.broker, await describeInternalTopics(admin, { signal }));
-    case 'partition':
-      return moveOne(view, goal);
+  if (moving !== undefined) return refusedFor(moving);
+  if (goal.type === 'partition') return moveOne(view, goal);
+  return { moves: planBalance(view, { movesMax: BALANCE_MOVES_MAX }).moves, refusals: [] };
+}
+
+async function drain(context: ClusterContext, broker: number): Promise<Plan> {
+  const [moving] = await context.admin.listReassignments({ signal: context.signal });
+  if (moving !== undefined) return refusedFor(moving);
+  try {
+    const { moves, advice } = await previewDrain(context, [broker]);
+    return { moves, refusals: advice };
+  } catch (error) {
+    if (isOperationError(error, 'not-found')) return refused(`There is no broker ${broker}.`);
+    if (!isOperationError(error, 'moves.no-destination')) throw error;
+    return refused('No broker would be left to take the replicas. Start another broker first.');
   }
 }
 
-function drain(view: BalanceView, broker: number, internal: ReadonlyMap<string, unknown>): Plan {
-  if (view.brokers.every(({ id }) => id !== broker))
-    return refused(`There is no broker ${broker}.`);
-  if (view.brokers.every(({ standing }) => standing !== 'open'))
-    return refused('No broker would be left to take the replicas. Start another broker first.');
-  const { moves, advice } = planDrain(view, { leaving: new Set([broker]), internal });
-  if (moves.every(({ before, after }) => after.length >= before.length))
-    return { moves, refusals: advice };
-  return refused(
-    `Internal topics would lose a replica. Add a broker, or run \`odradek cluster drain --broker ${broker}\`, which first verifies the replicas that stay.`,
-  );
+function refusedFor(moving: TopicPartition): Plan {
+  return refused(`${keyOf(moving)} is being moved already. Wait until that is done.`);
 }
 
 function moveOne(view: BalanceView, goal: Extract<Goal, { type: 'partition' }>): Plan {

@@ -1,7 +1,7 @@
 /** Groups of all kinds, and transactions. */
 import type { Admin, GroupDescription } from '@odradek/client';
 import { committedOffsets, keyOf, lagRows } from '@odradek/monitoring/lag';
-import { partitionsOf, planReset } from '@odradek/monitoring/reset';
+import { partitionsOf, planReset } from '@odradek/operations/offsets';
 import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { askForEach } from '../figures/batches.ts';

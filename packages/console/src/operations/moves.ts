@@ -3,8 +3,10 @@
 import type { Admin } from '@odradek/client';
 import { planBalance } from '@odradek/machines/balance';
 import { keyOf } from '@odradek/monitoring/lag';
-import { cordon } from '@odradek/monitoring/moves';
+import type { ClusterContext } from '@odradek/operations/context';
+import { cordon } from '@odradek/operations/moves';
 import { HttpError } from '@odradek/rest';
+import { nodeWorld } from '@odradek/world/node';
 import * as z from 'zod/mini';
 import { briefly, ifUnavailable, sumOf } from '../figures/partial.ts';
 import { BALANCE_MOVES_MAX, planFor } from '../moves/plans.ts';
@@ -41,7 +43,7 @@ export const moveOperations = {
   }),
 
   previewMoves: query({ goal }, async ({ goal }, { slowAdmin, signal, options }) => {
-    const { moves, refusals } = await planFor(slowAdmin, goal, signal);
+    const { moves, refusals } = await planFor(contextOf(slowAdmin, signal), goal);
     const bytes = sumOf(moves, (move) => (move.type === 'replica' ? move.bytes : 0)) ?? 0;
     return { moveCount: moves.length, bytes, refusals: connectedTexts(refusals, options) };
   }),
@@ -50,7 +52,7 @@ export const moveOperations = {
     { goal, bytesPerSecond: z.optional(z.int().check(z.minimum(1))) },
     async ({ goal, bytesPerSecond }, { admin, slowAdmin, signal, mover, options, user }) => {
       await demandAlter(admin, 'Moving partitions');
-      const { moves, refusals } = await planFor(slowAdmin, goal, signal);
+      const { moves, refusals } = await planFor(contextOf(slowAdmin, signal), goal);
       if (goal.type === 'partition') await demandSameTopic(admin, goal.topic, goal.topicId);
       if (refusals.length > 0)
         throw new HttpError(409, connectedTexts(refusals, options).join('\n'));
@@ -77,6 +79,11 @@ export const moveOperations = {
     return { job, ...pageOf(await withProgress(admin, ongoing), input, keyOf) };
   }),
 };
+
+/** Planning has no events. */
+function contextOf(admin: Admin, signal: AbortSignal): ClusterContext {
+  return { admin, world: nodeWorld(), signal, onEvent: () => undefined };
+}
 
 async function withProgress(admin: Admin, partitions: Ongoing) {
   const brokers = new Set(partitions.flatMap(({ replicas }) => replicas));

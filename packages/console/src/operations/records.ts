@@ -1,6 +1,6 @@
 /** Sends records, and consumes them for the tour. */
 import { SpecialTime } from '@odradek/client';
-import { partitionsOf } from '@odradek/monitoring/reset';
+import { partitionsOf } from '@odradek/operations/offsets';
 import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { content, encodeRecord, registryOf } from '../messages/encoder.ts';

@@ -98,6 +98,17 @@ test('a drain empties a broker, which then takes no replicas until they are allo
   assert.equal(await refusalsOf(3), '');
 });
 
+test('a drain removes the replicas of internal topics for which no broker is left', async () => {
+  await using cluster = await threeBrokers();
+  const { session, admin } = cluster;
+  await admin.createTopics([{ name: '_schemas', assignments: [[1, 2, 3]] }]);
+  await operations.startMoves.run({ goal: { type: 'drain', broker: 3 } }, session);
+  await until('the end of the drain', () => !session.mover.isRunning);
+  assert.deepEqual([session.mover.progress?.state, session.mover.progress?.notes], ['Done', []]);
+  const [described] = await admin.describeTopics(['_schemas']);
+  assert.deepEqual(described?.partitions[0]?.replicas, [1, 2]);
+});
+
 test('a slow move shows its progress, and a stop undoes it with its throttle', async () => {
   await using cluster = await threeBrokers();
   const { session, admin } = cluster;

@@ -2,7 +2,7 @@
 
 import { isBrokerError, PartialError, SpecialTime } from '@odradek/client';
 import { keyOf } from '@odradek/monitoring/lag';
-import { partitionsOf } from '@odradek/monitoring/reset';
+import { partitionsOf } from '@odradek/operations/offsets';
 import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { isUnknown } from '../figures/groups.ts';
@@ -57,7 +57,7 @@ export const topicOperations = {
       id: described[0]?.id === NO_TOPIC_ID ? undefined : described[0]?.id,
       operations: described[0]?.operations,
       isMasked: Mask.of(topic, session.options.maskedFields) !== undefined,
-      loss: lossOf(topic),
+      loss: lossOf(topic, (await session.roles.get()).roleOf(topic)),
       chart: chartOf(session.history, [keys.topicEnd(topic)], readings.produced, atMs),
       partitions: pageOf(partitions, { page, sort: sort || 'partition' }, keyOf),
     };

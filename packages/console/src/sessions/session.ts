@@ -2,15 +2,17 @@
  * One user's connection to the cluster. It has that user's credentials, so the cluster itself
  * decides what the user sees and may do. Only the history and the progress of moves are shared.
  */
+
 import { type Admin, Client, type NodeClientOptions, type SaslSettings } from '@odradek/client';
 import { RegistryClient } from '@odradek/client/schema-registry';
 import { type Diagnosis, diagnose, GroupWatch } from '@odradek/monitoring';
-import { look } from '@odradek/monitoring/balance';
+import { describePlacement } from '@odradek/operations/moves';
+import { describeTopicRoles, TopicRoles } from '@odradek/operations/topics';
 import type { Login } from '@odradek/rest';
 import { probeBrokers } from '../figures/brokers.ts';
 import { describeDisks } from '../figures/disks.ts';
 import { measureGroups } from '../figures/groups.ts';
-import { briefly } from '../figures/partial.ts';
+import { briefly, ifUnavailable } from '../figures/partial.ts';
 import { measureSizes, measureTopics } from '../figures/topics.ts';
 import type { History } from '../history/history.ts';
 import type { Mover } from '../moves/mover.ts';
@@ -64,9 +66,15 @@ export class Session {
   readonly groups = new Cached(async () =>
     (await this.admin.listGroups(briefly)).toSorted((a, b) => a.id.localeCompare(b.id)),
   );
+  /** A topic's page must also open while a broker does not respond. */
+  readonly roles = new Cached(
+    async () =>
+      (await describeTopicRoles(this.admin, briefly).catch(ifUnavailable)) ??
+      new TopicRoles({ topics: await this.topics.get(), settings: {} }),
+  );
   readonly diagnosis = new Cached(() => this.#diagnose());
   readonly placement = new Cached(() =>
-    look(this.slowAdmin, { leaving: new Set(), signal: this.signal }),
+    describePlacement(this.slowAdmin, { leaving: new Set(), signal: this.signal }),
   );
   readonly brokers = new Cached(() => probeBrokers(this.admin));
   readonly disks = new Cached(async () => describeDisks(this.admin, await this.brokers.refresh()));
@@ -111,6 +119,7 @@ export class Session {
     const { topics, groups, diagnosis, placement, disks, sizes, allTopics, allGroups } = this;
     for (const each of [topics, groups, diagnosis, placement, disks, sizes, allTopics, allGroups])
       each.clear();
+    this.roles.clear();
   }
 
   async #diagnose(): Promise<Diagnosis> {

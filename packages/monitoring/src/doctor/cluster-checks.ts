@@ -1,7 +1,9 @@
 /** Checks of brokers, replicas, disks and the quorum. */
+
 import { type Admin, ClientError, type TopicPartition } from '@odradek/client';
+import { minInSyncOf } from '@odradek/operations/topics';
 import { type Affected, nameOf, type Patient, respondingIds, type Symptoms } from './check.ts';
-import { absentVoters, awaitedVoters, minInSyncOf, stoppedBrokersOf } from './health.ts';
+import { absentVoters, awaitedVoters, stoppedBrokersOf } from './health.ts';
 
 /** The largest batch that a topic takes by default. */
 const BATCH_BYTES = 1024 * 1024;

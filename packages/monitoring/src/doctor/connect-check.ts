@@ -2,9 +2,11 @@
  * Checks connectors by Connect's status topic, which workers of Java's write too. That needs no address
  * of a worker, and works when they are all down.
  */
-import { ClientError, type GroupListing } from '@odradek/client';
+
+import { ClientError } from '@odradek/client';
+import { describeTopicRoles } from '@odradek/operations/topics';
 import { batchLastOffset, batchPositions, readRecords } from '@odradek/wire/records';
-import { some } from '../moves/some.ts';
+import { some } from '@odradek/world/text';
 import {
   type Affected,
   EARLIEST,
@@ -34,18 +36,17 @@ interface JobStatus {
 
 const BYTES_MAX = 64 << 20;
 const TRACE_LENGTH_MAX = 300;
-const usualName = /connect.*[-_.]status(es)?$/i;
 
 /** `idleGroups` belong to sinks of which no progress is expected. */
 export async function checkConnect(
   patient: Patient,
 ): Promise<{ readonly symptoms: Symptoms; readonly idleGroups: ReadonlySet<string> }> {
   const groups = (await patient.groups()).filter(({ protocolType }) => protocolType === 'connect');
-  const topics = statusTopicsOf(patient, groups);
+  const topics = await statusTopicsOf(patient);
   const running = groups.filter(({ state }) => state !== 'Empty');
   if (topics.length === 0 && running.length > 0)
     throw new ClientError(
-      `no status topic of the workers of ${running[0]?.id} is visible: it needs Read, and a name such as ${running[0]?.id}-status`,
+      `no status topic of the workers of ${running[0]?.id} is visible: it needs Read, and a name such as ${running[0]?.id}-status or an entry in internal.topic.roles`,
     );
   const served: JobStatus[] = [];
   const unserved: JobStatus[] = [];
@@ -114,11 +115,10 @@ function connectorsOf(jobs: readonly JobStatus[]): string {
   return some([...new Set(jobs.map(({ connector }) => connector))]);
 }
 
-function statusTopicsOf({ partitions }: Patient, groups: readonly GroupListing[]): string[] {
-  const own = new Set(groups.map(({ id }) => `${id}-status`));
-  return [...new Set(partitions.map(({ topic }) => topic))].filter(
-    (topic) => own.has(topic) || usualName.test(topic),
-  );
+async function statusTopicsOf({ admin, how, partitions }: Patient): Promise<string[]> {
+  const roles = await describeTopicRoles(admin, how);
+  const topics = new Set(partitions.map(({ topic }) => topic));
+  return [...topics].filter((topic) => roles.roleOf(topic) === 'connect-status');
 }
 
 async function statusesIn(patient: Patient, name: string): Promise<JobStatus[]> {

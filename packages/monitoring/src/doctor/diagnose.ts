@@ -1,7 +1,7 @@
 /** Asks a cluster how it is. It only reads, and works with any Kafka cluster. */
 
 import { type Admin, ClientError, isBrokerError } from '@odradek/client';
-import { some } from '../moves/some.ts';
+import { some } from '@odradek/world/text';
 import { gaugesOf, type Patient, type Symptoms } from './check.ts';
 import { checkBrokers, checkDisks, checkQuorum, checkReplicas } from './cluster-checks.ts';
 import { checkConnect } from './connect-check.ts';

@@ -1,8 +1,8 @@
 /** Checks whether groups have missed records, have members, and make progress. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GroupDescription, GroupListing } from '@odradek/client';
-import { BACKUP_GROUP } from '@odradek/wire/backup-mark';
-import { some } from '../moves/some.ts';
+import { BACKUP_GROUP, RESTORE_GROUP } from '@odradek/wire/backup-mark';
+import { some } from '@odradek/world/text';
 import {
   type Affected,
   EARLIEST,
@@ -23,7 +23,7 @@ import {
 } from './group-offsets.ts';
 import { checkProgress, remarkOnHeld, remarkOnUnread } from './group-progress.ts';
 import { type GroupWatch, hasRecords } from './group-watch.ts';
-import { checkRestore, RESTORE_GROUP } from './restore-check.ts';
+import { checkRestore } from './restore-check.ts';
 
 /** `idleSinks` are the groups of connectors that are paused, or have a finding of their own. */
 export async function checkGroups(

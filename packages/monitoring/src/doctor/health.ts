@@ -1,6 +1,6 @@
 /** Judgements that the doctor shares with `odradek cluster status`. */
 import { type Admin, isBrokerError, type QuorumDescription, TimeoutError } from '@odradek/client';
-import { describeInternalTopics } from '../internal-topics.ts';
+import { describeInternalTopics } from '@odradek/operations/topics';
 import type { Patient } from './check.ts';
 
 /** Voters fetch twice a second. */
@@ -126,19 +126,4 @@ export function stoppedBrokersOf({
 }: Pick<Patient, 'brokers' | 'partitions'>): number[] {
   const holding = new Set(partitions.flatMap(({ replicas }) => replicas));
   return [...holding.difference(new Set(brokers.map(({ id }) => id)))].sort((a, b) => a - b);
-}
-
-/** `min.insync.replicas` by topic. */
-export async function minInSyncOf(
-  admin: Admin,
-  topics: readonly string[],
-  how: Partial<Patient['how']>,
-): Promise<ReadonlyMap<string, number>> {
-  if (topics.length === 0) return new Map();
-  const resources = Array.from(new Set(topics), (name) => ({ type: 'topic', name }) as const);
-  const described = await admin.describeConfigs(resources, {
-    ...how,
-    keys: ['min.insync.replicas'],
-  });
-  return new Map(described.map(({ name, entries }) => [name, Number(entries[0]?.value ?? 1)]));
 }

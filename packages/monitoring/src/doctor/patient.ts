@@ -6,6 +6,7 @@ import {
   ClientError,
   type ClusterDescription,
   type GroupListing,
+  isBrokerError,
   TimeoutError,
   UnsupportedError,
 } from '@odradek/client';
@@ -129,7 +130,7 @@ async function isAnother(admin: Admin, id: number, how: Patient['how']): Promise
   const answer = await admin
     .describeConfigs([{ type: 'broker', name: String(id) }], { ...how, keys: ['node.id'] })
     .catch(ifClientError);
-  return answer instanceof ClientError && answer.message.includes('Unexpected broker id');
+  return isBrokerError(answer, 'INVALID_REQUEST');
 }
 
 function deadline(parent: AbortSignal | undefined, ms: number, message: string): AbortSignal {

@@ -6,7 +6,7 @@ import {
   type Shortage,
   shortageInWords,
 } from '@odradek/machines/balance';
-import { look } from '../balance.ts';
+import { describePlacement } from '@odradek/operations/moves';
 import { type Patient, respondingIds, type Symptoms } from './check.ts';
 import { stoppedBrokersOf } from './health.ts';
 
@@ -26,7 +26,7 @@ export async function checkRoom(patient: Patient): Promise<Symptoms | undefined>
     if (disks.every((each) => each.usableBytes >= each.totalBytes * AMPLE_SHARE)) return {};
   }
   const signal = how.signal ?? AbortSignal.timeout(how.timeoutMs * 2);
-  const view = await look(admin, { leaving: new Set(stopped), signal });
+  const view = await describePlacement(admin, { leaving: new Set(stopped), signal });
   if (stopped.length === 0) return { remarks: remarksOn(view) };
   return { NoRoomForReplicas: planEvacuation(view).shortages.map(shortageInWords) };
 }

@@ -49,7 +49,7 @@ export class SchemaStore {
     this.#stopped = signal;
     this.topic = new CompactedTopic(
       client,
-      { name, partitions: 'single', replicationFactor, configs },
+      { name, role: 'schemas', partitions: 'single', replicationFactor, configs },
       { clock, report, signal, contents: 'schemas', isolation: 'read_uncommitted', timeoutMs },
     );
   }

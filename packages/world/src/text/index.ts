@@ -16,4 +16,5 @@ export {
 } from './properties.ts';
 export { isSecretSetting } from './secret-setting.ts';
 export { shellWord } from './shell-word.ts';
+export { some } from './some.ts';
 export { asUtf8, lineAsUtf8 } from './utf8-stream.ts';

@@ -6,7 +6,7 @@
 import { boolean, list, long, string } from '@odradek/world/settings';
 import { atLeast } from '@odradek/world/settings/validators';
 import { processCount } from '../process-count.ts';
-import { topicFactors } from '../validators.ts';
+import { topicFactors, topicRoles } from '../validators.ts';
 import { auditConfigs } from './audit.ts';
 import { integrityConfigs } from './integrity.ts';
 import { metricsConfigs } from './metrics.ts';
@@ -121,6 +121,15 @@ export const ownConfigs = {
     documentation:
       'Further internal topics, which get their replicas as brokers join. Schema registries and ' +
       'Connect workers add their own topics when they start.',
+  }),
+  'internal.topic.roles': list([], 'LOW', {
+    internal: true,
+    update: 'cluster-wide',
+    valid: topicRoles,
+    documentation:
+      'The topics of services, which the doctor, apply, backups and the console treat differently from ' +
+      "users' topics. The roles are schemas, connect-configs, connect-offsets and connect-status. " +
+      'Schema registries and Connect workers add their own topics when they start.',
   }),
   'auto.replica.rebalance.under.way': string('', 'LOW', {
     internal: true,

@@ -1,5 +1,7 @@
 /** The `acls` of a resource file. An item means what the same options of `acls add` mean. */
+
 import { type AclEntry, aclWords } from '@odradek/client';
+import { aclText } from '@odradek/operations/apply';
 import { entriesOf } from '../../access/acls.ts';
 import type { Fields } from './fields.ts';
 import type { Acl } from './resources.ts';
@@ -23,14 +25,6 @@ export function readAcls(document: Fields): Acl[] {
     const place = fields.place();
     return entriesIn(fields).map((entry) => ({ name: aclText(entry), place, entry }));
   });
-}
-
-/** Equal for equal entries only. */
-export function aclText(entry: AclEntry): string {
-  const { permission, principal, host, operation, resourceType, resourceName } = entry;
-  const from = host === '*' ? '' : ` from ${host}`;
-  const prefixed = entry.patternType === 'prefixed' ? 'prefixed ' : '';
-  return `${permission} ${principal}${from} ${operation} on ${prefixed}${resourceType} ${resourceName}`;
 }
 
 function entriesIn(fields: Fields): AclEntry[] {

@@ -1,11 +1,10 @@
 /** The `quotas` of a resource file. They are checked here, since the client cannot only validate them. */
+
 import { isIP } from 'node:net';
-import type { QuotaEntity, QuotaEntityType } from '@odradek/client';
+import type { QuotaEntityType } from '@odradek/client';
+import { DEFAULT_ENTITY, entityText } from '@odradek/operations/apply';
 import type { Fields } from './fields.ts';
 import type { Quota } from './resources.ts';
-
-/** As Kafka's tools print it. */
-export const DEFAULT_ENTITY = '<default>';
 
 const entityKeys = [
   ['user', 'user'],
@@ -34,15 +33,6 @@ export function readQuotas(document: Fields): Quota[] {
     const values = Object.fromEntries(configs.keys.map((key) => [key, limitOf(configs, key) ?? 0]));
     return { name: entityText(entity), place: fields.place(), entity, values };
   });
-}
-
-/** Equal for equal entities only. */
-export function entityText(entity: QuotaEntity): string {
-  return entityKeys
-    .flatMap(([, type]) =>
-      entity[type] === undefined ? [] : `${type} ${entity[type] ?? DEFAULT_ENTITY}`,
-    )
-    .join(', ');
 }
 
 function limitOf(configs: Fields, key: string): number | undefined {

@@ -1,6 +1,13 @@
 /** What resource files declare, and how each kind is written. */
+
 import { dirname, isAbsolute, join } from 'node:path';
-import type { AclEntry, QuotaEntity, ScramMechanismName } from '@odradek/client';
+import type {
+  AclResource,
+  ConnectorResource,
+  QuotaResource,
+  TopicResource,
+  UserResource,
+} from '@odradek/operations/apply';
 import {
   type CompatibilityLevel,
   compatibilityLevels,
@@ -8,7 +15,6 @@ import {
   schemaTypes,
 } from '@odradek/schemas';
 import { ITERATIONS_DEFAULT, mechanismOf, mechanisms } from '../../access/users.ts';
-import type { ConnectorConfig } from '../../connect/connector-files.ts';
 import { CommandFailure } from '../../process/failure.ts';
 import { readText } from '../../process/read-text.ts';
 import { isFile } from '../../schemas/schema-sources.ts';
@@ -21,26 +27,11 @@ export interface Declared {
   readonly place: string;
 }
 
-export interface Topic extends Declared {
-  readonly partitions: number | undefined;
-  readonly replicationFactor: number | undefined;
-  readonly configs: ReadonlyMap<string, { readonly value: string; readonly place: string }>;
-}
-
-export interface User extends Declared {
-  readonly password: string;
-  readonly mechanisms: readonly ScramMechanismName[];
-  readonly iterations: number;
-}
-
-export interface Acl extends Declared {
-  readonly entry: AclEntry;
-}
-
-export interface Quota extends Declared {
-  readonly entity: QuotaEntity;
-  readonly values: Readonly<Record<string, number>>;
-}
+type Topic = Declared & TopicResource;
+type User = Declared & UserResource;
+export type Acl = Declared & AclResource;
+export type Quota = Declared & QuotaResource;
+type Connector = Declared & ConnectorResource;
 
 export interface Schema extends Declared {
   /** The schema's file; for a schema within a resource file, that one. */
@@ -53,12 +44,6 @@ export interface Schema extends Declared {
   /** As for `--reference`. */
   readonly references: string[] | undefined;
   readonly protoPath: string[] | undefined;
-}
-
-export interface Connector extends Declared {
-  readonly config: ConnectorConfig;
-  /** The values of variables. */
-  readonly secrets: readonly string[];
 }
 
 export interface Resources {
@@ -87,12 +72,8 @@ export function readTopics(document: Fields): Topic[] {
       place: fields.place(),
       partitions: fields.integer('partitions', 1),
       replicationFactor: fields.integer('replicationFactor', 1, REPLICAS_MAX),
-      configs: new Map(
-        configs.keys.map((key) => [
-          key,
-          { value: configs.value(key) ?? '', place: configs.place(key) },
-        ]),
-      ),
+      configs: Object.fromEntries(configs.keys.map((key) => [key, configs.value(key) ?? ''])),
+      configPlaces: Object.fromEntries(configs.keys.map((key) => [key, configs.place(key)])),
     };
   });
 }

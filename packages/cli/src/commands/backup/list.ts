@@ -1,11 +1,11 @@
 /** Lists the backups in a store, or the topics of one. The exit status is 1 if a manifest is damaged. */
-import { type Archive, withArchive } from '../../backup/archive.ts';
-import { unlessDamaged } from '../../backup/job.ts';
-import { chunksOf, sizeOf } from '../../backup/manifest.ts';
+
+import { Archive, chunksOf, sizeOf, unlessDamaged } from '@odradek/operations/backup';
 import { command, outputOptions } from '../../command-line/command.ts';
+import { operationContextOf } from '../../operating/operate.ts';
 import type { Context } from '../../process/context.ts';
 import { bytesText, show } from '../../process/output.ts';
-import { urlOf } from './options.ts';
+import { urlOf, withStore } from './options.ts';
 
 export const backupList = command({
   name: 'backup list',
@@ -16,7 +16,8 @@ export const backupList = command({
   },
   examples: ['odradek backup list /mnt/backups'],
   run: ({ options: { id, json }, positionals, context }) =>
-    withArchive(urlOf('backup list', positionals), context, async (archive) => {
+    withStore(urlOf('backup list', positionals), async (store) => {
+      const archive = new Archive(operationContextOf(context), store);
       const ids = await archive.choose(id);
       if (id === undefined) return listBackups(archive, ids.toReversed(), context, json);
       const topics = (await archive.manifest(id)).topics.map((topic) => ({
@@ -44,9 +45,10 @@ async function listBackups(
   context: Context,
   json: boolean | undefined,
 ): Promise<number> {
+  const operation = operationContextOf(context);
   const backups = [];
   for (const id of ids) {
-    const manifest = await unlessDamaged({ context }, archive.manifest(id));
+    const manifest = await unlessDamaged(operation, archive.manifest(id));
     if (manifest === undefined) continue;
     const { timeMs, clusterId, topics, groups, omissions } = manifest;
     backups.push({

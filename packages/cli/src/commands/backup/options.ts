@@ -1,7 +1,14 @@
 /** What the commands for backups have in common. */
-import { withArchive } from '../../backup/archive.ts';
-import type { Job } from '../../backup/job.ts';
-import { chunksOf, type Manifest, parts, sizeOf } from '../../backup/manifest.ts';
+import { openObjectStore } from '@odradek/object-store';
+import {
+  type BackupJob,
+  backupJob,
+  chunksOf,
+  type Manifest,
+  backupParts as parts,
+  sizeOf,
+} from '@odradek/operations/backup';
+import { ConfigError, type ObjectStore, StoreError } from '@odradek/world';
 import {
   type OptionSpecs,
   oneOf,
@@ -9,8 +16,9 @@ import {
   wholeNumber,
 } from '../../command-line/arguments.ts';
 import { type ConnectionChoice, withClient } from '../../connecting/client.ts';
+import { operate } from '../../operating/operate.ts';
 import type { Context } from '../../process/context.ts';
-import { UsageMistake } from '../../process/failure.ts';
+import { CommandFailure, UsageMistake } from '../../process/failure.ts';
 import { bytesText } from '../../process/output.ts';
 
 export const jobOptions = {
@@ -46,22 +54,38 @@ export function withJob<Result>(
   url: string,
   options: ParsedOptions<typeof jobOptions> & ConnectionChoice,
   context: Context,
-  task: (job: Job) => Promise<Result>,
+  task: (job: BackupJob) => Promise<Result>,
 ): Promise<Result> {
-  const ask = {
-    signal: context.signal,
-    timeoutMs: wholeNumber('timeout', options.timeout ?? '300', 1) * 1000,
-  };
+  const timeoutMs = wholeNumber('timeout', options.timeout ?? '300', 1) * 1000;
   const named = (options.without ?? []).flatMap((each) => each.split(','));
   for (const part of named) oneOf('without', part, parts);
-  const without = new Set(parts.filter((part) => named.includes(part)));
+  const without = parts.filter((part) => named.includes(part));
   const patterns = (options.exclude ?? []).map(patternOf);
   const isExcluded = (topic: string): boolean => patterns.some((pattern) => pattern.test(topic));
-  return withArchive(url, context, (archive) =>
+  return withStore(url, (store) =>
     withClient(options, (client) =>
-      task({ admin: client.admin(), archive, context, ask, without, isExcluded }),
+      operate(client.admin(), context, (operation) =>
+        task(backupJob(operation, store, { timeoutMs, without, isExcluded })),
+      ),
     ),
   );
+}
+
+export async function withStore<Result>(
+  url: string,
+  task: (store: ObjectStore) => Promise<Result>,
+): Promise<Result> {
+  let store: ObjectStore | undefined;
+  try {
+    store = await openObjectStore(url);
+    return await task(store);
+  } catch (error) {
+    if (error instanceof StoreError || error instanceof ConfigError)
+      throw new CommandFailure(error.message);
+    throw error;
+  } finally {
+    store?.close();
+  }
 }
 
 export function contentsText({

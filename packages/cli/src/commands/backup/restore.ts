@@ -1,9 +1,6 @@
 /** Fills a running cluster from a backup: a new one wholly, or any with single topics. */
-import { DamagedBackup } from '../../backup/archive.ts';
-import { warn } from '../../backup/job.ts';
-import { checkRestore } from '../../backup/restoring/checks.ts';
-import { planRestore } from '../../backup/restoring/plan.ts';
-import { runRestore } from '../../backup/restoring/restore-run.ts';
+import { checkRestore, planRestore, runRestore } from '@odradek/operations/backup';
+import { isOperationError } from '@odradek/operations/context';
 import { keyValues, wholeNumber } from '../../command-line/arguments.ts';
 import { command, connectionOptions } from '../../command-line/command.ts';
 import { parseMoment } from '../../groups/times.ts';
@@ -76,17 +73,16 @@ export const restore = command({
       configs: keyValues('config', options.config ?? []),
     };
     return withJob(urlOf('restore', positionals), options, context, async (job) => {
-      const plan = await planRestore(job, choice);
-      const destination = await checkRestore(job, plan);
-      for (const warning of plan.warnings) warn(job, warning);
+      const plan = await checkRestore(job, await planRestore(job, choice));
+      for (const { message } of plan.warnings) context.printError(`warning: ${message}`);
       const upTo = new Date(Math.min(untilMs, plan.backup.timeMs)).toISOString();
       const summary = `from backup ${plan.backup.id}, up to ${upTo}: ${contentsText(plan)}`;
       if (options['dry-run'] === true) return context.print(`would restore ${summary}`);
       try {
-        await runRestore(job, plan, destination);
+        await runRestore(job, plan);
       } catch (error) {
         context.printError(
-          error instanceof DamagedBackup
+          isOperationError(error, 'backup.damaged')
             ? 'The restore is incomplete. Start no clients yet, and delete its topics before you take or restore another backup.'
             : 'The restore is incomplete. Start no clients yet: the same command continues it.',
         );

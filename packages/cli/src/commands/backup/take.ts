@@ -1,11 +1,8 @@
 /** Copies a running cluster to an object store. */
+
 import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
-import { warn } from '../../backup/job.ts';
-import { chunksOf, sizeOf } from '../../backup/manifest.ts';
-import { takeBackup } from '../../backup/taking/backup-run.ts';
-import { markBackup } from '../../backup/taking/mark.ts';
-import { prune } from '../../backup/taking/prune.ts';
+import { chunksOf, pruneBackups, sizeOf, takeBackup } from '@odradek/operations/backup';
 import { wholeNumber } from '../../command-line/arguments.ts';
 import { command, connectionOptions } from '../../command-line/command.ts';
 import { UsageMistake } from '../../process/failure.ts';
@@ -40,16 +37,15 @@ export const backup = command({
     const url = urlOf('backup', positionals);
     refuseTypo(url);
     return withJob(url, options, context, async (job) => {
-      const manifest = await takeBackup(job, { isFull: options.full === true });
-      const { id, topics, omissions } = manifest;
+      const manifest = await takeBackup(job, { isFull: options.full, ageMsMax });
+      const { id, topics } = manifest;
       const added = chunksOf(topics).filter(({ key }) => key.includes(id));
-      for (const omission of omissions) warn(job, `the backup lacks ${omission}`);
       context.print(
         `backup ${id}: ${contentsText(manifest)}, of which ${bytesText(sizeOf(added))} are new`,
       );
-      await markBackup(job, { timeMs: manifest.timeMs, ageMsMax });
       if (keep === undefined) return;
-      for (const deleted of await prune(job, keep, id)) context.print(`deleted backup ${deleted}`);
+      for (const deleted of await pruneBackups(job, keep, id))
+        context.print(`deleted backup ${deleted}`);
     });
   },
 });

@@ -2,13 +2,15 @@
  * Shows how evenly the load is distributed over brokers and their disks, and moves partitions with
  * --execute. With `auto.replica.rebalance.enable`, the active controller balances the brokers by itself.
  */
-import { planBalance } from '@odradek/broker';
-import type { Admin } from '@odradek/client';
-import { look } from '@odradek/monitoring/balance';
-import { execute, planDirectories } from '@odradek/monitoring/moves';
-import { moveBetweenDirectories } from '../../balance/directories.ts';
-import { withProgress } from '../../balance/progress.ts';
-import { refuseOngoing } from '../../balance/settled-view.ts';
+
+import {
+  describePlacement,
+  moveBetweenDirectories,
+  moveReplicas,
+  planBalance,
+  planDirectories,
+  refuseOngoing,
+} from '@odradek/operations/moves';
 import {
   directoryMovesTable,
   figuresTable,
@@ -18,7 +20,7 @@ import {
 } from '../../balance/show.ts';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
-import type { Context } from '../../process/context.ts';
+import { operate } from '../../operating/operate.ts';
 import { UsageMistake } from '../../process/failure.ts';
 
 const MOVES_MAX = 1000;
@@ -58,7 +60,8 @@ export const clusterBalance = command({
     const bytesPerSecond = throttleOf(options.throttle);
     await withClient(options, async (client) => {
       const admin = client.admin();
-      const lookNow = () => look(admin, { leaving: new Set(), signal: context.signal });
+      const lookNow = () =>
+        describePlacement(admin, { leaving: new Set(), signal: context.signal });
       const view = await lookNow();
       const plan = planBalance(view, { movesMax: MOVES_MAX });
       if (options['dry-run'] === true) return context.print(reassignmentJson(plan.moves));
@@ -80,28 +83,16 @@ export const clusterBalance = command({
       }
       if (options.execute !== true) return;
       refuseOngoing(view.partitions.filter(({ isMoving }) => isMoving));
-      await move(admin, plan.moves, bytesPerSecond, context);
-      // The moves between brokers have changed what the disks hold.
-      const rest = plan.moves.length > 0 ? planDirectories(await lookNow()).moves : directoryMoves;
-      await moveBetweenDirectories(admin, rest, bytesPerSecond, context);
+      await operate(admin, context, async (operation) => {
+        await moveReplicas(operation, plan.moves, { bytesPerSecond });
+        // The moves between brokers have changed what the disks hold.
+        const rest =
+          plan.moves.length > 0 ? planDirectories(await lookNow()).moves : directoryMoves;
+        await moveBetweenDirectories(operation, rest, { bytesPerSecond });
+      });
     });
   },
 });
-
-/** Executes a plan, and shows its progress. */
-export async function move(
-  admin: Admin,
-  moves: Parameters<typeof execute>[1],
-  bytesPerSecond: number | undefined,
-  context: Context,
-): Promise<void> {
-  const advice =
-    '`odradek reassign --list` shows them, and `odradek reassign --cancel` stops them.';
-  await withProgress(moves.length, context, advice, (progress) =>
-    execute(admin, moves, { bytesPerSecond, ...progress }),
-  );
-  if (moves.length > 0) context.printError(`${moves.length} partitions moved`);
-}
 
 export function throttleOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;

@@ -5,7 +5,7 @@
 
 import type { Admin } from '@odradek/client';
 import { describePatient } from '@odradek/monitoring';
-import { some } from '../../balance/show.ts';
+import { some } from '@odradek/world/text';
 import { wholeNumber } from '../../command-line/arguments.ts';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';

@@ -20,7 +20,7 @@ import {
   unusableDisks,
 } from '@odradek/monitoring';
 import { keyOf } from '@odradek/monitoring/lag';
-import { some } from '../../balance/show.ts';
+import { some } from '@odradek/world/text';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
 import { printable } from '../../doctor/findings-text.ts';

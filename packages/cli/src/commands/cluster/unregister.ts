@@ -1,7 +1,7 @@
 /** Removes a stopped and empty broker from the cluster's metadata. Spec: KIP-631. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Admin } from '@odradek/client';
-import { some } from '../../balance/show.ts';
+import { some } from '@odradek/world/text';
 import { wholeNumber } from '../../command-line/arguments.ts';
 import { command, connectionOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';

@@ -2,11 +2,12 @@
  * Reads the committed records of all replicas once, checks and compares them. The exit status is 1 if
  * a replica is damaged, differs, or could not be read, or if a group is beyond the end of a log.
  */
+import { Progress } from '@odradek/operations/context';
+import { verifyTopics } from '@odradek/operations/verify';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
+import { operationContextOf, progressText } from '../../operating/operate.ts';
 import { verifyGroupOffsets } from '../../verify/group-offsets.ts';
-import { Progress } from '../../verify/progress.ts';
-import { verifyTopics } from '../../verify/verify-topics.ts';
 
 export const clusterVerify = command({
   name: 'cluster verify',
@@ -20,9 +21,11 @@ export const clusterVerify = command({
       const names = positionals.length > 0 ? positionals : undefined;
       const topics = await admin.describeTopics(names, { signal });
       const groups = await verifyGroupOffsets(admin, names, signal);
-      const progress = new Progress(context, topics.flatMap(({ partitions }) => partitions).length);
+      const operation = { ...operationContextOf(context), admin };
+      const total = topics.flatMap(({ partitions }) => partitions).length;
+      const progress = new Progress(operation, total, 'checked');
       const problems: { partition: string; problem: string }[] = [];
-      for await (const { partition, text } of verifyTopics(topics, { admin, progress, signal })) {
+      for await (const { partition, text } of verifyTopics(operation, topics, progress)) {
         problems.push({ partition, problem: text });
         if (options.json !== true) context.print(`${partition}: ${text}`);
       }
@@ -34,7 +37,7 @@ export const clusterVerify = command({
       context.print(
         options.json === true
           ? JSON.stringify({ partitions, bytes, problems, groups }, null, 2)
-          : [`checked ${progress.text}: ${verdict}`, ...groups].join('\n'),
+          : [`checked ${progressText(progress)}: ${verdict}`, ...groups].join('\n'),
       );
       return problems.length + groups.length === 0 ? 0 : 1;
     }),

@@ -1,12 +1,12 @@
 /** Makes the connectors of a cluster what files say. */
 import { isDeepStrictEqual } from 'node:util';
-import { command } from '../../command-line/command.ts';
 import {
   currentConnectors,
   deleteConnector,
   putConnector,
   validatedDifference,
-} from '../../connect/connector-changes.ts';
+} from '@odradek/operations/apply';
+import { command } from '../../command-line/command.ts';
 import { readConnectors } from '../../connect/connector-files.ts';
 import { remoteOptions, remoteWorker } from '../../connect/remote.ts';
 import { UsageMistake } from '../../process/failure.ts';

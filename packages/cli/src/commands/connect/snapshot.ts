@@ -1,10 +1,12 @@
 /** Asks a source for change capture to read tables again, by an offset that its task looks at. */
+
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connectorPath } from '@odradek/connect/remote';
 import type { ConnectorStatus } from '@odradek/connect/worker';
+import type { AskWorker } from '@odradek/operations/apply';
 import { command } from '../../command-line/command.ts';
-import { type Ask, remoteOptions, remoteWorker, WorkerUnavailable } from '../../connect/remote.ts';
+import { remoteOptions, remoteWorker, WorkerUnavailable } from '../../connect/remote.ts';
 import { CommandFailure, UsageMistake } from '../../process/failure.ts';
 
 const RETRY_MS = 200;
@@ -50,7 +52,7 @@ export const connectSnapshot = command({
 });
 
 /** The task names the last request that it has taken up in its own offset. */
-async function request(ask: Ask, path: string, prefix: string, tables: readonly string[]) {
+async function request(ask: AskWorker, path: string, prefix: string, tables: readonly string[]) {
   const { offsets } = await ask<{ offsets: { partition: Fields; offset: Fields | null }[] }>(
     `GET ${path}/offsets`,
   );
@@ -80,7 +82,7 @@ async function request(ask: Ask, path: string, prefix: string, tables: readonly 
   });
 }
 
-async function untilStopped(ask: Ask, path: string): Promise<void> {
+async function untilStopped(ask: AskWorker, path: string): Promise<void> {
   for (let count = 0; count < RETRIES_MAX; count++) {
     const { connector, tasks } = await ask<ConnectorStatus>(`GET ${path}/status`);
     if (connector.state === 'STOPPED' && tasks.length === 0) return;
@@ -90,7 +92,7 @@ async function untilStopped(ask: Ask, path: string): Promise<void> {
 }
 
 /** Stopping a connector starts a rebalance. Only the first request fails at once. */
-function patiently(ask: Ask): Ask {
+function patiently(ask: AskWorker): AskWorker {
   let retriesLeft = 0;
   return async <Answer>(line: string, body?: unknown) => {
     for (;;) {

@@ -1,13 +1,15 @@
 /** Compares the tables that a source captures with the copies that a JDBC sink keeps. */
+
 import { statSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { inspect } from '@odradek/connect/inspection';
 import { connectorPath } from '@odradek/connect/remote';
 import { verifyCopies } from '@odradek/connectors/verify';
+import type { ConnectorConfig } from '@odradek/operations/apply';
 import { workerOptions } from '@odradek/server/standalone/worker';
 import { wholeNumber } from '../../command-line/arguments.ts';
 import { command, outputOptions } from '../../command-line/command.ts';
-import { type ConnectorConfig, readConnector } from '../../connect/connector-files.ts';
+import { readConnector } from '../../connect/connector-files.ts';
 import { explained, localOptions, workerSettingsOf } from '../../connect/local.ts';
 import { remoteOptions, remoteWorker, type WorkerChoice } from '../../connect/remote.ts';
 import { verdictOf, verificationText } from '../../connect/verification-text.ts';

@@ -1,9 +1,9 @@
 /** Deletes a group's committed offsets for topics. */
 
-import { partitionsOf, ResetProblem } from '@odradek/monitoring/reset';
+import { partitionsOf } from '@odradek/operations/offsets';
 import { command, connectionOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
-import { CommandFailure, UsageMistake } from '../../process/failure.ts';
+import { UsageMistake } from '../../process/failure.ts';
 
 export const groupsDeleteOffsets = command({
   name: 'groups delete-offsets',
@@ -25,11 +25,7 @@ export const groupsDeleteOffsets = command({
     if (topics.length === 0) throw new UsageMistake('which --topic?');
     await withClient(options, async (client) => {
       const admin = client.admin();
-      try {
-        await admin.deleteGroupOffsets(groupId, await partitionsOf(admin, topics));
-      } catch (error) {
-        throw error instanceof ResetProblem ? new CommandFailure(error.message) : error;
-      }
+      await admin.deleteGroupOffsets(groupId, await partitionsOf(admin, topics));
     });
   },
 });

@@ -1,6 +1,6 @@
 /** Changes the committed offsets of a group without members. */
 
-import { partitionsOf, planReset, ResetProblem, type ResetTarget } from '@odradek/monitoring/reset';
+import { partitionsOf, planReset, type ResetTarget } from '@odradek/operations/offsets';
 import { parseDuration } from '@odradek/world/text';
 import { wholeNumber } from '../../command-line/arguments.ts';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
@@ -52,28 +52,24 @@ export const groupsResetOffsets = command({
     }
     const { offsets, warnings } = await withClient(options, async (client) => {
       const admin = client.admin();
-      try {
-        const [group] = await admin.describeGroups([groupId], { skipMissing: true });
-        const hosts = new Set(group?.members.map(({ host }) => host));
-        if (options.execute === true && hosts.size > 0)
-          throw new CommandFailure(
-            `${groupId} has members, on ${[...hosts].join(', ')}. Stop them first. ` +
-              'One that was killed stays a member until its session times out, by default after 45 s.',
-          );
-        const partitions = all
-          ? await admin.listGroupOffsets(groupId)
-          : await partitionsOf(admin, options.topic ?? []);
-        const plan = await planReset(
-          admin,
-          groupId,
-          partitions.map(({ topic, partition }) => ({ topic, partition })),
-          target,
+      const [group] = await admin.describeGroups([groupId], { skipMissing: true });
+      const hosts = new Set(group?.members.map(({ host }) => host));
+      if (options.execute === true && hosts.size > 0)
+        throw new CommandFailure(
+          `${groupId} has members, on ${[...hosts].join(', ')}. Stop them first. ` +
+            'One that was killed stays a member until its session times out, by default after 45 s.',
         );
-        if (options.execute === true) await admin.alterGroupOffsets(groupId, plan.offsets);
-        return plan;
-      } catch (error) {
-        throw error instanceof ResetProblem ? new CommandFailure(error.message) : error;
-      }
+      const partitions = all
+        ? await admin.listGroupOffsets(groupId)
+        : await partitionsOf(admin, options.topic ?? []);
+      const plan = await planReset(
+        admin,
+        groupId,
+        partitions.map(({ topic, partition }) => ({ topic, partition })),
+        target,
+      );
+      if (options.execute === true) await admin.alterGroupOffsets(groupId, plan.offsets);
+      return plan;
     });
     for (const warning of warnings) context.printError(warning);
     show(context, options.json, offsets, {

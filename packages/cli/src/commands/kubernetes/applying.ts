@@ -2,8 +2,10 @@
  * Runs `odradek apply` once for each version of the chart's values and each cluster. A pod that Kubernetes only moves must
  * not run it again, since that would undo manual changes, and prune, at a time that nobody chose.
  */
-import { Patience } from '../../apply/patience.ts';
+
+import { deadlineIn, patiently } from '@odradek/operations/context';
 import { withClient } from '../../connecting/client.ts';
+import { operate } from '../../operating/operate.ts';
 import type { Context } from '../../process/context.ts';
 import { apply } from '../apply.ts';
 import { KubernetesApi } from './api.ts';
@@ -18,9 +20,15 @@ export async function applyOnce(words: readonly string[], context: Context): Pro
   const api = new KubernetesApi(spec.namespace);
   writeProfiles(spec, { isNode: false });
   const { clusterId } = await withClient({}, (client) =>
-    new Patience(WAIT_SECONDS, context).repeat(() =>
-      client.admin().describeCluster({ signal: context.signal }),
-    ),
+    operate(client.admin(), context, (operation) => {
+      const { admin, signal } = operation;
+      const deadline = deadlineIn(
+        operation,
+        WAIT_SECONDS * 1000,
+        `Gave up after ${WAIT_SECONDS} s.`,
+      );
+      return patiently(operation, deadline, () => admin.describeCluster({ signal }));
+    }),
   );
   const [name, version] = [`${spec.name}-apply`, `${variable('TEMPLATE_HASH')} ${clusterId}`];
   const { annotations } = (await api.get('configmaps', name)).metadata;

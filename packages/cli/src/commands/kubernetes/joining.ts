@@ -2,10 +2,12 @@
  * Makes a started node a full member of its cluster. Only then is its pod ready, so that a rolling update
  * and a disruption budget wait for it. It stays ready: a pod that lags later is caught by `safe-stop.ts`.
  */
+
 import { rmSync } from 'node:fs';
 import type { Admin } from '@odradek/client';
-import { cordon, untilMetadataIsCurrent } from '@odradek/monitoring/moves';
-import { some } from '../../balance/show.ts';
+import { cordon, untilMetadataIsCurrent } from '@odradek/operations/moves';
+import { nodeWorld } from '@odradek/world/node';
+import { some } from '@odradek/world/text';
 import { withClient } from '../../connecting/client.ts';
 import { replicasOf } from '../../maintenance/stop-verdict.ts';
 import { changeVoters } from '../../quorum/voter-change.ts';
@@ -75,7 +77,7 @@ async function laggingReplicas(
   admin: Admin,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  await untilMetadataIsCurrent(admin, signal);
+  await untilMetadataIsCurrent({ admin, world: nodeWorld(), signal });
   const lagging = (await replicasOf(admin, nodeId, signal)).filter(
     ({ leader, inSyncReplicas }) => leader >= 0 && !inSyncReplicas.includes(nodeId),
   );

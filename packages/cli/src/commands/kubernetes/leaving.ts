@@ -2,11 +2,13 @@
  * Takes the pods beyond `replicas` out of the cluster: drains their brokers, removes their voters, and
  * unregisters them. The last running pod of the StatefulSet goes first, and also acts for those that are down.
  */
+
 import type { Admin } from '@odradek/client';
+import { DrainIncomplete } from '@odradek/operations/moves';
 import { nodeWorld } from '@odradek/world/node';
 import type { Context } from '../../process/context.ts';
 import { CommandFailure } from '../../process/failure.ts';
-import { clusterDrain, DrainIncomplete } from '../cluster/drain.ts';
+import { clusterDrain } from '../cluster/drain.ts';
 import { clusterRemoveVoter } from '../cluster/remove-voter.ts';
 import { type Pod, podOfNode } from './cluster-spec.ts';
 import { NODE_PROFILE } from './profile.ts';

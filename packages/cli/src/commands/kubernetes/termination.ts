@@ -4,7 +4,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Admin } from '@odradek/client';
-import { some } from '../../balance/show.ts';
+import { some } from '@odradek/world/text';
 import { judgeStop } from '../../maintenance/stop-verdict.ts';
 import type { Context } from '../../process/context.ts';
 import { Interruption } from '../../process/interruption.ts';

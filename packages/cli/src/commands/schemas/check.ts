@@ -1,16 +1,18 @@
 /** Says whether a new version of a schema fits the earlier ones, in files or in a registry. */
-import { type CompatibilityLevel, compatibilityLevels } from '@odradek/schemas';
-import { command, outputOptions } from '../../command-line/command.ts';
-import { CommandFailure, UsageMistake } from '../../process/failure.ts';
+import { isOperationError } from '@odradek/operations/context';
 import {
   conflictsOf,
   conflictsText,
   type History,
   historyOf,
   LEVEL_DEFAULT,
-} from '../../schemas/conflicts.ts';
+  type LoadedSchema,
+} from '@odradek/operations/schemas';
+import { type CompatibilityLevel, compatibilityLevels } from '@odradek/schemas';
+import { command, outputOptions } from '../../command-line/command.ts';
+import { CommandFailure, UsageMistake } from '../../process/failure.ts';
 import { fileOptions, registryOptions } from '../../schemas/options.ts';
-import { type LoadedSchema, SchemaSources } from '../../schemas/schema-sources.ts';
+import { SchemaSources } from '../../schemas/schema-sources.ts';
 
 const HELP = 'odradek schemas check --help';
 
@@ -57,7 +59,7 @@ export const schemasCheck = command({
     const history: History =
       subject === undefined
         ? { earlier: files, level: given ?? LEVEL_DEFAULT }
-        : await historyOf(sources, subject, given);
+        : await historyOf(sources.registry, subject, given);
     const { earlier, level } = history;
     const conflicts = conflictsOf(
       next,
@@ -89,7 +91,8 @@ async function readAll(files: readonly string[], sources: SchemaSources): Promis
     try {
       schemas.push(await sources.file(file, { isNew: index === files.length - 1 }));
     } catch (error) {
-      if (!(error instanceof CommandFailure)) throw error;
+      if (!(error instanceof CommandFailure || isOperationError(error, 'invalid-schema')))
+        throw error;
       failures.push(error);
     }
   }

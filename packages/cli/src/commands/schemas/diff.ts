@@ -1,8 +1,8 @@
 /** Shows what has changed between two schemas, and whether each can read the other. */
+
+import { changedLines, conflictsOf, conflictsText } from '@odradek/operations/schemas';
 import { command } from '../../command-line/command.ts';
 import { CommandFailure, UsageMistake } from '../../process/failure.ts';
-import { changedLines } from '../../schemas/changed-lines.ts';
-import { conflictsOf, conflictsText } from '../../schemas/conflicts.ts';
 import { fileOptions, registryOptions } from '../../schemas/options.ts';
 import { SchemaSources } from '../../schemas/schema-sources.ts';
 

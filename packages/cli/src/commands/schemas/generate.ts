@@ -1,11 +1,13 @@
 /** Writes TypeScript types and typed serdes for subjects. */
+
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { naming } from '@odradek/operations/schemas';
 import { generateTypeScript, type TypedSubject } from '@odradek/schemas';
 import { command } from '../../command-line/command.ts';
 import { UsageMistake } from '../../process/failure.ts';
 import { registryOptions } from '../../schemas/options.ts';
-import { naming, SchemaSources } from '../../schemas/schema-sources.ts';
+import { SchemaSources } from '../../schemas/schema-sources.ts';
 
 export const schemasGenerate = command({
   name: 'schemas generate',

@@ -1,9 +1,9 @@
 /** Registers a file and the files that it imports. */
 import { RegistryError, type SchemaDefinition } from '@odradek/client/schema-registry';
+import { conflictsOf, conflictsText, historyOf } from '@odradek/operations/schemas';
 import { command, outputOptions } from '../../command-line/command.ts';
 import { CommandFailure, UsageMistake } from '../../process/failure.ts';
 import { readText } from '../../process/read-text.ts';
-import { conflictsOf, conflictsText, historyOf } from '../../schemas/conflicts.ts';
 import { fileOptions, registryOptions } from '../../schemas/options.ts';
 import { SchemaSources } from '../../schemas/schema-sources.ts';
 
@@ -53,13 +53,15 @@ export const schemasRegister = command({
       );
     } catch (error) {
       if (!(error instanceof RegistryError) || error.status !== 409) throw error;
-      if (next.definition.schemaType === 'JSON' && !error.message.includes(`subject "${subject}"`))
-        throw new CommandFailure(
-          error.message,
-          'If another file of that name has this subject, name a folder above both with --schema-root.',
-        );
-      const found = conflictsOf(next, await historyOf(sources, subject));
-      throw found.length === 0 ? error : new CommandFailure(conflictsText(found));
+      const found = conflictsOf(next, await historyOf(sources.registry, subject));
+      if (found.length > 0) throw new CommandFailure(conflictsText(found));
+      // The subject itself would take it, so an imported file is at fault.
+      const { schemaType, references = [] } = next.definition;
+      if (schemaType !== 'JSON' || references.length === 0) throw error;
+      throw new CommandFailure(
+        error.message,
+        'If another file of that name has this subject, name a folder above both with --schema-root.',
+      );
     }
   },
 });

@@ -1,8 +1,9 @@
 /** Prints a registered schema. */
+
+import { readableText } from '@odradek/operations/schemas';
 import { command, outputOptions } from '../../command-line/command.ts';
 import { UsageMistake } from '../../process/failure.ts';
 import { registryOptions } from '../../schemas/options.ts';
-import { readableText } from '../../schemas/readable.ts';
 import { openRegistry, subjectAndVersion } from '../../schemas/registry.ts';
 
 export const schemasShow = command({

@@ -1,13 +1,13 @@
 /** Adds partitions to topics, or changes their replication factor. `configs alter` changes their configs. */
 
-import { planReplicationFactor } from '../../balance/replication-factor.ts';
+import { moveReplicas, planReplicationFactor } from '@odradek/operations/moves';
 import { movesTable } from '../../balance/show.ts';
 import { wholeNumber } from '../../command-line/arguments.ts';
 import { command, connectionOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
+import { operate } from '../../operating/operate.ts';
 import { UsageMistake } from '../../process/failure.ts';
-import { verifyKeptReplicas } from '../../verify/kept-replicas.ts';
-import { executionOptions, move, throttleOf } from '../cluster/balance.ts';
+import { executionOptions, throttleOf } from '../cluster/balance.ts';
 import { someTopics, topicOption } from './topics.ts';
 
 export const topicsAlter = command({
@@ -36,14 +36,16 @@ export const topicsAlter = command({
         throw new UsageMistake('change --partitions and --replication-factor one after the other');
       const factor = wholeNumber('replication-factor', options['replication-factor'], 1);
       const bytesPerSecond = throttleOf(options.throttle);
-      return withClient(options, async (client) => {
-        const moves = await planReplicationFactor(client.admin(), names, factor, context);
-        if (moves.length === 0) return context.print(`the replication factor is ${factor} already`);
-        context.print(movesTable(moves));
-        if (options['validate-only'] === true) return;
-        await verifyKeptReplicas(client.admin(), moves, context);
-        await move(client.admin(), moves, bytesPerSecond, context);
-      });
+      return withClient(options, (client) =>
+        operate(client.admin(), context, async (operation) => {
+          const moves = await planReplicationFactor(operation, names, factor);
+          if (moves.length === 0)
+            return context.print(`the replication factor is ${factor} already`);
+          context.print(movesTable(moves));
+          if (options['validate-only'] === true) return;
+          await moveReplicas(operation, moves, { bytesPerSecond });
+        }),
+      );
     }
     if (options.partitions === undefined)
       throw new UsageMistake('no number of --partitions or --replication-factor given');

@@ -1,0 +1,24 @@
+/** `@odradek/operations/apply`: makes a cluster what is declared. */
+export { type ApplyOptions, type ApplyPlan, checkApply, planApply, runApply } from './apply.ts';
+export {
+  type AskWorker,
+  currentConnectors,
+  deleteConnector,
+  putConnector,
+  validatedDifference,
+} from './connector-changes.ts';
+export type { Obstacle, Step } from './plan.ts';
+export { type PruneScope, pruneKinds } from './pruning.ts';
+export {
+  type AclResource,
+  aclText,
+  type ConnectorConfig,
+  type ConnectorResource,
+  DEFAULT_ENTITY,
+  entityText,
+  type QuotaResource,
+  type Resources,
+  type SchemaResource,
+  type TopicResource,
+  type UserResource,
+} from './resources.ts';

@@ -1,0 +1,5 @@
+/** `@odradek/operations/schemas`: compares schemas with their registered versions. */
+export { changedLines } from './changed-lines.ts';
+export { conflictsOf, conflictsText, type History, historyOf, LEVEL_DEFAULT } from './conflicts.ts';
+export { type LoadedSchema, naming, registeredSchema } from './loading.ts';
+export { readableText } from './readable.ts';
