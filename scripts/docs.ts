@@ -19,6 +19,8 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
     (await import('./docs/application-loads.ts')).applicationLoadsChart(),
   'docs/connect/problems.md': async () =>
     (await import('./docs/connect-problems.ts')).connectProblemsPage(),
+  'docs/streams/version-rules.md': async () =>
+    (await import('./docs/streams-rules.ts')).streamsRulesPage(),
   'docs/reference/kips.md': async () => (await import('./docs/kips.ts')).kipsPage(),
   'docs/internals/layers.md': async () => (await import('./docs/layers.ts')).layersPage(),
   'docs/reference/metrics.md': async () => (await import('./docs/metrics.ts')).metricsPage(),

@@ -448,5 +448,5 @@ test('keys of another message of the same schema are refused', async () => {
     await using app = versionWith('Plate');
     await Promise.race([app.run(), until('it has counted', () => count > 0)]);
   }
-  await assert.rejects(versionWith('Tag').run(), /written as Plate. As Tag/);
+  await assert.rejects(versionWith('Tag').run(), /as Plate, and would be written as Tag/);
 });

@@ -67,7 +67,7 @@ export type {
 } from './runtime/local-state.ts';
 export type { Endpoint, RestoreProgress, StreamsOptions, StreamsState } from './runtime/options.ts';
 export { type DeployedApplication, describeDeployed } from './runtime/versions/deployed.ts';
-export type { StateChange } from './runtime/versions/verdicts.ts';
+export type { RuleFinding, StateChange } from './runtime/versions/state-change.ts';
 export type { FailedRecord, Store, StoreDefinition } from './stores/definition.ts';
 export type { KeyRange } from './stores/key-range.ts';
 export {

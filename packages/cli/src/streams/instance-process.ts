@@ -103,7 +103,7 @@ async function check(file: string, action: string, context: Context): Promise<vo
   context.print(action === 'check' ? text : JSON.stringify(changes, null, 2));
   if (changes.some(({ isRefused }) => isRefused))
     throw new CommandFailure(
-      'This version would not start. To start it anyway, list what is refused in the option acceptedLosses.',
+      'This version would not start. To start it anyway, list each refusal in the option acceptedLosses, as NAME:RULE.',
     );
   if (changes.some(({ outcome }) => outcome === 'missing'))
     throw new CommandFailure(

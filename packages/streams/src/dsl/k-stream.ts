@@ -85,6 +85,10 @@ export class KStream<Key, Value> {
     return this.#same(this.#add('KSTREAM-FILTER-', filtered(predicate, false), options, 'passes'));
   }
 
+  /**
+   * Replaces each value by the mapper's result. Keys stay, so unlike `map` it causes no repartition.
+   * The next operator that stores or writes the values needs a serde for them.
+   */
   mapValues<Result>(
     mapper: (value: Value, key: Key) => Result,
     options?: Named,
@@ -246,11 +250,20 @@ export class KStream<Key, Value> {
     return tableOf(this.#factory, this.parts, options);
   }
 
+  /** Groups the records by their keys, for an aggregation. It repartitions only if an earlier operator may have changed keys. */
   groupByKey(options: Grouped<Key, Value> = {}): KGroupedStream<Key, Value> {
     const { key = this.parts.key, value = this.parts.value, name } = options;
     return new KGroupedStream(this.#factory, { ...this.parts, key, value }, name);
   }
 
+  /**
+   * Groups the records by the key that the selector returns, for an aggregation. They go through a
+   * repartition topic, which needs the serde `key` and is named after `name`. A record whose new key is
+   * null is dropped. If the key is right already, `groupByKey` avoids that topic.
+   *
+   * @example
+   * orders.groupBy((order) => order.country, { key: serdes.string }).count({ store: 'by-country' });
+   */
   groupBy<NewKey>(
     selector: (value: Value, key: Key) => NewKey,
     options: Grouped<NewKey, Value> = {},

@@ -1,9 +1,6 @@
-/**
- * How a table is derived from stored ones, as text such as `filter(leftJoin(orders, shops))`. An
- * aggregate of its rows is right only as long as that stays the same. The text is stored in the
- * application's manifest: never change its form.
- */
+/** Records how a table is derived. An aggregate of its rows is right only as long as that stays the same. */
 import { isGenerated } from '../topology/generated-name.ts';
+import { type Lineage, lineageText } from '../topology/store-origin.ts';
 import type { TableParts } from './parts.ts';
 
 type Derived = Pick<TableParts<never, never>, 'lineage'> & {
@@ -13,12 +10,12 @@ type Derived = Pick<TableParts<never, never>, 'lineage'> & {
   };
 };
 
-export function lineageOf({ lineage, source }: Derived): string {
+export function lineageOf({ lineage, source }: Derived): Lineage {
   // Not `source.stores()`, which would give a store to a table that needs none.
-  const name = source.store?.name;
-  const text = lineage ?? (name === undefined || isGenerated(name) ? 'a table' : name);
+  const table = lineage ?? { type: 'table', store: givenName(source.store?.name) };
   // With another history, a restore chooses other rows among those that came out of order.
-  return source.historyMs === undefined ? text : `${text} with ${source.historyMs} ms of history`;
+  const { historyMs } = source;
+  return historyMs === undefined ? table : { type: 'versioned', table, historyMs };
 }
 
 /** A new store for the result starts empty, and so has no old values to subtract. */
@@ -26,9 +23,13 @@ export function derivedLineage(
   operator: string,
   parents: readonly Derived[],
   store: string | undefined,
-): string {
+): Lineage {
   const inputs = parents.map(lineageOf);
-  if (operator === 'join' || operator === 'outerJoin') inputs.sort();
-  const stored = store === undefined || isGenerated(store) ? '' : ` as ${store}`;
-  return `${operator}(${inputs.join(', ')})${stored}`;
+  if (operator === 'join' || operator === 'outerJoin')
+    inputs.sort((a, b) => (lineageText(a) < lineageText(b) ? -1 : 1));
+  return { type: 'derived', operator, inputs, store: givenName(store) };
+}
+
+function givenName(store: string | undefined): string | undefined {
+  return store === undefined || isGenerated(store) ? undefined : store;
 }

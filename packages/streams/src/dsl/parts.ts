@@ -6,6 +6,7 @@
 import { TopologyError } from '../errors.ts';
 import type { TableSource } from '../operators/tables/table.ts';
 import type { Serde } from '../records/serde.ts';
+import type { Lineage } from '../topology/store-origin.ts';
 import type { Graph, GraphNode } from './graph/graph.ts';
 import type { KStream } from './k-stream.ts';
 import type { KTable } from './k-table.ts';
@@ -33,7 +34,7 @@ export interface TableParts<Key, Value> {
   readonly value: Serde<Value> | undefined;
   readonly source: TableSource<Key, Value>;
   /** Set unless the rows are those of a topic or an aggregation. See `lineage.ts`. */
-  readonly lineage?: string | undefined;
+  readonly lineage?: Lineage | undefined;
 }
 
 /** Throws while the topology is built if a required serde is missing. */

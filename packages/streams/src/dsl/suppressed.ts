@@ -57,7 +57,8 @@ export function suppressed<Key, Value>(
     write: (topology, parents) => {
       topology.addOperator(name, source.operator(suppression), parents);
       topology.addStateStore(buffer, [name]);
-      topology.storeOrigins.set(storeName, 'forMs' in options ? 'forMs' : 'window-closes');
+      const waitsFor = 'forMs' in options ? 'forMs' : 'window-closes';
+      topology.storeOrigins.set(storeName, { type: 'suppress', waitsFor });
     },
   };
   graph.add(node, [parts.node]);

@@ -57,7 +57,7 @@ interface PatternStoreOptions {
 
 export function patternStore(options: PatternStoreOptions): StoreDefinition<PatternStore> {
   const definition: StoreDefinition<PatternStore> = new StoreDefinition({
-    layout: `matches of "${outlineOf(options.pattern.steps)}"`,
+    kind: { type: 'pattern', steps: outlineOf(options.pattern.steps) },
     name: options.name,
     isLogged: options.isLogged,
     isPersistent: options.isOnDisk,

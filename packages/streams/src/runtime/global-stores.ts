@@ -10,7 +10,8 @@ import { findBounds, type LogBounds, nameOf } from './log-bounds.ts';
 import type { InstanceParts } from './parts.ts';
 import { SplitKeyCheck } from './split-key-check.ts';
 import { TaskStorage } from './task-storage.ts';
-import type { StateChange } from './versions/verdicts.ts';
+import { missingGlobalInput } from './versions/changes.ts';
+import type { StateChange } from './versions/state-change.ts';
 
 const GROWTH_CHECK_MS = 10_000;
 const SERDE_CHECK_MS = 1000;
@@ -193,9 +194,7 @@ export async function missingGlobalTopics(
     .filter(({ isGlobal }) => isGlobal)
     .flatMap((group) => group.nodes.flatMap((node) => (node.type === 'source' ? node.topics : [])));
   const existing = topics.length === 0 ? [] : await admin.listTopics();
-  const detail =
-    'The topic of a global store does not exist, or may not be described. This version would stop at its start.';
   return topics
     .filter((topic) => !existing.some(({ name }) => name === topic))
-    .map((name) => ({ type: 'input', name, outcome: 'missing', detail, isRefused: false }));
+    .map(missingGlobalInput);
 }

@@ -47,8 +47,8 @@ import { RecordLog } from './record-log.ts';
 import { type Subtopology, subtopologiesOf, topicsOf } from './subtopologies.ts';
 import { Deployment } from './versions/deployment.ts';
 import { KeySchemas } from './versions/key-schemas.ts';
+import type { StateChange } from './versions/state-change.ts';
 import { StoreSubjects } from './versions/store-subjects.ts';
-import type { StateChange } from './versions/verdicts.ts';
 
 const RETRY_MS = 1000;
 /** Kubernetes kills a pod 30 seconds after it has asked it to stop. */

@@ -73,7 +73,10 @@ interface DefaultedOptions {
   readonly classicGroup: Pick<ConsumerOptions, 'sessionTimeoutMs' | 'heartbeatIntervalMs'> & {
     readonly standbyReplicas?: number;
   };
-  /** The stores and repartition topics whose state this version may lose or misread. */
+  /**
+   * The refusals that do not stop this version, each as `NAME:RULE`, such as `counts:store.kind-changed`.
+   * The name of a store or topic alone accepts every refusal for it, also in later versions.
+   */
   readonly acceptedLosses: readonly string[];
   /** Whether an instance starts, with a warning, when the changelog of a store was deleted. */
   readonly onDeletedChangelog: 'continue' | 'fail';

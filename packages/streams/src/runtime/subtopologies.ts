@@ -23,7 +23,7 @@ export interface Subtopology {
   /** The topic of each store that has a changelog. */
   readonly changelogs: ReadonlyMap<string, string>;
   readonly told: StreamsSubtopology;
-  readonly storeOrigins: ReadonlyMap<string, string>;
+  readonly storeOrigins: Topology['storeOrigins'];
 }
 
 interface TopicOptions {

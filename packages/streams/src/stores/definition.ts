@@ -5,6 +5,7 @@ import type { Headers } from '../records/headers.ts';
 import type { ChangeListener } from '../records/round-trip.ts';
 import type { Serde } from '../records/serde.ts';
 import type { ByteStores } from './byte-store.ts';
+import { layoutOf, type StoreKind } from './store-kind.ts';
 
 /** What all stores have in common. */
 export interface Store {
@@ -93,6 +94,8 @@ export class StoreDefinition<Kind extends Store> {
   readonly keySerde: Serde<unknown> | undefined;
   readonly serdes: StoreOptions['serdes'];
   readonly changelog: ChangelogTopic;
+  readonly kind: StoreKind;
+  /** The name of its kind. */
   readonly layout: string;
   readonly emitsOnClose: boolean;
   readonly needsHorizon: boolean;
@@ -105,7 +108,8 @@ export class StoreDefinition<Kind extends Store> {
     this.isLogged = options.isLogged;
     this.isPersistent = options.isPersistent ?? false;
     this.changelog = options.changelog ?? { retentionMs: undefined, isCompacted: true };
-    this.layout = options.layout ?? 'custom';
+    this.kind = options.kind ?? { type: 'custom' };
+    this.layout = layoutOf(this.kind);
     this.emitsOnClose = options.emitsOnClose ?? false;
     this.needsHorizon = options.needsHorizon ?? false;
     this.keySerde = options.keySerde;
@@ -134,8 +138,7 @@ interface StoreOptions {
   /** What it writes its changelog with, so that serdes can load their schemas in advance. */
   readonly serdes?: { readonly key: object; readonly value: object };
   readonly changelog?: ChangelogTopic;
-  /** A store cannot take over the state of one with another layout. The text is stored: never change it. */
-  readonly layout?: string;
+  readonly kind?: StoreKind;
   /** Whether it has results that are not emitted yet, which a shorter retention would drop. */
   readonly emitsOnClose?: boolean | undefined;
   /** Whether later entries make it forget earlier ones. */

@@ -134,7 +134,7 @@ export function joinBuffer<Key, Value>(
 ): StoreDefinition<JoinBuffer<Key, Value>> {
   const { name } = options;
   const definition: StoreDefinition<JoinBuffer<Key, Value>> = new StoreDefinition({
-    layout: 'buffered records',
+    kind: { type: 'join-buffer' },
     needsHorizon: true,
     name,
     isLogged: true,

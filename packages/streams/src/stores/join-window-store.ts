@@ -97,7 +97,7 @@ export function joinWindowStore<Key, Value>(
 ): StoreDefinition<JoinWindowStore<Key, Value>> {
   const { name, retentionMs } = options;
   const definition: StoreDefinition<JoinWindowStore<Key, Value>> = new StoreDefinition({
-    layout: 'join windows',
+    kind: { type: 'join-windows' },
     needsHorizon: true,
     name,
     isLogged: true,

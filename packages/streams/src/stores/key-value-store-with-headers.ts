@@ -31,7 +31,7 @@ export function keyValueStoreWithHeaders<Key, Value>(
   options: KeyValueOptions<Key, Value>,
 ): StoreDefinition<KeyValueStoreWithHeaders<Key, Value>> {
   const definition: StoreDefinition<KeyValueStoreWithHeaders<Key, Value>> = new StoreDefinition({
-    layout: 'keys and values with headers',
+    kind: { type: 'key-value-with-headers' },
     name: options.name,
     isLogged: options.isLogged ?? true,
     isPersistent: true,

@@ -116,7 +116,7 @@ export function keyValueStore<Key, Value>(
     );
   }
   const definition: StoreDefinition<KeyValueStore<Key, Value>> = new StoreDefinition({
-    layout: 'keys and values',
+    kind: { type: 'key-value' },
     name,
     isLogged,
     isPersistent: entriesMax === undefined,

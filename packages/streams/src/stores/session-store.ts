@@ -208,7 +208,7 @@ export function sessionStore<Key, Value>(options: {
 }): StoreDefinition<SessionStore<Key, Value>> {
   const { name, isLogged = true, retentionMs } = options;
   const definition: StoreDefinition<SessionStore<Key, Value>> = new StoreDefinition({
-    layout: 'sessions',
+    kind: { type: 'sessions' },
     needsHorizon: true,
     emitsOnClose: options.emitsOnClose,
     name,

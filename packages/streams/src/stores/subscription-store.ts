@@ -55,7 +55,7 @@ function prefixOf(foreignKey: ByteString): ByteString {
 
 export function subscriptionStore(name: string): StoreDefinition<SubscriptionStore> {
   const definition: StoreDefinition<SubscriptionStore> = new StoreDefinition({
-    layout: 'subscriptions',
+    kind: { type: 'subscriptions' },
     name,
     isLogged: true,
     isPersistent: true,

@@ -191,7 +191,7 @@ export function suppressBuffer<Key, Value>(
 ): StoreDefinition<SuppressBuffer<Key, Value>> {
   const { name, isLogged } = options;
   const definition: StoreDefinition<SuppressBuffer<Key, Value>> = new StoreDefinition({
-    layout: 'suppressed updates',
+    kind: { type: 'suppress-buffer' },
     name,
     isLogged,
     isPersistent: options.isOnDisk,

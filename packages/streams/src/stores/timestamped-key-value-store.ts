@@ -137,7 +137,7 @@ export function timestampedKeyValueStore<Key, Value>(
 ): StoreDefinition<TimestampedKeyValueStore<Key, Value>> {
   const { name, isLogged = true } = options;
   const definition: StoreDefinition<TimestampedKeyValueStore<Key, Value>> = new StoreDefinition({
-    layout: 'table',
+    kind: { type: 'table' },
     name,
     isLogged,
     isPersistent: true,

@@ -199,7 +199,7 @@ export function unjoinedStore<Key, Left, Right>(
   options: UnjoinedOptions<Key, Left, Right>,
 ): StoreDefinition<UnjoinedStore<Key, Left, Right>> {
   const definition: StoreDefinition<UnjoinedStore<Key, Left, Right>> = new StoreDefinition({
-    layout: 'unjoined records',
+    kind: { type: 'unjoined-records' },
     name: options.name,
     isLogged: true,
     isPersistent: true,

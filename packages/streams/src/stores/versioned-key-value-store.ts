@@ -230,7 +230,7 @@ export function versionedKeyValueStore<Key, Value>(
     throw new RangeError(`historyMs of ${name} is ${historyMs}; at least 0, and whole`);
   }
   const definition: StoreDefinition<VersionedKeyValueStore<Key, Value>> = new StoreDefinition({
-    layout: 'table',
+    kind: { type: 'table' },
     needsHorizon: true,
     name,
     isLogged,

@@ -17,6 +17,7 @@ import type { Windowed } from '../time/windowed.ts';
 import { type Changelog, type Store, type StoreContext, StoreDefinition } from './definition.ts';
 import { KeyCodec } from './key-codec.ts';
 import type { CacheOptions, CacheOwner, RecordCache } from './record-cache.ts';
+import type { StoreKind } from './store-kind.ts';
 import { partsOf, WindowBytes, type WindowEntry, windowKey } from './window-bytes.ts';
 
 const TIME_SIZE = 8;
@@ -180,10 +181,17 @@ export class WindowStore<Key, Value> implements Store {
 export function windowStore<Key, Value>(
   options: WindowStoreOptions<Key, Value>,
 ): StoreDefinition<WindowStore<Key, Value>> {
+  return windowStoreOfKind({ type: 'windows', label: options.layout }, options);
+}
+
+export function windowStoreOfKind<Key, Value>(
+  kind: StoreKind,
+  options: WindowStoreOptions<Key, Value>,
+): StoreDefinition<WindowStore<Key, Value>> {
   const { name, isLogged = true, retentionMs } = options;
   const definition: StoreDefinition<WindowStore<Key, Value>> = new StoreDefinition({
     emitsOnClose: options.emitsOnClose,
-    layout: options.layout ?? 'windows',
+    kind,
     needsHorizon: true,
     name,
     isLogged,

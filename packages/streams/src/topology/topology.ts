@@ -22,6 +22,7 @@ import {
   type ProcessorWrapper,
   wrapOperator,
 } from './processor.ts';
+import type { StoreOrigin } from './store-origin.ts';
 
 export interface SourceOptions<Key, Value> {
   readonly topics: string | readonly string[];
@@ -65,7 +66,7 @@ export interface StoreSettings {
 
 export class Topology {
   /** The inputs of a side of a join, the lineage of an aggregated table, or what `suppress` waits for. */
-  readonly storeOrigins = new Map<string, string>();
+  readonly storeOrigins = new Map<string, StoreOrigin>();
   /** The asynchronous operators whose pending calls hold back all input, or that of other topics. */
   readonly holdingCalls = new Map<string, 'all' | 'others'>();
   /** By node: how far the time of a result that it holds back can be behind that of its input. */

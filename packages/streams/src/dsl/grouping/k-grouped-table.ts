@@ -8,6 +8,7 @@ import {
 import { StoredTable } from '../../operators/tables/table-store.ts';
 import { count } from '../../records/counts.ts';
 import type { Serde } from '../../records/serde.ts';
+import type { Lineage } from '../../topology/store-origin.ts';
 import type { GraphNode } from '../graph/graph.ts';
 import type { KTable } from '../k-table.ts';
 import { materializedStore } from '../materialized-store.ts';
@@ -22,7 +23,7 @@ interface GroupedParts<Key, Value> {
   readonly node: GraphNode;
   readonly key: Serde<NonNullable<Key>> | undefined;
   readonly value: Serde<NonNullable<Value>> | undefined;
-  readonly lineage: string;
+  readonly lineage: Lineage;
 }
 
 export class KGroupedTable<Key, Value> {
@@ -129,7 +130,7 @@ export class KGroupedTable<Key, Value> {
       write: (topology, parents) => {
         topology.addOperator(name, aggregatedTable(table, aggregation), parents);
         topology.addStateStore(store, [name]);
-        topology.storeOrigins.set(storeName, this.#parts.lineage);
+        topology.storeOrigins.set(storeName, { type: 'totals', table: this.#parts.lineage });
       },
     };
     graph.add(node, [this.#repartition]);

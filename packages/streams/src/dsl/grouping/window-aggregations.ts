@@ -12,7 +12,8 @@ import type { TableSource } from '../../operators/tables/table.ts';
 import type { Serde } from '../../records/serde.ts';
 import type { Store, StoreDefinition } from '../../stores/definition.ts';
 import { sessionStore } from '../../stores/session-store.ts';
-import { windowStore } from '../../stores/window-store.ts';
+import type { StoreKind } from '../../stores/store-kind.ts';
+import { windowStoreOfKind } from '../../stores/window-store.ts';
 import { LocalDayWindows } from '../../time/local-day-windows.ts';
 import { sessionWindowed, timeWindowed, type Windowed } from '../../time/windowed.ts';
 import type { SessionWindows, SlidingWindows, TimeWindows } from '../../time/windows.ts';
@@ -67,9 +68,11 @@ function byTime<Key, Aggregate>(
   const retentionMs = retentionOf(name, options, neededMs);
   const { isLogged = true } = options;
   const showsLast = emit === 'on-window-close';
-  const span = windows instanceof LocalDayWindows ? `a day in ${windows.timeZone}` : `${sizeMs} ms`;
-  const layout = `${windows.type} windows of ${span}`;
-  const store = windowStore({
+  const kind: StoreKind =
+    windows instanceof LocalDayWindows
+      ? { type: 'day-windows', timeZone: windows.timeZone }
+      : { type: `${windows.type}-windows`, sizeMs };
+  const store = windowStoreOfKind(kind, {
     name,
     key,
     value: aggregateSerde(value),
@@ -77,7 +80,6 @@ function byTime<Key, Aggregate>(
     isLogged,
     showsLast,
     emitsOnClose: showsLast,
-    layout,
   });
   return {
     store,

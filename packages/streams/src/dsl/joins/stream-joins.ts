@@ -112,8 +112,9 @@ function joinPartitioned<Key, Value, Other, Result>(
         topology.connect(names.merge, [store.name]);
         return;
       }
-      topology.storeOrigins.set(store.name, graph.inputsOf(own.node).join());
-      topology.storeOrigins.set(otherStore.name, graph.inputsOf(other.node).join());
+      topology.storeOrigins
+        .set(store.name, { type: 'join-side', inputs: graph.inputsOf(own.node) })
+        .set(otherStore.name, { type: 'join-side', inputs: graph.inputsOf(other.node) });
       topology.addOperator(names.join, sides.left, [names.windowed]);
       for (const each of [otherStore, ...shared]) topology.addStateStore(each, [names.join]);
       topology.addOperator(names.otherJoin, sides.right, [names.otherWindowed]);

@@ -27,12 +27,9 @@ const ONLY_OLD = 0;
 const ONLY_NEW = 1;
 const BOTH = 2;
 
-export function changeSerde<Value>(
-  given: Serde<Value>,
-): Serde<Change<Value>> & { readonly hasOldValues: true } {
+export function changeSerde<Value>(given: Serde<Value>): Serde<Change<Value>> {
   const value = serdeOf(given);
   return {
-    hasOldValues: true,
     ...wrapping(value),
     serialize: (change, where) => {
       const now = change.value === null ? null : value.serialize(change.value, where);

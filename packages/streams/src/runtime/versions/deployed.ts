@@ -1,4 +1,5 @@
 /** An application as the cluster knows it, with either group protocol. */
+
 import type {
   Client,
   GroupDescription,
@@ -6,13 +7,14 @@ import type {
   WaitOptions,
 } from '@odradek/client/any-world';
 import { fit, sizesOf } from '../group/topic-sizes.ts';
+import { type Format1, toFormat1 } from './format-1.ts';
 import type { Manifest } from './manifest.ts';
 import { readManifest, versionTopicOf } from './version-log.ts';
 
-export interface DeployedApplication {
+export interface DeployedApplication<Described = Format1> {
   readonly group: GroupDescription | undefined;
   /** Of the version that ran last. For one that stored none, it has what the group knows. */
-  readonly manifest: Manifest | undefined;
+  readonly manifest: Described | undefined;
   /** The topic with the manifest, if there is one. */
   readonly versionTopic: string | undefined;
   /** Why that version cannot run on the present topics. */
@@ -26,6 +28,16 @@ export async function describeDeployed(
   applicationId: string,
   options: WaitOptions = {},
 ): Promise<DeployedApplication> {
+  const { manifest, ...rest } = await readDeployed(client, applicationId, options);
+  // Programs were written against that form.
+  return { ...rest, manifest: manifest && toFormat1(manifest) };
+}
+
+export async function readDeployed(
+  client: Client,
+  applicationId: string,
+  options: WaitOptions,
+): Promise<DeployedApplication<Manifest>> {
   const admin = client.admin();
   const [[group], topics] = await Promise.all([
     admin.describeGroups([applicationId], {

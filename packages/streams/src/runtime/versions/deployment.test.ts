@@ -211,7 +211,7 @@ test('results that wait in a store are not left behind, dropped or emitted out o
       });
     await app.write('in', 'a=x');
     await app.runThrough(final(100_000, 'one'));
-    await assert.rejects(app.create(final(0, 'one')).run(), /Give it retentionMs: 101000/);
+    await assert.rejects(app.create(final(0, 'one')).run(), /shorter than retentionMs: 101000/);
     await assert.rejects(app.create(final(100_000, 'two')).run(), /would never be emitted/);
     await app.write('in', 'a=y');
     await app.runThrough(final(50_000), { acceptedLosses: ['one-store'] });
@@ -280,7 +280,7 @@ test('a table that gets another input says whose rows it has', () =>
     await app.write('in', 'a=x');
     await app.runThrough(table('in'));
     const [change] = await app.create(table('other')).check();
-    assert.match(`${change?.detail}`, /^It still has the rows from in, .* those of other/);
+    assert.match(`${change?.detail}`, /It still has the rows from in, .* those of other/);
   }));
 
 test('the check says that another window of a join may give a record a second result', () =>
@@ -344,7 +344,7 @@ test('a history that would drop rows of a table is refused', () =>
     await app.runThrough(table({}));
     const [refusal] = await app.create(table({ historyMs: 4999 })).check();
     assert.equal(refusal?.isRefused, true);
-    assert.match(refusal.detail, /One is 5000 ms behind/);
+    assert.match(refusal.detail, /One row is 5000 ms behind/);
     assert.equal(await outcomeOf({ historyMs: 5000 }), 'rows rebuilt');
     await app.runThrough(table({ historyMs: 5000 }));
     for (const [history, outcome] of [

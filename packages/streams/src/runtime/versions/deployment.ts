@@ -14,8 +14,7 @@ import type { StreamsSettings } from '../options.ts';
 import { type Subtopology, topicsWithPartitioner } from '../subtopologies.ts';
 import { findBackdated } from './backdated-rows.ts';
 import { changesBetween } from './changes.ts';
-import { type DeployedApplication, describeDeployed } from './deployed.ts';
-import { detourOf } from './detours.ts';
+import { type DeployedApplication, readDeployed } from './deployed.ts';
 import { type PlacedKey, readFirstKeys, readLastKeys, schemaIdOf } from './key-samples.ts';
 import type { KeySchemas } from './key-schemas.ts';
 import {
@@ -25,13 +24,16 @@ import {
   neededPartitions,
   repartitionsOf,
   retentionSettings,
+  unloggedStoresOf,
 } from './manifest.ts';
-import { problemOfCounts } from './origins.ts';
+import { addedRepartitionOf } from './moved-keys.ts';
 import { ownersOf } from './owners.ts';
+import { UNEQUAL_INPUTS } from './rules/partitioning.ts';
+import { OFFSETS_MISSING } from './rules/store-notes.ts';
+import { refusalOf, type StateChange } from './state-change.ts';
 import type { StoreSubjects } from './store-subjects.ts';
+import { isSameManifest } from './stored-manifest.ts';
 import { findUnreadable, type TrialReaders } from './stored-values.ts';
-import { unloggedStoresOf } from './unlogged-stores.ts';
-import type { StateChange } from './verdicts.ts';
 import { versionTopicOf, writeManifest } from './version-log.ts';
 import { findForeignSchemas, type SchemaFinders } from './written-schemas.ts';
 
@@ -51,7 +53,7 @@ interface DeploymentParts {
 interface Comparison {
   readonly hasOffsets: boolean;
   readonly progress: string | undefined;
-  readonly deployed: DeployedApplication;
+  readonly deployed: DeployedApplication<Manifest>;
   readonly next: Manifest;
   readonly changes: readonly StateChange[];
 }
@@ -59,6 +61,12 @@ interface Comparison {
 const LOOKS_MAX = 20;
 const LOOK_PAUSE_MS = 100;
 const NO_VERSION: Manifest = { subtopologies: [], stores: [] };
+const WARNINGS_AT_START = new Map([
+  // It holds for every start, and not only for that of a new version.
+  [UNEQUAL_INPUTS.id, 'the state of a key may be split'],
+  // At the takeover the group has members again, so this cannot be told any more.
+  [OFFSETS_MISSING.id, 'the input may be processed again'],
+]);
 
 export class Deployment {
   readonly #parts: DeploymentParts;
@@ -88,7 +96,7 @@ export class Deployment {
   async readManifest(): Promise<Manifest | undefined> {
     const { client, settings, options } = this.#parts;
     const deployed = await this.#unlessForbidden(() =>
-      describeDeployed(client, settings.applicationId, options),
+      readDeployed(client, settings.applicationId, options),
     );
     return deployed?.manifest;
   }
@@ -119,17 +127,14 @@ export class Deployment {
   /** Likewise, and warns of what is accepted but doubtful. */
   async demandSafe(): Promise<void> {
     await this.#unlessForbidden(async () => {
-      const { changes, next, deployed } = await this.#compare();
+      const changes = await this.check();
       demandAccepted(changes);
-      const counts = neededPartitions(next.subtopologies, deployed.topics);
-      for (const store of next.stores) {
-        const detail = problemOfCounts(store, next, counts);
-        if (detail !== undefined)
-          this.#parts.report.warn('the state of a key may be split', { store: store.name, detail });
-      }
-      // At the takeover the group has members again, so this cannot be told any more.
-      for (const { name, detail } of changes.filter(({ outcome }) => outcome === 'repeated'))
-        this.#parts.report.warn('the input may be processed again', { store: name, detail });
+      for (const { name, findings } of changes)
+        for (const { rule, detail } of findings) {
+          const warning = WARNINGS_AT_START.get(rule);
+          if (warning !== undefined)
+            this.#parts.report.warn(warning, { store: name, rule, detail });
+        }
     });
   }
 
@@ -171,8 +176,7 @@ export class Deployment {
         unlogged.length > 0 ||
         repartitionsOf(manifest).length > 0 ||
         manifest.stores.some((store) => !isInput(manifest, store));
-      const isStored =
-        versionTopic !== undefined && JSON.stringify(before) === JSON.stringify(manifest);
+      const isStored = versionTopic !== undefined && isSameManifest(before, manifest);
       if (isStored || (versionTopic === undefined && !hasState)) return;
       if (before !== NO_VERSION && (versionTopic !== undefined || hasOffsets)) {
         for (const { type, name, outcome, detail } of changes.filter((each) => each.detail !== ''))
@@ -214,7 +218,7 @@ export class Deployment {
   async #compare(): Promise<Comparison> {
     const { client, settings, subtopologies, keySchemas, readers, options } = this.#parts;
     const admin = client.admin();
-    const deployed = await describeDeployed(client, settings.applicationId, options);
+    const deployed = await readDeployed(client, settings.applicationId, options);
     const { manifest: before = NO_VERSION, group, topics } = deployed;
     keySchemas.demandUnchanged(before);
     const withPartitioner = [...topicsWithPartitioner(subtopologies, settings.applicationId)];
@@ -244,16 +248,16 @@ export class Deployment {
       ({ startOffset, endOffset }) => startOffset < endOffset,
     );
     const lastKeys = new Map<string, readonly PlacedKey[]>();
-    const detours = next.stores.flatMap((store) => [
-      detourOf(store, before, next),
-      detourOf(store, next, before),
+    const addedOrRemoved = next.stores.flatMap((store) => [
+      addedRepartitionOf(store, before, next),
+      addedRepartitionOf(store, next, before),
     ]);
-    for (const topic of detours.flatMap((detour) => detour?.inputs ?? []))
+    for (const topic of addedOrRemoved.flatMap((each) => each?.inputs ?? []))
       if (sizes.has(topic) && !lastKeys.has(topic))
         lastKeys.set(topic, (await readLastKeys(client, topic, options)) ?? []);
     const members = group?.members ?? [];
     const assigned = members.flatMap(({ assignment }) => assignment);
-    const changes = changesBetween(before, next, {
+    const facts = {
       sizes,
       needed: neededPartitions(next.subtopologies, topics),
       undrained: new Set([...behind, ...assigned].map(({ topic }) => topic)),
@@ -267,7 +271,8 @@ export class Deployment {
       progress,
       hasOffsets,
       hasMembers: members.length > 0,
-    }).map((change) => (isAccepted(change, settings) ? { ...change, isRefused: false } : change));
+    };
+    const changes = changesBetween({ before, next, facts }, settings);
     return { deployed, next, changes, hasOffsets, progress };
   }
 
@@ -327,24 +332,11 @@ export class Deployment {
   }
 }
 
-function isAccepted({ name, outcome }: StateChange, settings: StreamsSettings): boolean {
-  if (outcome === 'lost' && settings.onDeletedChangelog === 'continue') return true;
-  return settings.acceptedLosses.includes(name);
-}
-
 function durationOf(setting: string | null | undefined): number {
   return setting === '-1' ? Number.POSITIVE_INFINITY : Number(setting ?? 0);
 }
 
 function demandAccepted(changes: readonly StateChange[]): void {
-  const lines = changes
-    .filter(({ isRefused }) => isRefused)
-    .map(
-      ({ type, name, outcome, detail }) => `- The ${type} ${name} would be ${outcome}. ${detail}`,
-    );
-  if (lines.length === 0) return;
-  const advice = 'To start anyway, list these names in the option acceptedLosses.';
-  throw new UsageError(
-    ['this version does not fit the state of the application:', ...lines, advice].join('\n'),
-  );
+  const refusal = refusalOf(changes);
+  if (refusal !== undefined) throw new UsageError(refusal);
 }

@@ -1,8 +1,15 @@
-/** A group assigns no tasks while the inputs of a join have different numbers of partitions. */
+/** Inputs that meet in a join or a store must have the same number of partitions. */
 import type { TopicSizes } from '../group/topic-sizes.ts';
-import { entryOf, type Manifest, mayFeed, repartitionsOf, type StoreEntry } from './manifest.ts';
+import {
+  entryOf,
+  type Manifest,
+  mayFeed,
+  repartitionsOf,
+  type StoreEntry,
+  subtopologyOf,
+} from './manifest.ts';
 
-/** For each topic of such a join, what to tell the user. */
+/** For each topic of such a join, the join's topics with their numbers of partitions. */
 export function misfitsOf({ subtopologies }: Manifest, sizes: TopicSizes): Map<string, string> {
   const problems = new Map<string, string>();
   for (const { copartitioned, repartitionSourceTopics } of subtopologies)
@@ -15,10 +22,25 @@ export function misfitsOf({ subtopologies }: Manifest, sizes: TopicSizes): Map<s
       });
       if (new Set(fixed.map(({ count }) => count)).size < 2) continue;
       const listed = fixed.map(({ topic, count }) => `${topic} (${count})`).join(', ');
-      const problem = `The inputs of a join have different numbers of partitions, so no task would run: ${listed}. Put repartition({ name: …, partitions: … }) behind the one that is new or has grown, with the number of the others.`;
-      for (const { topic } of fixed) problems.set(topic, problem);
+      for (const { topic } of fixed) problems.set(topic, listed);
     }
   return problems;
+}
+
+/** The inputs of a store with their numbers of partitions, if those differ: equal keys are then in different tasks. */
+export function unequalInputsOf(
+  store: StoreEntry,
+  manifest: Manifest,
+  counts: TopicSizes,
+): string | undefined {
+  const own = subtopologyOf(manifest, store);
+  const inputs = (store.topics?.inputs ?? []).flatMap((input) => {
+    const repartition = own?.repartitionSourceTopics.find(({ name }) => name.endsWith(`-${input}`));
+    const count = counts.get(own?.sourceTopics.includes(input) ? input : (repartition?.name ?? ''));
+    return count === undefined ? [] : { input, count };
+  });
+  if (new Set(inputs.map(({ count }) => count)).size < 2) return undefined;
+  return inputs.map(({ input, count }) => `${input} (${count})`).join(', ');
 }
 
 export function isJoined({ subtopologies }: Manifest, topic: string): boolean {
@@ -29,7 +51,7 @@ export function isJoined({ subtopologies }: Manifest, topic: string): boolean {
 export function joinsNewRepartition(store: StoreEntry, before: Manifest, next: Manifest): boolean {
   const old = entryOf(before, store);
   // A version of an earlier release has not stored what feeds its tables.
-  const known = old?.feeds === undefined ? store : old;
+  const known = old?.topics === undefined ? store : old;
   return joinedRepartitionCount(store, next) > joinedRepartitionCount(known, before);
 }
 
@@ -37,7 +59,7 @@ export function joinsNewRepartition(store: StoreEntry, before: Manifest, next: M
 function joinedRepartitionCount(store: StoreEntry, manifest: Manifest): number {
   return manifest.subtopologies
     .flatMap(({ copartitioned }) => copartitioned)
-    .filter((topics) => topics.some((topic) => store.feeds?.includes(topic)))
+    .filter((topics) => topics.some((topic) => store.topics?.feeds.includes(topic)))
     .flat()
     .filter((topic) => repartitionsOf(manifest).includes(topic) && !mayFeed(topic, store)).length;
 }

@@ -1,12 +1,16 @@
 /** What a version of an application keeps in the cluster. The next version is compared with it. */
+
 import type { StreamsSubtopology, TopicDescription } from '@odradek/client/any-world';
 import { formatOf, messageOf, readingOf, valueFormatOf } from '../../records/serde-kinds.ts';
+import type { StoreKind } from '../../stores/store-kind.ts';
 import { isGenerated } from '../../topology/generated-name.ts';
 import type { TopologyNode } from '../../topology/nodes.ts';
+import type { StoreOrigin } from '../../topology/store-origin.ts';
 import { fit, sizesOf } from '../group/topic-sizes.ts';
+import type { StreamsSettings } from '../options.ts';
 import type { Subtopology } from '../subtopologies.ts';
 
-/** Stored as JSON, and read by older releases after a rollback: fields can only be added. */
+/** See `stored-manifest.ts` for how it is stored. */
 export interface Manifest {
   /** By topic, the id of the schema that keys are written with. */
   readonly keyIds?: Readonly<Record<string, number>>;
@@ -19,16 +23,16 @@ export interface Manifest {
   /** By changelog. */
   readonly writtenSchemas?: Readonly<Record<string, readonly [id: number, checksum: number]>>;
   /** The ids of the repartition topics, by name. */
-  readonly repartitionIds?: Readonly<Record<string, string>>;
+  readonly repartitionIds?: Readonly<Record<string, string>> | undefined;
   readonly subtopologies: readonly StreamsSubtopology[];
   readonly stores: readonly StoreEntry[];
   readonly unlogged?: readonly UnloggedEntry[];
 }
 
-/** A store without a changelog. */
+/** A store without a changelog. A stored manifest has only those on disk: the others start empty each time. */
 export interface UnloggedEntry {
   readonly name: string;
-  readonly layout: string;
+  readonly kind: StoreKind;
   readonly subtopology: string;
   readonly retentionMs?: number | undefined;
   readonly historyMs?: number | undefined;
@@ -39,23 +43,17 @@ export interface UnloggedEntry {
 export interface StoreEntry {
   readonly name: string;
   readonly changelog: string;
-  readonly layout?: string;
-  /** The topics that its records come from and go to, without those that have generated names. */
-  readonly place?: string;
-  /** The topics whose records are written to it, also through repartitions, whose names lack the application's id. */
-  readonly feeds?: readonly string[];
+  readonly kind?: StoreKind | undefined;
+  readonly topics?: StoreTopics | undefined;
   /** Set if windows wait in it to be emitted. */
   readonly retentionMs?: number | undefined;
-  /** Set if its keys are those of a windowed table, as behind `suppress`. */
+  /** Set if its keys are those of a windowed table, as after `suppress`. */
   readonly windowSizeMs?: number | undefined;
   /** Set if those windows are local days. */
   readonly windowTimeZone?: string | undefined;
   /** Set for a table; `null` if it has no history. */
   readonly historyMs?: number | null | undefined;
-  /** Set for the aggregate of a regrouped table. */
-  readonly subtracts?: true | undefined;
-  /** See `Topology.storeOrigins`. */
-  readonly origin?: string | undefined;
+  readonly origin?: StoreOrigin | undefined;
   /** The kind of its key serde, if that can be told. */
   readonly keyFormat?: string | undefined;
   readonly keyMessage?: string | undefined;
@@ -70,6 +68,16 @@ export interface StoreEntry {
   readonly retiredAt?: string | undefined;
 }
 
+/** Where a store stands in the graph. All lists are sorted, and repartition topics lack the application's id. */
+interface StoreTopics {
+  /** What its subtopology reads before it, without topics that have generated names. */
+  readonly inputs: readonly string[];
+  /** What its subtopology writes after it, likewise. */
+  readonly outputs: readonly string[];
+  /** The topics whose records are written to it, also through repartitions. */
+  readonly feeds: readonly string[];
+}
+
 export function manifestOf(
   subtopologies: readonly Subtopology[],
   topics: readonly TopicDescription[],
@@ -78,7 +86,7 @@ export function manifestOf(
   const counts = neededPartitions(told, topics);
   const allNodes = subtopologies.flatMap(({ nodes }) => nodes);
   const stores = subtopologies.flatMap(({ nodes, stores: own, changelogs, storeOrigins }) =>
-    own.flatMap(({ name, layout, emitsOnClose, serdes, changelog: kept }) => {
+    own.flatMap(({ name, kind, emitsOnClose, serdes, changelog: kept }) => {
       const changelog = changelogs.get(name);
       if (changelog === undefined) return [];
       const changelogId = topics.find((topic) => topic.name === changelog)?.id;
@@ -87,16 +95,14 @@ export function manifestOf(
       return {
         name,
         changelog,
-        layout,
+        kind,
         retentionMs,
         windowSizeMs:
           serdes && 'windowSizeMs' in serdes.key ? Number(serdes.key.windowSizeMs) : undefined,
         windowTimeZone:
           serdes && 'windowTimeZone' in serdes.key ? String(serdes.key.windowTimeZone) : undefined,
-        historyMs: layout === 'table' ? (kept.historyMs ?? null) : undefined,
-        place: placeOf(name, nodes),
-        feeds: feedsOf(name, allNodes),
-        subtracts: readsChanges(name, nodes) || undefined,
+        historyMs: kind.type === 'table' ? (kept.historyMs ?? null) : undefined,
+        topics: { ...neighborsOf(name, nodes), feeds: feedsOf(name, allNodes) },
         origin: storeOrigins.get(name),
         reading: serdes && readingOf(serdes.value),
         keyFormat: serdes && formatOf(serdes.key),
@@ -116,6 +122,24 @@ export function manifestOf(
   return { subtopologies: told, stores, ...(repartitions.size > 0 && { repartitionIds }) };
 }
 
+export function unloggedStoresOf(
+  subtopologies: readonly Subtopology[],
+  { stateDir, inMemoryStores }: Pick<StreamsSettings, 'stateDir' | 'inMemoryStores'>,
+): UnloggedEntry[] {
+  return subtopologies.flatMap(({ stores, changelogs, told }) =>
+    stores
+      .filter(({ name }) => !changelogs.has(name))
+      .map(({ name, kind, isPersistent, changelog: { retentionMs, historyMs } }) => ({
+        name,
+        kind,
+        subtopology: told.id,
+        retentionMs,
+        historyMs,
+        isOnDisk: stateDir !== undefined && isPersistent && !inMemoryStores.includes(name),
+      })),
+  );
+}
+
 /** The partition counts that follow from the inputs, whatever the internal topics have now. */
 export function neededPartitions(
   told: readonly StreamsSubtopology[],
@@ -125,16 +149,6 @@ export function neededPartitions(
   const sizes = sizesOf(topics.filter(({ name }) => inputs.has(name)));
   for (const { name, partitions } of fit(told, sizes).missingTopics) sizes.set(name, partitions);
   return sizes;
-}
-
-function readsChanges(store: string, nodes: readonly TopologyNode[]): boolean {
-  const sources = nodes.filter((node) => node.type === 'source' && 'hasOldValues' in node.value);
-  return nodes.some(
-    (node) =>
-      node.type === 'processor' &&
-      node.stores.has(store) &&
-      sources.some(({ name }) => node.parents.includes(name)),
-  );
 }
 
 function feedsOf(store: string, nodes: readonly TopologyNode[]): string[] {
@@ -156,15 +170,15 @@ function feedsOf(store: string, nodes: readonly TopologyNode[]): string[] {
 }
 
 /** True also if that is unknown. */
-export function mayFeed(repartition: string, { feeds }: StoreEntry): boolean {
-  return feeds?.some((topic) => repartition.endsWith(`-${topic}`)) ?? true;
+export function mayFeed(repartition: string, { topics }: StoreEntry): boolean {
+  return topics?.feeds.some((topic) => repartition.endsWith(`-${topic}`)) ?? true;
 }
 
-function placeOf(store: string, nodes: readonly TopologyNode[]): string {
+function neighborsOf(store: string, nodes: readonly TopologyNode[]): Omit<StoreTopics, 'feeds'> {
   const users = nodes.filter((node) => node.type === 'processor' && node.stores.has(store));
   const isParent = (parent: TopologyNode, { parents }: TopologyNode): boolean =>
     parents.some((name) => name === parent.name);
-  const reach = (isNext: (from: TopologyNode, to: TopologyNode) => boolean): string => {
+  const reach = (isNext: (from: TopologyNode, to: TopologyNode) => boolean): string[] => {
     const reached = new Set(users);
     // The loop also visits what is added to the set.
     for (const from of reached) for (const to of nodes) if (isNext(from, to)) reached.add(to);
@@ -172,12 +186,9 @@ function placeOf(store: string, nodes: readonly TopologyNode[]): string {
       if (node.type === 'source') return node.topics;
       return node.type === 'sink' ? (node.topic ?? []) : [];
     });
-    return topics
-      .filter((topic) => !isGenerated(topic))
-      .toSorted()
-      .join();
+    return topics.filter((topic) => !isGenerated(topic)).toSorted();
   };
-  return `${reach((from, to) => isParent(to, from))} > ${reach(isParent)}`;
+  return { inputs: reach((from, to) => isParent(to, from)), outputs: reach(isParent) };
 }
 
 export function repartitionsOf({ subtopologies }: Manifest): string[] {
@@ -197,13 +208,13 @@ export function entryOf({ stores }: Manifest, { changelog }: StoreEntry): StoreE
   return stores.find((each) => each.changelog === changelog);
 }
 
-/** It has records that are on their way to the output. */
-export function isBuffer({ layout = '' }: StoreEntry): boolean {
-  return ['suppressed updates', 'buffered records', 'unjoined records'].includes(layout);
-}
-
-export function outputsOf({ place = '' }: StoreEntry): readonly string[] {
-  return place.replace(/.* > /, '').split(',');
+export function subtopologyOf(
+  { subtopologies }: Manifest,
+  { changelog }: StoreEntry,
+): StreamsSubtopology | undefined {
+  return subtopologies.find(({ changelogTopics }) =>
+    changelogTopics.some(({ name }) => name === changelog),
+  );
 }
 
 /** How long a changelog keeps records, as the settings of its topic. */

@@ -85,8 +85,8 @@ test('another kind of key serde is refused', () => {
       builder.stream('in', texts).groupBy(String, { key, name: 'by' }).count({ store: 'counts' });
   const registered = { ...serdes.string, prepare: async () => undefined };
   return refusalsAfter(counted(serdes.string), [
-    [counted(serdes.json()), /written as string. As json/],
-    [counted(registered), /written as string. As registry/],
+    [counted(serdes.json()), /as string, and would be written as json/],
+    [counted(registered), /as string, and would be written as registry/],
   ]);
 });
 
@@ -227,7 +227,7 @@ test("another application's internal topic is refused", () =>
     await app.runThrough(counted('eu-spend'));
     await assert.rejects(
       app.create(counted('spend'), { applicationId: 'app-eu' }).run(),
-      /app-eu-spend-changelog belongs to the application app,/,
+      /app-eu-spend-changelog belongs to the application app\./,
     );
   }));
 

@@ -9,11 +9,7 @@ import {
 } from '@odradek/client/any-world';
 import { changelogName } from '../../stores/definition.ts';
 import type { Manifest } from './manifest.ts';
-
-interface StoredManifest extends Manifest {
-  /** The id of this topic. In a mirrored or migrated cluster, all topics have other ids. */
-  readonly topicId: string;
-}
+import { decodeManifest, encodeManifest } from './stored-manifest.ts';
 
 const READ_MS_MAX = 30_000;
 
@@ -39,22 +35,14 @@ export async function readManifest(
   const blocks = await consumer.poll({ ...options, timeoutMs: READ_MS_MAX });
   const last = blocks.flatMap((block) => Array.from(block, ({ value }) => String(value))).at(-1);
   if (last === undefined) throw new TimeoutError(`cannot read ${topic} in time`);
-  const stored = parse(last, topic);
-  const { topicId, subtopologies, stores, repartitionIds, withPartitioner } = stored;
-  const { keyIds, keySchemas, subjects, writtenSchemas, unlogged } = stored;
+  const stored = decodeManifest(last);
+  if (stored === undefined)
+    throw new Error(`the last record of ${topic} does not describe a version. Delete that topic`);
+  const { topicId, manifest } = stored;
   // Only another id shows a copy. None means that the writer's broker was behind.
-  const isCopy = topicId !== '' && topicId !== id;
-  return {
-    subtopologies,
-    stores: isCopy ? stores.map((store) => ({ ...store, changelogId: undefined })) : stores,
-    ...(repartitionIds === undefined || isCopy ? {} : { repartitionIds }),
-    ...(withPartitioner === undefined ? {} : { withPartitioner }),
-    ...(keyIds === undefined ? {} : { keyIds }),
-    ...(keySchemas === undefined ? {} : { keySchemas }),
-    ...(subjects === undefined ? {} : { subjects }),
-    ...(writtenSchemas === undefined ? {} : { writtenSchemas }),
-    ...(unlogged === undefined ? {} : { unlogged }),
-  };
+  if (topicId === '' || topicId === id) return manifest;
+  const stores = manifest.stores.map((store) => ({ ...store, changelogId: undefined }));
+  return { ...manifest, stores, repartitionIds: undefined };
 }
 
 export async function writeManifest(
@@ -80,21 +68,7 @@ export async function writeManifest(
   const id = (await find()) ?? (await create());
   await using producer = client.producer({ compression: 'gzip' });
   // Another instance has just created it, and the broker may be behind.
-  const stored: StoredManifest = { ...manifest, topicId: id ?? (await find()) ?? '' };
-  await producer.send({
-    topic: name,
-    partition: 0,
-    key: 'manifest',
-    value: JSON.stringify(stored),
-  });
-}
-
-function parse(text: string, topic: string): StoredManifest {
-  try {
-    const stored: StoredManifest = JSON.parse(text);
-    if (Array.isArray(stored.subtopologies) && Array.isArray(stored.stores)) return stored;
-  } catch {
-    // The error below says more than the parser's.
-  }
-  throw new Error(`the last record of ${topic} does not describe a version. Delete that topic`);
+  const topicId = id ?? (await find()) ?? '';
+  const value = encodeManifest({ manifest, topicId });
+  await producer.send({ topic: name, partition: 0, key: 'manifest', value });
 }

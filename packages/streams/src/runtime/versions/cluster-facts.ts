@@ -1,25 +1,6 @@
-/** What the check of a version knows of the cluster, and what it says of each store and topic. */
+/** What the check of a version knows of the cluster. */
 import type { TopicSizes } from '../group/topic-sizes.ts';
 import type { PlacedKey } from './key-samples.ts';
-
-export interface StateChange {
-  readonly type: 'store' | 'repartition topic' | 'input';
-  readonly name: string;
-  readonly outcome:
-    | 'kept'
-    | 'new'
-    | 'rebuilt'
-    | 'resumed'
-    | 'repeated'
-    | 'orphaned'
-    | 'misread'
-    | 'missing'
-    | 'lost';
-  /** What that means, and what to do. Empty for what is kept. */
-  readonly detail: string;
-  /** Whether the version refuses to start because of it. */
-  readonly isRefused: boolean;
-}
 
 export interface ClusterFacts {
   readonly sizes: TopicSizes;
@@ -46,17 +27,3 @@ export interface ClusterFacts {
   readonly hasOffsets: boolean;
   readonly hasMembers: boolean;
 }
-
-export type Verdict = Omit<StateChange, 'type' | 'name'>;
-
-export const KEPT: Verdict = { outcome: 'kept', detail: '', isRefused: false };
-export const allowed = (outcome: Verdict['outcome'], detail: string): Verdict => ({
-  outcome,
-  detail,
-  isRefused: false,
-});
-export const refused = (outcome: Verdict['outcome'], detail: string): Verdict => ({
-  outcome,
-  detail,
-  isRefused: true,
-});
