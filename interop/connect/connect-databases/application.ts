@@ -50,8 +50,6 @@ interface Table {
 }
 
 export class Application {
-  /** PostgreSQL logs no old rows of a table without a key or replica identity, so nobody can copy its deletes. */
-  readonly withoutIdentity = new Set<string>();
   readonly #tool: Tool;
   readonly #isPostgres: boolean;
   readonly #tables: Table[] = [];
@@ -224,7 +222,6 @@ export class Application {
 
   #createJoinTable(name: string, choice: number): string[] {
     const getsIdentity = this.#isPostgres && choice % 2 === 0;
-    if (this.#isPostgres && !getsIdentity) this.withoutIdentity.add(name);
     this.#joinTables.push(name);
     return [
       `CREATE TABLE ${name} (left_id bigint NOT NULL, right_id bigint NOT NULL)`,

@@ -7,6 +7,7 @@ import type { Checks } from './checks.ts';
 import { captureOf, openSource } from './examples.ts';
 import { type SqlServer, startStandby } from './sql-servers.ts';
 
+const NO_IDENTITY = 'REPLICA IDENTITY NOTHING';
 /** Each has the columns `id` and `n`. */
 const shapes: Readonly<Record<string, string>> = {
   keyed: 'CREATE TABLE ? (id int PRIMARY KEY, n int)',
@@ -23,6 +24,7 @@ const shapes: Readonly<Record<string, string>> = {
     CREATE TABLE ?_all PARTITION OF ? DEFAULT`,
 };
 const shapesOf18: Readonly<Record<string, string>> = {
+  virtual_keyless: 'CREATE TABLE ? (id int, n int, twice int GENERATED ALWAYS AS (n * 2) VIRTUAL)',
   virtual: `CREATE TABLE ? (id int PRIMARY KEY, n int, twice int GENERATED ALWAYS AS (n * 2) VIRTUAL);
     ALTER TABLE ? REPLICA IDENTITY FULL`,
 };
@@ -86,9 +88,35 @@ export const harmlessChecks: Checks<SqlServer> = {
     }
   },
 
-  async 'a table without a key has its inserts captured, and all changes once it has one'(server) {
+  async 'a table without a key has all its changes captured, and a busy one is not held up'(
+    server,
+  ) {
+    const { config, sql } = await ownDatabase(server, 'identified');
+    await sql('CREATE TABLE tags (id int); CREATE TABLE busy (id int)');
+    const report = sql('BEGIN; SELECT FROM busy; SELECT pg_sleep(600)').catch(() => []);
+    const reporter =
+      "FROM pg_stat_activity WHERE wait_event = 'PgSleep' AND datname = 'identified'";
+    await eventually(async () => assert.equal((await sql(`SELECT ${reporter}`)).length, 1));
+    await using source = await openSource(config);
+    await source.take(1);
+    await sql(
+      'INSERT INTO busy VALUES (7); INSERT INTO tags VALUES (1); UPDATE tags SET id = 2; DELETE FROM tags',
+    );
+    assert.deepEqual(await next(source, 4), ['c 7', 'c 1', 'u 2', 'd']);
+    assert.deepEqual([...source.problems.keys()], ['postgresql.inserts-only public.busy']);
+    await sql(`SELECT pg_cancel_backend(pid) ${reporter}`);
+    await report;
+    await restart(server, source);
+    assert.deepEqual(await next(source, 1), ['r 7']);
+    await sql('DELETE FROM busy');
+    assert.deepEqual([await next(source, 1), [...source.problems]], [['d'], []]);
+  },
+
+  async 'a table without an identity has its inserts captured, and all changes once it has one'(
+    server,
+  ) {
     const { config, sql } = await ownDatabase(server, 'joining');
-    await sql('CREATE TABLE tags (id int)');
+    await sql(`CREATE TABLE tags (id int); ALTER TABLE tags ${NO_IDENTITY}`);
     await using source = await openSource(config);
     await source.take(1);
     await sql('INSERT INTO tags VALUES (1)');
@@ -101,7 +129,9 @@ export const harmlessChecks: Checks<SqlServer> = {
       await source.take(1);
       assert.ok(source.problems.has('postgresql.updates-missed public.tags'));
     });
-    await sql('DELETE FROM tags WHERE id = 3; ALTER TABLE tags ADD PRIMARY KEY (id)');
+    await sql(
+      'DELETE FROM tags WHERE id = 3; ALTER TABLE tags ADD PRIMARY KEY (id), REPLICA IDENTITY DEFAULT',
+    );
     await restart(server, source);
     assert.deepEqual(await next(source, 1), ['r 2']);
     await sql('DELETE FROM tags');
@@ -109,11 +139,12 @@ export const harmlessChecks: Checks<SqlServer> = {
     assert.doesNotMatch([...source.problems.keys()].join(), /postgresql\./);
   },
 
-  async 'with an older slot, a table without a key is neither added nor removed'(server) {
+  async 'with an older slot, a table without an identity is neither added nor removed'(server) {
     const { config, sql } = await ownDatabase(server, 'elder');
-    await sql('CREATE TABLE journal (id int); CREATE PUBLICATION elder FOR TABLE marks, journal');
+    await sql(`CREATE TABLE journal (id int); ALTER TABLE journal ${NO_IDENTITY}`);
+    await sql('CREATE PUBLICATION elder FOR TABLE marks, journal');
     await sql("SELECT pg_create_logical_replication_slot('elder', 'pgoutput')");
-    await sql('CREATE TABLE tags (id int)');
+    await sql(`CREATE TABLE tags (id int); ALTER TABLE tags ${NO_IDENTITY}`);
     await using source = await openSource({ ...config, 'publication.autocreate.mode': 'filtered' });
     await source.take(1);
     await sql('DELETE FROM tags; INSERT INTO journal VALUES (1)');

@@ -259,7 +259,7 @@ export const publicationChecks: Checks<SqlServer> = {
     await showsProblem(source, problem);
   },
 
-  async 'a new table is published while the task runs, unless that would break updates'(server) {
+  async 'a new table is published while the task runs, with or without a key'(server) {
     await server.sql(`CREATE TABLE new_a (id int PRIMARY KEY); INSERT INTO new_a VALUES (1);
       CREATE TABLE nudges (id text, type text, data text)`);
     await using source = await openSource({
@@ -274,9 +274,8 @@ export const publicationChecks: Checks<SqlServer> = {
     await server.sql(`CREATE TABLE new_b (id int PRIMARY KEY); INSERT INTO new_b VALUES (3);
       CREATE TABLE new_c AS SELECT 4 AS id; INSERT INTO nudges VALUES ('1', 'log', NULL)`);
     assert.deepEqual(await next(source, 2), ['r 3', 'r 4']);
-    await showsProblem(source, /only the inserts of public.new_c are captured/);
     await server.sql('UPDATE new_c SET id = 5; DELETE FROM new_b');
-    assert.deepEqual(await next(source, 1), ['d 3']);
+    assert.deepEqual(await next(source, 2), ['u 5', 'd 3']);
   },
 
   async 'a table that leaves the publication is in the status, and so is its return'(server) {

@@ -1,7 +1,6 @@
 /**
  * An application migrates its database while the manual's example connectors copy all of it. Nobody helps
  * them. No statement of the application may fail, the tables must end equal, and no problem may be left.
- * The exception is a table of PostgreSQL whose deletes are not in the log: the source's status must name it.
  */
 import assert from 'node:assert/strict';
 import { askWorker } from '@odradek/connect/remote';
@@ -16,8 +15,6 @@ const step = fc.record({
   kind: fc.constantFrom(...migrationKinds, undefined, undefined, undefined, undefined),
   choice: fc.noBias(fc.nat(9999)),
 });
-
-const OF_IDENTITY = ['postgresql.inserts-only', 'postgresql.updates-missed'];
 
 interface Status {
   readonly state: string;
@@ -86,11 +83,10 @@ export class MigrationHistory implements History {
       await this.#compareTables();
       const statuses = await this.#statuses();
       assert.deepEqual(new Set(statuses.map(({ state }) => state)), new Set(['RUNNING']));
-      const reported = statuses
-        .flatMap(({ problems = [] }) => problems)
-        .map(({ code, subject }) => (OF_IDENTITY.includes(code) ? subject : `${code} ${subject}`));
-      const expected = Array.from(this.#application.withoutIdentity, (name) => `public.${name}`);
-      assert.deepEqual(reported.toSorted(), expected.toSorted());
+      assert.deepEqual(
+        statuses.flatMap(({ problems = [] }) => problems),
+        [],
+      );
     };
     await eventually(check, { pauseMs: 2000 }).catch(async (cause: unknown) => {
       const statuses = JSON.stringify(await this.#statuses());
@@ -144,9 +140,7 @@ export class MigrationHistory implements History {
       const lacking = expected.filter((row) => !found.includes(row)).slice(0, 3);
       const extra = found.filter((row) => !expected.includes(row)).slice(0, 3);
       assert.ok(
-        this.#application.withoutIdentity.has(String(table))
-          ? lacking.length === 0
-          : found.join() === expected.join(),
+        found.join() === expected.join(),
         `the copy of ${table} (${names}) lacks ${lacking.join(' ')} and has ${extra.join(' ')}`,
       );
     }

@@ -22,6 +22,8 @@ export interface Publishable extends PostgresTable {
   readonly isLogged: boolean;
   /** Whether PostgreSQL accepts its updates and deletes while the main publication has it. */
   readonly hasIdentity: boolean;
+  /** Whether `REPLICA IDENTITY FULL` would give it the identity that it lacks, against no choice of its owner. */
+  readonly needsFullIdentity: boolean;
   /** According to the server's statistics. */
   readonly hasHadUpdates: boolean;
   /** The publication that names it. */
@@ -47,6 +49,10 @@ interface Row {
   readonly isLogged: boolean;
   readonly parent: number | null;
   readonly hasPrimaryKey: boolean;
+  /** `relreplident`: default, nothing, full or an index. */
+  readonly identityKind: 'd' | 'n' | 'f' | 'i';
+  /** `attgenerated` of each column. */
+  readonly generated: readonly string[] | null;
   /** `attgenerated` of each column of its replica identity; null if it has none. */
   readonly identity: readonly string[] | null;
   readonly hasHadUpdates: boolean;
@@ -64,6 +70,9 @@ const TABLES = `SELECT json_build_object('space', nspname, 'table', relname, 'oi
     'isPartitioned', relkind = 'p', 'isLogged', relpersistence = 'p',
     'parent', (SELECT inhparent::int8 FROM pg_inherits WHERE inhrelid = c.oid AND relispartition),
     'hasPrimaryKey', relreplident = 'd' AND indexrelid IS NOT NULL,
+    'identityKind', relreplident,
+    'generated', (SELECT json_agg(attgenerated) FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0
+      AND NOT attisdropped),
     'identity', (SELECT json_agg(attgenerated) FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0
       AND NOT attisdropped AND (relreplident = 'f' OR attnum = ANY(indkey))),
     'hasHadUpdates', pg_stat_get_tuples_updated(c.oid) + pg_stat_get_tuples_deleted(c.oid) > 0,
@@ -137,6 +146,13 @@ export async function publishableTables(
       ...{ space, table, name, oid, ancestors, isPartitioned, isLogged, hasHadUpdates },
       root: ancestors.at(-1) ?? oid,
       hasIdentity: hasIdentity(row),
+      // A new partition would not inherit it, and its updates would be refused.
+      needsFullIdentity:
+        !isPartitioned &&
+        row.parent === null &&
+        row.identityKind !== 'n' &&
+        !hasIdentity(row) &&
+        hasIdentity({ ...row, identity: row.generated }),
       memberOf: placeOf(member?.[0]),
       publishedIn: placeOf(pubname),
       // A partitioned table also enters the log by a change of publish_via_partition_root.

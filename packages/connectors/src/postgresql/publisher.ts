@@ -1,6 +1,7 @@
 /**
  * Creates and changes the publications, by one rule: no table is published in a way that makes PostgreSQL
- * refuse its updates and deletes. So none is created `FOR ALL TABLES`, which would include every later table.
+ * refuse its updates and deletes. So none is created `FOR ALL TABLES`, which would include every later table,
+ * and a table without a key gets `REPLICA IDENTITY FULL` first.
  */
 import { ConfigError, type SourceTask } from '@odradek/connect';
 import type { DatabaseError } from 'pg';
@@ -22,6 +23,8 @@ import { isRead, type PostgresConfig } from './settings.ts';
 const MARK = 'Odradek Connect adds and removes the tables of this publication.';
 /** Longer than `deadlock_timeout`, after which an autovacuum gives way. The log is not read meanwhile. */
 const LOCK_TIMEOUT = '1500ms';
+/** The application's statements queue behind a wait for an exclusive lock. */
+const EXCLUSIVE_LOCK_TIMEOUT = '100ms';
 const LOCK_NOT_AVAILABLE = '55P03';
 const INSUFFICIENT_PRIVILEGE = '42501';
 
@@ -90,9 +93,13 @@ export class Publisher {
         'no table matches table.include.list; its names have the form schema.table',
       );
     const removes = moment === 'start' && (await this.#isOwn());
+    const needsIdentity = main.pubupdate || main.pubdelete;
+    const identified = new Set<Publishable>();
+    for (const table of needsIdentity ? wanted : [])
+      if (table.needsFullIdentity && (await this.#setFullIdentity(table))) identified.add(table);
     const placeOf = (table: Publishable): Place | undefined => {
       if (!wanted.has(table)) return removes ? undefined : table.memberOf;
-      if (table.hasIdentity || !(main.pubupdate || main.pubdelete)) return 'main';
+      if (table.hasIdentity || identified.has(table) || !needsIdentity) return 'main';
       // Taking it out would end the capture of a table that only gets inserts.
       return hasInserts ? 'inserts' : table.memberOf;
     };
@@ -110,6 +117,25 @@ export class Publisher {
       }
     }
     this.#task.setProblems(cannotPublish, failures);
+  }
+
+  /** If the table is busy or has another owner, the status names it as one without an identity, and the next update tries again. */
+  async #setFullIdentity(table: Publishable): Promise<boolean> {
+    try {
+      await this.#sql.query(
+        `SET LOCAL lock_timeout = '${EXCLUSIVE_LOCK_TIMEOUT}'; ALTER TABLE ${quotedName(table)} REPLICA IDENTITY FULL`,
+      );
+    } catch (error) {
+      this.#task.log.debug('cannot set REPLICA IDENTITY FULL', {
+        table: table.name,
+        error: String(error),
+      });
+      return false;
+    }
+    this.#task.log.info('set REPLICA IDENTITY FULL on a table without a key', {
+      table: table.name,
+    });
+    return true;
   }
 
   /** One table in a transaction: holding one lock while waiting for another could deadlock a migration. */
