@@ -102,8 +102,11 @@ export const harmlessChecks: Checks<SqlServer> = {
     await sql(
       'INSERT INTO busy VALUES (7); INSERT INTO tags VALUES (1); UPDATE tags SET id = 2; DELETE FROM tags',
     );
-    assert.deepEqual(await next(source, 4), ['c 7', 'c 1', 'u 2', 'd']);
-    assert.deepEqual([...source.problems.keys()], ['postgresql.inserts-only public.busy']);
+    assert.deepEqual(await next(source, 4), ['c 1', 'u 2', 'd', 'tombstone']);
+    assert.deepEqual(
+      [...source.problems.keys()],
+      ['postgresql.table-without-identity public.busy'],
+    );
     await sql(`SELECT pg_cancel_backend(pid) ${reporter}`);
     await report;
     await restart(server, source);

@@ -25,7 +25,7 @@ export const heldBack = problemKind({
   severity: 'stalled',
   subject: 'table',
   meaning:
-    'A table without a usable replica identity is not captured, since the slot has no publication for inserts.',
+    'A table without a usable replica identity is not captured. It is locked, it has another owner, or the slot has no publication for inserts.',
   advice: GIVE_IDENTITY,
 });
 

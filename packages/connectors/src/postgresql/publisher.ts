@@ -100,6 +100,8 @@ export class Publisher {
     const placeOf = (table: Publishable): Place | undefined => {
       if (!wanted.has(table)) return removes ? undefined : table.memberOf;
       if (table.hasIdentity || identified.has(table) || !needsIdentity) return 'main';
+      // Without a key, a second snapshot would repeat its rows, so the first one waits for the identity.
+      if (table.needsFullIdentity && table.memberOf === undefined) return undefined;
       // Taking it out would end the capture of a table that only gets inserts.
       return hasInserts ? 'inserts' : table.memberOf;
     };
