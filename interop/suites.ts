@@ -1,4 +1,4 @@
-/** All suites, the longest first, because several run in parallel. */
+/** All suites. */
 
 import { authorization } from './access/authorization/suite.ts';
 import { security } from './access/security/suite.ts';
@@ -54,7 +54,23 @@ import { streams } from './processing/streams/suite.ts';
 import { streamsEquivalence } from './processing/streams-equivalence/suite.ts';
 import { streamsKills } from './processing/streams-kills/suite.ts';
 
+/** The folders of the suites, with their titles. */
+export const subjects: Readonly<Record<string, string>> = {
+  clients: 'Clients',
+  apache: 'Apache Kafka’s tools, tests and nodes',
+  formats: 'Formats and settings',
+  faults: 'Faults and long runs',
+  access: 'Security',
+  operating: 'Operating a cluster',
+  processing: 'Streams',
+  connect: 'Connect',
+  distribution: 'Packages, images and the site',
+};
+
+/** The longest first, because several run in parallel. */
 export const suites: readonly Suite[] = [
+  connectDatabases,
+  packages,
   kubernetes,
   apacheTests,
   image,
@@ -62,8 +78,6 @@ export const suites: readonly Suite[] = [
   adminTools,
   mixedCluster,
   streams,
-  packages,
-  connectDatabases,
   webConsole,
   client,
   mixedRecovery,

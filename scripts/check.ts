@@ -1,5 +1,6 @@
 /** Everything that needs no run of the code: format, lint, types, layers, exports, shape. */
 
+import { availableParallelism } from 'node:os';
 import { checkCompatibility } from './check-compatibility.ts';
 import { checkExports } from './check-exports.ts';
 import { checkLayers } from './check-layers.ts';
@@ -8,13 +9,25 @@ import { checkShape } from './check-shape.ts';
 import { staleDocs } from './docs.ts';
 import { run, step } from './run.ts';
 
+/** The compiler and the linter are Go programs, which by default collect garbage far more often than they need to. */
+const env = { GOGC: '400', GOMEMLIMIT: '2GiB' };
+/** Each checker of the compiler repeats much of the others' work, so it gets only the cores that the linter leaves. */
+const CHECKERS = Math.min(4, Math.ceil(availableParallelism() / 2));
+
 export async function check(): Promise<boolean> {
+  const lint = () => run('oxlint', ['--type-aware', '--deny-warnings', '.'], { env, quiet: true });
+  const results = await Promise.all([step('lint', lint), checkAllButLint()]);
+  return results.every((ok) => ok);
+}
+
+async function checkAllButLint(): Promise<boolean> {
+  const compile = (project: string) => () =>
+    run('tsc', ['-p', project, '--checkers', `${CHECKERS}`], { env });
   const results = [
     await step('format', () => run('biome', ['check', '--linter-enabled=false', '.'])),
-    await step('lint', () => run('oxlint', ['--type-aware', '--deny-warnings', '.'])),
-    await step('types', () => run('tsc', ['-p', 'tsconfig.json'])),
-    await step('types of pure packages', () => run('tsc', ['-p', 'tsconfig.pure.json'])),
-    await step('types of web pages', () => run('tsc', ['-p', 'packages/console/web'])),
+    await step('types', compile('tsconfig.json')),
+    await step('types of pure packages', compile('tsconfig.pure.json')),
+    await step('types of web pages', compile('packages/console/web')),
     await step('layers', () => report(checkLayers())),
     await step('exports', () => report(checkExports())),
     await step('released names', async () => report(await checkCompatibility())),

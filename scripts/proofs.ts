@@ -1,5 +1,5 @@
 /**
- * `npm run proofs [-- NAME… --list --seed N]`: the tests that take too long for `npm test`, one
+ * `npm run proofs [-- NAME… --list --seed N]`: the tests that take too long for `.ci/run`, one
  * after the other. The output of each goes to a file.
  */
 import { mkdtempSync, readFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ interface Outcome {
 }
 
 const USAGE = 'npm run proofs [-- NAME… --list --seed N]';
-/** Beyond the seeds of `npm test`. */
+/** Beyond the seeds of `.ci/run`. */
 const FIRST_SEED = 2000;
 const SIMULATION_SEED_COUNT = 1000;
 const PROGRAM_SEED_COUNT = 2000;

@@ -65,3 +65,15 @@ export async function step(name: string, work: () => Promise<number>): Promise<b
   console.log(`── ${name}: ${code === 0 ? 'ok' : 'FAILED'} (${seconds} s)`);
   return code === 0;
 }
+
+/** Runs Node once for each list of arguments, all at the same time. */
+export async function runTogether(runs: readonly (readonly string[])[]): Promise<number> {
+  return Math.max(...(await Promise.all(runs.map((args) => run('node', args)))));
+}
+
+/** Prints how many steps have passed, and sets the exit code. */
+export function summarize(steps: readonly boolean[]): void {
+  const failed = steps.filter((ok) => !ok).length;
+  console.log(`\n${steps.length - failed} passed, ${failed} failed`);
+  process.exitCode = failed === 0 ? 0 : 1;
+}

@@ -30,7 +30,8 @@ async function setUp(script, args) {
   const node = await workingNode();
   // What starts nodes starts them from a bundle; what only looks at sources need not wait for one.
   const startsNodes =
-    !script.startsWith('scripts/') || ['scripts/test.ts', 'scripts/proofs.ts'].includes(script);
+    !script.startsWith('scripts/') ||
+    ['scripts/test.ts', 'scripts/test-rest.ts', 'scripts/proofs.ts'].includes(script);
   if (startsNodes && currentBundle() === undefined) {
     const { status } = spawnSync(node, ['scripts/bundle.ts'], { cwd: root, stdio: 'inherit' });
     if (status !== 0) fail('the sources could not be bundled; the reason is above.');

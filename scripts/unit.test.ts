@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempDisposableSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, matchesGlob } from 'node:path';
 import test from 'node:test';
 import { root } from './run.ts';
+import { slowTests } from './slow-tests.ts';
+import { testFiles } from './unit.ts';
 
 const failsOnce = `
 import { existsSync, writeFileSync } from 'node:fs';
@@ -34,4 +36,12 @@ test('a test that fails once fails the run, although it would pass the next time
   assert.match(first.stderr, /the first attempt/);
   assert.equal(first.status, 1);
   assert.equal(runUnit().status, 0);
+});
+
+test('each pattern of slow tests still names a file', () => {
+  const files = testFiles();
+  assert.deepEqual(
+    slowTests.filter((pattern) => !files.some((file) => matchesGlob(file, pattern))),
+    [],
+  );
 });

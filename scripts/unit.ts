@@ -8,6 +8,7 @@
 import { globSync } from 'node:fs';
 import { seed } from './property-seed.ts';
 import { compileCache, root, run } from './run.ts';
+import { isSlow } from './slow-tests.ts';
 
 /** An S3 connector without keys would otherwise ask the machine's metadata service for some. */
 const env = { ...compileCache, AWS_EC2_METADATA_DISABLED: 'true' };
@@ -24,6 +25,7 @@ const longest: readonly string[] = [
   'sim',
   'packages/client',
   'packages/broker',
+  'packages/streams',
   'interop',
   // These change the working directory.
   'packages/cli/src/apply/apply.test.ts',
@@ -32,11 +34,23 @@ const longest: readonly string[] = [
 ];
 const runner = ['--test', '--test-reporter=dot', '--import=./scripts/property-seed.ts'];
 
-export async function unit(patterns: readonly string[] = ['']): Promise<number> {
-  const files = globSync('{packages,sim,scripts,interop,examples}/**/*.test.ts', {
+interface Choice {
+  /** Parts of paths. */
+  readonly patterns?: readonly string[];
+  readonly speed?: 'quick' | 'slow' | 'any';
+}
+
+export function testFiles(): string[] {
+  return globSync('{packages,sim,scripts,interop,examples}/**/*.test.ts', {
     cwd: root,
     exclude: (name) => name.includes('node_modules'),
-  }).filter((file) => patterns.some((pattern) => file.includes(pattern)));
+  });
+}
+
+export async function unit({ patterns = [''], speed = 'any' }: Choice): Promise<number> {
+  const files = testFiles()
+    .filter((file) => patterns.some((pattern) => file.includes(pattern)))
+    .filter((file) => speed === 'any' || isSlow(file) === (speed === 'slow'));
   if (files.length === 0) {
     console.error(`no test file has ${patterns.join(' or ')} in its path`);
     return 1;
@@ -78,5 +92,5 @@ function runOf(file: string): string {
 
 if (import.meta.main) {
   const patterns = process.argv.slice(2);
-  process.exitCode = await unit(patterns.length > 0 ? patterns : undefined);
+  process.exitCode = await unit(patterns.length > 0 ? { patterns } : {});
 }

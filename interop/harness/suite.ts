@@ -13,7 +13,7 @@ export interface Suite {
   readonly proves: string;
   /** Takes long, so it does not run by default. */
   readonly runsOnlyWhenNamed?: boolean;
-  /** Runs in `.ci/run`, which installs what it needs, and when it is named. `npm test` leaves it out. */
+  /** Runs in `.ci/run`, which installs what it needs, and when it is named. A plain `npm run interop` leaves it out. */
   readonly runsInCi?: boolean;
   /** Does more when it is named or with `--all`, as in `npm run proofs`. */
   readonly hasLongRun?: boolean;
