@@ -172,7 +172,7 @@ function casesOf(postgres: SqlServer, mysql: SqlServer, folder: string): readonl
       'transforms.row.add.fields': 'op,table,source.db:base',
       'transforms.row.add.headers': 'op',
     }),
-    on(postgres, 'outbox', 2, example('change-events', 0, postgres.port)),
+    on(postgres, 'outbox', 2, example('outbox', 0, postgres.port)),
     on(mysql, 'events and schemas', 9, historyIn(folder, 'history')),
   ];
 }

@@ -5,7 +5,7 @@ import { workerSettings } from './worker-settings.ts';
 
 test('the manual has each setting of a worker, with its default', () => {
   const page = readFileSync(
-    new URL('../../../../docs/connect/workers.md', import.meta.url),
+    new URL('../../../../docs/reference/connect.md', import.meta.url),
     'utf8',
   );
   const rows = Object.entries(workerSettings).map(
