@@ -1,4 +1,4 @@
-/** Tells the logs of compacted topics that they are in sync: `replicas/refill.ts` needs the time. */
+/** Tells the logs of compacted topics that they are in sync: the rules for a refill need the time. */
 import type { Clock } from '@odradek/world';
 import type { Metadata } from '../metadata/metadata.ts';
 import type { ReplicaSet } from '../replicas/replica-set.ts';

@@ -1,6 +1,6 @@
 /**
  * Keeps the partitions of a fetcher in their states: those that are part of every fetch, and those that
- * are not fetched now, because of an error, a quota or a truncation.
+ * are not fetched now, because of an error, a quota or their reconciliation.
  */
 import { exponentialMs, type World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';

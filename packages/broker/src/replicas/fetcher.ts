@@ -5,11 +5,11 @@
  *
  * One request is under way at a time, and one answer is held: its size bounds the memory. A large
  * answer is processed in parts, so that other work gets its turn in between. `fetchers.ts` decides
- * which partitions are copied from whom, `truncation.ts` makes a log agree with its leader's.
+ * which partitions are copied from whom, `reconciler.ts` makes a log agree with its leader's.
  * Spec: KIP-227 (sessions), KIP-320, KIP-595 (divergence in answers), KIP-903 (the broker's epoch).
  */
 import { narrowed } from '@odradek/client/connection';
-import { fetchVerdict } from '@odradek/machines/replication';
+import { applyChange, type FetchTime, fetchVerdict } from '@odradek/machines/replication';
 import type { Encodable } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode, errorName } from '@odradek/wire/errors';
@@ -19,14 +19,15 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { type BufferPool, isPooled } from '../net/buffer-pool.ts';
 import type { PeerChannel } from '../peers/peer-channel.ts';
 import type { PeerUnavailable } from '../peers/peer-unavailable.ts';
-import type { CatchUpSync } from './catch-up-sync.ts';
+import { isSyncDue, syncAfterCatchUp } from './catch-up-sync.ts';
+import { lacksRecords } from './compacted-gaps.ts';
 import { FetchSchedule, RETRY_MS } from './fetch-schedule.ts';
 import { FollowedPartition, FollowedPartitions } from './followed-partition.ts';
 import { LongPoll } from './long-poll.ts';
-import type { Refill } from './refill.ts';
+import { type FollowerEvent, Reconciler } from './reconciler.ts';
 import type { Replica } from './replica.ts';
+import { type FollowerMetadata, isMetadataCurrent, mustSyncFirst } from './replica-view.ts';
 import type { ReplicationQuota } from './replication-quota.ts';
-import { type Resumption, Truncation } from './truncation.ts';
 
 export type LeaderChannel = Pick<PeerChannel, 'request' | 'ask' | 'close'>;
 
@@ -35,12 +36,9 @@ interface FetcherParts {
   readonly config: NodeConfig;
   readonly channel: LeaderChannel;
   readonly repairChannel: () => LeaderChannel;
-  readonly nodeId: number;
-  readonly brokerEpoch: () => number;
+  readonly metadata: FollowerMetadata;
   readonly counts: { committedRecords: number };
   readonly quota: ReplicationQuota;
-  readonly refill: Refill;
-  readonly syncs: CatchUpSync;
   /** The buffers of answers come from here, and go back when the records are written. */
   readonly pool: BufferPool;
   /** Told whether the leader can be reached, when that has changed. */
@@ -56,14 +54,12 @@ const fetch = narrowed(wire.fetch, { lowest: 11 });
 const REPLICA_STATE_SINCE = 15;
 /** Bytes of records that are appended before other work gets its turn. */
 const BYTES_AT_ONCE = 2 * 1024 * 1024;
-/** After a lack of space or file handles, a partition is tried again after so long. */
-const SHORTAGE_RETRY_MS = 10_000;
 
 export class Fetcher {
   readonly #parts: FetcherParts;
   readonly #partitions = new FollowedPartitions();
   readonly #schedule: FetchSchedule;
-  readonly #truncation: Truncation;
+  readonly #reconciler: Reconciler;
   readonly #poll: LongPoll;
   /** A request is under way, or its answer is not written yet. */
   #isBusy = false;
@@ -80,22 +76,13 @@ export class Fetcher {
 
   constructor(parts: FetcherParts) {
     this.#parts = parts;
-    const { config, channel, repairChannel, nodeId, brokerEpoch, counts, refill } = parts;
-    const { report, clock } = parts.world;
-    this.#poll = new LongPoll(channel);
-    this.#schedule = new FetchSchedule(parts.world, config, () => this.#sendSoon());
-    this.#truncation = new Truncation({
-      config,
-      report,
-      channel,
-      repairChannel,
-      nodeId,
-      brokerEpoch,
-      clock,
-      counts,
-      refill,
-      isCurrent: (followed) => this.#isCurrent(followed),
-      truncated: (followed, outcome) => this.#truncated(followed, outcome),
+    this.#poll = new LongPoll(parts.channel);
+    this.#schedule = new FetchSchedule(parts.world, parts.config, () => this.#sendSoon());
+    this.#reconciler = new Reconciler({
+      ...parts,
+      fetch: (followed, when) => this.#resume(followed, when),
+      stopFetching: (followed) => this.#schedule.leave(followed, 'reconciling'),
+      backOff: (followed) => this.#schedule.delayAfterError(followed),
       failed: (followed, error) => this.#diskFailed(followed, error),
     });
   }
@@ -126,9 +113,9 @@ export class Fetcher {
     if (known?.replica === replica && known.leaderEpoch === replica.leaderEpoch) return;
     if (known !== undefined) this.#remove(known);
     const followed = new FollowedPartition(replica, replica.leaderEpoch);
-    if (known?.replica === replica && known.lag !== 0) followed.fill = known.fill;
     this.#partitions.set(followed);
-    this.#truncation.begin(followed);
+    const continuesFill = known?.replica === replica && known.lag !== 0;
+    this.#reconcile(followed, { type: 'follow', continuesFill });
   }
 
   remove(replica: Replica): void {
@@ -138,30 +125,20 @@ export class Fetcher {
 
   stop(): void {
     this.#stopped = true;
+    for (const { replica } of this.#partitions.all())
+      applyChange(replica.reconciliation, { type: 'unfollowed' });
     this.#schedule.stop();
     this.#parts.channel.close();
   }
 
-  /** It may have caught up with an earlier leader, and would be in sync with its first fetch. */
-  #truncated(followed: FollowedPartition, outcome: Resumption): void {
-    const { replica } = followed;
-    const mustSync = this.#isCurrent(followed) && this.#parts.syncs.mustWait(replica);
-    if (mustSync) this.#resumeAfter(replica.log.sync(), followed, outcome);
-    else this.#resume(followed, outcome);
+  #reconcile(followed: FollowedPartition, event: FollowerEvent): void {
+    if (this.#isCurrent(followed)) void this.#reconciler.handle(followed, event);
   }
 
-  #resumeAfter(synced: Promise<void>, followed: FollowedPartition, outcome: Resumption): void {
-    synced.then(
-      () => this.#resume(followed, outcome),
-      (error: unknown) => this.#diskFailed(followed, error),
-    );
-  }
-
-  #resume(followed: FollowedPartition, outcome: Resumption): void {
-    if (!this.#isCurrent(followed) || followed.state !== 'truncating') return;
-    // A fetch would bring it into sync, until the next record arrives.
-    if (!followed.replica.takesSpace(0)) this.#truncation.awaitRoom(followed);
-    else if (outcome === 'fetch') this.#schedule.fetch(followed);
+  #resume(followed: FollowedPartition, when: FetchTime): void {
+    // A write may have failed meanwhile.
+    if (followed.state !== 'reconciling') return;
+    if (when === 'now') this.#schedule.fetch(followed);
     else this.#schedule.delayAfterError(followed);
     this.#sendSoon();
   }
@@ -178,6 +155,7 @@ export class Fetcher {
   #remove(followed: FollowedPartition): void {
     this.#schedule.leave(followed, 'failed');
     this.#partitions.delete(followed);
+    applyChange(followed.replica.reconciliation, { type: 'unfollowed' });
   }
 
   get #nowMs(): number {
@@ -192,7 +170,7 @@ export class Fetcher {
       return;
     }
     // Without its epoch, this broker could be taken for its own earlier process (KIP-903).
-    if (this.#parts.brokerEpoch() < 0) {
+    if (this.#parts.metadata.brokerEpoch < 0) {
       this.#schedule.wakeAt(this.#nowMs + RETRY_MS);
       return;
     }
@@ -215,7 +193,7 @@ export class Fetcher {
   }
 
   #send(): void {
-    const { config, nodeId, brokerEpoch, channel } = this.#parts;
+    const { config, metadata, channel } = this.#parts;
     const session = this.#schedule.session.build(
       () => this.#partitions.fetching(),
       config.get('replica.fetch.max.bytes'),
@@ -227,7 +205,7 @@ export class Fetcher {
       isolationLevel: 0,
       ...session,
     };
-    const replicaEpoch = brokerEpoch();
+    const { nodeId, brokerEpoch: replicaEpoch } = metadata;
     const timeoutMs = config.get('replica.socket.timeout.ms');
     this.#poll.began(timeoutMs);
     channel.request(
@@ -326,8 +304,7 @@ export class Fetcher {
       if (code !== errorCode.NONE) {
         this.#refused(followed, answer);
       } else if (divergingEpoch.epoch >= 0) {
-        this.#schedule.leave(followed, 'truncating');
-        this.#truncation.diverged(followed, divergingEpoch);
+        this.#reconcile(followed, { type: 'diverged', end: divergingEpoch });
       } else {
         this.#append(followed, answer);
       }
@@ -342,7 +319,8 @@ export class Fetcher {
     const wasBehind = replica.endOffset < answer.highWatermark;
     if (records !== null && records.length > 0) {
       const baseOffset = batchBaseOffset(records, 0);
-      if (baseOffset < replica.endOffset && replica.log.size === 0) {
+      const { endOffset, log } = replica;
+      if (baseOffset < endOffset && (log.size === 0 || answer.logStartOffset >= endOffset)) {
         this.#startAtBatch(followed, answer, baseOffset);
         return;
       }
@@ -368,54 +346,49 @@ export class Fetcher {
   }
 
   #caughtUp(followed: FollowedPartition): void {
-    const { syncs } = this.#parts;
-    const synced = syncs.caughtUp(followed);
-    if (synced === undefined) return;
-    if (syncs.mustWait(followed.replica)) {
-      this.#schedule.leave(followed, 'truncating');
-      this.#resumeAfter(synced, followed, 'fetch');
-    } else synced.catch((error: unknown) => followed.replica.diskFailed(error));
+    const { replica } = followed;
+    const { world, metadata } = this.#parts;
+    if (!isSyncDue(followed, world.clock)) return;
+    if (mustSyncFirst(replica, metadata)) return this.#reconcile(followed, { type: 'caughtUp' });
+    syncAfterCatchUp(followed, world.clock).catch((error: unknown) => replica.diskFailed(error));
   }
 
+  /** Records that simply continue the log make no event. */
   #mayContinue(followed: FollowedPartition, records: Buffer, highWatermark: number): boolean {
-    if (!followed.replica.takesSpace(records.length)) {
-      followed.lag = undefined;
-      this.#schedule.leave(followed, 'truncating');
-      this.#truncation.awaitRoom(followed);
-      return false;
-    }
-    switch (this.#parts.refill.decide(followed, records, highWatermark)) {
-      case 'append':
+    const { log, reserve, claim, reconciliation } = followed.replica;
+    if (reserve?.admits(records.length, claim) === false) {
+      this.#reconcile(followed, { type: 'noRoom' });
+    } else {
+      const wasCaughtUp = followed.lag === 0;
+      // Until the metadata is current, the topic may have become compacted unnoticed.
+      if (!log.config.cleanupCompact && (wasCaughtUp || isMetadataCurrent(this.#parts.metadata)))
         return true;
-      case 'wait':
-        this.#schedule.delayAfterError(followed);
-        return false;
-      case 'refill':
-        followed.lag = undefined;
-        this.#schedule.leave(followed, 'truncating');
-        this.#truncation.outdated(followed);
-        return false;
+      const hasGaps = lacksRecords(records, log.endOffset);
+      if (!hasGaps && log.size > 0 && reconciliation.fill === undefined) return true;
+      const facts = { hasGaps, highWatermark, wasCaughtUp, refusals: followed.errors };
+      this.#reconcile(followed, { type: 'compactedRecords', ...facts });
     }
+    if (followed.state === 'reconciling') followed.lag = undefined;
+    return followed.state === 'fetching';
   }
 
-  /**
-   * After DeleteRecords the leader's log may start within a batch, which is sent whole: an empty log
-   * has to start with that batch. Later the replica learns where the leader's log starts.
-   */
+  /** The log starts with the leader's first batch, and learns of the log start offset later. */
   #startAtBatch(followed: FollowedPartition, answer: PartitionAnswer, baseOffset: number): void {
     // The records are needed until they are appended.
     this.#frame = undefined;
-    const isDurable = Promise.resolve(followed.replica.truncateFullyAndStartAt(baseOffset));
     this.#unwrittenCount++;
-    isDurable
-      .then(() => {
-        if (this.#isCurrent(followed)) this.#processPartition(followed, answer);
-      })
-      .catch((error: unknown) => this.#diskFailed(followed, error))
-      .finally(() => {
-        this.#unwrittenCount--;
-        if (!this.#stopped) this.#sendNextWhenWritten();
-      });
+    const event = {
+      type: 'batchOverlaps',
+      baseOffset,
+      leaderStart: answer.logStartOffset,
+    } as const;
+    const restarted = this.#reconciler.handle(followed, event);
+    void Promise.resolve(restarted).then(() => {
+      if (this.#isCurrent(followed) && followed.state === 'fetching' && !followed.replica.closed)
+        this.#processPartition(followed, answer);
+      this.#unwrittenCount--;
+      if (!this.#stopped) this.#sendNextWhenWritten();
+    });
   }
 
   #awaitWrite(followed: FollowedPartition): void {
@@ -444,11 +417,7 @@ export class Fetcher {
 
   #refused(followed: FollowedPartition, { errorCode: code, unknownTags }: PartitionAnswer): void {
     const remote = remotePartIn(unknownTags);
-    if (remote !== undefined) {
-      this.#schedule.leave(followed, 'truncating');
-      this.#truncation.moved(followed, remote);
-      return;
-    }
+    if (remote !== undefined) return this.#reconcile(followed, { type: 'moved', remote });
     const { replica, requested } = followed;
     const asked = requested?.leaderEpoch ?? -1;
     switch (fetchVerdict(code, { asked, current: replica.leaderEpoch })) {
@@ -456,8 +425,7 @@ export class Fetcher {
         this.#schedule.leave(followed, 'failed');
         return;
       case 'realign':
-        this.#schedule.leave(followed, 'truncating');
-        this.#truncation.outOfRange(followed);
+        this.#reconcile(followed, { type: 'outOfRange' });
         return;
       case 'retry':
         this.#schedule.delayAfterError(followed);
@@ -469,11 +437,6 @@ export class Fetcher {
     if (!(error instanceof DiskError)) throw error;
     if (this.#isCurrent(followed)) this.#schedule.leave(followed, 'failed');
     this.#parts.failed(followed.replica, error);
-    if (!isShortage(error)) return;
-    this.#parts.world.clock.after(SHORTAGE_RETRY_MS, () => {
-      if (!this.#isCurrent(followed) || followed.state !== 'failed') return;
-      this.#schedule.leave(followed, 'truncating');
-      this.#truncation.begin(followed);
-    });
+    this.#reconcile(followed, { type: 'diskFailed', isShortage: isShortage(error) });
   }
 }

@@ -6,18 +6,15 @@ import type { FrameMemory } from '@odradek/client/connection';
 import type { DiskError, World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import { type BufferPool, isPooled } from '../net/buffer-pool.ts';
-import { CatchUpSync } from './catch-up-sync.ts';
 import { Fetcher, type LeaderChannel } from './fetcher.ts';
 import type { LostLeaders } from './lost-leaders.ts';
-import { Refill, type RefillMetadata } from './refill.ts';
 import type { Replica } from './replica.ts';
+import type { FollowerMetadata } from './replica-view.ts';
 import { ReplicationQuota } from './replication-quota.ts';
 
 export interface FetchersParts {
   readonly config: NodeConfig;
-  readonly metadata: RefillMetadata;
-  readonly nodeId: number;
-  readonly brokerEpoch: () => number;
+  readonly metadata: FollowerMetadata;
   readonly counts: { committedRecords: number };
   /** Connections to other brokers, one for each `purpose`. */
   readonly peers: {
@@ -82,13 +79,11 @@ export class Fetchers {
   }
 
   #make(leaderId: number, number: number): Fetcher {
-    const { config, nodeId, brokerEpoch, peers, pool, lostLeaders, counts, failed } = this.#parts;
+    const { config, metadata, peers, pool, lostLeaders, counts, failed } = this.#parts;
     const memory = (size: number): Buffer =>
       isPooled(size) ? pool.take(size) : Buffer.allocUnsafe(size);
     const channel = peers.broker(leaderId, `replication-${number}`, memory);
-    const refill = new Refill(this.#world, this.#parts.metadata);
-    const syncs = new CatchUpSync(this.#world.clock, this.#parts.metadata);
-    const from = { refill, syncs, channel, nodeId, brokerEpoch, quota: this.#quota, pool, counts };
+    const from = { metadata, channel, quota: this.#quota, pool, counts };
     const reached = (isReached: boolean): void => {
       if (isReached) lostLeaders.remove(leaderId);
       else lostLeaders.add(leaderId);

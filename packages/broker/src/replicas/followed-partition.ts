@@ -16,8 +16,8 @@ interface RequestedPosition {
 export type FetchState =
   /** It is in every fetch. */
   | 'fetching'
-  /** Its log is being truncated or synced, waits for room, or the leader is asked where its own lies. */
-  | 'truncating'
+  /** Its log is made to agree with the leader's: `Replica.reconciliation` says how. */
+  | 'reconciling'
   /** After an error, or because of a quota: not fetched until `dueMs`. */
   | 'delayed'
   /** Not fetched before the metadata of the partition changes. */
@@ -27,7 +27,7 @@ export class FollowedPartition {
   readonly replica: Replica;
   /** The epoch of the leader that is followed. */
   readonly leaderEpoch: number;
-  state: FetchState = 'truncating';
+  state: FetchState = 'reconciling';
   dueMs = 0;
   /** Undefined when the partition is not in the session. */
   requested: RequestedPosition | undefined;
@@ -41,11 +41,6 @@ export class FollowedPartition {
    * Records that the leader has committed and this replica has not; undefined before it is known.
    */
   lag: number | undefined;
-  /**
-   * Set while a compacted log that was empty catches up with one leader. Another leader may have
-   * dropped the tombstones of records that this one still had.
-   */
-  fill: { readonly startMs: number; isReportedSlow: boolean } | undefined;
   /** When the log was last synced after catching up; infinite while that is under way. */
   syncedMs = Number.NEGATIVE_INFINITY;
 

@@ -3,7 +3,7 @@
  * identify a batch, but a cluster that goes on from restored metadata uses epochs a second time.
  */
 
-import type { EpochEnd } from '@odradek/log';
+import type { Comparison } from '@odradek/machines/replication';
 import { errorCode } from '@odradek/wire/errors';
 import {
   batchBaseOffset,
@@ -20,53 +20,44 @@ import { firstIntactBatch } from '../hosting/first-batch.ts';
 import { type Asking, fetchFromLeader, leaderEpochEnd } from './leader-offsets.ts';
 import type { Replica } from './replica.ts';
 
-/** The pause before a leader that has not responded is asked again. */
-export const COMPARE_AGAIN_MS = 200;
+const UNANSWERED = { type: 'unanswered' } as const;
 
-/**
- * `retry`: the leader did not say. `compacted`: the batch was removed on one side, or its records differ. With
- * an `EpochEnd`, the epochs already show a divergence.
- */
 export async function compareLastBatch(
   replica: Replica,
   asking: Asking,
-): Promise<
-  'same' | 'different' | 'compacted' | 'retry' | EpochEnd | { readonly replacedBy: RemotePartState }
-> {
+): Promise<Comparison<RemotePartState> | typeof UNANSWERED> {
   const { log, endOffset } = replica;
   const fetchOffset = endOffset - 1;
   const epoch = log.epochs.epochOf(fetchOffset);
-  if (epoch < 0) return 'same';
-  if (asking.brokerEpoch < 0) return 'retry';
+  if (epoch < 0) return { type: 'same' };
+  if (asking.brokerEpoch < 0) return UNANSWERED;
   const read = log.read(fetchOffset, { bytesMax: 1, upTo: endOffset, minOneBatch: true });
   const own = firstIntactBatch(read.records);
   const position = { fetchOffset, lastFetchedEpoch: epoch, partitionMaxBytes: 1 };
   const response = await fetchFromLeader(replica, position, asking);
-  if (response?.errorCode === errorCode.OFFSET_OUT_OF_RANGE) {
-    // The leader does not know the epoch, or its log starts later and replaces this one as a whole.
-    return epoch > replica.leaderEpoch ? 'different' : 'same';
-  }
-  // The leader's local log starts later, and replaces this one.
+  if (response?.errorCode === errorCode.OFFSET_OUT_OF_RANGE) return { type: 'outOfRange' };
   if (response?.errorCode === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
-    const state = remotePartIn(response.unknownTags);
-    return state === undefined ? 'retry' : { replacedBy: state };
+    const remote = remotePartIn(response.unknownTags);
+    return remote === undefined ? UNANSWERED : { type: 'moved', remote };
   }
-  if (response?.errorCode !== errorCode.NONE) return 'retry';
-  if (response.divergingEpoch.epoch >= 0) return response.divergingEpoch;
+  if (response?.errorCode !== errorCode.NONE) return UNANSWERED;
+  if (response.divergingEpoch.epoch >= 0) return { type: 'diverged', end: response.divergingEpoch };
   const { cleanupCompact } = log.config;
-  if (own === undefined && cleanupCompact && log.integrity.damages.length === 0) return 'compacted';
+  if (own === undefined && cleanupCompact && log.integrity.damages.length === 0)
+    return { type: 'compacted' };
   if (response.records === null || response.records.length === 0) {
     // A quota may have kept the records back, and a new leader's high watermark is too low to tell.
     const leadersEnd = await leaderEpochEnd(replica, epoch, asking);
-    if (leadersEnd === undefined || leadersEnd > fetchOffset) return 'retry';
+    if (leadersEnd === undefined || leadersEnd > fetchOffset) return UNANSWERED;
     // No repair can come for a damaged last batch that the leader does not have.
-    return { epoch, endOffset: own === undefined ? fetchOffset : batchBaseOffset(own, 0) };
+    const agreedEnd = own === undefined ? fetchOffset : batchBaseOffset(own, 0);
+    return { type: 'diverged', end: { epoch, endOffset: agreedEnd } };
   }
   // A damaged batch is compared after its repair.
-  if (own === undefined) return 'retry';
+  if (own === undefined) return UNANSWERED;
   const leaders = firstIntactBatch(response.records);
-  if (leaders === undefined) return 'retry';
-  return compareBatches(own, leaders, log.config);
+  if (leaders === undefined) return UNANSWERED;
+  return { type: compareBatches(own, leaders, log.config) };
 }
 
 export function compareBatches(

@@ -11,6 +11,7 @@ import {
   type Partition,
   type Topic,
 } from '@odradek/machines/cluster';
+import { applyChange } from '@odradek/machines/replication';
 import { errorCode } from '@odradek/wire/errors';
 import { DiskError, isShortage, type Timer, type World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
@@ -212,7 +213,9 @@ export class ReplicaAssignments {
       const replica = new Replica(identity, partition.leaderEpoch, log, turn);
       replica.restoreHighWatermark(watermark);
       // Without a topic id, the records may be those of an earlier topic of this name.
-      replica.isUnverified = (this.#wasMetadataReset || found === undefined) && log.size > 0;
+      const isUnverified = (this.#wasMetadataReset || found === undefined) && log.size > 0;
+      const endOffset = log.writtenEndOffset;
+      applyChange(replica.reconciliation, { type: 'opened', endOffset, isUnverified });
       replica.contract = this.#parts.config.topic(topic.name).contract;
       replica.traffic = this.#set.traffic.of(topic.name);
       replica.onDiskFailed = (error) => this.#set.diskFailures.ofReplica(replica, error);

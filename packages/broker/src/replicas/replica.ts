@@ -9,7 +9,12 @@
 
 import type { AppendOptions, AppendResult, CleanupConfig, Log } from '@odradek/log';
 import { isInternalTopic } from '@odradek/machines/cluster';
-import type { FollowerFetch } from '@odradek/machines/replication';
+import {
+  confirmLog,
+  type FollowerFetch,
+  newReconciliation,
+  type Reconciliation,
+} from '@odradek/machines/replication';
 import { errorCode } from '@odradek/wire/errors';
 import type { RemotePartState } from '@odradek/wire/records';
 import { DiskError, isShortage } from '@odradek/world';
@@ -53,15 +58,8 @@ export class Replica implements Flushable {
   closedCode: number = errorCode.NOT_LEADER_OR_FOLLOWER;
   /** Counts the bytes and records of the topic: its replicas share it. */
   traffic: TopicTraffic = new TopicTraffic();
-  /** Its epochs do not prove that it agrees with a leader: the records must be compared. */
-  isUnverified = false;
-  /**
-   * Records below may have been acknowledged, even above the high watermark: that comes from a
-   * checkpoint until a leader has confirmed the log.
-   */
-  unconfirmedEndOffset = 0;
-  /** The high watermark before a truncation that could not set its records aside yet. */
-  uncutHighWatermark = 0;
+  /** How far its log is known to agree with its leader's. */
+  readonly reconciliation: Reconciliation = newReconciliation();
   /** Set for a tiered topic, if the broker has a store. */
   remote: RemoteRecords | undefined;
   /** Up to here it has deleted records as a leader, by retention or on request, since it was opened. */
@@ -176,6 +174,11 @@ export class Replica implements Flushable {
     return this.log.endOffset;
   }
 
+  /** Its epochs do not prove that it agrees with a leader: the records must be compared. */
+  get isUnverified(): boolean {
+    return this.reconciliation.isUnverified;
+  }
+
   /** Fewer replicas are in sync than a write with acks=all needs. */
   get lacksInSync(): boolean {
     return this.leadership?.leader.lacksInSync ?? false;
@@ -245,7 +248,6 @@ export class Replica implements Flushable {
   restoreHighWatermark(checkpoint: number): void {
     const { logStartOffset, writtenEndOffset } = this.log;
     this.#role = followingFrom(Math.min(Math.max(checkpoint, logStartOffset), writtenEndOffset));
-    this.unconfirmedEndOffset = writtenEndOffset;
     this.log.isReplicated = true;
   }
 
@@ -292,7 +294,7 @@ export class Replica implements Flushable {
     const role = this.#role;
     if (role.type !== 'following' || this.closed) return;
     this.onFetched?.();
-    if (leader.highWatermark >= this.unconfirmedEndOffset) this.unconfirmedEndOffset = 0;
+    confirmLog(this.reconciliation, leader.highWatermark);
     role.leaderHighWatermark = Math.max(role.leaderHighWatermark, leader.highWatermark);
     this.#advanceAsFollower(role);
     const start = Math.min(leader.logStartOffset, role.highWatermark);
@@ -416,6 +418,8 @@ export class Replica implements Flushable {
   }
 
   #truncated(offset: number, truncate: () => void | Promise<void>): void | Promise<void> {
+    const phase = this.reconciliation.phase.type;
+    assert(phase === 'discarding', 'only the reconciliation truncates a log', phase, offset);
     const { logStartOffset, compactor } = this.log;
     const { cleanedOffset } = compactor;
     const durable = truncate()?.then(() => {

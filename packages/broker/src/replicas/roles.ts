@@ -9,6 +9,7 @@
 import type { Immutable } from '@odradek/machines';
 import { NO_LEADER, type Partition } from '@odradek/machines/cluster';
 import {
+  applyChange,
   type FollowerBrokers,
   type InSyncProposal,
   type LeaderRules,
@@ -18,12 +19,12 @@ import type { DiskError, Timer, World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Metadata } from '../metadata/metadata.ts';
 import type { BufferPool } from '../net/buffer-pool.ts';
+import { leadWithGaps } from './compacted-gaps.ts';
 import { Fetchers, type FetchersParts } from './fetchers.ts';
 import { InSyncReports } from './in-sync-reports.ts';
 import { isAheadOf } from './last-epoch.ts';
 import { Leadership, type ProposalAnswer } from './leadership.ts';
 import type { LostLeaders } from './lost-leaders.ts';
-import { leadWithGaps } from './refill.ts';
 import type { Replica } from './replica.ts';
 
 export interface RolesParts {
@@ -53,21 +54,17 @@ export class Roles {
   readonly #rules = new Map<string, TopicRules>();
   /** Leaders that have followers. */
   readonly #leading = new Set<Replica>();
-  /** Replicas whose partitions have no in-sync or eligible replica. */
-  readonly #inRecovery = new WeakSet<Replica>();
   #timer: Timer | undefined;
 
   constructor(world: World, parts: RolesParts) {
     this.#world = world;
     this.#parts = parts;
     const { metadata, peers } = parts;
-    const { nodeId } = metadata;
     this.reports = new InSyncReports(world, metadata);
-    const brokerEpoch = (): number => metadata.brokerEpoch;
     this.fetchers =
       peers === undefined
         ? undefined
-        : new Fetchers(world, { ...parts, nodeId, brokerEpoch, peers, counts: this.truncated });
+        : new Fetchers(world, { ...parts, peers, counts: this.truncated });
     this.#brokers = {
       epochOf: (id) => {
         const broker = metadata.state.brokers.get(id);
@@ -145,9 +142,8 @@ export class Roles {
 
   #makeLeader(replica: Replica, partition: Immutable<Partition>): void {
     this.fetchers?.remove(replica);
-    this.#inRecovery.delete(replica);
-    // Before the registration, it leads only in the name of the last process.
-    if (this.#parts.metadata.brokerEpoch >= 0) replica.isUnverified = false;
+    const isRegistered = this.#parts.metadata.brokerEpoch >= 0;
+    applyChange(replica.reconciliation, { type: 'leads', isRegistered });
     if (!replica.isLeader) leadWithGaps(replica, this.#world.report);
     if (partition.replicas.length === 1) {
       this.#leading.delete(replica);
@@ -164,11 +160,8 @@ export class Roles {
 
   #makeFollower(replica: Replica, partition: Immutable<Partition>): void {
     this.#leading.delete(replica);
-    const { leader, isr, eligibleLeaderReplicas } = partition;
-    // A leader that was not in sync may be a restored copy, with other records in the same epochs.
-    if (isr.length + eligibleLeaderReplicas.length === 0) this.#inRecovery.add(replica);
-    else if (leader >= 0 && this.#inRecovery.delete(replica) && replica.log.size > 0)
-      replica.isUnverified = true;
+    if (partition.isr.length + partition.eligibleLeaderReplicas.length === 0)
+      applyChange(replica.reconciliation, { type: 'recoveryBegan' });
     replica.becomeFollower(partition.leaderEpoch);
     if (partition.leader < 0) this.fetchers?.remove(replica);
     else this.fetchers?.add(replica, partition.leader);

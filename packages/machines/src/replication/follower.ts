@@ -2,7 +2,7 @@
  * What a follower does when its log diverges from the leader's: how far it truncates, and where it
  * fetches again. And what the leader's errors mean to it.
  *
- * Pure: offsets and epochs in, a decision out. `broker/replicas/fetcher.ts` acts on it.
+ * Pure: offsets and epochs in, a decision out. `reconciliation/` decides when these rules apply.
  * Spec: KIP-101 and KIP-279 (divergence), KIP-320 (epochs in fetches), KIP-595 (diverging epochs in
  * answers).
  */
