@@ -40,9 +40,13 @@ const strictly = ['--strict', '--skipLibCheck', 'false', '--target', 'es2022'];
 /** Optional peer dependencies of the client. */
 const otherPackages = ['@opentelemetry/api@1', '@opentelemetry/sdk-trace@3', 'zod@4'];
 
-const streamsPages = ['README', 'operators', 'patterns', 'queries', 'recipes'].map(
-  (page) => `docs/streams/${page}.md`,
-);
+const pagesOfOtherPackages = [
+  'packages/broker/README.md',
+  'docs/client/operations.md',
+  ...['README', 'operators', 'patterns', 'queries', 'recipes'].map(
+    (page) => `docs/streams/${page}.md`,
+  ),
+];
 
 export const packages: Suite = {
   name: 'packages',
@@ -82,7 +86,8 @@ async function trySeparatePackages(score: Score, { isLong }: { isLong: boolean }
   const everything = await install('*.tgz', ['@types/node@24', ...otherPackages]);
   const guides = globSync('docs/client/*.md', {
     cwd: root,
-    exclude: ['**/from-kafkajs.md'],
+    // These two need other packages than the client.
+    exclude: ['**/from-kafkajs.md', '**/operations.md'],
   }).flatMap(examplesOf);
   const examples = [...examplesOf('packages/client/README.md'), ...guides];
   await score.check('types of the client', () =>
@@ -94,7 +99,7 @@ async function trySeparatePackages(score: Score, { isLong }: { isLong: boolean }
     await runOrThrow(process.execPath, [compiler, ...flags], { ...patient, cwd: application });
   });
   await score.check('types of all packages', () =>
-    compile(everything, ['packages/broker/README.md', ...streamsPages].flatMap(examplesOf)),
+    compile(everything, pagesOfOtherPackages.flatMap(examplesOf)),
   );
   await score.check('the command loads a streams application', () => tryStreams(everything));
   await tryBundling(score, application);
