@@ -53,6 +53,10 @@ scenario('a replica gets back the values that lost records had replaced', 1, asy
   await stage.logged(/lacks older values/);
   await table.untilInSync();
   assert.deepEqual([table.has('first'), table.has('second')], [true, false]);
+  await stage.reached(
+    'follower: truncated below what its gaps rely on',
+    'follower: leader lacks what the gaps rely on',
+  );
 });
 
 /** Leaves broker 3 with a compacted beginning, and without the record that has replaced `first`. */
@@ -91,6 +95,7 @@ scenario('a half-copied replica goes on after an ordinary change of leader', 1, 
   await stage.start(ALL);
   await table.untilInSync();
   assert.deepEqual([table.has('second'), table.count(/set aside/)], [true, 0]);
+  await stage.reached('follower: leader has what the gaps rely on');
 });
 
 scenario('a half-copied replica that must lead says that keys are missing', 1, async (stage) => {
@@ -100,6 +105,7 @@ scenario('a half-copied replica that must lead says that keys are missing', 1, a
   await stage.start([3]);
   await stage.recover();
   await stage.logged(/a compacted replica leads without its last records/);
+  await stage.reached('recovery: compacted replica leads without its last records');
 });
 
 /** Returns the leader epoch, which depends on the order in which the brokers register. */
@@ -131,6 +137,7 @@ scenario('histories are told apart although compaction took the last batch', 1, 
   await stage.logged(/cannot be compared with its leader/);
   await table.untilInSync();
   assert.deepEqual([table.has('bob'), table.has('carol')], [true, false]);
+  await stage.reached('follower: last batch is compacted');
 });
 
 scenario('clients go on after the whole cluster went back to older epochs', 1, async (stage) => {

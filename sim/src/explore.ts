@@ -3,6 +3,7 @@
  * an error. Failures are reported with a command that repeats them.
  */
 
+import type { Mark } from '@odradek/world/marks';
 import { Violation } from './checkers/violation.ts';
 import type { Probes } from './cluster/probes.ts';
 import { Trace } from './engine/trace.ts';
@@ -21,6 +22,7 @@ export interface Outcome {
   readonly eventCount: number;
   readonly plan: Plan;
   readonly probes: Probes;
+  readonly marks: ReadonlySet<Mark>;
   readonly failure: Error | undefined;
 }
 
@@ -63,6 +65,7 @@ export async function runTrial({ write, ...run }: TrialRun): Promise<Outcome> {
     eventCount: trace.count,
     plan: trial.plan,
     probes: trial.probes,
+    marks: trace.marks,
     failure,
   };
 }

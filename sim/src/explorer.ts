@@ -1,6 +1,6 @@
 /**
  * Runs a range of seeds and prints the results: for each failure the command that repeats it and
- * the minimal faults, and at the end the probes that were never reached.
+ * the minimal faults, and at the end the probes and marks that were never reached.
  */
 
 import { Probes } from './cluster/probes.ts';
@@ -14,6 +14,7 @@ import {
   shrunk,
   type TrialRun,
 } from './explore.ts';
+import { keeperOf, MarkCounts } from './marks.ts';
 import { printedShape, type Shape } from './shapes.ts';
 
 export interface ExplorerOptions {
@@ -30,6 +31,10 @@ export interface ExplorerOptions {
   /** Prints each event. Each seed then runs only once. */
   readonly trace: boolean;
   readonly probes: boolean;
+  /** Prints how many runs have reached each mark, and the marks that none has. */
+  readonly marks?: boolean;
+  /** A mark counts as a failure if neither these runs nor other tests reach it. */
+  readonly keepsMarks?: boolean;
   /** Whether to search for the minimal faults, which takes many more runs. */
   readonly shrink: boolean;
   readonly print: (line: string) => void;
@@ -47,6 +52,7 @@ const PROGRESS_EVERY = 10;
 export class Explorer {
   readonly #options: ExplorerOptions;
   readonly #probes = new Probes();
+  readonly #marks = new MarkCounts();
   #failureCount = 0;
   #eventCount = 0;
   #escaped: Error | undefined;
@@ -74,6 +80,7 @@ export class Explorer {
     }
     for (const each of further) await this.#play(each);
     for (const each of this.#options.cases) await this.#playCase(each);
+    if (this.#options.keepsMarks) this.#checkMarks();
     this.#printSummary();
     return this.#failureCount;
   }
@@ -88,11 +95,12 @@ export class Explorer {
       print(`seed ${seed} ${workload.name}: ${outcome.eventCount} events, hash ${outcome.hash}`);
       print(printedPlan(outcome.plan));
     }
+    const options = `--seed ${seed} --workload ${workload.name}${printedShape(shape)}`;
+    this.#marks.add(outcome.marks, options);
     const failure = this.#failureOf(outcome);
     if (failure === undefined) return;
     print(`seed ${seed} failed: ${failure.stack ?? failure.message}`);
-    const options = `--workload ${workload.name}${printedShape(shape)}`;
-    print(`repeat: npm run sim -- --seed ${seed} ${options}`);
+    print(`repeat: npm run sim -- ${options}`);
     if (trace || !this.#options.shrink) return;
     const least = await shrunk(run, outcome.plan, failure);
     print(`with these faults only:\n${printedPlan(least)}`);
@@ -100,7 +108,9 @@ export class Explorer {
   }
 
   async #playCase({ about, ...run }: FoundCase): Promise<void> {
-    const failure = this.#failureOf(await runTwice(run));
+    const outcome = await (this.#options.once ? runTrial(run) : runTwice(run));
+    this.#marks.add(outcome.marks, `found: ${run.workload.name}, seed ${run.seed}`);
+    const failure = this.#failureOf(outcome);
     if (failure === undefined) return;
     const { print } = this.#options;
     print(`again: ${about}: ${failure.stack ?? failure.message}`);
@@ -117,11 +127,27 @@ export class Explorer {
     return found;
   }
 
+  #checkMarks(): void {
+    for (const mark of this.#marks.unreached) {
+      if (keeperOf(mark) !== '--found') continue;
+      this.#failureCount += 1;
+      this.#options.print(`no run reaches the mark "${mark}": see "Marks" in sim/README.md`);
+    }
+  }
+
+  #printMarks(): void {
+    const { print } = this.#options;
+    for (const line of this.#marks.lines) print(line);
+    for (const mark of this.#marks.unreached)
+      print(`not reached: ${mark} (left to ${keeperOf(mark)})`);
+  }
+
   #printSummary(): void {
     const { from, to, further = [], cases, probes, print } = this.#options;
     const count = to - from + 1 + further.length;
     const more = cases.length > 0 ? ` and ${cases.length} cases` : '';
     print(`${count} seeds${more}, ${this.#failureCount} failed, ${this.#eventCount} events`);
+    if (this.#options.marks) this.#printMarks();
     if (!probes) return;
     for (const line of this.#probes.lines) print(line);
     const missed = this.#probes.neverReached;

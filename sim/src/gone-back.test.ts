@@ -57,6 +57,7 @@ for (const [what, laterCount] of [
     await stage.start([1]);
     await stage.partition.checkServed();
     assert.equal(logOf(1).logStartOffset, 0);
+    await stage.reached('follower: deleted offsets are copied again');
   });
 }
 

@@ -68,7 +68,8 @@ const USAGE = `npm run sim [-- OPTIONS]
   --faults A,B       plans only these types of faults, such as empty-disk,kill
   --once             runs each seed once
   --no-shrink        does not search for the minimal faults of a failure
-  --probes           prints how often each rare event happened`;
+  --probes           prints how often each rare event happened
+  --marks            runs seeds of all workloads once, and reports the marks that none reaches`;
 
 function playGuarded(): void {
   const guard = join(dirname(import.meta.dirname), 'guard.ts');
@@ -103,12 +104,16 @@ function optionsFrom(args: readonly string[]): ExplorerOptions {
       'no-shrink': { type: 'boolean', default: false },
       trace: { type: 'boolean', default: false },
       probes: { type: 'boolean', default: false },
+      marks: { type: 'boolean', default: false },
     },
   });
   const from = numberOf(values.seed ?? values.from) ?? FIXED.from;
   const to = values.found ? 0 : (numberOf(values.seed ?? values.to) ?? Math.max(from, FIXED.to));
   const { workload, trace, probes } = values;
-  const known = workload === undefined ? workloads : NAMED.filter(({ name }) => name === workload);
+  // Without a choice, marks are looked for in every workload, with three nodes.
+  const isSurvey = values.marks && workload === undefined;
+  const all = isSurvey ? NAMED : workloads;
+  const known = workload === undefined ? all : NAMED.filter(({ name }) => name === workload);
   if (known.length === 0) throw new TypeError(`no workload ${workload}`);
   const isFixed = [
     values.seed,
@@ -123,7 +128,7 @@ function optionsFrom(args: readonly string[]): ExplorerOptions {
     throw new TypeError('--found chooses no seeds, workload, nodes or faults');
   const cases = isFixed ? foundCases : [];
   const print = (line: string): void => console.log(line);
-  const shapeOf = shapesFrom(values);
+  const shapeOf = shapesFrom(isSurvey ? { nodes: '3', 'fault-ms': '5000', ...values } : values);
   const chosen =
     values.faults === undefined ? {} : { faultTypes: faultTypesFrom(values.faults, known) };
   return {
@@ -133,10 +138,12 @@ function optionsFrom(args: readonly string[]): ExplorerOptions {
     further: isFixed ? [...FIXED_CLUSTERS, ...FIXED_TIERED, ...FIXED_SIZED] : [],
     cases,
     shapeOf: (seed) => ({ ...shapeOf(seed), ...chosen }),
-    once: values.once,
+    once: values.once || values.marks,
     shrink: !values['no-shrink'],
     trace,
     probes,
+    marks: values.marks,
+    keepsMarks: isFixed,
     print,
   };
 }

@@ -35,6 +35,12 @@ scenario('a replica that has missed a tombstone is filled again', 1, async (stag
   const kept = intactBatches(stage.disk(3), String(directory).slice(DATA.length + 1));
   assert.ok(kept.some(({ bytes }) => bytes.includes('alice')));
   await table.checkRefilled();
+  await stage.reached(
+    'log: compacted',
+    'follower: may have missed deletions',
+    'follower: leader is checked',
+    'follower: refilled',
+  );
 });
 
 scenario('a damaged leader is repaired before the last copy is set aside', 1, async (stage) => {
@@ -62,6 +68,7 @@ scenario('a damaged leader is repaired before the last copy is set aside', 1, as
   await table.checkRefilled();
   assert.deepEqual([table.has('dave', 1), table.has('dave', 3)], [true, true]);
   await stage.logged(/repaired from a replica that is out of sync/);
+  await stage.reached('follower: leader is damaged');
 });
 
 scenario('a replica that has missed an abort does not commit its records', 1, async (stage) => {
@@ -131,6 +138,7 @@ scenario('a replica is filled once, without retention and with old records', 1, 
   await stage.start([3]);
   await table.checkRefilled();
   assert.equal(table.count(/takes longer than delete.retention.ms/), 1);
+  await stage.reached('follower: fill is slow');
 });
 
 for (const how of ['clean', 'kill'] as const) {
@@ -188,6 +196,7 @@ scenario(
     const { log } = replica;
     const { records } = log.read(0, { bytesMax: 10_000, upTo: log.endOffset, minOneBatch: true });
     assert.deepEqual([records.includes('alice'), records.includes('bob')], [false, true]);
+    await stage.reached('log: moved to another directory');
   },
   { 'log.dirs': `${DATA},/more`, 'metadata.log.dir': DATA },
 );

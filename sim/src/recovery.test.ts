@@ -47,6 +47,7 @@ scenario(
     assert.equal(committedRecords, lost.at(-1)!.endOffset - lost[0]!.baseOffset);
     await stage.logged(/deleting records that were set aside/);
     assert.deepEqual(kept(), []);
+    await stage.reached('follower: committed records set aside');
   },
 );
 
@@ -68,6 +69,7 @@ scenario(
     await stage.site.until('it is in sync', () =>
       stage.site.stateOf(stage.partition)?.isr.includes(3) ? undefined : 'not yet',
     );
+    await stage.reached('follower: tries again after a shortage');
   },
 );
 
@@ -170,6 +172,7 @@ scenario('an eligible replica whose folder was deleted does not lead', 1, async 
   await stage.start([3]);
   await stage.start([1, 2]);
   await stage.partition.checkServed();
+  await stage.reached('recovery: committed records missing at start');
 });
 
 scenario(
@@ -220,6 +223,7 @@ scenario(
     await stage.site.untilUp(stage.cluster.nodes);
     await stage.write();
     await stage.partition.checkServed();
+    await stage.reached('follower: log is ahead of the metadata');
   },
 );
 
@@ -238,6 +242,7 @@ scenario('a newer copy that joins after writes is compared by its records', 0, a
   await stage.start([3]);
   await stage.logged(/the leader lacks committed records/);
   await stage.partition.checkServed();
+  await stage.reached('follower: last batch diverges by its epoch');
 });
 
 scenario('a node that is stopped while it waits for a quorum is not clean', 0, async (stage) => {
@@ -288,6 +293,11 @@ scenario('a node that was away for long catches up by a snapshot', 0, async (sta
   await stage.start([1]);
   assert.ok(stage.cluster.node(1).insides!.metadata.quorum.stored.log.startOffset > 0);
   await stage.partition.checkServed();
+  await stage.reached(
+    'quorum: snapshot written',
+    'quorum: snapshot replaces the log',
+    'quorum: snapshot replaces committed records',
+  );
 });
 
 scenario(
@@ -326,6 +336,7 @@ scenario(
     await accept(log().topicId!);
     await stage.logged(/no longer damaged/);
     assert.equal(log().read(0, { bytesMax: 1000, upTo: 99, minOneBatch: true }).errorCode, 0);
+    await stage.reached('log: lost end noticed');
   },
 );
 

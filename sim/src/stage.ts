@@ -4,6 +4,7 @@ import { resetMetadata } from '@odradek/broker';
 import type { Encodable, MessageDefinition } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import type { ReportFields } from '@odradek/world';
+import type { Mark } from '@odradek/world/marks';
 import type { Question } from './cluster/asker.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { DATA } from './cluster/node.ts';
@@ -121,6 +122,12 @@ export class Stage {
         .find(({ message, fields }) => pattern.test(`${message} ${String(fields['reason'])}`));
     await this.site.until('it is logged', () => (find() ? undefined : String(pattern)));
     return find()?.fields ?? {};
+  }
+
+  /** Waits until nodes have reached these rare branches. */
+  async reached(...marks: Mark[]): Promise<void> {
+    const { trace } = this.cluster.simulation;
+    await this.site.until('a mark is reached', () => marks.find((mark) => !trace.marks.has(mark)));
   }
 
   get leader(): number | undefined {

@@ -55,6 +55,7 @@ tieredScenario(
     await stage.start([1, 2]);
     assert.equal(stage.leader, 3);
     await stage.partition.checkServed();
+    await stage.reached('follower: starts after remote records');
   },
 );
 
@@ -266,6 +267,7 @@ tieredScenario(
     await stage.partition.checkServed();
     await tier.client.admin().deleteTopics(['t']);
     await tier.until('the topic is removed', () => store.keys(/logs|topics/).join() === foreign);
+    await stage.reached('tier: interrupted upload removed');
   },
 );
 
@@ -288,6 +290,7 @@ tieredScenario(
     await stage.stop([3]);
     await stage.start([3]);
     await stage.partition.checkServed();
+    await stage.reached('tier: segments of a lost history found');
   },
 );
 

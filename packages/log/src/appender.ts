@@ -103,13 +103,16 @@ export class Appender {
 
   #notAppended(batch: Buffer, verdict: KnownBatch | LogError, nowMs: number): AppendResult {
     const { producers, segments } = this.#parts;
-    if (!('errorCode' in verdict)) return appendedBefore(verdict, this.#startOffset);
+    if (!('errorCode' in verdict)) {
+      this.#world.mark?.('log: retried batch recognized');
+      return appendedBefore(verdict, this.#startOffset);
+    }
     if (verdict.errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return this.#refused(verdict);
     const state = producers.get(batchProducerId(batch, 0));
     const retried = findRetriedBatch(batch, state, { segments, nowMs });
-    return retried === undefined
-      ? this.#refused(verdict)
-      : appendedBefore(retried, this.#startOffset);
+    if (retried === undefined) return this.#refused(verdict);
+    this.#world.mark?.('log: retried batch found on disk');
+    return appendedBefore(retried, this.#startOffset);
   }
 
   #appendReplicated(records: Buffer, options: AppendOptions): AppendResult {

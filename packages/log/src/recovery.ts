@@ -26,6 +26,7 @@ import {
   PARTITION_METADATA_FILE,
   parseSegmentFileName,
   SNAPSHOT_SUFFIX,
+  SWAP_SUFFIX,
 } from './file-names.ts';
 import { finishInterruptedSwaps } from './interrupted-swaps.ts';
 import { KnownDamage } from './known-damage.ts';
@@ -87,6 +88,8 @@ function loadFiles(world: World, options: LogOptions, contents: Contents): Loade
     : { epochs: new LeaderEpochs(`${directory}/${LEADER_EPOCH_FILE}`, []), damaged: false };
   const traces = tracesOf(disk, options, found, read.epochs);
   for (const name of traces.ignored) ignoreTraces(world, `${directory}/${name}`);
+  if (found.some((name) => name.endsWith(SWAP_SUFFIX)))
+    world.mark?.('log: interrupted compaction finished');
   const names = settleFiles(
     disk,
     directory,
@@ -193,6 +196,7 @@ function checkEnd(loading: Loading, closedEnd: number): number | undefined {
   const isWhole = end !== undefined && end.position === last?.size;
   if (isWhole && end.offset === closedEnd) return closedEnd;
   const lost = lostEnd(loading, closedEnd);
+  if (lost !== undefined) loading.world.mark?.('log: lost end noticed');
   if (lost !== undefined) addSegment(loading, lost, 'empty');
   return lost ?? (isWhole ? end.offset : undefined);
 }

@@ -118,6 +118,7 @@ function cut(loading: Loading, segment: Segment, damage: Damage, window: FileWin
     looksUnwritten(window, damage);
   const tail =
     position < window.end ? { path: segment.path, position, end: window.end, offset } : undefined;
+  world.mark?.(isTornTail ? 'log: torn tail cut' : 'log: damaged tail set aside');
   world.report.warn('log cut at a damaged batch', {
     topic: options.topic,
     partition: options.partition,

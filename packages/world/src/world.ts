@@ -6,6 +6,7 @@
  */
 import type { Clock } from './clock.ts';
 import type { Disk } from './disk.ts';
+import type { Mark } from './marks.ts';
 import type { Network } from './network.ts';
 import type { Pool } from './pool.ts';
 import type { Random } from './random.ts';
@@ -18,4 +19,6 @@ export interface World {
   readonly random: Random;
   readonly pool: Pool;
   readonly report: Report;
+  /** Counts a rare branch. Only the simulator has it. */
+  readonly mark?: (name: Mark) => void;
 }

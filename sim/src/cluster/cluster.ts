@@ -215,7 +215,6 @@ export class Cluster {
   }
 
   #heard(lines: readonly ReportedLine[]): void {
-    this.#probes.reported(lines);
     for (const line of lines) if (INTERNAL_ERRORS.has(line.message)) this.internalErrors.push(line);
   }
 

@@ -1,12 +1,8 @@
 /**
- * Counters for rare events. The simulation lists those that no seed has reached, because such code
- * is not tested.
- *
- * Events within nodes are recognized by their log messages, so that nodes need no extra code.
+ * Counters for rare events that faults, workloads and checkers see from outside of the nodes. Rare
+ * branches within the nodes have marks instead (`../marks.ts`).
  */
-import type { ReportedLine } from '../engine/report.ts';
-
-const MARKS = [
+const PROBES = [
   'killed while starting',
   'killed while stopping',
   'power lost while starting',
@@ -15,12 +11,9 @@ const MARKS = [
   'stopped cleanly under load',
   'acknowledged records lost with the power',
   'unacknowledged record found in the log',
-  'torn tail cut on start',
   'disk full',
-  'disk failed',
   'node stopped by itself and was restarted',
   'duplicate record after a retry',
-  'metadata snapshot written',
   'metadata replayed without its snapshots',
   'consumer read records that were lost with the power',
   'group rebalanced',
@@ -37,8 +30,6 @@ const MARKS = [
   'shared record delivered again',
   'internal topics of an application created',
   'standby task',
-  'log compacted',
-  'transaction aborted after its timeout',
   'transaction fenced by another producer',
   'power lost while other replicas were complete',
   'rolling restart completed',
@@ -51,7 +42,6 @@ const MARKS = [
   'one of two disks replaced',
   'second disk not mounted',
   'move between disks begun',
-  'move between disks ended',
   'records deleted',
   'all nodes restored',
   'all nodes down',
@@ -70,30 +60,13 @@ const MARKS = [
   'operator took the step that an error named',
 ] as const;
 
-export type Probe = (typeof MARKS)[number];
-
-/** The probe for each log message. */
-const REPORTS: Readonly<Record<string, Probe>> = {
-  'log cut at a damaged batch': 'torn tail cut on start',
-  'log directory failed: its partitions are no longer served': 'disk failed',
-  'wrote a snapshot of the metadata': 'metadata snapshot written',
-  'log compacted': 'log compacted',
-  'a replica has moved to another directory': 'move between disks ended',
-  'a transaction that timed out is aborted': 'transaction aborted after its timeout',
-};
+export type Probe = (typeof PROBES)[number];
 
 export class Probes {
   readonly #counts = new Map<Probe, number>();
 
   reached(probe: Probe): void {
     this.#counts.set(probe, (this.#counts.get(probe) ?? 0) + 1);
-  }
-
-  reported(lines: readonly ReportedLine[]): void {
-    for (const { message } of lines) {
-      const probe = REPORTS[message];
-      if (probe !== undefined) this.reached(probe);
-    }
   }
 
   add(other: Probes): void {
@@ -107,10 +80,10 @@ export class Probes {
   }
 
   get neverReached(): readonly Probe[] {
-    return MARKS.filter((probe) => this.count(probe) === 0);
+    return PROBES.filter((probe) => this.count(probe) === 0);
   }
 
   get lines(): readonly string[] {
-    return MARKS.map((probe) => `${String(this.count(probe)).padStart(6)} ${probe}`);
+    return PROBES.map((probe) => `${String(this.count(probe)).padStart(6)} ${probe}`);
   }
 }

@@ -2,6 +2,7 @@
  * The events of a simulation, one in each line, with a hash of all lines. Two runs with the same
  * seed must have the same hash; otherwise the first different line shows the cause.
  */
+import type { Mark } from '@odradek/world/marks';
 
 export interface TraceOptions {
   /** The number of last lines to keep; none by default. */
@@ -17,6 +18,8 @@ const OTHER_OFFSET = 0x2f4a9b11;
 const OTHER_PRIME = 0x85ebca6b;
 
 export class Trace {
+  /** The rare branches that processes have reached. */
+  readonly marks: Set<Mark> = new Set();
   readonly #keep: number;
   readonly #write: ((line: string) => void) | undefined;
   #lines: string[] = [];

@@ -80,6 +80,11 @@ export class SimulatedMachine {
       random: random.fork('random'),
       pool: new ImmediatePool(),
       report: new SimulatedReport(process),
+      mark: (name) => {
+        if (!process.isAlive) return;
+        this.#note(`mark: ${name}`);
+        process.scheduler.trace.marks.add(name);
+      },
     };
   }
 

@@ -180,6 +180,7 @@ export class GroupCoordinator {
       }
       const decided = host.groups.offsets.commit(request, host.now);
       host.run(decided.effects, (error) => {
+        if (error !== errorCode.NONE) this.#world.mark?.('offsets: commit failed in the log');
         reply(error === errorCode.NONE ? decided.reply : { errorCode: error, topics: [] });
       });
     });
@@ -197,6 +198,7 @@ export class GroupCoordinator {
       return;
     }
     const decided = host.groups.offsets.commit(request, host.now);
+    this.#world.mark?.('offsets: commit in a transaction');
     host.runInTransaction(decided.effects, transaction, (error) => {
       reply(error === errorCode.NONE ? decided.reply : { errorCode: error, topics: [] });
     });

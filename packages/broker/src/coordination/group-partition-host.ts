@@ -167,6 +167,7 @@ export class GroupPartitionHost implements PartitionHost {
       done(refused);
       return;
     }
+    if (outcome === 'abort') this.#world.mark?.('offsets: transaction aborted');
     this.#groups.endTransaction(producerId, outcome);
     this.whenCommitted(done);
   }

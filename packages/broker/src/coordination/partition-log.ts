@@ -198,6 +198,7 @@ export class PartitionLog<Entry> implements MachineLog<Entry> {
    */
   #requireInSyncReplicas(): void {
     if (!this.replica.lacksInSync) return;
+    this.#world.mark?.('coordinator: too few replicas in sync');
     throw new EntriesRefused('too few replicas are in sync', {
       errorCode: errorForClients(errorCode.NOT_ENOUGH_REPLICAS),
     });
@@ -271,6 +272,7 @@ export class PartitionLog<Entry> implements MachineLog<Entry> {
       },
     );
     this.close(failure);
+    this.#world.mark?.('coordinator: partition lost with entries under way');
     // Leaders change in every restart, and the clients then ask the new coordinator.
     const level = error === errorCode.NOT_LEADER_OR_FOLLOWER ? 'info' : 'warn';
     this.#world.report[level]('a coordinator can no longer write to its partition', {

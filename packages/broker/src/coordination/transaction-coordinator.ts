@@ -252,7 +252,10 @@ export class TransactionCoordinator {
     host.ask(
       (state) => ({ entries: [], reply: preparedTransactions(state) }),
       (_error, found) => {
-        for (const transactionalId of found ?? []) this.#finish(host, transactionalId);
+        for (const transactionalId of found ?? []) {
+          this.#world.mark?.('transaction: prepared one finished by a new coordinator');
+          this.#finish(host, transactionalId);
+        }
       },
     );
   }
@@ -359,6 +362,7 @@ export class TransactionCoordinator {
           (freshProducerId) => ({ type: 'abortTimedOut', ...wanted, freshProducerId }),
           ({ errorCode: error }) => {
             if (error !== errorCode.NONE) return;
+            this.#world.mark?.('transaction: aborted after its timeout');
             this.#world.report.info('a transaction that timed out is aborted', { transactionalId });
           },
         );

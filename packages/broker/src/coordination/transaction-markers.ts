@@ -124,6 +124,7 @@ export class TransactionMarkers {
   }
 
   #writeLater(ended: EndedTransaction, topic: string, partition: number, done: Written): void {
+    this.#world.mark?.('transaction: marker sent again');
     const timer = this.#world.clock.after(RETRY_MS, () => {
       this.#retries.delete(timer);
       if (ended.isCurrent()) this.#write(ended, topic, partition, done);

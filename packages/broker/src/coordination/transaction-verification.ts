@@ -101,6 +101,7 @@ export class TransactionVerification {
         const mayWait = this.#world.clock.monotonicMs() < untilMs;
         const isAdding = producer.supports === 'adding';
         if (isAdding && mayWait && isConcurrent(answer, partitions)) {
+          this.#world.mark?.('transaction: batch waits for the previous transaction');
           this.#afterPrevious(producer, attempt);
         } else if (typeof answer === 'number') {
           done(() => forLeader(answer, producer));

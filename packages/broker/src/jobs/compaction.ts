@@ -211,6 +211,7 @@ export class Compactions implements Job {
     const { stats, endOffset } = result;
     this.lastStats = stats;
     this.compactedBytes += stats.bytesRead;
+    this.#world.mark?.('log: compacted');
     report.info('log compacted', {
       ...fields,
       from: bounds.firstDirtyOffset,

@@ -173,6 +173,7 @@ export class LeaderRecovery {
         const topic = this.#parts.metadata.decidedState.topicsById.get(topicId);
         const partition = topic?.partitions[index];
         const isBehind = partition?.leader === id && lastEpoch > partition.leaderEpoch;
+        if (isBehind) this.#world.mark?.('recovery: leader epoch raised for a newer log');
         yield topic !== undefined && isBehind
           ? { topic: topic.name, partition: index, leader: id, lastEpoch }
           : undefined;
@@ -212,6 +213,7 @@ export class LeaderRecovery {
         : 'electing a leader without comparing all logs; acknowledged records may be lost',
       { ...designated, logs: logs.join('; ') },
     );
+    this.#world.mark?.('recovery: most complete log elected');
     return { ...designated, lastEpoch, directoryId };
   }
 

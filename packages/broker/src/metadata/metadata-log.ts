@@ -250,6 +250,7 @@ export class MetadataLog {
   /** Damage does no harm before a snapshot at `offset`, which other nodes then get instead. */
   deleteDamageBefore(offset: number): void {
     if (!this.#log.integrity.isDamagedBefore(offset)) return;
+    this.#world.mark?.('quorum: snapshot replaces damage');
     this.#world.report.warn('a snapshot replaces damaged records of the metadata log', { offset });
     this.deleteBefore(offset);
   }

@@ -123,6 +123,7 @@ export class SnapshotWriter {
     if ((snapshots.latest?.offset ?? 0) > id.offset) return this.#world.disk.remove(path);
     snapshots.added(id);
     this.#quorum.snapshotTaken(id);
+    this.#world.mark?.('quorum: snapshot written');
     this.#world.report.info('wrote a snapshot of the metadata', { path, size });
     this.#clean();
   }

@@ -2,17 +2,18 @@
 import { lastOffsetOf } from '@odradek/log';
 import { endsBeforeBasis } from '@odradek/machines/replication';
 import { batchMagic, batchPositions, batchRecordCount, CURRENT_MAGIC } from '@odradek/wire/records';
-import type { Report } from '@odradek/world';
+import type { World } from '@odradek/world';
 import type { Replica } from './replica.ts';
 
 /** For a new leader, which has no replica to be refilled from. Throws a `DiskError`. */
-export function leadWithGaps(replica: Replica, report: Report): void {
+export function leadWithGaps(replica: Replica, world: World): void {
   const { topic, partition, log, endOffset } = replica;
   const { basis } = log.compactor;
   if (!log.config.cleanupCompact || basis.point.offset <= endOffset) return;
   const localStartOffset = log.logStartOffset;
   if (endsBeforeBasis({ isCompacted: true, localStartOffset, endOffset, basis: basis.point })) {
-    report.warn(
+    world.mark?.('recovery: compacted replica leads without its last records');
+    world.report.warn(
       'a compacted replica leads without its last records; keys that those had updated may now ' +
         'have no value on it, and an older one on other replicas',
       { topic, partition, endOffset, advice: 'see docs/operate/after-a-power-cut.md' },

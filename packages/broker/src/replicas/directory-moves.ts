@@ -301,6 +301,7 @@ export class DirectoryMoves {
     }
     const { topic, partition } = replica;
     const fields = { topic, partition, from: from.path, to: to.path };
+    this.#world.mark?.('log: moved to another directory');
     this.#world.report.info('a replica has moved to another directory', fields);
   }
 

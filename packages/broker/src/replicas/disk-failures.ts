@@ -7,7 +7,7 @@
  */
 import { LOST_DIRECTORY } from '@odradek/machines/cluster';
 import { errorCode } from '@odradek/wire/errors';
-import { DiskError, isShortage, type Report, troubleOf } from '@odradek/world';
+import { DiskError, isShortage, troubleOf, type World } from '@odradek/world';
 import type { DirectoryReports } from './directory-reports.ts';
 import type { Replica } from './replica.ts';
 import type { ReplicaDirectory } from './replica-set.ts';
@@ -20,15 +20,15 @@ interface DiskFailuresParts {
 }
 
 export class DiskFailures {
-  readonly #report: Report;
+  readonly #world: World;
   readonly #parts: DiskFailuresParts;
   /** Called for each directory that goes out of service: other brokers must lead its partitions. */
   onDirectoryFailed: ((directoryId: string) => void) | undefined;
   /** Called when the last directory has failed. */
   onFailure: ((error: Error) => void) | undefined;
 
-  constructor(report: Report, parts: DiskFailuresParts) {
-    this.#report = report;
+  constructor(world: World, parts: DiskFailuresParts) {
+    this.#world = world;
     this.#parts = parts;
   }
 
@@ -72,11 +72,11 @@ export class DiskFailures {
     const fields = { topic, partition, directory: directory.path, reason: error.message };
     // A log that has not given up by itself goes on when there is room again.
     if (isShortage(error) && log?.failure === undefined) {
-      this.#report.warn('a disk operation failed for lack of space or file handles', fields);
+      this.#world.report.warn('a disk operation failed for lack of space or file handles', fields);
       return false;
     }
     if (troubleOf(error) === 'file' && directory.logs.isUsable()) {
-      this.#report.error(
+      this.#world.report.error(
         'a file cannot be used; the rest of its log directory stays online',
         fields,
       );
@@ -88,7 +88,8 @@ export class DiskFailures {
 
   #giveUp(directory: ReplicaDirectory, error: DiskError): void {
     directory.failed = true;
-    this.#report.error('log directory failed: its partitions are no longer served', {
+    this.#world.mark?.('log: directory failed');
+    this.#world.report.error('log directory failed: its partitions are no longer served', {
       directory: directory.path,
       reason: error.message,
     });

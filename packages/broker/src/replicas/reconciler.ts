@@ -97,6 +97,7 @@ export class Reconciler {
       case 'clearBasis':
         return log.compactor.basis.clear();
       case 'note':
+        this.#parts.world.mark?.(`follower: ${effect.note}`);
         return reportNote(this.#parts.world.report, replica, effect.note, effect.fields);
     }
   }

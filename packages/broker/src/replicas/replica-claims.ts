@@ -14,7 +14,7 @@ import {
   type Partition,
   RECOVERING,
 } from '@odradek/machines/cluster';
-import type { Report } from '@odradek/world';
+import type { World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { ReportedLogEnd } from '../metadata/leader-recovery.ts';
 import type { Metadata } from '../metadata/metadata.ts';
@@ -34,7 +34,7 @@ interface ReplicaClaimsParts {
 const UNKNOWN_DISK = 'unknown-disk-is-gone-A';
 
 export class ReplicaClaims {
-  readonly #report: Report;
+  readonly #world: World;
   readonly #parts: ReplicaClaimsParts;
   readonly #withoutLeader = new Set<Replica>();
   readonly #foundUnverified = new WeakSet<Replica>();
@@ -48,8 +48,8 @@ export class ReplicaClaims {
   /** Called when `logEnds` has news. */
   onLogEnds: (() => void) | undefined;
 
-  constructor(report: Report, parts: ReplicaClaimsParts) {
-    this.#report = report;
+  constructor(world: World, parts: ReplicaClaimsParts) {
+    this.#world = world;
     this.#parts = parts;
   }
 
@@ -74,7 +74,7 @@ export class ReplicaClaims {
     if (isUnverified) this.#foundUnverified.add(replica);
     if (isUnverified || (countsAsComplete && !before.hadFolder)) this.mayLackRecords = true;
     if (before.isFolderExpected && !before.hadFolder) {
-      this.#report.warn(
+      this.#world.report.warn(
         'a replica has no folder, and the metadata log was empty too; it starts empty',
         {
           topic,
@@ -86,7 +86,7 @@ export class ReplicaClaims {
     }
     const isUnknown = !before.hadFolder && before.highWatermark === 0 && replicas.length === 1;
     if (isUnknown && !this.#onNewDisk.has(replica)) {
-      this.#report.warn('the only replica of a partition has no folder, and starts empty', {
+      this.#world.report.warn('the only replica of a partition has no folder, and starts empty', {
         topic,
         partition: index,
         advice:
@@ -95,8 +95,9 @@ export class ReplicaClaims {
       });
     }
     if (endOffset >= before.highWatermark) return;
+    this.#world.mark?.('recovery: committed records missing at start');
     this.mayLackRecords = true;
-    this.#report.warn(
+    this.#world.report.warn(
       'committed records are missing on this disk; they are lost unless another replica has them',
       { topic, partition: index, firstOffset: endOffset, lastOffset: before.highWatermark - 1 },
     );
@@ -123,9 +124,9 @@ export class ReplicaClaims {
     if (replicaCount > 1) {
       this.mayLackRecords = true;
       const message = 'a replica has no folder, and may have been in a log directory that is gone';
-      return this.#report.warn(message, { topic, partition });
+      return this.#world.report.warn(message, { topic, partition });
     }
-    this.#report.warn('the only replica of a partition has no folder, and stays offline', {
+    this.#world.report.warn('the only replica of a partition has no folder, and stays offline', {
       topic,
       partition,
       advice:
@@ -151,6 +152,7 @@ export class ReplicaClaims {
     // Otherwise records prove nothing: this may be a former disk, mounted over its replacement.
     const hasReturned = assigned === UNKNOWN_DISK && replica.endOffset > 0;
     if (hasReturned || this.#isOwnOrNone(assigned)) return this.#reportDirectory(replica);
+    this.#world.mark?.('recovery: replica on a new disk');
     this.#onNewDisk.add(replica);
     // The leader in the metadata may be as dead as this broker's last process.
     replica.onFetched = () => this.#settle(replica);
@@ -164,7 +166,7 @@ export class ReplicaClaims {
   started(): void {
     const kept = [...this.#onNewDisk].filter(({ endOffset }) => endOffset > 0).length;
     if (kept > 0) {
-      this.#report.warn(
+      this.#world.report.warn(
         'replicas have records, but were last in a directory that is gone; they lead only after they have caught up',
         {
           count: kept,
@@ -176,7 +178,7 @@ export class ReplicaClaims {
     }
     const count = this.#onNewDisk.size - kept;
     if (count === 0) return;
-    this.#report.warn(
+    this.#world.report.warn(
       'the directory of replicas is gone; they start empty, and lead only after they were filled',
       { count },
     );
@@ -253,7 +255,7 @@ export class ReplicaClaims {
   #warnOfTransactions({ topic, partition, log }: Replica): void {
     for (const { producerId, transactionFirstOffset: firstOffset } of log.producers.states()) {
       if (firstOffset < 0) continue;
-      this.#report.warn(
+      this.#world.report.warn(
         'a transaction is open after a recovery; if its marker is lost, ' +
           "the producer's next commit or abort decides it",
         {

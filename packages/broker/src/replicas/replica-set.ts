@@ -110,13 +110,13 @@ export class ReplicaSet {
     };
     this.moves = new DirectoryMoves(world, config, this);
     this.directoryReports = new DirectoryReports(world, parts.metadata);
-    this.claims = new ReplicaClaims(world.report, {
+    this.claims = new ReplicaClaims(world, {
       ...parts,
       directoryReports: this.directoryReports,
       directoryIds: directories.map(({ id }) => id),
       directoryIdOf: (replica) => this.directoryOf(replica)?.id,
     });
-    this.diskFailures = new DiskFailures(world.report, {
+    this.diskFailures = new DiskFailures(world, {
       directories: this.#directories,
       directoryReports: this.directoryReports,
       removeRole: (replica) => this.roles.remove(replica),

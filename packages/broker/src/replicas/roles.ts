@@ -144,7 +144,7 @@ export class Roles {
     this.fetchers?.remove(replica);
     const isRegistered = this.#parts.metadata.brokerEpoch >= 0;
     applyChange(replica.reconciliation, { type: 'leads', isRegistered });
-    if (!replica.isLeader) leadWithGaps(replica, this.#world.report);
+    if (!replica.isLeader) leadWithGaps(replica, this.#world);
     if (partition.replicas.length === 1) {
       this.#leading.delete(replica);
       replica.becomeLeader(partition.leaderEpoch, undefined);

@@ -155,6 +155,7 @@ export class Catalog {
         (endOffset > log.endOffset || ![epoch, -1].includes(epochs.epochOf(endOffset - 1))),
     );
     if (count > this.#otherCount) {
+      this.#context.world.mark?.('tier: segments of a lost history found');
       const message =
         'the remote store has segments that the log has lost in a recovery or restore; they are kept, but not served';
       this.#context.world.report.warn(message, {

@@ -163,6 +163,7 @@ export class Expiry {
     for (const mark of abandoned) {
       if (!contents.segments.some(({ id }) => id === mark.id)) {
         await deleteAll(store, layout.parts(mark.id));
+        world.mark?.('tier: interrupted upload removed');
         world.report.info('removed the objects of an interrupted upload or deletion', {
           partition,
           id: mark.id,

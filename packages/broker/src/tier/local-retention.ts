@@ -46,13 +46,14 @@ export async function applyLocalRetention(context: TierContext, catalog: Catalog
     throw error;
   });
   if (!isCurrent() || !config.topic(topic).isUploaded) throw new Superseded();
-  if (await log.deleteLocalBefore(to))
-    world.report.debug('local segments were deleted after their upload', {
-      topic,
-      partition,
-      from,
-      to,
-    });
+  if (!(await log.deleteLocalBefore(to))) return;
+  world.mark?.('tier: local segments deleted');
+  world.report.debug('local segments were deleted after their upload', {
+    topic,
+    partition,
+    from,
+    to,
+  });
 }
 
 /** One record from a wrong clock would keep its segment, and all later ones, on the disk. */

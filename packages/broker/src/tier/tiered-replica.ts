@@ -104,6 +104,7 @@ export class TieredReplica {
   #failed(error: unknown): void {
     if (!(error instanceof StoreError || error instanceof DiskError)) throw error;
     if (error instanceof Superseded || this.#replica.closed) return;
+    this.#context.world.mark?.('tier: step failed');
     this.#context.problems.set(this.#catalog, 'failing', `${this.#catalog.name}: ${error.message}`);
   }
 

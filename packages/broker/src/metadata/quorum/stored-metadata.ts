@@ -120,12 +120,14 @@ export class StoredMetadata {
 
   async truncate(offset: number): Promise<void> {
     if (offset < this.knownCommittedOffset) throw missingInQuorum(this.directory, offset);
+    this.#world.mark?.('quorum: uncommitted records truncated');
     this.#world.report.info('truncating uncommitted records of the metadata log', { offset });
     await this.log.truncateTo(offset);
   }
 
   /** Removes records that are or may be committed. */
   async setAsideFrom(offset: number): Promise<void> {
+    this.#world.mark?.('quorum: records set aside');
     this.markReset();
     await this.log.truncateTo(offset, (directory) =>
       this.#world.report.warn(
@@ -149,6 +151,7 @@ export class StoredMetadata {
   /** The snapshot is complete, and replaces the log. */
   async finishSnapshot(id: LogPosition): Promise<void> {
     if (this.knownCommittedOffset > 0) this.#checkLineage(this.#download.partOf(id));
+    this.#world.mark?.('quorum: snapshot replaces the log');
     this.#download.finish(id);
     await this.log.startAt(id.offset);
   }
@@ -161,6 +164,7 @@ export class StoredMetadata {
     this.read(latest?.offset ?? 0, this.knownCommittedOffset, (entry) => applyEntry(own, entry));
     readCheckpoint(disk, path, (entry) => applyEntry(snapshot, entry));
     if (!canDescendFrom(snapshot, own)) throw missingInQuorum(this.directory, this.log.startOffset);
+    this.#world.mark?.('quorum: snapshot replaces committed records');
     // That is no proof, so the replicas are compared too.
     this.markReset();
   }
