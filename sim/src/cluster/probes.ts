@@ -30,6 +30,8 @@ const PROBES = [
   'shared record delivered again',
   'internal topics of an application created',
   'standby task',
+  'backup overtaken',
+  'restore continued',
   'transaction fenced by another producer',
   'power lost while other replicas were complete',
   'rolling restart completed',

@@ -1,4 +1,5 @@
 /** All workloads. Each seed runs one of them. */
+import { backupRestore } from './backup/backup-restore.ts';
 import { compact } from './compact.ts';
 import { connectWorkers } from './connect-workers.ts';
 import { consumerGroups, consumerGroupsSynced } from './consumer-groups.ts';
@@ -40,4 +41,5 @@ export const serviceWorkloads: readonly Workload[] = [
   schemaRegistries,
   streamsVersions,
   transactionsTiered,
+  backupRestore,
 ];

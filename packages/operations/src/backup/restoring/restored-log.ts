@@ -74,10 +74,13 @@ function* keptBatches(
   }
 }
 
-function extendLast(batches: readonly Buffer[], endOffset: number): boolean {
+function extendLast(batches: Buffer[], endOffset: number): boolean {
   const last = batches.at(-1);
   if (last === undefined || endOffset - batchBaseOffset(last, 0) > BATCH_OFFSETS_MAX) return false;
-  setBatchLastOffset(last, 0, endOffset - 1);
+  // A copy, since a store in memory or with a cache returns its own bytes.
+  const extended = Buffer.from(last);
+  setBatchLastOffset(extended, 0, endOffset - 1);
+  batches[batches.length - 1] = extended;
   return true;
 }
 
