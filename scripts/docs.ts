@@ -23,6 +23,10 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
     (await import('./docs/streams-rules.ts')).streamsRulesPage(),
   'interop/README.md': async () =>
     (await import('./docs/suites.ts')).withSuites(current('interop/README.md') ?? ''),
+  'docs/reference/command-line.md': async () =>
+    (await import('./docs/commands.ts')).withCommands(
+      current('docs/reference/command-line.md') ?? '',
+    ),
   'docs/reference/kips.md': async () => (await import('./docs/kips.ts')).kipsPage(),
   'docs/internals/layers.md': async () => (await import('./docs/layers.ts')).layersPage(),
   'docs/reference/metrics.md': async () => (await import('./docs/metrics.ts')).metricsPage(),

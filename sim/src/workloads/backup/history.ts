@@ -30,12 +30,12 @@ interface OffsetChange {
 }
 
 /** The time of a backup's manifest, and when it returned: infinite if it was interrupted after its manifest. */
-export interface BackupTimes {
+interface BackupTimes {
   readonly timeMs: number;
   readonly endedMs: number;
 }
 
-export interface Expectation {
+interface Expectation {
   readonly backup: BackupTimes;
   readonly untilMs: number;
   /** The last backup before `untilMs`. */

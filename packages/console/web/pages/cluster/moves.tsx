@@ -127,7 +127,7 @@ export function PlannedMoves({ label, goal }: { label: string; goal: Goal }) {
       {goal.type === 'drain' && (
         <p>
           Moves all replicas to other brokers. The broker gets no new ones until you allow them
-          again.
+          again. Internal topics lose the replicas for which no broker is left.
         </p>
       )}
       <Preview goal={goal} />
