@@ -35,6 +35,8 @@ type Outcome<Result> =
 
 const SETUP_MS_MAX = 60_000;
 const TIMEOUT_MS = 20_000;
+/** Longer than tombstones are kept. */
+const LONG_PAUSE_MS = 5000;
 const DISTURBED_RESTORES = 4;
 const topicConfigs: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   [EVENTS]: { 'internal.segment.bytes': '6000' },
@@ -88,7 +90,7 @@ class BackupRestore implements RunningWorkload {
     const backUpRepeatedly = async (): Promise<void> => {
       this.#store.beginFaults();
       while (!this.#context.isOver) {
-        await witness.world.clock.sleep(random.integer(random.chance(0.2) ? 5000 : 1000));
+        await witness.world.clock.sleep(random.chance(0.2) ? LONG_PAUSE_MS : random.integer(1000));
         await this.#backUp(random.chance(0.4));
       }
       this.#store.endFaults();

@@ -5,7 +5,9 @@ import type { WorkloadContext } from '../workload.ts';
 import { EVENTS, GROUP, type History, READ, STATES, TRIMMED, type Write } from './history.ts';
 
 export const ID_HEADER = 'id';
-const KEY_COUNT = 16;
+const KEY_COUNT = 12;
+/** Keys go out of use, so that some end with a tombstone, which expires. */
+const WRITES_PER_NEW_KEY = 15;
 const PAUSE_MS_MAX = 250;
 
 export function nowMsOf({ cluster }: WorkloadContext): number {
@@ -87,10 +89,10 @@ export class Traffic {
     const { random } = this.#context;
     const { writes } = this.#history;
     const sendOne = async (): Promise<Write> => {
-      const number = random.integer(KEY_COUNT);
+      const number = Math.floor(writes.length / WRITES_PER_NEW_KEY) + random.integer(KEY_COUNT);
       const write: Write = {
         ...{ topic, partition: number % 2, key: `key-${number}`, id: writes.length },
-        isTombstone: topic === STATES && random.chance(0.25),
+        isTombstone: topic === STATES && random.chance(0.4),
         // Not in order, so that a time also cuts through batches.
         timestamp: nowMsOf(this.#context) - random.integer(200),
         committedMs: Infinity,
