@@ -1,7 +1,7 @@
 /** Writes the files for Prometheus and Grafana. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { monitoringFiles } from '@odradek/monitoring';
+import { monitoringFiles } from '@odradek/monitoring/files';
 import { command } from '../command-line/command.ts';
 import { CommandFailure, UsageMistake } from '../process/failure.ts';
 import { writeFiles } from '../process/write-files.ts';
