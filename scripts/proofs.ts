@@ -84,6 +84,7 @@ async function proofsFrom(seed: number): Promise<readonly Proof[]> {
       'two-disk-operations',
     ),
     simulation('sim-tiered', 'tiered storage', '--nodes', 'any', '--workload', 'tiered-operations'),
+    simulation('sim-backup', 'backups', '--nodes', 'any', '--workload', 'backup-restore'),
     simulation('sim-sized-disks', 'moves between small disks', '--workload', 'sized-disks'),
     {
       name: 'consumer-programs',
