@@ -22,6 +22,8 @@ export type { ReplicaProgress } from './progress.ts';
 export type { RoleName } from './roles/role.ts';
 export { BEFORE_LOG } from './voter-history.ts';
 export {
+  endpointFor,
+  endpointNamed,
   type KraftVersionRange,
   NO_DIRECTORY,
   type ReplicaKey,

@@ -14,6 +14,8 @@ import type { Request } from './messages.ts';
 import { defaultTimes, type RaftOptions, type RaftTimes } from './options.ts';
 import { VoterHistory } from './voter-history.ts';
 import {
+  endpointFor,
+  endpointNamed,
   isReplica,
   type ReplicaKey,
   replicaKey,
@@ -203,14 +205,13 @@ export class Quorum {
   }
 
   peer(id: number, endpoints: readonly VoterEndpoint[]): Peer | undefined {
-    const endpoint = this.ownListener(endpoints) ?? endpoints[0];
+    const endpoint = endpointFor(endpoints, this.options.listenerName);
     return endpoint === undefined ? undefined : { id, host: endpoint.host, port: endpoint.port };
   }
 
   /** The endpoint of the listener over which this node speaks with others. */
   ownListener(endpoints: readonly VoterEndpoint[]): VoterEndpoint | undefined {
-    const name = this.options.listenerName.toUpperCase();
-    return endpoints.find((endpoint) => endpoint.name.toUpperCase() === name);
+    return endpointNamed(endpoints, this.options.listenerName);
   }
 
   /**
@@ -257,12 +258,10 @@ function bootstrapServers({ bootstrapServers, endpoints, ...options }: RaftOptio
         return !endpoints.some((own) => own.host === host && own.port === port);
       });
   }
-  const name = options.listenerName.toUpperCase();
   return options.staticVoters.voters
     .filter(({ id }) => id !== options.self.id)
     .flatMap((voter) => {
-      const own = voter.endpoints.find((endpoint) => endpoint.name.toUpperCase() === name);
-      const endpoint = own ?? voter.endpoints[0];
+      const endpoint = endpointFor(voter.endpoints, options.listenerName);
       return endpoint ? [{ id: voter.id, host: endpoint.host, port: endpoint.port }] : [];
     });
 }

@@ -120,6 +120,22 @@ export function isReplica(key: ReplicaKey, replica: ReplicaKey): boolean {
   );
 }
 
+export function endpointNamed(
+  endpoints: readonly VoterEndpoint[],
+  listenerName: string,
+): VoterEndpoint | undefined {
+  const name = listenerName.toUpperCase();
+  return endpoints.find((endpoint) => endpoint.name.toUpperCase() === name);
+}
+
+/** Where a node connects to a voter: listeners differ in their security, so at the one of its own name. */
+export function endpointFor(
+  endpoints: readonly VoterEndpoint[],
+  listenerName: string,
+): VoterEndpoint | undefined {
+  return endpointNamed(endpoints, listenerName) ?? endpoints[0];
+}
+
 export function replicaKey({ id, directoryId }: ReplicaKey): ReplicaKey {
   return { id, directoryId };
 }

@@ -17,7 +17,11 @@ import { codeOfFailure } from './failed-answer.ts';
 export const beginQuorumEpoch = handler(wire.beginQuorumEpoch, {
   permissions: ['ClusterAction Cluster'],
   isMetered: false,
-  handle: async ({ clusterId, voterId, topics, leaderEndpoints }, { apiVersion }, { metadata }) => {
+  handle: async (
+    { clusterId, voterId, topics, leaderEndpoints },
+    { apiVersion, listenerName },
+    { metadata },
+  ) => {
     const asked = metadataPartition(
       topics,
       ({ topicName }) => topicName,
@@ -47,7 +51,7 @@ export const beginQuorumEpoch = handler(wire.beginQuorumEpoch, {
     return {
       errorCode: errorCode.NONE,
       topics: [{ topicName: METADATA_TOPIC, partitions: [partition] }],
-      nodeEndpoints: nodeEndpoints(answer, apiVersion >= 1),
+      nodeEndpoints: apiVersion >= 1 ? nodeEndpoints(answer, listenerName) : [],
     };
   },
 });

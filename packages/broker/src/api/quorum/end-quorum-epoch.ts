@@ -18,7 +18,11 @@ import { codeOfFailure } from './failed-answer.ts';
 export const endQuorumEpoch = handler(wire.endQuorumEpoch, {
   permissions: ['ClusterAction Cluster'],
   isMetered: false,
-  handle: async ({ clusterId, topics, leaderEndpoints }, { apiVersion }, { metadata }) => {
+  handle: async (
+    { clusterId, topics, leaderEndpoints },
+    { apiVersion, listenerName },
+    { metadata },
+  ) => {
     const asked = metadataPartition(
       topics,
       ({ topicName }) => topicName,
@@ -45,7 +49,7 @@ export const endQuorumEpoch = handler(wire.endQuorumEpoch, {
     return {
       errorCode: errorCode.NONE,
       topics: [{ topicName: METADATA_TOPIC, partitions: [partition] }],
-      nodeEndpoints: nodeEndpoints(answer, apiVersion >= 1),
+      nodeEndpoints: apiVersion >= 1 ? nodeEndpoints(answer, listenerName) : [],
     };
   },
 });

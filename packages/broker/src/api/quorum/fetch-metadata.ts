@@ -10,7 +10,11 @@ import { type Encodable, METADATA_TOPIC_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { codeOf } from '../../metadata/quorum/error-codes.ts';
-import { METADATA_TOPIC, metadataPartition } from '../../metadata/quorum/metadata-partition.ts';
+import {
+  METADATA_TOPIC,
+  metadataPartition,
+  nodeEndpoints,
+} from '../../metadata/quorum/metadata-partition.ts';
 import { handler } from '../handler.ts';
 import { codeOfFailure } from './failed-answer.ts';
 
@@ -53,7 +57,6 @@ export const fetchMetadata = handler(wire.fetch, {
     );
     if (answer.type !== 'fetch') return { errorCode: codeOfFailure(answer), responses: [] };
     const { divergingEpoch, snapshotId } = answer;
-    const [endpoint] = answer.leaderEndpoints;
     const partition = {
       partitionIndex: 0,
       errorCode: codeOf(answer.error),
@@ -69,13 +72,11 @@ export const fetchMetadata = handler(wire.fetch, {
       abortedTransactions: null,
       records: bytes,
     };
-    const isNamed = apiVersion >= 16 && endpoint !== undefined && answer.leaderId >= 0;
+    const endpoints = apiVersion >= 16 ? nodeEndpoints(answer, context.listenerName) : [];
     return {
       errorCode: errorCode.NONE,
       responses: [{ topic: METADATA_TOPIC, topicId: METADATA_TOPIC_UUID, partitions: [partition] }],
-      nodeEndpoints: isNamed
-        ? [{ nodeId: answer.leaderId, host: endpoint.host, port: endpoint.port, rack: null }]
-        : [],
+      nodeEndpoints: endpoints.map((endpoint) => ({ ...endpoint, rack: null })),
     };
   },
 });

@@ -18,7 +18,11 @@ import { codeOfFailure } from './failed-answer.ts';
 export const fetchSnapshot = handler(wire.fetchSnapshot, {
   permissions: ['ClusterAction Cluster'],
   isMetered: false,
-  handle: async ({ clusterId, replicaId, maxBytes, topics }, { apiVersion }, { metadata }) => {
+  handle: async (
+    { clusterId, replicaId, maxBytes, topics },
+    { apiVersion, listenerName },
+    { metadata },
+  ) => {
     const asked = metadataPartition(
       topics,
       ({ name }) => name,
@@ -54,7 +58,7 @@ export const fetchSnapshot = handler(wire.fetchSnapshot, {
     return {
       errorCode: errorCode.NONE,
       topics: [{ name: METADATA_TOPIC, partitions: [partition] }],
-      nodeEndpoints: nodeEndpoints(answer, apiVersion >= 1),
+      nodeEndpoints: apiVersion >= 1 ? nodeEndpoints(answer, listenerName) : [],
     };
   },
 });

@@ -18,7 +18,7 @@ import { codeOfFailure } from './failed-answer.ts';
 export const vote = handler(wire.vote, {
   permissions: ['ClusterAction Cluster'],
   isMetered: false,
-  handle: async ({ clusterId, voterId, topics }, { apiVersion }, { metadata }) => {
+  handle: async ({ clusterId, voterId, topics }, { apiVersion, listenerName }, { metadata }) => {
     const asked = metadataPartition(
       topics,
       ({ topicName }) => topicName,
@@ -51,7 +51,7 @@ export const vote = handler(wire.vote, {
     return {
       errorCode: errorCode.NONE,
       topics: [{ topicName: METADATA_TOPIC, partitions: [partition] }],
-      nodeEndpoints: nodeEndpoints(answer, apiVersion >= 1),
+      nodeEndpoints: apiVersion >= 1 ? nodeEndpoints(answer, listenerName) : [],
     };
   },
 });

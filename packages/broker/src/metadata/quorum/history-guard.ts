@@ -11,6 +11,7 @@ import {
   type Address,
   type Answer,
   defaultTimes,
+  endpointFor,
   NO_NODE,
   type QuorumFact,
   type RaftOptions,
@@ -167,9 +168,12 @@ export class HistoryGuard {
 
 /** The addresses of the other voters, and of those that the settings name. */
 export function otherControllers(options: RaftOptions, voters: VoterSet): Address[] {
-  const { self, bootstrapServers, staticVoters } = options;
+  const { self, bootstrapServers, staticVoters, listenerName } = options;
   const others = [...voters.voters, ...staticVoters.voters].filter(({ id }) => id !== self.id);
-  const all = [...others.flatMap(({ endpoints }) => endpoints.slice(0, 1)), ...bootstrapServers];
+  const all = [
+    ...others.flatMap(({ endpoints }) => endpointFor(endpoints, listenerName) ?? []),
+    ...bootstrapServers,
+  ];
   // The one bootstrap server of a single node is itself, under whichever name.
   if (voters.isOnly(self) && all.length === 1) return [];
   const byAddress = new Map(all.map((each) => [`${each.host}:${each.port}`, each]));

@@ -3,7 +3,7 @@
  * log, and they name the leader.
  */
 import { METADATA_TOPIC } from '@odradek/machines/cluster';
-import type { LeaderHint, VoterEndpoint } from '@odradek/raft';
+import { endpointNamed, type LeaderHint, type VoterEndpoint } from '@odradek/raft';
 
 export { METADATA_TOPIC };
 
@@ -29,10 +29,10 @@ interface NodeEndpoint {
   readonly port: number;
 }
 
-/** The leader's address for a response, in versions that have it. */
-export function nodeEndpoints(hint: LeaderHint, isNamed: boolean): NodeEndpoint[] {
-  const [endpoint] = hint.leaderEndpoints;
-  if (!isNamed || endpoint === undefined || hint.leaderId < 0) return [];
+/** The leader's address for a response: on the request's listener, whose security the sender uses. */
+export function nodeEndpoints(hint: LeaderHint, listenerName: string): NodeEndpoint[] {
+  const endpoint = endpointNamed(hint.leaderEndpoints, listenerName);
+  if (endpoint === undefined || hint.leaderId < 0) return [];
   return [{ nodeId: hint.leaderId, host: endpoint.host, port: endpoint.port }];
 }
 

@@ -9,6 +9,7 @@ import {
   type Append,
   type AppendFetched,
   type Effect,
+  endpointFor,
   type Lead,
   type LeaderChanged,
   type LeaderHint,
@@ -328,7 +329,7 @@ export class Quorum {
         this.#term = undefined;
         return;
       case 'leader-changed':
-        this.#leader = leaderOf(effect);
+        this.#leader = leaderOf(effect, this.#options.raft.listenerName);
         if (effect.leaderId === NO_NODE) this.#missingLeader.watch();
         this.#listener.leaderChanged();
         return;
@@ -453,8 +454,11 @@ type DoneEffect =
   | 'store-snapshot'
   | 'drop-snapshot';
 
-function leaderOf({ leaderId, epoch, endpoints }: LeaderChanged): QuorumLeader {
-  const [endpoint] = endpoints;
+function leaderOf(
+  { leaderId, epoch, endpoints }: LeaderChanged,
+  listenerName: string,
+): QuorumLeader {
+  const endpoint = endpointFor(endpoints, listenerName);
   const address = endpoint === undefined ? undefined : { host: endpoint.host, port: endpoint.port };
   return { id: leaderId, epoch, address };
 }
