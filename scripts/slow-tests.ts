@@ -9,7 +9,7 @@ export const slowTests: readonly string[] = [
   // These start whole clusters or many processes.
   '{sim,interop}/**',
   'examples/examples.test.ts',
-  'packages/cli/src/{examples,one-node-to-three,recovery-pages,service-topics}.test.ts',
+  'packages/cli/src/{examples,live-changes,one-node-to-three,recovery-pages,service-topics}.test.ts',
   'packages/cli/src/{apply,backup,commands,demo,kafka,process,starting,verify}/**',
   'packages/server/src/node/{key-renewal,node-connect,service-guards}.test.ts',
   'packages/console/src/{messages,operations,sessions}/**',

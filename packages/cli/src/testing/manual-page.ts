@@ -49,10 +49,11 @@ export class ManualPage implements AsyncDisposable {
   #sections: string[];
   #errors = '';
 
-  /** `name` is the path of a page, from `docs/operate`. */
-  static async open(name: string): Promise<ManualPage> {
-    const text = readFileSync(join(root, 'docs/operate', name), 'utf8');
-    const addresses = [...new Set((text + defaults).match(/localhost:\d+/g))];
+  /** `name` is the path of a page, from `docs/operate`. `later` are pages with further addresses. */
+  static async open(name: string, ...later: string[]): Promise<ManualPage> {
+    const text = readPage(name);
+    const all = [text, defaults, ...later.map(readPage)].join('\n');
+    const addresses = [...new Set(all.match(/localhost:\d+/g))];
     const ports = await freePorts(addresses.length, PORT_STEP);
     return new ManualPage(text, new Map(ports.map((port, at) => [addresses[at] ?? '', port])));
   }
@@ -83,9 +84,9 @@ export class ManualPage implements AsyncDisposable {
     );
   }
 
-  /** Goes on with another page, which uses the same addresses, instead of the rest of this one. */
+  /** Goes on with another page instead of the rest of this one. `open` must have seen its addresses. */
   turnTo(name: string): void {
-    this.#sections = readFileSync(join(root, 'docs/operate', name), 'utf8').split(/^## /m);
+    this.#sections = readPage(name).split(/^## /m);
   }
 
   /** Continues to the end of the section with this `##` heading; by default, of the page. */
@@ -136,4 +137,8 @@ export class ManualPage implements AsyncDisposable {
     if (pid !== undefined && exitCode === null && signalCode === null)
       process.kill(-pid, 'SIGKILL');
   }
+}
+
+function readPage(name: string): string {
+  return readFileSync(join(root, 'docs/operate', name), 'utf8');
 }

@@ -119,7 +119,7 @@ async function ofDirectory(
   const { hasMetadataLog } = await drainDirectory(operation, directory, { bytesPerSecond });
   context.print(
     hasMetadataLog
-      ? `${named} has no replicas left, but it has the metadata log, which does not move: see "Adding and removing a disk" in docs/operate/operations.md`
+      ? `${named} has no replicas left, but it has the metadata log, which does not move: see docs/operate/add-a-disk.md`
       : `${named} is empty, with no new replicas from now on`,
   );
 }
