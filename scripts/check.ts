@@ -22,7 +22,8 @@ export async function check(): Promise<boolean> {
 
 async function checkAllButLint(): Promise<boolean> {
   const compile = (project: string) => () =>
-    run('tsc', ['-p', project, '--checkers', `${CHECKERS}`], { env });
+    // Errors of declarations are found by `npm run pack`, which writes them.
+    run('tsc', ['-p', project, '--checkers', `${CHECKERS}`, '--declaration', 'false'], { env });
   const results = [
     await step('format', () => run('biome', ['check', '--linter-enabled=false', '.'])),
     await step('types', compile('tsconfig.json')),

@@ -68,7 +68,9 @@ export async function step(name: string, work: () => Promise<number>): Promise<b
 
 /** Runs Node once for each list of arguments, all at the same time. */
 export async function runTogether(runs: readonly (readonly string[])[]): Promise<number> {
-  return Math.max(...(await Promise.all(runs.map((args) => run('node', args)))));
+  return Math.max(
+    ...(await Promise.all(runs.map((args) => run('node', args, { env: compileCache })))),
+  );
 }
 
 /** Prints how many steps have passed, and sets the exit code. */

@@ -2,9 +2,9 @@
 import { matchesGlob } from 'node:path';
 
 /** `npm test` runs the simulation's seeds up to this one. */
-export const QUICK_SEEDS = 8;
+export const QUICK_SEEDS = 4;
 
-/** A test file belongs here if it takes more than about three seconds of processor time. */
+/** A test file belongs here if it takes more than about two seconds of processor time. */
 export const slowTests: readonly string[] = [
   // These start whole clusters or many processes.
   '{sim,interop}/**',
@@ -16,17 +16,23 @@ export const slowTests: readonly string[] = [
   'packages/connect/src/{entries/worker,storage/offset-store}.test.ts',
   'packages/connect/src/tasks/{progress,session-watch,set-aside}.test.ts',
   'packages/connectors/src/{mirror,s3}/**',
+  'packages/client/src/{consumer/group/*,share-consumer/failover}.test.ts',
+  'packages/broker/src/{replicas/replication-chaos,reset-connections}.test.ts',
+  'packages/schema-registry/src/{leader,work}/**',
   // These try thousands of inputs, or very large ones.
   'packages/**/{contract,corpus,damaged-frames,every-version,programs,soak,*fuzz}.test.ts',
-  'packages/client/src/arguments.test.ts',
+  'packages/{log,machines}/src/**/model.test.ts',
+  'packages/client/src/{arguments,schema-registry/other-versions}.test.ts',
+  'packages/log/src/{compaction-thread/*,corruption}.test.ts',
   'packages/connectors/src/{capture/recorded-logs,file/rotation}.test.ts',
   'packages/log/src/{compaction/crash,decompression-bomb,integrity/integrity}.test.ts',
   'packages/object-store/src/stores.test.ts',
   'packages/raft/src/simulation.test.ts',
   'packages/schemas/src/rules/fields.test.ts',
   'packages/streams/src/{dsl/joins/foreign-key-joins,dsl/table-model,examples,pattern/hot-keys}.test.ts',
-  'packages/streams/src/runtime/{async-commits,closed-windows,health,record-log}.test.ts',
-  'packages/streams/src/runtime/versions/deployment.test.ts',
+  'packages/streams/src/runtime/{async-commits,closed-windows,health,member,record-log,state,warnings}.test.ts',
+  'packages/streams/src/runtime/versions/{deployment,released}.test.ts',
+  'packages/streams/src/{pattern/pattern-store,records/bytes}.test.ts',
   'packages/wire/src/compression/fast-paths.test.ts',
 ];
 

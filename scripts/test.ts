@@ -3,7 +3,7 @@
  * machine. `test-rest.ts` has all else that a change must pass.
  */
 import { check } from './check.ts';
-import { compileCache, run, runTogether, step, summarize } from './run.ts';
+import { runTogether, step, summarize } from './run.ts';
 import { QUICK_SEEDS } from './slow-tests.ts';
 import { unit } from './unit.ts';
 
@@ -13,14 +13,12 @@ const clients = ['kafkajs', 'kafkajs-entry', 'platformatic'].flatMap((name) => [
 summarize([
   await check(),
   await step('unit', () => unit({ speed: 'quick' })),
-  await step('simulation', () =>
+  // The clients mostly wait, so the simulation runs meanwhile.
+  await step('simulation and real clients', () =>
     runTogether([
-      ['sim/src/main.ts', '--from', '1', '--to', `${QUICK_SEEDS / 2}`],
-      ['sim/src/main.ts', '--from', `${QUICK_SEEDS / 2 + 1}`, '--to', `${QUICK_SEEDS}`],
+      ['sim/src/main.ts', '--from', '1', '--to', `${QUICK_SEEDS}`],
+      ['interop/main.ts', 'smoke', ...clients],
     ]),
-  ),
-  await step('real clients', () =>
-    run('node', ['interop/main.ts', 'smoke', ...clients], { env: compileCache }),
   ),
 ]);
 console.log('The slow tests, and those with Java, Go and Python: npm run test-rest');

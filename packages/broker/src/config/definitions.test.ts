@@ -28,7 +28,11 @@ function sources(): string {
   const isCode = (file: string): boolean =>
     !/\.test\.ts$|testing\/|config\/(broker-configs\/|\w+-configs|synonyms|\w+-checks)/.test(file);
   const files = globSync(
-    ['src/**/*.ts', '../server/src/**/*.ts', '../client/src/credentials/*.ts'],
+    [
+      'src/**/*.ts',
+      '../server/src/**/*.ts',
+      '../client/src/{credentials/*,admin/internal-topics}.ts',
+    ],
     { cwd: root },
   ).filter(isCode);
   return files.map((file) => readFileSync(join(root, file), 'utf8')).join('\n');
