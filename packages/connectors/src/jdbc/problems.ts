@@ -81,7 +81,7 @@ export const rowsCollide = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning: 'Different rows of the source have the same key in the copy, and replace each other.',
-  advice: 'When they are kept apart, take a snapshot of the source.',
+  advice: 'Give them different keys or separate copies, and then take a snapshot of the source.',
 });
 
 export const recordsSkipped = problemKind({

@@ -65,7 +65,7 @@ export const recordsSkipped = problemKind({
   meaning:
     'The target does not accept some records, because of their size, timestamp or missing key. The later records are mirrored.',
   advice:
-    'The source still has them. To get them, change that setting and delete the copy, which is then filled again. Then acknowledge this problem.',
+    'The source still has them. To get them, change the setting that refuses them, and delete the copy, which is then filled again. Then acknowledge this problem.',
 });
 
 export const schemasCollide = problemKind({

@@ -6,7 +6,8 @@ export const notLogged = problemKind({
   severity: 'data-in-doubt',
   meaning:
     "The server's binary log lacks the changes of a captured table, or has them in a wrong form.",
-  advice: 'Afterwards, run odradek connect snapshot for the tables that have changed meanwhile.',
+  advice:
+    'Remove the cause that the message names. Then run odradek connect snapshot for the tables that have changed meanwhile.',
 });
 
 export const unloggedChanges = problemKind({

@@ -50,7 +50,7 @@ export const viaRootIgnored = problemKind({
   code: 'postgresql.partition-root-ignored',
   severity: 'stalled',
   meaning: '`publish.via.partition.root` has no effect on an existing publication.',
-  advice: 'Use another publication.name, or run that statement.',
+  advice: 'Use another publication.name, or set publish_via_partition_root on this one.',
 });
 
 export const operationsLeftOut = problemKind({

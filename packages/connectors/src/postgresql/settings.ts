@@ -33,7 +33,7 @@ export const postgresSettings = {
     'filtered',
     'disabled',
   )(
-    'Both modes create a publication of the captured tables, and keep it up to date. `filtered` also does that with one that exists.',
+    'The first two create a publication of the captured tables, and keep it up to date. `filtered` also does that with one that exists.',
     'all_tables',
   ),
   'publish.via.partition.root': setting.boolean(
