@@ -18,6 +18,7 @@ const PROCESSES_AT_ONCE = 4;
 /** The longest runs, which start first and in this order. A file here has a process of its own. */
 const longest: readonly string[] = [
   'packages/cli/src/one-node-to-three.test.ts',
+  'packages/cli/src/live-changes.test.ts',
   'packages/cli/src/recovery-pages.test.ts',
   'examples',
   'packages/cli/src/tutorial.test.ts',
