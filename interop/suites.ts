@@ -69,8 +69,6 @@ export const subjects: Readonly<Record<string, string>> = {
 
 /** The longest first, because several run in parallel. */
 export const suites: readonly Suite[] = [
-  connectDatabases,
-  packages,
   kubernetes,
   apacheTests,
   image,
@@ -78,6 +76,8 @@ export const suites: readonly Suite[] = [
   adminTools,
   mixedCluster,
   streams,
+  packages,
+  connectDatabases,
   webConsole,
   client,
   mixedRecovery,

@@ -41,7 +41,7 @@ export const java = once(async (): Promise<Found<string>> => {
 /** A Python virtual environment with the Python clients and Prometheus's parser. */
 export const python = once((): Promise<Found<string>> => {
   const peers = ['confluent-kafka', 'kafka-python', 'aiokafka'];
-  const requirements = [...peers, '../metrics'].map((peer) =>
+  const requirements = [...peers, '../operating/metrics'].map((peer) =>
     join(peersFolder, peer, 'requirements.txt'),
   );
   return pythonWith(requirements);
