@@ -250,4 +250,10 @@ export const foundOperations: readonly FoundCase[] = [
     workload: operations,
     nodeCount: 3,
   },
+  {
+    about: "a loss of power took the end of a compacted log's segment, and left the next one",
+    seed: 3402,
+    workload: compactedOperations,
+    nodeCount: 5,
+  },
 ];

@@ -18,6 +18,7 @@ import type { World } from '@odradek/world';
 import { assert } from '@odradek/world/assert';
 import { lastOffsetOf, maxTimestampOf, RELATIVE_OFFSET_MAX } from './batches/batch-walk.ts';
 import type { LogConfig } from './config.ts';
+import type { Durability } from './durability.ts';
 import type { LeaderEpochs } from './epochs.ts';
 import { ErrorCode, type LogError } from './errors.ts';
 import type { AppendOptions, AppendResult, LogBounds } from './options.ts';
@@ -45,6 +46,7 @@ interface AppenderParts {
   readonly producers: Producers;
   readonly snapshots: ProducerSnapshots;
   readonly queue: WriteQueue;
+  readonly durability: Pick<Durability, 'beforeRoll'>;
   /** Called when a segment has been followed by a new one. */
   readonly onRoll: () => void;
 }
@@ -208,6 +210,7 @@ export class Appender {
   /** Begins a new segment at `baseOffset`, which is the end of the log or lies behind it. */
   roll(baseOffset: number): Segment {
     const { segments, producers, snapshots, directory, queue, onRoll } = this.#parts;
+    this.#parts.durability.beforeRoll(this.#parts.bounds.end);
     const sealed = segments.active;
     sealed.seal();
     sealed.writeIndexes({ create: true });

@@ -33,7 +33,20 @@ interface Promised {
   readonly recoveryPoint: number;
 }
 
-const config: Partial<LogConfig> = { segmentBytes: 900, indexIntervalBytes: 200 };
+const SMALL: Partial<LogConfig> = { segmentBytes: 900, indexIntervalBytes: 200 };
+/** Gaps are legal in a compacted log, but a crash must not make one. */
+const POLICIES: Record<string, Partial<LogConfig>> = {
+  delete: SMALL,
+  compact: { ...SMALL, cleanupCompact: true, cleanupDelete: false },
+};
+
+const POWER_LOSSES: readonly Crash[] = [
+  ...(['lost', 'kept', 'torn', 'scattered'] as const).map(
+    (unsynced) => ({ type: 'powerOff', unsynced }) as const,
+  ),
+  // Each file has a fate of its own.
+  { type: 'powerOff' },
+];
 
 /** The directory that holds the partitions' own was made, durably, when the node was set up. */
 function worldWithDirectory(drive: Drive): TestWorld {
@@ -50,8 +63,12 @@ class RecordedRun {
   readonly promises: Promised[] = [];
   /** All that ever was in the log: what was taken back may come back with the power. */
   readonly everything: StoredBatch[] = [];
-  readonly log: Log = openLog(this.world, config);
+  readonly log: Log;
   #batches: StoredBatch[] = [];
+
+  constructor(config: Partial<LogConfig>) {
+    this.log = openLog(this.world, config);
+  }
 
   /** Appends and writes. Everything is acknowledged on return. */
   append(batch: Buffer, origin: 'client' | 'coordinator' = 'client', leaderEpoch = 0): void {
@@ -91,6 +108,10 @@ class RecordedRun {
   }
 }
 
+function keyedBatch(spec: BatchSpec = {}): Buffer {
+  return batchOf({ ...spec, key: Buffer.from('k') });
+}
+
 function producer(producerId: number, baseSequence: number, isTransactional = false): BatchSpec {
   return { producer: { producerId, producerEpoch: 0, baseSequence, isTransactional } };
 }
@@ -104,21 +125,21 @@ function marker(producerId: number, type: 0 | 1): Buffer {
   );
 }
 
-async function recordRun(): Promise<RecordedRun> {
-  const run = new RecordedRun();
+async function recordRun(config: Partial<LogConfig>): Promise<RecordedRun> {
+  const run = new RecordedRun(config);
   for (let round = 0; round < 3; round++) {
     for (let index = 0; index < 4; index++) {
       const mark = round * 10 + index;
       run.append(
-        batchOf({ count: 1 + (index % 3), valueSize: 60, mark, timestamp: START_MS + mark }),
+        keyedBatch({ count: 1 + (index % 3), valueSize: 60, mark, timestamp: START_MS + mark }),
         'client',
         round,
       );
       const sequence = (run.log.producers.get(5)?.lastSequence ?? -1) + 1;
-      run.append(batchOf({ ...producer(5, sequence), mark }), 'client', round);
+      run.append(keyedBatch({ ...producer(5, sequence), mark }), 'client', round);
     }
     const sequence = (run.log.producers.get(6)?.lastSequence ?? -1) + 1;
-    run.append(batchOf(producer(6, sequence, true)), 'client', round);
+    run.append(keyedBatch(producer(6, sequence, true)), 'client', round);
     if (round === 1) {
       await run.log.sync();
       run.promise();
@@ -135,16 +156,21 @@ async function recordRun(): Promise<RecordedRun> {
   run.promise();
   run.log.deleteRecordsBefore(9);
   run.promise();
-  run.append(batchOf({ count: 2 }), 'client', 3);
+  run.append(keyedBatch({ count: 2 }), 'client', 3);
   await run.log.close({ clean: true });
   run.promise();
   return run;
 }
 
-function reopen(image: DiskImage, recoveryPoint: number, cleanShutdown = false): Log {
+function reopen(
+  run: RecordedRun,
+  image: DiskImage,
+  recoveryPoint: number,
+  cleanShutdown = false,
+): Log {
   const drive = new Drive({ random: new SimulatedRandom(8), image });
   const world = testWorld(new SimulatedDisk({ drive }));
-  return openLog(world, config, { recoveryPoint, cleanShutdown });
+  return openLog(world, run.log.config, { recoveryPoint, cleanShutdown });
 }
 
 function batchesIn(records: Buffer): StoredBatch[] {
@@ -185,15 +211,16 @@ function check(
     assert.ok(isBatchCrcValid(batch.bytes, 0));
     assert.ok(known.has(keyOf(batch)), `operation ${count}: offset ${batch.baseOffset} is new`);
     assert.ok(batch.lastOffset >= next, `operation ${count}: offsets go on`);
+    assert.ok(batch.baseOffset <= next, `operation ${count}: offset ${next} is in a gap`);
     assert.ok(batch.bytes.readInt32BE(12) >= epoch, `operation ${count}: epochs go on`);
     next = batch.lastOffset + 1;
     epoch = batch.bytes.readInt32BE(12);
   }
-  assert.ok(log.endOffset >= next);
+  assert.equal(log.endOffset, next, `operation ${count}: the log ends with its last batch`);
   checkIndexes(log, found, Math.max(before.logStartOffset, after.logStartOffset));
   checkProducer(log, found);
   // It goes on.
-  assert.equal(log.append(batchOf(), { origin: 'client', leaderEpoch: 9 }).errorCode, 0);
+  assert.equal(log.append(keyedBatch(), { origin: 'client', leaderEpoch: 9 }).errorCode, 0);
   log.flushWrites();
   assert.equal(log.writtenEndOffset, log.endOffset);
 }
@@ -220,42 +247,42 @@ function checkProducer(log: Log, found: readonly StoredBatch[]): void {
   assert.equal(log.producers.get(5)?.lastSequence, last.bytes.readInt32BE(53));
 }
 
-suite('a log after a crash', () => {
-  test('between any two operations of a killed process has all that was written', async () => {
-    const run = await recordRun();
-    assert.ok(run.recording.operations.length > 100);
-    for (const moment of run.recording.moments()) {
-      const { before } = run.around(moment.count);
-      for (const image of [moment.after({ type: 'kill' }), moment.afterTornWrite()]) {
-        if (image === undefined) continue;
-        check(run, moment.count, reopen(image, before.recoveryPoint), () => true);
+for (const [policy, config] of Object.entries(POLICIES))
+  suite(`a log with cleanup.policy=${policy} after a crash`, () => {
+    test('between any two operations of a killed process has all that was written', async () => {
+      const run = await recordRun(config);
+      assert.ok(run.recording.operations.length > 100);
+      for (const moment of run.recording.moments()) {
+        const { before } = run.around(moment.count);
+        for (const image of [moment.after({ type: 'kill' }), moment.afterTornWrite()]) {
+          if (image === undefined) continue;
+          check(run, moment.count, reopen(run, image, before.recoveryPoint), () => true);
+        }
       }
-    }
-  });
-
-  test('has all that was synced when power is lost', async () => {
-    const run = await recordRun();
-    for (const moment of run.recording.moments()) {
-      const { before, after } = run.around(moment.count);
-      const recoveryPoint = Math.min(before.recoveryPoint, after.recoveryPoint);
-      for (const unsynced of ['lost', 'kept', 'torn', 'scattered'] as const) {
-        const crash: Crash = { type: 'powerOff', unsynced };
-        const log = reopen(moment.after(crash), recoveryPoint);
-        check(run, moment.count, log, (batch) => batch.lastOffset < recoveryPoint);
-      }
-    }
-  });
-
-  test('needs no recovery after a clean stop, even without power', async () => {
-    const run = await recordRun();
-    const last = run.promises.at(-1);
-    assert.ok(last !== undefined);
-    const image = run.recording.imageAfter(run.recording.operations.length, {
-      type: 'powerOff',
-      unsynced: 'lost',
     });
-    const log = reopen(image, last.recoveryPoint, true);
-    assert.equal(log.endOffset, run.log.endOffset);
-    check(run, run.recording.operations.length, log, () => true);
+
+    test('has all that was synced when power is lost', async () => {
+      const run = await recordRun(config);
+      for (const moment of run.recording.moments()) {
+        const { before, after } = run.around(moment.count);
+        const recoveryPoint = Math.min(before.recoveryPoint, after.recoveryPoint);
+        for (const crash of POWER_LOSSES) {
+          const log = reopen(run, moment.after(crash), recoveryPoint);
+          check(run, moment.count, log, (batch) => batch.lastOffset < recoveryPoint);
+        }
+      }
+    });
+
+    test('needs no recovery after a clean stop, even without power', async () => {
+      const run = await recordRun(config);
+      const last = run.promises.at(-1);
+      assert.ok(last !== undefined);
+      const image = run.recording.imageAfter(run.recording.operations.length, {
+        type: 'powerOff',
+        unsynced: 'lost',
+      });
+      const log = reopen(run, image, last.recoveryPoint, true);
+      assert.equal(log.endOffset, run.log.endOffset);
+      check(run, run.recording.operations.length, log, () => true);
+    });
   });
-});

@@ -7,6 +7,7 @@ import { assert } from '@odradek/world/assert';
 import type { LeaderEpochs } from './epochs.ts';
 import type { Segment } from './segment.ts';
 import type { Segments } from './segments.ts';
+import type { UnsyncedRolls } from './unsynced-rolls.ts';
 import type { WriteQueue } from './write-queue.ts';
 
 interface DurableParts {
@@ -15,6 +16,7 @@ interface DurableParts {
   readonly segments: Segments;
   readonly epochs: LeaderEpochs;
   readonly queue: WriteQueue;
+  readonly rolls: UnsyncedRolls;
 }
 
 /** The state after the log was opened. */
@@ -45,9 +47,15 @@ export class Durability {
     parts.queue.syncNames = (): Promise<void> => this.syncNames();
   }
 
+  /** To be called before the segment that ends at `endOffset` is followed by a new one. */
+  beforeRoll(endOffset: number): void {
+    if (endOffset > this.recoveryPoint) this.#parts.rolls.add(endOffset);
+  }
+
   truncateTo(offset: number): void {
     this.recoveryPoint = Math.min(this.recoveryPoint, offset);
     this.#generation++;
+    this.#parts.rolls.removeWhere((end) => end > offset);
   }
 
   /**
@@ -146,6 +154,7 @@ export class Durability {
     const written = queue.writtenEndOffset;
     assert(endOffset <= written, 'synced offset ≤ written end offset', endOffset, written);
     this.recoveryPoint = Math.max(this.recoveryPoint, endOffset);
+    this.#parts.rolls.removeWhere((end) => end <= endOffset);
   }
 }
 

@@ -41,6 +41,7 @@ import { scanSegments } from './scan.ts';
 import { Segment, type SegmentOptions } from './segment.ts';
 import { SEGMENT_LIST_FILE, writeSegmentList } from './segment-list.ts';
 import { Segments } from './segments.ts';
+import { UnsyncedRolls } from './unsynced-rolls.ts';
 
 interface LoadedLog {
   readonly segments: Segments;
@@ -48,6 +49,7 @@ interface LoadedLog {
   readonly producers: Producers;
   readonly snapshots: ProducerSnapshots;
   readonly known: KnownDamage;
+  readonly rolls: UnsyncedRolls;
   readonly endOffset: number;
   readonly logStartOffset: number;
   readonly recoveryPoint: number;
@@ -119,7 +121,9 @@ function loadFiles(world: World, options: LogOptions, contents: Contents): Loade
     producers: new Producers(options.producerRules ?? defaultProducerRules),
     snapshots: new ProducerSnapshots(disk, directory, snapshotOffsets),
     known: new KnownDamage(world, options, () => factsOf(loading)),
+    rolls: new UnsyncedRolls(disk, directory, names),
   };
+  loading.rolls.removeWhere((end) => options.cleanShutdown || end <= options.recoveryPoint);
   loading.snapshots.remote = remote;
   loading.known.suspected = traces.suspected;
   if (traces.lostStart !== undefined) addSegment(loading, traces.lostStart, 'empty');
@@ -157,7 +161,7 @@ function ignoreTraces({ disk, report }: World, path: string): void {
   disk.remove(path);
 }
 
-function factsOf({ list, options, epochs }: Loading): LogFacts<Segment> {
+function factsOf({ list, options, epochs, rolls }: Loading): LogFacts<Segment> {
   return {
     segments: list,
     endOffset: Number.POSITIVE_INFINITY,
@@ -167,6 +171,7 @@ function factsOf({ list, options, epochs }: Loading): LogFacts<Segment> {
     ),
     isCompacted: options.config.cleanupCompact,
     cleanedOffset: options.cleanedOffset ?? -1,
+    segmentEnds: rolls.endOffsets,
     epochs,
     knowsEpochs: false,
     epochMax: options.leaderEpoch,
@@ -209,6 +214,7 @@ export interface Loading {
   /** A scan removes the segments after a torn write. */
   readonly list: Segment[];
   readonly known: KnownDamage;
+  readonly rolls: UnsyncedRolls;
   readonly epochs: LeaderEpochs;
   readonly producers: Producers;
   readonly snapshots: ProducerSnapshots;
@@ -294,7 +300,7 @@ function finish(
   loading: Loading,
   { scanned, ...found }: { readonly scanned: boolean; readonly endOffset: number | undefined },
 ): LoadedLog {
-  const { world, options, list, epochs, producers, snapshots, known } = loading;
+  const { world, options, list, epochs, producers, snapshots, known, rolls } = loading;
   let endOffset = found.endOffset ?? options.logStartOffset;
   if (endOffset < options.logStartOffset) {
     // The log start offset is behind the last record: the remaining segments are of no use.
@@ -312,6 +318,7 @@ function finish(
   epochs.truncateFromEnd(endOffset);
   epochs.truncateFromStart(logStartOffset);
   removeStraySnapshots(snapshots, segments, endOffset);
+  rolls.removeWhere((end) => end > endOffset);
   if (scanned) {
     producers.endOffset = endOffset;
     // A scan of a small log without producers is as fast as a snapshot.
@@ -338,6 +345,7 @@ function finish(
     producers,
     snapshots,
     known,
+    rolls,
     endOffset,
     logStartOffset,
     directoryIsNew: loading.directoryIsNew,

@@ -16,6 +16,8 @@ export interface LogFacts<Segment extends CheckedSegment = CheckedSegment> {
   readonly isCompacted: boolean;
   /** This replica was compacted up to there; −1 if it never was. */
   readonly cleanedOffset: number;
+  /** Offsets up to which a segment is known to have had records (`unsynced-rolls.ts`). */
+  readonly segmentEnds?: readonly number[];
   readonly epochs: Pick<Expectation, 'epochOf'>;
   readonly knowsEpochs: boolean;
   readonly epochMax?: number | undefined;
@@ -42,6 +44,7 @@ export function expectationOf(
     epochOf: (offset) => log.epochs.epochOf(offset),
     isMissing: (gap, place) => {
       if (missing.some((range) => overlaps(range, gap))) return true;
+      if (log.segmentEnds?.some((end) => gap.fromOffset < end && end <= gap.toOffset)) return true;
       // No fault of a disk takes whole batches out of the middle of a file.
       if (place === 'inside' || log.isCompacted || gap.fromOffset < log.cleanedOffset) return false;
       return !around.some((segment) => orIfLost(false, () => segmentLooksCompacted(segment)));

@@ -112,9 +112,13 @@ export class Log {
       queue: this.#queue,
       onRoll: (): void => this.#onSegmentsChanged(),
     };
-    this.#appender = new Appender(world, parts, options.config);
+    this.#durability = new Durability({ ...parts, rolls: loaded.rolls }, loaded);
+    this.#appender = new Appender(
+      world,
+      { ...parts, durability: this.#durability },
+      options.config,
+    );
     this.#reader = new LogReader(world, parts);
-    this.#durability = new Durability(parts, loaded);
     const changed = {
       ...parts,
       reader: this.#reader,
