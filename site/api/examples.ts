@@ -26,8 +26,8 @@ export const examples: Readonly<Record<string, Readonly<Record<string, Example>>
     Producer: fromPage(client, 'Producing'),
     Consumer: fromPage(client, 'Consuming'),
     ShareConsumer: fromPage('docs/client/share-groups.md', 'Share consumers'),
-    Admin: fromPage(client, 'Administration'),
-    serdes: fromPage(client, 'Typed keys and values'),
+    Admin: fromPage('docs/client/admin.md', 'Groups'),
+    serdes: fromPage('docs/client/serdes.md', 'Validating with a schema'),
   },
   '@odradek/client/schema-registry': {
     RegistryClient: registrySerdes,

@@ -1,4 +1,4 @@
-/** The examples in the docs about KafkaJS must print the same with both clients. */
+/** The guide's KafkaJS program, and those of `examples.md`, must print the same with both clients. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,11 +7,10 @@ import { pathToFileURL } from 'node:url';
 import { startBroker } from '@odradek/broker';
 
 const ours = '@odradek/client/kafkajs';
-const guide = readFileSync(
-  join(import.meta.dirname, '../../../docs/client/from-kafkajs.md'),
-  'utf8',
-);
-const examples = [...guide.matchAll(/^```ts\n(.*?)^```$/gms)].map((match) => match[1] ?? '');
+const pages = ['../../../docs/client/from-kafkajs.md', 'examples.md']
+  .map((page) => readFileSync(join(import.meta.dirname, page), 'utf8'))
+  .join('\n');
+const examples = [...pages.matchAll(/^```ts\n(.*?)^```$/gms)].map((match) => match[1] ?? '');
 
 /** The output of an example with its own broker. */
 async function printedBy(example: string): Promise<readonly unknown[][]> {
