@@ -18,6 +18,7 @@ export const documentedEntries: readonly Entry[] = [
   { name: '@odradek/connect', purpose: 'writing connectors, transforms and converters' },
   { name: '@odradek/connect/testing', purpose: 'testing a connector without a cluster' },
   { name: '@odradek/schemas', purpose: 'Avro, JSON Schema and Protobuf without a registry' },
+  { name: '@odradek/operations', purpose: 'backup, restore, apply, moves and offset resets' },
   {
     name: '@odradek/broker',
     purpose: 'a broker in your process',

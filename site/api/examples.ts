@@ -17,6 +17,7 @@ export interface Example {
 const client = 'docs/client/README.md';
 const streams = 'docs/streams/README.md';
 const recipes = 'docs/streams/recipes.md';
+const operations = fromPage('docs/client/operations.md', 'Operations');
 const registrySerdes = fromPage('docs/schemas/serdes.md', 'Registry serdes');
 
 /** By entry, and by the name that it exports. These are also the main entries of the sidebar. */
@@ -58,6 +59,7 @@ export const examples: Readonly<Record<string, Readonly<Record<string, Example>>
     testSink: fromProject('sink', 'connector.test.ts', 'tests'),
   },
   '@odradek/schemas': { loadFormat: fromPage('packages/schemas/README.md', '@odradek/schemas') },
+  '@odradek/operations': { planApply: operations, takeBackup: operations, planRestore: operations },
   '@odradek/broker': { startBroker: fromPage('packages/broker/README.md', '@odradek/broker') },
   '@odradek/server': { startServer: fromPage('packages/server/README.md', '@odradek/server') },
 };
