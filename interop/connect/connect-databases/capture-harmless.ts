@@ -107,6 +107,7 @@ export const harmlessChecks: Checks<SqlServer> = {
       [...source.problems.keys()],
       ['postgresql.table-without-identity public.busy'],
     );
+    assert.match([...source.problems.values()].join(), /FULL has failed: .*lock timeout/);
     await sql(`SELECT pg_cancel_backend(pid) ${reporter}`);
     await report;
     await restart(server, source);

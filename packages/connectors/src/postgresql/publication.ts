@@ -182,7 +182,12 @@ export class Publication {
         kind,
         tables.map(({ name }) => [name, text(name)]),
       );
-    const lack = 'for lack of a primary key or replica identity';
+    const lack = (name: string): string => {
+      const failure = this.#publisher.identityFailureOf(name);
+      const cause =
+        failure === undefined ? '' : `. Setting REPLICA IDENTITY FULL has failed: ${failure}`;
+      return `for lack of a primary key or replica identity${cause}`;
+    };
     const captured = all.filter((each) => isCaptured(config, each));
     const ofInserts = captured.filter(({ publishedIn }) => publishedIn === 'inserts');
     const changed = new Set(
@@ -191,24 +196,24 @@ export class Publication {
     report(
       insertsOnly,
       ofInserts.filter(({ oid }) => !changed.has(oid)),
-      (name) => `only the inserts of ${name} are captured, ${lack}`,
+      (name) => `only the inserts of ${name} are captured, ${lack(name)}`,
     );
     report(
       updatesMissed,
       ofInserts.filter(({ oid }) => changed.has(oid)),
-      (name) => `${name} has had updates or deletes, which are not captured ${lack}`,
+      (name) => `${name} has had updates or deletes, which are not captured ${lack(name)}`,
     );
     const keyless = all.filter(
       (each) => each.isLogged && !each.hasIdentity && (main.pubupdate || main.pubdelete),
     );
     const isHeld = (each: Publishable) =>
       this.#publisher.maintains(main) && each.memberOf === undefined && isRead(config, each);
-    report(heldBack, keyless.filter(isHeld), (name) => `${name} is not captured, ${lack}`);
+    report(heldBack, keyless.filter(isHeld), (name) => `${name} is not captured, ${lack(name)}`);
     report(
       writesRefused,
       keyless.filter(({ publishedIn }) => publishedIn === 'main'),
       (name) =>
-        `the publication ${this.#name} makes PostgreSQL refuse updates and deletes of ${name}, ${lack}`,
+        `the publication ${this.#name} makes PostgreSQL refuse updates and deletes of ${name}, ${lack(name)}`,
     );
     const roots = new Set(captured.filter(isPublished).map(({ oid }) => oid));
     const unlogged = all.filter(

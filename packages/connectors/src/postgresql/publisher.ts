@@ -32,6 +32,8 @@ export class Publisher {
   readonly #sql: PostgresConnection;
   readonly #task: SourceTask<PostgresConfig>;
   readonly #names: Readonly<Record<Place, string>>;
+  /** By table: why the last update could not set `REPLICA IDENTITY FULL`. */
+  readonly #identityFailures = new Map<string, string>();
 
   constructor(sql: PostgresConnection, task: SourceTask<PostgresConfig>) {
     this.#sql = sql;
@@ -44,6 +46,11 @@ export class Publisher {
     const mode = this.#task.config['publication.autocreate.mode'];
     if (mode === 'disabled' || main?.puballtables) return false;
     return main === undefined || mode === 'filtered' || main.comment === MARK;
+  }
+
+  /** The server's message, if the last update has tried in vain to give the table an identity. */
+  identityFailureOf(table: string): string | undefined {
+    return this.#identityFailures.get(table);
   }
 
   /** Without tables. The one for inserts is optional, since an administrator may have prepared the main one. */
@@ -67,6 +74,7 @@ export class Publisher {
   /** A table that cannot be added is reported, and the others go on. */
   async update(main: PublicationOptions, moment: 'start' | 'running'): Promise<void> {
     const inserts = await optionsOf(this.#sql, this.#names.inserts);
+    this.#identityFailures.clear();
     if (this.maintains(main)) await this.#placeTables(main, inserts !== undefined, moment);
     if (!this.#task.config['publish.via.partition.root']) return;
     const change = 'SET (publish_via_partition_root = true)';
@@ -121,17 +129,14 @@ export class Publisher {
     this.#task.setProblems(cannotPublish, failures);
   }
 
-  /** If the table is busy or has another owner, the status names it as one without an identity, and the next update tries again. */
+  /** If the table is busy or has another owner, the next update tries again. */
   async #setFullIdentity(table: Publishable): Promise<boolean> {
     try {
       await this.#sql.query(
         `SET LOCAL lock_timeout = '${EXCLUSIVE_LOCK_TIMEOUT}'; ALTER TABLE ${quotedName(table)} REPLICA IDENTITY FULL`,
       );
     } catch (error) {
-      this.#task.log.debug('cannot set REPLICA IDENTITY FULL', {
-        table: table.name,
-        error: String(error),
-      });
+      this.#identityFailures.set(table.name, (error as Error).message);
       return false;
     }
     this.#task.log.info('set REPLICA IDENTITY FULL on a table without a key', {
