@@ -2,6 +2,7 @@
 
 import { availableParallelism } from 'node:os';
 import { checkCompatibility } from './check-compatibility.ts';
+import { checkComplexity } from './check-complexity.ts';
 import { checkExports } from './check-exports.ts';
 import { checkLayers } from './check-layers.ts';
 import { checkLinks } from './check-links.ts';
@@ -33,6 +34,7 @@ async function checkAllButLint(): Promise<boolean> {
     await step('exports', () => report(checkExports())),
     await step('released names', async () => report(await checkCompatibility())),
     await step('shape', () => report(checkShape())),
+    await step('exceptions of complexity', () => report(checkComplexity())),
     await step('links', () => report(checkLinks())),
     await step('generated docs', async () => report(await staleDocs())),
   ];
