@@ -511,6 +511,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'client/src/schema-registry',
       'connect',
       'object-store',
+      'operations',
       'rest',
       'schemas',
       'wire',

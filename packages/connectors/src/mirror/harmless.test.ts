@@ -92,12 +92,45 @@ function copyHas(topic: string, expected: Iterable<string>): Promise<void> {
 test("a worker's topics are mirrored only if `topics` has their names", () => {
   const mirrors = (topic: string, changes: Properties): boolean =>
     new ReplicationPolicy(parseConfig(mirrorSettings, { ...flow, ...changes })).isMirrored(topic);
-  for (const topic of ['_connect-configs', '_connect-offsets', 'connect-status']) {
+  for (const topic of ['_connect', 'connect'].flatMap((id) => [
+    `${id}-configs`,
+    `${id}-offsets`,
+    `${id}-status`,
+  ])) {
     assert.equal(mirrors(topic, { 'topics.exclude': 'other' }), false);
     assert.equal(mirrors(topic, { topics: `orders, ${topic}` }), true);
     assert.equal(mirrors(topic, { 'replication.policy.class': 'DefaultReplicationPolicy' }), false);
   }
   assert.equal(mirrors('device-connect-status', {}), true);
+});
+
+test("the topics that a worker has declared are left out, and a user's with such names are not", async () => {
+  const configs = { 'cleanup.policy': 'compact' };
+  const ofUser = ['roles.lamp-configs', 'roles.lamp-offsets', 'roles.lamp-status'];
+  await east.admin().createTopics(ofUser.map((name) => ({ name, configs })));
+  await using mirror = await startMirror('roles', { topics: 'roles.*' });
+  const copiesAre = (expected: readonly string[]) =>
+    eventually(async () => {
+      const names = (await west.admin().listTopics()).map(({ name }) => name);
+      assert.deepEqual(names.filter((name) => name.startsWith('roles.')).sort(), expected);
+    });
+  await copiesAre(ofUser);
+  await using _worker = await startWorker({
+    properties: {
+      'bootstrap.servers': eastBroker.bootstrapServers,
+      'group.id': 'etl',
+      'config.storage.topic': 'roles.a',
+      'offset.storage.topic': 'roles.b',
+      'status.storage.topic': 'roles.c',
+    },
+    plugins: [],
+    report: { error: ignore, warn: ignore, info: ignore, debug: ignore },
+  });
+  // The mirror creates copies in the order of their names.
+  await send(east, 'roles.z', 'x');
+  await copiesAre([...ofUser, 'roles.z']);
+  await mirror.put({ topics: 'roles.*, roles.b' });
+  await copiesAre(['roles.b', ...ofUser, 'roles.z']);
 });
 
 test('a copy with foreign records is left as it is, while the other topics are mirrored', async () => {

@@ -1,19 +1,25 @@
 /** Which topics are mirrored, and under which names. */
+import { type TopicRole, TopicRoles } from '@odradek/operations/topics';
 import type { MirrorConfig } from './settings.ts';
 
 export const HEARTBEATS = 'heartbeats';
-/** The state of a node's worker, and of Java's with its usual settings. */
-const WORKER_TOPIC = /^_?connect-(configs|offsets|status)$/;
+const workerRoles: readonly TopicRole[] = ['connect-configs', 'connect-offsets', 'connect-status'];
 
 export class ReplicationPolicy {
   readonly offsetSyncsTopic: string;
   readonly checkpointsTopic: string;
   readonly #config: MirrorConfig;
+  readonly #roles: TopicRoles;
   readonly #dot: string;
 
-  constructor(config: MirrorConfig) {
+  /** `roles` are those of the source's topics. Without them, only the default names have one. */
+  constructor(
+    config: MirrorConfig,
+    roles: TopicRoles = new TopicRoles({ topics: [], settings: {} }),
+  ) {
     const other = config['offset-syncs.topic.location'] === 'source' ? 'target' : 'source';
     this.#config = config;
+    this.#roles = roles;
     this.#dot = config['replication.policy.internal.topic.separator.enabled']
       ? config['replication.policy.separator']
       : '.';
@@ -75,7 +81,10 @@ export class ReplicationPolicy {
    * guard there protects their passwords. Only its full name in `topics` asks for such a topic.
    */
   #isOfWorker(topic: string): boolean {
-    return WORKER_TOPIC.test(topic) && !this.#config.topics.pattern().split('|').includes(topic);
+    return (
+      workerRoles.includes(this.#roles.roleOf(topic)) &&
+      !this.#config.topics.pattern().split('|').includes(topic)
+    );
   }
 
   #isInternal(topic: string): boolean {

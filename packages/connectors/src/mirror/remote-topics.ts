@@ -6,6 +6,7 @@ import {
   type TopicPartition,
 } from '@odradek/client';
 import { ConfigError, type ConfigOf, type ConnectorContext, setting } from '@odradek/connect';
+import { describeDeclaredRoles } from '@odradek/operations/topics';
 import { forbids, hasForeignRecords, isAlwaysAdmitted } from './admission.ts';
 import { ignoring } from './clusters.ts';
 import { HEARTBEATS, ReplicationPolicy } from './policy.ts';
@@ -56,8 +57,10 @@ export class RemoteTopics {
   readonly #context: Context;
   readonly #source: Admin;
   readonly #target: Admin;
-  readonly #policy: ReplicationPolicy;
   readonly #options: { readonly signal: AbortSignal };
+  #policy: ReplicationPolicy;
+  /** The source's topics at the last refresh. */
+  #listed: ReadonlySet<string> = new Set();
   /** The mirrored topics, and how many of their partitions the target has. */
   #counts = new Map<string, number>();
   /** The topics whose copies have foreign records, with the message for each. */
@@ -81,6 +84,7 @@ export class RemoteTopics {
       this.#topicsOf(this.#source),
       this.#topicsOf(this.#target),
     ]);
+    await this.#followRoles(new Set(wanted.keys()));
     const mirrored = [...wanted.values()]
       .filter(({ name }) => this.#policy.isMirrored(name, { heartbeats }))
       .map((topic) => ({ topic, copy: present.get(this.#policy.remoteName(topic.name)) }));
@@ -179,6 +183,18 @@ export class RemoteTopics {
       if (entries.length > 0) await this.#target.createAcls(entries, this.#options);
     });
     this.#context.setProblem(settingsNotCopied(), fault);
+  }
+
+  /**
+   * A service declares a topic before it creates it, so the roles are read after the names.
+   * That happens only for new names, since a source that refuses the request logs each attempt.
+   */
+  async #followRoles(names: ReadonlySet<string>): Promise<void> {
+    if (!names.isSubsetOf(this.#listed)) {
+      const roles = await describeDeclaredRoles(this.#source, this.#options);
+      this.#policy = new ReplicationPolicy(this.#context.config, roles);
+    }
+    this.#listed = names;
   }
 
   async #admits(topic: string, copy: TopicDescription): Promise<boolean> {

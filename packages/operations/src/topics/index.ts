@@ -1,3 +1,9 @@
 /** `@odradek/operations/topics`: which topics are internal, and what they are for. */
 export { describeInternalTopics, minInSyncOf } from './replication.ts';
-export { describeTopicRoles, type RoleEvidence, type TopicRole, TopicRoles } from './roles.ts';
+export {
+  describeDeclaredRoles,
+  describeTopicRoles,
+  type RoleEvidence,
+  type TopicRole,
+  TopicRoles,
+} from './roles.ts';

@@ -140,6 +140,14 @@ export async function describeTopicRoles(admin: Admin, how: How = {}): Promise<T
   return new TopicRoles({ topics, settings, workerGroups });
 }
 
+/**
+ * The roles that are declared, or follow from a default name. This guesses nothing from a topic's
+ * neighbours, so it suits a caller that would do harm by taking a user's topic for a service's.
+ */
+export async function describeDeclaredRoles(admin: Admin, how: How = {}): Promise<TopicRoles> {
+  return new TopicRoles({ topics: [], settings: await describeClusterSettings(admin, how) });
+}
+
 /** Empty if the caller may not read them. */
 export function describeClusterSettings(admin: Admin, how: How): Promise<RoleEvidence['settings']> {
   return configsOf(admin, { type: 'broker', name: '' }, how);
