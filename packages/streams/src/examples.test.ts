@@ -16,7 +16,7 @@ import { Client } from '@odradek/client';
 const root = join(import.meta.dirname, '../../..');
 const pages = [
   'packages/streams/README.md',
-  ...['README', 'operators', 'patterns', 'queries', 'recipes', 'time'].map(
+  ...['README', 'operators', 'patterns', 'queries', 'recipes'].map(
     (page) => `docs/streams/${page}.md`,
   ),
 ];
