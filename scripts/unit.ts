@@ -42,7 +42,7 @@ interface Choice {
 }
 
 export function testFiles(): string[] {
-  return globSync('{packages,sim,scripts,interop,examples}/**/*.test.ts', {
+  return globSync('{packages,sim,scripts,interop,bench,examples}/**/*.test.ts', {
     cwd: root,
     exclude: (name) => name.includes('node_modules'),
   });

@@ -4,7 +4,7 @@
  *
  * `--quick` is shorter, and not stored in the history; `--compare` prints how our ratios have
  * changed since the last stored run; `--alone` only measures our broker, and `--on apache` only
- * Apache Kafka. `--store` keeps the run of `applications` for the manual. Results never make the command fail.
+ * Apache Kafka. `--store` keeps the cases of `applications` that ran for the manual. Results never make the command fail.
  */
 
 import { parseArgs } from 'node:util';
@@ -86,6 +86,10 @@ if (values.help) {
   console.log('npm run bench [-- SECTION… CASE… --quick --store --compare --alone --on apache]');
   for (const line of sectionLines()) console.log(line);
   process.exit(0);
+}
+if (values.store && values.quick) {
+  console.error('--store needs rounds of the full length; leave out --quick');
+  process.exit(2);
 }
 const chosen = sections.filter(
   ({ name }) => positionals.length === 0 || positionals.includes(name),

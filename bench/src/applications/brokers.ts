@@ -5,71 +5,101 @@ import { Client, SpecialTime } from '@odradek/client';
 import {
   type BrokerNode,
   eventually,
+  formatCluster,
   freePort,
   type NodeKind,
   type Properties,
   runOrThrow,
-  startCluster,
   startNode,
 } from '@odradek/interop';
 import { keyFiles, securedProperties } from '../measuring/tls-listener.ts';
+import { type NodeCounters, nodeCounters, sumOf } from './counts.ts';
+import type { ApplicationLoad } from './loads.ts';
+import type { Address, Backlog, ServedTopic, Servers } from './servers.ts';
 
-/** The arguments of a load program. */
-interface Address {
-  readonly bootstrap: string;
-  /** A file with the certificate to trust; empty without TLS. */
-  readonly authority: string;
+interface BrokersOptions {
+  readonly kind: NodeKind;
+  readonly count: number;
+  readonly properties: Properties;
+  /** Whether our nodes can be asked for their totals, which may cost them time. */
+  readonly isCounted: boolean;
+  /** The program that writes and reads a backlog. */
+  readonly rawload: string;
+}
+
+interface Started {
+  readonly nodes: readonly BrokerNode[];
+  readonly owner: AsyncDisposable;
+  readonly secured?: Address;
 }
 
 const CREATION_MS = 120_000;
+/** Of about 1 MB each, when they are written and when they are read. */
+const BACKLOG_REQUESTS = '1000';
 
-export class Brokers implements AsyncDisposable {
-  readonly kind: NodeKind;
-  readonly nodes: readonly BrokerNode[];
-  readonly plain: Address;
-  readonly secured: Address | undefined;
-  readonly #owner: AsyncDisposable;
+export class Brokers implements Servers, AsyncDisposable {
+  readonly subject: NodeKind;
+  readonly #started: Started;
+  readonly #plain: Address;
+  readonly #counters: readonly NodeCounters[];
+  readonly #rawload: string;
 
   private constructor(
-    kind: NodeKind,
-    nodes: readonly BrokerNode[],
-    owner: AsyncDisposable,
-    secured?: Address,
+    options: BrokersOptions,
+    started: Started,
+    counters: readonly NodeCounters[],
   ) {
-    this.kind = kind;
-    this.nodes = nodes;
-    this.plain = { bootstrap: nodes.map(({ bootstrap }) => bootstrap).join(), authority: '' };
-    this.secured = secured;
-    this.#owner = owner;
+    this.subject = options.kind;
+    this.#started = started;
+    const bootstrap = started.nodes.map((node) => node.bootstrap).join();
+    this.#plain = { bootstrap, authority: '' };
+    this.#counters = counters;
+    this.#rawload = options.rawload;
   }
 
-  static async start(kind: NodeKind, count: number, properties: Properties = {}): Promise<Brokers> {
-    if (count > 1) {
-      const cluster = await startCluster({ kind, count, properties });
-      return new Brokers(kind, cluster.nodes, cluster);
+  static async start(options: BrokersOptions): Promise<Brokers> {
+    const length = options.isCounted && options.kind === 'odradek' ? options.count : 0;
+    const counters = await Promise.all(Array.from({ length }, nodeCounters));
+    const start = options.count > 1 ? startSeveral : startSingle;
+    return new Brokers(options, await start(options, counters), counters);
+  }
+
+  async serve(topic: string, load: ApplicationLoad): Promise<ServedTopic> {
+    const address = load.condition === 'tls' ? this.#started.secured : this.#plain;
+    if (address === undefined) throw new Error(`${load.name} needs TLS, which clusters lack here`);
+    await using topics = new AsyncDisposableStack();
+    topics.use(await this.#createTopic(topic, load.partitions, load.topicConfigs));
+    let backlog: Backlog | undefined;
+    if (load.condition === 'cold reader') {
+      topics.use(await this.#createTopic(`${topic}-backlog`, 1));
+      backlog = await this.#writeBacklog(`${topic}-backlog`);
     }
-    const { store, authority } = await keyFiles();
-    const ports = { port: await freePort(), controllerPort: await freePort() };
-    const securedPort = await freePort();
-    const node = await startNode({
-      kind,
-      ports,
-      properties: { ...securedProperties(ports, securedPort, store), ...properties },
-    });
-    return new Brokers(kind, [node], node, { bootstrap: `127.0.0.1:${securedPort}`, authority });
+    const kept = topics.move();
+    return {
+      address,
+      pids: this.#started.nodes.map(({ pid }) => pid),
+      backlog,
+      totals: async () => sumOf(await Promise.all(this.#counters.map((node) => node.totals()))),
+      [Symbol.asyncDispose]: () => kept.disposeAsync(),
+    };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#started.owner[Symbol.asyncDispose]();
   }
 
   /** Resolves when each partition responds. Disposing deletes the topic. */
-  async createTopic(
+  async #createTopic(
     name: string,
     partitions: number,
     configs: Readonly<Record<string, string>> = {},
   ): Promise<AsyncDisposable> {
     const connect = (): Client =>
-      new Client({ bootstrapServers: this.plain.bootstrap, logLevel: 'error' });
+      new Client({ bootstrapServers: this.#plain.bootstrap, logLevel: 'error' });
     await using client = connect();
     const admin = client.admin();
-    await admin.createTopics([{ name, partitions, replicationFactor: this.nodes.length, configs }]);
+    const replicationFactor = this.#started.nodes.length;
+    await admin.createTopics([{ name, partitions, replicationFactor, configs }]);
     const all = Array.from({ length: partitions }, (_, partition) => ({
       topic: name,
       partition,
@@ -84,16 +114,55 @@ export class Brokers implements AsyncDisposable {
     };
   }
 
+  async #writeBacklog(topic: string): Promise<Backlog> {
+    const common = ['-addr', this.#plain.bootstrap, '-topic', topic, '-requests', BACKLOG_REQUESTS];
+    const rawload = (...args: string[]): Promise<unknown> =>
+      runOrThrow(this.#rawload, [...common, ...args], { timeoutMs: 300_000 });
+    await rawload('-records', '1000', '-size', '1000');
+    return {
+      evict: () => this.#evict(topic),
+      read: () => rawload('-mode', 'fetch', '-inflight', '1'),
+    };
+  }
+
   /** Removes the first partition of a topic from the page cache. Needs the `dd` of GNU. */
-  async evict(topic: string): Promise<void> {
-    for (const { dataDirectory } of this.nodes) {
+  async #evict(topic: string): Promise<void> {
+    for (const { dataDirectory } of this.#started.nodes) {
       const folder = join(dataDirectory, `${topic}-0`);
       for (const name of readdirSync(folder).filter((each) => each.endsWith('.log')))
         await runOrThrow('dd', [`if=${join(folder, name)}`, 'iflag=nocache', 'count=0']);
     }
   }
+}
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#owner[Symbol.asyncDispose]();
-  }
+async function startSingle(
+  { kind, properties }: BrokersOptions,
+  [counters]: readonly NodeCounters[],
+): Promise<Started> {
+  const { store, authority } = await keyFiles();
+  const ports = { port: await freePort(), controllerPort: await freePort() };
+  const securedPort = await freePort();
+  const listeners = securedProperties(ports, securedPort, store);
+  const node = await startNode({
+    kind,
+    ports,
+    properties: { ...listeners, ...properties, ...counters?.properties },
+    environment: counters?.environment ?? {},
+  });
+  const secured = { bootstrap: `127.0.0.1:${securedPort}`, authority };
+  return { nodes: [node], owner: node, secured };
+}
+
+async function startSeveral(
+  { kind, count, properties }: BrokersOptions,
+  counters: readonly NodeCounters[],
+): Promise<Started> {
+  await using owner = new AsyncDisposableStack();
+  const propertiesOf = (id: number): Properties => counters[id - 1]?.properties ?? {};
+  const cluster = owner.use(await formatCluster({ kind, count, properties, propertiesOf }));
+  for (const [index, { environment }] of counters.entries())
+    cluster.node(index + 1).environment = environment;
+  await cluster.start();
+  await cluster.whenComplete();
+  return { nodes: cluster.nodes, owner: owner.move() };
 }

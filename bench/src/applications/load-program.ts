@@ -1,24 +1,31 @@
 /**
- * Runs `application-load/` or `java/ApplicationLoad.java`, which keep their clients from step to step.
+ * Runs a program of `application-load/` or `java/ApplicationLoad.java`, which keep their clients from step to step.
  *
  * Arguments are `name=value`. A line of input is a step: `RATE RECORDS TIMEOUT_MS`. When all groups have
  * read its records, the program prints `P50 P99` in microseconds, from the time a record was due until
  * it was consumed. After the timeout it prints `late`, and ends.
+ *
+ * With `connections=per-record`, which only librdkafka's program has, each record has a producer of its
+ * own, and the latency is from the creation of that producer until the acknowledgement.
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
-import { cpuSeconds, kernelSeconds } from '../measuring/process-cost.ts';
+import { cpuSeconds, kernelSeconds, wakeUpCounter } from '../measuring/process-cost.ts';
+import type { Totals } from './counts.ts';
 
 export interface Step {
   readonly rate: number;
   readonly seconds: number;
   /** How long the records may take beyond that. */
   readonly graceSeconds: number;
+  /** The servers and load programs that wait for their turn. */
+  readonly idlePids?: readonly number[];
 }
 
-export interface StepResult {
+/** Counts are for one record, and of all brokers. Older stored runs lack the optional figures. */
+export interface StepResult extends Readonly<Totals> {
   readonly p50Ms: number;
   readonly p99Ms: number;
   /** Of all brokers. */
@@ -27,6 +34,12 @@ export interface StepResult {
   readonly kernelUsPerRecord: number;
   readonly brokerCores: number;
   readonly clientCores: number;
+  readonly idleCores?: number;
+  readonly wakeUps?: number;
+}
+
+export function recordsOf({ rate, seconds }: Step): number {
+  return Math.ceil(rate * seconds);
 }
 
 export class LoadProgram implements AsyncDisposable {
@@ -48,11 +61,17 @@ export class LoadProgram implements AsyncDisposable {
     this.#brokerPids = brokerPids;
   }
 
+  get pid(): number {
+    return this.#child.pid ?? -1;
+  }
+
   /** Undefined if the records of this step or an earlier one were late. */
-  async step({ rate, seconds, graceSeconds }: Step): Promise<StepResult | undefined> {
+  async step(step: Step): Promise<StepResult | undefined> {
     if (this.#isLate) return undefined;
-    const count = Math.ceil(rate * seconds);
-    const before = this.#spent();
+    const { rate, seconds, graceSeconds, idlePids = [] } = step;
+    const count = recordsOf(step);
+    const wakeUps = wakeUpCounter(this.#brokerPids);
+    const before = this.#spent(idlePids);
     this.#child.stdin.write(
       `${Math.round(rate)} ${count} ${Math.round((seconds + graceSeconds) * 1000)}\n`,
     );
@@ -60,7 +79,7 @@ export class LoadProgram implements AsyncDisposable {
     if (line.done === true) throw new Error('the load program has failed; its error is above');
     this.#isLate = line.value === 'late';
     if (this.#isLate) return undefined;
-    const after = this.#spent();
+    const after = this.#spent(idlePids);
     const [p50Us = Number.NaN, p99Us = Number.NaN] = line.value.split(' ').map(Number);
     const elapsed = after.wall - before.wall;
     return {
@@ -70,6 +89,8 @@ export class LoadProgram implements AsyncDisposable {
       kernelUsPerRecord: ((after.kernel - before.kernel) * 1e6) / count,
       brokerCores: (after.brokers - before.brokers) / elapsed,
       clientCores: (after.client - before.client) / elapsed,
+      idleCores: (after.idle - before.idle) / elapsed,
+      wakeUps: wakeUps() / count,
     };
   }
 
@@ -79,12 +100,16 @@ export class LoadProgram implements AsyncDisposable {
   }
 
   /** In seconds. */
-  #spent(): { wall: number; brokers: number; kernel: number; client: number } {
+  #spent(
+    idlePids: readonly number[],
+  ): Record<'wall' | 'brokers' | 'kernel' | 'client' | 'idle', number> {
     return {
       wall: performance.now() / 1000,
       brokers: this.#brokerPids.reduce((sum, pid) => sum + cpuSeconds(pid), 0),
       kernel: this.#brokerPids.reduce((sum, pid) => sum + kernelSeconds(pid), 0),
-      client: cpuSeconds(this.#child.pid ?? -1),
+      client: cpuSeconds(this.pid),
+      // A load program ends when its records are late.
+      idle: idlePids.reduce((sum, pid) => sum + (cpuSeconds(pid) || 0), 0),
     };
   }
 }

@@ -1,8 +1,12 @@
 /** The loads of the section "applications". Their events are JSON of about 500 bytes, with keys. */
 import type { Properties } from '@odradek/interop';
 
+export const CLIENTS = ['franz-go', 'java', 'librdkafka'] as const;
+export type ClientName = (typeof CLIENTS)[number];
+
 export interface ApplicationLoad {
   readonly name: string;
+  readonly clients: readonly ClientName[];
   readonly partitions: number;
   /** Records a second, from all producers together. */
   readonly rate: number;
@@ -15,10 +19,15 @@ export interface ApplicationLoad {
   /** A load with these gets brokers of its own. */
   readonly brokerProperties?: Properties;
   /** Loads with this run on one node only. */
-  readonly condition?: 'tls' | 'cold reader' | 'retention';
+  readonly condition?: 'tls' | 'cold reader' | 'retention' | 'new connections';
+  /** Its work is counted although the case `counts` is not named. */
+  readonly isCounted?: true;
+  /** Its rate rises only if the case `sustained` is named. */
+  readonly isFixedOnly?: true;
 }
 
-const keyed = {
+const usual = {
+  clients: ['franz-go', 'java'],
   partitions: 100,
   rate: 10_000,
   codec: 'none',
@@ -26,11 +35,13 @@ const keyed = {
   producers: 4,
   groups: 1,
 } as const;
-const batched = { ...keyed, partitions: 6, rate: 100_000, lingerMs: 20 } as const;
+const keyed = { ...usual, clients: CLIENTS } as const;
+const batched = { ...usual, partitions: 6, rate: 100_000, lingerMs: 20 } as const;
 const MEGABYTE = 1024 * 1024;
 
 export const applicationLoads: readonly ApplicationLoad[] = [
-  { ...keyed, name: 'keyed' },
+  { ...keyed, name: 'keyed', isCounted: true },
+  { ...keyed, name: 'keyed-2000-a-second', rate: 2000, isCounted: true, isFixedOnly: true },
   { ...keyed, name: 'keyed-lz4', codec: 'lz4' },
   { ...keyed, name: 'keyed-snappy', codec: 'snappy' },
   { ...keyed, name: 'keyed-zstd', codec: 'zstd' },
@@ -38,14 +49,26 @@ export const applicationLoads: readonly ApplicationLoad[] = [
   { ...batched, name: 'batched-lz4', codec: 'lz4' },
   { ...batched, name: 'batched-snappy', codec: 'snappy' },
   { ...batched, name: 'batched-zstd', codec: 'zstd', rate: 50_000 },
-  { ...keyed, name: '50-producers', producers: 50, rate: 5000 },
-  { ...keyed, name: '10-groups', partitions: 24, groups: 10, rate: 5000 },
-  { ...keyed, name: 'synced', partitions: 24, rate: 2000, topicConfigs: { 'flush.messages': '1' } },
-  { ...keyed, name: '50-producers-tls', producers: 50, rate: 5000, condition: 'tls' },
-  { ...keyed, name: 'cold-reader', condition: 'cold reader' },
-  { ...keyed, name: '2000-partitions', partitions: 2000, rate: 2000 },
+  { ...usual, name: '50-producers', producers: 50, rate: 5000 },
+  { ...usual, name: '10-groups', partitions: 24, groups: 10, rate: 5000 },
+  { ...usual, name: 'synced', partitions: 24, rate: 2000, topicConfigs: { 'flush.messages': '1' } },
+  { ...usual, name: '50-producers-tls', producers: 50, rate: 5000, condition: 'tls' },
+  { ...usual, name: 'cold-reader', condition: 'cold reader' },
+  { ...usual, name: '2000-partitions', partitions: 2000, rate: 2000 },
   {
-    ...keyed,
+    ...usual,
+    name: 'new-connections',
+    clients: ['librdkafka'],
+    partitions: 6,
+    rate: 40,
+    lingerMs: 0,
+    producers: 0,
+    groups: 0,
+    condition: 'new connections',
+    isFixedOnly: true,
+  },
+  {
+    ...usual,
     name: 'retention',
     partitions: 6,
     rate: 20_000,

@@ -1,85 +1,88 @@
-/** One load of one client against the brokers of one kind: its topic, its program and its steps. */
-import { runOrThrow } from '@odradek/interop';
+/** One load of one client against the servers of one kind: its topic, its program and its steps. */
+import type { Subject } from '../measuring/measurements.ts';
 import { steadyMachine } from '../measuring/steady-machine.ts';
-import type { Brokers } from './brokers.ts';
-import { LoadProgram, type Step, type StepResult } from './load-program.ts';
+import { perRecord, withSystemCalls } from './counts.ts';
+import { LoadProgram, recordsOf, type Step, type StepResult } from './load-program.ts';
 import type { ApplicationLoad } from './loads.ts';
+import type { ServedTopic, Servers } from './servers.ts';
 
-export interface Programs {
-  /** The command of the client's load program. */
+export interface ClientProgram {
   readonly command: readonly string[];
-  readonly rawload: string;
   readonly eventsFile: string;
 }
 
-/** A backlog that another consumer reads from the disk during each step. */
-interface ColdTopic {
-  readonly topic: string;
-  readonly read: () => Promise<unknown>;
-}
-
 const EVENT_BYTES = 600;
-/** Of about 1 MB each, when they are written and when they are read. */
-const COLD_REQUESTS = '1000';
 
 let topicCount = 0;
 
 export class Trial implements AsyncDisposable {
-  readonly brokers: Brokers;
+  readonly subject: Subject;
+  readonly #served: ServedTopic;
   readonly #program: LoadProgram;
-  readonly #resources: AsyncDisposable;
-  readonly #cold: ColdTopic | undefined;
 
-  private constructor(
-    brokers: Brokers,
-    program: LoadProgram,
-    resources: AsyncDisposable,
-    cold: ColdTopic | undefined,
-  ) {
-    this.brokers = brokers;
+  private constructor(subject: Subject, served: ServedTopic, program: LoadProgram) {
+    this.subject = subject;
+    this.#served = served;
     this.#program = program;
-    this.#resources = resources;
-    this.#cold = cold;
   }
 
-  static async start(brokers: Brokers, load: ApplicationLoad, programs: Programs): Promise<Trial> {
-    await using resources = new AsyncDisposableStack();
+  static async start(
+    servers: Servers,
+    load: ApplicationLoad,
+    { command, eventsFile }: ClientProgram,
+  ): Promise<Trial> {
     const topic = `${load.name}-${++topicCount}`;
-    resources.use(await brokers.createTopic(topic, load.partitions, load.topicConfigs));
-    let cold: ColdTopic | undefined;
-    if (load.condition === 'cold reader') {
-      const name = `${topic}-backlog`;
-      const common = ['-addr', brokers.plain.bootstrap, '-topic', name, '-requests', COLD_REQUESTS];
-      const rawload = (...args: string[]): Promise<unknown> =>
-        runOrThrow(programs.rawload, [...common, ...args], { timeoutMs: 300_000 });
-      resources.use(await brokers.createTopic(name, 1));
-      await rawload('-records', '1000', '-size', '1000');
-      cold = { topic: name, read: () => rawload('-mode', 'fetch', '-inflight', '1') };
-    }
+    const served = await servers.serve(topic, load);
     const { codec, lingerMs, producers, groups } = load;
-    const address = load.condition === 'tls' ? brokers.secured : brokers.plain;
     const settings = {
-      ...address,
+      ...served.address,
       topic,
-      events: programs.eventsFile,
+      events: eventsFile,
       codec,
       lingerMs,
       producers,
       groups,
+      connections: load.condition === 'new connections' ? 'per-record' : 'kept',
     };
-    const pids = brokers.nodes.map(({ pid }) => pid);
-    const program = resources.use(new LoadProgram(programs.command, settings, pids));
-    return new Trial(brokers, program, resources.move(), cold);
+    return new Trial(servers.subject, served, new LoadProgram(command, settings, served.pids));
+  }
+
+  /** Of the servers and the load program. */
+  get pids(): readonly number[] {
+    return [...this.#served.pids, this.#program.pid];
   }
 
   async step(step: Step): Promise<StepResult | undefined> {
-    await steadyMachine(step.rate * step.seconds * EVENT_BYTES * this.brokers.nodes.length);
-    if (this.#cold !== undefined) await this.brokers.evict(this.#cold.topic);
-    const [result] = await Promise.all([this.#program.step(step), this.#cold?.read()]);
-    return result;
+    await this.#prepare(step);
+    return this.#run(step);
+  }
+
+  /** A step whose result has counts. Its times are not to be reported. */
+  async countedStep(
+    step: Step,
+    { hasPerf }: { readonly hasPerf: boolean },
+  ): Promise<StepResult | undefined> {
+    await this.#prepare(step);
+    const before = await this.#served.totals();
+    const [result, calls] = hasPerf
+      ? await withSystemCalls(this.#served.pids, () => this.#run(step))
+      : [await this.#run(step), {}];
+    const after = { ...(await this.#served.totals()), ...calls };
+    return result && { ...result, ...perRecord(before, after, recordsOf(step)) };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#resources[Symbol.asyncDispose]();
+    await this.#program[Symbol.asyncDispose]();
+    await this.#served[Symbol.asyncDispose]();
+  }
+
+  async #prepare(step: Step): Promise<void> {
+    await steadyMachine(recordsOf(step) * EVENT_BYTES * this.#served.pids.length);
+    await this.#served.backlog?.evict();
+  }
+
+  async #run(step: Step): Promise<StepResult | undefined> {
+    const [result] = await Promise.all([this.#program.step(step), this.#served.backlog?.read()]);
+    return result;
   }
 }

@@ -53,10 +53,13 @@ export function historyEntry(
   };
 }
 
+/** Results that an earlier run has stored do not make it dirty. */
 function commit(): string {
+  const git = (...args: string[]): string =>
+    execFileSync('git', args, { cwd: import.meta.dirname, encoding: 'utf8' }).trim();
   try {
-    const args = ['describe', '--always', '--dirty', '--abbrev=10'];
-    return execFileSync('git', args, { cwd: import.meta.dirname, encoding: 'utf8' }).trim();
+    const changed = git('diff', '--name-only', 'HEAD', '--', ':/', ':/!bench/*.jsonl');
+    return git('describe', '--always', '--abbrev=10') + (changed === '' ? '' : '-dirty');
   } catch {
     return 'unknown';
   }

@@ -1,5 +1,5 @@
 /** CPU time and memory of a process on Linux. Without /proc, the values are undefined. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
 const TICKS_PER_SECOND = 100;
 const USER_TICKS_FIELD = 11;
@@ -20,6 +20,30 @@ function secondsIn(pid: number, tickFields: readonly number[]): number {
   // The process name in parentheses may contain spaces.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return tickFields.reduce((ticks, field) => ticks + Number(fields[field]), 0) / TICKS_PER_SECOND;
+}
+
+/**
+ * Returns a function that tells how often the threads of these processes have gone to sleep since
+ * this call (voluntary context switches). A thread that has ended meanwhile is not counted.
+ */
+export function wakeUpCounter(pids: readonly number[]): () => number {
+  const before = wakeUpsByThread(pids);
+  return () =>
+    wakeUpsByThread(pids)
+      .entries()
+      .reduce((sum, [thread, count]) => sum + count - (before.get(thread) ?? 0), 0);
+}
+
+function wakeUpsByThread(pids: readonly number[]): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const folder of pids.map((pid) => `/proc/${pid}/task`).filter(existsSync)) {
+    for (const thread of readdirSync(folder)) {
+      const status = read(`${folder}/${thread}/status`);
+      const count = /^voluntary_ctxt_switches:\s+(\d+)/m.exec(status)?.[1];
+      if (count !== undefined) counts.set(thread, Number(count));
+    }
+  }
+  return counts;
 }
 
 /** The resident memory of a process in MB (10⁶ bytes). */

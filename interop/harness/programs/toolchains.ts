@@ -65,7 +65,8 @@ export async function pythonWith(requirements: readonly string[]): Promise<Found
 
 /** Builds a package of the Go module in a folder. The value is the executable. */
 export function goProgram(folder: string, packagePath = '.'): Promise<Found<string>> {
-  const sources = goSources(join(folder, packagePath));
+  // A package may import the one at the root of its module.
+  const sources = new Set([...goSources(folder), ...goSources(join(folder, packagePath))]);
   return goBuilt(folder, `go-${fingerprint(...sources, join(folder, 'go.mod'))}`, (program) => [
     ...['build', '-o', program, packagePath],
   ]);

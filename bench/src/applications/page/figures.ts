@@ -1,14 +1,16 @@
 /** What the page and its chart say about a stored run. */
 import type { NodeKind } from '@odradek/interop';
-import { median } from '../../measuring/measurements.ts';
+import { median, type Subject } from '../../measuring/measurements.ts';
 import type { StepResult } from '../load-program.ts';
 import { isHeld } from '../method.ts';
 import type { StoredRun, StoredStep } from '../stored-run.ts';
 
 export const KINDS: readonly NodeKind[] = ['apache', 'odradek'];
-export const KIND_NAMES: Readonly<Record<NodeKind, string>> = {
+export const SUBJECTS: readonly Subject[] = [...KINDS, 'floor'];
+export const KIND_NAMES: Readonly<Record<Subject, string>> = {
   apache: 'Apache Kafka',
   odradek: 'Odradek',
+  floor: 'floor',
 };
 
 /** A thread that uses this much of a core has no time left for bursts. */
@@ -24,12 +26,13 @@ export interface Spread {
   readonly most: number;
 }
 
-export function stepsOf({ steps }: StoredRun, wanted: Selection): StoredStep[] {
+export function stepsOf(run: StoredRun, wanted: Selection): StoredStep[] {
+  const steps = run.flatMap((part) => part.steps);
   const conditions = Object.entries(wanted);
   return steps.filter((step) => conditions.every(([key, is]) => Reflect.get(step, key) === is));
 }
 
-/** Undefined if the records of any round were late. */
+/** Undefined if the records of any round were late, or the figure was not measured. */
 export function spreadOf(
   steps: readonly StoredStep[],
   field: keyof StepResult,
@@ -52,6 +55,7 @@ export function limitOf(run: StoredRun, steps: readonly StoredStep[]): string {
   const { brokerCores, clientCores } = next.result;
   const cores = `${brokerCores.toFixed(1)} + ${clientCores.toFixed(1)}`;
   if (next.kind === 'odradek' && brokerCores >= BUSY_THREAD) return `its thread (${cores})`;
-  if (brokerCores + clientCores < BUSY_MACHINE * run.machine.cores) return `delays (${cores})`;
+  const machineCores = run.find((part) => part.steps.includes(next))?.machine.cores ?? 0;
+  if (brokerCores + clientCores < BUSY_MACHINE * machineCores) return `delays (${cores})`;
   return `${clientCores > brokerCores ? 'the clients' : 'the broker'} (${cores})`;
 }
