@@ -15,7 +15,7 @@ import {
   layoutOf,
   minimumSize,
 } from './layout.ts';
-import { MalformedMessage, type Reader, readLongVarint, readText } from './reader.ts';
+import { int64Of, MalformedMessage, type Reader, readLongVarint, readText } from './reader.ts';
 import type { Field, Fields, MessageDefinition } from './schema.ts';
 import { defaultCode, join, quote } from './source-text.ts';
 import { uuidFromBytes } from './uuid.ts';
@@ -25,7 +25,7 @@ export type Decoder = (reader: Reader) => unknown;
 
 const noBytes: Buffer = Buffer.alloc(0);
 
-const runtime = { readLongVarint, readText, uuidFromBytes, noBytes };
+const runtime = { int64Of, readLongVarint, readText, uuidFromBytes, noBytes };
 
 export function compileDecoder(definition: MessageDefinition, version: number): Decoder {
   const layout = layoutOf(definition, version);
@@ -184,10 +184,11 @@ class DecoderCode {
     this.#null(field, into, path);
     const bound = least === 1 ? 'e - p' : `(e - p) / ${least}`;
     this.#add(`else { if (n > ${bound}) fail(${quote(path)}, p, 'more elements than bytes');`);
-    this.#add(`${into} = []; const ${count} = n;`);
+    // An array that grows gets room for 17 elements with its first one.
+    this.#add(`const ${count} = n; ${into} = n === 0 ? [] : new Array(n);`);
     this.#add(`for (let ${index} = 0; ${index} < ${count}; ${index}++) { let ${value};`);
     this.#value(element, value, `${path}[]`);
-    this.#add(`${into}.push(${value}); } }`);
+    this.#add(`${into}[${index}] = ${value}; } }`);
   }
 
   #nullableStruct(field: Field, into: string, path: string, isTagged: boolean): void {
@@ -230,7 +231,7 @@ const primitiveReads: Readonly<Partial<Record<Field['type'], PrimitiveRead>>> = 
   uint16: { size: 2, code: '(b[p] << 8) | b[p + 1]' },
   int32: int32Read,
   uint32: { size: 4, code: `(${word(0)}) >>> 0` },
-  int64: { size: 8, code: `(${word(0)}) * 4294967296 + ((${word(4)}) >>> 0)` },
+  int64: { size: 8, code: `int64Of(${word(0)}, ${word(4)})` },
   int64Exact: { size: 8, code: 'b.readBigInt64BE(p)' },
   float64: { size: 8, code: 'b.readDoubleBE(p)' },
   uuid: { size: 16, code: 'uuidFromBytes(b, p)' },

@@ -78,3 +78,11 @@ function isSameAscii(text: string, buffer: Buffer, start: number): boolean {
   }
   return true;
 }
+
+/**
+ * The number with these two signed halves. A small one is not computed: V8 would take it for a
+ * fraction, and allocate it again in every field and call that it reaches.
+ */
+export function int64Of(high: number, low: number): number {
+  return high === low >> 31 ? low : high * 4294967296 + (low >>> 0);
+}

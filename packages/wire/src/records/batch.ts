@@ -6,6 +6,7 @@
  * Spec: KIP-98, https://kafka.apache.org/documentation/#recordbatch
  */
 import { crc32c } from '../checksum/crc32c.ts';
+import { int64Of } from '../codec/reader.ts';
 
 /** Base offset and length: what precedes the bytes that the length counts. Same in all formats. */
 export const BATCH_PREFIX_SIZE = 12;
@@ -238,7 +239,7 @@ export function* batchPositions(
 
 /** Two 32-bit halves: exact up to ±2^53, far faster than a bigint, approximate beyond. */
 export function readInt64(buffer: Buffer, at: number): number {
-  return int32At(buffer, at) * TWO_32 + (int32At(buffer, at + 4) >>> 0);
+  return int64Of(int32At(buffer, at), int32At(buffer, at + 4));
 }
 
 /**
