@@ -107,14 +107,14 @@ export class Appender {
     const { producers, segments } = this.#parts;
     if (!('errorCode' in verdict)) {
       this.#world.mark?.('log: retried batch recognized');
-      return appendedBefore(verdict, this.#startOffset);
+      return appendedBefore(verdict, this.#startOffset());
     }
     if (verdict.errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return this.#refused(verdict);
     const state = producers.get(batchProducerId(batch, 0));
     const retried = findRetriedBatch(batch, state, { segments, nowMs });
     if (retried === undefined) return this.#refused(verdict);
     this.#world.mark?.('log: retried batch found on disk');
-    return appendedBefore(retried, this.#startOffset);
+    return appendedBefore(retried, this.#startOffset());
   }
 
   #appendReplicated(records: Buffer, options: AppendOptions): AppendResult {
@@ -122,7 +122,7 @@ export class Appender {
     const error = validateReplicatedBatches(records, next, options.leaderEpoch, this.#valid);
     if (error !== undefined) return this.#refused(error);
     const batches = this.#valid.records;
-    if (batches.length === 0) return appended(-1, -1, -1, this.#startOffset);
+    if (batches.length === 0) return appended(-1, -1, -1, this.#startOffset());
     const nowMs = this.#world.clock.nowMs();
     const isCurrent = batchMagic(batches, 0) === CURRENT_MAGIC;
     const first = isCurrent ? batchBaseOffset(batches, 0) : next;
@@ -226,16 +226,16 @@ export class Appender {
   }
 
   #appended(firstOffset: number, logAppendTimeMs: number): AppendResult {
-    return appended(firstOffset, this.#parts.bounds.end - 1, logAppendTimeMs, this.#startOffset);
+    return appended(firstOffset, this.#parts.bounds.end - 1, logAppendTimeMs, this.#startOffset());
   }
 
-  get #startOffset(): number {
+  #startOffset(): number {
     const { remoteStart, start } = this.#parts.bounds;
     return remoteStart ?? start;
   }
 
   #refused(error: LogError): AppendResult {
-    return refused(error, this.#startOffset);
+    return refused(error, this.#startOffset());
   }
 }
 

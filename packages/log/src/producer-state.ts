@@ -8,6 +8,12 @@
 
 /** A producer may have five requests in flight, and repeat all of them. */
 const BATCHES_KEPT = 5;
+/** The numbers of a batch. */
+const LAST_SEQUENCE = 0;
+const LAST_OFFSET = 1;
+const OFFSET_DELTA = 2;
+const TIMESTAMP = 3;
+const BATCH_NUMBERS = 4;
 
 /** A batch that is in the log already. */
 export interface KnownBatch {
@@ -23,54 +29,49 @@ export class ProducerState {
   lastTimestamp = -1;
   /** −1 when no transaction is open. */
   transactionFirstOffset = -1;
-  /** The newest batches, in a ring; a batch has the same index in each array. */
-  readonly #lastSequences: number[] = [];
-  readonly #lastOffsets: number[] = [];
-  readonly #offsetDeltas: number[] = [];
-  readonly #timestamps: number[] = [];
-  #newest = -1;
+  /** The newest batches, in a ring. One array, since each append touches all of its numbers. */
+  #batches: number[] = [];
+  /** Where the newest batch begins in the array; negative if there is none. */
+  #newest: number = -BATCH_NUMBERS;
   /** The place that `findDuplicate` found. */
-  #found = -1;
+  #found: number = -BATCH_NUMBERS;
 
   constructor(producerId: number) {
     this.producerId = producerId;
   }
 
   get hasBatches(): boolean {
-    return this.#lastSequences.length > 0;
+    return this.#batches.length > 0;
   }
 
   /** −1 when no batch is known. */
   get lastSequence(): number {
-    return this.#lastSequences[this.#newest] ?? -1;
+    return this.#batches[this.#newest + LAST_SEQUENCE] ?? -1;
   }
 
   /** −1 when no batch is known. */
   get lastOffset(): number {
-    return this.#lastOffsets[this.#newest] ?? -1;
+    return this.#batches[this.#newest + LAST_OFFSET] ?? -1;
   }
 
   get lastOffsetDelta(): number {
-    return this.#offsetDeltas[this.#newest] ?? 0;
+    return this.#batches[this.#newest + OFFSET_DELTA] ?? 0;
   }
 
   /** Begins a new epoch, without batches. */
   useEpoch(epoch: number): void {
     if (this.epoch === epoch) return;
     this.epoch = epoch;
-    this.#lastSequences.length = 0;
-    this.#lastOffsets.length = 0;
-    this.#offsetDeltas.length = 0;
-    this.#timestamps.length = 0;
-    this.#newest = -1;
+    this.#batches = [];
+    this.#newest = -BATCH_NUMBERS;
   }
 
   addBatch(lastSequence: number, lastOffset: number, offsetDelta: number, timestamp: number): void {
-    const place = (this.#newest + 1) % BATCHES_KEPT;
-    this.#lastSequences[place] = lastSequence;
-    this.#lastOffsets[place] = lastOffset;
-    this.#offsetDeltas[place] = offsetDelta;
-    this.#timestamps[place] = timestamp;
+    const place = (this.#newest + BATCH_NUMBERS) % (BATCHES_KEPT * BATCH_NUMBERS);
+    this.#batches[place + LAST_SEQUENCE] = lastSequence;
+    this.#batches[place + LAST_OFFSET] = lastOffset;
+    this.#batches[place + OFFSET_DELTA] = offsetDelta;
+    this.#batches[place + TIMESTAMP] = timestamp;
     this.#newest = place;
     this.lastTimestamp = timestamp;
   }
@@ -80,18 +81,15 @@ export class ProducerState {
     // The last batches differ: the found ones do not reach up to this state.
     if (found.epoch !== this.epoch || found.lastOffset !== this.lastOffset) return;
     if (found.lastSequence !== this.lastSequence) return;
-    copyOver(this.#lastSequences, found.#lastSequences);
-    copyOver(this.#lastOffsets, found.#lastOffsets);
-    copyOver(this.#offsetDeltas, found.#offsetDeltas);
-    copyOver(this.#timestamps, found.#timestamps);
+    this.#batches = [...found.#batches];
     this.#newest = found.#newest;
   }
 
   /** Looks for a batch with these sequences; the getters below then describe it. */
   findDuplicate(epoch: number, firstSequence: number, lastSequence: number): boolean {
     if (epoch !== this.epoch) return false;
-    for (let place = 0; place < this.#lastSequences.length; place++) {
-      if (this.#lastSequences[place] !== lastSequence) continue;
+    for (let place = 0; place < this.#batches.length; place += BATCH_NUMBERS) {
+      if (this.#batches[place + LAST_SEQUENCE] !== lastSequence) continue;
       if (this.#firstSequence(place) !== firstSequence) continue;
       this.#found = place;
       return true;
@@ -100,25 +98,21 @@ export class ProducerState {
   }
 
   get duplicateFirstOffset(): number {
-    return this.duplicateLastOffset - (this.#offsetDeltas[this.#found] ?? 0);
+    return this.duplicateLastOffset - (this.#batches[this.#found + OFFSET_DELTA] ?? 0);
   }
 
   get duplicateLastOffset(): number {
-    return this.#lastOffsets[this.#found] ?? -1;
+    return this.#batches[this.#found + LAST_OFFSET] ?? -1;
   }
 
   get duplicateTimestamp(): number {
-    return this.#timestamps[this.#found] ?? -1;
+    return this.#batches[this.#found + TIMESTAMP] ?? -1;
   }
 
   #firstSequence(place: number): number {
-    const last = this.#lastSequences[place] ?? -1;
-    const delta = this.#offsetDeltas[place] ?? 0;
+    const last = this.#batches[place + LAST_SEQUENCE] ?? -1;
+    const delta = this.#batches[place + OFFSET_DELTA] ?? 0;
     // After 2³¹ − 1, sequences begin with 0 again.
     return last >= delta ? last - delta : 0x7fff_ffff - (delta - last) + 1;
   }
-}
-
-function copyOver(target: number[], source: readonly number[]): void {
-  target.splice(0, target.length, ...source);
 }

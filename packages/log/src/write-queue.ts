@@ -22,6 +22,7 @@ interface Run {
   readonly chunks: Uint8Array[];
   bytes: number;
   endOffset: number;
+  next: Run | undefined;
 }
 
 /** Chunks of one write. */
@@ -34,7 +35,9 @@ const RETRY_MS = 500;
 const AWAITED_BYTES_MAX = 1024 * 1024;
 
 export class WriteQueue {
-  readonly #runs: Run[] = [];
+  /** A linked list: an array would allocate room for many runs whenever it gets its first one. */
+  #first: Run | undefined;
+  #last: Run | undefined;
   #underWay: Promise<void> | undefined;
   /** From the first write that failed for a lack of space until one that succeeds. */
   #isShort = false;
@@ -76,11 +79,11 @@ export class WriteQueue {
   }
 
   get isIdle(): boolean {
-    return this.#underWay === undefined && this.#runs.length === 0;
+    return this.#underWay === undefined && this.#first === undefined;
   }
 
   add(target: WriteTarget, position: number, chunk: Uint8Array, endOffset: number): void {
-    const last = this.#runs.at(-1);
+    const last = this.#last;
     if (last !== undefined && last.target === target && last.chunks.length < CHUNKS_MAX) {
       const end = last.position + last.bytes;
       assert(position === end, 'position = end of what is queued', position, end);
@@ -89,13 +92,10 @@ export class WriteQueue {
       last.endOffset = endOffset;
       return;
     }
-    this.#runs.push({
-      target,
-      position,
-      chunks: [chunk],
-      bytes: chunk.byteLength,
-      endOffset,
-    });
+    const bytes = chunk.byteLength;
+    this.#last = { target, position, chunks: [chunk], bytes, endOffset, next: undefined };
+    if (last === undefined) this.#first = this.#last;
+    else last.next = this.#last;
   }
 
   /** Begins to write what is queued. If a write is under way, the next one follows by itself. */
@@ -103,8 +103,10 @@ export class WriteQueue {
     if (this.#underWay !== undefined || this.failure !== undefined) return;
     let advanced = false;
     while (this.#underWay === undefined) {
-      const run = this.#runs.shift();
+      const run = this.#first;
       if (run === undefined) break;
+      this.#first = run.next;
+      if (run === this.#last) this.#last = undefined;
       try {
         const result = this.#write(run);
         if (result === undefined) {
@@ -149,7 +151,8 @@ export class WriteQueue {
   /** Everything from `offset` on was removed from the log. */
   truncateTo(offset: number): void {
     assert(this.#underWay === undefined, 'no write is under way at a truncation to', offset);
-    this.#runs.length = 0;
+    this.#first = undefined;
+    this.#last = undefined;
     this.writtenEndOffset = offset;
   }
 
@@ -199,9 +202,8 @@ export class WriteQueue {
   #beginShortage(run: Run, shortage: DiskError): void {
     this.#isShort = true;
     this.shortage = shortage;
-    for (const { chunks } of [run, ...this.#runs]) {
-      for (const [index, chunk] of chunks.entries()) chunks[index] = Buffer.from(chunk);
-    }
+    copyChunks(run);
+    for (let queued = this.#first; queued !== undefined; queued = queued.next) copyChunks(queued);
     this.onShortage?.(shortage);
   }
 
@@ -253,4 +255,8 @@ export class WriteQueue {
     if (!(error instanceof DiskError)) throw error;
     this.failure = error;
   }
+}
+
+function copyChunks({ chunks }: Run): void {
+  for (const [index, chunk] of chunks.entries()) chunks[index] = Buffer.from(chunk);
 }
