@@ -20,14 +20,14 @@ import {
 } from './operations/trial.ts';
 import { drawnShape, type Shape } from './shapes.ts';
 import { sizedDisks } from './sized-disks/trial.ts';
-import { serviceWorkloads, workloads } from './workloads/all.ts';
+import { furtherWorkloads, workloads } from './workloads/all.ts';
 
 const { argv, execArgv, execPath, permission } = globalThis.process;
 
 /** The seeds that every change has to pass, in addition to past failures (`found.ts`). */
 const FIXED = { from: 1, to: 48 };
 /** And one seed for each workload with three nodes. */
-const FIXED_CLUSTERS: readonly FurtherRun[] = [...workloads, ...serviceWorkloads].map(
+const FIXED_CLUSTERS: readonly FurtherRun[] = [...workloads, ...furtherWorkloads].map(
   (workload, index) => ({
     seed: 1001 + index,
     workload,
@@ -48,7 +48,7 @@ const FIXED_SIZED: readonly FurtherRun[] = [1, 2, 3, 4, 5, 6].map((seed) => ({
 /** All but `workloads` only run by name, so that each seed keeps its workload. */
 const NAMED: readonly AnyWorkload[] = [
   ...workloads,
-  ...serviceWorkloads,
+  ...furtherWorkloads,
   operations,
   compactedOperations,
   twoDiskOperations,

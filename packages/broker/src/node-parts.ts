@@ -143,7 +143,7 @@ export class NodeParts {
     this.security = security;
     this.authorizer = authorizer;
     this.authorizerMetrics = authorizer && new AuthorizerMetrics(world.clock, authorizer);
-    this.#turn = new Turn(world.clock);
+    this.#turn = new Turn(world.clock, () => config.get('log.append.linger.ms'));
     this.peers = new OpenedPeers(world, {
       config,
       state: () => this.metadata.state,

@@ -6,7 +6,7 @@ import { consumerGroups, consumerGroupsSynced } from './consumer-groups.ts';
 import { groupChurn, groupChurnSynced } from './group-churn.ts';
 import { idempotence } from './idempotence.ts';
 import { metadataChanges } from './metadata-changes.ts';
-import { plainProduce } from './plain-produce.ts';
+import { lingeringProduce, plainProduce } from './plain-produce.ts';
 import { produceConsumeOrder } from './produce-consume-order.ts';
 import { schemaRegistries } from './schema-registries.ts';
 import { shareQueue, shareQueueSynced } from './share-queue.ts';
@@ -36,10 +36,11 @@ export const workloads: readonly Workload[] = [
   streamsApplication,
 ];
 
-export const serviceWorkloads: readonly Workload[] = [
+export const furtherWorkloads: readonly Workload[] = [
   connectWorkers,
   schemaRegistries,
   streamsVersions,
   transactionsTiered,
   backupRestore,
+  lingeringProduce,
 ];

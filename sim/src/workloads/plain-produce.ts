@@ -18,6 +18,7 @@ import {
 
 const PARTITION_COUNT = 2;
 const PRODUCER_COUNT = 2;
+const LINGERING_PRODUCER_COUNT = 10;
 const BATCH_RECORDS_MAX = 8;
 const PAUSE_MS_MAX = 200;
 
@@ -25,15 +26,25 @@ export const plainProduce: Workload = {
   name: 'plain-produce',
   settings: {},
   faults: [...PROCESS_FAULTS, ...POWER_FAULTS, ...DISK_FAULTS],
-  begin: (context) => new PlainProduce(context),
+  begin: (context) => new PlainProduce(context, PRODUCER_COUNT),
+};
+
+/** With this long linger, a simulation's few requests are enough to make records wait. */
+export const lingeringProduce: Workload = {
+  ...plainProduce,
+  name: 'lingering-produce',
+  settings: { 'log.append.linger.ms': '60' },
+  begin: (context) => new PlainProduce(context, LINGERING_PRODUCER_COUNT),
 };
 
 class PlainProduce implements RunningWorkload {
   readonly #context: WorkloadContext;
+  readonly #producerCount: number;
   #acknowledgedCount = 0;
 
-  constructor(context: WorkloadContext) {
+  constructor(context: WorkloadContext, producerCount: number) {
     this.#context = context;
+    this.#producerCount = producerCount;
   }
 
   async setup(): Promise<void> {
@@ -50,7 +61,8 @@ class PlainProduce implements RunningWorkload {
 
   async run(): Promise<void> {
     const producers: Promise<void>[] = [];
-    for (let index = 1; index <= PRODUCER_COUNT; index += 1) producers.push(this.#produce(index));
+    for (let index = 1; index <= this.#producerCount; index += 1)
+      producers.push(this.#produce(index));
     await Promise.all(producers);
   }
 

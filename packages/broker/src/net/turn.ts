@@ -1,8 +1,11 @@
 /**
  * Runs at the end of each turn of the event loop: writes each log once, then each connection once. The
  * order matters: writing a log completes answers, which should leave in the same turn.
+ *
+ * Under load, produced records wait for those of later turns (`append-linger.ts`).
  */
-import type { Clock } from '@odradek/world';
+import type { Clock, Timer } from '@odradek/world';
+import { AppendLinger } from './append-linger.ts';
 
 export interface Flushable {
   flush(): void;
@@ -12,20 +15,31 @@ export interface Flushable {
 const FULL_BYTES = 192_000;
 
 export class Turn {
+  readonly linger: AppendLinger;
   readonly #clock: Clock;
   #logs: Flushable[] = [];
+  #producedLogs: Flushable[] = [];
+  /** Set while the produced logs wait. */
+  #lingering: Timer | undefined;
   #connections: Flushable[] = [];
   #scheduled = false;
   #bytes = 0;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, lingerMs: () => number = () => 0) {
     this.#clock = clock;
+    this.linger = new AppendLinger(lingerMs);
   }
 
   /** A log may be added only once before it is flushed. */
   addLog(log: Flushable): void {
     this.#logs.push(log);
     this.#schedule();
+  }
+
+  /** Like `addLog`, for the records of producers, which may wait. */
+  addProducedLog(log: Flushable): void {
+    this.#producedLogs.push(log);
+    if (this.#lingering === undefined) this.#schedule();
   }
 
   /** A connection may be added only once before it is flushed. */
@@ -45,6 +59,7 @@ export class Turn {
    */
   flushIfFull(): void {
     if (this.#bytes < FULL_BYTES) return;
+    if (this.#producedLogs.length > 0) this.#flushProducedLogs(this.#clock.monotonicMs());
     this.#flushLogs();
     this.#flushConnections();
   }
@@ -64,8 +79,37 @@ export class Turn {
     this.#flushConnections();
   };
 
+  #flushOrLinger(): void {
+    const nowMs = this.#clock.monotonicMs();
+    const delayMs = this.linger.delayMs(nowMs);
+    if (delayMs > 0) this.#lingering = this.#clock.after(delayMs, this.#afterLinger);
+    else this.#flushProducedLogs(nowMs);
+  }
+
+  readonly #afterLinger = (): void => {
+    // What the writes add is flushed right here, so it needs no end of the turn.
+    this.#scheduled = true;
+    this.#flushProducedLogs(this.#clock.monotonicMs());
+    this.#run();
+  };
+
+  #flushProducedLogs(nowMs: number): void {
+    this.#lingering?.cancel();
+    this.#lingering = undefined;
+    this.linger.written(nowMs);
+    const logs = this.#producedLogs;
+    this.#producedLogs = [];
+    for (const log of logs) log.flush();
+  }
+
+  /** Whether produced logs are there for which no timer waits. */
+  #hasNewProducedLogs(): boolean {
+    return this.#producedLogs.length > 0 && this.#lingering === undefined;
+  }
+
   #flushLogs(): void {
-    while (this.#logs.length > 0) {
+    while (this.#logs.length > 0 || this.#hasNewProducedLogs()) {
+      if (this.#hasNewProducedLogs()) this.#flushOrLinger();
       const logs = this.#logs;
       this.#logs = [];
       for (const log of logs) log.flush();

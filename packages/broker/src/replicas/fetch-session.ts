@@ -135,7 +135,8 @@ export class FetchSession {
     for (const entry of this.#active) entry.isListed = !entry.isIdle;
     this.#active = this.#active.filter(({ isListed }) => isListed);
     const entries = isAll ? [...this.#entries.values()] : this.#active;
-    return entries.sort((a, b) => a.rank - b.rank).map(({ wanted }) => wanted);
+    if (!isRanked(entries)) entries.sort((a, b) => a.rank - b.rank);
+    return entries.map(({ wanted }) => wanted);
   }
 
   /** The result of a look. `isIdle`: the replica has no news for the client. */
@@ -212,4 +213,14 @@ export class FetchSession {
     } else if (wasIdle) this.waiting.onActive(entry.wanted);
     else this.waiting.wait.readable(replica);
   };
+}
+
+/** Usually they are, since clients name partitions as they were served. V8's sort has a high fixed cost. */
+function isRanked(entries: readonly Entry[]): boolean {
+  let rank = 0;
+  for (const entry of entries) {
+    if (entry.rank < rank) return false;
+    rank = entry.rank;
+  }
+  return true;
 }

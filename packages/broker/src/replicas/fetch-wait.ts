@@ -63,36 +63,35 @@ export class FetchWait implements ReadableListener, Flushable {
 
   constructor(
     { clock, turn }: { readonly clock: Clock; readonly turn: Turn },
-    partitions: readonly AwaitedPartition[],
     options: WaitOptions,
   ) {
     this.#turn = turn;
     this.#bytesMin = options.bytesMin;
     this.#done = options.done;
     this.#listens = options.listens;
-    for (const partition of partitions) this.#listen(partition);
     this.#timer = clock.after(options.waitMsMax, () => this.flush());
+  }
+
+  /** Further records make no difference to the wait. */
+  get isEnding(): boolean {
+    return this.#over || this.#isDue;
   }
 
   /** Waits for one more partition. */
   add(partition: AwaitedPartition): void {
-    if (this.#over || this.#isDue) return;
-    this.#listen(partition);
-    if (this.#bytes >= this.#bytesMin || partition.replica.closed) this.finish();
-  }
-
-  #listen(partition: AwaitedPartition): void {
+    if (this.isEnding) return;
     const bytes = readableBytes(partition);
     this.#bytes += bytes;
     const { replica, upTo } = partition;
     const { leaderEpoch } = replica;
     this.#byReplica.set(replica, { partition, leaderEpoch, bytes });
     if (this.#listens) replica.addListener(this, upTo === 'written' ? 'written' : 'committed');
+    if (this.#bytes >= this.#bytesMin || replica.closed) this.finish();
   }
 
   readable(replica: Replica): void {
-    const entry = this.#byReplica.get(replica);
-    if (entry === undefined || this.#over || this.#isDue) return;
+    const entry = this.isEnding ? undefined : this.#byReplica.get(replica);
+    if (entry === undefined) return;
     const bytes = readableBytes(entry.partition);
     this.#bytes += bytes - entry.bytes;
     entry.bytes = bytes;

@@ -52,6 +52,7 @@ type PartitionAnswer = wire.FetchResponse['responses'][number]['partitions'][num
 const fetch = narrowed(wire.fetch, { lowest: 11 });
 /** From here on, a follower says its id and its broker epoch in `replicaState`. */
 const REPLICA_STATE_SINCE = 15;
+const NO_REPLICA_STATE = { replicaId: -1, replicaEpoch: -1 };
 /** Bytes of records that are appended before other work gets its turn. */
 const BYTES_AT_ONCE = 2 * 1024 * 1024;
 
@@ -158,20 +159,20 @@ export class Fetcher {
     applyChange(followed.replica.reconciliation, { type: 'unfollowed' });
   }
 
-  get #nowMs(): number {
+  #nowMs(): number {
     return this.#parts.world.clock.monotonicMs();
   }
 
   /** Sends the next fetch, if there are partitions to fetch and nothing is under way. */
   #sendNext(): void {
     if (this.#isBusy || this.#stopped) return;
-    if (this.#pausedUntilMs > this.#nowMs) {
+    if (this.#pausedUntilMs > this.#nowMs()) {
       this.#schedule.wakeAt(this.#pausedUntilMs);
       return;
     }
     // Without its epoch, this broker could be taken for its own earlier process (KIP-903).
     if (this.#parts.metadata.brokerEpoch < 0) {
-      this.#schedule.wakeAt(this.#nowMs + RETRY_MS);
+      this.#schedule.wakeAt(this.#nowMs() + RETRY_MS);
       return;
     }
     if (this.#parts.quota.isExceeded) this.#delayThrottled();
@@ -194,26 +195,28 @@ export class Fetcher {
 
   #send(): void {
     const { config, metadata, channel } = this.#parts;
-    const session = this.#schedule.session.build(
+    const { sessionId, sessionEpoch, topics, forgottenTopicsData } = this.#schedule.session.build(
       () => this.#partitions.fetching(),
       config.get('replica.fetch.max.bytes'),
     );
-    const body = {
-      maxWaitMs: config.get('replica.fetch.wait.max.ms'),
-      minBytes: config.get('replica.fetch.min.bytes'),
-      maxBytes: config.get('replica.fetch.response.max.bytes'),
-      isolationLevel: 0,
-      ...session,
-    };
     const { nodeId, brokerEpoch: replicaEpoch } = metadata;
     const timeoutMs = config.get('replica.socket.timeout.ms');
     this.#poll.began(timeoutMs);
     channel.request(
       fetch,
-      (version): Encodable<typeof wire.fetch.request> =>
-        version >= REPLICA_STATE_SINCE
-          ? { ...body, replicaState: { replicaId: nodeId, replicaEpoch } }
-          : { ...body, replicaId: nodeId },
+      (version): Encodable<typeof wire.fetch.request> => ({
+        replicaId: version >= REPLICA_STATE_SINCE ? -1 : nodeId,
+        replicaState:
+          version >= REPLICA_STATE_SINCE ? { replicaId: nodeId, replicaEpoch } : NO_REPLICA_STATE,
+        maxWaitMs: config.get('replica.fetch.wait.max.ms'),
+        minBytes: config.get('replica.fetch.min.bytes'),
+        maxBytes: config.get('replica.fetch.response.max.bytes'),
+        isolationLevel: 0,
+        sessionId,
+        sessionEpoch,
+        topics,
+        forgottenTopicsData,
+      }),
       { timeoutMs },
       {
         receive: (answer, _, frame) => this.#received(answer, frame),
@@ -247,7 +250,7 @@ export class Fetcher {
     if (this.#stopped) return;
     this.#schedule.session.reset();
     if (this.#failures > 0)
-      this.#pausedUntilMs = this.#nowMs + this.#schedule.retryMs(this.#failures - 1);
+      this.#pausedUntilMs = this.#nowMs() + this.#schedule.retryMs(this.#failures - 1);
     this.#failures++;
     this.#parts.world.report.debug('a leader could not be fetched from', { reason });
     this.#isBusy = false;

@@ -76,16 +76,14 @@ export class FollowerSession {
         partitionMaxBytes: partitionBytesMax,
       });
     }
-    const forgottenTopicsData = isFull ? [] : this.#forget();
-    for (const followed of this.#forgotten.values()) followed.requested = undefined;
-    this.#forgotten.clear();
+    const forgottenTopicsData = this.#forgotten.size > 0 ? this.#forget() : [];
     this.#changed.clear();
     const sessionId = this.#id;
     return {
       sessionId,
       sessionEpoch: this.#epoch,
       topics: [...topics.values()] as Topics,
-      forgottenTopicsData,
+      forgottenTopicsData: isFull ? [] : forgottenTopicsData,
     };
   }
 
@@ -114,11 +112,13 @@ export class FollowerSession {
 
   #forget(): Forgotten {
     const topics = new Map<string, { topic: string; topicId: string; partitions: number[] }>();
-    for (const { topic, topicId, partition } of this.#forgotten.keys()) {
+    for (const [{ topic, topicId, partition }, followed] of this.#forgotten) {
+      followed.requested = undefined;
       const entry = topics.get(topicId);
       if (entry === undefined) topics.set(topicId, { topic, topicId, partitions: [partition] });
       else entry.partitions.push(partition);
     }
+    this.#forgotten.clear();
     return [...topics.values()];
   }
 }

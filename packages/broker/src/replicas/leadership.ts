@@ -60,9 +60,8 @@ export class Leadership {
   }
 
   /** A follower fetches, which says what it has. Answers an error code when it may not. */
-  fetched(id: number, fetch: Omit<FollowerFetch, 'nowMs'>): number {
-    const nowMs = this.#parts.clock.monotonicMs();
-    const code = this.leader.fetched(id, { ...fetch, nowMs });
+  fetched(id: number, fetch: FollowerFetch): number {
+    const code = this.leader.fetched(id, fetch);
     if (code === errorCode.NONE) this.#propose(this.leader.proposeExpansion(id));
     return code;
   }

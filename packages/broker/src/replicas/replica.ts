@@ -88,7 +88,8 @@ export class Replica implements Flushable {
   readonly #listeners: Set<ReadableListener> = new Set();
   #followerListeners: Set<ReadableListener> | undefined;
   #truncating: Promise<void> | undefined;
-  #flushQueued = false;
+  /** How it waits in the turn to be written. */
+  #queuedAs: 'nothing' | 'produced' | 'log' = 'nothing';
   #notifiedOffset = -1;
 
   /** Its role is `alone` at first. */
@@ -263,12 +264,16 @@ export class Replica implements Flushable {
     return false;
   }
 
-  /** Gives a batch its offsets; it is written at the end of the turn. */
+  /** Gives a batch its offsets; it is written at the end of the turn, or a producer's a moment later. */
   append(records: Buffer, options: AppendOptions): AppendResult {
     const result = this.log.append(records, options);
-    if (result.errorCode === 0 && !result.duplicate && !this.#flushQueued) {
-      this.#flushQueued = true;
+    if (result.errorCode !== 0 || result.duplicate || this.#queuedAs === 'log') return result;
+    if (options.origin !== 'client') {
+      this.#queuedAs = 'log';
       this.#turn.addLog(this);
+    } else if (this.#queuedAs === 'nothing') {
+      this.#queuedAs = 'produced';
+      this.#turn.addProducedLog(this);
     }
     return result;
   }
@@ -338,11 +343,10 @@ export class Replica implements Flushable {
   }
 
   /** A follower fetches, which says what it has. Answers an error code when it may not. */
-  followerFetched(id: number, fetch: Omit<FollowerFetch, 'nowMs' | 'leaderEndOffset'>): number {
+  followerFetched(id: number, fetch: FollowerFetch): number {
     const { leadership } = this;
     if (leadership === undefined) return errorCode.UNKNOWN_LEADER_EPOCH;
-    const leaderEndOffset = this.log.writtenEndOffset;
-    const code = leadership.fetched(id, { ...fetch, leaderEndOffset });
+    const code = leadership.fetched(id, fetch);
     if (code !== errorCode.NONE) return code;
     leadership.checkDeletions(this.logStartOffset);
     this.#advanceAsLeader();
@@ -366,7 +370,7 @@ export class Replica implements Flushable {
 
   /** Writes what was appended in this turn. */
   flush(): void {
-    this.#flushQueued = false;
+    this.#queuedAs = 'nothing';
     if (!this.closed) this.log.flushWrites();
   }
 

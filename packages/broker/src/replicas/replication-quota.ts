@@ -47,11 +47,11 @@ export class ReplicationQuota {
   }
 
   get isLimited(): boolean {
-    return this.#bytesPerSecond !== Number.POSITIVE_INFINITY;
+    return this.#bytesPerSecond() !== Number.POSITIVE_INFINITY;
   }
 
   get isExceeded(): boolean {
-    const bytesPerSecond = this.#bytesPerSecond;
+    const bytesPerSecond = this.#bytesPerSecond();
     if (bytesPerSecond === Number.POSITIVE_INFINITY || this.#samples.length === 0) return false;
     const nowMs = this.#clock.monotonicMs();
     this.#forget(nowMs);
@@ -67,7 +67,7 @@ export class ReplicationQuota {
     return this.#config.get('replication.quota.window.size.seconds') * 1000;
   }
 
-  get #bytesPerSecond(): number {
+  #bytesPerSecond(): number {
     const { dynamicBroker, dynamicDefault } = this.#config;
     const name = this.#rateSetting;
     const text = dynamicBroker.get(name) ?? dynamicDefault.get(name);

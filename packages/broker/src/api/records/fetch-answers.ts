@@ -28,6 +28,9 @@ type TopicResponse = Omit<ReadTopic, 'partitions'> & { partitions: PartitionResp
 /** The first version whose response can contain the new leader. */
 const HINTS_SINCE = 16;
 const noRecords: Buffer = Buffer.alloc(0);
+/** One object for all responses. */
+const noEpochEnd = { epoch: -1, endOffset: -1 };
+const noLeader = { leaderId: -1, leaderEpoch: -1 };
 
 /** A partition of the request, with its replica or an error. */
 export interface FetchItem {
@@ -82,7 +85,7 @@ export class FetchAnswers {
     return { sessionId, responses, nodeEndpoints: this.#hints.nodes };
   }
 
-  get #isFollower(): boolean {
+  #isFollower(): boolean {
     return this.#options.followerId >= 0;
   }
 
@@ -91,7 +94,7 @@ export class FetchAnswers {
     traffic.fetchRequests++;
     if (code !== 0) traffic.failedFetchRequests++;
     const bytes = read?.records.length ?? 0;
-    if (!this.#isFollower) {
+    if (!this.#isFollower()) {
       traffic.bytesOut += bytes;
       return;
     }
@@ -118,9 +121,9 @@ export class FetchAnswers {
       highWatermark: -1,
       lastStableOffset: -1,
       logStartOffset: -1,
-      divergingEpoch: item.divergingEpoch ?? { epoch: -1, endOffset: -1 },
-      currentLeader: { leaderId: -1, leaderEpoch: -1 },
-      snapshotId: { endOffset: -1, epoch: -1 },
+      divergingEpoch: item.divergingEpoch ?? noEpochEnd,
+      currentLeader: noLeader,
+      snapshotId: noEpochEnd,
       abortedTransactions: null,
       preferredReadReplica: item.preferredReplica,
       records: noRecords,

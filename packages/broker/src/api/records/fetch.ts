@@ -115,6 +115,7 @@ class Reading {
 
   run(): Answer | Later<Answer> {
     const request = this.#request;
+    const nowMs = this.#broker.world.clock.monotonicMs();
     const scope = this.#broker.replicas.fetchSessions.scope({
       sessionId: request.sessionId,
       sessionEpoch: request.sessionEpoch,
@@ -122,14 +123,14 @@ class Reading {
       fromFollower: this.#fromFollower(),
       partitions: this.#wanted(),
       forgotten: this.#forgotten(),
-      nowMs: this.#broker.world.clock.monotonicMs(),
+      nowMs,
       metadataOffset: this.#broker.metadata.appliedOffset,
     });
     if (!('partitions' in scope)) return { errorCode: scope.errorCode, responses: [] };
     this.#scope = scope;
     for (const wanted of scope.partitions) {
       const item = this.#find(wanted);
-      this.#noteProgress(item);
+      this.#noteProgress(item, nowMs);
       const isIdle = scope.incremental && this.#isIdle(item);
       scope.session?.observed(wanted, item.replica, { isIdle });
       if (!isIdle) this.#items.push(item);
@@ -234,13 +235,15 @@ class Reading {
   }
 
   /** Before the response: a follower confirms the records below its offset, which may commit them. */
-  #noteProgress(item: FetchItem): void {
+  #noteProgress(item: FetchItem, nowMs: number): void {
     const { replica, wanted } = item;
     if (!this.#fromFollower() || replica === undefined || !isReading(item)) return;
     item.errorCode = replica.followerFetched(this.#reader.followerId, {
       fetchOffset: wanted.fetchOffset,
       logStartOffset: wanted.logStartOffset,
       brokerEpoch: this.#request.replicaState.replicaEpoch,
+      leaderEndOffset: replica.log.writtenEndOffset,
+      nowMs,
     });
   }
 
@@ -264,14 +267,10 @@ class Reading {
     return access.may('Read', 'Topic', access.nameOf({ name, topicId }));
   }
 
-  #awaited(items: readonly FetchItem[] = this.#items): AwaitedPartition[] {
-    const awaited: AwaitedPartition[] = [];
-    for (const { replica, wanted } of items) {
-      if (replica === undefined || this.#isThrottled(replica)) continue;
-      const { fetchOffset, partitionMaxBytes: bytesMax } = wanted;
-      awaited.push({ replica, fetchOffset, bytesMax, upTo: this.#limit });
-    }
-    return awaited;
+  #awaited({ replica, wanted }: FetchItem): AwaitedPartition | undefined {
+    if (replica === undefined || this.#isThrottled(replica)) return undefined;
+    const { fetchOffset, partitionMaxBytes: bytesMax } = wanted;
+    return { replica, fetchOffset, bytesMax, upTo: this.#limit };
   }
 
   /** Throttled followers get nothing while they are over their quota, unless they are in sync. */
@@ -291,7 +290,9 @@ class Reading {
     if (this.#items.length === 0) return this.#scope.incremental;
     if (!this.#items.every(isReading)) return false;
     let bytes = 0;
-    for (const partition of this.#awaited()) {
+    for (const item of this.#items) {
+      const partition = this.#awaited(item);
+      if (partition === undefined) continue;
       bytes += readableBytes(partition);
       // The replica was closed by this check because its disk cannot be read.
       if (bytes >= bytesMin || partition.replica.closed) return false;
@@ -309,7 +310,6 @@ class Reading {
     };
     const wait: FetchWait = new FetchWait(
       { clock, turn: this.#broker.replicas.turn },
-      this.#awaited(),
       {
         bytesMin: Math.min(this.#bytesMin, this.#bytesMax()),
         waitMsMax: this.#waitMsMax,
@@ -323,6 +323,7 @@ class Reading {
         },
       },
     );
+    for (const item of this.#items) this.#await(item, wait);
     if (session !== undefined)
       session.waiting = { wait, onActive: (wanted) => this.#add(wanted, wait) };
     // Named, as in `dispatch.ts`, to keep the request out of the old generation.
@@ -341,8 +342,13 @@ class Reading {
     const item = this.#find(wanted);
     this.#items.push(item);
     this.#scope.session?.observed(wanted, item.replica, { isIdle: false });
-    if (!isReading(item)) return wait.finish();
-    for (const partition of this.#awaited([item])) wait.add(partition);
+    if (isReading(item)) this.#await(item, wait);
+    else wait.finish();
+  }
+
+  #await(item: FetchItem, wait: FetchWait): void {
+    const partition = wait.isEnding ? undefined : this.#awaited(item);
+    if (partition !== undefined) wait.add(partition);
   }
 
   /** The leader or the log may have changed during the wait. */

@@ -3,6 +3,7 @@ import test, { suite } from 'node:test';
 import { errorCode } from '@odradek/wire/errors';
 import { BatchBuilder } from '@odradek/wire/records';
 import { Later } from '../../hosting/later.ts';
+import { AppendLinger } from '../../net/append-linger.ts';
 import { FetchSessions, NO_TOPIC_ID } from '../../replicas/fetch-sessions.ts';
 import { TopicTrafficTable } from '../../replicas/topic-traffic.ts';
 import { fetch } from './fetch.ts';
@@ -21,6 +22,7 @@ function setUp() {
   const replicas = {
     lostLeaders: { isEmpty: true },
     refusedBatches: { add: () => undefined },
+    turn: { linger: new AppendLinger(() => 0) },
     byName: () => undefined,
     byId: () => undefined,
     traffic: new TopicTrafficTable(),

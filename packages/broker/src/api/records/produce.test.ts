@@ -6,11 +6,13 @@ import { errorCode } from '@odradek/wire/errors';
 import { BatchBuilder, batchBaseSequence } from '@odradek/wire/records';
 import { BatchOrder } from '../../coordination/batch-order.ts';
 import { Later } from '../../hosting/later.ts';
+import { AppendLinger } from '../../net/append-linger.ts';
 import { NO_TOPIC_ID } from '../../replicas/fetch-sessions.ts';
 import { TopicTraffic } from '../../replicas/topic-traffic.ts';
 import { produce } from './produce.ts';
 
 const refusedBatches = { add: () => undefined, errorBefore: () => 0 };
+const turn = { linger: new AppendLinger(() => 0) };
 const appended: AppendResult = {
   errorCode: 0,
   firstOffset: 5,
@@ -40,9 +42,9 @@ function setUp(acks: number) {
   const request = { acks, topicData: [{ name: 'orders', topicId: NO_TOPIC_ID, partitionData }] };
   const broker = {
     contracts: { holds: () => false },
-    replicas: { lostLeaders: { isEmpty: true }, refusedBatches, byName: () => replica },
+    replicas: { lostLeaders: { isEmpty: true }, refusedBatches, turn, byName: () => replica },
   };
-  const context = { apiVersion: 9, clientId: 'test', refuse: assert.fail };
+  const context = { apiVersion: 9, clientId: 'test', refuse: assert.fail, connection: {} };
   const later = produce.handle(request as never, context as never, broker as never);
   assert.ok(later instanceof Later);
   const answers: unknown[] = [];
@@ -93,6 +95,7 @@ suite('a produced batch', () => {
       replicas: {
         lostLeaders: { isEmpty: true },
         refusedBatches,
+        turn,
         byName: () => replica,
         expirations: { add: () => undefined, remove: () => undefined },
       },
@@ -107,7 +110,7 @@ suite('a produced batch', () => {
     const partitionData = [{ index: 0, records: Buffer.from(batch.build()) }];
     const topicData = [{ name: 'orders', topicId: NO_TOPIC_ID, partitionData }];
     const request = { acks: -1, timeoutMs: 1000, transactionalId: 'shop', topicData };
-    const context = { apiVersion: 9, clientId: 'test', refuse: assert.fail };
+    const context = { apiVersion: 9, clientId: 'test', refuse: assert.fail, connection: {} };
     const later = produce.handle(request as never, context as never, broker as never);
     assert.ok(later instanceof Later);
     const answers: Partial<ProduceResponse>[] = [];
@@ -141,7 +144,7 @@ suite('a produced batch', () => {
     };
     const broker = {
       contracts: { holds: () => false },
-      replicas: { lostLeaders: { isEmpty: true }, refusedBatches, byName: () => replica },
+      replicas: { lostLeaders: { isEmpty: true }, refusedBatches, turn, byName: () => replica },
       verification: {
         order: new BatchOrder(),
         warnIfMarkerIsLost: () => undefined,
@@ -159,7 +162,7 @@ suite('a produced batch', () => {
       const partitionData = [{ index: 0, records: Buffer.from(batch.build()) }];
       const topicData = [{ name: 'orders', topicId: NO_TOPIC_ID, partitionData }];
       const request = { acks: 1, timeoutMs: 1000, transactionalId: 'shop', topicData };
-      const context = { apiVersion: 9, clientId: 'test', refuse: assert.fail };
+      const context = { apiVersion: 9, clientId: 'test', refuse: assert.fail, connection: {} };
       const answer = produce.handle(request as never, context as never, broker as never);
       const place = errors.push(undefined) - 1;
       assert.ok(answer instanceof Later);

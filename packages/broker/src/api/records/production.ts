@@ -69,6 +69,7 @@ export class Production implements BatchAppender {
   }
 
   run(): Outcome {
+    this.#broker.replicas.turn.linger.requested(this.#context.connection.id);
     const refusal = refusalOfAll(this.#request);
     this.#responses = this.#request.topicData.map(({ name, topicId, partitionData }) => ({
       name,
@@ -200,8 +201,10 @@ export class Production implements BatchAppender {
       return into(listed, failedAppend(index, result));
     }
     if (!result.duplicate) {
-      traffic.messagesIn += result.lastOffset - result.firstOffset + 1;
+      const recordCount = result.lastOffset - result.firstOffset + 1;
+      traffic.messagesIn += recordCount;
       traffic.bytesIn += bytes;
+      this.#broker.replicas.turn.linger.appended(recordCount, bytes);
     }
     const response = into(listed, success(index, result));
     // Also without a response: the request counts as pending until its bytes are written, so that a slow

@@ -3,8 +3,8 @@
  * they were set.
  */
 
-import { boolean, list, long, string } from '@odradek/world/settings';
-import { atLeast } from '@odradek/world/settings/validators';
+import { boolean, int, list, long, string } from '@odradek/world/settings';
+import { atLeast, between } from '@odradek/world/settings/validators';
 import { processCount } from '../process-count.ts';
 import { topicFactors, topicRoles } from '../validators.ts';
 import { auditConfigs } from './audit.ts';
@@ -60,6 +60,15 @@ export const ownConfigs = {
     documentation:
       'Whether the active controller moves replicas and leaders automatically to balance ' +
       'the brokers: when one joins, is gone, or has far more load than the others.',
+  }),
+  'log.append.linger.ms': int(5, 'MEDIUM', {
+    internal: true,
+    update: 'cluster-wide',
+    valid: between(0, 100),
+    documentation:
+      'While many small Produce requests arrive, records wait up to this long to be written, ' +
+      'replicated and fetched together, unless that slows their producers down. 0 gives the ' +
+      'lowest latency, and takes more CPU.',
   }),
   'log.set.aside.retention.ms': long(604_800_000, 'LOW', {
     internal: true,

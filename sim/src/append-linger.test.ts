@@ -1,0 +1,63 @@
+/** Under load, the records of several requests share one exchange with each follower. */
+import assert from 'node:assert/strict';
+import { BatchBuilder } from '@odradek/wire/records';
+import { Asker } from './cluster/asker.ts';
+import { createTopic, produceBytes } from './requests/questions.ts';
+import { ALL, type Stage, scenario } from './stage.ts';
+
+const PARTITIONS = 12;
+const PRODUCERS = 3;
+/** The node measures the load first. */
+const WARM_UP_REQUESTS = 300;
+const REQUESTS = 500;
+
+async function write(stage: Stage, producer: Asker, partition: number): Promise<void> {
+  const batch = new BatchBuilder();
+  batch.append({ timestamp: stage.site.timestamp, key: null, value: Buffer.from('v') });
+  await produceBytes(producer, { topic: 't', partition }, batch.build());
+}
+
+/** Sends a request each millisecond, without waiting for the responses. */
+async function fetchesPerRequest(stage: Stage): Promise<number> {
+  const { cluster, site } = stage;
+  await createTopic(site.connect(), { name: 't', partitionCount: PARTITIONS, replicas: ALL });
+  await site.sleep(2000);
+  const producers = Array.from(
+    { length: PRODUCERS },
+    (_, index) => new Asker(cluster.client(`producer-${index}`), cluster.bootstrap[0]!),
+  );
+  const writes: Promise<void>[] = [];
+  const send = async (count: number): Promise<void> => {
+    for (let index = 0; index < count; index++) {
+      writes.push(write(stage, producers[index % PRODUCERS]!, index % PARTITIONS));
+      await site.sleep(1);
+    }
+  };
+  await send(WARM_UP_REQUESTS);
+  const before = followerFetches(stage);
+  await send(REQUESTS);
+  await Promise.all(writes);
+  return (followerFetches(stage) - before) / REQUESTS;
+}
+
+function followerFetches({ cluster }: Stage): number {
+  const text = [...cluster.node(1).insides!.metrics.text()].join('');
+  return Number(
+    /requestmetrics_totaltimems_count\{request="FetchFollower"\} (\d+)/.exec(text)?.[1],
+  );
+}
+
+scenario('a thousand requests a second cost two followers few fetches', 1, async (stage) => {
+  const fetches = await fetchesPerRequest(stage);
+  assert.ok(fetches <= 0.6, `${fetches} fetches for each request`);
+});
+
+scenario(
+  'with log.append.linger.ms=0, each request is replicated at once',
+  1,
+  async (stage) => {
+    const fetches = await fetchesPerRequest(stage);
+    assert.ok(fetches >= 1.2, `${fetches} fetches for each request`);
+  },
+  { 'log.append.linger.ms': '0' },
+);
