@@ -12,7 +12,12 @@ import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
-import { cpuSeconds, kernelSeconds, wakeUpCounter } from '../measuring/process-cost.ts';
+import {
+  cpuSeconds,
+  cpuSecondsOfAll,
+  kernelSeconds,
+  wakeUpCounter,
+} from '../measuring/process-cost.ts';
 import type { Totals } from './counts.ts';
 
 export interface Step {
@@ -108,8 +113,7 @@ export class LoadProgram implements AsyncDisposable {
       brokers: this.#brokerPids.reduce((sum, pid) => sum + cpuSeconds(pid), 0),
       kernel: this.#brokerPids.reduce((sum, pid) => sum + kernelSeconds(pid), 0),
       client: cpuSeconds(this.pid),
-      // A load program ends when its records are late.
-      idle: idlePids.reduce((sum, pid) => sum + (cpuSeconds(pid) || 0), 0),
+      idle: cpuSecondsOfAll(idlePids),
     };
   }
 }

@@ -1,7 +1,9 @@
 /** The measurements of one case of the section "applications", on trials that are warm. */
+import { setTimeout as delay } from 'node:timers/promises';
 import type { BenchRun } from '../measuring/bench-run.ts';
+import { cpuSecondsOfAll } from '../measuring/process-cost.ts';
 import type { StepResult } from './load-program.ts';
-import { COUNT_UNITS, isHeld, RATE_FACTOR, roundSeconds, SECONDS } from './method.ts';
+import { COUNT_UNITS, isHeld, QUIET_CORES, RATE_FACTOR, roundSeconds, SECONDS } from './method.ts';
 import type { Case, Measurement } from './plan.ts';
 import type { StoredStep } from './stored-run.ts';
 import type { Trial } from './trial.ts';
@@ -12,6 +14,7 @@ type Units = readonly (readonly [field: keyof StepResult, unit: string])[];
 const GRACE_SECONDS = { fixed: 20, counts: 20, sustained: 10 };
 /** If a broker does not hold the fixed rate. */
 const LOWER_STEPS_MAX = 6;
+const QUIET_WINDOW_MS = 300;
 const TIMED_UNITS: Units = [
   ['cpuUsPerRecord', 'CPU µs/record'],
   ['p50Ms', 'p50 ms'],
@@ -34,6 +37,7 @@ export async function measure(
     const times = { seconds: seconds / run.divisor, graceSeconds: GRACE_SECONDS[measurement] };
     const take: TakeStep = async (trial, rate) => {
       const idlePids = trials.flatMap((other) => (other === trial ? [] : other.pids));
+      if (idlePids.length > 0) await whenQuiet(idlePids, SECONDS.quiet / run.divisor);
       const step = { ...times, rate, idlePids };
       const result = await (measurement === 'counts'
         ? trial.countedStep(step, tools)
@@ -101,6 +105,15 @@ async function atRisingRates(
   }
   const quantity = { name: nameOf(one), unit: 'k records/s held', better: 'higher' } as const;
   run.measured.add(trial.subject, quantity, held / 1000);
+}
+
+/** After its turn, Java goes on compiling, which would take a core from the next server's round. */
+async function whenQuiet(pids: readonly number[], secondsMax: number): Promise<void> {
+  for (let waitedMs = 0; waitedMs < secondsMax * 1000; waitedMs += QUIET_WINDOW_MS) {
+    const before = cpuSecondsOfAll(pids);
+    await delay(QUIET_WINDOW_MS);
+    if ((cpuSecondsOfAll(pids) - before) * 1000 < QUIET_CORES * QUIET_WINDOW_MS) return;
+  }
 }
 
 function nameOf({ load, client, size }: Case): string {

@@ -7,9 +7,12 @@ export const SECONDS = {
   firstWarmUp: 40,
   warmUp: 12,
   floorWarmUp: 4,
+  quiet: 20,
   fixed: 8,
   sustained: 5,
 } as const;
+/** Servers that wait for their turn count as quiet below this. */
+export const QUIET_CORES = 0.1;
 export const P99_MS_MAX = 100;
 export const RATE_FACTOR = 1.25;
 

@@ -10,7 +10,12 @@ export function cpuSeconds(pid: number): number {
   return secondsIn(pid, [USER_TICKS_FIELD, SYSTEM_TICKS_FIELD]);
 }
 
-/** The part of it that was spent in the kernel. */
+/** The same for those of several processes that still run. */
+export function cpuSecondsOfAll(pids: readonly number[]): number {
+  return pids.reduce((sum, pid) => sum + (cpuSeconds(pid) || 0), 0);
+}
+
+/** The CPU time of a process that was spent in the kernel. */
 export function kernelSeconds(pid: number): number {
   return secondsIn(pid, [SYSTEM_TICKS_FIELD]);
 }

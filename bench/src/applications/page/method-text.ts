@@ -1,7 +1,7 @@
 /** What the page says about how, when and where its figures were measured. */
 import { median } from '../../measuring/measurements.ts';
 import { type ApplicationLoad, applicationLoads } from '../loads.ts';
-import { RATE_FACTOR, roundSeconds, SECONDS } from '../method.ts';
+import { QUIET_CORES, RATE_FACTOR, roundSeconds, SECONDS } from '../method.ts';
 import type { StoredPart, StoredRun, StoredStep } from '../stored-run.ts';
 import { type Column, table, whole } from './cells.ts';
 import { KIND_NAMES, stepsOf } from './figures.ts';
@@ -56,7 +56,7 @@ export function methodSection(run: StoredRun): string[] {
     '- Clients have their defaults, except for the codec and the linger. They use `acks=all`; three nodes keep three replicas.',
     `- Each load begins with a warm-up of ${seconds('warmUp')} seconds, or ${seconds('firstWarmUp')} on new brokers. Then come ${rounds} rounds of ${seconds('fixed')} seconds.`,
     `  Single nodes take turns while the other one idles.${clustersText(run)}`,
-    ...idleLines(run),
+    ...idleLines(run, seconds('quiet')),
     `- The rate then doubles every ${seconds('sustained')} seconds up to the first miss of the p99, and rises by a factor of ${RATE_FACTOR} from the last one that held,`,
     '  until two steps in a row miss it. This is done once, and a pause',
     '  of the machine can move the result by a step or more. A step with late records ends the search.',
@@ -76,13 +76,15 @@ function clustersText(run: StoredRun): string {
   return ` So do clusters, except at ${distinct(others.map(({ commit }) => `\`${commit}\``))}, where they ran one after the other.`;
 }
 
-function idleLines(run: StoredRun): string[] {
+function idleLines(run: StoredRun, secondsMax: number): string[] {
   const steps = stepsOf(run, { measurement: 'fixed' });
   const cores = steps.flatMap(({ result }) => result?.idleCores ?? []);
   if (cores.length === 0) return [];
   const [middle, most] = [median(cores), Math.max(...cores)].map((value) => value.toFixed(2));
+  const hasOlder = steps.some(({ result }) => result && result.idleCores === undefined);
   return [
-    `  The idle servers and their clients used ${middle} cores in the median round, and ${most} at most.`,
+    `  ${hasOlder ? 'In the newer parts, a' : 'A'} round waits up to ${secondsMax} seconds until the idle servers and their clients use less than ${QUIET_CORES} cores.`,
+    `  They used ${middle} cores in the median round, and ${most} at most.`,
   ];
 }
 
