@@ -4,7 +4,7 @@
  */
 import { commands, type ToolCommand } from '../../harness/tool-command.ts';
 
-const readers = ['printers', 'droppers', 'measured', 'witnesses', 'syncers', 'asyncers'];
+const readers = ['printers', 'droppers', 'measured', 'counted', 'witnesses', 'syncers', 'asyncers'];
 const SHOWN = '--formatter-property print.offset=true --formatter-property print.delivery=true';
 
 export const shareToolCommands: readonly ToolCommand[] = [
@@ -29,9 +29,10 @@ export const shareToolCommands: readonly ToolCommand[] = [
     '--topic shared --group droppers --property a=b --formatter-property a=b',
     '--group droppers',
   ]),
+  // No timeout may expire: Kafka's tool crashes unless its consumer stops within the next 100 ms.
   ...commands('share-consumer-perf-test', [
-    '--topic shared --group measured --num-records 4 --show-consumer-stats',
-    '--topic shared --group measured --messages 1 --timeout 1000 --hide-header',
+    '--topic shared --group measured --num-records 4 --timeout 90000 --show-consumer-stats',
+    '--topic shared --group counted --messages 4 --timeout 90000 --hide-header',
     '--topic shared --group measured --messages 1 --num-records 1',
     '--topic shared --group measured',
   ]),

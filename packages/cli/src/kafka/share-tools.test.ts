@@ -165,7 +165,14 @@ suite('Kafka’s tools for share groups', () => {
       100,
     );
     const late = await tool(`${measure} 1 --timeout 100 --hide-header`);
-    assert.match(late.out, /^WARNING: Exiting before consuming .* timeout \(100 ms\) exceeded/);
+    const [warning, summary = ''] = late.out.split('\n');
+    assert.equal(
+      warning,
+      'WARNING: Exiting before consuming the expected number of records: timeout (100 ms) exceeded.' +
+        ' You can use the --timeout option to increase the timeout.',
+    );
+    assert.match(summary, /, 0\.0000, 0\.0000, 0\.0000, 0, \d+$/);
+    assert.equal(late.status, 0);
   });
 
   test('kafka-verifiable-share-consumer prints events as JSON', async () => {
