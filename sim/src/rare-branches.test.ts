@@ -1,10 +1,11 @@
 /** Marked branches that random faults seldom reach, and no other scenario does. */
 import assert from 'node:assert/strict';
+import { basename } from 'node:path/posix';
 import { Client } from '@odradek/client/any-world';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { BatchBuilder } from '@odradek/wire/records';
-import { intactBatches } from './checkers/stored-batches.ts';
+import { filesOf, intactBatches } from './checkers/stored-batches.ts';
 import { ALL, type Stage, scenario } from './stage.ts';
 import { Table } from './stage-table.ts';
 import { tieredScenario } from './stage-tier.ts';
@@ -181,20 +182,34 @@ scenario('a start finishes a compaction that a crash has interrupted', 1, async 
   checkStored(stage, 3);
 });
 
-scenario('damaged metadata before a snapshot does no harm', 1, async (stage) => {
-  await stage.create('t', ALL);
-  await stage.write();
-  await stage.site.sleep(110_000);
-  await stage.stop([3]);
-  const { drive } = stage.cluster.node(3).machine;
-  const { file, path, position, bytes } = intactBatches(drive.image, '__cluster_metadata-0')[1]!;
-  file.write(Buffer.from([~bytes.at(-1)!]), position + bytes.length - 1);
-  // Without its index, the segment is read at the start.
-  drive.apply({ type: 'remove', path: path.replace(/log$/, 'index') });
-  await stage.start([3]);
-  await stage.reached('quorum: snapshot replaces damage');
-  await stage.partition.checkServed();
-});
+scenario(
+  'damaged metadata before a snapshot does no harm',
+  1,
+  async (stage) => {
+    await stage.create('t', ALL);
+    await stage.write();
+    const damaged = intactBatches(stage.disk(3), '__cluster_metadata-0')[1]!;
+    await stage.site.until('a snapshot of node 3 has the batch', () => {
+      // The name of a snapshot starts with its end offset.
+      const ends = [...filesOf(stage.disk(3), '__cluster_metadata-0').keys()]
+        .filter((path) => path.endsWith('.checkpoint'))
+        .map((path) => Number.parseInt(basename(path), 10));
+      return ends.some((end) => end >= damaged.endOffset)
+        ? undefined
+        : `they end at ${ends.join()}`;
+    });
+    await stage.stop([3]);
+    const { drive } = stage.cluster.node(3).machine;
+    const { file, path, position, bytes } = intactBatches(drive.image, '__cluster_metadata-0')[1]!;
+    file.write(Buffer.from([~bytes.at(-1)!]), position + bytes.length - 1);
+    // Without its index, the segment is read at the start.
+    drive.apply({ type: 'remove', path: path.replace(/log$/, 'index') });
+    await stage.start([3]);
+    await stage.reached('quorum: snapshot replaces damage');
+    await stage.partition.checkServed();
+  },
+  { 'metadata.log.max.snapshot.interval.ms': '10000' },
+);
 
 function clientOf({ cluster }: Stage): Client {
   return new Client(cluster.client('shop'), { bootstrapServers: cluster.bootstrapServers });
