@@ -69,16 +69,16 @@ export const subjects: Readonly<Record<string, string>> = {
 
 /** The longest first, because several run in parallel. */
 export const suites: readonly Suite[] = [
+  connectDatabases,
+  packages,
   kubernetes,
   apacheTests,
   image,
+  webConsole,
   security,
   adminTools,
   mixedCluster,
   streams,
-  packages,
-  connectDatabases,
-  webConsole,
   client,
   mixedRecovery,
   dataDirectory,
