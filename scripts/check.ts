@@ -8,10 +8,8 @@ import { checkLayers } from './check-layers.ts';
 import { checkLinks } from './check-links.ts';
 import { checkShape } from './check-shape.ts';
 import { staleDocs } from './docs.ts';
-import { run, step } from './run.ts';
+import { goEnvironment as env, run, step } from './run.ts';
 
-/** The compiler and the linter are Go programs, which by default collect garbage far more often than they need to. */
-const env = { GOGC: '400', GOMEMLIMIT: '2GiB' };
 /** Each checker of the compiler repeats much of the others' work, so it gets only the cores that the linter leaves. */
 const CHECKERS = Math.min(4, Math.ceil(availableParallelism() / 2));
 

@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { compileCache, run } from './run.ts';
+import { run, testEnvironment } from './run.ts';
 
 interface Proof {
   readonly name: string;
@@ -114,7 +114,7 @@ async function runProofs(proofs: readonly Proof[]): Promise<number> {
     const logFile = join(folder, `${name}.log`);
     console.log(`[${index + 1}/${proofs.length}] ${name}: node ${args.join(' ')} > ${logFile}`);
     const startMs = performance.now();
-    const code = await run('node', args, { env: { ...compileCache, ...env }, logFile });
+    const code = await run('node', args, { env: { ...testEnvironment, ...env }, logFile });
     const seconds = ((performance.now() - startMs) / 1000).toFixed(0);
     const output = readFileSync(logFile, 'utf8').trimEnd();
     const { type, missing } = outcomeOf(code, output);

@@ -1,12 +1,18 @@
 /** Runs commands to their end; each answers with its exit code. */
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
+import { constants, setPriority } from 'node:os';
 import { delimiter, join } from 'node:path';
 
 export const root: string = join(import.meta.dirname, '..');
 
-/** What Node has made of sources, for all that is started from here: half of the time of a short run. */
-export const compileCache: Readonly<Record<string, string>> = {
+/** The compiler and the linter are Go programs, which by default collect garbage far more often than they need to. */
+export const goEnvironment: Readonly<Record<string, string>> = { GOGC: '400', GOMEMLIMIT: '2GiB' };
+
+/** For tests, and all that they start. */
+export const testEnvironment: Readonly<Record<string, string>> = {
+  ...goEnvironment,
+  // What Node has made of sources: half of the time of a short run.
   NODE_COMPILE_CACHE: join(root, 'node_modules/.cache/compiled'),
 };
 
@@ -18,6 +24,8 @@ export interface RunOptions {
   readonly onFailure?: (output: Buffer) => void;
   /** Its output goes to this file instead. */
   readonly logFile?: string;
+  /** It gets the processor time that others leave. */
+  readonly hasLowPriority?: boolean;
 }
 
 export function run(
@@ -28,6 +36,7 @@ export function run(
     quiet = false,
     onFailure = (output) => process.stderr.write(output),
     logFile,
+    hasLowPriority = false,
   }: RunOptions = {},
 ): Promise<number> {
   const log = logFile === undefined ? undefined : openSync(logFile, 'w');
@@ -42,6 +51,8 @@ export function run(
     },
   });
   if (log !== undefined) closeSync(log);
+  if (hasLowPriority && child.pid !== undefined)
+    setPriority(child.pid, constants.priority.PRIORITY_LOW);
   const said: Buffer[] = [];
   for (const stream of [child.stdout, child.stderr]) stream?.on('data', (part) => said.push(part));
   return new Promise((resolve) => {
@@ -69,8 +80,24 @@ export async function step(name: string, work: () => Promise<number>): Promise<b
 /** Runs Node once for each list of arguments, all at the same time. */
 export async function runTogether(runs: readonly (readonly string[])[]): Promise<number> {
   return Math.max(
-    ...(await Promise.all(runs.map((args) => run('node', args, { env: compileCache })))),
+    ...(await Promise.all(runs.map((args) => run('node', args, { env: testEnvironment })))),
   );
+}
+
+/**
+ * Like `runTogether`, but with low priority, for work that has no time limit. The returned function
+ * waits for the end, and prints the output of failures only then, where nothing buries it.
+ */
+export function startInIdleTime(runs: readonly (readonly string[])[]): () => Promise<number> {
+  const failures: Buffer[] = [];
+  const onFailure = (output: Buffer): void => void failures.push(output);
+  const options = { env: testEnvironment, quiet: true, hasLowPriority: true, onFailure };
+  const running = Promise.all(runs.map((args) => run('node', args, options)));
+  return async () => {
+    const codes = await running;
+    for (const output of failures) process.stderr.write(output);
+    return Math.max(...codes);
+  };
 }
 
 /** Prints how many steps have passed, and sets the exit code. */

@@ -19,24 +19,48 @@ test('fails once', () => {
 });
 `;
 
-test('a test that fails once fails the run, although it would pass the next time', () => {
-  // The runner looks for tests beside its own folder, so a copy finds only this one.
-  using copy = mkdtempDisposableSync(join(tmpdir(), 'unit-'));
+/** The runner looks for tests beside its own folder, so a copy finds only the one with this text. */
+function runnerOf(text: string) {
+  const copy = mkdtempDisposableSync(join(tmpdir(), 'unit-'));
   const filter = (path: string) => !path.endsWith('.test.ts');
   cpSync(join(root, 'scripts'), join(copy.path, 'scripts'), { recursive: true, filter });
   symlinkSync(join(root, 'node_modules'), join(copy.path, 'node_modules'));
   writeFileSync(join(copy.path, 'package.json'), '{"type":"module"}');
-  writeFileSync(join(copy.path, 'scripts/flaky.test.ts'), failsOnce);
+  writeFileSync(join(copy.path, 'scripts/only.test.ts'), text);
   // With this variable, Node would take the runner for a part of this run.
   const { NODE_TEST_CONTEXT: _, ...env } = process.env;
-  const runUnit = () =>
-    spawnSync(process.execPath, ['scripts/unit.ts'], { cwd: copy.path, env, encoding: 'utf8' });
+  const options = { cwd: copy.path, env, encoding: 'utf8' } as const;
+  return {
+    run: () => spawnSync(process.execPath, ['scripts/unit.ts'], options),
+    [Symbol.dispose]: () => copy.remove(),
+  };
+}
 
-  const first = runUnit();
+test('a test that fails once fails the run, although it would pass the next time', () => {
+  using runner = runnerOf(failsOnce);
+  const first = runner.run();
   assert.match(first.stderr, /the first attempt/);
   assert.equal(first.status, 1);
-  assert.equal(runUnit().status, 0);
+  assert.equal(runner.run().status, 0);
 });
+
+const failures: Readonly<Record<string, string>> = {
+  'an error while a file loads': 'fail();',
+  'a rejection that nothing handles':
+    "test('t', async () => { await 0; void Promise.try(fail); });",
+  'an exception in a timer':
+    "test('t', async () => { await 0; await new Promise(() => setInterval(fail)); });",
+  'a failed hook of a suite': "test.suite('s', () => { test.after(fail); test('t', () => {}); });",
+};
+for (const [name, code] of Object.entries(failures)) {
+  test(`${name} fails the run, and is printed`, () => {
+    const fail = "function fail() { throw new Error('the reason'); }";
+    using runner = runnerOf(`import test from 'node:test';\n${fail}\n${code}`);
+    const { status, stderr } = runner.run();
+    assert.match(stderr, /the reason/);
+    assert.equal(status, 1);
+  });
+}
 
 test('each pattern of slow tests still names a file', () => {
   const files = testFiles();

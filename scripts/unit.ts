@@ -7,15 +7,15 @@
  */
 import { globSync } from 'node:fs';
 import { seed } from './property-seed.ts';
-import { compileCache, root, run } from './run.ts';
+import { root, run, testEnvironment } from './run.ts';
 import { isSlow } from './slow-tests.ts';
 
 /** An S3 connector without keys would otherwise ask the machine's metadata service for some. */
-const env = { ...compileCache, AWS_EC2_METADATA_DISABLED: 'true' };
+const env = { ...testEnvironment, AWS_EC2_METADATA_DISABLED: 'true' };
 
 /** More than two cores need, since the longest runs mostly wait. */
 const PROCESSES_AT_ONCE = 4;
-/** The longest runs, which start first and in this order. A file here has a process of its own. */
+/** The longest runs, which start first and in this order. A file or folder here has a process of its own. */
 const longest: readonly string[] = [
   'packages/cli/src/one-node-to-three.test.ts',
   'packages/cli/src/live-changes.test.ts',
@@ -23,6 +23,8 @@ const longest: readonly string[] = [
   'examples',
   'packages/cli/src/tutorial.test.ts',
   'packages/cli',
+  'packages/cli/src/commands',
+  'packages/cli/src/backup',
   'sim',
   'packages/client',
   'packages/broker',
@@ -33,7 +35,6 @@ const longest: readonly string[] = [
   'packages/cli/src/apply/access.test.ts',
   'packages/cli/src/apply/reading/files.test.ts',
 ];
-const runner = ['--test', '--test-reporter=dot', '--import=./scripts/property-seed.ts'];
 
 interface Choice {
   /** Parts of paths. */
@@ -65,7 +66,7 @@ export async function unit({ patterns = [''], speed = 'any' }: Choice): Promise<
     // All take from the same list.
     for (const [name, own] of left) {
       const startMs = performance.now();
-      const args = [...runner, '--test-isolation=none', ...own];
+      const args = ['scripts/unit-process.ts', ...own];
       const onFailure = (output: Buffer): void => void failed.set(name, output);
       const code = await run('node', args, { env, quiet: true, onFailure });
       const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
@@ -84,10 +85,11 @@ function rankOf(name: string): number {
   return longest.includes(name) ? longest.indexOf(name) : longest.length;
 }
 
-/** `packages/log`, `sim`, or the file itself. */
+/** `packages/log`, `sim`, or a file or folder that has a process of its own. */
 function runOf(file: string): string {
-  if (longest.includes(file)) return file;
   const [first = '', second = ''] = file.split('/');
+  const own = longest.find((path) => path.includes('/src/') && `${file}/`.startsWith(`${path}/`));
+  if (own !== undefined) return own;
   return first === 'packages' ? `${first}/${second}` : first;
 }
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtempDisposableSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, suite, test } from 'node:test';
+import { after, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { startBroker } from '@odradek/broker';
 import { startWorker } from '@odradek/connect/worker';
@@ -78,9 +78,8 @@ test('try shows where a record of a sink fails, and apply changes nothing if a f
   assert.doesNotMatch(await outputOf('connect list'), /sink/);
 });
 
-suite('the tests of new projects', async () => {
-  for (const [name, ...words] of [['a-source'], ['a-sink', '--sink']]) {
-    await run(`connect new ${name}`, { words });
-    await import(join(folder.path, name!, 'connector.test.ts'));
-  }
-});
+// The tests of new projects.
+for (const [name, ...words] of [['a-source'], ['a-sink', '--sink']]) {
+  await run(`connect new ${name}`, { words });
+  await import(join(folder.path, name!, 'connector.test.ts'));
+}
