@@ -23,6 +23,8 @@ const longest: readonly string[] = [
   'examples',
   'packages/cli/src/tutorial.test.ts',
   'packages/cli',
+  // It starts the profiler, which blocks a process with much compiled code for seconds.
+  'packages/cli/src/commands/doctor.test.ts',
   'packages/cli/src/commands',
   'packages/cli/src/backup',
   'sim',

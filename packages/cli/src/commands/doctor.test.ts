@@ -69,11 +69,11 @@ test('a debug bundle has a profile, and no secrets', async (t) => {
     'metrics.otlp.endpoint': 'http://ann:hush@localhost/v1/metrics?key=hush',
   };
   await using broker = await startBroker({ settings });
-  await run(
+  const { error } = await run(
     `debug bundle ${folder} --seconds 0.1 --node ${broker.metricsUrl} --bootstrap-server ${broker.bootstrapServers}`,
   );
   const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
-  assert.equal(readdirSync(folder).length, 6);
+  assert.equal(readdirSync(folder).length, 6, error);
   assert.ok(JSON.parse(read('node.cpuprofile')).samples.length > 0);
   assert.match(read('process.json'), /eventLoopDelayMs[^]*slowRequests/);
   assert.doesNotMatch(readdirSync(folder).map(read).join(), /hush/);
