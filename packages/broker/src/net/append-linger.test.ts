@@ -112,6 +112,17 @@ test('a producer that awaits each response is noticed if it joins later', () => 
   assert.ok(share >= 0.8, `${share}`);
 });
 
+test('bursts of producers that await each response keep their rate', () => {
+  for (const pauseMs of [30, 150, 400, 1000]) {
+    const bursts = [0, 1, 2, 3].flatMap((index) => {
+      const fromMs = index * (550 + pauseMs);
+      return several(8, { pauseMs: 0.05, responseMs: 1, fromMs, untilMs: fromMs + 550 });
+    });
+    const share = run(bursts, LINGER_MS).requests / run(bursts, 0).requests;
+    assert.ok(share >= 0.88, `${share} with pauses of ${pauseMs} ms`);
+  }
+});
+
 test('lingering resumes after producers that it slowed down have gone', () => {
   const slowed = several(4, { pauseMs: 0.05, responseMs: 0.5, untilMs: 8000 });
   const before = run(slowed, LINGER_MS);

@@ -19,6 +19,8 @@ type Phase =
     };
 
 const MEASURING_MS = 200;
+/** After a pause of so many lingers, the measurement begins again: its rate would be too low. */
+const PAUSE_LINGERS = 5;
 /** Then the rate is measured again, since other producers may have come. */
 const LINGERING_MS = 5000;
 const RATE_KEPT = 0.9;
@@ -80,6 +82,8 @@ export class AppendLinger {
       phase.credit = Math.min(left, Math.max(credit, recordsPerMs * CREDIT_MS_MAX));
       this.#records = 0;
       if (left < 0 || elapsedMs >= LINGERING_MS) this.#endLingering(nowMs, elapsedMs);
+    } else if (nowMs - this.#writtenMs > PAUSE_LINGERS * this.#lingerMs()) {
+      this.#enter({ type: 'measuring', sinceMs: nowMs });
     } else if (elapsedMs >= MEASURING_MS) {
       this.#endMeasuring(nowMs, elapsedMs);
     }
