@@ -21,7 +21,7 @@ async function write(stage: Stage, producer: Asker, partition: number): Promise<
 async function fetchesPerRequest(stage: Stage): Promise<number> {
   const { cluster, site } = stage;
   await createTopic(site.connect(), { name: 't', partitionCount: PARTITIONS, replicas: ALL });
-  await site.sleep(2000);
+  await site.until('all followers fetch', () => (areFollowed(stage) ? undefined : 'not yet'));
   const producers = Array.from(
     { length: PRODUCERS },
     (_, index) => new Asker(cluster.client(`producer-${index}`), cluster.bootstrap[0]!),
@@ -38,6 +38,14 @@ async function fetchesPerRequest(stage: Stage): Promise<number> {
   await send(REQUESTS);
   await Promise.all(writes);
   return (followerFetches(stage) - before) / REQUESTS;
+}
+
+function areFollowed({ cluster }: Stage): boolean {
+  const { replicas } = cluster.node(1).insides!;
+  return Array.from({ length: PARTITIONS }).every((_, partition) => {
+    const leader = replicas.byName('t', partition)?.leadership?.leader;
+    return leader?.followers.every(({ endOffset }) => endOffset >= 0) === true;
+  });
 }
 
 function followerFetches({ cluster }: Stage): number {
