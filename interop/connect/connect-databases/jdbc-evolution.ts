@@ -62,6 +62,18 @@ export const evolutionChecks: Checks<SqlServer> = {
     assert.deepEqual([...sink.problems], []);
   },
 
+  async 'older records do not make the nulls of a dropped column a problem'(server) {
+    await using sink = await openSink({ ...jdbcOf(server, 'sink'), topics: 'retired' });
+    // In one batch, because the first search for nulls follows that at once.
+    await sink.write([
+      recordOf('retired', [int32, 1], { n: [int32, 1], gone: [int32, 1] }, 1),
+      recordOf('retired', [int32, 2], { n: [int32, 2] }, 3),
+      recordOf('retired', [int32, 3], { n: [int32, 3], gone: [int32, 3] }, 2),
+    ]);
+    assert.deepEqual(await server.sql('SELECT id FROM retired WHERE gone IS NULL'), [['2']]);
+    assert.deepEqual([...sink.problems], []);
+  },
+
   async "a table without the sink's comment, as earlier releases created it, waits until it gets that"(
     server,
   ) {

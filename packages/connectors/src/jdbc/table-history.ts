@@ -85,6 +85,11 @@ export class TableHistory {
     return (this.#filledBy(shape, records).get(name) ?? Infinity) < timeOf(records);
   }
 
+  /** Only the newest records tell which columns the source has now. */
+  areNewest(shape: RowShape, records: Records): boolean {
+    return Math.max(...this.#filledBy(shape, records).values()) <= timeOf(records);
+  }
+
   noteFilled(shape: RowShape, records: Records, placed: readonly Placed[]): void {
     const filled = this.#filledBy(shape, records);
     for (const { column } of placed)

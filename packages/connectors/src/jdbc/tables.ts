@@ -76,7 +76,8 @@ export class Tables {
     if (hasWholeRows(shape, records)) {
       this.#history.noteFilled(shape, records, layout.placed);
       if (!follows) this.#history.noteUnfilled(shape, records, layout.unfilled);
-      olderRows.watch(shape, layout.placed, follows ? shape.others : added);
+      if (added.length > 0 || this.#history.areNewest(shape, records))
+        olderRows.watch(shape, layout.placed, follows ? shape.others : added);
     }
     olderRows.noteWrite(shape);
     if (shape.mode === 'upsert') await this.#checkKeys(shape, layout.placed);
