@@ -7,7 +7,7 @@
  */
 
 import { lz4 } from '../native.ts';
-import { appendLz4 } from './blocks.ts';
+import { appendLz4, LZ4_WINDOW_BYTES } from './blocks.ts';
 import { malformed, tooLarge } from './error.ts';
 import { compressLz4Block } from './lz4-high.ts';
 import { output } from './output.ts';
@@ -26,8 +26,6 @@ const DICTIONARY_BIT = 0x01;
 const STORED_BIT = 0x8000_0000;
 const BLOCK_SIZE_64K = 4;
 const BLOCK_SIZE = 64 * 1024;
-/** How far back a block may refer when blocks are linked. */
-const WINDOW_SIZE = 64 * 1024;
 /** The library wants the content's size, little-endian, before each block. */
 const LIBRARY_PREFIX_SIZE = 4;
 /** A byte of a length adds at most 255; the rest covers what a token says by itself. */
@@ -166,7 +164,7 @@ function compressBlock(content: Uint8Array, level: number): Buffer {
 function appendBlock(block: Buffer, { blockSizeMax, isIndependent }: FrameHeader): void {
   const most = Math.min(blockSizeMax, block.length * EXPANSION_MAX + TOKEN_YIELD_MAX);
   const room = Math.min(most, output.bytesMax - output.size);
-  const windowStart = isIndependent ? output.size : Math.max(0, output.size - WINDOW_SIZE);
+  const windowStart = isIndependent ? output.size : Math.max(0, output.size - LZ4_WINDOW_BYTES);
   if (appendLz4(block, room, windowStart)) return;
   const library = lz4();
   if (library === undefined) {
