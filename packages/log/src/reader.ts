@@ -107,9 +107,12 @@ export class LogReader {
     return nothing(ErrorCode.NONE, options);
   }
 
-  recentBytes({ segment, position, size, isTrusted }: LocatedRecords): Buffer | undefined {
+  recentBytes(
+    { segment, position, size, isTrusted }: LocatedRecords,
+    memory?: (size: number) => Buffer,
+  ): Buffer | undefined {
     return isTrusted && segment !== undefined
-      ? this.#recent.read(segment, position, size)
+      ? this.#recent.read(segment, position, size, memory)
       : undefined;
   }
 

@@ -39,8 +39,13 @@ export class RecentWrites {
     for (const chunk of chunks) copyIn(chunk);
   }
 
-  /** A new buffer with these bytes of the file; undefined unless all of them are here. */
-  read(target: WriteTarget, position: number, size: number): Buffer | undefined {
+  /** A buffer from `memory` with these bytes of the file; undefined unless all of them are here. */
+  read(
+    target: WriteTarget,
+    position: number,
+    size: number,
+    memory: (size: number) => Buffer = Buffer.allocUnsafe,
+  ): Buffer | undefined {
     if (size > READ_BYTES_MAX || position + size !== target.writtenSize) return undefined;
     this.#writesLeft = WRITES_MAX;
     if (target !== this.#target || position + size !== this.#endPosition) return undefined;
@@ -48,7 +53,7 @@ export class RecentWrites {
     let index = positions.length - 1;
     while (index >= 0 && (positions[index] ?? 0) > position) index -= 1;
     if (index < 0 || ringEnd - (this.#ringStarts[index] ?? 0) > RING_BYTES) return undefined;
-    const bytes = Buffer.allocUnsafe(size);
+    const bytes = memory(size);
     for (let done = 0; done < size; index += 1) {
       const skipped = position + done - (positions[index] ?? 0);
       const end = (positions[index + 1] ?? this.#endPosition) - position;

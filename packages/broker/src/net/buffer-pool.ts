@@ -32,6 +32,10 @@ export class BufferPool {
     return kept.subarray(0, size);
   }
 
+  /** Like `take`, but a buffer that is not `isPooled` may share its memory, and must not be given back. */
+  readonly memory = (size: number): Buffer =>
+    isPooled(size) ? this.take(size) : Buffer.allocUnsafe(size);
+
   /** Returns a buffer that `take` gave, or a view that begins where it began. */
   give(buffer: Buffer): void {
     const bytes = buffer.buffer.byteLength;

@@ -5,7 +5,7 @@
 import type { FrameMemory } from '@odradek/client/connection';
 import type { DiskError, World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
-import { type BufferPool, isPooled } from '../net/buffer-pool.ts';
+import type { BufferPool } from '../net/buffer-pool.ts';
 import { Fetcher, type LeaderChannel } from './fetcher.ts';
 import type { LostLeaders } from './lost-leaders.ts';
 import type { Replica } from './replica.ts';
@@ -80,9 +80,7 @@ export class Fetchers {
 
   #make(leaderId: number, number: number): Fetcher {
     const { config, metadata, peers, pool, lostLeaders, counts, failed } = this.#parts;
-    const memory = (size: number): Buffer =>
-      isPooled(size) ? pool.take(size) : Buffer.allocUnsafe(size);
-    const channel = peers.broker(leaderId, `replication-${number}`, memory);
+    const channel = peers.broker(leaderId, `replication-${number}`, pool.memory);
     const from = { metadata, channel, quota: this.#quota, pool, counts };
     const reached = (isReached: boolean): void => {
       if (isReached) lostLeaders.remove(leaderId);

@@ -9,7 +9,7 @@
 import type { AbortedTransaction, LocatedRecords, ReadOptions } from '@odradek/log';
 import { errorCode } from '@odradek/wire/errors';
 import type { LentRange } from '@odradek/world';
-import type { BufferPool } from '../net/buffer-pool.ts';
+import { type BufferPool, isPooled } from '../net/buffer-pool.ts';
 import { unreachable } from './remote-records.ts';
 import type { Replica } from './replica.ts';
 
@@ -121,17 +121,29 @@ function readLocated(
     return { errorCode: located.errorCode, records: nothing, buffer: undefined };
   }
   if (located.size === 0) return empty;
-  const recent = replica.log.recentBytes(located);
-  const whole = recent === undefined ? 0 : replica.log.trim(located, recent, recent.length);
-  if (recent !== undefined && whole > 0) {
-    const records = whole === recent.length ? recent : recent.subarray(0, whole);
-    return { errorCode: 0, records, buffer: undefined };
-  }
+  const recent = readRecent(replica, located, pool);
+  if (recent !== undefined) return recent;
   // A follower that keeps up reads what was written a moment ago, which the operating system still
   // has in memory: to read that takes less time than the thread pool needs to begin.
   const keepsUp = options.isFollower === true && located.size < located.bytesMax;
   const isInMemory = keepsUp && located.size <= inMemoryBytesMax;
   return readAt(replica, located, { size: located.size, isInMemory }, pool);
+}
+
+/** Memory outside V8's heap causes full collections if it is not reused, so it comes from the pool. */
+function readRecent(
+  { log }: Replica,
+  located: LocatedRecords,
+  pool: BufferPool,
+): RecordsRead | undefined {
+  const bytes = log.recentBytes(located, pool.memory);
+  if (bytes === undefined) return undefined;
+  const buffer = isPooled(bytes.length) ? bytes : undefined;
+  const whole = log.trim(located, bytes, bytes.length);
+  if (whole === bytes.length) return { errorCode: 0, records: bytes, buffer };
+  if (whole > 0) return { errorCode: 0, records: bytes.subarray(0, whole), buffer };
+  if (buffer !== undefined) pool.give(buffer);
+  return undefined;
 }
 
 function lendLocated({ log }: Replica, located: LocatedRecords): LentRange | undefined {

@@ -268,8 +268,8 @@ export class Log {
   }
 
   /** The located bytes, if they were written a moment ago and are still in memory. To be trimmed. */
-  recentBytes(located: LocatedRecords): Buffer | undefined {
-    return this.#reader.recentBytes(located);
+  recentBytes(located: LocatedRecords, memory?: (size: number) => Buffer): Buffer | undefined {
+    return this.#reader.recentBytes(located, memory);
   }
 
   /**
