@@ -17,8 +17,8 @@ async function write(stage: Stage, producer: Asker, partition: number): Promise<
   await produceBytes(producer, { topic: 't', partition }, batch.build());
 }
 
-/** Sends a request each millisecond, without waiting for the responses. */
-async function fetchesPerRequest(stage: Stage): Promise<number> {
+/** Sends a request each millisecond, without waiting for the responses. Fetches are for one request. */
+async function load(stage: Stage): Promise<{ fetches: number; lingering: number }> {
   const { cluster, site } = stage;
   await createTopic(site.connect(), { name: 't', partitionCount: PARTITIONS, replicas: ALL });
   await site.until('all followers fetch', () => (areFollowed(stage) ? undefined : 'not yet'));
@@ -36,8 +36,9 @@ async function fetchesPerRequest(stage: Stage): Promise<number> {
   await send(WARM_UP_REQUESTS);
   const before = followerFetches(stage);
   await send(REQUESTS);
+  const lingering = metric(stage, /^odradek_append_lingering (\d+)/m);
   await Promise.all(writes);
-  return (followerFetches(stage) - before) / REQUESTS;
+  return { fetches: (followerFetches(stage) - before) / REQUESTS, lingering };
 }
 
 function areFollowed({ cluster }: Stage): boolean {
@@ -48,15 +49,17 @@ function areFollowed({ cluster }: Stage): boolean {
   });
 }
 
-function followerFetches({ cluster }: Stage): number {
-  const text = [...cluster.node(1).insides!.metrics.text()].join('');
-  return Number(
-    /requestmetrics_totaltimems_count\{request="FetchFollower"\} (\d+)/.exec(text)?.[1],
-  );
+function followerFetches(stage: Stage): number {
+  return metric(stage, /requestmetrics_totaltimems_count\{request="FetchFollower"\} (\d+)/);
+}
+
+function metric({ cluster }: Stage, line: RegExp): number {
+  return Number(line.exec([...cluster.node(1).insides!.metrics.text()].join(''))?.[1]);
 }
 
 scenario('a thousand requests a second cost two followers few fetches', 1, async (stage) => {
-  const fetches = await fetchesPerRequest(stage);
+  const { fetches, lingering } = await load(stage);
+  assert.equal(lingering, 1);
   assert.ok(fetches <= 0.6, `${fetches} fetches for each request`);
 });
 
@@ -64,7 +67,8 @@ scenario(
   'with log.append.linger.ms=0, each request is replicated at once',
   1,
   async (stage) => {
-    const fetches = await fetchesPerRequest(stage);
+    const { fetches, lingering } = await load(stage);
+    assert.equal(lingering, 0);
     assert.ok(fetches >= 1.2, `${fetches} fetches for each request`);
   },
   { 'log.append.linger.ms': '0' },

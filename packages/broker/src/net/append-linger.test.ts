@@ -21,6 +21,7 @@ interface Outcome {
   requests: number;
   writes: number;
   longestWaitMs: number;
+  lastWaitMs: number;
 }
 
 function run(producers: readonly Producer[], lingerMs: number): Outcome {
@@ -29,7 +30,7 @@ function run(producers: readonly Producer[], lingerMs: number): Outcome {
   const nextAfter = ({ pauseMs, untilMs = RUN_MS }: Producer, ms: number): number =>
     ms < untilMs ? ms - pauseMs * Math.log(1 - random.fraction()) : Infinity;
   const dueMs = producers.map((producer) => nextAfter(producer, producer.fromMs ?? 0));
-  const outcome = { requests: 0, writes: 0, longestWaitMs: 0 };
+  const outcome = { requests: 0, writes: 0, longestWaitMs: 0, lastWaitMs: 0 };
   let waiting: number[] = [];
   let writeMs = Infinity;
   for (;;) {
@@ -53,8 +54,9 @@ function run(producers: readonly Producer[], lingerMs: number): Outcome {
     outcome.requests++;
     dueMs[index] = producer.responseMs === undefined ? nextAfter(producer, nowMs) : Infinity;
     if (waiting.push(index) > 1) continue;
-    writeMs = nowMs + Math.max(0, linger.delayMs(nowMs));
-    outcome.longestWaitMs = Math.max(outcome.longestWaitMs, writeMs - nowMs);
+    writeMs = nowMs + (linger.isLingering(nowMs) ? linger.delayMs(nowMs) : 0);
+    outcome.lastWaitMs = writeMs - nowMs;
+    outcome.longestWaitMs = Math.max(outcome.longestWaitMs, outcome.lastWaitMs);
   }
 }
 
@@ -86,6 +88,19 @@ for (const [name, producers] of Object.entries(neverWaiting)) {
   test(`nothing waits with ${name}`, () =>
     assert.equal(run(producers, LINGER_MS).longestWaitMs, 0));
 }
+
+test('nodes write at the same moments, whenever their records arrive', () => {
+  const linger = new AppendLinger(() => LINGER_MS);
+  const writesMs = [1000, 1001, 1004, 1005].map((ms) => ms + linger.delayMs(ms));
+  assert.deepEqual(writesMs, [1005, 1005, 1005, 1010]);
+});
+
+test('a lone record after a load does not wait', () => {
+  const load = several(4, { pauseMs: 2, untilMs: 1000 });
+  const outcome = run([...load, { pauseMs: 1, fromMs: 1100, untilMs: 1100.001 }], LINGER_MS);
+  assert.ok(outcome.longestWaitMs > 0);
+  assert.equal(outcome.lastWaitMs, 0);
+});
 
 test('nothing waits with a linger of 0', () => {
   assert.equal(run(several(4, { pauseMs: 2 }), 0).longestWaitMs, 0);

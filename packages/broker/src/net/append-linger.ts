@@ -19,7 +19,7 @@ type Phase =
     };
 
 const MEASURING_MS = 200;
-/** After a pause of so many lingers, the measurement begins again: its rate would be too low. */
+/** After a pause of so many lingers, a record does not wait, and a measurement begins again. */
 const PAUSE_LINGERS = 5;
 /** Then the rate is measured again, since other producers may have come. */
 const LINGERING_MS = 5000;
@@ -50,7 +50,7 @@ export class AppendLinger {
   #alternations = 0;
   #connectionId = '';
 
-  /** `lingerMs` is the least time between two writes while lingering; 0 for never. */
+  /** `lingerMs` is the time between two writes while lingering; 0 for never. */
   constructor(lingerMs: () => number) {
     this.#lingerMs = lingerMs;
   }
@@ -68,12 +68,21 @@ export class AppendLinger {
     this.#bytes += bytes;
   }
 
-  /** How long the next write waits; not at all if this is 0 or less. */
-  delayMs(nowMs: number): number {
-    return this.#phase.type === 'lingering' ? this.#writtenMs + this.#lingerMs() - nowMs : 0;
+  /** Whether a record that arrives now would wait. */
+  isLingering(nowMs: number): boolean {
+    return this.#phase.type === 'lingering' && !this.#hasPaused(nowMs);
+  }
+
+  /**
+   * How long the next write waits: until the time of day is a multiple of the linger. Nodes whose clocks
+   * agree then write together, and one wake-up serves the exchanges with all peers.
+   */
+  delayMs(timeOfDayMs: number): number {
+    return this.#lingerMs() - (timeOfDayMs % this.#lingerMs());
   }
 
   written(nowMs: number): void {
+    if (this.#lingerMs() === 0) return;
     const phase = this.#phase;
     const elapsedMs = nowMs - phase.sinceMs;
     if (phase.type === 'lingering') {
@@ -82,12 +91,16 @@ export class AppendLinger {
       phase.credit = Math.min(left, Math.max(credit, recordsPerMs * CREDIT_MS_MAX));
       this.#records = 0;
       if (left < 0 || elapsedMs >= LINGERING_MS) this.#endLingering(nowMs, elapsedMs);
-    } else if (nowMs - this.#writtenMs > PAUSE_LINGERS * this.#lingerMs()) {
+    } else if (this.#hasPaused(nowMs)) {
       this.#enter({ type: 'measuring', sinceMs: nowMs });
     } else if (elapsedMs >= MEASURING_MS) {
       this.#endMeasuring(nowMs, elapsedMs);
     }
     this.#writtenMs = nowMs;
+  }
+
+  #hasPaused(nowMs: number): boolean {
+    return nowMs - this.#writtenMs >= PAUSE_LINGERS * this.#lingerMs();
   }
 
   #endMeasuring(nowMs: number, elapsedMs: number): void {

@@ -81,9 +81,9 @@ export class Turn {
 
   #flushOrLinger(): void {
     const nowMs = this.#clock.monotonicMs();
-    const delayMs = this.linger.delayMs(nowMs);
-    if (delayMs > 0) this.#lingering = this.#clock.after(delayMs, this.#afterLinger);
-    else this.#flushProducedLogs(nowMs);
+    if (!this.linger.isLingering(nowMs)) return this.#flushProducedLogs(nowMs);
+    const delayMs = this.linger.delayMs(this.#clock.nowMs());
+    this.#lingering = this.#clock.after(delayMs, this.#afterLinger);
   }
 
   readonly #afterLinger = (): void => {

@@ -75,6 +75,12 @@ export function* nodeMetrics(parts: NodeMetricParts): Generator<MetricFamily> {
   yield* listenerMetrics(listeners);
   if (processUsage !== undefined) yield* processMetrics(processUsage);
   yield {
+    name: 'odradek_append_lingering',
+    type: 'gauge',
+    help: '1 while produced records wait for others, for up to `log.append.linger.ms`.',
+    samples: () => [{ value: replicas.turn.linger.isLingering(world.clock.monotonicMs()) ? 1 : 0 }],
+  };
+  yield {
     name: 'kafka_server_kafkaserver_brokerstate',
     type: 'gauge',
     help: "Kafka's number for what the node does: 1 starting, 3 running.",
