@@ -36,6 +36,7 @@ import { daily } from './faults/daily/suite.ts';
 import { failover } from './faults/failover/suite.ts';
 import { largeReads } from './faults/large-reads/suite.ts';
 import { operations } from './faults/operations/suite.ts';
+import { rollingUpgrade } from './faults/rolling-upgrade/suite.ts';
 import { soak } from './faults/soak/suite.ts';
 import { compaction } from './formats/compaction/suite.ts';
 import { configs } from './formats/configs/suite.ts';
@@ -119,6 +120,7 @@ export const suites: readonly Suite[] = [
   kafkajsCompat,
   soak,
   churn,
+  rollingUpgrade,
   olderKafka,
   franzGoCluster,
 ];

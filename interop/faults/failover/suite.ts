@@ -5,29 +5,16 @@
  *
  * `--all` runs a hundred faults; `--seed` repeats a run.
  */
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type NodeCluster, startCluster } from '../../harness/brokers/cluster.ts';
-import {
-  assertWhole,
-  checkRecords,
-  type SteadyClient,
-  type SteadySender,
-  startSteady,
-  steadyCommand,
-} from '../../harness/brokers/steady.ts';
 import { randomOf } from '../../harness/programs/random.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
+import { startCheckedLoad } from '../checked-load.ts';
 import { CLIENTS, FaultyNetwork, type LinkFaults, type Party } from './faulty-network.ts';
 
-const TOPIC = 'survives';
-const PARTITIONS = 3;
-const senders: readonly SteadyClient[] = ['franz-go', 'java', 'odradek'];
 const FAULTS_SHORT = 6;
 const FAULTS_ALL = 100;
 const EVERY_MS = 10;
-/** The maximum time until all pending records are written. */
-const LAST_FAULT_SECONDS = 600;
 
 export const failover: Suite = {
   name: 'failover',
@@ -57,72 +44,14 @@ async function runFailover(score: Score, options: SuiteOptions): Promise<void> {
     kind: options.target,
     through: (id, port) => network.open(id, port),
   });
-  await nodes.createTopic(TOPIC, {
-    assignments: [
-      [1, 2, 3],
-      [2, 3, 1],
-      [3, 1, 2],
-    ],
-  });
-  await nodes.whenInSync(TOPIC);
-  const { running, files } = await startSenders(score, nodes);
+  const load = await startCheckedLoad(score, nodes, EVERY_MS);
   const scene = { nodes, network, random: randomOf(seed), isShort: !options.all };
   await score.check(`the cluster survives ${faultCount} faults`, () =>
     injectFaults(score, scene, faultCount),
   );
   network.heal();
   await nodes.start();
-  for (const { client, sender } of running) {
-    await score.check(`all records of ${client} are acknowledged`, async () => {
-      const { failed, failures } = await sender.stop();
-      if (failed > 0) throw new Error(`${failed} failed: ${failures.join()}`);
-    });
-  }
-  const reader = await steadyCommand('franz-go');
-  if (!reader.ok) return score.skip('failover: reading the records back', reader.missing);
-  await score.check('nothing is lost, repeated or out of order', async () => {
-    const check = await checkRecords(
-      { bootstrap: nodes.bootstrap, topic: TOPIC, partitions: PARTITIONS },
-      files,
-    );
-    score.say(`${check.read} records`);
-    assertWhole(check);
-  });
-}
-
-interface Running {
-  readonly client: SteadyClient;
-  readonly sender: SteadySender;
-}
-
-async function startSenders(
-  score: Score,
-  nodes: NodeCluster,
-): Promise<{ readonly running: readonly Running[]; readonly files: readonly string[] }> {
-  const running: Running[] = [];
-  const files: string[] = [];
-  for (const client of senders) {
-    const command = await steadyCommand(client);
-    if (!command.ok) {
-      score.skip(`failover with ${client}`, command.missing);
-      continue;
-    }
-    const acked = join(nodes.node(1).folder, `${client}.acked`);
-    files.push(acked);
-    const { bootstrap } = nodes;
-    const seconds = { secondsMax: LAST_FAULT_SECONDS * 4 };
-    const options = {
-      bootstrap,
-      topic: TOPIC,
-      partitions: PARTITIONS,
-      everyMs: EVERY_MS,
-      acked,
-      name: client,
-      ...seconds,
-    };
-    running.push({ client, sender: await startSteady(command.value, options) });
-  }
-  return { running, files };
+  await load.check();
 }
 
 /** Runs one fault after the other. */

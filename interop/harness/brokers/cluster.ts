@@ -24,6 +24,8 @@ export interface ClusterOptions {
   readonly javaFlags?: readonly string[];
   /** The jars of another release of Apache Kafka. */
   readonly classPath?: string | undefined;
+  /** The scripts of another release of Odradek. */
+  readonly scripts?: string;
   /** Opens a proxy port for a port of a node. */
   readonly through?: (nodeId: number, port: number) => Promise<number>;
 }
@@ -73,7 +75,8 @@ export async function formatCluster(options: ClusterOptions): Promise<NodeCluste
     );
     const { port = 0, controllerPort = 0 } = places[index] ?? {};
     const place = { port, controllerPort, dataDirectory, folder: nodeFolder, configuration };
-    return new BrokerNode(kind, { ...place, javaFlags, formatFlags, classPath: options.classPath });
+    const { classPath, scripts } = options;
+    return new BrokerNode(kind, { ...place, javaFlags, formatFlags, classPath, scripts });
   });
   await Promise.all(nodes.map((node) => node.format()));
   return new NodeCluster(kind, nodes, seen.map(({ port }) => `127.0.0.1:${port}`).join());

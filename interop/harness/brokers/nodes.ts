@@ -94,11 +94,12 @@ export class BrokerNode {
   readonly logFile: string;
   /** Further variables for our node, from its next start on. */
   environment: Readonly<Record<string, string>> = {};
+  /** The scripts of the release of Odradek that it runs, from its next start on. */
+  scripts: string;
   readonly #configuration: string;
   readonly #javaFlags: readonly string[];
   readonly #formatFlags: readonly string[];
   readonly #classPath: () => Promise<string>;
-  readonly #scripts: string;
   #child: ChildProcess | undefined;
 
   constructor(
@@ -123,7 +124,7 @@ export class BrokerNode {
     this.logFile = join(at.folder, 'server.log');
     this.#configuration = at.configuration;
     this.#javaFlags = at.javaFlags;
-    this.#scripts = at.scripts ?? scripts;
+    this.scripts = at.scripts ?? scripts;
     const { classPath } = at;
     this.#classPath = classPath === undefined ? apacheClassPath : async () => classPath;
     this.#formatFlags = at.formatFlags ?? ['--standalone', '-t', randomClusterId()];
@@ -146,7 +147,7 @@ export class BrokerNode {
       const { status, stderr } = await runJava('kafka.tools.StorageTool', args, { jars });
       if (status !== 0) throw new Error(`formatting ended with ${status}: ${stderr}`);
     } else {
-      await runOrThrow(join(this.#scripts, 'kafka-storage.sh'), args, { env: withOurNode() });
+      await runOrThrow(join(this.scripts, 'kafka-storage.sh'), args, { env: withOurNode() });
     }
   }
 
@@ -228,7 +229,7 @@ export class BrokerNode {
     readonly env: Readonly<Record<string, string>>;
   }> {
     if (this.kind === 'odradek') {
-      const command = join(this.#scripts, 'kafka-server-start.sh');
+      const command = join(this.scripts, 'kafka-server-start.sh');
       return {
         command,
         args: [this.#configuration],
