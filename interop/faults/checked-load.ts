@@ -28,7 +28,7 @@ interface Running {
   readonly acked: string;
 }
 
-export interface CheckedLoad {
+interface CheckedLoad {
   /** Stops the producers, and reads the records back. */
   check(): Promise<void>;
 }
