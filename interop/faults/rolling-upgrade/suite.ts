@@ -12,7 +12,7 @@ import type { Score, Suite } from '../../harness/suite.ts';
 import { ASSIGNMENTS, startCheckedLoad, TOPIC } from '../checked-load.ts';
 
 const LAST_RELEASE = 'a665bdf5';
-/** Often enough for records to linger. */
+/** About a thousand records a second for each node. */
 const EVERY_MS = 3;
 /** How long each mixture of releases serves the load. */
 const MIXED_MS = 2000;
