@@ -35,7 +35,7 @@ export function missingPaths(text: string, all: readonly string[]): string[] {
     /[*{]/.test(path)
       ? all.some((each) => matchesGlob(each, path))
       : all.some((each) => each === path || each.endsWith(`/${path}`));
-  return [...text.replaceAll(/^ *```.*?^ *```/gms, '').matchAll(/`([^`]+)`/g)]
+  return [...withoutCodeBlocks(text).matchAll(/`([^`]+)`/g)]
     .flatMap(([, code = '']) =>
       /^[\w-]+\/[\w./-]+\.tsx?$/.test(code) ? [code] : code.split(/\s+/).filter(startsAtRoot),
     )
@@ -44,10 +44,14 @@ export function missingPaths(text: string, all: readonly string[]): string[] {
 }
 
 function brokenLinks(file: string): string[] {
-  return [...textOf(file).matchAll(/\]\(([^)\s]+)\)/g)]
+  return [...withoutCodeBlocks(textOf(file)).matchAll(/\]\(([^)\s]+)\)/g)]
     .map(([, link = '']) => link)
     .filter((link) => !/^https?:/.test(link) && !leadsSomewhere(file, link))
     .map((link) => `${file}: ${link} leads nowhere`);
+}
+
+function withoutCodeBlocks(text: string): string {
+  return text.replaceAll(/^ *```.*?^ *```/gms, '');
 }
 
 function leadsSomewhere(file: string, link: string): boolean {

@@ -10,6 +10,7 @@ const input = {
   dispatch: join(root, 'packages/cli/src/dispatch.ts'),
   'connect-process': join(root, 'packages/server/src/connect/connect-process.ts'),
   'console-process': join(root, 'packages/console/src/process/console-process.ts'),
+  'kerberos-process': join(root, 'packages/world/src/node/kerberos/kerberos-process.ts'),
   'sandbox-thread': join(root, 'packages/console/src/messages/sandbox-thread.ts'),
   'compaction-thread': join(root, 'packages/log/src/compaction-thread/compaction-thread.ts'),
   'schema-thread': join(root, 'packages/schema-registry/src/work/schema-thread.ts'),

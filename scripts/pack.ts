@@ -125,7 +125,11 @@ async function compile(
     // Not all that has a name: what stands in for syntax that Node lacks comes from the compiler.
     external: (id) => libraries.some((name) => id === name || id.startsWith(`${name}/`)),
     transform: { target: SYNTAX },
-    plugins: [consoleFiles, { name: 'late names', renderChunk: (code) => withLateNames(code) }],
+    plugins: [
+      consoleFiles,
+      { name: 'late names', renderChunk: (code) => withLateNames(code) },
+      { name: 'optional packages', renderChunk: (code) => withOptional(code, peerDependencies) },
+    ],
   });
   // What the comments for users say is in the types.
   const comments = { legal: true, annotation: true, jsdoc: false };
@@ -161,6 +165,20 @@ function withLateNames(code: string): string {
       const name = `builtin${count++}`;
       return `import ${name} from "${module}";const {${names.replaceAll(' as ', ': ')}} = ${name};`;
     },
+  );
+}
+
+/**
+ * In CommonJS an `import()` becomes a `require` in a callback, outside of its `try`. A bundler would then
+ * fail on an optional package that is not installed.
+ */
+function withOptional(code: string, peers: Manifest['peerDependencies'] = {}): string {
+  return code.replaceAll(
+    /(Promise\.resolve\(\)\.then\(.*?)(require\("([^"]+)"\))/g,
+    (whole, before: string, call: string, name: string) =>
+      name in peers
+        ? `${before}(() => { try { return ${call}; } catch (error) { throw error; } })()`
+        : whole,
   );
 }
 

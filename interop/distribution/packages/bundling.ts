@@ -1,6 +1,6 @@
 /** Bundles applications of the client with esbuild, and runs them where no package is installed. */
 import assert from 'node:assert/strict';
-import { copyFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { startBroker } from '@odradek/broker';
 import { Client } from '@odradek/client';
@@ -17,6 +17,18 @@ export async function tryBundling(score: Score, application: string): Promise<vo
   const module = join(application, 'bundled.mjs');
   await score.check('a module, bundled as CommonJS', () => bundleAndRun(module, []));
   await score.check('a module, bundled as a module', () => bundleAndRun(module, ['--format=esm']));
+  await score.check('the reader of properties, bundled without its optional packages', async () => {
+    const entry = "'@odradek/client/properties'";
+    const programs = {
+      'properties.cjs': `console.log(typeof require(${entry}).clientSecurity);`,
+      'properties.mjs': `import { clientSecurity } from ${entry}; console.log(typeof clientSecurity);`,
+    };
+    for (const [file, text] of Object.entries(programs)) {
+      writeFileSync(join(application, file), text);
+      const program = await bundle(join(application, file), []);
+      assert.equal((await runOrThrow(process.execPath, [program])).stdout, 'function\n');
+    }
+  });
   await score.check('CommonJS, bundled', async () => {
     await using broker = await startBroker();
     const program = await bundle(join(application, 'round-trip.cjs'), []);

@@ -125,6 +125,7 @@ export class NodeParts {
       fetchText: options.fetchText ?? (() => Promise.reject(new Error('nothing can be fetched'))),
     });
     const secured = security.ofAll(config.static.endpoints);
+    await security.checkMechanisms();
     const authorizer = configuredAuthorizer(config.static, heard.report);
     const makeTier = await loadTier(config, options);
     const auditFile = openAuditFile(heard.disk, config.static, auditedApis);

@@ -14,6 +14,14 @@ export { DiskError } from './disk.ts';
 export { type DiskTrouble, ignoreDiskError, isShortage, troubleOf } from './disk-trouble.ts';
 export { subjectOf } from './distinguished-name.ts';
 export { AnswerError, type FetchText, type FormToSend } from './fetch.ts';
+export {
+  type Kerberos,
+  type KerberosClient,
+  type KerberosContext,
+  KerberosError,
+  type KerberosLogin,
+  type KerberosProblem,
+} from './kerberos.ts';
 export { Limiter } from './limiter.ts';
 export { Blocks } from './memory/blocks.ts';
 export { MemoryDisk, type MemoryDiskOptions } from './memory/disk.ts';

@@ -30,6 +30,8 @@ export interface ServerTls extends TlsOptions {
 export interface ClientTls extends TlsOptions {
   /** The name that the server's certificate must have; `undefined` lets it have any. */
   readonly serverName?: string | undefined;
+  /** The name that is sent as SNI; by default `serverName`, or else the host. */
+  readonly announcedName?: string | undefined;
   /** Whatever the server shows is good enough. */
   readonly acceptsAnyCertificate?: boolean | undefined;
 }

@@ -6,6 +6,7 @@
  */
 import type { Clock } from './clock.ts';
 import type { Disk } from './disk.ts';
+import type { Kerberos } from './kerberos.ts';
 import type { Mark } from './marks.ts';
 import type { Network } from './network.ts';
 import type { Pool } from './pool.ts';
@@ -19,6 +20,8 @@ export interface World {
   readonly random: Random;
   readonly pool: Pool;
   readonly report: Report;
+  /** Loads it on first use. The simulator has none. */
+  readonly kerberos?: () => Promise<Kerberos>;
   /** Counts a rare branch. Only the simulator has it. */
   readonly mark?: (name: Mark) => void;
 }

@@ -5,7 +5,7 @@
  * Spec: Kafka's `--override` flag; KIP-975 for variables (`KAFKA_` as in its container image).
  */
 
-import { loginFileIn, parseProperties, propertyValue } from '@odradek/world/text';
+import { javaPathIn, parseProperties, propertyValue } from '@odradek/world/text';
 import { brokerConfigs, dynamicQuotasConfigs } from './broker-configs/all.ts';
 import { ConfigError } from './config-error.ts';
 import {
@@ -45,8 +45,10 @@ export function gatherSettings(sources: SettingSources): Map<string, string> {
     );
   addAll(settings, fromEnvironment(environment));
   addAll(settings, fromSecretFiles(surroundings, settings));
-  const loginFile = loginFileIn(environment['KAFKA_OPTS']);
-  if (loginFile !== undefined) settings.set(LOGIN_FILE_NAME, loginFile);
+  for (const name of javaProperties) {
+    const path = javaPathIn(environment['KAFKA_OPTS'], name);
+    if (path !== undefined) settings.set(name, path);
+  }
   for (const override of sources.overrides ?? []) addAll(settings, readOverride(override));
   const resolved = resolveVariables(settings, surroundings);
   if (!isForBitnami(environment)) return resolved;
@@ -100,7 +102,8 @@ function settingName(variable: string): string {
     .replaceAll('..', '_');
 }
 
-const LOGIN_FILE_NAME = 'java.security.auth.login.config';
+/** Settings that Kafka takes from Java's command line. */
+const javaProperties = ['java.security.auth.login.config', 'java.security.krb5.conf'] as const;
 
 function readOverride(override: string): Map<string, string> {
   const equals = override.indexOf('=');

@@ -279,6 +279,11 @@ interface AuthorizerRules {
  */
 export function configuredAuthorizer(config: BrokerValues, report: Report): Authorizer | undefined {
   if (config.get('authorizer.class.name') === '') return undefined;
+  return new Authorizer(authorizerRules(config, report));
+}
+
+/** Throws `ConfigError`. */
+export function authorizerRules(config: BrokerValues, report: Report): Required<AuthorizerRules> {
   const superUsers = new Set<string>();
   for (const part of (config.texts.get('super.users') ?? '').split(';')) {
     const user = part.trim();
@@ -293,5 +298,5 @@ export function configuredAuthorizer(config: BrokerValues, report: Report): Auth
   const text = config.texts.get('allow.everyone.if.no.acl.found') ?? '';
   const allowsWithoutEntry = text.trim().toLowerCase() === 'true';
   const services = { guard: serviceGuard(config), report };
-  return new Authorizer({ superUsers, allowsWithoutEntry, services });
+  return { superUsers, allowsWithoutEntry, services };
 }

@@ -8,8 +8,10 @@
 import type { ValueOf } from '@odradek/world/settings';
 import type { BrokerConfigName, brokerConfigs } from '../config/broker-configs/all.ts';
 import type { BrokerValues } from '../config/broker-values.ts';
+import { ConfigError } from '../config/config-error.ts';
 import { listenerPrefix } from '../config/listeners.ts';
 import {
+  isKerberosLogin,
   type JaasEntry,
   loginOf,
   loginsIn,
@@ -75,6 +77,17 @@ export class ListenerSettings {
   /** The login for this mechanism. Throws `ConfigError`. */
   login(mechanism: string): JaasEntry | undefined {
     return loginOf(this.logins(mechanism), mechanism);
+  }
+
+  /** `chosenBy` is the setting that has chosen GSSAPI, perhaps only by default. Throws `ConfigError`. */
+  kerberosEntry(chosenBy: string): JaasEntry {
+    const login = this.login('GSSAPI');
+    if (isKerberosLogin(login)) return login;
+    throw new ConfigError(
+      `Listener ${this.listener} uses GSSAPI (Kerberos), the default of ${chosenBy}, and has no login with ` +
+        `Krb5LoginModule. Set ${listenerPrefix(this.listener)}gssapi.sasl.jaas.config, or choose PLAIN, ` +
+        'SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER',
+    );
   }
 
   #loginFile(): readonly JaasEntry[] {

@@ -12,10 +12,12 @@ import { ConfigError } from '../config/config-error.ts';
 import { listenerName, type SecurityProtocol } from '../config/listeners.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import {
+  gssapiSettings,
   type JaasEntry,
   ownTokens,
   type ReadFile,
   type TokenSetting,
+  withExtensions,
 } from './credential-readers.ts';
 import { ListenerSettings } from './listener-settings.ts';
 import { peerTls, storePaths } from './listener-tls.ts';
@@ -81,7 +83,8 @@ export class Outgoing {
   }
 
   #sasl(settings: ListenerSettings, listener: PeerListener): SaslSettings {
-    const mechanism = settings.get(`sasl.mechanism.${own[listener]}.protocol`);
+    const chosenBy = `sasl.mechanism.${own[listener]}.protocol` as const;
+    const mechanism = settings.get(chosenBy);
     const login = settings.login(mechanism);
     switch (mechanism) {
       case 'PLAIN':
@@ -95,15 +98,15 @@ export class Outgoing {
         const options = login?.options ?? new Map<string, string>();
         const ofMechanism = settings.of(mechanism);
         const setting = (name: TokenSetting): string | undefined => ofMechanism.text(name);
-        return {
-          mechanism,
-          token: ownTokens({ ...this.#parts, clock: this.#world.clock }, setting, options),
-        };
+        const token = ownTokens({ ...this.#parts, clock: this.#world.clock }, setting, options);
+        return { mechanism, token: withExtensions(token, options) };
       }
+      case 'GSSAPI':
+        return gssapiSettings(settings.kerberosEntry(chosenBy), (name) => settings.text(name));
       default:
         throw new ConfigError(
-          `sasl.mechanism.${own[listener]}.protocol=${mechanism} is not served. Possible: ` +
-            'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER',
+          `${chosenBy}=${mechanism} is not served. Possible: ` +
+            'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI',
         );
     }
   }

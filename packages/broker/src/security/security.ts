@@ -21,6 +21,7 @@ import { expiryMsOf, type ReadFile } from './credential-readers.ts';
 import { Credentials } from './credentials.ts';
 import { type Login, logIn } from './direct-login.ts';
 import { ExpiryWarnings } from './expiry-warnings.ts';
+import { KERBEROS_RULES, kerberosNames } from './kerberos-names.ts';
 import { checkRenewal, checkStillTrusted } from './key-changes.ts';
 import { ListenerSettings } from './listener-settings.ts';
 import { listenerTls, storePaths } from './listener-tls.ts';
@@ -87,6 +88,7 @@ export class Security {
       this.#renewKeys();
     });
     parts.config.addCheck((values) => this.#checkKeys(values));
+    parts.config.addCheck((values) => this.#checkKerberosRules(values));
   }
 
   /** By listener name. Throws `ConfigError`, before any listener is opened. */
@@ -101,6 +103,17 @@ export class Security {
     if (tls !== undefined) this.#use(name, tls);
     if (protocol === 'PLAINTEXT') return { tls, gate: undefined };
     return { tls, gate: protocol === 'SSL' ? this.#certificateGate(name) : this.#saslGate(name) };
+  }
+
+  /** Tries what `ofAll` cannot see in the settings, such as a keytab. Rejects with `ConfigError`. */
+  async checkMechanisms(): Promise<void> {
+    for (const [listener, mechanisms] of this.#mechanisms) {
+      for (const mechanism of mechanisms.values()) {
+        await mechanism.check?.().catch((error: unknown) => {
+          throw new ConfigError(`Listener ${listener}, ${mechanism.name}: ${reasonOf(error)}`);
+        });
+      }
+    }
   }
 
   /** Sets the source of users and tokens; before that there are none. */
@@ -241,6 +254,12 @@ export class Security {
         if (reasonOf(error) !== this.counts.refusals.get(name)) throw error;
       }
     }
+  }
+
+  /** Invalid rules would lock out every client. */
+  #checkKerberosRules(values: BrokerValues): void {
+    for (const [listener, mechanisms] of this.#mechanisms)
+      if (mechanisms.has('GSSAPI')) kerberosNames(values.getFor(listener, KERBEROS_RULES));
   }
 
   #readRenewed(settings: ListenerSettings): ServerTls {

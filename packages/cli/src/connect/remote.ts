@@ -50,7 +50,8 @@ export function remoteWorker(options: WorkerChoice): AskWorker {
   const login = async () => {
     if (sasl === undefined) return {};
     if ('username' in sasl) return { authorization: authorizationOf(sasl) };
-    const token = 'token' in sasl ? await sasl.token() : '';
+    if (!('token' in sasl)) return {};
+    const token = await sasl.token();
     return {
       authorization: authorizationOf({ token: typeof token === 'string' ? token : token.value }),
     };

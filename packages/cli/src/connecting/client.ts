@@ -48,7 +48,8 @@ export function clientOptionsOf(choice: ConnectionChoice): NodeClientOptions {
     logLevel: 'error',
     callTimeoutMs: CALL_TIMEOUT_MS,
     ...optionsOf(clientProperties, Object.fromEntries(settings)),
-    ...clientSecurity(settings),
+    // The address tells the region of an Amazon MSK cluster.
+    ...clientSecurity(new Map(settings).set('bootstrap.servers', bootstrapServers)),
     bootstrapServers,
     endpoints: controllers === undefined ? 'brokers' : 'controllers',
   };

@@ -68,6 +68,8 @@ const moduleForms: Readonly<Record<string, RegExp>> = {
   'SCRAM-SHA-256': /ScramLoginModule$/,
   'SCRAM-SHA-512': /ScramLoginModule$/,
   OAUTHBEARER: /OAuthBearerLoginModule$/,
+  GSSAPI: /Krb5LoginModule$/,
+  AWS_MSK_IAM: /IAMLoginModule$/,
 };
 
 /** The entry for a mechanism if there are several. */

@@ -8,10 +8,11 @@ import { errorCode } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import type { World } from '@odradek/world';
 import { AuthenticationError, BrokerError, checkCode } from '../errors/errors.ts';
+import type { ClientExchange } from '../security/exchange.ts';
 import { beginExchange } from '../security/mechanism.ts';
 import type { SaslSettings } from '../security/options.ts';
 import { saslHandshake } from './calls.ts';
-import type { BrokerConnection } from './connection.ts';
+import type { AnswerOptions, BrokerConnection } from './connection.ts';
 
 /** More than any mechanism needs, in case a broker never ends the exchange. */
 const MESSAGES_MAX = 8;
@@ -37,7 +38,20 @@ export async function authenticate(
     );
   }
   checkCode(shaken.errorCode, about);
-  const exchange = beginExchange(world, sasl);
+  const exchange = beginExchange(world, sasl, host);
+  try {
+    return await converse(connection, exchange, options, about);
+  } finally {
+    exchange.close?.();
+  }
+}
+
+async function converse(
+  connection: BrokerConnection,
+  exchange: ClientExchange,
+  options: AnswerOptions,
+  about: string,
+): Promise<number> {
   let message = await exchange.first();
   for (let count = 0; count < MESSAGES_MAX; count++) {
     const authBytes = Buffer.from(message);

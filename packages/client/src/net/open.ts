@@ -90,7 +90,7 @@ async function connect(
   try {
     return await world.network.connect(address, {
       timeoutMs: connectTimeoutMs,
-      tls: tls === undefined ? undefined : { ...security, serverName },
+      tls: tls === undefined ? undefined : { ...security, serverName, announcedName: expected },
     });
   } catch (error) {
     if (!(error instanceof NetworkError)) throw error;

@@ -2,17 +2,14 @@
  * Converts Kafka's security configs (`security.protocol`, `ssl.*`, `sasl.*`) to the client's
  * options.
  *
- * Spec: Kafka's documentation of client configs; KIP-651 (PEM), KIP-85 (`sasl.jaas.config`).
+ * Spec: Kafka's documentation of client configs; KIP-651 (PEM).
  */
 
 import { readFileSync } from 'node:fs';
-import { env } from 'node:process';
-import { fetchText, NodeClock } from '@odradek/world/node';
-import { loginFileIn } from '@odradek/world/text';
-import { clientTls, loginsIn, ownTokens } from '../credentials/index.ts';
-import { type JaasEntry, loginOf, parseJaas } from '../credentials/jaas.ts';
+import { clientTls } from '../credentials/index.ts';
 import { PropertyError } from '../errors/errors.ts';
-import type { ClientOptions, SaslSettings } from '../index.ts';
+import type { ClientOptions, TlsSettings } from '../index.ts';
+import { isForeignClass, saslOf } from './sasl.ts';
 
 type ClientSettings = ReadonlyMap<string, string>;
 
@@ -32,8 +29,8 @@ export function clientSecurity(settings: ClientSettings): Partial<ClientOptions>
   }
   try {
     return {
-      ...(protocol.endsWith('SSL') ? { tls: clientTls(settings, readSettingFile) } : {}),
-      ...(protocol.startsWith('SASL') ? { sasl: saslOf(settings) } : {}),
+      ...(protocol.endsWith('SSL') ? { tls: tlsOf(settings) } : {}),
+      ...(protocol.startsWith('SASL') ? { sasl: saslOf(settings, readSettingFile) } : {}),
     };
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
@@ -41,49 +38,16 @@ export function clientSecurity(settings: ClientSettings): Partial<ClientOptions>
   }
 }
 
-function saslOf(settings: ClientSettings): SaslSettings {
-  const mechanism = settings.get('sasl.mechanism') ?? 'GSSAPI';
-  const login = loginOf(loginsFor(settings), mechanism);
-  switch (mechanism) {
-    case 'PLAIN':
-      return { mechanism, ...nameOf(login) };
-    case 'SCRAM-SHA-256':
-    case 'SCRAM-SHA-512':
-      return { mechanism, ...nameOf(login), isToken: login?.options.get('tokenauth') === 'true' };
-    case 'OAUTHBEARER':
-      return { mechanism, token: tokenSource(settings, login?.options ?? new Map()) };
-    default:
-      throw new PropertyError(
-        `sasl.mechanism=${mechanism}: must be PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER`,
-      );
+/** A custom engine that takes its keys from the usual settings only adds something, such as reloading. */
+function tlsOf(settings: ClientSettings): TlsSettings {
+  const tls = clientTls(settings, readSettingFile);
+  const engine = settings.get('ssl.engine.factory.class');
+  if (isForeignClass(engine) && tls.trust === undefined && tls.identity === undefined) {
+    throw new PropertyError(
+      `ssl.engine.factory.class=${engine} is a Java class, which cannot be loaded. Name the certificates in ssl.truststore.* and ssl.keystore.*`,
+    );
   }
-}
-
-/**
- * From `sasl.jaas.config`, or from the JAAS file that the environment variable of Java's tools
- * names.
- */
-function loginsFor(settings: ClientSettings): readonly JaasEntry[] {
-  const text = settings.get('sasl.jaas.config');
-  if (text !== undefined) return parseJaas(text);
-  const path = loginFileIn(env['KAFKA_OPTS']);
-  return path === undefined ? [] : loginsIn(path, ['KafkaClient'], readSettingFile);
-}
-
-function nameOf(login: JaasEntry | undefined): { username: string; password: string } {
-  const username = login?.options.get('username');
-  const password = login?.options.get('password');
-  if (username === undefined || password === undefined) {
-    throw new PropertyError('sasl.jaas.config must contain username and password');
-  }
-  return { username, password };
-}
-
-function tokenSource(settings: ClientSettings, login: ClientSettings): () => Promise<string> {
-  // Shorter than Kafka's default, because people wait for a command.
-  const own = new Map([['sasl.login.retry.backoff.max.ms', '5000'], ...settings]);
-  const parts = { clock: new NodeClock(), fetchText, readFile: readSettingFile };
-  return ownTokens(parts, (name) => own.get(name), login);
+  return tls;
 }
 
 function readSettingFile(path: string): Uint8Array | undefined {

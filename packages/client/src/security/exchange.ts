@@ -8,6 +8,8 @@ export interface ClientExchange {
   first(): Promise<Uint8Array>;
   /** Returns `undefined` if no message is needed. Throws an `AuthenticationError`. */
   next(challenge: Buffer): Promise<Uint8Array | undefined>;
+  /** Called at the end, also after a failure. */
+  close?(): void;
 }
 
 /** The error for a broker that failed to prove its identity. */

@@ -1,20 +1,25 @@
 /**
  * The supported SASL mechanisms, by the names in the client's options.
  *
- * Spec: RFC 4616 (PLAIN), RFC 7628 (OAUTHBEARER); SCRAM is in `scram.ts`.
+ * Spec: RFC 4616 (PLAIN), RFC 7628 (OAUTHBEARER); SCRAM and GSSAPI have their own files.
  */
 import type { World } from '@odradek/world';
 import type { ClientExchange } from './exchange.ts';
+import { GssapiExchange } from './gssapi.ts';
 import type { OAuthToken, SaslSettings } from './options.ts';
 import { ScramExchange } from './scram.ts';
 
 /** The client's answer after its token was refused. */
 const acknowledgement: Uint8Array = Uint8Array.of(0x01);
 
-export function beginExchange(world: World, sasl: SaslSettings): ClientExchange {
+export function beginExchange(world: World, sasl: SaslSettings, host: string): ClientExchange {
   switch (sasl.mechanism) {
     case 'PLAIN':
-      return said(`\0${sasl.username}\0${sasl.password}`);
+      return said(async () => `\0${sasl.username}\0${sasl.password}`);
+    case 'AWS_MSK_IAM':
+      return said(() => sasl.message(host));
+    case 'GSSAPI':
+      return new GssapiExchange(world, sasl, host);
     case 'OAUTHBEARER':
       return new OAuthExchange(sasl.token);
     default:
@@ -22,8 +27,8 @@ export function beginExchange(world: World, sasl: SaslSettings): ClientExchange 
   }
 }
 
-function said(text: string): ClientExchange {
-  return { first: async () => Buffer.from(text), next: async () => undefined };
+function said(text: () => Promise<string>): ClientExchange {
+  return { first: async () => Buffer.from(await text()), next: async () => undefined };
 }
 
 class OAuthExchange implements ClientExchange {

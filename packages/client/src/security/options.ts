@@ -2,7 +2,7 @@
  * The client's TLS and SASL options. The command line converts Kafka's configs to these
  * (`security.protocol`, `sasl.jaas.config`).
  */
-import type { TlsIdentity, TlsVersion } from '@odradek/world';
+import type { KerberosLogin, TlsIdentity, TlsVersion } from '@odradek/world';
 
 /** TLS options. Certificates and keys are in PEM format. */
 export interface TlsSettings {
@@ -46,4 +46,14 @@ export type SaslSettings =
        * Called for each connection, and before a session expires. The function may cache the token.
        */
       readonly token: () => Promise<string | OAuthToken> | string | OAuthToken;
+    }
+  | (KerberosLogin & {
+      readonly mechanism: 'GSSAPI';
+      /** The first part of the brokers' principals, usually `kafka`. */
+      readonly serviceName: string;
+    })
+  | {
+      readonly mechanism: 'AWS_MSK_IAM';
+      /** Signs the login for a broker. `clientSecurity` makes this function from Kafka's properties. */
+      readonly message: (host: string) => Promise<string>;
     };

@@ -1,6 +1,10 @@
 /** Clients for the source and the target, and their internal topics. */
 import { BrokerError, Client, type Consumer } from '@odradek/client';
-import { clientSecurity } from '@odradek/client/properties';
+import {
+  clientSecurity,
+  clientProperties as ofClients,
+  optionsOf,
+} from '@odradek/client/properties';
 import {
   ConfigError,
   type ConnectorContext,
@@ -29,12 +33,12 @@ export async function openCluster(
   context: ConnectorContext<unknown>,
   side: 'source' | 'target',
 ): Promise<Client> {
-  const own = new Map(Object.entries(clientProperties(context, side)));
-  const clientId = own.get('client.id') ?? context.name;
+  const own = clientProperties(context, side);
   return new Client({
-    bootstrapServers: own.get('bootstrap.servers') ?? '',
-    clientId,
-    ...clientSecurity(own),
+    bootstrapServers: '',
+    clientId: context.name,
+    ...optionsOf(ofClients, own),
+    ...clientSecurity(new Map(Object.entries(own))),
   });
 }
 

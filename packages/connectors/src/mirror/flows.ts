@@ -13,7 +13,8 @@ import { mirrorSource } from './source.ts';
 export { checkDifferent } from './clusters.ts';
 
 const BYTES = 'org.apache.kafka.connect.converters.ByteArrayConverter';
-const ofClient = /^(bootstrap\.servers|security\.protocol|ssl\.|sasl\.)/;
+const ofClient =
+  /^(bootstrap\.servers|connections\.max\.idle\.ms|metadata\.max\.age\.ms|security\.protocol|ssl\.|sasl\.)/;
 const ofWorker =
   /^((config|offset|status)\.storage\.|offset\.flush\.|exactly\.once\.source\.|producer\.|scheduled\.rebalance\.|config\.providers)/;
 

@@ -20,14 +20,15 @@ export function serverOptions(options: ServerTls): tls.TlsOptions {
 }
 
 export function clientOptions(options: ClientTls, address: Address): tls.ConnectionOptions {
-  const { serverName } = options;
+  const { serverName, announcedName = serverName ?? address.host } = options;
   const isChecked = serverName !== undefined;
-  const isName = isChecked && !/^[\d.]+$|:/.test(serverName);
+  // Gateways route by the name, whether or not the client checks it. SNI has no addresses.
+  const isName = !/^[\d.]+$|:/.test(announcedName);
   return {
     ...contextOptions(options),
     host: address.host,
     port: address.port,
-    ...(isName ? { servername: serverName } : {}),
+    ...(isName ? { servername: announcedName } : {}),
     ...(isChecked
       ? { checkServerIdentity: (_host, peer) => tls.checkServerIdentity(serverName, peer) }
       : { checkServerIdentity: () => undefined }),

@@ -22,5 +22,6 @@ export function nodeWorld(options: NodeWorldOptions = {}): World {
     random: new NodeRandom(),
     pool: new NodePool(),
     report,
+    kerberos: async () => (await import('./kerberos/index.ts')).systemKerberos,
   };
 }

@@ -9,8 +9,10 @@ export { isLoopbackHost, publicNameRefusal } from './private-host.ts';
 export {
   escapeValue,
   formatProperties,
+  javaPathIn,
   loginFileIn,
   parseProperties,
+  pathOfUrl,
   propertyEntries,
   propertyValue,
 } from './properties.ts';

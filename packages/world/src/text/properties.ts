@@ -90,13 +90,20 @@ function unescape(text: string, key: string): string {
   });
 }
 
-/**
- * The path of Java's login file in the options for its command line: the last
- * `-Djava.security.auth.login.config=FILE` applies, and the path may be a URL.
- */
+/** The path of Java's login file in the options for its command line. */
 export function loginFileIn(options: string | undefined): string | undefined {
-  const form = /(?:^|\s)["']?-Djava\.security\.auth\.login\.config==?(\S+)/g;
+  return javaPathIn(options, 'java.security.auth.login.config');
+}
+
+/** The path of the last `-Dproperty=FILE` in the options for Java's command line. */
+export function javaPathIn(options: string | undefined, property: string): string | undefined {
+  const form = new RegExp(`(?:^|\\s)["']?-D${property.replaceAll('.', '\\.')}==?(\\S+)`, 'g');
   const path = [...(options ?? '').matchAll(form)].at(-1)?.[1]?.replaceAll(/^["']|["']$/g, '');
-  if (path === undefined || !/^file:/i.test(path)) return path;
+  return path === undefined ? undefined : pathOfUrl(path);
+}
+
+/** Java takes a `file:` URL in place of a path. */
+export function pathOfUrl(path: string): string {
+  if (!/^file:/i.test(path)) return path;
   return decodeURIComponent(path.replace(/^file:(?:\/\/(?=\/))?/i, ''));
 }

@@ -25,6 +25,11 @@ export const ownConfigs = {
       "Java's file of logins, for mechanisms that have none in `sasl.jaas.config`. Taken from KAFKA_OPTS " +
       'where it stands there as `-Djava.security.auth.login.config=FILE`.',
   }),
+  'java.security.krb5.conf': string(null, 'MEDIUM', {
+    internal: true,
+    documentation:
+      "The path of `krb5.conf`, if it is not the system's. Taken from `-Djava.security.krb5.conf=FILE` in KAFKA_OPTS.",
+  }),
   'errors.deadletterqueue.topic.name.prefix': string('dlq.', 'MEDIUM', {
     internal: true,
     documentation: 'What the names of topics for dead letters begin with. As in Kafka 4.4.',

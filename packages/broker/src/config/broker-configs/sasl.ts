@@ -77,34 +77,30 @@ export const saslConfigs = {
   }),
   'sasl.kerberos.service.name': string(null, 'MEDIUM', {
     update: 'per-broker',
-    documentation: 'The Kerberos name of the service.',
-    noEffect: 'Kerberos is not served',
+    documentation: "The first part of the nodes' Kerberos principals, usually `kafka`.",
   }),
   'sasl.kerberos.kinit.cmd': string('/usr/bin/kinit', 'MEDIUM', {
     update: 'per-broker',
     documentation: 'The path of the kinit command.',
-    noEffect: 'Kerberos is not served',
+    noEffect: 'tickets are renewed without a command',
   }),
   'sasl.kerberos.ticket.renew.window.factor': double(0.8, 'MEDIUM', {
     update: 'per-broker',
-    documentation: "The part of a ticket's life after which it is renewed.",
-    noEffect: 'Kerberos is not served',
+    documentation:
+      "The part of a ticket's life after which it is renewed, if it is in a ticket cache.",
   }),
   'sasl.kerberos.ticket.renew.jitter': double(0.05, 'MEDIUM', {
     update: 'per-broker',
     documentation: 'The random part that is added to the time of renewal.',
-    noEffect: 'Kerberos is not served',
   }),
   'sasl.kerberos.min.time.before.relogin': long(60000, 'MEDIUM', {
     update: 'per-broker',
-    documentation: 'The shortest time between two logins.',
-    noEffect: 'Kerberos is not served',
+    documentation: 'The shortest time between two renewals of the ticket in a ticket cache.',
   }),
   'sasl.kerberos.principal.to.local.rules': list(['DEFAULT'], 'MEDIUM', {
     valid: listOf([], { mayBeEmpty: true }),
     update: 'per-broker',
     documentation: 'Rules that turn a Kerberos principal into a short name.',
-    noEffect: 'Kerberos is not served',
   }),
   'connections.max.reauth.ms': long(0, 'MEDIUM', {
     documentation:

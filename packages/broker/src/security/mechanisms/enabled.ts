@@ -1,18 +1,19 @@
 /**
- * Creates the SASL mechanisms of a listener from its settings. GSSAPI, Kafka's default, is not
- * supported: a listener without any other mechanism does not open.
+ * Creates the SASL mechanisms of a listener from its settings.
  *
  * Spec: KIP-43, KIP-85, KIP-103 (settings by listener and mechanism).
  */
-import type { FetchText, World } from '@odradek/world';
+import type { FetchText, KerberosLogin, World } from '@odradek/world';
 import { ConfigError } from '../../config/config-error.ts';
-import { type JaasEntry, loginTls, type ReadFile } from '../credential-readers.ts';
+import { type JaasEntry, kerberosLogin, loginTls, type ReadFile } from '../credential-readers.ts';
 import type { Credentials } from '../credentials.ts';
+import { KERBEROS_RULES, kerberosNames } from '../kerberos-names.ts';
 import type { ListenerSettings } from '../listener-settings.ts';
 import { KeySet } from '../tokens/key-set.ts';
 import { scopesOf } from '../tokens/scopes.ts';
 import { signedTokens } from '../tokens/signed-tokens.ts';
 import { unsecuredRules, unsecuredTokens } from '../tokens/unsecured-tokens.ts';
+import { gssapi } from './gssapi.ts';
 import type { Mechanism } from './mechanism.ts';
 import { oauthBearer } from './oauthbearer.ts';
 import { plain } from './plain.ts';
@@ -30,8 +31,6 @@ interface MechanismParts {
 }
 
 const USER_PREFIX = 'user_';
-const VALIDATOR_CLASS =
-  'org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler';
 
 /** Throws `ConfigError`. */
 export function enabledMechanisms(parts: MechanismParts): ReadonlyMap<string, Mechanism> {
@@ -53,10 +52,12 @@ function mechanismOf(name: string, parts: MechanismParts): Mechanism {
       return scramOf('sha512', parts);
     case 'OAUTHBEARER':
       return oauthOf(parts);
+    case 'GSSAPI':
+      return gssapiOf(parts);
     default:
       throw new ConfigError(
         `Listener ${parts.settings().listener}: the SASL mechanism ${name} is not served. Possible: ` +
-          'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER (sasl.enabled.mechanisms)',
+          'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI (sasl.enabled.mechanisms)',
       );
   }
 }
@@ -99,6 +100,28 @@ function scramOf(hash: ScramHash, { world, credentials }: MechanismParts): Mecha
   });
 }
 
+/** The settings are read for each login, since they can change while the node runs. */
+function gssapiOf({ world: { kerberos }, settings }: MechanismParts): Mechanism {
+  const login = (): KerberosLogin => acceptorLogin(settings());
+  const names = () => kerberosNames(settings().get(KERBEROS_RULES));
+  login();
+  names();
+  if (kerberos === undefined) throw new ConfigError('This world has no Kerberos for GSSAPI');
+  return gssapi({
+    accept: async () => (await kerberos()).accept(login()),
+    nameOf: (client) => names()(client),
+  });
+}
+
+function acceptorLogin(settings: ListenerSettings): KerberosLogin {
+  const entry = settings.kerberosEntry('sasl.enabled.mechanisms');
+  const login = kerberosLogin(entry, (name) => settings.text(name));
+  if (login.keytab !== undefined) return login;
+  throw new ConfigError(
+    `Listener ${settings.listener} offers GSSAPI, so its login needs useKeyTab=true and keyTab="FILE"`,
+  );
+}
+
 function oauthOf({ world, settings, fetchText, readFile, keep }: MechanismParts): Mechanism {
   const now = settings().of('OAUTHBEARER');
   const options = now.login('OAUTHBEARER')?.options ?? new Map<string, string>();
@@ -139,9 +162,17 @@ function unsecuredOf(
   settings: ListenerSettings,
   options: ReadonlyMap<string, string>,
 ): Mechanism {
-  if (settings.get('sasl.server.callback.handler.class') === VALIDATOR_CLASS) {
+  // Whoever names a validator, Kafka's or another, does not expect that any token is accepted.
+  const validator = settings.get('sasl.server.callback.handler.class');
+  if (
+    validator !== null &&
+    !/\.(OAuthBearerUnsecuredValidator|PlainServer)CallbackHandler$/.test(validator)
+  ) {
     const rule = 'The OAuth validator for the broker requires "sasl.oauthbearer.jwks.endpoint.url"';
-    throw new ConfigError(`${rule} to be configured so that JWT signatures can be verified`);
+    throw new ConfigError(
+      `${rule} to be configured so that JWT signatures can be verified. ` +
+        `Listener ${settings.listener} has sasl.server.callback.handler.class=${validator}, and no Java class is loaded.`,
+    );
   }
   world.report.warn(
     'unsigned OAuth tokens are accepted, as in Kafka: set sasl.oauthbearer.jwks.endpoint.url',

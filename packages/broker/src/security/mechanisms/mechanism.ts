@@ -7,6 +7,8 @@
 export interface Mechanism {
   readonly name: string;
   begin(): Exchange;
+  /** Rejects if no client could log in, for a cause that only a trial shows. */
+  check?(): Promise<void>;
 }
 
 export interface Exchange {

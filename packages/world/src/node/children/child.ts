@@ -57,6 +57,12 @@ export class Child<ToChild extends Serializable = never, FromChild = never, Read
     return this.#process.pid;
   }
 
+  /** Lets this process end while the child runs. The child then sees its channel close. */
+  unref(): void {
+    this.#process.unref();
+    this.#process.channel?.unref();
+  }
+
   /** For a process that says why it is about to end. */
   markFailed(failure: Error): void {
     this.#failure = failure;
