@@ -133,6 +133,11 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: [...broker('security'), ...packages('client/src/node', 'client/src/properties')],
     class: 'outside',
   },
+  'packages/broker/src/migration': {
+    purpose: 'What would stop or differ if a node of Apache Kafka ran Odradek.',
+    imports: [...broker('config', 'security'), ...packages('machines', 'world', 'world/src/text')],
+    class: 'deterministic',
+  },
   'packages/broker/src/process': {
     purpose: 'What the machine knows of the process: its usage, and profiles.',
     imports: [...broker('report'), ...packages('world/src/node')],
@@ -354,6 +359,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: packages(
       'client',
       'client/src/credentials',
+      'world',
       'world/src/node',
       'world/src/settings',
       'world/src/text',
@@ -548,7 +554,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/cli': {
     purpose: 'The one command.',
     imports: [
-      ...broker('security'),
+      ...broker('migration', 'security'),
       ...packages(
         'broker',
         'client',

@@ -1,11 +1,14 @@
 /** All suites. */
 
 import { authorization } from './access/authorization/suite.ts';
+import { kerberos } from './access/kerberos/suite.ts';
+import { managedServices } from './access/managed-services/suite.ts';
 import { security } from './access/security/suite.ts';
 import { adminTools } from './apache/admin-tools/suite.ts';
 import { apacheTests } from './apache/apache-tests/suite.ts';
 import { apacheTools } from './apache/apache-tools/suite.ts';
 import { clusterTools } from './apache/cluster-tools/suite.ts';
+import { migrateCheck } from './apache/migrate-check/suite.ts';
 import { mixedCluster } from './apache/mixed-cluster/suite.ts';
 import { mixedRecovery } from './apache/mixed-recovery/suite.ts';
 import { client } from './clients/client/suite.ts';
@@ -77,6 +80,7 @@ export const suites: readonly Suite[] = [
   image,
   webConsole,
   security,
+  kerberos,
   adminTools,
   mixedCluster,
   streams,
@@ -104,6 +108,8 @@ export const suites: readonly Suite[] = [
   connectSystems,
   connectRest,
   authorization,
+  managedServices,
+  migrateCheck,
   configs,
   transactions,
   logFormat,

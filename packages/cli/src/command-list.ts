@@ -74,6 +74,10 @@ export const commands: CommandList = {
     'Says what is wrong with the cluster, and what to do',
     async () => (await import('./commands/doctor.ts')).doctor,
   ],
+  'migrate check': [
+    'Lists what would stop or differ if a node of Apache Kafka ran Odradek',
+    async () => (await import('./commands/migrate-check.ts')).migrateCheck,
+  ],
   'debug bundle': [
     "Collects a node's profile, metrics and settings",
     async () => (await import('./commands/debug-bundle.ts')).debugBundle,

@@ -5,7 +5,7 @@
  */
 import { type BrokerConfigName, brokerConfigs } from './broker-configs/all.ts';
 import type { BrokerValues, Role } from './broker-values.ts';
-import { checkClasses } from './classes.ts';
+import { checkClasses, classWarnings } from './classes.ts';
 import { ConfigError, requirement } from './config-error.ts';
 import { checkGroupRules } from './group-checks.ts';
 import { listenerName, listenerPrefix, readPairs } from './listeners.ts';
@@ -26,7 +26,7 @@ export function checkBroker(values: BrokerValues): void {
 
 /** Valid settings that were probably not intended, for the operator's log. */
 export function brokerWarnings(values: BrokerValues): string[] {
-  const warnings: string[] = [];
+  const warnings = classWarnings(values);
   const heartbeatMs = values.get('broker.heartbeat.interval.ms');
   const sessionMs = values.get('broker.session.timeout.ms');
   if (heartbeatMs * 2 > sessionMs) {

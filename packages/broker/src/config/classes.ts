@@ -1,7 +1,7 @@
 /**
  * Settings with the name of a Java class. This node cannot load classes: known names select a built-in
  * implementation, so that the configuration of a Kafka cluster works unchanged. Unknown names are
- * refused with a list of the known ones.
+ * refused with a list of the known ones, except for reporters of metrics, which no client depends on.
  */
 
 import { invalidValue } from '@odradek/world/settings/values';
@@ -11,6 +11,7 @@ import { type ConfigError } from './config-error.ts';
 
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 const RACK_AWARE_SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
+const JMX_REPORTER = 'org.apache.kafka.common.metrics.JmxReporter';
 const OAUTH = 'org.apache.kafka.common.security.oauthbearer';
 
 /** The known classes of each setting; if the list is empty, the setting must not be set. */
@@ -27,8 +28,6 @@ const knownClasses: Readonly<Partial<Record<BrokerConfigName, readonly string[]>
   'create.topic.policy.class.name': [],
   'alter.config.policy.class.name': [],
   'client.quota.callback.class': [],
-  'metric.reporters': ['org.apache.kafka.common.metrics.JmxReporter'],
-  'kafka.metrics.reporters': [],
   'ssl.engine.factory.class': ['org.apache.kafka.common.security.ssl.DefaultSslEngineFactory'],
   'sasl.server.callback.handler.class': [
     'org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler',
@@ -57,37 +56,68 @@ const knownClasses: Readonly<Partial<Record<BrokerConfigName, readonly string[]>
   'group.share.assignors': ['simple', 'org.apache.kafka.coordinator.group.assignor.SimpleAssignor'],
 };
 
+interface ClassFault {
+  readonly error: ConfigError;
+  /** Without these, the fault is gone. */
+  readonly settings: readonly string[];
+}
+
+const [TIER_ENABLE, TIER_URL] = [
+  'remote.log.storage.system.enable',
+  'remote.log.storage.url',
+] as const;
+
 /** Throws `ConfigError`. */
 export function checkClasses(values: BrokerValues): void {
-  for (const [name, known] of Object.entries(knownClasses)) {
-    checkClass(values, name as BrokerConfigName, known);
-  }
-  checkRemoteStorage(values);
-}
-
-function checkRemoteStorage(values: BrokerValues): void {
-  const [enable, url] = ['remote.log.storage.system.enable', 'remote.log.storage.url'] as const;
-  const hasUrl = values.get(url) !== null;
-  if (hasUrl && values.isSet(enable) && !values.get(enable))
-    throw invalidValue(enable, 'false', `${url} enables tiered storage. Remove one of the two.`);
-  if (!values.hasRemoteStorage) return;
-  const plugin = 'remote.log.storage.manager.class.name';
-  if (values.get(plugin) !== null)
+  for (const { error } of classFaults(values)) throw error;
+  const hasUrl = values.get(TIER_URL) !== null;
+  if (hasUrl && values.isSet(TIER_ENABLE) && !values.get(TIER_ENABLE))
     throw invalidValue(
-      plugin,
-      values.get(plugin),
-      `Java plugins cannot be loaded, and their objects cannot be read. Use ${url}.`,
+      TIER_ENABLE,
+      'false',
+      `${TIER_URL} enables tiered storage. Remove one of the two.`,
     );
-  if (!hasUrl && values.roles.includes('broker'))
-    throw invalidValue(enable, 'true', `Name the store in ${url}.`);
+  if (values.hasRemoteStorage && !hasUrl && values.roles.includes('broker'))
+    throw invalidValue(TIER_ENABLE, 'true', `Name the store in ${TIER_URL}.`);
 }
 
-function checkClass(values: BrokerValues, name: BrokerConfigName, known: readonly string[]): void {
+export function* classFaults(values: BrokerValues): Generator<ClassFault> {
+  for (const [name, known] of Object.entries(knownClasses)) {
+    const unknown = classesIn(values, name as BrokerConfigName).find(
+      (each) => !known.includes(each),
+    );
+    if (unknown !== undefined)
+      yield { error: unknownClass(name, unknown, known), settings: [name] };
+  }
+  const name = 'remote.log.storage.manager.class.name';
+  const plugin = values.get(name);
+  if (!values.hasRemoteStorage || plugin === null) return;
+  const reason = `Java plugins cannot be loaded, and their objects cannot be read. Use ${TIER_URL}.`;
+  yield { error: invalidValue(name, plugin, reason), settings: [name, TIER_ENABLE] };
+}
+
+/** For the classes that a node starts without. */
+export function classWarnings(values: BrokerValues): string[] {
+  const ofMetrics = (['metric.reporters', 'kafka.metrics.reporters'] as const).flatMap((name) =>
+    classesIn(values, name)
+      .filter((each) => each !== JMX_REPORTER)
+      .map(
+        (each) =>
+          `${name}: the Java class ${each} is ignored. Metrics are served for Prometheus instead.`,
+      ),
+  );
+  const ofListeners = [...values.texts].flatMap(([name, text]) => {
+    if (!name.startsWith('listener.name.') || /^\s*(org\.apache\.kafka\.|$)/.test(text)) return [];
+    const isClass = Object.keys(knownClasses).some((base) => name.endsWith(`.${base}`));
+    return isClass ? [`${name}: the Java class ${text} is ignored.`] : [];
+  });
+  return [...ofMetrics, ...ofListeners];
+}
+
+function classesIn(values: BrokerValues, name: BrokerConfigName): readonly string[] {
   const value = values.get(name);
-  if (value === null) return;
-  const named = typeof value === 'object' ? value : [String(value)];
-  const unknown = named.find((className) => !known.includes(className));
-  if (unknown !== undefined) throw unknownClass(name, unknown, known);
+  if (value === null) return [];
+  return typeof value === 'object' ? value : [String(value)];
 }
 
 /** Throws `ConfigError` if the class is unknown. */

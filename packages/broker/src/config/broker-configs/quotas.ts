@@ -58,8 +58,7 @@ export const quotasConfigs = {
     valid: listOf([], { mayBeEmpty: true }),
     update: 'cluster-wide',
     documentation:
-      'Classes that report metrics. The JMX reporter of the default has no counterpart ' +
-      'outside Java.',
+      'Java classes that report metrics. All but the default are ignored with a warning.',
   }),
   'kafka.metrics.reporters': list([], 'LOW', {
     valid: listOf([], { mayBeEmpty: true }),

@@ -3,15 +3,13 @@
  * The exit status is 1 if not. Pods ask themselves the same before they stop.
  */
 
-import type { Admin } from '@odradek/client';
-import { describePatient } from '@odradek/monitoring';
 import { some } from '@odradek/world/text';
 import { wholeNumber } from '../../command-line/arguments.ts';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
+import { othersRunning } from '../../maintenance/others-running.ts';
 import { describeStop, judgeStop } from '../../maintenance/stop-verdict.ts';
-import { CommandFailure, UsageMistake } from '../../process/failure.ts';
-import { runningVoters } from '../../quorum/running-voters.ts';
+import { UsageMistake } from '../../process/failure.ts';
 
 export const clusterCanStop = command({
   name: 'cluster can-stop',
@@ -48,32 +46,3 @@ export const clusterCanStop = command({
     });
   },
 });
-
-/** The metadata still has a node that has just stopped, so each must give a sign of life. */
-async function othersRunning(
-  admin: Admin,
-  nodeId: number,
-  signal: AbortSignal,
-): Promise<Map<number, string | undefined>> {
-  const { brokers, silent, fencedIds, quorum } = await describePatient(admin, { signal });
-  if (quorum instanceof Error) throw quorum;
-  if (quorum === undefined) {
-    const advice = 'Stop no node now. `odradek doctor` says which controllers are missing.';
-    throw new CommandFailure('the controller quorum has no leader', advice);
-  }
-  const known = [...brokers, ...quorum.voters, ...quorum.observers].map(({ id }) => id);
-  if (![...known, ...fencedIds].includes(nodeId))
-    throw new CommandFailure(`node ${nodeId} does not exist`);
-  const others = quorum.voters.filter(({ id }) => id !== nodeId && !silent.has(id));
-  const fetching = await runningVoters(
-    admin,
-    quorum,
-    (ids) => others.every(({ id }) => ids.has(id)),
-    signal,
-  );
-  const running = new Map<number, string | undefined>();
-  for (const { id } of brokers) if (!silent.has(id)) running.set(id, undefined);
-  for (const { id, directoryId } of others) if (fetching.has(id)) running.set(id, directoryId);
-  running.delete(nodeId);
-  return running;
-}

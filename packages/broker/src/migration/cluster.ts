@@ -1,0 +1,148 @@
+/** Judges what a Kafka cluster stores by the rules that a node would apply to it. */
+import { bytesInWords, margins, spareBytes } from '@odradek/machines/balance';
+import { metadataVersionOf, supportedFeatures } from '@odradek/machines/cluster';
+import type { Report } from '@odradek/world';
+import { some } from '@odradek/world/text';
+import type { BrokerValues } from '../config/broker-values.ts';
+import { ConfigError } from '../config/config-error.ts';
+import { type DynamicLevel, effective } from '../config/dynamic.ts';
+import { unknownSettings } from '../config/sources.ts';
+import { checkTopicConfigs } from '../config/topic-checks.ts';
+import type { AclEntry } from '../security/acl-index.ts';
+import { Authorizer, authorizerRules, type Permission } from '../security/authorization.ts';
+import type { Difference } from './difference.ts';
+
+type Settings = ReadonlyMap<string, string>;
+
+const METADATA_VERSION = 'metadata.version';
+const MIRROR = 'copy the topics to a new cluster with odradek mirror';
+
+/** `levels` are the finalized ones. */
+export function featureDifferences(levels: ReadonlyMap<string, number>): Difference[] {
+  if (!levels.get(METADATA_VERSION)) {
+    const what = 'The cluster has no metadata.version: it uses ZooKeeper, or is no Apache Kafka.';
+    return [{ effect: 'stops', what, remedy: `Move it to KRaft first, or ${MIRROR}.` }];
+  }
+  return [...levels].flatMap(([name, level]): Difference[] => {
+    const supported = supportedFeatures.find((feature) => feature.name === name);
+    const { minSupportedVersion: lowest = 0, maxSupportedVersion: highest = 0 } = supported ?? {};
+    if (level >= lowest && level <= highest) return [];
+    const release = name === METADATA_VERSION ? ` (${metadataVersionOf(highest)?.name})` : '';
+    const what = `The cluster has ${name}=${level}, and Odradek knows ${lowest} to ${highest}${release}.`;
+    const remedy =
+      level < lowest
+        ? 'Raise it with kafka-features.sh upgrade.'
+        : `Lower it with kafka-features.sh downgrade if Kafka allows that, or ${MIRROR}.`;
+    return [{ effect: 'stops', what, remedy }];
+  });
+}
+
+/** For the settings that were changed while the cluster ran. */
+export function storedDifferences(
+  values: BrokerValues,
+  stored: Readonly<Record<DynamicLevel, Settings>> & {
+    readonly topics: ReadonlyMap<string, Settings>;
+  },
+): Difference[] {
+  const tiered: string[] = [];
+  const ignored = (['default', 'broker'] as const).flatMap((level) => {
+    const where = level === 'default' ? 'all brokers' : `broker ${values.nodeId}`;
+    const unknown = unknownSettings(stored[level]).map((name) => `Unknown setting: ${name}`);
+    const refused = effective(stored[level], level).dropped.map(({ reason }) => reason);
+    return [...unknown, ...refused].map((reason) => ({ reason, where }));
+  });
+  for (const [topic, settings] of stored.topics) {
+    for (const [name, text] of settings) {
+      if (name === 'remote.storage.enable' && text.toLowerCase() === 'true') tiered.push(topic);
+      const reason = name.startsWith('remote.') ? undefined : topicFault(values, name, text);
+      if (reason !== undefined) ignored.push({ reason, where: topic });
+    }
+  }
+  const differences = Array.from(
+    Map.groupBy(ignored, ({ reason }) => reason),
+    ([reason, places]): Difference => ({
+      effect: 'differs',
+      what: `A stored setting of ${some(places.map(({ where }) => where))} would have no effect. ${reason}`,
+      remedy: 'Do without it. It stays stored, for a roll back.',
+    }),
+  );
+  if (tiered.length === 0) return differences;
+  const what = `Odradek cannot read what Kafka's tiered storage has uploaded of ${some(tiered)}.`;
+  const remedy = `To keep those records, ${MIRROR}. To give them up, set remote.storage.enable=false and remote.log.delete.on.disable=true.`;
+  return [{ effect: 'stops', what, remedy }, ...differences];
+}
+
+function topicFault(values: BrokerValues, name: string, text: string): string | undefined {
+  try {
+    checkTopicConfigs(values, new Map([[name, text]]), new Map());
+    return undefined;
+  } catch (error) {
+    if (error instanceof ConfigError) return error.message;
+    throw error;
+  }
+}
+
+/** Users whom Kafka lets write the topic of a service or join its group, and Odradek would not. */
+export function lockedOut(
+  values: BrokerValues,
+  acls: readonly AclEntry[],
+  existing: { readonly topics: readonly string[]; readonly groups: readonly string[] },
+): Difference[] {
+  const quiet = (): void => undefined;
+  const report: Report = { error: quiet, warn: quiet, info: quiet, debug: quiet };
+  const { services, ...ofKafka } = authorizerRules(values, report);
+  const [before, after] = [
+    new Authorizer(ofKafka, acls),
+    new Authorizer({ ...ofKafka, services }, acls),
+  ];
+  const needed: Permission[] = [
+    ...existing.topics.map((name) => permission('Write', 'Topic', name)),
+    ...existing.groups.map((name) => permission('Read', 'Group', name)),
+  ].filter((each) => services.guard(each) !== undefined);
+  const askers = [...acls, { principal: 'User:*', host: '*' }].map(({ principal, host }) => ({
+    principal,
+    clientAddress: host,
+  }));
+  return needed.flatMap((each): Difference[] => {
+    const refused = askers.filter(
+      (asker) => before.allowsOnce(asker, each) && !after.allowsOnce(asker, each),
+    );
+    if (refused.length === 0) return [];
+    const users = some([...new Set(refused.map(({ principal }) => principal))]);
+    const [type, name] = [each.resourceType.toLowerCase(), each.resourceName];
+    return [
+      {
+        effect: 'differs',
+        what: `${users} would lose ${each.operation} on the ${type} ${name}, which belongs to a service and needs an ACL with its name.`,
+        remedy: `Unless the service's own user has one, add it first: odradek acls add --allow-principal USER --operation All --${type} ${name}`,
+      },
+    ];
+  });
+}
+
+function permission(
+  operation: Permission['operation'],
+  resourceType: Permission['resourceType'],
+  resourceName: string,
+): Permission {
+  return { operation, resourceType, resourceName };
+}
+
+export function diskDifferences(
+  directories: readonly {
+    readonly broker: number;
+    readonly path: string;
+    readonly totalBytes: number;
+    readonly usableBytes: number;
+    readonly replicas: readonly { readonly size: number }[];
+  }[],
+): Difference[] {
+  return directories.flatMap((directory): Difference[] => {
+    const { broker, path, usableBytes, replicas } = directory;
+    const storedBytes = replicas.reduce((sum, { size }) => sum + size, 0);
+    const lacking = -spareBytes({ ...directory, storedBytes }, margins.toBegin);
+    if (lacking <= 0) return [];
+    const what = `Broker ${broker} has only ${bytesInWords(usableBytes)} free in ${path}, so Odradek would move no replica there.`;
+    return [{ effect: 'differs', what, remedy: `Free or add ${bytesInWords(lacking)}.` }];
+  });
+}

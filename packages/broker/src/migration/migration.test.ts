@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { nodeWorld } from '@odradek/world/node';
+import { BrokerValues } from '../config/broker-values.ts';
+import { standaloneSettings } from '../config/standalone.ts';
+import { diskDifferences, featureDifferences, storedDifferences, trySettings } from './index.ts';
+
+const GIB = 1024 ** 3;
+
+async function linesFor(own: Readonly<Record<string, string>>): Promise<string> {
+  const settings = new Map([...standaloneSettings(), ...Object.entries(own)]);
+  const parts = { readFile: () => undefined, fetchText: () => assert.fail('nothing is fetched') };
+  const { differences } = await trySettings(nodeWorld(), settings, parts);
+  return differences.map(({ effect, what }) => `${effect}: ${what}`).join('\n');
+}
+
+test('all plugins are listed, and what a start would find after them', async () => {
+  const lines = await linesFor({
+    'principal.builder.class': 'a.Builder',
+    'create.topic.policy.class.name': 'a.Policy',
+    'remote.log.storage.system.enable': 'true',
+    'remote.log.storage.manager.class.name': 'a.Store',
+    'metric.reporters': 'a.Reporter',
+    'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+  });
+  for (const line of [
+    'stops: .*a.Builder',
+    'stops: .*a.Policy',
+    'stops: .*a.Store',
+    'differs: .*a.Reporter',
+    'stops: .*Krb5LoginModule',
+  ])
+    assert.match(lines, new RegExp(line));
+});
+
+test("a listener with another project's validator of tokens does not accept unsigned ones", async () => {
+  const lines = await linesFor({
+    'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+    'sasl.enabled.mechanisms': 'OAUTHBEARER',
+    'sasl.mechanism.inter.broker.protocol': 'OAUTHBEARER',
+    'listener.name.plaintext.oauthbearer.sasl.server.callback.handler.class': 'a.Validator',
+  });
+  assert.match(lines, /stops: .*jwks\.endpoint\.url.*a\.Validator/);
+});
+
+test('a cluster with ZooKeeper, or with a level that no node here knows, cannot be joined', () => {
+  const whatOf = (levels: Readonly<Record<string, number>>) =>
+    featureDifferences(new Map(Object.entries(levels))).map(({ what }) => what);
+  assert.deepEqual(whatOf({ 'metadata.version': 21, 'group.version': 1, 'other.version': 0 }), []);
+  assert.match(whatOf({}).join(), /ZooKeeper/);
+  assert.match(whatOf({ 'metadata.version': 99 }).join(), /metadata.version=99/);
+  assert.match(whatOf({ 'metadata.version': 21, 'other.version': 1 }).join(), /other.version=1/);
+});
+
+test('tiered topics stop a migration, and unknown stored settings differ', () => {
+  const topics = new Map([
+    ['old', new Map([['remote.storage.enable', 'true']])],
+    ['odd', new Map([['vendor.setting', '1']])],
+    ['usual', new Map([['retention.ms', '1']])],
+  ]);
+  const stored = { topics, default: new Map([['log.retention.ms', '5']]), broker: new Map() };
+  const [tiered, odd, ...rest] = storedDifferences(new BrokerValues(standaloneSettings()), stored);
+  assert.match(`${tiered?.effect} ${tiered?.what}`, /^stops .*tiered.* old\.$/);
+  assert.match(`${odd?.effect} ${odd?.what}`, /^differs .* odd .*vendor\.setting/);
+  assert.deepEqual(rest, []);
+});
+
+test('a disk is named if it could take no replica', () => {
+  const disk = (broker: number, free: number) => {
+    const replicas = [{ size: (100 - free) * GIB }];
+    return { broker, path: '/data', totalBytes: 100 * GIB, usableBytes: free * GIB, replicas };
+  };
+  const found = diskDifferences([disk(1, 20), disk(2, 10)]);
+  assert.deepEqual(
+    found.map(({ what }) => what.slice(0, 8)),
+    ['Broker 2'],
+  );
+});
