@@ -7,7 +7,7 @@
 
 /** Who logs in, and with what. */
 export interface KerberosLogin {
-  /** Such as `ann@EXAMPLE.COM`. By default, whoever the keytab or the ticket cache is for. */
+  /** Such as `ann@EXAMPLE.COM`. By default, the principal of the keytab or the ticket cache. */
   readonly principal?: string | undefined;
   /** The path of a keytab. Without one, a client uses the tickets that `kinit` has got. */
   readonly keytab?: string | undefined;

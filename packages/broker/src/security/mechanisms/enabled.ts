@@ -162,7 +162,7 @@ function unsecuredOf(
   settings: ListenerSettings,
   options: ReadonlyMap<string, string>,
 ): Mechanism {
-  // Whoever names a validator, Kafka's or another, does not expect that any token is accepted.
+  // With any validator configured, accepting unsigned tokens would be a security hole.
   const validator = settings.get('sasl.server.callback.handler.class');
   if (
     validator !== null &&

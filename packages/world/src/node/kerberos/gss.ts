@@ -177,7 +177,7 @@ export class Gss {
     if ((major & ERROR_BITS) === 0) return major;
     const minor = Number(memory.read(result));
     const detail = minor === 0 ? '' : this.#statusText(minor, 'ofMechanism');
-    // The library numbers "no detail" anew, and then explains it as a success.
+    // A failure without details can have a nonzero minor status whose text is "Success".
     const hasDetail = detail !== '' && detail !== 'Success';
     const text = hasDetail ? detail : this.#statusText(major >>> 0, 'general');
     throw failureOf(attempt, minor | 0, text);
