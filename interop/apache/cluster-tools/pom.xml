@@ -5,7 +5,7 @@
   <!-- Apache Kafka's shell on snapshots of metadata, beside the jars of harness/apache-kafka. -->
   <dependencies>
     <dependency>
-      <groupId>org.apache.kafka</groupId><artifactId>kafka-shell</artifactId><version>4.3.1</version>
+      <groupId>org.apache.kafka</groupId><artifactId>kafka-shell</artifactId><version>4.4.0</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>3.30.4</version></dependency>

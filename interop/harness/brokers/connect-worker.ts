@@ -117,7 +117,7 @@ export class ConnectWorker implements AsyncDisposable {
   }
 
   async #javaArguments(): Promise<readonly string[]> {
-    const libs = cacheFolder('connect-file-4.3.1');
+    const libs = cacheFolder('connect-file-4.4.0');
     await fillOnce(libs, () =>
       copyDependencies(join(root, 'interop/peers/connect-workers/pom.xml'), libs),
     );

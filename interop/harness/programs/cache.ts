@@ -21,7 +21,7 @@ export function publicCacheFolder(name: string): string {
 
 /** The folder of Apache Kafka's jars. */
 export function apacheLibsFolder(): string {
-  return process.env['KAFKA_LIBS'] ?? join(home, 'apache-kafka-4.3.1');
+  return process.env['KAFKA_LIBS'] ?? join(home, 'apache-kafka-4.4.0');
 }
 
 /** A hash of files, for the names of cached results that depend on them. */

@@ -90,13 +90,13 @@ export async function runJava(
   return takeTurn(flags, [mainClass, ...args], options);
 }
 
-/** Compiles sources once, and returns the folder of their classes. */
+/** Compiles sources once for each release of Apache Kafka, and returns the folder of their classes. */
 export async function compileJava(
   name: string,
   sources: readonly string[],
   classPath: string,
 ): Promise<string> {
-  const folder = cacheFolder(`${name}-${fingerprint(...sources)}`);
+  const folder = cacheFolder(`${name}-${fingerprint(pom, ...sources)}`);
   await fillOnce(folder, async () => {
     const args = ['-nowarn', '-proc:none', '-d', folder, '-cp', classPath, ...sources];
     await runOrThrow('javac', args);

@@ -4,11 +4,11 @@
   <!-- Apache Kafka's file and test connectors. The worker itself comes with harness/apache-kafka. -->
   <dependencies>
     <dependency>
-      <groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>4.3.1</version>
+      <groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>4.4.0</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.apache.kafka</groupId><artifactId>connect-test-plugins</artifactId><version>4.3.1</version>
+      <groupId>org.apache.kafka</groupId><artifactId>connect-test-plugins</artifactId><version>4.4.0</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
   </dependencies>

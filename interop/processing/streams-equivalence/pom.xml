@@ -5,7 +5,7 @@
   <!-- Apache Kafka's driver for tests of topologies, beside the jars of harness/apache-kafka. -->
   <dependencies>
     <dependency>
-      <groupId>org.apache.kafka</groupId><artifactId>kafka-streams-test-utils</artifactId><version>4.3.1</version>
+      <groupId>org.apache.kafka</groupId><artifactId>kafka-streams-test-utils</artifactId><version>4.4.0</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
   </dependencies>
