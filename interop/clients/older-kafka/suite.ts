@@ -7,14 +7,9 @@ import type { ChildProcess } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BrokerNode, startNode } from '../../harness/brokers/nodes.ts';
-import {
-  cacheFolder,
-  fillOnce,
-  fingerprint,
-  temporaryFolder,
-} from '../../harness/programs/cache.ts';
+import { temporaryFolder } from '../../harness/programs/cache.ts';
 import { ended, killGroup, startInBackground } from '../../harness/programs/command.ts';
-import { copyDependencies } from '../../harness/programs/java.ts';
+import { olderClassPath } from '../../harness/programs/older-kafka.ts';
 import { freePort } from '../../harness/programs/ports.ts';
 import { propertiesText } from '../../harness/programs/properties.ts';
 import { java } from '../../harness/programs/toolchains.ts';
@@ -37,7 +32,7 @@ async function runOlderKafka(score: Score, options: SuiteOptions): Promise<void>
   if (!found.ok) return score.skip('older-kafka', found.missing);
   for (const release of releases) {
     if (!options.only.has(release)) continue;
-    const classPath = await classPathOf(release);
+    const classPath = await olderClassPath(release);
     await using zooKeeper = release !== '3.9' ? await ZooKeeper.start(classPath) : undefined;
     await using node = await startBroker(classPath, zooKeeper);
     if (release !== '2.8') await checkNode(score, node, `Kafka ${release}`);
@@ -46,13 +41,6 @@ async function runOlderKafka(score: Score, options: SuiteOptions): Promise<void>
         deployVersions(node.bootstrap),
       );
   }
-}
-
-export async function classPathOf(release: string): Promise<string> {
-  const pom = join(folder, `${release}.xml`);
-  const jars = cacheFolder(`kafka-${release}-${fingerprint(pom)}`);
-  await fillOnce(jars, () => copyDependencies(pom, jars));
-  return join(jars, '*');
 }
 
 async function startBroker(classPath: string, zooKeeper?: ZooKeeper): Promise<BrokerNode> {

@@ -12,7 +12,7 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { temporaryFolder } from '../programs/cache.ts';
 import { ended, killGroup, runOrThrow, startInBackground } from '../programs/command.ts';
-import { apacheClassPath, runJava } from '../programs/java.ts';
+import { apacheClassPath, quickJava, runJava } from '../programs/java.ts';
 import { freePort } from '../programs/ports.ts';
 import {
   type NodePlace,
@@ -99,7 +99,7 @@ export class BrokerNode {
   readonly #configuration: string;
   readonly #javaFlags: readonly string[];
   readonly #formatFlags: readonly string[];
-  readonly #classPath: () => Promise<string>;
+  readonly #classPath: string | undefined;
   #child: ChildProcess | undefined;
 
   constructor(
@@ -125,8 +125,7 @@ export class BrokerNode {
     this.#configuration = at.configuration;
     this.#javaFlags = at.javaFlags;
     this.scripts = at.scripts ?? scripts;
-    const { classPath } = at;
-    this.#classPath = classPath === undefined ? apacheClassPath : async () => classPath;
+    this.#classPath = kind === 'apache' ? at.classPath : undefined;
     this.#formatFlags = at.formatFlags ?? ['--standalone', '-t', randomClusterId()];
   }
 
@@ -142,9 +141,12 @@ export class BrokerNode {
 
   async format(...flags: string[]): Promise<void> {
     const args = ['format', ...this.#formatFlags, ...flags, '-c', this.#configuration];
-    if (this.kind === 'apache') {
-      const jars = await this.#classPath();
-      const { status, stderr } = await runJava('kafka.tools.StorageTool', args, { jars });
+    const tool = 'kafka.tools.StorageTool';
+    if (this.#classPath !== undefined) {
+      // The shared JVM works only with the jars that it was compiled for.
+      await runOrThrow('java', [...quickJava(), '-cp', this.#classPath, tool, ...args]);
+    } else if (this.kind === 'apache') {
+      const { status, stderr } = await runJava(tool, args);
       if (status !== 0) throw new Error(`formatting ended with ${status}: ${stderr}`);
     } else {
       await runOrThrow(join(this.scripts, 'kafka-storage.sh'), args, { env: withOurNode() });
@@ -236,7 +238,8 @@ export class BrokerNode {
         env: { ...withOurNode(), ...this.environment },
       };
     }
-    const args = [...brokerJava.flags(), ...this.#javaFlags, '-cp', await this.#classPath()];
+    const classPath = this.#classPath ?? (await apacheClassPath());
+    const args = [...brokerJava.flags(), ...this.#javaFlags, '-cp', classPath];
     return { command: 'java', args: [...args, 'kafka.Kafka', this.#configuration], env: {} };
   }
 }

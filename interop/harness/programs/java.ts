@@ -63,8 +63,6 @@ export async function javaArguments(
 }
 
 interface JavaOptions extends TurnOptions {
-  /** The class path of another release of Apache Kafka. */
-  readonly jars?: string;
   /** Further folders and jars. */
   readonly classes?: readonly string[];
   readonly flags?: readonly string[];
@@ -85,7 +83,7 @@ export async function runJava(
     ...[...quickJava(), ...(options.flags ?? [])],
     // The tools print local times, which must not depend on the machine.
     ...['-Duser.timezone=UTC', `-Dorg.slf4j.simpleLogger.defaultLogLevel=${level}`],
-    ...['-cp', classPathOf(options.jars ?? usual, ...classes)],
+    ...['-cp', classPathOf(usual, ...classes)],
   ];
   return takeTurn(flags, [mainClass, ...args], options);
 }

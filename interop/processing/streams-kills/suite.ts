@@ -23,9 +23,9 @@ import {
   quickClassicGroup,
   quickGroups,
 } from '../../../packages/streams/src/testing/ledger.ts';
-import { classPathOf } from '../../clients/older-kafka/suite.ts';
 import { type NodeCluster, startCluster } from '../../harness/brokers/cluster.ts';
 import { temporaryFolder } from '../../harness/programs/cache.ts';
+import { olderClassPath } from '../../harness/programs/older-kafka.ts';
 import { java } from '../../harness/programs/toolchains.ts';
 import type { Suite } from '../../harness/suite.ts';
 
@@ -65,7 +65,7 @@ export const streamsKills: Suite = {
     await using cluster = await startCluster({
       kind: 'apache',
       properties,
-      classPath: await classPathOf('3.9'),
+      classPath: await olderClassPath('3.9'),
     });
     await score.check('Kafka 3.9: each payment counts once', async () =>
       score.say(await play(cluster, faults, { classicGroup: quickClassicGroup })),
