@@ -8,7 +8,7 @@ export interface ToolCommand {
 
 export const toolClasses = {
   topics: 'org.apache.kafka.tools.TopicCommand',
-  configs: 'kafka.admin.ConfigCommand',
+  configs: 'org.apache.kafka.tools.ConfigCommand',
   'consumer-groups': 'org.apache.kafka.tools.consumer.group.ConsumerGroupCommand',
   'share-groups': 'org.apache.kafka.tools.consumer.group.ShareGroupCommand',
   groups: 'org.apache.kafka.tools.GroupsCommand',

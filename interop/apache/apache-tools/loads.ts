@@ -69,7 +69,7 @@ export async function measuredShare(node: BrokerNode, records: number): Promise<
   const config = ['--alter', '--entity-type', 'groups', '--entity-name', 'sharers'];
   config.push('--add-config', 'share.auto.offset.reset=earliest');
   const bootstrap = ['--bootstrap-server', node.bootstrap];
-  const set = await runJava('kafka.admin.ConfigCommand', [...bootstrap, ...config]);
+  const set = await runJava('org.apache.kafka.tools.ConfigCommand', [...bootstrap, ...config]);
   assert.equal(set.status, 0, set.stderr.slice(-300));
   const sending = ['--topic', 'shared', '--num-records', String(records), '--record-size', '200'];
   await runTool('ProducerPerformance', node, [...sending, '--throughput', '-1']);

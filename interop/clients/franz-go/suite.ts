@@ -38,7 +38,7 @@ async function runFranzGo(score: Score, options: SuiteOptions): Promise<void> {
   await using node = await startNode(await withSaslListener(options.target, saslPort));
   const credential = `SCRAM-SHA-256=[password=${user.password}]`;
   const alter = ['--alter', '--entity-type', 'users', '--entity-name', user.name];
-  const added = await runJava('kafka.admin.ConfigCommand', [
+  const added = await runJava('org.apache.kafka.tools.ConfigCommand', [
     ...['--bootstrap-server', node.bootstrap, ...alter, '--add-config', credential],
   ]);
   if (added.status !== 0) throw new Error(`no user could be added: ${added.stderr.slice(-300)}`);

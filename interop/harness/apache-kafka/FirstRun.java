@@ -33,7 +33,7 @@ public final class FirstRun {
             List.of("--from-beginning", "--max-messages", "2", "--group", "first"));
         end("org.apache.kafka.tools.consumer.group.ConsumerGroupCommand", address, List.of("--list"));
         end("org.apache.kafka.tools.GetOffsetShell", address);
-        end("kafka.admin.ConfigCommand", address, List.of("--describe", "--entity-type", "topics"));
+        end("org.apache.kafka.tools.ConfigCommand", address, List.of("--describe", "--entity-type", "topics"));
         Runtime.getRuntime().exit(0);
     }
 
