@@ -21,11 +21,11 @@ export function apisPage(): string {
   const count = ofBrokers.filter(({ key }) => isServed(key)).length;
   return pageOf(
     'APIs',
-    `The listener for clients serves ${count} of the ${rows.length} APIs of Apache Kafka 4.3.1 that`,
+    `The listener for clients serves ${count} of the ${rows.length} APIs of Apache Kafka 4.4.0 that`,
     'its brokers have. Every message of every API, served or not, is defined and encoded in all its',
     'versions (`packages/wire`).',
     '',
-    '| key | API | versions of 4.3.1 | offered here | permissions that it asks for |',
+    '| key | API | versions of 4.4.0 | offered here | permissions that it asks for |',
     '|--:|---|---|---|---|',
     ...rows,
   );

@@ -15,6 +15,16 @@ export function kafkaFields(fields: Fields): [name: string, field: Field][] {
   return Object.entries(fields).filter(([, { tag }]) => tag < OWN_TAGS);
 }
 
+/** Fields that Kafka has renamed. They keep their names here, because programs use them. */
+const keptNames: ReadonlyMap<string, string> = new Map([
+  ['TxnOffsetCommitRequest.generationIdOrMemberEpoch', 'generationId'],
+]);
+
+/** Our name of one of Kafka's fields. `parent` is the path to it, from the message's name on. */
+export function ourName(parent: string, name: string): string {
+  return keptNames.get(`${parent}.${name}`) ?? name;
+}
+
 /** Returns one line for each difference. */
 export function compareDefinitions(
   ours: readonly MessageDefinition[],
@@ -56,7 +66,9 @@ class Comparison {
   }
 
   #fields(ours: Fields, theirs: readonly KafkaField[], versions: VersionRange, path: string): void {
-    const names = theirs.map(({ name }) => name.slice(0, 1).toLowerCase() + name.slice(1));
+    const names = theirs.map(({ name }) =>
+      ourName(path, name.slice(0, 1).toLowerCase() + name.slice(1)),
+    );
     this.#same(
       `${path} fields`,
       kafkaFields(ours)

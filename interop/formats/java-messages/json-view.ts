@@ -3,7 +3,7 @@
  * the right name.
  */
 import { defaultValue, type Field, type Fields } from '@odradek/wire';
-import { kafkaFields } from './definitions.ts';
+import { kafkaFields, ourName } from './definitions.ts';
 
 /** Kafka prints longs with all digits, which a number could not hold. */
 export function parseExact(json: string): unknown {
@@ -22,16 +22,19 @@ export function compareWithJson(
   path: string,
 ): string[] {
   const differences: string[] = [];
+  const named = new Map(
+    Object.entries(theirs ?? {}).map(([name, value]) => [ourName(path, name), value]),
+  );
   for (const [name, field] of kafkaFields(fields)) {
     const at = `${path}.${name}`;
     const value = property(ours, name);
-    const printed = property(theirs, name);
+    const printed = named.get(name);
     if (printed !== undefined) differences.push(...compareValue(field, value, printed, at));
     else if (show(value) !== show(defaultValue(field))) {
       differences.push(`${at}: not printed, but ${show(value)}`);
     }
   }
-  for (const name of Object.keys(theirs ?? {})) {
+  for (const name of named.keys()) {
     if (!(name in fields)) differences.push(`${path}.${name}: printed, but no field`);
   }
   return differences;

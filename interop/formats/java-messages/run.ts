@@ -126,7 +126,8 @@ function namesFaults(message: Asked, bytes: Buffer, json: string): string[] {
   if (json === '') return [];
   const { definition, version } = message;
   const ours = decodeFrom(new Reader(bytes), definition, version);
-  return compareWithJson(definition.fields, ours, parseExact(json), title(message));
+  const faults = compareWithJson(definition.fields, ours, parseExact(json), definition.name);
+  return faults.map((fault) => `v${version} of ${fault}`);
 }
 
 function differ(message: Asked, ours: Buffer, theirs: Buffer): string[] {

@@ -145,4 +145,8 @@ export const errorMessages: Readonly<Record<ErrorName, string>> = {
   STREAMS_INVALID_TOPOLOGY_EPOCH: 'The epoch of the topology is not valid.',
   STREAMS_TOPOLOGY_FENCED: 'The epoch of the topology is an old one.',
   SHARE_SESSION_LIMIT_REACHED: 'The broker has as many share sessions as it may have.',
+  GROUP_DELETION_FAILED: 'The group could not be deleted.',
+  STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED:
+    'The description of the topology could not be stored.',
+  CONTROLLER_ID_NOT_REGISTERED: 'No controller with that id is registered.',
 };

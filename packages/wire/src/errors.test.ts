@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { errorCode, errorMessage, errorName, isRetriable } from './errors.ts';
 
-test('codes run from -1 to 133 without a gap, and each has a name and a sentence', () => {
+test('codes run from -1 to 136 without a gap, and each has a name and a sentence', () => {
   const codes = Object.values(errorCode).toSorted((a, b) => a - b);
   assert.deepEqual(
     codes,
-    Array.from({ length: 135 }, (_, index) => index - 1),
+    Array.from({ length: 138 }, (_, index) => index - 1),
   );
   for (const code of codes) {
     assert.equal(errorCode[errorName(code)], code);

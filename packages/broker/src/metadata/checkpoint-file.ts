@@ -32,7 +32,7 @@ import { decodeEntry, encodeEntry, UnreadableEntry } from './entry-codec.ts';
 /** The approximate size of batches. */
 const BATCH_BYTES = 1024 * 1024;
 
-interface Checkpoint {
+export interface Checkpoint {
   /** The timestamp of the newest record that the snapshot covers. */
   readonly lastContainedLogTimestamp: number;
   /** The quorum's records, if the file has them. */

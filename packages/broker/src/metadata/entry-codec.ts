@@ -53,6 +53,7 @@ const definitionOf: { readonly [Type in ClusterEntryType]: MessageDefinition } =
   removeDelegationTokenRecord: definitions.removeDelegationTokenRecord,
   registerControllerRecord: definitions.registerControllerRecord,
   clearElrRecord: definitions.clearElrRecord,
+  unregisterControllerRecord: definitions.unregisterControllerRecord,
 };
 
 interface Known {

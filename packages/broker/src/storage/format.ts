@@ -25,7 +25,9 @@ import { parseScramArgument } from './scram-argument.ts';
 import { showBootstrap } from './show-bootstrap.ts';
 import { StorageError } from './storage-error.ts';
 
+/** Apache Kafka 4.4 no longer writes this file, but every release of either broker reads it. */
 export const BOOTSTRAP_CHECKPOINT = 'bootstrap.checkpoint';
+export const FIRST_SNAPSHOT: string = `${'0'.repeat(20)}-${'0'.repeat(10)}.checkpoint`;
 
 interface FormatOptions extends Omit<FeatureWishes, 'hasDynamicQuorum'> {
   readonly clusterId: string;
@@ -124,8 +126,6 @@ function formatDirectory(
   const { clusterId, nodeId } = options;
   writeMetaProperties(disk, directory, { version: 1, clusterId, nodeId, directoryId }, nowMs);
 }
-
-const FIRST_SNAPSHOT = `${'0'.repeat(20)}-${'0'.repeat(10)}.checkpoint`;
 
 function refuseFormatted(
   { formatted, failed, empty }: DirectorySet,

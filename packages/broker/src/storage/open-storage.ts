@@ -22,7 +22,7 @@ import { startedProcesses } from '../config/process-count.ts';
 import { PROCESSES_FOLDER } from '../config/processes.ts';
 import { readCheckpoint, UnreadableCheckpoint } from '../metadata/checkpoint-file.ts';
 import { METADATA_LOG_NAME } from '../metadata/metadata-log.ts';
-import { BOOTSTRAP_CHECKPOINT, formatStorage } from './format.ts';
+import { BOOTSTRAP_CHECKPOINT, FIRST_SNAPSHOT, formatStorage } from './format.ts';
 import { type FoundingOptions, foundsCluster, isOnlyController } from './founding.ts';
 import { refuseSecondCluster } from './founding-watch.ts';
 import { featureEntries, initialFeatures } from './initial-features.ts';
@@ -376,14 +376,20 @@ async function checkMetadataLog(
 
 // --- 4. initial records ---
 
+/** Apache Kafka 4.4 formats them into the first snapshot (KIP-1170), and older tools into their own file. */
 function readBootstrap({ disk }: World, directory: string): ClusterEntry[] {
-  const path = `${directory}/${BOOTSTRAP_CHECKPOINT}`;
-  if (disk.status(path) === undefined) {
-    // Formatted manually or by a very old version: uses the latest features.
-    const levels = new Map<string, number>();
-    const wishes = { releaseVersion: undefined, levels, hasDynamicQuorum: false, unstable: false };
-    return featureEntries(initialFeatures(wishes)).slice(0, 1);
+  for (const name of [`${METADATA_LOG_NAME}/${FIRST_SNAPSHOT}`, BOOTSTRAP_CHECKPOINT]) {
+    const entries = entriesOf(disk, `${directory}/${name}`);
+    if (entries.length > 0) return entries;
   }
+  // Formatted manually or by a very old version: uses the latest features.
+  const levels = new Map<string, number>();
+  const wishes = { releaseVersion: undefined, levels, hasDynamicQuorum: false, unstable: false };
+  return featureEntries(initialFeatures(wishes)).slice(0, 1);
+}
+
+function entriesOf(disk: Disk, path: string): ClusterEntry[] {
+  if (disk.status(path) === undefined) return [];
   const entries: ClusterEntry[] = [];
   try {
     readCheckpoint(disk, path, (entry) => entries.push(entry));

@@ -359,6 +359,11 @@ export class Admin {
     return ofCluster.unregisterBroker(this.#cluster, brokerId, options);
   }
 
+  /** Removes a controller that has left the quorum and stopped from the cluster's metadata. */
+  unregisterController(controllerId: number, options: AskOptions = {}): Promise<void> {
+    return ofCluster.unregisterController(this.#cluster, controllerId, options);
+  }
+
   /** Adds a controller that already follows the quorum to its voters. */
   addVoter(voter: voters.NewVoter, options: AskOptions = {}): Promise<void> {
     return voters.addVoter(this.#cluster, voter, options);

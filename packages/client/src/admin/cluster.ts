@@ -353,6 +353,17 @@ export async function unregisterBroker(
   });
 }
 
+export async function unregisterController(
+  cluster: Cluster,
+  controllerId: number,
+  options: AskOptions,
+): Promise<void> {
+  await cluster.retry('unregistering a controller', options, async (attempt) => {
+    const answer = await cluster.controller(wire.unregisterController, { controllerId }, attempt);
+    checkCode(answer.errorCode, `unregistering controller ${controllerId}`, answer.errorMessage);
+  });
+}
+
 function toQuorumMember(state: {
   readonly replicaId: number;
   readonly replicaDirectoryId?: string;

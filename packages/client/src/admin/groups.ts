@@ -65,10 +65,14 @@ export async function deleteGroups(
       const { nodeId, groupIds: groupsNames, attempt } = question;
       const answer = await cluster.node(nodeId, wire.deleteGroups, { groupsNames }, attempt);
       return new Map(
-        answer.results.map(({ groupId, errorCode: code }): [string, BrokerError | 'deleted'] => [
-          groupId,
-          code === 0 ? 'deleted' : new BrokerError(code, `deleting group ${groupId}`),
-        ]),
+        answer.results.map(
+          ({ groupId, errorCode: code, errorMessage }): [string, BrokerError | 'deleted'] => [
+            groupId,
+            code === 0
+              ? 'deleted'
+              : new BrokerError(code, `deleting group ${groupId}`, errorMessage),
+          ],
+        ),
       );
     },
   );

@@ -45,6 +45,7 @@ export const txnOffsetCommitAdded = narrowed(wire.txnOffsetCommit, {
 });
 export const txnOffsetCommit = narrowed(wire.txnOffsetCommit, {
   lowest: 5,
+  highest: 5,
 });
 
 export const fetch = narrowed(wire.fetch, { older: fetchWithoutLastEpoch });

@@ -70,6 +70,13 @@ export function applyRegisterController(
   state.controllers.set(entry.controllerId, entry);
 }
 
+export function applyUnregisterController(
+  state: ClusterState,
+  entry: ClusterEntryOf<'unregisterControllerRecord'>,
+): void {
+  state.controllers.delete(entry.controllerId);
+}
+
 /** A change record that leaves all as it is; callers set what they change. */
 export function registrationChange(
   broker: Pick<Broker, 'id' | 'epoch'>,

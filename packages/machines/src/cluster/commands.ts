@@ -17,6 +17,7 @@ export interface Outcome {
 interface ClusterCommands {
   activate: { command: Activate; reply: Outcome };
   registerController: { command: RegisterController; reply: Outcome };
+  unregisterController: { command: { readonly controllerId: number }; reply: Outcome };
   registerBroker: { command: RegisterBroker; reply: RegisterBrokerReply };
   unfenceBroker: { command: BrokerStep; reply: Outcome };
   fenceBroker: { command: BrokerStep; reply: Outcome };

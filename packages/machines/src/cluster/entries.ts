@@ -31,6 +31,7 @@ import type {
   TopicRecord,
   UnfenceBrokerRecord,
   UnregisterBrokerRecord,
+  UnregisterControllerRecord,
   UserScramCredentialRecord,
   ZkMigrationStateRecord,
 } from '@odradek/wire/definitions';
@@ -62,6 +63,7 @@ interface ClusterEntryFields {
   abortTransactionRecord: AbortTransactionRecord;
   removeDelegationTokenRecord: RemoveDelegationTokenRecord;
   registerControllerRecord: RegisterControllerRecord;
+  unregisterControllerRecord: UnregisterControllerRecord;
   clearElrRecord: ClearElrRecord;
 }
 

@@ -118,10 +118,11 @@ suite('metadata versions', () => {
     assert.equal(found('4.3-IV0'), 30);
     assert.equal(found('3.7'), 19);
     assert.equal(found('3.7-IV1'), 16);
-    assert.equal(found('4.4'), undefined);
+    assert.equal(found('4.4'), 33);
+    assert.equal(found('4.5'), undefined);
     assert.equal(found('3'), undefined);
     assert.equal(found(''), undefined);
-    assert.equal(metadataVersions.at(-1)?.level, 31);
+    assert.equal(metadataVersions.at(-1)?.level, 34);
   });
 
   test('decide at which levels features start', () => {

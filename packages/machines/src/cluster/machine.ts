@@ -16,6 +16,7 @@ import {
   applyRegisterController,
   applyRegistrationChange,
   applyUnregisterBroker,
+  applyUnregisterController,
 } from './brokers.ts';
 import { alterClientQuotas, applyClientQuota } from './client-quotas.ts';
 import type {
@@ -53,6 +54,7 @@ import {
   shutDownBroker,
   unfenceBroker,
   unregisterBroker,
+  unregisterController,
 } from './registration.ts';
 import type { ClusterRules } from './rules.ts';
 import { alterScramCredentials } from './scram-credentials.ts';
@@ -73,6 +75,7 @@ const deciders: Deciders = {
   activate,
   registerController: (state, _rules, { type: _type, ...fields }) =>
     registerController(state, fields),
+  unregisterController,
   registerBroker,
   unfenceBroker,
   fenceBroker,
@@ -174,6 +177,8 @@ function applyNow(state: ClusterState, entry: ClusterEntry): void {
       return applyFencing(state, entry.id, false);
     case 'registerControllerRecord':
       return applyRegisterController(state, entry);
+    case 'unregisterControllerRecord':
+      return applyUnregisterController(state, entry);
     case 'configRecord':
       return applyConfig(state, entry);
     case 'featureLevelRecord':

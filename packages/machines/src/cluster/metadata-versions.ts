@@ -4,7 +4,7 @@
  * The level tells which records, in which versions, every node of the cluster can read.
  * `features.ts` has the rules for changing it.
  *
- * Spec: KIP-778, KIP-1022; the levels of Apache Kafka 4.3.
+ * Spec: KIP-778, KIP-1022; the levels of Apache Kafka 4.4.
  */
 
 export const METADATA_VERSION = 'metadata.version';
@@ -42,8 +42,11 @@ const table: readonly (readonly [name: string, changedMetadata: boolean])[] = [
   ['4.2-IV0', false],
   ['4.2-IV1', false],
   ['4.3-IV0', true],
-  // Known, so that its records can be read; not yet offered to operators.
   ['4.4-IV0', false],
+  ['4.4-IV1', true],
+  ['4.4-IV2', true],
+  // Known, so that its records can be read; not yet offered to operators.
+  ['4.5-IV0', false],
 ];
 
 const LOWEST_LEVEL = 7;
@@ -54,7 +57,7 @@ export const metadataVersions: readonly MetadataVersion[] = table.map(
 
 export const MINIMUM_METADATA_VERSION = LOWEST_LEVEL;
 /** The latest level for new clusters. */
-export const LATEST_METADATA_VERSION = 30;
+export const LATEST_METADATA_VERSION = 33;
 /** The latest level whose records can be read. */
 export const LATEST_KNOWN_VERSION: number = LOWEST_LEVEL + table.length - 1;
 
@@ -69,6 +72,9 @@ export const since = {
   dynamicQuorum: 21,
   eligibleLeaders: 23,
   cordonedLogDirs: 30,
+  shareDeadLetters: 31,
+  cidrAcls: 32,
+  controllerUnregistration: 33,
 } as const;
 
 /** Up to this level the leader epoch grows whenever the ISR shrinks (KAFKA-15021). */

@@ -6,7 +6,7 @@
  * controlled shutdown (its leaders move first), and is fenced. The caller knows whether the broker
  * sends heartbeats; that is not part of the state.
  *
- * Spec: KIP-631, KIP-841, KIP-858, KIP-966 (clean and unclean shutdowns).
+ * Spec: KIP-631, KIP-841, KIP-858, KIP-966 (clean and unclean shutdowns), KIP-1312.
  */
 import { errorCode } from '@odradek/wire/errors';
 import type { Decision, Immutable } from '../machine.ts';
@@ -38,6 +38,27 @@ export function registerController(
     return { entries: [], reply: refusal(errorCode.UNSUPPORTED_VERSION, reason) };
   }
   return { entries: [{ ...command, type: 'registerControllerRecord' }], reply: success };
+}
+
+/** A controller that still runs registers again. */
+export function unregisterController(
+  state: State,
+  rules: ClusterRules,
+  { controllerId }: { readonly controllerId: number },
+): Decision<ClusterEntry, Outcome> {
+  if (controllerId === rules.nodeId) {
+    const reason = 'Controller cannot unregister itself while it is active.';
+    return { entries: [], reply: refusal(errorCode.INVALID_REQUEST, reason) };
+  }
+  if (metadataVersion(state) < since.controllerUnregistration) {
+    const reason = 'The current MetadataVersion is too old to support controller unregistration.';
+    return { entries: [], reply: refusal(errorCode.UNSUPPORTED_VERSION, reason) };
+  }
+  if (!state.controllers.has(controllerId)) {
+    const reason = `Controller ID ${controllerId} is not currently registered.`;
+    return { entries: [], reply: refusal(errorCode.CONTROLLER_ID_NOT_REGISTERED, reason) };
+  }
+  return { entries: [{ type: 'unregisterControllerRecord', controllerId }], reply: success };
 }
 
 export function registerBroker(

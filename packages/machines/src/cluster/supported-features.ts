@@ -11,6 +11,7 @@ import {
   METADATA_VERSION,
   MINIMUM_METADATA_VERSION,
   metadataVersionOf,
+  since,
 } from './metadata-versions.ts';
 import type { SupportedFeature } from './state.ts';
 
@@ -41,7 +42,7 @@ export const features: readonly Feature[] = [
     name: ELIGIBLE_LEADERS_VERSION,
     levels: [off, { defaultSince: 26, needs: 23 }],
   },
-  feature('share.version', [28]),
+  feature('share.version', [28, since.shareDeadLetters]),
   feature('streams.version', [29]),
 ];
 

@@ -1,8 +1,8 @@
 /**
- * ApiVersions (18), versions 0–4.
+ * ApiVersions (18), versions 0–5.
  * Does: tells which APIs and versions a node serves, and the features of the cluster.
  * Since: 1 throttleTimeMs · 3 flexible, clientSoftwareName, clientSoftwareVersion,
- *   supportedFeatures, finalizedFeaturesEpoch, and more
+ *   supportedFeatures, finalizedFeaturesEpoch, and more · 5 clusterId, nodeId
  */
 import { api } from '../codec/api.ts';
 import {
@@ -13,6 +13,7 @@ import {
   int32,
   int64,
   message,
+  nullable,
   string,
 } from '../codec/schema.ts';
 
@@ -21,20 +22,22 @@ const request = message(
   {
     apiKey: 18,
     type: 'request',
-    versions: '0-4',
+    versions: '0-5',
     flexible: '3+',
     listeners: ['broker', 'controller'],
   },
   {
     clientSoftwareName: string({ versions: '3+', ignorable: true }),
     clientSoftwareVersion: string({ versions: '3+', ignorable: true }),
+    clusterId: nullable(string(), { versions: '5+', default: null, ignorable: true }),
+    nodeId: int32({ versions: '5+', default: -1, ignorable: true }),
   },
 );
 export type ApiVersionsRequest = Decoded<typeof request>;
 
 const response = message(
   'ApiVersionsResponse',
-  { apiKey: 18, type: 'response', versions: '0-4', flexible: '3+' },
+  { apiKey: 18, type: 'response', versions: '0-5', flexible: '3+' },
   {
     errorCode: int16(),
     apiKeys: array({

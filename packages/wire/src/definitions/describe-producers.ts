@@ -19,7 +19,7 @@ const request = message(
   { apiKey: 61, type: 'request', versions: '0', flexible: '0+', listeners: ['broker'] },
   {
     topics: array({
-      name: string(),
+      name: string({ mapKey: true }),
       partitionIndexes: array(int32()),
     }),
   },

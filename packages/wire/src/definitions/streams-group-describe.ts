@@ -1,12 +1,14 @@
 /**
- * StreamsGroupDescribe (89), version 0.
+ * StreamsGroupDescribe (89), versions 0–1.
  * Does: tells the state, topology and tasks of streams groups.
+ * Since: 1 includeTopologyDescription, topologyDescription, assignorName
  */
 import { api } from '../codec/api.ts';
 import {
   array,
   bool,
   type Decoded,
+  int8,
   int16,
   int32,
   int64,
@@ -19,10 +21,11 @@ import {
 
 const request = message(
   'StreamsGroupDescribeRequest',
-  { apiKey: 89, type: 'request', versions: '0', flexible: '0+', listeners: ['broker'] },
+  { apiKey: 89, type: 'request', versions: '0-1', flexible: '0+', listeners: ['broker'] },
   {
     groupIds: array(string()),
     includeAuthorizedOperations: bool(),
+    includeTopologyDescription: bool({ versions: '1+' }),
   },
 );
 export type StreamsGroupDescribeRequest = Decoded<typeof request>;
@@ -61,9 +64,29 @@ const assignment = {
   warmupTasks: array(taskIds),
 };
 
+const node = {
+  name: string(),
+  nodeType: int8(),
+  sourceTopics: array(string()),
+  sinkTopic: nullable(string(), { default: null }),
+  stores: array(string()),
+  successors: array(string()),
+};
+
+const description = {
+  subtopologies: array({
+    subtopologyId: string(),
+    nodes: array(node),
+  }),
+  globalStores: array({
+    source: struct(node),
+    processor: struct(node),
+  }),
+};
+
 const response = message(
   'StreamsGroupDescribeResponse',
-  { apiKey: 89, type: 'response', versions: '0', flexible: '0+' },
+  { apiKey: 89, type: 'response', versions: '0-1', flexible: '0+' },
   {
     throttleTimeMs: int32(),
     groups: array({
@@ -107,6 +130,9 @@ const response = message(
         isClassic: bool(),
       }),
       authorizedOperations: int32({ default: -2147483648 }),
+      topologyDescription: nullable(struct(description), { versions: '1+', default: null }),
+      topologyDescriptionStatus: int8({ versions: '1+' }),
+      assignorName: nullable(string(), { versions: '1+', default: null, ignorable: true }),
     }),
   },
 );

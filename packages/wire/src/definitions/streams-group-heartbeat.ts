@@ -1,6 +1,7 @@
 /**
- * StreamsGroupHeartbeat (88), version 0.
+ * StreamsGroupHeartbeat (88), versions 0–1.
  * Does: is all that a member of a streams group says and hears: topology, tasks, leave.
+ * Since: 1 acceptableRecoveryLag, topologyDescriptionRequired
  */
 import { api } from '../codec/api.ts';
 import {
@@ -48,7 +49,7 @@ const taskOffset = {
 
 const request = message(
   'StreamsGroupHeartbeatRequest',
-  { apiKey: 88, type: 'request', versions: '0', flexible: '0+', listeners: ['broker'] },
+  { apiKey: 88, type: 'request', versions: '0-1', flexible: '0+', listeners: ['broker'] },
   {
     groupId: string(),
     memberId: string(),
@@ -101,7 +102,7 @@ const topicPartition = {
 
 const response = message(
   'StreamsGroupHeartbeatResponse',
-  { apiKey: 88, type: 'response', versions: '0', flexible: '0+' },
+  { apiKey: 88, type: 'response', versions: '0-1', flexible: '0+' },
   {
     throttleTimeMs: int32(),
     errorCode: int16(),
@@ -109,12 +110,14 @@ const response = message(
     memberId: string(),
     memberEpoch: int32(),
     heartbeatIntervalMs: int32(),
-    acceptableRecoveryLag: int32(),
+    acceptableRecoveryLagLegacy: int32({ versions: '0' }),
     taskOffsetIntervalMs: int32(),
+    acceptableRecoveryLag: int64({ versions: '1+', default: -1, ignorable: true }),
     status: nullable(array(status)),
     activeTasks: nullable(array(taskIds), { default: null }),
     standbyTasks: nullable(array(taskIds), { default: null }),
     warmupTasks: nullable(array(taskIds), { default: null }),
+    topologyDescriptionRequired: bool({ versions: '1+' }),
     endpointInformationEpoch: int32(),
     partitionsByUserEndpoint: nullable(
       array({

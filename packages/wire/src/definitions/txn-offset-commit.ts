@@ -1,7 +1,8 @@
 /**
- * TxnOffsetCommit (28), versions 0–5.
+ * TxnOffsetCommit (28), versions 0–6.
  * Does: keeps offsets that become valid when the transaction commits.
- * Since: 2 committedLeaderEpoch · 3 flexible, generationId, memberId, groupInstanceId
+ * Since: 2 committedLeaderEpoch · 3 flexible, generationId, memberId, groupInstanceId ·
+ *   6 topicId, no name
  */
 import { api } from '../codec/api.ts';
 import {
@@ -13,11 +14,12 @@ import {
   message,
   nullable,
   string,
+  uuid,
 } from '../codec/schema.ts';
 
 const request = message(
   'TxnOffsetCommitRequest',
-  { apiKey: 28, type: 'request', versions: '0-5', flexible: '3+', listeners: ['broker'] },
+  { apiKey: 28, type: 'request', versions: '0-6', flexible: '3+', listeners: ['broker'] },
   {
     transactionalId: string(),
     groupId: string(),
@@ -27,7 +29,8 @@ const request = message(
     memberId: string({ versions: '3+' }),
     groupInstanceId: nullable(string(), { versions: '3+', default: null }),
     topics: array({
-      name: string(),
+      name: string({ versions: '0-5', ignorable: true }),
+      topicId: uuid({ versions: '6+', ignorable: true }),
       partitions: array({
         partitionIndex: int32(),
         committedOffset: int64(),
@@ -41,11 +44,12 @@ export type TxnOffsetCommitRequest = Decoded<typeof request>;
 
 const response = message(
   'TxnOffsetCommitResponse',
-  { apiKey: 28, type: 'response', versions: '0-5', flexible: '3+' },
+  { apiKey: 28, type: 'response', versions: '0-6', flexible: '3+' },
   {
     throttleTimeMs: int32(),
     topics: array({
-      name: string(),
+      name: string({ versions: '0-5', ignorable: true }),
+      topicId: uuid({ versions: '6+', ignorable: true }),
       partitions: array({
         partitionIndex: int32(),
         errorCode: int16(),

@@ -1,9 +1,10 @@
 /**
- * ApiVersions (18), versions 0–4.
+ * ApiVersions (18), versions 0–5.
  * Does: lists the APIs of this listener with their versions (for forwarded APIs, only those that the
  *   active controller also supports), the features that the node supports, and the finalized features of
  *   the cluster; stores the client's name and version.
- * Since: 3 flexible, client software, features (KIP-511, KIP-584) · 4 features from level 0.
+ * Since: 3 flexible, client software, features (KIP-511, KIP-584) · 4 features from level 0 ·
+ *   5 the cluster and the broker that the client expects (KIP-1242).
  */
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
@@ -31,9 +32,14 @@ export function apiVersions(served: () => readonly ServedRange[]): ApiHandler {
         connection.clientSoftwareVersion = clientSoftwareVersion;
       }
       const { config, metadata } = broker;
+      const isForControllers = config.static.controllerListenerNames.includes(context.listenerName);
+      const { clusterId, nodeId } = request;
+      if ((clusterId === null) !== (nodeId === -1)) return { errorCode: errorCode.INVALID_REQUEST };
+      const isMisrouted =
+        clusterId !== null && (clusterId !== metadata.clusterId || nodeId !== metadata.node.nodeId);
+      if (isMisrouted && !isForControllers) return { errorCode: errorCode.REBOOTSTRAP_REQUIRED };
       const { finalized, epoch } = finalizedFeatures(metadata);
       // Features in development: Kafka's controllers use the setting for APIs in development.
-      const isForControllers = config.static.controllerListenerNames.includes(context.listenerName);
       const supported = isForControllers
         ? featuresKnown(config.static.get('unstable.api.versions.enable'))
         : metadata.node.features;

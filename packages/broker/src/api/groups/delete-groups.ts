@@ -1,7 +1,7 @@
 /**
- * DeleteGroups (42), versions 0–2 (KIP-229).
+ * DeleteGroups (42), versions 0–3 (KIP-229).
  * Does: deletes empty groups with their committed offsets.
- * Since: 2 flexible.
+ * Since: 2 flexible · 3 an error message for each group.
  */
 
 import { type Encodable } from '@odradek/wire';

@@ -1,11 +1,12 @@
 /**
- * TxnOffsetCommit (28), versions 0–5.
+ * TxnOffsetCommit (28), versions 0–6.
  * Does: stores offsets of a group that take effect when the producer's transaction is committed.
  * Since: 2 leader epochs · 3 flexible, the consumer's generation and member (KIP-447) · 4
- *   TRANSACTION_ABORTABLE · 5 adds the offsets' partition to the transaction (KIP-890).
+ *   TRANSACTION_ABORTABLE · 5 adds the offsets' partition to the transaction (KIP-890) · 6 topic ids,
+ *   and the errors of consumer groups (KIP-1319).
  */
 
-import { type CommitTopic, NO_TOPIC_ID } from '@odradek/machines/groups';
+import { type CommitTopic } from '@odradek/machines/groups';
 import { type Encodable } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
@@ -14,18 +15,12 @@ import {
   type TransactionalProducer,
 } from '../../coordination/transaction-verification.ts';
 import { Later } from '../../hosting/later.ts';
-import {
-  groupCode,
-  split,
-  topicCode,
-  transactionalIdCode,
-  whenAnswered,
-} from '../access/refusals.ts';
+import { groupCode, transactionalIdCode, whenAnswered } from '../access/refusals.ts';
 import { type BrokerParts } from '../broker-parts.ts';
+import { CommitTopics, readableTopics, refusedAs } from '../groups/commit-topics.ts';
 import { handler } from '../handler.ts';
 
 type Answer = Encodable<typeof wire.txnOffsetCommit.response>;
-type Topics = wire.TxnOffsetCommitRequest['topics'];
 
 /** Kafka's value for no sequence number, which offsets do not have. */
 const NO_SEQUENCE = -1;
@@ -34,54 +29,31 @@ export const txnOffsetCommit = handler(wire.txnOffsetCommit, {
   permissions: ['Write TransactionalId', 'Read Group', 'Read Topic'],
   check: (request, access, proceed) => {
     const { transactionalId, groupId } = request;
-    const refusedAs = (topics: wire.TxnOffsetCommitRequest['topics'], code: number) =>
-      topics.map(({ name, partitions }) => ({
-        name,
-        partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: code })),
-      }));
     if (!access.may('Write', 'TransactionalId', transactionalId)) {
       return { topics: refusedAs(request.topics, transactionalIdCode.errorCode) };
     }
     if (!access.may('Read', 'Group', groupId)) {
       return { topics: refusedAs(request.topics, groupCode.errorCode) };
     }
-    const topics = split(request.topics, ({ name }) => access.may('Read', 'Topic', name));
-    if (topics.refused.length === 0) return proceed(request);
-    const refused = refusedAs(topics.refused, topicCode.errorCode);
-    return whenAnswered(proceed({ ...request, topics: topics.allowed }), (answer) => ({
+    const { allowed, refused } = readableTopics(request.topics, access);
+    if (refused.length === 0) return proceed(request);
+    return whenAnswered(proceed({ ...request, topics: allowed }), (answer) => ({
       ...answer,
       topics: [...(answer.topics ?? []), ...refused],
     }));
   },
   handle: (request, { apiVersion }, broker) => {
-    const known = existing(request.topics, broker);
+    const topics = new CommitTopics(request.topics, apiVersion >= 6 ? 'id' : 'name', broker);
+    if (topics.existing.length === 0) return { topics: topics.answerAll(errorCode.NONE) };
     const later = new Later<Answer>();
-    const answer = (errorOf: (topic: string, partition: number) => number): void => {
-      later.settle(answerOf(request.topics, known, errorOf));
-    };
-    if (known.length === 0) {
-      answer(() => errorCode.NONE);
-      return later;
-    }
-    const fail = (error: number): void => {
-      const told = forClient(error, apiVersion);
-      answer(() => told);
-    };
+    const fail = (error: number): void =>
+      later.settle({ topics: topics.answerAll(forClient(error, apiVersion)) });
     verified(request, apiVersion, broker, fail, (guard) => {
       const { producerId, producerEpoch } = request;
-      const transaction = { producerId, producerEpoch, guard };
-      broker.groups.commitInTransaction(commitOf(request, known), transaction, (reply) => {
-        if (reply.errorCode !== errorCode.NONE) {
-          fail(reply.errorCode);
-          return;
-        }
-        const errors = new Map<string, number>();
-        for (const { topic, partitions } of reply.topics) {
-          for (const partition of partitions) {
-            errors.set(`${topic}-${partition.partitionIndex}`, partition.errorCode);
-          }
-        }
-        answer((topic, partition) => errors.get(`${topic}-${partition}`) ?? errorCode.NONE);
+      const commit = commitOf(request, topics.existing, apiVersion);
+      broker.groups.commitInTransaction(commit, { producerId, producerEpoch, guard }, (reply) => {
+        if (reply.errorCode === errorCode.NONE) later.settle({ topics: topics.answer(reply) });
+        else fail(reply.errorCode);
       });
     });
     return later;
@@ -125,6 +97,7 @@ function verified(
 function commitOf(
   request: wire.TxnOffsetCommitRequest,
   topics: readonly CommitTopic[],
+  apiVersion: number,
 ): Parameters<BrokerParts['groups']['commitInTransaction']>[0] {
   return {
     groupId: request.groupId,
@@ -133,45 +106,10 @@ function commitOf(
     generationId: request.generationId,
     retentionTimeMs: -1,
     topics,
-    unknownGroupError: errorCode.ILLEGAL_GENERATION,
+    unknownGroupError:
+      apiVersion >= 6 ? errorCode.GROUP_ID_NOT_FOUND : errorCode.ILLEGAL_GENERATION,
     isTransactional: true,
-    knowsMemberEpochs: true,
-  };
-}
-
-/** The existing partitions. As in Kafka, the records of these commits have no topic ids. */
-function existing(topics: Topics, broker: BrokerParts): CommitTopic[] {
-  const known: CommitTopic[] = [];
-  for (const { name, partitions } of topics) {
-    const topic = broker.metadata.state.topics.get(name);
-    const there = partitions.filter(
-      ({ partitionIndex }) => topic?.partitions[partitionIndex] !== undefined,
-    );
-    if (there.length > 0) known.push({ topic: name, topicId: NO_TOPIC_ID, partitions: there });
-  }
-  return known;
-}
-
-function answerOf(
-  topics: Topics,
-  known: readonly CommitTopic[],
-  errorOf: (topic: string, partition: number) => number,
-): Answer {
-  const isKnown = (name: string, partition: number): boolean =>
-    known.some(
-      ({ topic, partitions }) =>
-        topic === name && partitions.some(({ partitionIndex }) => partitionIndex === partition),
-    );
-  return {
-    topics: topics.map(({ name, partitions }) => ({
-      name,
-      partitions: partitions.map(({ partitionIndex }) => ({
-        partitionIndex,
-        errorCode: isKnown(name, partitionIndex)
-          ? errorOf(name, partitionIndex)
-          : errorCode.UNKNOWN_TOPIC_OR_PARTITION,
-      })),
-    })),
+    knowsMemberEpochs: apiVersion >= 6,
   };
 }
 

@@ -5,7 +5,7 @@
 import { applyEntry, type ClusterEntry, newClusterState } from '@odradek/machines/cluster';
 import type { Answer, LogPosition, LogView, QuorumFact } from '@odradek/raft';
 import type { World } from '@odradek/world';
-import { readCheckpoint } from '../checkpoint-file.ts';
+import { type Checkpoint, readCheckpoint } from '../checkpoint-file.ts';
 import { MetadataLog, type MetadataLogOptions } from '../metadata-log.ts';
 import { Snapshots } from '../snapshots.ts';
 import { CommittedMark } from './committed-mark.ts';
@@ -157,12 +157,11 @@ export class StoredMetadata {
   }
 
   #checkLineage(path: string): void {
-    const { disk } = this.#world;
     const [own, snapshot] = [newClusterState(), newClusterState()];
     const { latest } = this.snapshots;
-    if (latest !== undefined) readCheckpoint(disk, latest.path, (entry) => applyEntry(own, entry));
+    if (latest !== undefined) this.#readState(latest, (entry) => applyEntry(own, entry));
     this.read(latest?.offset ?? 0, this.knownCommittedOffset, (entry) => applyEntry(own, entry));
-    readCheckpoint(disk, path, (entry) => applyEntry(snapshot, entry));
+    readCheckpoint(this.#world.disk, path, (entry) => applyEntry(snapshot, entry));
     if (!canDescendFrom(snapshot, own)) throw missingInQuorum(this.directory, this.log.startOffset);
     this.#world.mark?.('quorum: snapshot replaces committed records');
     // That is no proof, so the replicas are compared too.
@@ -171,12 +170,17 @@ export class StoredMetadata {
 
   /** Calls `apply` for the entries of a snapshot, and keeps its control records. */
   readSnapshot(id: LogPosition, apply: (entry: ClusterEntry) => void): void {
-    const path = this.snapshots.pathOf(id);
-    const { kraftVersion: level, voters } = readCheckpoint(this.#world.disk, path, apply);
+    const { kraftVersion: level, voters } = this.#readState(id, apply);
     const offset = id.offset - 1;
     const facts: QuorumFact[] = [{ type: 'kraft-version', offset, level: level ?? 0 }];
     if (voters !== undefined) facts.push({ type: 'voters', offset, voters });
     this.#snapshotFacts = facts;
+  }
+
+  /** The entries of the snapshot at offset 0 are no state: the first leader appends them (KIP-1170). */
+  #readState(id: LogPosition, apply: (entry: ClusterEntry) => void): Checkpoint {
+    const path = this.snapshots.pathOf(id);
+    return readCheckpoint(this.#world.disk, path, id.offset === 0 ? () => undefined : apply);
   }
 
   async close(options: { readonly clean: boolean }): Promise<void> {

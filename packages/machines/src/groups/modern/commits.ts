@@ -28,8 +28,9 @@ export function checkCommit<K extends ModernKind>(
     return errorCode.UNSUPPORTED_VERSION;
   }
   if (epoch === member.memberEpoch) return errorCode.NONE;
-  // Producers know the errors of the classic protocol only.
-  const stale = isTransactional ? errorCode.ILLEGAL_GENERATION : staleEpoch(group, member);
+  const stale = request.knowsMemberEpochs
+    ? staleEpoch(group, member)
+    : errorCode.ILLEGAL_GENERATION;
   if (epoch > member.memberEpoch) return stale;
   const ownsAll = request.topics.every(({ topic, topicId, partitions }) =>
     partitions.every(({ partitionIndex: index }) => {

@@ -34,6 +34,8 @@ export const streamsGroupMetadataValue = message(
     metadataHash: int64Exact(),
     validatedTopologyEpoch: int32({ default: -1, tag: 0 }),
     lastAssignmentConfigs: nullable(array(lastAssignmentConfig), { tag: 1 }),
+    storedDescriptionTopologyEpoch: int32({ default: -1, tag: 2 }),
+    failedDescriptionTopologyEpoch: int32({ default: -1, tag: 3 }),
   },
 );
 export type StreamsGroupMetadataValue = Decoded<typeof streamsGroupMetadataValue>;
