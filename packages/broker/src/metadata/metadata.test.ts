@@ -65,7 +65,7 @@ suite('a new node', () => {
     const node = await MetadataNode.start();
     const { finalized, epoch } = finalizedFeatures(node.metadata);
     const levels = Object.fromEntries(finalized.map(({ name, level }) => [name, level]));
-    assert.equal(levels['metadata.version'], 30);
+    assert.equal(levels['metadata.version'], 33);
     assert.equal(levels['kraft.version'], 1);
     assert.equal(Object.keys(levels).length, 7);
     assert.equal(node.metadata.node.features.length, 7);
@@ -79,7 +79,7 @@ suite('a new node', () => {
     const { features } = node.metadata.state.brokers.get(1) ?? {};
     assert.deepEqual(
       features?.find(({ name }) => name === 'metadata.version'),
-      { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 31 },
+      { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 34 },
     );
     assert.deepEqual(features, node.metadata.node.features);
     await node.stop();

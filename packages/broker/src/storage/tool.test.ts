@@ -51,8 +51,8 @@ suite('format', () => {
     assert.equal(code, 0);
     assert.match(lines[0] ?? '', /^Bootstrap metadata: BootstrapMetadata\(records=\[ApiMessage/);
     assert.deepEqual(lines.slice(1), [
-      'Formatting data directory /a with metadata.version 4.3-IV0.',
-      'Formatting dynamic metadata voter directory /b with metadata.version 4.3-IV0.',
+      'Formatting data directory /a with metadata.version 4.4-IV2.',
+      'Formatting dynamic metadata voter directory /b with metadata.version 4.4-IV2.',
     ]);
     const a = text(world.disk.readFile('/a/meta.properties'));
     const b = text(world.disk.readFile('/b/meta.properties'));
@@ -77,13 +77,13 @@ suite('format', () => {
   });
 
   test('offers features in development only if requested', () => {
-    const args = [...format, '--release-version', '4.4-IV0'];
+    const args = [...format, '--release-version', '4.5-IV0'];
     const refused = run(prepare(), args);
     assert.equal(refused.code, 1);
-    assert.match(refused.errors[0] ?? '', /^Unknown metadata\.version '4\.4-IV0'\. .+ 4\.3-IV0$/);
+    assert.match(refused.errors[0] ?? '', /^Unknown metadata\.version '4\.5-IV0'\. .+ 4\.4-IV2$/);
     const world = prepare('unstable.feature.versions.enable=true\n');
     const [, line] = run(world, args).lines;
-    assert.equal(line, 'Formatting data directory /a with metadata.version 4.4-IV0.');
+    assert.equal(line, 'Formatting data directory /a with metadata.version 4.5-IV0.');
     assert.equal(run(prepare('unstable.feature.versions.enable=true\n'), format).lines[1], line);
   });
 

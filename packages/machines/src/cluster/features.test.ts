@@ -47,7 +47,7 @@ suite('updateFeatures', () => {
       'a level that nobody knows',
       { level: 99 },
       'Invalid update version 99 for feature metadata.version. Local controller 1 only supports ' +
-        'versions 7-30',
+        'versions 7-33',
     ],
     [
       'a feature that nobody knows',

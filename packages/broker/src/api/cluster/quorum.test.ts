@@ -139,7 +139,7 @@ suite('UpdateFeatures', () => {
   test('changes a level, or only validates the change', async () => {
     const node = await MetadataNode.start();
     assert.equal((await update(node, {}, 2, true)).errorCode, errorCode.NONE);
-    assert.equal(level(node), 1);
+    assert.equal(level(node), 2);
     const { results } = await update(node, {}, 1);
     assert.deepEqual(results, [
       { feature: 'share.version', errorCode: errorCode.NONE, errorMessage: null },
@@ -158,7 +158,7 @@ suite('UpdateFeatures', () => {
       const answer = await update(node, change, version);
       assert.equal(answer.errorCode, errorCode.INVALID_UPDATE_VERSION);
       assert.match(answer.errorMessage ?? '', /^The update failed for all features since /);
-      assert.equal(level(node), 1);
+      assert.equal(level(node), 2);
     }
     assert.equal((await update(node, { allowDowngrade: true }, 0)).errorCode, errorCode.NONE);
     await node.stop();

@@ -222,10 +222,10 @@ suite('TxnOffsetCommit', () => {
   test('adds the offsets to the transaction since version 5; before, that must be done first', async () => {
     const api = await ready();
     const who = producerOf(api);
-    assert.deepEqual(commit(api, 3, who), [errorCode.INVALID_TXN_STATE, unknown]);
-    assert.deepEqual(commit(api, 4, who), [errorCode.TRANSACTION_ABORTABLE, unknown]);
-    assert.deepEqual(commit(api, 5, who), [0, unknown]);
-    assert.deepEqual(commit(api, 3, who), [0, unknown]);
+    assert.deepEqual(commit(api, 3, who), [unknown, errorCode.INVALID_TXN_STATE]);
+    assert.deepEqual(commit(api, 4, who), [unknown, errorCode.TRANSACTION_ABORTABLE]);
+    assert.deepEqual(commit(api, 5, who), [unknown, 0]);
+    assert.deepEqual(commit(api, 3, who), [unknown, 0]);
     const ended = { transactionalId: 'x', ...who, committed: true };
     assert.equal(api.answer(endTxn, pairOf.end, 5, ended).errorCode, 0);
     const { groups } = api.answer(offsetFetch, pairOf.offsets, 8, {
@@ -239,27 +239,42 @@ suite('TxnOffsetCommit', () => {
     const api = await ready();
     const who = producerOf(api);
     const member = { ...who, memberId: 'm', generationId: 3 };
-    assert.deepEqual(commit(api, 5, member), [errorCode.ILLEGAL_GENERATION, unknown]);
+    assert.deepEqual(commit(api, 5, member), [unknown, errorCode.ILLEGAL_GENERATION]);
     assert.deepEqual(commit(api, 5, { ...who, groupId: '' }), [
-      errorCode.INVALID_GROUP_ID,
       unknown,
+      errorCode.INVALID_GROUP_ID,
     ]);
+  });
+
+  test('names topics by id since version 6, and says that a group is unknown', async () => {
+    const api = await ready();
+    const who = producerOf(api);
+    const ids = [api.node.state.topics.get('t')?.id, 'zzzzzzzzzzzzzzzzzzzzzQ'];
+    const byId = {
+      ...who,
+      topics: topics.map(({ partitions }, at) => ({ topicId: ids[at], partitions })),
+    };
+    assert.deepEqual(commit(api, 6, { ...byId, memberId: 'm', generationId: 3 }), [
+      errorCode.UNKNOWN_TOPIC_ID,
+      errorCode.GROUP_ID_NOT_FOUND,
+    ]);
+    assert.deepEqual(commit(api, 6, byId), [errorCode.UNKNOWN_TOPIC_ID, 0]);
   });
 
   test('refuses fenced producers', async () => {
     const api = await ready();
     const old = producerOf(api);
     producerOf(api);
-    assert.deepEqual(commit(api, 5, old), [errorCode.INVALID_PRODUCER_EPOCH, unknown]);
+    assert.deepEqual(commit(api, 5, old), [unknown, errorCode.INVALID_PRODUCER_EPOCH]);
   });
 
   test('returns an error that old producers can handle while the coordinator loads', async () => {
     const api = await ready({ 'offsets.load.buffer.size': '1' });
     const who = producerOf(api);
-    for (let count = 0; count < 30; count++) assert.deepEqual(commit(api, 5, who)[0], 0);
+    for (let count = 0; count < 30; count++) assert.deepEqual(commit(api, 5, who)[1], 0);
     for (const partition of [0, 1, 2, 3]) api.node.lead(partition, 1);
-    assert.equal(commit(api, 1, who)[0], errorCode.COORDINATOR_NOT_AVAILABLE);
-    assert.equal(commit(api, 3, who)[0], errorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    assert.equal(commit(api, 1, who)[1], errorCode.COORDINATOR_NOT_AVAILABLE);
+    assert.equal(commit(api, 3, who)[1], errorCode.COORDINATOR_LOAD_IN_PROGRESS);
   });
 });
 

@@ -38,7 +38,9 @@ suite('offsets of consumer groups', () => {
     assert.equal(commit(-1, 0, { memberId: '' }), errorCode.UNKNOWN_MEMBER_ID);
     assert.equal(commit(3, 0, { knowsMemberEpochs: false }), errorCode.UNSUPPORTED_VERSION);
     const inTransaction = { isTransactional: true };
-    assert.equal(commit(4, 0, inTransaction), errorCode.ILLEGAL_GENERATION);
+    assert.equal(commit(4, 0, inTransaction), errorCode.STALE_MEMBER_EPOCH);
+    const older = { ...inTransaction, knowsMemberEpochs: false };
+    assert.equal(commit(4, 0, older), errorCode.ILLEGAL_GENERATION);
     assert.equal(commit(-1, 0, { ...inTransaction, memberId: '' }), 0);
   });
 

@@ -26,7 +26,7 @@ suite('offsets', () => {
     assert.equal(trial.commit(said(b, 2), 8, 'lines'), errorCode.STALE_MEMBER_EPOCH, 'not b’s');
     assert.equal(trial.commit(said(a, 2), 8, 'other'), errorCode.STALE_MEMBER_EPOCH);
     assert.equal(
-      trial.commit({ ...said(a, 1), isTransactional: true }, 8, 'lines'),
+      trial.commit({ ...said(a, 1), isTransactional: true, knowsMemberEpochs: false }, 8, 'lines'),
       errorCode.ILLEGAL_GENERATION,
     );
     assert.equal(trial.commit({ memberId: 'x', generationId: 3 }), errorCode.UNKNOWN_MEMBER_ID);
