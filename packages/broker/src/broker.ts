@@ -122,6 +122,7 @@ export class Broker {
     parts.authorizer?.listenTo(parts.metadata);
     parts.authorizerMetrics?.start();
     if (this.config.static.roles.includes('broker')) await this.#startBroker();
+    this.config.checkStoredClasses();
     this.config.warnIfMinInSyncIsStored();
     parts.quotas.listenTo(parts.metadata);
     parts.connectionRates.listenTo(parts.metadata);

@@ -3,11 +3,10 @@
  * machine directly.
  */
 
-import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { compactInThread } from '@odradek/log/in-thread';
 import { DiskError, MemoryDisk, type World } from '@odradek/world';
-import { fetchText, type NodeWorldOptions, nodeWorld } from '@odradek/world/node';
+import { fetchText, type NodeWorldOptions, nodeWorld, readBytesIfThere } from '@odradek/world/node';
 import { Broker } from './broker.ts';
 import { BrokerValues } from './config/broker-values.ts';
 import { ConfigError } from './config/config-error.ts';
@@ -147,7 +146,7 @@ async function startUnlessAborted(broker: Broker, signal = new AbortController()
 const ofMachine = {
   processUsage,
   profile,
-  readFile,
+  readFile: (path: string) => readBytesIfThere(path, (message) => new ConfigError(message)),
   fetchText,
   lookUp,
   openTier,
@@ -157,15 +156,6 @@ const withDisk = { ...ofMachine, compactInThread } satisfies Partial<BrokerOptio
 
 function inMemory(machine: World): World {
   return { ...machine, disk: new MemoryDisk({ nowMs: () => machine.clock.nowMs() }) };
-}
-
-function readFile(path: string): Uint8Array | undefined {
-  try {
-    return readFileSync(path);
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw new ConfigError(`Cannot read ${path}: ${String(error)}`);
-  }
 }
 
 /** Loaded when it is needed: few nodes have settings that name hosts. */

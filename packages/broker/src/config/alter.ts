@@ -67,15 +67,15 @@ const withLists: ReadonlyMap<number, Definitions> = new Map<number, Definitions>
 export type Asked = 'as a broker' | 'as the controller';
 
 /** Checks the change of one resource, without applying it. */
-export function decideAlteration(
+export async function decideAlteration(
   config: NodeConfig,
   alteration: Alteration,
   asked: Asked,
-): Decision {
+): Promise<Decision> {
   try {
     checkForm(alteration);
     if (alteration.resourceType === resourceType.broker) {
-      if (asked === 'as a broker') checkBrokerAlteration(config, alteration);
+      if (asked === 'as a broker') await checkBrokerAlteration(config, alteration);
       else checkBrokerName(alteration.resourceName);
     }
     const entries = entriesOf(config, alteration);
@@ -132,7 +132,7 @@ function checkForm({ operations }: Alteration): void {
 }
 
 /** A broker checks its own settings by creating its new configuration before they are stored. */
-function checkBrokerAlteration(config: NodeConfig, alteration: Alteration): void {
+async function checkBrokerAlteration(config: NodeConfig, alteration: Alteration): Promise<void> {
   const { resourceName } = alteration;
   if (resourceName !== '') checkNodeId(config, resourceName);
   const level: DynamicLevel = resourceName === '' ? 'default' : 'broker';
@@ -147,7 +147,7 @@ function checkBrokerAlteration(config: NodeConfig, alteration: Alteration): void
     const values = new BrokerValues(overlay(config.static.texts, ...layers));
     checkBroker(values);
     checkChange({ file: config.static, before: config.values, after: values });
-    config.check(values);
+    await config.check(values);
   } catch (error) {
     // KAFKA-13609: an invalid value is reported as an invalid request here, and clients depend on it.
     if (error instanceof ConfigError && error.kind === 'value') {

@@ -2,40 +2,57 @@
  * Settings with the name of a Java class. This node cannot load classes: known names select a built-in
  * implementation, so that the configuration of a Kafka cluster works unchanged. Unknown names are
  * refused with a list of the known ones, except for reporters of metrics, which no client depends on.
+ *
+ * That holds wherever a class is named: for the node, a listener or a mechanism, in the file or stored.
  */
 
 import { invalidValue } from '@odradek/world/settings/values';
 import type { BrokerConfigName } from './broker-configs/all.ts';
 import type { BrokerValues } from './broker-values.ts';
 import { type ConfigError } from './config-error.ts';
+import { listenerName, listenerPrefix } from './listeners.ts';
+import { listenerBaseName } from './synonyms.ts';
 
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 const RACK_AWARE_SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
 const JMX_REPORTER = 'org.apache.kafka.common.metrics.JmxReporter';
-const OAUTH = 'org.apache.kafka.common.security.oauthbearer';
+const SECURITY = 'org.apache.kafka.common.security';
+const OAUTH = `${SECURITY}.oauthbearer`;
 
 /** The known classes of each setting; if the list is empty, the setting must not be set. */
 const knownClasses: Readonly<Partial<Record<BrokerConfigName, readonly string[]>>> = {
-  'authorizer.class.name': ['', STANDARD_AUTHORIZER],
-  'replica.selector.class': [
-    '',
-    RACK_AWARE_SELECTOR,
-    'org.apache.kafka.common.replica.LeaderSelector',
-  ],
-  'principal.builder.class': [
-    'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder',
-  ],
+  'authorizer.class.name': [STANDARD_AUTHORIZER],
+  'replica.selector.class': [RACK_AWARE_SELECTOR, 'org.apache.kafka.common.replica.LeaderSelector'],
+  'principal.builder.class': [`${SECURITY}.authenticator.DefaultKafkaPrincipalBuilder`],
   'create.topic.policy.class.name': [],
   'alter.config.policy.class.name': [],
   'client.quota.callback.class': [],
-  'ssl.engine.factory.class': ['org.apache.kafka.common.security.ssl.DefaultSslEngineFactory'],
+  'ssl.engine.factory.class': [`${SECURITY}.ssl.DefaultSslEngineFactory`],
   'sasl.server.callback.handler.class': [
-    'org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler',
+    `${SECURITY}.plain.internals.PlainServerCallbackHandler`,
+    `${SECURITY}.scram.internals.ScramServerCallbackHandler`,
+    `${SECURITY}.authenticator.SaslServerCallbackHandler`,
     `${OAUTH}.OAuthBearerValidatorCallbackHandler`,
+    // Its name before Kafka 3.4.
+    `${OAUTH}.secured.OAuthBearerValidatorCallbackHandler`,
+    `${OAUTH}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`,
   ],
-  'sasl.client.callback.handler.class': [],
-  'sasl.login.class': [],
-  'sasl.login.callback.handler.class': [`${OAUTH}.OAuthBearerLoginCallbackHandler`],
+  'sasl.client.callback.handler.class': [
+    `${SECURITY}.authenticator.SaslClientCallbackHandler`,
+    `${SECURITY}.kerberos.KerberosClientCallbackHandler`,
+    `${OAUTH}.internals.OAuthBearerSaslClientCallbackHandler`,
+  ],
+  'sasl.login.class': [
+    `${SECURITY}.authenticator.DefaultLogin`,
+    `${SECURITY}.kerberos.KerberosLogin`,
+    `${OAUTH}.internals.OAuthBearerRefreshingLogin`,
+  ],
+  'sasl.login.callback.handler.class': [
+    `${SECURITY}.authenticator.AbstractLogin$DefaultLoginCallbackHandler`,
+    `${OAUTH}.OAuthBearerLoginCallbackHandler`,
+    `${OAUTH}.secured.OAuthBearerLoginCallbackHandler`,
+    `${OAUTH}.internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler`,
+  ],
   'sasl.oauthbearer.jwt.retriever.class': [
     `${OAUTH}.DefaultJwtRetriever`,
     `${OAUTH}.ClientCredentialsJwtRetriever`,
@@ -82,13 +99,7 @@ export function checkClasses(values: BrokerValues): void {
 }
 
 export function* classFaults(values: BrokerValues): Generator<ClassFault> {
-  for (const [name, known] of Object.entries(knownClasses)) {
-    const unknown = classesIn(values, name as BrokerConfigName).find(
-      (each) => !known.includes(each),
-    );
-    if (unknown !== undefined)
-      yield { error: unknownClass(name, unknown, known), settings: [name] };
-  }
+  yield* unknownClasses(values, values.texts);
   const name = 'remote.log.storage.manager.class.name';
   const plugin = values.get(name);
   if (!values.hasRemoteStorage || plugin === null) return;
@@ -96,40 +107,54 @@ export function* classFaults(values: BrokerValues): Generator<ClassFault> {
   yield { error: invalidValue(name, plugin, reason), settings: [name, TIER_ENABLE] };
 }
 
+/** Among `texts`, which may be stored ones. Nodes can share a file, so other nodes' listeners are left out. */
+export function* unknownClasses(
+  values: BrokerValues,
+  texts: ReadonlyMap<string, string>,
+): Generator<ClassFault> {
+  for (const [name, text] of texts) {
+    const error = classError(name, text);
+    if (error !== undefined && appliesTo(values, name)) yield { error, settings: [name] };
+  }
+}
+
+function appliesTo(values: BrokerValues, name: string): boolean {
+  if (listenerBaseName(name) === undefined) return true;
+  const listeners = [
+    ...values.endpoints.map((endpoint) => endpoint.name),
+    ...values.controllerListenerNames.map(listenerName),
+  ];
+  return listeners.some((listener) => name.startsWith(listenerPrefix(listener)));
+}
+
 /** For the classes that a node starts without. */
 export function classWarnings(values: BrokerValues): string[] {
-  const ofMetrics = (['metric.reporters', 'kafka.metrics.reporters'] as const).flatMap((name) =>
-    classesIn(values, name)
+  return (['metric.reporters', 'kafka.metrics.reporters'] as const).flatMap((name) =>
+    values
+      .get(name)
       .filter((each) => each !== JMX_REPORTER)
       .map(
         (each) =>
           `${name}: the Java class ${each} is ignored. Metrics are served for Prometheus instead.`,
       ),
   );
-  const ofListeners = [...values.texts].flatMap(([name, text]) => {
-    if (!name.startsWith('listener.name.') || /^\s*(org\.apache\.kafka\.|$)/.test(text)) return [];
-    const isClass = Object.keys(knownClasses).some((base) => name.endsWith(`.${base}`));
-    return isClass ? [`${name}: the Java class ${text} is ignored.`] : [];
-  });
-  return [...ofMetrics, ...ofListeners];
 }
 
-function classesIn(values: BrokerValues, name: BrokerConfigName): readonly string[] {
-  const value = values.get(name);
-  if (value === null) return [];
-  return typeof value === 'object' ? value : [String(value)];
-}
-
-/** Throws `ConfigError` if the class is unknown. */
-export function checkClassName(name: string, text: string): void {
+/** If the setting, perhaps with the prefix of a listener and a mechanism, names an unknown class. */
+export function classError(name: string, text: string): ConfigError | undefined {
   const all: Readonly<Record<string, readonly string[]>> = knownClasses;
-  const known = all[name] ?? [];
-  if (!known.includes(text.trim())) throw unknownClass(name, text, known);
+  const ofListener = listenerBaseName(name);
+  const bases =
+    ofListener === undefined ? [name] : [ofListener, ofListener.replace(/^[^.]*\./, '')];
+  const base = bases.find((each) => Object.hasOwn(all, each));
+  if (base === undefined) return undefined;
+  const known = all[base] ?? [];
+  const unknown = text.match(/[^,\s]+/g)?.find((each) => !known.includes(each));
+  return unknown === undefined ? undefined : unknownClass(name, unknown, known);
 }
 
 function unknownClass(name: string, unknown: string, known: readonly string[]): ConfigError {
-  const possible = known.filter((className) => className !== '');
   const choice =
-    possible.length === 0 ? 'This node accepts none here.' : `Possible: ${possible.join(', ')}.`;
+    known.length === 0 ? 'This node accepts none here.' : `Possible: ${known.join(', ')}.`;
   return invalidValue(name, unknown, `Class ${unknown} could not be found. ${choice}`);
 }

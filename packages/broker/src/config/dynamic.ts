@@ -9,7 +9,7 @@ import type { Definition, Definitions } from '@odradek/world/settings';
 import { readValue } from '@odradek/world/settings/values';
 import { brokerConfigs, dynamicQuotasConfigs } from './broker-configs/all.ts';
 import { tlsConfigs } from './broker-configs/tls.ts';
-import { checkClassName } from './classes.ts';
+import { classError } from './classes.ts';
 import { ConfigError } from './config-error.ts';
 import { brokerSynonyms, listenerBaseName } from './synonyms.ts';
 
@@ -77,9 +77,9 @@ function refuse(names: readonly string[], message: string): void {
 function checkDynamicValue(name: string, text: string): void {
   const base = listenerBaseName(name) ?? name;
   const definition = definitions[base];
-  if (definition === undefined || !isDynamic(base)) return;
-  readValue(base, definition, text);
-  if (definition.type === 'CLASS') checkClassName(base, text);
+  if (definition !== undefined && isDynamic(base)) readValue(base, definition, text);
+  const error = classError(name, text);
+  if (error !== undefined) throw error;
 }
 
 interface Dropped {

@@ -12,6 +12,7 @@ import type { ValueOf } from '@odradek/world/settings';
 import { brokerWarnings, checkBroker } from './broker-checks.ts';
 import type { BrokerConfigName, brokerConfigs } from './broker-configs/all.ts';
 import { BrokerValues } from './broker-values.ts';
+import { unknownClasses } from './classes.ts';
 import { ConfigError } from './config-error.ts';
 import { type DynamicLevel, effective, overlay, withoutRemovedDirectories } from './dynamic.ts';
 import { clampGroupIntervals } from './group-checks.ts';
@@ -25,9 +26,9 @@ import { TopicValues } from './topic-values.ts';
 
 /** `changed` contains the names of the node's settings with new values. */
 type ConfigListener = (changed: ReadonlySet<string>) => void;
+/** Fails with `ConfigError` when the node could not run with these. */
+type ConfigCheck = (values: BrokerValues) => void | Promise<void>;
 /** `undefined`: the defaults changed, and with them every topic that has none of its own. */
-/** Throws `ConfigError` when the node could not run with these. */
-type ConfigCheck = (values: BrokerValues) => void;
 type TopicListener = (topic: string | undefined) => void;
 
 const nothing: ReadonlyMap<string, string> = new Map();
@@ -106,6 +107,17 @@ export class NodeConfig {
     this.#readDynamic();
   }
 
+  /** Other stored settings can be ignored, but a class may decide who a client is. Throws `ConfigError`. */
+  checkStoredClasses(): void {
+    for (const entity of ['', String(this.nodeId)]) {
+      const stored = this.stored(resourceType.broker, entity);
+      for (const { error } of unknownClasses(this.static, stored)) {
+        const advice = 'The cluster stores this setting: delete it with kafka-configs.sh.';
+        throw new ConfigError(`${error.message} ${advice}`);
+      }
+    }
+  }
+
   /** A new cluster stores this setting by itself (KIP-966), so nobody expects that it overrides the file. */
   warnIfMinInSyncIsStored(): void {
     const name = 'min.insync.replicas';
@@ -147,9 +159,9 @@ export class NodeConfig {
     this.#checks.add(check);
   }
 
-  /** Throws `ConfigError`. */
-  check(values: BrokerValues): void {
-    for (const check of this.#checks) check(values);
+  /** Rejects with `ConfigError`. */
+  async check(values: BrokerValues): Promise<void> {
+    for (const check of this.#checks) await check(values);
   }
 
   onTopicChange(listener: TopicListener): () => void {

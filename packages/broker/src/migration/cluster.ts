@@ -4,18 +4,11 @@ import { metadataVersionOf, supportedFeatures } from '@odradek/machines/cluster'
 import type { Report } from '@odradek/world';
 import { some } from '@odradek/world/text';
 import type { BrokerValues } from '../config/broker-values.ts';
-import { ConfigError } from '../config/config-error.ts';
-import { type DynamicLevel, effective } from '../config/dynamic.ts';
-import { unknownSettings } from '../config/sources.ts';
-import { checkTopicConfigs } from '../config/topic-checks.ts';
 import type { AclEntry } from '../security/acl-index.ts';
 import { Authorizer, authorizerRules, type Permission } from '../security/authorization.ts';
-import type { Difference } from './difference.ts';
-
-type Settings = ReadonlyMap<string, string>;
+import { type Difference, MIRROR } from './difference.ts';
 
 const METADATA_VERSION = 'metadata.version';
-const MIRROR = 'copy the topics to a new cluster with odradek mirror';
 
 /** `levels` are the finalized ones. */
 export function featureDifferences(levels: ReadonlyMap<string, number>): Difference[] {
@@ -35,51 +28,6 @@ export function featureDifferences(levels: ReadonlyMap<string, number>): Differe
         : `Lower it with kafka-features.sh downgrade if Kafka allows that, or ${MIRROR}.`;
     return [{ effect: 'stops', what, remedy }];
   });
-}
-
-/** For the settings that were changed while the cluster ran. */
-export function storedDifferences(
-  values: BrokerValues,
-  stored: Readonly<Record<DynamicLevel, Settings>> & {
-    readonly topics: ReadonlyMap<string, Settings>;
-  },
-): Difference[] {
-  const tiered: string[] = [];
-  const ignored = (['default', 'broker'] as const).flatMap((level) => {
-    const where = level === 'default' ? 'all brokers' : `broker ${values.nodeId}`;
-    const unknown = unknownSettings(stored[level]).map((name) => `Unknown setting: ${name}`);
-    const refused = effective(stored[level], level).dropped.map(({ reason }) => reason);
-    return [...unknown, ...refused].map((reason) => ({ reason, where }));
-  });
-  for (const [topic, settings] of stored.topics) {
-    for (const [name, text] of settings) {
-      if (name === 'remote.storage.enable' && text.toLowerCase() === 'true') tiered.push(topic);
-      const reason = name.startsWith('remote.') ? undefined : topicFault(values, name, text);
-      if (reason !== undefined) ignored.push({ reason, where: topic });
-    }
-  }
-  const differences = Array.from(
-    Map.groupBy(ignored, ({ reason }) => reason),
-    ([reason, places]): Difference => ({
-      effect: 'differs',
-      what: `A stored setting of ${some(places.map(({ where }) => where))} would have no effect. ${reason}`,
-      remedy: 'Do without it. It stays stored, for a roll back.',
-    }),
-  );
-  if (tiered.length === 0) return differences;
-  const what = `Odradek cannot read what Kafka's tiered storage has uploaded of ${some(tiered)}.`;
-  const remedy = `To keep those records, ${MIRROR}. To give them up, set remote.storage.enable=false and remote.log.delete.on.disable=true.`;
-  return [{ effect: 'stops', what, remedy }, ...differences];
-}
-
-function topicFault(values: BrokerValues, name: string, text: string): string | undefined {
-  try {
-    checkTopicConfigs(values, new Map([[name, text]]), new Map());
-    return undefined;
-  } catch (error) {
-    if (error instanceof ConfigError) return error.message;
-    throw error;
-  }
 }
 
 /** Users whom Kafka lets write the topic of a service or join its group, and Odradek would not. */

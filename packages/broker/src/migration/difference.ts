@@ -5,3 +5,6 @@ export interface Difference {
   readonly what: string;
   readonly remedy: string;
 }
+
+/** The remedy if a cluster cannot be migrated. */
+export const MIRROR = 'copy the topics to a new cluster with odradek mirror';

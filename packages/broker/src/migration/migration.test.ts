@@ -40,7 +40,7 @@ test("a listener with another project's validator of tokens does not accept unsi
     'sasl.mechanism.inter.broker.protocol': 'OAUTHBEARER',
     'listener.name.plaintext.oauthbearer.sasl.server.callback.handler.class': 'a.Validator',
   });
-  assert.match(lines, /stops: .*jwks\.endpoint\.url.*a\.Validator/);
+  assert.match(lines, /^stops: .*Class a\.Validator could not be found/m);
 });
 
 test('a cluster with ZooKeeper, or with a level that no node here knows, cannot be joined', () => {
@@ -52,14 +52,22 @@ test('a cluster with ZooKeeper, or with a level that no node here knows, cannot 
   assert.match(whatOf({ 'metadata.version': 21, 'other.version': 1 }).join(), /other.version=1/);
 });
 
-test('tiered topics stop a migration, and unknown stored settings differ', () => {
+test('tiered topics and stored classes stop a migration, and unknown stored settings differ', () => {
   const topics = new Map([
     ['old', new Map([['remote.storage.enable', 'true']])],
     ['odd', new Map([['vendor.setting', '1']])],
     ['usual', new Map([['retention.ms', '1']])],
   ]);
-  const stored = { topics, default: new Map([['log.retention.ms', '5']]), broker: new Map() };
-  const [tiered, odd, ...rest] = storedDifferences(new BrokerValues(standaloneSettings()), stored);
+  const groups = new Map([
+    ['strange', new Map([['vendor.group.setting', '1']])],
+    ['usual', new Map([['consumer.session.timeout.ms', '50000']])],
+  ]);
+  const broker = new Map([['listener.name.plaintext.principal.builder.class', 'a.Builder']]);
+  const stored = { topics, groups, broker, default: new Map([['log.retention.ms', '5']]) };
+  const values = new BrokerValues(standaloneSettings());
+  const [plugin, tiered, odd, group, ...rest] = storedDifferences(values, stored);
+  assert.match(`${plugin?.effect} ${plugin?.what}`, /^stops .*a\.Builder/);
+  assert.match(`${group?.effect} ${group?.what}`, /^differs .* group strange .*vendor\.group/);
   assert.match(`${tiered?.effect} ${tiered?.what}`, /^stops .*tiered.* old\.$/);
   assert.match(`${odd?.effect} ${odd?.what}`, /^differs .* odd .*vendor\.setting/);
   assert.deepEqual(rest, []);

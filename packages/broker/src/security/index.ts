@@ -22,3 +22,4 @@ export {
   storeCertificates,
   storeIdentity,
 } from './credential-readers.ts';
+export { storedAcls } from './described-acls.ts';

@@ -55,6 +55,19 @@ export class ListenerSettings {
     return this.#values.texts.get(listenerPrefix(this.listener) + name);
   }
 
+  /** All SASL settings that apply, as one text for comparison. */
+  get saslText(): string {
+    const prefix = listenerPrefix(this.listener);
+    const applies = (name: string): boolean =>
+      name.startsWith('sasl.') || (name.startsWith(prefix) && name.includes('.sasl.'));
+    return JSON.stringify(
+      [...this.#values.texts]
+        .filter(([name]) => applies(name))
+        .map(String)
+        .sort(),
+    );
+  }
+
   get mechanisms(): readonly string[] {
     return this.get('sasl.enabled.mechanisms');
   }

@@ -21,11 +21,15 @@ import { expiryMsOf, type ReadFile } from './credential-readers.ts';
 import { Credentials } from './credentials.ts';
 import { type Login, logIn } from './direct-login.ts';
 import { ExpiryWarnings } from './expiry-warnings.ts';
-import { KERBEROS_RULES, kerberosNames } from './kerberos-names.ts';
 import { checkRenewal, checkStillTrusted } from './key-changes.ts';
 import { ListenerSettings } from './listener-settings.ts';
 import { listenerTls, storePaths } from './listener-tls.ts';
-import { enabledMechanisms } from './mechanisms/enabled.ts';
+import {
+  checkAll,
+  enabledMechanisms,
+  type MechanismParts,
+  tryMechanisms,
+} from './mechanisms/enabled.ts';
 import { Outgoing } from './outgoing.ts';
 import { PrincipalMapping } from './principal-mapping.ts';
 import { SecurityCounts } from './security-counts.ts';
@@ -88,7 +92,7 @@ export class Security {
       this.#renewKeys();
     });
     parts.config.addCheck((values) => this.#checkKeys(values));
-    parts.config.addCheck((values) => this.#checkKerberosRules(values));
+    parts.config.addCheck((values) => this.#checkLogins(values));
   }
 
   /** By listener name. Throws `ConfigError`, before any listener is opened. */
@@ -107,13 +111,8 @@ export class Security {
 
   /** Tries what `ofAll` cannot see in the settings, such as a keytab. Rejects with `ConfigError`. */
   async checkMechanisms(): Promise<void> {
-    for (const [listener, mechanisms] of this.#mechanisms) {
-      for (const mechanism of mechanisms.values()) {
-        await mechanism.check?.().catch((error: unknown) => {
-          throw new ConfigError(`Listener ${listener}, ${mechanism.name}: ${reasonOf(error)}`);
-        });
-      }
-    }
+    for (const [listener, mechanisms] of this.#mechanisms)
+      await checkAll(listener, mechanisms.values());
   }
 
   /** Sets the source of users and tokens; before that there are none. */
@@ -207,18 +206,22 @@ export class Security {
   }
 
   #saslGate(listener: string): (connection: ClientConnection) => Gate {
-    const mechanisms = enabledMechanisms({
+    const mechanisms = enabledMechanisms(this.#mechanismParts(listener));
+    this.#mechanisms.set(listener, mechanisms);
+    return (connection) => {
+      const rules = this.#rules(listener, mechanisms);
+      return new Authentication(this.#world.clock, connection, rules, this.#authenticated);
+    };
+  }
+
+  #mechanismParts(listener: string): MechanismParts {
+    return {
       world: this.#world,
       credentials: this.credentials,
       settings: () => this.#settingsOf(listener),
       fetchText: this.#parts.fetchText,
       readFile: this.#parts.readFile,
       keep: (keys) => this.#keySets.push(keys),
-    });
-    this.#mechanisms.set(listener, mechanisms);
-    return (connection) => {
-      const rules = this.#rules(listener, mechanisms);
-      return new Authentication(this.#world.clock, connection, rules, this.#authenticated);
     };
   }
 
@@ -256,10 +259,14 @@ export class Security {
     }
   }
 
-  /** Invalid rules would lock out every client. */
-  #checkKerberosRules(values: BrokerValues): void {
-    for (const [listener, mechanisms] of this.#mechanisms)
-      if (mechanisms.has('GSSAPI')) kerberosNames(values.getFor(listener, KERBEROS_RULES));
+  /** A wrong login or rule would lock out every client, so a change must pass the checks of a start. */
+  async #checkLogins(values: BrokerValues): Promise<void> {
+    for (const [listener, mechanisms] of this.#mechanisms) {
+      const changed = new ListenerSettings(values, listener, this.#parts.readFile);
+      // A keytab that is missing now must not block changes of other settings.
+      if (changed.saslText === this.#settingsOf(listener).saslText) continue;
+      await tryMechanisms([...mechanisms.keys()], changed, this.#mechanismParts(listener));
+    }
   }
 
   #readRenewed(settings: ListenerSettings): ServerTls {

@@ -2,7 +2,7 @@
  * The names of all configs of Kafka's clients. A config file may contain any of them, even if a
  * command does not use it. Unknown names that are similar to one lead to a warning.
  *
- * Spec: Kafka 4.3's configuration of producers, consumers and admin clients.
+ * Spec: Kafka 4.4's configuration of producers, consumers and admin clients.
  */
 import { nearestName } from '@odradek/world/text';
 
@@ -52,6 +52,9 @@ ssl.keystore.location ssl.keystore.password ssl.keystore.type ssl.protocol ssl.p
 ssl.secure.random.implementation ssl.trustmanager.algorithm ssl.truststore.certificates
 ssl.truststore.location ssl.truststore.password ssl.truststore.type transaction.timeout.ms
 transaction.two.phase.commit.enable transactional.id value.deserializer value.serializer
+bootstrap.resolve.timeout.ms buffer.memory.allocation.strategy metadata.cluster.check.enable
+partitioner.rack.aware sasl.oauthbearer.allow.unverified.audience
+sasl.oauthbearer.allow.unverified.issuer
 `
     .trim()
     .split(/\s+/),

@@ -1,5 +1,4 @@
 /** Reads from a Kafka cluster what decides about its migration. It only describes and lists. */
-import { readFileSync } from 'node:fs';
 import {
   type Difference,
   diskDifferences,
@@ -8,6 +7,7 @@ import {
   storedDifferences,
   trySettings,
 } from '@odradek/broker/migration';
+import { storedAcls } from '@odradek/broker/security';
 import {
   type Admin,
   aclCreation,
@@ -15,7 +15,7 @@ import {
   type ConfigResource,
   isBrokerError,
 } from '@odradek/client';
-import { fetchText, nodeWorld } from '@odradek/world/node';
+import { fetchText, nodeWorld, readBytesIfThere } from '@odradek/world/node';
 import { some } from '@odradek/world/text';
 import { othersRunning } from '../maintenance/others-running.ts';
 import { describeStop, judgeStop } from '../maintenance/stop-verdict.ts';
@@ -98,15 +98,26 @@ async function storedSettings({ admin, values, signal }: Scene): Promise<Differe
       ? await ofBroker(String(values.nodeId), 'DYNAMIC_BROKER_CONFIG')
       : new Map(),
     topics: new Map(await read(topics, 'DYNAMIC_TOPIC_CONFIG')),
+    groups: new Map(await read(await groupsWithSettings(admin, signal), 'DYNAMIC_GROUP_CONFIG')),
   });
+}
+
+async function groupsWithSettings(
+  admin: Admin,
+  signal: AbortSignal,
+): Promise<readonly ConfigResource[]> {
+  try {
+    return await admin.listConfigResources(['group'], { signal });
+  } catch (error) {
+    // Kafka 4.0 cannot list them, but has only settings that every node here knows. Older ones have none.
+    if (isBrokerError(error, 'UNSUPPORTED_VERSION')) return [];
+    throw error;
+  }
 }
 
 async function acls({ admin, values, signal }: Scene): Promise<Difference[]> {
   try {
-    const entries = (await admin.describeAcls({}, { signal })).map((entry, index) => {
-      const { resourcePatternType: patternType, ...rest } = aclCreation(entry);
-      return { type: 'accessControlEntryRecord', id: String(index), patternType, ...rest } as const;
-    });
+    const entries = storedAcls((await admin.describeAcls({}, { signal })).map(aclCreation));
     return lockedOut(values, entries, {
       topics: (await admin.listTopics({ signal })).map(({ name }) => name),
       groups: (await admin.listGroups({ signal })).map(({ id }) => id),
@@ -142,13 +153,6 @@ async function restart({ admin, values: { nodeId }, signal }: Scene): Promise<Di
 }
 
 function readFile(path: string): Uint8Array | undefined {
-  try {
-    return readFileSync(path);
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw new CommandFailure(
-      `cannot read ${path}: ${String(error)}`,
-      "Run this as the node's user.",
-    );
-  }
+  const advice = "Run this as the node's user.";
+  return readBytesIfThere(path, (message) => new CommandFailure(message, advice));
 }

@@ -5,7 +5,7 @@
  * Spec: Kafka's documentation of client configs; KIP-651 (PEM).
  */
 
-import { readFileSync } from 'node:fs';
+import { readBytesIfThere } from '@odradek/world/node';
 import { clientTls } from '../credentials/index.ts';
 import { PropertyError } from '../errors/errors.ts';
 import type { ClientOptions, TlsSettings } from '../index.ts';
@@ -30,7 +30,7 @@ export function clientSecurity(settings: ClientSettings): Partial<ClientOptions>
   try {
     return {
       ...(protocol.endsWith('SSL') ? { tls: tlsOf(settings) } : {}),
-      ...(protocol.startsWith('SASL') ? { sasl: saslOf(settings, readSettingFile) } : {}),
+      ...(protocol.startsWith('SASL') ? { sasl: saslOf(settings, readBytesIfThere) } : {}),
     };
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
@@ -40,7 +40,7 @@ export function clientSecurity(settings: ClientSettings): Partial<ClientOptions>
 
 /** A custom engine that takes its keys from the usual settings only adds something, such as reloading. */
 function tlsOf(settings: ClientSettings): TlsSettings {
-  const tls = clientTls(settings, readSettingFile);
+  const tls = clientTls(settings, readBytesIfThere);
   const engine = settings.get('ssl.engine.factory.class');
   if (isForeignClass(engine) && tls.trust === undefined && tls.identity === undefined) {
     throw new PropertyError(
@@ -48,13 +48,4 @@ function tlsOf(settings: ClientSettings): TlsSettings {
     );
   }
   return tls;
-}
-
-function readSettingFile(path: string): Uint8Array | undefined {
-  try {
-    return readFileSync(path);
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw error;
-  }
 }

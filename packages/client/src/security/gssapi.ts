@@ -6,7 +6,7 @@
  */
 import { type KerberosContext, KerberosError, type World } from '@odradek/world';
 import { AuthenticationError, ClientError } from '../errors/errors.ts';
-import { type ClientExchange, unverifiedBroker } from './exchange.ts';
+import type { ClientExchange } from './exchange.ts';
 import type { SaslSettings } from './options.ts';
 
 type Settings = Extract<SaslSettings, { mechanism: 'GSSAPI' }>;
@@ -45,8 +45,13 @@ export class GssapiExchange implements ClientExchange {
     if (state.type === 'idle') return undefined;
     if (state.type === 'exchanging tokens') return this.#step(state.context, challenge);
     const offer = await state.context.unwrap(challenge).catch(rethrow);
-    if (offer.length !== OFFER_BYTES || ((offer[0] ?? 0) & NO_SECURITY_LAYER) === 0)
-      throw unverifiedBroker('it offers no connection without a security layer of SASL');
+    if (offer.length !== OFFER_BYTES || ((offer[0] ?? 0) & NO_SECURITY_LAYER) === 0) {
+      throw new AuthenticationError(
+        'the broker requires a SASL security layer, which this client does not have',
+        undefined,
+        'Let the broker offer the quality of protection "auth", and use SASL_SSL for encryption.',
+      );
+    }
     const choice = Uint8Array.of(NO_SECURITY_LAYER, 0, 0, 0);
     const signed = await state.context.wrap(choice).catch(rethrow);
     this.close();

@@ -70,6 +70,22 @@ suite('a client with a secured broker', () => {
     await serves(at(broker, 3, { sasl: bob, tls: trusting }));
   });
 
+  test('cannot store a login that would lock out all users', async () => {
+    await using broker = await start();
+    await using client = at(broker, 0, {});
+    const set = (value: string) => {
+      const changes = [
+        { name: 'listener.name.sasl.plain.sasl.jaas.config', operation: 'set', value },
+      ] as const;
+      return client.admin().alterConfigs([{ type: 'broker', name: '1', changes }]);
+    };
+    await assert.rejects(set(`${plainModule} required;`), /has no users/);
+    await assert.rejects(set(`${plainModule};`), /control flag/);
+    await serves(at(broker, 1, { sasl: plain }));
+    await set(`${plainModule} required user_ann="new";`);
+    await serves(at(broker, 1, { sasl: { ...plain, password: 'new' } }));
+  });
+
   test('accepts another server name, or any certificate, if configured', async () => {
     await using broker = await start();
     const elsewhere = { ...trusting, serverName: 'elsewhere.example' };

@@ -3,9 +3,8 @@
  * the cluster accepts with the same credentials, and may do what the cluster's ACLs allow. Audit
  * lines go to the service's log.
  */
-import { Authorizer } from '@odradek/broker/security';
+import { Authorizer, storedAcls } from '@odradek/broker/security';
 import {
-  type AclEntry,
   AuthenticationError,
   aclCreation,
   Client,
@@ -128,15 +127,10 @@ export class ClusterAccess implements AccessControl {
   async #readAcls(): Promise<void> {
     try {
       const entries = await this.#client.admin().describeAcls({}, { timeoutMs: REFRESH_MS });
-      this.#authorizer = new Authorizer(this.#options, entries.map(stored));
+      this.#authorizer = new Authorizer(this.#options, storedAcls(entries.map(aclCreation)));
     } catch (error) {
       if (!isBrokerError(error, 'SECURITY_DISABLED')) throw error;
       this.#authorizer = undefined;
     }
   }
-}
-
-function stored(entry: AclEntry, index: number) {
-  const { resourcePatternType: patternType, ...rest } = aclCreation(entry);
-  return { type: 'accessControlEntryRecord', id: String(index), patternType, ...rest } as const;
 }

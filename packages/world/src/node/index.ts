@@ -5,7 +5,7 @@ export { NodeNetwork, type NodeNetworkOptions } from './network.ts';
 export { type OpenFiles, openFiles, watchOpenFiles } from './open-files.ts';
 export { NodePool } from './pool.ts';
 export { NodeRandom } from './random.ts';
-export { readText, readTextIfThere } from './read-text.ts';
+export { readBytesIfThere, readText, readTextIfThere } from './read-text.ts';
 export {
   NodeReport,
   type NodeReportOptions,

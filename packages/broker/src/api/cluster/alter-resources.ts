@@ -56,7 +56,7 @@ async function alterNow(
   const changes = new Map<Alteration, readonly ConfigEntry[]>();
   for (const alteration of alterations) {
     const repeated = (counts.get(keyOf(alteration))?.length ?? 0) > 1;
-    const decision = repeated ? appearsTwice : decide(broker, alteration, options);
+    const decision = repeated ? appearsTwice : await decide(broker, alteration, options);
     if ('entries' in decision) changes.set(alteration, decision.entries);
     else results.set(alteration, decision);
   }
@@ -100,11 +100,11 @@ export function keyOf(resource: {
   return `${resource.resourceType}:${resource.resourceName}`;
 }
 
-function decide(
+async function decide(
   broker: BrokerParts,
   alteration: Alteration,
   { validateOnly, asked }: AlterOptions,
-): Refusal | { readonly entries: readonly ConfigEntry[] } {
+): Promise<Refusal | { readonly entries: readonly ConfigEntry[] }> {
   const type = alteration.resourceType;
   // The older API never supported loggers: it would remove the levels that it does not mention.
   if (type === resourceType.brokerLogger && !alteration.replacesAll) {
@@ -117,7 +117,7 @@ function decide(
   if (type !== resourceType.topic) return decideAlteration(broker.config, alteration, asked);
   const refusal = topicRefusal(alteration.resourceName);
   if (refusal !== undefined) return refusal;
-  const decision = decideAlteration(broker.config, alteration, asked);
+  const decision = await decideAlteration(broker.config, alteration, asked);
   if ('errorCode' in decision) return decision;
   if (broker.metadata.state.topics.has(alteration.resourceName)) return decision;
   return {

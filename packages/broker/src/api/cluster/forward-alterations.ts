@@ -71,10 +71,12 @@ async function forwardRest(
   forward: (isRest: (at: number) => boolean) => Promise<readonly AlteredResource[]>,
 ): Promise<AlteredResource[]> {
   const counts = Map.groupBy(alterations, keyOf);
-  const own = alterations.map((alteration) => {
-    if ((counts.get(keyOf(alteration))?.length ?? 0) > 1) return appearsTwice;
-    return ownDecision(alteration, validateOnly, broker);
-  });
+  const own = await Promise.all(
+    alterations.map(async (alteration) => {
+      if ((counts.get(keyOf(alteration))?.length ?? 0) > 1) return appearsTwice;
+      return ownDecision(alteration, validateOnly, broker);
+    }),
+  );
   const isRest = (at: number): boolean => own[at] === undefined;
   const answers = own.includes(undefined) ? await forward(isRest) : [];
   const answered = new Map(answers.map((answer) => [keyOf(answer), answer]));
@@ -86,17 +88,17 @@ async function forwardRest(
 }
 
 /** `undefined` if the controller must decide. */
-function ownDecision(
+async function ownDecision(
   alteration: Alteration,
   validateOnly: boolean,
   { config }: BrokerParts,
-): Refusal | undefined {
+): Promise<Refusal | undefined> {
   const { resourceType: type, replacesAll } = alteration;
   if (type === resourceType.brokerLogger && !replacesAll) {
     return alterLoggers(config, alteration, { validateOnly }) ?? done;
   }
   if (type !== resourceType.broker) return undefined;
-  const decision = decideAlteration(config, alteration, 'as a broker');
+  const decision = await decideAlteration(config, alteration, 'as a broker');
   return 'errorCode' in decision ? decision : undefined;
 }
 

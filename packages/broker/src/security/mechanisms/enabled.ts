@@ -19,7 +19,7 @@ import { oauthBearer } from './oauthbearer.ts';
 import { plain } from './plain.ts';
 import { type ScramHash, scram } from './scram.ts';
 
-interface MechanismParts {
+export interface MechanismParts {
   readonly world: World;
   readonly credentials: Credentials;
   /** The current settings of the listener. */
@@ -40,6 +40,29 @@ export function enabledMechanisms(parts: MechanismParts): ReadonlyMap<string, Me
     throw new ConfigError(`Listener ${listener} uses SASL and sasl.enabled.mechanisms is empty`);
   }
   return new Map(made.map((mechanism) => [mechanism.name, mechanism]));
+}
+
+/** Tries what the settings do not show, such as a keytab. Rejects with `ConfigError`. */
+export async function checkAll(listener: string, mechanisms: Iterable<Mechanism>): Promise<void> {
+  for (const mechanism of mechanisms) {
+    await mechanism.check?.().catch((error: unknown) => {
+      const reason = error instanceof Error ? error.message : String(error);
+      throw new ConfigError(`Listener ${listener}, ${mechanism.name}: ${reason}`);
+    });
+  }
+}
+
+/** Creates and checks mechanisms with other settings, and drops them. Rejects with `ConfigError`. */
+export async function tryMechanisms(
+  names: readonly string[],
+  settings: ListenerSettings,
+  parts: MechanismParts,
+): Promise<void> {
+  const trial = { ...parts, settings: () => settings, keep: () => undefined };
+  await checkAll(
+    settings.listener,
+    names.map((name) => mechanismOf(name, trial)),
+  );
 }
 
 function mechanismOf(name: string, parts: MechanismParts): Mechanism {
@@ -171,7 +194,7 @@ function unsecuredOf(
     const rule = 'The OAuth validator for the broker requires "sasl.oauthbearer.jwks.endpoint.url"';
     throw new ConfigError(
       `${rule} to be configured so that JWT signatures can be verified. ` +
-        `Listener ${settings.listener} has sasl.server.callback.handler.class=${validator}, and no Java class is loaded.`,
+        `Listener ${settings.listener} has sasl.server.callback.handler.class=${validator}.`,
     );
   }
   world.report.warn(
