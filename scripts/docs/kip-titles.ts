@@ -206,6 +206,7 @@ export const kips: Readonly<Record<number, Kip>> = {
   1222: { title: 'Renewal of acquisition locks' },
   1226: { title: 'The lag of share partitions' },
   1228: { title: 'The transaction version in WriteTxnMarkers' },
+  1241: { title: 'Delayed uploads to tiered storage' },
   1242: { title: 'Detection of misrouted connections' },
   1251: { title: 'Assignment epochs in consumer groups' },
   1271: { title: 'Headers in state stores' },

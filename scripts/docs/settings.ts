@@ -24,7 +24,7 @@ export function settingsPage(): string {
   });
   return pageOf(
     'Settings',
-    'This page lists all settings of Apache Kafka 4.3.1, and those that Odradek adds. A setting without effect',
+    'This page lists all settings of Apache Kafka 4.4.0, and those that Odradek adds. A setting without effect',
     'says so, with the reason. `odradek configs describe` shows the current values and their sources.',
     '`odradek configs alter` changes those marked "any time"; those marked "at start" need a restart.',
     ...areas,

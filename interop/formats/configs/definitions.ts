@@ -79,14 +79,11 @@ function divided(samples: string): string[] {
   return samples.replaceAll('\n', '').split('|');
 }
 
-/** Our own configs, which Kafka 4.3 does not have. Their documentation says so. */
+/** Our own configs, which Kafka does not have. Their documentation says so. */
 const beyondKafka: ReadonlySet<string> = new Set([
   ...Object.keys(ownConfigs),
   ...Object.keys(schemaContractConfigs),
   'controller.quorum.moved.addresses',
-  'errors.deadletterqueue.group.enable',
-  'errors.deadletterqueue.topic.name',
-  'errors.deadletterqueue.copy.record.enable',
   'share.redelivery.backoff.ms',
   'share.redelivery.backoff.max.ms',
 ]);

@@ -158,6 +158,13 @@ const changesOfCombined: readonly Settings[] = [
   { 'group.share.record.lock.duration.ms': '90000' },
   { 'group.share.max.size': '900', 'group.share.max.share.sessions': '800' },
   { 'group.streams.num.standby.replicas': '3' },
+  { 'group.streams.num.warmup.replicas': '21' },
+  { 'group.streams.task.offset.interval.ms': '1000' },
+  { 'group.streams.rack.aware.assignment.tags': 'zone, zone' },
+  {
+    'group.streams.assignors':
+      'org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor',
+  },
   { 'group.streams.heartbeat.interval.ms': '16000' },
   { 'group.streams.min.assignment.interval.ms': '16000' },
   { 'compression.type': 'brotli' },

@@ -33,6 +33,8 @@ export interface LogConfig {
   readonly retentionBytes: number;
   /** The largest batch that a client may append [max.message.bytes]. */
   readonly maxMessageBytes: number;
+  /** The largest record in a client's compressed batch [max.decompressed.message.bytes]. */
+  readonly decompressedRecordBytesMax: number;
   readonly timestampType: 'CreateTime' | 'LogAppendTime';
   /** How far before now a record's timestamp may lie [message.timestamp.before.max.ms]. */
   readonly timestampBeforeMaxMs: number;
@@ -78,6 +80,7 @@ export const defaultLogConfig: LogConfig = {
   retentionMs: 7 * 24 * 60 * 60 * 1000,
   retentionBytes: -1,
   maxMessageBytes: 1024 * 1024 + 12,
+  decompressedRecordBytesMax: 2_147_483_639,
   timestampType: 'CreateTime',
   timestampBeforeMaxMs: NEVER,
   timestampAfterMaxMs: 60 * 60 * 1000,

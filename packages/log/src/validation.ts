@@ -76,6 +76,7 @@ export function validateClientBatch(
       timestampMin: nowMs - config.timestampBeforeMaxMs,
       timestampMax: nowMs + config.timestampAfterMaxMs,
       decompressedBytesMax: DECOMPRESSED_BYTES_MAX,
+      decompressedRecordBytesMax: config.decompressedRecordBytesMax,
       inspector,
     },
     check,

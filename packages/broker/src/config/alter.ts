@@ -280,7 +280,7 @@ function checkResult(
       if (resourceName === '') {
         throw new ConfigError('Default group resources are not allowed.', 'request');
       }
-      checkGroupConfigs(config.values, result);
+      checkGroupConfigs(config.values, result, existing);
       break;
     case resourceType.clientMetrics:
       checkClientMetrics(resourceName, result);

@@ -34,7 +34,7 @@ suite('rules for a node’s settings', () => {
 
   test('refuse contradictions with the rule', () => {
     const rows: readonly (readonly [Settings, RegExp])[] = [
-      [{ 'broker.id': '9' }, /same value as `broker.id`/],
+      [{ 'broker.id': '9' }, /`broker.id` must be set to the same value/],
       [{ 'log.roll.ms': '0' }, /log.roll.ms must be greater than or equal to 1/],
       [{ 'log.retention.ms': '0' }, /log.retention.ms must be unlimited/],
       [{ 'log.cleaner.dedupe.buffer.size': '1048576' }, /at least 1MB per cleaner thread/],

@@ -14,7 +14,10 @@ import { isHostPattern, parseVoters } from './quorum-addresses.ts';
 /** Throws `ConfigError` for the first rule that is violated. */
 export function checkBroker(values: BrokerValues): void {
   if (values.get('node.id') !== values.get('broker.id')) {
-    throw new ConfigError('You must set `node.id` to the same value as `broker.id`.');
+    throw new ConfigError(
+      '`node.id` and `broker.id` must be set to the same value. `broker.id` is deprecated, ' +
+        'please use `node.id` instead.',
+    );
   }
   checkTimesAndSizes(values);
   checkGroupRules(values);

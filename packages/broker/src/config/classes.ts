@@ -71,6 +71,11 @@ const knownClasses: Readonly<Partial<Record<BrokerConfigName, readonly string[]>
     'org.apache.kafka.coordinator.group.assignor.RangeAssignor',
   ],
   'group.share.assignors': ['simple', 'org.apache.kafka.coordinator.group.assignor.SimpleAssignor'],
+  'group.streams.assignors': [
+    'sticky',
+    'org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor',
+  ],
+  'group.streams.topology.description.plugin.class': [],
 };
 
 interface ClassFault {

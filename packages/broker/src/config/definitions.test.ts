@@ -39,10 +39,10 @@ function sources(): string {
 }
 
 suite('config definitions', () => {
-  test('include all public ones of Kafka 4.3', () => {
+  test('include all public ones of Kafka 4.4', () => {
     const count = (definitions: Definitions): number =>
       Object.values(definitions).filter(({ internal }) => !internal).length;
-    assert.deepEqual(sets.map(count), [340, 3, 33, 17, 3]);
+    assert.deepEqual(sets.map(count), [350, 3, 37, 21, 3]);
   });
 
   test('have documentation in complete sentences', () => {
@@ -84,12 +84,14 @@ suite('config definitions', () => {
       ...Object.entries(topicToBroker).map(([name, from]) => [topicConfigs, name, from] as const),
       ...Object.entries(groupToBroker).map(([name, from]) => [groupConfigs, name, from] as const),
     ];
-    assert.equal(pairs.length, 28 + 14);
+    assert.equal(pairs.length, 31 + 22);
     // Some times are longs of a topic and integers of hours or unset longs of a broker.
     const isNumber = (type: string | undefined): boolean => /INT|LONG/.test(type ?? '');
     for (const [set, name, from] of pairs) {
       const definitions: Definitions = set;
       const [own, inherited] = [definitions[name]?.type, broker[from]?.type];
+      // The default of a group's assignor is the first of the broker's list.
+      if (name === 'streams.assignor.name') continue;
       assert.ok(own === inherited || (isNumber(own) && isNumber(inherited)), name);
     }
   });

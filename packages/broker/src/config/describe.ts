@@ -89,7 +89,9 @@ export function describeGroup(
   const own = config.stored(resourceType.group, group);
   const values = config.group(group);
   const inherited: Readonly<Record<string, string>> = groupToBroker;
-  return namesToShow(groupDefinitions, own, options).map((name) => {
+  // An internal setting also shows if the broker has a value for it.
+  const fromBroker = Object.entries(inherited).filter(([, name]) => config.values.isSet(name));
+  return namesToShow(groupDefinitions, new Map([...fromBroker, ...own]), options).map((name) => {
     const definition = groupDefinitions[name];
     const brokerName = inherited[name];
     const value = definition === undefined ? null : values.shownText(name);

@@ -13,7 +13,7 @@ import type { BrokerValues } from './broker-values.ts';
 import { ConfigError } from './config-error.ts';
 import { dynamicSecurity, isDynamic } from './dynamic.ts';
 import { listenerPrefix } from './listeners.ts';
-import { checkLocalRetention } from './topic-checks.ts';
+import { checkCopyLag, checkLocalRetention } from './topic-checks.ts';
 
 const threads = [
   'num.io.threads',
@@ -70,25 +70,19 @@ function checkThreads(name: string, before: number, after: number): void {
 }
 
 function checkRetention(before: BrokerValues, after: BrokerValues): void {
-  const ms = {
-    name: 'log.local.retention.ms',
-    local: after.get('log.local.retention.ms'),
-    totalName: 'log.retention.ms',
-    total: after.logRetentionMs,
-  };
-  const bytes = {
-    name: 'log.local.retention.bytes',
-    local: after.get('log.local.retention.bytes'),
-    totalName: 'log.retention.bytes',
-    total: after.get('log.retention.bytes'),
-  };
-  if (ms.local !== before.get('log.local.retention.ms') || ms.total !== before.logRetentionMs) {
-    checkLocalRetention(ms);
+  for (const unit of ['ms', 'bytes'] as const) {
+    const [name, lagName] = [`log.local.retention.${unit}`, `log.remote.copy.lag.${unit}`] as const;
+    const read = (values: BrokerValues): { local: number; total: number; lag: number } => ({
+      local: values.get(name),
+      total: unit === 'ms' ? values.logRetentionMs : values.get('log.retention.bytes'),
+      lag: values.get(lagName),
+    });
+    const [old, { local, total, lag }] = [read(before), read(after)];
+    if (local === old.local && total === old.total && lag === old.lag) continue;
+    const retention = { name, local, totalName: `log.retention.${unit}`, total };
+    checkLocalRetention(retention);
+    checkCopyLag(lagName, lag, retention);
   }
-  const bytesChanged =
-    bytes.local !== before.get('log.local.retention.bytes') ||
-    bytes.total !== before.get('log.retention.bytes');
-  if (bytesChanged) checkLocalRetention(bytes);
 }
 
 /** A listener without any connections could not receive the request to allow some again. */

@@ -59,7 +59,21 @@ export function checkGroupRules(values: BrokerValues): void {
     `group.share.assignors must contain exactly one assignor, but found ${assignors}`,
   );
   atMost(values, 'group.streams.num.standby.replicas', 'group.streams.max.standby.replicas');
+  atLeast(
+    values,
+    'group.streams.task.offset.interval.ms',
+    'group.streams.min.task.offset.interval.ms',
+  );
+  atMost(values, 'group.streams.num.warmup.replicas', 'group.streams.max.warmup.replicas');
+  checkDistinctTags(values.texts, 'group.streams.rack.aware.assignment.tags');
   checkShareLimits(values);
+}
+
+/** Checks the text, because reading a list drops its duplicates. Throws `ConfigError`. */
+export function checkDistinctTags(texts: ReadonlyMap<string, string>, name: string): void {
+  const tags = (texts.get(name) ?? '').split(',').map((tag) => tag.trim());
+  if (new Set(tags).size === tags.length) return;
+  throw new ConfigError(`${name} must not contain duplicate tag keys.`, 'configuration');
 }
 
 function checkShareLimits(values: BrokerValues): void {

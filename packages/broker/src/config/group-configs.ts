@@ -1,7 +1,14 @@
 /** The settings of a group. Most of them also define the broker setting that gives their default. */
-import { boolean, int, string } from '@odradek/world/settings';
-import { atLeast, oneOf } from '@odradek/world/settings/validators';
+import { boolean, int, list, long, string } from '@odradek/world/settings';
+import { atLeast, listOf, oneOf } from '@odradek/world/settings/validators';
 import { shareOffsetReset } from './validators.ts';
+
+const assignorOffload = boolean(true, 'MEDIUM', {
+  internal: true,
+  update: 'cluster-wide',
+  documentation: 'Whether assignments are computed on a background thread.',
+  noEffect: 'one event loop serves all groups',
+});
 
 export const groupConfigs = {
   'consumer.session.timeout.ms': int(45000, 'MEDIUM', {
@@ -20,6 +27,7 @@ export const groupConfigs = {
     update: 'cluster-wide',
     documentation: 'The shortest time between two assignments of a consumer group.',
   }),
+  'consumer.assignor.offload.enable': assignorOffload,
   'share.session.timeout.ms': int(45000, 'MEDIUM', {
     valid: atLeast(1),
     update: 'cluster-wide',
@@ -36,6 +44,7 @@ export const groupConfigs = {
     update: 'cluster-wide',
     documentation: 'The shortest time between two assignments of a share group.',
   }),
+  'share.assignor.offload.enable': assignorOffload,
   'share.record.lock.duration.ms': int(30000, 'MEDIUM', {
     valid: atLeast(1000),
     update: 'cluster-wide',
@@ -83,18 +92,16 @@ export const groupConfigs = {
     documentation: 'The longest rest of a record that came back. Our own, not of Kafka.',
   }),
   'errors.deadletterqueue.topic.name': string('', 'MEDIUM', {
-    internal: true,
     update: 'cluster-wide',
     documentation:
       'Where records go that a share group has given up: rejected by its consumers, or delivered ' +
-      'as often as is allowed. Empty: nowhere. As in Kafka 4.4.',
+      'as often as is allowed. Empty: nowhere.',
   }),
   'errors.deadletterqueue.copy.record.enable': boolean(false, 'MEDIUM', {
-    internal: true,
     update: 'cluster-wide',
     documentation:
       'Whether dead letters have the key and the value of the record, and not only headers that ' +
-      'say which it was. As in Kafka 4.4.',
+      'say which it was.',
   }),
   'streams.session.timeout.ms': int(45000, 'MEDIUM', {
     valid: atLeast(1),
@@ -122,6 +129,38 @@ export const groupConfigs = {
     update: 'cluster-wide',
     documentation:
       'How long an empty streams group waits for more members before its first assignment.',
+  }),
+  'streams.assignor.name': string(null, 'MEDIUM', {
+    update: 'cluster-wide',
+    documentation: 'The assignor of a streams group, out of group.streams.assignors.',
+    noEffect: 'sticky is the only assignor',
+  }),
+  'streams.assignor.offload.enable': assignorOffload,
+  'streams.rack.aware.assignment.tags': list([], 'LOW', {
+    valid: listOf([], { mayBeEmpty: true }),
+    update: 'cluster-wide',
+    documentation: 'The client tags over which an assignor may spread standby tasks.',
+    noEffect: 'the sticky assignor reads no tags',
+  }),
+  'streams.task.offset.interval.ms': int(60000, 'MEDIUM', {
+    valid: atLeast(1),
+    internal: true,
+    update: 'cluster-wide',
+    documentation: 'How often members report the changelog offsets of their tasks.',
+  }),
+  'streams.num.warmup.replicas': int(2, 'MEDIUM', {
+    valid: atLeast(0),
+    internal: true,
+    update: 'cluster-wide',
+    documentation: 'The most warm-up tasks of a streams group at a time.',
+    noEffect: 'the sticky assignor assigns no warm-up tasks',
+  }),
+  'streams.acceptable.recovery.lag': long(10000, 'MEDIUM', {
+    valid: atLeast(0),
+    internal: true,
+    update: 'cluster-wide',
+    documentation: 'How many offsets a task may be behind its changelog and count as caught up.',
+    noEffect: 'the sticky assignor assigns no warm-up tasks',
   }),
 } as const;
 

@@ -20,6 +20,9 @@ import { groupToBroker } from './synonyms.ts';
 type GroupConfigs = typeof groupConfigs;
 const definitions: Definitions = groupConfigs;
 
+/** The short name of every class that `group.streams.assignors` accepts. */
+export const STREAMS_ASSIGNOR = 'sticky';
+
 export class GroupValues {
   readonly #broker: BrokerValues;
   readonly #own: ReadonlyMap<string, ReadValue>;
@@ -54,6 +57,7 @@ export class GroupValues {
   #value(name: GroupConfigName): ConfigValue {
     const own = this.#own.get(name);
     if (own !== undefined) return own.value;
+    if (name === 'streams.assignor.name') return STREAMS_ASSIGNOR;
     const brokerName = groupToBroker[name];
     if (brokerName !== undefined) return this.#broker.get(brokerName);
     const fallback = groupConfigs[name].default;
@@ -129,4 +133,6 @@ export const groupBounds: Readonly<Partial<Record<GroupConfigName, GroupBound>>>
     least: 'group.streams.min.assignment.interval.ms',
     most: 'group.streams.max.assignment.interval.ms',
   },
+  'streams.task.offset.interval.ms': { least: 'group.streams.min.task.offset.interval.ms' },
+  'streams.num.warmup.replicas': { most: 'group.streams.max.warmup.replicas' },
 };

@@ -6,51 +6,58 @@
 
 import type { Definitions } from '@odradek/world/settings';
 import { readValue } from '@odradek/world/settings/values';
-import type { BrokerConfigName } from './broker-configs/all.ts';
 import type { BrokerValues } from './broker-values.ts';
 import { clientMetricsConfigs } from './client-metrics-configs.ts';
 import { ConfigError } from './config-error.ts';
+import { checkDistinctTags } from './group-checks.ts';
 import type { GroupConfigName } from './group-configs.ts';
-import { GroupValues, groupBounds, isGroupConfig } from './group-values.ts';
+import { GroupValues, groupBounds, isGroupConfig, STREAMS_ASSIGNOR } from './group-values.ts';
 
-/** Throws `ConfigError`. */
+/** Throws `ConfigError`. `existing` are the settings stored for the group before. */
 export function checkGroupConfigs(
   broker: BrokerValues,
   configs: ReadonlyMap<string, string>,
+  existing: ReadonlyMap<string, string>,
 ): void {
   for (const name of configs.keys()) {
-    if (!isGroupConfig(name)) {
-      throw new ConfigError(`Unknown group config name: ${name}`, 'configuration');
-    }
+    if (!isGroupConfig(name)) throw refusal(`Unknown group config name: ${name}`);
   }
+  checkDistinctTags(configs, 'streams.rack.aware.assignment.tags');
   const values = new GroupValues(broker, configs);
-  for (const [name, { least, most }] of Object.entries(groupBounds)) {
-    if (!isGroupConfig(name)) continue;
-    // The broker's interval can change at any time, so only a value set for the group is checked.
-    if (name.endsWith('assignment.interval.ms') && !configs.has(name)) continue;
-    const value = Number(values.raw(name));
-    if (least !== undefined && value < numberOf(broker, least)) {
-      throw bound(name, 'greater than or equal to', least);
-    }
-    if (most !== undefined && value > numberOf(broker, most)) {
-      throw bound(name, 'less than or equal to', most);
-    }
+  for (const name of Object.keys(groupBounds)) {
+    if (isGroupConfig(name) && configs.has(name)) checkRange(broker, name, values);
+  }
+  const assignor = values.get('streams.assignor.name');
+  if (assignor !== STREAMS_ASSIGNOR) {
+    throw refusal(
+      `streams.assignor.name '${assignor}' is not a registered task assignor. ` +
+        `Registered assignors are: [${STREAMS_ASSIGNOR}].`,
+    );
   }
   for (const kind of ['consumer', 'share', 'streams'] as const) {
     const session = `${kind}.session.timeout.ms` as const;
     const heartbeat = `${kind}.heartbeat.interval.ms` as const;
     if (Number(values.raw(session)) <= Number(values.raw(heartbeat))) {
-      throw bound(session, 'greater than', heartbeat);
+      throw refusal(`${session} must be greater than ${heartbeat}`);
     }
   }
+  const queue = 'errors.deadletterqueue.topic.name';
+  // Odradek 0.3.0 accepted such a name, and a group that has one keeps it.
+  if (values.get(queue).startsWith('__') && configs.get(queue) !== existing.get(queue))
+    throw refusal(`${queue}: DLQ topic name must not start with '__'`);
 }
 
-function numberOf(broker: BrokerValues, name: BrokerConfigName): number {
-  return Number(broker.get(name));
+function checkRange(broker: BrokerValues, name: GroupConfigName, values: GroupValues): void {
+  if (values.raw(name) === values.get(name)) return;
+  const { least, most } = groupBounds[name] ?? {};
+  const [min, max] = [least, most].map((bound) => bound && Number(broker.get(bound)));
+  if (min === undefined) throw refusal(`${name} must be less than or equal to ${max}`);
+  if (max === undefined) throw refusal(`${name} must be greater than or equal to ${min}`);
+  throw refusal(`${name} must be in the range ${min} to ${max} inclusive.`);
 }
 
-function bound(name: GroupConfigName, relation: string, other: string): ConfigError {
-  return new ConfigError(`${name} must be ${relation} ${other}`, 'configuration');
+function refusal(message: string): ConfigError {
+  return new ConfigError(message, 'configuration');
 }
 
 const metrics: Definitions = clientMetricsConfigs;

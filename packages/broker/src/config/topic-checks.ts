@@ -1,7 +1,7 @@
 /**
  * Rules between the settings of a topic, checked when it is created and when they change.
  *
- * Spec: KIP-354 (compaction lags), KIP-405 and KIP-950 (remote storage).
+ * Spec: KIP-354 (compaction lags), KIP-405, KIP-950 and KIP-1241 (remote storage).
  */
 
 import { invalidValue } from '@odradek/world/settings/values';
@@ -68,6 +68,8 @@ function checkRemote(
   };
   checkLocalRetention(bytes);
   checkLocalRetention(ms);
+  checkCopyLag('remote.copy.lag.bytes', values.get('remote.copy.lag.bytes'), bytes);
+  checkCopyLag('remote.copy.lag.ms', values.get('remote.copy.lag.ms'), ms);
   if (!values.get('remote.log.copy.disable')) return;
   checkSameRetention(bytes);
   checkSameRetention(ms);
@@ -94,6 +96,14 @@ export function checkLocalRetention(retention: LocalRetention): void {
     const reason = `Value must not be more than ${totalName} property value: ${total}`;
     throw invalidValue(name, String(local), reason);
   }
+}
+
+/** An upload must not be delayed beyond the local retention. Throws `ConfigError`. */
+export function checkCopyLag(name: string, lag: number, retention: LocalRetention): void {
+  const local = retention.local === -2 ? retention.total : retention.local;
+  if (local < 0 || lag <= local) return;
+  const reason = `Value must not exceed ${retention.name} (effective value: ${local})`;
+  throw invalidValue(name, String(lag), reason);
 }
 
 function checkSameRetention({ name, local, totalName, total }: LocalRetention): void {

@@ -99,6 +99,13 @@ export const topicConfigs = {
     update: 'cluster-wide',
     documentation: 'The largest record batch that is accepted, after compression.',
   }),
+  'max.decompressed.message.bytes': int(2147483639, 'MEDIUM', {
+    valid: between(1, 2147483639),
+    update: 'cluster-wide',
+    documentation:
+      'The largest record that is accepted in a compressed batch, after decompression. Records ' +
+      'that are stored already stay readable.',
+  }),
   'message.timestamp.type': string('CreateTime', 'MEDIUM', {
     valid: oneOf('CreateTime', 'LogAppendTime'),
     update: 'cluster-wide',
@@ -137,6 +144,20 @@ export const topicConfigs = {
   'remote.log.copy.disable': boolean(false, 'MEDIUM', {
     update: 'cluster-wide',
     documentation: 'Whether a tiered topic stops copying to remote storage and only reads from it.',
+  }),
+  'remote.copy.lag.ms': long(0, 'MEDIUM', {
+    valid: atLeast(-1),
+    update: 'cluster-wide',
+    documentation:
+      'A closed segment is uploaded when its newest record is this old, or earlier by ' +
+      'remote.copy.lag.bytes; 0 uploads at once, -1 takes the local retention time.',
+  }),
+  'remote.copy.lag.bytes': long(-1, 'MEDIUM', {
+    valid: atLeast(-1),
+    update: 'cluster-wide',
+    documentation:
+      'A closed segment is uploaded when this many bytes follow it, or earlier by ' +
+      'remote.copy.lag.ms; 0 uploads at once, -1 takes the local retention size.',
   }),
   'remote.log.delete.on.disable': boolean(false, 'MEDIUM', {
     update: 'cluster-wide',
@@ -183,8 +204,7 @@ export const topicConfigs = {
   }),
   'errors.deadletterqueue.group.enable': boolean(false, 'MEDIUM', {
     update: 'cluster-wide',
-    internal: true,
-    documentation: 'Whether groups may send their dead letters to this topic. As in Kafka 4.4.',
+    documentation: 'Whether share groups may send their dead letters to this topic.',
   }),
   ...schemaContractConfigs,
   'internal.segment.bytes': int(null, 'MEDIUM', {

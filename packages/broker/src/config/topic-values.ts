@@ -77,6 +77,18 @@ export class TopicValues {
     return this.get('remote.storage.enable') && !this.get('remote.log.copy.disable');
   }
 
+  /** How long, or for how many newer bytes, an upload is delayed. Infinity sets no limit. */
+  get copyLag(): { readonly ms: number; readonly bytes: number } {
+    const resolved = (unit: 'ms' | 'bytes'): number => {
+      const lag = this.get(unit === 'ms' ? 'remote.copy.lag.ms' : 'remote.copy.lag.bytes');
+      if (lag >= 0) return lag;
+      const local = this.get(`local.retention.${unit}`);
+      const retention = local === -2 ? this.get(`retention.${unit}`) : local;
+      return retention < 0 ? Number.POSITIVE_INFINITY : retention;
+    };
+    return { ms: resolved('ms'), bytes: resolved('bytes') };
+  }
+
   get isRemoteDeleted(): boolean {
     return !this.get('remote.storage.enable') && this.get('remote.log.delete.on.disable');
   }
@@ -103,6 +115,7 @@ export class TopicValues {
       retentionMs: this.get('retention.ms'),
       retentionBytes: this.get('retention.bytes'),
       maxMessageBytes: this.get('max.message.bytes'),
+      decompressedRecordBytesMax: this.get('max.decompressed.message.bytes'),
       timestampType: timestampType === 'LogAppendTime' ? 'LogAppendTime' : 'CreateTime',
       timestampBeforeMaxMs: this.get('message.timestamp.before.max.ms'),
       timestampAfterMaxMs: this.get('message.timestamp.after.max.ms'),

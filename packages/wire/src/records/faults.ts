@@ -30,6 +30,7 @@ export const RecordsFault = {
   timestampType: 17,
   /** Offset deltas are not 0, 1, 2…; brokers repair that rather than refuse: see `checkRecords`. */
   offsetOrder: 18,
+  decompressedRecordSize: 19,
 } as const;
 export type RecordsFaultId = (typeof RecordsFault)[keyof typeof RecordsFault];
 
@@ -76,6 +77,8 @@ const MESSAGES: Readonly<Record<RecordsFaultId, string>> = {
   [RecordsFault.timestamp]: 'The timestamp of the record is out of range.',
   [RecordsFault.timestampType]: 'Producers may not set the timestamp type to LogAppendTime.',
   [RecordsFault.offsetOrder]: 'The offsets of the records are not consecutive.',
+  [RecordsFault.decompressedRecordSize]:
+    'A decompressed record exceeds the configured maximum record size, max.decompressed.message.bytes.',
 };
 
 export function faultMessage(fault: RecordsFaultId): string {

@@ -283,6 +283,18 @@ suite('checking records', () => {
     assert.equal(faultOf(bytes), RecordsFault.codec);
   });
 
+  test('a limit for decompressed records counts each record alone, without its length', () => {
+    // A record without key has 6 bytes beside its value.
+    const records = [10, 50, 10].map((size) => ({ value: Buffer.alloc(size) }));
+    for (const compression of Object.values(Compression)) {
+      const bytes = built(records, { compression });
+      const within = (decompressedRecordBytesMax: number): RecordsFaultId =>
+        checkRecords(bytes, 0, bytes.length, { ...ANY_RECORDS, decompressedRecordBytesMax });
+      const above = compression === Compression.none ? 'none' : 'decompressedRecordSize';
+      assert.deepEqual([within(56), within(55)], [RecordsFault.none, RecordsFault[above]]);
+    }
+  });
+
   test('the list of rejected records is bounded', () => {
     const many = Array.from({ length: REJECTED_RECORDS_MAX + 10 }, () => ({}));
     const check = new RecordsCheck();

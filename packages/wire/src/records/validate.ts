@@ -7,7 +7,7 @@
  * Spec: KIP-98; `message.timestamp.*` in KIP-937; record errors in KIP-467.
  */
 
-import { MALFORMED } from '../codec/varint.ts';
+import { MALFORMED, readVarint } from '../codec/varint.ts';
 import {
   Compression,
   DECOMPRESSED_BYTES_MAX,
@@ -48,6 +48,8 @@ export interface RecordsBounds {
   readonly timestampMin: number;
   readonly timestampMax: number;
   readonly decompressedBytesMax: number;
+  /** For each record of a compressed batch, without its length. */
+  readonly decompressedRecordBytesMax?: number;
   /** Is shown the records, decompressed, if they are well formed. */
   readonly inspector?: { inspect(records: Buffer, start: number, end: number): void } | undefined;
 }
@@ -131,9 +133,25 @@ export function checkRecords(
     return walk(buffer, at, buffer, start, end, bounds, check);
   }
   const records = decompressInto(check, codec, buffer.subarray(start, end), bounds);
-  return records === undefined
-    ? check.fault
-    : walk(buffer, at, records, 0, records.length, bounds, check);
+  if (records === undefined) return check.fault;
+  const bytesMax = bounds.decompressedRecordBytesMax ?? records.length;
+  if (records.length > bytesMax && hasRecordAbove(records, bytesMax)) {
+    check.fault = RecordsFault.decompressedRecordSize;
+    return check.fault;
+  }
+  return walk(buffer, at, records, 0, records.length, bounds, check);
+}
+
+/** Stops at a malformed length, which the walk reports. */
+function hasRecordAbove(records: Buffer, bytesMax: number): boolean {
+  const cursor = { at: 0 };
+  while (cursor.at < records.length) {
+    const size = readVarint(records, cursor, records.length);
+    if (cursor.at === MALFORMED || size <= 0) return false;
+    if (size > bytesMax) return true;
+    cursor.at += size;
+  }
+  return false;
 }
 
 function decompressInto(

@@ -67,7 +67,7 @@ suite('DescribeConfigs', () => {
   test('shows all configs of a topic, sorted, with defaults', async () => {
     const { errorCode, configs } = await describe(trialBroker(), resourceType.topic, 't');
     assert.equal(errorCode, 0);
-    assert.equal(configs.length, 33);
+    assert.equal(configs.length, 37);
     const names = configs.map(({ name }) => name);
     assert.deepEqual(names, names.toSorted());
     assert.ok(configs.every((config) => config.configSource === configSource.default));
@@ -126,8 +126,8 @@ suite('DescribeConfigs', () => {
   test('shows which broker configs can be changed', async () => {
     const { configs } = await describe(trialBroker(), resourceType.broker, '1');
     // Kafka's, and metrics.http.listener, which is shown where it is set.
-    assert.equal(configs.length, 340 + 1);
-    assert.equal(configs.filter(({ readOnly }) => !readOnly).length, 99);
+    assert.equal(configs.length, 350 + 1);
+    assert.equal(configs.filter(({ readOnly }) => !readOnly).length, 104);
   });
 
   test('shows the cluster-wide configs for an empty broker name', async () => {
@@ -144,7 +144,7 @@ suite('DescribeConfigs', () => {
   test('describes groups, client metrics and loggers', async () => {
     const broker = trialBroker();
     const group = await describe(broker, resourceType.group, 'g');
-    assert.equal(group.configs.length, 17);
+    assert.equal(group.configs.length, 21);
     const metrics = await describe(broker, resourceType.clientMetrics, 'm');
     assert.deepEqual(
       metrics.configs.map(({ name, value }) => `${name}=${value}`),

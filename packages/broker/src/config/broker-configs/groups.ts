@@ -1,5 +1,5 @@
 /** The group coordinator: committed offsets, and consumer and streams groups. */
-import { INT_MAX, int, list, long, short, string } from '@odradek/world/settings';
+import { className, INT_MAX, int, list, long, short, string } from '@odradek/world/settings';
 import { atLeast, listOf, oneOfIgnoringCase } from '@odradek/world/settings/validators';
 import { groupConfigs } from '../group-configs.ts';
 
@@ -131,6 +131,7 @@ export const groupsConfigs = {
     valid: atLeast(0),
     documentation: 'The longest assignment interval that a consumer group may set.',
   }),
+  'group.consumer.assignor.offload.enable': groupConfigs['consumer.assignor.offload.enable'],
   'group.consumer.regex.refresh.interval.ms': int(600000, 'MEDIUM', {
     valid: atLeast(10000),
     internal: true,
@@ -184,5 +185,40 @@ export const groupsConfigs = {
   'group.streams.max.assignment.interval.ms': int(15000, 'MEDIUM', {
     valid: atLeast(0),
     documentation: 'The longest assignment interval that a streams group may set.',
+  }),
+  'group.streams.assignors': list(['sticky'], 'MEDIUM', {
+    valid: listOf([]),
+    documentation: 'The assignors of streams groups; the first is used when a group names none.',
+  }),
+  'group.streams.assignor.offload.enable': groupConfigs['streams.assignor.offload.enable'],
+  'group.streams.rack.aware.assignment.tags': {
+    ...groupConfigs['streams.rack.aware.assignment.tags'],
+    update: 'read-only',
+  },
+  'group.streams.task.offset.interval.ms': {
+    ...groupConfigs['streams.task.offset.interval.ms'],
+    update: 'read-only',
+  },
+  'group.streams.min.task.offset.interval.ms': int(15000, 'MEDIUM', {
+    valid: atLeast(1),
+    internal: true,
+    documentation: 'The shortest interval for task offsets that a streams group may set.',
+  }),
+  'group.streams.num.warmup.replicas': {
+    ...groupConfigs['streams.num.warmup.replicas'],
+    update: 'read-only',
+  },
+  'group.streams.max.warmup.replicas': int(20, 'MEDIUM', {
+    valid: atLeast(0),
+    internal: true,
+    documentation: 'The most warm-up tasks that a streams group may set.',
+  }),
+  'group.streams.acceptable.recovery.lag': {
+    ...groupConfigs['streams.acceptable.recovery.lag'],
+    update: 'read-only',
+  },
+  'group.streams.topology.description.plugin.class': className(null, 'MEDIUM', {
+    documentation:
+      'The class of a Java plugin that stores descriptions of topologies, which cannot be loaded.',
   }),
 } as const;

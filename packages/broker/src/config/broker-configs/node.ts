@@ -13,7 +13,7 @@ export const nodeConfigs = {
     documentation: 'The number of this node, unique among all nodes of the cluster.',
   }),
   'broker.id': int(-1, 'HIGH', {
-    documentation: 'An older name for node.id; when both are set they must be equal.',
+    documentation: 'A deprecated name for node.id; when both are set they must be equal.',
   }),
   'broker.rack': string(null, 'MEDIUM', {
     documentation: 'The rack or zone of this node. Replicas of a partition are spread over racks.',
@@ -75,6 +75,7 @@ export const nodeConfigs = {
     documentation:
       'The largest record batch that is accepted, after compression. Topics override it with max.message.bytes.',
   },
+  'max.decompressed.message.bytes': topicConfigs['max.decompressed.message.bytes'],
   'fetch.max.bytes': int(57671680, 'MEDIUM', {
     valid: atLeast(1024),
     documentation:

@@ -104,4 +104,12 @@ export const oauthConfigs = {
   'sasl.oauthbearer.expected.issuer': string(null, 'HIGH', {
     documentation: 'The issuer that a token must name.',
   }),
+  'sasl.oauthbearer.allow.unverified.audience': boolean(false, 'MEDIUM', {
+    documentation: 'Whether tokens may have any audience when no audience is expected.',
+    noEffect: 'without an expected audience, none is checked',
+  }),
+  'sasl.oauthbearer.allow.unverified.issuer': boolean(false, 'MEDIUM', {
+    documentation: 'Whether tokens may have any issuer when no issuer is expected.',
+    noEffect: 'without an expected issuer, none is checked',
+  }),
 } as const;

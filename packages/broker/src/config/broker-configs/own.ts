@@ -30,15 +30,6 @@ export const ownConfigs = {
     documentation:
       "The path of `krb5.conf`, if it is not the system's. Taken from `-Djava.security.krb5.conf=FILE` in KAFKA_OPTS.",
   }),
-  'errors.deadletterqueue.topic.name.prefix': string('dlq.', 'MEDIUM', {
-    internal: true,
-    documentation: 'What the names of topics for dead letters begin with. As in Kafka 4.4.',
-  }),
-  'errors.deadletterqueue.auto.create.topics.enable': boolean(false, 'MEDIUM', {
-    internal: true,
-    documentation:
-      'Whether a topic for dead letters is made when it is first needed. As in Kafka 4.4.',
-  }),
   'num.processes': string('1', 'HIGH', {
     valid: processCount,
     internal: true,

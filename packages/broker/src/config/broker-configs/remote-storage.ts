@@ -126,6 +126,8 @@ export const remoteStorageConfigs = {
     documentation:
       'How much of a tiered partition also stays on local disk; -2 takes log.retention.bytes.',
   },
+  'log.remote.copy.lag.ms': topicConfigs['remote.copy.lag.ms'],
+  'log.remote.copy.lag.bytes': topicConfigs['remote.copy.lag.bytes'],
   'remote.log.manager.copy.max.bytes.per.second': long(longMax, 'MEDIUM', {
     valid: atLeast(1),
     update: 'cluster-wide',

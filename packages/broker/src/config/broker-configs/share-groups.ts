@@ -1,5 +1,5 @@
 /** Share groups, and the share coordinator. */
-import { int, list, short, string } from '@odradek/world/settings';
+import { boolean, int, list, short, string } from '@odradek/world/settings';
 import { atLeast, between, listOf } from '@odradek/world/settings/validators';
 import { groupConfigs } from '../group-configs.ts';
 
@@ -45,6 +45,7 @@ export const shareGroupsConfigs = {
     valid: atLeast(0),
     documentation: 'The longest assignment interval that a share group may set.',
   }),
+  'group.share.assignor.offload.enable': groupConfigs['share.assignor.offload.enable'],
   'group.share.initialize.retry.interval.ms': int(30000, 'LOW', {
     valid: atLeast(1),
     internal: true,
@@ -99,6 +100,23 @@ export const shareGroupsConfigs = {
       internal: true,
       documentation: 'The class that stores the state of shared partitions.',
       noEffect: 'the state is always kept in __share_group_state',
+    },
+  ),
+  'errors.deadletterqueue.topic.name.prefix': string('dlq.', 'MEDIUM', {
+    update: 'cluster-wide',
+    documentation: 'What the names of topics for dead letters must begin with; may be empty.',
+  }),
+  'errors.deadletterqueue.auto.create.topics.enable': boolean(false, 'MEDIUM', {
+    update: 'cluster-wide',
+    documentation: 'Whether a topic for dead letters is created when it is first needed.',
+  }),
+  'group.share.dlq.manager.class.name': string(
+    'org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager',
+    'MEDIUM',
+    {
+      internal: true,
+      documentation: 'The class that writes dead letters.',
+      noEffect: 'dead letters are always written to the topic that the group names',
     },
   ),
   'share.fetch.purgatory.purge.interval.requests': int(1000, 'MEDIUM', {
