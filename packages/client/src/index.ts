@@ -73,6 +73,7 @@ export type {
   Subtopology,
   Task,
   Tasks,
+  TopologyDescription,
 } from './admin/streams-groups.ts';
 export type { PartitionDetails, TopicDetails } from './admin/topic-partitions.ts';
 export type {

@@ -34,6 +34,7 @@ const client: OptionShapes<ClientOptions & { logLevel: string }> = {
   connectionIdleMsMax: shapes.amount,
   metadataRecoveryStrategy: shapes.oneOf('rebootstrap', 'none'),
   rebootstrapTriggerMs: shapes.amount,
+  clusterCheck: shapes.flag,
   enableMetricsPush: shapes.flag,
   responseBytesMax: shapes.amount,
   tls: shapes.object,

@@ -130,6 +130,7 @@ function streamsOptions(config: NodeConfig): StreamsGroupOptions {
     },
     initialDelayMsOf: (groupId) => config.group(groupId).get('streams.initial.rebalance.delay.ms'),
     standbyReplicasOf: (groupId) => config.group(groupId).get('streams.num.standby.replicas'),
+    requiredTagsOf: (groupId) => config.group(groupId).get('streams.rack.aware.assignment.tags'),
   };
 }
 

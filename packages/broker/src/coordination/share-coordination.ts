@@ -70,12 +70,14 @@ export class ShareCoordination {
   }
 
   /** Creates the state of partitions that members need, and records which ones succeeded. */
-  initialize({ groupId, stateEpoch, topics }: ShareInitialization): void {
-    const state = { stateEpoch, startOffset: NO_START_OFFSET };
+  initialize({ groupId, stateEpoch, topics, grown }: ShareInitialization): void {
     forEachShared(
       groupId,
       topics,
-      (key, reply) => this.#state.initialize(key, state, reply),
+      (key, reply) => {
+        const startOffset = grown.has(key.topicId) ? 0 : NO_START_OFFSET;
+        this.#state.initialize(key, { stateEpoch, startOffset }, reply);
+      },
       ({ succeeded, failed }) => this.#initialized(groupId, { succeeded, failed }),
     );
   }

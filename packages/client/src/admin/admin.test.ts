@@ -171,6 +171,6 @@ suite('the admin client', () => {
       assert.deepEqual([quorum.leaderId, quorum.voters.length], [1, 1]);
       const { apis, features } = await admin.describeVersions(1);
       assert.ok(apis.length > 20);
-      assert.equal(features.find(({ name }) => name === 'metadata.version')?.level, 30);
+      assert.equal(features.find(({ name }) => name === 'metadata.version')?.level, 33);
     }));
 });

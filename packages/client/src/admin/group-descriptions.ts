@@ -13,9 +13,16 @@ import type { TopicPartition } from '../cluster/topic-partition.ts';
 import { decodeAssignment, PROTOCOL_TYPE } from '../consumer/group/protocol.ts';
 import { BrokerError } from '../errors/errors.ts';
 import type { Call } from '../net/call.ts';
+import { describeStreamsWithNodes } from '../net/calls.ts';
 import { type AclOperation, operationsOf } from './acls.ts';
 import { askForGroups, type GroupAccess, type GroupQuestion } from './many-groups.ts';
-import { membersOfStreams, type StreamsMember, type StreamsTopology } from './streams-groups.ts';
+import {
+  membersOfStreams,
+  type StreamsMember,
+  type StreamsTopology,
+  type TopologyDescription,
+  topologyDescriptionOf,
+} from './streams-groups.ts';
 
 export type GroupType = 'classic' | 'consumer' | 'share' | 'streams';
 
@@ -49,6 +56,8 @@ export interface GroupDescription {
   readonly assignmentEpoch: number;
   /** The topology of a streams group; null until a member has sent it. */
   readonly topology?: StreamsTopology | null;
+  /** The nodes of a streams group's topology, if requested. */
+  readonly topologyDescription?: TopologyDescription;
   /** The operations that the caller is authorized for, if requested. */
   readonly operations?: readonly AclOperation[];
 }
@@ -57,6 +66,8 @@ export interface DescribeGroupsOptions extends AskOptions {
   /** Only groups of these types; others count as missing. */
   readonly types?: readonly GroupType[];
   readonly includeOperations?: boolean;
+  /** For streams groups; needs Kafka 4.4. */
+  readonly includeTopologyDescription?: boolean;
   /** Leaves out groups that do not exist, instead of throwing. */
   readonly skipMissing?: boolean;
 }
@@ -64,6 +75,7 @@ export interface DescribeGroupsOptions extends AskOptions {
 interface Question extends GroupQuestion {
   readonly cluster: Cluster;
   readonly includeAuthorizedOperations: boolean;
+  readonly includeTopologyDescription: boolean;
 }
 
 /** The coordinator's error message for a group that does not exist, or has another type. */
@@ -81,12 +93,13 @@ export async function describeGroups(
 ): Promise<readonly GroupDescription[]> {
   const { types = ['consumer', 'classic', 'share', 'streams'], includeOperations } = options;
   const includeAuthorizedOperations = includeOperations ?? false;
+  const { includeTopologyDescription = false } = options;
   const [only] = groupIds;
   const about =
     groupIds.length === 1 ? aboutOf(only ?? '') : `describing ${groupIds.length} groups`;
   const asked = { about, groupIds: [...new Set(groupIds)] };
   const found = await askForGroups({ cluster, coordinators }, asked, options, async (question) => {
-    const parts = { ...question, cluster, includeAuthorizedOperations };
+    const parts = { ...question, cluster, includeAuthorizedOperations, includeTopologyDescription };
     const answers = await Promise.all(types.map((type) => describers[type](parts)));
     const broker = cluster.metadata.topology.brokers.get(question.nodeId);
     const { host = '', port = -1 } = broker ?? {};
@@ -198,12 +211,15 @@ function describeShare(question: Question): Promise<Described> {
 }
 
 function describeStreams(question: Question): Promise<Described> {
-  return ask(question, wire.streamsGroupDescribe, bodyOf(question), (group) => ({
+  const { includeTopologyDescription } = question;
+  const call = includeTopologyDescription ? describeStreamsWithNodes : wire.streamsGroupDescribe;
+  return ask(question, call, { ...bodyOf(question), includeTopologyDescription }, (group) => ({
     type: 'streams',
     protocolType: 'streams',
-    assignor: '',
+    assignor: group.assignorName ?? '',
     ...stateOf(question, group),
     ...membersOfStreams(group),
+    ...(includeTopologyDescription ? { topologyDescription: topologyDescriptionOf(group) } : {}),
   }));
 }
 

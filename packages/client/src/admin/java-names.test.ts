@@ -16,9 +16,9 @@ const rows: readonly { readonly java: string; readonly ours: string }[] = Array.
 const others: ReadonlySet<string> = new Set(['constructor', 'close']);
 
 suite('the table of Java’s method names and ours', () => {
-  test('lists each of the 60 operations of Java’s Admin once', () => {
-    assert.equal(rows.length, 60);
-    assert.equal(new Set(rows.map(({ java }) => java)).size, 60);
+  test('lists each of the 61 operations of Java’s Admin once', () => {
+    assert.equal(rows.length, 61);
+    assert.equal(new Set(rows.map(({ java }) => java)).size, 61);
   });
 
   test('lists exactly the methods that exist', () => {

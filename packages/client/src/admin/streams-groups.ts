@@ -60,6 +60,19 @@ export interface StreamsMember {
   readonly isClassic: boolean;
 }
 
+/** Only Apache Kafka with a plugin stores the nodes of topologies (KIP-1331). */
+export type TopologyDescription =
+  | ({ readonly status: 'available' } & NonNullable<Group['topologyDescription']>)
+  | { readonly status: 'not-stored' | 'error' };
+
+const NOT_STORED = 1;
+
+export function topologyDescriptionOf(group: Group): TopologyDescription {
+  if (group.topologyDescription !== null)
+    return { status: 'available', ...group.topologyDescription };
+  return { status: group.topologyDescriptionStatus === NOT_STORED ? 'not-stored' : 'error' };
+}
+
 export function membersOfStreams(group: Group): {
   readonly topology: StreamsTopology | null;
   readonly members: readonly GroupMemberDescription[];

@@ -9,7 +9,7 @@ import type { AbortSignalLike, Address, World } from '@odradek/world';
 import { ClosedError, ConnectionError, isRetriableError } from '../errors/errors.ts';
 import type { Call } from '../net/call.ts';
 import type { BrokerConnection } from '../net/connection.ts';
-import { Pool } from '../net/pool.ts';
+import { type BrokerCheck, Pool } from '../net/pool.ts';
 import { throwIfAborted } from '../waiting/abort.ts';
 import { describeControllers } from './controllers.ts';
 import { firstConnection } from './first-connection.ts';
@@ -54,7 +54,15 @@ export class Cluster {
   constructor(world: World, settings: ClientSettings) {
     this.world = world;
     this.settings = settings;
-    this.pool = new Pool(world, settings);
+    const check: BrokerCheck = {
+      expectedAt: (address) => this.metadata.topology.onlyBrokerAt(address),
+      misrouted: (why) => this.metadata.rebootstrap(why),
+    };
+    const checks =
+      settings.clusterCheck &&
+      settings.metadataRecoveryStrategy === 'rebootstrap' &&
+      settings.endpoints !== 'controllers';
+    this.pool = new Pool(world, settings, checks ? check : undefined);
     this.metadata = new Metadata(
       world,
       settings,

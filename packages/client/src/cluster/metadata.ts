@@ -255,7 +255,7 @@ export class Metadata {
     const startMs = this.#world.clock.monotonicMs();
     this.#failingSinceMs ??= startMs;
     const isLate = startMs - this.#failingSinceMs >= this.#settings.rebootstrapTriggerMs;
-    if (isLate) this.#rebootstrap('no broker has sent metadata for long');
+    if (isLate) this.rebootstrap('no broker has sent metadata for long');
     const answer = await this.#send(request).catch((error: unknown) => {
       if (error instanceof ClientError) this.#failure = error;
       throw error;
@@ -263,7 +263,7 @@ export class Metadata {
     this.#failure = undefined;
     if (answer.errorCode === errorCode.REBOOTSTRAP_REQUIRED) {
       const why = 'a broker requested it';
-      this.#rebootstrap(why);
+      this.rebootstrap(why);
       // A retry will use the bootstrap servers.
       throw new ConnectionError(why);
     }
@@ -271,7 +271,7 @@ export class Metadata {
     return answer;
   }
 
-  #rebootstrap(why: string): void {
+  rebootstrap(why: string): void {
     if (this.#settings.metadataRecoveryStrategy === 'none') return;
     this.#failingSinceMs = undefined;
     this.#world.report.info('rebootstrapping', { why });

@@ -41,6 +41,8 @@ export interface ClientOptions {
   readonly metadataRecoveryStrategy?: 'rebootstrap' | 'none';
   /** The client also rebootstraps after getting no metadata for this long. */
   readonly rebootstrapTriggerMs?: number;
+  /** The client also rebootstraps if an address leads to another broker than the metadata says. Default: true. */
+  readonly clusterCheck?: boolean;
   /** Sends the metrics of producers and consumers to brokers that request them: KIP-714. */
   readonly enableMetricsPush?: boolean;
   /** The maximum size of an answer. */
@@ -68,6 +70,7 @@ export interface ClientSettings {
   readonly metadataAgeMsMax: number;
   readonly metadataRecoveryStrategy: 'rebootstrap' | 'none';
   readonly rebootstrapTriggerMs: number;
+  readonly clusterCheck: boolean;
   readonly enableMetricsPush: boolean;
   readonly responseBytesMax: number;
   readonly tls: TlsSettings | undefined;
@@ -96,6 +99,7 @@ export function clientSettings(options: ClientOptions): ClientSettings {
     metadataAgeMsMax: options.metadataAgeMsMax ?? 300_000,
     metadataRecoveryStrategy: options.metadataRecoveryStrategy ?? 'rebootstrap',
     rebootstrapTriggerMs: options.rebootstrapTriggerMs ?? 300_000,
+    clusterCheck: options.clusterCheck ?? true,
     enableMetricsPush: options.enableMetricsPush ?? true,
     responseBytesMax: options.responseBytesMax ?? 256 * 1024 * 1024,
     tls: options.tls,

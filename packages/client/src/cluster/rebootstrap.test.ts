@@ -29,6 +29,34 @@ suite('a client that cannot reach its cluster', () => {
       assert.equal(context.broker.countOf(wire.metadata.request), 2);
     }));
 
+  for (const clusterCheck of [true, false]) {
+    test(`${clusterCheck ? 'rebootstraps' : 'stays without clusterCheck'} if an address leads to another broker`, () =>
+      play(async (context) => {
+        const { broker } = context;
+        const cluster = clusterOf(context, { clusterCheck });
+        const advertise = (nodeId: number): void =>
+          broker.on(wire.metadata.request, wire.metadata.response, () => ({
+            clusterId: 'c',
+            brokers: [{ nodeId, host: HOST, port: PORT }],
+          }));
+        broker.on(wire.apiVersions.request, wire.apiVersions.response, ({ nodeId }) => ({
+          errorCode: nodeId === 2 ? errorCode.REBOOTSTRAP_REQUIRED : errorCode.NONE,
+          apiKeys: [wire.apiVersions, wire.metadata].map(({ key, stable }) => ({
+            apiKey: key,
+            minVersion: stable.lowest,
+            maxVersion: stable.highest,
+          })),
+        }));
+        advertise(2);
+        await cluster.metadata.refresh();
+        advertise(1);
+        const connecting = cluster.connectionTo(2, { lane: 'other' });
+        if (!clusterCheck) return assert.equal((await connecting).isOpen, true);
+        await assert.rejects(connecting, /does not lead to broker 2 of cluster c/);
+        assert.equal((await cluster.connectionTo(1, { lane: 'other' })).isOpen, true);
+      }));
+  }
+
   test('keeps to the known brokers with metadataRecoveryStrategy none', () =>
     play(async (context) => {
       const cluster = clusterOf(context, { metadataRecoveryStrategy: 'none' });

@@ -4,8 +4,10 @@
  * It sends no requests: `metadata.ts` does. Spec: KIP-320 (leader epochs: an older answer must not
  * undo a newer one), KIP-516 (topic ids), KIP-951 (Produce and Fetch answers name new leaders).
  */
+
 import { errorCode, type MetadataResponse, ZERO_UUID } from '@odradek/wire';
 import type { Address } from '@odradek/world';
+import type { ExpectedBroker } from '../net/open.ts';
 
 interface Broker extends Address {
   readonly id: number;
@@ -99,6 +101,15 @@ export class Topology {
   leaderOf(topic: string, index: number): Broker | undefined {
     const leader = this.partition(topic, index)?.leader;
     return leader === undefined ? undefined : this.#brokers.get(leader);
+  }
+
+  /** The broker with this address; undefined if several have it, as behind some proxies. */
+  onlyBrokerAt({ host, port }: Address): ExpectedBroker | undefined {
+    const [only, other] = this.#brokers
+      .values()
+      .filter((broker) => broker.host === host && broker.port === port);
+    if (only === undefined || other !== undefined || this.#clusterId === null) return undefined;
+    return { clusterId: this.#clusterId, nodeId: only.id };
   }
 
   forget(topic: string): void {

@@ -68,6 +68,8 @@ export const offsetFetchByName = narrowed(wire.offsetFetch, {
   older: fetchOffsetsOfOne,
 });
 
+export const describeStreamsWithNodes = narrowed(wire.streamsGroupDescribe, { lowest: 1 });
+
 export const deleteTopics = narrowed(wire.deleteTopics, {
   older: deleteTopicsByName,
 });

@@ -110,7 +110,7 @@ suite('a connection', () => {
       await assert.rejects(askCluster(connection), TimeoutError);
       const version = connection.versionOf(wire.describeCluster);
       assert.deepEqual(seen, [
-        `ApiVersions ${wire.apiVersions.stable.highest}`,
+        'ApiVersions 4',
         `ApiVersions at ${HOST}:${PORT}: answered, something`,
         `DescribeCluster ${version}`,
         `DescribeCluster at ${HOST}:${PORT}: late, nothing`,

@@ -2,7 +2,7 @@
  * Opens a connection to a broker: connects, negotiates API versions, and authenticates. It
  * authenticates again before the session expires.
  *
- * Spec: KIP-511. If the broker does not support our version of ApiVersions, version 0 is tried,
+ * Spec: KIP-511, KIP-1242. If the broker does not support our version of ApiVersions, version 0 is tried,
  * which all brokers support.
  */
 
@@ -22,18 +22,27 @@ const SOFTWARE = { clientSoftwareName: 'odradek', clientSoftwareVersion: '0.4.0'
 /** The response header of ApiVersions is only the correlation id. */
 const BODY_AT = 4;
 
+/** The broker that the client expects at an address. */
+export interface ExpectedBroker {
+  readonly clusterId: string;
+  readonly nodeId: number;
+}
+
+/** The first version of ApiVersions in which a broker compares itself with the expected one. */
+export const CHECKING_VERSION = 5;
+
 /** `onConnected` gets the connection before the broker has answered, so that the wait can be ended. */
 export async function openConnection(
   world: World,
   address: Address,
-  options: ConnectionOptions,
+  options: ConnectionOptions & { readonly expected?: ExpectedBroker | undefined },
   onConnected?: (connection: BrokerConnection) => void,
 ): Promise<BrokerConnection> {
   const transport = await connect(world, address, options);
   const connection = new BrokerConnection(world, transport, address, options);
   try {
     onConnected?.(connection);
-    const answer = await askVersions(connection, options.connectTimeoutMs);
+    const answer = await askVersions(connection, options.connectTimeoutMs, options.expected);
     connection.versions = servedVersions(answer.apiKeys);
     connection.features = new Map(
       answer.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]),
@@ -106,24 +115,26 @@ async function connect(
 async function askVersions(
   connection: BrokerConnection,
   timeoutMs: number,
+  expected: ExpectedBroker | undefined,
 ): Promise<ApiVersionsResponse> {
-  let version = wire.apiVersions.stable.highest;
-  let frame = await ask(connection, version, timeoutMs);
+  // Later versions only add the check, and would cost a round trip with older brokers.
+  const highest = expected === undefined ? CHECKING_VERSION - 1 : CHECKING_VERSION;
+  const ask = (version: number): Promise<Buffer> =>
+    new Promise((receive, fail) => {
+      const body = { ...SOFTWARE, ...expected };
+      connection.askFrame(wire.apiVersions, version, body, { timeoutMs }, { receive, fail });
+    });
+  let version = highest;
+  let frame = await ask(version);
   if (codeOf(frame) === errorCode.UNSUPPORTED_VERSION) {
     version = 0;
     const known = decode(wire.apiVersions.response, 0, frame, BODY_AT).apiKeys;
     const own = known.find((api) => api.apiKey === wire.apiVersions.request.apiKey);
-    if (own !== undefined) version = Math.min(own.maxVersion, wire.apiVersions.stable.highest);
-    frame = await ask(connection, version, timeoutMs);
+    if (own !== undefined) version = Math.min(own.maxVersion, highest);
+    frame = await ask(version);
   }
   checkCode(codeOf(frame), `asking ${connection.address.host} for its API versions`);
   return decode(wire.apiVersions.response, version, frame, BODY_AT);
-}
-
-function ask(connection: BrokerConnection, version: number, timeoutMs: number): Promise<Buffer> {
-  return new Promise((receive, fail) => {
-    connection.askFrame(wire.apiVersions, version, SOFTWARE, { timeoutMs }, { receive, fail });
-  });
 }
 
 /** The error code is the first field in every version. */

@@ -4,6 +4,8 @@
  *
  * After a failure, the next attempt waits, with increasing delays. Spec: KIP-144.
  */
+import { errorCode } from '@odradek/wire';
+import { apiVersions } from '@odradek/wire/definitions';
 import {
   type AbortSignalLike,
   type Address,
@@ -12,11 +14,11 @@ import {
   type World,
   withJitter,
 } from '@odradek/world';
-import { ClosedError, ConnectionError } from '../errors/errors.ts';
+import { BrokerError, ClosedError, ConnectionError } from '../errors/errors.ts';
 import type { Traffic } from '../metrics/traffic.ts';
 import { orAborted } from '../waiting/abort.ts';
 import type { BrokerConnection, ConnectionOptions } from './connection.ts';
-import { openConnection } from './open.ts';
+import { CHECKING_VERSION, type ExpectedBroker, openConnection } from './open.ts';
 
 interface Failures {
   count: number;
@@ -25,6 +27,12 @@ interface Failures {
   untilMs: number;
   /** The time of the last log line about it. */
   reportedMs: number;
+}
+
+/** Detects that an address leads to another broker than the metadata says (KIP-1242). */
+export interface BrokerCheck {
+  expectedAt(address: Address): ExpectedBroker | undefined;
+  misrouted(why: string): void;
 }
 
 const RECONNECT_MS = 50;
@@ -45,9 +53,13 @@ export class Pool {
   readonly #failures = new Map<string, Failures>();
   /** Measures the traffic of each lane. */
   readonly #traffic = new Map<string, Traffic>();
+  readonly #check: BrokerCheck | undefined;
+  /** Whether the broker of the latest connection could do the check. */
+  #canCheck = false;
   #isClosed = false;
 
-  constructor(world: World, options: ConnectionOptions) {
+  constructor(world: World, options: ConnectionOptions, check?: BrokerCheck) {
+    this.#check = check;
     this.#world = world;
     this.#options = options;
   }
@@ -117,9 +129,10 @@ export class Pool {
     if (waitMs > 0) await clock.sleep(waitMs);
     if (this.#isClosed) throw new ClosedError('the client');
     const startMs = clock.monotonicMs();
+    const expected = this.#canCheck ? this.#check?.expectedAt(address) : undefined;
     try {
       const traffic = this.#traffic.get(lane);
-      const options = traffic === undefined ? this.#options : { ...this.#options, traffic };
+      const options = { ...this.#options, ...(traffic === undefined ? {} : { traffic }), expected };
       const connection = await openConnection(this.#world, address, options, (waiting) => {
         if (this.#isClosed) throw new ClosedError('the client');
         this.#waiting.set(key, waiting);
@@ -127,11 +140,23 @@ export class Pool {
       return this.#keep(key, where, connection);
     } catch (error) {
       if (this.#isClosed) throw new ClosedError('the client');
-      this.#noteFailure(where, startMs, error);
-      throw error;
+      const isMisrouted =
+        error instanceof BrokerError && error.code === errorCode.REBOOTSTRAP_REQUIRED;
+      const failure =
+        isMisrouted && expected !== undefined ? this.#misrouted(where, expected) : error;
+      this.#noteFailure(where, startMs, failure);
+      throw failure;
     } finally {
       this.#waiting.delete(key);
     }
+  }
+
+  #misrouted(where: string, { nodeId, clusterId }: ExpectedBroker): ConnectionError {
+    const why =
+      `${where} does not lead to broker ${nodeId} of cluster ${clusterId}, as the metadata says. ` +
+      'If this lasts, check advertised.listeners and the proxies on the way';
+    this.#check?.misrouted(why);
+    return new ConnectionError(why);
   }
 
   #keep(key: string, where: string, connection: BrokerConnection): BrokerConnection {
@@ -140,6 +165,8 @@ export class Pool {
       throw new ClosedError('the client');
     }
     this.#failures.delete(where);
+    this.#canCheck =
+      (connection.versions.get(apiVersions.key)?.maxVersion ?? 0) >= CHECKING_VERSION;
     this.#open.set(key, connection);
     connection.onClosed(() => {
       if (this.#open.get(key) === connection) this.#open.delete(key);

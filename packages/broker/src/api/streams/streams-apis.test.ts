@@ -79,7 +79,7 @@ suite('streams group APIs', () => {
       acceptableRecoveryLagLegacy: 0,
       acceptableRecoveryLag: -1,
       topologyDescriptionRequired: false,
-      taskOffsetIntervalMs: 0,
+      taskOffsetIntervalMs: 60_000,
       status: [],
       activeTasks: [{ subtopologyId: '0', partitions: [0, 1] }],
       standbyTasks: [],

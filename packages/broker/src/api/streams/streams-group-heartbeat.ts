@@ -1,11 +1,16 @@
 /**
- * StreamsGroupHeartbeat (88), version 0 (KIP-1071).
+ * StreamsGroupHeartbeat (88), versions 0–1 (KIP-1071).
  * Does: extends the session of a streams group member, receives its topology and tasks, and returns its
  *   assigned tasks; creates the internal topics that the application needs.
+ * Since: 1 the acceptable recovery lag, and the status for missing client tags.
  */
 
 import { isInternalTopic, topicNameRefusal } from '@odradek/machines/cluster';
-import { type StreamsHeartbeatReply, type StreamsTopology } from '@odradek/machines/groups';
+import {
+  type StreamsHeartbeatReply,
+  type StreamsTopology,
+  streamsStatus,
+} from '@odradek/machines/groups';
 import { type Encodable } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
@@ -31,16 +36,20 @@ export const streamsGroupHeartbeat = handler(wire.streamsGroupHeartbeat, {
     return refused.length === 0 ? proceed(request) : { ...topicCode, status: [] };
   },
   handle: (request, context, broker, access) => {
-    const { clientId, clientAddress } = context;
+    const { apiVersion, clientId, clientAddress } = context;
     if (!servesStreamsGroups(broker)) return refused(errorCode.UNSUPPORTED_VERSION);
     const fault = request.topology === null ? undefined : faultOfNames(request.topology);
     if (fault !== undefined) return refused(errorCode.STREAMS_INVALID_TOPOLOGY, fault);
     const later = new Later<Answer>();
     // The format of Java, "name/number", which administrative tools display.
     const input = { ...request, clientId: clientId ?? '', clientHost: `/${clientAddress}` };
-    broker.groups.streams.heartbeat(input, (reply) =>
-      later.settle(answerOf(request.groupId, reply, broker, access)),
-    );
+    broker.groups.streams.heartbeat(input, (reply) => {
+      // Older clients fail on a status that they do not know.
+      const status = reply.status.filter(
+        ({ statusCode }) => apiVersion >= 1 || statusCode !== streamsStatus.MISSING_CLIENT_TAGS,
+      );
+      later.settle(answerOf(request.groupId, { ...reply, status }, broker, access));
+    });
     return later;
   },
 });
@@ -59,7 +68,15 @@ function answerOf(
           { ...reply, tasks, missingTopics },
           unauthorized(missingTopics.keys(), access),
         );
-  return { ...reply, ...tasks, status };
+  if (reply.errorCode !== errorCode.NONE) return reply;
+  const settings = broker.config.group(groupId);
+  return {
+    ...reply,
+    ...tasks,
+    status,
+    taskOffsetIntervalMs: settings.get('streams.task.offset.interval.ms'),
+    acceptableRecoveryLag: settings.get('streams.acceptable.recovery.lag'),
+  };
 }
 
 function unauthorized(

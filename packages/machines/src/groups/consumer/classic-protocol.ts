@@ -11,8 +11,9 @@ import { checkRoom, reconcile, writeIfChanged } from '../modern/heartbeat.ts';
 import { removeMembers } from '../modern/leave.ts';
 import type { TopicPartitions } from '../modern/partitions.ts';
 import { Refusal } from '../modern/refusal.ts';
+import { checkInstance, replaceStatic } from '../modern/static-members.ts';
 import { sameNames } from '../modern/subscriptions.ts';
-import { assignTarget, targetOwner } from '../modern/target.ts';
+import { assignTarget } from '../modern/target.ts';
 import type {
   HeartbeatRequest,
   JoinReply,
@@ -34,7 +35,6 @@ import {
 } from './consumer-member.ts';
 import { downgrade, mayDowngradeReplacing } from './downgrade.ts';
 import { changePattern } from './patterns.ts';
-import { checkInstance, replaceStatic, staticMember } from './static-members.ts';
 import type { ConsumerGroup } from './types.ts';
 
 /** A member that uses the classic protocol. */
@@ -64,7 +64,7 @@ function tryJoin(
   if (!migration.upgrades && !migration.downgrades) {
     return refusal(errorCode.INCONSISTENT_GROUP_PROTOCOL);
   }
-  if (checkRoom(group, memberId, context) !== undefined) {
+  if (checkRoom(group, group.placeOf({ memberId, instanceId }), context) !== undefined) {
     return refusal(errorCode.GROUP_MAX_SIZE_REACHED);
   }
   if (protocolType !== 'consumer' || !group.details.supportsClassic(protocols)) {
@@ -115,8 +115,7 @@ function joinGroup(
 ): void {
   const { present, updated } = change;
   const { reported } = join;
-  const replaced =
-    updated.instanceId === null ? undefined : staticMember(group, updated.instanceId);
+  const replaced = updated.instanceId === null ? undefined : group.staticMember(updated.instanceId);
   const becomesClassic = replaced !== undefined && mayDowngradeReplacing(group, replaced, context);
   if (!sameMetadata(updated, present)) writeIfChanged(group, change, context);
   const pattern = changePattern(group, change, () => false, context);
@@ -126,8 +125,7 @@ function joinGroup(
   const next = nextConsumerEpoch(group, change, how, context);
   if (becomesClassic) {
     const isStale = group.targetEpoch < next.epoch;
-    const owner = targetOwner(group, updated);
-    const target = { epoch: group.targetEpoch, target: group.targetOf(owner ?? '') };
+    const target = { epoch: group.targetEpoch, target: group.targetOf(group.placeOf(updated)) };
     const member = isStale ? updated : reconcile(group, updated, target, how, context);
     const joining = member instanceof Refusal ? updated : member;
     downgrade(group, { leaving: [], joining, rebalances: isStale }, context);
@@ -177,7 +175,7 @@ function findMember(
 ): ConsumerMember | number {
   const { memberId, instanceId } = who;
   if (instanceId === null) return group.members.get(memberId) ?? newConsumerMember(memberId);
-  const present = staticMember(group, instanceId);
+  const present = group.staticMember(instanceId);
   if (who.isUnknown) {
     if (present === undefined) return newConsumerMember(memberId);
     return replaceStatic(group, present, memberId, context);
@@ -248,7 +246,7 @@ export function leaveClassic(
   const members = request.members.map((identity) => {
     const { memberId, groupInstanceId: instanceId } = identity;
     const member =
-      instanceId === null ? group.members.get(memberId) : staticMember(group, instanceId);
+      instanceId === null ? group.members.get(memberId) : group.staticMember(instanceId);
     // An operator removes a static member without knowing its member id.
     const refused =
       instanceId === null || memberId === ''
@@ -307,8 +305,7 @@ function classicMember(
   who: { readonly memberId: string; readonly groupInstanceId: string | null },
 ): ClassicConsumer | number {
   const { memberId, groupInstanceId: instanceId } = who;
-  const member =
-    instanceId === null ? group.members.get(memberId) : staticMember(group, instanceId);
+  const member = instanceId === null ? group.members.get(memberId) : group.staticMember(instanceId);
   const refused = instanceId === null ? undefined : checkInstance(member, { memberId, instanceId });
   if (refused !== undefined) return refused.errorCode;
   if (member === undefined || !isClassic(member)) return errorCode.UNKNOWN_MEMBER_ID;

@@ -1,5 +1,5 @@
 /**
- * What only consumer groups keep: subscriptions, static members, the assignors that members ask
+ * What only consumer groups keep: subscriptions, the assignors that members ask
  * for, and the owner of each partition. All of it follows from the members.
  *
  * Spec: KIP-848.
@@ -18,7 +18,6 @@ export class ConsumerDetails implements GroupDetails<'consumer'> {
   classicCount = 0;
   /** How many of them support each assignment protocol. */
   readonly #classicProtocols = new Map<string, number>();
-  readonly #staticMembers = new Map<string, string>();
   readonly #assignors = new Map<string, number>();
   readonly #partitionEpochs = new Map<string, Map<number, number>>();
 
@@ -27,7 +26,6 @@ export class ConsumerDetails implements GroupDetails<'consumer'> {
     this.subscriptions.add(member);
     this.#own(member.assigned, member.memberEpoch);
     this.#own(member.pendingRevocation, member.memberEpoch);
-    if (member.instanceId !== null) this.#staticMembers.set(member.instanceId, member.memberId);
   }
 
   remove(member: ConsumerMember): void {
@@ -37,20 +35,9 @@ export class ConsumerDetails implements GroupDetails<'consumer'> {
     this.#disown(member.pendingRevocation, member.memberEpoch);
   }
 
-  forget({ memberId, instanceId }: ConsumerMember): void {
-    // A member that was replaced has left its instance id to the one that came after it.
-    if (instanceId !== null && this.staticMemberId(instanceId) === memberId) {
-      this.#staticMembers.delete(instanceId);
-    }
-  }
-
   apply(entry: ConsumerPatternEntry | ConsumerTopicsEntry): void {
     if (entry.type === 'consumer-topics') this.hasPartitionMetadata = entry.value !== null;
     else this.subscriptions.resolve(entry.pattern, entry.value ?? undefined);
-  }
-
-  staticMemberId(instanceId: string): string | undefined {
-    return this.#staticMembers.get(instanceId);
   }
 
   /** The member epoch of the partition's owner; undefined when it has none. */

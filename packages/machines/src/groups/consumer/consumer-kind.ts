@@ -38,7 +38,6 @@ import { downgradeIfClassic, groupTombstones } from './downgrade.ts';
 import { changePattern, patternEntry } from './patterns.ts';
 import { reconcile } from './reconciliation.ts';
 import { type ConsumerHeartbeat } from './requests.ts';
-import { findStatic } from './static-members.ts';
 import type { ConsumerEpoch, ConsumerGroup } from './types.ts';
 import { upgrade } from './upgrade.ts';
 
@@ -60,7 +59,6 @@ export const consumerKind: GroupKind<'consumer'> = {
   dependsOn: ({ details }, topic) => details.subscriptions.includes(topic),
 
   upgrade: (classic, context) => upgrade(consumerKind, classic, context),
-  findStatic,
   ownsReported: ({ assigned }, { topicPartitions }) => ownsAll(assigned, topicPartitions),
   update,
 
@@ -72,13 +70,11 @@ export const consumerKind: GroupKind<'consumer'> = {
       change.present.subscribedTopicNames,
     );
     // A pattern whose topics are not known yet leads to another epoch once they are.
-    const needsEpoch = namesChanged || pattern === 'known';
+    const needsEpoch =
+      namesChanged || pattern === 'known' || changesAssignor(group, change, context);
     const subscriptionChanged = namesChanged || pattern !== 'same';
     return nextConsumerEpoch(group, change, { needsEpoch, subscriptionChanged }, context);
   },
-
-  targetOwner: ({ details }, { memberId, instanceId }) =>
-    instanceId === null ? memberId : details.staticMemberId(instanceId),
 
   assign(group, members, next, { options }) {
     const name = next.assignor ?? options.consumer.assignors[0] ?? 'uniform';
@@ -157,6 +153,19 @@ export const consumerKind: GroupKind<'consumer'> = {
   describe: describeConsumerGroup,
   tombstones: (group) => groupTombstones(group, group.members.keys()),
 };
+
+function changesAssignor(
+  { details }: ConsumerGroup,
+  { present, updated }: MemberChange<ConsumerMember>,
+  { options }: DecisionContext,
+): boolean {
+  if (present.serverAssignor === updated.serverAssignor) return false;
+  const [usual] = options.consumer.assignors;
+  return (
+    (details.preferredAssignor() ?? usual) !==
+    (details.preferredAssignor(present, updated) ?? usual)
+  );
+}
 
 /** The next epoch, for members of either protocol. */
 export function nextConsumerEpoch(

@@ -108,11 +108,8 @@ export function groupTombstones(
 }
 
 /** The static member whose place `joining` takes. */
-function replacedId(
-  { details }: ConsumerGroup,
-  joining: ConsumerMember | undefined,
-): string | undefined {
-  return joining?.instanceId == null ? undefined : details.staticMemberId(joining.instanceId);
+function replacedId(group: ConsumerGroup, joining: ConsumerMember | undefined): string | undefined {
+  return joining?.instanceId == null ? undefined : group.staticMember(joining.instanceId)?.memberId;
 }
 
 function classicGroupOf(

@@ -30,7 +30,12 @@ export interface ModernMember {
   readonly memberEpoch: number;
   readonly previousMemberEpoch: number;
   readonly state: MemberState;
+  /** Share groups have no static members. */
+  readonly instanceId?: string | null;
 }
+
+/** What the heartbeats of all kinds have. */
+export type ModernRequest = Pick<ModernMember, 'memberId' | 'memberEpoch' | 'instanceId'>;
 
 /** The epoch of the group after this decision. */
 export interface NextEpoch {
@@ -70,7 +75,7 @@ export interface GroupDetails<K extends ModernKind> {
   /** A member is about to change or to leave: this is how it was. */
   remove(member: Kinds[K]['member']): void;
   /** A member has left. */
-  forget(member: Kinds[K]['member'], group: ModernGroup<K>): void;
+  forget?(member: Kinds[K]['member'], group: ModernGroup<K>): void;
   /** Applies an entry that only this kind of group has. */
   apply(entry: Kinds[K]['entry'], wallMs: number): void;
 }
@@ -95,12 +100,6 @@ export interface GroupKind<K extends ModernKind> {
   /** Makes a group of this kind of a classic one; undefined when that is not possible. */
   upgrade?(classic: ClassicGroup, context: DecisionContext): ModernGroup<K> | Refusal | undefined;
 
-  /** The member of a request that names a static member; undefined when it names none. */
-  findStatic?(
-    group: ModernGroup<K>,
-    request: Kinds[K]['request'],
-    context: DecisionContext,
-  ): Kinds[K]['member'] | Refusal | undefined;
   /** Whether a request with the previous epoch reports nothing that the member does not have. */
   ownsReported(member: Kinds[K]['member'], request: Kinds[K]['request']): boolean;
   /** The member with what the request says of it; the same object when nothing is new. */
@@ -113,8 +112,6 @@ export interface GroupKind<K extends ModernKind> {
     context: DecisionContext,
   ): Kinds[K]['next'] | Refusal;
 
-  /** Whose target the member takes over: its own, or that of the static member it replaces. */
-  targetOwner?(group: ModernGroup<K>, member: Kinds[K]['member']): string | undefined;
   /** Computes the target of all members. One that is not in the answer gets nothing. */
   assign(
     group: ModernGroup<K>,

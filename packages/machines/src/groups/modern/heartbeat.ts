@@ -16,6 +16,7 @@ import type { Kinds, MemberChange, MemberTarget, ModernKind } from './group-kind
 import { JOINING } from './member-state.ts';
 import type { ModernGroup } from './modern-group.ts';
 import { Refusal } from './refusal.ts';
+import { findStatic } from './static-members.ts';
 import { assignTarget } from './target.ts';
 
 export function heartbeat<K extends ModernKind>(
@@ -125,9 +126,9 @@ function findMember<K extends ModernKind>(
   const isJoining = memberEpoch === JOINING;
   // As in Kafka: a full streams group tells a member that has not joined that it is unknown.
   const needsRoom = isJoining || group.type !== 'streams';
-  const full = needsRoom ? checkRoom(group, memberId, context) : undefined;
+  const full = needsRoom ? checkRoom(group, group.placeOf(request), context) : undefined;
   if (full !== undefined) return full;
-  const member = kind.findStatic?.(group, request, context) ?? group.members.get(memberId);
+  const member = findStatic(group, request, context) ?? group.members.get(memberId);
   if (member instanceof Refusal) return member;
   if (member !== undefined) return checkEpoch(group, member, request) ?? member;
   return isJoining ? kind.newMember(memberId) : unknownMember(groupId, memberId);

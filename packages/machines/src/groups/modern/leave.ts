@@ -13,6 +13,7 @@ import { LEAVING_FOR_A_WHILE } from './member-state.ts';
 import type { MemberDeadline } from './member-timers.ts';
 import type { ModernGroup } from './modern-group.ts';
 import { Refusal } from './refusal.ts';
+import { findStatic } from './static-members.ts';
 
 export function leave<K extends ModernKind>(
   group: ModernGroup<K>,
@@ -22,7 +23,7 @@ export function leave<K extends ModernKind>(
   const { type, kind, groupId } = group;
   const { memberId, memberEpoch } = request;
   kind.beforeLeaving?.(group, request);
-  const member = kind.findStatic?.(group, request, context) ?? group.members.get(memberId);
+  const member = findStatic(group, request, context) ?? group.members.get(memberId);
   if (member instanceof Refusal) return member;
   if (member === undefined) return unknownMember(groupId, memberId);
   if (memberEpoch === LEAVING_FOR_A_WHILE && kind.away !== undefined) {
@@ -51,6 +52,10 @@ export function removeMembers<K extends ModernKind>(
   }
   const value = group.kind.epochWithout(group, leaving, context);
   effects.write<K>({ type: 'group-epoch', kind, groupId, value });
+  if (leaving.length < group.members.size) return;
+  // An empty group has its target, and its next member need not wait for the assignment interval.
+  const reached = { epoch: value.epoch, timestampMs: 0 };
+  effects.write<K>({ type: 'target-epoch', kind, groupId, value: reached });
 }
 
 /** The session or another timer of a member has expired. */

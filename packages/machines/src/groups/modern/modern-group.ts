@@ -6,7 +6,7 @@
  */
 import type { GroupEntry } from '../entries.ts';
 import type { SharedEntry } from './entries.ts';
-import type { GroupDetails, GroupKind, Kinds, ModernKind } from './group-kind.ts';
+import type { GroupDetails, GroupKind, Kinds, ModernKind, ModernMember } from './group-kind.ts';
 import { LEAVING } from './member-state.ts';
 import { Refresh } from './refresh.ts';
 
@@ -32,6 +32,8 @@ export class ModernGroup<K extends ModernKind> {
   /** When to look at the topics again. Not in the log. */
   readonly refresh: Refresh = new Refresh();
   readonly #members = new Map<string, Kinds[K]['member']>();
+  /** Member ids by instance id. */
+  readonly #staticMembers = new Map<string, string>();
 
   constructor(kind: GroupKind<K>, groupId: string) {
     this.type = kind.type;
@@ -82,6 +84,27 @@ export class ModernGroup<K extends ModernKind> {
     return this.targets.get(memberId) ?? this.kind.emptyTarget;
   }
 
+  staticMember(instanceId: string): Kinds[K]['member'] | undefined {
+    return this.#members.get(this.#staticMembers.get(instanceId) ?? '');
+  }
+
+  /** The id under which the group knows this member: its own, or that of the static member it replaces. */
+  placeOf({ memberId, instanceId = null }: Pick<ModernMember, 'memberId' | 'instanceId'>): string {
+    return instanceId === null ? memberId : (this.#staticMembers.get(instanceId) ?? memberId);
+  }
+
+  /** All members, `updated` in its own place or in that of the member it replaces. */
+  membersWith(updated: Kinds[K]['member']): Map<string, Kinds[K]['member']> {
+    const place = this.placeOf(updated);
+    const members = new Map<string, Kinds[K]['member']>();
+    for (const [memberId, member] of this.#members) {
+      const isUpdated = memberId === updated.memberId || memberId === place;
+      if (isUpdated) members.set(updated.memberId, updated);
+      else members.set(memberId, member);
+    }
+    return members.set(updated.memberId, updated);
+  }
+
   /** Applies one entry. The one that deletes the group is handled by `ModernGroups`. */
   apply(entry: SharedEntry<K>): void {
     switch (entry.type) {
@@ -111,6 +134,8 @@ export class ModernGroup<K extends ModernKind> {
     if (present !== undefined) this.details.remove(present);
     this.#members.set(member.memberId, member);
     this.details.add(member);
+    const { memberId, instanceId = null }: ModernMember = member;
+    if (instanceId !== null) this.#staticMembers.set(instanceId, memberId);
   }
 
   #remove(memberId: string): void {
@@ -118,7 +143,12 @@ export class ModernGroup<K extends ModernKind> {
     if (member === undefined) return;
     this.#members.delete(memberId);
     this.details.remove(member);
-    this.details.forget(member, this);
+    this.details.forget?.(member, this);
+    const { instanceId = null }: ModernMember = member;
+    // A member that was replaced has left its instance id to the one that came after it.
+    if (instanceId !== null && this.#staticMembers.get(instanceId) === memberId) {
+      this.#staticMembers.delete(instanceId);
+    }
   }
 
   /** The first tombstone of a member that leaves; the last one removes it. */

@@ -11,7 +11,6 @@ import type { Kinds, MemberChange } from './group-kind.ts';
 import type { ModernGroup } from './modern-group.ts';
 import { NO_PARTITIONS, type Partitions } from './partitions.ts';
 import type { Subscriptions } from './subscriptions.ts';
-import { targetOwner } from './target.ts';
 import type { KnownTopics } from './topics.ts';
 
 type Subscribed = 'consumer' | 'share';
@@ -50,7 +49,7 @@ export function nextSubscriptionEpoch<K extends Subscribed>(
     context.effects.write<K>({ type: 'group-epoch', kind, groupId, value });
   }
   group.refresh.done(epoch);
-  const isMember = members.has(updated.memberId) || members.has(targetOwner(group, updated) ?? '');
+  const isMember = members.has(updated.memberId) || members.has(group.placeOf(updated));
   return { epoch, subscriptions, memberCount: members.size + (isMember ? 0 : 1) };
 }
 
@@ -81,9 +80,7 @@ export function assignmentInput<K extends Subscribed>(
   let assigned: ReturnType<typeof assignedPartitions> | undefined;
   const targetOf = (memberId: string): Partitions => {
     const member = members.get(memberId);
-    if (member === undefined || group.members.has(memberId)) return group.targetOf(memberId);
-    const owner = targetOwner(group, member);
-    return owner === undefined ? NO_PARTITIONS : group.targetOf(owner);
+    return group.targetOf(member === undefined ? memberId : group.placeOf(member));
   };
   return {
     memberIds: [...members.keys()],

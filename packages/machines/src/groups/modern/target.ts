@@ -2,7 +2,7 @@
  * The target of a modern group: what each member is to have. It is computed when the group's epoch is
  * newer than that of the last target, at the heartbeat of whichever member comes first.
  *
- * Spec: KIP-848, KIP-932, KIP-1071; group.*.assignment.interval.ms of Kafka 4.3.
+ * Spec: KIP-848, KIP-932, KIP-1071; group.*.assignment.interval.ms.
  */
 import type { DecisionContext } from '../decision-context.ts';
 import type { Kinds, MemberTarget, ModernKind } from './group-kind.ts';
@@ -21,17 +21,16 @@ export function assignTarget<K extends ModernKind>(
   const { type: kind, groupId, targetEpoch } = group;
   const { emptyTarget, sameTarget } = group.kind;
   const { epoch } = next;
-  const owner = updated === undefined ? undefined : targetOwner(group, updated);
   const last = {
     epoch: targetEpoch,
-    target: owner === undefined ? emptyTarget : group.targetOf(owner),
+    target: updated === undefined ? emptyTarget : group.targetOf(group.placeOf(updated)),
   };
   if (kind === 'streams' && context.initialDelays.isDelayed(groupId)) {
     return { ...last, target: emptyTarget, delayedBy: 'initial rebalance delay' };
   }
   if (targetEpoch >= epoch) return last;
   if (!mayAssign(group, context)) return { ...last, delayedBy: 'assignment interval' };
-  const members = updated === undefined ? group.members : membersWith(group, updated, owner);
+  const members = updated === undefined ? group.members : group.membersWith(updated);
   const targets = group.kind.assign(group, members, next, context);
   for (const memberId of members.keys()) {
     const value = targets.get(memberId) ?? emptyTarget;
@@ -43,15 +42,6 @@ export function assignTarget<K extends ModernKind>(
   context.effects.write<K>({ type: 'target-epoch', kind, groupId, value });
   const target = updated === undefined ? undefined : targets.get(updated.memberId);
   return { epoch, target: target ?? emptyTarget };
-}
-
-/** Whose target the member takes over; undefined when it takes over none. */
-export function targetOwner<K extends ModernKind>(
-  group: ModernGroup<K>,
-  member: Kinds[K]['member'],
-): string | undefined {
-  const { kind } = group;
-  return kind.targetOwner === undefined ? member.memberId : kind.targetOwner(group, member);
 }
 
 /**
@@ -68,19 +58,4 @@ function mayAssign<K extends ModernKind>(
     assignmentIntervalMs === 0 ||
     now.wallMs >= targetTimestampMs + assignmentIntervalMs
   );
-}
-
-/** All members, `updated` in its own place or in that of the member it replaces. */
-function membersWith<K extends ModernKind>(
-  group: ModernGroup<K>,
-  updated: Kinds[K]['member'],
-  replacedId: string | undefined,
-): Map<string, Kinds[K]['member']> {
-  const members = new Map<string, Kinds[K]['member']>();
-  for (const [memberId, member] of group.members) {
-    const isUpdated = memberId === updated.memberId || memberId === replacedId;
-    if (isUpdated) members.set(updated.memberId, updated);
-    else members.set(memberId, member);
-  }
-  return members.set(updated.memberId, updated);
 }

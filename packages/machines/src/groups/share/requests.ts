@@ -48,6 +48,8 @@ export interface ShareInitialization {
   readonly groupId: string;
   readonly stateEpoch: number;
   readonly topics: readonly TopicPartitions[];
+  /** The ids of topics that the group already reads. Their new partitions start at offset 0, so that no record is skipped. */
+  readonly grown: ReadonlySet<string>;
 }
 
 export type DescribedShareGroup = DescribedModernGroup & ShareDescription;

@@ -30,8 +30,6 @@ export class ShareDetails implements GroupDetails<'share'> {
     this.subscriptions.remove(member);
   }
 
-  forget(): void {}
-
   apply({ value }: ShareStateEntry, wallMs: number): void {
     this.shared = value ?? undefined;
     this.checked = undefined;

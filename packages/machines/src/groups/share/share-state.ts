@@ -60,7 +60,8 @@ export function beginInitializing(
     topicId,
     partitions: [...partitions],
   }));
-  context.effects.initializeShares({ groupId, stateEpoch: outlook.epoch, topics });
+  const grown = new Set(missing.keys().filter((topicId) => value.initialized.has(topicId)));
+  context.effects.initializeShares({ groupId, stateEpoch: outlook.epoch, topics, grown });
 }
 
 /** Before the initialization. A topic that was being deleted no longer is. */

@@ -87,15 +87,17 @@ suite('share groups', () => {
     );
   });
 
-  test('ask for the state of new partitions only', () => {
+  test('ask for the state of new partitions only, from their first record on', () => {
     const { trial, topicId } = trialOf(1);
     const a = new Sharer(trial, 'a');
     a.join('t');
+    assert.deepEqual(trial.initializations[0]?.grown, new Set());
     initializeAll(trial);
     a.beat();
     trial.topics.put('t', 3);
     trial.groups.topicsChanged(new Set(['t']), { hasNew: false });
     a.beat();
+    assert.deepEqual(trial.initializations[0]?.grown, new Set([topicId]));
     assert.deepEqual(initializeAll(trial), [{ topicId, partitions: [1, 2] }]);
     a.beat();
     assert.equal(a.partitions, '0,1,2');

@@ -12,6 +12,7 @@ import { JOINING } from '../modern/member-state.ts';
 import { endpointsOf } from './endpoints.ts';
 import type { ListedTasks, StreamsHeartbeat, StreamsHeartbeatReply } from './requests.ts';
 import { type StreamsStatus, type StreamsStatusCode, streamsStatus } from './status.ts';
+import { sameEndpoint } from './streams-member.ts';
 import {
   isEmptyTaskSet,
   isExactly,
@@ -34,10 +35,9 @@ export function answer(
   const { request, present, member, next } = outcome;
   const isNew =
     request.memberEpoch === JOINING || !sameOwnedTasks(present.assigned, member.assigned);
-  if (isNew) {
-    details.endpoints.delete(member.memberId);
-    if (member.userEndpoint !== null) details.endpointEpoch++;
-  }
+  const hasMoved = !sameEndpoint(present.userEndpoint, member.userEndpoint);
+  if (isNew || hasMoved) details.endpoints.delete(member.memberId);
+  if (hasMoved || (isNew && member.userEndpoint !== null)) details.endpointEpoch++;
   const tasks = isNew || hasMissed(group, outcome) ? listedTasks(member.assigned) : null;
   if (tasks !== null) details.told.set(member.memberId, member.assigned);
   const knowsEndpoints = details.endpointEpoch === request.endpointInformationEpoch;
@@ -47,7 +47,7 @@ export function answer(
     memberId: member.memberId,
     memberEpoch: member.memberEpoch,
     heartbeatIntervalMs: intervalMs(group, outcome, context),
-    status: statusOf(group, outcome, context),
+    status: [...statusOf(group, outcome, context), ...missingTags(group, outcome, context)],
     tasks,
     // The first heartbeat is decided on a new group, which is not the one that its entries create.
     endpointInformationEpoch: details.topology === undefined ? 0 : details.endpointEpoch,
@@ -113,6 +113,20 @@ function statusOf(
     );
   }
   return status;
+}
+
+function missingTags(
+  { groupId }: StreamsGroup,
+  { member }: Outcome<'streams'>,
+  { options }: DecisionContext,
+): StreamsStatus[] {
+  const required = options.streams.requiredTagsOf?.(groupId) ?? [];
+  const missing = required.filter((tag) => !member.clientTags.has(tag));
+  if (missing.length === 0) return [];
+  const statusDetail =
+    `Missing required client tags for rack-aware standby assignment: [${missing.join(', ')}]. ` +
+    "Configure them via 'client.tag.<tagKey>' in your Streams config.";
+  return [{ statusCode: streamsStatus.MISSING_CLIENT_TAGS, statusDetail }];
 }
 
 function intervalMs(

@@ -3,6 +3,7 @@
  *
  * Spec: KIP-1071.
  */
+import type { TaskOffset } from './requests.ts';
 import type { TaskSet } from './tasks.ts';
 
 export interface TaskInput {
@@ -18,6 +19,8 @@ export interface AssignableMember {
   /** State is kept per process: within one, tasks move at no cost. */
   readonly processId: string;
   readonly target: TaskSet;
+  /** The tasks whose state is on its disk, also from before a restart. */
+  readonly stored?: readonly TaskOffset[];
 }
 
 export interface AssignableSubtopology {

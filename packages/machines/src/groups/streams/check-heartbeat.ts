@@ -1,8 +1,7 @@
 /**
  * Checks a heartbeat by itself, before its group is looked up.
  *
- * Spec: KIP-1071. What Kafka 4.3 does not support yet is refused here, too: static members, warm-up
- * tasks, task offsets, regular expressions for source topics.
+ * Spec: KIP-1071. Regular expressions for source topics are refused, as in Kafka.
  */
 import { errorCode } from '@odradek/wire/errors';
 import { JOINING, LEAVING_FOR_A_WHILE } from '../modern/member-state.ts';
@@ -27,12 +26,8 @@ export function checkStreamsHeartbeat(
 }
 
 function unsupported(request: StreamsHeartbeat): string | undefined {
-  if (request.instanceId !== null) return 'Static membership is not yet supported.';
-  if (request.taskOffsets !== null) return 'TaskOffsets are not supported yet.';
-  if (request.taskEndOffsets !== null) return 'TaskEndOffsets are not supported yet.';
-  if (isFilled(request.warmupTasks)) return 'WarmupTasks are not supported yet.';
-  const hasRegex = request.topology?.subtopologies.some(({ sourceTopicRegex }) =>
-    isFilled(sourceTopicRegex),
+  const hasRegex = request.topology?.subtopologies.some(
+    ({ sourceTopicRegex }) => sourceTopicRegex.length > 0,
   );
   return hasRegex ? 'Regular expressions for source topics are not supported yet.' : undefined;
 }
@@ -41,12 +36,13 @@ function faultOf(request: StreamsHeartbeat): string | undefined {
   const { memberEpoch, activeTasks, standbyTasks, warmupTasks } = request;
   if (isBlank(request.memberId)) return "MemberId can't be empty.";
   if (isBlank(request.groupId)) return "GroupId can't be empty.";
+  if (isBlank(request.instanceId)) return "InstanceId can't be empty.";
   if (isBlank(request.rackId)) return "RackId can't be empty.";
   if (memberEpoch === JOINING) {
     const fault = faultOfJoining(request);
     if (fault !== undefined) return fault;
   } else if (memberEpoch === LEAVING_FOR_A_WHILE) {
-    return "InstanceId can't be null.";
+    if (request.instanceId === null) return "InstanceId can't be null.";
   } else if (memberEpoch < LEAVING_FOR_A_WHILE) {
     return `MemberEpoch is ${memberEpoch}, but must be greater than or equal to -2.`;
   }
@@ -81,8 +77,4 @@ function faultOfTopology({ subtopologies }: StreamsTopology): string | undefined
     }
   }
   return undefined;
-}
-
-function isFilled(list: readonly unknown[] | null): boolean {
-  return list !== null && list.length > 0;
 }

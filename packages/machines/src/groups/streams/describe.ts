@@ -12,6 +12,7 @@ import type { StreamsGroup } from './types.ts';
 export function describeStreamsGroup(group: StreamsGroup): StreamsDescription {
   return {
     topology: describeTopology(group),
+    assignorName: 'sticky',
     members: Array.from(group.members.values(), (member) => describeMember(group, member)),
   };
 }
@@ -58,8 +59,7 @@ function describeMember(group: StreamsGroup, member: StreamsMember): DescribedSt
     processId: member.processId,
     userEndpoint: member.userEndpoint,
     clientTags: Array.from(member.clientTags, ([key, value]) => ({ key, value })),
-    taskOffsets: [],
-    taskEndOffsets: [],
+    ...(group.details.offsets.get(member.memberId) ?? { taskOffsets: [], taskEndOffsets: [] }),
     assignment: listedTasks(member.assigned),
     targetAssignment: listedTasks(group.targetOf(member.memberId)),
     isClassic: false,

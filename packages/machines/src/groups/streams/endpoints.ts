@@ -17,9 +17,8 @@ export function endpointsOf(
   updated: StreamsMember,
   topics: KnownTopics,
 ): EndpointTasks[] {
-  const members = new Map(group.members).set(updated.memberId, updated);
   const endpoints: EndpointTasks[] = [];
-  for (const member of members.values()) {
+  for (const member of group.membersWith(updated).values()) {
     const known =
       group.details.endpoints.get(member.memberId) ??
       endpointOf(member, group.details.configured, topics);

@@ -9,4 +9,6 @@ export interface StreamsGroupOptions {
   initialDelayMsOf(groupId: string): number;
   /** The number of standbys for each stateful task. */
   standbyReplicasOf(groupId: string): number;
+  /** The client tags that each member should have. */
+  requiredTagsOf?(groupId: string): readonly string[];
 }

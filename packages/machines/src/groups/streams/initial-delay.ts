@@ -3,7 +3,7 @@
  * tasks do not move each time another member joins. It is not kept in the group, since it starts
  * before the group's first entry is written.
  *
- * Spec: group.streams.initial.rebalance.delay.ms of Kafka 4.3.
+ * Spec: group.streams.initial.rebalance.delay.ms.
  */
 import { Deadline, type Deadlines } from '../../deadlines.ts';
 import type { DecisionContext, GroupDeadline } from '../decision-context.ts';

@@ -10,14 +10,15 @@ import type { MemberChange } from '../modern/group-kind.ts';
 import { Refusal } from '../modern/refusal.ts';
 import { type ConfiguredTopology, configureTopology } from './configured-topology.ts';
 import type { StreamsHeartbeat } from './requests.ts';
-import type { StreamsMember } from './streams-member.ts';
+import { changesAssignment, type StreamsMember } from './streams-member.ts';
 import type { TaskIds } from './tasks.ts';
 import { canonicalTopology, requiredTopics, type StreamsTopology, toTopology } from './topology.ts';
 import type { NextStreamsEpoch, StreamsGroup } from './types.ts';
 import { canWait } from './waiting-instances.ts';
 
-/** The assignor's setting, by its name in records. */
+/** The assignor's settings, by their names in records. */
 export const STANDBY_REPLICAS = 'num.standby.replicas';
+const REQUIRED_TAGS = 'rack.aware.assignment.tags';
 
 export function nextStreamsEpoch(
   group: StreamsGroup,
@@ -35,12 +36,15 @@ export function nextStreamsEpoch(
   const isReady = configured.status === undefined;
   const refused = isReady ? checkTasks(configured, request) : undefined;
   if (refused !== undefined) return refused;
+  group.details.noteOffsets(request);
 
   const validatedTopologyEpoch = isReady ? topology.epoch : -1;
   const standbyReplicas = String(options.streams.standbyReplicasOf(groupId));
   const assignmentConfigs = new Map([[STANDBY_REPLICAS, standbyReplicas]]);
+  const tags = options.streams.requiredTagsOf?.(groupId) ?? [];
+  if (tags.length > 0) assignmentConfigs.set(REQUIRED_TAGS, tags.join(','));
   const needsEpoch =
-    updated !== present ||
+    changesAssignment(present, updated) ||
     metadataHash !== current.metadataHash ||
     validatedTopologyEpoch !== current.validatedTopologyEpoch ||
     !sameConfigs(assignmentConfigs, current.assignmentConfigs);
@@ -80,7 +84,7 @@ function topologyFor(
     const isCounted = canWait(request.clientTags) && (own === current || canRun(topology, context));
     if (isCounted) waiting.add(memberId, own, nowMs);
     const isOutnumbered = isCounted && waiting.leading(current, members.keys(), nowMs) !== own;
-    const hasOthers = members.size > (members.has(memberId) ? 1 : 0);
+    const hasOthers = members.size > (members.has(group.placeOf(request)) ? 1 : 0);
     // Kafka's words, by which clients know this refusal.
     if (isOutnumbered || (own !== current && hasOthers))
       return new Refusal(errorCode.INVALID_REQUEST, 'Topology updates are not supported yet.');

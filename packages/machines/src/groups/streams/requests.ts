@@ -13,7 +13,7 @@ import type { InternalTopic, KeyAndText, StreamsTopology } from './topology.ts';
 export interface StreamsHeartbeat {
   readonly groupId: string;
   readonly memberId: string;
-  /** 0 to join, -1 to leave. */
+  /** 0 to join, -1 to leave, -2 for a static member that will come back. */
   readonly memberEpoch: number;
   /** The endpoint epoch that the member knows. */
   readonly endpointInformationEpoch: number;
@@ -35,7 +35,8 @@ export interface StreamsHeartbeat {
   readonly clientHost: string;
 }
 
-interface TaskOffset {
+/** How far the changelogs of a task go, as the sum of their offsets. */
+export interface TaskOffset {
   readonly subtopologyId: string;
   readonly partition: number;
   readonly offset: number;
@@ -100,6 +101,7 @@ export type DescribedStreamsGroup = DescribedModernGroup & StreamsDescription;
 /** What only streams groups are described with. */
 export interface StreamsDescription {
   readonly topology: DescribedTopology | null;
+  readonly assignorName: string;
   readonly members: readonly DescribedStreamsMember[];
 }
 

@@ -15,6 +15,8 @@ export const streamsStatus = {
   SHUTDOWN_APPLICATION: 4,
   /** More members may join soon. */
   ASSIGNMENT_DELAYED: 5,
+  /** The member lacks a tag of `streams.rack.aware.assignment.tags`. Clients know it since version 1. */
+  MISSING_CLIENT_TAGS: 6,
   /** Not Kafka's, and only for members that can wait: they are to leave. See `waiting-instances.ts`. */
   REPLACED_TOPOLOGY: 100,
 } as const;

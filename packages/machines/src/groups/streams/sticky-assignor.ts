@@ -85,6 +85,7 @@ class StickyAssignment {
       total += isStateful ? count * (1 + standbyReplicas) : count;
     }
     this.#members = members.map((member) => this.#join(member));
+    this.#addStored(members);
     this.#activeQuota = new Quota(this.#tasks.length, members.length);
     this.#totalQuota = new Quota(total, members.length);
   }
@@ -116,6 +117,21 @@ class StickyAssignment {
       else known.push(member);
     }
     return member;
+  }
+
+  /** State on a member's disk counts like a standby: after the real ones, and the most recent first. */
+  #addStored(members: readonly AssignableMember[]): void {
+    const copies = members.flatMap(({ stored = [] }, index) =>
+      stored.map((copy) => ({ ...copy, member: this.#members[index] })),
+    );
+    copies.sort((a, b) => b.offset - a.offset);
+    for (const { subtopologyId, partition, member } of copies) {
+      const task = this.#numberOf(subtopologyId, partition);
+      if (task === undefined || member === undefined || member === this.#previousActive[task])
+        continue;
+      const known = (this.#previousStandbys[task] ??= []);
+      if (!known.includes(member)) known.push(member);
+    }
   }
 
   #assignActive(): void {
@@ -210,12 +226,17 @@ class StickyAssignment {
   /** The numbers of the tasks that still exist. */
   *#numbersOf(tasks: Tasks): Generator<number> {
     for (const [subtopologyId, partitions] of tasks) {
-      const start = this.#starts.get(subtopologyId);
-      if (start === undefined) continue;
       for (const partition of partitions) {
-        if (partition >= 0 && partition < start.count) yield start.first + partition;
+        const task = this.#numberOf(subtopologyId, partition);
+        if (task !== undefined) yield task;
       }
     }
+  }
+
+  #numberOf(subtopologyId: string, partition: number): number | undefined {
+    const start = this.#starts.get(subtopologyId);
+    const exists = start !== undefined && partition >= 0 && partition < start.count;
+    return exists ? start.first + partition : undefined;
   }
 
   #toTasks(numbers: readonly number[]): Tasks {

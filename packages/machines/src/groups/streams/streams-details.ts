@@ -6,7 +6,7 @@
  */
 import type { GroupDetails } from '../modern/group-kind.ts';
 import type { ConfiguredTopology } from './configured-topology.ts';
-import type { EndpointTasks } from './requests.ts';
+import type { DescribedStreamsMember, EndpointTasks, StreamsHeartbeat } from './requests.ts';
 import type { StreamsMember } from './streams-member.ts';
 import { TaskProcesses } from './task-processes.ts';
 import type { OwnedTaskSet } from './tasks.ts';
@@ -14,12 +14,16 @@ import { readersOf, requiredTopics, type StreamsTopology } from './topology.ts';
 import type { StreamsGroup, StreamsTopologyEntry } from './types.ts';
 import { WaitingInstances } from './waiting-instances.ts';
 
+type ReportedOffsets = Pick<DescribedStreamsMember, 'taskOffsets' | 'taskEndOffsets'>;
+
 export class StreamsDetails implements GroupDetails<'streams'> {
   readonly processes: TaskProcesses = new TaskProcesses();
   /** Grows when the tasks of a member with an endpoint change. */
   endpointEpoch = 0;
   /** The endpoint and partitions of each member, until its tasks change. */
   readonly endpoints: Map<string, EndpointTasks> = new Map();
+  /** What each member has last reported of the state on its disk. */
+  readonly offsets: Map<string, ReportedOffsets> = new Map();
   /** The member that has asked all members to shut down. */
   shutdownBy: string | undefined = undefined;
   /** The tasks that this coordinator last sent to each member. */
@@ -45,8 +49,19 @@ export class StreamsDetails implements GroupDetails<'streams'> {
 
   forget({ memberId }: StreamsMember, { isEmpty }: StreamsGroup): void {
     this.told.delete(memberId);
+    this.offsets.delete(memberId);
     this.endpoints.delete(memberId);
     if (isEmpty) this.shutdownBy = undefined;
+  }
+
+  /** A list that is null has not changed. */
+  noteOffsets({ memberId, taskOffsets, taskEndOffsets }: StreamsHeartbeat): void {
+    if (taskOffsets === null && taskEndOffsets === null) return;
+    const before = this.offsets.get(memberId);
+    this.offsets.set(memberId, {
+      taskOffsets: taskOffsets ?? before?.taskOffsets ?? [],
+      taskEndOffsets: taskEndOffsets ?? before?.taskEndOffsets ?? [],
+    });
   }
 
   apply({ value }: StreamsTopologyEntry): void {

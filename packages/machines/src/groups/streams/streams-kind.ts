@@ -6,7 +6,9 @@
  * Spec: KIP-1071.
  */
 import type { GroupKind } from '../modern/group-kind.ts';
+import { JOINING, LEAVING_FOR_A_WHILE } from '../modern/member-state.ts';
 import { replaceEmpty } from '../modern/modern-groups.ts';
+import { ownedSince } from '../modern/partitions.ts';
 import { answer, reportedBy } from './answer.ts';
 import { describeStreamsGroup } from './describe.ts';
 import { nextStreamsEpoch, STANDBY_REPLICAS } from './next-epoch.ts';
@@ -56,10 +58,11 @@ export const streamsKind: GroupKind<'streams'> = {
     // Tasks need all topics.
     if (configured.status !== undefined || configured.subtopologies === undefined) return new Map();
     return sticky({
-      members: Array.from(members.values(), ({ memberId, processId }) => ({
-        memberId,
-        processId,
-        target: group.targetOf(memberId),
+      members: Array.from(members.values(), (member) => ({
+        memberId: member.memberId,
+        processId: member.processId,
+        target: group.targetOf(group.placeOf(member)),
+        stored: group.details.offsets.get(member.memberId)?.taskOffsets ?? [],
       })),
       subtopologies: Array.from(
         configured.subtopologies,
@@ -92,6 +95,13 @@ export const streamsKind: GroupKind<'streams'> = {
   beforeLeaving({ details }, { shutdownApplication, memberId }) {
     if (shutdownApplication) details.shutdownBy ??= memberId;
   },
+  /** It keeps its tasks, so that nobody else gets them. */
+  away: (member) => ({
+    ...member,
+    memberEpoch: LEAVING_FOR_A_WHILE,
+    pendingRevocation: NO_OWNED_TASKS,
+    assigned: { ...member.assigned, active: ownedSince(member.assigned.active, 0) },
+  }),
   epochWithout: ({ current }) => ({ ...current, epoch: current.epoch + 1 }),
 
   ownedSince({ details }, { assigned, pendingRevocation }, { topic, index }) {
@@ -114,13 +124,16 @@ function update(member: StreamsMember, request: StreamsHeartbeat): StreamsMember
   const { rebalanceTimeoutMs, clientTags } = request;
   const updated = {
     ...member,
+    instanceId: request.instanceId ?? member.instanceId,
     rackId: request.rackId ?? member.rackId,
     rebalanceTimeoutMs: rebalanceTimeoutMs === -1 ? member.rebalanceTimeoutMs : rebalanceTimeoutMs,
     topologyEpoch: request.topology?.epoch ?? member.topologyEpoch,
     clientId: request.clientId,
     clientHost: request.clientHost,
     processId: request.processId ?? member.processId,
-    userEndpoint: request.userEndpoint ?? member.userEndpoint,
+    // A static member that comes back without an endpoint has none.
+    userEndpoint:
+      request.userEndpoint ?? (request.memberEpoch === JOINING ? null : member.userEndpoint),
     clientTags:
       clientTags === null
         ? member.clientTags

@@ -72,9 +72,19 @@ export function sameMetadata(a: StreamsMetadata, b: StreamsMetadata): boolean {
       a.rebalanceTimeoutMs === b.rebalanceTimeoutMs &&
       a.topologyEpoch === b.topologyEpoch &&
       a.processId === b.processId &&
-      a.userEndpoint?.host === b.userEndpoint?.host &&
-      a.userEndpoint?.port === b.userEndpoint?.port &&
+      sameEndpoint(a.userEndpoint, b.userEndpoint) &&
       sameTags(a.clientTags, b.clientTags))
+  );
+}
+
+/** A static member that comes back on another host or with another client id keeps its tasks. */
+export function changesAssignment(present: StreamsMetadata, updated: StreamsMetadata): boolean {
+  if (present.instanceId === null) return present !== updated;
+  return (
+    present.topologyEpoch !== updated.topologyEpoch ||
+    present.rackId !== updated.rackId ||
+    present.processId !== updated.processId ||
+    !sameTags(present.clientTags, updated.clientTags)
   );
 }
 
@@ -87,6 +97,10 @@ export function sameAssignment(a: StreamsAssignment, b: StreamsAssignment): bool
       sameOwnedTasks(a.assigned, b.assigned) &&
       sameOwnedTasks(a.pendingRevocation, b.pendingRevocation))
   );
+}
+
+export function sameEndpoint(a: Endpoint | null, b: Endpoint | null): boolean {
+  return a?.host === b?.host && a?.port === b?.port;
 }
 
 function sameTags(a: ReadonlyMap<string, string>, b: ReadonlyMap<string, string>): boolean {

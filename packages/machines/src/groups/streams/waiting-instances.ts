@@ -1,6 +1,6 @@
 /**
  * The instances that wait to join a streams group, by their topology. A group runs one topology at a
- * time, and another one replaces it once more instances have that one. Kafka 4.3 has nothing like it.
+ * time, and another one replaces it once more instances have that one. Kafka has nothing like it.
  *
  * This is not in the log: waiting instances ask again each second.
  */

@@ -1,39 +1,31 @@
 /**
- * Static members of a consumer group: each has an instance id, by which it is recognized after a
- * restart. It then has a new member id, and takes over the assignment of the old one.
+ * Static members of consumer and streams groups: each has an instance id, by which it is recognized
+ * after a restart. It then has a new member id, and takes over the assignment of the old one.
  *
- * Spec: KIP-345, KIP-848.
+ * Spec: KIP-345, KIP-848, KIP-1071.
  */
 import { errorCode } from '@odradek/wire/errors';
 import type { DecisionContext } from '../decision-context.ts';
-import { memberTombstones } from '../modern/entries.ts';
-import { JOINING, LEAVING_FOR_A_WHILE } from '../modern/member-state.ts';
-import { Refusal } from '../modern/refusal.ts';
-import type { ConsumerMember } from './consumer-member.ts';
-import type { ConsumerHeartbeat } from './requests.ts';
-import type { ConsumerGroup } from './types.ts';
-
-export function staticMember(
-  { details, members }: ConsumerGroup,
-  instanceId: string,
-): ConsumerMember | undefined {
-  return members.get(details.staticMemberId(instanceId) ?? '');
-}
+import { memberTombstones } from './entries.ts';
+import type { Kinds, ModernKind, ModernMember, ModernRequest } from './group-kind.ts';
+import { JOINING, LEAVING_FOR_A_WHILE } from './member-state.ts';
+import type { ModernGroup } from './modern-group.ts';
+import { Refusal } from './refusal.ts';
 
 /** The static member that sends a heartbeat; undefined when it is new, or not static. */
-export function findStatic(
-  group: ConsumerGroup,
-  { memberId, memberEpoch, instanceId }: ConsumerHeartbeat,
+export function findStatic<K extends ModernKind>(
+  group: ModernGroup<K>,
+  { memberId, memberEpoch, instanceId = null }: ModernRequest,
   context: DecisionContext,
-): ConsumerMember | Refusal | undefined {
+): Kinds[K]['member'] | Refusal | undefined {
   if (instanceId === null) return undefined;
-  const present = staticMember(group, instanceId);
+  const present = group.staticMember(instanceId);
   if (memberEpoch !== JOINING) return checkInstance(present, { memberId, instanceId }) ?? present;
   if (present === undefined) return undefined;
-  if (present.classic !== null || present.memberEpoch === LEAVING_FOR_A_WHILE) {
+  if (group.kind.isClassic?.(present) === true || present.memberEpoch === LEAVING_FOR_A_WHILE) {
     return replaceStatic(group, present, memberId, context);
   }
-  // It joins again because the answer was lost. Kafka 4.3 refuses it, as if it were another member.
+  // It joins again because the answer was lost. Kafka refuses it, as if it were another member.
   if (present.memberId === memberId) return present;
   return new Refusal(
     errorCode.UNRELEASED_INSTANCE_ID,
@@ -43,16 +35,16 @@ export function findStatic(
 }
 
 /** Replaces a static member by one with another member id and the same assignment. */
-export function replaceStatic(
-  group: ConsumerGroup,
-  old: ConsumerMember,
+export function replaceStatic<K extends ModernKind>(
+  group: ModernGroup<K>,
+  old: Kinds[K]['member'],
   memberId: string,
   { effects }: DecisionContext,
-): ConsumerMember {
+): Kinds[K]['member'] {
   const member = { ...old, memberId, memberEpoch: 0, previousMemberEpoch: 0 };
   const { type: kind, groupId } = group;
   const entry = { kind, groupId, memberId };
-  effects.write(
+  effects.write<K>(
     ...memberTombstones(kind, groupId, old.memberId),
     { type: 'member', ...entry, value: member },
     { type: 'target-assignment', ...entry, value: group.targetOf(old.memberId) },
@@ -63,7 +55,7 @@ export function replaceStatic(
 
 /** Why a member id does not belong to an instance id; undefined when it does. */
 export function checkInstance(
-  present: ConsumerMember | undefined,
+  present: ModernMember | undefined,
   { memberId, instanceId }: { readonly memberId: string; readonly instanceId: string },
 ): Refusal | undefined {
   if (present === undefined) {
