@@ -8,6 +8,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BrokerNode, type NodeKind, randomClusterId } from '../../harness/brokers/nodes.ts';
 import { temporaryFolder } from '../../harness/programs/cache.ts';
+import { type OlderKafka, olderClassPath } from '../../harness/programs/older-kafka.ts';
 import { freePort } from '../../harness/programs/ports.ts';
 import { type Properties, propertiesText } from '../../harness/programs/properties.ts';
 
@@ -25,6 +26,10 @@ export interface ClusterSettings {
   readonly members: readonly MemberSettings[];
   /** Static voters, or voters in the metadata log (KIP-853). */
   readonly voters?: 'static' | 'in the log';
+  /** Of the nodes of Apache Kafka; by default, the one that Odradek follows. */
+  readonly release?: OlderKafka | undefined;
+  /** Adds an authorizer, and a listener with SCRAM for users who are not super users. */
+  readonly hasAcls?: boolean;
   readonly properties?: Properties;
 }
 
@@ -33,6 +38,7 @@ interface Member {
   readonly scripts: string | undefined;
   readonly port: number;
   readonly controllerPort: number;
+  readonly saslPort: number;
   readonly folder: string;
   readonly directoryId: string;
 }
@@ -55,6 +61,14 @@ const quick: Properties = {
   'transaction.state.log.num.partitions': 3,
   'share.coordinator.state.topic.num.partitions': 3,
   'log.flush.offset.checkpoint.interval.ms': 1000,
+};
+
+const withAcls: Properties = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+  'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+  'listener.name.sasl.scram-sha-256.sasl.jaas.config':
+    'org.apache.kafka.common.security.scram.ScramLoginModule required;',
 };
 
 export class MixedCluster {
@@ -81,10 +95,16 @@ export class MixedCluster {
 
   /** All brokers, whether they run or not. */
   get bootstrap(): string {
-    return [...this.#members.values()]
-      .filter(({ roles }) => roles !== 'controller')
-      .map(({ port }) => `127.0.0.1:${port}`)
-      .join(',');
+    return this.#brokerAddresses('port');
+  }
+
+  /** Only with `hasAcls`. */
+  get saslBootstrap(): string {
+    return this.#brokerAddresses('saslPort');
+  }
+
+  get release(): OlderKafka | undefined {
+    return this.#settings.release;
   }
 
   get controllers(): string {
@@ -118,8 +138,9 @@ export class MixedCluster {
       folder,
       configuration,
       javaFlags,
+      classPath: this.release && (await olderClassPath(this.release)),
       scripts: scripts ?? member.scripts,
-      formatFlags: this.#formatFlags(member),
+      formatFlags: this.#formatFlags(id, member),
     });
     this.#nodes.set(id, node);
     if (!existsSync(join(dataDirectory, 'meta.properties'))) await node.format();
@@ -133,7 +154,7 @@ export class MixedCluster {
     return this.start(member.id, member.kind);
   }
 
-  /** Stops a broker permanently. */
+  /** Stops a node permanently. */
   async remove(id: number): Promise<void> {
     await this.node(id).stop();
     this.#nodes.delete(id);
@@ -153,27 +174,47 @@ export class MixedCluster {
   async #place({ id, scripts, roles = 'broker,controller' }: MemberSettings): Promise<void> {
     const folder = join(temporaryFolder('mixed'), `node-${id}`);
     mkdirSync(folder, { recursive: true });
-    const [port, controllerPort] = [await freePort(), await freePort()];
+    const [port, controllerPort, saslPort] = [await freePort(), await freePort(), await freePort()];
     const directoryId = randomClusterId();
-    this.#members.set(id, { roles, scripts, port, controllerPort, folder, directoryId });
+    this.#members.set(id, { roles, scripts, port, controllerPort, saslPort, folder, directoryId });
+  }
+
+  #brokerAddresses(port: 'port' | 'saslPort'): string {
+    return [...this.#members.values()]
+      .filter(({ roles }) => roles !== 'controller')
+      .map((member) => `127.0.0.1:${member[port]}`)
+      .join(',');
+  }
+
+  #isAdded(id: number): boolean {
+    return !this.#settings.members.some((member) => member.id === id);
+  }
+
+  /** A controller that is added later joins a dynamic quorum, also one that was static at first. */
+  #isDynamic(id: number, { roles }: Member): boolean {
+    return this.#settings.voters === 'in the log' || (this.#isAdded(id) && roles !== 'broker');
   }
 
   #voters(): [number, Member][] {
     return [...this.#members].filter(([, { roles }]) => roles !== 'broker');
   }
 
-  #formatFlags({ roles }: Member): string[] {
+  #formatFlags(id: number, member: Member): string[] {
     const flags = ['-t', this.clusterId];
-    if (this.#settings.voters !== 'in the log' || roles === 'broker') return flags;
+    if (!this.#isDynamic(id, member) || member.roles === 'broker') return flags;
+    if (this.#isAdded(id)) return [...flags, '--no-initial-controllers'];
     const voters = this.#voters().map(
-      ([id, voter]) => `${id}@127.0.0.1:${voter.controllerPort}:${voter.directoryId}`,
+      ([voterId, voter]) => `${voterId}@127.0.0.1:${voter.controllerPort}:${voter.directoryId}`,
     );
     return [...flags, '--initial-controllers', voters.join(',')];
   }
 
-  #properties(id: number, { roles, port, controllerPort, folder }: Member): Properties {
+  #properties(id: number, member: Member): Properties {
+    const { roles, port, controllerPort, saslPort, folder } = member;
+    const { hasAcls = false } = this.#settings;
     const listeners: string[] = [];
     if (roles !== 'controller') listeners.push(`PLAINTEXT://127.0.0.1:${port}`);
+    if (roles !== 'controller' && hasAcls) listeners.push(`SASL://127.0.0.1:${saslPort}`);
     if (roles !== 'broker') listeners.push(`CONTROLLER://127.0.0.1:${controllerPort}`);
     const voters = this.#voters().map(
       ([voterId, voter]) => `${voterId}@127.0.0.1:${voter.controllerPort}`,
@@ -182,13 +223,14 @@ export class MixedCluster {
     return {
       'process.roles': roles,
       'node.id': id,
-      ...(this.#settings.voters === 'in the log'
+      ...(this.#isDynamic(id, member)
         ? { 'controller.quorum.bootstrap.servers': this.controllers }
         : { 'controller.quorum.voters': voters.join(',') }),
       listeners: listeners.join(','),
       'advertised.listeners': listeners.join(','),
       'controller.listener.names': 'CONTROLLER',
-      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
+      'listener.security.protocol.map':
+        'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:SASL_PLAINTEXT',
       'inter.broker.listener.name': 'PLAINTEXT',
       'log.dirs': join(folder, 'data'),
       'default.replication.factor': count,
@@ -198,6 +240,7 @@ export class MixedCluster {
       'share.coordinator.state.topic.replication.factor': count,
       'share.coordinator.state.topic.min.isr': Math.min(2, count),
       ...quick,
+      ...(hasAcls && withAcls),
       ...this.#settings.properties,
     };
   }

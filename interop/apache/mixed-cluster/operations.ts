@@ -3,7 +3,12 @@
  * our own client; nodes of both kinds forward its requests to the active controller.
  */
 import { join } from 'node:path';
-import { Client, type PartitionDescription, type QuorumDescription } from '@odradek/client';
+import {
+  type Admin,
+  Client,
+  type PartitionDescription,
+  type QuorumDescription,
+} from '@odradek/client';
 import { type Call, openConnection } from '@odradek/client/connection';
 import type { Decoded, Encodable, MessageDefinition } from '@odradek/wire';
 import { errorName } from '@odradek/wire';
@@ -24,6 +29,10 @@ export class Operator {
     this.#cluster = cluster;
     const bootstrapServers = cluster.bootstrap;
     this.#client = new Client({ bootstrapServers, clientId: 'operator', logLevel: 'error' });
+  }
+
+  get admin(): Admin {
+    return this.#client.admin();
   }
 
   async createTopic(
@@ -143,6 +152,12 @@ export class Operator {
   /** Runs a command of `odradek`, which must succeed. */
   async run(command: string): Promise<void> {
     await this.#output(command);
+  }
+
+  /** The same for one of our scripts with Kafka's names, with BROKERS in place of their addresses. */
+  async runScript(command: string): Promise<void> {
+    const [name = '', ...args] = command.replace('BROKERS', this.#cluster.bootstrap).split(' ');
+    await runOrThrow(join(scripts, name), args);
   }
 
   /** Repeated, because the broker that is asked may still name the former leader. */

@@ -3,7 +3,7 @@
  * and voters, and a cluster that is migrated node by node.
  *
  * `--all` also tests each case with the kinds exchanged, kills leaders and coordinators, and
- * migrates a cluster in both directions.
+ * migrates clusters of three releases under load: in both directions, and to new machines.
  */
 import { join } from 'node:path';
 import type { NodeKind } from '../../harness/brokers/nodes.ts';
@@ -15,7 +15,7 @@ import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 import type { ClusterSettings, MemberSettings, Roles } from './cluster.ts';
 import { MixedCluster } from './cluster.ts';
 import { coordinatorsKilled, coordinatorsMove } from './coordinators.ts';
-import { migrateAndReturn } from './migration.ts';
+import { migrateAndReturn, migrateStoredState, migrateToNewMachines } from './migration.ts';
 import { Operator } from './operations.ts';
 import { cutByEpoch, leadersKilled, type Scene, writtenUnderEach } from './partitions.ts';
 import { eachKindLeads } from './quorum.ts';
@@ -54,18 +54,40 @@ const scenarios: readonly Scenario[] = [
   ...kinds.map(underController),
   ...kinds.map(mixedQuorum),
   ...kinds.map(fromSnapshots),
-  {
-    name: 'three nodes of Apache Kafka',
-    members: members(['apache', 'apache', 'apache']),
-    steps: [
-      {
-        name: 'become ours one by one and are Apache’s again, under clients at work',
-        isLong: true,
-        run: migrateAndReturn,
-      },
-    ],
-  },
+  migration('4.3', 'in the log', {
+    name: 'become ours, and keep all that they store',
+    run: migrateStoredState,
+  }),
+  ...([undefined, '4.3', '3.9'] as const).map((release) =>
+    migration(release, release === '4.3' ? 'in the log' : 'static', {
+      name: 'become ours one by one and are Apache’s again, under clients at work',
+      isLong: true,
+      run: migrateAndReturn,
+    }),
+  ),
+  ...([undefined, '4.3'] as const).map((release) =>
+    migration(release, release === '4.3' ? 'static' : 'in the log', {
+      name: 'give way to new machines, under clients at work',
+      isLong: true,
+      run: migrateToNewMachines,
+    }),
+  ),
 ];
+
+function migration(
+  release: Scenario['release'],
+  voters: NonNullable<Scenario['voters']>,
+  step: Step,
+): Scenario {
+  return {
+    name: `three nodes of Apache Kafka ${release ?? '4.4'}`,
+    members: members(['apache', 'apache', 'apache']),
+    release,
+    voters,
+    hasAcls: true,
+    steps: [step],
+  };
+}
 
 /** A dedicated controller of one kind, with brokers of both. */
 function underController(kind: NodeKind): Scenario {

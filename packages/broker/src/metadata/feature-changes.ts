@@ -12,14 +12,18 @@ import { codeOf } from './quorum/error-codes.ts';
 
 type Outcome = ClusterReplyOf<'updateFeatures'>;
 
+/** An observer that runs fetches several times a second. */
+const SILENCE_MS_MAX = 10_000;
+
 /** Runs on the active controller. Answers when the changes are committed. */
 export async function changeFeatures(
   metadata: Pick<Metadata, 'submit' | 'quorum'>,
   updates: UpdateFeatures['updates'],
-  { validateOnly }: { readonly validateOnly: boolean },
+  { validateOnly, nowMs }: { readonly validateOnly: boolean; readonly nowMs: number },
 ): Promise<Outcome> {
   const { quorum } = metadata;
-  const change = { type: 'updateFeatures', updates } as const;
+  const quorumMembers = membersOf(quorum, nowMs);
+  const change = { type: 'updateFeatures', updates, quorumMembers } as const;
   const raised = updates.find(({ name }) => name === KRAFT_VERSION);
   if (raised === undefined) {
     return metadata.submit({ ...change, kraftVersion: quorum.kraftVersion, validateOnly });
@@ -39,4 +43,11 @@ export async function changeFeatures(
   }
   // The answer also waits until raft's own record is committed.
   return metadata.submit({ ...change, kraftVersion: quorum.kraftVersion, validateOnly });
+}
+
+function membersOf(quorum: Metadata['quorum'], nowMs: number): number[] | undefined {
+  const described = quorum.describe();
+  if (described === undefined) return undefined;
+  const running = described.observers.filter((each) => nowMs - each.lastFetchMs < SILENCE_MS_MAX);
+  return [...described.voters, ...running].map(({ key }) => key.id);
 }

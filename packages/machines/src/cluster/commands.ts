@@ -343,5 +343,7 @@ export interface UpdateFeatures {
   }[];
   /** The level of kraft.version, which the quorum keeps. */
   readonly kraftVersion: number;
+  /** The voters, and the observers that still fetch; by default, all registered controllers. */
+  readonly quorumMembers?: readonly number[] | undefined;
   readonly validateOnly: boolean;
 }

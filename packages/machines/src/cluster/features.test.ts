@@ -24,6 +24,27 @@ suite('updateFeatures', () => {
     assert.equal(cluster.state.features.get('metadata.version'), 30);
   });
 
+  test('is not held back by a controller that has left and cannot be unregistered yet', () => {
+    const cluster = new ExampleCluster().activate(30);
+    const old = { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 30 };
+    cluster.state.controllers.set(7, {
+      type: 'registerControllerRecord',
+      controllerId: 7,
+      incarnationId: 'old',
+      zkMigrationReady: false,
+      endPoints: [],
+      features: [old],
+    });
+    const raise = (name: string, level: number, quorumMembers: readonly number[]) => {
+      const updates: Update[] = [{ name, level, upgradeType: 'upgrade' }];
+      const change = { updates, quorumMembers, kraftVersion: 1, validateOnly: false };
+      return cluster.run({ type: 'updateFeatures', ...change });
+    };
+    assert.match(raise('metadata.version', 33, [1, 7]).errorMessage ?? '', /Controller 7 only/);
+    assert.equal(raise('metadata.version', 33, [1]).errorCode, errorCode.NONE);
+    assert.match(raise('group.version', 1, [1]).errorMessage ?? '', /Controller 7 does not/);
+  });
+
   const refused: [what: string, change: Partial<Update>, message: string][] = [
     [
       'a downgrade without saying so',

@@ -12,6 +12,7 @@ import {
   losesMetadata,
   METADATA_VERSION,
   metadataVersionRange,
+  since,
 } from './metadata-versions.ts';
 import { refusal, success } from './outcomes.ts';
 import {
@@ -53,8 +54,9 @@ export function updateFeatures(
 ): Decision<ClusterEntry, Outcome> {
   const asked = command.updates.find((update) => update.name === METADATA_VERSION);
   const futureMetadataVersion = asked?.level ?? metadataVersion(state);
+  const present = withoutFormerControllers(state, command);
   for (const update of command.updates) {
-    const reason = updateRefusal(state, rules, update, {
+    const reason = updateRefusal(present, rules, update, {
       futureMetadataVersion,
       kraftVersion: command.kraftVersion,
     });
@@ -77,6 +79,17 @@ export function updateFeatures(
 
 export function featureLevel(name: string, level: number): ClusterEntry {
   return { type: 'featureLevelRecord', name, featureLevel: level };
+}
+
+/**
+ * A controller cannot be unregistered below a level that its registration may forbid. So until then,
+ * and unlike in Kafka, one that has left the quorum does not count.
+ */
+function withoutFormerControllers(state: State, { quorumMembers }: UpdateFeatures): State {
+  if (quorumMembers === undefined || metadataVersion(state) >= since.controllerUnregistration)
+    return state;
+  const members = [...state.controllers].filter(([id]) => quorumMembers.includes(id));
+  return { ...state, controllers: new Map(members) };
 }
 
 function updateRefusal(

@@ -45,7 +45,10 @@ export const updateFeatures = handler(wire.updateFeatures, {
     const outcome = await withinTimeout(
       world,
       request.timeoutMs,
-      changeFeatures(metadata, updates, { validateOnly: request.validateOnly }),
+      changeFeatures(metadata, updates, {
+        validateOnly: request.validateOnly,
+        nowMs: world.clock.nowMs(),
+      }),
     );
     if (outcome === undefined) {
       return { errorCode: errorCode.REQUEST_TIMED_OUT, errorMessage: null };
