@@ -3,6 +3,7 @@ import { runParts } from '../../harness/programs/servers.ts';
 import type { Score, Suite } from '../../harness/suite.ts';
 import { causes } from './causes.ts';
 import { betweenNodes, otherClients, ourClient } from './logins.ts';
+import { examples, services } from './manual.ts';
 import { Scene } from './scene.ts';
 
 export const kerberos: Suite = {
@@ -17,6 +18,8 @@ export const kerberos: Suite = {
         await Promise.all([ourClient(score, scene, 'odradek'), ourClient(score, scene, 'apache')]);
       }),
       nodes: inRealm((scene) => betweenNodes(score, scene)),
+      examples: inRealm((scene) => examples(score, scene)),
+      services: inRealm((scene) => services(score, scene)),
       causes: inRealm((scene) => causes(score, scene)),
     }),
 };

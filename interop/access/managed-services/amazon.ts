@@ -1,16 +1,55 @@
 /** Checks a login to Amazon MSK by signing it again, with the signer of Amazon's SDK. */
 import assert from 'node:assert/strict';
 import { createHash, createHmac, type Hash, type Hmac } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { SignatureV4 } from '@smithy/signature-v4';
+import { freePort } from '../../harness/programs/ports.ts';
 import type { Service } from './gateway.ts';
 
 export const REGION = 'eu-west-1';
+/** The manual says that keys are renewed so long before they expire. */
+const SPARE_MS = 300_000;
 /** The token has characters that a URL must escape. */
 export const keys = {
   accessKeyId: 'AKIDEXAMPLE',
   secretAccessKey: 'secret/of+the/test',
   sessionToken: 'session/token+of=the test',
 } as const;
+
+/** By id, the keys that the mock of STS has given out. */
+const ofRole = new Map<string, Record<keyof typeof keys, string>>();
+
+interface Sts extends Disposable {
+  readonly url: string;
+  /** One for each time that a role was assumed. */
+  readonly sessionNames: readonly string[];
+}
+
+/** Gives out new keys each time, which a client wants to renew after `useMs`. */
+export async function startSts(useMs: number): Promise<Sts> {
+  const sessionNames: string[] = [];
+  const port = await freePort();
+  const server = createServer((request, response) => {
+    const { searchParams } = new URL(request.url ?? '', 'http://sts');
+    sessionNames.push(searchParams.get('RoleSessionName') ?? '');
+    const [AccessKeyId, SecretAccessKey] = [`ROLE${ofRole.size}`, `secret${ofRole.size}`];
+    ofRole.set(AccessKeyId, {
+      ...keys,
+      accessKeyId: AccessKeyId,
+      secretAccessKey: SecretAccessKey,
+    });
+    const Expiration = (Date.now() + SPARE_MS + useMs) / 1000;
+    const SessionToken = keys.sessionToken;
+    response.end(JSON.stringify({ AccessKeyId, SecretAccessKey, SessionToken, Expiration }));
+  }).listen(port, '127.0.0.1');
+  await once(server, 'listening');
+  return {
+    url: `http://127.0.0.1:${port}`,
+    sessionNames,
+    [Symbol.dispose]: () => void server.close(),
+  };
+}
 
 export const mskIam: Service = {
   mechanism: 'AWS_MSK_IAM',
@@ -44,7 +83,7 @@ async function checkSignature(
   const signer = new SignatureV4({
     service: 'kafka-cluster',
     region: REGION,
-    credentials: keys,
+    credentials: ofRole.get(fieldOf('X-Amz-Credential')?.split('/')[0] ?? '') ?? keys,
     sha256: Sha256,
   });
   const request = {

@@ -16,6 +16,9 @@ export class Gateway implements AsyncDisposable {
   service: Service | undefined;
   /** The server name that each connection has announced. */
   readonly names: (string | false | null)[] = [];
+  /** As at Amazon MSK, a request after the end of a session closes its connection. 0 is no limit. */
+  sessionMs = 0;
+  readonly counts = { reauthentications: 0, expiries: 0 };
   readonly #server;
   readonly #sockets = new Set<Socket>();
 
@@ -40,7 +43,7 @@ export class Gateway implements AsyncDisposable {
 
   async #serve(client: TLSSocket, node: Socket): Promise<void> {
     const responses = framesOf(node);
-    let isKnown = false;
+    let sessionEndMs: number | undefined;
     for await (const frame of framesOf(client)) {
       const request = frame.subarray(4);
       const { apiKey, apiVersion, correlationId, bodyAt } = decodeRequestHead(request);
@@ -56,9 +59,17 @@ export class Gateway implements AsyncDisposable {
       } else if (apiKey === wire.saslAuthenticate.request.apiKey) {
         const { authBytes } = decode(wire.saslAuthenticate.request, apiVersion, request, bodyAt);
         const body = await this.#answerTo(authBytes.toString());
-        isKnown = body.errorCode === 0;
-        send(encodeResponseFrame(wire.saslAuthenticate.response, apiVersion, correlationId, body));
-      } else if (isKnown || apiKey === wire.apiVersions.request.apiKey) {
+        if (body.errorCode === 0 && sessionEndMs !== undefined) this.counts.reauthentications++;
+        const lifeMs = this.sessionMs || Number.POSITIVE_INFINITY;
+        sessionEndMs = body.errorCode === 0 ? performance.now() + lifeMs : undefined;
+        const answer = { ...body, sessionLifetimeMs: this.sessionMs };
+        send(
+          encodeResponseFrame(wire.saslAuthenticate.response, apiVersion, correlationId, answer),
+        );
+      } else if (sessionEndMs !== undefined && performance.now() > sessionEndMs) {
+        this.counts.expiries++;
+        return;
+      } else if (sessionEndMs !== undefined || apiKey === wire.apiVersions.request.apiKey) {
         node.write(frame);
         send([(await responses.next()).value]);
       } else return;

@@ -6,17 +6,20 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createAuthority, issueCertificate } from '@odradek/broker/security';
+import { parseProperties } from '@odradek/world/text';
 import { scripts, startNode } from '../../harness/brokers/nodes.ts';
 import { createTopics } from '../../harness/brokers/topics.ts';
 import { temporaryFolder } from '../../harness/programs/cache.ts';
 import { run } from '../../harness/programs/command.ts';
 import { runJava } from '../../harness/programs/java.ts';
 import { freePort } from '../../harness/programs/ports.ts';
+import type { Properties } from '../../harness/programs/properties.ts';
 import { jarsOf } from '../../harness/programs/toolchains.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 import { type Issuer, client as oauthClient, startIssuer } from '../security/issuer.ts';
 import { issuersAllowed } from '../security/node.ts';
-import { keys, mskIam, mskOAuth, REGION } from './amazon.ts';
+import { fileOf, servicesLogIn } from '../services.ts';
+import { keys, mskIam, mskOAuth, REGION, startSts } from './amazon.ts';
 import { Gateway, type Service } from './gateway.ts';
 
 export const managedServices: Suite = {
@@ -27,6 +30,7 @@ export const managedServices: Suite = {
   run: runServices,
 };
 
+const SESSION_MS = 3000;
 const PAGE = join(import.meta.dirname, '../../../docs/client/managed-services.md');
 
 /** In the order of the files on the page. */
@@ -109,7 +113,42 @@ async function runServices(score: Score, { only }: SuiteOptions): Promise<void> 
       const { stderr } = await run(join(scripts, 'odradek'), ['topics', 'list', ...args], { env });
       assert.match(stderr, /X-Amz-Signature is wrong/);
     });
+    const login = {
+      ...Object.fromEntries(parseProperties(readFileSync(file, 'utf8'))),
+      'bootstrap.servers': `localhost:${port}`,
+    };
+    await score.check(`${name}: a producer outlasts its sessions and its role's keys`, () =>
+      outlastSessions(gateway, login),
+    );
+    if (service === mskIam) await servicesLogIn(score, node.bootstrap, { login, env: ofAws });
   }
+}
+
+async function outlastSessions(gateway: Gateway, login: Properties): Promise<void> {
+  using sts = await startSts(SESSION_MS / 2);
+  using atEnd = new DisposableStack();
+  gateway.sessionMs = SESSION_MS;
+  atEnd.defer(() => void (gateway.sessionMs = 0));
+  Object.assign(gateway.counts, { reauthentications: 0, expiries: 0 });
+  const role = ' awsRoleArn="arn:aws:iam::123456789012:role/orders";';
+  const file = fileOf({
+    ...login,
+    'sasl.jaas.config': String(login['sasl.jaas.config']).replace(/;$/, role),
+  });
+  const args = [
+    ...['--bootstrap-server', String(login['bootstrap.servers']), '--command-config', file],
+    ...['--topic', 'orders', '--throughput', '10', '--max-messages', '70'],
+  ];
+  const { stdout, stderr } = await run(join(scripts, 'kafka-verifiable-producer.sh'), args, {
+    env: { ...ofAws, AWS_ENDPOINT_URL_STS: sts.url },
+  });
+  assert.equal(stdout.match(/producer_send_success/g)?.length, 70, stderr);
+  const { reauthentications, expiries } = gateway.counts;
+  assert.ok(reauthentications >= 2, `${reauthentications} logins on open connections`);
+  assert.equal(expiries, 0, 'requests after the end of a session');
+  assert.ok(sts.sessionNames.length >= 3, `the keys were fetched ${sts.sessionNames.length} times`);
+  // MSK refuses a second login under another name.
+  assert.equal(new Set(sts.sessionNames).size, 1);
 }
 
 function expecting(mechanism: string, ...parts: readonly string[]): Service {

@@ -1,21 +1,16 @@
 /** The suite "connect-secure": workers and mirroring, started as users do, on a secured cluster. */
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { Client } from '@odradek/client';
 import { eventually } from '@odradek/world/testing';
 import { type Issuer, client as oauthClient, startIssuer } from '../../access/security/issuer.ts';
 import { type SecuredNode, startSecuredNode, users } from '../../access/security/node.ts';
-import { startNode } from '../../harness/brokers/nodes.ts';
-import { temporaryFolder } from '../../harness/programs/cache.ts';
-import { runOrThrow, startInBackground } from '../../harness/programs/command.ts';
+import { copyFile, fileOf, mirrorBothWays, startScript, WAIT } from '../../access/services.ts';
+import { runOrThrow } from '../../harness/programs/command.ts';
 import { freePort } from '../../harness/programs/ports.ts';
-import { type Properties, propertiesText } from '../../harness/programs/properties.ts';
+import type { Properties } from '../../harness/programs/properties.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 import { readTopic } from '../connect-databases/workers.ts';
 
 const SECURITY = 'org.apache.kafka.common.security';
-const WAIT = { timeoutMs: 30_000 };
 
 export const connectSecure: Suite = {
   name: 'connect-secure',
@@ -31,7 +26,7 @@ async function examine(score: Score, { target }: SuiteOptions): Promise<void> {
   const logins = loginsOf(secured, issuer);
   for (const [name, login] of Object.entries(logins)) {
     await score.check(`a standalone worker copies a file, with ${name}`, () =>
-      copyFile(name, login),
+      copyFile(name, { login }),
     );
   }
   await score.check(
@@ -43,7 +38,7 @@ async function examine(score: Score, { target }: SuiteOptions): Promise<void> {
   );
   for (const [name, login] of Object.entries(logins)) {
     await score.check(`mirroring goes both ways, with ${name}`, () =>
-      checkMirror(secured, name, login),
+      mirrorBothWays(secured.node.bootstrap, name, { login }),
     );
   }
 }
@@ -72,30 +67,6 @@ function loginsOf({ sasl, ssl, files, client }: SecuredNode, { tokenUrl }: Issue
       'ssl.keystore.location': fileOf(client.key + client.certificates),
     },
   };
-}
-
-async function copyFile(topic: string, login: Properties): Promise<void> {
-  const copy = fileOf('');
-  using worker = startScript('connect-standalone.sh', [
-    fileOf({
-      ...login,
-      listeners: `http://127.0.0.1:${await freePort()}`,
-      // A worker cannot check its callers without SASL, and starts only if that is accepted.
-      ...('sasl.mechanism' in login ? {} : { 'authentication.method': 'NONE' }),
-      'offset.storage.file.filename': fileOf(''),
-    }),
-    fileOf({
-      name: 'in',
-      'connector.class': 'FileStreamSource',
-      file: fileOf('one\ntwo\n'),
-      topic,
-    }),
-    fileOf({ name: topic, 'connector.class': 'FileStreamSink', file: copy, topics: topic }),
-  ]);
-  await eventually(
-    () => assert.equal(readFileSync(copy, 'utf8'), 'one\ntwo\n', worker.log()),
-    WAIT,
-  );
 }
 
 async function checkHttps(
@@ -140,43 +111,4 @@ async function checkHttps(
     await eventually(async () => assert.match(await statusOf(...user, ...request), /201$/), WAIT);
     assert.equal(String((await readTopic(node.bootstrap, topic, 1))[0]?.value), 'line');
   }
-}
-
-async function checkMirror({ node }: SecuredNode, name: string, login: Properties): Promise<void> {
-  await using open = await startNode({ kind: 'odradek' });
-  const topic = `mirrored-${name}`;
-  for (const { bootstrap } of [node, open]) {
-    await using client = new Client({ bootstrapServers: bootstrap });
-    await client.producer().send({ topic, value: bootstrap });
-  }
-  using _mirror = startScript('odradek', [
-    ...['mirror', '--both-ways', '--topics', topic, '--to', `${name}=${open.bootstrap}`],
-    ...['--from', `secured=${login['bootstrap.servers']}`, '--from-config', fileOf(login)],
-  ]);
-  assert.equal(
-    String((await readTopic(open.bootstrap, `secured.${topic}`, 1))[0]?.value),
-    node.bootstrap,
-  );
-  assert.equal(
-    String((await readTopic(node.bootstrap, `${name}.${topic}`, 1))[0]?.value),
-    open.bootstrap,
-  );
-}
-
-function startScript(name: string, args: readonly string[]) {
-  const logFile = fileOf('');
-  const child = startInBackground(join(import.meta.dirname, '../../../bin', name), args, {
-    logFile,
-  });
-  return {
-    log: () => readFileSync(logFile, 'utf8'),
-    [Symbol.dispose]: () => void child.kill('SIGKILL'),
-  };
-}
-
-function fileOf(content: string | Properties): string {
-  const isText = typeof content === 'string';
-  const file = join(temporaryFolder('connect-secure'), isText ? 'text' : 'settings.properties');
-  writeFileSync(file, isText ? content : propertiesText(content));
-  return file;
 }

@@ -105,11 +105,11 @@ export const oauthConfigs = {
     documentation: 'The issuer that a token must name.',
   }),
   'sasl.oauthbearer.allow.unverified.audience': boolean(false, 'MEDIUM', {
-    documentation: 'Whether tokens may have any audience when no audience is expected.',
-    noEffect: 'without an expected audience, none is checked',
+    documentation:
+      'Whether tokens may have any audience when no audience is expected. If neither is set, tokens must have none, and the node warns.',
   }),
   'sasl.oauthbearer.allow.unverified.issuer': boolean(false, 'MEDIUM', {
-    documentation: 'Whether tokens may have any issuer when no issuer is expected.',
-    noEffect: 'without an expected issuer, none is checked',
+    documentation:
+      'Whether tokens may have any issuer when no issuer is expected. If neither is set, they may, and the node warns.',
   }),
 } as const;

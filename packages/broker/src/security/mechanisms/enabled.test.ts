@@ -10,6 +10,7 @@ import { ConfigError } from '../../config/config-error.ts';
 import { standaloneSettings } from '../../config/standalone.ts';
 import { Credentials } from '../credentials.ts';
 import { ListenerSettings } from '../listener-settings.ts';
+import { expectedClaims } from '../tokens/expected-claims.ts';
 import { enabledMechanisms } from './enabled.ts';
 import type { Mechanism } from './mechanism.ts';
 
@@ -112,6 +113,53 @@ suite('OAUTHBEARER, as Kafka documents its settings', () => {
       assert.equal(await shown({ aud }), false, String(aud));
     }
     assert.equal(await shown({ aud: 'kafka', client_id: undefined, sub: 'ann' }), false);
+  });
+
+  test('accepts any audience only if that is allowed and none is expected', async () => {
+    const { privateKey, publicKey } = await generateKeyPair('ES256');
+    const keys = JSON.stringify({ keys: [await exportJWK(publicKey)] });
+    const accepted = async (own: Readonly<Record<string, string>>): Promise<unknown[]> => {
+      const mechanism = mechanismOf({ ...documented, ...own }, { fetchText: async () => keys });
+      const audiences: unknown[] = [];
+      for (const aud of ['kafka', 'other', undefined]) {
+        const claims = {
+          sub: 'ann',
+          iat: nowMs / 1000,
+          exp: nowMs / 1000 + 60,
+          ...(aud && { aud }),
+        };
+        const token = await new SignJWT(claims)
+          .setProtectedHeader({ alg: 'ES256' })
+          .sign(privateKey);
+        if (await comesIn(mechanism, `n,,\u0001auth=Bearer ${token}\u0001\u0001`))
+          audiences.push(aud);
+      }
+      return audiences;
+    };
+    const allowed = { [`${prefix}.allow.unverified.audience`]: 'true' };
+    assert.deepEqual(await accepted({}), [undefined]);
+    assert.deepEqual(await accepted(allowed), ['kafka', 'other', undefined]);
+    assert.deepEqual(await accepted({ ...allowed, [`${prefix}.expected.audience`]: 'kafka' }), [
+      'kafka',
+    ]);
+  });
+
+  test('warns of a claim that is not verified, and does not start if that is forbidden', () => {
+    const warningsWith = (own: Readonly<Record<string, string>>): string => {
+      const lines: string[] = [];
+      const settings = settingsOf({ ...documented, ...own }).of('OAUTHBEARER');
+      expectedClaims(settings, { ...report, warn: (line) => void lines.push(line) });
+      return lines.join('\n');
+    };
+    for (const claim of ['audience', 'issuer']) {
+      const [allow, expected] = [`allow.unverified.${claim}`, `expected.${claim}`];
+      const named = new RegExp(`${expected}.*${allow}`);
+      assert.match(warningsWith({}), named);
+      assert.doesNotMatch(warningsWith({ [`${prefix}.${allow}`]: 'true' }), named);
+      const forbidden = { [`sasl.oauthbearer.${allow}`]: 'false' };
+      assert.throws(() => warningsWith(forbidden), { name: 'ConfigError', message: named });
+      assert.doesNotMatch(warningsWith({ ...forbidden, [`${prefix}.${expected}`]: 'x' }), named);
+    }
   });
 
   test('reads its settings at the start', () => {

@@ -9,6 +9,7 @@ import { type JaasEntry, kerberosLogin, loginTls, type ReadFile } from '../crede
 import type { Credentials } from '../credentials.ts';
 import { KERBEROS_RULES, kerberosNames } from '../kerberos-names.ts';
 import type { ListenerSettings } from '../listener-settings.ts';
+import { expectedClaims } from '../tokens/expected-claims.ts';
 import { KeySet } from '../tokens/key-set.ts';
 import { scopesOf } from '../tokens/scopes.ts';
 import { signedTokens } from '../tokens/signed-tokens.ts';
@@ -159,19 +160,9 @@ function oauthOf({ world, settings, fetchText, readFile, keep }: MechanismParts)
     fetchText: (address) => fetchText(address, undefined, loginTls(address, options, readFile)),
   });
   keep(keys);
-  const audiences = now.get('sasl.oauthbearer.expected.audience');
-  const issuer = now.get('sasl.oauthbearer.expected.issuer') ?? undefined;
-  if (audiences.length === 0 || issuer === undefined) {
-    world.report.warn(
-      'OAuth tokens are accepted from any issuer, or only without an audience: set ' +
-        'sasl.oauthbearer.expected.audience and sasl.oauthbearer.expected.issuer',
-      { listener: now.listener },
-    );
-  }
   return oauthBearer(
     signedTokens(world, keys.keyOf, {
-      audiences,
-      issuer,
+      ...expectedClaims(now, world.report),
       clockSkewSeconds: now.get('sasl.oauthbearer.clock.skew.seconds'),
       subjectClaim: now.get('sasl.oauthbearer.sub.claim.name'),
       scopeClaim: now.get('sasl.oauthbearer.scope.claim.name'),

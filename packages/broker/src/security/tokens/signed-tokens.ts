@@ -12,7 +12,7 @@ import { holdsAll, scopesOf } from './scopes.ts';
 
 export interface TokenRules {
   /** The token must name one of these audiences; if there are none, it must not name any. */
-  readonly audiences: readonly string[];
+  readonly audiences: readonly string[] | 'any';
   readonly issuer: string | undefined;
   readonly clockSkewSeconds: number;
   readonly subjectClaim: string;
@@ -28,7 +28,7 @@ export function signedTokens(world: World, keyOf: JWTVerifyGetKey, rules: TokenR
   return async (token) => {
     const { errors, jwtVerify } = await import('jose');
     const options: JWTVerifyOptions = {
-      ...(audiences.length === 0 ? {} : { audience: [...audiences] }),
+      ...(audiences === 'any' || audiences.length === 0 ? {} : { audience: [...audiences] }),
       ...(issuer === undefined ? {} : { issuer }),
       clockTolerance: clockSkewSeconds,
       currentDate: new Date(world.clock.nowMs()),
@@ -76,7 +76,8 @@ class WrongAudience extends Error {
 
 /** A recipient that is not in the token's audience must refuse it (RFC 7519 §4.1.3). */
 function checkClaims(payload: JWTPayload, rules: TokenRules): TokenCheck {
-  if (payload.aud !== undefined && rules.audiences.length === 0) throw new WrongAudience();
+  const mustHaveNone = rules.audiences !== 'any' && rules.audiences.length === 0;
+  if (payload.aud !== undefined && mustHaveNone) throw new WrongAudience();
   const subject = payload[rules.subjectClaim];
   if (typeof subject !== 'string' || subject.trim() === '') return invalid;
   const { requiredScopes } = rules;
