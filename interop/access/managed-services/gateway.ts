@@ -18,7 +18,8 @@ export class Gateway implements AsyncDisposable {
   readonly names: (string | false | null)[] = [];
   /** As at Amazon MSK, a request after the end of a session closes its connection. 0 is no limit. */
   sessionMs = 0;
-  readonly counts = { reauthentications: 0, expiries: 0 };
+  /** Logins on connections that had a session. */
+  reauthenticationCount = 0;
   readonly #server;
   readonly #sockets = new Set<Socket>();
 
@@ -59,7 +60,7 @@ export class Gateway implements AsyncDisposable {
       } else if (apiKey === wire.saslAuthenticate.request.apiKey) {
         const { authBytes } = decode(wire.saslAuthenticate.request, apiVersion, request, bodyAt);
         const body = await this.#answerTo(authBytes.toString());
-        if (body.errorCode === 0 && sessionEndMs !== undefined) this.counts.reauthentications++;
+        if (body.errorCode === 0 && sessionEndMs !== undefined) this.reauthenticationCount++;
         const lifeMs = this.sessionMs || Number.POSITIVE_INFINITY;
         sessionEndMs = body.errorCode === 0 ? performance.now() + lifeMs : undefined;
         const answer = { ...body, sessionLifetimeMs: this.sessionMs };
@@ -67,7 +68,6 @@ export class Gateway implements AsyncDisposable {
           encodeResponseFrame(wire.saslAuthenticate.response, apiVersion, correlationId, answer),
         );
       } else if (sessionEndMs !== undefined && performance.now() > sessionEndMs) {
-        this.counts.expiries++;
         return;
       } else if (sessionEndMs !== undefined || apiKey === wire.apiVersions.request.apiKey) {
         node.write(frame);

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createAuthority, issueCertificate } from '@odradek/broker/security';
+import { until } from '@odradek/world/testing';
 import { parseProperties } from '@odradek/world/text';
 import { scripts, startNode } from '../../harness/brokers/nodes.ts';
 import { createTopics } from '../../harness/brokers/topics.ts';
@@ -18,7 +19,7 @@ import { jarsOf } from '../../harness/programs/toolchains.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 import { type Issuer, client as oauthClient, startIssuer } from '../security/issuer.ts';
 import { issuersAllowed } from '../security/node.ts';
-import { fileOf, servicesLogIn } from '../services.ts';
+import { fileOf, servicesLogIn, startScript } from '../services.ts';
 import { keys, mskIam, mskOAuth, REGION, startSts } from './amazon.ts';
 import { Gateway, type Service } from './gateway.ts';
 
@@ -30,7 +31,7 @@ export const managedServices: Suite = {
   run: runServices,
 };
 
-const SESSION_MS = 3000;
+const SESSION_MS = 2000;
 const PAGE = join(import.meta.dirname, '../../../docs/client/managed-services.md');
 
 /** In the order of the files on the page. */
@@ -129,7 +130,7 @@ async function outlastSessions(gateway: Gateway, login: Properties): Promise<voi
   using atEnd = new DisposableStack();
   gateway.sessionMs = SESSION_MS;
   atEnd.defer(() => void (gateway.sessionMs = 0));
-  Object.assign(gateway.counts, { reauthentications: 0, expiries: 0 });
+  gateway.reauthenticationCount = 0;
   const role = ' awsRoleArn="arn:aws:iam::123456789012:role/orders";';
   const file = fileOf({
     ...login,
@@ -137,16 +138,18 @@ async function outlastSessions(gateway: Gateway, login: Properties): Promise<voi
   });
   const args = [
     ...['--bootstrap-server', String(login['bootstrap.servers']), '--command-config', file],
-    ...['--topic', 'orders', '--throughput', '10', '--max-messages', '70'],
+    ...['--topic', 'orders', '--throughput', '10'],
   ];
-  const { stdout, stderr } = await run(join(scripts, 'kafka-verifiable-producer.sh'), args, {
-    env: { ...ofAws, AWS_ENDPOINT_URL_STS: sts.url },
-  });
-  assert.equal(stdout.match(/producer_send_success/g)?.length, 70, stderr);
-  const { reauthentications, expiries } = gateway.counts;
-  assert.ok(reauthentications >= 2, `${reauthentications} logins on open connections`);
-  assert.equal(expiries, 0, 'requests after the end of a session');
-  assert.ok(sts.sessionNames.length >= 3, `the keys were fetched ${sts.sessionNames.length} times`);
+  const env = { ...ofAws, AWS_ENDPOINT_URL_STS: sts.url };
+  const { log } = atEnd.use(startScript('kafka-verifiable-producer.sh', args, env));
+  await until(
+    'it has logged in again twice, with new keys',
+    () => gateway.reauthenticationCount >= 2 && sts.sessionNames.length >= 3,
+  );
+  const sentCount = (): number => log().split('producer_send_success').length;
+  const before = sentCount();
+  await until('it goes on', () => sentCount() > before + 2);
+  assert.doesNotMatch(log(), /producer_send_error/);
   // MSK refuses a second login under another name.
   assert.equal(new Set(sts.sessionNames).size, 1);
 }

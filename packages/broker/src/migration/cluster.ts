@@ -9,6 +9,8 @@ import { Authorizer, authorizerRules, type Permission } from '../security/author
 import { type Difference, MIRROR } from './difference.ts';
 
 const METADATA_VERSION = 'metadata.version';
+/** 3.9-IV0, the oldest from which `interop/apache/mixed-cluster` migrates. */
+const OLDEST_TESTED_LEVEL = 21;
 
 /** `levels` are the finalized ones. */
 export function featureDifferences(levels: ReadonlyMap<string, number>): Difference[] {
@@ -19,7 +21,8 @@ export function featureDifferences(levels: ReadonlyMap<string, number>): Differe
   return [...levels].flatMap(([name, level]): Difference[] => {
     const supported = supportedFeatures.find((feature) => feature.name === name);
     const { minSupportedVersion: lowest = 0, maxSupportedVersion: highest = 0 } = supported ?? {};
-    if (level >= lowest && level <= highest) return [];
+    if (level >= lowest && level <= highest)
+      return name === METADATA_VERSION ? untested(level) : [];
     const release = name === METADATA_VERSION ? ` (${metadataVersionOf(highest)?.name})` : '';
     const what = `The cluster has ${name}=${level}, and Odradek knows ${lowest} to ${highest}${release}.`;
     const remedy =
@@ -28,6 +31,13 @@ export function featureDifferences(levels: ReadonlyMap<string, number>): Differe
         : `Lower it with kafka-features.sh downgrade if Kafka allows that, or ${MIRROR}.`;
     return [{ effect: 'stops', what, remedy }];
   });
+}
+
+function untested(level: number): Difference[] {
+  if (level >= OLDEST_TESTED_LEVEL) return [];
+  const what = `The cluster has metadata.version ${metadataVersionOf(level)?.name}, and migrations are tested from Kafka 3.9 on.`;
+  const remedy = 'Upgrade it to 3.9 or later, and raise its level with kafka-features.sh upgrade.';
+  return [{ effect: 'differs', what, remedy }];
 }
 
 /** Users whom Kafka lets write the topic of a service or join its group, and Odradek would not. */
@@ -49,7 +59,8 @@ export function lockedOut(
   ].filter((each) => services.guard(each) !== undefined);
   const askers = [...acls, { principal: 'User:*', host: '*' }].map(({ principal, host }) => ({
     principal,
-    clientAddress: host,
+    // Of a subnet, its first address.
+    clientAddress: host.replace(/\/\d+$/, ''),
   }));
   return needed.flatMap((each): Difference[] => {
     const refused = askers.filter(

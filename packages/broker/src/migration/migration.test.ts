@@ -47,6 +47,8 @@ test('a cluster with ZooKeeper, or with a level that no node here knows, cannot 
   const whatOf = (levels: Readonly<Record<string, number>>) =>
     featureDifferences(new Map(Object.entries(levels))).map(({ what }) => what);
   assert.deepEqual(whatOf({ 'metadata.version': 21, 'group.version': 1, 'other.version': 0 }), []);
+  assert.deepEqual(whatOf({ 'metadata.version': 33, 'share.version': 2 }), []);
+  assert.match(whatOf({ 'metadata.version': 20 }).join(), /3\.8-IV0.*tested from Kafka 3\.9/);
   assert.match(whatOf({}).join(), /ZooKeeper/);
   assert.match(whatOf({ 'metadata.version': 99 }).join(), /metadata.version=99/);
   assert.match(whatOf({ 'metadata.version': 21, 'other.version': 1 }).join(), /other.version=1/);

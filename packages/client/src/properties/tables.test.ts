@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import {
+  clientProperties,
   clientSecurity,
   consumerProperties,
   faultsOf,
@@ -16,6 +17,11 @@ test('only properties that are set and in the table become options', () => {
     lingerMs: 5,
     idempotent: false,
   });
+});
+
+test('the check of the cluster can be turned off', () => {
+  const given = { 'metadata.cluster.check.enable': 'false', 'bootstrap.resolve.timeout.ms': '5' };
+  assert.deepEqual(optionsOf(clientProperties, given), { clusterCheck: false });
 });
 
 test('assignors are named by Java class', () => {
