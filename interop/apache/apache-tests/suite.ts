@@ -7,7 +7,7 @@
  * it runs the passing methods of the classes in `apache-tests/default.txt`. `--all` runs all,
  * `--record` also updates the status, and words select classes by part of their name.
  */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { inParallel } from '../../harness/parallel.ts';
 import { temporaryFolder } from '../../harness/programs/cache.ts';
@@ -43,11 +43,14 @@ async function runApacheTests(score: Score, options: SuiteOptions): Promise<void
     'org.slf4j.simpleLogger.defaultLogLevel=error\n',
   );
 
+  const usual = options.only.isEmpty && !options.all && !options.record;
+  const current = usual ? undefined : await currentClientTests(jars.value);
+  if (current?.ok === false) return score.skip('apache-tests', current.missing);
+
   const work = temporaryFolder('apache-tests');
-  const classPath = kit.value + delimiter + jars.value;
+  const classPath = [kit.value, current?.value ?? [], jars.value].flat().join(delimiter);
   const cases: TestCase[] = [];
   const statuses = readStatuses(statusFile);
-  const usual = options.only.isEmpty && !options.all && !options.record;
   const runs = shares(chosenClasses(options), usual ? WIDTH : SHARES_OF_MANY);
   await inParallel([...runs.entries()], WIDTH, async ([number, classes]) => {
     const methods = usual ? classes.flatMap((name) => passing(statuses, name)) : undefined;
@@ -61,6 +64,16 @@ async function runApacheTests(score: Score, options: SuiteOptions): Promise<void
   if (options.record) {
     writeFileSync(statusFile, statusText(mergedStatuses(statuses, cases)));
   }
+}
+
+/** Apache has not published the client tests of its latest release, so they are compiled from its source. */
+function currentClientTests(jars: string): ReturnType<typeof javaClasses> {
+  const checkout = process.env['KAFKA_CHECKOUT'];
+  if (checkout === undefined) {
+    return Promise.resolve({ ok: false, missing: "KAFKA_CHECKOUT names no checkout of Apache Kafka's source" });
+  }
+  const sources = globSync(join(checkout, 'clients/clients-integration-tests/src/test/**/*.java'));
+  return javaClasses('apache-client-tests', sources.sort(), jars);
 }
 
 /** Counts each method once, comparing all of its invocations with the expected result. */
