@@ -25,7 +25,12 @@ export {
   steadyCommand,
 } from './harness/brokers/steady.ts';
 export { createTopics, type TopicOptions } from './harness/brokers/topics.ts';
-export { cacheFolder, fillOnce, temporaryFolder } from './harness/programs/cache.ts';
+export {
+  APACHE_VERSION,
+  cacheFolder,
+  fillOnce,
+  temporaryFolder,
+} from './harness/programs/cache.ts';
 export {
   type CommandOptions,
   type CommandResult,

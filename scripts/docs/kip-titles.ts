@@ -163,7 +163,7 @@ export const kips: Readonly<Record<number, Kip>> = {
   919: { title: 'Admin clients talk to controllers' },
   932: { title: 'Queues: share groups' },
   937: { title: 'Validation of timestamps' },
-  939: { title: 'Two-phase commit', missing: 'what Kafka 4.3 has not enabled' },
+  939: { title: 'Two-phase commit', missing: 'what Kafka 4.4 has not enabled' },
   950: { title: 'Tiered storage can be switched off' },
   956: { title: 'Quotas of tiered storage' },
   963: { title: 'Metrics of tiered storage', missing: 'the lag of deletions, and rates by topic' },

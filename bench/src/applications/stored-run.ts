@@ -4,6 +4,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { APACHE_VERSION } from '@odradek/interop';
 import { type HistoryEntry, historyEntry } from '../measuring/history.ts';
 import type { Subject } from '../measuring/measurements.ts';
 import type { StepResult } from './load-program.ts';
@@ -21,6 +22,7 @@ export interface StoredStep {
 }
 
 export interface PartHead extends Omit<HistoryEntry, 'medians'> {
+  readonly apacheVersion: string;
   /** Absent if they ran one after the other. */
   readonly clustersTakeTurns?: true;
 }
@@ -36,7 +38,7 @@ const file = join(import.meta.dirname, '../../applications.jsonl');
 
 export function newPartHead(of: { readonly divisor: number; readonly rounds: number }): PartHead {
   const { medians: _, ...head } = historyEntry([], of);
-  return { ...head, clustersTakeTurns: true };
+  return { ...head, apacheVersion: APACHE_VERSION, clustersTakeTurns: true };
 }
 
 export function readStoredRun(): StoredRun {

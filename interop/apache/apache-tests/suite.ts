@@ -70,7 +70,10 @@ async function runApacheTests(score: Score, options: SuiteOptions): Promise<void
 function currentClientTests(jars: string): ReturnType<typeof javaClasses> {
   const checkout = process.env['KAFKA_CHECKOUT'];
   if (checkout === undefined) {
-    return Promise.resolve({ ok: false, missing: "KAFKA_CHECKOUT names no checkout of Apache Kafka's source" });
+    return Promise.resolve({
+      ok: false,
+      missing: "KAFKA_CHECKOUT names no checkout of Apache Kafka's source",
+    });
   }
   const sources = globSync(join(checkout, 'clients/clients-integration-tests/src/test/**/*.java'));
   return javaClasses('apache-client-tests', sources.sort(), jars);

@@ -1,6 +1,6 @@
 /**
  * The suite "older-kafka": our client with Apache Kafka 2.1, the oldest release that current
- * clients support, and with the last release before 4.0. It also uses Java's clients of 4.3. It
+ * clients support, and with the last release before 4.0. It also uses Java's current clients. It
  * only runs when named; `--only 2.1` selects one release.
  */
 import type { ChildProcess } from 'node:child_process';

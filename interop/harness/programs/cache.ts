@@ -19,9 +19,12 @@ export function publicCacheFolder(name: string): string {
   return userInfo().uid === 0 ? join('/var/cache/odradek-interop', name) : cacheFolder(name);
 }
 
+/** The release that the suites and benchmarks compare with. The `pom.xml` files name it too. */
+export const APACHE_VERSION = '4.4.0';
+
 /** The folder of Apache Kafka's jars. */
 export function apacheLibsFolder(): string {
-  return process.env['KAFKA_LIBS'] ?? join(home, 'apache-kafka-4.4.0');
+  return process.env['KAFKA_LIBS'] ?? join(home, `apache-kafka-${APACHE_VERSION}`);
 }
 
 /** A hash of files, for the names of cached results that depend on them. */

@@ -1,9 +1,9 @@
 /**
  * Apache Kafka's jars, which Maven downloads once, and functions to run Java with them.
  */
-import { mkdirSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
-import { apacheLibsFolder, cacheFolder, fillOnce, fingerprint } from './cache.ts';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { APACHE_VERSION, apacheLibsFolder, cacheFolder, fillOnce, fingerprint } from './cache.ts';
 import { archiveClasses, archiveFlags } from './class-archive.ts';
 import { type CommandResult, runOrThrow } from './command.ts';
 import { type TurnOptions, takeTurn } from './java-session.ts';
@@ -19,6 +19,18 @@ export async function apacheClassPath(): Promise<string> {
   const libs = apacheLibsFolder();
   await fillOnce(libs, () => copyDependencies(pom, libs));
   return join(libs, '*');
+}
+
+/** Downloads the same jars of any release if necessary, and returns their folder. */
+export async function jarsOfRelease(version: string): Promise<string> {
+  if (version === APACHE_VERSION) return dirname(await apacheClassPath());
+  const jars = cacheFolder(`apache-kafka-${version}`);
+  await fillOnce(jars, () => {
+    const other = join(jars, 'pom.xml');
+    writeFileSync(other, readFileSync(pom, 'utf8').replaceAll(APACHE_VERSION, version));
+    return copyDependencies(other, jars);
+  });
+  return jars;
 }
 
 /** Creates the class archive, which speeds up later starts. */

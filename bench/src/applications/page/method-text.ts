@@ -20,15 +20,16 @@ export function introduction(run: StoredRun): string[] {
   if (first === undefined) return [`No run is stored. ${COMMAND} makes one.`];
   const what =
     'Real clients send keyed JSON events of about 500 bytes while consumer groups read them.';
+  const apache = distinct(run.map(({ apacheVersion }) => apacheVersion));
   const origin = isUniform(run)
     ? [
         `${what} All figures are from ${run.length === 1 ? 'one run' : `one run, in ${run.length} parts,`} of`,
-        `${COMMAND} on ${dateOf(first)}, beside Apache Kafka 4.3.1, with Node ${first.node.slice(1)}.`,
+        `${COMMAND} on ${dateOf(first)}, beside Apache Kafka ${apache}, with Node ${first.node.slice(1)}.`,
         `Brokers and clients share ${hostOf(first)}, so tail latencies are noisy.`,
       ]
     : [
         `${what} The figures are from ${COMMAND},`,
-        'beside Apache Kafka 4.3.1, in [parts](#parts-of-the-run) that differ in date, host or commit.',
+        `beside Apache Kafka ${apache}, in [parts](#parts-of-the-run) that differ in date, host or commit.`,
         'Brokers and clients share one machine, so tail latencies are noisy.',
       ];
   return [

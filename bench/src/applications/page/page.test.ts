@@ -18,6 +18,7 @@ const older: PartHead = {
   machine: { cpu: 'Xeon', cores: 2, memoryGb: 8 },
   platform: 'linux',
   divisor: 2,
+  apacheVersion: '4.4.0',
   rounds: 3,
 };
 const newer: PartHead = { ...older, at: '2026-01-01T11:00:00Z', clustersTakeTurns: true };
