@@ -57,20 +57,7 @@ export async function causes(score: Score, scene: Scene): Promise<void> {
     await assert.rejects(logInWith(scene, address, again), /invalid credentials/);
     assert.notEqual(node.logLines(/replay/).length, 0);
   });
-  await score.check('a login with a wrong keytab is not stored, and a right one is', async () => {
-    await using client = scene.client(address, { keytab: scene.keytabs.ann });
-    const set = (keytab: string) => {
-      const changes = [
-        { name: LOGIN_SETTING, operation: 'set', value: keytabLogin(SERVICE, keytab) },
-      ] as const;
-      return client.admin().alterConfigs([{ type: 'broker', name: '1', changes }]);
-    };
-    for (const keytab of [join(realm.folder, 'absent.keytab'), scene.keytabs.ann])
-      await assert.rejects(set(keytab), /cannot use the keytab/);
-    await logInWith(scene, address, async (token) => token);
-    await set(scene.keytabs[SERVICE]);
-    await logInWith(scene, address, async (token) => token);
-  });
+  await changedLogin(score, scene, address);
   await deadKdc(score, scene, address, fails);
   await score.check('the clocks differ', async () => {
     const strict = realm.writeConfig('strict.conf', 'clockskew = 1');
@@ -89,6 +76,23 @@ export async function causes(score: Score, scene: Scene): Promise<void> {
     assert.notEqual(node.logLines(/keytab.*klist/).length, 0);
     await realm.newKey(SERVICE, 'kafka-localhost.keytab');
     assert.equal((await scene.command(address, ['topics', 'list'])).status, 0);
+  });
+}
+
+async function changedLogin(score: Score, scene: Scene, address: string): Promise<void> {
+  await score.check('a login with a wrong keytab is not stored, and a right one is', async () => {
+    await using client = scene.client(address, { keytab: scene.keytabs.ann });
+    const set = (keytab: string) => {
+      const changes = [
+        { name: LOGIN_SETTING, operation: 'set', value: keytabLogin(SERVICE, keytab) },
+      ] as const;
+      return client.admin().alterConfigs([{ type: 'broker', name: '1', changes }]);
+    };
+    for (const keytab of [join(scene.realm.folder, 'absent.keytab'), scene.keytabs.ann])
+      await assert.rejects(set(keytab), /cannot use the keytab/);
+    await logInWith(scene, address, async (token) => token);
+    await set(scene.keytabs[SERVICE]);
+    await logInWith(scene, address, async (token) => token);
   });
 }
 

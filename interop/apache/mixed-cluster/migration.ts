@@ -40,7 +40,7 @@ export function migrateAndReturn(scene: Scene): Promise<string> {
 export function migrateToNewMachines(scene: Scene): Promise<string> {
   const { cluster, operator } = scene;
   const old = cluster.brokerIds;
-  return underLoad(scene, async (work) => {
+  return underLoad(scene, async (work, state) => {
     await checkNodes(scene, [1]);
     await operator.runScript(`${FEATURES} --feature kraft.version=1`);
     for (const id of old.map((each) => each + 10)) {
@@ -50,9 +50,11 @@ export function migrateToNewMachines(scene: Scene): Promise<string> {
     }
     await operator.run(`cluster drain --broker ${old.join()}`);
     await work.goesOn('the old brokers are empty');
+    // With this, its idle client also learns of the new brokers, which it has no bootstrap address of.
+    await state.check();
     for (const id of old) {
-      await operator.run(`cluster remove-voter ${id}`);
       await cluster.remove(id);
+      await operator.run(`cluster remove-voter ${id}`);
       await operator.run(`cluster unregister ${id}`);
       await work.goesOn(`node ${id} is gone`);
     }

@@ -9,7 +9,7 @@ import type { DecisionContext } from '../decision-context.ts';
 import type { GroupEpoch } from './entries.ts';
 import type { Kinds, MemberChange } from './group-kind.ts';
 import type { ModernGroup } from './modern-group.ts';
-import { NO_PARTITIONS, type Partitions } from './partitions.ts';
+import type { Partitions } from './partitions.ts';
 import type { Subscriptions } from './subscriptions.ts';
 import type { KnownTopics } from './topics.ts';
 
