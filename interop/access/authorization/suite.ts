@@ -24,6 +24,7 @@ import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 import type { Ask } from './ask.ts';
 import { asks, isOnPurpose, missingAsks } from './asks.ts';
 import { preparations } from './preparations.ts';
+import { subnetAnswers } from './subnets.ts';
 
 export const authorization: Suite = {
   name: 'authorization',
@@ -81,7 +82,14 @@ async function answersOf(kind: NodeKind): Promise<Answers> {
       }
     }
   }
-  return answers;
+  using nobody = await enter(sasl, 'none');
+  const describe = (name: string): Promise<string> =>
+    answerTo(
+      nobody,
+      { ...wire.metadata, version: 12 },
+      { topics: [{ name }], allowAutoTopicCreation: false },
+    );
+  return new Map([...answers, ...(await subnetAnswers(node.bootstrap, 'none', describe))]);
 }
 
 async function prepare(port: number, idOf: (topic: string) => string): Promise<void> {
@@ -238,7 +246,7 @@ const SILENCE_MS = 60_000;
 
 async function answerTo(
   connection: Asking,
-  { request, response, version }: Ask,
+  { request, response, version }: Pick<Ask, 'request' | 'response' | 'version'>,
   body: object,
 ): Promise<string> {
   const frame = await connection.ask(request, version, body);

@@ -1,5 +1,6 @@
 /** The index decides as a reading of all entries would, one after the other. */
 import assert from 'node:assert/strict';
+import { BlockList } from 'node:net';
 import test, { suite } from 'node:test';
 import {
   aclOperation,
@@ -14,6 +15,12 @@ const { LITERAL, PREFIXED } = aclPatternType;
 const { ALLOW, DENY } = aclPermission;
 const { TOPIC, GROUP } = aclResourceType;
 
+const members: Readonly<Record<string, readonly string[]>> = {
+  '10.0.0.0/30': ['10.0.0.1', '10.0.0.3'],
+  '10.0.0.2/31': ['10.0.0.3'],
+  '::/0': [],
+};
+
 /** As Kafka's documentation tells it, without any order or index. */
 function naive(entries: readonly AclEntry[], asker: Asker, action: Action): boolean | undefined {
   const about = entries.filter(
@@ -27,7 +34,7 @@ function naive(entries: readonly AclEntry[], asker: Asker, action: Action): bool
   const mine = about.filter(
     ({ principal, host }) =>
       (principal === 'User:*' || principal === asker.principal) &&
-      (host === '*' || host === asker.clientAddress),
+      (host === '*' || (members[host] ?? [host]).includes(asker.clientAddress)),
   );
   const implying: number[] = [aclOperation.ALL, action.operation];
   const denied = mine.some(
@@ -44,7 +51,7 @@ function naive(entries: readonly AclEntry[], asker: Asker, action: Action): bool
 const name = fc.constantFrom('a', 'ab', 'abc', 'b', '*', 'aa');
 const operation = fc.constantFrom(2, 3, 4, 7, 8, 10, 11);
 const principal = fc.constantFrom('User:ann', 'User:bob', 'User:*');
-const host = fc.constantFrom('*', '10.0.0.1', '10.0.0.2');
+const host = fc.constantFrom('*', '10.0.0.1', '10.0.0.2', ...Object.keys(members));
 const entries = fc
   .array(
     fc.record({
@@ -108,6 +115,57 @@ suite('an index of access control entries', () => {
       const asker = { principal: 'User:ann', clientAddress };
       assert.equal(index.decide(asker, action), isAllowed, clientAddress);
       assert.equal(index.decideSomewhere(asker, aclOperation.READ, TOPIC), isAllowed);
+    }
+  });
+
+  test('matches subnets as Node’s list of blocked addresses does', () => {
+    const v4 = fc.array(fc.constantFrom(0, 1, 128, 255), { minLength: 4, maxLength: 4 });
+    const v6 = fc.array(fc.constantFrom('0', '8001'), { minLength: 8, maxLength: 8 });
+    const cases = fc.oneof(
+      fc.tuple(fc.constant('ipv4' as const), v4, v4, fc.nat(32)),
+      fc.tuple(fc.constant('ipv6' as const), v6, v6, fc.nat(128)),
+    );
+    const action = { resourceType: TOPIC, resourceName: 'a', operation: aclOperation.READ };
+    const entry = { ...action, patternType: LITERAL, principal: 'User:*', permissionType: ALLOW };
+    fc.assert(
+      fc.property(cases, ([family, network, address, length]) => {
+        const separator = family === 'ipv4' ? '.' : ':';
+        const [base, clientAddress] = [network.join(separator), address.join(separator)];
+        const reference = new BlockList();
+        reference.addSubnet(base, length, family);
+        const index = new AclIndex();
+        index.add({
+          ...entry,
+          type: 'accessControlEntryRecord',
+          id: '',
+          host: `${base}/${length}`,
+        });
+        const asker = { principal: 'User:ann', clientAddress };
+        const isInside = reference.check(clientAddress, family);
+        assert.equal(index.decide(asker, action), isInside);
+        assert.equal(index.decideSomewhere(asker, aclOperation.READ, TOPIC), isInside);
+      }),
+      { numRuns: 1000 },
+    );
+  });
+
+  test('matches subnets with addresses that are mapped or have an interface', () => {
+    const action = { resourceType: TOPIC, resourceName: 'a', operation: aclOperation.READ };
+    const entry = { ...action, patternType: LITERAL, principal: 'User:*', permissionType: ALLOW };
+    for (const [subnet, clientAddress, isInside] of [
+      ['10.0.0.0/8', '::ffff:10.1.2.3', true],
+      ['::/0', '::ffff:10.1.2.3', false],
+      ['0.0.0.0/0', '::1', false],
+      ['fe80::/10', 'fe80::1%eth0', true],
+      ['10.0.0.0/33', '10.0.0.0', false],
+    ] as const) {
+      const index = new AclIndex();
+      index.add({ ...entry, type: 'accessControlEntryRecord', id: '', host: subnet });
+      assert.equal(
+        index.decide({ principal: 'User:ann', clientAddress }, action),
+        isInside,
+        subnet,
+      );
     }
   });
 

@@ -5,7 +5,7 @@
  *
  * Rules: denials take precedence. Permission to read, write, delete or alter implies permission to
  * describe; permission to alter configs implies permission to describe them. A denial implies nothing.
- * Spec: KIP-11, KIP-290, KIP-801.
+ * Spec: KIP-11, KIP-290, KIP-801, KIP-1276 (subnets).
  */
 import type { Immutable } from '@odradek/machines';
 import {
@@ -15,6 +15,7 @@ import {
   aclPermission,
   type ClusterEntryOf,
   canonicalHost,
+  hostBits,
 } from '@odradek/machines/cluster';
 
 export type AclEntry = Immutable<ClusterEntryOf<'accessControlEntryRecord'>>;
@@ -34,7 +35,13 @@ export interface Asker {
 
 const EVERY_USER = 'User:*';
 
-type ByPrincipal = Map<string, AclEntry[]>;
+/** The host is canonical. */
+type Indexed = AclEntry & { readonly subnetBits?: string };
+
+/** The address is canonical. Its bits are only computed if some entry has a subnet. */
+type KnownAsker = Asker & { readonly addressBits: string | undefined };
+
+type ByPrincipal = Map<string, Indexed[]>;
 
 /** The entries for one resource type. */
 class Patterns {
@@ -43,7 +50,7 @@ class Patterns {
   /** The number of patterns of each length. Its size limits the lookups of a decision. */
   readonly prefixLengths: Map<number, number> = new Map();
 
-  add(entry: AclEntry): void {
+  add(entry: Indexed): void {
     const { resourceName: name, principal } = entry;
     const isPrefix = entry.patternType === aclPatternType.PREFIXED;
     const patterns = isPrefix ? this.prefixed : this.literal;
@@ -94,8 +101,9 @@ class Patterns {
 }
 
 export class AclIndex {
-  readonly #entries = new Map<string, AclEntry>();
+  readonly #entries = new Map<string, Indexed>();
   readonly #byType = new Map<number, Patterns>();
+  #subnetCount = 0;
 
   get size(): number {
     return this.#entries.size;
@@ -104,7 +112,12 @@ export class AclIndex {
   add(stored: AclEntry): void {
     this.remove(stored.id);
     const host = canonicalHost(stored.host);
-    const entry = host === stored.host ? stored : { ...stored, host };
+    const subnetBits = host.includes('/') ? hostBits(host) : undefined;
+    let entry: Indexed = host === stored.host ? stored : { ...stored, host };
+    if (subnetBits !== undefined) {
+      entry = { ...entry, subnetBits };
+      this.#subnetCount++;
+    }
     this.#entries.set(entry.id, entry);
     const patterns = this.#byType.get(entry.resourceType) ?? new Patterns();
     this.#byType.set(entry.resourceType, patterns);
@@ -115,12 +128,13 @@ export class AclIndex {
     const entry = this.#entries.get(id);
     if (entry === undefined) return;
     this.#entries.delete(id);
+    if (entry.subnetBits !== undefined) this.#subnetCount--;
     this.#byType.get(entry.resourceType)?.remove(entry);
   }
 
   /** Returns `undefined` if there is no entry for that resource, for any principal. */
   decide(asking: Asker, action: Action): boolean | undefined {
-    const asker = known(asking);
+    const asker = this.#known(asking);
     let decision: boolean | undefined;
     const patterns = this.#byType.get(action.resourceType)?.of(action.resourceName) ?? [];
     for (const principals of patterns) {
@@ -139,7 +153,7 @@ export class AclIndex {
 
   /** Whether an entry that is not for `*` allows the action. */
   allowsByName(asking: Asker, { operation, resourceType, resourceName }: Action): boolean {
-    const asker = known(asking);
+    const asker = this.#known(asking);
     return Iterator.from(this.#byType.get(resourceType)?.of(resourceName) ?? [])
       .flatMap((principals) =>
         [asker.principal, EVERY_USER].flatMap((who) => principals.get(who) ?? []),
@@ -157,7 +171,7 @@ export class AclIndex {
    * no entry denies it there as a whole. As in Kafka, permissions imply no others here.
    */
   decideSomewhere(asking: Asker, operation: number, resourceType: number): boolean {
-    const asker = known(asking);
+    const asker = this.#known(asking);
     const patterns = this.#byType.get(resourceType);
     if (patterns === undefined) return false;
     const literal = namesIn(patterns.literal, asker, operation);
@@ -172,15 +186,21 @@ export class AclIndex {
     for (const prefix of prefixed.allowed) if (!isDenied(prefix)) return true;
     return false;
   }
+
+  #known(asker: Asker): KnownAsker {
+    const clientAddress = canonicalHost(asker.clientAddress);
+    const addressBits = this.#subnetCount === 0 ? undefined : hostBits(clientAddress);
+    return { principal: asker.principal, clientAddress, addressBits };
+  }
 }
 
-/** Converts the address to the form that is used in the entries. */
-function known({ principal, clientAddress }: Asker): Asker {
-  return { principal, clientAddress: canonicalHost(clientAddress) };
+function isForHost({ host, subnetBits }: Indexed, asker: KnownAsker): boolean {
+  if (host === ACL_WILDCARD || host === asker.clientAddress) return true;
+  return subnetBits !== undefined && asker.addressBits?.startsWith(subnetBits) === true;
 }
 
-function isFor(entry: AclEntry, { clientAddress }: Asker, operation: number): boolean {
-  if (entry.host !== ACL_WILDCARD && entry.host !== clientAddress) return false;
+function isFor(entry: Indexed, asker: KnownAsker, operation: number): boolean {
+  if (!isForHost(entry, asker)) return false;
   if (entry.operation === operation || entry.operation === aclOperation.ALL) return true;
   return entry.permissionType === aclPermission.ALLOW && implies(entry.operation, operation);
 }
@@ -203,15 +223,15 @@ function implies(allowed: number, asked: number): boolean {
 
 function namesIn(
   patterns: ReadonlyMap<string, ByPrincipal>,
-  { principal, clientAddress }: Asker,
+  asker: KnownAsker,
   operation: number,
 ): { readonly allowed: Set<string>; readonly denied: Set<string> } {
   const allowed = new Set<string>();
   const denied = new Set<string>();
   for (const [name, principals] of patterns) {
-    for (const who of [principal, EVERY_USER]) {
+    for (const who of [asker.principal, EVERY_USER]) {
       for (const entry of principals.get(who) ?? []) {
-        if (entry.host !== ACL_WILDCARD && entry.host !== clientAddress) continue;
+        if (!isForHost(entry, asker)) continue;
         if (entry.operation !== operation && entry.operation !== aclOperation.ALL) continue;
         (entry.permissionType === aclPermission.DENY ? denied : allowed).add(name);
       }

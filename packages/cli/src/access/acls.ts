@@ -47,13 +47,13 @@ export const principalOptions = {
     type: 'string',
     multiple: true,
     value: 'ADDRESS',
-    description: 'allow only from this address (default: all)',
+    description: 'allow only from this address or CIDR subnet (default: all)',
   },
   'deny-host': {
     type: 'string',
     multiple: true,
     value: 'ADDRESS',
-    description: 'deny only from this address',
+    description: 'deny only from this address or CIDR subnet',
   },
   operation: {
     type: 'string',

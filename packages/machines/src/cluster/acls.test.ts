@@ -2,7 +2,14 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { errorCode } from '@odradek/wire/errors';
-import { aclOperation, aclPatternType, aclPermission, aclResourceType, findAcls } from './acls.ts';
+import {
+  aclOperation,
+  aclPatternType,
+  aclPermission,
+  aclResourceType,
+  applyAccessControl,
+  findAcls,
+} from './acls.ts';
 import type { AclBinding, AclFilter } from './commands.ts';
 import { ExampleCluster } from './testing/example-cluster.ts';
 
@@ -70,6 +77,21 @@ suite('access control entries', () => {
     assert.deepEqual([...findAcls(cluster.state, { ...everything, host: '2001:db8::8' })], []);
     cluster.run({ type: 'deleteAcls', filters: [{ ...everything, host: java }] });
     assert.equal(cluster.state.acls.size, 0);
+  });
+
+  test('may have a subnet as their host from metadata version 4.4-IV1 on', () => {
+    const codes = (cluster: ExampleCluster): number[] =>
+      ['10.0.0.0/8', '2001:db8::/32', '10.0.0.0/33', '::ffff:10.0.0.0/104', ''].map(
+        (host) => make(cluster, { ...binding, host })[0]!.errorCode,
+      );
+    const { INVALID_REQUEST: invalid, UNSUPPORTED_VERSION: early } = errorCode;
+    assert.deepEqual(codes(new ExampleCluster().activate(32)), [0, 0, invalid, invalid, invalid]);
+    const older = new ExampleCluster().activate(31);
+    assert.deepEqual(codes(older), [early, early, early, early, invalid]);
+    // Odradek 0.3.0 stored any host, and a script may ask for such an entry again.
+    const stored = { ...binding, host: '10.0.0.0/8' };
+    applyAccessControl(older.state, { type: 'accessControlEntryRecord', id: 'old', ...stored });
+    assert.equal(make(older, stored)[0]?.errorCode, 0);
   });
 
   test('must name one thing, in a way that is known', () => {

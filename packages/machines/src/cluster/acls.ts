@@ -3,7 +3,7 @@
  * may, or may not, do something to what a pattern names.
  *
  * What they allow is not decided here: the broker's `security/authorization.ts` does.
- * Spec: KIP-11, KIP-290 (prefixed patterns), KIP-801 (in the metadata log).
+ * Spec: KIP-11, KIP-290 (prefixed patterns), KIP-801 (in the metadata log), KIP-1276 (subnets).
  */
 import { errorCode } from '@odradek/wire/errors';
 import type { Decision, Immutable } from '../machine.ts';
@@ -17,9 +17,11 @@ import type {
 } from './commands.ts';
 import type { ClusterEntry, ClusterEntryOf } from './entries.ts';
 import { canonicalHost } from './ip-address.ts';
+import { since } from './metadata-versions.ts';
 import { refusal, success } from './outcomes.ts';
-import type { ClusterRules } from './rules.ts';
+import { type ClusterRules, metadataVersion } from './rules.ts';
 import type { ClusterState } from './state.ts';
+import { subnetRefusal } from './subnets.ts';
 
 type State = Immutable<ClusterState>;
 type Entry = ClusterEntryOf<'accessControlEntryRecord'>;
@@ -72,10 +74,11 @@ export function createAcls(
   const made = new Set<string>();
   const outcomes: Outcome[] = [];
   for (const binding of bindings) {
-    const refused = aclRefusal(binding);
-    outcomes.push(refused === undefined ? success : refusal(errorCode.INVALID_REQUEST, refused));
     const key = aclKey(binding);
-    if (refused !== undefined || state.aclIds.has(key) || made.has(key)) continue;
+    const exists = state.aclIds.has(key) || made.has(key);
+    const refused = exists ? undefined : creationRefusal(state, binding);
+    outcomes.push(refused ?? success);
+    if (refused !== undefined || exists) continue;
     made.add(key);
     entries.push({ type: 'accessControlEntryRecord', id: newId(state, rules), ...binding });
   }
@@ -120,6 +123,24 @@ export function deleteAcls(
 
 export function* findAcls(state: State, filter: AclFilter): Iterable<Immutable<Entry>> {
   for (const acl of state.acls.values()) if (fits(filter, acl)) yield acl;
+}
+
+function creationRefusal(state: State, binding: AclBinding): Outcome | undefined {
+  const invalid = (reason: string): Outcome => refusal(errorCode.INVALID_REQUEST, reason);
+  const { host } = binding;
+  const ofEntry = aclRefusal(binding);
+  if (ofEntry !== undefined) return invalid(ofEntry);
+  if (host === '') return invalid('Host pattern cannot be null or empty');
+  if (!host.includes('/')) return undefined;
+  // An older node would take the subnet for an address that no client has, and ignore a denial.
+  if (metadataVersion(state) < since.cidrAcls) {
+    const message = 'CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.';
+    return refusal(errorCode.UNSUPPORTED_VERSION, message);
+  }
+  const ofSubnet = subnetRefusal(host);
+  return ofSubnet === undefined
+    ? undefined
+    : invalid(`Invalid CIDR notation '${host}': ${ofSubnet}`);
 }
 
 /** Why the entry is invalid. */

@@ -48,6 +48,7 @@ export {
   type SupportedFeature,
   type Topic,
 } from './state.ts';
+export { hostBits } from './subnets.ts';
 export {
   defaultLevel,
   type Feature,
