@@ -77,6 +77,43 @@ tieredScenario(
 );
 
 tieredScenario(
+  'a delayed upload keeps the local records, raises no alarm, and happens on time',
+  async (tier, stage) => {
+    const hour = '3600000';
+    const lag = { 'remote.copy.lag.ms': '60000', 'remote.copy.lag.bytes': '-1' };
+    await tier.configure({ ...lag, 'local.retention.ms': hour, 'local.retention.bytes': '-1' });
+    await stage.write(20);
+    await stage.site.sleep(30_000);
+    const { baseOffset } = tier.replica().log.segments.active;
+    assert.ok(baseOffset > 0);
+    assert.deepEqual(tier.store.keys(/\.log$/), []);
+    for (const id of ALL) {
+      assert.equal(tier.replica(id).log.logStartOffset, 0);
+      assert.match(await tier.problems(id), NONE);
+    }
+    await tier.until('it is uploaded', () => tier.replica().remote?.knownEndOffset === baseOffset);
+    await stage.partition.checkServed();
+  },
+);
+
+tieredScenario(
+  'a default lag beyond a topic’s local retention deletes nothing before its upload',
+  async (tier, stage) => {
+    await tier.configure({ 'local.retention.bytes': '-1' });
+    const changes = [{ name: 'log.remote.copy.lag.ms', operation: 'set', value: '60000' }] as const;
+    await tier.client.admin().alterConfigs([{ type: 'broker', name: '', changes }]);
+    await stage.write(20);
+    await stage.site.sleep(30_000);
+    for (const id of ALL) {
+      assert.equal(tier.replica(id).log.logStartOffset, 0);
+      assert.match(await tier.problems(id), NONE);
+    }
+    await tier.fill(0);
+    await stage.partition.checkServed();
+  },
+);
+
+tieredScenario(
   'an outage is reported, and local deletion resumes without a restart',
   async (tier, stage) => {
     tier.store.refuses = () => true;

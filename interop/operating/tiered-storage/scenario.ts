@@ -44,6 +44,8 @@ export async function lifeOfTopic(node: BrokerNode): Promise<Record<string, unkn
     'segment.bytes': '1048576',
     'segment.ms': String(FIRST_MS),
     'retention.ms': '-1',
+    'remote.copy.lag.ms': '-1',
+    'remote.copy.lag.bytes': '2000000',
   };
   await admin.createTopics([{ name: where.topic, partitions: 1, configs }]);
   const seen: Record<string, unknown> = { empty: await offsets() };
@@ -51,6 +53,10 @@ export async function lifeOfTopic(node: BrokerNode): Promise<Record<string, unkn
   await writeTransactions(client);
   const end = TRANSACTIONS * (RECORDS_EACH + 1);
   await until(SpecialTime.latest, end);
+  // Three segments follow the fifth one, and are above the lag together.
+  await until(SpecialTime.latestTiered, 17);
+  seen['delayed'] = await offsets();
+  await set({ 'remote.copy.lag.ms': '0' });
   // The active segment has three records and a marker.
   await until(SpecialTime.latestTiered, end - 5);
   seen['uploaded'] = await offsets();
@@ -71,6 +77,8 @@ export async function lifeOfTopic(node: BrokerNode): Promise<Record<string, unkn
     { 'remote.storage.enable': 'false' },
     { 'cleanup.policy': 'compact' },
     { 'remote.log.copy.disable': 'true' },
+    { 'remote.copy.lag.ms': '2' },
+    { 'retention.bytes': '1999999' },
   ];
   seen['refusals'] = await Array.fromAsync(mistakes, (settings) => set(settings).catch(String));
   await admin.deleteRecords([{ ...where, beforeOffset: 2 }]);

@@ -92,12 +92,12 @@ export function tierMetrics(sources: TierSources): MetricFamily[] {
     byTopic('logmetadatacount', 'Segments in remote storage.', ({ segments }) => segments),
     byTopic(
       'copylagbytes',
-      'Bytes of closed segments that are not uploaded yet.',
+      'Bytes of closed segments that are not uploaded yet, including those that wait for remote.copy.lag.*.',
       ({ lagBytes }) => lagBytes,
     ),
     byTopic(
       'copylagsegments',
-      'Closed segments that are not uploaded yet.',
+      'Closed segments that are not uploaded yet, including those that wait for remote.copy.lag.*.',
       ({ lagSegments }) => lagSegments,
     ),
     count('copy', 'bytes', 'Bytes uploaded to remote storage.'),

@@ -1,7 +1,8 @@
-/** A leader uploads its closed segments in order, once all their transactions have ended. */
+/** A leader uploads its closed segments in order, once all their transactions have ended and their lag has passed. */
 import { lastOffsetOf } from '@odradek/log';
 import { type Catalog, type Contents, Superseded } from './catalog.ts';
 import type { TierContext } from './context.ts';
+import { isUploadDue } from './copy-lag.ts';
 import { Upload, type UploadPlan, unreadableLog } from './upload.ts';
 
 export class Uploader {
@@ -64,7 +65,8 @@ export class Uploader {
   }
 
   #plan({ coverage, segments }: Contents): UploadPlan | undefined {
-    const { log, lastStableOffset, logStartOffset } = this.#catalog.replica;
+    const { config, world } = this.#context;
+    const { topic, log, lastStableOffset, logStartOffset } = this.#catalog.replica;
     const localStart = log.logStartOffset;
     // This is not the store of the earlier records, so the history would be split.
     if (logStartOffset < localStart && coverage.at(localStart - 1) === undefined) return undefined;
@@ -83,6 +85,8 @@ export class Uploader {
     const index = log.segments.indexOf(first);
     const [segment, next] = [log.segments.at(index), log.segments.at(index + 1)];
     if (segment === undefined || next === undefined || next.baseOffset > upTo) return undefined;
+    const lag = config.topic(topic).copyLag;
+    if (!isUploadDue(log.segments.all, index, lag, world.clock.nowMs())) return undefined;
     const nextEpoch = log.epochs.starts.find((start) => start.startOffset > first);
     return {
       startOffset,
