@@ -160,6 +160,24 @@ function checkCounts(score: Score, families: readonly Family[]): void {
       (rate) => rate >= 0,
     ],
     [
+      'committed offsets are counted under the name of Kafka 4.4',
+      'kafka_server_group_coordinator_metrics_offset_count',
+      {},
+      (count) => count >= 1,
+    ],
+    [
+      'classic groups are counted by state',
+      'kafka_server_group_coordinator_metrics_classic_group_count',
+      { state: 'Empty' },
+      (count) => count === 2,
+    ],
+    [
+      'system calls that write are counted',
+      'kafka_server_kafkaserver_linux_disk_syscw',
+      {},
+      (count) => count > 0,
+    ],
+    [
       'this node decides',
       'kafka_controller_kafkacontroller_activecontrollercount',
       {},

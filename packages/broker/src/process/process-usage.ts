@@ -26,6 +26,7 @@ export function processUsage(): ProcessUsage {
     loopActiveMs: active,
     openFiles,
     threadCount,
+    ioCounts,
     collections,
     longestDelayMs,
   };
@@ -36,6 +37,15 @@ function threadCount(): number | undefined {
     return Number(/^Threads:\s*(\d+)/m.exec(readFileSync('/proc/self/status', 'latin1'))?.[1]);
   } catch {
     return undefined;
+  }
+}
+
+function ioCounts(): ReadonlyMap<string, number> {
+  try {
+    const fields = readFileSync('/proc/self/io', 'latin1').matchAll(/^(\w+): (\d+)$/gm);
+    return new Map(fields.map(([, name = '', count]) => [name, Number(count)]));
+  } catch {
+    return new Map();
   }
 }
 

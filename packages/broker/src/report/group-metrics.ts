@@ -2,11 +2,13 @@
  * Metrics of the groups that this node coordinates. `lag-metrics.ts` has their lag.
  *
  * Spec: Kafka's `kafka.coordinator.group:type=GroupMetadataManager` and
- * `kafka.server:type=group-coordinator-metrics`.
+ * `kafka.server:type=group-coordinator-metrics` (KIP-1301).
  */
 import type { ListedGroup } from '@odradek/machines/groups';
 import type { GroupCoordinator } from '../coordination/group-coordinator.ts';
 import type { MetricFamily, Sample } from '../metrics/registry.ts';
+
+const COORDINATOR_PREFIX = 'kafka_server_group_coordinator_metrics_';
 
 const states: readonly [name: string, state: string][] = [
   ['numgroupspreparingrebalance', 'PreparingRebalance'],
@@ -36,12 +38,14 @@ export function* groupMetrics(groups: GroupCoordinator): Generator<MetricFamily>
       samples: () => [{ value: listed().filter(({ groupState }) => groupState === wanted).length }],
     };
   }
-  yield {
-    name: `${prefix}numoffsets`,
-    type: 'gauge',
-    help: 'Offsets that groups have committed.',
-    samples: () => [{ value: Array.from(groups.committedOffsets()).length }],
-  };
+  for (const name of [`${prefix}numoffsets`, `${COORDINATOR_PREFIX}offset_count`]) {
+    yield {
+      name,
+      type: 'gauge',
+      help: 'Offsets that groups have committed.',
+      samples: () => [{ value: Array.from(groups.committedOffsets()).length }],
+    };
+  }
   yield* kindMetrics(listed);
   yield {
     name: 'kafka_consumergroup_members',
@@ -61,22 +65,22 @@ export function* groupMetrics(groups: GroupCoordinator): Generator<MetricFamily>
   };
 }
 
-/** The states of groups with the new protocols. */
+/** The states of the groups of each protocol. */
 const statesOfKinds: Readonly<Record<string, readonly string[]>> = {
+  classic: states.map(([, state]) => state),
   consumer: ['Empty', 'Assigning', 'Reconciling', 'Stable', 'Dead'],
   share: ['Empty', 'Stable', 'Dead'],
   streams: ['Empty', 'NotReady', 'Assigning', 'Reconciling', 'Stable', 'Dead'],
 };
 
 function* kindMetrics(listed: () => readonly ListedGroup[]): Generator<MetricFamily> {
-  const prefix = 'kafka_server_group_coordinator_metrics_';
   yield {
-    name: `${prefix}group_count`,
+    name: `${COORDINATOR_PREFIX}group_count`,
     type: 'gauge',
     help: 'Groups of each protocol that this node coordinates.',
     *samples(): Generator<Sample> {
       const groups = listed();
-      for (const protocol of ['classic', ...Object.keys(statesOfKinds)]) {
+      for (const protocol of Object.keys(statesOfKinds)) {
         const value = groups.filter(({ groupType }) => groupType === protocol).length;
         yield { value, labels: { protocol } };
       }
@@ -84,7 +88,7 @@ function* kindMetrics(listed: () => readonly ListedGroup[]): Generator<MetricFam
   };
   for (const [kind, ofKind] of Object.entries(statesOfKinds)) {
     yield {
-      name: `${prefix}${kind}_group_count`,
+      name: `${COORDINATOR_PREFIX}${kind}_group_count`,
       type: 'gauge',
       help: `Groups of the ${kind} protocol in each state.`,
       *samples(): Generator<Sample> {

@@ -25,6 +25,8 @@ export interface ProcessUsage {
   /** Includes connections. Undefined if the system does not provide it. Called only when needed. */
   openFiles(): { readonly count: number; readonly max: number } | undefined;
   threadCount(): number | undefined;
+  /** The fields of Linux's `/proc/self/io`; empty on other systems. */
+  ioCounts(): ReadonlyMap<string, number>;
   /** Of garbage, since the first call. */
   collections(): { readonly count: number; readonly seconds: number };
   /** Of the event loop, since the last call. */
@@ -64,6 +66,25 @@ export function* processMetrics(usage: () => ProcessUsage): Generator<MetricFami
   yield* javaMetrics(usage);
   yield* idleMetrics(usage);
   yield* fileMetrics(usage);
+  yield* ioMetrics(usage);
+}
+
+/** Spec: KIP-1291. Linux counts Node's reads and writes of sockets too. */
+function* ioMetrics(usage: () => ProcessUsage): Generator<MetricFamily> {
+  const helps = {
+    rchar: 'Bytes read from files, also from the page cache, and from sockets.',
+    wchar: 'Bytes written to files and sockets.',
+    syscr: 'System calls that read.',
+    syscw: 'System calls that write.',
+    cancelled_write_bytes: 'Bytes that were deleted before they reached a disk.',
+  };
+  for (const [field, help] of Object.entries(helps)) {
+    const samples = () => {
+      const value = usage().ioCounts().get(field);
+      return value === undefined ? [] : [{ value }];
+    };
+    yield { name: `kafka_server_kafkaserver_linux_disk_${field}`, type: 'gauge', help, samples };
+  }
 }
 
 /** Node's values, under the names by which dashboards for Kafka look for Java's. */
