@@ -8,6 +8,7 @@ import { adminTools } from './apache/admin-tools/suite.ts';
 import { apacheTests } from './apache/apache-tests/suite.ts';
 import { apacheTools } from './apache/apache-tools/suite.ts';
 import { clusterTools } from './apache/cluster-tools/suite.ts';
+import { deadLetters } from './apache/dead-letters/suite.ts';
 import { migrateCheck } from './apache/migrate-check/suite.ts';
 import { mixedCluster } from './apache/mixed-cluster/suite.ts';
 import { mixedRecovery } from './apache/mixed-recovery/suite.ts';
@@ -107,6 +108,7 @@ export const suites: readonly Suite[] = [
   connectSecure,
   connectSystems,
   connectRest,
+  deadLetters,
   authorization,
   managedServices,
   migrateCheck,

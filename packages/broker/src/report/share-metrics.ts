@@ -2,17 +2,38 @@
  * Metrics of share groups: the sessions of members, and the records in flight in the share partitions of
  * this node.
  *
- * Spec: Kafka's `kafka.server:type=ShareSessionCache` and `share-group-metrics`.
+ * Spec: Kafka's `kafka.server:type=ShareSessionCache`, `ShareGroupMetrics` and `share-group-metrics`.
  */
 
 import type { Metadata } from '../metadata/metadata.ts';
 import type { MetricFamily, Sample } from '../metrics/registry.ts';
 import type { Shares } from '../shares/shares.ts';
 
+const QUEUE_PREFIX = 'kafka_server_sharegroupmetrics_deadletterqueue';
+const letterCounters = [
+  [`${QUEUE_PREFIX}recordcount_total`, 'written', 'Dead letters that were written.'],
+  [`${QUEUE_PREFIX}totalproducerequests_total`, 'requests', 'Attempts to write dead letters.'],
+  [
+    `${QUEUE_PREFIX}failedproducerequests_total`,
+    'failedRequests',
+    'Failed attempts to write dead letters, which are repeated.',
+  ],
+  [
+    'odradek_sharegroup_dead_letters_dropped_total',
+    'dropped',
+    'Records that got no dead letter, because the queue of their group is missing or not enabled.',
+  ],
+] as const;
+
 export function* shareMetrics(
-  { sessions, partitions, coordinator }: Shares,
+  { sessions, partitions, coordinator, deadLetters }: Shares,
   metadata: Metadata,
 ): Generator<MetricFamily> {
+  for (const [name, field, help] of letterCounters) {
+    const samples = () =>
+      Array.from(deadLetters.counts, ([group, all]) => ({ value: all[field], labels: { group } }));
+    yield { name, type: 'counter', help, samples };
+  }
   yield {
     name: 'odradek_sharegroup_progress',
     type: 'gauge',

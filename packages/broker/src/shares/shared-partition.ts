@@ -67,6 +67,8 @@ export class SharedPartition {
   #isWaking = false;
   /** The number of changes that are being stored. */
   #writeCount = 0;
+  /** The number of dead letters that are being written. */
+  #letterCount = 0;
   /** The group has no sessions on this node any more. */
   #isUnused = false;
   /** A fetch is reading the log; a second one at the same time would read the same records. */
@@ -177,8 +179,10 @@ export class SharedPartition {
 
   /** Called when a dead letter is written. */
   deadLettersStored(letter: DeadLetter): void {
+    this.#letterCount -= 1;
     const change = this.#records?.deadLettersStored(letter);
     if (change !== undefined && this.isCurrent) this.#store(change, () => {});
+    if (this.#isUnused) this.closeWhenStored();
   }
 
   addWaiter(waiter: ShareWaiter): void {
@@ -216,11 +220,13 @@ export class SharedPartition {
 
   /**
    * Called when the group has no sessions left on this node. Ends only after pending changes are stored,
-   * so that they cannot overtake the reads and writes of the next `SharedPartition`.
+   * so that they cannot overtake the reads and writes of the next `SharedPartition`, and after its dead
+   * letters are written, which would otherwise wait for the group to return.
    */
   closeWhenStored(): void {
     this.#isUnused = true;
-    if (this.#writeCount === 0) this.end(failed(errorCode.NOT_LEADER_OR_FOLLOWER));
+    if (this.#writeCount + this.#letterCount === 0)
+      this.end(failed(errorCode.NOT_LEADER_OR_FOLLOWER));
   }
 
   end(failure: ShareStateOutcome): void {
@@ -336,6 +342,7 @@ export class SharedPartition {
 
   #takeDeadLetters(): void {
     const letters = this.#records?.takeDeadLetters() ?? [];
+    this.#letterCount += letters.length;
     if (letters.length > 0) this.#parts.onDeadLetters(this, letters);
   }
 }

@@ -8,20 +8,20 @@ import type { World } from '@odradek/world';
 import { RoutedShareState } from '../coordination/routed-share-state.ts';
 import { ShareCoordinator, type ShareCoordinatorParts } from '../coordination/share-coordinator.ts';
 import type { ShareStatePersister } from '../coordination/share-state-persister.ts';
-import type { BrokerPeers } from '../peers/peers.ts';
 import type { OvertakenReaders } from '../replicas/overtaken-readers.ts';
 import { DeadLetters, type DeadLettersParts } from './dead-letters.ts';
 import { type ShareSession, ShareSessions } from './share-sessions.ts';
 import { SharedPartitions } from './shared-partitions.ts';
 
 type SharesParts = ShareCoordinatorParts &
-  DeadLettersParts & { readonly peers: BrokerPeers; readonly overtaken: OvertakenReaders };
+  DeadLettersParts & { readonly overtaken: OvertakenReaders };
 
 export class Shares {
   readonly coordinator: ShareCoordinator;
   readonly state: ShareStatePersister;
   readonly partitions: SharedPartitions;
   readonly sessions: ShareSessions;
+  readonly deadLetters: DeadLetters;
 
   constructor(world: World, parts: SharesParts) {
     const { config, peers } = parts;
@@ -31,12 +31,12 @@ export class Shares {
       peers,
       timeoutMs: () => config.get('request.timeout.ms'),
     });
-    const deadLetters = new DeadLetters(world, parts);
+    this.deadLetters = new DeadLetters(world, parts);
     this.partitions = new SharedPartitions(world, {
       config,
       state: this.state,
       overtaken: parts.overtaken,
-      onDeadLetters: (partition, letters) => deadLetters.send(partition, letters),
+      onDeadLetters: (partition, letters) => this.deadLetters.send(partition, letters),
     });
     this.sessions = new ShareSessions({
       sessionsMax: () => config.get('group.share.max.share.sessions'),

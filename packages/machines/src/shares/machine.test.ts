@@ -66,6 +66,16 @@ suite('the coordinator of share state', () => {
     assert.deepEqual(trial.entries, []);
   });
 
+  test('a write that was overtaken does not move the start offset back', () => {
+    const trial = new Trial();
+    trial.initialize();
+    assert.deepEqual([trial.write({ startOffset: 12 }), trial.write({ startOffset: 10 })], [0, 0]);
+    assert.partialDeepStrictEqual(trial.run({ type: 'read', ...key, leaderEpoch: 0 }), {
+      startOffset: 12,
+      stateBatches: [{ ...batch, firstOffset: 12 }],
+    });
+  });
+
   test('what was written is read, and summed up', () => {
     const trial = new Trial();
     assert.equal(trial.initialize(3), errorCode.NONE);

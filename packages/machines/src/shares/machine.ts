@@ -150,8 +150,14 @@ export class ShareStateMachine
     const refusal = this.#refusal(share, command, WRITE_UNINITIALIZED);
     if (refusal !== undefined) return { entries: [], reply: refusal };
     if (share === undefined) return { entries: [], reply: done };
-    const { startOffset, deliveryCompleteCount, stateBatches } = command;
-    const { leaderEpoch } = share.current;
+    const { current } = share;
+    // Writes can overtake each other, so the one that has got further counts.
+    const ahead =
+      command.startOffset - current.startOffset ||
+      command.deliveryCompleteCount - current.deliveryCompleteCount;
+    const { startOffset, deliveryCompleteCount } = ahead >= 0 ? command : current;
+    const { stateBatches } = command;
+    const { leaderEpoch } = current;
     const change = { startOffset, deliveryCompleteCount, stateBatches, leaderEpoch };
     return { entries: [this.#changed(share, change, nowMs)], reply: done };
   }
@@ -218,7 +224,7 @@ export class ShareStateMachine
     if (updatesSinceSnapshot < this.#settings.updatesPerSnapshot()) {
       return { type: 'update', key, value: { ...change, snapshotEpoch, stateBatches: added } };
     }
-    const startOffset = change.startOffset === -1 ? current.startOffset : change.startOffset;
+    const { startOffset } = change;
     const value: ShareSnapshot = {
       snapshotEpoch: snapshotEpoch + 1,
       stateEpoch: current.stateEpoch,
