@@ -12,6 +12,21 @@ const PADDING = 'x'.repeat(300_000);
 const TRANSACTIONS = 6;
 const RECORDS_EACH = 4;
 const PATIENCE = { timeoutMs: 180_000 };
+const configs = {
+  'remote.storage.enable': 'true',
+  'segment.bytes': '1048576',
+  'segment.ms': String(FIRST_MS),
+  'retention.ms': '-1',
+  'remote.copy.lag.ms': '-1',
+  'remote.copy.lag.bytes': '2000000',
+};
+const mistakes = [
+  { 'remote.storage.enable': 'false' },
+  { 'cleanup.policy': 'compact' },
+  { 'remote.log.copy.disable': 'true' },
+  { 'remote.copy.lag.ms': '2' },
+  { 'retention.bytes': '1999999' },
+];
 
 export async function lifeOfTopic(node: BrokerNode): Promise<Record<string, unknown>> {
   await using client = new Client({ bootstrapServers: node.bootstrap });
@@ -39,14 +54,6 @@ export async function lifeOfTopic(node: BrokerNode): Promise<Record<string, unkn
     }));
     return admin.alterConfigs([{ type: 'topic', name: where.topic, changes }]);
   };
-  const configs = {
-    'remote.storage.enable': 'true',
-    'segment.bytes': '1048576',
-    'segment.ms': String(FIRST_MS),
-    'retention.ms': '-1',
-    'remote.copy.lag.ms': '-1',
-    'remote.copy.lag.bytes': '2000000',
-  };
   await admin.createTopics([{ name: where.topic, partitions: 1, configs }]);
   const seen: Record<string, unknown> = { empty: await offsets() };
 
@@ -73,13 +80,6 @@ export async function lifeOfTopic(node: BrokerNode): Promise<Record<string, unkn
   // Apache Kafka only looks at local segments for it.
   if (node.kind === 'odradek') assert.deepEqual(await at(SpecialTime.maxTimestamp), local.max);
 
-  const mistakes = [
-    { 'remote.storage.enable': 'false' },
-    { 'cleanup.policy': 'compact' },
-    { 'remote.log.copy.disable': 'true' },
-    { 'remote.copy.lag.ms': '2' },
-    { 'retention.bytes': '1999999' },
-  ];
   seen['refusals'] = await Array.fromAsync(mistakes, (settings) => set(settings).catch(String));
   await admin.deleteRecords([{ ...where, beforeOffset: 2 }]);
   seen['deleted'] = await offsets();

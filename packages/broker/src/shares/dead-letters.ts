@@ -95,7 +95,7 @@ export class DeadLetters {
     const refusal = this.#refusal(name);
     if (refusal !== undefined) return this.#drop(outbox, refusal);
     const topic = this.#parts.metadata.state.topics.get(name);
-    if (topic === undefined) return this.#create(name, (failure) => this.#later(outbox, failure));
+    if (topic === undefined) return void this.#create(outbox, name);
     const { maxMessageBytes, segmentBytes } = this.#parts.config.topic(name).logConfig;
     const { builder, letterCount, fromOffset } = nextLetterBatch(partition, outbox, {
       bytesMax: Math.min(maxMessageBytes, segmentBytes),
@@ -134,16 +134,16 @@ export class DeadLetters {
     return isEnabled ? undefined : 'the topic does not have errors.deadletterqueue.group.enable';
   }
 
-  #create(name: string, done: (state: string) => void): void {
+  async #create(outbox: Outbox, name: string): Promise<void> {
     const configs = [
       { name: 'errors.deadletterqueue.group.enable', value: 'true' },
       { name: 'message.timestamp.type', value: 'CreateTime' },
     ];
     const topic = { name, numPartitions: -1, replicationFactor: -1, assignments: [], configs };
-    void this.#parts.metadata
+    const reason = await this.#parts.metadata
       .submit({ type: 'createTopics', validateOnly: false, topics: [topic] })
-      .then(({ topics: [created] }) => created?.errorMessage ?? 'it is not known here yet', String)
-      .then((reason) => done(`the topic is being created: ${reason}`));
+      .then(({ topics: [created] }) => created?.errorMessage ?? 'it is not known here yet', String);
+    this.#later(outbox, `the topic is being created: ${reason}`);
   }
 
   #produce({ name, topicId, index, leader }: QueuePartition, records: Buffer, done: Done): void {
