@@ -139,8 +139,9 @@ export const groupConfigs = {
   'streams.rack.aware.assignment.tags': list([], 'LOW', {
     valid: listOf([], { mayBeEmpty: true }),
     update: 'cluster-wide',
-    documentation: 'The client tags over which an assignor may spread standby tasks.',
-    noEffect: 'the sticky assignor reads no tags',
+    documentation:
+      'The client tags that members should have; a member without one is told so. The sticky ' +
+      'assignor does not place tasks by them.',
   }),
   'streams.task.offset.interval.ms': int(60000, 'MEDIUM', {
     valid: atLeast(1),
@@ -159,8 +160,8 @@ export const groupConfigs = {
     valid: atLeast(0),
     internal: true,
     update: 'cluster-wide',
-    documentation: 'How many offsets a task may be behind its changelog and count as caught up.',
-    noEffect: 'the sticky assignor assigns no warm-up tasks',
+    documentation:
+      'How many offsets a task may be behind its changelog and count as caught up. Members are told it.',
   }),
 } as const;
 
