@@ -3,8 +3,10 @@ import static java.time.Duration.ofMillis;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.kstream.Joined;
 import org.apache.kafka.streams.kstream.JoinWindows;
+import org.apache.kafka.streams.kstream.KeyValueMapper;
 import org.apache.kafka.streams.kstream.Named;
 import org.apache.kafka.streams.kstream.StreamJoined;
+import org.apache.kafka.streams.kstream.ValueJoinerWithStreamAndMappedKey;
 
 class Joins {
   static final StreamJoined<String, String, String> texts =
@@ -50,6 +52,15 @@ class Joins {
       var stream = builder.stream("a", Stateless.texts);
       stream.join(table, (key, value) -> value.length() > 3 ? key : "a", Joins::joined).to("out");
       stream.leftJoin(table, (key, value) -> key, Joins::joined, Named.as("global")).to("out-left");
+    });
+    StreamsTwin.add("join-with-global-table-and-both-keys", builder -> {
+      var table = builder.globalTable("b", Stateless.texts);
+      var stream = builder.stream("a", Stateless.texts);
+      KeyValueMapper<String, String, String> keyOf = (key, value) -> value.length() > 3 ? "a" : null;
+      ValueJoinerWithStreamAndMappedKey<String, String, String, String, String> withKeys =
+          (key, tableKey, value, other) -> key + "," + tableKey + "," + value + "," + other;
+      stream.join(table, keyOf, withKeys).to("out");
+      stream.leftJoin(table, keyOf, withKeys).to("out-left");
     });
   }
 }

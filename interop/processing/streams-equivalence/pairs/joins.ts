@@ -73,4 +73,16 @@ export const joins: readonly Pair[] = [
         .to('out-left', texts);
     },
   },
+  {
+    name: 'join-with-global-table-and-both-keys',
+    define: (builder) => {
+      const table = builder.globalTable('b', texts);
+      const stream = builder.stream('a', texts);
+      const keyOf = (value: string): string | null => (value.length > 3 ? 'a' : null);
+      const withKeys = (value: string, other: unknown, key: unknown, tableKey: unknown): string =>
+        [key, tableKey, value, other].map(String).join();
+      stream.joinGlobalTable(table, keyOf, withKeys).to('out', texts);
+      stream.leftJoinGlobalTable(table, keyOf, withKeys).to('out-left', texts);
+    },
+  },
 ];

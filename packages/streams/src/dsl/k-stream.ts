@@ -334,11 +334,11 @@ export class KStream<Key, Value> {
     return joinTable(this.#factory, this.parts, table, joiner, { ...options, isLeft: true });
   }
 
-  /** Joins each record with the row of a global table that `tableKey` selects. */
+  /** Joins each record with the row of a global table that `tableKey` selects. `joiner` gets both keys (KIP-1340). */
   joinGlobalTable<TableKey, Other, Result>(
     table: GlobalKTable<TableKey, Other>,
     tableKey: (value: NonNullable<Value>, key: Key) => TableKey | null,
-    joiner: (value: NonNullable<Value>, other: Other, key: Key) => Result,
+    joiner: (value: NonNullable<Value>, other: Other, key: Key, tableKey: TableKey) => Result,
     options?: Named,
   ): KStream<Key, Result> {
     const join = { tableKey, joiner, isLeft: false };
@@ -348,7 +348,12 @@ export class KStream<Key, Value> {
   leftJoinGlobalTable<TableKey, Other, Result>(
     table: GlobalKTable<TableKey, Other>,
     tableKey: (value: NonNullable<Value>, key: Key) => TableKey | null,
-    joiner: (value: NonNullable<Value>, other: Other | null, key: Key) => Result,
+    joiner: (
+      value: NonNullable<Value>,
+      other: Other | null,
+      key: Key,
+      tableKey: TableKey | null,
+    ) => Result,
     options?: Named,
   ): KStream<Key, Result> {
     const join = { tableKey, joiner, isLeft: true };

@@ -14,8 +14,8 @@ import { type DslFactory, requiredSerde, type StreamParts } from '../parts.ts';
 /**
  * A method type, so that its parameters are bivariant: the kind of join decides what can be null.
  */
-type Joiner<Key, Value, Other, Result> = {
-  join(value: Value, other: Other | null, key: Key): Result;
+type Joiner<Key, Value, Other, Result, TableKey = unknown> = {
+  join(value: Value, other: Other | null, key: Key, tableKey: TableKey | null): Result;
 }['join'];
 
 export function joinTable<Key, Value, Other, Result>(
@@ -78,7 +78,7 @@ export function joinGlobalTable<Key, Value, TableKey, Other, Result>(
   table: GlobalKTable<TableKey, Other>,
   join: {
     readonly tableKey: (value: NonNullable<Value>, key: Key) => TableKey | null;
-    readonly joiner: Joiner<Key, NonNullable<Value>, Other, Result>;
+    readonly joiner: Joiner<Key, NonNullable<Value>, Other, Result, TableKey>;
     readonly isLeft: boolean;
   },
   options?: Named,

@@ -11,7 +11,7 @@ export interface StreamTableJoin<Key, Value, TableKey, TableValue, Result> {
   readonly table: TableSource<TableKey, TableValue>;
   /** The key to look up in the table; null matches nothing. */
   tableKey(value: Value, key: Key): TableKey | null;
-  joiner(value: Value, other: TableValue | null, key: Key): Result;
+  joiner(value: Value, other: TableValue | null, key: Key, tableKey: TableKey | null): Result;
   /** Whether unmatched records are emitted. */
   readonly isLeft: boolean;
   /** The buffer of a join with a grace period. */
@@ -97,7 +97,7 @@ class Joining<Key, Value, TableKey, TableValue, Result> implements Operator<Key,
     if (other === null && !this.#join.isLeft) return;
     this.#context.forward(
       key,
-      immediate(this.#join.joiner(value, other, key)),
+      immediate(this.#join.joiner(value, other, key, tableKey)),
       timestamp,
       headers,
       null,
