@@ -14,7 +14,7 @@ suite('the scripts with the names of Kafka’s tools', () => {
     assert.ok(tools.length >= 18, `${tools.length} scripts`);
     for (const script of tools) {
       accessSync(join(bin, script), constants.X_OK);
-      const name = /^kafka-(.*)\.sh$/.exec(script)?.[1];
+      const name = /^(?:kafka-)?(.*)\.sh$/.exec(script)?.[1];
       assert.match(readFileSync(join(bin, script), 'utf8'), new RegExp(` kafka ${name} "\\$@"`));
       const { status } = await run(`kafka ${name} --help`);
       assert.equal(status, 0, script);

@@ -11,6 +11,8 @@ export const tools: Readonly<Record<string, () => Promise<Tool>>> = {
   'client-metrics': async () => (await import('./kafka/client-metrics.ts')).clientMetrics,
   cluster: async () => (await import('./kafka/cluster.ts')).cluster,
   configs: async () => (await import('./kafka/configs.ts')).configs,
+  'connect-internal-topics': async () =>
+    (await import('./kafka/connect-internal-topics.ts')).connectInternalTopics,
   'console-consumer': async () => (await import('./kafka/console-consumer.ts')).consoleConsumer,
   'console-producer': async () => (await import('./kafka/console-producer.ts')).consoleProducer,
   'console-share-consumer': async () =>

@@ -14,7 +14,7 @@ import type { Properties } from '../plugin/settings.ts';
 import { messageOf } from './properties.ts';
 
 /** What the REST API gives as the version of the worker and its plugins: Kafka's, which it follows. */
-export const VERSION = '4.3.1';
+export const VERSION = '4.4.0';
 export const pluginTypes = ['sink', 'source', 'converter', 'transformation', 'predicate'] as const;
 
 type OfType<Type> = Extract<Plugin, { readonly type: Type }>;

@@ -33,6 +33,10 @@ export const workerSettings = {
   'status.storage.replication.factor': replicas,
   'offset.storage.partitions': setting.int('For a new topic.', 5),
   'status.storage.partitions': setting.int('For a new topic.', 1),
+  'internal.topics.automatic.creation.enable': setting.boolean(
+    'Whether missing topics for configs, offsets and statuses are created. If not, they are an error.',
+    true,
+  ),
   'exactly.once.source.support': setting.oneOf(
     'disabled',
     'preparing',

@@ -17,6 +17,7 @@ import type { ConnectorStatus } from '../worker/connectors.ts';
 import { Loggers } from '../worker/loggers.ts';
 
 export { Variables } from '../config/variables.ts';
+export { createInternalTopics, type InternalTopicEvent } from '../storage/internal-topics.ts';
 export type { ProblemStatus } from '../storage/problem-store.ts';
 export type { ConnectorStatus, JobStatus } from '../worker/connectors.ts';
 export { type PreviewOptions, type PreviewStep, preview } from '../worker/preview.ts';

@@ -14,7 +14,7 @@ export interface Stores {
 }
 
 const suffixes = { config: 'configs', offset: 'offsets', status: 'status' } as const;
-type Kind = keyof typeof suffixes;
+export type Kind = keyof typeof suffixes;
 
 /** They follow their topics until the signal is aborted. */
 export async function openStores(parts: LogParts, signal: AbortSignal): Promise<Stores> {

@@ -3,7 +3,7 @@ import { ConfigError, DataError } from '../data/errors.ts';
 import { bySchema, type Schema, schemas, type Typed } from '../data/schema.ts';
 import { fieldOf } from '../data/values.ts';
 import { transform } from '../plugin/plugin.ts';
-import { setting, splitList } from '../plugin/settings.ts';
+import { type ConfigOf, setting, splitList } from '../plugin/settings.ts';
 import {
   defaultsSetting,
   demandNoColumn,
@@ -16,26 +16,36 @@ import {
 } from './key-or-value.ts';
 import { similarFieldKept } from './problems.ts';
 
+/** Spec: KIP-821. */
+const pathSettings = {
+  'field.syntax.version': setting.oneOf('V1', 'V2')(
+    'With V2, dots lead into nested structs, except between backticks.',
+    'V1',
+  ),
+  ...defaultsSetting,
+};
+type PathConfig = ConfigOf<typeof pathSettings>;
+
+function pathOf(field: string, config: PathConfig): readonly string[] {
+  if (config['field.syntax.version'] === 'V1') return [field];
+  return [...field.matchAll(/`(.*?)`(?=\.|$)|[^.]+/g)].map(([step, quoted]) => quoted ?? step);
+}
+
+/** A field of null is null. */
+function stepWith(config: PathConfig): (part: Typed, name: string) => Typed {
+  return (part, name) => ({
+    value: part.value === null ? null : fieldOf(structOf(part, config), name),
+    schema: part.schema && fieldNamed(part.schema, name).schema,
+  });
+}
+
 export const extractField = forKeyAndValue({
   name: 'ExtractField',
   summary: 'Replaces a struct by one of its fields.',
-  settings: {
-    field: setting.string('The name of the field.'),
-    'field.syntax.version': setting.oneOf('V1', 'V2')(
-      'With V2, dots lead into nested structs, except between backticks.',
-      'V1',
-    ),
-    ...defaultsSetting,
-  },
+  settings: { field: setting.string('The name of the field.'), ...pathSettings },
   create: (config) => {
-    const steps = [...config.field.matchAll(/`(.*?)`(?=\.|$)|[^.]+/g)].map(
-      ([step, quoted]) => quoted ?? step,
-    );
-    const path = config['field.syntax.version'] === 'V1' ? [config.field] : steps;
-    const into = (part: Typed, name: string): Typed => ({
-      value: part.value === null ? null : fieldOf(structOf(part, config), name),
-      schema: part.schema && fieldNamed(part.schema, name).schema,
-    });
+    const path = pathOf(config.field, config);
+    const into = stepWith(config);
     return (part) => path.reduce(into, part);
   },
 });
@@ -114,18 +124,32 @@ function parseRenames(text: string): ReadonlyMap<string, string> {
 export const valueToKey = transform({
   name: `${PACKAGE}.ValueToKey`,
   summary: 'Makes a new key of fields of the value.',
-  settings: { fields: setting.list('The names of the fields.'), ...defaultsSetting },
+  settings: { fields: setting.list('The names of the fields.'), ...pathSettings },
   create: (config) => {
+    const into = stepWith(config);
+    const fields = config.fields.map((name) => {
+      const [first = name, ...rest] = pathOf(name, config);
+      return { name, first, rest };
+    });
     const keySchemaOf = bySchema(
       (schema): Schema => ({
         type: 'struct',
-        fields: config.fields.map((name) => fieldNamed(schema, name)),
+        fields: fields.map(({ name, first, rest }) => {
+          const outer = fieldNamed(schema, first);
+          return { ...rest.reduce((field, step) => fieldNamed(field.schema, step), outer), name };
+        }),
       }),
     );
     return (record) => {
       const { value, valueSchema: schema } = record;
       const struct = structOf({ value, schema }, config);
-      const key = Object.fromEntries(config.fields.map((name) => [name, fieldOf(struct, name)]));
+      const valueOf = ({ first, rest }: (typeof fields)[number]) => {
+        const outer = fieldOf(struct, first);
+        if (rest.length === 0) return outer;
+        const part = { value: outer, schema: schema && fieldNamed(schema, first).schema };
+        return rest.reduce(into, part).value;
+      };
+      const key = Object.fromEntries(fields.map((field) => [field.name, valueOf(field)]));
       return { ...record, key, keySchema: schema && keySchemaOf(schema) };
     };
   },

@@ -16,7 +16,7 @@ const BYTES = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 const ofClient =
   /^(bootstrap\.servers|connections\.max\.idle\.ms|metadata\.max\.age\.ms|security\.protocol|ssl\.|sasl\.)/;
 const ofWorker =
-  /^((config|offset|status)\.storage\.|offset\.flush\.|exactly\.once\.source\.|producer\.|scheduled\.rebalance\.|config\.providers)/;
+  /^((config|offset|status)\.storage\.|internal\.topics\.|offset\.flush\.|exactly\.once\.source\.|producer\.|scheduled\.rebalance\.|config\.providers)/;
 
 export const mirrorConnectors: readonly SourceConnector[] = [
   mirrorSource,
