@@ -1,5 +1,8 @@
 /** Runs kafka-cluster and kafka-metadata-shell. */
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { scripts } from '../../harness/brokers/nodes.ts';
+import { runOrThrow } from '../../harness/programs/command.ts';
 import type { Scene } from './scene.ts';
 
 /** Lists brokers and controllers, and unregisters a broker. */
@@ -39,6 +42,19 @@ export async function forgotten({ cluster, tools }: Scene): Promise<void> {
   assert.match(printed, new RegExp(`Broker ${id} is no longer registered\\.`));
   const left = await tools.print('cluster', `list-endpoints ${at} --include-fenced-brokers`);
   assert.doesNotMatch(left, new RegExp(`^${id} `, 'm'));
+  const gone = await tools.print('cluster', `unregister-controller ${at} --id ${id}`);
+  assert.equal(gone, `Controller ${id} is no longer registered.\n`);
+  const controllers = others.map((each) => `127.0.0.1:${cluster.node(each).controllerPort}`);
+  const line = `api-versions --bootstrap-controller ${controllers.join(',')}`;
+  await cluster.until('the controllers to forget it', async () => {
+    const versions = await tools.print('cluster', line);
+    const asked = Array.from(versions.matchAll(/\(id: (\d+) .* -> \($/gm), ([, each]) =>
+      Number(each),
+    );
+    return asked.join() === others.join() && !versions.includes('ERROR');
+  });
+  const ours = await runOrThrow(join(scripts, 'kafka-cluster.sh'), line.split(' '));
+  assert.equal(ours.stdout, await tools.print('cluster', line));
 }
 
 /**

@@ -64,7 +64,7 @@ export class QuorumCluster implements AsyncDisposable {
     const ports = { port: await freePort(), controllerPort: await freePort() };
     const node = this.#make(id, ports, {
       own: { 'controller.quorum.bootstrap.servers': this.controllers, ...properties },
-      formatFlags: ['--no-initial-controllers', '--release-version', '4.3'],
+      formatFlags: ['--no-initial-controllers', '--release-version', '4.4'],
     });
     await node.format();
     await node.start();

@@ -32,11 +32,11 @@ export async function raised({ cluster, tools }: Scene): Promise<void> {
     fixed.stdout + fixed.stderr,
     /doesn't support removing voter because the kraft.version/,
   );
-  const printed = await tools.print('features', `${at} upgrade --release-version 4.3`);
+  const printed = await tools.print('features', `${at} upgrade --release-version 4.4`);
   assert.match(printed, /^kraft\.version was upgraded to 1\.$/m);
-  assert.match(printed, /^metadata\.version was upgraded to 30\.$/m);
+  assert.match(printed, /^metadata\.version was upgraded to 33\.$/m);
   await cluster.until('features to be seen', async () => (await level('kraft.version')) === '1');
-  assert.equal(await level('metadata.version'), '4.3-IV0');
+  assert.equal(await level('metadata.version'), '4.4-IV2');
   const back = await tools.run('features', `${at} downgrade --feature kraft.version=0`);
   assert.equal(back.status, 1);
   assert.match(back.stdout, /Can't downgrade the version of this feature\./);

@@ -21,7 +21,7 @@ export const clusterTools: Suite = {
     await using cluster = await QuorumCluster.start();
     const scene = { cluster, tools: found.value };
     await score.check(
-      'kafka-features raises 3.6 to 4.3 and fixed voters to voters in the log',
+      'kafka-features raises 3.6 to 4.4 and fixed voters to voters in the log',
       () => raised(scene),
     );
     await score.check('kafka-metadata-quorum adds a controller and removes the active one', () =>
@@ -45,7 +45,9 @@ export const clusterTools: Suite = {
       () => compared(scene),
     );
     await score.check('kafka-metadata-shell reads a snapshot', () => snapshotRead(scene));
-    await score.check('kafka-cluster unregisters a stopped broker', () => forgotten(scene));
+    await score.check('kafka-cluster unregisters a stopped broker and its controller', () =>
+      forgotten(scene),
+    );
     await score.check(
       'kafka-metadata-quorum shows who joins by itself, and where it has moved',
       () => joinedByItself(scene),

@@ -135,7 +135,7 @@ export const commands: CommandList = {
     async () => (await import('./commands/cluster/remove-voter.ts')).clusterRemoveVoter,
   ],
   'cluster unregister': [
-    'Removes a drained and stopped broker',
+    'Removes a stopped node: a drained broker, or a former voter',
     async () => (await import('./commands/cluster/unregister.ts')).clusterUnregister,
   ],
   quorum: [

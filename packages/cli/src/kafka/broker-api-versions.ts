@@ -1,7 +1,8 @@
 /** `kafka-broker-api-versions.sh`. */
-import type { ApiRange } from '@odradek/client';
+import type { Admin, ApiRange } from '@odradek/client';
 import { apis } from '@odradek/wire';
 import { withClient } from '../connecting/client.ts';
+import type { Context } from '../process/context.ts';
 import { javaMessage } from './java-errors.ts';
 import { bootstrap, connectionOf, tool } from './tool.ts';
 
@@ -9,21 +10,23 @@ export const brokerApiVersions = tool({
   name: 'kafka-broker-api-versions',
   purpose: 'Lists the API versions that each broker supports.',
   options: bootstrap,
-  run: async ({ options, context }) => {
-    await withClient(connectionOf(options), async (client) => {
-      const admin = client.admin();
-      for (const { id, host, port, rack } of (await admin.describeCluster()).brokers) {
-        const where = `${host}:${port} (id: ${id} rack: ${rack} isFenced: false)`;
-        try {
-          const { apis: ranges } = await admin.describeVersions(id);
-          context.print(`${where} -> ${rangesText(ranges)}`);
-        } catch (error) {
-          context.print(`${where} -> ERROR: ${javaMessage(error)}`);
-        }
-      }
-    });
-  },
+  run: ({ options, context }) =>
+    withClient(connectionOf(options), (client) => printApiVersions(client.admin(), context)),
 });
+
+/** Of each broker, or of each controller if the client connects to those. */
+export async function printApiVersions(admin: Admin, context: Context): Promise<void> {
+  const { brokers } = await admin.describeCluster();
+  for (const { id, host, port, rack } of brokers.toSorted((a, b) => a.id - b.id)) {
+    const where = `${host}:${port} (id: ${id} rack: ${rack} isFenced: false)`;
+    try {
+      const { apis: ranges } = await admin.describeVersions(id);
+      context.print(`${where} -> ${rangesText(ranges)}`);
+    } catch (error) {
+      context.print(`${where} -> ERROR: ${javaMessage(error)}`);
+    }
+  }
+}
 
 function rangesText(ranges: readonly ApiRange[]): string {
   const lines = new Map(ranges.map((range) => [range.key, rangeText(range)]));

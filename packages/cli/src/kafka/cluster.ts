@@ -1,16 +1,20 @@
-/** `kafka-cluster.sh`. */
+/** `kafka-cluster.sh`. Spec: KIP-1220 for api-versions, KIP-1312 for unregister-controller. */
+import type { Admin } from '@odradek/client';
 import { wholeNumber } from '../command-line/arguments.ts';
 import { withClient } from '../connecting/client.ts';
+import { isUnsupported } from '../quorum/registration.ts';
+import { printApiVersions } from './broker-api-versions.ts';
 import { bootstrap, connectionOf, requireOptions, ToolMistake, tool } from './tool.ts';
 
 export const cluster = tool({
   name: 'kafka-cluster',
   purpose:
-    'Prints the id or the endpoints of a cluster, or unregisters a broker: ' +
-    'cluster-id, list-endpoints, unregister --id N.',
+    'Describes a cluster, or unregisters a node: cluster-id, list-endpoints, api-versions, ' +
+    'unregister --id N, unregister-controller --id N.',
   positionals: true,
   options: {
     ...bootstrap,
+    'bootstrap-server': { ...bootstrap['bootstrap-server'], short: 'b' },
     'bootstrap-controller': {
       type: 'string',
       short: 'C',
@@ -18,7 +22,7 @@ export const cluster = tool({
       description: 'controllers instead',
     },
     config: { type: 'string', short: 'c', value: 'FILE', description: 'client settings' },
-    id: { type: 'string', short: 'i', value: 'ID', description: 'the broker to unregister' },
+    id: { type: 'string', short: 'i', value: 'ID', description: 'the node to unregister' },
     'include-fenced-brokers': {
       type: 'boolean',
       description: 'with list-endpoints: include fenced brokers',
@@ -49,6 +53,13 @@ export const cluster = tool({
           }
           return context.print(`Broker ${id} is no longer registered.`);
         }
+        case 'unregister-controller':
+          requireOptions(options, ['id']);
+          return context.print(
+            await unregisterController(admin, wholeNumber('id', options.id ?? '')),
+          );
+        case 'api-versions':
+          return printApiVersions(admin, context);
         case 'list-endpoints': {
           const includeFenced = options['include-fenced-brokers'] === true;
           const { brokers } = await admin.describeCluster({ includeFenced });
@@ -78,8 +89,21 @@ export const cluster = tool({
           return undefined;
         }
         default:
-          throw new ToolMistake('one of cluster-id, list-endpoints, unregister');
+          throw new ToolMistake(
+            'one of cluster-id, list-endpoints, api-versions, unregister, unregister-controller',
+          );
       }
     });
   },
 });
+
+/** Returns the line to print. As in Kafka's tool, a cluster that is too old is no failure. */
+async function unregisterController(admin: Admin, id: number): Promise<string> {
+  try {
+    await admin.unregisterController(id);
+    return `Controller ${id} is no longer registered.`;
+  } catch (error) {
+    if (!isUnsupported(error)) throw error;
+    return 'The target cluster does not support the controller unregistration API.';
+  }
+}

@@ -1,28 +1,43 @@
-/** `kafka-metadata-quorum.sh describe`. */
+/** `kafka-metadata-quorum.sh`; `metadata-quorum-changes.ts` adds and removes controllers. */
 import type { Admin, QuorumDescription, QuorumMember } from '@odradek/client';
 import { ZERO_UUID } from '@odradek/wire';
 import { withClient } from '../connecting/client.ts';
 import type { Context } from '../process/context.ts';
-import { bootstrap, connectionOf, ToolFailure, ToolMistake, tool } from './tool.ts';
+import { addController, changeOptions, removeController } from './metadata-quorum-changes.ts';
+import { bootstrap, connectionOf, ToolFailure, ToolMistake, text, tool } from './tool.ts';
 
 export const metadataQuorum = tool({
   name: 'kafka-metadata-quorum',
-  purpose: 'Describes the controller quorum: describe --status | --replication.',
+  purpose:
+    'Describes and changes the controller quorum: describe --status | --replication, ' +
+    'add-controller, remove-controller -i ID -d DIRECTORY.',
   positionals: true,
   options: {
     ...bootstrap,
+    'bootstrap-controller': text('HOST:PORT', 'controllers instead'),
+    ...changeOptions,
     status: { type: 'boolean', description: 'a summary' },
     replication: { type: 'boolean', description: 'the lag of each member' },
     'human-readable': { type: 'boolean', description: 'with --replication: times as durations' },
   },
   run: async ({ options, positionals, context }) => {
-    if (positionals[0] !== 'describe') throw new ToolMistake('the command must be describe');
+    const ofControllers = options['bootstrap-controller'] !== undefined;
+    if (ofControllers && options['bootstrap-server'] !== undefined)
+      throw new ToolMistake('specify either --bootstrap-server or --bootstrap-controller');
+    const connection = ofControllers ? options : connectionOf(options);
+    const [command] = positionals;
+    if (command === 'add-controller' || command === 'remove-controller') {
+      const change = command === 'add-controller' ? addController : removeController;
+      return withClient(connection, (client) => change(client.admin(), options, context));
+    }
+    if (command !== 'describe')
+      throw new ToolMistake('one of describe, add-controller, remove-controller');
     if (options.status === true && options.replication === true) {
       throw new ToolFailure(
         'Only one of --status or --replication should be specified with describe sub-command',
       );
     }
-    await withClient(connectionOf(options), async (client) => {
+    await withClient(connection, async (client) => {
       if (options.status === true) return describeStatus(client.admin(), context);
       if (options.replication !== true) {
         throw new ToolFailure(

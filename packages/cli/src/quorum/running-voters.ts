@@ -37,3 +37,19 @@ export async function runningVoters(
   }
   return running;
 }
+
+/** The same for one node, which may be a voter or an observer, or both after a change of its disk. */
+export async function followsQuorum(
+  admin: Pick<Admin, 'describeQuorum'>,
+  id: number,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const describeQuorum = async (): Promise<QuorumDescription> => {
+    const quorum = await admin.describeQuorum({ signal });
+    const own = [...quorum.voters, ...quorum.observers].filter((member) => member.id === id);
+    return { ...quorum, voters: own.toSorted((a, b) => b.lastFetchMs - a.lastFetchMs).slice(0, 1) };
+  };
+  const before = await describeQuorum();
+  if (before.voters.length === 0) return false;
+  return (await runningVoters({ describeQuorum }, before, (ids) => ids.has(id), signal)).has(id);
+}

@@ -48,7 +48,7 @@ export class ThreeNodes implements AsyncDisposable {
   /** Gives a stopped node a new disk. `how` is an option of `storage format`. */
   async format(id: number, how: string): Promise<void> {
     rmSync(this.directoryOf(id), { recursive: true, force: true });
-    const file = join(this.#folder, `${id}.properties`);
+    const file = this.fileOf(id);
     const lines = Object.entries(this.#settingsOf(id)).map((setting) => setting.join('='));
     writeFileSync(file, lines.join('\n'));
     const { status, error } = await run(`storage format -t ${this.#clusterId} -c ${file} ${how}`);
@@ -82,6 +82,10 @@ export class ThreeNodes implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(ids.map((id) => this.stopNode(id)));
     rmSync(this.#folder, { recursive: true });
+  }
+
+  fileOf(id: number): string {
+    return join(this.#folder, `${id}.properties`);
   }
 
   directoryOf(id: number): string {

@@ -1,7 +1,8 @@
 /**
- * Removes a voter from the controller quorum. If it is the leader, another voter is elected.
+ * Removes a voter from the controller quorum. If it is the leader, another voter is elected. A
+ * voter that is down is unregistered too; one that runs stays a controller that observes the quorum.
  *
- * Spec: KIP-853.
+ * Spec: KIP-853, KIP-1312.
  */
 
 import type { Admin, QuorumDescription } from '@odradek/client';
@@ -10,7 +11,8 @@ import { command, connectionOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
 import { CommandFailure } from '../../process/failure.ts';
 import { checkChangeable, type Member, membersOf } from '../../quorum/members.ts';
-import { runningVoters } from '../../quorum/running-voters.ts';
+import { unregisterControllerIfPossible } from '../../quorum/registration.ts';
+import { followsQuorum, runningVoters } from '../../quorum/running-voters.ts';
 import { CHANGE_TIMEOUT_SECONDS, changeVoters } from '../../quorum/voter-change.ts';
 import { onlyNode } from './add-voter.ts';
 
@@ -38,9 +40,12 @@ export const clusterRemoveVoter = command({
         throw new CommandFailure(`node ${id} is not a voter`, `The voters are ${those}.`);
       }
       if (options.force !== true) await checkMajority(admin, quorum, voter, signal);
+      const isRunning = await followsQuorum(admin, id, signal);
       const timeoutMs = CHANGE_TIMEOUT_SECONDS * 1000;
       await changeVoters(admin, { type: 'remove', voter }, { timeoutMs, signal });
       context.print(`node ${id} is no longer a voter`);
+      if (!isRunning && (await unregisterControllerIfPossible(admin, id, { signal })))
+        context.print(`controller ${id} is unregistered, because it is down`);
     });
   },
 });

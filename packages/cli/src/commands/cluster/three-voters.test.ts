@@ -4,6 +4,7 @@ import test, { after, before, suite } from 'node:test';
 import { type Admin, BrokerError, Client } from '@odradek/client';
 import { errorCode } from '@odradek/wire';
 import { eventually } from '@odradek/world/testing';
+import { run } from '../../testing/stage.ts';
 import { ThreeNodes } from '../../testing/three-nodes.ts';
 
 suite('a quorum of three', () => {
@@ -109,6 +110,51 @@ suite('a quorum of three', () => {
     assert.match(error, new RegExp(`is the address of voter ${left}\n`));
     for (const id of removed) await add(id);
     await nodes.untilWell();
+  });
+
+  test('a controller is unregistered when it is out of the quorum and down', async () => {
+    const out = async (line: string): Promise<string> => {
+      const outcome = await nodes.run(line);
+      return outcome.out + outcome.error;
+    };
+    const { leader, followers } = await members();
+    const [id = -1] = followers;
+    const at = `--bootstrap-controller ${nodes.controllerAddress(leader)}`;
+    const isListed = async (): Promise<boolean> =>
+      new RegExp(`^${id} `, 'm').test((await run(`kafka cluster list-endpoints ${at}`)).out);
+    const addAgain = async (): Promise<string> => {
+      await nodes.startNode(id);
+      await eventually(async () => assert.ok(await isListed()));
+      const line = `kafka metadata-quorum --command-config ${nodes.fileOf(id)} add-controller`;
+      const added = new RegExp(
+        `^Added controller ${id} with directory id (\\S+) and endpoints: CON`,
+      );
+      const said = await eventually(async () => added.exec(await out(line)) ?? assert.fail());
+      await nodes.untilWell();
+      return said[1] ?? '';
+    };
+
+    assert.equal(await out(`cluster remove-voter ${id}`), `node ${id} is no longer a voter\n`);
+    assert.ok(await isListed());
+    await nodes.stopNode(id);
+    const both = `broker ${id} is unregistered\ncontroller ${id} is unregistered\n`;
+    await eventually(async () => assert.equal(await out(`cluster unregister ${id}`), both));
+    assert.ok(!(await isListed()));
+    const directory = await addAgain();
+
+    await nodes.stopNode(id);
+    const remove = `kafka metadata-quorum remove-controller -i ${id} -d ${directory} --unregister`;
+    assert.match(await out(`${remove} --dry-run`), /^DRY RUN of removing .*\nDRY RUN of unreg/);
+    assert.match(await out(remove), /^Removed KRaft controller .*\nUnregistered KRaft controller/);
+    assert.ok(!(await isListed()));
+    assert.match(await out(remove), /^Failed to remove KRaft voter .* unregister-controller --id/);
+    assert.match(await out(`kafka cluster unregister-controller --id ${id}`), /not currently reg/);
+    await addAgain();
+
+    await nodes.stopNode(id);
+    assert.match(await out(`cluster remove-voter ${id}`), /is unregistered, because it is down\n$/);
+    assert.ok(!(await isListed()));
+    await addAgain();
   });
 
   test('a change succeeds after a refusal for now, and after a lost response', async (t) => {

@@ -8,6 +8,7 @@ import { DrainIncomplete } from '@odradek/operations/moves';
 import { nodeWorld } from '@odradek/world/node';
 import type { Context } from '../../process/context.ts';
 import { CommandFailure } from '../../process/failure.ts';
+import { unregisterControllerIfPossible } from '../../quorum/registration.ts';
 import { clusterDrain } from '../cluster/drain.ts';
 import { clusterRemoveVoter } from '../cluster/remove-voter.ts';
 import { type Pod, podOfNode } from './cluster-spec.ts';
@@ -19,13 +20,21 @@ import { CORDON_MARK, mayBeCordoned } from './volume.ts';
 const CONNECTION = ['--profile', NODE_PROFILE];
 const UNREGISTER_MS_MAX = 60_000;
 
-/** Returns what it waits for, or the brokers to unregister once this node has stopped. */
+/** The ids to unregister once this node has stopped. */
+export interface Left {
+  readonly brokers: readonly number[];
+  readonly controllers: readonly number[];
+}
+
+export const nobody: Left = { brokers: [], controllers: [] };
+
+/** Returns what it waits for, if it cannot leave yet. */
 export async function leave(
   site: Site,
   admin: Admin,
   replicas: number,
   context: Context,
-): Promise<string | number[]> {
+): Promise<string | Left> {
   const { spec, pod } = site;
   const { signal } = context;
   if (!mayBeCordoned()) nodeWorld().disk.replaceFile(CORDON_MARK, new Uint8Array());
@@ -57,21 +66,34 @@ export async function leave(
   )) {
     await clusterRemoveVoter.run([String(nodeId), ...CONNECTION], context);
   }
-  return ids.filter((id) => !running.has(id));
+  // Voters that are down were unregistered with their removal.
+  return {
+    brokers: ids.filter((id) => !running.has(id)),
+    controllers: pod.isController ? [pod.nodeId] : [],
+  };
 }
 
 export async function unregister(
   { report }: Site,
   admin: Admin,
-  ids: readonly number[],
+  { brokers, controllers }: Left,
 ): Promise<void> {
-  for (const id of ids) {
+  for (const id of brokers) {
     try {
       await admin.unregisterBroker(id, { timeoutMs: UNREGISTER_MS_MAX });
       report.info('unregistered a drained broker', { broker: id });
     } catch (error) {
       const advice = `run odradek cluster unregister ${id}`;
       report.warn('cannot unregister a drained broker', { error: messageOf(error), advice });
+    }
+  }
+  for (const id of controllers) {
+    try {
+      if (await unregisterControllerIfPossible(admin, id, { timeoutMs: UNREGISTER_MS_MAX }))
+        report.info('unregistered a former voter', { controller: id });
+    } catch (error) {
+      const advice = `run odradek cluster unregister ${id}`;
+      report.warn('cannot unregister a former voter', { error: messageOf(error), advice });
     }
   }
 }

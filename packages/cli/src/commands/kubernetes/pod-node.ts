@@ -121,8 +121,8 @@ function serve(
   let afterStop = async (): Promise<void> => undefined;
   const terminate = async (): Promise<void> => {
     const admin = openClient({ profile: NODE_PROFILE }).admin();
-    const drained = await untilMayStop(site, admin, context);
-    afterStop = () => unregister(site, admin, drained);
+    const left = await untilMayStop(site, admin, context);
+    afterStop = () => unregister(site, admin, left);
     mayStop.abort(context.signal.reason);
   };
   void join(site, context.signal).catch((error: unknown) => {

@@ -10,7 +10,7 @@ import type { Context } from '../../process/context.ts';
 import { Interruption } from '../../process/interruption.ts';
 import { COMBINED_VOTERS, controllerPod, ordinals } from './cluster-spec.ts';
 import { type Intent, intentOf, replicasOf } from './intent.ts';
-import { leave } from './leaving.ts';
+import { type Left, leave, nobody } from './leaving.ts';
 import { viewForStop } from './safe-stop.ts';
 import { messageOf, type Site, waitUntil } from './site.ts';
 import { stateOf } from './status.ts';
@@ -21,15 +21,15 @@ const WATCH_MS = 2000;
 /** After this time without a view of the cluster, a pod stops that nobody can count on. */
 const CUT_OFF_MS_MAX = 20_000;
 
-/** Resolves when the node is to stop, with the brokers to unregister after that. */
-export async function untilMayStop(site: Site, admin: Admin, context: Context): Promise<number[]> {
+/** Resolves when the node is to stop, with the nodes to unregister after that. */
+export async function untilMayStop(site: Site, admin: Admin, context: Context): Promise<Left> {
   const { state, report } = site;
   for (let intent = await firstIntent(site); ; ) {
     if (intent.type === 'now') {
       state.phase = 'stopping';
       const level = intent.isExpected ? 'info' : 'warn';
       report[level]('stopping without waiting for the cluster', { reason: intent.reason });
-      return [];
+      return nobody;
     }
     if (intent.type === 'unknown') {
       const message =
@@ -45,10 +45,10 @@ export async function untilMayStop(site: Site, admin: Admin, context: Context): 
     };
     const own = { ...context, interruption, signal, print, printError: print, isTerminal: false };
     try {
-      const drained =
-        intent.type === 'leave' ? await untilLeft(site, admin, intent.replicas, own) : [];
+      const left =
+        intent.type === 'leave' ? await untilLeft(site, admin, intent.replicas, own) : nobody;
       await untilSafe(site, admin, intent, signal);
-      return drained;
+      return left;
     } catch (error) {
       if (!signal.aborted) throw error;
     } finally {
@@ -88,8 +88,8 @@ async function untilLeft(
   admin: Admin,
   replicas: number,
   context: Context,
-): Promise<number[]> {
-  let drained: number[] = [];
+): Promise<Left> {
+  let left = nobody;
   site.report.info('leaving the cluster, because replicas was lowered', { replicas });
   const how = { what: 'cannot leave yet', event: 'ScaleDownDelayed', signal: context.signal };
   await waitUntil(site, how, async () => {
@@ -97,10 +97,10 @@ async function untilLeft(
       (error: unknown) => `${messageOf(error)} (to keep the pod, raise replicas again)`,
     );
     if (typeof result === 'string') return result;
-    drained = result;
+    left = result;
     return undefined;
   });
-  return drained;
+  return left;
 }
 
 async function untilSafe(
