@@ -32,6 +32,9 @@ export const toolClasses = {
   'console-share-consumer': 'org.apache.kafka.tools.consumer.ConsoleShareConsumer',
   'share-consumer-perf-test': 'org.apache.kafka.tools.ShareConsumerPerformance',
   'verifiable-share-consumer': 'org.apache.kafka.tools.VerifiableShareConsumer',
+  'verifiable-consumer': 'org.apache.kafka.tools.VerifiableConsumer',
+  'producer-perf-test': 'org.apache.kafka.tools.ProducerPerformance',
+  'connect-internal-topics': 'org.apache.kafka.tools.ConnectInternalTopics',
 } as const;
 
 type Tool = keyof typeof toolClasses;

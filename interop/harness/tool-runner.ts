@@ -9,38 +9,48 @@ import { type ToolCommand, toolClasses } from './tool-command.ts';
 
 const TOOL_TIMEOUT_MS = 90_000;
 
-interface ToolsTask {
+export interface ToolsTask {
   readonly node: BrokerNode;
   readonly commands: readonly ToolCommand[];
-  /** Files that commands refer to as `%f/…`. */
+  /** Files that commands refer to as `%f/…`. In them, `%b` is the broker's address. */
   readonly files?: Readonly<Record<string, string>>;
 }
 
+type Launch = (
+  tool: ToolCommand['tool'],
+  args: readonly string[],
+  stdinFile: string,
+) => Promise<CommandResult>;
+
+const inJava: Launch = (tool, args, stdinFile) =>
+  runJava(toolClasses[tool], args, { stdinFile, timeoutMs: TOOL_TIMEOUT_MS, logs: 'nothing' });
+
 /** The output and exit status of each command, as one text. */
-export async function runTools(task: ToolsTask): Promise<readonly string[]> {
+export async function runTools(task: ToolsTask, launch = inJava): Promise<readonly string[]> {
   const folder = temporaryFolder('tools');
   for (const [name, text] of Object.entries(task.files ?? {})) {
-    writeFileSync(join(folder, name), text);
+    writeFileSync(join(folder, name), text.replaceAll('%b', task.node.bootstrap));
   }
+  const stdinFile = join(folder, 'input');
   const texts: string[] = [];
   for (const command of task.commands) {
-    const { stdout, stderr, status } = await runTool(command, task.node, folder);
+    writeFileSync(stdinFile, command.stdin ?? '');
+    const args = argumentsOf(command, task.node, folder);
+    const { stdout, stderr, status } = await launch(command.tool, args, stdinFile);
     const text = `${stdout}\n[standard error]\n${stderr}\n[status ${status}]`;
     texts.push(text.replaceAll(folder, 'FILES').replace(/^\s+at .*\n/gm, ''));
   }
   return texts;
 }
 
-function runTool(command: ToolCommand, node: BrokerNode, folder: string): Promise<CommandResult> {
+function argumentsOf(command: ToolCommand, node: BrokerNode, folder: string): readonly string[] {
   const words = command.args.replaceAll('%f', folder).split(' ');
   const args = words.filter((word) => word !== '');
+  // It reads the address from the worker's file.
+  if (command.tool === 'connect-internal-topics') return args;
   const bootstrap = ['--bootstrap-server', node.bootstrap];
   // The cluster tool requires its subcommand first.
-  const all = command.tool === 'cluster' ? [...args, ...bootstrap] : [...bootstrap, ...args];
-  const stdinFile = join(folder, 'input');
-  writeFileSync(stdinFile, command.stdin ?? '');
-  const options = { stdinFile, timeoutMs: TOOL_TIMEOUT_MS, logs: 'nothing' } as const;
-  return runJava(toolClasses[command.tool], all, options);
+  return command.tool === 'cluster' ? [...args, ...bootstrap] : [...bootstrap, ...args];
 }
 
 /**

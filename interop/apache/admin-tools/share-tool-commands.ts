@@ -1,10 +1,18 @@
 /**
- * Commands of the suite "admin-tools" for consumers of share groups. They are separate because our
- * own scripts run them too, and must have the same output as Apache Kafka's tools.
+ * Commands of the suite "admin-tools" for share groups, which our own scripts run too.
  */
 import { commands, type ToolCommand } from '../../harness/tool-command.ts';
 
-const readers = ['printers', 'droppers', 'measured', 'counted', 'witnesses', 'syncers', 'asyncers'];
+const readers = [
+  'printers',
+  'droppers',
+  'measured',
+  'counted',
+  'witnesses',
+  'syncers',
+  'asyncers',
+  'judges',
+];
 const SHOWN = '--formatter-property print.offset=true --formatter-property print.delivery=true';
 
 export const shareToolCommands: readonly ToolCommand[] = [
@@ -43,5 +51,19 @@ export const shareToolCommands: readonly ToolCommand[] = [
     '--topic shared --group-id asyncers --max-messages 4 --acknowledgement-mode async' +
       ' --offset-reset-strategy earliest',
     '--topic shared --group-id witnesses --offset-reset-strategy never',
+    '--topic shared --group-id judges --max-messages 4 --acknowledgement-mode sync' +
+      ' --ack-pattern accept,reject,release',
+    '--topic shared --group-id judges --ack-pattern accept',
+    '--topic shared --group-id judges --acknowledgement-mode sync --ack-pattern renew',
+  ]),
+  ...commands('share-groups', [
+    '--reset-offsets --group heirs --from-file %f/offsets.csv --execute',
+    '--reset-offsets --group heirs --all-topics --to-current --dry-run --export',
+    '--reset-offsets --group heirs --topic shared --to-offset 1 --execute --export',
+    '--reset-offsets --group heirs --topic shared --to-offset 99 --dry-run',
+    '--reset-offsets --group heirs --from-file %f/offsets-of-others.csv --dry-run',
+    '--reset-offsets --group heirs --from-file %f/offsets.csv --topic shared --dry-run',
+    '--reset-offsets --group heirs --topic shared --to-current --dry-run',
+    '--delete --group heirs --group nobody',
   ]),
 ];

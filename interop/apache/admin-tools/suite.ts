@@ -1,7 +1,7 @@
 /**
  * The suite "admin-tools": runs the same commands of Apache Kafka's tools with our broker and with
- * Apache Kafka, which must have the same output and exit status. It also compares our own scripts
- * for share groups, and runs `odradek apply` against Apache Kafka. `--only tools` or `apply` selects.
+ * Apache Kafka, which must have the same output and exit status. It also compares some of our own
+ * scripts with these tools, and runs `odradek apply` against Apache Kafka. `--only tools` or `apply` selects.
  *
  * Only values that always differ are replaced: addresses, ids, times, sizes on disk.
  */
@@ -11,7 +11,7 @@ import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 import { outputDifference, runTools } from '../../harness/tool-runner.ts';
 import { checkApply } from './apply.ts';
 import { runScripts, withoutErrors } from './our-scripts.ts';
-import { shareToolCommands } from './share-tool-commands.ts';
+import { scriptCommands, scriptFiles } from './script-commands.ts';
 import { toolCommands, toolFiles } from './tool-commands.ts';
 
 export const adminTools: Suite = {
@@ -38,13 +38,14 @@ async function compareTools(score: Score, options: SuiteOptions): Promise<void> 
     compare(score, name, expected[number] ?? '', actual[number] ?? '');
   }
   const own = await ownOutputs(options.target);
-  for (const [number, { tool, args }] of shareToolCommands.entries()) {
+  for (const [number, { tool, args }] of scriptCommands.entries()) {
     const text = withoutErrors(expected[toolCommands.length + number] ?? '');
     compare(score, `our script: ${tool} ${args}`, text, own[number] ?? '');
   }
 }
 
-const commands = [...toolCommands, ...shareToolCommands];
+const commands = [...toolCommands, ...scriptCommands];
+const files = { ...toolFiles, ...scriptFiles };
 
 function compare(score: Score, name: string, expected: string, actual: string): void {
   const difference = outputDifference(expected, actual);
@@ -54,14 +55,16 @@ function compare(score: Score, name: string, expected: string, actual: string): 
 
 async function ownOutputs(kind: NodeKind): Promise<readonly string[]> {
   await using node = await startNode({ kind });
-  return (await runScripts(node, shareToolCommands)).map((text) => normalised(text, node));
+  return (await runScripts({ node, commands: scriptCommands, files })).map((text) =>
+    normalised(text, node),
+  );
 }
 
 async function outputs(kind: NodeKind): Promise<readonly string[]> {
   // Long producer ids would widen the columns.
   const properties = kind === 'odradek' ? { 'producer.id.from.clock': 'false' } : {};
   await using node = await startNode({ kind, properties });
-  const texts = await runTools({ node, commands, files: toolFiles });
+  const texts = await runTools({ node, commands, files });
   return texts.map((text) => normalised(text, node));
 }
 
@@ -91,6 +94,7 @@ function normalised(text: string, node: BrokerNode): string {
       .replace(/\b\d{4}-\d\d-\d\d[T ][\d:.]+Z?/g, 'TIME')
       // The throughput and duration.
       .replace(/(TIME, TIME, [\d.]+, )[\d.]+, [\d.]+, (\d+), \d+/g, '$1RATE, RATE, $2, SOME')
+      .replace(/^(\d+ records sent), .*/gm, '$1, RATES')
       // The acknowledged offsets are a set without an order.
       .replace(/(?<="offsets":\[)[\d,]+/g, (offsets) => offsets.split(',').sort().join(','))
       .replace(/"size":[1-9]\d*/g, '"size":SOME')

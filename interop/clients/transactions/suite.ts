@@ -101,8 +101,12 @@ async function dump(node: BrokerNode): Promise<void> {
     found.push(...result.stdout.split('\n').filter((line) => line.startsWith('| offset')));
   }
   const last = found.findLast((line) => line.includes('"transactionalId":"copy-to-two"')) ?? '';
-  // CompleteCommit of a producer whose epoch has increased with each transaction.
-  for (const part of ['"version":"1"', '"transactionStatus":4', '"transactionPartitions":[]']) {
+  // The producer's epoch has increased with each transaction.
+  for (const part of [
+    '"version":"1"',
+    '"transactionStatus":"CompleteCommit"',
+    '"transactionPartitions":[]',
+  ]) {
     if (!last.includes(part)) throw new Error(`no ${part} in ${last}`);
   }
   const epoch = Number(/"producerEpoch":(\d+)/.exec(last)?.[1] ?? 0);

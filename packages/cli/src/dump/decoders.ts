@@ -2,7 +2,7 @@
  * Decodes the records of internal topics: consumer offsets, transaction and share group state,
  * cluster metadata, and remote log metadata.
  *
- * Spec: the record types of Kafka 4.3; KIP-631 for the frame of metadata records.
+ * Spec: the record types of Kafka 4.4; KIP-631 for the frame of metadata records.
  */
 import {
   decode,
@@ -130,7 +130,20 @@ function valueText({ value: definition }: KeyAndValue, value: Buffer | null): st
   const decoded = decodeFrom(reader, definition, version);
   const data = kafkaJson(definition, version, decoded);
   if (definition.name === 'GroupMetadataValue') explainMembers(data);
+  if (definition.name === 'TransactionLogValue') nameStatus(data);
   return JSON.stringify({ version: `${version}`, data });
+}
+
+/** By their numbers in the log. */
+const transactionStates = [
+  ...['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit', 'CompleteAbort'],
+  ...['Dead', 'PrepareEpochFence'],
+];
+
+function nameStatus(data: unknown): void {
+  if (!isRecord(data)) return;
+  const status = Number(data['transactionStatus']);
+  data['transactionStatus'] = transactionStates[status] ?? String(status);
 }
 
 /** Members of classic groups exchange messages, which are decoded too. */

@@ -29,8 +29,9 @@ function refusal(
   listing: GroupListing | undefined,
 ): string | undefined {
   if (listing === undefined) {
-    const what = type === 'share' ? 'is not' : 'does not exist or is not';
-    return `java.lang.IllegalArgumentException: Group '${groupId}' ${what} a ${type} group.`;
+    return type === 'share'
+      ? `org.apache.kafka.common.errors.GroupIdNotFoundException: Group '${groupId}' is not a share group.`
+      : `java.lang.IllegalArgumentException: Group '${groupId}' does not exist or is not a streams group.`;
   }
   const group = `${type === 'share' ? 'Share' : 'Streams'} group '${groupId}'`;
   switch (listing.state) {

@@ -27,10 +27,10 @@ export function csvOf(
   isSingle: boolean,
 ): string {
   const lines = [...plans].flatMap(([group, offsets]) =>
-    offsets.map(({ topic, partition, offset }) => {
-      const line = `"${topic}",${partition},${offset}`;
-      return isSingle ? line.replaceAll('"', '') : `${group},${line.replaceAll('"', '')}`;
-    }),
+    offsets.map(
+      ({ topic, partition, offset }) =>
+        `${isSingle ? '' : `${group},`}${topic},${partition},${offset}\n`,
+    ),
   );
-  return `${lines.join('\n')}\n`;
+  return lines.join('');
 }

@@ -42,17 +42,25 @@ export async function resetGroup(
   how: {
     readonly chosen: ResetChoice;
     readonly scope: () => Promise<readonly TopicPartition[] | undefined>;
+    /** For `--to-current`, if these are not the committed offsets. */
+    readonly current?: () => Promise<ReadonlyMap<string, number>>;
     readonly commit: (offsets: readonly PlannedOffset[]) => Promise<void>;
   },
   context: Context,
 ): Promise<readonly PlannedOffset[]> {
-  const { chosen, scope, commit } = how;
+  const { chosen, scope, current, commit } = how;
   try {
     const wanted = chosen['from-file'] === undefined ? await scope() : [];
     if (wanted === undefined) {
       throw new ToolMistake('One of the reset scopes should be defined: --all-topics, --topic.');
     }
-    const target = resetTarget(groupId, chosen);
+    const given = resetTarget(groupId, chosen);
+    const target =
+      given.type === 'current' && current ? { ...given, offsets: await current() } : given;
+    if (target.type === 'plan' && target.offsets.size === 0) {
+      context.print(`\nError: No reset plan for group ${groupId} found.`);
+      return [];
+    }
     const partitions = target.type === 'plan' ? plannedPartitions(target.offsets) : wanted;
     if (target.type !== 'plan') await checkPartitions(admin, partitions);
     const { offsets, warnings } = await planReset(admin, groupId, partitions, target);

@@ -1,9 +1,16 @@
-/** `kafka-producer-perf-test.sh`. */
+/** `kafka-producer-perf-test.sh`. Spec: KIP-1299 for keys. */
 import { randomUUID } from 'node:crypto';
 import { optionsOf, producerProperties } from '@odradek/client/properties';
-import { keyValues, wholeNumber } from '../command-line/arguments.ts';
+import { keyValues, oneOf, wholeNumber } from '../command-line/arguments.ts';
 import { readSettings, withClient } from '../connecting/client.ts';
-import { countingPayload, filePayload, type Payload, randomPayload } from '../perf/payloads.ts';
+import {
+  countingPayload,
+  filePayload,
+  type Payload,
+  randomKeys,
+  randomPayload,
+  rangeKeys,
+} from '../perf/payloads.ts';
 import { type ProduceResult, produceLoad, type Window } from '../perf/produce.ts';
 import { numberOption, requireOptions, ToolMistake, text, texts, tool } from './tool.ts';
 
@@ -19,6 +26,9 @@ export const producerPerfTest = tool({
     'payload-file': text('FILE', 'file with values'),
     'payload-delimiter': text('TEXT', 'separator of values in the file (default: newline)'),
     'payload-monotonic': { type: 'boolean', description: 'use increasing numbers as values' },
+    'key-distribution': text('KIND', 'none (default); range: keys in turn; random'),
+    'record-key-range': text('COUNT', 'with range and random: the keys are 0 to COUNT - 1'),
+    'random-seed': text('SEED', 'for random keys and values (default: 0)'),
     'bootstrap-server': text('HOST:PORT', 'bootstrap servers'),
     'producer-props': texts('name=value', 'producer settings'),
     'command-property': texts('name=value', 'the same'),
@@ -47,10 +57,12 @@ export const producerPerfTest = tool({
     const transactions = transactionsOf(options, properties);
     const rate = wholeNumber('throughput', options.throughput ?? '', -1);
     const warmupCount = wholeNumber('warmup-records', options['warmup-records'] ?? '0');
+    const seed = numberOption('random-seed', options['random-seed'] ?? '0');
     const load = {
       topic: options.topic ?? '',
       recordCount: wholeNumber('num-records', options['num-records'] ?? '', 1),
-      payload: payloadOf(options),
+      payload: payloadOf(options, seed),
+      key: keysOf(options, seed),
       rate: rate < 0 ? Number.POSITIVE_INFINITY : Math.max(rate, 1e-6),
       warmupCount,
       reportMs: wholeNumber('reporting-interval', options['reporting-interval'] ?? '5000', 1),
@@ -93,18 +105,46 @@ function transactionsOf(
   return { id: id ?? `performance-producer-${randomUUID()}`, durationMs };
 }
 
-function payloadOf(options: {
-  readonly 'record-size'?: string | undefined;
-  readonly 'payload-file'?: string | undefined;
-  readonly 'payload-delimiter'?: string | undefined;
-  readonly 'payload-monotonic'?: boolean | undefined;
-}): Payload {
+function keysOf(
+  options: {
+    readonly 'key-distribution'?: string | undefined;
+    readonly 'record-key-range'?: string | undefined;
+  },
+  seed: number,
+): ((number: number) => string) | undefined {
+  const kind = oneOf('key-distribution', options['key-distribution'], ['none', 'range', 'random']);
+  const range = options['record-key-range'];
+  if (kind === undefined || kind === 'none') {
+    if (range === undefined) return undefined;
+    throw new ToolMistake(
+      "--key-distribution must be 'range' or 'random' when --record-key-range is specified.",
+    );
+  }
+  if (range === undefined) {
+    throw new ToolMistake(
+      "--record-key-range is required when --key-distribution is 'range' or 'random'.",
+    );
+  }
+  const count = numberOption('record-key-range', range);
+  if (count <= 0) throw new ToolMistake('--record-key-range should be greater than zero.');
+  return kind === 'range' ? rangeKeys(count) : randomKeys(count, seed);
+}
+
+function payloadOf(
+  options: {
+    readonly 'record-size'?: string | undefined;
+    readonly 'payload-file'?: string | undefined;
+    readonly 'payload-delimiter'?: string | undefined;
+    readonly 'payload-monotonic'?: boolean | undefined;
+  },
+  seed: number,
+): Payload {
   const { 'record-size': size, 'payload-file': file, 'payload-monotonic': counting } = options;
   const given = [size, file, counting].filter((each) => each !== undefined);
   if (given.length !== 1) {
     throw new ToolMistake('one of --record-size, --payload-file, --payload-monotonic is required');
   }
-  if (size !== undefined) return randomPayload(wholeNumber('record-size', size, 1));
+  if (size !== undefined) return randomPayload(wholeNumber('record-size', size, 1), seed);
   if (file === undefined) return countingPayload();
   return filePayload(file, (options['payload-delimiter'] ?? '\\n').replaceAll('\\n', '\n'));
 }

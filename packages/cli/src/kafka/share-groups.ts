@@ -1,4 +1,4 @@
-/** `kafka-share-groups.sh`; `share-groups-output.ts` prints the tables. */
+/** `kafka-share-groups.sh`; `share-groups-output.ts` prints the tables. Spec: KIP-932, KIP-1323. */
 import {
   type Admin,
   BrokerError,
@@ -6,6 +6,7 @@ import {
   type GroupDescription,
   isBrokerError,
 } from '@odradek/client';
+import { keyOf } from '@odradek/monitoring/lag';
 import { type PlannedOffset, partitionsOf } from '@odradek/operations/offsets';
 import type { ParsedOptions } from '../command-line/arguments.ts';
 import type { Context } from '../process/context.ts';
@@ -24,7 +25,8 @@ import {
   runAction,
 } from './modern-groups.ts';
 import { deletionOf } from './modern-groups-delete.ts';
-import { resetGroup } from './offset-resets.ts';
+import { csvOf } from './offset-plan.ts';
+import { resetGroup, resetOptions } from './offset-resets.ts';
 import {
   deletedTopicsTable,
   printMembers,
@@ -37,6 +39,10 @@ const kind: GroupKind = { type: 'share', states: ['Empty', 'Stable', 'Dead'] };
 
 const options = {
   ...groupOptions,
+  'to-offset': resetOptions['to-offset'],
+  'to-current': resetOptions['to-current'],
+  'from-file': resetOptions['from-file'],
+  export: resetOptions.export,
   topic: texts('topic[:0,1]', 'with --reset-offsets and --delete-offsets: topic or partitions'),
   'all-topics': {
     type: 'boolean',
@@ -46,7 +52,14 @@ const options = {
 
 type Options = ParsedOptions<typeof options>;
 
-const scenarios = ['to-datetime', 'to-earliest', 'to-latest'] as const;
+const scenarios = [
+  'from-file',
+  'to-current',
+  'to-datetime',
+  'to-earliest',
+  'to-latest',
+  'to-offset',
+] as const;
 
 export const shareGroups = tool({
   name: 'kafka-share-groups',
@@ -70,13 +83,13 @@ function check(chosen: Options): void {
   const { group, topic, 'all-groups': isAll } = chosen;
   if (chosen.delete === true) {
     if (group === undefined && isAll !== true) {
-      throw new ToolMistake('Option [delete] takes the options [group] or [all-groups]');
+      throw new ToolMistake('Option [delete] takes the options [group] or [all-groups].');
     }
     if (group !== undefined && isAll === true) {
       throw new ToolMistake('Option [delete] takes either [group] or [all-groups], not both.');
     }
     if (topic !== undefined) {
-      throw new ToolMistake('Option [delete] does not take the option: [topic]');
+      throw new ToolMistake('Option [delete] does not take the options [topic] or [all-topics].');
     }
   }
   if (chosen['delete-offsets'] === true && (group === undefined || topic === undefined)) {
@@ -87,7 +100,8 @@ function check(chosen: Options): void {
     if (group === undefined) {
       throw new ToolMistake('Option [reset-offsets] takes the option: [group]');
     }
-    requireOneOf(chosen, 'reset-offsets', ['all-topics', 'topic']);
+    requireOneOf(chosen, 'reset-offsets', ['all-topics', 'from-file', 'topic']);
+    for (const scope of ['topic', 'all-topics']) refuseTogether(chosen, scope, ['from-file']);
     requireOneOf(chosen, 'reset-offsets', scenarios);
     for (const [place, name] of scenarios.entries()) {
       refuseTogether(chosen, name, scenarios.slice(place + 1));
@@ -128,16 +142,19 @@ async function reset(admin: Admin, chosen: Options, context: Context): Promise<v
   if (await hasMembers(admin, groupId)) {
     throw new ToolFailure(`Share group '${groupId}' is not empty.`);
   }
-  const scope = () =>
-    chosen.topic === undefined
-      ? admin.listShareGroupOffsets(groupId, undefined, { includeUnread: true })
-      : partitionsOf(admin, chosen.topic);
+  const known = () => admin.listShareGroupOffsets(groupId, undefined, { includeUnread: true });
+  const scope = () => (chosen.topic === undefined ? known() : partitionsOf(admin, chosen.topic));
+  const current = async (): Promise<ReadonlyMap<string, number>> => {
+    const started = (await known()).filter(({ startOffset }) => startOffset >= 0);
+    return new Map(started.map((each) => [keyOf(each), each.startOffset]));
+  };
   const commit = (offsets: readonly PlannedOffset[]): Promise<void> => {
     const starts = offsets.map(({ offset: startOffset, ...where }) => ({ ...where, startOffset }));
     return admin.alterShareGroupOffsets(groupId, starts);
   };
-  const offsets = await resetGroup(admin, groupId, { chosen, scope, commit }, context);
-  context.print(planTable(new Map([[groupId, offsets]])));
+  const offsets = await resetGroup(admin, groupId, { chosen, scope, current, commit }, context);
+  const plans = new Map(offsets.length === 0 ? [] : [[groupId, offsets]]);
+  context.print(chosen.export === true ? csvOf(plans, true) : planTable(plans));
 }
 
 /** False if the group does not exist, because the action will create it. */

@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import test, { after, before, suite } from 'node:test';
 import { Client } from '@odradek/client';
 import { run, Stage } from '../testing/stage.ts';
@@ -86,6 +89,25 @@ suite('Kafka’s tools for share groups', () => {
     assert.equal((await tool(describe)).out, "\nShare group 'crew' has no offset information.\n");
   });
 
+  test('kafka-share-groups starts a group at the offsets of a consumer group', async (t) => {
+    await prepare('moved', 'heirs', 4);
+    await client.admin().alterGroupOffsets('elders', [{ topic: 'moved', partition: 0, offset: 3 }]);
+    const folder = mkdtempSync(join(tmpdir(), 'odradek-share-'));
+    t.after(() => rmSync(folder, { recursive: true }));
+    const file = join(folder, 'offsets.csv');
+    const current = '--all-topics --to-current --dry-run --export';
+    const exported = await tool(`consumer-groups --reset-offsets --group elders ${current}`);
+    writeFileSync(file, exported.out);
+    const reset = async (line: string) =>
+      (await tool(`share-groups --reset-offsets --group heirs ${line}`)).out;
+    assert.match(await reset(`--from-file ${file} --execute`), /^heirs +moved +0 +3$/m);
+    assert.equal(await reset(current), 'moved,0,3\n\n');
+    assert.equal(await reset('--topic moved --to-offset 9 --execute --export'), 'moved,0,4\n\n');
+    writeFileSync(file, 'others,moved,0,1\n');
+    assert.match(await reset(`--from-file ${file} --execute`), /No reset plan for group heirs/);
+    assert.equal(await reset(current), 'moved,0,4\n\n');
+  });
+
   test('kafka-share-groups deletes groups without members', async () => {
     await prepare('chores', 'idle', 1);
     await work('chores', 'idle', 1);
@@ -103,8 +125,8 @@ suite('Kafka’s tools for share groups', () => {
       '\nError: Deletion of some share groups failed:\n' +
         "* Group 'busy' could not be deleted due to: org.apache.kafka.common.errors." +
         "GroupNotEmptyException: Share group 'busy' is not EMPTY.\n" +
-        "* Group 'nobody' could not be deleted due to: java.lang.IllegalArgumentException: " +
-        "Group 'nobody' is not a share group.\n" +
+        "* Group 'nobody' could not be deleted due to: org.apache.kafka.common.errors." +
+        "GroupIdNotFoundException: Group 'nobody' is not a share group.\n" +
         "\nThese share groups were deleted successfully: 'idle'\n",
     );
   });
@@ -115,7 +137,8 @@ suite('Kafka’s tools for share groups', () => {
       ['--describe --group a --state Empty', 'Option [describe] does not take a value for [state]'],
       ['--list --members', 'Option(s) [members] are unavailable given other options on the'],
       ['--list --state Odd', "Invalid state list 'Odd'. Valid states are: Empty, Stable, Dead"],
-      ['--delete --group a --topic b', 'Option [delete] does not take the option: [topic]'],
+      ['--delete --group a --topic b', 'Option [delete] does not take the options [topic] or'],
+      ['--reset-offsets --group a --dry-run --topic b --from-file c', 'Option "[topic]" can\'t be'],
       ['--reset-offsets --group a', 'Option [reset-offsets] takes the option: [execute] or [dry'],
       ['--group a', 'Command must include exactly one action: --list, --describe, --delete, --re'],
     ] as const;
@@ -197,9 +220,29 @@ suite('Kafka’s tools for share groups', () => {
         `{"name":"records_consumed",${partitions}}`,
         `{"name":"offsets_acknowledged",${partitions},"success":true}`,
         '{"name":"shutdown_complete"}',
+        '{"name":"shutdown_requested"}',
       ]);
     }
     assert.equal((await run('kafka verifiable-share-consumer')).status, 0);
     assert.equal((await tool('verifiable-share-consumer --topic proofs')).status, 1);
+  });
+
+  test('kafka-verifiable-share-consumer acknowledges by a pattern', async () => {
+    await prepare('patterns', 'judges', 3);
+    const read = 'verifiable-share-consumer --topic patterns --group-id judges --max-messages 4';
+    const { out } = await tool(
+      `${read} --acknowledgement-mode sync --ack-pattern accept,renew,reject`,
+    );
+    const counts: Record<string, number> = {};
+    for (const [, type = '', count] of out.matchAll(/"([A-Z]+)":(\d+)/g))
+      counts[type] = (counts[type] ?? 0) + Number(count);
+    assert.deepEqual(counts, { ACCEPT: 1, RENEW: 1, REJECT: 2 });
+    assert.match(out, /"records_consumed","count":1,.*"offsets":\[1\]/);
+    for (const [line, words] of [
+      ['--ack-pattern accept', /requires --acknowledgement-mode/],
+      ['--ack-pattern renew --acknowledgement-mode sync', /at least one non-RENEW type/],
+      ['--ack-pattern drop --acknowledgement-mode sync', /drop: it must be one of/],
+    ] as const)
+      assert.match((await tool(`${read} ${line}`)).error, words);
   });
 });

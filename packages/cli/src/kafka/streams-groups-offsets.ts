@@ -6,6 +6,7 @@ import type { Context } from '../process/context.ts';
 import { isClientError, JavaFailure } from './java-errors.ts';
 import { checkPartitions } from './offset-resets.ts';
 import type { StreamsChoice } from './streams-groups-options.ts';
+import { ToolMistake } from './tool.ts';
 
 export interface StreamsOffset extends TopicPartition {
   readonly committed: number | undefined;
@@ -59,16 +60,20 @@ export async function offsetsOf(
 const LATEST = -1;
 const EARLIEST = -2;
 
-/** The scope of `--reset-offsets`; undefined without topics. */
+/** The scope of `--reset-offsets`. */
 export async function scopeOf(
   admin: Admin,
   groupId: string,
   chosen: StreamsChoice,
   context: Context,
-): Promise<readonly TopicPartition[] | undefined> {
+): Promise<readonly TopicPartition[]> {
   if (chosen['all-input-topics'] === true) return inputPartitions(admin, groupId);
   const topics = chosen['input-topic'];
-  if (topics === undefined) return undefined;
+  if (topics === undefined) {
+    throw new ToolMistake(
+      'One of the reset scopes should be defined: --all-input-topics, --input-topic.',
+    );
+  }
   const partitions = await partitionsOf(admin, topics);
   await checkPartitions(admin, partitions);
   const committed = new Set((await admin.listGroupOffsets(groupId)).map(keyOf));

@@ -6,6 +6,7 @@
 import { PropertyError } from '@odradek/client/connection';
 import { type OptionSpecs, type ParsedOptions, parseOptions } from '../command-line/arguments.ts';
 import type { ConnectionChoice } from '../connecting/client.ts';
+import { KAFKA_VERSION } from '../kafka-version.ts';
 import type { Context } from '../process/context.ts';
 import { UsageMistake } from '../process/failure.ts';
 
@@ -65,8 +66,6 @@ const always = {
   help: { type: 'boolean', description: 'this text' },
   version: { type: 'boolean', description: 'print the version of Kafka that this tool follows' },
 } as const satisfies OptionSpecs;
-
-const KAFKA_VERSION = '4.3.1';
 
 export function tool<const Specs extends OptionSpecs>(spec: ToolSpec<Specs>): Tool {
   return async (args, context) => {

@@ -179,18 +179,19 @@ suite('Kafka’s tools', () => {
       (await tool('broker-api-versions')).out,
       /^\tProduce\(0\): 0 to 13 \[usable: 13\],$/m,
     );
+    assert.equal((await tool('cluster api-versions')).out, (await tool('broker-api-versions')).out);
     assert.match(
       (await tool('features describe')).out,
-      /^Feature: metadata\.version .* 4\.3-IV0 /m,
+      /^Feature: metadata\.version .* 4\.4-IV2 /m,
     );
     assert.match((await tool('metadata-quorum describe --status')).out, /^LeaderId: +1$/m);
     assert.match((await tool('metadata-quorum describe --replication')).out, /\tLeader\t$/m);
     assert.match((await tool('log-dirs --describe')).out, /^\{"brokers":\[\{"broker":1,/m);
     assert.match((await tool('groups --list')).out, /^GROUP +TYPE +PROTOCOL/);
-    const upgraded = await tool('features upgrade --release-version 4.3');
+    const upgraded = await tool('features upgrade --release-version 4.4');
     assert.match(
       upgraded.out,
-      /^kraft\.version was upgraded to 1\.\nmetadata\.version was upgraded to 30\.$/m,
+      /^kraft\.version was upgraded to 1\.\nmetadata\.version was upgraded to 33\.$/m,
     );
     const features = await run('kafka features version-mapping --release-version 4.3-IV0');
     assert.match(features.out, /^metadata\.version=30 \(4\.3-IV0\)$/m);
@@ -320,6 +321,29 @@ suite('Kafka’s tools', () => {
       (await tool(`e2e-latency --topic probe ${latency}`)).out,
       /^Avg latency: [\d.]+ ms$/m,
     );
+  });
+
+  test('kafka-producer-perf-test writes keys in turn, or randomly from a seed', async () => {
+    const load = '--num-records 40 --record-size 9 --throughput -1';
+    const keys = async (topic: string, how: string): Promise<string> => {
+      await tool(`topics --create --topic ${topic} --partitions 1`);
+      await tool(`producer-perf-test --topic ${topic} ${load} --record-key-range 4 ${how}`);
+      const shown = '--formatter-property print.key=true --formatter-property print.value=false';
+      const read = `console-consumer --topic ${topic} --from-beginning --max-messages 40`;
+      return (await tool(`${read} ${shown}`)).out.replaceAll('\n', '');
+    };
+    assert.equal(await keys('in-turn', '--key-distribution range'), '0123'.repeat(10));
+    const random = await keys('seeded', '--key-distribution random --random-seed -7');
+    assert.deepEqual([...new Set(random)].sort(), ['0', '1', '2', '3']);
+    assert.equal(await keys('again', '--key-distribution random --random-seed -7'), random);
+    assert.notEqual(await keys('unseeded', '--key-distribution random'), random);
+    for (const [line, words] of [
+      ['--record-key-range 4', /^--key-distribution must be/],
+      ['--key-distribution range', /^--record-key-range is required/],
+      ['--key-distribution range --record-key-range 0', /greater than zero/],
+      ['--key-distribution zipf --record-key-range 4', /must be one of none, range, random/],
+    ] as const)
+      assert.match((await tool(`producer-perf-test --topic t ${load} ${line}`)).error, words);
   });
 
   test('the performance tools support transactions', async () => {

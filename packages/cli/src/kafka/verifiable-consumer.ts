@@ -2,9 +2,15 @@
  * `kafka-verifiable-consumer.sh`: consumes as a member of a group, and prints assignments, records
  * and commits as lines of JSON.
  */
-import type { Consumer, ConsumerOptions, RecordBlock, TopicPartition } from '@odradek/client';
+import type {
+  Client,
+  Consumer,
+  ConsumerOptions,
+  RecordBlock,
+  TopicPartition,
+} from '@odradek/client';
 import { consumerProperties, optionsOf } from '@odradek/client/properties';
-import type { ParsedOptions } from '../command-line/arguments.ts';
+import { type ParsedOptions, wholeNumber } from '../command-line/arguments.ts';
 import { readSettings, withClient } from '../connecting/client.ts';
 import type { Context } from '../process/context.ts';
 import { Interrupted } from '../process/interruption.ts';
@@ -40,6 +46,7 @@ const options = {
   'max-messages': text('COUNT', 'number of records (default: no limit)'),
   verbose: { type: 'boolean', description: 'print each record' },
   'enable-autocommit': { type: 'boolean', description: 'commit automatically' },
+  'close-timeout': text('MS', 'time to leave the group at the end (default: 30000)'),
   'command-config': text('FILE', '.properties file with consumer configs'),
   'consumer.config': text('FILE', 'same as --command-config, deprecated'),
 } as const;
@@ -61,6 +68,7 @@ export const verifiableConsumer = withHelpByDefault(
         );
       }
       const countMax = numberOption('max-messages', given['max-messages'] ?? '-1');
+      const closeTimeoutMs = wholeNumber('close-timeout', given['close-timeout'] ?? '30000');
       const file = configFileOf(given, 'consumer.config', context);
       const settings = settingsOf(given, readSettings(file));
       await withClient({ ...given, 'command-config': file }, (client) => {
@@ -77,6 +85,7 @@ export const verifiableConsumer = withHelpByDefault(
           countMax: countMax < 0 ? Number.POSITIVE_INFINITY : countMax,
           isVerbose: given.verbose === true,
           isCommittedByItself: given['enable-autocommit'] === true,
+          close: () => closeWithin(client, closeTimeoutMs),
         }).run(context);
       });
       context.signal.throwIfAborted();
@@ -115,10 +124,21 @@ function settingsOf(given: Options, file: ReadonlyMap<string, string>): Consumer
   return optionsOf(consumerProperties, properties);
 }
 
+/** After the timeout, the connections are closed without an answer from the coordinator. */
+async function closeWithin(client: Client, timeoutMs: number): Promise<void> {
+  const signal = AbortSignal.timeout(timeoutMs);
+  try {
+    await client.close({ signal });
+  } catch (error) {
+    if (error !== signal.reason) throw error;
+  }
+}
+
 interface ReadingOptions {
   readonly countMax: number;
   readonly isVerbose: boolean;
   readonly isCommittedByItself: boolean;
+  close(): Promise<void>;
 }
 
 class Reading {
@@ -153,7 +173,7 @@ class Reading {
     } finally {
       const held = this.#consumer.assignment.map(placeOf);
       if (held.length > 0) events.tell('partitions_revoked', { partitions: held });
-      await this.#consumer.close();
+      await this.#options.close();
       events.tell('shutdown_complete');
       // Kafka's tool prints this event also if it stops by itself.
       if (!context.signal.aborted) onAbort();

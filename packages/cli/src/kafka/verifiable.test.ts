@@ -1,9 +1,11 @@
 /** The producer and consumer that Kafka's system tests run. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after, before, suite } from 'node:test';
+import { Client, type Consumer } from '@odradek/client';
 import { type Outcome, type RunOptions, run, Stage } from '../testing/stage.ts';
 
 let stage: Stage;
@@ -146,6 +148,24 @@ suite('kafka-verifiable-consumer', () => {
     const session = await consume(`${group} --session-timeout 6000`);
     assert.match(session.error, /^session.timeout.ms cannot be set when group.protocol=CONSUMER/);
     assert.equal((await consume('--topic read --group-id x --group-protocol old')).status, 1);
+  });
+
+  test('ends after --close-timeout if the group does not answer', async (t) => {
+    await using client = new Client({ bootstrapServers: stage.broker.bootstrapServers });
+    const prototype = Object.getPrototypeOf(client.consumer()) as Consumer;
+    // The first call gets no answer.
+    t.mock.method(
+      prototype,
+      'close',
+      async ({ signal }: { signal: AbortSignal }) => {
+        await once(signal, 'abort');
+        signal.throwIfAborted();
+      },
+      { times: 1 },
+    );
+    const outcome = await consume('--topic read --group-id c --max-messages 1 --close-timeout 20');
+    assert.equal(outcome.status, 0, outcome.error);
+    assert.ok(names(outcome).includes('shutdown_complete'));
   });
 
   test('stops cleanly without a start offset', async () => {

@@ -8,6 +8,8 @@ interface ProduceLoad {
   readonly recordCount: number;
   /** The value of the record with this index. */
   payload(number: number): Uint8Array;
+  /** Its key. Without this, records have none. */
+  readonly key?: ((number: number) => string) | undefined;
   /** Records per second; infinity means no limit. */
   readonly rate: number;
   /** The number of records at the start that are not measured. */
@@ -55,7 +57,7 @@ export async function produceLoad(
     const measured = [all, window, ...(steady === undefined ? [] : [steady])];
     transactions.beginUnlessOpen(startMs);
     inFlight.begin();
-    producer.send({ topic: load.topic, value }).then(
+    producer.send({ topic: load.topic, key: load.key?.(number) ?? null, value }).then(
       () => {
         const tookMs = performance.now() - startMs;
         for (const each of measured) each.add(tookMs, value.length);

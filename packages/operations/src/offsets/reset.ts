@@ -5,7 +5,9 @@ import { OperationError } from '../context/errors.ts';
 import { keyOf } from '../partition-key.ts';
 
 export type ResetTarget =
-  | { readonly type: 'earliest' | 'latest' | 'current' }
+  | { readonly type: 'earliest' | 'latest' }
+  /** `offsets` take the place of the committed ones, for a share group. */
+  | { readonly type: 'current'; readonly offsets?: ReadonlyMap<string, number> }
   | { readonly type: 'offset'; readonly offset: number }
   | { readonly type: 'shift'; readonly by: number }
   | { readonly type: 'time'; readonly timestamp: number }
@@ -78,7 +80,7 @@ export async function planReset(
     case 'shift':
       return shifted(admin, groupId, partitions, target.by);
     case 'current':
-      return current(admin, groupId, partitions);
+      return current(admin, partitions, target.offsets ?? (await committedOffsets(admin, groupId)));
     case 'plan': {
       const planned = partitions.flatMap((each) => {
         const offset = target.offsets.get(keyOf(each));
@@ -148,10 +150,9 @@ async function shifted(
 
 async function current(
   admin: Admin,
-  groupId: string,
   partitions: readonly TopicPartition[],
+  committed: ReadonlyMap<string, number>,
 ): Promise<ResetPlan> {
-  const committed = await committedOffsets(admin, groupId);
   const without = partitions.filter((each) => !committed.has(keyOf(each)));
   const ends = await offsetsAt(admin, without, LATEST);
   const kept = partitions.flatMap((each) => {
