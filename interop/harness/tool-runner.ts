@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BrokerNode } from './brokers/nodes.ts';
 import { temporaryFolder } from './programs/cache.ts';
-import type { CommandResult } from './programs/command.ts';
-import { runJava } from './programs/java.ts';
+import { type CommandResult, run } from './programs/command.ts';
+import { javaArguments, runJava } from './programs/java.ts';
 import { type ToolCommand, toolClasses } from './tool-command.ts';
 
 const TOOL_TIMEOUT_MS = 90_000;
@@ -22,8 +22,13 @@ type Launch = (
   stdinFile: string,
 ) => Promise<CommandResult>;
 
-const inJava: Launch = (tool, args, stdinFile) =>
-  runJava(toolClasses[tool], args, { stdinFile, timeoutMs: TOOL_TIMEOUT_MS, logs: 'nothing' });
+const inJava: Launch = async (tool, args, stdinFile) => {
+  const options = { stdinFile, timeoutMs: TOOL_TIMEOUT_MS };
+  // These print their last event from a shutdown hook, which needs a JVM of their own.
+  if (tool.startsWith('verifiable-'))
+    return run('java', await javaArguments(toolClasses[tool], args), options);
+  return runJava(toolClasses[tool], args, { ...options, logs: 'nothing' });
+};
 
 /** The output and exit status of each command, as one text. */
 export async function runTools(task: ToolsTask, launch = inJava): Promise<readonly string[]> {

@@ -1,18 +1,21 @@
 /**
  * The suite "admin-tools": runs the same commands of Apache Kafka's tools with our broker and with
  * Apache Kafka, which must have the same output and exit status. It also compares some of our own
- * scripts with these tools, and runs `odradek apply` against Apache Kafka. `--only tools` or `apply` selects.
+ * scripts with these tools, and runs `odradek apply` against Apache Kafka. `--only tools`,
+ * `scripts`, `topology` or `apply` selects.
  *
  * Only values that always differ are replaced: addresses, ids, times, sizes on disk.
  */
 import { type BrokerNode, type NodeKind, startNode } from '../../harness/brokers/nodes.ts';
 import { java } from '../../harness/programs/toolchains.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
+import type { ToolCommand } from '../../harness/tool-command.ts';
 import { outputDifference, runTools } from '../../harness/tool-runner.ts';
 import { checkApply } from './apply.ts';
 import { runScripts, withoutErrors } from './our-scripts.ts';
 import { scriptCommands, scriptFiles } from './script-commands.ts';
 import { toolCommands, toolFiles } from './tool-commands.ts';
+import { checkTopology } from './topology.ts';
 
 export const adminTools: Suite = {
   name: 'admin-tools',
@@ -23,12 +26,22 @@ export const adminTools: Suite = {
 async function runAdminTools(score: Score, options: SuiteOptions): Promise<void> {
   const tools = await java();
   if (!tools.ok) return score.skip('admin-tools', tools.missing);
-  if (options.only.has('tools')) await compareTools(score, options);
+  if (options.only.has('tools')) await compareTools(score, options, toolCommands);
+  if (options.only.has('scripts')) await compareScripts(score, options);
+  if (options.only.has('topology')) await checkTopology(score, options);
   if (options.only.has('apply')) await checkApply(score);
 }
 
-async function compareTools(score: Score, options: SuiteOptions): Promise<void> {
-  const [expected, actual] = await Promise.all([outputs('apache'), outputs(options.target)]);
+/** Returns the outputs with Apache Kafka. */
+async function compareTools(
+  score: Score,
+  options: SuiteOptions,
+  commands: readonly ToolCommand[],
+): Promise<readonly string[]> {
+  const [expected, actual] = await Promise.all([
+    outputs('apache', commands),
+    outputs(options.target, commands),
+  ]);
   const times = new Map<string, number>();
   for (const [number, command] of commands.entries()) {
     const plain = `${command.tool} ${command.args}`.trim();
@@ -37,14 +50,18 @@ async function compareTools(score: Score, options: SuiteOptions): Promise<void> 
     const name = time === 1 ? plain : `${plain} (time ${time})`;
     compare(score, name, expected[number] ?? '', actual[number] ?? '');
   }
+  return expected;
+}
+
+async function compareScripts(score: Score, options: SuiteOptions): Promise<void> {
+  const expected = await compareTools(score, options, scriptCommands);
   const own = await ownOutputs(options.target);
   for (const [number, { tool, args }] of scriptCommands.entries()) {
-    const text = withoutErrors(expected[toolCommands.length + number] ?? '');
+    const text = withoutErrors(expected[number] ?? '');
     compare(score, `our script: ${tool} ${args}`, text, own[number] ?? '');
   }
 }
 
-const commands = [...toolCommands, ...scriptCommands];
 const files = { ...toolFiles, ...scriptFiles };
 
 function compare(score: Score, name: string, expected: string, actual: string): void {
@@ -60,7 +77,10 @@ async function ownOutputs(kind: NodeKind): Promise<readonly string[]> {
   );
 }
 
-async function outputs(kind: NodeKind): Promise<readonly string[]> {
+async function outputs(
+  kind: NodeKind,
+  commands: readonly ToolCommand[],
+): Promise<readonly string[]> {
   // Long producer ids would widen the columns.
   const properties = kind === 'odradek' ? { 'producer.id.from.clock': 'false' } : {};
   await using node = await startNode({ kind, properties });

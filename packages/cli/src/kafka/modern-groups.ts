@@ -18,11 +18,14 @@ export interface GroupKind {
 
 const actions = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const;
 
-/** Checks the options that both tools have. */
-export function checkChoice(chosen: GroupChoice): void {
+type Choice = GroupChoice & { readonly topology?: boolean | undefined };
+type View = 'members' | 'offsets' | 'state' | 'topology';
+
+/** Checks the options that both tools have. `views` are what `--describe` can show. */
+export function checkChoice(chosen: Choice, views: readonly View[]): void {
   const isListOrDescribe = chosen.list === true || chosen.describe === true;
   const unavailable = [
-    ...(chosen.describe === true ? [] : (['members', 'offsets', 'verbose'] as const)),
+    ...(chosen.describe === true ? [] : (['members', 'offsets', 'topology', 'verbose'] as const)),
     ...(isListOrDescribe ? [] : (['state'] as const)),
   ].filter((name) => chosen[name] !== undefined);
   if (unavailable.length > 0) {
@@ -32,7 +35,7 @@ export function checkChoice(chosen: GroupChoice): void {
     );
   }
   requireOptions(chosen, ['bootstrap-server']);
-  if (chosen.describe === true) checkDescribe(chosen);
+  if (chosen.describe === true) checkDescribe(chosen, views);
   if (chosen['reset-offsets'] === true) checkExecution(chosen);
 }
 
@@ -56,9 +59,8 @@ export function bracketed(names: readonly string[]): string {
   return names.map((name) => `[${name}]`).join(', ');
 }
 
-function checkDescribe(chosen: GroupChoice): void {
+function checkDescribe(chosen: Choice, views: readonly View[]): void {
   requireOneOf(chosen, 'describe', ['all-groups', 'group']);
-  const views = ['members', 'offsets', 'state'] as const;
   if (views.filter((view) => chosen[view] !== undefined).length > 1) {
     throw new ToolMistake(
       `Option [describe] takes at most one of these options: ${bracketed(views)}`,
@@ -79,19 +81,18 @@ function checkExecution(chosen: GroupChoice): void {
   }
 }
 
-/** Runs an action. If it fails, prints the error and returns `failureStatus`. */
+/** Runs an action, which may return an exit status. If it fails, prints the error and returns `failureStatus`. */
 export async function runAction(
   { type }: GroupKind,
   { chosen, context }: { readonly chosen: GroupChoice; readonly context: Context },
   failureStatus: number,
-  action: (admin: Admin) => Promise<void>,
+  action: (admin: Admin) => Promise<number | void>,
 ): Promise<number> {
   const { timeout } = chosen;
   const limit = timeout === undefined ? {} : { callTimeoutMs: wholeNumber('timeout', timeout) };
   const task = async (admin: Admin): Promise<number> => {
     try {
-      await action(admin);
-      return 0;
+      return (await action(admin)) ?? 0;
     } catch (error) {
       if (error instanceof ResetProblem) throw new ToolMistake(error.message);
       if (error instanceof ToolMistake || error instanceof ToolFailure) throw error;

@@ -79,7 +79,7 @@ export const shareGroups = tool({
 });
 
 function check(chosen: Options): void {
-  checkChoice(chosen);
+  checkChoice(chosen, ['members', 'offsets', 'state']);
   const { group, topic, 'all-groups': isAll } = chosen;
   if (chosen.delete === true) {
     if (group === undefined && isAll !== true) {

@@ -15,8 +15,12 @@ export interface StreamsOffset extends TopicPartition {
   readonly lag: number;
 }
 
-export async function describedGroup(admin: Admin, groupId: string): Promise<GroupDescription> {
-  const [group] = await admin.describeGroups([groupId], { types: ['streams'] });
+export async function describedGroup(
+  admin: Admin,
+  groupId: string,
+  options: { readonly includeTopologyDescription?: boolean } = {},
+): Promise<GroupDescription> {
+  const [group] = await admin.describeGroups([groupId], { ...options, types: ['streams'] });
   if (group?.topology !== undefined && group.topology !== null) return group;
   throw new JavaFailure('java.lang.IllegalStateException: Topology information is missing');
 }

@@ -8,6 +8,10 @@ import { refuseTogether, ToolMistake, texts } from './tool.ts';
 export const streamsGroupOptions = {
   ...groupOptions,
   ...resetOptions,
+  topology: {
+    type: 'boolean',
+    description: 'with --describe: the nodes, if the brokers store them',
+  },
   'input-topic': texts(
     'topic[:0,1]',
     'with --reset-offsets and --delete-offsets: topic or partitions',
@@ -35,7 +39,7 @@ const scenarios = [
 ];
 
 export function checkStreamsChoice(chosen: StreamsChoice): void {
-  checkChoice(chosen);
+  checkChoice(chosen, ['members', 'offsets', 'state', 'topology']);
   if (chosen.delete === true) {
     requireOneOf(chosen, 'delete', ['all-groups', 'group']);
     if (scopes.some((scope) => chosen[scope] !== undefined)) {

@@ -62,17 +62,18 @@ function partitionsText(tasks: readonly Task[]): string {
 }
 
 export function printState(group: GroupDescription, { verbose }: View, context: Context): void {
-  const { id, state } = group;
+  const { id, assignor, state } = group;
   if (state === 'Dead') context.print(`\nError: Streams group '${id}' does not exist.`);
   if (state === 'Empty') context.print(`\nError: Streams group '${id}' has no active members.`);
   const { id: node, host, port } = group.coordinator;
   const titles = [
-    ...['GROUP', 'COORDINATOR (ID)', 'STATE'],
+    ...['GROUP', 'COORDINATOR (ID)', 'ASSIGNOR', 'STATE'],
     ...(verbose ? ['GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH'] : []),
   ];
   const epochs = verbose ? [`${group.groupEpoch}`, `${group.assignmentEpoch}`] : [];
-  const cells = [id, `${host}:${port} (${node})`, state, ...epochs, `${group.members.length}`];
-  const widths = [COLUMN_WIDTH, 25, 25, ...(verbose ? [COLUMN_WIDTH, 25] : [])];
+  const coordinator = `${host}:${port} (${node})`;
+  const cells = [id, coordinator, assignor, state, ...epochs, `${group.members.length}`];
+  const widths = [COLUMN_WIDTH, 25, COLUMN_WIDTH, 25, ...(verbose ? [COLUMN_WIDTH, 25] : [])];
   context.print(table(widths, [[...titles, '#MEMBERS'], cells]));
 }
 

@@ -62,7 +62,13 @@ suite('kafka-streams-groups', () => {
     await member.leave();
     const state = (await tool(`${describe} --state`)).out;
     assert.match(state, /^\nError: Streams group 'app' has no active members\.\nGROUP/);
-    assert.match(state, /^app +127\.0\.0\.1:\d+ \(1\) +Empty +0$/m);
+    assert.match(state, /^app +127\.0\.0\.1:\d+ \(1\) +sticky +Empty +0$/m);
+    const topology = await tool(`${describe} --topology`);
+    assert.equal(topology.status, 1);
+    assert.match(
+      topology.out,
+      /^Error: No topology description is stored for streams group 'app'/m,
+    );
     const missing = await tool('--describe --group nobody');
     assert.equal(missing.status, 1);
     assert.match(missing.out, /GroupIdNotFoundException: Group nobody not found\.$/m);
@@ -121,6 +127,8 @@ suite('kafka-streams-groups', () => {
         'Only Option [reset-offsets] accepts [execute] or [dry-run]',
       ],
       ['--list --delete-internal-topic a', 'Option [delete-internal-topic] takes [reset-offsets]'],
+      ['--list --topology', 'Option(s) [topology] are unavailable'],
+      ['--describe --group a --state --topology', 'Option [describe] takes at most one of these'],
       ['--list --state Odd', "Invalid state list 'Odd'. Valid states are: Empty, NotReady, Stable"],
     ] as const;
     for (const [line, words] of refusals) {

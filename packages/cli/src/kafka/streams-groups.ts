@@ -23,6 +23,7 @@ import {
   deleteTopicsOfGroups,
   internalTopics,
 } from './streams-groups-topics.ts';
+import { printTopology } from './streams-groups-topology.ts';
 import { tool } from './tool.ts';
 
 const kind: GroupKind = {
@@ -38,6 +39,7 @@ export const streamsGroups = tool({
     checkStreamsChoice(chosen);
     return runAction(kind, { chosen, context }, 1, async (admin) => {
       if (chosen.list === true) return listGroups(admin, kind, chosen, context);
+      if (chosen.topology === true) return describeTopologies(admin, chosen, context);
       if (chosen.describe === true) return describe(admin, chosen, context);
       if (chosen['reset-offsets'] === true) return reset(admin, chosen, context);
       if (chosen['delete-offsets'] === true) return forget(admin, chosen, context);
@@ -58,6 +60,20 @@ async function describe(admin: Admin, chosen: StreamsChoice, context: Context): 
       if (group.members.length > 0) context.print(offsetsTable(groupId, offsets, view));
     }
   }
+}
+
+/** Returns the exit status: 1 if a group has no description. */
+async function describeTopologies(
+  admin: Admin,
+  chosen: StreamsChoice,
+  context: Context,
+): Promise<number> {
+  let status = 0;
+  for (const groupId of await chosenGroups(admin, kind, chosen)) {
+    const group = await describedGroup(admin, groupId, { includeTopologyDescription: true });
+    if (!printTopology(groupId, group.topologyDescription, context)) status = 1;
+  }
+  return status;
 }
 
 async function reset(admin: Admin, chosen: StreamsChoice, context: Context): Promise<void> {
