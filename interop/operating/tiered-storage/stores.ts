@@ -41,7 +41,7 @@ export async function directoryTier(
   folder: string = temporaryFolder('tier'),
 ): Promise<Properties> {
   if (kind === 'odradek') return { ...quickTier, 'remote.log.storage.url': `file://${folder}` };
-  const jars = cacheFolder('local-tiered-storage-4.4.0');
+  const jars = cacheFolder('storage-test-fixtures-4.4.0');
   await fillOnce(jars, () => copyDependencies(join(import.meta.dirname, 'pom.xml'), jars));
   return {
     ...quickTier,
