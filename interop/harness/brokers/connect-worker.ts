@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { askWorker } from '@odradek/connect/remote';
 import type { ConnectorStatus } from '@odradek/connect/worker';
 import { eventually } from '@odradek/world/testing';
-import { cacheFolder, fillOnce, temporaryFolder } from '../programs/cache.ts';
+import { cacheFolder, fillOnce, fingerprint, temporaryFolder } from '../programs/cache.ts';
 import { ended, killGroup, startInBackground } from '../programs/command.ts';
 import { apacheClassPath, classPathOf, copyDependencies, quickJava } from '../programs/java.ts';
 import { freePort } from '../programs/ports.ts';
@@ -117,10 +117,9 @@ export class ConnectWorker implements AsyncDisposable {
   }
 
   async #javaArguments(): Promise<readonly string[]> {
-    const libs = cacheFolder('connect-file-4.4.0');
-    await fillOnce(libs, () =>
-      copyDependencies(join(root, 'interop/peers/connect-workers/pom.xml'), libs),
-    );
+    const pom = join(root, 'interop/peers/connect-workers/pom.xml');
+    const libs = cacheFolder(`connect-workers-${fingerprint(pom)}`);
+    await fillOnce(libs, () => copyDependencies(pom, libs));
     return [
       ...(this.#options.javaFlags ?? quickJava()),
       '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn',
