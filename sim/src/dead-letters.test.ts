@@ -44,14 +44,20 @@ scenario(
     await rejectAndLeave(client, values.length);
     const expected: (string | undefined)[] = values;
     assert.deepEqual(await letters(client, values.length), expected.with(600, undefined));
+    await stage.site.sleep(1000);
+    const metrics = [...(stage.cluster.node(1).insides?.metrics.text() ?? [])].join('');
+    assert.match(metrics, /_deadletterqueuerecordcount_total\{group="g"\} 700$/m);
   },
 );
 
 scenario(
-  'dead letters wait for their queue with a warning, also across a crash',
+  'dead letters wait for their queue with a warning, also across a crash, and need no share.version=2',
   1,
   async (stage) => {
     const client = await prepare(stage, ['a', 'b']);
+    // The level of a cluster that was upgraded from Odradek 0.3.0.
+    const level = { name: 'share.version', level: 1, type: 'safe-downgrade' } as const;
+    await client.admin().updateFeatures([level]);
     await stage.stop([2]);
     await rejectAndLeave(client, 2);
     const { groupId, queue } = await stage.logged(/dead letters cannot be written/);
