@@ -82,7 +82,8 @@ export class Jobs {
       assert.equal(all.length, count, `letters of ${name}`);
       return all;
     }, PATIENCE);
-    const text = (bytes: Buffer | null): string | null => bytes?.toString('latin1') ?? null;
+    const text = (bytes: Uint8Array | null): string | null =>
+      bytes && Buffer.from(bytes).toString('latin1');
     return records
       .map(({ headers, partition, key, value }) =>
         JSON.stringify([

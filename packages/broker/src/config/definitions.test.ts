@@ -63,8 +63,8 @@ suite('config definitions', () => {
     );
     assert.deepEqual(
       unread.map(([name]) => name),
-      ['sasl.mechanism.inter.broker.protocol'],
-      'it is read by a name that is put together',
+      ['sasl.mechanism.inter.broker.protocol', 'sasl.oauthbearer.allow.unverified.issuer'],
+      'they are read by names that are put together',
     );
   });
 
