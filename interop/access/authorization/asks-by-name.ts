@@ -219,6 +219,7 @@ export const asksByName: readonly Ask[] = [
     validateOnly: true,
   })),
   ask(wire.unregisterBroker, 0, () => ({ brokerId: 77 })),
+  ask(wire.unregisterController, 0, () => ({ controllerId: 77 })),
   ask(wire.electLeaders, 2, (u) => ({
     electionType: 0,
     topicPartitions: [{ topic: topic(u), partitions: [0] }],
@@ -295,6 +296,16 @@ export const asksByName: readonly Ask[] = [
       partitions: [{ partitionIndex: 0, committedOffset: 0 }],
     })),
   })),
+  ask(wire.txnOffsetCommit, 6, (u, idOf) => ({
+    transactionalId: id(u),
+    groupId: group(u),
+    producerId: 1,
+    topics: [topic(u), 't-nobody'].map((name) => ({
+      topicId: idOf(name),
+      partitions: [{ partitionIndex: 0, committedOffset: 0 }],
+    })),
+  })),
+  ask(wire.streamsGroupTopologyDescriptionUpdate, 0, (u) => ({ groupId: group(u), memberId: 'm' })),
   ask(wire.streamsGroupHeartbeat, 0, (u) => ({
     groupId: group(u),
     memberId: 'm',

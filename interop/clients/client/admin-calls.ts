@@ -154,6 +154,7 @@ const ofTheCluster: readonly AdminCall[] = [
     await admin.updateFeatures([{ name: 'no.such', level: 3, type: 'upgrade' }]);
   }),
   call('unregisterBroker', (admin) => admin.unregisterBroker(77)),
+  call('unregisterController', (admin) => admin.unregisterController(77)),
   call('addVoter', (admin) => {
     const listeners = [{ name: 'CONTROLLER', host: 'localhost', port: 1 }];
     return admin.addVoter({ id: 1, directoryId: 'AAAAAAAAAAAAAAAAAAAAAQ', listeners });

@@ -37,6 +37,7 @@ export async function runMetadataLog(): Promise<Check[]> {
     check('storage tools say the same', `${tools.count} commands`, tools.differences),
     await dumpsOurs(ours),
     await apacheStartsOnOurs(ours),
+    await startsApachesFormat(),
   ];
   checks.push(...(await continuesApaches()));
   return checks;
@@ -134,6 +135,38 @@ async function apacheStartsOnOurs({ dataDirectory, topics }: Written): Promise<C
   } finally {
     await apache.stop();
   }
+}
+
+/** Apache's tool puts the first records into the first snapshot. They must reach the log, and only once. */
+async function startsApachesFormat(): Promise<Check> {
+  const differences: string[] = [];
+  const staticVoters = { 'controller.quorum.voters': '1@127.0.0.1:29093' };
+  for (const [quorum, flags, settings] of [
+    ['dynamic', ['--standalone'], {}],
+    ['static', [], staticVoters],
+  ] as const) {
+    const folder = temporaryFolder('apache-format');
+    const file = join(folder, 'server.properties');
+    const place = { port: 29_092, controllerPort: 29_093, dataDirectory: join(folder, 'data') };
+    writeFileSync(file, propertiesText(singleNodeProperties(place, settings)));
+    const args = ['format', ...flags, '-t', 'M2Ax3lWqSQe0tpGLlOdXtA', '-c', file, '-r', '4.1'];
+    args.push('-S', 'SCRAM-SHA-256=[name=alice,password=secret]');
+    const { status, stderr } = await runJava('kafka.tools.StorageTool', args);
+    if (status !== 0) throw new Error(`formatting ended with status ${status}: ${stderr}`);
+    await (await OurNode.start(file)).stop();
+    // Other nodes get the log, and never that snapshot.
+    const log = join(place.dataDirectory, '__cluster_metadata-0', `${'0'.repeat(20)}.log`);
+    const dump = await runJava('org.apache.kafka.tools.DumpLogSegments', [
+      '--cluster-metadata-decoder',
+      '--files',
+      log,
+    ]);
+    for (const text of ['"metadata.version","featureLevel":27', '"name":"alice"']) {
+      const count = dump.stdout.split(text).length - 1;
+      if (count !== 1) differences.push(`${quorum} quorum: the log has ${text} ${count} times`);
+    }
+  }
+  return check('we start a cluster that Apache’s tool has formatted', '2 quorums', differences);
 }
 
 /** An Apache node writes, ours continues, and Apache's continues again. */

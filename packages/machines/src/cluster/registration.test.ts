@@ -189,6 +189,22 @@ suite('several brokers', () => {
     assert.equal(unknown.errorMessage, 'Broker ID 2 is not currently registered');
   });
 
+  test('forget a controller that is unregistered, unless it is the active one', () => {
+    const codesAt = (level: number): number[] => {
+      const cluster = new ExampleCluster().activate(level);
+      for (const controllerId of [1, 7]) {
+        const about = { incarnationId: 'i', zkMigrationReady: false, endPoints: [], features: [] };
+        cluster.run({ type: 'registerController', controllerId, ...about });
+      }
+      return [1, 7, 7].map(
+        (controllerId) => cluster.run({ type: 'unregisterController', controllerId }).errorCode,
+      );
+    };
+    const { INVALID_REQUEST, CONTROLLER_ID_NOT_REGISTERED, UNSUPPORTED_VERSION } = errorCode;
+    assert.deepEqual(codesAt(33), [INVALID_REQUEST, 0, CONTROLLER_ID_NOT_REGISTERED]);
+    assert.deepEqual(codesAt(32), [INVALID_REQUEST, UNSUPPORTED_VERSION, UNSUPPORTED_VERSION]);
+  });
+
   test('lose the replicas of a directory that fails', () => {
     const cluster = new ExampleCluster().activate().withBrokers(2);
     cluster.createTopic('foo', 2, 2);

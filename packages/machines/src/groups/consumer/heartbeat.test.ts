@@ -89,6 +89,24 @@ suite('joining a consumer group', () => {
     assert.equal(assignorOf(), 'range');
   });
 
+  test('another assignor leads to another target', () => {
+    const { trial } = trialOf(2);
+    const a = new TrialConsumer(trial, 'a');
+    const { memberEpoch } = a.join();
+    assert.equal(a.beat({ serverAssignor: 'uniform' }).memberEpoch, memberEpoch);
+    assert.equal(a.beat({ serverAssignor: 'range' }).memberEpoch, memberEpoch + 1);
+  });
+
+  test('the first member of an emptied group does not wait for the interval', () => {
+    const { trial } = trialOf(2);
+    const times = trial.consumer.timesOf('g');
+    trial.consumer.timesOf = () => ({ ...times, assignmentIntervalMs: 1_000 });
+    const a = new TrialConsumer(trial, 'a');
+    a.join();
+    a.beat({ memberEpoch: -1 });
+    assert.equal(new TrialConsumer(trial, 'b').join().assignment?.[0]?.partitions.length, 2);
+  });
+
   test('targets are not computed more often than the interval allows', () => {
     const { trial, topicId } = trialOf(2);
     const times = trial.consumer.timesOf('g');
