@@ -58,9 +58,11 @@ export function migrateToNewMachines(scene: Scene): Promise<string> {
       await operator.run(`cluster unregister ${id}`);
       await work.goesOn(`node ${id} is gone`);
     }
-    // A stopped controller counts for some seconds more.
-    await eventually(() => raiseLevels(scene));
-    for (const id of old) await operator.admin.unregisterController(id);
+    if (cluster.release !== undefined) {
+      // A stopped controller counts for some seconds more.
+      await eventually(() => raiseLevels(scene));
+      for (const id of old) await operator.run(`cluster unregister ${id}`);
+    }
     const { brokers } = await operator.admin.describeCluster({ includeFenced: true });
     const { voters } = await operator.quorum();
     for (const nodes of [brokers, voters])

@@ -1,9 +1,17 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { aclCreation } from '@odradek/client';
 import { nodeWorld } from '@odradek/world/node';
 import { BrokerValues } from '../config/broker-values.ts';
 import { standaloneSettings } from '../config/standalone.ts';
-import { diskDifferences, featureDifferences, storedDifferences, trySettings } from './index.ts';
+import { storedAcls } from '../security/described-acls.ts';
+import {
+  diskDifferences,
+  featureDifferences,
+  lockedOut,
+  storedDifferences,
+  trySettings,
+} from './index.ts';
 
 const GIB = 1024 ** 3;
 
@@ -73,6 +81,17 @@ test('tiered topics and stored classes stop a migration, and unknown stored sett
   assert.match(`${tiered?.effect} ${tiered?.what}`, /^stops .*tiered.* old\.$/);
   assert.match(`${odd?.effect} ${odd?.what}`, /^differs .* odd .*vendor\.setting/);
   assert.deepEqual(rest, []);
+});
+
+test("a user who would lose a service's topic is named, from whichever hosts it is allowed", () => {
+  const values = new BrokerValues(standaloneSettings());
+  const entry = { principal: 'User:wide', operation: 'all', permission: 'allow' } as const;
+  const topics = { resourceType: 'topic', resourceName: '*', patternType: 'literal' } as const;
+  for (const host of ['*', '10.1.2.3', '10.0.0.0/8', '2001:db8::/32']) {
+    const acls = storedAcls([aclCreation({ ...entry, ...topics, host })]);
+    const [found] = lockedOut(values, acls, { topics: ['_schemas'], groups: [] });
+    assert.match(found?.what ?? '', /^User:wide would lose Write/, host);
+  }
 });
 
 test('a disk is named if it could take no replica', () => {
