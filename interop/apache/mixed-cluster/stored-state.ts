@@ -61,7 +61,7 @@ export class StoredState implements AsyncDisposable {
       [1],
     );
     await this.#checkUser();
-    assert.equal((await admin.describeTransaction('slow')).state, 'Ongoing');
+    assert.equal((await admin.describeTransaction('slow'))?.state, 'Ongoing');
     await this.#producer.commitTransaction();
     assert.deepEqual(await this.#committed(), this.#values);
     await this.#abortOneAndOpenOne();

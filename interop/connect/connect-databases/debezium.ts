@@ -3,13 +3,14 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { Decimal, type Properties, parseJson } from '@odradek/connect';
 import { startNode } from '../../harness/brokers/nodes.ts';
+import { readTopic } from '../../harness/brokers/read-topic.ts';
 import { qualified } from './capture-scenes.ts';
 import type { Score } from './checks.ts';
 import { captureOf, example } from './examples.ts';
 import { handOver } from './handover.ts';
 import { oddTable } from './odd-types.ts';
 import { type SqlServer, startSqlServer } from './sql-servers.ts';
-import { readTopic, startDatabaseWorker } from './workers.ts';
+import { startDatabaseWorker } from './workers.ts';
 
 interface Case {
   readonly name: string;

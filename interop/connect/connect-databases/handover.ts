@@ -3,11 +3,12 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { Properties } from '@odradek/connect';
 import { eventually } from '@odradek/world/testing';
+import { readTopic } from '../../harness/brokers/read-topic.ts';
 import { runOrThrow } from '../../harness/programs/command.ts';
 import { qualified } from './capture-scenes.ts';
 import { captureOf } from './examples.ts';
 import type { SqlServer } from './sql-servers.ts';
-import { type DatabaseWorker, readTopic } from './workers.ts';
+import type { DatabaseWorker } from './workers.ts';
 
 const odradek = join(import.meta.dirname, '../../../packages/cli/src/main.mjs');
 

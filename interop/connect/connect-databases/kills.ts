@@ -4,9 +4,10 @@ import { randomInt } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { eventually } from '@odradek/world/testing';
 import { startNode } from '../../harness/brokers/nodes.ts';
+import { readTopic } from '../../harness/brokers/read-topic.ts';
 import { captureOf, jdbcOf } from './examples.ts';
 import type { SqlServer } from './sql-servers.ts';
-import { readTopic, startDatabaseWorker } from './workers.ts';
+import { startDatabaseWorker } from './workers.ts';
 
 const exactlyOnce = {
   'group.id': 'kills',

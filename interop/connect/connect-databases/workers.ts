@@ -2,9 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Client } from '@odradek/client';
 import type { Properties } from '@odradek/connect';
-import { eventually } from '@odradek/world/testing';
 import type { NodeKind } from '../../harness/brokers/nodes.ts';
 import { temporaryFolder } from '../../harness/programs/cache.ts';
 import { apacheClassPath, classPathOf } from '../../harness/programs/java.ts';
@@ -52,28 +50,6 @@ export async function startDatabaseWorker(
     put: (name, config) =>
       call(`/connectors/${name}/config`, { method: 'PUT', body: JSON.stringify(config) }),
   };
-}
-
-/** The first committed records of a topic. */
-export async function readTopic(bootstrap: string, topic: string, count: number) {
-  await using client = new Client({ bootstrapServers: bootstrap });
-  await eventually(async () =>
-    assert.ok(
-      JSON.stringify(await client.admin().listTopics()).includes(`"${topic}"`),
-      `there is no topic ${topic}`,
-    ),
-  );
-  const consumer = client.consumer({
-    groupId: crypto.randomUUID(),
-    topics: topic,
-    autoOffsetReset: 'earliest',
-    isolation: 'read_committed',
-  });
-  using _deadline = setTimeout(() => void consumer.close(), 90_000);
-  const records = [];
-  for await (const record of consumer) if (records.push(record) === count) break;
-  assert.equal(records.length, count, `${topic} has ${records.length} of ${count} records`);
-  return records;
 }
 
 async function javaCommand(properties: Properties, folder: string): Promise<readonly string[]> {

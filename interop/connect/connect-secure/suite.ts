@@ -4,11 +4,11 @@ import { eventually } from '@odradek/world/testing';
 import { type Issuer, client as oauthClient, startIssuer } from '../../access/security/issuer.ts';
 import { type SecuredNode, startSecuredNode, users } from '../../access/security/node.ts';
 import { copyFile, fileOf, mirrorBothWays, startScript, WAIT } from '../../access/services.ts';
+import { readTopic } from '../../harness/brokers/read-topic.ts';
 import { runOrThrow } from '../../harness/programs/command.ts';
 import { freePort } from '../../harness/programs/ports.ts';
 import type { Properties } from '../../harness/programs/properties.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
-import { readTopic } from '../connect-databases/workers.ts';
 
 const SECURITY = 'org.apache.kafka.common.security';
 

@@ -1,12 +1,11 @@
 /** Judges the settings that were changed while a Kafka cluster ran. */
-import type { Definitions } from '@odradek/world/settings';
 import { some } from '@odradek/world/text';
 import type { BrokerValues } from '../config/broker-values.ts';
 import { classError, unknownClasses } from '../config/classes.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { type DynamicLevel, effective } from '../config/dynamic.ts';
 import { groupConfigs } from '../config/group-configs.ts';
-import { GroupValues } from '../config/group-values.ts';
+import { GroupValues, isGroupConfig } from '../config/group-values.ts';
 import { unknownSettings } from '../config/sources.ts';
 import { checkTopicConfigs } from '../config/topic-checks.ts';
 import { type Difference, MIRROR } from './difference.ts';
@@ -80,10 +79,9 @@ function* ignoredSettings(values: BrokerValues, stored: Stored): Generator<Ignor
 }
 
 function groupFault(values: BrokerValues, name: string, text: string): string | undefined {
-  const definitions: Definitions = groupConfigs;
-  const definition = definitions[name];
-  if (definition === undefined) return `Unknown setting: ${name}`;
-  if (definition.noEffect !== undefined) return `${name}: ${definition.noEffect}`;
+  if (!isGroupConfig(name)) return `Unknown setting: ${name}`;
+  const { noEffect } = groupConfigs[name];
+  if (noEffect !== undefined) return `${name}: ${noEffect}`;
   return faultOf(() => new GroupValues(values, new Map([[name, text]])));
 }
 
