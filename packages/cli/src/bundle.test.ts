@@ -30,7 +30,7 @@ suite('a bundle', () => {
   test('knows its version, wherever it is installed', () => {
     const command = fileURLToPath(new URL('main.mjs', import.meta.url));
     const said = execFileSync(process.execPath, [command, '--version'], { encoding: 'utf8' });
-    assert.match(said, /^odradek \d+\.\d+\.\d+ \(Kafka protocol of 4\.3\.1\)\n$/);
+    assert.match(said, /^odradek \d+\.\d+\.\d+ \(Kafka protocol of 4\.4\.0\)\n$/);
   });
 
   test('is ignored if incomplete', (t) => {
