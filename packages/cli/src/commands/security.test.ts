@@ -105,7 +105,7 @@ suite('security commands', () => {
     assert.equal(formatted.status, 0, formatted.error);
     assert.match(
       formatted.out,
-      /^formatted .*\/to be\/secure\/data for the features of 4\.3-IV0\n$/,
+      /^formatted .*\/to be\/secure\/data for the features of 4\.4-IV2\n$/,
     );
     for (const name of ['server.properties', 'admin.properties', 'certs/node.store.pem']) {
       assert.equal(statSync(join(directory, name)).mode & 0o777, 0o600, name);
