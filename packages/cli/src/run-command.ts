@@ -5,7 +5,7 @@
 // Included in the bundle, which is in another folder.
 import manifest from '../package.json' with { type: 'json' };
 import { commands } from './command-list.ts';
-import { KAFKA_VERSION } from './kafka-version.ts';
+import { KAFKA_VERSION } from './kafka/version.ts';
 import type { Context } from './process/context.ts';
 import { Interrupted } from './process/interruption.ts';
 import { letYoungGenerationGrow } from './process/young-generation.ts';

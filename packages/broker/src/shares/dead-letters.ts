@@ -26,7 +26,7 @@ export interface DeadLettersParts {
   readonly peers: BrokerPeers;
 }
 
-export interface DeadLetterCounts {
+interface DeadLetterCounts {
   /** Records in the queue. */
   written: number;
   /** Offsets that got no letter, because the queue was unusable. */

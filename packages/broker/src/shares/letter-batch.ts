@@ -18,7 +18,7 @@ export interface Unwritten {
   fromOffset: number;
 }
 
-export interface LetterBatch {
+interface LetterBatch {
   readonly builder: BatchBuilder;
   /** How many letters end in this batch. */
   readonly letterCount: number;

@@ -6,9 +6,9 @@
 import { PropertyError } from '@odradek/client/connection';
 import { type OptionSpecs, type ParsedOptions, parseOptions } from '../command-line/arguments.ts';
 import type { ConnectionChoice } from '../connecting/client.ts';
-import { KAFKA_VERSION } from '../kafka-version.ts';
 import type { Context } from '../process/context.ts';
 import { UsageMistake } from '../process/failure.ts';
+import { KAFKA_VERSION } from './version.ts';
 
 type Tool = (args: readonly string[], context: Context) => Promise<number>;
 
