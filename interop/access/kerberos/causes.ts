@@ -1,6 +1,6 @@
 /** Logins that must fail, each with a message that names its cause. */
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Client as AnyClient } from '@odradek/client/any-world';
@@ -28,7 +28,13 @@ export async function causes(score: Score, scene: Scene): Promise<void> {
     assert.equal(status, 1);
   };
   await score.check("a client's keytab is that of another principal", () =>
-    fails(/as bob@.* with the keytab .*ann\.keytab.*klist/, keytabLogin('bob', scene.keytabs.ann)),
+    fails(
+      /as bob@.* with the keytab .*ann\.keytab: No key table entry.*klist/,
+      keytabLogin('bob', scene.keytabs.ann),
+    ),
+  );
+  await score.check("a client's keytab is missing", () =>
+    fails(/absent\.keytab.* not found/, keytabLogin('ann', join(realm.folder, 'absent.keytab'))),
   );
   await score.check("a client's keytab has an old key", async () => {
     const old = await realm.add('cara');
@@ -76,6 +82,11 @@ export async function causes(score: Score, scene: Scene): Promise<void> {
     assert.notEqual(node.logLines(/keytab.*klist/).length, 0);
     await realm.newKey(SERVICE, 'kafka-localhost.keytab');
     assert.equal((await scene.command(address, ['topics', 'list'])).status, 0);
+  });
+  await score.check("a client with a ticket for the node's former key gets a new one", async () => {
+    await logInWith(scene, address, async (token) => token);
+    renameSync(await realm.newKey(SERVICE, 'only-new.keytab'), scene.keytabs[SERVICE]);
+    await logInWith(scene, address, async (token) => token);
   });
 }
 

@@ -48,6 +48,11 @@ export interface KerberosContext {
   /** Signs a message, without encrypting it. */
   wrap(message: Uint8Array): Promise<Uint8Array>;
   unwrap(token: Uint8Array): Promise<Uint8Array>;
+  /**
+   * For a client whose ticket was refused: with a keytab, its next login gets a new one. Resolves to true
+   * if the service has accepted the ticket before, so that a new one may help.
+   */
+  dropTicket(): Promise<boolean>;
   /** A context that is not closed is dropped after a minute. */
   close(): void;
 }

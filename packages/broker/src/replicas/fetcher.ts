@@ -242,6 +242,9 @@ export class Fetcher {
     this.#poll.ended();
     if (this.#stopped) return;
     if (why === 'closed' || why === 'not connected') this.#parts.reached(false);
+    // Unlike an outage, this does not pass by itself, and nothing else on this node shows it.
+    if (why === 'not trusted')
+      this.#parts.world.report.warn('cannot log in to a leader', { reason: message });
     this.#noAnswer(message);
   }
 

@@ -6,6 +6,7 @@
  */
 import { AnswerError, type Clock, exponentialMs, type FormToSend } from '@odradek/world';
 import { authorizationOf } from '@odradek/world/text';
+import { ClientError } from '../errors/errors.ts';
 
 interface ClientCredentials {
   readonly id: string;
@@ -59,7 +60,8 @@ export async function askForToken(
     } catch (error) {
       const leftMs = endMs - clock.monotonicMs();
       if (!mayPass(error) || leftMs <= 0) {
-        throw new Error(explained(error, address), { cause: error });
+        const advice = "Check the issuer's address, and the client's id and secret.";
+        throw new ClientError(explained(error, address), { advice, cause: error });
       }
       await clock.sleep(exponentialMs(retry, Math.max(1, backoffMs), leftMs));
     }

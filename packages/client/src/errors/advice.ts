@@ -25,7 +25,8 @@ const advices: Partial<Record<ErrorName, string>> = {
   TOPIC_AUTHORIZATION_FAILED: 'Ask for access to the topic.',
   GROUP_AUTHORIZATION_FAILED: 'Ask for access to the group.',
   CLUSTER_AUTHORIZATION_FAILED: 'Ask for access to the cluster.',
-  UNSUPPORTED_VERSION: 'This needs a newer broker.',
+  UNSUPPORTED_VERSION:
+    'This needs a newer broker, or a higher feature level: see kafka-features.sh.',
   UNSUPPORTED_COMPRESSION_TYPE: 'Choose another compression.',
   COORDINATOR_NOT_AVAILABLE: 'Wait: the group coordinator is being started or moved.',
   LEADER_NOT_AVAILABLE: 'Wait for an election. If this lasts, `odradek cluster recover` shows why.',

@@ -62,7 +62,8 @@ async function converse(
       options,
     );
     if (answer.errorCode === errorCode.SASL_AUTHENTICATION_FAILED) {
-      throw new AuthenticationError(`${about}: ${answer.errorMessage ?? 'refused'}`);
+      const refusal = `${about}: ${answer.errorMessage ?? 'refused'}`;
+      throw (await exchange.refused?.(refusal)) ?? new AuthenticationError(refusal);
     }
     checkCode(answer.errorCode, about, answer.errorMessage);
     const next = await exchange.next(Buffer.from(answer.authBytes));

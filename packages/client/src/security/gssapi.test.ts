@@ -8,6 +8,7 @@ const context: KerberosContext = {
   step: async (token) => ({ type: 'initiated', token }),
   wrap: async (message) => message,
   unwrap: async (token) => token,
+  dropTicket: async () => false,
   close: () => undefined,
 };
 

@@ -58,6 +58,21 @@ export class GssapiExchange implements ClientExchange {
     return signed;
   }
 
+  /** After a change of the broker's key, only a ticket for the new key is accepted. */
+  async refused(message: string): Promise<ClientError> {
+    const state = this.#state;
+    const mayPass =
+      state.type === 'exchanging tokens' && (await state.context.dropTicket().catch(rethrow));
+    if (mayPass) return new ClientError(message, { isRetriable: true });
+    const first =
+      this.#settings.keytab === undefined ? 'Get new tickets with kinit, or check' : 'Check';
+    return new AuthenticationError(
+      message,
+      undefined,
+      `${first} the principal. The broker's log has the reason.`,
+    );
+  }
+
   close(): void {
     if (this.#state.type !== 'idle') this.#state.context.close();
     this.#state = { type: 'idle' };

@@ -1,8 +1,10 @@
 /** Adds access control entries. */
 
+import { ACL_WILDCARD, hostBits } from '@odradek/machines/cluster';
 import { entriesOf, principalOptions, resourceOptions, showEntries } from '../../access/acls.ts';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
+import { UsageMistake } from '../../process/failure.ts';
 
 export const aclsAdd = command({
   name: 'acls add',
@@ -13,6 +15,13 @@ export const aclsAdd = command({
   ],
   run: async ({ options, context }) => {
     const entries = entriesOf(options);
+    for (const { host } of entries) {
+      // The controller accepts any such text, and checks only subnets.
+      if (host !== ACL_WILDCARD && !host.includes('/') && hostBits(host) === undefined)
+        throw new UsageMistake(
+          `no client would match the host ${host}. Name an address, or a subnet such as 10.1.0.0/16.`,
+        );
+    }
     await withClient(options, (client) =>
       client.admin().createAcls(entries, { signal: context.signal }),
     );

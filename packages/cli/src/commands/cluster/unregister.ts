@@ -42,7 +42,8 @@ export const clusterUnregister = command({
       if (!isVoter && (await unregisterControllerIfPossible(admin, id, { signal }))) {
         context.print(`controller ${id} is unregistered`);
       } else if (broker === undefined) {
-        const advice = 'A controller can only be unregistered from metadata.version 4.4-IV2 on.';
+        const advice =
+          'It may be unregistered already. Below metadata.version 4.4-IV2, a controller stays registered.';
         throw new CommandFailure(`broker ${id} is not registered`, advice);
       }
     });

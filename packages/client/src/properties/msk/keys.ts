@@ -7,7 +7,7 @@
 import { env } from 'node:process';
 import { AnswerError } from '@odradek/world';
 import { fetchText, NodeClock } from '@odradek/world/node';
-import { AuthenticationError, ClientError } from '../../errors/errors.ts';
+import { AuthenticationError, ClientError, PropertyError } from '../../errors/errors.ts';
 import { credentialsPackage } from './packages.ts';
 import { type AwsKeys, presign } from './presign.ts';
 
@@ -19,6 +19,10 @@ interface Role {
   readonly ExternalId?: string | undefined;
 }
 
+const optionNames = [
+  ...['awsProfileName', 'awsStsRegion', 'awsRoleArn', 'awsRoleSessionName', 'awsRoleExternalId'],
+  ...['awsRoleAccessKeyId', 'awsRoleSecretAccessKey', 'awsRoleSessionToken'],
+];
 /** That of Amazon's Java library. */
 const SESSION_NAME = 'aws-msk-iam-auth';
 /** Keys are renewed so long before they expire. Those that never expire are read again after this time. */
@@ -26,6 +30,7 @@ const SPARE_MS = 300_000;
 
 /** The function rejects with a `ClientError`, which is retriable once there have been keys. */
 export function keysOf(login: Options): (region: string) => Promise<AwsKeys> {
+  checkSpelling(login);
   const clock = new NodeClock();
   let held: { readonly keys: AwsKeys; readonly untilMs: number } | undefined;
   let renewal: Promise<AwsKeys> | undefined;
@@ -37,7 +42,11 @@ export function keysOf(login: Options): (region: string) => Promise<AwsKeys> {
       return keys;
     } catch (cause) {
       const message = `there are no AWS keys for Amazon MSK: ${cause instanceof Error ? cause.message : cause}`;
-      const advice = 'Set AWS_ACCESS_KEY_ID or AWS_PROFILE, or give the process a role.';
+      const profile = login.get('awsProfileName');
+      const advice =
+        profile === undefined
+          ? 'Set AWS_ACCESS_KEY_ID or AWS_PROFILE, or give the process a role.'
+          : `Check that the profile ${profile}, which awsProfileName names, exists and has keys.`;
       if (held === undefined) throw new AuthenticationError(message, cause, advice);
       throw new ClientError(message, { isRetriable: true, advice, cause });
     } finally {
@@ -46,6 +55,17 @@ export function keysOf(login: Options): (region: string) => Promise<AwsKeys> {
   };
   return async (region) =>
     held !== undefined && clock.nowMs() < held.untilMs ? held.keys : (renewal ??= renew(region));
+}
+
+/** Without the option, the login would have another identity. */
+function checkSpelling(login: Options): void {
+  for (const name of login.keys()) {
+    const meant = optionNames.find((each) => each.toLowerCase() === name.toLowerCase());
+    if (meant !== undefined && meant !== name)
+      throw new PropertyError(
+        `sasl.jaas.config has the option ${name}, which must be written ${meant}`,
+      );
+  }
 }
 
 async function freshKeys(login: Options, region: string): Promise<AwsKeys> {

@@ -194,13 +194,11 @@ export class Gss {
 /** Where the library finds keys and tickets. */
 function storeOf(
   usage: keyof typeof usages,
-  { keytab, ticketCache, principal }: KerberosLogin,
+  { keytab, ticketCache }: KerberosLogin,
 ): (readonly [key: string, value: string])[] {
-  if (usage === 'accept') return keytab === undefined ? [] : [['keytab', `FILE:${keytab}`]];
-  if (keytab === undefined) return ticketCache === undefined ? [] : [['ccache', ticketCache]];
-  // A cache of its own for each login, so that no login uses the ticket of another.
-  return [
-    ['client_keytab', `FILE:${keytab}`],
-    ['ccache', `MEMORY:${JSON.stringify([keytab, principal])}`],
-  ];
+  const store: (readonly [string, string])[] = [];
+  if (keytab !== undefined)
+    store.push([usage === 'accept' ? 'keytab' : 'client_keytab', `FILE:${keytab}`]);
+  if (usage === 'initiate' && ticketCache !== undefined) store.push(['ccache', ticketCache]);
+  return store;
 }

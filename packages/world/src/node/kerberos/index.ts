@@ -38,6 +38,7 @@ function contextIn(library: LibraryProcess, id: string): KerberosContext {
     step: (token) => library.call('step', id, token),
     wrap: (message) => library.call('wrap', id, message),
     unwrap: (token) => library.call('unwrap', id, token),
+    dropTicket: () => library.call('dropTicket', id),
     // If this fails, the context has ended with its process or expires there.
     close: () => void library.call('close', id).catch(() => undefined),
   };

@@ -32,7 +32,7 @@ const SIGNATURES = {
   gss_release_name: returnsStatus(p, p),
   gss_release_cred: returnsStatus(p, p),
   gss_delete_sec_context: returnsStatus(p, p, p),
-  // GSS-API cannot renew a ticket. These are found in the library that it depends on.
+  // GSS-API cannot renew or drop a ticket. These are found in the library that it depends on.
   krb5_init_context: returnsStatus(p),
   krb5_cc_default: returnsStatus(p, p),
   krb5_cc_resolve: returnsStatus(p, p, p),
@@ -41,6 +41,7 @@ const SIGNATURES = {
   krb5_cc_initialize: returnsStatus(p, p, p),
   krb5_cc_store_cred: returnsStatus(p, p, p),
   krb5_cc_close: returnsStatus(p, p),
+  krb5_cc_destroy: returnsStatus(p, p),
   krb5_free_cred_contents: returnsNothing(p, p),
   krb5_free_principal: returnsNothing(p, p),
   krb5_free_context: returnsNothing(p),
