@@ -56,6 +56,11 @@ export class ServiceHost {
     this.settings = parts.config.static;
     this.#parts = parts;
     this.listener = securityListener(this.settings);
+    if (this.saslMechanisms?.join() === 'GSSAPI') {
+      const message =
+        'nobody can log in to the HTTP services with Kerberos: also enable SCRAM or OAUTHBEARER';
+      world.report.warn(message, { listener: this.listener.name });
+    }
   }
 
   get report(): Report {

@@ -72,6 +72,8 @@ export class Fetcher {
   #frame: Buffer | undefined;
   /** Requests in a row without a usable answer. */
   #failures = 0;
+  /** Why the last fetch did not reach the leader, if it did not. */
+  #whyUnreached: PeerUnavailable['why'] | undefined;
   #pausedUntilMs = 0;
   #stopped = false;
 
@@ -235,6 +237,7 @@ export class Fetcher {
     }
     if (this.#failures > 0) this.#parts.reached(true);
     this.#failures = 0;
+    this.#whyUnreached = undefined;
     this.#process(answer, 0, 0);
   }
 
@@ -243,8 +246,9 @@ export class Fetcher {
     if (this.#stopped) return;
     if (why === 'closed' || why === 'not connected') this.#parts.reached(false);
     // Unlike an outage, this does not pass by itself, and nothing else on this node shows it.
-    if (why === 'not trusted')
+    if (why === 'not trusted' && this.#whyUnreached !== why)
       this.#parts.world.report.warn('cannot log in to a leader', { reason: message });
+    this.#whyUnreached = why;
     this.#noAnswer(message);
   }
 

@@ -159,10 +159,6 @@ export class Security {
       const principal = principalOf(certificate, this.#mappingOf(listener));
       return principal === undefined ? undefined : { principal };
     }
-    if (mechanisms.keys().every((name) => name === 'GSSAPI')) {
-      const message = 'nobody can log in over HTTP with Kerberos: also enable SCRAM or OAUTHBEARER';
-      this.#world.report.warn(message, { listener });
-    }
     const identity = login && (await logIn(login, mechanisms, this.credentials));
     return identity && { principal: `User:${identity.name}`, expiresAtMs: identity.expiresAtMs };
   }
