@@ -16,6 +16,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
+import org.apache.kafka.common.message.AbortedTxn;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
@@ -25,7 +26,6 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.server.common.RequestLocal;
 import org.apache.kafka.server.util.Scheduler;
-import org.apache.kafka.storage.internals.log.AbortedTxn;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.Cleaner;
 import org.apache.kafka.storage.internals.log.LogAppendInfo;
@@ -80,7 +80,7 @@ public final class LogTwin {
                 out.println((char) step + " " + take(step, script, directory, config) + state());
             }
         }
-        log.close();
+        closeCleanly();
         out.flush();
     }
 
@@ -127,12 +127,12 @@ public final class LogTwin {
                 return compact();
             case 'C':
                 long startBefore = log.logStartOffset();
-                log.close();
+                closeCleanly();
                 log = open(directory, config, startBefore, log.logEndOffset(), true);
                 return "";
             case 'K':
                 long startOffset = log.logStartOffset();
-                log.closeHandlers();
+                log.closeQuietly();
                 log = open(directory, config, startOffset, 0, false);
                 return "";
             default:
@@ -173,6 +173,11 @@ public final class LogTwin {
             if (origin == AppendOrigin.REPLICATION) return "error";
             return "error " + Errors.forException(error).code();
         }
+    }
+
+    private static void closeCleanly() {
+        log.prepareActiveSegmentForClose();
+        log.close();
     }
 
     private static String aborted(long from, long to) {
@@ -219,6 +224,7 @@ public final class LogTwin {
             for (RecordBatch batch : segment.log().batches()) {
                 // Readers do not see batches before the log start offset.
                 if (batch.lastOffset() < log.logStartOffset()) continue;
+                if (batch.countOrNull() == 0 && batch.nextOffset() == cleaned) continue;
                 lines++;
                 crc.update(line(batch));
                 for (Record record : batch) {

@@ -123,11 +123,12 @@ export class Twin {
       chunkBytes: 10_000,
       throttle: () => undefined,
     });
-    return `${result.type === 'done' ? result.endOffset : result.type} ${this.#contents()}`;
+    if (result.type !== 'done') return result.type;
+    return `${result.endOffset} ${this.#contents(result.endOffset)}`;
   }
 
   /** A checksum of all batches and records, independent of compression. */
-  #contents(): string {
+  #contents(cleanedTo: number): string {
     const { log } = this;
     const lines: string[] = [];
     for (let next = log.segments.first.baseOffset; ; ) {
@@ -135,6 +136,8 @@ export class Twin {
       if (bytes.length === 0) break;
       for (const at of batchPositions(bytes)) {
         next = batchLastOffset(bytes, at) + 1;
+        // We keep the emptied last batch of a cleaning; Kafka does so only at the high watermark.
+        if (batchRecordCount(bytes, at) === 0 && next === cleanedTo) continue;
         lines.push(batchLine(bytes, at));
         const end = at + batchSize(bytes, at);
         for (const record of readRecords(bytes, at, end)) lines.push(recordLine(record));

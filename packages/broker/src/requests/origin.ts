@@ -13,7 +13,7 @@ export interface Origin extends ConnectionState {
   throttle(forMs: number): void;
 }
 
-/** Exactly one of `send`, `nothing` and `refuse` is called, once. */
+/** Exactly one of `send`, `nothing` and `refuse` is called, once. `refuse` may also follow `send`, to close the connection. */
 export interface Reply {
   readonly frame: Buffer;
   frameReusable: boolean;

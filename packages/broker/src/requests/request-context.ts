@@ -15,7 +15,7 @@ export interface RequestContext {
   throttleMs: number;
   /** The time that the handler has worked, without waiting. */
   workMs(): number;
-  /** Closes the connection instead of answering; the reason goes to the log. */
+  /** Closes the connection instead of answering, or in `whenSent` after that; the reason goes to the log. */
   refuse(reason: string): void;
   /** Set if the request is audited. */
   readonly audited?: { readonly denials: Denial[] | undefined } | undefined;

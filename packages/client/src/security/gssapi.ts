@@ -64,13 +64,8 @@ export class GssapiExchange implements ClientExchange {
     const mayPass =
       state.type === 'exchanging tokens' && (await state.context.dropTicket().catch(rethrow));
     if (mayPass) return new ClientError(message, { isRetriable: true });
-    const first =
-      this.#settings.keytab === undefined ? 'Get new tickets with kinit, or check' : 'Check';
-    return new AuthenticationError(
-      message,
-      undefined,
-      `${first} the principal. The broker's log has the reason.`,
-    );
+    const first = this.#settings.keytab === undefined ? 'Get new tickets with kinit. ' : '';
+    return new AuthenticationError(message, undefined, `${first}The broker's log has the details.`);
   }
 
   close(): void {

@@ -37,7 +37,14 @@ export function apiVersions(served: () => readonly ServedRange[]): ApiHandler {
       if ((clusterId === null) !== (nodeId === -1)) return { errorCode: errorCode.INVALID_REQUEST };
       const isMisrouted =
         clusterId !== null && (clusterId !== metadata.clusterId || nodeId !== metadata.node.nodeId);
-      if (isMisrouted && !isForControllers) return { errorCode: errorCode.REBOOTSTRAP_REQUIRED };
+      if (isMisrouted && !isForControllers) {
+        // Java's client leaves the connection to a coordinator open, and waits on it until it is closed.
+        context.whenSent = () =>
+          context.refuse(
+            `the client expects broker ${nodeId} of cluster ${clusterId} at this address`,
+          );
+        return { errorCode: errorCode.REBOOTSTRAP_REQUIRED };
+      }
       const { finalized, epoch } = finalizedFeatures(metadata);
       // Features in development: Kafka's controllers use the setting for APIs in development.
       const supported = isForControllers
