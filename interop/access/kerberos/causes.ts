@@ -27,20 +27,7 @@ export async function causes(score: Score, scene: Scene): Promise<void> {
     assert.match(stderr, message);
     assert.equal(status, 1);
   };
-  await score.check("a client's keytab is that of another principal", () =>
-    fails(
-      /as bob@.* with the keytab .*ann\.keytab: No key table entry.*klist/,
-      keytabLogin('bob', scene.keytabs.ann),
-    ),
-  );
-  await score.check("a client's keytab is missing", () =>
-    fails(/absent\.keytab.* not found/, keytabLogin('ann', join(realm.folder, 'absent.keytab'))),
-  );
-  await score.check("a client's keytab has an old key", async () => {
-    const old = await realm.add('cara');
-    await realm.newKey('cara', 'newer.keytab');
-    await fails(/as cara@.* current key/, keytabLogin('cara', old));
-  });
+  await wrongKeytabs(score, scene, fails);
   await score.check('the KDC does not know the service', async () => {
     await using client = scene.client(address, { keytab: scene.keytabs.ann, serviceName: 'other' });
     await assert.rejects(
@@ -83,9 +70,35 @@ export async function causes(score: Score, scene: Scene): Promise<void> {
     await realm.newKey(SERVICE, 'kafka-localhost.keytab');
     assert.equal((await scene.command(address, ['topics', 'list'])).status, 0);
   });
+  await replacedKey(score, scene, address);
+}
+
+async function wrongKeytabs(
+  score: Score,
+  scene: Scene,
+  fails: (message: RegExp, login: string) => Promise<void>,
+): Promise<void> {
+  const { realm } = scene;
+  await score.check("a client's keytab is that of another principal", () =>
+    fails(
+      /as bob@.* with the keytab .*ann\.keytab: No key table entry.*klist/,
+      keytabLogin('bob', scene.keytabs.ann),
+    ),
+  );
+  await score.check("a client's keytab is missing", () =>
+    fails(/absent\.keytab.* not found/, keytabLogin('ann', join(realm.folder, 'absent.keytab'))),
+  );
+  await score.check("a client's keytab has an old key", async () => {
+    const old = await realm.add('cara');
+    await realm.newKey('cara', 'newer.keytab');
+    await fails(/as cara@.* current key/, keytabLogin('cara', old));
+  });
+}
+
+async function replacedKey(score: Score, scene: Scene, address: string): Promise<void> {
   await score.check("a client with a ticket for the node's former key gets a new one", async () => {
     await logInWith(scene, address, async (token) => token);
-    renameSync(await realm.newKey(SERVICE, 'only-new.keytab'), scene.keytabs[SERVICE]);
+    renameSync(await scene.realm.newKey(SERVICE, 'only-new.keytab'), scene.keytabs[SERVICE]);
     await logInWith(scene, address, async (token) => token);
   });
 }

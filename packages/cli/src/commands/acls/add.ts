@@ -1,6 +1,6 @@
 /** Adds access control entries. */
 
-import { ACL_WILDCARD, hostBits } from '@odradek/machines/cluster';
+import { isIP } from 'node:net';
 import { entriesOf, principalOptions, resourceOptions, showEntries } from '../../access/acls.ts';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
@@ -17,7 +17,7 @@ export const aclsAdd = command({
     const entries = entriesOf(options);
     for (const { host } of entries) {
       // The controller accepts any such text, and checks only subnets.
-      if (host !== ACL_WILDCARD && !host.includes('/') && hostBits(host) === undefined)
+      if (host !== '*' && !host.includes('/') && isIP(host) === 0)
         throw new UsageMistake(
           `no client would match the host ${host}. Name an address, or a subnet such as 10.1.0.0/16.`,
         );
