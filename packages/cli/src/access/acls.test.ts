@@ -59,6 +59,7 @@ suite('ACL commands', () => {
       'acls add --allow-principal User:ann',
       'acls add --allow-principal User:ann --consumer --topic orders',
       'acls add --allow-principal User:ann --operation Fly --topic orders',
+      'acls add --deny-principal User:ann --deny-host 10.0.0.* --operation Read --topic orders',
       'acls remove',
     ]) {
       const { status } = await run(`${line} --bootstrap-server 127.0.0.1:1`);
