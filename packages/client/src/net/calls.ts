@@ -43,6 +43,7 @@ export const txnOffsetCommitAdded = narrowed(wire.txnOffsetCommit, {
   highest: 4,
   older: commitWithoutInstanceId,
 });
+/** 6 names topics by id, and the offsets that a producer is given have only names. */
 export const txnOffsetCommit = narrowed(wire.txnOffsetCommit, {
   lowest: 5,
   highest: 5,
