@@ -210,8 +210,12 @@ function describeShare(question: Question): Promise<Described> {
   }));
 }
 
-function describeStreams(question: Question): Promise<Described> {
-  const { includeTopologyDescription } = question;
+async function describeStreams(question: Question): Promise<Described> {
+  const { cluster, nodeId, attempt, includeTopologyDescription } = question;
+  const connection = await cluster.connectionTo(nodeId, attempt);
+  // Throws for a broker with only version 0, whose groups would otherwise count as missing.
+  if (includeTopologyDescription && connection.offers(wire.streamsGroupDescribe))
+    connection.versionOf(describeStreamsWithNodes);
   const call = includeTopologyDescription ? describeStreamsWithNodes : wire.streamsGroupDescribe;
   return ask(question, call, { ...bodyOf(question), includeTopologyDescription }, (group) => ({
     type: 'streams',
