@@ -100,3 +100,7 @@ test('a refusal of STS has its reason, and is retried only after a success', asy
   sts.form = 'refusal';
   await assert.rejects(logIn(), { message, isRetriable: true });
 });
+
+test('an option in the wrong case is refused, since the login would have another identity', () => {
+  assert.throws(() => mskMechanism(new Map([['awsRoleARN', ROLE]])), /must be written awsRoleArn/);
+});
