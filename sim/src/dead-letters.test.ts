@@ -44,9 +44,11 @@ scenario(
     await rejectAndLeave(client, values.length);
     const expected: (string | undefined)[] = values;
     assert.deepEqual(await letters(client, values.length), expected.with(600, undefined));
-    await stage.site.sleep(1000);
-    const metrics = [...(stage.cluster.node(1).insides?.metrics.text() ?? [])].join('');
-    assert.match(metrics, /_deadletterqueuerecordcount_total\{group="g"\} 700$/m);
+    await stage.site.until('all letters are counted', () => {
+      const metrics = [...(stage.cluster.node(1).insides?.metrics.text() ?? [])].join('');
+      const count = /_deadletterqueuerecordcount_total\{group="g"\} (\d+)$/m.exec(metrics)?.[1];
+      return count === '700' ? undefined : `the count is ${count}`;
+    });
   },
 );
 
