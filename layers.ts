@@ -476,6 +476,22 @@ export const layers: Readonly<Record<string, Layer>> = {
     ),
     class: 'outside',
   },
+  'packages/sql': {
+    purpose: 'SQL over topics: the engine, the service with its two protocols, and its client.',
+    imports: packages(
+      'client',
+      'client/src/compacted-topic',
+      'client/src/node',
+      'client/src/schema-registry',
+      'rest',
+      'schemas',
+      'wire',
+      'world',
+      'world/src/node',
+      'world/src/text',
+    ),
+    class: 'outside',
+  },
   'packages/console': {
     purpose: 'The web console: pages, and the server that answers them as a client of the cluster.',
     imports: packages(

@@ -1,0 +1,78 @@
+/** What the service offers to each of its protocols. Everything rejects with a `SqlError`. */
+import type { Login } from '@odradek/rest';
+import type { Cell, Column, SqlType } from './types.ts';
+
+export interface Sessions {
+  /** Whether `open` needs a login. If not, it ignores one. */
+  readonly needsLogin: boolean;
+  /** Checks the login with the cluster. Starts no engine. */
+  open(visitor: Visitor): Promise<Session>;
+}
+
+export interface Visitor {
+  readonly login: Login | undefined;
+  readonly address: string;
+}
+
+/** A session holds no resources between its statements, so it needs no closing. */
+export interface Session {
+  /** `ANONYMOUS` without a login. */
+  readonly user: string;
+  /** What one statement would take and return, without running it. */
+  describe(statement: string, options?: StatementOptions): Promise<Description>;
+  /** Runs one statement. Resolves when its columns are known. */
+  run(statement: string, options?: StatementOptions): Promise<Result>;
+  /** Runs one query, and returns its result as a Parquet file. */
+  parquet(statement: string, options?: StatementOptions): AsyncGenerator<Uint8Array, Summary>;
+  /** The topics that the user may read, sorted. */
+  tables(signal?: AbortSignal): Promise<readonly string[]>;
+}
+
+export interface StatementOptions {
+  /** For `$1`, `$2` and so on. */
+  readonly parameters?: readonly Parameter[] | undefined;
+  /** An IANA name; UTC by default. */
+  readonly timeZone?: string | undefined;
+  /** What a record that does not fit its columns does to the query; `fail` by default. */
+  readonly badRecords?: 'fail' | 'skip' | undefined;
+  /** Can only lower the service's limit. */
+  readonly timeoutMs?: number | undefined;
+  /** Cancels the statement, also while its rows are read. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called a few times each second while topics are read. */
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
+}
+
+/** Without a type, the text is read as whatever its place in the statement needs. */
+export interface Parameter {
+  readonly text: string | null;
+  readonly type?: SqlType | undefined;
+}
+
+export interface Description {
+  /** `undefined` where the statement does not determine the type. */
+  readonly parameters: readonly (SqlType | undefined)[];
+  /** Empty for a statement that returns no rows. */
+  readonly columns: readonly Column[];
+}
+
+export interface Result {
+  readonly command: 'SELECT' | 'EXPLAIN' | 'CREATE TABLE' | 'DROP TABLE';
+  readonly columns: readonly Column[];
+  /** The engine works only as fast as these are read. Read them to the end, or call `return`. */
+  readonly batches: AsyncGenerator<readonly (readonly Cell[])[], Summary>;
+}
+
+export interface Progress {
+  /** Offsets that were read, and that are to be read at most. */
+  readonly readCount: number;
+  readonly totalCount: number;
+}
+
+export interface Summary {
+  readonly rowCount: number;
+  readonly recordCount: number;
+  readonly skippedCount: number;
+  /** For the user, such as where the first skipped record is. */
+  readonly warnings: readonly string[];
+}

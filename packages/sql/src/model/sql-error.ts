@@ -1,0 +1,38 @@
+/** Why a statement failed. Spec: the SQLSTATE codes of PostgreSQL's manual, appendix A. */
+
+export const sqlStates = {
+  connectionFailure: '08006',
+  protocolViolation: '08P01',
+  notSupported: '0A000',
+  dataException: '22000',
+  invalidParameter: '22023',
+  badRecord: '22P04',
+  invalidLogin: '28P01',
+  invalidStatement: '42000',
+  notPermitted: '42501',
+  syntaxError: '42601',
+  unknownTable: '42P01',
+  duplicateTable: '42P07',
+  diskFull: '53100',
+  outOfMemory: '53200',
+  tooBusy: '53300',
+  limitExceeded: '54000',
+  canceled: '57014',
+  recordsDeleted: '72000',
+  internalError: 'XX000',
+} as const;
+
+export type SqlState = (typeof sqlStates)[keyof typeof sqlStates];
+
+export class SqlError extends Error {
+  override readonly name = 'SqlError';
+  readonly code: SqlState;
+  /** Where in the statement, as an index into its text. */
+  readonly position: number | undefined;
+
+  constructor(code: SqlState, message: string, position?: number) {
+    super(message);
+    this.code = code;
+    this.position = position;
+  }
+}
