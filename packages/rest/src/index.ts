@@ -13,6 +13,7 @@ export { type ForwardOptions, forward, isForwarded } from './forward.ts';
 export { HttpError } from './http-error.ts';
 export { HttpServer } from './http-server.ts';
 export { HttpListener, type HttpListenerOptions, type HttpService } from './listener.ts';
+export { addressOf, parseLogin } from './logins.ts';
 export { openApi } from './open-api.ts';
 export { flag, integer, type Parameter, text, texts } from './parameters.ts';
 export { Reply } from './reply.ts';

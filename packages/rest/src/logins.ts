@@ -67,7 +67,7 @@ export function addressOf({ socket }: IncomingMessage): string {
   return (socket.remoteAddress ?? '').replace(/^::ffff:(?=\d+\.)/, '');
 }
 
-function parseLogin(authorization: string): Login | undefined {
+export function parseLogin(authorization: string): Login | undefined {
   const [, scheme = '', value = ''] = /^(\w+) +([\w.~+/-]+=*)$/.exec(authorization) ?? [];
   if (scheme.toLowerCase() === 'bearer') return { type: 'token', token: value };
   if (scheme.toLowerCase() !== 'basic') return undefined;

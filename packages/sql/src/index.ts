@@ -1,3 +1,8 @@
-/** `@odradek/sql`: asks the SQL service of a cluster. */
-export { SqlError, type SqlState } from './model/sql-error.ts';
-export type { Cell, Column, SqlType } from './model/types.ts';
+/** `@odradek/sql`: asks the SQL service of a cluster. It loads neither DuckDB nor the service. */
+export { type QueryOptions, SqlClient, type SqlClientOptions } from './client/sql-client.ts';
+export { type Argument, type Row, uniqueNames, type Value } from './client/values.ts';
+export { jsonTextOf } from './model/cell-json.ts';
+export type { Parameter, Progress, Result, StatementOptions, Summary } from './model/session.ts';
+export { SqlError, type SqlState, sqlStates } from './model/sql-error.ts';
+export { statementsOf, tokensOf } from './model/statements.ts';
+export { type Cell, type Column, quotedName, type SqlType, typeText } from './model/types.ts';

@@ -52,7 +52,7 @@ function scalarJson(text: string, type: SqlType): string {
 
 const timePattern = /^(\d+)(-\d\d-\d\d)(?: ([\d:.]+)([+-][\d:]+)?)?( BC)?$/;
 
-function isoTime(text: string): string {
+export function isoTime(text: string): string {
   const match = timePattern.exec(text);
   if (match === null) return text;
   const [, digits, day, time, offset = '', era] = match;

@@ -8,4 +8,5 @@ export {
   NoResponseError,
   readBody,
   sendHttp,
+  streamHttp,
 } from './send.ts';

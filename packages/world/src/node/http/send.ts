@@ -52,12 +52,32 @@ export class NoResponseError extends Error {
 const BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 
 /** Resolves for any status. Rejects with `NoResponseError`, or with the reason of the signal. */
-export async function sendHttp(url: string | URL, request: HttpRequest): Promise<HttpResponse> {
+export function sendHttp(url: string | URL, request: HttpRequest): Promise<HttpResponse> {
+  return exchange(url, request, (incoming) => responseOf(incoming, request));
+}
+
+/**
+ * Like `sendHttp`, for a body without a limit. It resolves with the headers, where `timeoutMs` and
+ * `signal` cease to apply. The caller reads the body to its end, or destroys it.
+ */
+export function streamHttp(
+  url: string | URL,
+  request: Omit<HttpRequest, 'bytesMax' | 'into'>,
+): Promise<http.IncomingMessage> {
+  const headers = { 'accept-encoding': 'identity', ...request.headers };
+  return exchange(url, { ...request, headers }, async (incoming) => incoming);
+}
+
+async function exchange<Response>(
+  url: string | URL,
+  request: HttpRequest,
+  read: (incoming: http.IncomingMessage) => Promise<Response>,
+): Promise<Response> {
   const { signal, timeoutMs } = request;
   signal?.throwIfAborted();
   const outgoing = open(url, request);
   // Settled here, since a destroyed request stays silent while it waits for a proxy's tunnel.
-  const { promise, resolve, reject } = Promise.withResolvers<HttpResponse>();
+  const { promise, resolve, reject } = Promise.withResolvers<Response>();
   const fail = (error: unknown): void => {
     reject(error);
     outgoing.destroy();
@@ -71,7 +91,7 @@ export async function sendHttp(url: string | URL, request: HttpRequest): Promise
   signal?.addEventListener('abort', onAbort);
   outgoing
     .on('error', onError)
-    .on('response', (incoming) => void responseOf(incoming, request).then(resolve, onError))
+    .on('response', (incoming) => void read(incoming).then(resolve, onError))
     .end(request.body);
   return promise.finally(() => {
     timer.cancel();
