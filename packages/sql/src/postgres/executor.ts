@@ -1,0 +1,198 @@
+/** Describes and runs the statements of one connection, by itself or through the engine. */
+import type { Description, Session, StatementOptions } from '../model/session.ts';
+import { SqlError } from '../model/sql-error.ts';
+import type { Column } from '../model/types.ts';
+import { violation } from './bytes.ts';
+import type { Channel } from './channel.ts';
+import type { Command } from './commands.ts';
+import { Cursor, type Sent } from './cursor.ts';
+import type { Portal, Prepared, Statement } from './prepared.ts';
+import { ChangedColumnsError, writeColumns, writeWarning } from './responses.ts';
+import type { SessionState } from './session-state.ts';
+import { settingNamed, settings, settingValue, statementOptionsOf } from './settings.ts';
+import { parameterOf } from './values/parameters.ts';
+import type { Format } from './values/results.ts';
+import { postgresTypeOf } from './values/types.ts';
+
+interface Parts {
+  readonly channel: Channel;
+  readonly session: Session;
+  readonly state: SessionState;
+  readonly prepared: Prepared;
+}
+
+type EngineCommand = Extract<Command, { type: 'query' | 'declaration' | 'copy' }>;
+type ShowCommand = Extract<Command, { type: 'show' | 'deallocate' }>;
+
+export class Executor {
+  readonly #parts: Parts;
+  /** Of what runs now. A portal that is suspended does not run. */
+  #running: AbortController | undefined;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  cancel(): void {
+    this.#running?.abort();
+  }
+
+  /** Returns the columns, and fills in the types of parameters that the client has left open. */
+  async describe(statement: Statement): Promise<readonly Column[]> {
+    const { command, parameterTypes } = statement;
+    if (command.type === 'show') return this.#show(command).columns;
+    if (command.type !== 'query') return [];
+    const parameters = parameterTypes.map((type) =>
+      parameterOf({ bytes: null, format: 'text' }, type),
+    );
+    const cancellation = new AbortController();
+    const description: Description = await this.#during(cancellation, () =>
+      this.#parts.session.describe(command.text, this.#options({ parameters, cancellation })),
+    );
+    statement.parameterTypes = parameterTypes.map((declared, index) => {
+      const found = description.parameters[index];
+      return declared ?? (found && postgresTypeOf(found));
+    });
+    return description.columns;
+  }
+
+  /** Starts a query, which saves a second engine and gives exactly the columns of its rows. */
+  async describePortal(portal: Portal, { noData }: { noData: 'sent' | 'omitted' }): Promise<void> {
+    const { statement, formats } = portal;
+    const { command } = statement;
+    this.#parts.state.admit(command);
+    const hasRows = command.type === 'query' || command.type === 'show';
+    const columns = hasRows ? (await this.#open(portal, command)).columns : [];
+    if (columns.length === 0 && noData === 'omitted') return;
+    writeColumns(this.#parts.channel.out, columns, hasRows ? formatsFor(formats, columns) : []);
+    statement.columns = columns;
+  }
+
+  async execute(portal: Portal, rowCountMax: number): Promise<void> {
+    const { out } = this.#parts.channel;
+    const { state } = this.#parts;
+    const { command } = portal.statement;
+    state.admit(command);
+    if (command.type === 'empty') return out.begin('I').end();
+    const sent = await this.#perform(portal, command, rowCountMax);
+    if (sent.type === 'suspended') return out.begin('s').end();
+    if (settingValue(state.settings, 'client_min_messages') !== 'error') {
+      for (const warning of sent.warnings) writeWarning(out, warning);
+    }
+    out.begin('C').string(sent.tag).end();
+  }
+
+  async #perform(
+    portal: Portal,
+    command: Exclude<Command, { type: 'empty' }>,
+    rowCountMax: number,
+  ): Promise<Sent> {
+    const { channel, state, prepared } = this.#parts;
+    switch (command.type) {
+      case 'query':
+      case 'declaration':
+      case 'show': {
+        const cursor = await this.#open(portal, command);
+        const { columns = cursor.columns } = portal.statement;
+        if (shapeOf(columns) !== shapeOf(cursor.columns)) throw new ChangedColumnsError();
+        const formats = formatsFor(portal.formats, columns);
+        return this.#during(portal.cancellation, () =>
+          cursor.sendRows(channel, formats, rowCountMax),
+        );
+      }
+      case 'copy': {
+        const cursor = await this.#open(portal, command).catch((error: unknown) => {
+          throw movedBy(command.start, error);
+        });
+        return this.#during(portal.cancellation, () => cursor.sendCopy(channel, command.format));
+      }
+      case 'deallocate':
+        if (command.name === undefined) {
+          prepared.closeStatements();
+          return complete('DEALLOCATE ALL');
+        }
+        prepared.statement(command.name);
+        prepared.closeStatement(command.name);
+        return complete('DEALLOCATE');
+      case 'discardAll':
+        state.apply({ type: 'resetAll' });
+        prepared.closeStatements();
+        await prepared.closePortals();
+        return complete('DISCARD ALL');
+      case 'closeAll':
+        await prepared.closePortals();
+        return complete('CLOSE CURSOR ALL');
+      case 'nothing':
+        return complete(command.tag);
+      case 'commit':
+      case 'rollback':
+        await prepared.closePortals();
+        return complete(state.apply(command));
+      default:
+        return complete(state.apply(command));
+    }
+  }
+
+  async #open(portal: Portal, command: EngineCommand | ShowCommand): Promise<Cursor> {
+    if ('name' in command) return (portal.cursor ??= this.#show(command));
+    const text = command.type === 'copy' ? command.query : command.text;
+    portal.cursor ??= new Cursor(
+      await this.#during(portal.cancellation, () =>
+        this.#parts.session.run(text, this.#options(portal)),
+      ),
+    );
+    return portal.cursor;
+  }
+
+  #show({ name }: ShowCommand): Cursor {
+    const values = this.#parts.state.settings;
+    const column = (title: string): Column => ({ name: title, type: { kind: 'varchar' } });
+    if (name !== undefined) {
+      return Cursor.showing([column(settingNamed(name).name)], [[settingValue(values, name)]]);
+    }
+    const rows = settings.map((each) => [
+      each.name,
+      settingValue(values, each.name),
+      each.allowed ?? null,
+    ]);
+    return Cursor.showing(['name', 'setting', 'description'].map(column), rows);
+  }
+
+  #options(portal: Pick<Portal, 'parameters' | 'cancellation'>): StatementOptions {
+    const { state, channel } = this.#parts;
+    const signal = AbortSignal.any([portal.cancellation.signal, channel.closed]);
+    return { ...statementOptionsOf(state.settings), parameters: portal.parameters, signal };
+  }
+
+  async #during<Value>(cancellation: AbortController, task: () => Promise<Value>): Promise<Value> {
+    this.#running = cancellation;
+    try {
+      return await task();
+    } finally {
+      this.#running = undefined;
+    }
+  }
+}
+
+/** Spreads the formats of a Bind message over its parameters, or the columns. */
+export function formatsFor(formats: readonly Format[], items: readonly unknown[]): Format[] {
+  if (formats.length > 1 && formats.length !== items.length) {
+    throw violation(`The Bind message has ${formats.length} formats for ${items.length} values.`);
+  }
+  return items.map((_, index) => formats[index] ?? formats[0] ?? 'text');
+}
+
+/** The error of a part of a text, with its position in the whole. */
+export function movedBy<Failure>(start: number | undefined, error: Failure): Failure | SqlError {
+  if (!(error instanceof SqlError) || error.position === undefined) return error;
+  const position = start === undefined ? undefined : start + error.position;
+  return new SqlError(error.code, error.message, position);
+}
+
+function shapeOf(columns: readonly Column[]): string {
+  return JSON.stringify(columns.map(({ name, type }) => [name, postgresTypeOf(type).oid]));
+}
+
+function complete(tag: string): Sent {
+  return { type: 'complete', tag, warnings: [] };
+}

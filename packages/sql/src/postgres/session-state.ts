@@ -1,0 +1,146 @@
+/**
+ * The settings of a session, and its transaction. A transaction isolates nothing, since each query
+ * reads up to its own ends. It exists because drivers begin one, and it scopes settings and portals.
+ */
+import { SqlError, sqlStates } from '../model/sql-error.ts';
+import type { Assignment, Command, SessionCommand } from './commands.ts';
+import { type SettingValues, settingValue, withSetting } from './settings.ts';
+
+interface Values {
+  /** What remains after a commit. */
+  readonly session: SettingValues;
+  /** With those of `SET LOCAL`. */
+  readonly local: SettingValues;
+}
+
+interface Savepoint {
+  /** `undefined` for the beginning of the transaction. */
+  readonly name: string | undefined;
+  readonly values: Values;
+}
+
+const SAVEPOINTS_MAX = 1000;
+const NAME_LENGTH_MAX = 255;
+
+export class SessionState {
+  readonly #initial: SettingValues;
+  #values: Values;
+  #savepoints: Savepoint[] = [];
+  #status: 'idle' | 'inTransaction' | 'failed' = 'idle';
+
+  constructor(initial: SettingValues) {
+    this.#initial = initial;
+    this.#values = { session: initial, local: initial };
+  }
+
+  get status(): 'idle' | 'inTransaction' | 'failed' {
+    return this.#status;
+  }
+
+  get settings(): SettingValues {
+    return this.#values.local;
+  }
+
+  /** Throws if the command cannot run now. */
+  admit({ type }: Command): void {
+    if (
+      this.#status === 'failed' &&
+      !['commit', 'rollback', 'rollbackTo', 'empty'].includes(type)
+    ) {
+      throw new SqlError(
+        sqlStates.failedTransaction,
+        'A statement of this transaction has failed. End the transaction with ROLLBACK.',
+      );
+    }
+    if (this.#status !== 'idle' && (type === 'declaration' || type === 'discardAll')) {
+      throw new SqlError(
+        sqlStates.inTransaction,
+        'This statement cannot be rolled back, so it cannot run in a transaction. Turn on autocommit.',
+      );
+    }
+    const isReadOnly = settingValue(this.settings, 'default_transaction_read_only') === 'on';
+    if (type === 'declaration' && isReadOnly) {
+      throw new SqlError(sqlStates.readOnly, 'A read-only session cannot change declarations.');
+    }
+  }
+
+  /** Returns the tag of the command's completion. */
+  apply(command: SessionCommand): string {
+    switch (command.type) {
+      case 'begin': {
+        const values = this.#assigned(command.assignments, 'local');
+        if (this.#status === 'idle') this.#begin();
+        this.#values = values;
+        return 'BEGIN';
+      }
+      case 'commit':
+      case 'rollback': {
+        const isUndone = command.type === 'rollback' || this.#status === 'failed';
+        if (isUndone) this.#values = this.#savepoints[0]?.values ?? this.#values;
+        this.#status = 'idle';
+        this.#savepoints = [];
+        this.endLocalSettings();
+        if (command.isChained) this.#begin();
+        return isUndone ? 'ROLLBACK' : 'COMMIT';
+      }
+      case 'savepoint':
+        this.#save(command.name);
+        return 'SAVEPOINT';
+      case 'release':
+        this.#savepoints.length = this.#indexOf(command.name);
+        return 'RELEASE';
+      case 'rollbackTo':
+        this.#savepoints.length = this.#indexOf(command.name) + 1;
+        this.#values = this.#savepoints.at(-1)?.values ?? this.#values;
+        this.#status = 'inTransaction';
+        return 'ROLLBACK';
+      case 'set':
+        this.#values = this.#assigned(command.assignments, command.scope);
+        return command.tag;
+      case 'resetAll':
+        this.#values = { session: this.#initial, local: this.#initial };
+        return 'RESET';
+    }
+  }
+
+  fail(): void {
+    if (this.#status === 'inTransaction') this.#status = 'failed';
+  }
+
+  endLocalSettings(): void {
+    this.#values = { session: this.#values.session, local: this.#values.session };
+  }
+
+  #begin(): void {
+    this.#status = 'inTransaction';
+    this.#savepoints = [{ name: undefined, values: this.#values }];
+  }
+
+  #save(name: string): void {
+    if (this.#status === 'idle') {
+      throw new SqlError(sqlStates.noTransaction, 'A savepoint needs a transaction. BEGIN one.');
+    }
+    if (this.#savepoints.length > SAVEPOINTS_MAX || name.length > NAME_LENGTH_MAX) {
+      throw new SqlError(
+        sqlStates.limitExceeded,
+        `A transaction can have ${SAVEPOINTS_MAX} savepoints, with names of ${NAME_LENGTH_MAX} characters.`,
+      );
+    }
+    this.#savepoints.push({ name, values: this.#values });
+  }
+
+  #indexOf(name: string): number {
+    const index = this.#savepoints.findLastIndex((savepoint) => savepoint.name === name);
+    if (index !== -1) return index;
+    throw new SqlError(sqlStates.unknownSavepoint, `There is no savepoint "${name}".`);
+  }
+
+  #assigned(assignments: readonly Assignment[], scope: 'session' | 'local'): Values {
+    let { session, local } = this.#values;
+    for (const [name, value = settingValue(this.#initial, name)] of assignments) {
+      local = withSetting(local, name, value);
+      if (scope === 'session') session = withSetting(session, name, value);
+    }
+    return { session, local };
+  }
+}

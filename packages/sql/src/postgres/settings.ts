@@ -1,0 +1,156 @@
+/** The settings of a session. A value that would have to change something, and cannot, is refused. */
+import { offsetsIn } from '@odradek/world/text/time-zone';
+import type { StatementOptions } from '../model/session.ts';
+import { SqlError, sqlStates } from '../model/sql-error.ts';
+
+export interface Setting {
+  readonly name: string;
+  readonly initial: string;
+  /** What a user may set, in words. Without it, the setting is fixed. */
+  readonly allowed?: string;
+  /** The value as `SHOW` gives it, or `undefined` if it is refused. */
+  readonly parse?: (text: string) => string | undefined;
+}
+
+/** By the names of the settings. It lacks those that have their initial values. */
+export type SettingValues = ReadonlyMap<string, string>;
+
+/** Clients choose their catalog queries by it. */
+export const SERVER_VERSION = '15.0';
+const VALUE_LENGTH_MAX = 1000;
+const unitsMs = { us: 0.001, ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000 };
+const isolation = /^read (un)?committed$/i;
+
+export const settings: readonly Setting[] = [
+  { name: 'TimeZone', initial: 'UTC', allowed: 'a name such as Europe/Prague', parse: timeZoneOf },
+  {
+    name: 'statement_timeout',
+    initial: '0',
+    allowed: 'a time such as 30s, or 0',
+    parse: (text) => (durationMsOf(text) === undefined ? undefined : text),
+  },
+  oneOf('bad_records', 'fail', 'skip'),
+  oneOf('client_min_messages', 'notice', 'warning', 'error', 'log', 'debug1'),
+  {
+    name: 'default_transaction_read_only',
+    initial: 'off',
+    allowed: 'on or off',
+    parse: (text) => booleanOf(text),
+  },
+  // Without a conversion, as SQL_ASCII asks, the text is UTF-8 too.
+  only('client_encoding', 'UTF8', /^(utf-?8|unicode|sql_ascii)$/i),
+  only('DateStyle', 'ISO, MDY', /^iso(, *(mdy|ymd))?$/i),
+  only('IntervalStyle', 'postgres', /^postgres$/i),
+  only('bytea_output', 'hex', /^hex$/i),
+  only('standard_conforming_strings', 'on', /^(on|true)$/i),
+  only('search_path', '"$user", public', /(^|,) *"?public"? *(,|$)/),
+  only('transaction_isolation', 'read committed', isolation),
+  only('default_transaction_isolation', 'read committed', isolation),
+  only('idle_in_transaction_session_timeout', '0', /^0$/),
+  only('idle_session_timeout', '0', /^0$/),
+  only('transaction_timeout', '0', /^0$/),
+  // Floats always have their exact digits, and there are no locks, commits or plans to tune.
+  ...Object.entries({
+    application_name: '',
+    extra_float_digits: '1',
+    lock_timeout: '0',
+    synchronous_commit: 'on',
+    jit: 'off',
+    geqo: 'off',
+  }).map(([name, initial]) => ({ name, initial, allowed: 'a short text', parse: String })),
+  ...Object.entries({
+    server_version: SERVER_VERSION,
+    server_version_num: '150000',
+    server_encoding: 'UTF8',
+    integer_datetimes: 'on',
+    is_superuser: 'off',
+    in_hot_standby: 'off',
+    transaction_read_only: 'off',
+    lc_collate: 'C',
+    lc_ctype: 'C',
+    max_identifier_length: '255',
+    max_index_keys: '32',
+  }).map(([name, initial]) => ({ name, initial })),
+];
+
+/** The client is told of these at the start, and of each change. */
+export const reportedSettings: readonly string[] = [
+  ...['server_version', 'server_encoding', 'client_encoding', 'application_name', 'DateStyle'],
+  ...['IntervalStyle', 'TimeZone', 'integer_datetimes', 'standard_conforming_strings'],
+  ...['is_superuser', 'in_hot_standby', 'default_transaction_read_only'],
+];
+
+const byName = new Map(settings.map((setting) => [setting.name.toLowerCase(), setting]));
+
+export function isSetting(name: string): boolean {
+  return byName.has(name.toLowerCase());
+}
+
+export function settingNamed(name: string): Setting {
+  const setting = byName.get(name.toLowerCase());
+  if (setting !== undefined) return setting;
+  throw new SqlError(sqlStates.unknownSetting, `There is no setting "${name}". See SHOW ALL.`);
+}
+
+export function settingValue(values: SettingValues, name: string): string {
+  const setting = settingNamed(name);
+  return values.get(setting.name) ?? setting.initial;
+}
+
+export function withSetting(values: SettingValues, name: string, text: string): SettingValues {
+  const setting = settingNamed(name);
+  const value = text.length > VALUE_LENGTH_MAX ? undefined : setting.parse?.(text);
+  if (value !== undefined || text === setting.initial) {
+    return new Map(values).set(setting.name, value ?? text);
+  }
+  throw new SqlError(
+    sqlStates.invalidParameter,
+    setting.allowed === undefined
+      ? `${setting.name} cannot be changed.`
+      : `${setting.name} cannot be "${text.slice(0, 100)}". It must be ${setting.allowed}.`,
+  );
+}
+
+export function statementOptionsOf(values: SettingValues): StatementOptions {
+  const timeoutMs = durationMsOf(settingValue(values, 'statement_timeout'));
+  return {
+    timeZone: settingValue(values, 'TimeZone'),
+    badRecords: settingValue(values, 'bad_records') === 'skip' ? 'skip' : 'fail',
+    timeoutMs: timeoutMs === 0 ? undefined : timeoutMs,
+  };
+}
+
+export function booleanOf(text: string): 'on' | 'off' | undefined {
+  if (/^(on|true|yes|1)$/i.test(text)) return 'on';
+  return /^(off|false|no|0)$/i.test(text) ? 'off' : undefined;
+}
+
+function oneOf(name: string, initial: string, ...others: readonly string[]): Setting {
+  const words = [initial, ...others];
+  const parse = (text: string): string | undefined =>
+    words.find((word) => word === text.toLowerCase());
+  return { name, initial, allowed: words.join(' or '), parse };
+}
+
+/** A setting with one value, which has several spellings. */
+function only(name: string, initial: string, spellings: RegExp): Setting {
+  const parse = (text: string): string | undefined => (spellings.test(text) ? initial : undefined);
+  return { name, initial, allowed: initial, parse };
+}
+
+function durationMsOf(text: string): number | undefined {
+  const match = /^(\d+(?:\.\d+)?) *(us|ms|s|min|h|d)?$/.exec(text);
+  if (match === null) return undefined;
+  const ms = Math.ceil(Number(match[1]) * unitsMs[(match[2] ?? 'ms') as keyof typeof unitsMs]);
+  return ms < 2 ** 31 ? ms : undefined;
+}
+
+/** A number counts hours to the east. POSIX's `GMT+1`, which JDBC sends, counts to the west, as `Etc/GMT+1` does. */
+function timeZoneOf(text: string): string | undefined {
+  const west = /^(?:GMT|UTC)([+-]\d\d?)(?::00)?$/i.exec(text)?.[1];
+  const hours = /^[+-]?\d\d?$/.test(text) ? -Number(text) : Number(west);
+  const name = Number.isNaN(hours) ? text : `Etc/GMT${hours < 0 ? '' : '+'}${hours}`;
+  if (!/^[a-z]/i.test(name) || offsetsIn(name) === undefined) return undefined;
+  const { timeZone } = new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions();
+  return timeZone.toLowerCase() === name.toLowerCase() ? timeZone : name;
+}

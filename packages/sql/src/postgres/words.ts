@@ -1,0 +1,94 @@
+/** Reads the tokens of a statement from left to right. */
+import { SqlError, sqlStates } from '../model/sql-error.ts';
+import { nameOf, type Token, tokensOf } from '../model/statements.ts';
+
+export class Words {
+  readonly #text: string;
+  readonly #tokens: readonly Token[];
+  #index = 0;
+
+  constructor(text: string) {
+    this.#text = text;
+    this.#tokens = tokensOf(text);
+  }
+
+  get isAtEnd(): boolean {
+    return this.#index === this.#tokens.length;
+  }
+
+  /** Where the next token begins. */
+  get position(): number {
+    return this.#tokens[this.#index]?.start ?? this.#text.length;
+  }
+
+  /** Passes the first of these phrases that comes next, and returns it. They are in lower case. */
+  take<Phrase extends string>(...phrases: readonly Phrase[]): Phrase | undefined {
+    for (const phrase of phrases) {
+      const words = phrase.split(' ');
+      if (words.every((word, at) => this.#tokens[this.#index + at]?.text.toLowerCase() === word)) {
+        this.#index += words.length;
+        return phrase;
+      }
+    }
+    return undefined;
+  }
+
+  expect<Phrase extends string>(...phrases: readonly Phrase[]): Phrase {
+    return this.take(...phrases) ?? this.fail(phrases.join(' or ').toUpperCase());
+  }
+
+  name(): string {
+    const token = this.#tokens[this.#index];
+    if (token?.kind !== 'word' && token?.kind !== 'name') return this.fail('a name');
+    this.#index++;
+    return token.kind === 'word' ? token.text.toLowerCase() : nameOf(token);
+  }
+
+  /** A quoted text, a name, or a number. */
+  value(): string {
+    const token = this.#tokens[this.#index];
+    if (token?.kind === 'text') {
+      this.#index++;
+      return contentOf(token.text);
+    }
+    const whole = (this.take('-', '+') ?? '') + this.name();
+    return this.take('.') ? `${whole}.${this.name()}` : whole;
+  }
+
+  /** After an opening parenthesis: the text up to its closing one, which is passed too. */
+  enclosed(): string {
+    const start = this.position;
+    for (let depth = 1; ; this.#index++) {
+      const token = this.#tokens[this.#index] ?? this.fail(')');
+      if (token.text === '(') depth++;
+      if (token.text === ')' && --depth === 0) {
+        this.#index++;
+        return this.#text.slice(start, token.start);
+      }
+    }
+  }
+
+  end(): void {
+    if (!this.isAtEnd) this.fail('the end of the statement');
+  }
+
+  fail(expected: string): never {
+    const found = this.#tokens[this.#index]?.text.slice(0, 100);
+    const where = found === undefined ? 'at the end' : `at "${found}"`;
+    const message = `Syntax error ${where}: expected ${expected}.`;
+    throw new SqlError(sqlStates.syntaxError, message, this.position);
+  }
+}
+
+const escapes: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', b: '\b', f: '\f' };
+
+function contentOf(text: string): string {
+  if (text.startsWith("'")) return text.slice(1, -1).replaceAll("''", "'");
+  if (text.startsWith('$')) {
+    const tagLength = text.indexOf('$', 1) + 1;
+    return text.slice(tagLength, -tagLength);
+  }
+  return text
+    .slice(2, -1)
+    .replace(/\\(.)|''/gs, (_, letter: string = "'") => escapes[letter] ?? letter);
+}
