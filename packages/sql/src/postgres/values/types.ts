@@ -53,9 +53,10 @@ export interface PostgresType extends TypeFacts {
   /** Of an array, the name and the facts are those of its items, except for `oid` and `size`. */
   readonly name: TypeName;
   readonly isArray: boolean;
+  readonly itemOid: number;
 }
 
-export const postgresTypes: readonly PostgresType[] = Object.entries(table).flatMap(([key]) => [
+export const postgresTypes: readonly PostgresType[] = Object.keys(table).flatMap((key) => [
   typeNamed(key as TypeName),
   arrayOf(key as TypeName),
 ]);
@@ -118,9 +119,10 @@ export function modifierOf(type: SqlType): number {
 }
 
 function typeNamed(name: TypeName): PostgresType {
-  return { ...table[name], name, isArray: false };
+  return { ...table[name], name, isArray: false, itemOid: 0 };
 }
 
 function arrayOf(name: TypeName): PostgresType {
-  return { ...table[name], name, isArray: true, oid: table[name].arrayOid, size: -1 };
+  const items = table[name];
+  return { ...items, name, isArray: true, itemOid: items.oid, oid: items.arrayOid, size: -1 };
 }

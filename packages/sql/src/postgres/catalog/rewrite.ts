@@ -1,0 +1,227 @@
+/** Turns the syntax with which clients ask PostgreSQL's catalog into DuckDB's. */
+import { nameOf, type Token, tokensOf } from '../../model/statements.ts';
+import { quotedName } from '../../model/types.ts';
+import { type Scope, TOPIC_OID_MIN } from './context.ts';
+import { systemTables, viewName } from './tables.ts';
+
+const mayNeedRewriting = /pg_|information_schema|current_[cru]|current_schema|user\b|::\s*reg/i;
+/** They are calls without parentheses. */
+const valueFunctions = words(
+  'current_user session_user current_role current_schema current_catalog',
+);
+/** What follows a table or a value, and is no alias. */
+const keywords = words(`where join inner left right full cross natural on using group order having
+  limit offset union intersect except window fetch for from and or then else end when qualify`);
+const tableColumns = words('table_name relname attrelid oid');
+
+/** A statement that names nothing of PostgreSQL's stays as it is. */
+export function rewriteForEngine(statement: string): string {
+  return mayNeedRewriting.test(statement) ? new Rewriting(statement).result() : statement;
+}
+
+class Rewriting {
+  readonly #statement: string;
+  readonly #tokens: readonly Token[];
+  /** Names without their quotes, in lower case. Texts keep theirs. */
+  readonly #keys: readonly string[];
+  /** What each token becomes. */
+  readonly #texts: string[];
+
+  constructor(statement: string) {
+    this.#statement = statement;
+    this.#tokens = tokensOf(statement);
+    this.#keys = this.#tokens.map((token) => nameOf(token).toLowerCase());
+    this.#texts = this.#tokens.map(({ text }) => text);
+  }
+
+  result(): string {
+    const isAboutCatalog = this.#keys.some(
+      (key, at) =>
+        (systemTables.has(key) && this.#key(at + 1) === '.') ||
+        systemTables.get('pg_catalog')?.has(key),
+    );
+    const scope = isAboutCatalog ? this.#scope() : 'all';
+    // Elsewhere, it is more likely a column of a topic.
+    const isUserFunction =
+      isAboutCatalog || (this.#key(0) === 'select' && !this.#keys.includes('from'));
+    for (const at of this.#keys.keys()) {
+      if (this.#key(at - 1) === '.') continue;
+      if (valueFunctions.has(this.#key(at)) || (this.#key(at) === 'user' && isUserFunction)) {
+        this.#rewriteValueFunction(at);
+      }
+      this.#rewriteCast(at);
+      if (!isAboutCatalog) continue;
+      this.#rewriteName(at, scope);
+      this.#rewriteSyntax(at);
+    }
+    // Padding keeps the positions of errors right, unless something before them has grown.
+    const parts = this.#tokens.map(({ start, end }, at) => {
+      const space = this.#statement.slice(this.#tokens[at - 1]?.end ?? 0, start);
+      return space + (this.#texts[at] ?? '').padEnd(end - start);
+    });
+    return parts.join('') + this.#statement.slice(this.#tokens.at(-1)?.end ?? 0);
+  }
+
+  #rewriteValueFunction(at: number): void {
+    const key = this.#key(at);
+    const [before, after] = [this.#key(at - 1), this.#key(at + 1)];
+    const isName =
+      before === 'as' || (['(', '.', ':'].includes(after) && this.#key(at + 2) !== ':');
+    if (this.#tokens[at]?.kind !== 'word' || isName) return;
+    const isWholeItem = ['select', ','].includes(before) && ['', ',', 'from'].includes(after);
+    const alias = isWholeItem && this.#isInSelectList(at) ? ` AS "${key}"` : '';
+    this.#texts[at] = `"${key}"()${alias}`;
+  }
+
+  #isInSelectList(at: number): boolean {
+    for (let index = at - 1; index >= 0; index--) {
+      const key = this.#key(index);
+      if (key === 'select') return true;
+      if (['(', '[', 'from', 'by'].includes(key)) return false;
+      if (key === ')') index = this.#partnerOf(index);
+    }
+    return false;
+  }
+
+  #rewriteName(at: number, scope: Scope): void {
+    const key = this.#key(at);
+    const isQualified = systemTables.has(key) && this.#key(at + 1) === '.';
+    const [schema, nameAt] = isQualified ? [key, at + 2] : ['pg_catalog', at];
+    const [name, after] = [this.#key(nameAt), this.#key(nameAt + 1)];
+    const table = systemTables.get(schema)?.get(name);
+    if (isQualified && (schema === 'pg_catalog' || table || after === '('))
+      this.#remove(at, at + 1);
+    if (table === undefined || after === '.' || !(isQualified || table.listsColumns)) return;
+    const view = quotedName(viewName(schema, name, table.listsColumns ? scope : 'all'));
+    this.#texts[nameAt] = this.#aliasAfter(nameAt) ? view : `${view} AS "${name}"`;
+  }
+
+  /** `'orders'::regclass` is an OID, and `oid::regclass` a name. */
+  #rewriteCast(at: number): void {
+    if (this.#key(at) !== ':' || this.#key(at + 1) !== ':') return;
+    const typeAt = this.#key(at + 2) === 'pg_catalog' ? at + 4 : at + 2;
+    const type = this.#key(typeAt);
+    if (['name', 'regproc'].includes(type) || this.#tokens[typeAt]?.text === '"char"') {
+      this.#texts[typeAt] = 'text';
+      if (type === 'regproc') this.#edit(at - 1, (text) => text.replace("'pg_catalog.", "'"));
+    } else if (['regclass', 'regtype', 'regnamespace'].includes(type)) {
+      const isName = this.#isConstant(at - 1) && this.#tokens[at - 1]?.kind !== 'word';
+      const call = isName ? `to_${type}` : `${type}_name`;
+      this.#edit(this.#operandStart(at - 1), (text) => ` ${call}(${text}`);
+      this.#remove(at, typeAt);
+      this.#texts[typeAt] = ')';
+    }
+  }
+
+  #rewriteSyntax(at: number): void {
+    const key = this.#key(at);
+    const next = this.#key(at + 1);
+    if (key === 'collate' && next === 'pg_catalog') this.#remove(at, at + 3);
+    else if (key === 'operator' && next === '(' && this.#key(at + 2) === 'pg_catalog') {
+      const end = this.#partnerOf(at + 1);
+      this.#remove(at, at + 3);
+      this.#remove(end, end);
+    } else if (['like', 'ilike'].includes(key) && this.#isWholeConstant(at + 1)) {
+      // PostgreSQL has this escape character by default, and DuckDB none.
+      if (!['escape', ':'].includes(this.#key(at + 2))) {
+        this.#edit(at + 1, (text) => `${text} ESCAPE '\\'`);
+      }
+    } else if (key === 'string_to_array' && next === '(') {
+      // PostgreSQL takes any function as a table. As a value, the subquery means the same.
+      const end = this.#partnerOf(at + 1);
+      const alias = this.#aliasAfter(end);
+      if (alias === undefined) return;
+      this.#edit(at, (text) => `(SELECT ${text}`);
+      this.#edit(end, (text) => `${text} AS ${alias})`);
+    } else if (/^'\{[\w,]*\}'$/.test(key)) {
+      // An array, such as '{0}' or '{r,p}'.
+      this.#edit(at, (text) => `[${text.slice(2, -2).replace(/\b\d*[a-z_]\w*/gi, "'$&'")}]`);
+    }
+  }
+
+  /** `named` if a condition that every row must meet compares the table's name or OID with constants. */
+  #scope(): Scope {
+    const where = this.#keys.indexOf('where');
+    if (where === -1 || this.#keys.includes('or', where)) return 'all';
+    const isNegated = this.#keys.some((key, at) => key === 'not' && this.#key(at + 1) === '(');
+    return !isNegated && this.#keys.some((_, at) => at > where && this.#choosesTables(at))
+      ? 'named'
+      : 'all';
+  }
+
+  #choosesTables(at: number): boolean {
+    const column = this.#key(at);
+    if (!tableColumns.has(column) || this.#key(this.#operandStart(at) - 1) === 'not') return false;
+    const isQuoted = this.#key(at - 2) === 'quote_ident';
+    const operatorAt = isQuoted ? at + 2 : at + 1;
+    const operator = this.#key(operatorAt);
+    const constants = [operatorAt + (operator === 'in' ? 2 : 1)];
+    for (let next = operatorAt + 3; operator === 'in' && this.#key(next) === ','; next += 2) {
+      constants.push(next + 1);
+    }
+    // Types and schemas have OIDs too.
+    const isOtherOid = (index: number): boolean =>
+      column === 'oid' && !(Number(this.#key(index).replaceAll("'", '')) >= TOPIC_OID_MIN);
+    return (
+      ['=', 'like', 'in'].includes(operator) &&
+      constants.every((index) => this.#isWholeConstant(index) && !isOtherOid(index))
+    );
+  }
+
+  #isConstant(at: number): boolean {
+    const kind = this.#tokens[at]?.kind;
+    return kind === 'text' || kind === 'parameter' || /^\d+$/.test(this.#key(at));
+  }
+
+  #isWholeConstant(at: number): boolean {
+    const isOperand = this.#tokens[at + 1]?.kind === 'symbol' && !'),:'.includes(this.#key(at + 1));
+    return this.#isConstant(at) && !isOperand;
+  }
+
+  #aliasAfter(at: number): string | undefined {
+    const token = this.#tokens[this.#key(at + 1) === 'as' ? at + 2 : at + 1];
+    const isAlias =
+      token?.kind === 'name' || (token?.kind === 'word' && !keywords.has(token.text.toLowerCase()));
+    return isAlias ? token.text : undefined;
+  }
+
+  /** Of a path, a call or an expression in parentheses. */
+  #operandStart(end: number): number {
+    let start = end;
+    if (this.#key(end) === ')') {
+      start = this.#partnerOf(end);
+      const before = this.#tokens[start - 1];
+      if (before?.kind === 'word' && before.end === this.#tokens[start]?.start) start--;
+    }
+    while (this.#key(start - 1) === '.') start -= 2;
+    return start;
+  }
+
+  /** The other parenthesis, or this one if there is none. */
+  #partnerOf(at: number): number {
+    const step = this.#key(at) === '(' ? 1 : -1;
+    for (let index = at, depth = 0; this.#tokens[index] !== undefined; index += step) {
+      const text = this.#tokens[index]?.text;
+      if (text === '(' || text === ')') depth += text === '(' ? 1 : -1;
+      if (depth === 0) return index;
+    }
+    return at;
+  }
+
+  #key(at: number): string {
+    return this.#keys[at] ?? '';
+  }
+
+  #edit(at: number, change: (text: string) => string): void {
+    const text = this.#texts[at];
+    if (text !== undefined) this.#texts[at] = change(text);
+  }
+
+  #remove(first: number, last: number): void {
+    this.#texts.fill('', first, last + 1);
+  }
+}
+
+function words(text: string): ReadonlySet<string> {
+  return new Set(text.split(/\s+/));
+}
