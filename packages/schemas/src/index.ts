@@ -1,6 +1,7 @@
 /** `@odradek/schemas`: schemas of records, and which versions of them can read each other. */
 
 export { compareAvro } from './avro/comparison/compare.ts';
+export type { ParsedAvroSchema } from './avro/format.ts';
 export { canonicalForm, fingerprint } from './avro/schema/canonical-form.ts';
 export type { LogicalType } from './avro/schema/logical-types.ts';
 export {
@@ -11,6 +12,7 @@ export {
 export type {
   ArraySchema,
   AvroSchema,
+  AvroTree,
   EnumSchema,
   FixedSchema,
   MapSchema,
@@ -21,6 +23,8 @@ export type {
   UnionSchema,
 } from './avro/schema/schema.ts';
 export { Union as AvroUnion } from './avro/values/unions.ts';
+export type { ParsedJsonSchema } from './json/format.ts';
+export type { SchemaNode as JsonSchemaNode } from './json/schema/node.ts';
 export { loadFormat } from './load-format.ts';
 export type { Codec, JsonStyle } from './model/codec.ts';
 export {
@@ -48,6 +52,7 @@ export { type FoundReference, referenceKey, referenceTexts } from './model/refer
 export { SchemaError } from './model/schema-error.ts';
 export type { SchemaTags } from './model/tags.ts';
 export { ValueError } from './model/value-error.ts';
+export type { ParsedProtobufSchema } from './protobuf/format.ts';
 export { compileRules, inSequence, type RuleExtensions } from './rules/compile.ts';
 export {
   type Rule,

@@ -19,8 +19,8 @@ import { asValueError } from '../model/value-error.ts';
 import { compareAvro } from './comparison/compare.ts';
 import { parseDocument } from './schema/parse.ts';
 import { printAvro } from './schema/print.ts';
-import type { AvroDocument } from './schema/schema.ts';
-import { avroCodec } from './values/codec.ts';
+import type { AvroDocument, AvroTree } from './schema/schema.ts';
+import { avroCodec, encodedDefault } from './values/codec.ts';
 import { Input } from './values/input.ts';
 import { textFieldsOf } from './values/leaves.ts';
 import { skip } from './values/skip.ts';
@@ -32,7 +32,13 @@ export const avro: Format = {
   imports: () => [],
 };
 
-class ParsedAvro implements ParsedSchema {
+/** A parsed schema whose `type` is `AVRO`. */
+export interface ParsedAvroSchema extends ParsedSchema {
+  /** For a decoder that builds no JavaScript values. */
+  avroTree(): AvroTree;
+}
+
+class ParsedAvro implements ParsedAvroSchema {
   readonly type = 'AVRO';
   readonly name: string | undefined;
   readonly text: string;
@@ -91,6 +97,11 @@ class ParsedAvro implements ParsedSchema {
 
   fieldCheck(options: FieldCheckOptions): FieldCheck {
     return withinLimits(() => unknownFieldCheck(this.#document, options));
+  }
+
+  avroTree(): AvroTree {
+    const document = this.#document;
+    return { root: document.root, encodedDefault: (field) => encodedDefault(document, field) };
   }
 
   textFields(): readonly TextField[] {

@@ -30,11 +30,17 @@ import { Validator } from './validation/validator.ts';
 import { valueTypeOf } from './value-type.ts';
 
 export const jsonSchema: Format = {
-  parse: (text, options = {}) => withinLimits(() => new ParsedJsonSchema(text, options)),
+  parse: (text, options = {}) => withinLimits(() => new ParsedJson(text, options)),
   imports: (text) => withinLimits(() => externalDocuments(parseSchemaJson(text))),
 };
 
-class ParsedJsonSchema implements ParsedSchema {
+/** A parsed schema whose `type` is `JSON`. */
+export interface ParsedJsonSchema extends ParsedSchema {
+  /** The root, with references resolved. */
+  jsonTree(): SchemaNode;
+}
+
+class ParsedJson implements ParsedJsonSchema {
   readonly type = 'JSON';
   readonly name: string | undefined;
   readonly text: string;
@@ -63,7 +69,7 @@ class ParsedJsonSchema implements ParsedSchema {
     newSide: NewSide,
     policy: CompatibilityPolicy = 'STRICT',
   ): readonly Incompatibility[] {
-    if (!(writer instanceof ParsedJsonSchema)) return [differentFormats(this.type, writer.type)];
+    if (!(writer instanceof ParsedJson)) return [differentFormats(this.type, writer.type)];
     return compareJson(this.#root, writer.#root, newSide, policy);
   }
 
@@ -73,6 +79,10 @@ class ParsedJsonSchema implements ParsedSchema {
 
   fieldNames(): readonly string[] {
     return [...(this.#root.properties?.keys() ?? [])];
+  }
+
+  jsonTree(): SchemaNode {
+    return this.#root;
   }
 
   tags(): readonly SchemaTags[] {

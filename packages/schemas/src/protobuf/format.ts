@@ -20,7 +20,7 @@ import { normalized } from './normalize.ts';
 import { isMapEntry } from './syntax/options.ts';
 import { parseProto } from './syntax/parse.ts';
 import { printProto } from './syntax/print.ts';
-import { taggables } from './syntax/tags.ts';
+import { parametersOf, taggables } from './syntax/tags.ts';
 import { joined, type Scope } from './syntax/tree.ts';
 import { checkMessage } from './values/check-payload.ts';
 import { messageAt, protobufCodec } from './values/codec.ts';
@@ -31,7 +31,13 @@ export const protobuf: Format = {
   imports: (text) => withinLimits(() => importsOf(text)),
 };
 
-class ParsedProtobuf implements ParsedSchema {
+/** A parsed schema whose `type` is `PROTOBUF`. */
+export interface ParsedProtobufSchema extends ParsedSchema {
+  /** The `params` in the option `confluent.field_meta` of a field, such as a decimal's scale. */
+  fieldParameters(message: string, field: string): Readonly<Record<string, string>>;
+}
+
+class ParsedProtobuf implements ParsedProtobufSchema {
   readonly type = 'PROTOBUF';
   readonly name: string | undefined;
   readonly text: string;
@@ -71,6 +77,12 @@ class ParsedProtobuf implements ParsedSchema {
 
   textFields(): readonly TextField[] {
     return this.recordNames().length === 0 ? [] : textFieldsOf(this.codec());
+  }
+
+  fieldParameters(message: string, field: string): Readonly<Record<string, string>> {
+    const { fields = [] } = this.#linked.symbols.type(`.${message}`, '')?.message ?? {};
+    const found = fields.find(({ name }) => name === field);
+    return found === undefined ? {} : parametersOf(found);
   }
 
   tags(): readonly SchemaTags[] {

@@ -14,6 +14,12 @@ export interface AvroDocument {
   readonly declarations: ReadonlyMap<AvroSchema | RecordField, JsonObject>;
 }
 
+export interface AvroTree {
+  readonly root: AvroSchema;
+  /** A field's default in the binary encoding; `undefined` if it has no valid one. */
+  encodedDefault(field: RecordField): Buffer | undefined;
+}
+
 export type AvroSchema =
   | PrimitiveSchema
   | RecordSchema

@@ -3,12 +3,12 @@ import { noBytes } from '../../model/bytes.ts';
 import type { Codec } from '../../model/codec.ts';
 import { output } from '../../model/output.ts';
 import { asValueError, mismatch } from '../../model/value-error.ts';
-import type { AvroDocument, AvroSchema } from '../schema/schema.ts';
+import type { AvroDocument, AvroSchema, RecordField } from '../schema/schema.ts';
 import { conversionOf } from './conversions.ts';
 import { Decoders } from './decoder.ts';
 import { Encoders } from './encoder.ts';
 import { Input } from './input.ts';
-import { JsonReader, toJson } from './json-values.ts';
+import { defaultOf, JsonReader, toJson } from './json-values.ts';
 import { lastEncoded } from './last-encoded.ts';
 import { valueTypeOf } from './value-type.ts';
 
@@ -62,6 +62,20 @@ export function avroCodec(
     },
     valueType: () => valueTypeOf(document),
   };
+}
+
+export function encodedDefault(document: AvroDocument, field: RecordField): Buffer | undefined {
+  if (field.default === undefined) return undefined;
+  try {
+    const value = defaultOf(document, field);
+    output.begin(noBytes);
+    new Encoders(document).of(field.schema)(value);
+    return output.end();
+  } catch (error) {
+    // Registries have old schemas whose defaults were never checked. Other errors are thrown again.
+    asValueError(error);
+    return undefined;
+  }
 }
 
 function writeUnsized(schema: AvroSchema, value: unknown): void {

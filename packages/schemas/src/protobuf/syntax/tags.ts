@@ -19,6 +19,14 @@ export function tagsOf(owner: Message | Field): string[] {
   return optionValues(owner.options, metaOption(owner), 'tags').map(textOf);
 }
 
+export function parametersOf(field: Field): Record<string, string> {
+  const pairs = optionValues(field.options, metaOption(field), 'params').map((pair) => {
+    const parts = new Map(entriesOf(pair).map(([key, value]) => [key, textOf(value)]));
+    return [parts.get('key') ?? '', parts.get('value') ?? ''] as const;
+  });
+  return Object.fromEntries(pairs);
+}
+
 function metaOption(owner: Message | Field): string {
   return 'fields' in owner ? '(confluent.message_meta)' : '(confluent.field_meta)';
 }
