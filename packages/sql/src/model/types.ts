@@ -26,6 +26,8 @@ export const scalarKinds = [
 
 export type ScalarKind = (typeof scalarKinds)[number];
 
+export const DECIMAL_DIGITS_MAX = 38;
+
 /** Every value can be null. */
 export type SqlType =
   | { readonly kind: ScalarKind }

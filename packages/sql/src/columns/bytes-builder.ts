@@ -1,0 +1,141 @@
+/** Collects strings: `varchar`, `json` and `blob`. */
+import { Buffer, isUtf8 } from 'node:buffer';
+import type { SqlType } from '../model/types.ts';
+import { type ColumnData, INLINE_BYTES_MAX } from './column-data.ts';
+import { Misfit, quotation } from './misfit.ts';
+import { Nulls } from './nulls.ts';
+
+export type BytesType = SqlType & { readonly kind: 'varchar' | 'json' | 'blob' };
+
+const ROWS_AT_FIRST = 16;
+/** Up to this size, a loop is faster than a call into Node. */
+const SHORT_BYTES = 96;
+/** A larger heap is not kept for the next chunk. */
+const KEPT_HEAP_BYTES_MAX = 4 << 20;
+
+export class BytesBuilder {
+  readonly layout = 'bytes';
+  readonly type: BytesType;
+  count = 0;
+  readonly #isText: boolean;
+  readonly #nulls = new Nulls();
+  /** Four words for each value. */
+  #slots = new Int32Array(4 * ROWS_AT_FIRST);
+  #slotBytes = Buffer.from(this.#slots.buffer);
+  #heap = Buffer.alloc(0);
+  #heapSize = 0;
+
+  constructor(type: BytesType) {
+    this.type = type;
+    this.#isText = type.kind !== 'blob';
+  }
+
+  get byteSize(): number {
+    return 16 * this.count + this.#heapSize;
+  }
+
+  appendNull(): void {
+    this.#open(0);
+    this.#nulls.add(this.count++);
+  }
+
+  /** Throws a `Misfit` for text that is not UTF-8. Does not check the syntax of JSON. */
+  appendBytes(bytes: Buffer, start: number, end: number): void {
+    const size = end - start;
+    const word = this.#open(size);
+    const slotBytes = this.#slotBytes;
+    let bits = 0;
+    if (size <= INLINE_BYTES_MAX) {
+      for (let from = start, to = 4 * word + 4; from < end; from++, to++) {
+        const byte = bytes[from] ?? 0;
+        bits |= byte;
+        slotBytes[to] = byte;
+      }
+    } else bits = this.#copyToHeap(bytes, start, end);
+    if (bits > 0x7f && this.#isText && !isUtf8(bytes.subarray(start, end)))
+      throw new Misfit('the text is not valid UTF-8', quotation(bytes, start, end));
+    if (size > INLINE_BYTES_MAX) {
+      for (let index = 0; index < 4; index++)
+        slotBytes[4 * word + 4 + index] = bytes[start + index] ?? 0;
+      this.#slots[word + 2] = this.#heapSize;
+      this.#heapSize += size;
+    }
+    this.count++;
+  }
+
+  appendString(text: string): void {
+    const bytes = Buffer.from(text);
+    this.appendBytes(bytes, 0, bytes.length);
+  }
+
+  textAt(row: number, encoding: 'utf8' | 'latin1' = 'utf8'): string {
+    const size = this.#slots[4 * row] ?? 0;
+    const isInline = size <= INLINE_BYTES_MAX;
+    const start = isInline ? 16 * row + 4 : (this.#slots[4 * row + 2] ?? 0);
+    return (isInline ? this.#slotBytes : this.#heap).toString(encoding, start, start + size);
+  }
+
+  /** A text that is the same for equal values. */
+  keyAt(row: number): string {
+    return this.textAt(row, 'latin1');
+  }
+
+  truncate(count: number): void {
+    while (this.count > count) {
+      const size = this.#slots[4 * --this.count] ?? 0;
+      if (size > INLINE_BYTES_MAX) this.#heapSize -= size;
+    }
+    this.#nulls.truncate(count);
+  }
+
+  take(): ColumnData {
+    const { count } = this;
+    const slots = this.#slots.buffer.slice(0, 16 * count);
+    const heap = this.#heapSize === 0 ? undefined : this.#heap.buffer.slice(0, this.#heapSize);
+    if (this.#heap.length > KEPT_HEAP_BYTES_MAX) this.#heap = Buffer.alloc(0);
+    this.count = 0;
+    this.#heapSize = 0;
+    return { layout: 'bytes', count, validity: this.#nulls.take(count), slots, heap, children: [] };
+  }
+
+  /** Clears the next slot, since DuckDB compares all of its bytes. Returns its first word. */
+  #open(size: number): number {
+    const word = 4 * this.count;
+    if (word === this.#slots.length) this.#grow();
+    const slots = this.#slots;
+    slots[word] = size;
+    slots[word + 1] = 0;
+    slots[word + 2] = 0;
+    slots[word + 3] = 0;
+    return word;
+  }
+
+  #grow(): void {
+    const larger = new Int32Array(2 * this.#slots.length);
+    larger.set(this.#slots);
+    this.#slots = larger;
+    this.#slotBytes = Buffer.from(larger.buffer);
+  }
+
+  /** Returns a value above 0x7f unless all bytes are known to be ASCII. */
+  #copyToHeap(bytes: Buffer, start: number, end: number): number {
+    const needed = this.#heapSize + end - start;
+    if (needed > this.#heap.length) {
+      const larger = Buffer.allocUnsafeSlow(2 * needed);
+      this.#heap.copy(larger, 0, 0, this.#heapSize);
+      this.#heap = larger;
+    }
+    const heap = this.#heap;
+    if (end - start > SHORT_BYTES) {
+      bytes.copy(heap, this.#heapSize, start, end);
+      return 0xff;
+    }
+    let bits = 0;
+    for (let from = start, to = this.#heapSize; from < end; from++, to++) {
+      const byte = bytes[from] ?? 0;
+      bits |= byte;
+      heap[to] = byte;
+    }
+    return bits;
+  }
+}

@@ -1,0 +1,147 @@
+/** The Avro types that contain no others: their columns, and how they are read. */
+import { Buffer } from 'node:buffer';
+import type { AvroSchema, EnumSchema, FixedSchema, PrimitiveSchema } from '@odradek/schemas';
+import type { Builder } from '../../columns/builder.ts';
+import {
+  type AppendBytes,
+  fromBoolean,
+  fromBytes,
+  fromDecimal,
+  fromDuration,
+  fromFloat,
+  fromInteger,
+  fromText,
+  fromTimeCount,
+  fromUuid,
+} from '../../columns/conversions.ts';
+import type { TimeKind } from '../../columns/iso-times.ts';
+import { DECIMAL_DIGITS_MAX, type ScalarKind } from '../../model/types.ts';
+import { Cursor } from '../cursor.ts';
+import type { Scalar } from '../draft.ts';
+
+export type Read = (cursor: Cursor) => void;
+
+type ScalarSchema = PrimitiveSchema | EnumSchema | FixedSchema;
+
+const times: Readonly<Record<string, [column: ScalarKind, TimeKind, perSecond: number]>> = {
+  date: ['date', 'date', 1],
+  'time-millis': ['time', 'time', 1e3],
+  'time-micros': ['time', 'time', 1e6],
+  'timestamp-millis': ['timestamptz', 'timestamptz', 1e3],
+  'timestamp-micros': ['timestamptz', 'timestamptz', 1e6],
+  'timestamp-nanos': ['timestamptz_ns', 'timestamptz', 1e9],
+  'local-timestamp-millis': ['timestamp', 'timestamp', 1e3],
+  'local-timestamp-micros': ['timestamp', 'timestamp', 1e6],
+  'local-timestamp-nanos': ['timestamp_ns', 'timestamp', 1e9],
+};
+
+const kinds = {
+  null: 'json',
+  boolean: 'boolean',
+  int: 'integer',
+  long: 'bigint',
+  float: 'float',
+  double: 'double',
+  string: 'varchar',
+  enum: 'varchar',
+  bytes: 'blob',
+  fixed: 'blob',
+  uuid: 'uuid',
+  duration: 'interval',
+  'big-decimal': 'varchar',
+} as const;
+
+export function isScalar(schema: AvroSchema): schema is ScalarSchema {
+  return Object.hasOwn(kinds, schema.type);
+}
+
+export function scalarType(schema: ScalarSchema): Scalar {
+  const logical = schema.type === 'enum' ? undefined : schema.logicalType;
+  if (logical?.name === 'decimal') {
+    const { precision, scale } = logical;
+    return precision > DECIMAL_DIGITS_MAX
+      ? { kind: 'varchar' }
+      : { kind: 'decimal', precision, scale };
+  }
+  const name = logical?.name ?? schema.type;
+  return { kind: times[name]?.[0] ?? kinds[name as keyof typeof kinds] };
+}
+
+export function scalarReader(schema: ScalarSchema, target: Builder): Read {
+  switch (schema.type) {
+    case 'null':
+      return () => target.appendNull();
+    case 'boolean': {
+      const append = fromBoolean(target);
+      return (cursor) => append(readBoolean(cursor));
+    }
+    case 'int':
+    case 'long': {
+      const time = times[schema.logicalType?.name ?? ''];
+      const append = time ? fromTimeCount(target, time[1], time[2]) : fromInteger(target);
+      if (schema.type === 'int') return (cursor) => append(cursor.zigzag32());
+      return (cursor) => append(cursor.zigzag64());
+    }
+    case 'float':
+    case 'double': {
+      const append = fromFloat(target, schema.type);
+      if (schema.type === 'float') return (cursor) => append(cursor.float());
+      return (cursor) => append(cursor.double());
+    }
+    case 'enum': {
+      const append = fromText(target);
+      const symbols = schema.symbols.map((symbol) => Buffer.from(symbol));
+      return (cursor) => {
+        const symbol = readChoice(cursor, symbols);
+        append(symbol, 0, symbol.length);
+      };
+    }
+    case 'fixed': {
+      const append = bytesAppender(schema, target);
+      return (cursor) => append(cursor.bytes, cursor.take(schema.size), cursor.at);
+    }
+    default: {
+      const append = schema.type === 'string' ? fromText(target) : bytesAppender(schema, target);
+      return (cursor) => append(cursor.bytes, cursor.take(cursor.zigzag32()), cursor.at);
+    }
+  }
+}
+
+/** For the content of a `bytes` or a `fixed`. */
+export function bytesAppender(
+  { logicalType: logical }: PrimitiveSchema | FixedSchema,
+  target: Builder,
+): AppendBytes {
+  if (logical === undefined || target.type.kind === 'blob') return fromBytes(target);
+  if (logical.name === 'uuid') return fromUuid(target);
+  if (logical.name === 'duration') {
+    const append = fromDuration(target);
+    return (bytes, start) => {
+      const [months, days] = [bytes.readUInt32LE(start), bytes.readUInt32LE(start + 4)];
+      append({ months, days, nanos: BigInt(bytes.readUInt32LE(start + 8)) * 1_000_000n });
+    };
+  }
+  const append = fromDecimal(target);
+  if (logical.name === 'decimal')
+    return (bytes, start, end) => append(bytes, start, end, logical.scale);
+  // A `big-decimal` has its digits as `bytes`, and then its scale as an `int`.
+  const inner = new Cursor('Avro');
+  return (bytes, start, end) => {
+    inner.open(bytes, start, end);
+    append(bytes, inner.take(inner.zigzag32()), inner.at, inner.zigzag32());
+  };
+}
+
+export function readBoolean(cursor: Cursor): boolean {
+  const byte = cursor.bytes[cursor.take(1)] ?? 0;
+  if (byte > 1) throw cursor.malformed('a boolean is neither 0 nor 1');
+  return byte === 1;
+}
+
+/** Reads the index of a union's branch or an enum's symbol. */
+export function readChoice<Item>(cursor: Cursor, items: readonly Item[]): Item {
+  const index = cursor.zigzag32();
+  if (index < 0 || index >= items.length)
+    throw cursor.malformed('a union or an enum has no such index', String(index));
+  return items[index] as Item;
+}

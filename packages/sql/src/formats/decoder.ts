@@ -1,0 +1,82 @@
+/** From the bytes of a key or a value to a builder, in whichever format they are. */
+import type { ParsedAvroSchema, ParsedSchema } from '@odradek/schemas';
+import type { Builder } from '../columns/builder.ts';
+import { fromBytes, fromFloat, fromInteger } from '../columns/conversions.ts';
+import { avroDecoder } from './avro/reader.ts';
+import type { Hints } from './hints.ts';
+import { Envelopes } from './json/envelope.ts';
+import { jsonReader } from './json/reader.ts';
+import { expectEnd, isJson, skipStart } from './json/scanner.ts';
+import { protobufDecoder } from './protobuf/reader.ts';
+
+/** Appends exactly one value, or throws a `Misfit`, after which the builder must be truncated. */
+export type Decode = (bytes: Buffer, start: number, end: number) => void;
+
+/**
+ * The bytes start after the schema id, if there is a `writer`. A struct may have only some of the
+ * fields. `hints` are those of the shape that the target's type was taken from.
+ */
+export function decoderOf(
+  writer: ParsedSchema | undefined,
+  target: Builder,
+  hints?: Hints,
+): Decode {
+  switch (writer?.type) {
+    case 'AVRO':
+      return avroDecoder((writer as ParsedAvroSchema).avroTree().root, target, hints);
+    case 'PROTOBUF':
+      return protobufDecoder(writer, target, hints);
+    case 'JSON':
+      return jsonDecoder(target, hints, undefined);
+    case undefined:
+      return plainDecoder(target, hints);
+  }
+}
+
+function plainDecoder(target: Builder, hints: Hints | undefined): Decode {
+  const { kind } = target.type;
+  if (kind === 'varchar' || kind === 'blob') return fromBytes(target);
+  const decodeJson = jsonDecoder(target, hints, new Envelopes());
+  if (kind !== 'integer' && kind !== 'bigint' && kind !== 'double') return decodeJson;
+  const decodeJava = javaDecoder(target);
+  return (bytes, start, end) => {
+    const first = bytes[start] ?? 0;
+    // The test of the first byte spares most numbers the cost of an exception.
+    const isJava =
+      (end - start === 4 || end - start === 8) &&
+      (first < 0x09 ||
+        first > 0xef ||
+        (first > 0x39 && first < 0x5b) ||
+        !isJson(bytes, start, end));
+    (isJava ? decodeJava : decodeJson)(bytes, start, end);
+  };
+}
+
+function jsonDecoder(
+  target: Builder,
+  hints: Hints | undefined,
+  envelopes: Envelopes | undefined,
+): Decode {
+  const read = jsonReader(target, hints);
+  return (bytes, start, end) => {
+    const at = skipStart(bytes, start, end);
+    const payload = envelopes?.payloadOf(bytes, at, end);
+    if (payload === undefined) expectEnd(bytes, read(bytes, at, end), end);
+    else read(bytes, payload, end);
+  };
+}
+
+/** Java's serializers write a number in 4 or 8 bytes, with the highest first. */
+function javaDecoder(target: Builder): Decode {
+  if (target.type.kind === 'double') {
+    const append = fromFloat(target, 'double');
+    return (bytes, start, end) =>
+      append(end - start === 4 ? bytes.readFloatBE(start) : bytes.readDoubleBE(start));
+  }
+  const append = fromInteger(target);
+  return (bytes, start, end) => {
+    const high = bytes.readInt32BE(start);
+    const value = end - start === 4 ? high : high * 2 ** 32 + bytes.readUInt32BE(start + 4);
+    append(Number.isSafeInteger(value) ? value : bytes.readBigInt64BE(start));
+  };
+}

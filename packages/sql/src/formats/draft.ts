@@ -1,0 +1,192 @@
+/** A type while evidence for it is collected, and the rules by which two of them become one. */
+import { type Column, DECIMAL_DIGITS_MAX, type ScalarKind, type SqlType } from '../model/types.ts';
+import { type FieldDefault, type FieldHint, foldCase, type Hints } from './hints.ts';
+
+export type Scalar = Exclude<SqlType, { kind: 'list' | 'map' | 'struct' }>;
+
+export type Draft =
+  /** Only null was seen. */
+  | { readonly kind: 'unknown' }
+  | Scalar
+  | { readonly kind: 'list'; readonly items: Draft }
+  | { readonly kind: 'map'; readonly keys: Draft; readonly values: Draft }
+  | StructDraft;
+
+interface StructDraft {
+  readonly kind: 'struct';
+  /** That of the record or message. Objects of JSON have none. */
+  readonly name?: string;
+  readonly fields: readonly DraftField[];
+}
+
+export interface DraftField {
+  /** The present name, and then former ones. */
+  readonly names: readonly [string, ...string[]];
+  readonly type: Draft;
+  /** Protobuf's, by which a field is known again after it was renamed. */
+  readonly number?: number;
+  readonly default?: FieldDefault | undefined;
+}
+
+export interface Shape {
+  readonly type: SqlType;
+  /** For `decoderOf`. */
+  readonly hints?: Hints | undefined;
+}
+
+export const unknown: Draft = { kind: 'unknown' };
+export const json: Draft = { kind: 'json' };
+
+/** What is nested more deeply is JSON. */
+const DEPTH_MAX = 12;
+/** The fields of one schema or sample at all depths, after which nested records are JSON. */
+const FIELDS_MAX = 5000;
+
+/** Bounds the walk over a schema, in which a few lines can describe an endless or a huge type. */
+export class Walk {
+  readonly #open: unknown[] = [];
+  #fieldsLeft = FIELDS_MAX;
+
+  /** The draft that `describe` returns for a container, or JSON. */
+  into(container: unknown, fieldCount: number, describe: () => Draft): Draft {
+    const isTooLarge = this.#open.length > 0 && fieldCount > this.#fieldsLeft;
+    if (isTooLarge || this.#open.length >= DEPTH_MAX || this.#open.includes(container)) return json;
+    this.#fieldsLeft -= fieldCount;
+    this.#open.push(container);
+    const draft = describe();
+    this.#open.pop();
+    return draft;
+  }
+}
+
+/** The narrowest type that holds the values of both. */
+export function merged(older: Draft, newer: Draft): Draft {
+  if (older.kind === 'unknown') return newer;
+  if (newer.kind === 'unknown') return older;
+  if (older.kind === 'struct' && newer.kind === 'struct') return mergedStructs(older, newer);
+  if (older.kind === 'list' && newer.kind === 'list')
+    return { kind: 'list', items: merged(older.items, newer.items) };
+  if (older.kind === 'map' && newer.kind === 'map') {
+    const keys = merged(older.keys, newer.keys);
+    const values = merged(older.values, newer.values);
+    return { kind: 'map', keys: keys.kind === 'json' ? { kind: 'varchar' } : keys, values };
+  }
+  if (!isScalar(older) || !isScalar(newer)) return json;
+  return widened(older, newer) ?? widened(newer, older) ?? json;
+}
+
+export function mergedAll(drafts: readonly Draft[]): Draft {
+  return drafts.reduce((older, newer) => merged(older, newer), unknown);
+}
+
+/** Each type in the result is an object of its own. */
+export function shapeOf(draft: Draft): Shape {
+  switch (draft.kind) {
+    case 'unknown':
+      return { type: { kind: 'json' } };
+    case 'list': {
+      const { type, hints } = shapeOf(draft.items);
+      return { type: { kind: 'list', items: type }, hints };
+    }
+    case 'map': {
+      const { type, hints } = shapeOf(draft.values);
+      return { type: { kind: 'map', keys: shapeOf(draft.keys).type, values: type }, hints };
+    }
+    case 'struct':
+      return draft.fields.length === 0 ? shapeOf(json) : structShape(draft);
+    default:
+      return { type: { ...draft } };
+  }
+}
+
+function structShape(draft: StructDraft): Shape {
+  const written = new Set(draft.fields.map(({ names }) => foldCase(names[0])));
+  const present = new Set(draft.fields.map(({ names }) => names[0]));
+  const taken = new Set<string>();
+  const fields: Column[] = [];
+  const hints: FieldHint[] = [];
+  for (const field of draft.fields) {
+    const [name, ...former] = field.names;
+    const base = name.toWellFormed().replaceAll('\0', '_') || '_';
+    let column = base;
+    const isFree = (): boolean =>
+      !taken.has(foldCase(column)) && (column === name || !written.has(foldCase(column)));
+    for (let suffix = 1; !isFree(); suffix++) column = `${base}_${suffix}`;
+    taken.add(foldCase(column));
+    const { type, hints: inner } = shapeOf(field.type);
+    fields.push({ name: column, type });
+    const names = [name, ...former.filter((each) => !present.has(each))];
+    if (column !== name || names.length > 1 || field.default || inner)
+      hints.push({ column, names, default: field.default, inner });
+  }
+  return { type: { kind: 'struct', fields }, hints: hints.length > 0 ? hints : undefined };
+}
+
+function mergedStructs(older: StructDraft, newer: StructDraft): Draft {
+  const isSameRecord = older.name !== undefined && older.name === newer.name;
+  const left = new Map(newer.fields.map((field) => [field.names[0], field]));
+  const byName = older.fields.map(({ names }) => {
+    const field = left.get(names[0]);
+    left.delete(names[0]);
+    return field;
+  });
+  const mayRename = older.name !== undefined && newer.name !== undefined;
+  const fields = older.fields.map((old, index): DraftField => {
+    const isRenamed = (field: DraftField): boolean =>
+      field.names.some((name) => old.names.includes(name)) ||
+      (isSameRecord &&
+        old.number !== undefined &&
+        old.number === field.number &&
+        old.type.kind === field.type.kind);
+    const field = byName[index] ?? (mayRename ? left.values().find(isRenamed) : undefined);
+    // A field that was removed is null in later records, whatever its default was.
+    if (field === undefined) return isSameRecord ? { ...old, default: undefined } : old;
+    left.delete(field.names[0]);
+    const names = [...new Set([...field.names, ...old.names])] as [string, ...string[]];
+    return { ...old, ...field, names, type: merged(old.type, field.type) };
+  });
+  return { ...older, ...newer, fields: [...fields, ...left.values()] };
+}
+
+function isScalar(draft: Draft): draft is Scalar {
+  return !['unknown', 'list', 'map', 'struct'].includes(draft.kind);
+}
+
+const integerDigits: Partial<Record<Scalar['kind'], number>> = {
+  integer: 10,
+  bigint: 19,
+  ubigint: 20,
+  hugeint: 39,
+};
+
+/** For each type, those that hold all of its values, the narrowest first. */
+const wider: Partial<Record<Scalar['kind'], readonly ScalarKind[]>> = {
+  integer: ['bigint', 'hugeint', 'double'],
+  bigint: ['hugeint', 'double'],
+  ubigint: ['hugeint', 'double'],
+  hugeint: ['double'],
+  float: ['double'],
+  date: ['timestamp', 'timestamp_ns', 'varchar'],
+  timestamp: ['timestamp_ns', 'varchar'],
+  timestamp_ns: ['varchar'],
+  timestamptz: ['timestamptz_ns', 'varchar'],
+  timestamptz_ns: ['varchar'],
+  time: ['varchar'],
+  interval: ['varchar'],
+  uuid: ['varchar'],
+};
+
+function widened(one: Scalar, other: Scalar): Scalar | undefined {
+  if (one.kind === 'decimal') {
+    const scale = Math.max(one.scale, other.kind === 'decimal' ? other.scale : 0);
+    const digits =
+      other.kind === 'decimal' ? other.precision - other.scale : integerDigits[other.kind];
+    if (digits === undefined) return undefined;
+    const precision = Math.max(one.precision - one.scale, digits) + scale;
+    return { kind: 'decimal', precision: Math.min(precision, DECIMAL_DIGITS_MAX), scale };
+  }
+  if (one.kind === 'varchar' && other.kind === 'blob') return other;
+  const ofOther = [other.kind, ...(wider[other.kind] ?? [])];
+  const kind = [one.kind, ...(wider[one.kind] ?? [])].find((each) => ofOther.includes(each));
+  return kind && { kind };
+}

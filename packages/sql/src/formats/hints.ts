@@ -1,0 +1,78 @@
+/** Which field of a record goes into which column. */
+import type { StructBuilder } from '../columns/builder.ts';
+
+/**
+ * What the schemas of a topic say about the fields of a struct beyond their types, by column name.
+ * Lists and maps pass it on to their items. It is plain JSON.
+ */
+export type Hints = readonly FieldHint[];
+
+export interface FieldHint {
+  readonly column: string;
+  /** The names that the field has or had in records, the newest first. */
+  readonly names: readonly string[];
+  readonly default?: FieldDefault | undefined;
+  readonly inner?: Hints | undefined;
+}
+
+/** The value in records that were written before their type had the field. */
+export interface FieldDefault {
+  readonly recordName: string;
+  readonly json: string;
+}
+
+export interface Match {
+  readonly index: number;
+  /** If a record has several fields for a column, the lowest rank counts. */
+  readonly rank: number;
+}
+
+const RANK_IGNORING_CASE = 1000;
+
+export class FieldMatcher {
+  /** For each child of the struct. */
+  readonly hints: readonly (FieldHint | undefined)[];
+  /** `undefined` for the name of a column that is not used. */
+  readonly #exact = new Map<string, Match | undefined>();
+  readonly #folded = new Map<string, Match>();
+
+  constructor({ type }: StructBuilder, hints: Hints = []) {
+    const byColumn = new Map(hints.map((hint) => [hint.column, hint]));
+    this.hints = type.fields.map(({ name }) => byColumn.get(name));
+    // So that a column has the same values whichever others are used.
+    for (const { names } of hints) for (const name of names) this.#exact.set(name, undefined);
+    for (const [index, field] of type.fields.entries()) {
+      for (const [rank, name] of (this.hints[index]?.names ?? [field.name]).entries())
+        this.#exact.set(name, { index, rank });
+      this.#folded.set(foldCase(field.name), { index, rank: RANK_IGNORING_CASE });
+    }
+  }
+
+  match(name: string): Match | undefined {
+    return this.#exact.has(name) ? this.#exact.get(name) : this.#folded.get(foldCase(name));
+  }
+
+  /** For each field of a schema, given by its names, the index of its column. No two have the same. */
+  assign(fields: readonly (readonly string[])[]): (number | undefined)[] {
+    const candidates = fields.flatMap((names, field) =>
+      names.flatMap((name, order) => {
+        const match = order > 0 && this.#exact.has(names[0] ?? '') ? undefined : this.match(name);
+        return match === undefined ? [] : { field, order, ...match };
+      }),
+    );
+    candidates.sort((one, other) => one.order - other.order || one.rank - other.rank);
+    const indexes: (number | undefined)[] = fields.map(() => undefined);
+    const taken = new Set<number>();
+    for (const { field, index } of candidates) {
+      if (indexes[field] !== undefined || taken.has(index)) continue;
+      indexes[field] = index;
+      taken.add(index);
+    }
+    return indexes;
+  }
+}
+
+/** DuckDB ignores only the case of ASCII letters. */
+export function foldCase(name: string): string {
+  return name.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
+}

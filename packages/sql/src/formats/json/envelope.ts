@@ -1,0 +1,61 @@
+/** Kafka Connect's `JsonConverter` wraps a value as `{"schema": …, "payload": …}`. */
+import { Buffer } from 'node:buffer';
+import {
+  CLOSE_OBJECT,
+  expectEnd,
+  firstMember,
+  LETTER_N,
+  nextMember,
+  OPEN_OBJECT,
+  skipColon,
+  skipKey,
+  skipValue,
+} from './scanner.ts';
+
+const schemaKey = Buffer.from('"schema"');
+const payloadKey = Buffer.from('"payload"');
+
+export class Envelopes {
+  /** It is most of each record, and seldom changes. */
+  #lastSchema = Buffer.from('null');
+
+  /** The position of the payload, if the JSON is an envelope. All of it has then been checked. */
+  payloadOf(bytes: Buffer, start: number, end: number): number | undefined {
+    if (bytes[start] !== OPEN_OBJECT) return undefined;
+    let payload: number | undefined;
+    let hasSchema = false;
+    let at = firstMember(bytes, start, end, CLOSE_OBJECT);
+    while (at >= 0) {
+      const isSchema: boolean = !hasSchema && startsWith(bytes, at, schemaKey);
+      if (!isSchema && (payload !== undefined || !startsWith(bytes, at, payloadKey)))
+        return undefined;
+      const value = skipColon(bytes, skipKey(bytes, at, end), end);
+      const next = isSchema ? this.#skipSchema(bytes, value, end) : skipValue(bytes, value, end, 0);
+      if (next === undefined) return undefined;
+      if (isSchema) hasSchema = true;
+      else payload = value;
+      at = nextMember(bytes, next, end, CLOSE_OBJECT);
+    }
+    expectEnd(bytes, -at, end);
+    return hasSchema ? payload : undefined;
+  }
+
+  /** `undefined` for a value that is not a schema of Connect. */
+  #skipSchema(bytes: Buffer, at: number, end: number): number | undefined {
+    const lastEnd = at + this.#lastSchema.length;
+    if (lastEnd <= end && this.#lastSchema.compare(bytes, at, lastEnd) === 0) return lastEnd;
+    const next = skipValue(bytes, at, end, 0);
+    if (bytes[at] === LETTER_N) return next;
+    if (bytes[at] !== OPEN_OBJECT) return undefined;
+    const { type } = JSON.parse(bytes.toString('utf8', at, next)) as { type?: unknown };
+    if (typeof type !== 'string') return undefined;
+    this.#lastSchema = Buffer.from(bytes.subarray(at, next));
+    return next;
+  }
+}
+
+function startsWith(bytes: Buffer, at: number, prefix: Buffer): boolean {
+  for (let index = 0; index < prefix.length; index++)
+    if (bytes[at + index] !== prefix[index]) return false;
+  return true;
+}

@@ -1,0 +1,243 @@
+/** Reads JSON into builders, with a closure for each builder. */
+import { Buffer } from 'node:buffer';
+import type {
+  Builder,
+  BytesBuilder,
+  ListBuilder,
+  MapEntries,
+  StructBuilder,
+} from '../../columns/builder.ts';
+import {
+  type AppendBytes,
+  fromBoolean,
+  fromNumeral,
+  fromText,
+  isText,
+} from '../../columns/conversions.ts';
+import { Misfit, quotation, wrongKind } from '../../columns/misfit.ts';
+import { FieldMatcher, type Hints } from '../hints.ts';
+import { Keys } from './keys.ts';
+import {
+  CLOSE_ARRAY,
+  CLOSE_OBJECT,
+  firstMember,
+  LETTER_F,
+  LETTER_N,
+  LETTER_T,
+  nextMember,
+  OPEN_ARRAY,
+  OPEN_OBJECT,
+  passed,
+  QUOTE,
+  skipColon,
+  skipKey,
+  skipNumber,
+  skipSpace,
+  skipString,
+  skipValue,
+  skipWord,
+  unescaped,
+} from './scanner.ts';
+
+/** Appends the value that starts at `at`, and returns its end. */
+export type ReadJson = (bytes: Buffer, at: number, end: number) => number;
+
+export function jsonReader(target: Builder, hints?: Hints): ReadJson {
+  switch (target.layout) {
+    case 'struct':
+      return structReader(target, hints);
+    case 'list':
+      return target.entries ? mapReader(target, target.entries, hints) : listReader(target, hints);
+    default:
+      return target.layout === 'bytes' && target.type.kind === 'json'
+        ? verbatimReader(target)
+        : scalarReader(target);
+  }
+}
+
+/** For values that another format has turned into JSON. */
+export function fromJsonText(target: Builder, hints?: Hints): (json: string) => void {
+  const read = jsonReader(target, hints);
+  return (json) => {
+    const bytes = Buffer.from(json);
+    read(bytes, 0, bytes.length);
+  };
+}
+
+/** For each child, what appends its value if a record of the given type has no field for it. */
+export function absentValues(
+  { children }: StructBuilder,
+  { hints }: FieldMatcher,
+  recordName: string,
+): (() => void)[] {
+  return children.map((child, index) => {
+    const hint = hints[index];
+    if (hint?.default?.recordName !== recordName) return () => child.appendNull();
+    const read = jsonReader(child, hint.inner);
+    const bytes = Buffer.from(hint.default.json);
+    return () => void read(bytes, 0, bytes.length);
+  });
+}
+
+function scalarReader(target: Builder): ReadJson {
+  const appendText = target.type.kind === 'blob' ? fromBase64(target) : fromText(target);
+  const appendNumeral = fromNumeral(target);
+  const appendBoolean = fromBoolean(target);
+  const readOther = isText(target) ? verbatimReader(target) : nullReader(target);
+  return (bytes, at, end) => {
+    const byte = bytes[at] ?? 0;
+    if (byte === QUOTE) return readString(bytes, at, end, appendText);
+    if (byte <= 0x39) {
+      const next = skipNumber(bytes, at, end);
+      appendNumeral(bytes, at, next);
+      return next;
+    }
+    if (byte !== LETTER_T && byte !== LETTER_F) return readOther(bytes, at, end);
+    const next = skipWord(bytes, at, end);
+    appendBoolean(byte === LETTER_T);
+    return next;
+  };
+}
+
+function readString(bytes: Buffer, at: number, end: number, append: AppendBytes): number {
+  const { escapes } = passed;
+  const next = skipString(bytes, at, end);
+  if (escapes === passed.escapes) append(bytes, at + 1, next - 1);
+  else {
+    const text = unescaped(bytes, at + 1, next - 1);
+    append(text, 0, text.length);
+  }
+  return next;
+}
+
+function fromBase64(target: Builder): AppendBytes {
+  const append = fromText(target);
+  return (bytes, start, end) => {
+    const text = bytes.toString('latin1', start, end);
+    const decoded = Buffer.from(text, 'base64');
+    const plain = text
+      .replace(/={1,2}$/, '')
+      .replaceAll('+', '-')
+      .replaceAll('/', '_');
+    if (decoded.toString('base64url') !== plain)
+      throw wrongKind('text that is not Base64', target.type, quotation(bytes, start, end));
+    append(decoded, 0, decoded.length);
+  };
+}
+
+function verbatimReader(target: BytesBuilder): ReadJson {
+  return (bytes, at, end) => {
+    const { escapes } = passed;
+    const next = skipValue(bytes, at, end, 0);
+    // DuckDB's JSON functions would fail on half of a surrogate pair, without naming the record.
+    if (escapes !== passed.escapes) unescaped(bytes, at, next);
+    if (bytes[at] === LETTER_N) target.appendNull();
+    else target.appendBytes(bytes, at, Math.min(next, end));
+    return next;
+  };
+}
+
+const kindNames = new Map([
+  [QUOTE, 'text'],
+  [OPEN_OBJECT, 'an object'],
+  [OPEN_ARRAY, 'an array'],
+  [LETTER_T, 'a boolean'],
+  [LETTER_F, 'a boolean'],
+]);
+
+/** For a value of another kind than the column's, which can only be null. */
+function nullReader(target: Builder): ReadJson {
+  return (bytes, at, end) => {
+    const next = skipValue(bytes, at, end, 0);
+    if (bytes[at] !== LETTER_N) {
+      const what = kindNames.get(bytes[at] ?? 0) ?? 'a number';
+      throw wrongKind(what, target.type, quotation(bytes, at, Math.min(next, end)));
+    }
+    target.appendNull();
+    return next;
+  };
+}
+
+function listReader(target: ListBuilder, hints: Hints | undefined): ReadJson {
+  const readItem = jsonReader(target.items, hints);
+  const readOther = nullReader(target);
+  return (bytes, start, end) => {
+    if (bytes[start] !== OPEN_ARRAY) return readOther(bytes, start, end);
+    let at = firstMember(bytes, start, end, CLOSE_ARRAY);
+    try {
+      while (at >= 0) at = nextMember(bytes, readItem(bytes, at, end), end, CLOSE_ARRAY);
+    } catch (error) {
+      throw Misfit.within('[]', error);
+    }
+    target.appendList();
+    return -at;
+  };
+}
+
+function mapReader(target: ListBuilder, entries: MapEntries, hints: Hints | undefined): ReadJson {
+  const appendKey = fromText(entries.keys, 'the key');
+  const readValue = jsonReader(entries.values, hints);
+  const readOther = nullReader(target);
+  return (bytes, start, end) => {
+    if (bytes[start] !== OPEN_OBJECT) return readOther(bytes, start, end);
+    let at = firstMember(bytes, start, end, CLOSE_OBJECT);
+    try {
+      while (at >= 0) {
+        if (bytes[at] !== QUOTE) skipKey(bytes, at, end);
+        at = skipColon(bytes, readString(bytes, at, end, appendKey), end);
+        at = nextMember(bytes, readValue(bytes, at, end), end, CLOSE_OBJECT);
+        entries.pairs.appendStruct();
+      }
+    } catch (error) {
+      throw Misfit.within('[]', error);
+    }
+    target.appendList();
+    return -at;
+  };
+}
+
+/** Of two fields with the same name the last counts, as in `JSON.parse`. */
+function structReader(target: StructBuilder, hints: Hints | undefined): ReadJson {
+  const matcher = new FieldMatcher(target, hints);
+  const columns = target.children.map((builder, index) => ({
+    builder,
+    name: target.type.fields[index]?.name,
+    read: jsonReader(builder, matcher.hints[index]?.inner),
+    /** The number of the object that last had the field, and how well its name matched. */
+    visit: 0,
+    rank: 0,
+  }));
+  const keys = new Keys(matcher, columns);
+  const readOther = nullReader(target);
+  let visits = 0;
+  return (bytes, start, end) => {
+    if (bytes[start] !== OPEN_OBJECT) return readOther(bytes, start, end);
+    const visit = ++visits;
+    let filled = 0;
+    let key = keys.start;
+    let at = firstMember(bytes, start, end, CLOSE_OBJECT);
+    while (at >= 0) {
+      key = keys.after(key, bytes, at, end);
+      at = skipSpace(bytes, at + key.size, end);
+      const { column } = key;
+      if (column === undefined || (column.visit === visit && column.rank < key.rank))
+        at = skipValue(bytes, at, end, 0);
+      else {
+        if (column.visit === visit) column.builder.truncate(target.count);
+        else filled++;
+        column.visit = visit;
+        column.rank = key.rank;
+        try {
+          at = column.read(bytes, at, end);
+        } catch (error) {
+          throw Misfit.within(column.name, error);
+        }
+      }
+      at = nextMember(bytes, at, end, CLOSE_OBJECT);
+    }
+    if (filled < columns.length)
+      for (const column of columns) if (column.visit !== visit) column.builder.appendNull();
+    target.appendStruct();
+    return -at;
+  };
+}

@@ -1,0 +1,89 @@
+/** The columns of a JSON schema. */
+import type { JsonSchemaNode as Node } from '@odradek/schemas';
+import type { ScalarKind } from '../../model/types.ts';
+import { type Draft, json, mergedAll, unknown, Walk } from '../draft.ts';
+
+/** `time` is left out, since it has an offset. */
+const formats = new Map<unknown, ScalarKind>([
+  ['date-time', 'timestamptz'],
+  ['date', 'date'],
+  ['duration', 'interval'],
+  ['uuid', 'uuid'],
+]);
+
+/** Kafka Connect's converter names its logical types in `title`. */
+const connectTypes = new Map<unknown, ScalarKind>([
+  ['org.apache.kafka.connect.data.Timestamp', 'timestamptz'],
+  ['org.apache.kafka.connect.data.Date', 'date'],
+  ['org.apache.kafka.connect.data.Time', 'time'],
+]);
+
+/** References and combinators can make a few lines describe an exponential number of schemas. */
+const VISITS_MAX = 100_000;
+
+/** `unknown` where the schema allows anything. */
+export function jsonSchemaDraft(root: Node): Draft {
+  const walk = new Walk();
+  const open = new Set<Node>();
+  let visits = 0;
+  const draftOf = (node: Node | undefined): Draft => {
+    if (node === undefined) return unknown;
+    if (open.has(node) || ++visits > VISITS_MAX) return json;
+    open.add(node);
+    const { ref, dynamicRef, allOf = [], anyOf = [], oneOf = [], ifMet, ifNotMet } = node;
+    const others = [ref, dynamicRef?.target, ...allOf, ...anyOf, ...oneOf, ifMet, ifNotMet];
+    const own = typesOf(node).map((type) => ofType(type, node));
+    const draft = mergedAll([...own, ...others.map(draftOf)]);
+    open.delete(node);
+    return draft;
+  };
+  const ofType = (type: string, node: Node): Draft => {
+    if (type === 'object') return walk.into(node, node.properties?.size ?? 1, () => ofObject(node));
+    if (type !== 'array') return scalarDraft(type, node);
+    return walk.into(node, 1, () => ({
+      kind: 'list',
+      items: mergedAll([...(node.prefixItems ?? []), node.items].map(draftOf)),
+    }));
+  };
+  const ofObject = ({ properties, patternProperties, additionalProperties }: Node): Draft => {
+    const values = properties || patternProperties ? unknown : draftOf(additionalProperties);
+    if (values.kind !== 'unknown') return { kind: 'map', keys: { kind: 'varchar' }, values };
+    return {
+      kind: 'struct',
+      fields: Array.from(properties ?? [], ([name, each]) => ({
+        names: [name],
+        type: draftOf(each),
+      })),
+    };
+  };
+  return draftOf(root);
+}
+
+function typesOf(node: Node): readonly string[] {
+  if (node.types !== undefined) return node.types;
+  const values = node.const ?? node.enum;
+  if (values !== undefined)
+    return values.map((value) => {
+      if (value === null) return 'null';
+      return Number.isInteger(value) ? 'integer' : typeof value === 'object' ? 'any' : typeof value;
+    });
+  return node.properties ? ['object'] : node.items || node.prefixItems ? ['array'] : [];
+}
+
+function scalarDraft(type: string, node: Node): Draft {
+  const keywords = typeof node.json === 'boolean' ? {} : node.json;
+  switch (type) {
+    case 'null':
+      return unknown;
+    case 'boolean':
+      return { kind: 'boolean' };
+    case 'integer':
+      return { kind: connectTypes.get(keywords['title']) ?? 'bigint' };
+    case 'number':
+      return { kind: 'double' };
+    case 'string':
+      return { kind: formats.get(keywords['format']) ?? 'varchar' };
+    default:
+      return json;
+  }
+}

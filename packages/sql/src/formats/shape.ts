@@ -1,0 +1,175 @@
+/** The type of a topic's keys or values, from its schemas and from samples of its records. */
+import { isUtf8 } from 'node:buffer';
+import type {
+  ParsedAvroSchema,
+  ParsedJsonSchema,
+  ParsedProtobufSchema,
+  ParsedSchema,
+} from '@odradek/schemas';
+import { builderOf } from '../columns/builder.ts';
+import { Misfit } from '../columns/misfit.ts';
+import type { ScalarKind, SqlType } from '../model/types.ts';
+import { avroDraft } from './avro/draft.ts';
+import { type Decode, decoderOf } from './decoder.ts';
+import { type Draft, mergedAll, type Shape, shapeOf, unknown } from './draft.ts';
+import { inferredDraft, isObject, parseSample } from './json/inference.ts';
+import { jsonSchemaDraft } from './json/schema-draft.ts';
+import { protobufDraft } from './protobuf/draft.ts';
+import { messageAt, messageIndexesOf } from './protobuf/messages.ts';
+
+export type { Shape } from './draft.ts';
+export type { Hints } from './hints.ts';
+
+export interface Evidence {
+  /** Those of the subject, the oldest first. */
+  readonly versions: readonly ParsedSchema[];
+  readonly samples: readonly Sample[];
+}
+
+export interface Sample {
+  readonly writer: ParsedSchema | undefined;
+  /** What follows the schema id. */
+  readonly payload: Buffer;
+}
+
+/** The share of samples that must agree, so that the others count as bad records. */
+const MOST = 0.9;
+
+export function valueShape(evidence: Evidence): Shape {
+  return shapeFrom(evidence, plainValues);
+}
+
+export function keyShape(evidence: Evidence): Shape {
+  return shapeFrom(evidence, plainKeys);
+}
+
+function shapeFrom(evidence: Evidence, infer: (payloads: readonly Buffer[]) => Draft): Shape {
+  const { samples } = evidence;
+  const payloads = samples.filter(({ writer }) => !writer).map(({ payload }) => payload);
+  const plain = payloads.length === 0 ? unknown : infer(payloads);
+  const declared = schemaDraft(evidence);
+  if (declared === undefined)
+    return refined(shapeOf(samples.length === 0 ? { kind: 'varchar' } : plain), samples);
+  // A subject does not make records fit it, and a few records without a schema do not change it.
+  const isRecord = plain.kind === 'struct' && declared.kind === 'struct';
+  if (isRecord) return refined(shapeOf(mergedAll([declared, plain])), samples);
+  return refined(shapeOf(payloads.length > samples.length / 2 ? plain : declared), samples);
+}
+
+function schemaDraft({ versions, samples }: Evidence): Draft | undefined {
+  const texts = new Set(versions.map(({ text }) => text));
+  const writers = new Set(samples.flatMap(({ writer }) => writer ?? []));
+  const schemas = [...[...writers].filter(({ text }) => !texts.has(text)), ...versions];
+  if (schemas.length === 0) return undefined;
+  const messages = messageNames(samples);
+  const draft = mergedAll(schemas.flatMap((schema) => draftsOf(schema, messages)));
+  if (draft.kind !== 'unknown' && (draft.kind !== 'struct' || draft.fields.length > 0))
+    return draft;
+  // A JSON schema may say nothing about the fields.
+  const open = samples.filter(({ writer }) => writer?.type === 'JSON');
+  return inferredDraft(open.map(({ payload }) => parseSample(payload)));
+}
+
+function draftsOf(schema: ParsedSchema, messages: ReadonlySet<string>): Draft[] {
+  if (schema.type === 'AVRO') return [avroDraft((schema as ParsedAvroSchema).avroTree())];
+  if (schema.type === 'JSON') return [jsonSchemaDraft((schema as ParsedJsonSchema).jsonTree())];
+  const names = schema.recordNames();
+  const used = names.filter((name) => messages.has(name));
+  return (used.length > 0 ? used : names.slice(0, 1)).map((name) =>
+    protobufDraft(messageAt(schema, `.${name}`).type, (field) =>
+      (schema as ParsedProtobufSchema).fieldParameters(field.parent.typeName, field.name),
+    ),
+  );
+}
+
+/** A Protobuf file has several messages, and only records say which of them a topic has. */
+function messageNames(samples: readonly Sample[]): Set<string> {
+  const names = new Set<string>();
+  const seen = new Map<ParsedSchema, Set<string>>();
+  for (const { writer, payload } of samples) {
+    if (writer?.type !== 'PROTOBUF') continue;
+    misfitOf(() => {
+      const { indexes } = messageIndexesOf(payload);
+      const known = seen.get(writer) ?? new Set();
+      if (known.has(indexes.join())) return;
+      seen.set(writer, known.add(indexes.join()));
+      names.add(messageAt(writer, indexes).type.typeName);
+    });
+  }
+  return names;
+}
+
+function plainValues(payloads: readonly Buffer[]): Draft {
+  const values = payloads.map(parseSample).filter((value) => value !== undefined);
+  const present = values.filter((value) => value !== null);
+  const objects = present.filter(isObject);
+  const badCount = payloads.length - values.length;
+  if (objects.length > 0 && objects.length >= (present.length + badCount) / 2)
+    return inferredDraft(objects);
+  if (values.length < MOST * payloads.length) return textOrBytes(payloads);
+  const draft = inferredDraft(values);
+  // A `varchar` would get the bytes as they are, with their quotes.
+  return draft.kind === 'varchar' && badCount === 0 ? { kind: 'json' } : draft;
+}
+
+function plainKeys(payloads: readonly Buffer[]): Draft {
+  if (payloads.every(isText)) return { kind: 'varchar' };
+  if (payloads.every(({ length }) => length === 4)) return { kind: 'integer' };
+  return { kind: payloads.every(({ length }) => length === 8) ? 'bigint' : 'blob' };
+}
+
+function textOrBytes(payloads: readonly Buffer[]): Draft {
+  return { kind: payloads.filter(isText).length >= MOST * payloads.length ? 'varchar' : 'blob' };
+}
+
+/** Of the control characters, text has only white space and the escape that colours logs. */
+function isText(payload: Buffer): boolean {
+  const isControl = (byte: number): boolean =>
+    byte < 0x09 || (byte > 0x0d && byte < 0x20 && byte !== 0x1b);
+  return isUtf8(payload) && !payload.some(isControl);
+}
+
+const finer: Partial<Record<SqlType['kind'], ScalarKind>> = {
+  timestamp: 'timestamp_ns',
+  timestamptz: 'timestamptz_ns',
+  time: 'varchar',
+  interval: 'varchar',
+};
+
+/**
+ * JSON and Protobuf do not say whether a time has nanoseconds. Columns that hold them span only the
+ * years 1678 to 2261, so a column gets them only if a sample needs them.
+ */
+function refined(shape: Shape, samples: readonly Sample[]): Shape {
+  const target = builderOf(shape.type);
+  const decoders = new Map<ParsedSchema | undefined, Decode>();
+  for (const { writer, payload } of samples) {
+    const decode = decoders.get(writer) ?? decoderOf(writer, target, shape.hints);
+    decoders.set(writer, decode);
+    const coarse = misfitOf(() => decode(payload, 0, payload.length))?.tooCoarse;
+    target.truncate(0);
+    const kind = coarse && finer[coarse.kind];
+    if (coarse !== undefined && kind !== undefined)
+      return refined({ ...shape, type: replaced(shape.type, coarse, { kind }) }, samples);
+  }
+  return shape;
+}
+
+function replaced(type: SqlType, old: SqlType, replacement: SqlType): SqlType {
+  const within = (inner: SqlType): SqlType => replaced(inner, old, replacement);
+  if (type === old) return replacement;
+  if (type.kind === 'list') return { ...type, items: within(type.items) };
+  if (type.kind === 'map') return { ...type, keys: within(type.keys), values: within(type.values) };
+  if (type.kind !== 'struct') return type;
+  return { ...type, fields: type.fields.map((field) => ({ ...field, type: within(field.type) })) };
+}
+
+function misfitOf(task: () => void): Misfit | undefined {
+  try {
+    task();
+    return undefined;
+  } catch (error) {
+    if (error instanceof Misfit) return error;
+    throw error;
+  }
+}
