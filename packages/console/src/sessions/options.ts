@@ -15,6 +15,7 @@ export interface ConsoleOptions {
   readonly pathPrefix?: string | undefined;
   readonly registry?: ServiceAddress | undefined;
   readonly connect?: ServiceAddress | undefined;
+  readonly sql?: ServiceAddress | undefined;
   /** The latest log lines of the node that serves the console. */
   readonly logLines?: (() => Promise<readonly string[]>) | undefined;
   /** Lets pages do without a node's Connect worker, which any request would start. */

@@ -1,0 +1,158 @@
+/**
+ * `@odradek/rest/service-process`: runs a service in a child process, and hands connections over to
+ * it. The parent never reads or writes a byte of them. The child starts with the first connection,
+ * and ends when it has been idle. Its side is in `child-service.ts`.
+ */
+import type { Socket } from 'node:net';
+import type { Address, Report, ReportFields, ServerTls } from '@odradek/world';
+import { Child } from '@odradek/world/node/children';
+import type { SocketServer } from './listener.ts';
+
+/** What the two sides tell each other. All of it is copied, so it cannot contain functions. */
+export interface Messages {
+  /** With what a process starts. */
+  readonly start: unknown;
+  /** From the parent to a running process. */
+  readonly update: unknown;
+  /** From the child. */
+  readonly event: unknown;
+  /** What the child can ask its parent for. */
+  readonly answer: unknown;
+}
+
+export interface ChildPlace extends Address {
+  /** Returns the current keys. */
+  readonly tls: (() => ServerTls) | undefined;
+  readonly report: Report;
+}
+
+export interface ServiceProcessOptions<Kinds extends Messages> extends ChildPlace {
+  /** For the log, such as `the console`. */
+  readonly name: string;
+  readonly script: URL;
+  /** So long after it was told to stop, it is killed. */
+  readonly stopMsMax: number;
+  /** Called for each new process. */
+  start(): Kinds['start'];
+  answer(): Kinds['answer'] | Promise<Kinds['answer']>;
+  onEvent?(event: Kinds['event']): void;
+}
+
+export type ToChild<Kinds extends Messages> =
+  | ({ type: 'start'; tls: ServerTls | undefined; start: Kinds['start'] } & Address)
+  | { type: 'connection'; tls: ServerTls | undefined }
+  | { type: 'update'; update: Kinds['update'] }
+  | { type: 'answer'; id: number; answer: Kinds['answer'] }
+  | { type: 'noAnswer'; id: number; reason: string }
+  | { type: 'stop' };
+
+export type FromChild<Kinds extends Messages> =
+  | { type: 'loaded' }
+  | { type: 'ready' }
+  | { type: 'idle'; acceptedCount: number }
+  | { type: 'question'; id: number }
+  | { type: 'event'; event: Kinds['event'] }
+  | { type: 'report'; level: keyof Report; message: string; fields: ReportFields | undefined };
+
+interface Run<Kinds extends Messages> {
+  readonly child: Child<ToChild<Kinds>, FromChild<Kinds>>;
+  hasStart: boolean;
+  connectionCount: number;
+}
+
+const HEAP_MIB_MAX = 1024;
+
+export class ServiceProcess<Kinds extends Messages> implements SocketServer {
+  readonly #options: ServiceProcessOptions<Kinds>;
+  /** The process that gets new connections. */
+  #run: Run<Kinds> | undefined;
+  /** Resolves when the processes that were told to stop have ended. */
+  #ending: Promise<unknown> | undefined;
+  #isStopped = false;
+
+  constructor(options: ServiceProcessOptions<Kinds>) {
+    this.#options = options;
+  }
+
+  async accept(socket: Socket): Promise<void> {
+    if (this.#isStopped) return;
+    const run = (this.#run ??= this.#start());
+    await run.child.ready;
+    run.connectionCount++;
+    run.child.send({ type: 'connection', tls: this.#options.tls?.() }, socket);
+  }
+
+  /** `updateOf` is called only if a process runs. A later one learns the same from `start`. */
+  update(updateOf: () => Kinds['update']): void {
+    if (this.#run?.hasStart) this.#run.child.send({ type: 'update', update: updateOf() });
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    if (this.#run !== undefined) this.#end(this.#run);
+    await this.#ending;
+  }
+
+  #start(): Run<Kinds> {
+    const { name, script, stopMsMax, report } = this.#options;
+    const child = new Child<ToChild<Kinds>, FromChild<Kinds>>({
+      script,
+      execArgv: [`--max-old-space-size=${HEAP_MIB_MAX}`],
+      serialization: 'advanced',
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+      stopMsMax,
+      stopMessage: { type: 'stop' },
+      onMessage: (message) => this.#receive(run, message),
+    });
+    const run: Run<Kinds> = { child, hasStart: false, connectionCount: 0 };
+    void child.ended.then(({ how }) => {
+      if (this.#run !== run) return;
+      this.#run = undefined;
+      report.warn(`${name}'s process ended`, { cause: how });
+    });
+    return run;
+  }
+
+  #receive(run: Run<Kinds>, message: FromChild<Kinds>): void {
+    switch (message.type) {
+      case 'loaded':
+        return this.#sendStart(run);
+      case 'ready':
+        return run.child.markReady();
+      case 'idle':
+        // Otherwise a connection is on its way to it.
+        if (message.acceptedCount === run.connectionCount) this.#end(run);
+        return;
+      case 'question':
+        return void this.#answer(run, message.id);
+      case 'event':
+        return this.#options.onEvent?.(message.event);
+      case 'report':
+        return this.#options.report[message.level](message.message, message.fields);
+    }
+  }
+
+  #sendStart(run: Run<Kinds>): void {
+    const { host, port, tls } = this.#options;
+    try {
+      run.child.send({ type: 'start', host, port, tls: tls?.(), start: this.#options.start() });
+      run.hasStart = true;
+    } catch (error) {
+      run.child.markFailed(error instanceof Error ? error : new Error(String(error)));
+      this.#end(run);
+    }
+  }
+
+  async #answer({ child }: Run<Kinds>, id: number): Promise<void> {
+    try {
+      child.send({ type: 'answer', id, answer: await this.#options.answer() });
+    } catch (error) {
+      child.send({ type: 'noAnswer', id, reason: String(error) });
+    }
+  }
+
+  #end(run: Run<Kinds>): void {
+    if (this.#run === run) this.#run = undefined;
+    this.#ending = Promise.all([this.#ending, run.child.stop()]).then(() => undefined);
+  }
+}
