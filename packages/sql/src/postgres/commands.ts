@@ -44,7 +44,7 @@ export function commandOf(text: string): Command {
 function readTransaction(words: Words): Command | undefined {
   if (words.take('begin', 'start transaction')) {
     words.take('work', 'transaction');
-    return { type: 'begin', assignments: readModes(words) };
+    return { type: 'begin', assignments: readModes(words, '') };
   }
   if (words.take('savepoint')) return { type: 'savepoint', name: words.name() };
   if (words.take('release savepoint', 'release')) return { type: 'release', name: words.name() };
@@ -89,9 +89,10 @@ function readShow(words: Words): Command | undefined {
 function readSet(words: Words): Command {
   const set = { type: 'set', tag: 'SET' } as const;
   if (words.take('session characteristics as transaction')) {
-    return { ...set, scope: 'session', assignments: readModes(words) };
+    return { ...set, scope: 'session', assignments: readModes(words, 'default_') };
   }
-  if (words.take('transaction')) return { ...set, scope: 'local', assignments: readModes(words) };
+  if (words.take('transaction'))
+    return { ...set, scope: 'local', assignments: readModes(words, '') };
   const scope = words.take('session', 'local') ?? 'session';
   const name = readSettingName(words);
   words.take('to', '=');
@@ -109,7 +110,7 @@ function readSettingName(words: Words): string {
   return words.value();
 }
 
-function readModes(words: Words): Assignment[] {
+function readModes(words: Words, prefix: '' | 'default_'): Assignment[] {
   const assignments: Assignment[] = [];
   while (!words.isAtEnd) {
     const mode = words.expect(
@@ -117,9 +118,9 @@ function readModes(words: Words): Assignment[] {
     );
     if (mode === 'isolation level') {
       const levels = ['read committed', 'read uncommitted', 'repeatable read', 'serializable'];
-      assignments.push(['transaction_isolation', words.expect(...levels)]);
+      assignments.push([`${prefix}transaction_isolation`, words.expect(...levels)]);
     } else if (mode === 'read only' || mode === 'read write') {
-      assignments.push(['default_transaction_read_only', mode === 'read only' ? 'on' : 'off']);
+      assignments.push([`${prefix}transaction_read_only`, mode === 'read only' ? 'on' : 'off']);
     }
     words.take(',');
   }

@@ -31,12 +31,12 @@ export const settings: readonly Setting[] = [
   },
   oneOf('bad_records', 'fail', 'skip'),
   oneOf('client_min_messages', 'notice', 'warning', 'error', 'log', 'debug1'),
-  {
-    name: 'default_transaction_read_only',
+  ...['default_transaction_read_only', 'transaction_read_only'].map((name) => ({
+    name,
     initial: 'off',
     allowed: 'on or off',
-    parse: (text) => booleanOf(text),
-  },
+    parse: booleanOf,
+  })),
   // Without a conversion, as SQL_ASCII asks, the text is UTF-8 too.
   only('client_encoding', 'UTF8', /^(utf-?8|unicode|sql_ascii)$/i),
   only('DateStyle', 'ISO, MDY', /^iso(, *(mdy|ymd))?$/i),
@@ -65,7 +65,7 @@ export const settings: readonly Setting[] = [
     integer_datetimes: 'on',
     is_superuser: 'off',
     in_hot_standby: 'off',
-    transaction_read_only: 'off',
+
     lc_collate: 'C',
     lc_ctype: 'C',
     max_identifier_length: '255',

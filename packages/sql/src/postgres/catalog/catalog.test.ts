@@ -38,6 +38,7 @@ async function ask(original: string) {
     if (node?.type === 'BASE_TABLE') {
       used.tables.push([node.catalog_name, node.schema_name, node.table_name].filter(Boolean));
     } else if (node?.class === 'FUNCTION') used.functions.push(node.function_name);
+    else if (node?.class === 'COLUMN_REF') used.functions.push(node.column_names.at(-1));
     else if (['value', 'text'].includes(key) && typeof node !== 'object')
       used.texts.push(String(node));
     return node;

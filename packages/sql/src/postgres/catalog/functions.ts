@@ -3,6 +3,7 @@
  * would tell about the engine. Spec: PostgreSQL's manual, "System Information Functions".
  */
 import { quotedText } from '../../model/types.ts';
+import { reservedWords } from '../../model/words.ts';
 import { SERVER_VERSION } from '../settings.ts';
 import { postgresTypes } from '../values/types.ts';
 import { type CatalogContext, DATABASE, schemaOids } from './context.ts';
@@ -82,8 +83,8 @@ const definitions: Record<string, Definition> = {
   array_lower: '(items, dimension) AS CASE WHEN len(items) > 0 AND dimension = 1 THEN 1 END',
   array_upper: '(items, dimension) AS CASE WHEN dimension = 1 THEN nullif(len(items), 0) END',
   _pg_expandarray: '(items) AS unnest(list_transform(items, lambda x, n: {x: x, n: n}))',
-  quote_ident: `(name) AS CASE WHEN regexp_full_match(name, '[a-z_][a-z0-9_]*') AND name NOT IN
-      (SELECT keyword_name FROM system.main.duckdb_keywords() WHERE keyword_category <> 'unreserved')
+  quote_ident: `(name) AS CASE WHEN regexp_full_match(name, '[a-z_][a-z0-9_]*')
+      AND name NOT IN (${[...reservedWords].map(quotedText).join()})
     THEN name ELSE '"' || replace(name, '"', '""') || '"' END`,
   quote_literal: `(text) AS '''' || replace(text::VARCHAR, '''', '''''') || ''''`,
   parse_ident: `(path) AS list_transform(regexp_extract_all(path, '"(?:[^"]|"")*"|[^."\\s]+'),

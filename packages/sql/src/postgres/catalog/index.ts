@@ -11,6 +11,7 @@ export { rewriteForEngine } from './rewrite.ts';
 /** What a statement names after `rewriteForEngine`. */
 export interface UsedNames {
   readonly tables: readonly (readonly string[])[];
+  /** With the names of columns, since `current_user` looks like one. */
   readonly functions: readonly string[];
   /** Its string and integer constants, with those of parameters. */
   readonly texts: readonly string[];

@@ -4,11 +4,7 @@ import { quotedName } from '../../model/types.ts';
 import { type Scope, TOPIC_OID_MIN } from './context.ts';
 import { systemTables, viewName } from './tables.ts';
 
-const mayNeedRewriting = /pg_|information_schema|current_[cru]|current_schema|user\b|::\s*reg/i;
-/** They are calls without parentheses. */
-const valueFunctions = words(
-  'current_user session_user current_role current_schema current_catalog',
-);
+const mayNeedRewriting = /pg_|information_schema|::\s*reg/i;
 /** What follows a table or a value, and is no alias. */
 const keywords = words(`where join inner left right full cross natural on using group order having
   limit offset union intersect except window fetch for from and or then else end when qualify`);
@@ -35,24 +31,18 @@ class Rewriting {
   }
 
   result(): string {
-    const isAboutCatalog = this.#keys.some(
+    const readsCatalog = this.#keys.some(
       (key, at) =>
-        (systemTables.has(key) && this.#key(at + 1) === '.') ||
-        systemTables.get('pg_catalog')?.has(key),
+        systemTables.get('pg_catalog')?.has(key) ||
+        (key === 'information_schema' && this.#key(at + 1) === '.'),
     );
-    const scope = isAboutCatalog ? this.#scope() : 'all';
-    // Elsewhere, it is more likely a column of a topic.
-    const isUserFunction =
-      isAboutCatalog || (this.#key(0) === 'select' && !this.#keys.includes('from'));
+    const scope = readsCatalog ? this.#scope() : 'all';
     for (const at of this.#keys.keys()) {
       if (this.#key(at - 1) === '.') continue;
-      if (valueFunctions.has(this.#key(at)) || (this.#key(at) === 'user' && isUserFunction)) {
-        this.#rewriteValueFunction(at);
-      }
-      this.#rewriteCast(at);
-      if (!isAboutCatalog) continue;
       this.#rewriteName(at, scope);
-      this.#rewriteSyntax(at);
+      this.#rewriteCast(at);
+      this.#rewriteQualifiedSyntax(at);
+      if (readsCatalog) this.#rewriteDifferences(at);
     }
     // Padding keeps the positions of errors right, unless something before them has grown.
     const parts = this.#tokens.map(({ start, end }, at) => {
@@ -60,27 +50,6 @@ class Rewriting {
       return space + (this.#texts[at] ?? '').padEnd(end - start);
     });
     return parts.join('') + this.#statement.slice(this.#tokens.at(-1)?.end ?? 0);
-  }
-
-  #rewriteValueFunction(at: number): void {
-    const key = this.#key(at);
-    const [before, after] = [this.#key(at - 1), this.#key(at + 1)];
-    const isName =
-      before === 'as' || (['(', '.', ':'].includes(after) && this.#key(at + 2) !== ':');
-    if (this.#tokens[at]?.kind !== 'word' || isName) return;
-    const isWholeItem = ['select', ','].includes(before) && ['', ',', 'from'].includes(after);
-    const alias = isWholeItem && this.#isInSelectList(at) ? ` AS "${key}"` : '';
-    this.#texts[at] = `"${key}"()${alias}`;
-  }
-
-  #isInSelectList(at: number): boolean {
-    for (let index = at - 1; index >= 0; index--) {
-      const key = this.#key(index);
-      if (key === 'select') return true;
-      if (['(', '[', 'from', 'by'].includes(key)) return false;
-      if (key === ')') index = this.#partnerOf(index);
-    }
-    return false;
   }
 
   #rewriteName(at: number, scope: Scope): void {
@@ -113,7 +82,7 @@ class Rewriting {
     }
   }
 
-  #rewriteSyntax(at: number): void {
+  #rewriteQualifiedSyntax(at: number): void {
     const key = this.#key(at);
     const next = this.#key(at + 1);
     if (key === 'collate' && next === 'pg_catalog') this.#remove(at, at + 3);
@@ -121,12 +90,18 @@ class Rewriting {
       const end = this.#partnerOf(at + 1);
       this.#remove(at, at + 3);
       this.#remove(end, end);
-    } else if (['like', 'ilike'].includes(key) && this.#isWholeConstant(at + 1)) {
+    }
+  }
+
+  /** DuckDB has this syntax too, so it keeps its meaning in queries of topics. */
+  #rewriteDifferences(at: number): void {
+    const key = this.#key(at);
+    if (['like', 'ilike'].includes(key) && this.#isWholeConstant(at + 1)) {
       // PostgreSQL has this escape character by default, and DuckDB none.
       if (!['escape', ':'].includes(this.#key(at + 2))) {
         this.#edit(at + 1, (text) => `${text} ESCAPE '\\'`);
       }
-    } else if (key === 'string_to_array' && next === '(') {
+    } else if (key === 'string_to_array' && this.#key(at + 1) === '(') {
       // PostgreSQL takes any function as a table. As a value, the subquery means the same.
       const end = this.#partnerOf(at + 1);
       const alias = this.#aliasAfter(end);

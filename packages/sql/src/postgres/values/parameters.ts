@@ -18,10 +18,14 @@ type Items = readonly (string | null)[];
 
 const PRECISION_MAX = 38;
 
-/** Whether the engine would misread the value as a plain text: it may be an array, or bytes. */
+/** JDBC adds its time zone to a date. */
+const zonedDate = /^(\d+-\d\d-\d\d(?: BC)?) [+-][\d:]+$/;
+
+/** Whether the engine could misread the value as a plain text: it may be an array, bytes or a date. */
 export function dependsOnType({ bytes, format }: BoundValue): boolean {
   if (bytes === null) return false;
-  return format === 'binary' || /^(\{|\\x)/.test(bytes.toString('latin1', 0, 2));
+  const start = bytes.toString('latin1', 0, 64);
+  return format === 'binary' || /^\{|^\\x| BC$/.test(start) || zonedDate.test(start);
 }
 
 export function parameterOf(value: BoundValue, type: PostgresType | undefined): Parameter {
@@ -67,7 +71,12 @@ function decimalFor(values: Items): SqlType {
 }
 
 function fromText(text: string, { name, category }: PostgresType): string {
-  if (category === 'D') return text.replace(/^(\d+-\d+-\d+)(.*) BC$/s, '$1 (BC)$2');
+  if (category === 'D') {
+    const zoned =
+      name === 'timestamptz' ? text.replace(/^(\d+-\d\d-\d\d) ([+-])/, '$1 00:00:00$2') : text;
+    return zoned.replace(zonedDate, '$1').replace(/^(\d+-\d\d-\d\d)(.*) BC$/s, '$1 (BC)$2');
+  }
+  if (name === 'interval') return text.replaceAll('+', '');
   if (name !== 'bytea') return text;
   const hex = text.slice(2);
   if (text.startsWith('\\x') && hex.length % 2 === 0 && !/[^\da-f]/i.test(hex))
