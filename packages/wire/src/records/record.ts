@@ -109,6 +109,15 @@ export class RecordView {
     return text(this.#buffer, this.#valueAt, this.#valueSize);
   }
 
+  /** Calls `read` with the place of the key, which needs no view. The record must have a key. */
+  readKey(read: (bytes: Buffer, start: number, end: number) => void): void {
+    read(this.#buffer, this.#keyAt, this.#keyAt + this.#keySize);
+  }
+
+  readValue(read: (bytes: Buffer, start: number, end: number) => void): void {
+    read(this.#buffer, this.#valueAt, this.#valueAt + this.#valueSize);
+  }
+
   /** Decoded anew each time; their structure was checked when the record was read. */
   get headers(): RecordHeader[] {
     const headers: RecordHeader[] = [];
