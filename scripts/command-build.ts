@@ -10,6 +10,8 @@ const input = {
   dispatch: join(root, 'packages/cli/src/dispatch.ts'),
   'connect-process': join(root, 'packages/server/src/connect/connect-process.ts'),
   'console-process': join(root, 'packages/console/src/process/console-process.ts'),
+  'engine-process': join(root, 'packages/sql/src/service/engine-process.ts'),
+  'reader-thread': join(root, 'packages/sql/src/scan/reader-thread.ts'),
   'kerberos-process': join(root, 'packages/world/src/node/kerberos/kerberos-process.ts'),
   'sandbox-thread': join(root, 'packages/console/src/messages/sandbox-thread.ts'),
   'compaction-thread': join(root, 'packages/log/src/compaction-thread/compaction-thread.ts'),
@@ -18,6 +20,8 @@ const input = {
 
 /** What the files load from `node_modules`: native code, WebAssembly, and what is rarely needed. */
 export const outsideLibraries: readonly string[] = [
+  '@duckdb/node-api',
+  '@duckdb/node-bindings',
   'snappy',
   'lz4-napi',
   '@node-rs/crc32',

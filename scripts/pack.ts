@@ -34,6 +34,8 @@ interface Manifest {
   readonly engines: { readonly node: string };
   readonly exports?: Readonly<Record<string, string>>;
   readonly dependencies: Readonly<Record<string, string>>;
+  /** Dependencies that `npm start` leaves out of a checkout until they are used. */
+  readonly largeDependencies?: Readonly<Record<string, string>>;
   readonly peerDependencies?: Readonly<Record<string, string>>;
   readonly peerDependenciesMeta?: object;
   readonly devDependencies?: Readonly<Record<string, string>>;
@@ -80,7 +82,10 @@ async function pack(): Promise<number> {
 async function stage(name: string): Promise<void> {
   const source = join(root, 'packages', name);
   const target = join(packed, name);
-  const manifest: Manifest = JSON.parse(readFileSync(join(source, 'package.json'), 'utf8'));
+  const { largeDependencies, ...own }: Manifest = JSON.parse(
+    readFileSync(join(source, 'package.json'), 'utf8'),
+  );
+  const manifest = { ...own, dependencies: { ...own.dependencies, ...largeDependencies } };
   const { devDependencies: _, exports: sources = {}, ...kept } = manifest;
   const input: Record<string, string> = {};
   const exports: Exports = {};

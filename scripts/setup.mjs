@@ -20,7 +20,9 @@ const marker = `${root}node_modules/.package-lock.json`;
 const pinned = `${root}node_modules/node/bin/node${process.platform === 'win32' ? '.exe' : ''}`;
 const onPath = `${root}node_modules/.bin/node`;
 /** These need no compiler, linter or other project's client, which are half of the download. */
-const forNodes = ['packages/cli/src/main.mjs', 'scripts/bundle.ts', 'scripts/archive.ts'];
+const forNodes = ['packages/cli/src/main.mjs', 'scripts/bundle.ts'];
+/** These need DuckDB too. Only the root depends on it, so that a node starts without that download. */
+const forSql = ['scripts/sql-engine.ts', 'scripts/archive.ts'];
 
 refuseUnsupported();
 void setUp(process.argv[2], process.argv.slice(3));
@@ -44,25 +46,28 @@ async function install(script) {
   const isCurrent =
     fs.existsSync(marker) && fs.statSync(marker).mtimeMs >= fs.statSync(lock).mtimeMs;
   const hasTools = fs.existsSync(`${root}node_modules/typescript`);
+  const hasSql = fs.existsSync(`${root}node_modules/@duckdb/node-api`);
   // Tools that are there stay: npm would remove what it is told to omit.
-  const needsTools = hasTools || !forNodes.includes(script);
-  if (isCurrent && hasTools === needsTools) return;
+  const needsTools = hasTools || ![...forNodes, ...forSql].includes(script);
+  const needsSql = hasSql || forSql.includes(script);
+  if (isCurrent && hasTools === needsTools && hasSql === needsSql) return;
   console.error(`odradek: installing ${needsTools ? 'all' : "a node's"} dependencies (once) …`);
   // Not `npm ci`: it refuses a lock file without addresses when it has packages of other systems.
   const problem = needsTools
     ? await npm(root, ['install', '--no-save', '--include=dev'])
-    : await installForNodes();
+    : await installForNodes(needsSql ? ['--include-workspace-root'] : []);
   if (problem !== undefined) fail(`cannot install the dependencies in ${root}: ${problem}.`);
 }
 
 /** The script of the package `node` would fetch the program only after all else: this is sooner. */
-async function installForNodes() {
+async function installForNodes(further) {
   const words = [
     'install',
     '--no-save',
     '--omit=dev',
     '--workspace=packages',
     '--workspace=scripts',
+    ...further,
   ];
   // On Windows that script also decides how the program gets onto the path.
   if (process.platform === 'win32' || fs.existsSync(pinned)) return npm(root, words);

@@ -21,7 +21,8 @@ echo "$* $npm_config_global" >> npm.log
 mkdir -p node_modules
 touch node_modules/.package-lock.json
 case "$*" in
-  *--include=dev*) mkdir -p node_modules/typescript ;;
+  *--include=dev*) mkdir -p node_modules/typescript node_modules/@duckdb/node-api ;;
+  *--include-workspace-root*) mkdir -p node_modules/@duckdb/node-api ;;
   "install --prefix=."*)
     mkdir -p "node_modules/\${4%@*}/bin"
     printf '#!/bin/sh\\necho "fetched $*"\\n' > "node_modules/\${4%@*}/bin/node" ;;
@@ -90,6 +91,19 @@ test('a node needs no tools, which are added when needed and then kept', (t) => 
   assert.deepEqual(
     asked().flatMap((line) => /--\w+=dev/.exec(line) ?? []),
     ['--omit=dev', '--include=dev', '--include=dev'],
+  );
+});
+
+test('a node starts without DuckDB, which is added for the first query and then kept', (t) => {
+  const { folder, setup, asked } = checkout(t);
+  const start = 'packages/cli/src/main.mjs';
+  for (const script of [start, 'scripts/sql-engine.ts', 'scripts/sql-engine.ts', start])
+    assert.equal(setup(script).status, 0);
+  utimesSync(join(folder, 'node_modules/.package-lock.json'), 1, 1);
+  setup(start);
+  assert.deepEqual(
+    asked().flatMap((line) => (line.includes('--omit=dev') ? line.includes('workspace-root') : [])),
+    [false, true, true],
   );
 });
 

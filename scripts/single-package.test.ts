@@ -10,6 +10,7 @@ interface Manifest {
   readonly version: string;
   readonly engines: { readonly node: string };
   readonly dependencies: Readonly<Record<string, string>>;
+  readonly largeDependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
 }
 
@@ -23,7 +24,8 @@ test("the root's package.json has the version and the libraries of all packages"
   for (const folder of globSync('packages/*', { cwd: root })) {
     const manifest = manifestOf(folder);
     assert.equal(manifest.version, version, folder);
-    for (const [name, wanted] of Object.entries(manifest.dependencies)) {
+    const all = { ...manifest.dependencies, ...manifest.largeDependencies };
+    for (const [name, wanted] of Object.entries(all)) {
       if (name.startsWith('@odradek/')) continue;
       assert.equal(dependencies[name], wanted, `the root needs ${name}@${wanted}, like ${folder}`);
       used.add(name);

@@ -124,9 +124,9 @@ export class SqlClient {
   async *#pieces(
     statement: string,
     format: 'rows' | 'parquet-base64',
-    { parameters, timeZone, badRecords, timeoutMs, signal, onProgress }: StatementOptions,
+    { signal, onProgress, ...options }: StatementOptions,
   ): AsyncIterator<Piece, Summary> {
-    const body = JSON.stringify({ statement, format, parameters, timeZone, badRecords, timeoutMs });
+    const body = JSON.stringify({ ...options, statement, format });
     let summary: Summary | undefined;
     // Read to its end, the connection can be used again.
     for await (const line of await this.#ask('/query', body, signal)) {

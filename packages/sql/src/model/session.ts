@@ -37,6 +37,10 @@ export interface StatementOptions {
   readonly badRecords?: 'fail' | 'skip' | undefined;
   /** Can only lower the service's limit. */
   readonly timeoutMs?: number | undefined;
+  /** Rules like those of the service, which hold as well. */
+  readonly maskedFields?: readonly string[] | undefined;
+  /** Refuses `CREATE TABLE` and `DROP TABLE`. */
+  readonly isReadOnly?: boolean | undefined;
   /** Cancels the statement, also while its rows are read. */
   readonly signal?: AbortSignal | undefined;
   /** Called a few times each second while topics are read. */

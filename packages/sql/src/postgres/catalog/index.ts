@@ -17,9 +17,6 @@ export interface UsedNames {
   readonly texts: readonly string[];
 }
 
-/** The table functions that the rewriting brings into a statement. */
-export const systemTableFunctions: readonly string[] = [];
-
 /**
  * Takes a path of a rewritten statement, in which system tables have no schema. One that still has
  * a schema would be DuckDB's own view.

@@ -1,0 +1,89 @@
+/** What a topic is as a table: its columns, from a declaration, its schemas or its records. */
+import type { Client, TopicDescription } from '@odradek/client';
+import type { RegistryClient } from '@odradek/client/schema-registry';
+import type { RecordView } from '@odradek/wire/records';
+import { type Evidence, keyShape, type Shape, valueShape } from '../formats/shape.ts';
+import type { Column } from '../model/types.ts';
+import { type Extent, extentOf } from '../scan/ranges.ts';
+import { evidenceOf } from './evidence.ts';
+import { maskedFieldsOf } from './masks.ts';
+import { sampleOf } from './sample.ts';
+
+export interface Table {
+  readonly topic: string;
+  readonly key: PartShape;
+  /** The fields of a struct are columns. Any other type is the column `_value`. */
+  readonly value: PartShape;
+  readonly source: 'declared' | 'schemas' | 'records';
+  readonly maskedFields: readonly string[];
+  /** At the start of the query. */
+  readonly extent: Extent;
+  readonly hasAppendTimes: boolean;
+}
+
+export interface PartShape extends Shape {
+  /** Whether bytes that begin like a schema id have one. */
+  readonly hasSchemaIds: boolean;
+}
+
+export interface TableSources {
+  readonly client: Client;
+  readonly registry: RegistryClient | undefined;
+  /** The columns of `CREATE TABLE`, by topic. */
+  readonly declared: ReadonlyMap<string, readonly Column[]>;
+  readonly maskRules: readonly string[];
+}
+
+/** The fields of Connect's config topic that hold passwords, and the key with which workers sign requests. */
+const connectSecrets = ['properties', 'key'];
+
+export async function describeTable(
+  { client, registry, declared, maskRules }: TableSources,
+  description: TopicDescription,
+): Promise<Table> {
+  const topic = description.name;
+  const extent = await extentOf(client.admin(), description);
+  const { records, hasAppendTimes } = await sampleOf(client, topic, extent.ranges);
+  const [keys, values] = await Promise.all([
+    evidenceOf(registry, { topic, part: 'key' }, records),
+    evidenceOf(registry, { topic, part: 'value' }, records),
+  ]);
+  const columns = declared.get(topic);
+  const typeOf = (name: string) => columns?.find((column) => column.name === name)?.type;
+  const fields = columns?.filter(({ name }) => name !== '_key') ?? [];
+  const valueType =
+    typeOf('_value') ?? (fields.length > 0 ? ({ kind: 'struct', fields } as const) : undefined);
+  const inferred = hasSchemas(values) ? 'schemas' : 'records';
+  return {
+    topic,
+    key: partShape(keyShape(keys), typeOf('_key'), keys),
+    value: partShape(valueShape(values), valueType, values),
+    source: valueType === undefined ? inferred : 'declared',
+    maskedFields: [
+      ...maskedFieldsOf(topic, maskRules),
+      ...(topic === '_connect-configs' || records.some(isConnectConfig) ? connectSecrets : []),
+    ],
+    extent,
+    hasAppendTimes,
+  };
+}
+
+function partShape(
+  found: Shape,
+  declared: Shape['type'] | undefined,
+  evidence: Evidence,
+): PartShape {
+  const type = declared ?? found.type;
+  // No JSON begins with the byte of an id, so a topic may change from JSON to a schema at any time.
+  return { ...found, type, hasSchemaIds: type.kind === 'struct' || hasSchemas(evidence) };
+}
+
+function hasSchemas({ versions, samples }: Evidence): boolean {
+  return versions.length > 0 || samples.some(({ writer }) => writer !== undefined);
+}
+
+/** That topic can have any name. */
+function isConnectConfig(record: RecordView): boolean {
+  if (!/^(?:connector-|task-|session-key$)/.test(record.keyText ?? '')) return false;
+  return /^\{"properties":|"creation-timestamp":/.test(record.valueText ?? '');
+}

@@ -1,0 +1,69 @@
+/** Finds the topic that a name in a statement means, among those that the user may read. */
+import { type Admin, isBrokerError, type TopicDescription } from '@odradek/client';
+import { nearestName } from '@odradek/world/text';
+import { SqlError, sqlStates } from '../model/sql-error.ts';
+import { quotedName } from '../model/types.ts';
+
+/** Where PostgreSQL's clients expect tables. */
+const DEFAULT_SCHEMA = 'public';
+
+export async function readableTopics(admin: Admin, signal?: AbortSignal): Promise<string[]> {
+  const topics = await admin.describeTopics(undefined, { includeOperations: true, signal });
+  return topics
+    .filter((topic) => !topic.isInternal && allows(topic, 'read'))
+    .map(({ name }) => name)
+    .sort();
+}
+
+/** `path` has the parts of a name with dots. The exact name comes before one in another case. */
+export async function findTopic(admin: Admin, path: readonly string[]): Promise<TopicDescription> {
+  const isQualified = path.length > 1 && path[0]?.toLowerCase() === DEFAULT_SCHEMA;
+  const names = [path, ...(isQualified ? [path.slice(1)] : [])].map((each) => each.join('.'));
+  for (const name of names) {
+    const topic = await describe(admin, name);
+    if (topic !== undefined) return readable(topic);
+  }
+  const known = await readableTopics(admin);
+  const wanted = names.map((name) => name.toLowerCase());
+  const [only, ...others] = known.filter((name) => wanted.includes(name.toLowerCase()));
+  const found = only !== undefined && others.length === 0 && (await describe(admin, only));
+  if (found) return found;
+  throw unknownTopic(names.at(-1) ?? '', known);
+}
+
+/** Brokers before Kafka 2.3 do not list the operations, and refuse them only when they are tried. */
+export function allows({ operations }: TopicDescription, operation: 'read' | 'alter_configs') {
+  return operations === undefined || operations.includes(operation);
+}
+
+function readable(topic: TopicDescription): TopicDescription {
+  if (allows(topic, 'read')) return topic;
+  throw new SqlError(
+    sqlStates.notPermitted,
+    `You may not read the topic ${topic.name}. That needs an ACL that allows Read on it.`,
+  );
+}
+
+async function describe(admin: Admin, name: string): Promise<TopicDescription | undefined> {
+  if (!/^[\w.-]{1,249}$/.test(name)) return undefined;
+  try {
+    return (await admin.describeTopics([name], { includeOperations: true }))[0];
+  } catch (error) {
+    // A user without any right to a name gets the same answer whether or not the topic exists.
+    if (isBrokerError(error, 'TOPIC_AUTHORIZATION_FAILED')) return undefined;
+    if (isBrokerError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return undefined;
+    throw error;
+  }
+}
+
+function unknownTopic(name: string, known: readonly string[]): SqlError {
+  const similar = nearestName(name, known);
+  const advice =
+    similar === undefined
+      ? 'SHOW TABLES lists the topics.'
+      : `Did you mean ${quotedName(similar)}?`;
+  return new SqlError(
+    sqlStates.unknownTable,
+    `The topic ${name} does not exist, or you may not read it. ${advice}`,
+  );
+}

@@ -1,0 +1,219 @@
+/**
+ * Defines in DuckDB the tables that one query names. Each topic begins as an empty table, for which
+ * DuckDB can show its plan. The views that users see lie on top of that.
+ */
+import type { TopicDescription } from '@odradek/client';
+import { Limiter } from '@odradek/world';
+import { AS_OF, latestQuery, rawQuery, recordsQuery, tableColumns } from '../catalog/relations.ts';
+import { describeTable, type Table, type TableSources } from '../catalog/table.ts';
+import { findTopic, readableTopics } from '../catalog/topics.ts';
+import type { Description } from '../model/session.ts';
+import { SqlError, sqlStates } from '../model/sql-error.ts';
+import { type Column, columnsText, quotedName, type SqlType } from '../model/types.ts';
+import { installCatalog, isSystemTable, rewriteForEngine } from '../postgres/catalog/index.ts';
+import { scanColumns } from '../scan/columns.ts';
+import type { Database } from './database.ts';
+import { checkReferences, lastName } from './guard.ts';
+import type { Task } from './messages.ts';
+import { expectedType, parameterCount, parameterEdits } from './parameters.ts';
+import { folded, type Path, type References, referencesOf, type TableCall } from './references.ts';
+import { columnsOf } from './result-types.ts';
+import type { Edit, Text } from './text.ts';
+
+export interface BoundQuery extends Description {
+  /** With its parameters as constants. */
+  readonly text: Text;
+  readonly topics: readonly BoundTopic[];
+}
+
+export interface BoundTopic {
+  readonly table: Table;
+  /** The name of the empty table, in `SCHEMA`. */
+  readonly name: string;
+  /** Whether the query asks for the latest rows as of an earlier time. */
+  isReadAsOf: boolean;
+}
+
+/** No topic can have this name. */
+export const SCHEMA = '"odradek sql"';
+const SAMPLED_AT_ONCE = 8;
+
+export class Binder {
+  readonly #database: Database;
+  readonly #sources: TableSources;
+  readonly #task: Task;
+  readonly #onTopic: (topic: string) => void;
+  readonly #topics = new Map<string, BoundTopic>();
+  /** All that a query may name. */
+  readonly #defined: Path[] = [];
+
+  constructor(
+    database: Database,
+    sources: TableSources,
+    task: Task,
+    onTopic: (topic: string) => void,
+  ) {
+    this.#database = database;
+    this.#sources = sources;
+    this.#task = task;
+    this.#onTopic = onTopic;
+  }
+
+  async bind(written: Text): Promise<BoundQuery> {
+    const query = written.rewritten(rewriteForEngine(written.value));
+    const found = await referencesOf(this.#database, query);
+    await this.#database.run(`CREATE SCHEMA ${SCHEMA}`);
+    await this.#defineTables(query, found);
+    const edits: Edit[] = [];
+    for (const call of unique(found.tableCalls, ({ span }) => span.start))
+      edits.push(...(await this.#defineCall(query, call)));
+    await this.#defineSystemTables(found);
+
+    const expected = await this.#parameterTypes(query.edited(edits), parameterCount(found));
+    const constants = parameterEdits(found, this.#task.parameters, expected);
+    const text = query.edited([...edits, ...unique(constants, ({ start }) => start)]);
+    const columns = await this.#prepared(text, columnsOf);
+    const parameters = expected.map((type, index) => this.#task.parameters[index]?.type ?? type);
+    return { text, columns, parameters, topics: [...this.#topics.values()] };
+  }
+
+  /** The one place where a user's query reaches DuckDB's binder. It checks the very text that is bound. */
+  async #prepared<Result>(text: Text, read: (statement: Prepared) => Result): Promise<Result> {
+    checkReferences(text, await referencesOf(this.#database, text), this.#defined);
+    const statement = await this.#database.prepare(text);
+    try {
+      return read(statement);
+    } finally {
+      statement.destroySync();
+    }
+  }
+
+  async #parameterTypes(text: Text, length: number): Promise<(SqlType | undefined)[]> {
+    const { goal, parameters } = this.#task;
+    if (goal !== 'description' && parameters.length !== length)
+      throw new SqlError(
+        sqlStates.invalidParameter,
+        `The statement has ${length} parameters, but ${parameters.length} were given.`,
+      );
+    const unknown = Array.from({ length }, () => undefined);
+    if (unknown.every((_, index) => parameters[index]?.type !== undefined)) return unknown;
+    return this.#prepared(text, (statement) =>
+      unknown.map((_, index) => expectedType(statement, index + 1)),
+    ).catch((error: unknown) => {
+      // The statement may only make sense with its constants. If not, it fails again with them.
+      if (error instanceof SqlError) return unknown;
+      throw error;
+    });
+  }
+
+  async #defineTables(query: Text, { tables }: References): Promise<void> {
+    const topics = tables.filter(({ path }) => !isSystemTable(path));
+    const named = new Map<string, string>();
+    for (const { path, span } of unique(topics, ({ path }) => JSON.stringify(path))) {
+      const { table, name } = await this.#topic(path, query.originalIndex(span.start));
+      const view = path.map(quotedName).join('.');
+      const earlier = named.get(folded(view));
+      if (earlier === table.topic) continue;
+      if (earlier !== undefined)
+        throw new SqlError(
+          sqlStates.notSupported,
+          `One query cannot read both ${earlier} and ${table.topic} as tables, since SQL ignores the case of names.`,
+        );
+      named.set(folded(view), table.topic);
+      for (let length = 1; length < path.length; length++)
+        await this.#database.run(
+          `CREATE SCHEMA IF NOT EXISTS ${path.slice(0, length).map(quotedName).join('.')}`,
+        );
+      await this.#database.run(
+        `CREATE VIEW ${view} AS ${recordsQuery(table, `${SCHEMA}.${name}`)}`,
+      );
+      this.#defined.push(path);
+    }
+  }
+
+  /** `latest(orders, time)` becomes a call of a macro for that topic, which has the topic's name as its alias. */
+  async #defineCall(query: Text, call: TableCall): Promise<Edit[]> {
+    const kind = call.path.length === 1 ? lastName(call.path) : undefined;
+    if (kind !== 'latest' && kind !== 'raw') return [];
+    const [first, time, ...others] = call.arguments;
+    if (first?.path === undefined || others.length > 0 || (kind === 'raw' && time !== undefined))
+      throw new SqlError(
+        sqlStates.syntaxError,
+        `Write raw(orders), latest(orders) or latest(orders, TIMESTAMPTZ '2026-03-01 12:00'). A name with a dash needs quotes.`,
+        query.originalIndex(call.span.start),
+      );
+    const topic = await this.#topic(first.path, query.originalIndex(first.span.start));
+    const scan = `${SCHEMA}.${topic.name}`;
+    topic.isReadAsOf ||= time !== undefined;
+    const body =
+      kind === 'raw'
+        ? rawQuery(topic.table, scan)
+        : latestQuery(topic.table, scan, time ? 'as of' : 'now');
+    const macro = `${kind} ${this.#defined.length}`;
+    await this.#database.run(
+      `CREATE MACRO "${macro}"("the topic"${time ? `, ${AS_OF}` : ''}) AS TABLE ${body}`,
+    );
+    this.#defined.push([macro]);
+    const { start, end } = call.span;
+    const alias = { start: end, end, text: ` AS ${quotedName(first.path.at(-1) ?? kind)} ` };
+    return [
+      { start, end: first.span.end, text: ` "${macro}"(NULL` },
+      ...(call.hasAlias ? [] : [alias]),
+    ];
+  }
+
+  async #defineSystemTables(found: References): Promise<void> {
+    const { user, timeZone, parameters } = this.#task;
+    const tables = found.tables.map(({ path }) => path).filter(isSystemTable);
+    const source = {
+      user,
+      timeZone,
+      tables: () => readableTopics(this.#sources.client.admin()),
+      columnsOf: (topics: readonly string[]) => this.#columnsOf(topics),
+    };
+    await installCatalog(this.#database.connection, source, {
+      tables,
+      functions: [
+        ...[...found.functions, ...found.tableCalls].map(({ path }) => lastName(path)),
+        ...found.words,
+      ],
+      texts: [...found.constants, ...parameters.flatMap(({ text }) => text ?? [])],
+    });
+    this.#defined.push(...tables);
+  }
+
+  async #columnsOf(topics: readonly string[]): Promise<Map<string, Column[]>> {
+    const columns = new Map<string, Column[]>();
+    await new Limiter(() => SAMPLED_AT_ONCE).runEach(topics, async (name) => {
+      const topic = await findTopic(this.#sources.client.admin(), [name]);
+      columns.set(name, tableColumns(await describeTable(this.#sources, topic)));
+    });
+    return columns;
+  }
+
+  async #topic(path: Path, position: number | undefined): Promise<BoundTopic> {
+    const description: TopicDescription = await findTopic(this.#sources.client.admin(), path).catch(
+      (error: unknown) => {
+        this.#onTopic(path.join('.'));
+        throw error instanceof SqlError ? new SqlError(error.code, error.message, position) : error;
+      },
+    );
+    const known = this.#topics.get(description.name);
+    if (known !== undefined) return known;
+    this.#onTopic(description.name);
+    const table = await describeTable(this.#sources, description);
+    const topic = { table, name: `topic_${this.#topics.size + 1}`, isReadAsOf: false };
+    await this.#database.run(
+      `CREATE TABLE ${SCHEMA}.${topic.name} (${columnsText(scanColumns(table))})`,
+    );
+    this.#topics.set(table.topic, topic);
+    return topic;
+  }
+}
+
+type Prepared = Awaited<ReturnType<Database['prepare']>>;
+
+/** DuckDB's parser copies some parts of a query. */
+function unique<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): Item[] {
+  return [...new Map(items.map((item) => [keyOf(item), item])).values()];
+}

@@ -1,0 +1,188 @@
+/** Runs one statement, and yields the parts of its result. */
+import { createReadStream } from 'node:fs';
+import { join } from 'node:path';
+import type { Client } from '@odradek/client';
+import { readableTopics } from '../catalog/topics.ts';
+import { registryOf } from '../model/access.ts';
+import type { Summary } from '../model/session.ts';
+import { SqlError, sqlStates } from '../model/sql-error.ts';
+import { type Cell, quotedName, quotedText, type SqlType, typeText } from '../model/types.ts';
+import { Binder, type BoundQuery } from './binder.ts';
+import { declaration, removal } from './catalog-changes.ts';
+import { type Command, commandOf } from './commands.ts';
+import type { Database } from './database.ts';
+import type { Output, Task } from './messages.ts';
+import type { Reads } from './reads.ts';
+import { cellOf, readableType, withScalars } from './result-types.ts';
+import { Text } from './text.ts';
+
+interface Parts {
+  readonly database: Database;
+  readonly client: Client;
+  readonly reads: Reads;
+  onTopic(this: void, topic: string): void;
+}
+
+type Outputs = AsyncGenerator<Output, number>;
+
+export const PARQUET_FILE = 'result.parquet';
+/** The service holds a few messages for each query, so these bound its memory. */
+const MESSAGE_SIZE = 1024 * 1024;
+const ROW_SIZE_MAX = 32 * 1024 * 1024;
+const planColumns = [{ name: 'QUERY PLAN', type: { kind: 'varchar' } }] as const;
+
+export class Execution {
+  readonly #task: Task;
+  readonly #parts: Parts;
+  readonly #binder: Binder;
+
+  constructor(task: Task, parts: Parts) {
+    const { access, declared, maskRules } = task;
+    const sources = { client: parts.client, registry: registryOf(access), declared, maskRules };
+    this.#task = task;
+    this.#parts = parts;
+    this.#binder = new Binder(parts.database, sources, task, parts.onTopic);
+  }
+
+  async *outputs(): AsyncGenerator<Output, Summary> {
+    const { statement, goal } = this.#task;
+    const { reads } = this.#parts;
+    if (statement.includes('\0'))
+      throw new SqlError(
+        sqlStates.syntaxError,
+        'The statement has a NUL character.',
+        statement.indexOf('\0'),
+      );
+    const command = commandOf(statement);
+    if (goal === 'parquet' && command.type !== 'query' && command.type !== 'show tables')
+      throw new SqlError(
+        sqlStates.notSupported,
+        'Only the result of a query can be written as Parquet.',
+      );
+    try {
+      return await reads.summary(yield* this.#outputsOf(command));
+    } catch (error) {
+      throw reads.failure ?? error;
+    }
+  }
+
+  async *#outputsOf(command: Command): Outputs {
+    switch (command.type) {
+      case 'query':
+        return yield* this.#query(command.query);
+      case 'show tables': {
+        const names = (await readableTopics(this.#parts.client.admin())).map(quotedText);
+        return yield* this.#query(Text.own(`SELECT unnest([${names.join()}]::VARCHAR[]) AS name`));
+      }
+      case 'explain':
+      case 'explain analyze':
+        return yield* this.#explain(command.type, command.query);
+      case 'create table':
+      case 'drop table':
+        return yield* this.#change(command);
+    }
+  }
+
+  async *#query(text: Text): Outputs {
+    const query = await this.#binder.bind(text);
+    yield { type: 'head', command: 'SELECT', columns: query.columns, parameters: query.parameters };
+    if (this.#task.goal === 'description') return 0;
+    await this.#parts.reads.attach(query, this.#task);
+    return yield* this.#task.goal === 'rows' ? this.#rows(query) : this.#parquet(query);
+  }
+
+  async *#rows(query: BoundQuery): Outputs {
+    const { columns } = query;
+    let rowCount = 0;
+    for await (const chunk of this.#parts.database.stream(converted(query, readableType))) {
+      const rows = chunk.map((row) =>
+        columns.map(({ type }, index) => cellOf(row[index] ?? null, type)),
+      );
+      rowCount += rows.length;
+      for (const part of inMessages(rows)) yield { type: 'rows', rows: part };
+    }
+    return rowCount;
+  }
+
+  async *#parquet(query: BoundQuery): Outputs {
+    const file = join(this.#task.directory, PARQUET_FILE);
+    // DuckDB would write sums of integers as doubles.
+    const exact = (type: SqlType): SqlType =>
+      withScalars(type, (each) =>
+        each.kind === 'hugeint' ? { kind: 'decimal', precision: 38, scale: 0 } : each,
+      );
+    const copy = converted(query, exact).within(
+      'COPY (',
+      `) TO ${quotedText(file)} (FORMAT parquet)`,
+    );
+    let rowCount = 0;
+    for await (const [row] of this.#parts.database.stream(copy)) rowCount = Number(row?.[0]);
+    for await (const bytes of createReadStream(file, { highWaterMark: MESSAGE_SIZE }))
+      yield { type: 'bytes', bytes: bytes as Buffer };
+    return rowCount;
+  }
+
+  async *#explain(type: 'explain' | 'explain analyze', text: Text): Outputs {
+    const { database, reads } = this.#parts;
+    const query = await this.#binder.bind(text);
+    yield { type: 'head', command: 'EXPLAIN', columns: planColumns, parameters: query.parameters };
+    if (this.#task.goal === 'description') return 0;
+    await reads.attach(query, this.#task);
+    const lines = reads.lines();
+    for await (const rows of database.stream(query.text.within(`${type} `, '')))
+      lines.push(...rows.flatMap(([, plan]) => String(plan).trimEnd().split('\n')));
+    yield { type: 'rows', rows: lines.map((line) => [line]) };
+    return lines.length;
+  }
+
+  async *#change(command: Extract<Command, { type: 'create table' | 'drop table' }>): Outputs {
+    const admin = this.#parts.client.admin();
+    const isCreating = command.type === 'create table';
+    this.#parts.onTopic(command.path.join('.'));
+    if (this.#task.goal !== 'description') {
+      const change = await (isCreating
+        ? declaration(admin, this.#binder, command)
+        : removal(admin, command));
+      if (change !== undefined) yield { type: 'change', change };
+    }
+    yield {
+      type: 'head',
+      command: isCreating ? 'CREATE TABLE' : 'DROP TABLE',
+      columns: [],
+      parameters: [],
+    };
+    return 0;
+  }
+}
+
+/** The query with its columns cast to other types. */
+function converted({ text, columns }: BoundQuery, target: (type: SqlType) => SqlType): Text {
+  const list = columns.map(
+    ({ name, type }, index) =>
+      `CAST(#${index + 1} AS ${typeText(target(type))}) AS ${quotedName(name)}`,
+  );
+  return text.within(`SELECT ${list.join(', ')} FROM (`, '\n)');
+}
+
+function* inMessages(rows: readonly (readonly Cell[])[]): Generator<(readonly Cell[])[]> {
+  let start = 0;
+  let size = 0;
+  for (const [index, row] of rows.entries()) {
+    const rowSize = sizeOf(row);
+    if (rowSize > ROW_SIZE_MAX)
+      throw new SqlError(
+        sqlStates.limitExceeded,
+        `A row of the result is larger than ${ROW_SIZE_MAX / 2 ** 20} MiB. Split it into several rows, or write the result as Parquet.`,
+      );
+    size += rowSize;
+    if (size < MESSAGE_SIZE && index < rows.length - 1) continue;
+    yield rows.slice(start, index + 1);
+    [start, size] = [index + 1, 0];
+  }
+}
+
+function sizeOf(cell: Cell): number {
+  if (typeof cell === 'string') return cell.length + 8;
+  if (typeof cell !== 'object' || cell === null) return 8;
+  return cell.reduce<number>((sum, item) => sum + sizeOf(item), 8);
+}

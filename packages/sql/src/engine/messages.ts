@@ -1,0 +1,53 @@
+/** What the service and an engine process tell each other. An engine works on one task at a time. */
+import type { Access } from '../model/access.ts';
+import type { Failure } from '../model/failure.ts';
+import type { Description, Parameter, Progress, Result, Summary } from '../model/session.ts';
+import type { Cell, Column } from '../model/types.ts';
+import type { Limits } from '../service/options.ts';
+
+export interface Task {
+  readonly goal: 'description' | 'rows' | 'parquet';
+  readonly statement: string;
+  readonly parameters: readonly Parameter[];
+  readonly timeZone: string;
+  readonly badRecords: 'fail' | 'skip';
+  readonly user: string;
+  readonly access: Access;
+  /** The columns of `CREATE TABLE`, by topic. */
+  readonly declared: ReadonlyMap<string, readonly Column[]>;
+  readonly maskRules: readonly string[];
+  readonly limits: Limits;
+  /** For this task alone. It exists, and is the only place where DuckDB may write. */
+  readonly directory: string;
+}
+
+/** `more` follows each part of a result that was passed on. */
+export type ToEngine = ({ readonly type: 'task' } & Task) | { readonly type: 'more' };
+
+export type FromEngine =
+  | { readonly type: 'ready' }
+  | { readonly type: 'topic'; readonly topic: string }
+  | ({ readonly type: 'progress' } & Progress)
+  | Output
+  | Ending;
+
+/** The parts of a result, in this order. */
+export type Output =
+  | ({ readonly type: 'head'; readonly command: Result['command'] } & Description)
+  | { readonly type: 'change'; readonly change: CatalogChange }
+  | { readonly type: 'rows'; readonly rows: readonly (readonly Cell[])[] }
+  | { readonly type: 'bytes'; readonly bytes: Uint8Array };
+
+export type Ending =
+  | { readonly type: 'done'; readonly summary: Summary; readonly isReusable: boolean }
+  | { readonly type: 'failed'; readonly failure: Failure; readonly isReusable: boolean };
+
+/** The engine has checked that the user may make it. The service stores it. */
+export type CatalogChange =
+  | {
+      readonly type: 'declare';
+      readonly topic: string;
+      readonly columns: readonly Column[];
+      readonly ifDeclared: 'fail' | 'keep' | 'replace';
+    }
+  | { readonly type: 'drop'; readonly topic: string; readonly ifMissing: 'fail' | 'ignore' };

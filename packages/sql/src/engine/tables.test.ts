@@ -1,0 +1,232 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { RegistryClient } from '@odradek/client/schema-registry';
+import { parquetReadObjects } from 'hyparquet';
+import { sqlStates } from '../model/sql-error.ts';
+import { columnsText } from '../model/types.ts';
+import { jsonRecords, resultOf, rowsOf, testCluster } from '../testing/test-cluster.ts';
+
+const cluster = await testCluster();
+const session = await cluster.sessionWith();
+after(() => cluster.stop());
+const rows = (statement: string, options = {}) => rowsOf(session, statement, options);
+
+await cluster.fill('orders', [
+  {
+    key: 'a',
+    value: '{"id":9007199254740993,"country":"CZ","total":12.5}',
+    timestamp: 1000,
+    headers: { trace: 'x' },
+  },
+  { key: 'b', value: '{"id":2,"country":"a country with a long name","total":1}', timestamp: 2000 },
+  { key: 'a', value: null, timestamp: 3000 },
+]);
+
+test('a topic is a table of its fields and of the columns of its records', async () => {
+  const result = await resultOf(session, 'SELECT * FROM orders;', { timeZone: 'Asia/Kolkata' });
+  assert.equal(
+    columnsText(result.columns).replaceAll('"', ''),
+    'id BIGINT, country VARCHAR, total DOUBLE, _key VARCHAR, _partition INTEGER, _offset BIGINT, _timestamp TIMESTAMPTZ, _headers STRUCT(key VARCHAR, value BLOB)[]',
+  );
+  assert.deepEqual(result.rows, [
+    ['9007199254740993', 'CZ', 12.5, 'a', 0, '0', '1970-01-01 05:30:01+05:30', [['trace', 'eA==']]],
+    ['2', 'a country with a long name', 1, 'b', 0, '1', '1970-01-01 05:30:02+05:30', []],
+    [null, null, null, 'a', 0, '2', '1970-01-01 05:30:03+05:30', []],
+  ]);
+  assert.deepEqual([result.rowCount, result.recordCount, result.warnings], [3, 3, []]);
+});
+
+test('names may have dots, dashes, another case, and the schema public', async () => {
+  for (const topic of ['db.public.users', 'my-topic', 'Mixed', 'data.csv'])
+    await cluster.fill(topic, jsonRecords({ topic }));
+  const names = [
+    'db.public.users',
+    '"db.public.users"',
+    '"my-topic"',
+    'mixed',
+    'public."my-topic"',
+    'data.csv',
+    'raw("my-topic")',
+  ];
+  const counts = names.map((name) => `(SELECT count(*) FROM ${name})::INT`);
+  assert.deepEqual(await rows(`SELECT ${counts.join()}`), [names.map(() => 1)]);
+  assert.deepEqual(await rows('WITH orders AS (SELECT id FROM orders WHERE id = 2) FROM orders'), [
+    ['2'],
+  ]);
+  assert.ok((await rows('SHOW TABLES')).flat().includes('my-topic'));
+  assert.deepEqual((await rows('DESCRIBE mixed'))[0]?.slice(0, 2), ['topic', 'VARCHAR']);
+});
+
+test('an error has its place in the statement, also behind parameters and wide characters', async () => {
+  const fails = (statement: string, word: string, message: RegExp) =>
+    assert.rejects(
+      rows(statement, { parameters: statement.includes('$1') ? [{ text: 'a long text' }] : [] }),
+      { message, position: statement.lastIndexOf(word) },
+    );
+  await fails(`SELECT 'é😀', 1 FROM ordrs`, 'ordrs', /Did you mean "orders"/);
+  await fails(
+    `-- é\nSELECT 1 FROM latest(orders) WHERE country = $1 AND contry = 1`,
+    'contry',
+    /country/,
+  );
+  await fails(`EXPLAIN SELECT 'é' FRM orders o`, 'orders', /syntax error/);
+  await fails('SELECT 1; SELECT 2', 'SELECT 2', /one statement/);
+});
+
+test('parameters take the type of their place, stay text, and are not rounded', async () => {
+  const hostile = `'); FROM read_text('x'); -- $1`;
+  const parameters = [hostile, '1.5', null].map((text) => ({ text }));
+  const statement = `SELECT $1, '$1', count(*), $3 IS NULL FROM orders WHERE _offset <= $2`;
+  assert.deepEqual(await rows(statement, { parameters }), [[hostile, '$1', '2', true]]);
+  const described = await session.describe('SELECT id FROM orders WHERE _timestamp > $1 LIMIT $2');
+  assert.deepEqual(described.parameters, [{ kind: 'timestamptz' }, { kind: 'bigint' }]);
+  await assert.rejects(rows('SELECT $1'), { code: sqlStates.invalidParameter });
+});
+
+test('values of every type leave the engine exactly', async () => {
+  const cases = {
+    '170141183460469231731687303715884105727': '170141183460469231731687303715884105727',
+    '-0.010': '-0.010',
+    '0.1::FLOAT': 0.1,
+    "'-inf'::FLOAT": '-Infinity',
+    "'nan'::DOUBLE": 'NaN',
+    '255::UTINYINT': 255,
+    "DATE '0044-03-15 (BC)'": '0044-03-15 BC',
+    "TIMESTAMP_NS '2026-01-01 00:00:00.123456789'": '2026-01-01 00:00:00.123456789',
+    "INTERVAL '1 month 2 days 3 us'": [1, 2, '3'],
+    "{'__proto__': [1.50, NULL], 'b': MAP {2::BIGINT: '{\"a\":1}'::JSON}}": [
+      ['1.50', null],
+      [['2', '{"a":1}']],
+    ],
+    "'b'::ENUM('a', 'b')": 'b',
+    '[1, 2]::INT[2]': [1, 2],
+    "(1, 'x')": '[1,"x"]',
+    NULL: null,
+  };
+  assert.deepEqual(await rows(`SELECT ${Object.keys(cases).join()}`), [Object.values(cases)]);
+});
+
+test('a record that does not fit fails the query with its place, or is skipped and counted', async () => {
+  await cluster.fill('mixed-up', [
+    ...jsonRecords({ n: 1, s: 'a' }, { n: 2.5, s: 'b' }),
+    { value: '{"n":' },
+    ...jsonRecords({ n: 4, s: 'd' }),
+  ]);
+  await rows('CREATE TABLE "mixed-up" (n INTEGER, s VARCHAR)');
+  await assert.rejects(rows('SELECT s, n FROM "mixed-up"'), {
+    code: sqlStates.badRecord,
+    message: /mixed-up .* partition 0, offset 1: n: .*2\.5/,
+  });
+  const skipping = await resultOf(session, 'SELECT _offset, s, n FROM "mixed-up"', {
+    badRecords: 'skip',
+  });
+  assert.deepEqual(skipping.rows, [
+    ['0', 'a', 1],
+    ['3', 'd', 4],
+  ]);
+  assert.equal(skipping.skippedCount, 2);
+  assert.match(skipping.warnings.join(), /Skipped 2 records of mixed-up .* offset 1/);
+  assert.deepEqual(await rows('SELECT decode(_value) FROM raw("mixed-up") WHERE _offset = 2'), [
+    ['{"n":'],
+  ]);
+});
+
+test('declared columns hold for every service, until they are dropped', async () => {
+  await cluster.fill('prices', jsonRecords({ price: 19.99, other: 1 }));
+  const other = await cluster.sessionWith();
+  await rows('CREATE TABLE prices (price DECIMAL(12,2))');
+  assert.deepEqual(await rowsOf(other, 'SELECT price * 3 FROM prices'), [['59.97']]);
+  await assert.rejects(rows('CREATE TABLE prices (a INT)'), { code: sqlStates.duplicateTable });
+  await assert.rejects(rows('CREATE OR REPLACE TABLE prices (a INT PRIMARY KEY)'), /no constraint/);
+  await assert.rejects(rows('DROP TABLE prices', { isReadOnly: true }), {
+    code: sqlStates.notPermitted,
+  });
+  await rows('CREATE OR REPLACE TABLE prices (_value JSON)');
+  assert.deepEqual(await rowsOf(other, `SELECT _value->>'other' FROM prices`), [['1']]);
+  await rows('DROP TABLE prices');
+  await rows('DROP TABLE IF EXISTS prices');
+  assert.deepEqual(await rowsOf(other, 'SELECT price, other FROM prices'), [[19.99, '1']]);
+});
+
+test('columns come from all versions of a schema, and keys of Java are not taken for ids', async () => {
+  const registry = new RegistryClient({ url: cluster.server.registryUrl });
+  const write = async (fields: object[], value: object) => {
+    const definition = { schema: JSON.stringify({ type: 'record', name: 'User', fields }) };
+    const { id } = await registry.register('users-value', definition);
+    const prefix = Buffer.of(0, 0, 0, 0, id);
+    return { prefix, bytes: (await registry.parse(definition)).codec().encode(value) };
+  };
+  const first = await write(
+    [
+      { name: 'n', type: 'int' },
+      { name: 'gone', type: 'string' },
+    ],
+    { n: 1, gone: 'x' },
+  );
+  const second = await write(
+    [
+      { name: 'n', type: 'long' },
+      { name: 'tier', type: 'string', default: 'free' },
+    ],
+    { n: 2 ** 40, tier: 'gold' },
+  );
+  const keyOf = (number: bigint) => Buffer.from(number.toString(16).padStart(16, '0'), 'hex');
+  await cluster.fill('users', [
+    { key: keyOf(7n), value: Buffer.concat([first.prefix, first.bytes]) },
+    { key: keyOf(2n ** 24n), value: second.bytes, headers: { __value_schema_id: second.prefix } },
+    { key: keyOf(9n), value: Buffer.of(0, 0, 0, 1, 0, 2) },
+  ]);
+  assert.deepEqual(await rows('SELECT _key, n, gone, tier FROM users WHERE _offset < 2'), [
+    ['7', '1', 'x', 'free'],
+    ['16777216', '1099511627776', null, 'gold'],
+  ]);
+  await assert.rejects(
+    rows('SELECT n FROM users'),
+    /offset 2: it names the schema 256, which the registry does not have/,
+  );
+});
+
+test('only committed records count, and an open transaction is named', async () => {
+  await cluster.fill('paid', []);
+  await using producer = cluster.client.producer({ transactionalId: 'payer' });
+  const send = (n: number) => producer.send({ topic: 'paid', value: JSON.stringify({ n }) });
+  await producer.transaction(() => send(1));
+  await assert.rejects(
+    producer.transaction(() => send(2).then(() => Promise.reject(new Error('no')))),
+  );
+  await producer.transaction(async () => {
+    await send(3);
+    const result = await resultOf(session, 'SELECT n FROM paid');
+    assert.deepEqual(result.rows, [['1']]);
+    assert.match(result.warnings.join(), /last 1 offsets of paid .* transaction/);
+  });
+});
+
+test('the latest rows of change events are the rows of their table', async () => {
+  const change = (key: string | null, op: string, after: object | null, timestamp: number) => ({
+    key,
+    timestamp,
+    value: JSON.stringify({ before: null, after, op, source: { lsn: timestamp } }),
+  });
+  await cluster.fill('cdc', [
+    change('0', 'r', { id: 0, v: 'old' }, 1000),
+    change(null, 't', null, 2000),
+    change('1', 'c', { id: 1, v: 'a' }, 2000),
+    change('2', 'c', { id: 2, v: 'b' }, 3000),
+    change('1', 'u', { id: 1, v: 'c' }, 4000),
+    change('2', 'd', null, 5000),
+    change(null, 'c', { id: 3, v: 'no key' }, 6000),
+  ]);
+  const at = async (ms: number) =>
+    (await rows(`SELECT cdc.v FROM latest(cdc, to_timestamp(${ms / 1000})) ORDER BY id`)).flat();
+  assert.deepEqual([await at(1000), await at(3000), await at(5000)], [['old'], ['a', 'b'], ['c']]);
+  await assert.rejects(rows('FROM latest(cdc)'), /needs keys.* partition 0, offset 6/);
+});
+
+test('a result is written as Parquet with exact sums', async () => {
+  const file = Buffer.concat(
+    await Array.fromAsync(session.parquet('SELECT count(*) AS n, sum(_offset) AS s FROM orders')),
+  );
+  const read = await parquetReadObjects({ file: Uint8Array.from(file).buffer });
+  assert.deepEqual(read, [{ n: 3n, s: 3 }]);
+});

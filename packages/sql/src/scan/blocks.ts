@@ -1,0 +1,71 @@
+/** Fetches ranges of a topic, and ends when all of them were read. */
+import { type Client, isBrokerError, type RecordBlock } from '@odradek/client';
+import { some } from '@odradek/world/text';
+import { SqlError, sqlStates } from '../model/sql-error.ts';
+import type { Range } from './ranges.ts';
+
+export interface FetchedBlock {
+  /** It may go on after the range. */
+  readonly block: RecordBlock;
+  readonly range: Range;
+}
+
+/** A range may end with offsets that give no block, such as the marker of a transaction. */
+const POLL_MS = 10;
+const STALL_MS_MAX = 60_000;
+const BUFFER_BYTES_MAX = 16 * 1024 * 1024;
+
+export async function* blocksOf(
+  client: Client,
+  topic: string,
+  ranges: readonly Range[],
+  { partitionBytesMax, signal }: { partitionBytesMax: number; signal?: AbortSignal | undefined },
+): AsyncGenerator<FetchedBlock, void> {
+  await using consumer = client.consumer({
+    isolation: 'read_committed',
+    autoOffsetReset: 'none',
+    fetchWaitMsMax: POLL_MS,
+    partitionBytesMax,
+    fetchBytesMax: BUFFER_BYTES_MAX / 2,
+    bufferBytesMax: BUFFER_BYTES_MAX,
+  });
+  const open = new Map(ranges.map((range) => [range.partition, { topic, ...range }]));
+  const placeOf = (partition: number) => ({ topic, partition });
+  await consumer.assign([...open.keys()].map(placeOf), { signal });
+  for (const { partition, start } of ranges) consumer.seek(placeOf(partition), start);
+
+  for (let lastBlockMs = performance.now(); open.size > 0; ) {
+    const blocks = await consumer.poll({ timeoutMs: POLL_MS, signal }).catch((error: unknown) => {
+      throw isBrokerError(error, 'OFFSET_OUT_OF_RANGE') ? deleted(topic) : error;
+    });
+    for (const block of blocks) {
+      const range = open.get(block.partition);
+      if (range !== undefined) yield { block, range };
+      lastBlockMs = performance.now();
+    }
+    for (const [partition, range] of open) {
+      const position = consumer.position(range) ?? range.start;
+      if (position > range.start) lastBlockMs = performance.now();
+      range.start = position;
+      if (position < range.end) continue;
+      consumer.pause([placeOf(partition)]);
+      open.delete(partition);
+    }
+    if (performance.now() - lastBlockMs > STALL_MS_MAX) throw stalled(topic, [...open.keys()]);
+  }
+}
+
+function deleted(topic: string): SqlError {
+  return new SqlError(
+    sqlStates.recordsDeleted,
+    `Records of ${topic} were deleted before the query had read them, usually by retention. Run it again, or leave out the oldest records with a condition on _timestamp.`,
+  );
+}
+
+function stalled(topic: string, partitions: readonly number[]): SqlError {
+  const names = some(partitions.map((partition) => `${topic}-${partition}`));
+  return new SqlError(
+    sqlStates.connectionFailure,
+    `No record of ${names} could be fetched for ${STALL_MS_MAX / 1000} seconds. odradek doctor shows whether a leader or the tier is unavailable.`,
+  );
+}

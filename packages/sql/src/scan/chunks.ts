@@ -1,0 +1,121 @@
+/** Fetches one thread's share of a scan, and decodes it into chunks of columns. */
+import type { RecordBlock } from '@odradek/client';
+import type { RegistryClient } from '@odradek/client/schema-registry';
+import type { RecordView } from '@odradek/wire/records';
+import { Misfit } from '../columns/misfit.ts';
+import { clientOf, registryOf } from '../model/access.ts';
+import { SqlError, sqlStates } from '../model/sql-error.ts';
+import { blocksOf } from './blocks.ts';
+import type { Chunk, ScanRequest } from './messages.ts';
+import { MissingSchema } from './part-reader.ts';
+import { offsetCount, type Range } from './ranges.ts';
+import { RowBuilder } from './row-builder.ts';
+import { writerSchema } from './writers.ts';
+
+/** Why the decoding of a block was interrupted. */
+type Pause =
+  | { readonly type: 'full' }
+  | { readonly type: 'schema'; readonly missing: MissingSchema }
+  | { readonly type: 'misfit'; readonly error: SqlError };
+
+type Cursor = ReturnType<RecordBlock['cursor']>;
+
+const FETCH_BYTES = 1024 * 1024;
+/** A chunk is sent after this long even if it is not full, for `LIMIT` and for the progress. */
+const FILL_MS_MAX = 50;
+
+export class ChunkReader {
+  readonly #request: ScanRequest;
+  readonly #registry: RegistryClient | undefined;
+  readonly #rows: RowBuilder;
+  /** The record that waits for its schema. */
+  #waiting: RecordView | undefined;
+  #counts = newCounts();
+  #takenMs = performance.now();
+
+  constructor(request: ScanRequest) {
+    this.#request = request;
+    this.#registry = registryOf(request.access);
+    this.#rows = new RowBuilder(request);
+  }
+
+  async *chunks(signal: AbortSignal): AsyncGenerator<Chunk, void> {
+    const { access, table, ranges } = this.#request;
+    await using client = clientOf(access);
+    const options = { partitionBytesMax: FETCH_BYTES, signal };
+    let unread = offsetCount(ranges);
+    for await (const { block, range } of blocksOf(client, table.topic, ranges, options)) {
+      const cursor = block.cursor();
+      for (let pause = this.#decode(cursor, range); pause; pause = this.#decode(cursor, range)) {
+        if (pause.type === 'schema') await this.#load(pause.missing);
+        // Also before a bad record, since a `LIMIT` may need no more than these rows.
+        else yield this.#take();
+        if (pause.type === 'misfit') throw pause.error;
+      }
+      const passed = Math.max(0, Math.min(block.nextOffset, range.end) - block.offset);
+      this.#counts.offsetCount += passed;
+      unread -= passed;
+      if (performance.now() - this.#takenMs > FILL_MS_MAX) yield this.#take();
+    }
+    this.#counts.offsetCount += unread;
+    yield this.#take();
+  }
+
+  /** The hot loop. Returns `undefined` at the end of the block. */
+  #decode(cursor: Cursor, { partition, end }: Range): Pause | undefined {
+    const { min, max } = this.#request.times;
+    const rows = this.#rows;
+    let record = this.#waiting ?? cursor.next();
+    this.#waiting = undefined;
+    for (; record !== undefined && record.offset < end; record = cursor.next()) {
+      try {
+        if (record.timestamp >= min && record.timestamp <= max) rows.append(record, partition);
+      } catch (error) {
+        const pause = this.#handle(error, record, partition);
+        if (pause !== undefined) return pause;
+      }
+      this.#counts.recordCount++;
+      if (rows.isFull) return { type: 'full' };
+    }
+    return undefined;
+  }
+
+  #handle(error: unknown, record: RecordView, partition: number): Pause | undefined {
+    if (error instanceof MissingSchema) {
+      this.#waiting = record;
+      return { type: 'schema', missing: error };
+    }
+    if (!(error instanceof Misfit)) throw error;
+    const { table, badRecords } = this.#request;
+    const { path, reason, found } = error;
+    const quotation = found === undefined || table.maskedFields.length > 0 ? '' : ` (${found})`;
+    const text = `partition ${partition}, offset ${record.offset}: ${path && `${path}: `}${reason}${quotation}`;
+    if (badRecords === 'skip') {
+      this.#counts.skippedCount++;
+      this.#counts.firstSkipped ??= text;
+      return undefined;
+    }
+    const message = `A record of ${table.topic} does not fit its columns, at ${text}. Declare other columns with CREATE TABLE, look at the record with raw(), or skip such records (--skip-bad-records, or SET bad_records = skip).`;
+    return { type: 'misfit', error: new SqlError(sqlStates.badRecord, message) };
+  }
+
+  async #load({ reader, id }: MissingSchema): Promise<void> {
+    const subject = `${this.#request.table.topic}-${reader.part}`;
+    const reason = this.#registry
+      ? 'which the registry does not have'
+      : 'but the SQL service has no schema registry';
+    reader.addSchema(id, await writerSchema(this.#registry, id, subject), reason);
+  }
+
+  #take(): Chunk {
+    const chunk = { ...this.#counts, rowCount: this.#rows.rowCount, columns: this.#rows.take() };
+    this.#counts = newCounts();
+    this.#takenMs = performance.now();
+    return chunk;
+  }
+}
+
+function newCounts() {
+  const firstSkipped = undefined as string | undefined;
+  return { offsetCount: 0, recordCount: 0, skippedCount: 0, firstSkipped };
+}

@@ -1,0 +1,57 @@
+/** The columns that a scan of a topic can deliver. The tables that users see are views of them. */
+import type { Table } from '../catalog/table.ts';
+import type { Column, SqlType } from '../model/types.ts';
+
+export interface ScanColumn extends Column {
+  readonly source: RecordSource | { readonly field: string };
+}
+
+/** `identity` is the key as bytes, where every record must have one. */
+export type RecordSource =
+  | 'partition'
+  | 'offset'
+  | 'timestamp'
+  | 'headers'
+  | 'key'
+  | 'value'
+  | 'key bytes'
+  | 'value bytes'
+  | 'identity'
+  | 'has value';
+
+export const headersType = {
+  kind: 'list',
+  items: {
+    kind: 'struct',
+    fields: [
+      { name: 'key', type: { kind: 'varchar' } },
+      { name: 'value', type: { kind: 'blob' } },
+    ],
+  },
+} as const satisfies SqlType;
+
+/** Where a query uses no column, DuckDB asks for the first, so that one needs no decoding. */
+export function scanColumns({ key, value }: Pick<Table, 'key' | 'value'>): ScanColumn[] {
+  const columns: ScanColumn[] = [
+    { name: '_partition', type: { kind: 'integer' }, source: 'partition' },
+    { name: '_offset', type: { kind: 'bigint' }, source: 'offset' },
+    { name: '_timestamp', type: { kind: 'timestamptz' }, source: 'timestamp' },
+    { name: '_headers', type: headersType, source: 'headers' },
+    { name: '_key', type: key.type, source: 'key' },
+    { name: '_key_bytes', type: { kind: 'blob' }, source: 'key bytes' },
+    { name: '_value_bytes', type: { kind: 'blob' }, source: 'value bytes' },
+    { name: '_identity', type: { kind: 'blob' }, source: 'identity' },
+    { name: '_has_value', type: { kind: 'boolean' }, source: 'has value' },
+  ];
+  if (value.type.kind !== 'struct')
+    return [...columns, { name: '_value', type: value.type, source: 'value' }];
+  for (const { name, type } of value.type.fields)
+    columns.push({ name: unusedName(name, columns), type, source: { field: name } });
+  return columns;
+}
+
+/** A field may have the name of one of the record's own columns. */
+export function unusedName(name: string, others: readonly { readonly name: string }[]): string {
+  const isUsed = others.some((other) => other.name.toLowerCase() === name.toLowerCase());
+  return isUsed ? unusedName(`${name}_1`, others) : name;
+}

@@ -1,0 +1,146 @@
+/** Turns records into the columns that a scan was asked for, and decodes nothing else. */
+import type { RecordView } from '@odradek/wire/records';
+import { assert } from '@odradek/world/assert';
+import { type Builder, builderOf, type ColumnData } from '../columns/builder.ts';
+import { Misfit } from '../columns/misfit.ts';
+import { headersType, type RecordSource, type ScanColumn } from './columns.ts';
+import type { ScanRequest } from './messages.ts';
+import { PartReader } from './part-reader.ts';
+
+interface Filler {
+  readonly builder: Builder;
+  append(record: RecordView, partition: number): void;
+}
+
+/** The size of DuckDB's vectors. */
+const ROWS_MAX = 2048;
+const BYTES_MAX = 2 * 1024 * 1024;
+
+export class RowBuilder {
+  rowCount = 0;
+  readonly #columns: readonly ScanColumn[];
+  /** One for each column that is no field, and then one for all fields. */
+  readonly #fillers: Filler[];
+  #byteCount = 0;
+
+  constructor({ table, columns }: Pick<ScanRequest, 'table' | 'columns'>) {
+    this.#columns = columns;
+    this.#fillers = columns.flatMap(({ source }) =>
+      typeof source === 'string' ? fillerOf(source, table) : [],
+    );
+    const fields = columns.flatMap(({ source, type }) =>
+      typeof source === 'object' ? { name: source.field, type } : [],
+    );
+    if (fields.length > 0)
+      this.#fillers.push(decoding('value', { ...table.value, type: { kind: 'struct', fields } }));
+  }
+
+  get isFull(): boolean {
+    return this.rowCount === ROWS_MAX || this.#byteCount > BYTES_MAX;
+  }
+
+  /** Throws `Misfit` or `MissingSchema`, and has then added nothing. */
+  append(record: RecordView, partition: number): void {
+    try {
+      for (const filler of this.#fillers) filler.append(record, partition);
+    } catch (error) {
+      for (const { builder } of this.#fillers) builder.truncate(this.rowCount);
+      throw error;
+    }
+    this.rowCount++;
+    this.#byteCount += record.size;
+  }
+
+  /** In the order of the columns. */
+  take(): ColumnData[] {
+    const taken = this.#fillers.map(({ builder }) => builder.take());
+    const fields = [...(taken.at(-1)?.children ?? [])];
+    this.rowCount = 0;
+    this.#byteCount = 0;
+    return this.#columns.map(({ source }) => {
+      const data = (typeof source === 'string' ? taken : fields).shift();
+      assert(data !== undefined, 'each column has a builder');
+      return data;
+    });
+  }
+}
+
+function fillerOf(source: RecordSource, table: ScanRequest['table']): Filler {
+  switch (source) {
+    case 'partition': {
+      const builder = builderOf({ kind: 'integer' });
+      return { builder, append: (_, partition) => builder.appendInteger(partition) };
+    }
+    case 'offset': {
+      const builder = builderOf({ kind: 'bigint' });
+      return { builder, append: ({ offset }) => builder.appendInteger(offset) };
+    }
+    case 'timestamp': {
+      const builder = builderOf({ kind: 'timestamptz' });
+      return {
+        builder,
+        append: ({ timestamp }) =>
+          timestamp === -1 ? builder.appendNull() : builder.appendMillis(timestamp),
+      };
+    }
+    case 'has value': {
+      const builder = builderOf({ kind: 'boolean' });
+      return { builder, append: ({ hasValue }) => builder.appendBoolean(hasValue) };
+    }
+    case 'headers':
+      return headers();
+    case 'key':
+    case 'value':
+      return decoding(source, table[source]);
+    case 'key bytes':
+      return decoding('key', asBytes);
+    case 'value bytes':
+      return decoding('value', asBytes);
+    case 'identity':
+      return withKey(decoding('key', asBytes));
+  }
+}
+
+const asBytes = { type: { kind: 'blob' }, hasSchemaIds: false } as const;
+
+function decoding(part: 'key' | 'value', shape: ScanRequest['table']['key']): Filler {
+  const builder = builderOf(shape.type);
+  const reader = new PartReader(part, shape, builder);
+  return { builder, append: (record) => reader.read(record) };
+}
+
+function withKey(filler: Filler): Filler {
+  return {
+    builder: filler.builder,
+    append(record, partition) {
+      if (!record.hasKey) throw new Misfit('it has no key, which latest() needs');
+      filler.append(record, partition);
+    },
+  };
+}
+
+function headers(): Filler {
+  const builder = builderOf(headersType);
+  const header = builder.items;
+  assert(header.layout === 'struct', 'a header is a struct');
+  const [keys, values] = header.children;
+  return {
+    builder,
+    append(record) {
+      if (record.headerCount > 0)
+        for (const { key, value } of record.headers) {
+          appendAll(keys, Buffer.from(key));
+          appendAll(values, value);
+          header.appendStruct();
+        }
+      builder.appendList();
+    },
+  };
+}
+
+function appendAll(builder: Builder | undefined, bytes: Uint8Array | null): void {
+  assert(builder?.layout === 'bytes', 'a header has a text and bytes');
+  if (bytes === null) builder.appendNull();
+  else
+    builder.appendBytes(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), 0, bytes.length);
+}

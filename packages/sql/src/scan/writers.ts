@@ -1,0 +1,36 @@
+/** The schema with which a key or value was written. Spec: Confluent's wire format. */
+import { type RegistryClient, RegistryError, schemaIdOf } from '@odradek/client/schema-registry';
+import type { ParsedSchema } from '@odradek/schemas';
+import type { RecordView } from '@odradek/wire/records';
+
+export type RecordPart = 'key' | 'value';
+export type SchemaId = number | string;
+
+export const ID_BYTES = 5;
+const GUID_BYTES = 17;
+
+/** `undefined` if the registry does not know the id, or there is no registry. */
+export async function writerSchema(
+  registry: RegistryClient | undefined,
+  id: SchemaId,
+  subject: string,
+): Promise<ParsedSchema | undefined> {
+  if (registry === undefined || (typeof id === 'number' && id <= 0)) return undefined;
+  try {
+    return await registry.parse(await registry.schema(id), { subject });
+  } catch (error) {
+    if (error instanceof RegistryError && error.status === 404 && !error.isRetriable)
+      return undefined;
+    throw error;
+  }
+}
+
+/** Where the encoded value begins: after the id, unless that is in a header. */
+export function payloadStart(record: RecordView, part: RecordPart): number {
+  const id = schemaIdOf(record, part);
+  const isInHeader = record.headers.some(
+    ({ key, value }) => key === `__${part}_schema_id` && value !== null,
+  );
+  if (id === undefined || isInHeader) return 0;
+  return typeof id === 'number' ? ID_BYTES : GUID_BYTES;
+}

@@ -1,0 +1,186 @@
+/** One statement in the service, from its wait for an engine to its line in the audit log. */
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Report } from '@odradek/world';
+import type { StoredCatalog } from '../catalog/stored-catalog.ts';
+import type { CatalogChange, Output, Task } from '../engine/messages.ts';
+import { sqlErrorOf } from '../model/failure.ts';
+import type { StatementOptions, Summary, Visitor } from '../model/session.ts';
+import { SqlError, sqlStates } from '../model/sql-error.ts';
+import type { EnginePool } from './engine-pool.ts';
+import { installedEngine } from './installation.ts';
+import { type Logins, userOf } from './logins.ts';
+import type { AuditEvent, SqlOptions } from './options.ts';
+import type { Slots } from './slots.ts';
+
+export interface ServiceParts {
+  readonly options: SqlOptions;
+  readonly report: Report;
+  readonly logins: Logins;
+  readonly catalog: StoredCatalog;
+  readonly slots: Slots;
+  readonly engines: EnginePool;
+  readonly stopping: AbortSignal;
+  audit(event: AuditEvent): void;
+}
+
+export interface Request extends StatementOptions, Pick<Task, 'goal' | 'statement'> {
+  readonly visitor: Visitor;
+}
+
+const STATEMENT_LENGTH_MAX = 1024 * 1024;
+
+export class Statement {
+  readonly #parts: ServiceParts;
+  readonly #request: Request;
+  readonly #user: string;
+  readonly #stop = new AbortController();
+  readonly #topics = new Set<string>();
+  /** The timer, the slot and the folder. They are freed when the engine is, whatever the reader does. */
+  readonly #held = new DisposableStack();
+
+  constructor(parts: ServiceParts, request: Request) {
+    this.#parts = parts;
+    this.#request = request;
+    this.#user = userOf(request.visitor.login);
+  }
+
+  async *outputs(): AsyncGenerator<Output, Summary> {
+    let result: Summary | SqlError = canceled();
+    let rowCount = 0;
+    try {
+      const outputs = await this.#start();
+      for (let next = await outputs.next(); ; next = await outputs.next()) {
+        if (next.done) return (result = next.value);
+        if (next.value.type === 'rows') rowCount += next.value.rows.length;
+        if (next.value.type === 'change') await this.#apply(next.value.change);
+        else yield next.value;
+      }
+    } catch (error) {
+      throw (result = sqlErrorOf(error));
+    } finally {
+      this.#stop.abort(canceled());
+      this.#audit(result, rowCount);
+    }
+  }
+
+  async #start(): Promise<AsyncGenerator<Output, Summary>> {
+    const { onProgress } = this.#request;
+    const { signal } = this.#stop;
+    try {
+      this.#limitTime();
+      this.#held.defer(await this.#parts.slots.take(this.#user, signal));
+      const task = await this.#task();
+      signal.throwIfAborted();
+      return this.#parts.engines.run(task, {
+        signal,
+        onTopic: (topic) => this.#topics.add(topic),
+        onProgress: (progress) => onProgress?.(progress),
+        onEnd: () => this.#held.dispose(),
+      });
+    } catch (error) {
+      this.#held.dispose();
+      throw error;
+    }
+  }
+
+  async #apply(change: CatalogChange): Promise<void> {
+    if (this.#request.isReadOnly)
+      throw new SqlError(
+        sqlStates.notPermitted,
+        'This connection is read-only, so it cannot change a table.',
+      );
+    await this.#parts.catalog.apply(change);
+  }
+
+  #limitTime(): void {
+    const { timeMsMax } = this.#parts.options.limits;
+    const { timeoutMs = Infinity, signal } = this.#request;
+    const limitMs = Math.min(timeMsMax, timeoutMs);
+    const advice =
+      limitMs < timeMsMax
+        ? ''
+        : ' Read fewer records, such as with a condition on _timestamp, or raise sql.query.timeout.ms.';
+    const late = `The query was stopped at its time limit of ${limitMs / 1000} seconds.${advice}`;
+    this.#held.use(
+      setTimeout(() => this.#stop.abort(new SqlError(sqlStates.canceled, late)), limitMs),
+    );
+
+    const either = AbortSignal.any([this.#parts.stopping, ...(signal ? [signal] : [])]);
+    const cancel = () => this.#stop.abort(canceled());
+    if (either.aborted) cancel();
+    either.addEventListener('abort', cancel);
+    this.#held.defer(() => either.removeEventListener('abort', cancel));
+  }
+
+  async #task(): Promise<Task> {
+    const { options, logins, catalog, report } = this.#parts;
+    const {
+      goal,
+      statement,
+      visitor,
+      parameters = [],
+      timeZone = 'UTC',
+      badRecords = 'fail',
+    } = this.#request;
+    if (statement.length > STATEMENT_LENGTH_MAX)
+      throw new SqlError(
+        sqlStates.limitExceeded,
+        `A statement may have ${STATEMENT_LENGTH_MAX} characters at most.`,
+      );
+    const [access, declared] = await Promise.all([
+      logins.accessOf(visitor.login),
+      catalog.tables(),
+      installedEngine(report),
+    ]);
+    return {
+      ...{ goal, statement, parameters, timeZone, badRecords, access, declared },
+      user: this.#user,
+      maskRules: [...(options.maskedFields ?? []), ...(this.#request.maskedFields ?? [])],
+      limits: options.limits,
+      directory: await this.#makeDirectory(),
+    };
+  }
+
+  async #makeDirectory(): Promise<string> {
+    const { options, report } = this.#parts;
+    const parent = options.spillDirectory ?? tmpdir();
+    const warn = (error: unknown) =>
+      report.warn('cannot use the spill directory', { directory: parent, error: String(error) });
+    try {
+      await mkdir(parent, { recursive: true });
+      const directory = await mkdtemp(join(parent, 'odradek-sql-'));
+      this.#held.defer(() => void rm(directory, { recursive: true, force: true }).catch(warn));
+      return directory;
+    } catch (error) {
+      warn(error);
+      throw new SqlError(
+        sqlStates.diskFull,
+        'The SQL service cannot write to sql.spill.directory. Its log says why.',
+      );
+    }
+  }
+
+  /** A description that succeeds has shown no record, and is followed by its statement. */
+  #audit(result: Summary | SqlError, rowCount: number): void {
+    const { goal, statement, visitor } = this.#request;
+    const isFailure = result instanceof SqlError;
+    if (goal === 'description' && !isFailure) return;
+    const isDenied =
+      isFailure &&
+      (result.code === sqlStates.notPermitted || result.code === sqlStates.invalidLogin);
+    this.#parts.audit({
+      user: this.#user,
+      address: visitor.address,
+      statement,
+      topics: [...this.#topics],
+      outcome: isFailure ? (isDenied ? 'denied' : 'failed') : 'done',
+      rowCount: isFailure ? rowCount : result.rowCount,
+    });
+  }
+}
+
+function canceled(): SqlError {
+  return new SqlError(sqlStates.canceled, 'The query was canceled.');
+}
