@@ -502,6 +502,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'operations',
       'rest',
       'schemas',
+      'sql',
       'world',
       'world/src/node',
       'world/src/text',

@@ -1,8 +1,10 @@
 /** Hides fields. It runs before filters, so that a search cannot find out what is hidden. */
 import { parseJsonExactly } from '@odradek/schemas';
+import { HIDDEN, maskedFieldsOf } from '@odradek/sql/masks';
 import type { Decoded } from './decoder.ts';
 
-export const HIDDEN = '••••';
+export { HIDDEN };
+
 const hidden: Decoded = { format: 'masked', text: HIDDEN };
 
 export class Mask {
@@ -11,19 +13,7 @@ export class Mask {
 
   /** `undefined` if no rule applies to the topic. */
   static of(topic: string, rules: readonly string[] = []): Mask | undefined {
-    const fields = rules.flatMap((rule) => {
-      const colon = rule.indexOf(':');
-      const topics = colon < 0 ? '*' : rule.slice(0, colon).trim();
-      const applies = topics.endsWith('*')
-        ? topic.startsWith(topics.slice(0, -1))
-        : topic === topics;
-      return applies
-        ? rule
-            .slice(colon + 1)
-            .trim()
-            .toLowerCase()
-        : [];
-    });
+    const fields = maskedFieldsOf(topic, rules);
     return fields.length === 0 ? undefined : new Mask(fields);
   }
 

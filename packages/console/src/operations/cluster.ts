@@ -32,6 +32,7 @@ export const clusterOperations = {
       user: user?.name,
       isReadOnly: options.isReadOnly === true,
       hasRegistry: options.registry !== undefined,
+      hasSql: options.sql !== undefined,
       hasConnect: options.connect !== undefined,
     };
   }),

@@ -8,6 +8,7 @@ import { overviewOperations } from './overview.ts';
 import { recordOperations } from './records.ts';
 import { schemaOperations } from './schemas.ts';
 import { securityOperations } from './security.ts';
+import { sqlOperations } from './sql.ts';
 import { topicOperations } from './topics.ts';
 
 export const operations = {
@@ -20,5 +21,6 @@ export const operations = {
   ...recordOperations,
   ...schemaOperations,
   ...securityOperations,
+  ...sqlOperations,
   ...topicOperations,
 };

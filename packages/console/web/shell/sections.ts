@@ -8,6 +8,7 @@ import { Groups, StreamsApplications } from '../pages/groups/groups.tsx';
 import { Overview } from '../pages/overview/overview.tsx';
 import { Subject, Subjects } from '../pages/schemas.tsx';
 import { Security } from '../pages/security.tsx';
+import { Sql } from '../pages/sql/sql.tsx';
 import { Topic } from '../pages/topics/topic.tsx';
 import { Topics } from '../pages/topics/topics.tsx';
 import { Tour } from '../pages/tour.tsx';
@@ -24,6 +25,7 @@ interface Section {
 export const sections: readonly Section[] = [
   { path: '', title: 'Overview', List: Overview, icon: 'M3 12h4l3-7 4 14 3-7h4' },
   { path: 'topics', title: 'Topics', List: Topics, Item: Topic, icon: 'M4 6h16M4 12h11M4 18h14' },
+  { path: 'sql', title: 'SQL', List: Sql, icon: 'M4 5h16v14H4zM4 10h16M10 10v9' },
   {
     path: 'groups',
     title: 'Groups',

@@ -13,11 +13,20 @@ export async function call<N extends Name>(name: N, input: Input<N>): Promise<Ou
   return JSON.parse((await (await post(name, input)).text()) || 'null');
 }
 
-export async function* readMessages(
+export function readMessages(
   query: Partial<MessageQuery>,
   signal?: AbortSignal,
 ): AsyncGenerator<Progress> {
-  const reader = (await post('messages', query, signal)).body
+  return readLines('messages', query, signal);
+}
+
+/** For the routes that answer with a line of JSON for each step. */
+export async function* readLines<Step extends object>(
+  name: string,
+  input: object,
+  signal?: AbortSignal,
+): AsyncGenerator<Step> {
+  const reader = (await post(name, input, signal)).body
     ?.pipeThrough(new TextDecoderStream())
     .getReader();
   let rest = '';
@@ -25,8 +34,8 @@ export async function* readMessages(
     const lines = (rest + piece.value).split('\n');
     rest = lines.pop() ?? '';
     for (const line of lines) {
-      const step: Progress | { error: string } = JSON.parse(line);
-      if ('error' in step) throw new Error(step.error);
+      const step: Step | { error: string } = JSON.parse(line);
+      if ('error' in step) throw new Error(String(step.error));
       yield step;
     }
   }
