@@ -121,6 +121,13 @@ export class Cursor {
 
   /** Returns a value of up to 28 bits. For a larger one it returns -1, and sets the halves. */
   #varint(): number {
+    const byte = this.at < this.end ? (this.bytes[this.at] ?? 0) : 0x80;
+    if (byte > 0x7f) return this.#severalBytes();
+    this.at++;
+    return byte;
+  }
+
+  #severalBytes(): number {
     const { bytes, end } = this;
     let { at } = this;
     let value = 0;

@@ -7,6 +7,7 @@ import {
   LETTER_N,
   nextMember,
   OPEN_OBJECT,
+  QUOTE,
   skipColon,
   skipKey,
   skipValue,
@@ -22,6 +23,12 @@ export class Envelopes {
   /** The position of the payload, if the JSON is an envelope. All of it has then been checked. */
   payloadOf(bytes: Buffer, start: number, end: number): number | undefined {
     if (bytes[start] !== OPEN_OBJECT) return undefined;
+    const letter = bytes[start + 2];
+    const isOtherKey = bytes[start + 1] === QUOTE && letter !== 0x73 && letter !== 0x70;
+    return isOtherKey ? undefined : this.#search(bytes, start, end);
+  }
+
+  #search(bytes: Buffer, start: number, end: number): number | undefined {
     let payload: number | undefined;
     let hasSchema = false;
     let at = firstMember(bytes, start, end, CLOSE_OBJECT);

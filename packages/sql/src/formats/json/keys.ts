@@ -2,12 +2,13 @@
  * Finds the columns of an object's keys. The records of a topic mostly have the same keys in the
  * same order, so a key is first compared with those that followed its predecessor before.
  */
+import { Buffer } from 'node:buffer';
 import type { FieldMatcher } from '../hints.ts';
-import { skipColon, skipKey, skipSpace } from './scanner.ts';
+import { CLOSE_OBJECT, firstMember, nextMember, skipColon, skipKey, wordsOf } from './scanner.ts';
 
 export interface Key<Column> {
-  /** As written, with its quotes and its colon. */
-  readonly bytes: Uint8Array;
+  /** All bytes from the brace or the previous value up to this key's value. The last word overlaps. */
+  readonly words: readonly number[];
   readonly size: number;
   readonly column: Column | undefined;
   readonly rank: number;
@@ -29,31 +30,42 @@ export class Keys<Column> {
   constructor(matcher: FieldMatcher, columns: readonly Column[]) {
     this.#matcher = matcher;
     this.#columns = columns;
-    this.start = this.#keyOf(new Uint8Array(0), undefined);
+    this.start = this.#keyOf(Buffer.alloc(0), undefined);
   }
 
-  /** The key at `at`. */
-  after(previous: Key<Column>, bytes: Buffer, at: number, end: number): Key<Column> {
+  /** `at` is at the opening brace, or at the end of a value. `undefined` if no key follows. */
+  after(previous: Key<Column>, bytes: Buffer, at: number, end: number): Key<Column> | undefined {
     const { next } = previous;
-    if (next !== undefined && isAt(next, bytes, at, end)) return next;
-    const { otherNext } = previous;
+    return next !== undefined && isAt(next, bytes, at, end)
+      ? next
+      : this.#unexpected(previous, bytes, at, end);
+  }
+
+  #unexpected(
+    previous: Key<Column>,
+    bytes: Buffer,
+    at: number,
+    end: number,
+  ): Key<Column> | undefined {
+    const { next, otherNext } = previous;
+    const name = (previous === this.start ? firstMember : nextMember)(bytes, at, end, CLOSE_OBJECT);
+    if (name < 0) return undefined;
     const isOther = otherNext !== undefined && isAt(otherNext, bytes, at, end);
-    const key = isOther ? otherNext : this.#find(bytes, at, end);
+    const key = isOther ? otherNext : this.#find(bytes, at, name, end);
     previous.otherNext = next;
     previous.next = key;
     return key;
   }
 
-  #find(bytes: Buffer, at: number, end: number): Key<Column> {
-    const nameEnd = skipKey(bytes, at, end);
-    skipColon(bytes, nameEnd, end);
-    const keyEnd = skipSpace(bytes, nameEnd, end) + 1;
+  #find(bytes: Buffer, at: number, nameStart: number, end: number): Key<Column> {
+    const nameEnd = skipKey(bytes, nameStart, end);
+    const keyEnd = skipColon(bytes, nameEnd, end);
     const written = bytes.toString('latin1', at, keyEnd);
     const known = this.#known.get(written);
     if (known !== undefined) return known;
     if (this.#knownBytes > KNOWN_BYTES_MAX) this.#forget();
-    const name = JSON.parse(bytes.toString('utf8', at, nameEnd)) as string;
-    const key = this.#keyOf(new Uint8Array(bytes.subarray(at, keyEnd)), name);
+    const name = JSON.parse(bytes.toString('utf8', nameStart, nameEnd)) as string;
+    const key = this.#keyOf(bytes.subarray(at, keyEnd), name);
     this.#known.set(written, key);
     this.#knownBytes += key.size;
     return key;
@@ -68,18 +80,22 @@ export class Keys<Column> {
     this.#knownBytes = 0;
   }
 
-  #keyOf(bytes: Uint8Array, name: string | undefined): Key<Column> {
+  #keyOf(written: Buffer, name: string | undefined): Key<Column> {
     const match = name === undefined ? undefined : this.#matcher.match(name);
     const column = match && this.#columns[match.index];
-    const rank = match?.rank ?? 0;
-    return { bytes, size: bytes.length, column, rank, next: undefined, otherNext: undefined };
+    const size = written.length;
+    const words: number[] = [];
+    for (let at = 0; at < size; at += 4) words.push(written.readInt32LE(Math.min(at, size - 4)));
+    return { words, size, column, rank: match?.rank ?? 0, next: undefined, otherNext: undefined };
   }
 }
 
-function isAt(key: Key<unknown>, bytes: Buffer, at: number, end: number): boolean {
-  const { bytes: expected, size } = key;
+/** The shortest key, `{"":`, has four bytes. */
+function isAt({ words, size }: Key<unknown>, bytes: Buffer, at: number, end: number): boolean {
   if (at + size > end) return false;
-  for (let index = 0; index < size; index++)
-    if (bytes[at + index] !== expected[index]) return false;
-  return true;
+  const found = wordsOf(bytes);
+  const last = words.length - 1;
+  for (let index = 0; index < last; index++)
+    if (found.getInt32(at + 4 * index, true) !== words[index]) return false;
+  return found.getInt32(at + size - 4, true) === words[last];
 }

@@ -214,11 +214,11 @@ function structReader(target: StructBuilder, hints: Hints | undefined): ReadJson
     if (bytes[start] !== OPEN_OBJECT) return readOther(bytes, start, end);
     const visit = ++visits;
     let filled = 0;
-    let key = keys.start;
-    let at = firstMember(bytes, start, end, CLOSE_OBJECT);
-    while (at >= 0) {
-      key = keys.after(key, bytes, at, end);
-      at = skipSpace(bytes, at + key.size, end);
+    let at = start;
+    let key = keys.after(keys.start, bytes, at, end);
+    while (key !== undefined) {
+      at += key.size;
+      if ((bytes[at] ?? 0) <= 0x20) at = skipSpace(bytes, at, end);
       const { column } = key;
       if (column === undefined || (column.visit === visit && column.rank < key.rank))
         at = skipValue(bytes, at, end, 0);
@@ -233,11 +233,13 @@ function structReader(target: StructBuilder, hints: Hints | undefined): ReadJson
           throw Misfit.within(column.name, error);
         }
       }
-      at = nextMember(bytes, at, end, CLOSE_OBJECT);
+      key = bytes[at] === CLOSE_OBJECT ? undefined : keys.after(key, bytes, at, end);
     }
     if (filled < columns.length)
       for (const column of columns) if (column.visit !== visit) column.builder.appendNull();
     target.appendStruct();
-    return -at;
+    // Only the opening brace and white space can still come before it.
+    while (bytes[at] !== CLOSE_OBJECT) at++;
+    return at + 1;
   };
 }

@@ -8,7 +8,7 @@ import { Misfit, quotation } from '../../columns/misfit.ts';
 import { scanNumeral } from '../../columns/numerals.ts';
 
 export const QUOTE = 0x22;
-export const COMMA = 0x2c;
+const COMMA = 0x2c;
 export const OPEN_ARRAY = 0x5b;
 export const CLOSE_ARRAY = 0x5d;
 export const OPEN_OBJECT = 0x7b;
@@ -33,6 +33,7 @@ export function malformed(bytes: Buffer, at: number, end: number): Misfit {
 
 /** Skips a byte order mark and white space. */
 export function skipStart(bytes: Buffer, start: number, end: number): number {
+  if (bytes[start] === OPEN_OBJECT) return start;
   const hasMark = bytes[start] === 0xef && bytes[start + 1] === 0xbb && bytes[start + 2] === 0xbf;
   return skipSpace(bytes, hasMark ? start + 3 : start, end);
 }
@@ -65,7 +66,15 @@ export function skipValue(bytes: Buffer, at: number, end: number, depth: number)
   if (byte === QUOTE) return skipString(bytes, at, end);
   if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) return skipContainer(bytes, at, end, depth);
   if (byte === LETTER_N || byte === LETTER_T || byte === LETTER_F) return skipWord(bytes, at, end);
-  return skipNumber(bytes, at, end);
+  let next = at;
+  for (; next < end; next++) {
+    const digit = (bytes[next] ?? 0) - 0x30;
+    if (digit < 0 || digit > 9) break;
+  }
+  // Most numbers are plain integers, whose value need not be computed.
+  const after = next < end ? bytes[next] : 0;
+  const isPlain = next > at && byte !== 0x30 && (after === COMMA || after === CLOSE_OBJECT);
+  return isPlain ? next : skipNumber(bytes, at, end);
 }
 
 /** Leaves the number in `numeral`. */
@@ -88,13 +97,43 @@ export function skipWord(bytes: Buffer, at: number, end: number): number {
 
 /** `start` is at the opening quote. UTF-8 is checked only where the text is used. */
 export function skipString(bytes: Buffer, start: number, end: number): number {
-  for (let at = start + 1; at < end; at++) {
+  const words = wordsOf(bytes);
+  let at = start + 1;
+  for (; at + 4 <= end; at += 4) {
+    const word = words.getInt32(at, true);
+    // The lowest of these bits marks the first quote, backslash or control character.
+    const quotes = ((word ^ 0x22222222) - 0x01010101) | 0;
+    const backslashes = ((word ^ 0x5c5c5c5c) - 0x01010101) | 0;
+    const marks = (quotes | backslashes | (word - 0x20202020)) & ~word & 0x80808080;
+    if (marks === 0) continue;
+    at += (31 - Math.clz32(marks & -marks)) >> 3;
+    break;
+  }
+  return at < end && bytes[at] === QUOTE ? at + 1 : skipRestOfString(bytes, at, end);
+}
+
+function skipRestOfString(bytes: Buffer, start: number, end: number): number {
+  for (let at = start; at < end; at++) {
     const byte = bytes[at] ?? 0;
     if (byte === QUOTE) return at + 1;
     if (byte === BACKSLASH) at = skipEscape(bytes, at, end) - 1;
     else if (byte < 0x20) throw malformed(bytes, at, end);
   }
   throw malformed(bytes, end, end);
+}
+
+const viewed = {
+  bytes: Buffer.alloc(0) as Buffer,
+  words: new DataView<ArrayBufferLike>(new ArrayBuffer(0)),
+};
+
+/** For reading four bytes at a time. The records of a batch share their buffer, and so the view. */
+export function wordsOf(bytes: Buffer): DataView {
+  if (viewed.bytes !== bytes) {
+    viewed.bytes = bytes;
+    viewed.words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+  return viewed.words;
 }
 
 export function skipKey(bytes: Buffer, at: number, end: number): number {

@@ -49,9 +49,9 @@ export function protobufDecoder(writer: ParsedSchema, target: Builder, hints?: H
 /** The fields of a message, or the two of a map's entry, as far as reading goes. */
 interface Field {
   readonly number: number;
-  readonly name: string;
+  /** For the path of a misfit. */
+  name: string | undefined;
   readonly wireType: number;
-  /** Whether its values may also come packed, or add up. */
   readonly form: 'scalar' | 'message' | 'repeated';
   readonly oneof: object | undefined;
   readonly column: Column | undefined;
@@ -88,7 +88,8 @@ function structReader(message: Message, target: StructBuilder, hints: Hints | un
     fields.map((field, position) => {
       const index = indexes[position] ?? -1;
       const made = fieldOf(message, field, target.children[index], matcher.hints[index]?.inner);
-      return { ...made, name: target.type.fields[index]?.name ?? field.name };
+      made.name = target.type.fields[index]?.name ?? field.name;
+      return made;
     }),
     target,
   );
@@ -117,15 +118,17 @@ function fieldsReader(fields: readonly Field[], parent: Builder): Read {
         const tag = readTag(cursor);
         field = byNumber[tag >>> 3];
         if (field?.oneof !== undefined) clearOthers(used, field, row);
-        if (field === undefined) skipField(cursor, tag);
+        const isUnused = field?.column === undefined && field?.wireType === (tag & 7);
+        if (field === undefined || isUnused) skipField(cursor, tag);
         else readField(cursor, field, tag, start, row);
       }
-      for (field of used) {
+      for (let index = 0; index < used.length; index++) {
+        field = used[index] as Field;
         const column = field.column as Column;
         if (column.builder.count === row) column.finish(cursor, start);
       }
     } catch (error) {
-      throw Misfit.within(field?.name || undefined, error);
+      throw Misfit.within(field?.name, error);
     }
   };
 }
@@ -202,7 +205,7 @@ function fieldOf(
   const isRepeated = field.fieldKind === 'list' || field.fieldKind === 'map';
   return {
     number: field.number,
-    name: '',
+    name: undefined,
     wireType: field.fieldKind === 'map' ? SIZED : wireTypeOf(field),
     form: isRepeated ? 'repeated' : field.message ? 'message' : 'scalar',
     oneof: field.oneof,
@@ -260,7 +263,7 @@ function entryReader(
   const { pairs, keys, values } = target.entries as NonNullable<ListBuilder['entries']>;
   const part = (number: number, wireType: number, builder: Builder, read: Read): Field => ({
     number,
-    name: '',
+    name: undefined,
     wireType,
     form: number === 2 && field.message ? 'message' : 'scalar',
     oneof: undefined,
