@@ -1,4 +1,5 @@
 /** Protobuf behind the interface that all formats share. */
+import type { DescMessage, JsonValue } from '@bufbuild/protobuf';
 import type { Codec } from '../model/codec.ts';
 import type {
   CodecOptions,
@@ -23,7 +24,7 @@ import { printProto } from './syntax/print.ts';
 import { parametersOf, taggables } from './syntax/tags.ts';
 import { joined, type Scope } from './syntax/tree.ts';
 import { checkMessage } from './values/check-payload.ts';
-import { messageAt, protobufCodec } from './values/codec.ts';
+import { jsonDecoder, messageAt, protobufCodec } from './values/codec.ts';
 import { textFieldsOf } from './values/text-fields.ts';
 
 export const protobuf: Format = {
@@ -35,6 +36,8 @@ export const protobuf: Format = {
 export interface ParsedProtobufSchema extends ParsedSchema {
   /** The `params` in the option `confluent.field_meta` of a field, such as a decimal's scale. */
   fieldParameters(message: string, field: string): Readonly<Record<string, string>>;
+  /** From the bytes of any of its descriptors to JSON with the schema's field names, or a `ValueError`. */
+  jsonDecoder(type: DescMessage): (bytes: Buffer) => JsonValue;
 }
 
 class ParsedProtobuf implements ParsedProtobufSchema {
@@ -83,6 +86,10 @@ class ParsedProtobuf implements ParsedProtobufSchema {
     const { fields = [] } = this.#linked.symbols.type(`.${message}`, '')?.message ?? {};
     const found = fields.find(({ name }) => name === field);
     return found === undefined ? {} : parametersOf(found);
+  }
+
+  jsonDecoder(type: DescMessage): (bytes: Buffer) => JsonValue {
+    return jsonDecoder(this.#linked, type);
   }
 
   tags(): readonly SchemaTags[] {

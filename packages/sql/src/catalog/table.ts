@@ -2,6 +2,7 @@
 import type { Client, TopicDescription } from '@odradek/client';
 import type { RegistryClient } from '@odradek/client/schema-registry';
 import type { RecordView } from '@odradek/wire/records';
+import { withOtherNames } from '../formats/hints.ts';
 import { type Evidence, keyShape, type Shape, valueShape } from '../formats/shape.ts';
 import type { Column } from '../model/types.ts';
 import { type Extent, extentOf } from '../scan/ranges.ts';
@@ -54,13 +55,16 @@ export async function describeTable(
   const valueType =
     typeOf('_value') ?? (fields.length > 0 ? ({ kind: 'struct', fields } as const) : undefined);
   const inferred = hasSchemas(values) ? 'schemas' : 'records';
+  const key = partShape(keyShape(keys), typeOf('_key'), keys);
+  const value = partShape(valueShape(values), valueType, values);
+  const hints = [...(key.hints ?? []), ...(value.hints ?? [])];
   return {
     topic,
-    key: partShape(keyShape(keys), typeOf('_key'), keys),
-    value: partShape(valueShape(values), valueType, values),
+    key,
+    value,
     source: valueType === undefined ? inferred : 'declared',
     maskedFields: [
-      ...maskedFieldsOf(topic, maskRules),
+      ...withOtherNames(maskedFieldsOf(topic, maskRules), hints),
       ...(topic === '_connect-configs' || records.some(isConnectConfig) ? connectSecrets : []),
     ],
     extent,

@@ -9,7 +9,7 @@ export type Hints = readonly FieldHint[];
 
 export interface FieldHint {
   readonly column: string;
-  /** The names that the field has or had in records, the newest first. */
+  /** The names that the field has or had in records, the newest first, and its JSON name in Protobuf. */
   readonly names: readonly string[];
   readonly default?: FieldDefault | undefined;
   readonly inner?: Hints | undefined;
@@ -37,13 +37,20 @@ export class FieldMatcher {
   readonly #folded = new Map<string, Match>();
 
   constructor({ type }: StructBuilder, hints: Hints = []) {
-    const byColumn = new Map(hints.map((hint) => [hint.column, hint]));
-    this.hints = type.fields.map(({ name }) => byColumn.get(name));
+    // A declared column may have another case, or a former name.
+    const byName = new Map([
+      ...hints.flatMap((hint) =>
+        hint.names.slice(1).map((name) => [foldCase(name), hint] as const),
+      ),
+      ...hints.map((hint) => [foldCase(hint.column), hint] as const),
+    ]);
+    this.hints = type.fields.map(({ name }) => byName.get(foldCase(name)));
     // So that a column has the same values whichever others are used.
     for (const { names } of hints) for (const name of names) this.#exact.set(name, undefined);
     for (const [index, field] of type.fields.entries()) {
       for (const [rank, name] of (this.hints[index]?.names ?? [field.name]).entries())
-        this.#exact.set(name, { index, rank });
+        if (this.#exact.get(name) === undefined || name === field.name)
+          this.#exact.set(name, { index, rank });
       this.#folded.set(foldCase(field.name), { index, rank: RANK_IGNORING_CASE });
     }
   }
@@ -70,6 +77,16 @@ export class FieldMatcher {
     }
     return indexes;
   }
+}
+
+/** Adds to names in lower case all others of the same fields, at any depth, so that a mask misses none. */
+export function withOtherNames(names: readonly string[], hints: Hints = []): string[] {
+  const others = hints.flatMap((hint) => {
+    const own = [hint.column, ...hint.names].map((name) => name.toLowerCase());
+    const isNamed = own.some((name) => names.includes(name));
+    return [...(isNamed ? own : []), ...withOtherNames(names, hint.inner)];
+  });
+  return [...new Set([...names, ...others])];
 }
 
 /** DuckDB ignores only the case of ASCII letters. */

@@ -30,10 +30,15 @@ interface JsonMapping {
   fromJson(json: JsonValue): Message;
 }
 
-export function jsonMapping(type: DescMessage, own: Registry): JsonMapping {
+export function jsonMapping(
+  type: DescMessage,
+  own: Registry,
+  { useProtoFieldName = false } = {},
+): JsonMapping {
+  const options = { alwaysEmitImplicit: true, useProtoFieldName };
   if (own.getMessage(ANY) === undefined) {
     return {
-      toJson: (message) => toJson(type, message, { registry: own, alwaysEmitImplicit: true }),
+      toJson: (message) => toJson(type, message, { ...options, registry: own }),
       fromJson: (json) => fromJson(type, json, { registry: own }),
     };
   }
@@ -48,7 +53,7 @@ export function jsonMapping(type: DescMessage, own: Registry): JsonMapping {
       convertUnknown(reflect(type, copy), known, (value) =>
         toBinary(BytesValueSchema, create(BytesValueSchema, { value })),
       );
-      return toJson(type, copy, { registry, alwaysEmitImplicit: true });
+      return toJson(type, copy, { ...options, registry });
     },
     fromJson: (json) => {
       const message = fromJson(type, json, { registry });

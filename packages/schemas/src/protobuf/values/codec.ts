@@ -49,6 +49,14 @@ export function protobufCodec(linked: LinkedFile, wanted: string | readonly numb
   };
 }
 
+export function jsonDecoder(linked: LinkedFile, type: DescMessage): (bytes: Buffer) => JsonValue {
+  const mapping = jsonMapping(type, linked.registry(), { useProtoFieldName: true });
+  return (bytes) => {
+    checkMessage(type, bytes, 0);
+    return converting(() => mapping.toJson(fromBinary(type, bytes)));
+  };
+}
+
 /** Throws a `SchemaError`. */
 export function messageAt(linked: LinkedFile, indexes: readonly number[]): DescMessage {
   let { messages, package: name } = linked.indexedFile;

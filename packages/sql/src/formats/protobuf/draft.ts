@@ -36,7 +36,13 @@ export function protobufDraft(root: DescMessage, parametersOf: FieldParameters):
     const text = defaultJson(field);
     const recordName = field.parent.typeName;
     const fallback = text === undefined ? undefined : { recordName, json: text };
-    return { names: [field.name], number: field.number, type, default: fallback };
+    const { name, jsonName } = field;
+    return {
+      names: jsonName === name ? [name] : [name, jsonName],
+      number: field.number,
+      type,
+      default: fallback,
+    };
   };
   return messageDraft(root);
 }

@@ -1,17 +1,17 @@
 /** Finds the message of a record in its schema. */
+import type { DescMessage, JsonValue } from '@bufbuild/protobuf';
 import {
-  type DescMessage,
-  fromBinary,
-  type JsonValue,
-  type Registry,
-  toJson,
-} from '@bufbuild/protobuf';
-import { decodeMessageIndexes, type ParsedSchema, SchemaError, ValueError } from '@odradek/schemas';
+  decodeMessageIndexes,
+  type ParsedProtobufSchema,
+  type ParsedSchema,
+  SchemaError,
+  ValueError,
+} from '@odradek/schemas';
 import { Misfit } from '../../columns/misfit.ts';
 
 export interface Message {
   readonly type: DescMessage;
-  readonly registry: Registry;
+  readonly schema: ParsedProtobufSchema;
 }
 
 /** Throws a `Misfit`. */
@@ -28,20 +28,23 @@ export function messageAt(schema: ParsedSchema, message: readonly number[] | str
   try {
     const { descriptors: registry, name = '' } = schema.codec({ message });
     const type = registry?.getMessage(name);
-    if (registry !== undefined && type !== undefined) return { type, registry };
+    if (type !== undefined) return { type, schema: schema as ParsedProtobufSchema };
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error;
   }
   throw new Misfit('the record names a message that its schema does not have', String(message));
 }
 
-/** Protobuf's JSON mapping, with the names of the schema, and with defaults. Throws a `Misfit`. */
-export function messageAsJson({ type, registry }: Message, bytes: Buffer): JsonValue {
-  try {
-    const options = { registry, useProtoFieldName: true, alwaysEmitImplicit: true };
-    return toJson(type, fromBinary(type, bytes), options);
-  } catch (error) {
-    // Protobuf-ES throws plain errors, which may quote the record.
-    throw new Misfit(`a ${type.typeName} cannot be read as JSON`, (error as Error).message);
-  }
+/** Protobuf's JSON mapping, with the names of the schema. What it returns throws a `Misfit`. */
+export function jsonDecoderOf({ type, schema }: Message): (bytes: Buffer) => JsonValue {
+  const decode = schema.jsonDecoder(type);
+  return (bytes) => {
+    try {
+      return decode(bytes);
+    } catch (error) {
+      if (!(error instanceof ValueError)) throw error;
+      // The message may quote the record.
+      throw new Misfit(`the bytes are not a valid ${type.typeName}`, error.message);
+    }
+  };
 }

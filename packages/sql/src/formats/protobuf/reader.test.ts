@@ -4,6 +4,7 @@ import type { ParsedSchema } from '@odradek/schemas';
 import fc from 'fast-check';
 import protobuf from 'protobufjs';
 import { typeText } from '../../model/types.ts';
+import { withOtherNames } from '../hints.ts';
 import { type Sample, valueShape } from '../shape.ts';
 import {
   assertProjections,
@@ -133,6 +134,7 @@ const known: [field: string, json: unknown, type: string, printed: string | null
   ['google.protobuf.BoolValue f = 1', undefined, 'BOOLEAN', null],
   ['google.protobuf.Struct f = 1', { a: [1, null] }, 'JSON', '{"a":[1,null]}'],
   ['google.protobuf.Any f = 1', { '@type': 'type.googleapis.com/M' }, 'JSON', '{"@type":"type.googleapis.com/M"}'],
+  ['google.protobuf.Any f = 1', { '@type': 'x/Unknown', value: 'CAE=' }, 'JSON', '{"value":"CAE=","@type":"type.googleapis.com/Unknown"}'],
   ['google.type.Date f = 1', { year: 2024, month: 2, day: 29 }, 'DATE', '2024-02-29'],
   ['google.type.TimeOfDay f = 1', { hours: 23, nanos: 1000 }, 'TIME', '23:00:00.000001'],
   [`confluent.type.Decimal f = 1 ${scale}`, { value: '/4U=', scale: 1 }, 'DECIMAL(6,2)', '-12.30'],
@@ -194,4 +196,15 @@ test('the columns are those of the messages that records have', async () => {
   ]);
   const [misfit] = decode(shape, [{ writer: schema, payload: Buffer.of(2, 10) }]).misfits;
   assert.match(misfit!.reason, /a message that its schema does not have/);
+});
+
+test('a field has all of its names, for declared columns and for masks', async () => {
+  const schema = await schemaOf('PROTOBUF', 'syntax = "proto3"; message M { int32 card_no = 1; }');
+  const { hints } = shapeOf(schema);
+  for (const name of ['card_no', 'CARD_NO', 'cardNo', 'cardno']) {
+    const type = struct({ [name]: { kind: 'integer' } });
+    const samples = [fromJson(schema, { card_no: 7 }), ...plain('{"cardNo":8}')];
+    assert.deepEqual(await read({ type, hints }, samples, `v.${name}`), [7, 8]);
+  }
+  assert.deepEqual(withOtherNames(['cardno', 'pin'], hints), ['cardno', 'pin', 'card_no']);
 });

@@ -9,7 +9,7 @@ import { Misfit } from '../../columns/misfit.ts';
 import { Cursor } from '../cursor.ts';
 import { FieldMatcher, type Hints } from '../hints.ts';
 import { absentValues, fromJsonText } from '../json/reader.ts';
-import { type Message, messageAsJson, messageAt, messageIndexesOf } from './messages.ts';
+import { jsonDecoderOf, type Message, messageAt, messageIndexesOf } from './messages.ts';
 import {
   enumReader,
   GROUP_START,
@@ -74,16 +74,17 @@ function messageReader(message: Message, target: Builder, hints: Hints | undefin
   if (isWrapper(type) && value !== undefined)
     return fieldsReader([fieldOf(message, value, target, undefined)], target);
   const append = fromJsonText(target, hints);
+  const decode = jsonDecoderOf(message);
   return (cursor) => {
     const bytes = cursor.bytes.subarray(cursor.take(cursor.end - cursor.at), cursor.end);
-    append(JSON.stringify(messageAsJson(message, bytes)));
+    append(JSON.stringify(decode(bytes)));
   };
 }
 
 function structReader(message: Message, target: StructBuilder, hints: Hints | undefined): Read {
   const { fields, typeName } = message.type;
   const matcher = new FieldMatcher(target, hints);
-  const indexes = matcher.assign(fields.map(({ name, jsonName }) => [name, jsonName]));
+  const indexes = matcher.assign(fields.map(({ name }) => [name]));
   const read = fieldsReader(
     fields.map((field, position) => {
       const index = indexes[position] ?? -1;
@@ -243,12 +244,13 @@ function repeatedColumn(
     return { builder, read, finish: () => builder.appendList() };
   }
   const append = fromJsonText(builder, hints);
+  const decode = jsonDecoderOf(message);
   const tag = 8 * field.number + (field.fieldKind === 'map' ? SIZED : wireTypeOf(field));
   return {
     builder,
     read: (cursor) => void skipField(cursor, tag),
     finish: (cursor, start) => {
-      const json = messageAsJson(message, cursor.bytes.subarray(start, cursor.end));
+      const json = decode(cursor.bytes.subarray(start, cursor.end));
       append(JSON.stringify((json as Record<string, unknown>)[field.name] ?? null));
     },
   };
