@@ -65,7 +65,7 @@ groups:
           description: "Replicas are out of sync although their brokers run."
           runbook: "After a restart, this ends when the broker has caught up. Otherwise check that broker's disk and network, and `follower.replication.throttled.rate`."
       - alert: KafkaInternalTopicBelowFactor
-        expr: "min by (job, topic) (kafka_topic_partition_replicas{topic=~\"__consumer_offsets|__transaction_state|_schemas|_connect-.+\"}) == 1 and on (job) kafka_brokers >= 3"
+        expr: "min by (job, topic) (kafka_topic_partition_replicas{topic=~\"__consumer_offsets|__transaction_state|_schemas|_sql-catalog|_connect-.+\"}) == 1 and on (job) kafka_brokers >= 3"
         for: 10m
         labels:
           severity: warning

@@ -4,10 +4,12 @@ import { builtInPlugins } from '@odradek/connect/built-in';
 import { connectors } from '@odradek/connectors';
 import { standaloneConsoleSettings } from '@odradek/server/standalone/console';
 import { registrySettings } from '@odradek/server/standalone/registry';
+import { standaloneSqlSettings } from '@odradek/server/standalone/sql';
 
 const services = [
   { name: 'registry', settings: registrySettings },
   { name: 'console', settings: standaloneConsoleSettings },
+  { name: 'sql-server', settings: standaloneSqlSettings },
 ];
 
 /** Instead of a name, a type stands for all built-in plugins of that type. */

@@ -40,6 +40,16 @@ interface HttpRequest {
   readonly status: number;
 }
 
+/** A statement that has ended, or without one, a login that was refused. */
+interface SqlEvent {
+  readonly user: string;
+  readonly address: string;
+  readonly statement: string | undefined;
+  readonly topics: readonly string[];
+  readonly outcome: 'done' | 'denied' | 'failed';
+  readonly rowCount: number;
+}
+
 const ANONYMOUS = 'User:ANONYMOUS';
 const SETTING = 'http.security.listener.name';
 
@@ -149,6 +159,26 @@ export class ServiceHost {
       allowed: status !== 403,
       detail: { url, status },
     });
+  }
+
+  auditSql({ user, address: clientAddress, statement, topics, outcome, rowCount }: SqlEvent): void {
+    const client = { principal: `User:${user}`, clientAddress, listenerName: 'SQL' };
+    this.#parts.audit?.record(
+      statement === undefined
+        ? {
+            event: 'authentication',
+            client: { ...client, principal: ANONYMOUS },
+            allowed: false,
+            detail: { outcome: 'failed', claimed: user },
+          }
+        : {
+            event: outcome === 'denied' ? 'refusal' : 'access',
+            client,
+            api: 'SQL',
+            allowed: outcome !== 'denied',
+            detail: { statement, topics, outcome, rowCount },
+          },
+    );
   }
 
   get #interBroker(): Endpoint | undefined {

@@ -150,6 +150,11 @@ export const commands: CommandList = {
     'Lists the API versions that a broker supports',
     async () => (await import('./commands/api-versions.ts')).apiVersions,
   ],
+  sql: ['Queries topics with SQL', async () => (await import('./commands/sql.ts')).sql],
+  'sql-server': [
+    'Runs the SQL service for any Kafka cluster',
+    async () => (await import('./commands/sql-server.ts')).sqlServer,
+  ],
   console: [
     'Runs the web console for any Kafka cluster',
     async () => (await import('./commands/console.ts')).webConsole,

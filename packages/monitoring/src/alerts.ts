@@ -78,7 +78,7 @@ const alerts: readonly Alert[] = [
   },
   {
     problem: 'InternalTopicBelowFactor',
-    expr: `min by (job, topic) (kafka_topic_partition_replicas{topic=~"__consumer_offsets|__transaction_state|_schemas|_connect-.+"}) == 1 and on (job) kafka_brokers >= 3`,
+    expr: `min by (job, topic) (kafka_topic_partition_replicas{topic=~"__consumer_offsets|__transaction_state|_schemas|_sql-catalog|_connect-.+"}) == 1 and on (job) kafka_brokers >= 3`,
     for: '10m',
     summary: '$topic of $job has one replica',
   },

@@ -1,7 +1,7 @@
 /**
- * The topics and groups in which Connect and the schema registry keep their state. A user who writes or
- * joins them controls the service, so an ACL for `*` is not enough: it takes one that names them, or
- * the permission on the cluster that the service's own routes demand.
+ * The topics and groups in which Connect, the schema registry and SQL keep their state. A user who
+ * writes or joins them controls the service, so an ACL for `*` is not enough: it takes one that names
+ * them, or the permission on the cluster that the service's own routes demand.
  */
 import type { BrokerValues } from '../config/broker-values.ts';
 import type { Permission } from './authorization.ts';
@@ -14,7 +14,7 @@ export type ServiceGuard = (permission: Permission) => Operation | undefined;
 export function serviceGuard(config: BrokerValues): ServiceGuard {
   const connectTopics = new Set(config.get('connect.guarded.topics'));
   const connectGroups = new Set(config.get('connect.guarded.groups'));
-  const registryTopic = config.get('schema.registry.topic');
+  const schemaTopics = new Set([config.get('schema.registry.topic'), '_sql-catalog']);
   const registryGroup = config.get('schema.registry.group.id');
   return ({ operation, resourceType, resourceName: name }) => {
     const isDescription = operation === 'Describe' || operation === 'DescribeConfigs';
@@ -22,7 +22,7 @@ export function serviceGuard(config: BrokerValues): ServiceGuard {
       // They hold passwords. Hiding them also keeps them out of subscriptions by a pattern.
       if (connectTopics.has(name)) return 'Alter';
       const isChange = !isDescription && operation !== 'Read';
-      return isChange && name === registryTopic ? 'AlterConfigs' : undefined;
+      return isChange && schemaTopics.has(name) ? 'AlterConfigs' : undefined;
     }
     if (resourceType !== 'Group' || isDescription) return undefined;
     // A member may become the leader, to which the others forward requests with their logins.

@@ -2,9 +2,14 @@
 import { startStandaloneConsole } from '@odradek/server/standalone/console';
 import { command, connectionOptions } from '../command-line/command.ts';
 import { clientOptionsOf } from '../connecting/client.ts';
-import { CommandFailure, UsageMistake } from '../process/failure.ts';
+import { CommandFailure } from '../process/failure.ts';
 import { registryUrl } from '../schemas/registry.ts';
-import { propertiesOf, serviceOptions, untilInterrupted } from '../starting/standalone.ts';
+import {
+  propertiesOf,
+  serviceAddress,
+  serviceOptions,
+  untilInterrupted,
+} from '../starting/standalone.ts';
 
 export const webConsole = command({
   name: 'console',
@@ -15,6 +20,11 @@ export const webConsole = command({
     ...serviceOptions('http://localhost:8080'),
     registry: { type: 'string', value: 'URL', description: "the cluster's schema registry" },
     connect: { type: 'string', value: 'URL', description: 'the REST API of a Connect worker' },
+    sql: {
+      type: 'string',
+      value: 'URL',
+      description: 'an SQL service, such as odradek sql-server',
+    },
     'read-only': { type: 'boolean', description: 'refuse all changes' },
   },
   examples: [
@@ -25,13 +35,10 @@ export const webConsole = command({
     const properties = propertiesOf(positionals, options);
     if (options['read-only'] === true) properties['console.read.only'] = 'true';
     const client = clientOptionsOf(options);
-    const [registry, connect] = [registryUrl(options), options.connect].map((url) => {
-      if (url === undefined) return undefined;
-      if (!/^https?:\/\//.test(url) || !URL.canParse(url))
-        throw new UsageMistake(`${url} is not one http(s) URL`);
-      return /https:/i.test(url) ? { url, tls: { trust: client.tls?.trust } } : { url };
-    });
-    const starting = startStandaloneConsole(properties, { client, registry, connect });
+    const [registry, connect, sql] = [registryUrl(options), options.connect, options.sql].map(
+      (url) => serviceAddress(url, client),
+    );
+    const starting = startStandaloneConsole(properties, { client, registry, connect, sql });
     await using _console = await starting.catch((error: Error) => {
       throw new CommandFailure(`cannot start the console: ${error.message}`);
     });

@@ -120,6 +120,7 @@ audit.log.topic.enable=true
 # HTTP services, with the same keys, users and permissions.
 console.listener=https://localhost:8080
 schema.registry.listener=https://localhost:8081
+sql.listener=https://localhost:8432
 connect.protected.paths=${directory}
 
 # Delegation tokens: odradek tokens create.

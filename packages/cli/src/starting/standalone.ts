@@ -1,4 +1,5 @@
 /** What the commands have in common that run one service by itself. */
+import type { NodeClientOptions } from '@odradek/client';
 import { keyValues, type ParsedOptions } from '../command-line/arguments.ts';
 import { readSettings } from '../connecting/client.ts';
 import type { Context } from '../process/context.ts';
@@ -32,6 +33,14 @@ export function propertiesOf(
     ...keyValues('override', override),
     ...(listener !== undefined && { listeners: listener }),
   };
+}
+
+/** Another service of the same cluster. Throws a `UsageMistake`. */
+export function serviceAddress(url: string | undefined, client: NodeClientOptions) {
+  if (url === undefined) return undefined;
+  if (!/^https?:\/\//.test(url) || !URL.canParse(url))
+    throw new UsageMistake(`${url} is not one http(s) URL`);
+  return /https:/i.test(url) ? { url, tls: { trust: client.tls?.trust } } : { url };
 }
 
 /** Resolves when the process is asked to end. */

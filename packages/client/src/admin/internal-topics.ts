@@ -9,6 +9,7 @@ export const serviceRoles = [
   'connect-configs',
   'connect-offsets',
   'connect-status',
+  'sql-catalog',
 ] as const;
 export type ServiceRole = (typeof serviceRoles)[number];
 

@@ -10,6 +10,8 @@ const byRole: Partial<Record<TopicRole, string>> = {
     'Connect keeps the positions of its source connectors here. They would start again, and copy data twice or skip it.',
   'connect-status':
     'Connect keeps the states of its connectors here. Their failures and their lists of topics would be lost.',
+  'sql-catalog':
+    'The SQL service keeps the declared columns of topics here. All declarations would be lost.',
   'streams-changelog':
     'A Streams application keeps the backup of a store here. It could no longer restore that state.',
   'streams-repartition':

@@ -20,12 +20,13 @@ type State = Immutable<ClusterState>;
 /** Of one request: more would not fit into one batch of the log. */
 const PARTITIONS_PER_REQUEST_MAX = 10_000;
 
-/** Their owners look for each key in one partition. The last three are the services' default names. */
+/** Their owners look for each key in one partition. The last four are the services' default names. */
 const FIXED_TOPICS: ReadonlyMap<string, string> = new Map([
   ['__consumer_offsets', 'groups would lose their committed offsets'],
   ['__transaction_state', 'transactional ids would lose their producers and open transactions'],
   ['__share_group_state', 'share groups would lose their state'],
   ['_schemas', 'the schema registry needs exactly one'],
+  ['_sql-catalog', 'the SQL service needs exactly one'],
   ['_connect-configs', 'Connect needs exactly one'],
   ['_connect-offsets', 'source connectors could go back to older offsets'],
 ]);

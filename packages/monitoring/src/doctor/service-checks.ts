@@ -10,7 +10,7 @@ export interface Registry {
 }
 
 const compacted =
-  /^(__consumer_offsets|__transaction_state|_schemas|_?connect-(configs|offsets|status))$/;
+  /^(__consumer_offsets|__transaction_state|_schemas|_sql-catalog|_?connect-(configs|offsets|status))$/;
 
 export async function checkInternalTopics(patient: Patient): Promise<Symptoms> {
   const { admin, how, partitions } = patient;

@@ -79,7 +79,11 @@ export class TopicRoles {
     const ofWorkers = [...workerGroups, 'connect', '_connect'].flatMap((id) =>
       Object.values(workerRoles).map((role) => [id + role.slice('connect'.length), role] as const),
     );
-    this.#defaultNames = new Map([['_schemas', 'schemas'], ...ofWorkers]);
+    this.#defaultNames = new Map([
+      ['_schemas', 'schemas'],
+      ['_sql-catalog', 'sql-catalog'],
+      ...ofWorkers,
+    ]);
     this.#hasWorkers = workerGroups.length > 0;
   }
 

@@ -15,6 +15,7 @@ export function protectedPathsOf(settings: Settings): string[] {
     directoryOf(settings.get('remote.log.storage.url') ?? ''),
     ...keys,
     settings.get('audit.log.file'),
+    settings.get('sql.spill.directory'),
     settings.get('connect.worker.config') ?? '',
     // The environment and the memory of the node's processes.
     '/proc',

@@ -7,6 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { standaloneWith } from '@odradek/broker';
 import { createAuthority, issueCertificate } from '@odradek/broker/security';
 import { Client } from '@odradek/client';
+import { SqlClient } from '@odradek/sql';
 import type { TlsIdentity } from '@odradek/world';
 import { sendHttp } from '@odradek/world/node/http';
 import { eventually } from '@odradek/world/testing';
@@ -35,6 +36,7 @@ function startIn(folder: string): Promise<NodeWithServices> {
     'schema.registry.listener': 'https://localhost:0',
     'connect.listener': 'https://localhost:0',
     'console.listener': 'https://localhost:0',
+    'sql.listener': 'https://localhost:0',
   };
   const place = { port: 0, controllerPort: 0, dataDirectory: join(folder, 'data') };
   return NodeWithServices.start({
@@ -85,6 +87,9 @@ test("a node's services follow it to a new authority, also one of the same name"
     await eventually(() => client.admin().describeTopics([topic]));
     await post('console', '/api/signIn', login);
     await post('schema.registry', `/subjects/${topic}/versions`, { schema: '"string"' });
+    const sql = new SqlClient({ url: node.urls.get('sql.listener'), auth: login, tls });
+    await sql.query(`CREATE TABLE "${topic}" (payload VARCHAR)`);
+    await sql.query(`SELECT count(*) FROM raw("${topic}")`);
   };
   await useServices('before', {});
 

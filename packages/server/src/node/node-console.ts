@@ -1,6 +1,5 @@
 /** The web console of a node. It runs in a child process, and never gets the node's identity. */
 import type { ServiceHost } from '@odradek/broker';
-import type { TlsSettings } from '@odradek/client';
 import type { ConsoleOptions } from '@odradek/console';
 import { Recorder } from '@odradek/console/recorder';
 import { ConfigError } from '@odradek/world';
@@ -12,7 +11,7 @@ import { nodeConnect } from './node-connect.ts';
 
 /** Throws `ConfigError`. */
 export function nodeConsole(host: ServiceHost, stopping: AbortSignal): SocketService {
-  const { settings, report, listener } = host;
+  const { settings, report } = host;
   const chosen = consoleOptionsOf(parseConfig(consoleSettings, Object.fromEntries(settings.texts)));
   const isOn = settings.get('console.listener') !== '';
   if (isOn && chosen.oidc !== undefined && host.saslMechanisms === undefined)
@@ -26,7 +25,7 @@ export function nodeConsole(host: ServiceHost, stopping: AbortSignal): SocketSer
     setting: 'console.listener',
     async loadServer({ urls, ...place }) {
       const { ConsoleLauncher } = await import('@odradek/console/launcher');
-      const { rootCertificates } = await import('node:tls');
+      const { userAccessOf } = await import('./user-access.ts');
       // Connectors can read and write the node's files, which is why Connect listens on localhost.
       const isOpenToAll =
         host.saslMechanisms === undefined &&
@@ -34,19 +33,13 @@ export function nodeConsole(host: ServiceHost, stopping: AbortSignal): SocketSer
         !isLocal(settings.get('console.listener')) &&
         isLocal(settings.get('connect.listener'));
       const options = (): ConsoleOptions => {
-        const tls = listener.protocol.endsWith('SSL') ? trustOf(host, rootCertificates) : undefined;
-        const [registry, connect] = [
-          urls.get('schema.registry.listener'),
-          isOpenToAll ? undefined : urls.get('connect.listener'),
-        ].map((url) =>
-          url === undefined ? undefined : { url, tls: url.startsWith('https:') ? tls : undefined },
-        );
+        const { addressOf, ...access } = userAccessOf(host, urls);
         return {
           ...chosen,
-          client: { bootstrapServers: host.listenerAddress, tls },
-          loginMechanisms: host.saslMechanisms,
-          registry,
-          connect,
+          ...access,
+          registry: addressOf('schema.registry.listener'),
+          connect: isOpenToAll ? undefined : addressOf('connect.listener'),
+          sql: addressOf('sql.listener'),
         };
       };
 
@@ -66,9 +59,4 @@ export function nodeConsole(host: ServiceHost, stopping: AbortSignal): SocketSer
 
 function isLocal(url: string): boolean {
   return /\/\/(localhost|127\.[\d.]+|\[::1\]):/.test(url);
-}
-
-function trustOf(host: ServiceHost, roots: readonly string[]): TlsSettings {
-  const { trust = roots, identity } = host.tls();
-  return { trust: identity ? [...trust, identity.certificates] : trust };
 }

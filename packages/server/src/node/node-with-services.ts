@@ -13,6 +13,7 @@ import { exportMetricsOf } from './metrics-export.ts';
 import { nodeConnect } from './node-connect.ts';
 import { nodeConsole } from './node-console.ts';
 import { NodeRegistry } from './node-registry.ts';
+import { nodeSql } from './node-sql.ts';
 
 interface NodeOptions extends StartNodeOptions {
   /** Whether a service's unusable address fails the start, instead of giving a warning. */
@@ -38,7 +39,12 @@ export class NodeWithServices {
     if (!broker.config.static.roles.includes('broker')) return node;
     try {
       const host = broker.serviceHost();
-      const services = [nodeConsole(host, node.#stopping.signal), registry, nodeConnect];
+      const services = [
+        nodeConsole(host, node.#stopping.signal),
+        registry,
+        nodeConnect,
+        nodeSql(host),
+      ];
       await Promise.all(services.map((service) => node.#open(service, host)));
       const [unusable] = options.needsServices === true ? node.#unusable : [];
       if (unusable !== undefined) throw unusable;

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
-import { mkdtempDisposableSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { standaloneWith } from '@odradek/broker';
 import { type AclEntry, Client } from '@odradek/client';
 import { askWorker } from '@odradek/connect/remote';
-import { until } from '@odradek/world/testing';
+import { SqlClient, sqlStates } from '@odradek/sql';
+import { eventually, until } from '@odradek/world/testing';
 import { NodeWithServices } from './node-with-services.ts';
 
 const users = ['admin', 'app', 'worker', 'operator'];
@@ -48,7 +49,7 @@ test('an ACL for * does not cover the topics and groups of services', async () =
   using folder = mkdtempDisposableSync(join(tmpdir(), 'odradek-guards-'));
   await using node = await start(folder.path);
   await using admin = clientOf(node, 'admin');
-  const topics = ['_connect-configs', '_connect-offsets', '_schemas', 'orders'];
+  const topics = ['_connect-configs', '_connect-offsets', '_schemas', '_sql-catalog', 'orders'];
   await admin.admin().createTopics(topics.map((name) => ({ name })));
   await admin
     .admin()
@@ -73,7 +74,11 @@ test('an ACL for * does not cover the topics and groups of services', async () =
 
   await using app = clientOf(node, 'app');
   const visible = (await app.admin().describeTopics()).map(({ name }) => name);
-  assert.deepEqual(visible.filter((name) => topics.includes(name)).sort(), ['_schemas', 'orders']);
+  assert.deepEqual(visible.filter((name) => topics.includes(name)).sort(), [
+    '_schemas',
+    '_sql-catalog',
+    'orders',
+  ]);
   await assert.rejects(app.admin().deleteTopics(['_schemas']), /not authorized|AUTHORIZATION/i);
   const offset = [{ topic: 'orders', partition: 0, offset: 0 }];
   await app.admin().alterGroupOffsets('billing', offset);
@@ -128,4 +133,39 @@ test("connectors cannot use the node's files, and only administrators see why a 
     assert.match(await status('app'), /FAILED.*shown to users with the permission Alter/);
     assert.doesNotMatch(await status('app'), /is protected/);
   }
+});
+
+test("a query has its user's permissions and the console's masks, and is audited", async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'odradek-guards-'));
+  const auditFile = join(folder.path, 'audit.log');
+  await using node = await start(folder.path, {
+    'sql.listener': 'http://127.0.0.1:0',
+    'console.masked.fields': 'card',
+    'audit.log.file': auditFile,
+  });
+  await using admin = clientOf(node, 'admin');
+  await admin.admin().createTopics([{ name: 'orders' }, { name: 'wages' }]);
+  await admin
+    .admin()
+    .createAcls([
+      allow('app', 'read', 'topic', 'orders'),
+      allow('app', 'describe', 'topic', 'wages'),
+    ]);
+  for (const topic of ['orders', 'wages'])
+    await admin.producer().send({ topic, value: '{"id":1,"card":"4111"}' });
+  const url = node.urls.get('sql.listener');
+  const as = (password: string) => new SqlClient({ url, auth: { username: 'app', password } });
+  await assert.rejects(new SqlClient({ url }).tables(), { code: sqlStates.invalidLogin });
+  await assert.rejects(as('wrong').tables(), { code: sqlStates.invalidLogin });
+  const [row] = await as('app').query('SELECT id, card FROM orders');
+  assert.equal(row?.['id'], 1n);
+  assert.notEqual(row['card'], '4111');
+  await assert.rejects(as('app').query('FROM wages'), { code: sqlStates.notPermitted });
+  await eventually(() => {
+    const lines = readFileSync(auditFile, 'utf8').split('\n');
+    const text = lines.filter((line) => line.includes('"listener":"SQL"')).join('\n');
+    assert.match(text, /"authentication".*"allowed":false.*"claimed":"app"/);
+    assert.match(text, /"access","principal":"User:app".*FROM orders","topics":\["orders"\]/);
+    assert.match(text, /"refusal","principal":"User:app".*FROM wages/);
+  });
 });

@@ -17,10 +17,12 @@ export interface RunningServer extends AsyncDisposable {
   readonly registryUrl: string;
   readonly connectUrl: string;
   readonly consoleUrl: string;
+  /** Also for PostgreSQL's clients. */
+  readonly sqlUrl: string;
   stop(): Promise<void>;
 }
 
-/** Starts broker, registry, Connect and console: by default in memory, on free ports of 127.0.0.1. */
+/** Starts a broker with its services: by default in memory, on free ports of 127.0.0.1. */
 export async function startServer(options: StartServerOptions = {}): Promise<RunningServer> {
   const { port = 0, dataDirectory = '/odradek', report = { level: 'error' } } = options;
   const given = new Map([
@@ -39,6 +41,7 @@ export async function startServer(options: StartServerOptions = {}): Promise<Run
     registryUrl: urlOf('schema.registry.listener'),
     connectUrl: urlOf('connect.listener'),
     consoleUrl: urlOf('console.listener'),
+    sqlUrl: urlOf('sql.listener'),
     stop: () => node.stop(),
     [Symbol.asyncDispose]: () => node.stop(),
   };

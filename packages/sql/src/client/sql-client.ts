@@ -163,7 +163,7 @@ export class SqlClient {
     }).catch((error: unknown) => {
       if (!(error instanceof NoResponseError)) throw error;
       const message = `No SQL service answers at ${this.url}: ${error.message}`;
-      throw new SqlError(sqlStates.connectionFailure, message);
+      throw Object.assign(new SqlError(sqlStates.connectionFailure, message), { cause: error });
     });
     const lines = linesOf(response, signal, (reason) => this.#lost(reason));
     if (response.statusCode === 200) return lines;

@@ -1,7 +1,9 @@
 /** The settings of the HTTP services that `odradek start` runs beside a broker. */
-import { boolean, int, list, password, string } from '@odradek/world/settings';
+import { boolean, int, list, long, password, string } from '@odradek/world/settings';
 import { atLeast, oneOf } from '@odradek/world/settings/validators';
 import { serviceListener } from '../http-listener.ts';
+
+const MIB = 1024 * 1024;
 
 export const serviceConfigs = {
   'http.security.listener.name': string(null, 'MEDIUM', {
@@ -62,7 +64,7 @@ export const serviceConfigs = {
   'console.masked.fields': string('', 'MEDIUM', {
     internal: true,
     documentation:
-      'Fields and headers that the console hides, as FIELD or TOPIC:FIELD with commas between them.',
+      'Fields and headers that the console and SQL hide, as FIELD or TOPIC:FIELD with commas between them.',
   }),
   'console.path.prefix': string('', 'LOW', {
     internal: true,
@@ -117,6 +119,38 @@ export const serviceConfigs = {
     internal: true,
     documentation: 'The compatibility level of subjects for which none was set.',
   }),
+  'sql.listener': string('', 'HIGH', {
+    valid: serviceListener,
+    internal: true,
+    documentation:
+      "Where the SQL service answers, over HTTP and PostgreSQL's protocol, such as http://localhost:8432. " +
+      'With https, both use TLS. Empty: nowhere.',
+  }),
+  'sql.queries.max': int(4, 'MEDIUM', {
+    valid: atLeast(1),
+    internal: true,
+    documentation: 'How many SQL queries run at a time, each in a process of its own.',
+  }),
+  'sql.query.timeout.ms': int(10 * 60_000, 'MEDIUM', {
+    valid: atLeast(1),
+    internal: true,
+    documentation: 'An SQL query is cancelled after this time.',
+  }),
+  'sql.query.memory.bytes': long(1024 * MIB, 'MEDIUM', {
+    valid: atLeast(32 * MIB),
+    internal: true,
+    documentation:
+      'The memory for the groups, joins and sorting of one SQL query. Beyond it, the query spills to disk.',
+  }),
+  'sql.query.spill.bytes': long(10 * 1024 * MIB, 'MEDIUM', {
+    valid: atLeast(0),
+    internal: true,
+    documentation: 'The disk space that one SQL query may spill into.',
+  }),
+  'sql.spill.directory': string('', 'LOW', {
+    internal: true,
+    documentation: "Where SQL queries spill. Empty: the system's temporary directory.",
+  }),
 } as const;
 
 /** The ports without a settings file. Of several nodes on a machine, only the first has services. */
@@ -124,6 +158,7 @@ export const servicePorts = {
   'console.listener': 8080,
   'schema.registry.listener': 8081,
   'connect.listener': 8083,
+  'sql.listener': 8432,
 } as const;
 
 export type ServiceListener = keyof typeof servicePorts;

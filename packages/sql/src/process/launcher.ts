@@ -1,0 +1,47 @@
+/** `@odradek/sql/launcher`: runs the service in a child process of a node. It loads nothing else of it. */
+import { extname } from 'node:path';
+import type { SocketServer } from '@odradek/rest/listener';
+import { type ChildPlace, ServiceProcess } from '@odradek/rest/service-process';
+import type { AuditEvent, SqlOptions } from '../service/options.ts';
+import type { SqlMessages } from './sql-process.ts';
+
+export type { AuditEvent, SqlOptions } from '../service/options.ts';
+
+export interface LaunchOptions extends ChildPlace {
+  /** Called for each new process, and for the current keys. Queries never use `client`. */
+  options(): SqlOptions & Required<Pick<SqlOptions, 'userClient'>>;
+  audit(event: AuditEvent): void;
+  onKeysRenewed(follow: () => void): void;
+}
+
+/** For ending the queries, and deleting what they have spilled. */
+const STOP_MS_MAX = 5000;
+
+export function launchSql(launch: LaunchOptions): SocketServer {
+  const { options, audit, onKeysRenewed, ...place } = launch;
+  const child = new ServiceProcess<SqlMessages>({
+    ...place,
+    name: 'the SQL service',
+    script: new URL(`./sql-process${extname(import.meta.url)}`, import.meta.url),
+    stopMsMax: STOP_MS_MAX,
+    start() {
+      const all = options();
+      const { sasl, ...client } = all.client;
+      const usesTokens = sasl !== undefined && 'token' in sasl;
+      return { options: usesTokens ? { ...all, client } : all, usesTokens };
+    },
+    answer() {
+      const { sasl } = options().client;
+      if (sasl !== undefined && 'token' in sasl) return sasl.token();
+      throw new Error('the node no longer uses tokens');
+    },
+    onEvent: audit,
+  });
+  onKeysRenewed(() =>
+    child.update(() => {
+      const { client, userClient } = options();
+      return { own: client.tls, ofUsers: userClient?.tls };
+    }),
+  );
+  return child;
+}

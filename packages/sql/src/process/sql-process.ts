@@ -1,0 +1,36 @@
+/** The child process that `launcher.ts` starts. */
+import { writeFile } from 'node:fs/promises';
+import type { SaslSettings } from '@odradek/client';
+import { serveParent } from '@odradek/rest/child-service';
+import { renewKeys, type TlsOptions } from '@odradek/world';
+import type { AuditEvent, SqlOptions } from '../service/options.ts';
+import { SqlService } from '../service/service.ts';
+import { SharedPort } from './shared-port.ts';
+
+type TokenLogin = Extract<SaslSettings, { token: unknown }>;
+
+export interface SqlMessages {
+  /** A function cannot be copied, so if the node logs in with tokens, it is asked for each. */
+  readonly start: { options: SqlOptions; usesTokens: boolean };
+  /** Renewed keys. */
+  readonly update: { own: TlsOptions | undefined; ofUsers: TlsOptions | undefined };
+  readonly event: AuditEvent;
+  readonly answer: Awaited<ReturnType<TokenLogin['token']>>;
+}
+
+serveParent<SqlMessages>(async ({ options, usesTokens }, node) => {
+  // Out of memory, Linux then ends an engine, which inherits this, rather than the broker.
+  await writeFile('/proc/self/oom_score_adj', '1000', { flag: 'r+' }).catch(() => undefined);
+  const sasl: TokenLogin = { mechanism: 'OAUTHBEARER', token: node.ask };
+  const client = usesTokens ? { ...options.client, sasl } : options.client;
+  const service = new SqlService({ ...options, client }, { report: node.report, audit: node.tell });
+  const port = new SharedPort(service, node);
+  return {
+    accept: (socket) => port.accept(socket),
+    update({ own, ofUsers }) {
+      renewKeys(client.tls, own);
+      for (const each of [options.userClient, options.registry]) renewKeys(each?.tls, ofUsers);
+    },
+    stop: () => port.stop(),
+  };
+});
