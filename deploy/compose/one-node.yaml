@@ -1,6 +1,6 @@
 # One node, for clients on this machine (localhost:9092) and in this Compose network (kafka:19092):
 #   docker compose -f deploy/compose/one-node.yaml up
-# The console and the schema registry have no login here. To open them to the same clients:
+# The console, the schema registry and SQL have no login here. To open them to the same clients:
 #   ODRADEK_HTTP_HOST=0.0.0.0 docker compose -f deploy/compose/one-node.yaml up
 name: odradek
 
@@ -14,10 +14,16 @@ services:
       KAFKA_INTER_BROKER_LISTENER_NAME: INTERNAL
       KAFKA_CONSOLE_LISTENER: http://${ODRADEK_HTTP_HOST:-localhost}:8080
       KAFKA_SCHEMA_REGISTRY_LISTENER: http://${ODRADEK_HTTP_HOST:-localhost}:8081
+      KAFKA_SQL_LISTENER: http://${ODRADEK_HTTP_HOST:-localhost}:8432
+      # A query counts towards mem_limit, and so does what it spills, since /tmp is in memory.
+      KAFKA_SQL_QUERIES_MAX: 1
+      KAFKA_SQL_QUERY_MEMORY_BYTES: 134217728
+      KAFKA_SQL_QUERY_SPILL_BYTES: 134217728
     ports:
       - 127.0.0.1:9092:9092
       - 127.0.0.1:8080:8080
       - 127.0.0.1:8081:8081
+      - 127.0.0.1:8432:8432
     volumes:
       - data:/var/lib/kafka/data
     read_only: true

@@ -1,7 +1,7 @@
 # Three nodes, with Prometheus and Grafana (http://localhost:3000, user admin):
 #   GRAFANA_PASSWORD=… docker compose -f deploy/compose/three-nodes.yaml up
 # Clients on this machine use localhost:9092,localhost:9094,localhost:9096; those in this Compose
-# network use kafka-1:19092. The console and the schema registry have no login here. To open them
+# network use kafka-1:19092. The console, the schema registry and SQL have no login here. To open them
 # to the same clients, also set ODRADEK_HTTP_HOST=0.0.0.0.
 name: odradek-cluster
 
@@ -30,6 +30,11 @@ x-settings: &settings
   KAFKA_METRICS_HTTP_LISTENER: http://0.0.0.0:9404
   KAFKA_CONSOLE_LISTENER: http://${ODRADEK_HTTP_HOST:-localhost}:8080
   KAFKA_SCHEMA_REGISTRY_LISTENER: http://${ODRADEK_HTTP_HOST:-localhost}:8081
+  KAFKA_SQL_LISTENER: http://${ODRADEK_HTTP_HOST:-localhost}:8432
+  # A query counts towards mem_limit, and so does what it spills, since /tmp is in memory.
+  KAFKA_SQL_QUERIES_MAX: 1
+  KAFKA_SQL_QUERY_MEMORY_BYTES: 134217728
+  KAFKA_SQL_QUERY_SPILL_BYTES: 134217728
 
 services:
   kafka-1:
@@ -43,6 +48,7 @@ services:
       - 127.0.0.1:9092:9092
       - 127.0.0.1:8080:8080
       - 127.0.0.1:8081:8081
+      - 127.0.0.1:8432:8432
     volumes:
       - data-1:/var/lib/kafka/data
 

@@ -87,7 +87,7 @@ auth:
   secretName: ""
   # For a network that a service mesh encrypts.
   allowWithoutTls: false
-  # Allows external access, the console, the schema registry and Connect without logins.
+  # Allows external access, the console, the schema registry, SQL and Connect without logins.
   allowAnonymous: false
 
 # Access from outside Kubernetes, with a Service for each broker and one to bootstrap.
@@ -113,6 +113,9 @@ networkPolicy:
 schemaRegistry:
   enabled: false
 console:
+  enabled: false
+# Queries run in the brokers' pods: leave room for sql.queries.max times sql.query.memory.bytes.
+sql:
   enabled: false
 
 connect:

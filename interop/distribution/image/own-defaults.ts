@@ -40,7 +40,7 @@ async function checkPlainStart(image: Image): Promise<void> {
   assert.match(await node.shell('readlink /proc/1/exe; ! touch /tmp/x'), /node/);
   await roundTrip(node, { bootstrap });
   const ports =
-    'for port in 8080 8081 8083 9092 9093 9404; do ! nc kafka $port </dev/null || echo $port; done';
+    'for port in 8080 8081 8083 8432 9092 9093 9404; do ! nc kafka $port </dev/null || echo $port; done';
   assert.equal(await node.shell(ports), '9092\n');
   assert.doesNotMatch(await node.shell('cat /proc/[0-9]*/status || true'), /zombie/);
   assert.equal(await node.stop(), 0);

@@ -31,6 +31,7 @@ const mistakes: readonly (readonly [object, RegExp])[] = [
     /a name and annotations/,
   ],
   [{ console: { enabled: true } }, /without a login/],
+  [{ sql: { enabled: true } }, /without a login/],
   [{ external: { type: 'NodePort' } }, /without a login/],
 ];
 

@@ -16,6 +16,7 @@ spec:
     - {name: connect, port: 8083, targetPort: connect}
     - {name: console, port: 8080}
     - {name: registry, port: 8081}
+    - {name: sql, port: 8432, appProtocol: tcp}
     - {name: internal, port: 9091, appProtocol: tcp}
     - {name: clients, port: 9092, appProtocol: tcp}
     - {name: controller, port: 9093, appProtocol: tcp}
@@ -24,6 +25,7 @@ spec:
 {{- $services := dict $name (list "broker" "clients" 9092) }}
 {{- if .Values.schemaRegistry.enabled }}{{ $_ := set $services (printf "%s-registry" $name) (list "broker" "registry" 8081) }}{{ end }}
 {{- if .Values.console.enabled }}{{ $_ := set $services (printf "%s-console" $name) (list "broker" "console" 8080) }}{{ end }}
+{{- if .Values.sql.enabled }}{{ $_ := set $services (printf "%s-sql" $name) (list "broker" "sql" 8432) }}{{ end }}
 {{- if .Values.connect.replicas }}{{ $_ := set $services (printf "%s-connect" $name) (list "connect" "connect" 8083) }}{{ end }}
 {{- range $service, $to := $services }}
 ---
@@ -32,8 +34,8 @@ kind: Service
 metadata:
   {{- include "odradek.metadata" (list $ $service) | nindent 2 }}
 spec:
-  {{- if eq (index $to 1) "console" }}
-  # A session is in the memory of one pod.
+  {{- if has (index $to 1) (list "console" "sql") }}
+  # A session is in the memory of one pod, and PostgreSQL's clients cancel on a second connection.
   sessionAffinity: ClientIP
   {{- end }}
   selector:

@@ -17,6 +17,8 @@ export interface ClusterSpec {
   readonly external: { readonly type: 'LoadBalancer' | 'NodePort'; readonly host: string } | null;
   readonly hasSchemaRegistry: boolean;
   readonly hasConsole: boolean;
+  /** The charts of earlier releases leave it out. */
+  readonly hasSql?: boolean;
   readonly hasConnect: boolean;
   readonly logFormat: 'text' | 'json';
   /** The user's settings of the node. */
@@ -37,6 +39,7 @@ export const ports = {
   console: 8080,
   schemaRegistry: 8081,
   connect: 8083,
+  sql: 8432,
   internal: 9091,
   clients: 9092,
   controller: 9093,

@@ -102,6 +102,7 @@ function listenersOf(spec: ClusterSpec, pod: Pod, { externalAddress }: Placement
     ...(pod.isBroker && {
       'http.security.listener.name': 'CLIENTS',
       ...(spec.hasConsole && { 'console.listener': `${scheme}://:${ports.console}` }),
+      ...(spec.hasSql && { 'sql.listener': `${scheme}://:${ports.sql}` }),
       ...(spec.hasSchemaRegistry && {
         'schema.registry.listener': `${scheme}://:${ports.schemaRegistry}`,
       }),

@@ -49,6 +49,7 @@ function servicesOf(spec: ClusterSpec): Settings {
     `${spec.hasTls ? 'https' : 'http'}://${serviceHost(spec, `${spec.name}-${service}`)}:${port}`;
   return {
     ...(spec.hasConnect && { 'connect.url': urlOf('connect', ports.connect) }),
+    ...(spec.hasSql && { 'sql.url': urlOf('sql', ports.sql) }),
     ...(spec.hasSchemaRegistry && {
       'schema.registry.url': urlOf('registry', ports.schemaRegistry),
       ...registrySecurityOf(spec),
