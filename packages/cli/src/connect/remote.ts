@@ -1,14 +1,12 @@
 /** For the commands that talk to a worker's REST API. */
 
 import { ClientError } from '@odradek/client';
-import { clientSecurity } from '@odradek/client/properties';
 import { askWorker } from '@odradek/connect/remote';
 import type { AskWorker } from '@odradek/operations/apply';
 import { HttpError } from '@odradek/rest';
 import { authorizationOf } from '@odradek/world/text';
 import { connectionOptions } from '../command-line/command.ts';
-import { type ConnectionChoice, settingsOf } from '../connecting/client.ts';
-import { UsageMistake } from '../process/failure.ts';
+import { type ServiceChoice, serviceOf } from '../connecting/service.ts';
 
 const URL_DEFAULT = 'http://localhost:8083';
 
@@ -22,9 +20,7 @@ export const remoteOptions = {
   'command-config': connectionOptions['command-config'],
 } as const;
 
-export interface WorkerChoice extends ConnectionChoice {
-  readonly url?: string | undefined;
-}
+export type WorkerChoice = ServiceChoice;
 
 /** The worker does not answer, is starting, or is in a rebalance. */
 export class WorkerUnavailable extends ClientError {
@@ -35,29 +31,14 @@ export class WorkerUnavailable extends ClientError {
 
 /** Logs in as the profile does at the brokers. */
 export function remoteWorker(options: WorkerChoice): AskWorker {
-  const ownUrl = urlOf(options);
-  const url = options.url ?? ownUrl;
-  if (url === undefined)
-    throw new UsageMistake(
-      'the Connect workers of this cluster are unknown: use --url or connect.url',
-    );
-  if (!/^https?:$/.test(URL.parse(url)?.protocol ?? ''))
-    throw new UsageMistake(`${url} is not a URL such as ${URL_DEFAULT}`);
-  // The password of the default profile is only for its own workers.
-  const { tls, sasl } = clientSecurity(
-    settingsOf(url === ownUrl ? options : { ...options, 'bootstrap-server': url }),
-  );
-  const login = async () => {
-    if (sasl === undefined) return {};
-    if ('username' in sasl) return { authorization: authorizationOf(sasl) };
-    if (!('token' in sasl)) return {};
-    const token = await sasl.token();
-    return {
-      authorization: authorizationOf({ token: typeof token === 'string' ? token : token.value }),
-    };
-  };
+  const { url, tls, login } = serviceOf(options, {
+    setting: 'connect.url',
+    urlDefault: URL_DEFAULT,
+    unknown: 'the Connect workers of this cluster are unknown',
+  });
   return async (line, body) => {
-    const headers = await login();
+    const own = await login();
+    const headers = own === undefined ? {} : { authorization: authorizationOf(own) };
     try {
       return await askWorker(url, line, { body, headers, tls });
     } catch (error) {
@@ -76,12 +57,4 @@ export function remoteWorker(options: WorkerChoice): AskWorker {
       );
     }
   };
-}
-
-function urlOf(choice: WorkerChoice): string | undefined {
-  const settings = settingsOf(choice);
-  const isLocal = /^(localhost|127\.0\.0\.1):9092\b/.test(
-    choice['bootstrap-server'] ?? settings.get('bootstrap.servers') ?? 'localhost:9092',
-  );
-  return settings.get('connect.url') ?? (isLocal ? URL_DEFAULT : undefined);
 }

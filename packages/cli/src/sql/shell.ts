@@ -1,0 +1,172 @@
+/** Runs the statements that somebody types. Ctrl-C cancels a query or an input, and not the shell. */
+import { dirname, join } from 'node:path';
+import { createInterface, type Interface } from 'node:readline/promises';
+import { quotedName, SqlError, statementsOf, tokensOf } from '@odradek/sql';
+import type { Context } from '../process/context.ts';
+import { CommandFailure, tellFailure } from '../process/failure.ts';
+import { profilesFile } from '../profiles/profiles.ts';
+import { Completer } from './completer.ts';
+import { ENTRIES_MAX, History } from './history.ts';
+import { adviceFor, runScript, type ScriptOptions } from './script.ts';
+
+interface Terminal {
+  readonly input: NodeJS.ReadableStream;
+  readonly output: NodeJS.WritableStream;
+}
+
+const HELP = `End a statement with a semicolon. Tab completes topics and columns, and Ctrl-C cancels.
+  \\d        list the topics
+  \\d TOPIC  list its columns
+  \\?        this text
+  \\q        quit, as does Ctrl-D`;
+
+export async function runShell(
+  options: ScriptOptions,
+  context: Context,
+  terminal: Terminal,
+): Promise<void> {
+  const { client, signal } = options;
+  const tables = await client.tables(signal).catch((error: unknown) => {
+    throw error instanceof SqlError
+      ? new CommandFailure(error.message, adviceFor(error, client))
+      : error;
+  });
+  context.printError(`Connected to ${client.url}. Topics: ${tables.length}. For help, type \\?`);
+  await new Shell(options, context, terminal).run();
+}
+
+class Shell {
+  readonly #options: ScriptOptions;
+  readonly #context: Context;
+  readonly #terminal: Terminal;
+  readonly #readline: Interface;
+  readonly #completer: Completer;
+  readonly #history: History;
+  /** Readline's own list, which would get each line of a statement by itself. */
+  #recalled: string[] = [];
+  /** Lines that were typed or pasted, and are still to be taken. */
+  readonly #lines: string[] = [];
+  #onInput: (() => void) | undefined;
+  /** The lines of a statement that has not ended. */
+  #begun = '';
+  #running: AbortController | undefined;
+  #isClosed = false;
+
+  constructor(options: ScriptOptions, context: Context, terminal: Terminal) {
+    this.#options = options;
+    this.#context = context;
+    this.#terminal = terminal;
+    this.#completer = new Completer(options.client);
+    this.#history = new History(join(dirname(profilesFile()), 'sql-history'), (message) =>
+      context.printError(`odradek: ${message}`),
+    );
+    this.#readline = createInterface({
+      ...terminal,
+      terminal: true,
+      history: [...this.#history.entries],
+      historySize: ENTRIES_MAX,
+      signal: options.signal,
+      completer: (before: string) =>
+        this.#completer.complete(this.#begun + before, this.#readline.line.slice(before.length)),
+    })
+      .on('history', (recalled) => {
+        this.#recalled = recalled;
+      })
+      .on('SIGINT', () => this.#cancel())
+      .on('line', (line) => {
+        this.#lines.push(line);
+        this.#onInput?.();
+      })
+      .on('close', () => {
+        this.#isClosed = true;
+        this.#onInput?.();
+      });
+  }
+
+  async run(): Promise<void> {
+    try {
+      for (let line = await this.#next(); line !== undefined; line = await this.#next()) {
+        if (/^\s*\\q\s*$/.test(line) && !this.#isInQuotes) return;
+        if (this.#begun === '' && /^\s*(quit|exit)[\s;]*$/i.test(line)) return;
+        await this.#take(line);
+      }
+      this.#terminal.output.write('\n');
+      if (this.#begun !== '')
+        this.#context.printError('odradek: the last statement has no semicolon, and was not run');
+    } finally {
+      this.#readline.close();
+    }
+  }
+
+  get #isInQuotes(): boolean {
+    return tokensOf(this.#begun).at(-1)?.kind === 'unclosed';
+  }
+
+  /** `undefined` at the end of the input. */
+  async #next(): Promise<string | undefined> {
+    this.#recalled.splice(0, Infinity, ...this.#history.entries);
+    if (this.#lines.length === 0 && !this.#isClosed) {
+      this.#prompt();
+      await new Promise<void>((resolve) => {
+        this.#onInput = resolve;
+      });
+    }
+    return this.#options.signal.aborted ? undefined : this.#lines.shift();
+  }
+
+  #prompt(): void {
+    this.#readline.setPrompt(this.#begun === '' ? 'sql> ' : '...> ');
+    this.#readline.prompt(true);
+  }
+
+  async #take(line: string): Promise<void> {
+    if (/^\s*(\\|help[\s;]*$)/i.test(line) && this.#begun === '') {
+      this.#history.add(line);
+      return this.#runCommand(line.replace(/[\s;]+$/, '').trim());
+    }
+    const text = this.#begun + line;
+    const last = tokensOf(text).at(-1);
+    this.#begun = last === undefined || last.text === ';' ? '' : `${text}\n`;
+    if (this.#begun !== '' || statementsOf(text).length === 0) return;
+    this.#history.add(text);
+    await this.#runScript(text);
+  }
+
+  async #runCommand(command: string): Promise<void> {
+    if (/^\\dt?$/.test(command)) return this.#runScript('SHOW TABLES');
+    const topic = /^\\d\s+(.+)/.exec(command)?.[1];
+    if (topic !== undefined)
+      return this.#runScript(`DESCRIBE ${/^[\w.-]+$/.test(topic) ? quotedName(topic) : topic}`);
+    const isHelp = /^(\\\?|help)$/i.test(command);
+    this.#context.printError(
+      isHelp ? HELP : `odradek: ${command} is no command. Type \\? for help.`,
+    );
+  }
+
+  async #runScript(script: string): Promise<void> {
+    const running = (this.#running = new AbortController());
+    const signal = AbortSignal.any([running.signal, this.#options.signal]);
+    // The window may have got another size.
+    const terminalWidth = this.#options.terminalWidth && process.stdout.columns;
+    try {
+      await runScript(script, { ...this.#options, signal, terminalWidth }, this.#context);
+    } catch (error) {
+      if (signal.aborted) this.#context.printError('Cancelled.');
+      else tellFailure(error, this.#context);
+      // What was pasted after it may rely on it.
+      this.#lines.length = 0;
+    } finally {
+      this.#running = undefined;
+      this.#completer.forget();
+    }
+  }
+
+  #cancel(): void {
+    if (this.#running !== undefined) return this.#running.abort();
+    this.#begun = '';
+    this.#readline.write(null, { ctrl: true, name: 'e' });
+    this.#readline.write(null, { ctrl: true, name: 'u' });
+    this.#terminal.output.write('^C\n');
+    this.#prompt();
+  }
+}
