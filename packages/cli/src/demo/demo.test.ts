@@ -41,6 +41,11 @@ test('the demo keeps all its groups busy, is healthy, and leaves nothing behind'
   const [consume = '', describe = ''] = welcome.match(/(?<=odradek )(consume|groups) .*/g) ?? [];
   assert.match((await run(`${consume} --max-messages 1`)).out, /"productId":"product-\d+"/);
   assert.match((await run(describe)).out, /clicks/);
+  const [, sql = '', query = ''] = /odradek (sql .*) '(.*)'/.exec(welcome) ?? [];
+  assert.match(
+    (await run(sql, { words: [query] })).out,
+    /^country +orders +revenue\n.*\n\w+ +[1-9]/,
+  );
   const doctor = await run(`doctor ${cluster} --registry ${registry}`);
   assert.equal(doctor.status, 0, doctor.out);
   await eventually(async () => {

@@ -66,7 +66,11 @@ async function startNode(port: number | undefined, directory: string) {
     const server = await startServer({
       port: port ?? broker,
       dataDirectory: join(directory, 'data'),
-      settings: { ...smallLogs, ...Object.fromEntries(listeners) },
+      settings: {
+        ...smallLogs,
+        ...Object.fromEntries(listeners),
+        'sql.spill.directory': join(directory, 'sql'),
+      },
     });
     return { server, taken };
   } catch (error) {

@@ -2,8 +2,11 @@
 import type { RunningServer } from '@odradek/server';
 import { asCalled } from '../process/shell-words.ts';
 
+const QUERY =
+  'SELECT country, count(*) AS orders, sum(totalCents) / 100 AS revenue FROM orders GROUP BY ALL ORDER BY revenue DESC';
+
 export function welcome(server: RunningServer, takenPorts: readonly number[]): string {
-  const { bootstrapServers, consoleUrl, registryUrl, connectUrl } = server;
+  const { bootstrapServers, consoleUrl, registryUrl, connectUrl, sqlUrl } = server;
   const cluster = `--bootstrap-server ${bootstrapServers}`;
   const taken = `Free ports are used in place of those that are taken: ${takenPorts.join(', ')}.`;
   return asCalled(
@@ -14,6 +17,7 @@ export function welcome(server: RunningServer, takenPorts: readonly number[]): s
       `  broker    ${bootstrapServers}`,
       `  registry  ${registryUrl}`,
       `  Connect   ${connectUrl}`,
+      `  SQL       ${sqlUrl}`,
       '',
       'Try:',
       '  1. See how records flow from topics to their readers:',
@@ -22,6 +26,8 @@ export function welcome(server: RunningServer, takenPorts: readonly number[]): s
       `     odradek consume orders ${cluster} --registry ${registryUrl}`,
       '  3. Look at the members and the lag of a consumer group:',
       `     odradek groups describe analytics ${cluster}`,
+      '  4. Ask for the revenue by country:',
+      `     odradek sql --url ${sqlUrl} '${QUERY}'`,
       '',
       'Ctrl-C stops the node and deletes its data.',
     ].join('\n'),

@@ -32,12 +32,13 @@ const defaults = [
   'console.listener=http://localhost:8080',
   'schema.registry.listener=http://localhost:8081',
   'connect.listener=http://localhost:8083',
+  'sql.listener=http://localhost:8432',
   'metrics.http.listener=http://localhost:9404',
 ]
   .map((setting) => ` --override ${setting}`)
   .join('');
 const PROFILE =
-  'profile=test\n[test]\nbootstrap.servers=localhost:9092\nschema.registry.url=http://localhost:8081\nconnect.url=http://localhost:8083\n';
+  'profile=test\n[test]\nbootstrap.servers=localhost:9092\nschema.registry.url=http://localhost:8081\nconnect.url=http://localhost:8083\nsql.url=http://localhost:8432\n';
 
 export class ManualPage implements AsyncDisposable {
   readonly folder: string = mkdtempSync(join(tmpdir(), 'odradek-page-'));
