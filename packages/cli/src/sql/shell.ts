@@ -14,6 +14,12 @@ interface Terminal {
   readonly output: NodeJS.WritableStream;
 }
 
+/** A whole input. */
+interface Entry {
+  readonly kind: 'script' | 'command';
+  readonly text: string;
+}
+
 const HELP = `End a statement with a semicolon. Tab completes topics and columns, and Ctrl-C cancels.
   \\d        list the topics
   \\d TOPIC  list its columns
@@ -44,8 +50,8 @@ class Shell {
   readonly #history: History;
   /** Readline's own list, which would get each line of a statement by itself. */
   #recalled: string[] = [];
-  /** Lines that were typed or pasted, and are still to be taken. */
-  readonly #lines: string[] = [];
+  /** What was typed or pasted, and has not run yet. */
+  readonly #entries: Entry[] = [];
   #onInput: (() => void) | undefined;
   /** The lines of a statement that has not ended. */
   #begun = '';
@@ -73,10 +79,7 @@ class Shell {
         this.#recalled = recalled;
       })
       .on('SIGINT', () => this.#cancel())
-      .on('line', (line) => {
-        this.#lines.push(line);
-        this.#onInput?.();
-      })
+      .on('line', (line) => this.#take(line))
       .on('close', () => {
         this.#isClosed = true;
         this.#onInput?.();
@@ -85,10 +88,10 @@ class Shell {
 
   async run(): Promise<void> {
     try {
-      for (let line = await this.#next(); line !== undefined; line = await this.#next()) {
-        if (/^\s*\\q\s*$/.test(line) && !this.#isInQuotes) return;
-        if (this.#begun === '' && /^\s*(quit|exit)[\s;]*$/i.test(line)) return;
-        await this.#take(line);
+      for (let entry = await this.#next(); entry !== undefined; entry = await this.#next()) {
+        if (entry.kind === 'script') await this.#runScript(entry.text);
+        else if (/^(\\q|quit|exit)$/i.test(entry.text)) return;
+        else await this.#runCommand(entry.text);
       }
       this.#terminal.output.write('\n');
       if (this.#begun !== '')
@@ -98,20 +101,15 @@ class Shell {
     }
   }
 
-  get #isInQuotes(): boolean {
-    return tokensOf(this.#begun).at(-1)?.kind === 'unclosed';
-  }
-
   /** `undefined` at the end of the input. */
-  async #next(): Promise<string | undefined> {
-    this.#recalled.splice(0, Infinity, ...this.#history.entries);
-    if (this.#lines.length === 0 && !this.#isClosed) {
+  async #next(): Promise<Entry | undefined> {
+    if (this.#entries.length === 0 && !this.#isClosed) {
       this.#prompt();
       await new Promise<void>((resolve) => {
         this.#onInput = resolve;
       });
     }
-    return this.#options.signal.aborted ? undefined : this.#lines.shift();
+    return this.#options.signal.aborted ? undefined : this.#entries.shift();
   }
 
   #prompt(): void {
@@ -119,17 +117,26 @@ class Shell {
     this.#readline.prompt(true);
   }
 
-  async #take(line: string): Promise<void> {
-    if (/^\s*(\\|help[\s;]*$)/i.test(line) && this.#begun === '') {
-      this.#history.add(line);
-      return this.#runCommand(line.replace(/[\s;]+$/, '').trim());
-    }
+  #take(line: string): void {
+    const entry = this.#entryEndedBy(line);
+    if (entry !== undefined) {
+      this.#history.add(entry.text);
+      this.#entries.push(entry);
+      this.#onInput?.();
+    } else if (this.#running === undefined && this.#entries.length === 0) this.#prompt();
+    this.#recalled.splice(0, Infinity, ...this.#history.entries);
+  }
+
+  #entryEndedBy(line: string): Entry | undefined {
+    const isInQuotes = tokensOf(this.#begun).at(-1)?.kind === 'unclosed';
+    const isWord = this.#begun === '' && /^\s*(help|quit|exit)[\s;]*$/i.test(line);
+    if (isWord || (/^\s*\\/.test(line) && !isInQuotes))
+      return { kind: 'command', text: line.replace(/[\s;]+$/, '').trim() };
     const text = this.#begun + line;
     const last = tokensOf(text).at(-1);
     this.#begun = last === undefined || last.text === ';' ? '' : `${text}\n`;
-    if (this.#begun !== '' || statementsOf(text).length === 0) return;
-    this.#history.add(text);
-    await this.#runScript(text);
+    const isWhole = this.#begun === '' && statementsOf(text).length > 0;
+    return isWhole ? { kind: 'script', text } : undefined;
   }
 
   async #runCommand(command: string): Promise<void> {
@@ -154,7 +161,7 @@ class Shell {
       if (signal.aborted) this.#context.printError('Cancelled.');
       else tellFailure(error, this.#context);
       // What was pasted after it may rely on it.
-      this.#lines.length = 0;
+      this.#entries.length = 0;
     } finally {
       this.#running = undefined;
       this.#completer.forget();

@@ -117,7 +117,7 @@ test('the shell completes, cancels only the query, and remembers whole statement
   await type('forgotten\r\x03', /\^C/);
   await type(`${ENDLESS};\r`, /\n/);
   await type('\x03', /sql> /);
-  await type('\x1b[A\x1b[A\r', /most;\r\n.*sql> /s);
+  await type('\x1b[A\x1b[A\r', /most;.*\n.*sql> /s);
   await type('\\d my\t', /"my-notes"/);
   terminal.input.write('\r\\q\r');
   await ended;
