@@ -3,6 +3,8 @@ import { nameOf, type Token, tokensOf } from './statements.ts';
 import { type Column, quotedName } from './types.ts';
 import { functions, keywords, reservedWords, tableFunctions } from './words.ts';
 
+export { quotedName } from './types.ts';
+
 export interface Known {
   readonly tables: readonly string[];
   /** By table. With types, the fields of structs are completed too. */

@@ -1,4 +1,5 @@
 /** The SQL page: an editor, the topics with their columns, and the answer. */
+import { quotedName } from '@odradek/sql/completion';
 import { useEffect, useState } from 'preact/hooks';
 import type { AnswerColumn } from '../../../src/sql/answer.ts';
 import { count } from '../../components/format.ts';
@@ -9,7 +10,6 @@ import { parameter, setParameters } from '../../state/location.ts';
 import { AnswerView } from './answer.tsx';
 import { Editor } from './editor.tsx';
 import { type Run, useRun } from './run.ts';
-import { firstQuery } from './statements.ts';
 
 type Columns = readonly AnswerColumn[] | { readonly error: string } | 'loading';
 
@@ -177,7 +177,7 @@ function Topics({ tables, error, columns, onOpen, onQuery }: TopicsProps) {
             >
               <summary>{table}</summary>
               <ColumnList columns={columns.get(table) ?? 'loading'} />
-              <button type="button" onClick={() => onQuery(firstQuery(table))}>
+              <button type="button" onClick={() => onQuery(`SELECT * FROM ${quotedName(table)} LIMIT 100`)}>
                 Show rows
               </button>
             </details>
