@@ -12,10 +12,12 @@ export const webConsole: Suite = {
     const { checkLogins } = await import('./logins.ts');
     const { checkMessages } = await import('./messages.ts');
     const { checkOnCall } = await import('./on-call.ts');
+    const { checkSql } = await import('./sql.ts');
     const isChosen = (word: string): boolean => only.has(word);
     await using browser = await launchChromium();
     if (isChosen('views') || isChosen('tasks')) await checkShop(score, browser, target, isChosen);
     if (isChosen('messages') && target === 'odradek') await checkMessages(score, browser);
+    if (isChosen('sql') && target === 'odradek') await checkSql(score, browser);
     if (isChosen('logins') && target === 'odradek') await checkLogins(score, browser);
     if (isChosen('on-call') && target === 'odradek') await checkOnCall(score, browser);
   },
