@@ -41,7 +41,10 @@ const tasks: Record<string, (visitor: Visitor) => Promise<void>> = {
   },
 
   async 'draws a line for each label over time'(visitor) {
-    await run(visitor, 'SELECT time_bucket(INTERVAL 1 MINUTE, _timestamp) AS minute, country, sum(total) AS revenue\nFROM orders GROUP BY ALL ORDER BY ALL');
+    await run(
+      visitor,
+      'SELECT time_bucket(INTERVAL 1 MINUTE, _timestamp) AS minute, country, sum(total) AS revenue\nFROM orders GROUP BY ALL ORDER BY ALL',
+    );
     await visitor.sees('● PL');
     assert.equal(await visitor.page.locator('.chart .line').count(), 4);
     await visitor.inspect('sql-lines');
@@ -84,12 +87,17 @@ export async function checkSql(score: Checks, browser: Browser): Promise<void> {
   const startMs = Math.floor(Date.now() / 60_000 - 20) * 60_000;
   await Promise.all(
     orders.map((order, index) =>
-      producer.send({ topic: 'orders', value: JSON.stringify(order), timestamp: startMs + 600 * index }),
+      producer.send({
+        topic: 'orders',
+        value: JSON.stringify(order),
+        timestamp: startMs + 600 * index,
+      }),
     ),
   );
   await using visitor = await Visitor.open(browser, url);
   await visitor.go('sql');
-  for (const [name, task] of Object.entries(tasks)) await score.check(`SQL: ${name}`, () => task(visitor));
+  for (const [name, task] of Object.entries(tasks))
+    await score.check(`SQL: ${name}`, () => task(visitor));
 }
 
 async function run(visitor: Visitor, statement: string): Promise<void> {

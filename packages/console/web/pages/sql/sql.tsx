@@ -177,7 +177,10 @@ function Topics({ tables, error, columns, onOpen, onQuery }: TopicsProps) {
             >
               <summary>{table}</summary>
               <ColumnList columns={columns.get(table) ?? 'loading'} />
-              <button type="button" onClick={() => onQuery(`SELECT * FROM ${quotedName(table)} LIMIT 100`)}>
+              <button
+                type="button"
+                onClick={() => onQuery(`SELECT * FROM ${quotedName(table)} LIMIT 100`)}
+              >
                 Show rows
               </button>
             </details>
