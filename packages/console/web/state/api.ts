@@ -35,7 +35,7 @@ export async function* readLines<Step extends object>(
     rest = lines.pop() ?? '';
     for (const line of lines) {
       const step: Step | { error: string } = JSON.parse(line);
-      if ('error' in step) throw new Error(String(step.error));
+      if ('error' in step) throw new Error(step.error);
       yield step;
     }
   }

@@ -20,6 +20,7 @@ interface Menu {
 }
 
 const CHOICES_MAX = 8;
+const OPENS_MENU = /(?:[\w."-]|\b(?:from|join) )$/i;
 
 export function Editor({ text, known, errorIndex, onChange, onTable, onSubmit }: EditorProps) {
   const area = useRef<HTMLTextAreaElement>(null);
@@ -54,16 +55,10 @@ export function Editor({ text, known, errorIndex, onChange, onTable, onSubmit }:
     else return setMenu(undefined);
     event.preventDefault();
   };
-  const onInput = ({
-    currentTarget: { value, selectionEnd: end },
-  }: {
-    currentTarget: HTMLTextAreaElement;
-  }) => {
+  const onInput = ({ value, selectionEnd: end }: HTMLTextAreaElement): void => {
     onChange(value);
     setMenu(
-      /(?:[\w."-]|\b(?:from|join) )$/i.test(value.slice(Math.max(0, end - 6), end))
-        ? { end, index: 0 }
-        : undefined,
+      OPENS_MENU.test(value.slice(Math.max(0, end - 6), end)) ? { end, index: 0 } : undefined,
     );
   };
   return (
@@ -78,34 +73,51 @@ export function Editor({ text, known, errorIndex, onChange, onTable, onSubmit }:
         spellcheck={false}
         autocapitalize="off"
         value={text}
-        onInput={onInput}
+        onInput={({ currentTarget }) => onInput(currentTarget)}
         onKeyDown={onKeyDown}
         onBlur={() => setMenu(undefined)}
         onClick={() => setMenu(undefined)}
       />
-      {/* A hidden copy of the text before the word puts the list below that word. */}
-      <div class="copy" hidden={choices.length === 0}>
-        <span aria-hidden="true">{text.slice(0, start)}</span>
-        <span class="anchor">
-          <div id="sql-choices" role="listbox" aria-label="Completions">
-            {choices.map((choice, index) => (
-              <div
-                key={choice.text}
-                id={`sql-choice-${index}`}
-                role="option"
-                tabIndex={-1}
-                aria-selected={index === menu?.index}
-                onMouseDown={(event) => {
-                  event.preventDefault();
-                  choose(choice.text);
-                }}
-              >
-                {choice.text} <small>{choice.kind}</small>
-              </div>
-            ))}
-          </div>
-        </span>
-      </div>
+      <ChoiceList
+        before={text.slice(0, start)}
+        choices={choices}
+        index={menu?.index}
+        onChoose={choose}
+      />
+    </div>
+  );
+}
+
+interface ChoiceListProps extends Pick<Completions, 'choices'> {
+  /** A hidden copy of the text before the word puts the list below that word. */
+  readonly before: string;
+  readonly index: number | undefined;
+  readonly onChoose: (text: string) => void;
+}
+
+function ChoiceList({ before, choices, index: chosen, onChoose }: ChoiceListProps) {
+  return (
+    <div class="copy" hidden={choices.length === 0}>
+      <span aria-hidden="true">{before}</span>
+      <span class="anchor">
+        <div id="sql-choices" role="listbox" aria-label="Completions">
+          {choices.map(({ text, kind }, index) => (
+            <div
+              key={text}
+              id={`sql-choice-${index}`}
+              role="option"
+              tabIndex={-1}
+              aria-selected={index === chosen}
+              onMouseDown={(event) => {
+                event.preventDefault();
+                onChoose(text);
+              }}
+            >
+              {text} <small>{kind}</small>
+            </div>
+          ))}
+        </div>
+      </span>
     </div>
   );
 }
