@@ -55,6 +55,7 @@ import { metrics } from './operating/metrics/suite.ts';
 import { monitoring } from './operating/monitoring/suite.ts';
 import { tieredStorage } from './operating/tiered-storage/suite.ts';
 import { flinkCep } from './processing/flink-cep/suite.ts';
+import { sqlTpch } from './processing/sql-tpch/suite.ts';
 import { streams } from './processing/streams/suite.ts';
 import { streamsEquivalence } from './processing/streams-equivalence/suite.ts';
 import { streamsKills } from './processing/streams-kills/suite.ts';
@@ -67,7 +68,7 @@ export const subjects: Readonly<Record<string, string>> = {
   faults: 'Faults and long runs',
   access: 'Security',
   operating: 'Operating a cluster',
-  processing: 'Streams',
+  processing: 'Streams and SQL',
   connect: 'Connect',
   distribution: 'Packages, images and the site',
 };
@@ -95,6 +96,7 @@ export const suites: readonly Suite[] = [
   operations,
   lines,
   site,
+  sqlTpch,
   schemaClients,
   daily,
   monitoring,
