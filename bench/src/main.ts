@@ -32,6 +32,7 @@ import { registry } from './registry/registry.ts';
 import { scramStorm } from './scram-storm.ts';
 import { serdes } from './serdes.ts';
 import { shareQueue } from './share-queue.ts';
+import { sql } from './sql/sql.ts';
 import { starts } from './starts.ts';
 import { streams } from './streams.ts';
 import { changeTable, comparisonTable } from './table.ts';
@@ -59,6 +60,7 @@ const sections: readonly Section[] = [
   shareQueue,
   transactions,
   patterns,
+  sql,
   registry,
   webConsole,
   connect,

@@ -51,6 +51,13 @@ function wakeUpsByThread(pids: readonly number[]): Map<string, number> {
   return counts;
 }
 
+/** The processes that are so many generations below one: 1 for its children. */
+export function descendantsOf(pid: number, generations: number): number[] {
+  if (generations === 0) return [pid];
+  const children = read(`/proc/${pid}/task/${pid}/children`).split(' ').filter(Boolean);
+  return children.flatMap((child) => descendantsOf(Number(child), generations - 1));
+}
+
 /** The resident memory of a process in MB (10⁶ bytes). */
 export function residentMb(pid: number): number {
   return memoryMb(pid, 'VmRSS');
