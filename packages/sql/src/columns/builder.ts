@@ -43,6 +43,8 @@ export class StructBuilder {
   readonly layout = 'struct';
   readonly type: StructType;
   readonly children: readonly Builder[];
+  /** Some of the fields that values had, and for which there is no child. */
+  readonly unreadFields = new Set<string>();
   count = 0;
   readonly #nulls = new Nulls();
 

@@ -7,6 +7,7 @@ import { Limiter } from '@odradek/world';
 import { AS_OF, latestQuery, rawQuery, recordsQuery, tableColumns } from '../catalog/relations.ts';
 import { describeTable, type Table, type TableSources } from '../catalog/table.ts';
 import { findTopic, readableTopics } from '../catalog/topics.ts';
+import { foldCase } from '../formats/hints.ts';
 import type { Description } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { type Column, columnsText, quotedName, type SqlType } from '../model/types.ts';
@@ -16,7 +17,7 @@ import type { Database } from './database.ts';
 import { checkReferences, lastName } from './guard.ts';
 import type { Task } from './messages.ts';
 import { expectedType, parameterCount, parameterEdits } from './parameters.ts';
-import { folded, type Path, type References, referencesOf, type TableCall } from './references.ts';
+import { type Path, type References, referencesOf, type TableCall } from './references.ts';
 import { columnsOf } from './result-types.ts';
 import type { Edit, Text } from './text.ts';
 
@@ -72,7 +73,9 @@ export class Binder {
     const expected = await this.#parameterTypes(query.edited(edits), parameterCount(found));
     const constants = parameterEdits(found, this.#task.parameters, expected);
     const text = query.edited([...edits, ...unique(constants, ({ start }) => start)]);
-    const columns = await this.#prepared(text, columnsOf);
+    const columns = await this.#prepared(text, columnsOf).catch((error: unknown) => {
+      throw this.#withAdvice(error);
+    });
     const parameters = expected.map((type, index) => this.#task.parameters[index]?.type ?? type);
     return { text, columns, parameters, topics: [...this.#topics.values()] };
   }
@@ -86,6 +89,14 @@ export class Binder {
     } finally {
       statement.destroySync();
     }
+  }
+
+  #withAdvice(error: unknown): unknown {
+    const isInferred = [...this.#topics.values()].some(({ table }) => table.source === 'records');
+    if (!(error instanceof SqlError && error.code === sqlStates.unknownColumn && isInferred))
+      return error;
+    const advice = 'The columns come from sampled records. Declare a rare field with CREATE TABLE.';
+    return new SqlError(error.code, `${error.message}\n${advice}`, error.position);
   }
 
   async #parameterTypes(text: Text, length: number): Promise<(SqlType | undefined)[]> {
@@ -112,14 +123,14 @@ export class Binder {
     for (const { path, span } of unique(topics, ({ path }) => JSON.stringify(path))) {
       const { table, name } = await this.#topic(path, query.originalIndex(span.start));
       const view = path.map(quotedName).join('.');
-      const earlier = named.get(folded(view));
+      const earlier = named.get(foldCase(view));
       if (earlier === table.topic) continue;
       if (earlier !== undefined)
         throw new SqlError(
           sqlStates.notSupported,
           `One query cannot read both ${earlier} and ${table.topic} as tables, since SQL ignores the case of names.`,
         );
-      named.set(folded(view), table.topic);
+      named.set(foldCase(view), table.topic);
       for (let length = 1; length < path.length; length++)
         await this.#database.run(
           `CREATE SCHEMA IF NOT EXISTS ${path.slice(0, length).map(quotedName).join('.')}`,

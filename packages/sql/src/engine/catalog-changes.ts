@@ -1,6 +1,9 @@
 /** Checks `CREATE TABLE` and `DROP TABLE`. Columns change what everybody reads, so they count as settings of the topic. */
-import type { Admin } from '@odradek/client';
+import type { Admin, TopicDescription } from '@odradek/client';
+import { nearestName } from '@odradek/world/text';
+import { describeTable, type Table, type TableSources } from '../catalog/table.ts';
 import { allows, findTopic } from '../catalog/topics.ts';
+import { foldCase } from '../formats/hints.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { Column } from '../model/types.ts';
 import type { Binder } from './binder.ts';
@@ -9,12 +12,18 @@ import type { CatalogChange } from './messages.ts';
 
 const fixedColumns = ['_partition', '_offset', '_timestamp', '_headers'];
 
+export interface CheckedChange {
+  /** `undefined` if there is nothing to do. */
+  readonly change: CatalogChange | undefined;
+  readonly warnings: readonly string[];
+}
+
 export async function declaration(
-  admin: Admin,
+  sources: TableSources,
   binder: Binder,
   { path, columns: written, ifDeclared }: Extract<Command, { type: 'create table' }>,
-): Promise<CatalogChange> {
-  const topic = await alterableTopic(admin, path);
+): Promise<CheckedChange> {
+  const description = await alterableTopic(sources.client.admin(), path);
   const bound = await binder
     .bind(written.within('SELECT NULL::STRUCT', ''))
     .catch((error: unknown) => {
@@ -25,29 +34,50 @@ export async function declaration(
   const type = bound.columns[0]?.type;
   const columns = type?.kind === 'struct' ? type.fields : [];
   checkColumns(columns);
-  return { type: 'declare', topic, columns, ifDeclared };
+  const found = await describeTable({ ...sources, declared: new Map() }, description);
+  const change = { type: 'declare', topic: found.topic, columns, ifDeclared } as const;
+  return { change, warnings: warningsAbout(columns, found) };
 }
 
 export async function removal(
   admin: Admin,
   { path, ifMissing }: Extract<Command, { type: 'drop table' }>,
-): Promise<CatalogChange | undefined> {
+): Promise<CheckedChange> {
   try {
-    return { type: 'drop', topic: await alterableTopic(admin, path), ifMissing };
+    const { name: topic } = await alterableTopic(admin, path);
+    return { change: { type: 'drop', topic, ifMissing }, warnings: [] };
   } catch (error) {
     const isMissing = error instanceof SqlError && error.code === sqlStates.unknownTable;
-    if (isMissing && ifMissing === 'ignore') return undefined;
+    if (isMissing && ifMissing === 'ignore') return { change: undefined, warnings: [] };
     throw error;
   }
 }
 
-async function alterableTopic(admin: Admin, path: readonly string[]): Promise<string> {
+async function alterableTopic(admin: Admin, path: readonly string[]): Promise<TopicDescription> {
   const topic = await findTopic(admin, path);
-  if (allows(topic, 'alter_configs')) return topic.name;
+  if (allows(topic, 'alter_configs')) return topic;
   throw new SqlError(
     sqlStates.notPermitted,
     `You may not declare the columns of ${topic.name}. That needs an ACL that allows AlterConfigs on the topic.`,
   );
+}
+
+/** A misspelled column would be null in every row. */
+function warningsAbout(columns: readonly Column[], { topic, value }: Table): string[] {
+  if (value.type.kind !== 'struct') return [];
+  const fields = value.type.fields.map(({ name }) => name);
+  const known = [
+    ...fields,
+    ...(value.hints ?? []).flatMap(({ names }) => names),
+    '_key',
+    '_value',
+  ].map(foldCase);
+  return columns
+    .filter(({ name }) => !known.includes(foldCase(name)))
+    .map(({ name }) => {
+      const similar = nearestName(name, fields, 3);
+      return `No sampled record of ${topic} has a field ${name}.${similar ? ` Did you mean ${similar}?` : ''}`;
+    });
 }
 
 function checkColumns(columns: readonly Column[]): void {

@@ -14,11 +14,13 @@ import { Text } from './text.ts';
 const duckError = z.object({
   exception_type: z.string(),
   exception_message: z.string(),
+  error_subtype: z.optional(z.string()),
   position: z.optional(z.string()),
 });
 
-/** By DuckDB's type of exception. Any other is a fault of the statement. */
+/** By DuckDB's type or subtype of exception. Any other is a fault of the statement. */
 const states: Readonly<Record<string, SqlState>> = {
+  COLUMN_NOT_FOUND: sqlStates.unknownColumn,
   Parser: sqlStates.syntaxError,
   Conversion: sqlStates.dataException,
   'Out of Range': sqlStates.dataException,
@@ -130,7 +132,10 @@ export class Database implements Disposable {
     const found = duckError.safeParse(jsonIn(error)).data;
     if (found === undefined || this.#settings === undefined) return error;
     const { directory, limits } = this.#settings;
-    const code = states[found.exception_type] ?? sqlStates.invalidStatement;
+    const code =
+      states[found.error_subtype ?? ''] ??
+      states[found.exception_type] ??
+      sqlStates.invalidStatement;
     if (code === sqlStates.outOfMemory) return outOfSpace(limits);
     const message = found.exception_message.replaceAll(directory, 'the spill directory').trim();
     return new SqlError(code, message, text.originalIndex(Number(found.position)));

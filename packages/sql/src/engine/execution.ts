@@ -2,6 +2,7 @@
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@odradek/client';
+import type { TableSources } from '../catalog/table.ts';
 import { readableTopics } from '../catalog/topics.ts';
 import { registryOf } from '../model/access.ts';
 import type { Summary } from '../model/session.ts';
@@ -34,11 +35,14 @@ const planColumns = [{ name: 'QUERY PLAN', type: { kind: 'varchar' } }] as const
 export class Execution {
   readonly #task: Task;
   readonly #parts: Parts;
+  readonly #sources: TableSources;
   readonly #binder: Binder;
+  readonly #warnings: string[] = [];
 
   constructor(task: Task, parts: Parts) {
     const { access, declared, maskRules } = task;
     const sources = { client: parts.client, registry: registryOf(access), declared, maskRules };
+    this.#sources = sources;
     this.#task = task;
     this.#parts = parts;
     this.#binder = new Binder(parts.database, sources, task, parts.onTopic);
@@ -60,7 +64,8 @@ export class Execution {
         'Only the result of a query can be written as Parquet.',
       );
     try {
-      return await reads.summary(yield* this.#outputsOf(command));
+      const summary = await reads.summary(yield* this.#outputsOf(command));
+      return { ...summary, warnings: [...this.#warnings, ...summary.warnings] };
     } catch (error) {
       throw reads.failure ?? error;
     }
@@ -140,9 +145,10 @@ export class Execution {
     const isCreating = command.type === 'create table';
     this.#parts.onTopic(command.path.join('.'));
     if (this.#task.goal !== 'description') {
-      const change = await (isCreating
-        ? declaration(admin, this.#binder, command)
+      const { change, warnings } = await (isCreating
+        ? declaration(this.#sources, this.#binder, command)
         : removal(admin, command));
+      this.#warnings.push(...warnings);
       if (change !== undefined) yield { type: 'change', change };
     }
     yield {

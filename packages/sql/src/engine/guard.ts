@@ -2,9 +2,10 @@
  * What a query may name. DuckDB's own settings keep it from files and from the network. This keeps
  * it from DuckDB's view of itself, and from the scans that lie beneath the masks.
  */
+import { foldCase } from '../formats/hints.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { isSystemFunction } from '../postgres/catalog/index.ts';
-import { folded, type Path, type References } from './references.ts';
+import { type Path, type References } from './references.ts';
 import type { Span, Text } from './text.ts';
 
 /** They compute rows from their arguments alone. */
@@ -22,7 +23,7 @@ const refusedFunctions = [
 
 /** Everything is refused that is not known to be harmless, or among `defined`. */
 export function checkReferences(query: Text, found: References, defined: readonly Path[]): void {
-  const keyOf = (path: Path) => JSON.stringify(path.map(folded));
+  const keyOf = (path: Path) => JSON.stringify(path.map(foldCase));
   const known = new Set(defined.map(keyOf));
   const refuse = ({ path, span }: { path: Path; span: Span }, what: string): never => {
     throw new SqlError(
@@ -46,5 +47,5 @@ export function checkReferences(query: Text, found: References, defined: readonl
 }
 
 export function lastName(path: Path): string {
-  return folded(path.at(-1) ?? '');
+  return foldCase(path.at(-1) ?? '');
 }

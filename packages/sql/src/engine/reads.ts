@@ -1,5 +1,6 @@
 /** Replaces the empty tables of a bound query by scans of the records that it needs, and reports on them. */
 import { type Admin, ClientError } from '@odradek/client';
+import { some } from '@odradek/world/text';
 import type { Progress, Summary } from '../model/session.ts';
 import type { SqlError } from '../model/sql-error.ts';
 import { quotedName } from '../model/types.ts';
@@ -116,6 +117,9 @@ export class Reads implements Disposable {
     return [
       skippedCount > 0 &&
         `Skipped ${counted(skippedCount)} ${skippedCount === 1 ? 'record' : 'records'} of ${topic} that did not fit the columns. The first is at ${firstSkipped}`,
+      source.missingFields.size > 0 &&
+        table.source !== 'declared' &&
+        `Records of ${topic} have fields that are not in the result, because its ${table.source === 'schemas' ? 'schemas' : 'sampled records'} lack them: ${some([...source.missingFields])}. Declare the columns with CREATE TABLE.`,
       extent.heldBackCount > 0 &&
         `The last ${counted(extent.heldBackCount)} offsets of ${topic} were not read, because a transaction among them was still open.`,
       isReadAsOf &&

@@ -1,5 +1,6 @@
 /** Parses a query with DuckDB, and lists all that it names. Nothing is bound or run before that list was checked. */
 import * as z from 'zod/mini';
+import { foldCase } from '../formats/hints.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { SUPPORTED } from './commands.ts';
 import type { Database } from './database.ts';
@@ -73,11 +74,6 @@ export async function referencesOf(database: Database, query: Text): Promise<Ref
   return found;
 }
 
-/** DuckDB ignores the case of ASCII letters only. */
-export function folded(name: string): string {
-  return name.replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
-}
-
 /** `scope` has the names that `WITH` has defined for this place. */
 function visit(value: unknown, scope: readonly string[], found: References): void {
   if (typeof value !== 'object' || value === null) return;
@@ -85,12 +81,12 @@ function visit(value: unknown, scope: readonly string[], found: References): voi
   const inner = [...scope];
   for (const { key, value: definition } of node.cte_map?.map ?? []) {
     visit(definition, inner, found);
-    inner.push(folded(key));
+    inner.push(foldCase(key));
   }
   note(node, inner, found);
   for (const [key, child] of Object.entries(node)) {
     const isRecursive = key === 'right' && node.type === 'RECURSIVE_CTE_NODE';
-    if (isRecursive) visit(child, [...inner, folded(node.cte_name ?? '')], found);
+    if (isRecursive) visit(child, [...inner, foldCase(node.cte_name ?? '')], found);
     else if (key === 'function' && node.type === 'TABLE_FUNCTION')
       visit(Object.values(node.function ?? {}), inner, found);
     else if (key !== 'cte_map') visit(child, inner, found);
@@ -108,7 +104,7 @@ function note(node: Node, scope: readonly string[], found: References): void {
       if (!node.query) throw notAQuery();
       return;
     case 'BASE_TABLE':
-      if (path.length > 1 || !scope.includes(folded(path[0] ?? '')))
+      if (path.length > 1 || !scope.includes(foldCase(path[0] ?? '')))
         found.tables.push({ path, span });
       return;
     case 'TABLE_FUNCTION':
@@ -116,7 +112,7 @@ function note(node: Node, scope: readonly string[], found: References): void {
     case 'FUNCTION':
       return void found.functions.push({ path, span });
     case 'COLUMN_REF':
-      return void found.words.push(folded(node.column_names?.at(-1) ?? ''));
+      return void found.words.push(foldCase(node.column_names?.at(-1) ?? ''));
     case 'CONSTANT':
       return void found.constants.push(node.literal?.text ?? '');
     case 'PARAMETER':

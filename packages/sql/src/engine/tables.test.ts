@@ -131,6 +131,25 @@ test('a record that does not fit fails the query with its place, or is skipped a
   ]);
 });
 
+test('a field that the sample lacks is named, as is a declared column that no record has', async () => {
+  const values = Array.from({ length: 4001 }, (_, n) =>
+    n === 2000 ? { n, coupon: 'x', in: [{ a: 1, b: 2 }] } : { n, in: [{ a: 1 }] },
+  );
+  await cluster.fill('rare', jsonRecords(...values));
+  const warnings = async (statement: string) =>
+    (await resultOf(session, statement)).warnings.join();
+  assert.match(await warnings('FROM rare'), /lack them: coupon, in\.b\. Declare/);
+  assert.match(await warnings('SELECT "in" FROM rare'), /lack them: in\.b\. Declare/);
+  assert.equal(await warnings('SELECT n FROM rare'), '');
+  await assert.rejects(rows('SELECT coupon FROM rare'), /Declare a rare field/);
+  assert.match(
+    await warnings('CREATE TABLE rare (N INT, coupon TEXT)'),
+    /^No sampled record of rare has a field coupon\.$/,
+  );
+  const declared = await resultOf(session, 'SELECT n, coupon FROM rare WHERE coupon IS NOT NULL');
+  assert.deepEqual([declared.rows, declared.warnings], [[[2000, 'x']], []]);
+});
+
 test('declared columns hold for every service, until they are dropped', async () => {
   await cluster.fill('prices', jsonRecords({ price: 19.99, other: 1 }));
   const other = await cluster.sessionWith();

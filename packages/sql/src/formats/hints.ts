@@ -28,6 +28,7 @@ export interface Match {
 }
 
 const RANK_IGNORING_CASE = 1000;
+const UNREAD_MAX = 10;
 
 export class FieldMatcher {
   /** For each child of the struct. */
@@ -35,8 +36,10 @@ export class FieldMatcher {
   /** `undefined` for the name of a column that is not used. */
   readonly #exact = new Map<string, Match | undefined>();
   readonly #folded = new Map<string, Match>();
+  readonly #unread: Set<string>;
 
-  constructor({ type }: StructBuilder, hints: Hints = []) {
+  constructor({ type, unreadFields }: StructBuilder, hints: Hints = []) {
+    this.#unread = unreadFields;
     // A declared column may have another case, or a former name.
     const byName = new Map([
       ...hints.flatMap((hint) =>
@@ -59,6 +62,11 @@ export class FieldMatcher {
     return this.#exact.has(name) ? this.#exact.get(name) : this.#folded.get(foldCase(name));
   }
 
+  /** Notes that a record has this field, and that no column takes it. */
+  noteUnread(name: string): void {
+    if (this.#unread.size < UNREAD_MAX) this.#unread.add(name);
+  }
+
   /** For each field of a schema, given by its names, the index of its column. No two have the same. */
   assign(fields: readonly (readonly string[])[]): (number | undefined)[] {
     const candidates = fields.flatMap((names, field) =>
@@ -75,6 +83,8 @@ export class FieldMatcher {
       indexes[field] = index;
       taken.add(index);
     }
+    for (const [field, [name = '']] of fields.entries())
+      if (indexes[field] === undefined) this.noteUnread(name);
     return indexes;
   }
 }

@@ -20,6 +20,7 @@ export const sqlStates = {
   notPermitted: '42501',
   syntaxError: '42601',
   unknownSetting: '42704',
+  unknownColumn: '42703',
   unknownTable: '42P01',
   duplicatePortal: '42P03',
   duplicateStatement: '42P05',

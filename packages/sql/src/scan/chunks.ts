@@ -108,7 +108,8 @@ export class ChunkReader {
   }
 
   #take(): Chunk {
-    const chunk = { ...this.#counts, rowCount: this.#rows.rowCount, columns: this.#rows.take() };
+    const { rowCount, missingFields } = this.#rows;
+    const chunk = { ...this.#counts, rowCount, missingFields, columns: this.#rows.take() };
     this.#counts = newCounts();
     this.#takenMs = performance.now();
     return chunk;

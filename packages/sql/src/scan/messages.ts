@@ -41,4 +41,6 @@ export interface Chunk {
   readonly recordCount: number;
   readonly skippedCount: number;
   readonly firstSkipped: string | undefined;
+  /** So far, the fields of records that the table lacks, within values that were read whole. */
+  readonly missingFields: readonly string[];
 }

@@ -21,6 +21,8 @@ export class RowBuilder {
   readonly #columns: readonly ScanColumn[];
   /** One for each column that is no field, and then one for all fields. */
   readonly #fillers: Filler[];
+  /** The builders of the values that are read with all of their fields, by their paths. */
+  readonly #wholeValues: (readonly [string, Builder])[] = [];
   #byteCount = 0;
 
   constructor({ table, columns }: Pick<ScanRequest, 'table' | 'columns'>) {
@@ -31,8 +33,16 @@ export class RowBuilder {
     const fields = columns.flatMap(({ source, type }) =>
       typeof source === 'object' ? { name: source.field, type } : [],
     );
-    if (fields.length > 0)
-      this.#fillers.push(decoding('value', { ...table.value, type: { kind: 'struct', fields } }));
+    if (fields.length === 0) return;
+    const { type } = table.value;
+    const filler = decoding('value', { ...table.value, type: { kind: 'struct', fields } });
+    const hasAllFields = type.kind === 'struct' && type.fields.length === fields.length;
+    this.#fillers.push(filler);
+    this.#wholeValues = hasAllFields ? [['', filler.builder]] : partsOf('', filler.builder);
+  }
+
+  get missingFields(): string[] {
+    return this.#wholeValues.flatMap(([path, builder]) => unreadFields(path, builder));
   }
 
   get isFull(): boolean {
@@ -63,6 +73,21 @@ export class RowBuilder {
       return data;
     });
   }
+}
+
+function unreadFields(path: string, builder: Builder): string[] {
+  const own =
+    builder.layout === 'struct' ? [...builder.unreadFields].map((name) => path + name) : [];
+  return [...own, ...partsOf(path, builder).flatMap((part) => unreadFields(...part))];
+}
+
+function partsOf(path: string, builder: Builder): (readonly [string, Builder])[] {
+  if (builder.layout === 'list') return [[path, builder.entries?.values ?? builder.items]];
+  if (builder.layout !== 'struct') return [];
+  return builder.children.map((child, index) => [
+    `${path}${builder.type.fields[index]?.name}.`,
+    child,
+  ]);
 }
 
 function fillerOf(source: RecordSource, table: ScanRequest['table']): Filler {

@@ -21,6 +21,7 @@ export interface ReadCounts {
 export class TopicSource {
   readonly request: Omit<ScanRequest, 'columns'>;
   readonly counts: ReadCounts;
+  readonly missingFields = new Set<string>();
   /** Why a scan has stopped the query. Only a text would get through DuckDB. */
   failure: SqlError | undefined;
   readonly #readers: Readers;
@@ -86,6 +87,7 @@ export class TopicSource {
       counts.recordCount += chunk.recordCount;
       counts.skippedCount += chunk.skippedCount;
       counts.firstSkipped ??= chunk.firstSkipped;
+      for (const field of chunk.missingFields) this.missingFields.add(field);
       this.#onProgress();
       if (chunk.rowCount === 0) continue;
       output.rowCount = chunk.rowCount;

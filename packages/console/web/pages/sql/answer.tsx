@@ -12,7 +12,8 @@ export function AnswerView({ answer, elapsedMs }: { answer: Answer; elapsedMs: n
   if (command === 'EXPLAIN') return <Code text={rows.join('\n')} />;
   if (command !== 'SELECT')
     return (
-      <p class="notice" role="status">
+      <p class={`notice ${summary?.warnings.length ? 'warning' : ''}`} role="status">
+        {summary?.warnings.map((warning) => `${warning}\n`)}
         {command === 'CREATE TABLE'
           ? 'The columns are declared.'
           : 'The declaration is removed. The topic is unchanged.'}

@@ -82,6 +82,7 @@ export class Keys<Column> {
 
   #keyOf(written: Buffer, name: string | undefined): Key<Column> {
     const match = name === undefined ? undefined : this.#matcher.match(name);
+    if (name !== undefined && match === undefined) this.#matcher.noteUnread(name);
     const column = match && this.#columns[match.index];
     const size = written.length;
     const words: number[] = [];
