@@ -16,7 +16,7 @@ import { scanColumns } from '../scan/columns.ts';
 import type { Database } from './database.ts';
 import { checkReferences, lastName } from './guard.ts';
 import type { Task } from './messages.ts';
-import { expectedType, parameterCount, parameterEdits } from './parameters.ts';
+import { expectedType, parameterCount, parameterEdits, probeOf } from './parameters.ts';
 import { type Path, type References, referencesOf, type TableCall } from './references.ts';
 import { columnsOf } from './result-types.ts';
 import type { Edit, Text } from './text.ts';
@@ -38,6 +38,7 @@ export interface BoundTopic {
 /** No topic can have this name. */
 export const SCHEMA = '"odradek sql"';
 const SAMPLED_AT_ONCE = 8;
+const PROBES_MAX = 16;
 
 export class Binder {
   readonly #database: Database;
@@ -70,14 +71,13 @@ export class Binder {
       edits.push(...(await this.#defineCall(query, call)));
     await this.#defineSystemTables(found);
 
-    const expected = await this.#parameterTypes(query.edited(edits), parameterCount(found));
+    const expected = await this.#parameterTypes(query, edits, found);
     const constants = parameterEdits(found, this.#task.parameters, expected);
     const text = query.edited([...edits, ...unique(constants, ({ start }) => start)]);
     const columns = await this.#prepared(text, columnsOf).catch((error: unknown) => {
       throw this.#withAdvice(error);
     });
-    const parameters = expected.map((type, index) => this.#task.parameters[index]?.type ?? type);
-    return { text, columns, parameters, topics: [...this.#topics.values()] };
+    return { text, columns, parameters: expected, topics: [...this.#topics.values()] };
   }
 
   /** The one place where a user's query reaches DuckDB's binder. It checks the very text that is bound. */
@@ -99,22 +99,37 @@ export class Binder {
     return new SqlError(error.code, `${error.message}\n${advice}`, error.position);
   }
 
-  async #parameterTypes(text: Text, length: number): Promise<(SqlType | undefined)[]> {
+  async #parameterTypes(
+    query: Text,
+    edits: readonly Edit[],
+    found: References,
+  ): Promise<(SqlType | undefined)[]> {
     const { goal, parameters } = this.#task;
+    const length = parameterCount(found);
     if (goal !== 'description' && parameters.length !== length)
       throw new SqlError(
         sqlStates.invalidParameter,
         `The statement has ${length} parameters, but ${parameters.length} were given.`,
       );
-    const unknown = Array.from({ length }, () => undefined);
-    if (unknown.every((_, index) => parameters[index]?.type !== undefined)) return unknown;
-    return this.#prepared(text, (statement) =>
-      unknown.map((_, index) => expectedType(statement, index + 1)),
-    ).catch((error: unknown) => {
-      // The statement may only make sense with its constants. If not, it fails again with them.
-      if (error instanceof SqlError) return unknown;
-      throw error;
-    });
+    const types = Array.from({ length }, (_, index) => parameters[index]?.type);
+    const open = () => [...types.keys()].filter((index) => types[index] === undefined);
+    const probe = async (indexes: readonly number[]): Promise<void> => {
+      const { changes, lists } = probeOf(query, found, indexes, types);
+      const text = query.edited([...edits, ...unique(changes, ({ start }) => start)]);
+      await this.#prepared(text, (statement) => {
+        for (const [at, index] of indexes.entries()) {
+          const items = expectedType(statement, at + 1);
+          types[index] = items && lists.has(index) ? { kind: 'list', items } : items;
+        }
+      }).catch((error: unknown) => {
+        // The statement may only make sense with its constants. If not, it fails again with them.
+        if (!(error instanceof SqlError)) throw error;
+      });
+    };
+    // DuckDB stops at the first parameter whose type it cannot tell, so the rest are tried singly.
+    if (open().length > 1) await probe(open());
+    for (const index of open().slice(0, PROBES_MAX)) await probe([index]);
+    return types;
   }
 
   async #defineTables(query: Text, { tables }: References): Promise<void> {

@@ -5,7 +5,7 @@ import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { quotedText, type SqlType, typeText } from '../model/types.ts';
 import type { References } from './references.ts';
 import { sqlTypeOf } from './result-types.ts';
-import type { Edit } from './text.ts';
+import type { Edit, Text } from './text.ts';
 
 const exactKinds = ['tinyint', 'smallint', 'integer', 'bigint', 'ubigint', 'hugeint', 'decimal'];
 /** That of PostgreSQL's protocol. */
@@ -33,6 +33,34 @@ export function expectedType(
     // DuckDB has no other way to say that it knows no type.
     return undefined;
   }
+}
+
+/**
+ * Leaves only the parameters with these indexes in a query, numbered from 1. DuckDB finds no type
+ * for `= ANY($1)`, so that becomes `= ($1)`, and the parameter is one of the `lists`.
+ */
+export function probeOf(
+  query: Text,
+  { parameters: places }: References,
+  indexes: readonly number[],
+  types: readonly (SqlType | undefined)[],
+): { changes: Edit[]; lists: ReadonlySet<number> } {
+  const bytes = Buffer.from(query.value);
+  const numbers = new Map(indexes.map((index, at) => [index, at + 1]));
+  const lists = new Set<number>();
+  const changes = places.map(({ number, span: { start, end } }) => {
+    const index = number - 1;
+    if (!numbers.has(index))
+      return { start, end, text: ` ${constantOf({ text: null }, types[index])} ` };
+    const text = ` $${numbers.get(index)} `;
+    const before = bytes.toString('latin1', Math.max(0, start - 64), start);
+    const opening = /\b(?:any|some|all)\s*\(\s*$/i.exec(before)?.[0];
+    if (opening === undefined || !/^\s*\)/.test(bytes.toString('latin1', end, end + 64)))
+      return { start, end, text };
+    lists.add(index);
+    return { start: start - opening.length, end, text: `(${text}` };
+  });
+  return { changes, lists };
 }
 
 export function parameterEdits(

@@ -80,6 +80,14 @@ test('parameters take the type of their place, stay text, and are not rounded', 
   assert.deepEqual(await rows(statement, { parameters }), [[hostile, '$1', '2', true]]);
   const described = await session.describe('SELECT id FROM orders WHERE _timestamp > $1 LIMIT $2');
   assert.deepEqual(described.parameters, [{ kind: 'timestamptz' }, { kind: 'bigint' }]);
+  const behind = await session.describe(
+    'SELECT $1 FROM orders WHERE _offset = ANY ( $2 ) AND _partition > $3',
+  );
+  const offsets = { kind: 'list', items: { kind: 'bigint' } };
+  assert.deepEqual(behind.parameters, [undefined, offsets, { kind: 'integer' }]);
+  const typed = { text: '1', type: { kind: 'integer' } } as const;
+  const mixed = await session.describe('SELECT $1, $2::DATE', { parameters: [typed] });
+  assert.deepEqual(mixed.parameters, [typed.type, { kind: 'date' }]);
   await assert.rejects(rows('SELECT $1'), { code: sqlStates.invalidParameter });
 });
 
