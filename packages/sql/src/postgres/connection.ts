@@ -1,4 +1,5 @@
 /** The messages of a client that has logged in. Spec: PostgreSQL's manual, "Message Flow". */
+import { setImmediate } from 'node:timers/promises';
 import type { Session } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { statementsOf, tokensOf } from '../model/statements.ts';
@@ -143,6 +144,8 @@ export class Connection {
       const portal = await this.#prepared.addPortal('', { statement, parameters: [], formats: [] });
       await this.#executor.describePortal(portal, { noData: 'omitted' });
       await this.#executor.execute(portal, Infinity);
+      // Statements that need no engine would keep the other connections waiting.
+      if (each !== all.at(-1)) await setImmediate();
       if (this.#channel.isFull) await this.#channel.flush();
     }
   }

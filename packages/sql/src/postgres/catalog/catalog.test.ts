@@ -134,6 +134,14 @@ test('an OID from one statement finds the columns in the next', async () => {
   );
 });
 
+test('an outer join with an empty system table keeps the rows', async () => {
+  const { rows } = await ask(`SELECT relname FROM pg_catalog.pg_namespace n, pg_catalog.pg_class c
+    LEFT JOIN pg_catalog.pg_description d ON (c.oid = d.objoid AND d.objsubid = 0
+      AND d.classoid OPERATOR(pg_catalog.=) 'pg_class'::regclass)
+    WHERE c.relnamespace = n.oid AND relname = 'orders'`);
+  assert.deepEqual(rows, [['orders']]);
+});
+
 test('only the topics that a condition chooses are sampled, and no row is lost by that', async () => {
   const all = ['my-topic', 'my_topic', 'order', 'orders'];
   const cases: [condition: string, sampled: string[], found: string[]][] = [
@@ -142,6 +150,7 @@ test('only the topics that a condition chooses are sampled, and no row is lost b
     [`quote_ident(table_name) = '"order"'`, ['order'], ['order']],
     ["table_name IN ('order', 'my-topic')", ['my-topic', 'order'], ['my-topic', 'order']],
     ["table_name LIKE 'my\\_%'", ['my-topic', 'my_topic'], ['my_topic']],
+    ["table_name OPERATOR(pg_catalog.~~) 'my\\_%'", ['my-topic', 'my_topic'], ['my_topic']],
     ["table_name <> 'orders'", all, all.slice(0, 3)],
     ["NOT table_name = 'orders'", all, all.slice(0, 3)],
     ["NOT (table_name = 'orders')", all, all.slice(0, 3)],
@@ -170,7 +179,7 @@ test('rewriting copes with any sequence of its words', () => {
   fc.assert(
     fc.property(fc.array(word, { maxLength: 12 }), (all) => {
       const statement = all.join(' ');
-      assert.ok(rewriteForEngine(statement).length >= statement.length);
+      assert.doesNotThrow(() => rewriteForEngine(statement));
     }),
     { seed: 1, numRuns: 3000 },
   );

@@ -8,11 +8,17 @@ const mayNeedRewriting = /pg_|information_schema|::\s*reg/i;
 /** What follows a table or a value, and is no alias. */
 const keywords = words(`where join inner left right full cross natural on using group order having
   limit offset union intersect except window fetch for from and or then else end when qualify`);
+const operatorWords = new Map([
+  ['~~', 'LIKE'],
+  ['~~*', 'ILIKE'],
+  ['!~~', 'NOT LIKE'],
+]);
 const tableColumns = words('table_name relname attrelid oid');
 
 /** A statement that names nothing of PostgreSQL's stays as it is. */
 export function rewriteForEngine(statement: string): string {
-  return mayNeedRewriting.test(statement) ? new Rewriting(statement).result() : statement;
+  if (!mayNeedRewriting.test(statement)) return statement;
+  return new Rewriting(new Rewriting(statement).withPlainOperators()).withOurCatalog();
 }
 
 class Rewriting {
@@ -30,7 +36,20 @@ class Rewriting {
     this.#texts = this.#tokens.map(({ text }) => text);
   }
 
-  result(): string {
+  /** Without `COLLATE pg_catalog.default`, and with `OPERATOR(pg_catalog.=)` as `=`. */
+  withPlainOperators(): string {
+    for (const [at, key] of this.#keys.entries()) {
+      if (key === 'collate' && this.#key(at + 1) === 'pg_catalog') this.#remove(at, at + 3);
+      if (key !== 'operator' || this.#key(at + 2) !== 'pg_catalog') continue;
+      const end = this.#partnerOf(at + 1);
+      const operator = this.#keys.slice(at + 4, end).join('');
+      this.#remove(at, end);
+      this.#texts[at] = ` ${operatorWords.get(operator) ?? operator}`;
+    }
+    return this.#result();
+  }
+
+  withOurCatalog(): string {
     const readsCatalog = this.#keys.some(
       (key, at) =>
         systemTables.get('pg_catalog')?.has(key) ||
@@ -41,13 +60,17 @@ class Rewriting {
       if (this.#key(at - 1) === '.') continue;
       this.#rewriteName(at, scope);
       this.#rewriteCast(at);
-      this.#rewriteQualifiedSyntax(at);
+
       if (readsCatalog) this.#rewriteDifferences(at);
     }
-    // Padding keeps the positions of errors right, unless something before them has grown.
-    const parts = this.#tokens.map(({ start, end }, at) => {
+    return this.#result();
+  }
+
+  #result(): string {
+    const parts = this.#tokens.map(({ start }, at) => {
       const space = this.#statement.slice(this.#tokens[at - 1]?.end ?? 0, start);
-      return space + (this.#texts[at] ?? '').padEnd(end - start);
+      // What was removed may have been all that parted its neighbours.
+      return space + (this.#texts[at] || ' ');
     });
     return parts.join('') + this.#statement.slice(this.#tokens.at(-1)?.end ?? 0);
   }
@@ -79,17 +102,6 @@ class Rewriting {
       this.#edit(this.#operandStart(at - 1), (text) => ` ${call}(${text}`);
       this.#remove(at, typeAt);
       this.#texts[typeAt] = ')';
-    }
-  }
-
-  #rewriteQualifiedSyntax(at: number): void {
-    const key = this.#key(at);
-    const next = this.#key(at + 1);
-    if (key === 'collate' && next === 'pg_catalog') this.#remove(at, at + 3);
-    else if (key === 'operator' && next === '(' && this.#key(at + 2) === 'pg_catalog') {
-      const end = this.#partnerOf(at + 1);
-      this.#remove(at, at + 3);
-      this.#remove(end, end);
     }
   }
 

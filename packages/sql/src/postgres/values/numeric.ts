@@ -8,7 +8,7 @@ const specialValues = new Map([
   [0xf000, '-Infinity'],
 ]);
 /** Far more than a decimal has, and it keeps a few bytes from becoming a long text. */
-const DIGITS_MAX = 400;
+const DIGITS_MAX = 80;
 
 export function writeNumeric(out: Writer, text: string): void {
   const isNegative = text.startsWith('-');
