@@ -20,6 +20,7 @@ import { lines } from './clients/lines/suite.ts';
 import { olderKafka } from './clients/older-kafka/suite.ts';
 import { schemaClients } from './clients/schema-clients/suite.ts';
 import { smoke } from './clients/smoke/suite.ts';
+import { sqlClients } from './clients/sql-clients/suite.ts';
 import { transactions } from './clients/transactions/suite.ts';
 import { connectDatabases } from './connect/connect-databases/suite.ts';
 import { connectKills } from './connect/connect-kills/suite.ts';
@@ -97,6 +98,7 @@ export const suites: readonly Suite[] = [
   lines,
   site,
   sqlTpch,
+  sqlClients,
   schemaClients,
   daily,
   monitoring,

@@ -1,5 +1,6 @@
-/** Makes a suite of a program that also runs by itself, and returns a list of checks. */
-import type { Suite } from './suite.ts';
+/** Counts the checks of programs that also run by themselves. */
+import type { CommandResult } from './programs/command.ts';
+import type { Score, Suite } from './suite.ts';
 
 interface Check {
   readonly name: string;
@@ -25,4 +26,16 @@ export function checkListSuite(
       }
     },
   };
+}
+
+/** The program has printed a line for each check: `ok` or `failed`, the name and a detail, with tabs between them. */
+export function scoreCheckLines(score: Score, client: string, result: CommandResult): void {
+  for (const line of result.stdout.split('\n')) {
+    const [outcome, check = '', detail = ''] = line.split('\t');
+    if (outcome === 'ok') score.pass(`${client}: ${check}`);
+    else if (outcome === 'failed') score.fail(`${client}: ${check}`, detail);
+  }
+  if (result.status === 0) return;
+  const said = result.stderr.trim().slice(-600);
+  score.fail(`${client}: to the end`, `status ${result.status}: ${said}`);
 }

@@ -1,7 +1,7 @@
 """What the Python peers' checks have in common: each is a function that raises when it fails.
 
 A check prints one line: `ok`, its name and its milliseconds, or `failed`, its name and why, with
-tabs between them; `smoke/suite.ts` reads them. A check that does not end in its time has failed, and
+tabs between them; `harness/check-list.ts` reads them. A check that does not end in its time has failed, and
 the next begins.
 """
 

@@ -8,6 +8,7 @@
  */
 import { join } from 'node:path';
 import { startNode } from '../../harness/brokers/nodes.ts';
+import { scoreCheckLines } from '../../harness/check-list.ts';
 import { inParallel } from '../../harness/parallel.ts';
 import { run } from '../../harness/programs/command.ts';
 import type { Properties } from '../../harness/programs/properties.ts';
@@ -18,12 +19,6 @@ interface Program {
   readonly client: string;
   /** The command without the broker's address. */
   prepare(): Promise<Found<readonly string[]>>;
-}
-
-interface Line {
-  readonly outcome: string;
-  readonly check: string;
-  readonly detail: string;
 }
 
 const peersFolder = join(import.meta.dirname, '../../peers');
@@ -80,22 +75,8 @@ async function runSmoke(score: Score, options: SuiteOptions): Promise<void> {
     const env = { NODE_NO_WARNINGS: '1' };
     const timeoutMs = PROGRAM_TIMEOUT_MS;
     const result = await run(command, [...args, node.bootstrap], { env, timeoutMs });
-    for (const { outcome, check, detail } of linesOf(result.stdout)) {
-      if (outcome === 'ok') score.pass(`${client}: ${check}`);
-      else score.fail(`${client}: ${check}`, detail);
-    }
-    if (result.status === 0) return;
-    const said = result.stderr.trim().slice(-600);
-    score.fail(`${client}: to the end`, `status ${result.status}: ${said}`);
+    scoreCheckLines(score, client, result);
   });
-}
-
-function linesOf(output: string): readonly Line[] {
-  return output
-    .split('\n')
-    .map((line) => line.split('\t'))
-    .filter(([outcome]) => outcome === 'ok' || outcome === 'failed')
-    .map(([outcome = '', check = '', detail = '']) => ({ outcome, check, detail }));
 }
 
 function scriptIn(language: () => Promise<Found<string>>, script: string): Program {
