@@ -8,7 +8,7 @@ import { cellWriterFor, type Format, textFormatFor } from './values/results.ts';
 
 type Row = readonly Cell[];
 
-export type Rows = Pick<Result, 'columns' | 'batches'> & {
+type Rows = Pick<Result, 'columns' | 'batches'> & {
   readonly command: Result['command'] | 'SHOW';
 };
 

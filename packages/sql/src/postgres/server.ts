@@ -9,7 +9,7 @@ import { Connection } from './connection.ts';
 import { writeError } from './responses.ts';
 import { askForLogin, readOpening } from './start-up.ts';
 
-export interface PostgresServerOptions {
+interface PostgresServerOptions {
   readonly sessions: Sessions;
   /** Called for each connection. With it, TLS is required. */
   readonly tls: (() => ServerTls) | undefined;

@@ -3,7 +3,7 @@ import { offsetsIn } from '@odradek/world/text/time-zone';
 import type { StatementOptions } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 
-export interface Setting {
+interface Setting {
   readonly name: string;
   readonly initial: string;
   /** What a user may set, in words. Without it, the setting is fixed. */

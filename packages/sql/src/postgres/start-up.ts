@@ -7,7 +7,7 @@ import { Reader, violation } from './bytes.ts';
 import type { Channel } from './channel.ts';
 import { type SettingValues, withSetting } from './settings.ts';
 
-export type Opening =
+type Opening =
   | { readonly type: 'cancel'; readonly processId: number; readonly secret: number }
   | {
       readonly type: 'start';

@@ -11,7 +11,7 @@ export interface CatalogSource {
   columnsOf(tables: readonly string[]): Promise<ReadonlyMap<string, readonly Column[]>>;
 }
 
-export interface Topic {
+interface Topic {
   readonly name: string;
   readonly oid: number;
 }

@@ -9,7 +9,7 @@ export type { CatalogSource } from './context.ts';
 export { rewriteForEngine } from './rewrite.ts';
 
 /** What a statement names after `rewriteForEngine`. */
-export interface UsedNames {
+interface UsedNames {
   readonly tables: readonly (readonly string[])[];
   /** With the names of columns, since `current_user` looks like one. */
   readonly functions: readonly string[];

@@ -9,7 +9,7 @@ import type { Format } from './results.ts';
 import { dateText, timestampText, timeText } from './times.ts';
 import type { PostgresType, TypeName } from './types.ts';
 
-export interface BoundValue {
+interface BoundValue {
   readonly bytes: Buffer | null;
   readonly format: Format;
 }

@@ -10,7 +10,7 @@ import { isNested, postgresTypeOf, type ResultTypeName, resultNameOf } from './t
 export type Format = 'text' | 'binary';
 type Value = NonNullable<Cell>;
 type WriteValue = (out: Writer, value: Value) => void;
-export type WriteCell = (out: Writer, cell: Cell) => void;
+type WriteCell = (out: Writer, cell: Cell) => void;
 
 /** What it returns writes the length too. */
 export function cellWriterFor(type: SqlType, format: Format): WriteCell {
