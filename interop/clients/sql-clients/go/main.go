@@ -14,24 +14,19 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// The shape of the condition with which the query builder finds the schemas of the search path.
-const path = `string_to_array(current_setting('search_path'),',')`
-const inPath = `quote_ident(table_schema) IN (
-	SELECT CASE WHEN trim(s[i]) = '"$user"' THEN user ELSE trim(s[i]) END
-	FROM generate_series(array_lower(` + path + `,1), array_upper(` + path + `,1)) as i, ` + path + ` s)`
+// Grafana's query builder lists tables and columns with these functions, subscripts and table aliases.
+const searchPath = `string_to_array(current_setting('search_path'), ',')`
+const isVisible = `quote_ident(table_schema) IN (SELECT CASE WHEN names[n] = '"$user"' THEN user ELSE trim(names[n]) END
+	FROM generate_series(array_lower(` + searchPath + `, 1), array_upper(` + searchPath + `, 1)) AS n, ` + searchPath + ` names)`
 
-const tables = `SELECT CASE WHEN ` + inPath + ` THEN quote_ident(table_name)
-		ELSE quote_ident(table_schema) || '.' || quote_ident(table_name) END AS "table"
-	FROM information_schema.tables
-	WHERE quote_ident(table_schema) NOT IN ('information_schema', 'pg_catalog', '_timescaledb_cache')
-	ORDER BY CASE WHEN ` + inPath + ` THEN 0 ELSE 1 END, 1`
+const tables = `SELECT quote_ident(table_name) AS "table" FROM information_schema.tables
+	WHERE quote_ident(table_schema) NOT IN ('pg_catalog', 'information_schema')
+	ORDER BY CASE WHEN ` + isVisible + ` THEN 0 END, 1`
 
 func columnsOf(table string) string {
-	return strings.ReplaceAll(`SELECT quote_ident(column_name) AS "column", data_type AS "type"
-	FROM information_schema.columns
-	WHERE CASE WHEN array_length(parse_ident(TABLE),1) = 2
-		THEN quote_ident(table_schema) = (parse_ident(TABLE))[1] AND quote_ident(table_name) = (parse_ident(TABLE))[2]
-		ELSE quote_ident(table_name) = TABLE AND `+inPath+` END`, "TABLE", "'"+table+"'")
+	return fmt.Sprintf(`SELECT quote_ident(column_name) AS "column", data_type FROM information_schema.columns
+	WHERE CASE WHEN array_length(parse_ident('%[1]s'), 1) > 1 THEN quote_ident(table_name) = (parse_ident('%[1]s'))[2]
+		ELSE quote_ident(table_name) = '%[1]s' AND %[2]s END`, table, isVisible)
 }
 
 // With $__timeGroupAlias(_timestamp, 1m) and $__timeFilter(_timestamp) expanded.
