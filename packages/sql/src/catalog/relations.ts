@@ -2,8 +2,8 @@
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { type Column, quotedName, quotedText } from '../model/types.ts';
 import { type ScanColumn, scanColumns, unusedName } from '../scan/columns.ts';
+import type { Table } from '../scan/table.ts';
 import { type Expression, masked, maskedHeaders } from './masks.ts';
-import type { Table } from './table.ts';
 
 type Output = Column & Expression;
 

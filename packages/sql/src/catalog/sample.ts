@@ -5,7 +5,7 @@ import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { blocksOf } from '../scan/blocks.ts';
 import { offsetsAt, type Range } from '../scan/ranges.ts';
 
-export interface Sample {
+interface Sample {
   readonly records: readonly RecordView[];
   /** Whether the broker has set the time of all of them. */
   readonly hasAppendTimes: boolean;

@@ -9,10 +9,19 @@ import type { RecordView } from '@odradek/wire/records';
 import type { Report } from '@odradek/world';
 import { NodeClock } from '@odradek/world/node';
 import * as z from 'zod/mini';
-import type { CatalogChange } from '../engine/messages.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { sqlColumns } from '../model/type-schema.ts';
 import type { Column } from '../model/types.ts';
+
+/** The engine has checked that the user may make it. The service stores it. */
+export type CatalogChange =
+  | {
+      readonly type: 'declare';
+      readonly topic: string;
+      readonly columns: readonly Column[];
+      readonly ifDeclared: 'fail' | 'keep' | 'replace';
+    }
+  | { readonly type: 'drop'; readonly topic: string; readonly ifMissing: 'fail' | 'ignore' };
 
 const CATALOG_TOPIC = '_sql-catalog';
 const layout = { name: CATALOG_TOPIC, partitions: 'single', replicationFactor: 3 } as const;

@@ -5,27 +5,11 @@ import type { RecordView } from '@odradek/wire/records';
 import { withOtherNames } from '../formats/hints.ts';
 import { type Evidence, keyShape, type Shape, valueShape } from '../formats/shape.ts';
 import type { Column } from '../model/types.ts';
-import { type Extent, extentOf } from '../scan/ranges.ts';
+import { extentOf } from '../scan/ranges.ts';
+import type { PartShape, Table } from '../scan/table.ts';
 import { evidenceOf } from './evidence.ts';
 import { maskedFieldsOf } from './masks.ts';
 import { sampleOf } from './sample.ts';
-
-export interface Table {
-  readonly topic: string;
-  readonly key: PartShape;
-  /** The fields of a struct are columns. Any other type is the column `_value`. */
-  readonly value: PartShape;
-  readonly source: 'declared' | 'schemas' | 'records';
-  readonly maskedFields: readonly string[];
-  /** At the start of the query. */
-  readonly extent: Extent;
-  readonly hasAppendTimes: boolean;
-}
-
-export interface PartShape extends Shape {
-  /** Whether bytes that begin like a schema id have one. */
-  readonly hasSchemaIds: boolean;
-}
 
 export interface TableSources {
   readonly client: Client;

@@ -1,8 +1,8 @@
 /** Reads the service's responses, and turns all that is not a whole one into a `SqlError`. */
 import { Buffer } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
-import { type Failure, HEARTBEAT_MS } from '../model/events.ts';
-import { SqlError, sqlStates } from '../model/sql-error.ts';
+import { HEARTBEAT_MS } from '../model/events.ts';
+import { type Failure, SqlError, sqlStates } from '../model/sql-error.ts';
 
 export const SILENCE_MS_MAX = 6 * HEARTBEAT_MS;
 const ERROR_LENGTH_MAX = 64 * 1024;

@@ -5,7 +5,7 @@
 import type { TopicDescription } from '@odradek/client';
 import { Limiter } from '@odradek/world';
 import { AS_OF, latestQuery, rawQuery, recordsQuery, tableColumns } from '../catalog/relations.ts';
-import { describeTable, type Table, type TableSources } from '../catalog/table.ts';
+import { describeTable, type TableSources } from '../catalog/table.ts';
 import { findTopic, readableTopics } from '../catalog/topics.ts';
 import { foldCase } from '../formats/hints.ts';
 import type { Description } from '../model/session.ts';
@@ -13,6 +13,7 @@ import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { type Column, columnsText, quotedName, type SqlType } from '../model/types.ts';
 import { installCatalog, isSystemTable, rewriteForEngine } from '../postgres/catalog/index.ts';
 import { scanColumns } from '../scan/columns.ts';
+import type { Table } from '../scan/table.ts';
 import type { Database } from './database.ts';
 import { checkReferences, lastName } from './guard.ts';
 import type { Task } from './messages.ts';

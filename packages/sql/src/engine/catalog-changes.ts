@@ -1,18 +1,19 @@
 /** Checks `CREATE TABLE` and `DROP TABLE`. Columns change what everybody reads, so they count as settings of the topic. */
 import type { Admin, TopicDescription } from '@odradek/client';
 import { nearestName } from '@odradek/world/text';
-import { describeTable, type Table, type TableSources } from '../catalog/table.ts';
+import type { CatalogChange } from '../catalog/stored-catalog.ts';
+import { describeTable, type TableSources } from '../catalog/table.ts';
 import { allows, findTopic } from '../catalog/topics.ts';
 import { foldCase } from '../formats/hints.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { Column } from '../model/types.ts';
+import type { Table } from '../scan/table.ts';
 import type { Binder } from './binder.ts';
 import type { Command } from './commands.ts';
-import type { CatalogChange } from './messages.ts';
 
 const fixedColumns = ['_partition', '_offset', '_timestamp', '_headers'];
 
-export interface CheckedChange {
+interface CheckedChange {
   /** `undefined` if there is nothing to do. */
   readonly change: CatalogChange | undefined;
   readonly warnings: readonly string[];

@@ -6,9 +6,9 @@ import {
   type DuckDBResult,
 } from '@duckdb/node-api';
 import * as z from 'zod/mini';
+import type { Limits } from '../model/limits.ts';
 import { SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
 import { quotedText } from '../model/types.ts';
-import type { Limits } from '../service/options.ts';
 import { Text } from './text.ts';
 
 const duckError = z.object({

@@ -1,9 +1,10 @@
 /** What the service and an engine process tell each other. An engine works on one task at a time. */
+import type { CatalogChange } from '../catalog/stored-catalog.ts';
 import type { Access } from '../model/access.ts';
-import type { Failure } from '../model/failure.ts';
+import type { Limits } from '../model/limits.ts';
 import type { Description, Parameter, Progress, Result, Summary } from '../model/session.ts';
+import type { Failure } from '../model/sql-error.ts';
 import type { Cell, Column } from '../model/types.ts';
-import type { Limits } from '../service/options.ts';
 
 export interface Task {
   readonly goal: 'description' | 'rows' | 'parquet';
@@ -41,13 +42,3 @@ export type Output =
 export type Ending =
   | { readonly type: 'done'; readonly summary: Summary; readonly isReusable: boolean }
   | { readonly type: 'failed'; readonly failure: Failure; readonly isReusable: boolean };
-
-/** The engine has checked that the user may make it. The service stores it. */
-export type CatalogChange =
-  | {
-      readonly type: 'declare';
-      readonly topic: string;
-      readonly columns: readonly Column[];
-      readonly ifDeclared: 'fail' | 'keep' | 'replace';
-    }
-  | { readonly type: 'drop'; readonly topic: string; readonly ifMissing: 'fail' | 'ignore' };

@@ -1,8 +1,9 @@
 /** Turns a running statement into newline-delimited JSON, as fast as the client reads it. */
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
-import { type Failure, HEARTBEAT_MS, type QueryEvent } from '../model/events.ts';
+import { HEARTBEAT_MS, type QueryEvent } from '../model/events.ts';
 import type { Progress } from '../model/session.ts';
+import type { Failure } from '../model/sql-error.ts';
 
 export interface EventSink {
   /** Resolves when the client is ready for more. */

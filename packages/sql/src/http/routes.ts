@@ -10,9 +10,9 @@ import {
   routeFor,
 } from '@odradek/rest';
 import type { Report } from '@odradek/world';
-import type { Failure, QueryEvent } from '../model/events.ts';
+import type { QueryEvent } from '../model/events.ts';
 import type { Session, Sessions, StatementOptions, Summary } from '../model/session.ts';
-import { SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
+import { type Failure, SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
 import { type EventSink, eventStream } from './event-stream.ts';
 import { type QueryBody, queryBody } from './query-body.ts';
 

@@ -1,6 +1,6 @@
 /** The lines with which `POST /query` answers. An empty line only shows that the service is alive. */
 import type { Progress, Result, Summary } from './session.ts';
-import type { SqlState } from './sql-error.ts';
+import type { Failure } from './sql-error.ts';
 import type { Cell } from './types.ts';
 
 /** The last one is `summary` or `error`. */
@@ -11,12 +11,5 @@ export type QueryEvent =
   | { readonly type: 'parquet'; readonly base64: string }
   | ({ readonly type: 'summary' } & Summary)
   | ({ readonly type: 'error' } & Failure);
-
-/** Also the body of a response that is an error. */
-export interface Failure {
-  readonly code: SqlState;
-  readonly message: string;
-  readonly position?: number | undefined;
-}
 
 export const HEARTBEAT_MS = 10_000;

@@ -2,9 +2,7 @@
 import { AuthenticationError, ClientError, isBrokerError } from '@odradek/client';
 import { RegistryError } from '@odradek/client/schema-registry';
 import { SchemaError } from '@odradek/schemas';
-import { SqlError, type SqlState, sqlStates } from './sql-error.ts';
-
-export type Failure = Pick<SqlError, 'code' | 'message' | 'position'>;
+import { type Failure, SqlError, type SqlState, sqlStates } from './sql-error.ts';
 
 export function failureOf(error: unknown): Failure {
   const { code, message, position } = sqlErrorOf(error);

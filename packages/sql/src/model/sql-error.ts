@@ -37,6 +37,13 @@ export const sqlStates = {
 
 export type SqlState = (typeof sqlStates)[keyof typeof sqlStates];
 
+/** A `SqlError` as plain data. */
+export interface Failure {
+  readonly code: SqlState;
+  readonly message: string;
+  readonly position?: number | undefined;
+}
+
 export class SqlError extends Error {
   override readonly name = 'SqlError';
   readonly code: SqlState;

@@ -4,7 +4,7 @@ import { some } from '@odradek/world/text';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { Range } from './ranges.ts';
 
-export interface FetchedBlock {
+interface FetchedBlock {
   /** It may go on after the range. */
   readonly block: RecordBlock;
   readonly range: Range;

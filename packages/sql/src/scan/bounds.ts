@@ -19,14 +19,14 @@ export interface Interval {
 }
 
 /** One place in the plan at which a table is read. */
-export interface PlannedRead {
+interface PlannedRead {
   readonly table: string;
   readonly columns: readonly string[];
   readonly bounds: Bounds;
 }
 
 const all: Interval = { min: -Infinity, max: Infinity };
-export const unbounded: Bounds = { partitions: () => true, offsets: all, times: all };
+const unbounded: Bounds = { partitions: () => true, offsets: all, times: all };
 
 const constant = z.object({ value: z.number() });
 const filterShape = z.object({

@@ -1,6 +1,7 @@
 /** The columns that a scan of a topic can deliver. The tables that users see are views of them. */
-import type { Table } from '../catalog/table.ts';
+
 import type { Column, SqlType } from '../model/types.ts';
+import type { Table } from './table.ts';
 
 export interface ScanColumn extends Column {
   readonly source: RecordSource | { readonly field: string };

@@ -2,10 +2,10 @@
 import { schemaIdOf } from '@odradek/client/schema-registry';
 import type { ParsedSchema } from '@odradek/schemas';
 import type { RecordView } from '@odradek/wire/records';
-import type { PartShape } from '../catalog/table.ts';
 import type { Builder } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
 import { type Decode, decoderOf } from '../formats/decoder.ts';
+import type { PartShape } from './table.ts';
 import { ID_BYTES, payloadStart, type RecordPart, type SchemaId } from './writers.ts';
 
 /** Thrown to leave the decoding loop, which cannot wait for the registry. */

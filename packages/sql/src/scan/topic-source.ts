@@ -10,7 +10,7 @@ import { offsetCount } from './ranges.ts';
 import type { Readers, Scan } from './readers.ts';
 
 /** A query that reads a topic in two places counts its records twice. */
-export interface ReadCounts {
+interface ReadCounts {
   offsetCount: number;
   offsetCountMax: number;
   recordCount: number;

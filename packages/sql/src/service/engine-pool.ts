@@ -7,7 +7,7 @@ import { errorOf } from '../model/failure.ts';
 import type { Progress, Summary } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 
-export interface TaskListener {
+interface TaskListener {
   /** Stops the task. Its reason is what the task fails with. */
   readonly signal: AbortSignal;
   onTopic(topic: string): void;

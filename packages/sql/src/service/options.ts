@@ -1,5 +1,6 @@
 /** How the SQL service is set up. It is copied between processes, so it has no functions. */
 import type { NodeClientOptions, TlsSettings } from '@odradek/client';
+import type { Limits } from '../model/limits.ts';
 
 export interface SqlOptions {
   /** The service's own identity, for its catalog. With `loginMechanisms`, no query gets its login. */
@@ -14,15 +15,6 @@ export interface SqlOptions {
   /** Each query spills into a folder of its own below it. The system's temporary one by default. */
   readonly spillDirectory?: string | undefined;
   readonly limits: Limits;
-}
-
-/** All but `queriesMax` apply to each query. */
-export interface Limits {
-  readonly timeMsMax: number;
-  readonly memoryBytesMax: number;
-  readonly spillBytesMax: number;
-  /** How many run at a time. A few more wait for their turn. */
-  readonly queriesMax: number;
 }
 
 /** One statement that has ended, or a login that was refused. */

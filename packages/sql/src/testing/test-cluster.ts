@@ -2,9 +2,10 @@
 import { Client, type ProducerRecord } from '@odradek/client';
 import { startServer } from '@odradek/server';
 import { NodeReport } from '@odradek/world/node';
+import type { Limits } from '../model/limits.ts';
 import type { Session, StatementOptions } from '../model/session.ts';
 import type { Cell } from '../model/types.ts';
-import type { AuditEvent, Limits, SqlOptions } from '../service/options.ts';
+import type { AuditEvent, SqlOptions } from '../service/options.ts';
 import { SqlService } from '../service/service.ts';
 
 export const testLimits: Limits = {

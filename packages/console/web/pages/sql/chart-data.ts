@@ -1,7 +1,7 @@
 /** Finds the chart in a result: lines over a time, or a bar for each label. */
 import type { Answer } from '../../../src/sql/answer.ts';
 
-export type ChartData =
+type ChartData =
   | { readonly type: 'bars'; readonly bars: readonly Bar[] }
   | { readonly type: 'lines'; readonly lines: readonly Line[] };
 

@@ -1,0 +1,20 @@
+/** A topic as one query sees it. */
+import type { Shape } from '../formats/shape.ts';
+import type { Extent } from './ranges.ts';
+
+export interface Table {
+  readonly topic: string;
+  readonly key: PartShape;
+  /** The fields of a struct are columns. Any other type is the column `_value`. */
+  readonly value: PartShape;
+  readonly source: 'declared' | 'schemas' | 'records';
+  readonly maskedFields: readonly string[];
+  /** At the start of the query. */
+  readonly extent: Extent;
+  readonly hasAppendTimes: boolean;
+}
+
+export interface PartShape extends Shape {
+  /** Whether bytes that begin like a schema id have one. */
+  readonly hasSchemaIds: boolean;
+}
