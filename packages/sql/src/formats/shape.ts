@@ -12,7 +12,7 @@ import type { ScalarKind, SqlType } from '../model/types.ts';
 import { avroDraft } from './avro/draft.ts';
 import { type Decode, decoderOf } from './decoder.ts';
 import { type Draft, mergedAll, type Shape, shapeOf, unknown } from './draft.ts';
-import { inferredDraft, isObject, parseSample } from './json/inference.ts';
+import { inferredDraft, isObject, outlinesOf } from './json/inference.ts';
 import { jsonSchemaDraft } from './json/schema-draft.ts';
 import { protobufDraft } from './protobuf/draft.ts';
 import { messageAt, messageIndexesOf } from './protobuf/messages.ts';
@@ -67,7 +67,7 @@ function schemaDraft({ versions, samples }: Evidence): Draft | undefined {
     return draft;
   // A JSON schema may say nothing about the fields.
   const open = samples.filter(({ writer }) => writer?.type === 'JSON');
-  return inferredDraft(open.map(({ payload }) => parseSample(payload)));
+  return inferredDraft(outlinesOf(open.map(({ payload }) => payload)));
 }
 
 function draftsOf(schema: ParsedSchema, messages: ReadonlySet<string>): Draft[] {
@@ -100,8 +100,8 @@ function messageNames(samples: readonly Sample[]): Set<string> {
 }
 
 function plainValues(payloads: readonly Buffer[]): Draft {
-  const values = payloads.map(parseSample).filter((value) => value !== undefined);
-  const present = values.filter((value) => value !== null);
+  const values = outlinesOf(payloads);
+  const present = values.filter((value) => value !== 'unknown');
   const objects = present.filter(isObject);
   const badCount = payloads.length - values.length;
   if (objects.length > 0 && objects.length >= (present.length + badCount) / 2)
@@ -126,7 +126,7 @@ function textOrBytes(payloads: readonly Buffer[]): Draft {
 function isText(payload: Buffer): boolean {
   const isControl = (byte: number): boolean =>
     byte < 0x09 || (byte > 0x0d && byte < 0x20 && byte !== 0x1b);
-  return isUtf8(payload) && !payload.some(isControl);
+  return !payload.some(isControl) && isUtf8(payload);
 }
 
 const finer: Partial<Record<SqlType['kind'], ScalarKind>> = {
@@ -141,6 +141,7 @@ const finer: Partial<Record<SqlType['kind'], ScalarKind>> = {
  * years 1678 to 2261, so a column gets them only if a sample needs them.
  */
 function refined(shape: Shape, samples: readonly Sample[]): Shape {
+  if (!mayBeCoarse(shape.type)) return shape;
   const target = builderOf(shape.type);
   const decoders = new Map<ParsedSchema | undefined, Decode>();
   for (const { writer, payload } of samples) {
@@ -153,6 +154,13 @@ function refined(shape: Shape, samples: readonly Sample[]): Shape {
       return refined({ ...shape, type: replaced(shape.type, coarse, { kind }) }, samples);
   }
   return shape;
+}
+
+function mayBeCoarse(type: SqlType): boolean {
+  if (type.kind === 'list') return mayBeCoarse(type.items);
+  if (type.kind === 'map') return mayBeCoarse(type.values);
+  if (type.kind === 'struct') return type.fields.some((field) => mayBeCoarse(field.type));
+  return type.kind in finer;
 }
 
 function replaced(type: SqlType, old: SqlType, replacement: SqlType): SqlType {

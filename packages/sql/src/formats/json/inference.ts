@@ -1,49 +1,63 @@
 /** The columns of JSON without a schema, from samples. */
-import { Buffer, isUtf8 } from 'node:buffer';
-import { parseExactJson } from '@odradek/world/text/exact-json';
+import { isUtf8 } from 'node:buffer';
 import { scanTime } from '../../columns/iso-times.ts';
+import type { ScalarKind } from '../../model/types.ts';
 import { type Draft, type DraftField, mergedAll, Walk } from '../draft.ts';
 import { Envelopes } from './envelope.ts';
-import { isJson, skipStart, skipValue } from './scanner.ts';
+import {
+  CLOSE_ARRAY,
+  CLOSE_OBJECT,
+  firstMember,
+  isJson,
+  LETTER_F,
+  LETTER_N,
+  LETTER_T,
+  nextMember,
+  OPEN_ARRAY,
+  OPEN_OBJECT,
+  passed,
+  QUOTE,
+  skipColon,
+  skipStart,
+  skipString,
+  skipValue,
+} from './scanner.ts';
+
+/** A value with the type of each scalar in its place. Null is `unknown`. */
+export type Outline = ScalarKind | 'unknown' | Outline[] | ObjectOutline;
+
+type ObjectOutline = Map<string, Outline>;
 
 /** An object with more distinct keys is a map: its keys are data. */
 const NESTED_KEYS_MAX = 200;
 const COLUMNS_MAX = 1000;
 
-/** Stands for a number in a parsed sample, since `1.0` and `1` differ only in their text. */
-class Numeral {
-  readonly kind: 'bigint' | 'hugeint' | 'double';
-
-  constructor(text: string) {
-    const fits = (bits: number): boolean =>
-      /^-?\d{1,39}$/.test(text) && BigInt.asIntN(bits, BigInt(text)) === BigInt(text);
-    this.kind = fits(64) ? 'bigint' : fits(128) ? 'hugeint' : 'double';
-  }
+/** Those of the payloads that are JSON, without Connect's envelope. */
+export function outlinesOf(payloads: readonly Buffer[]): Outline[] {
+  const envelopes = new Envelopes();
+  return payloads
+    .filter((payload) => isUtf8(payload) && isJson(payload, 0, payload.length))
+    .map((payload) => {
+      const first = skipStart(payload, 0, payload.length);
+      const at = envelopes.payloadOf(payload, first, payload.length) ?? first;
+      return outlineAt(payload, { at });
+    });
 }
 
-/** The value without Connect's envelope, or `undefined` if the bytes are not JSON. */
-export function parseSample(payload: Buffer): unknown {
-  const { length } = payload;
-  if (!isUtf8(payload) || !isJson(payload, 0, length)) return undefined;
-  const first = skipStart(payload, 0, length);
-  const start = new Envelopes().payloadOf(payload, first, length) ?? first;
-  const text = payload.toString('utf8', start, skipValue(payload, start, length, 0));
-  return parseExactJson(text, /\d/, (source) => new Numeral(source));
+export function isObject(outline: Outline): outline is ObjectOutline {
+  return outline instanceof Map;
 }
 
-export function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) && !isNumeral(value);
-}
-
-/** The type of all the values, which come from `parseSample`. */
+/** The type of all the values. */
 export function inferredDraft(
-  values: readonly unknown[],
-  walk = new Walk(),
-  keysMax = COLUMNS_MAX,
+  values: readonly Outline[],
+  walk: Walk = new Walk(),
+  keysMax: number = COLUMNS_MAX,
 ): Draft {
   const objects = values.filter(isObject);
   const arrays = values.filter((value) => Array.isArray(value));
-  const drafts = [...new Set(values.map(scalarKind))].map((kind): Draft => ({ kind }));
+  const kinds = new Set(values.filter((value) => typeof value === 'string'));
+  const drafts = Array.from(kinds, (kind): Draft => ({ kind }));
   if (objects.length > 0) drafts.push(objectDraft(objects, walk, keysMax));
   if (arrays.length > 0) {
     const items = (): Draft => inferredDraft(arrays.flat(), walk, NESTED_KEYS_MAX);
@@ -52,23 +66,21 @@ export function inferredDraft(
   return mergedAll(drafts);
 }
 
-function objectDraft(objects: Record<string, unknown>[], walk: Walk, keysMax: number): Draft {
-  const byKey = new Map<string, unknown[]>();
+function objectDraft(objects: readonly ObjectOutline[], walk: Walk, keysMax: number): Draft {
+  const byKey = new Map<string, Outline[]>();
   for (const object of objects) {
-    for (const [key, value] of Object.entries(object)) {
-      const values = byKey.get(key) ?? [];
-      byKey.set(key, values);
-      values.push(value);
+    for (const [key, value] of object) {
+      const values = byKey.get(key);
+      if (values === undefined) byKey.set(key, [value]);
+      else values.push(value);
     }
   }
-  if (byKey.size === 0) return { kind: 'struct', fields: [] };
-  const inner = (values: unknown[]): Draft => inferredDraft(values, walk, NESTED_KEYS_MAX);
+  const inner = (values: Outline[]): Draft => inferredDraft(values, walk, NESTED_KEYS_MAX);
   if (byKey.size > keysMax) {
-    const values = (): Draft => inner([...byKey.values()].flat());
     return walk.into(objects, 1, () => ({
       kind: 'map',
       keys: { kind: 'varchar' },
-      values: values(),
+      values: inner([...byKey.values()].flat()),
     }));
   }
   return walk.into(objects, byKey.size, () => ({
@@ -80,22 +92,51 @@ function objectDraft(objects: Record<string, unknown>[], walk: Walk, keysMax: nu
   }));
 }
 
-function isNumeral(value: unknown): value is Numeral {
-  return value instanceof Numeral;
+/** Moves `place` past a value that is known to be valid. */
+function outlineAt(bytes: Buffer, place: { at: number }): Outline {
+  const { at: start } = place;
+  const end = bytes.length;
+  if (bytes[start] !== OPEN_OBJECT && bytes[start] !== OPEN_ARRAY) {
+    place.at = skipValue(bytes, start, end, 0);
+    return scalarKind(bytes, start, place.at);
+  }
+  const members: Outline = bytes[start] === OPEN_ARRAY ? [] : new Map();
+  const close = isObject(members) ? CLOSE_OBJECT : CLOSE_ARRAY;
+  place.at = firstMember(bytes, start, end, close);
+  while (place.at >= 0) {
+    if (isObject(members)) members.set(keyAt(bytes, place), outlineAt(bytes, place));
+    else members.push(outlineAt(bytes, place));
+    place.at = nextMember(bytes, place.at, end, close);
+  }
+  place.at = -place.at;
+  return members;
 }
 
-function scalarKind(value: unknown): Numeral['kind'] | TextKind | 'boolean' | 'unknown' {
-  if (isNumeral(value)) return value.kind;
-  if (typeof value === 'boolean') return 'boolean';
-  return typeof value === 'string' ? textKind(value) : 'unknown';
+function keyAt(bytes: Buffer, place: { at: number }): string {
+  const { at: start } = place;
+  const { escapes } = passed;
+  const end = skipString(bytes, start, bytes.length);
+  place.at = skipColon(bytes, end, bytes.length);
+  return escapes === passed.escapes
+    ? bytes.toString(undefined, start + 1, end - 1)
+    : (JSON.parse(bytes.toString(undefined, start, end)) as string);
 }
 
-type TextKind = 'varchar' | 'date' | 'timestamp' | 'timestamptz';
-
-/** `12:30` is as likely a score or a duration as a time of day. */
-function textKind(text: string): TextKind {
-  if (text.length > 64) return 'varchar';
-  const bytes = Buffer.from(text);
-  const kind = scanTime(bytes, 0, bytes.length);
+function scalarKind(bytes: Buffer, start: number, end: number): ScalarKind | 'unknown' {
+  const first = bytes[start];
+  if (first === LETTER_N) return 'unknown';
+  if (first === LETTER_T || first === LETTER_F) return 'boolean';
+  if (first !== QUOTE) return numberKind(bytes, start, end);
+  const kind = scanTime(bytes, start + 1, end - 1);
+  // `12:30` is as likely a score or a duration as a time of day.
   return kind === undefined || kind === 'time' ? 'varchar' : kind;
+}
+
+function numberKind(bytes: Buffer, start: number, end: number): ScalarKind {
+  for (let at = start + 1; at < end; at++) if (((bytes[at] ?? 0) & 0xf0) !== 0x30) return 'double';
+  if (end - start <= 18) return 'bigint';
+  if (end - start > 40) return 'double';
+  const value = BigInt(bytes.toString('latin1', start, end));
+  if (BigInt.asIntN(64, value) === value) return 'bigint';
+  return BigInt.asIntN(128, value) === value ? 'hugeint' : 'double';
 }

@@ -7,9 +7,12 @@ import type { FieldMatcher } from '../hints.ts';
 import { CLOSE_OBJECT, firstMember, nextMember, skipColon, skipKey, wordsOf } from './scanner.ts';
 
 export interface Key<Column> {
-  /** All bytes from the brace or the previous value up to this key's value. The last word overlaps. */
-  readonly words: readonly number[];
+  /** Of all bytes from the brace or the previous value up to this key's value. */
   readonly size: number;
+  /** The first and the last of those bytes, and those between, as numbers: see `isAt`. */
+  readonly head: number;
+  readonly tail: number;
+  readonly middle: readonly number[];
   readonly column: Column | undefined;
   readonly rank: number;
   /** The last two keys that followed this one. */
@@ -30,28 +33,20 @@ export class Keys<Column> {
   constructor(matcher: FieldMatcher, columns: readonly Column[]) {
     this.#matcher = matcher;
     this.#columns = columns;
-    this.start = this.#keyOf(Buffer.alloc(0), undefined);
+    this.start = this.#keyOf(Buffer.alloc(8, 1), undefined);
   }
 
-  /** `at` is at the opening brace, or at the end of a value. `undefined` if no key follows. */
+  /**
+   * `at` is at the opening brace, or at the end of a value. `undefined` if no key follows. Callers
+   * first try `previous.next`.
+   */
   after(previous: Key<Column>, bytes: Buffer, at: number, end: number): Key<Column> | undefined {
-    const { next } = previous;
-    return next !== undefined && isAt(next, bytes, at, end)
-      ? next
-      : this.#unexpected(previous, bytes, at, end);
-  }
-
-  #unexpected(
-    previous: Key<Column>,
-    bytes: Buffer,
-    at: number,
-    end: number,
-  ): Key<Column> | undefined {
     const { next, otherNext } = previous;
     const name = (previous === this.start ? firstMember : nextMember)(bytes, at, end, CLOSE_OBJECT);
     if (name < 0) return undefined;
-    const isOther = otherNext !== undefined && isAt(otherNext, bytes, at, end);
-    const key = isOther ? otherNext : this.#find(bytes, at, name, end);
+    const key = isAt(otherNext, wordsOf(bytes), at, end)
+      ? otherNext
+      : this.#find(bytes, at, name, end);
     previous.otherNext = next;
     previous.next = key;
     return key;
@@ -85,18 +80,35 @@ export class Keys<Column> {
     if (name !== undefined && match === undefined) this.#matcher.noteUnread(name);
     const column = match && this.#columns[match.index];
     const size = written.length;
-    const words: number[] = [];
-    for (let at = 0; at < size; at += 4) words.push(written.readInt32LE(Math.min(at, size - 4)));
-    return { words, size, column, rank: match?.rank ?? 0, next: undefined, otherNext: undefined };
+    const words = new DataView(written.buffer, written.byteOffset, size);
+    const head = size < 8 ? words.getInt32(0, true) : words.getFloat64(0, true);
+    const tail = size < 8 ? words.getInt32(size - 4, true) : words.getFloat64(size - 8, true);
+    const middle: number[] = [];
+    for (let at = 8; at < size - 8; at += 8) middle.push(words.getFloat64(at, true));
+    const rank = match?.rank ?? 0;
+    return { size, head, tail, middle, column, rank, next: undefined, otherNext: undefined };
   }
 }
 
-/** The shortest key, `{"":`, has four bytes. */
-function isAt({ words, size }: Key<unknown>, bytes: Buffer, at: number, end: number): boolean {
+/**
+ * A double compares eight bytes at once. A key has no zero bytes, which could make different bytes
+ * equal, and one that reads as NaN is merely never predicted. The shortest key, `{"":`, has four.
+ */
+export function isAt(
+  key: Key<unknown> | undefined,
+  words: DataView,
+  at: number,
+  end: number,
+): boolean {
+  if (key === undefined) return false;
+  const { size } = key;
   if (at + size > end) return false;
-  const found = wordsOf(bytes);
-  const last = words.length - 1;
-  for (let index = 0; index < last; index++)
-    if (found.getInt32(at + 4 * index, true) !== words[index]) return false;
-  return found.getInt32(at + size - 4, true) === words[last];
+  if (size < 8)
+    return (
+      words.getInt32(at, true) === key.head && words.getInt32(at + size - 4, true) === key.tail
+    );
+  if (words.getFloat64(at, true) !== key.head) return false;
+  for (let offset = 8; offset < size - 8; offset += 8)
+    if (words.getFloat64(at + offset, true) !== key.middle[(offset >> 3) - 1]) return false;
+  return words.getFloat64(at + size - 8, true) === key.tail;
 }

@@ -16,7 +16,7 @@ import {
 } from '../../columns/conversions.ts';
 import { Misfit, quotation, wrongKind } from '../../columns/misfit.ts';
 import { FieldMatcher, type Hints } from '../hints.ts';
-import { Keys } from './keys.ts';
+import { isAt, Keys } from './keys.ts';
 import {
   CLOSE_ARRAY,
   CLOSE_OBJECT,
@@ -34,9 +34,11 @@ import {
   skipNumber,
   skipSpace,
   skipString,
+  skipStringIn,
   skipValue,
   skipWord,
   unescaped,
+  wordsOf,
 } from './scanner.ts';
 
 /** Appends the value that starts at `at`, and returns its end. */
@@ -215,13 +217,19 @@ function structReader(target: StructBuilder, hints: Hints | undefined): ReadJson
     const visit = ++visits;
     let filled = 0;
     let at = start;
-    let key = keys.after(keys.start, bytes, at, end);
-    while (key !== undefined) {
+    const words = wordsOf(bytes);
+    for (let key = keys.start; ; ) {
+      let next = key.next;
+      if (!isAt(next, words, at, end))
+        next = bytes[at] === CLOSE_OBJECT ? undefined : keys.after(key, bytes, at, end);
+      if (next === undefined) break;
+      key = next;
       at += key.size;
-      if ((bytes[at] ?? 0) <= 0x20) at = skipSpace(bytes, at, end);
+      const first = bytes[at] ?? 0;
+      if (first <= 0x20) at = skipSpace(bytes, at, end);
       const { column } = key;
       if (column === undefined || (column.visit === visit && column.rank < key.rank))
-        at = skipValue(bytes, at, end, 0);
+        at = first === QUOTE ? skipStringIn(bytes, words, at, end) : skipValue(bytes, at, end, 0);
       else {
         if (column.visit === visit) column.builder.truncate(target.count);
         else filled++;
@@ -233,7 +241,6 @@ function structReader(target: StructBuilder, hints: Hints | undefined): ReadJson
           throw Misfit.within(column.name, error);
         }
       }
-      key = bytes[at] === CLOSE_OBJECT ? undefined : keys.after(key, bytes, at, end);
     }
     if (filled < columns.length)
       for (const column of columns) if (column.visit !== visit) column.builder.appendNull();

@@ -97,7 +97,11 @@ export function skipWord(bytes: Buffer, at: number, end: number): number {
 
 /** `start` is at the opening quote. UTF-8 is checked only where the text is used. */
 export function skipString(bytes: Buffer, start: number, end: number): number {
-  const words = wordsOf(bytes);
+  return skipStringIn(bytes, wordsOf(bytes), start, end);
+}
+
+/** `words` is `wordsOf(bytes)`. */
+export function skipStringIn(bytes: Buffer, words: DataView, start: number, end: number): number {
   let at = start + 1;
   for (; at + 4 <= end; at += 4) {
     const word = words.getInt32(at, true);
@@ -106,10 +110,11 @@ export function skipString(bytes: Buffer, start: number, end: number): number {
     const backslashes = ((word ^ 0x5c5c5c5c) - 0x01010101) | 0;
     const marks = (quotes | backslashes | (word - 0x20202020)) & ~word & 0x80808080;
     if (marks === 0) continue;
-    at += (31 - Math.clz32(marks & -marks)) >> 3;
+    const shift = 24 - Math.clz32(marks & (~marks + 1));
+    if (((word >> shift) & 0xff) === QUOTE) return at + (shift >> 3) + 1;
     break;
   }
-  return at < end && bytes[at] === QUOTE ? at + 1 : skipRestOfString(bytes, at, end);
+  return skipRestOfString(bytes, at, end);
 }
 
 function skipRestOfString(bytes: Buffer, start: number, end: number): number {
