@@ -49,6 +49,8 @@ export class Database implements Disposable {
       autoinstall_known_extensions: 'false',
       autoload_known_extensions: 'false',
       allow_persistent_secrets: 'false',
+      // A scan has one thread anyway, and with more, the thread that runs the query spins while it waits.
+      threads: '1',
       // The plan that narrows the fetches is made for empty tables, and must not make use of that.
       disabled_optimizers: 'statistics_propagation,late_materialization,row_group_pruner',
     });
