@@ -5,6 +5,7 @@ import { Client } from '@odradek/client';
 import { RegistryClient } from '@odradek/client/schema-registry';
 import {
   type BrokerNode,
+  eventually,
   flinkProgram,
   freePort,
   runOrThrow,
@@ -61,6 +62,8 @@ export const sql: Section = {
       sql: new SqlClient({ url }),
       registry: new RegistryClient({ url: registryUrl }),
     };
+    // The services listen a little later than the broker.
+    await eventually(() => Promise.all([stage.sql.tables(), stage.registry.subjects()]));
     const isChosen = (name: string): boolean => run.cases.length === 0 || run.cases.includes(name);
     if (isChosen('grouping')) await groupings(stage);
     if (isChosen('last-minute')) await lastMinute(stage);

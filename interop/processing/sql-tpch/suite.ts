@@ -6,6 +6,7 @@ import { Client } from '@odradek/client';
 import { RegistryClient } from '@odradek/client/schema-registry';
 import { loadFormat } from '@odradek/schemas';
 import { type Cell, type Column, SqlClient } from '@odradek/sql';
+import { eventually } from '@odradek/world/testing';
 import { startNode } from '../../harness/brokers/nodes.ts';
 import { temporaryFolder } from '../../harness/programs/cache.ts';
 import { runOrThrow } from '../../harness/programs/command.ts';
@@ -66,6 +67,8 @@ async function runFormat(
   await using client = new Client({ bootstrapServers: node.bootstrap });
   const registry = new RegistryClient({ url: registryUrl });
   const sql = new SqlClient({ url });
+  // The services listen a little later than the broker.
+  await eventually(() => Promise.all([sql.tables(), format && registry.subjects()]));
   const producer = client.producer();
   for (const table of benchmark.tables) {
     const topic = table.name;
