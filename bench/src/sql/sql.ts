@@ -16,7 +16,6 @@ import { SqlClient } from '@odradek/sql';
 import type { BenchRun, Section } from '../measuring/bench-run.ts';
 import { median, type Quantity } from '../measuring/measurements.ts';
 import { descendantsOf, peakResidentMb } from '../measuring/process-cost.ts';
-import { shownRatio } from '../table.ts';
 import {
   assertGroups,
   fill,
@@ -104,7 +103,7 @@ async function groupings(stage: Stage): Promise<void> {
     for (const one of each) run.measured.add('odradek', quantity, all.end / one);
   }
   const ratio = (ours: string, other: string): string =>
-    shownRatio(median(seconds.get(other) ?? []) / median(seconds.get(ours) ?? []));
+    times(median(seconds.get(other) ?? []) / median(seconds.get(ours) ?? []));
   run.say(`${all.end} records of JSON: ${ratio('JSON', 'DuckDB, a file of JSON')} DuckDB's rate`);
   if (ofFlink === undefined) return;
   for (const format of ['JSON', 'Avro', 'Protobuf'])
@@ -125,7 +124,7 @@ async function memory(stage: Stage, tenth: Span, all: Span): Promise<void> {
   };
   const small = await peakAfter('tenth', tenth);
   const large = await peakAfter('in_json', all);
-  run.say(`ten times the records: ${shownRatio(large / small)} the memory`);
+  run.say(`ten times the records: ${times(large / small)} the memory`);
 }
 
 async function lastMinute(stage: Stage): Promise<void> {
@@ -151,7 +150,7 @@ async function lastMinute(stage: Stage): Promise<void> {
     for (const one of each) run.measured.add('odradek', quantity, 1000 * one);
   }
   const ratio = median(seconds.get(long) ?? []) / median(seconds.get(short) ?? []);
-  run.say(`the last minute ${long}: ${shownRatio(ratio)} the time of that minute alone`);
+  run.say(`the last minute ${long}: ${times(ratio)} the time of that minute alone`);
 }
 
 /** The seconds of each query in each round, after one round that warms up. */
@@ -171,6 +170,10 @@ async function inTurns(
     }
   }
   return seconds;
+}
+
+function times(ratio: number): string {
+  return `${ratio.toFixed(2)} ×`;
 }
 
 function overTopic(stage: Stage, from: string): Query {
@@ -209,7 +212,10 @@ async function flinkSeconds({ run, node }: Stage, span: Span): Promise<number[] 
     [source],
     join(import.meta.dirname, 'pom.xml'),
   );
-  if (!flink.ok) return void run.skip('Flink SQL', flink.missing);
+  if (!flink.ok) {
+    run.skip('Flink SQL', flink.missing);
+    return undefined;
+  }
   const topics = ['tenth', ...Array.from({ length: run.rounds }, () => 'in_json')];
   const java = ['-Xms2g', '-Xmx2g', '-XX:+UseParallelGC', '-cp', flink.value, 'FlinkSql'];
   const args = [...java, node.bootstrap, grouping('orders'), ...topics];

@@ -28,7 +28,7 @@ import {
 
 export type AppendBytes = (bytes: Buffer, start: number, end: number) => void;
 /** A number is a safe integer. */
-export type AppendInteger = (value: number | bigint) => void;
+type AppendInteger = (value: number | bigint) => void;
 
 /** Longer decimals take more than linear time to print. */
 const DECIMAL_BYTES_MAX = 512;

@@ -60,7 +60,7 @@ export class Walk {
 }
 
 /** The narrowest type that holds the values of both. */
-export function merged(older: Draft, newer: Draft): Draft {
+function merged(older: Draft, newer: Draft): Draft {
   if (older.kind === 'unknown') return newer;
   if (newer.kind === 'unknown') return older;
   if (older.kind === 'struct' && newer.kind === 'struct') return mergedStructs(older, newer);

@@ -21,7 +21,7 @@ export interface FieldDefault {
   readonly json: string;
 }
 
-export interface Match {
+interface Match {
   readonly index: number;
   /** If a record has several fields for a column, the lowest rank counts. */
   readonly rank: number;

@@ -24,7 +24,7 @@ import {
 } from './scanner.ts';
 
 /** A value with the type of each scalar in its place. Null is `unknown`. */
-export type Outline = ScalarKind | 'unknown' | Outline[] | ObjectOutline;
+type Outline = ScalarKind | 'unknown' | Outline[] | ObjectOutline;
 
 type ObjectOutline = Map<string, Outline>;
 

@@ -6,7 +6,7 @@ import { Buffer } from 'node:buffer';
 import type { FieldMatcher } from '../hints.ts';
 import { CLOSE_OBJECT, firstMember, nextMember, skipColon, skipKey, wordsOf } from './scanner.ts';
 
-export interface Key<Column> {
+interface Key<Column> {
   /** Of all bytes from the brace or the previous value up to this key's value. */
   readonly size: number;
   /** The first and the last of those bytes, and those between, as numbers: see `isAt`. */

@@ -42,7 +42,7 @@ import {
 } from './scanner.ts';
 
 /** Appends the value that starts at `at`, and returns its end. */
-export type ReadJson = (bytes: Buffer, at: number, end: number) => number;
+type ReadJson = (bytes: Buffer, at: number, end: number) => number;
 
 export function jsonReader(target: Builder, hints?: Hints): ReadJson {
   switch (target.layout) {

@@ -25,7 +25,7 @@ const DEPTH_MAX = 1000;
 /** `escapes` counts the escapes that were skipped, so that a caller can tell whether it passed one. */
 export const passed = { escapes: 0 };
 
-export function malformed(bytes: Buffer, at: number, end: number): Misfit {
+function malformed(bytes: Buffer, at: number, end: number): Misfit {
   return at >= end
     ? new Misfit('the JSON ends too early')
     : new Misfit('the record is not valid JSON', quotation(bytes, at, end));

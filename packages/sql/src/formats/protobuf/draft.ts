@@ -7,7 +7,7 @@ import { scalars } from './scalars.ts';
 import { CONFLUENT_DECIMAL, isDynamic, isWrapper, wellKnown } from './well-known.ts';
 
 /** The parameters in the option `confluent.field_meta` of a field. */
-export type FieldParameters = (field: DescField) => Readonly<Record<string, string>>;
+type FieldParameters = (field: DescField) => Readonly<Record<string, string>>;
 
 export function protobufDraft(root: DescMessage, parametersOf: FieldParameters): Draft {
   const walk = new Walk();

@@ -79,7 +79,7 @@ export function enumReader({ values }: DescEnum, target: Builder): Read {
 }
 
 /** Writers extend a negative value to 64 bits, though a few stop at 32. */
-export function readInt32(cursor: Cursor): number {
+function readInt32(cursor: Cursor): number {
   const value = cursor.int64();
   if (typeof value === 'number' && value >= -(2 ** 31) && value < 2 ** 32) return value | 0;
   throw cursor.malformed('a number has more than 32 bits');
