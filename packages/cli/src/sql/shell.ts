@@ -161,7 +161,8 @@ class Shell {
       if (signal.aborted) this.#context.printError('Cancelled.');
       else tellFailure(error, this.#context);
       // What was pasted after it may rely on it.
-      this.#entries.length = 0;
+      if (this.#entries.splice(0).length > 0)
+        this.#context.printError('What was typed after it has not run. It is in the history.');
     } finally {
       this.#running = undefined;
       this.#completer.forget();
