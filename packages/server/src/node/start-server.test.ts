@@ -6,6 +6,7 @@ import test from 'node:test';
 import { Client } from '@odradek/client';
 import { RegistryClient, RegistrySerde } from '@odradek/client/schema-registry';
 import { askWorker } from '@odradek/connect/remote';
+import { SqlClient, sqlStates } from '@odradek/sql';
 import { startServer } from '../index.ts';
 
 test('one call starts a broker, a registry and a worker that work together', {
@@ -54,4 +55,20 @@ test('single sign-on without a SASL listener fails the start', async () => {
     'console.oidc.client.id': 'console',
   };
   await assert.rejects(startServer({ settings }), /the console would have no login/);
+});
+
+test('SQL runs outside of the node, and a query fails when the node stops', async () => {
+  await using server = await startServer();
+  const { batches } = await new SqlClient({ url: server.sqlUrl }).run('FROM range(1e15::BIGINT)');
+  assert.doesNotMatch(JSON.stringify(process.report.getReport()), /duckdb/i);
+  const reading = (async () => {
+    for await (const _ of batches);
+  })();
+  await Promise.all([
+    server.stop(),
+    // The connection may end before the client has read up to the last line.
+    assert.rejects(reading, {
+      code: new RegExp(`${sqlStates.shutdown}|${sqlStates.connectionFailure}`),
+    }),
+  ]);
 });

@@ -28,6 +28,7 @@ const statuses: Partial<Record<SqlState, number>> = {
   [sqlStates.internalError]: 500,
   [sqlStates.connectionFailure]: 503,
   [sqlStates.tooBusy]: 503,
+  [sqlStates.shutdown]: 503,
 };
 
 const route = routeFor<Parts>();

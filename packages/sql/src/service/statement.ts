@@ -108,7 +108,7 @@ export class Statement {
     );
 
     const either = AbortSignal.any([this.#parts.stopping, ...(signal ? [signal] : [])]);
-    const cancel = () => this.#stop.abort(canceled());
+    const cancel = () => this.#stop.abort(this.#parts.stopping.aborted ? stopped() : canceled());
     if (either.aborted) cancel();
     either.addEventListener('abort', cancel);
     this.#held.defer(() => either.removeEventListener('abort', cancel));
@@ -183,4 +183,11 @@ export class Statement {
 
 function canceled(): SqlError {
   return new SqlError(sqlStates.canceled, 'The query was canceled.');
+}
+
+function stopped(): SqlError {
+  return new SqlError(
+    sqlStates.shutdown,
+    'The query was canceled, because the SQL service is stopping.',
+  );
 }
