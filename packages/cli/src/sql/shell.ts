@@ -30,6 +30,7 @@ export async function runShell(
   options: ScriptOptions,
   context: Context,
   terminal: Terminal,
+  completer = new Completer(options.client),
 ): Promise<void> {
   const { client, signal } = options;
   const tables = await client.tables(signal).catch((error: unknown) => {
@@ -38,7 +39,7 @@ export async function runShell(
       : error;
   });
   context.printError(`Connected to ${client.url}. Topics: ${tables.length}. For help, type \\?`);
-  await new Shell(options, context, terminal).run();
+  await new Shell(options, context, terminal, completer).run();
 }
 
 class Shell {
@@ -58,11 +59,11 @@ class Shell {
   #running: AbortController | undefined;
   #isClosed = false;
 
-  constructor(options: ScriptOptions, context: Context, terminal: Terminal) {
+  constructor(options: ScriptOptions, context: Context, terminal: Terminal, completer: Completer) {
     this.#options = options;
     this.#context = context;
     this.#terminal = terminal;
-    this.#completer = new Completer(options.client);
+    this.#completer = completer;
     this.#history = new History(join(dirname(profilesFile()), 'sql-history'), (message) =>
       context.printError(`odradek: ${message}`),
     );
@@ -98,6 +99,7 @@ class Shell {
         this.#context.printError('odradek: the last statement has no semicolon, and was not run');
     } finally {
       this.#readline.close();
+      this.#completer.forget();
     }
   }
 
@@ -151,6 +153,7 @@ class Shell {
   }
 
   async #runScript(script: string): Promise<void> {
+    this.#completer.forget();
     const running = (this.#running = new AbortController());
     const signal = AbortSignal.any([running.signal, this.#options.signal]);
     // The window may have got another size.
@@ -165,7 +168,6 @@ class Shell {
         this.#context.printError('What was typed after it has not run. It is in the history.');
     } finally {
       this.#running = undefined;
-      this.#completer.forget();
     }
   }
 

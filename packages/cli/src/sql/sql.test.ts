@@ -13,6 +13,7 @@ import { SqlClient } from '@odradek/sql';
 import { eventually } from '@odradek/world/testing';
 import { freePorts } from '@odradek/world/testing/free-ports';
 import { captured, run } from '../testing/stage.ts';
+import { Completer } from './completer.ts';
 import { runShell } from './shell.ts';
 
 const main = join(import.meta.dirname, '../main.mjs');
@@ -105,7 +106,12 @@ test('the shell completes, cancels only the query, and remembers whole statement
   const { write, signal } = context;
   const client = new SqlClient({ url: server.sqlUrl });
   const options = { client, format: 'json', parameters: [], terminalWidth: undefined } as const;
-  const ended = runShell({ ...options, write, signal }, context, terminal);
+  const ended = runShell(
+    { ...options, write, signal },
+    context,
+    terminal,
+    new Completer(client, 90_000),
+  );
   const type = async (keys: string, shown: RegExp): Promise<void> => {
     screen = '';
     terminal.input.write(keys);
