@@ -12,9 +12,9 @@ const MIB = 1024 * 1024;
 const bootstrap = 'localhost:9092';
 
 export async function checkOwnDefaults(score: Score, image: Image): Promise<void> {
-  await score.check('at most 250 MB, no root, no settings, and volumes for any user', async () => {
+  await score.check('at most 350 MB, no root, no settings, and volumes for any user', async () => {
     score.say(`the image has ${Math.round(image.sizeBytes / 1e6)} MB`);
-    assert.ok(image.sizeBytes <= 250e6);
+    assert.ok(image.sizeBytes <= 350e6);
     assert.equal(image.config.User, '1000:1000');
     assert.doesNotMatch(image.config.Env.join('\n'), /^KAFKA_/m);
     for (const path of ['var/lib/kafka/data', 'var/lib/odradek', 'bitnami/kafka'])
@@ -23,7 +23,7 @@ export async function checkOwnDefaults(score: Score, image: Image): Promise<void
   await score.check('without variables: any user id, closed HTTP ports, an orderly stop', () =>
     checkPlainStart(image),
   );
-  await score.check('console, registry and Connect work on a read-only root', () =>
+  await score.check('console, registry, Connect and SQL work on a read-only root', () =>
     checkServices(image),
   );
   await score.check('`odradek start` as the command stays within a limit of 256 MiB', () =>
@@ -61,9 +61,11 @@ async function checkServices(image: Image): Promise<void> {
   const env = {
     KAFKA_CONSOLE_LISTENER: 'http://0.0.0.0:8080',
     KAFKA_SCHEMA_REGISTRY_LISTENER: 'http://0.0.0.0:8081',
+    KAFKA_SQL_LISTENER: 'http://0.0.0.0:8432',
     KAFKA_CONNECT_WORKER_CONFIG: '/files/worker.properties',
   };
-  const node = await network.start({ name: 'kafka', env, mounts: { '/files': files } });
+  const mounts = { '/files': files, '/tmp': newVolume() };
+  const node = await network.start({ name: 'kafka', env, mounts });
   await node.healthy();
   const schema = { schema: '"string"' };
   assert.match(await post(node, 'kafka:8081/subjects/s/versions', schema), /"id":1/);
@@ -80,6 +82,8 @@ async function checkServices(image: Image): Promise<void> {
   await eventually(async () =>
     assert.match(await post(node, 'kafka:8080/api/messages', query), /"20"/),
   );
+  const sum = 'SELECT sum(_value) FROM "from-connect"';
+  assert.match(await node.shell(`odradek sql '${sum}'`), /210/);
   assert.equal(await node.stop(), 0);
 }
 

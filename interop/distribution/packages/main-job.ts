@@ -1,4 +1,4 @@
-/** What every installation must do: a node with console, registry and Connect, and the command. */
+/** What every installation must do: a node with console, registry, Connect and SQL, and the command. */
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -19,12 +19,14 @@ export async function runMainJob(command: string, env: Machine): Promise<void> {
   const web = `http://127.0.0.1:${await freePort()}`;
   const registry = `http://127.0.0.1:${await freePort()}`;
   const connect = `http://127.0.0.1:${await freePort()}`;
+  const sql = `http://127.0.0.1:${await freePort()}`;
   const overrides = [
     `listeners=PLAINTEXT://${address},CONTROLLER://127.0.0.1:0`,
     'metrics.http.listener=http://127.0.0.1:0',
     `console.listener=${web}`,
     `schema.registry.listener=${registry}`,
     `connect.listener=${connect}`,
+    `sql.listener=${sql}`,
     'connect.plugin.path=counter',
   ].flatMap((each) => ['--override', each]);
   const logFile = join(cwd, 'node.log');
@@ -48,6 +50,9 @@ export async function runMainJob(command: string, env: Machine): Promise<void> {
       ...cluster,
     ]);
     assert.equal(read, 'two spools\ntwo spools\n');
+    const query = 'SELECT _value, count(*) AS n FROM orders GROUP BY ALL';
+    const answer = await odradek(['sql', query, '--format', 'csv', '--url', sql]);
+    assert.match(answer, /^_value,n\r?\ntwo spools,2\r?\n$/);
 
     assert.match(await textAt(web), /console\.js/);
     assert.match(await textAt(`${web}/licenses.txt`), /preact/);
