@@ -51,7 +51,7 @@ async function tryCheckout(repository: string, env: Machine): Promise<void> {
   const logFile = join(cwd, 'start.log');
   const node = startInBackground('npm', ['start', '--', '--port', '0'], { cwd, env, logFile });
   await untilStarted(node, logFile).finally(() => killGroup(node, 'SIGKILL'));
-  const tools = ['typescript', '@biomejs/biome', 'kafkajs', 'oidc-provider'];
+  const tools = ['typescript', '@biomejs/biome', 'kafkajs', 'oidc-provider', '@duckdb/node-api'];
   const installed = (): string[] =>
     tools.filter((each) => existsSync(join(cwd, 'node_modules', each)));
   assert.deepEqual(installed(), [], readFileSync(logFile, 'utf8'));
