@@ -31,7 +31,7 @@ interface CursorOptions {
 
 /** The records of one batch. Old message formats use an iterator. */
 interface Batch {
-  next(): RecordView | undefined;
+  next(spent?: RecordView): RecordView | undefined;
 }
 
 export class RecordCursor {
@@ -55,11 +55,14 @@ export class RecordCursor {
     this.#where = where;
   }
 
-  /** Returns undefined after the last record. Throws a `ProtocolError` at a corrupt batch. */
-  next(): RecordView | undefined {
+  /**
+   * Returns undefined after the last record. Throws a `ProtocolError` at a corrupt batch. `spent`
+   * is a record that the caller no longer needs, and may be overwritten.
+   */
+  next(spent?: RecordView): RecordView | undefined {
     try {
       for (;;) {
-        const record = this.#batch?.next();
+        const record = this.#batch?.next(spent);
         if (record === undefined) {
           if (!this.#openBatch()) return undefined;
         } else if (record.offset >= this.#offset) return record;

@@ -67,7 +67,7 @@ export class ChunkReader {
     const rows = this.#rows;
     let record = this.#waiting ?? cursor.next();
     this.#waiting = undefined;
-    for (; record !== undefined && record.offset < end; record = cursor.next()) {
+    for (; record !== undefined && record.offset < end; record = cursor.next(record)) {
       try {
         if (record.timestamp >= min && record.timestamp <= max) rows.append(record, partition);
       } catch (error) {

@@ -2,7 +2,7 @@
 import { schemaIdOf } from '@odradek/client/schema-registry';
 import type { ParsedSchema } from '@odradek/schemas';
 import type { RecordView } from '@odradek/wire/records';
-import type { Builder } from '../columns/builder.ts';
+import { type Builder, builderOf } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
 import { type Decode, decoderOf } from '../formats/decoder.ts';
 import type { PartShape } from './table.ts';
@@ -22,31 +22,33 @@ export class MissingSchema extends Error {
 
 /** Bad records can name any number of ids. */
 const DECODERS_MAX = 10_000;
+/** An id begins with 0, and a GUID with this. */
+const GUID_MARK = 1;
 
 export class PartReader {
   readonly part: RecordPart;
+  readonly builder: Builder;
   readonly #shape: PartShape;
-  readonly #target: Builder;
   readonly #plain: Decode;
   readonly #decoders = new Map<SchemaId, Decode>();
-  /** Decodes bytes that may begin with an id. */
-  readonly #decode: Decode;
-  #record: RecordView | undefined;
 
-  constructor(part: RecordPart, shape: PartShape, target: Builder) {
+  constructor(part: RecordPart, shape: PartShape) {
     this.part = part;
+    this.builder = builderOf(shape.type);
     this.#shape = shape;
-    this.#target = target;
-    this.#plain = decoderOf(undefined, target, shape.hints);
-    this.#decode = shape.hasSchemaIds ? this.#decodeById.bind(this) : this.#plain;
+    this.#plain = decoderOf(undefined, this.builder, shape.hints);
   }
 
   /** Appends one value. Throws `Misfit` or `MissingSchema`. */
-  read(record: RecordView): void {
-    this.#record = record;
-    if (this.part === 'key' ? !record.hasKey : !record.hasValue) this.#target.appendNull();
-    else if (this.part === 'key') record.readKey(this.#decode);
-    else record.readValue(this.#decode);
+  append(record: RecordView): void {
+    const { bytes } = record;
+    const isKey = this.part === 'key';
+    const start = isKey ? record.keyStart : record.valueStart;
+    const end = isKey ? record.keyEnd : record.valueEnd;
+    if (end < start) return this.builder.appendNull();
+    const mayHaveId = (bytes[start] ?? 0) <= GUID_MARK || record.headerCount > 0;
+    if (mayHaveId && this.#shape.hasSchemaIds) this.#appendById(record, start, end);
+    else this.#plain(bytes, start, end);
   }
 
   /** `schema` is `undefined` if it cannot be had, and `reason` says why. */
@@ -55,18 +57,17 @@ export class PartReader {
     const refuse = (): never => {
       throw new Misfit(`it names the schema ${id}, ${reason}`);
     };
-    this.#decoders.set(id, schema ? decoderOf(schema, this.#target, this.#shape.hints) : refuse);
+    this.#decoders.set(id, schema ? decoderOf(schema, this.builder, this.#shape.hints) : refuse);
   }
 
-  #decodeById(bytes: Buffer, start: number, end: number): void {
-    const record = this.#record;
-    if (bytes[start] === 0 && end - start >= ID_BYTES && record?.headerCount === 0)
+  #appendById(record: RecordView, start: number, end: number): void {
+    const { bytes } = record;
+    if (bytes[start] === 0 && end - start >= ID_BYTES && record.headerCount === 0)
       return this.#decoderFor(bytes.readInt32BE(start + 1))(bytes, start + ID_BYTES, end);
     // The id may also be a GUID, or in a header.
-    const isUnusual = record !== undefined && (record.headerCount > 0 || bytes[start] === 1);
-    const id = isUnusual ? schemaIdOf(record, this.part) : undefined;
-    if (record === undefined || id === undefined) return this.#plain(bytes, start, end);
-    this.#decoderFor(id)(bytes, start + payloadStart(record, this.part), end);
+    const id = schemaIdOf(record, this.part);
+    if (id === undefined) this.#plain(bytes, start, end);
+    else this.#decoderFor(id)(bytes, start + payloadStart(record, this.part), end);
   }
 
   #decoderFor(id: SchemaId): Decode {

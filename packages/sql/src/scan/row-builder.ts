@@ -35,7 +35,7 @@ export class RowBuilder {
     );
     if (fields.length === 0) return;
     const { type } = table.value;
-    const filler = decoding('value', { ...table.value, type: { kind: 'struct', fields } });
+    const filler = new PartReader('value', { ...table.value, type: { kind: 'struct', fields } });
     const hasAllFields = type.kind === 'struct' && type.fields.length === fields.length;
     this.#fillers.push(filler);
     this.#wholeValues = hasAllFields ? [['', filler.builder]] : partsOf('', filler.builder);
@@ -52,7 +52,9 @@ export class RowBuilder {
   /** Throws `Misfit` or `MissingSchema`, and has then added nothing. */
   append(record: RecordView, partition: number): void {
     try {
-      for (const filler of this.#fillers) filler.append(record, partition);
+      const fillers = this.#fillers;
+      for (let index = 0; index < fillers.length; index++)
+        fillers[index]?.append(record, partition);
     } catch (error) {
       for (const { builder } of this.#fillers) builder.truncate(this.rowCount);
       throw error;
@@ -116,23 +118,17 @@ function fillerOf(source: RecordSource, table: ScanRequest['table']): Filler {
       return headers();
     case 'key':
     case 'value':
-      return decoding(source, table[source]);
+      return new PartReader(source, table[source]);
     case 'key bytes':
-      return decoding('key', asBytes);
+      return new PartReader('key', asBytes);
     case 'value bytes':
-      return decoding('value', asBytes);
+      return new PartReader('value', asBytes);
     case 'identity':
-      return withKey(decoding('key', asBytes));
+      return withKey(new PartReader('key', asBytes));
   }
 }
 
 const asBytes = { type: { kind: 'blob' }, hasSchemaIds: false } as const;
-
-function decoding(part: 'key' | 'value', shape: ScanRequest['table']['key']): Filler {
-  const builder = builderOf(shape.type);
-  const reader = new PartReader(part, shape, builder);
-  return { builder, append: (record) => reader.read(record) };
-}
 
 function withKey(filler: Filler): Filler {
   return {

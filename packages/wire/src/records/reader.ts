@@ -80,8 +80,8 @@ export class BatchReader {
     this.#view = new DataView(memory, byteOffset, this.#end);
   }
 
-  /** The next record, or undefined after the last. */
-  next(): RecordView | undefined {
+  /** The next record, or undefined after the last. It takes the place of `spent`, which saves an object. */
+  next(spent?: RecordView): RecordView | undefined {
     const at = this.#at;
     const end = this.#end;
     if (this.#left === 0) {
@@ -99,13 +99,15 @@ export class BatchReader {
     this.#at = recordEnd;
     this.#left--;
     seen.size = recordEnd - at;
-    return new RecordView(
-      this.#records,
-      this.#baseOffset + seen.offsetDelta,
-      this.#isLogAppendTime ? this.#appendTimestamp : this.#baseTimestamp + seen.timestampDelta,
-      this.#baseSequence < 0 ? NO_SEQUENCE : addToSequence(this.#baseSequence, seen.offsetDelta),
-      seen,
-    );
+    const offset = this.#baseOffset + seen.offsetDelta;
+    const time = this.#isLogAppendTime
+      ? this.#appendTimestamp
+      : this.#baseTimestamp + seen.timestampDelta;
+    const sequence =
+      this.#baseSequence < 0 ? NO_SEQUENCE : addToSequence(this.#baseSequence, seen.offsetDelta);
+    return spent === undefined
+      ? new RecordView(this.#records, offset, time, sequence, seen)
+      : spent.moveTo(this.#records, offset, time, sequence, seen);
   }
 }
 

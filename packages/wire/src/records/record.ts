@@ -57,12 +57,12 @@ export class RecordView {
   readonly sequence: number;
   readonly size: number;
   readonly headerCount: number;
-  readonly #buffer: Buffer;
-  readonly #keyAt: number;
-  readonly #keySize: number;
-  readonly #valueAt: number;
-  readonly #valueSize: number;
-  readonly #headersAt: number;
+  #buffer: Buffer;
+  #keyAt: number;
+  #keySize: number;
+  #valueAt: number;
+  #valueSize: number;
+  #headersAt: number;
 
   constructor(
     buffer: Buffer,
@@ -82,6 +82,29 @@ export class RecordView {
     this.#valueAt = layout.valueAt;
     this.#valueSize = layout.valueSize;
     this.#headersAt = layout.headersAt;
+  }
+
+  /** For `BatchReader`, when its caller keeps no record: this view becomes that of another one. */
+  moveTo(
+    buffer: Buffer,
+    offset: number,
+    timestamp: number,
+    sequence: number,
+    layout: RecordLayout,
+  ): this {
+    const self: { -readonly [Name in keyof RecordView]: RecordView[Name] } = this;
+    self.offset = offset;
+    self.timestamp = timestamp;
+    self.sequence = sequence;
+    self.size = layout.size;
+    self.headerCount = layout.headerCount;
+    if (this.#buffer !== buffer) this.#buffer = buffer;
+    this.#keyAt = layout.keyAt;
+    this.#keySize = layout.keySize;
+    this.#valueAt = layout.valueAt;
+    this.#valueSize = layout.valueSize;
+    this.#headersAt = layout.headersAt;
+    return this;
   }
 
   get hasKey(): boolean {
@@ -109,13 +132,27 @@ export class RecordView {
     return text(this.#buffer, this.#valueAt, this.#valueSize);
   }
 
-  /** Calls `read` with the place of the key, which needs no view. The record must have a key. */
-  readKey(read: (bytes: Buffer, start: number, end: number) => void): void {
-    read(this.#buffer, this.#keyAt, this.#keyAt + this.#keySize);
+  /** What the positions below refer to. With them, a decoder needs no view. */
+  get bytes(): Buffer {
+    return this.#buffer;
   }
 
-  readValue(read: (bytes: Buffer, start: number, end: number) => void): void {
-    read(this.#buffer, this.#valueAt, this.#valueAt + this.#valueSize);
+  get keyStart(): number {
+    return this.#keyAt;
+  }
+
+  /** Before `keyStart` if the key is null. */
+  get keyEnd(): number {
+    return this.#keyAt + this.#keySize;
+  }
+
+  get valueStart(): number {
+    return this.#valueAt;
+  }
+
+  /** Before `valueStart` if the value is null. */
+  get valueEnd(): number {
+    return this.#valueAt + this.#valueSize;
   }
 
   /** Decoded anew each time; their structure was checked when the record was read. */
