@@ -1,4 +1,4 @@
-"""psycopg 3, in both formats. It finds the server by the variables of libpq."""
+"""psycopg 3, in both formats and under SQLAlchemy. It finds the server by the variables of libpq."""
 
 import threading
 from datetime import date, datetime, time, timedelta, timezone
@@ -7,6 +7,7 @@ from os import environ
 from uuid import UUID
 
 import psycopg
+import sqlalchemy
 from checks import check, equal, main, raises
 from psycopg.rows import dict_row
 
@@ -69,6 +70,25 @@ def denied(_):
     with psycopg.connect() as connection, connection.transaction():
         raises(psycopg.errors.UndefinedTable, read_salaries)
         equal(connection.execute("SELECT current_user").fetchone(), ("ann",))
+
+
+@check("SQLAlchemy reflects tables and reads one")
+def reflection(_):
+    engine = sqlalchemy.create_engine("postgresql+psycopg://")
+    inspector = sqlalchemy.inspect(engine)
+    equal(sorted(inspector.get_table_names()), ["orders", "shop.page-views"])
+    equal(inspector.get_view_names(), [])
+    equal([inspector.has_table(name) for name in ("orders", "salaries")], [True, False])
+    columns = [(each["name"], str(each["type"])) for each in inspector.get_columns("orders")]
+    equal(columns[:3], [("id", "BIGINT"), ("country", "TEXT"), ("total", "DOUBLE PRECISION")])
+    orders = sqlalchemy.Table("orders", sqlalchemy.MetaData(), autoload_with=engine)
+    with engine.connect() as connection:
+        row = connection.execute(orders.select().where(orders.c.id == 8)).one()
+    equal(row[:3], (8, "CZ", 8.5))
+    everything = sqlalchemy.MetaData()
+    everything.reflect(engine, views=True)
+    equal(everything.tables["shop.page-views"].columns.keys()[0], "n")
+    engine.dispose()
 
 
 @check("cancelling")

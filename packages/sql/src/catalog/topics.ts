@@ -58,6 +58,11 @@ async function describe(admin: Admin, name: string): Promise<TopicDescription | 
 
 function unknownTopic(name: string, known: readonly string[]): SqlError {
   const similar = nearestName(name, known);
+  if (similar === undefined && /^(pg_|information_schema\.)/i.test(name))
+    return new SqlError(
+      sqlStates.unknownTable,
+      `The table ${name} does not exist: the service has only a part of PostgreSQL's catalog, and you may read no topic of that name.`,
+    );
   const advice =
     similar === undefined
       ? 'SHOW TABLES lists the topics.'

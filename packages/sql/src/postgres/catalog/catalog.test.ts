@@ -27,9 +27,9 @@ const topics = new Map<string, Column[]>([
 ]);
 
 /** Runs a statement as the engine does, and tells which topics were sampled for it. */
-async function ask(original: string) {
+async function ask(original: string, change = (statement: string) => statement) {
   const connection = await instance.connect();
-  const statement = rewriteForEngine(original);
+  const statement = change(rewriteForEngine(original));
   const tree = await connection.runAndReadAll(
     `SELECT json_serialize_sql(${quotedText(statement)})`,
   );
@@ -171,10 +171,67 @@ test('only the topics that a condition chooses are sampled, and no row is lost b
   assert.deepEqual([byName.sampled, byName.rows], [['order'], [['id']]]);
 });
 
+test('however a statement is nested, it has the answer that samples of all topics give', async () => {
+  const columns = 'information_schema.columns';
+  const joined = 'SELECT relname, attname FROM pg_class c';
+  const cases: [statement: string, isNarrowed: boolean][] = [
+    [`${joined} LEFT JOIN pg_attribute a ON (a.attrelid = c.oid) WHERE c.relname = 'order'`, true],
+    [`${joined}, pg_attribute WHERE c.oid = attrelid AND relname IN ('order'::VARCHAR)`, true],
+    [`FROM (FROM ${columns} WHERE table_name = 'order') WHERE true OR false`, true],
+    [
+      `FROM ${columns} WHERE CASE WHEN true THEN table_name = (parse_ident('a.order'))[2]
+        ELSE table_name = 'a.order' AND true END`,
+      true,
+    ],
+    ['SELECT attname FROM pg_attribute a JOIN pg_index i ON a.attrelid = i.indrelid', true],
+    [`${joined}, pg_attribute WHERE relname = 'order'`, false],
+    [`${joined} JOIN pg_attribute a ON a.attrelid <> c.oid WHERE relname = 'order'`, false],
+    [`${joined} FULL JOIN pg_attribute a ON a.attrelid = c.oid AND c.relname = 'order'`, false],
+    [
+      `SELECT attname FROM pg_attribute a LEFT JOIN pg_class c ON a.attrelid = c.oid AND c.relname = 'order'`,
+      false,
+    ],
+    [
+      'SELECT attname FROM pg_attribute a JOIN (SELECT oid AS indrelid FROM pg_class) i ON a.attrelid = i.indrelid',
+      false,
+    ],
+    [`FROM ${columns} WHERE table_name = 'order' UNION ALL FROM ${columns}`, false],
+    [
+      `FROM information_schema.tables JOIN pg_user ON table_name = 'order' CROSS JOIN ${columns}`,
+      false,
+    ],
+    [`FROM ${columns} a, ${columns} b WHERE a.table_name = 'order'`, false],
+    [
+      `FROM ${columns} WHERE column_name IN (SELECT column_name FROM ${columns} WHERE table_name = 'order')`,
+      false,
+    ],
+    [`SELECT count(*) FILTER (WHERE table_name = 'order'), count(*) FROM ${columns}`, false],
+    [`FROM ${columns} WHERE (table_name = 'order') IS FALSE`, false],
+    [`FROM ${columns} WHERE table_name = 'order'::VARCHAR || 's'`, false],
+    [`FROM ${columns} WHERE CASE WHEN table_name = 'order' THEN false ELSE true END`, false],
+    [`FROM ${columns} WHERE table_name = 'order' AND 1 IS DISTINCT FROM 2 OR true`, false],
+  ];
+  const sorted = (rows: unknown[]) => rows.map((row) => JSON.stringify(row)).sort();
+  for (const [statement, isNarrowed] of cases) {
+    const answer = await ask(statement);
+    const whole = await ask(statement, (text) => text.replaceAll(' named"', ' all"'));
+    assert.deepEqual(sorted(answer.rows), sorted(whole.rows), statement);
+    assert.equal(new Set(answer.sampled).size < topics.size, isNarrowed, statement);
+  }
+});
+
+test('jsonb is JSON, and CAST takes the types of OIDs', async () => {
+  const { rows } = await ask(`SELECT '{"a":1}'::jsonb ->> 'a', CAST('[]' AS JSONB),
+    json_build_object('a', 1), CAST(CAST('orders' AS REGCLASS) AS REGCLASS)`);
+  assert.deepEqual(rows, [['1', '[]', '{"a":1}', 'orders']]);
+});
+
 test('rewriting copes with any sequence of its words', () => {
   const word = fc.constantFrom(
     ...`pg_catalog information_schema . ( ) :: regclass regproc operator collate like in , where oid
-    = 'a' '{a}' $1 pg_attribute columns string_to_array as user select not " '`.split(/\s+/),
+    = 'a' '{a}' $1 pg_attribute columns string_to_array as user select not cast case end from join on " '`.split(
+      /\s+/,
+    ),
   );
   fc.assert(
     fc.property(fc.array(word, { maxLength: 12 }), (all) => {

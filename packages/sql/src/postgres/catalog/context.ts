@@ -30,7 +30,7 @@ export const DATABASE_OID = 5;
 export const USER_OID = 10;
 export const schemaOids = { pg_catalog: 11, public: 2200, information_schema: 13_000 } as const;
 /** PostgreSQL's own objects have lower numbers. */
-export const TOPIC_OID_MIN = 16_384;
+const TOPIC_OID_MIN = 16_384;
 const TOPIC_OID_COUNT = 2 ** 31 - TOPIC_OID_MIN;
 
 export class CatalogContext {
@@ -88,8 +88,8 @@ function numbered(names: readonly string[]): Topic[] {
 /** As an OID, a name with or without quotes and schema, or a pattern of LIKE. It may say yes too often. */
 function refersTo(text: string, { name, oid }: Topic): boolean {
   const pattern = text.toLowerCase().replace(/["\\]/g, '');
-  const patterns = [pattern, pattern.replace(/^public\./, '')];
-  return text === String(oid) || patterns.some((each) => isLike(name.toLowerCase(), each));
+  const isInPath = pattern.includes('.') && pattern.includes(name.toLowerCase());
+  return Number(text) === oid || isInPath || isLike(name.toLowerCase(), pattern);
 }
 
 /** Without a regular expression, which many `%` would keep busy for ever. */

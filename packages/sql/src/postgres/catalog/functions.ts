@@ -43,7 +43,10 @@ const definitions: Record<string, Definition> = {
   pg_encoding_to_char: constant("'UTF8'", 1),
   pg_is_in_recovery: constant('false', 0),
   pg_relation_is_publishable: constant('false', 1),
-  ...each('pg_table_is_visible pg_type_is_visible pg_function_is_visible', constant('true', 1)),
+  ...each(
+    'pg_table_is_visible pg_type_is_visible pg_function_is_visible pg_collation_is_visible',
+    constant('true', 1),
+  ),
   // The catalog lists only what the user may read, and nothing can be written.
   ...each(
     `has_table_privilege has_any_column_privilege has_schema_privilege has_database_privilege`,

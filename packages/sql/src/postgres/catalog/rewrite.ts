@@ -1,10 +1,10 @@
 /** Turns the syntax with which clients ask PostgreSQL's catalog into DuckDB's. */
 import { nameOf, type Token, tokensOf } from '../../model/statements.ts';
 import { quotedName } from '../../model/types.ts';
-import { type Scope, TOPIC_OID_MIN } from './context.ts';
+import { scopeOf } from './scope.ts';
 import { systemTables, viewName } from './tables.ts';
 
-const mayNeedRewriting = /pg_|information_schema|::\s*reg/i;
+const mayNeedRewriting = /pg_|information_schema|::\s*reg|regclass|jsonb|json_build_object/i;
 /** What follows a table or a value, and is no alias. */
 const keywords = words(`where join inner left right full cross natural on using group order having
   limit offset union intersect except window fetch for from and or then else end when qualify`);
@@ -13,7 +13,7 @@ const operatorWords = new Map([
   ['~~*', 'ILIKE'],
   ['!~~', 'NOT LIKE'],
 ]);
-const tableColumns = words('table_name relname attrelid oid');
+const oidTypes = words('regclass regtype regnamespace');
 
 /** A statement that names nothing of PostgreSQL's stays as it is. */
 export function rewriteForEngine(statement: string): string {
@@ -55,12 +55,11 @@ class Rewriting {
         systemTables.get('pg_catalog')?.has(key) ||
         (key === 'information_schema' && this.#key(at + 1) === '.'),
     );
-    const scope = readsCatalog ? this.#scope() : 'all';
     for (const at of this.#keys.keys()) {
       if (this.#key(at - 1) === '.') continue;
-      this.#rewriteName(at, scope);
+      this.#rewriteName(at);
       this.#rewriteCast(at);
-
+      this.#rewriteCall(at);
       if (readsCatalog) this.#rewriteDifferences(at);
     }
     return this.#result();
@@ -75,7 +74,7 @@ class Rewriting {
     return parts.join('') + this.#statement.slice(this.#tokens.at(-1)?.end ?? 0);
   }
 
-  #rewriteName(at: number, scope: Scope): void {
+  #rewriteName(at: number): void {
     const key = this.#key(at);
     const isQualified = systemTables.has(key) && this.#key(at + 1) === '.';
     const [schema, nameAt] = isQualified ? [key, at + 2] : ['pg_catalog', at];
@@ -84,7 +83,8 @@ class Rewriting {
     if (isQualified && (schema === 'pg_catalog' || table || after === '('))
       this.#remove(at, at + 1);
     if (table === undefined || after === '.' || !(isQualified || table.listsColumns)) return;
-    const view = quotedName(viewName(schema, name, table.listsColumns ? scope : 'all'));
+    const scope = table.listsColumns ? scopeOf(this.#tokens, nameAt) : 'all';
+    const view = quotedName(viewName(schema, name, scope));
     this.#texts[nameAt] = this.#aliasAfter(nameAt) ? view : `${view} AS "${name}"`;
   }
 
@@ -96,13 +96,29 @@ class Rewriting {
     if (['name', 'regproc'].includes(type) || this.#tokens[typeAt]?.text === '"char"') {
       this.#texts[typeAt] = 'text';
       if (type === 'regproc') this.#edit(at - 1, (text) => text.replace("'pg_catalog.", "'"));
-    } else if (['regclass', 'regtype', 'regnamespace'].includes(type)) {
+    } else if (type === 'jsonb') {
+      this.#texts[typeAt] = 'json';
+    } else if (oidTypes.has(type)) {
       const isName = this.#isConstant(at - 1) && this.#tokens[at - 1]?.kind !== 'word';
       const call = isName ? `to_${type}` : `${type}_name`;
       this.#edit(this.#operandStart(at - 1), (text) => ` ${call}(${text}`);
       this.#remove(at, typeAt);
       this.#texts[typeAt] = ')';
     }
+  }
+
+  #rewriteCall(at: number): void {
+    if (this.#key(at + 1) !== '(') return;
+    if (this.#key(at) === 'json_build_object') this.#texts[at] = 'json_object';
+    if (this.#key(at) !== 'cast') return;
+    const typeAt = this.#partnerOf(at + 1) - 1;
+    const type = this.#key(typeAt);
+    if (this.#key(typeAt - 1) !== 'as') return;
+    if (type === 'jsonb') this.#texts[typeAt] = 'json';
+    if (!oidTypes.has(type)) return;
+    const isName = this.#isConstant(at + 2) && this.#tokens[at + 2]?.kind !== 'word';
+    this.#texts[at] = isName ? `to_${type}` : `${type}_name`;
+    this.#remove(typeAt - 1, typeAt);
   }
 
   /** DuckDB has this syntax too, so it keeps its meaning in queries of topics. */
@@ -124,35 +140,6 @@ class Rewriting {
       // An array, such as '{0}' or '{r,p}'.
       this.#edit(at, (text) => `[${text.slice(2, -2).replace(/\b\d*[a-z_]\w*/gi, "'$&'")}]`);
     }
-  }
-
-  /** `named` if a condition that every row must meet compares the table's name or OID with constants. */
-  #scope(): Scope {
-    const where = this.#keys.indexOf('where');
-    if (where === -1 || this.#keys.includes('or', where)) return 'all';
-    const isNegated = this.#keys.some((key, at) => key === 'not' && this.#key(at + 1) === '(');
-    return !isNegated && this.#keys.some((_, at) => at > where && this.#choosesTables(at))
-      ? 'named'
-      : 'all';
-  }
-
-  #choosesTables(at: number): boolean {
-    const column = this.#key(at);
-    if (!tableColumns.has(column) || this.#key(this.#operandStart(at) - 1) === 'not') return false;
-    const isQuoted = this.#key(at - 2) === 'quote_ident';
-    const operatorAt = isQuoted ? at + 2 : at + 1;
-    const operator = this.#key(operatorAt);
-    const constants = [operatorAt + (operator === 'in' ? 2 : 1)];
-    for (let next = operatorAt + 3; operator === 'in' && this.#key(next) === ','; next += 2) {
-      constants.push(next + 1);
-    }
-    // Types and schemas have OIDs too.
-    const isOtherOid = (index: number): boolean =>
-      column === 'oid' && !(Number(this.#key(index).replaceAll("'", '')) >= TOPIC_OID_MIN);
-    return (
-      ['=', 'like', 'in'].includes(operator) &&
-      constants.every((index) => this.#isWholeConstant(index) && !isOtherOid(index))
-    );
   }
 
   #isConstant(at: number): boolean {

@@ -161,13 +161,15 @@ const pgCatalog: Record<string, SystemTable> = {
     columns: {
       BIGINT: 'indexrelid indrelid indnatts indnkeyatts',
       VARCHAR: 'indexprs indpred',
-      BOOLEAN: 'indisunique indisprimary indisclustered indisvalid indisreplident',
+      BOOLEAN:
+        'indisunique indisprimary indisclustered indisvalid indisreplident indnullsnotdistinct',
       'BIGINT[]': 'indkey indoption indclass',
     },
   },
   pg_indexes: { columns: { VARCHAR: 'schemaname tablename indexname tablespace indexdef' } },
   pg_inherits: { columns: { BIGINT: 'inhrelid inhparent inhseqno', BOOLEAN: 'inhdetachpending' } },
   pg_matviews: { columns: { VARCHAR: 'schemaname matviewname matviewowner definition' } },
+  pg_opclass: { columns: { BIGINT: 'oid', VARCHAR: 'opcname', BOOLEAN: 'opcdefault' } },
   pg_policy: {
     columns: {
       BIGINT: 'oid polrelid',
@@ -190,6 +192,12 @@ const pgCatalog: Record<string, SystemTable> = {
     columns: { BIGINT: 'oid prpubid prrelid', VARCHAR: 'prqual', 'BIGINT[]': 'prattrs' },
   },
   pg_range: { columns: { BIGINT: 'rngtypid rngsubtype rngmultitypid' } },
+  pg_sequence: {
+    columns: {
+      BIGINT: 'seqrelid seqtypid seqstart seqincrement seqmax seqmin seqcache',
+      BOOLEAN: 'seqcycle',
+    },
+  },
   pg_statistic_ext: {
     columns: {
       BIGINT: 'oid stxrelid stxnamespace stxstattarget',
