@@ -28,7 +28,8 @@ import {
 
 export type AppendBytes = (bytes: Buffer, start: number, end: number) => void;
 /** A number is a safe integer. */
-type AppendInteger = (value: number | bigint) => void;
+export type AppendInteger = (value: number | bigint) => void;
+export type AppendDecimal = (bytes: Buffer, start: number, end: number, scale: number) => void;
 
 /** Longer decimals take more than linear time to print. */
 const DECIMAL_BYTES_MAX = 512;
@@ -103,9 +104,7 @@ export function fromFloat(target: Builder, kind: 'float' | 'double'): (value: nu
 }
 
 /** For an unscaled value in two's complement, with the highest byte first. */
-export function fromDecimal(
-  target: Builder,
-): (bytes: Buffer, start: number, end: number, scale: number) => void {
+export function fromDecimal(target: Builder): AppendDecimal {
   const targetScale = isTime(target) ? undefined : scaleOf(target);
   const slowly = viaNumeral(target);
   return (bytes, start, end, scale) => {
@@ -157,6 +156,15 @@ export function fromTime(
     if (text === undefined) throw new Misfit('the time is out of range', `${seconds} s`);
     slowly(text);
   };
+}
+
+/** For a date or time before or after all others. `undefined` if the column has no such value. */
+export function fromInfinity(target: Builder): ((isNegative: boolean) => void) | undefined {
+  if (isTime(target) && target.type.kind !== 'time')
+    return (isNegative) => target.appendInfinity(isNegative);
+  if (!isText(target)) return undefined;
+  const append = viaText(target, 'a date or time');
+  return (isNegative) => append(isNegative ? '-infinity' : 'infinity');
 }
 
 export function fromDuration(target: Builder): (duration: Duration) => void {

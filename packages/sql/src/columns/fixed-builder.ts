@@ -80,6 +80,14 @@ export class FixedBuilder {
     this.appendProduct(ms, 1000, 0);
   }
 
+  /** For dates and timestamps. */
+  appendInfinity(isNegative: boolean): void {
+    const value = (this.#storage.max + 1n) * (isNegative ? -1n : 1n);
+    const position = this.#next();
+    if (this.#width === 4) this.#slots.setInt32(position, Number(value), true);
+    else this.#slots.setBigInt64(position, value, true);
+  }
+
   /** For `float` and `double`. */
   appendFloat(value: number): void {
     const position = this.#next();

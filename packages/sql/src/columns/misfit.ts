@@ -11,8 +11,10 @@ export class Misfit extends Error {
   readonly reason: string;
   /** A short quotation of the record. */
   readonly found: string | undefined;
-  /** The type that has too few digits of a second for the value, if that is the reason. */
+  /** The type that has too few digits after the point for the value, if that is the reason. */
   tooCoarse: SqlType | undefined;
+  /** The type that would hold it, where that depends on the value. */
+  finer: SqlType | undefined;
 
   constructor(reason: string, found?: string) {
     super(reason);

@@ -1,12 +1,14 @@
 /** From the bytes of a key or a value to a builder, in whichever format they are. */
-import type { ParsedAvroSchema, ParsedSchema } from '@odradek/schemas';
+import type { ParsedAvroSchema, ParsedJsonSchema, ParsedSchema } from '@odradek/schemas';
 import type { Builder } from '../columns/builder.ts';
 import { fromBytes, fromFloat, fromInteger } from '../columns/conversions.ts';
 import { avroDecoder } from './avro/reader.ts';
+import { type ConnectSchema, declaredSchema } from './connect/schema.ts';
 import type { Hints } from './hints.ts';
 import { Envelopes } from './json/envelope.ts';
 import { jsonReader } from './json/reader.ts';
 import { expectEnd, isJson, skipStart } from './json/scanner.ts';
+import type { ReadJson } from './json/strings.ts';
 import { protobufDecoder } from './protobuf/reader.ts';
 
 /** Appends exactly one value, or throws a `Misfit`, after which the builder must be truncated. */
@@ -26,8 +28,12 @@ export function decoderOf(
       return avroDecoder((writer as ParsedAvroSchema).avroTree().root, target, hints);
     case 'PROTOBUF':
       return protobufDecoder(writer, target, hints);
-    case 'JSON':
-      return jsonDecoder(target, hints, undefined);
+    case 'JSON': {
+      const schema = declaredSchema((writer as ParsedJsonSchema).jsonTree());
+      const read = jsonReader(target, hints, schema);
+      return (bytes, start, end) =>
+        expectEnd(bytes, read(bytes, skipStart(bytes, start, end), end), end);
+    }
     case undefined:
       return plainDecoder(target, hints);
   }
@@ -35,8 +41,9 @@ export function decoderOf(
 
 function plainDecoder(target: Builder, hints: Hints | undefined): Decode {
   const { kind } = target.type;
-  if (kind === 'varchar' || kind === 'blob') return fromBytes(target);
-  const decodeJson = jsonDecoder(target, hints, new Envelopes());
+  if (kind === 'blob') return fromBytes(target);
+  if (kind === 'varchar') return textDecoder(target);
+  const decodeJson = jsonDecoder(target, hints);
   if (kind !== 'integer' && kind !== 'bigint' && kind !== 'double') return decodeJson;
   const decodeJava = javaDecoder(target);
   return (bytes, start, end) => {
@@ -52,17 +59,40 @@ function plainDecoder(target: Builder, hints: Hints | undefined): Decode {
   };
 }
 
-function jsonDecoder(
-  target: Builder,
-  hints: Hints | undefined,
-  envelopes: Envelopes | undefined,
-): Decode {
+function jsonDecoder(target: Builder, hints: Hints | undefined): Decode {
   const read = jsonReader(target, hints);
+  const envelopes = new Envelopes();
+  const readPayload = payloadReader(target, hints, envelopes);
   return (bytes, start, end) => {
     const at = skipStart(bytes, start, end);
-    const payload = envelopes?.payloadOf(bytes, at, end);
+    const payload = envelopes.payloadOf(bytes, at, end);
     if (payload === undefined) expectEnd(bytes, read(bytes, at, end), end);
-    else read(bytes, payload, end);
+    else readPayload(bytes, payload, end);
+  };
+}
+
+function textDecoder(target: Builder): Decode {
+  const append = fromBytes(target);
+  const envelopes = new Envelopes();
+  const readPayload = payloadReader(target, undefined, envelopes);
+  return (bytes, start, end) => {
+    const payload = envelopes.payloadIfAny(bytes, start, end);
+    if (payload === undefined) append(bytes, start, end);
+    else readPayload(bytes, payload, end);
+  };
+}
+
+/** Reads the payload of the last envelope by the schema that came with it. */
+function payloadReader(target: Builder, hints: Hints | undefined, envelopes: Envelopes): ReadJson {
+  const reads = new WeakMap<ConnectSchema | Envelopes, ReadJson>();
+  return (bytes, at, end) => {
+    const { schema } = envelopes;
+    let read = reads.get(schema ?? envelopes);
+    if (read === undefined) {
+      read = jsonReader(target, hints, schema);
+      reads.set(schema ?? envelopes, read);
+    }
+    return read(bytes, at, end);
   };
 }
 

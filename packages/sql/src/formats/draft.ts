@@ -72,7 +72,25 @@ function merged(older: Draft, newer: Draft): Draft {
     return { kind: 'map', keys: keys.kind === 'json' ? { kind: 'varchar' } : keys, values };
   }
   if (!isScalar(older) || !isScalar(newer)) return json;
-  return widened(older, newer) ?? widened(newer, older) ?? json;
+  // Every scalar has a text, in which `7` and `"7"` are equal. Bytes need not be text.
+  const isText = [older, newer].every(({ kind }) => kind !== 'json' && kind !== 'blob');
+  return widened(older, newer) ?? widened(newer, older) ?? (isText ? { kind: 'varchar' } : json);
+}
+
+/** Adds the fields that only records without a schema have. All others keep the schema's type. */
+export function extended(declared: Draft, inferred: Draft): Draft {
+  if (declared.kind === 'list' && inferred.kind === 'list')
+    return { kind: 'list', items: extended(declared.items, inferred.items) };
+  if (declared.kind !== 'struct' || inferred.kind !== 'struct' || declared.fields.length === 0)
+    return declared;
+  const known = new Set(declared.fields.flatMap(({ names }) => names.map(foldCase)));
+  const types = new Map(inferred.fields.map(({ names, type }) => [names[0], type]));
+  const fields = declared.fields.map((field) => ({
+    ...field,
+    type: extended(field.type, types.get(field.names[0]) ?? unknown),
+  }));
+  const added = inferred.fields.filter(({ names }) => !known.has(foldCase(names[0])));
+  return { ...declared, fields: [...fields, ...added] };
 }
 
 export function mergedAll(drafts: readonly Draft[]): Draft {
@@ -178,6 +196,7 @@ const wider: Partial<Record<Scalar['kind'], readonly ScalarKind[]>> = {
 
 function widened(one: Scalar, other: Scalar): Scalar | undefined {
   if (one.kind === 'decimal') {
+    if (other.kind === 'float' || other.kind === 'double') return { kind: 'double' };
     const scale = Math.max(one.scale, other.kind === 'decimal' ? other.scale : 0);
     const digits =
       other.kind === 'decimal' ? other.precision - other.scale : integerDigits[other.kind];

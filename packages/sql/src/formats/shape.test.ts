@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { typeText } from '../model/types.ts';
 import { keyShape, type Shape, valueShape } from './shape.ts';
-import { plain, read, schemaOf, shapeOf } from './testing/decoding.ts';
+import { decode, plain, read, schemaOf, shapeOf } from './testing/decoding.ts';
 
 const textOf = ({ type }: Shape): string => typeText(type).replaceAll('"', '');
 const inferred = (...texts: (string | Buffer)[]): string =>
@@ -22,7 +22,14 @@ test('a field of plain JSON gets the narrowest type for all of its values', () =
     ['VARCHAR', '"12:30"', '"1"'],
     ['JSON', 'null'],
     ['JSON', '{}'],
-    ['JSON', '1', '"1"'],
+    ['BIGINT', '6955', '"6955"', '"-1"'],
+    ['DOUBLE', '1', '"19.90"'],
+    ['VARCHAR', '"1"', '"2"'],
+    ['VARCHAR', '7', '"007"'],
+    ['VARCHAR', '1.5', '"0.12345678901234567890"'],
+    ['VARCHAR', '1', '"1"', '"one"'],
+    ['VARCHAR', '1', 'true'],
+    ['JSON', '1', '"one"', '[1]'],
     ['JSON[]', '[]'],
     ['STRUCT(a BOOLEAN, b JSON)', '{}', '{"a":true}', '{"b":null}'],
     ['MAP(VARCHAR, BIGINT)', ...Array.from({ length: 201 }, (_, n) => `{"user${n}":${n}}`)],
@@ -91,7 +98,7 @@ test('a JSON schema gives its types, through references and alternatives', async
   assert.equal(textOf(valueShape({ versions: [open], samples })), 'STRUCT(a BIGINT)');
 });
 
-test('versions are widened where they differ, and JSON where they conflict', async () => {
+test('versions are widened where they differ, and text or JSON where they conflict', async () => {
   const decimal = (precision: number, scale: number) => ({
     type: 'bytes',
     logicalType: 'decimal',
@@ -104,7 +111,10 @@ test('versions are widened where they differ, and JSON where they conflict', asy
     ['string', 'bytes', 'BLOB'],
     [decimal(5, 2), decimal(5, 4), 'DECIMAL(7,4)'],
     ['int', decimal(5, 2), 'DECIMAL(12,2)'],
-    ['boolean', 'string', 'JSON'],
+    ['boolean', 'string', 'VARCHAR'],
+    ['long', 'string', 'VARCHAR'],
+    ['double', decimal(5, 2), 'DOUBLE'],
+    ['long', 'bytes', 'JSON'],
     [{ type: 'array', items: 'int' }, 'int', 'JSON'],
   ];
   for (const [first, second, type] of cases) {
@@ -120,4 +130,29 @@ test('records without a schema add their fields to those of the subject', async 
   const samples = [{ writer, payload: Buffer.of(2) }, ...plain('{"a":2,"b":true}')];
   const shape = valueShape({ versions: [writer], samples: [...samples, ...plain('oops')] });
   assert.deepEqual(await read(shape, samples), ["{'a': 1, 'b': NULL}", "{'a': 2, 'b': true}"]);
+});
+
+test('a record without a schema does not change the type of a field that has one', async () => {
+  const fields = [
+    { name: 'total', type: { type: 'bytes', logicalType: 'decimal', precision: 10, scale: 2 } },
+    { name: 'at', type: { type: 'long', logicalType: 'timestamp-millis' } },
+  ];
+  const writer = await schemaOf('AVRO', { type: 'record', name: 'R', fields });
+  const samples = plain(
+    '{"total":1.5}',
+    '{"Total":1.555}',
+    '{"total":{}}',
+    '{"at":"2026-01-01T00:00:00.123456789Z"}',
+  );
+  const shape = valueShape({ versions: [writer], samples });
+  assert.equal(textOf(shape), 'STRUCT(total DECIMAL(10,2), at TIMESTAMPTZ)');
+  assert.deepEqual(decode(shape, samples).misfits.map(Boolean), [false, true, true, true]);
+});
+
+test('a number and its text are the same value', async () => {
+  for (const other of ['1', '"x"']) {
+    const samples = plain('{"a":6955}', '{"a":"6955"}', `{"a":${other}}`);
+    const values = await read(valueShape({ versions: [], samples }), samples, 'v.a::VARCHAR');
+    assert.deepEqual(values.slice(0, 2), ['6955', '6955']);
+  }
 });

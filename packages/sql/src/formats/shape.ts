@@ -8,11 +8,14 @@ import type {
 } from '@odradek/schemas';
 import { builderOf } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
-import type { ScalarKind, SqlType } from '../model/types.ts';
+import { DECIMAL_DIGITS_MAX, type ScalarKind, type SqlType } from '../model/types.ts';
 import { avroDraft } from './avro/draft.ts';
+import { type ConnectSchema, connectDraft } from './connect/schema.ts';
 import { type Decode, decoderOf } from './decoder.ts';
-import { type Draft, mergedAll, type Shape, shapeOf, unknown } from './draft.ts';
+import { type Draft, extended, mergedAll, type Shape, shapeOf, unknown } from './draft.ts';
+import { Envelopes } from './json/envelope.ts';
 import { inferredDraft, isObject, outlinesOf } from './json/inference.ts';
+import { skipStart } from './json/scanner.ts';
 import { jsonSchemaDraft } from './json/schema-draft.ts';
 import { protobufDraft } from './protobuf/draft.ts';
 import { messageAt, messageIndexesOf } from './protobuf/messages.ts';
@@ -45,15 +48,39 @@ export function keyShape(evidence: Evidence): Shape {
 
 function shapeFrom(evidence: Evidence, infer: (payloads: readonly Buffer[]) => Draft): Shape {
   const { samples } = evidence;
-  const payloads = samples.filter(({ writer }) => !writer).map(({ payload }) => payload);
-  const plain = payloads.length === 0 ? unknown : infer(payloads);
-  const declared = schemaDraft(evidence);
-  if (declared === undefined)
+  const envelopes = new Envelopes();
+  const carried = new Set<ConnectSchema>();
+  const bare = samples.filter(({ writer, payload }) => {
+    if (writer !== undefined) return false;
+    const schema = isEnvelope(envelopes, payload) ? envelopes.schema : undefined;
+    if (schema !== undefined) carried.add(schema);
+    return schema === undefined;
+  });
+  const plain = bare.length === 0 ? unknown : infer(bare.map(({ payload }) => payload));
+  const drafts = [schemaDraft(evidence) ?? [], Array.from(carried, connectDraft)].flat();
+  if (drafts.length === 0)
     return refined(shapeOf(samples.length === 0 ? { kind: 'varchar' } : plain), samples);
+  const declared = mergedAll(drafts);
   // A subject does not make records fit it, and a few records without a schema do not change it.
   const isRecord = plain.kind === 'struct' && declared.kind === 'struct';
-  if (isRecord) return refined(shapeOf(mergedAll([declared, plain])), samples);
-  return refined(shapeOf(payloads.length > samples.length / 2 ? plain : declared), samples);
+  if (!isRecord && bare.length > samples.length / 2) return refined(shapeOf(plain), samples);
+  const withoutSchema = new Set(bare);
+  const added = isRecord ? extended(declared, plain) : declared;
+  const addedNames =
+    isRecord && added.kind === 'struct'
+      ? added.fields.slice(declared.fields.length).map(({ names }) => names[0])
+      : [];
+  return refined(
+    shapeOf(added),
+    samples,
+    (sample, { path }) =>
+      !withoutSchema.has(sample) || addedNames.includes(path.split(/[.[]/)[0] ?? ''),
+  );
+}
+
+function isEnvelope(envelopes: Envelopes, payload: Buffer): boolean {
+  const { length } = payload;
+  return envelopes.payloadIfAny(payload, skipStart(payload, 0, length), length) !== undefined;
 }
 
 function schemaDraft({ versions, samples }: Evidence): Draft | undefined {
@@ -113,6 +140,9 @@ function plainValues(payloads: readonly Buffer[]): Draft {
 }
 
 function plainKeys(payloads: readonly Buffer[]): Draft {
+  const envelopes = new Envelopes();
+  const wrapped = payloads.filter((payload) => isEnvelope(envelopes, payload));
+  if (wrapped.length > payloads.length / 2) return inferredDraft(outlinesOf(wrapped));
   if (payloads.every(isText)) return { kind: 'varchar' };
   if (payloads.every(({ length }) => length === 4)) return { kind: 'integer' };
   return { kind: payloads.every(({ length }) => length === 8) ? 'bigint' : 'blob' };
@@ -138,20 +168,32 @@ const finer: Partial<Record<SqlType['kind'], ScalarKind>> = {
 
 /**
  * JSON and Protobuf do not say whether a time has nanoseconds. Columns that hold them span only the
- * years 1678 to 2261, so a column gets them only if a sample needs them.
+ * years 1678 to 2261, so a column gets them only if a sample needs them. The same goes for
+ * the places of a decimal without a fixed scale. `counts` says whether a misfit may change a column.
  */
-function refined(shape: Shape, samples: readonly Sample[]): Shape {
+function refined(
+  shape: Shape,
+  samples: readonly Sample[],
+  counts: (sample: Sample, misfit: Misfit) => boolean = () => true,
+): Shape {
   if (!mayBeCoarse(shape.type)) return shape;
   const target = builderOf(shape.type);
   const decoders = new Map<ParsedSchema | undefined, Decode>();
-  for (const { writer, payload } of samples) {
+  for (const sample of samples) {
+    const { writer, payload } = sample;
     const decode = decoders.get(writer) ?? decoderOf(writer, target, shape.hints);
     decoders.set(writer, decode);
-    const coarse = misfitOf(() => decode(payload, 0, payload.length))?.tooCoarse;
+    const misfit = misfitOf(() => decode(payload, 0, payload.length));
     target.truncate(0);
-    const kind = coarse && finer[coarse.kind];
-    if (coarse !== undefined && kind !== undefined)
-      return refined({ ...shape, type: replaced(shape.type, coarse, { kind }) }, samples);
+    if (misfit?.tooCoarse === undefined || !counts(sample, misfit)) continue;
+    const kind = finer[misfit.tooCoarse.kind];
+    const type = misfit.finer ?? (kind && { kind });
+    if (type !== undefined)
+      return refined(
+        { ...shape, type: replaced(shape.type, misfit.tooCoarse, type) },
+        samples,
+        counts,
+      );
   }
   return shape;
 }
@@ -160,7 +202,7 @@ function mayBeCoarse(type: SqlType): boolean {
   if (type.kind === 'list') return mayBeCoarse(type.items);
   if (type.kind === 'map') return mayBeCoarse(type.values);
   if (type.kind === 'struct') return type.fields.some((field) => mayBeCoarse(field.type));
-  return type.kind in finer;
+  return type.kind === 'decimal' ? type.precision === DECIMAL_DIGITS_MAX : type.kind in finer;
 }
 
 function replaced(type: SqlType, old: SqlType, replacement: SqlType): SqlType {

@@ -153,7 +153,11 @@ class Parser {
           throw new SchemaError(at.path, 'the name of a type belongs here, such as "record"');
         }
         if (!isPrimitive(type)) return this.#reference(type, at);
-        return { type, logicalType: logicalTypeOf(type, json) };
+        return {
+          type,
+          logicalType: logicalTypeOf(type, json),
+          ...(typeof json['connect.name'] === 'string' && { connectName: json['connect.name'] }),
+        };
       }
     }
   }

@@ -46,6 +46,8 @@ export type PrimitiveType = (typeof primitiveTypes)[number];
 
 export interface PrimitiveSchema {
   readonly type: PrimitiveType;
+  /** `connect.name`, in which Kafka Connect's converters name their logical types. */
+  readonly connectName?: string;
   readonly logicalType?: LogicalType | undefined;
 }
 

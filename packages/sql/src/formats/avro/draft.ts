@@ -4,11 +4,13 @@ import { Misfit } from '../../columns/misfit.ts';
 import { Cursor } from '../cursor.ts';
 import { type Draft, type DraftField, json, mergedAll, unknown, Walk } from '../draft.ts';
 import { branchName, readAsJson, recordsOf } from './reader.ts';
-import { isScalar, scalarType } from './scalars.ts';
+import { connectTypeOf, isScalar, scalarType } from './scalars.ts';
 
 export function avroDraft(tree: AvroTree): Draft {
   const walk = new Walk();
   const draftOf = (schema: AvroSchema): Draft => {
+    const named = connectTypeOf(schema);
+    if (named !== undefined) return named.type;
     if (isScalar(schema)) return schema.type === 'null' ? unknown : scalarType(schema);
     if (schema.type === 'union') return unionDraft(schema, draftOf);
     return walk.into(schema, schema.type === 'record' ? schema.fields.length : 1, () => {

@@ -119,7 +119,7 @@ const scalars: [schema: unknown, value: unknown, type: string, printed: string, 
   [logical('string', 'uuid'), 'F0000000-0000-4000-8000-00000000000a', 'UUID', 'f0000000-0000-4000-8000-00000000000a', '"F0000000-0000-4000-8000-00000000000a"'],
   [fixed(16, 'uuid'), hex('000102030405060708090a0b0c0d0e0f'), 'UUID', '00010203-0405-0607-0809-0a0b0c0d0e0f', '"00010203-0405-0607-0809-0a0b0c0d0e0f"'],
   [fixed(12, 'duration'), hex('0100000002000000dc050000'), 'INTERVAL', '1 month 2 days 00:00:01.5', '"P1M2DT1.500S"'],
-  [['null', 'int', 'string'], 'a', 'JSON', '"a"', '"a"'],
+  [['null', 'int', 'string'], 'a', 'VARCHAR', 'a', '"a"'],
   [['int', 'long'], { int: 1 }, 'BIGINT', '1', '1'],
   [[record('a.Card', { n: 'int' }), record('a.Cash', { n: 'int' })], { 'a.Cash': { n: 1 } }, 'STRUCT("Card" STRUCT("n" INTEGER), "Cash" STRUCT("n" INTEGER))', "{'Card': NULL, 'Cash': {'n': 1}}", '{"Cash":{"n":1}}'],
 ];

@@ -19,11 +19,13 @@ import { FieldMatcher, type Hints } from '../hints.ts';
 import { absentValues, fromJsonText } from '../json/reader.ts';
 import {
   bytesAppender,
+  connectTypeOf,
   isScalar,
   type Read,
   readBoolean,
   readChoice,
   scalarReader,
+  scalarRecordReader,
 } from './scalars.ts';
 
 export function avroDecoder(root: AvroSchema, target: Builder, hints?: Hints): AppendBytes {
@@ -46,6 +48,7 @@ export function branchName({ name }: RecordSchema): string {
 /** Reads a value as JSON, in which a record among several in a union is wrapped with its name. */
 export function readAsJson(schema: AvroSchema, cursor: Cursor): string {
   if (isScalar(schema)) return scalarAsJson(schema, cursor);
+  if (connectTypeOf(schema) !== undefined) return scalarAsJson(schema, cursor);
   if (schema.type === 'union') {
     const branch = readChoice(cursor, schema.branches);
     const json = readAsJson(branch, cursor);
@@ -78,11 +81,11 @@ const mapKeys = { type: 'string' } as const;
 const scratch = builderOf({ kind: 'json' });
 const scratchReaders = new WeakMap<AvroSchema, Read>();
 
-function scalarAsJson(schema: Parameters<typeof scalarReader>[0], cursor: Cursor): string {
+function scalarAsJson(schema: AvroSchema, cursor: Cursor): string {
   if (schema.type === 'null') return 'null';
   let read = scratchReaders.get(schema);
   if (read === undefined) {
-    read = scalarReader(schema, scratch);
+    read = readerOf(schema, scratch, undefined);
     scratchReaders.set(schema, read);
   }
   scratch.truncate(0);
@@ -94,6 +97,8 @@ function readerOf(schema: AvroSchema, target: Builder, hints: Hints | undefined)
   if (isScalar(schema)) return scalarReader(schema, target);
   if (schema.type === 'record' && target.layout === 'struct')
     return recordReader(schema, target, hints);
+  const readScalar = schema.type === 'record' ? scalarRecordReader(schema, target) : undefined;
+  if (readScalar !== undefined) return readScalar;
   if (schema.type === 'union' && (target.layout !== 'bytes' || recordsOf(schema).length < 2))
     return unionReader(schema, target, hints);
   if (target.layout === 'list' && schema.type === (target.entries ? 'map' : 'array'))

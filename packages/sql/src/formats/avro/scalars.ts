@@ -1,6 +1,12 @@
 /** The Avro types that contain no others: their columns, and how they are read. */
 import { Buffer } from 'node:buffer';
-import type { AvroSchema, EnumSchema, FixedSchema, PrimitiveSchema } from '@odradek/schemas';
+import type {
+  AvroSchema,
+  EnumSchema,
+  FixedSchema,
+  PrimitiveSchema,
+  RecordSchema,
+} from '@odradek/schemas';
 import type { Builder } from '../../columns/builder.ts';
 import {
   type AppendBytes,
@@ -16,6 +22,15 @@ import {
 } from '../../columns/conversions.ts';
 import type { TimeKind } from '../../columns/iso-times.ts';
 import { DECIMAL_DIGITS_MAX, type ScalarKind } from '../../model/types.ts';
+import {
+  CONNECT_DECIMAL,
+  decimalType,
+  fromCount,
+  fromLogicalText,
+  fromVariableScale,
+  type LogicalType,
+  logicalTypeOf,
+} from '../connect/logical-types.ts';
 import { Cursor } from '../cursor.ts';
 import type { Scalar } from '../draft.ts';
 
@@ -55,19 +70,49 @@ export function isScalar(schema: AvroSchema): schema is ScalarSchema {
   return Object.hasOwn(kinds, schema.type);
 }
 
+/** What Connect's converter writes for a decimal whose schema has no precision. */
+const UNSTATED_PRECISION = 64;
+
+/** The logical type of Connect that a schema names, if it has the form of that type. */
+export function connectTypeOf(schema: AvroSchema): LogicalType | undefined {
+  if (schema.type === 'record') {
+    const isScaled = schema.fields.map((field) => field.schema.type).join() === 'int,bytes';
+    const named = logicalTypeOf(schema.name);
+    return isScaled && named?.form === 'variable scale' ? named : undefined;
+  }
+  // Avro's own logical type says how the value is written.
+  if (!('connectName' in schema) || schema.logicalType !== undefined) return undefined;
+  const named = logicalTypeOf(schema.connectName);
+  const isCount = schema.type === 'int' || schema.type === 'long';
+  return named?.form === (isCount ? 'count' : schema.type === 'string' && 'text')
+    ? named
+    : undefined;
+}
+
+/** `undefined` for a record that does not stand for a single value. */
+export function scalarRecordReader(schema: RecordSchema, target: Builder): Read | undefined {
+  if (connectTypeOf(schema) === undefined) return undefined;
+  const append = fromVariableScale(target);
+  return (cursor) => {
+    const scale = cursor.zigzag32();
+    append(cursor.bytes, cursor.take(cursor.zigzag32()), cursor.at, scale);
+  };
+}
+
 export function scalarType(schema: ScalarSchema): Scalar {
   const logical = schema.type === 'enum' ? undefined : schema.logicalType;
   if (logical?.name === 'decimal') {
     const { precision, scale } = logical;
-    return precision > DECIMAL_DIGITS_MAX
-      ? { kind: 'varchar' }
-      : { kind: 'decimal', precision, scale };
+    const isConnect = 'connectName' in schema && schema.connectName === CONNECT_DECIMAL;
+    const isUnstated = isConnect && precision === UNSTATED_PRECISION;
+    return decimalType(isUnstated ? DECIMAL_DIGITS_MAX : precision, scale);
   }
   const name = logical?.name ?? schema.type;
   return { kind: times[name]?.[0] ?? kinds[name as keyof typeof kinds] };
 }
 
 export function scalarReader(schema: ScalarSchema, target: Builder): Read {
+  const named = connectTypeOf(schema);
   switch (schema.type) {
     case 'null':
       return () => target.appendNull();
@@ -78,7 +123,8 @@ export function scalarReader(schema: ScalarSchema, target: Builder): Read {
     case 'int':
     case 'long': {
       const time = times[schema.logicalType?.name ?? ''];
-      const append = time ? fromTimeCount(target, time[1], time[2]) : fromInteger(target);
+      const plain = time ? fromTimeCount(target, time[1], time[2]) : fromInteger(target);
+      const append = named?.form === 'count' ? fromCount(target, named) : plain;
       if (schema.type === 'int') return (cursor) => append(cursor.zigzag32());
       return (cursor) => append(cursor.zigzag64());
     }
@@ -101,7 +147,8 @@ export function scalarReader(schema: ScalarSchema, target: Builder): Read {
       return (cursor) => append(cursor.bytes, cursor.take(schema.size), cursor.at);
     }
     default: {
-      const append = schema.type === 'string' ? fromText(target) : bytesAppender(schema, target);
+      const fromString = named ? fromLogicalText : fromText;
+      const append = schema.type === 'string' ? fromString(target) : bytesAppender(schema, target);
       return (cursor) => append(cursor.bytes, cursor.take(cursor.zigzag32()), cursor.at);
     }
   }

@@ -1,5 +1,7 @@
 /** Kafka Connect's `JsonConverter` wraps a value as `{"schema": …, "payload": …}`. */
 import { Buffer } from 'node:buffer';
+import { Misfit } from '../../columns/misfit.ts';
+import { type ConnectSchema, envelopeSchema } from '../connect/schema.ts';
 import {
   CLOSE_OBJECT,
   expectEnd,
@@ -16,7 +18,12 @@ import {
 const schemaKey = Buffer.from('"schema"');
 const payloadKey = Buffer.from('"payload"');
 
+const SCHEMAS_MAX = 100;
+
 export class Envelopes {
+  /** That of the last envelope. The same text gives the same object. */
+  schema: ConnectSchema | undefined;
+  readonly #schemas = new Map<string, ConnectSchema | undefined>();
   /** It is most of each record, and seldom changes. */
   #lastSchema = Buffer.from('null');
 
@@ -26,6 +33,16 @@ export class Envelopes {
     const letter = bytes[start + 2];
     const isOtherKey = bytes[start + 1] === QUOTE && letter !== 0x73 && letter !== 0x70;
     return isOtherKey ? undefined : this.#search(bytes, start, end);
+  }
+
+  /** The same for bytes that need not be JSON. */
+  payloadIfAny(bytes: Buffer, start: number, end: number): number | undefined {
+    try {
+      return this.payloadOf(bytes, start, end);
+    } catch (error) {
+      if (error instanceof Misfit) return undefined;
+      throw error;
+    }
   }
 
   #search(bytes: Buffer, start: number, end: number): number | undefined {
@@ -52,10 +69,15 @@ export class Envelopes {
     const lastEnd = at + this.#lastSchema.length;
     if (lastEnd <= end && this.#lastSchema.compare(bytes, at, lastEnd) === 0) return lastEnd;
     const next = skipValue(bytes, at, end, 0);
-    if (bytes[at] === LETTER_N) return next;
-    if (bytes[at] !== OPEN_OBJECT) return undefined;
-    const { type } = JSON.parse(bytes.toString('utf8', at, next)) as { type?: unknown };
-    if (typeof type !== 'string') return undefined;
+    if (next > end || (bytes[at] !== LETTER_N && bytes[at] !== OPEN_OBJECT)) return undefined;
+    const text = bytes.toString('utf8', at, next);
+    if (!this.#schemas.has(text)) {
+      const written = JSON.parse(text) as { type?: unknown } | null;
+      if (written !== null && typeof written.type !== 'string') return undefined;
+      if (this.#schemas.size >= SCHEMAS_MAX) this.#schemas.clear();
+      this.#schemas.set(text, envelopeSchema(written));
+    }
+    this.schema = this.#schemas.get(text);
     this.#lastSchema = Buffer.from(bytes.subarray(at, next));
     return next;
   }

@@ -24,7 +24,17 @@ import {
 } from './scanner.ts';
 
 /** A value with the type of each scalar in its place. Null is `unknown`. */
-type Outline = ScalarKind | 'unknown' | Outline[] | ObjectOutline;
+type Outline = Leaf | Outline[] | ObjectOutline;
+
+type Leaf = ScalarKind | 'unknown' | `${NumberKind} in text`;
+
+type NumberKind = 'bigint' | 'hugeint' | 'double';
+
+const numbersInText = new Map<Leaf, NumberKind>([
+  ['bigint in text', 'bigint'],
+  ['hugeint in text', 'hugeint'],
+  ['double in text', 'double'],
+]);
 
 type ObjectOutline = Map<string, Outline>;
 
@@ -57,7 +67,12 @@ export function inferredDraft(
   const objects = values.filter(isObject);
   const arrays = values.filter((value) => Array.isArray(value));
   const kinds = new Set(values.filter((value) => typeof value === 'string'));
-  const drafts = Array.from(kinds, (kind): Draft => ({ kind }));
+  const hasNumbers = numbersInText.values().some((kind) => kinds.has(kind));
+  const drafts = Array.from(kinds, (leaf): Draft => {
+    const number = numbersInText.get(leaf);
+    if (number !== undefined) return { kind: hasNumbers ? number : 'varchar' };
+    return { kind: leaf as ScalarKind | 'unknown' };
+  });
   if (objects.length > 0) drafts.push(objectDraft(objects, walk, keysMax));
   if (arrays.length > 0) {
     const items = (): Draft => inferredDraft(arrays.flat(), walk, NESTED_KEYS_MAX);
@@ -122,17 +137,27 @@ function keyAt(bytes: Buffer, place: { at: number }): string {
     : (JSON.parse(bytes.toString(undefined, start, end)) as string);
 }
 
-function scalarKind(bytes: Buffer, start: number, end: number): ScalarKind | 'unknown' {
+function scalarKind(bytes: Buffer, start: number, end: number): Leaf {
   const first = bytes[start];
   if (first === LETTER_N) return 'unknown';
   if (first === LETTER_T || first === LETTER_F) return 'boolean';
   if (first !== QUOTE) return numberKind(bytes, start, end);
+  if (isExactNumeral(bytes, start + 1, end - 1))
+    return `${numberKind(bytes, start + 1, end - 1)} in text`;
   const kind = scanTime(bytes, start + 1, end - 1);
   // `12:30` is as likely a score or a duration as a time of day.
   return kind === undefined || kind === 'time' ? 'varchar' : kind;
 }
 
-function numberKind(bytes: Buffer, start: number, end: number): ScalarKind {
+/** Whether a text loses nothing as a number, as `007` and a fraction with many digits would. */
+function isExactNumeral(bytes: Buffer, start: number, end: number): boolean {
+  if (end - start > 38 || (bytes[start] ?? 0) > 0x39) return false;
+  const text = bytes.toString('latin1', start, end);
+  if (/^(0|-?[1-9]\d*)$/.test(text)) return true;
+  return /^-?\d+\.\d+$/.test(text) && String(Number(text)) === text.replace(/\.?0*$/, '');
+}
+
+function numberKind(bytes: Buffer, start: number, end: number): NumberKind {
   for (let at = start + 1; at < end; at++) if (((bytes[at] ?? 0) & 0xf0) !== 0x30) return 'double';
   if (end - start <= 18) return 'bigint';
   if (end - start > 40) return 'double';

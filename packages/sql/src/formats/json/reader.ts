@@ -7,15 +7,11 @@ import type {
   MapEntries,
   StructBuilder,
 } from '../../columns/builder.ts';
-import {
-  type AppendBytes,
-  fromBoolean,
-  fromNumeral,
-  fromText,
-  isText,
-} from '../../columns/conversions.ts';
+import { fromBoolean, fromNumeral, fromText, isText } from '../../columns/conversions.ts';
 import { Misfit, quotation, wrongKind } from '../../columns/misfit.ts';
+import type { ConnectSchema } from '../connect/schema.ts';
 import { FieldMatcher, type Hints } from '../hints.ts';
+import { connectScalarReader, pairsReader, rewritingReader } from './connect-reader.ts';
 import { isAt, Keys } from './keys.ts';
 import {
   CLOSE_ARRAY,
@@ -33,24 +29,28 @@ import {
   skipKey,
   skipNumber,
   skipSpace,
-  skipString,
   skipStringIn,
   skipValue,
   skipWord,
   unescaped,
   wordsOf,
 } from './scanner.ts';
+import { fromBase64, type ReadJson, readString } from './strings.ts';
 
-/** Appends the value that starts at `at`, and returns its end. */
-type ReadJson = (bytes: Buffer, at: number, end: number) => number;
-
-export function jsonReader(target: Builder, hints?: Hints): ReadJson {
+/** `schema` is the one that the JSON was written with, if Kafka Connect wrote it. */
+export function jsonReader(target: Builder, hints?: Hints, schema?: ConnectSchema): ReadJson {
+  if (schema !== undefined && 'type' in schema)
+    return connectScalarReader(target, schema, jsonReader(target, hints));
   switch (target.layout) {
     case 'struct':
-      return structReader(target, hints);
+      return structReader(target, hints, schema);
     case 'list':
-      return target.entries ? mapReader(target, target.entries, hints) : listReader(target, hints);
+      return target.entries
+        ? mapReader(target, target.entries, hints, schema)
+        : listReader(target, hints, schema);
     default:
+      if (schema !== undefined && isText(target))
+        return rewritingReader(target, schema, (each, inner) => jsonReader(each, undefined, inner));
       return target.layout === 'bytes' && target.type.kind === 'json'
         ? verbatimReader(target)
         : scalarReader(target);
@@ -82,7 +82,8 @@ export function absentValues(
 }
 
 function scalarReader(target: Builder): ReadJson {
-  const appendText = target.type.kind === 'blob' ? fromBase64(target) : fromText(target);
+  const appendText =
+    target.type.kind === 'blob' ? fromBase64(target, fromText(target)) : fromText(target);
   const appendNumeral = fromNumeral(target);
   const appendBoolean = fromBoolean(target);
   const readOther = isText(target) ? verbatimReader(target) : nullReader(target);
@@ -98,32 +99,6 @@ function scalarReader(target: Builder): ReadJson {
     const next = skipWord(bytes, at, end);
     appendBoolean(byte === LETTER_T);
     return next;
-  };
-}
-
-function readString(bytes: Buffer, at: number, end: number, append: AppendBytes): number {
-  const { escapes } = passed;
-  const next = skipString(bytes, at, end);
-  if (escapes === passed.escapes) append(bytes, at + 1, next - 1);
-  else {
-    const text = unescaped(bytes, at + 1, next - 1);
-    append(text, 0, text.length);
-  }
-  return next;
-}
-
-function fromBase64(target: Builder): AppendBytes {
-  const append = fromText(target);
-  return (bytes, start, end) => {
-    const text = bytes.toString('latin1', start, end);
-    const decoded = Buffer.from(text, 'base64');
-    const plain = text
-      .replace(/={1,2}$/, '')
-      .replaceAll('+', '-')
-      .replaceAll('/', '_');
-    if (decoded.toString('base64url') !== plain)
-      throw wrongKind('text that is not Base64', target.type, quotation(bytes, start, end));
-    append(decoded, 0, decoded.length);
   };
 }
 
@@ -160,8 +135,16 @@ function nullReader(target: Builder): ReadJson {
   };
 }
 
-function listReader(target: ListBuilder, hints: Hints | undefined): ReadJson {
-  const readItem = jsonReader(target.items, hints);
+function listReader(
+  target: ListBuilder,
+  hints: Hints | undefined,
+  schema?: ConnectSchema,
+): ReadJson {
+  const readItem = jsonReader(
+    target.items,
+    hints,
+    schema?.form === 'array' ? schema.items : undefined,
+  );
   const readOther = nullReader(target);
   return (bytes, start, end) => {
     if (bytes[start] !== OPEN_ARRAY) return readOther(bytes, start, end);
@@ -176,10 +159,20 @@ function listReader(target: ListBuilder, hints: Hints | undefined): ReadJson {
   };
 }
 
-function mapReader(target: ListBuilder, entries: MapEntries, hints: Hints | undefined): ReadJson {
+function mapReader(
+  target: ListBuilder,
+  entries: MapEntries,
+  hints: Hints | undefined,
+  schema?: ConnectSchema,
+): ReadJson {
   const appendKey = fromText(entries.keys, 'the key');
-  const readValue = jsonReader(entries.values, hints);
-  const readOther = nullReader(target);
+  const map = schema?.form === 'map' ? schema : undefined;
+  const readValue = jsonReader(entries.values, hints, map?.values);
+  const readNull = nullReader(target);
+  const readPairs =
+    map && pairsReader(target, entries, [jsonReader(entries.keys, undefined, map.keys), readValue]);
+  const readOther: ReadJson = (bytes, at, end) =>
+    (readPairs && bytes[at] === OPEN_ARRAY ? readPairs : readNull)(bytes, at, end);
   return (bytes, start, end) => {
     if (bytes[start] !== OPEN_OBJECT) return readOther(bytes, start, end);
     let at = firstMember(bytes, start, end, CLOSE_OBJECT);
@@ -199,12 +192,20 @@ function mapReader(target: ListBuilder, entries: MapEntries, hints: Hints | unde
 }
 
 /** Of two fields with the same name the last counts, as in `JSON.parse`. */
-function structReader(target: StructBuilder, hints: Hints | undefined): ReadJson {
+function structReader(
+  target: StructBuilder,
+  hints: Hints | undefined,
+  schema?: ConnectSchema,
+): ReadJson {
   const matcher = new FieldMatcher(target, hints);
+  const fields = schema?.form === 'struct' ? [...schema.fields] : [];
+  const indexes = matcher.assign(fields.map(([name]) => [name]));
+  const schemaOf = (index: number): ConnectSchema | undefined =>
+    schema?.form === 'map' ? schema.values : fields[indexes.indexOf(index)]?.[1];
   const columns = target.children.map((builder, index) => ({
     builder,
     name: target.type.fields[index]?.name,
-    read: jsonReader(builder, matcher.hints[index]?.inner),
+    read: jsonReader(builder, matcher.hints[index]?.inner, schemaOf(index)),
     /** The number of the object that last had the field, and how well its name matched. */
     visit: 0,
     rank: 0,

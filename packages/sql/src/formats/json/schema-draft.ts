@@ -1,6 +1,7 @@
 /** The columns of a JSON schema. */
 import type { JsonSchemaNode as Node } from '@odradek/schemas';
 import type { ScalarKind } from '../../model/types.ts';
+import { declaredScalar } from '../connect/schema.ts';
 import { type Draft, json, mergedAll, unknown, Walk } from '../draft.ts';
 
 /** `time` is left out, since it has an offset. */
@@ -9,13 +10,6 @@ const formats = new Map<unknown, ScalarKind>([
   ['date', 'date'],
   ['duration', 'interval'],
   ['uuid', 'uuid'],
-]);
-
-/** Kafka Connect's converter names its logical types in `title`. */
-const connectTypes = new Map<unknown, ScalarKind>([
-  ['org.apache.kafka.connect.data.Timestamp', 'timestamptz'],
-  ['org.apache.kafka.connect.data.Date', 'date'],
-  ['org.apache.kafka.connect.data.Time', 'time'],
 ]);
 
 /** References and combinators can make a few lines describe an exponential number of schemas. */
@@ -38,6 +32,8 @@ export function jsonSchemaDraft(root: Node): Draft {
     return draft;
   };
   const ofType = (type: string, node: Node): Draft => {
+    const declared = type === 'null' ? undefined : declaredScalar(node);
+    if (declared !== undefined) return declared.type;
     if (type === 'object') return walk.into(node, node.properties?.size ?? 1, () => ofObject(node));
     if (type !== 'array') return scalarDraft(type, node);
     return walk.into(node, 1, () => ({
@@ -78,7 +74,7 @@ function scalarDraft(type: string, node: Node): Draft {
     case 'boolean':
       return { kind: 'boolean' };
     case 'integer':
-      return { kind: connectTypes.get(keywords['title']) ?? 'bigint' };
+      return { kind: 'bigint' };
     case 'number':
       return { kind: 'double' };
     case 'string':
