@@ -65,6 +65,7 @@ export class ChunkReader {
   #decode(cursor: Cursor, { partition, end }: Range): Pause | undefined {
     const { min, max } = this.#request.times;
     const rows = this.#rows;
+    const counts = this.#counts;
     let record = this.#waiting ?? cursor.next();
     this.#waiting = undefined;
     for (; record !== undefined && record.offset < end; record = cursor.next(record)) {
@@ -74,7 +75,7 @@ export class ChunkReader {
         const pause = this.#handle(error, record, partition);
         if (pause !== undefined) return pause;
       }
-      this.#counts.recordCount++;
+      counts.recordCount++;
       if (rows.isFull) return { type: 'full' };
     }
     return undefined;

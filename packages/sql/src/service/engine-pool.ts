@@ -23,6 +23,16 @@ interface Engine {
 }
 
 const IDLE_MS = 2 * 60_000;
+/**
+ * A decoder is many small closures, which V8 by default inlines only in part. And fetched buffers
+ * would set off a full collection of the small heap again and again.
+ */
+const v8Flags = [
+  '--max-inlined-bytecode-size=2000',
+  '--max-inlined-bytecode-size-cumulative=8000',
+  '--max-inlined-bytecode-size-absolute=12000',
+  '--initial-old-space-size=64',
+];
 const processUrl = new URL(`./engine-process${extname(import.meta.url)}`, import.meta.url);
 
 export class EnginePool {
@@ -57,7 +67,7 @@ export class EnginePool {
       idleTimer: undefined,
       child: new Child({
         script: processUrl,
-        execArgv: [],
+        execArgv: v8Flags,
         serialization: 'advanced',
         stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
         stopMsMax: 0,

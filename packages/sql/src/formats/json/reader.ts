@@ -225,7 +225,7 @@ function structReader(
         next = bytes[at] === CLOSE_OBJECT ? undefined : keys.after(key, bytes, at, end);
       if (next === undefined) break;
       key = next;
-      at += key.size;
+      at = (at + key.size) | 0;
       const first = bytes[at] ?? 0;
       if (first <= 0x20) at = skipSpace(bytes, at, end);
       const { column } = key;

@@ -102,16 +102,16 @@ export function skipString(bytes: Buffer, start: number, end: number): number {
 
 /** `words` is `wordsOf(bytes)`. */
 export function skipStringIn(bytes: Buffer, words: DataView, start: number, end: number): number {
-  let at = start + 1;
-  for (; at + 4 <= end; at += 4) {
+  let at = (start + 1) | 0;
+  for (const last = (end - 4) | 0; at <= last; at = (at + 4) | 0) {
     const word = words.getInt32(at, true);
     // The lowest of these bits marks the first quote, backslash or control character.
     const quotes = ((word ^ 0x22222222) - 0x01010101) | 0;
     const backslashes = ((word ^ 0x5c5c5c5c) - 0x01010101) | 0;
-    const marks = (quotes | backslashes | (word - 0x20202020)) & ~word & 0x80808080;
+    const marks = (quotes | backslashes | ((word - 0x20202020) | 0)) & ~word & 0x80808080;
     if (marks === 0) continue;
-    const shift = 24 - Math.clz32(marks & (~marks + 1));
-    if (((word >> shift) & 0xff) === QUOTE) return at + (shift >> 3) + 1;
+    const shift = 24 - Math.clz32(marks & ((~marks + 1) | 0));
+    if (((word >> shift) & 0xff) === QUOTE) return (at + (shift >> 3) + 1) | 0;
     break;
   }
   return skipRestOfString(bytes, at, end);
