@@ -73,11 +73,13 @@ async function runStatement(
   const options: StatementOptions = {
     ...rest,
     parameters: parameters.slice(0, parameterCountOf(statement)).map((text) => ({ text })),
-    onProgress: ({ readCount, totalCount }) =>
-      progress.update(() => {
-        const percent = Math.floor((100 * readCount) / Math.max(totalCount, 1));
-        return `${percent} % of ${counted(totalCount, 'record')}`;
-      }),
+    onProgress: ({ readCount, totalCount, activity }) =>
+      activity !== undefined
+        ? context.printError(`odradek: ${activity}`)
+        : progress.update(() => {
+            const percent = Math.floor((100 * readCount) / Math.max(totalCount, 1));
+            return `${percent} % of ${counted(totalCount, 'record')}`;
+          }),
   };
   let summary: Summary;
   let done: string | undefined;
@@ -155,7 +157,6 @@ function parameterCountOf(text: string): number {
 }
 
 export function adviceFor({ code, cause }: SqlError, { url }: SqlClient): string {
-  if (code === sqlStates.badRecord) return '--skip-bad-records leaves out such records.';
   if (code === sqlStates.invalidLogin)
     return 'The login is that of the brokers: name it with --profile or --command-config.';
   const reason = cause instanceof Error && 'code' in cause ? cause.code : undefined;

@@ -3,6 +3,7 @@ import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { type Column, quotedName, quotedText } from '../model/types.ts';
 import { type ScanColumn, scanColumns, unusedName } from '../scan/columns.ts';
 import type { Table } from '../scan/table.ts';
+import { changedColumns, UNCHANGED } from './change-events.ts';
 import { type Expression, masked, maskedHeaders } from './masks.ts';
 
 type Output = Column & Expression;
@@ -33,43 +34,52 @@ export function rawQuery({ topic, maskedFields }: Table, scan: string): string {
  * the topic got more partitions, has records in several, and there the later time wins.
  */
 export function latestQuery(table: Table, scan: string, when: 'now' | 'as of'): string {
-  const row = changedRow(table);
-  // The event that truncates a table has no key.
-  const key = row === undefined ? '_identity' : '_key_bytes';
-  const last = (group: string, order: string) =>
-    `QUALIFY row_number() OVER (PARTITION BY ${group} ORDER BY ${order}) = 1`;
   const until = when === 'now' ? '' : `WHERE record._timestamp <= (${AS_OF})::TIMESTAMPTZ`;
-  const inPartitions = `FROM ${scan} AS record ${until} ${last(`_partition, ${key}`, '_offset DESC')}`;
-  const latest = `FROM (${inPartitions}) ${last(key, '_timestamp DESC, _partition DESC')}`;
-  const list = selectList(outputs(table, row ?? valueColumns(table)));
-  if (row === undefined) return `SELECT ${list} FROM (${latest}) AS record WHERE _has_value`;
-
-  const place = '(_timestamp, _offset)';
-  const truncated = `max(${place}) FILTER (op = 't') OVER ()`;
-  const noKey = quotedText(
-    `latest() needs keys, but a change event in ${table.topic} has none, at partition `,
-  );
-  return `SELECT ${list} FROM (${latest}) AS record QUALIFY CASE
-    WHEN op = 't' OR NOT _has_value THEN false
-    WHEN _key_bytes IS NULL THEN error(concat(${noKey}, _partition, ', offset ', _offset))
-    ELSE op <> 'd' AND coalesce(${place} > ${truncated}, true) END`;
+  const records = `FROM ${scan} AS record ${until}`;
+  const row = changedColumns(table.value.type);
+  if (row !== undefined) return latestChanges(table, records, row);
+  const list = selectList(outputs(table, valueColumns(table)));
+  return `SELECT ${list} FROM (${lastOfEachKey(records, '_identity')}) AS record WHERE _has_value`;
 }
 
-/** The columns of the row after the change, if the values are change events as Debezium defines them. */
-function changedRow(table: Table): Output[] | undefined {
-  const { type } = table.value;
-  const fieldType = (name: string) =>
-    type.kind === 'struct' ? type.fields.find((field) => field.name === name)?.type : undefined;
-  const after = fieldType('after');
-  if (after?.kind !== 'struct' || fieldType('op')?.kind !== 'varchar') return undefined;
-  if (fieldType('before') === undefined && fieldType('source') === undefined) return undefined;
-  const { maskedFields } = table;
+function lastOfEachKey(records: string, key: string): string {
+  const last = (group: string, order: string) =>
+    `QUALIFY row_number() OVER (PARTITION BY ${group} ORDER BY ${order}) = 1`;
+  const inPartitions = `${records} ${last(`_partition, ${key}`, '_offset DESC')}`;
+  return `FROM (${inPartitions}) ${last(key, '_timestamp DESC, _partition DESC')}`;
+}
+
+/** The event that truncates a table has no key, so this cannot use `_identity`. */
+function latestChanges(table: Table, records: string, row: readonly Column[]): string {
+  const { maskedFields, topic } = table;
   const taken = recordColumns.map((name) => ({ name }));
-  return after.fields.map(({ name, type: own }) => {
-    const value = { text: `record.after[${quotedText(name)}]`, type: own };
+  const values = row.map((column, index) => `${knownValue(column)} AS "row ${index}"`);
+  const columns = row.map(({ name, type }, index) => {
+    const value = { text: `record."row ${index}"`, type };
     const shown = masked(maskedFields.includes('after') ? 'after' : name, value, maskedFields);
     return { name: unusedName(name, taken), ...shown };
   });
+  const latest = lastOfEachKey(`SELECT *, ${values.join(', ')} ${records}`, '_key_bytes');
+  const place = '(_timestamp, _offset)';
+  const truncated = `max(${place}) FILTER (record.op = 't') OVER ()`;
+  const noKey = quotedText(
+    `latest() needs keys, but a change event in ${topic} has none, at partition `,
+  );
+  return `SELECT ${selectList(outputs(table, columns))} FROM (${latest}) AS record QUALIFY CASE
+    WHEN record.op = 't' OR NOT _has_value THEN false
+    WHEN _key_bytes IS NULL THEN error(concat(${noKey}, _partition, ', offset ', _offset))
+    ELSE record.op <> 'd' AND coalesce(${place} > ${truncated}, true) END`;
+}
+
+/** Where an event has left out a value, that of the last event which has it. */
+function knownValue({ name, type }: Column): string {
+  const value = `record.after[${quotedText(name)}]`;
+  if (type.kind !== 'varchar' && type.kind !== 'blob') return value;
+  const isLeftOut = `${value} = '${UNCHANGED}'`;
+  // In a list, so that a null is not ignored too.
+  const earlier = `first_value(CASE WHEN ${isLeftOut} THEN NULL ELSE [${value}] END IGNORE NULLS) OVER (
+    PARTITION BY _partition, _key_bytes ORDER BY _offset DESC ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING)`;
+  return `coalesce(${earlier}, [${value}])[1]`;
 }
 
 function valueColumns(table: Table): Output[] {

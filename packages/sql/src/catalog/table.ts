@@ -7,6 +7,7 @@ import { type Evidence, keyShape, type Shape, valueShape } from '../formats/shap
 import type { Column } from '../model/types.ts';
 import { extentOf } from '../scan/ranges.ts';
 import type { PartShape, Table } from '../scan/table.ts';
+import { declaredValueType } from './declared-columns.ts';
 import { evidenceOf } from './evidence.ts';
 import { maskedFieldsOf } from './masks.ts';
 import { sampleOf } from './sample.ts';
@@ -33,20 +34,18 @@ export async function describeTable(
     evidenceOf(registry, { topic, part: 'key' }, records),
     evidenceOf(registry, { topic, part: 'value' }, records),
   ]);
-  const columns = declared.get(topic);
-  const typeOf = (name: string) => columns?.find((column) => column.name === name)?.type;
-  const fields = columns?.filter(({ name }) => name !== '_key') ?? [];
-  const valueType =
-    typeOf('_value') ?? (fields.length > 0 ? ({ kind: 'struct', fields } as const) : undefined);
-  const inferred = hasSchemas(values) ? 'schemas' : 'records';
-  const key = partShape(keyShape(keys), typeOf('_key'), keys);
-  const value = partShape(valueShape(values), valueType, values);
+  const columns = declared.get(topic) ?? [];
+  const [foundKey, foundValue] = [keyShape(keys), valueShape(values)];
+  const keyType = columns.find(({ name }) => name === '_key')?.type ?? foundKey.type;
+  const key = partShape({ ...foundKey, type: keyType }, keys);
+  const value = partShape({ ...foundValue, type: declaredValueType(foundValue, columns) }, values);
   const hints = [...(key.hints ?? []), ...(value.hints ?? [])];
   return {
     topic,
     key,
     value,
-    source: valueType === undefined ? inferred : 'declared',
+    source: hasSchemas(values) ? 'schemas' : 'records',
+    declaredColumns: columns.map(({ name }) => name),
     maskedFields: [
       ...withOtherNames(maskedFieldsOf(topic, maskRules), hints),
       ...(topic === '_connect-configs' || records.some(isConnectConfig) ? connectSecrets : []),
@@ -56,14 +55,9 @@ export async function describeTable(
   };
 }
 
-function partShape(
-  found: Shape,
-  declared: Shape['type'] | undefined,
-  evidence: Evidence,
-): PartShape {
-  const type = declared ?? found.type;
+function partShape(shape: Shape, evidence: Evidence): PartShape {
   // No JSON begins with the byte of an id, so a topic may change from JSON to a schema at any time.
-  return { ...found, type, hasSchemaIds: type.kind === 'struct' || hasSchemas(evidence) };
+  return { ...shape, hasSchemaIds: shape.type.kind === 'struct' || hasSchemas(evidence) };
 }
 
 function hasSchemas({ versions, samples }: Evidence): boolean {

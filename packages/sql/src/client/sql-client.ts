@@ -134,7 +134,11 @@ export class SqlClient {
       if (event?.type === undefined) throw this.#unexpected();
       if (event.type === 'error') throw new SqlError(event.code, event.message, event.position);
       if (event.type === 'progress')
-        onProgress?.({ readCount: event.readCount, totalCount: event.totalCount });
+        onProgress?.({
+          readCount: event.readCount,
+          totalCount: event.totalCount,
+          ...(event.activity && { activity: event.activity }),
+        });
       else if (event.type === 'summary') {
         const { type: _, ...rest } = event;
         summary = rest;

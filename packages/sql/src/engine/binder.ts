@@ -32,8 +32,8 @@ export interface BoundTopic {
   readonly table: Table;
   /** The name of the empty table, in `SCHEMA`. */
   readonly name: string;
-  /** Whether the query asks for the latest rows as of an earlier time. */
-  isReadAsOf: boolean;
+  /** The forms in which the query asks for the topic's latest rows. */
+  readonly latest: Set<'now' | 'as of'>;
 }
 
 /** No topic can have this name. */
@@ -171,11 +171,10 @@ export class Binder {
       );
     const topic = await this.#topic(first.path, query.originalIndex(first.span.start));
     const scan = `${SCHEMA}.${topic.name}`;
-    topic.isReadAsOf ||= time !== undefined;
+    const when = time ? 'as of' : 'now';
+    if (kind === 'latest') topic.latest.add(when);
     const body =
-      kind === 'raw'
-        ? rawQuery(topic.table, scan)
-        : latestQuery(topic.table, scan, time ? 'as of' : 'now');
+      kind === 'raw' ? rawQuery(topic.table, scan) : latestQuery(topic.table, scan, when);
     const macro = `${kind} ${this.#defined.length}`;
     await this.#database.run(
       `CREATE MACRO "${macro}"("the topic"${time ? `, ${AS_OF}` : ''}) AS TABLE ${body}`,
@@ -229,7 +228,7 @@ export class Binder {
     if (known !== undefined) return known;
     this.#onTopic(description.name);
     const table = await describeTable(this.#sources, description);
-    const topic = { table, name: `topic_${this.#topics.size + 1}`, isReadAsOf: false };
+    const topic: BoundTopic = { table, name: `topic_${this.#topics.size + 1}`, latest: new Set() };
     await this.#database.run(
       `CREATE TABLE ${SCHEMA}.${topic.name} (${columnsText(scanColumns(table))})`,
     );

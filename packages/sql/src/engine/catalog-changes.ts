@@ -1,6 +1,7 @@
 /** Checks `CREATE TABLE` and `DROP TABLE`. Columns change what everybody reads, so they count as settings of the topic. */
 import type { Admin, TopicDescription } from '@odradek/client';
 import { nearestName } from '@odradek/world/text';
+import { declaredRow } from '../catalog/declared-columns.ts';
 import type { CatalogChange } from '../catalog/stored-catalog.ts';
 import { describeTable, type TableSources } from '../catalog/table.ts';
 import { allows, findTopic } from '../catalog/topics.ts';
@@ -64,21 +65,17 @@ async function alterableTopic(admin: Admin, path: readonly string[]): Promise<To
 }
 
 /** A misspelled column would be null in every row. */
-function warningsAbout(columns: readonly Column[], { topic, value }: Table): string[] {
-  if (value.type.kind !== 'struct') return [];
-  const fields = value.type.fields.map(({ name }) => name);
-  const known = [
-    ...fields,
-    ...(value.hints ?? []).flatMap(({ names }) => names),
-    '_key',
-    '_value',
-  ].map(foldCase);
-  return columns
-    .filter(({ name }) => !known.includes(foldCase(name)))
-    .map(({ name }) => {
-      const similar = nearestName(name, fields, 3);
-      return `No sampled record of ${topic} has a field ${name}.${similar ? ` Did you mean ${similar}?` : ''}`;
-    });
+function warningsAbout(columns: readonly Column[], { topic, value: { type } }: Table): string[] {
+  const found = declaredRow(type, columns) ?? (type.kind === 'struct' ? type.fields : []);
+  const fields = found.map(({ name }) => name);
+  return columns.flatMap(({ name }) => {
+    const similar = nearestName(name, fields, 3);
+    const isKnown =
+      similar === undefined || foldCase(similar) === foldCase(name) || name.startsWith('_');
+    return isKnown
+      ? []
+      : `No sampled record of ${topic} has a field ${name}. Did you mean ${similar}?`;
+  });
 }
 
 function checkColumns(columns: readonly Column[]): void {

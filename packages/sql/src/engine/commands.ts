@@ -36,6 +36,12 @@ export function commandOf(statement: string): Command {
 
   if (words.take('explain', 'analyze')) return { type: 'explain analyze', query: rest() };
   if (words.take('explain')) return { type: 'explain', query: rest() };
+  for (const verb of ['describe', 'summarize'])
+    if (words.follows(verb, 'latest', '(') || words.follows(verb, 'raw', '('))
+      return {
+        type: 'query',
+        query: rest().edited([{ start: verb.length, end: verb.length, text: ' FROM' }]),
+      };
   if (words.take('show', 'tables') || words.take('show', 'topics')) {
     words.expectEnd();
     return { type: 'show tables' };
@@ -71,11 +77,15 @@ class Words {
     return this.#tokens[this.#index]?.start ?? this.#end;
   }
 
-  /** Moves on only if all of them follow. */
-  take(...words: string[]): boolean {
-    const follows = words.every(
+  follows(...words: string[]): boolean {
+    return words.every(
       (word, index) => this.#tokens[this.#index + index]?.text.toLowerCase() === word,
     );
+  }
+
+  /** Moves on only if all of them follow. */
+  take(...words: string[]): boolean {
+    const follows = this.follows(...words);
     if (follows) this.#index += words.length;
     return follows;
   }

@@ -1,6 +1,5 @@
 /** Replaces the empty tables of a bound query by scans of the records that it needs, and reports on them. */
-import { type Admin, ClientError } from '@odradek/client';
-import { some } from '@odradek/world/text';
+import type { Admin } from '@odradek/client';
 import type { Progress, Summary } from '../model/session.ts';
 import type { SqlError } from '../model/sql-error.ts';
 import { quotedName } from '../model/types.ts';
@@ -12,6 +11,7 @@ import { TopicSource } from '../scan/topic-source.ts';
 import { type BoundQuery, type BoundTopic, SCHEMA } from './binder.ts';
 import type { Database } from './database.ts';
 import type { Task } from './messages.ts';
+import { warningsAbout } from './warnings.ts';
 
 interface TopicRead extends BoundTopic {
   readonly source: TopicSource;
@@ -92,13 +92,15 @@ export class Reads implements Disposable {
           ? [`  and ${ranges.length - listed.length} more partitions`]
           : []),
         `  decodes: ${decoded.join(', ') || 'nothing'}`,
-        `  columns: ${origins[table.source]}`,
+        `  columns: ${origins[table.source]}${table.declaredColumns.length > 0 ? ', and declared' : ''}`,
       ];
     });
   }
 
   async summary(rowCount: number): Promise<Summary> {
-    const warnings = await Promise.all(this.#reads.map((read) => this.#warningsOf(read)));
+    const warnings = await Promise.all(
+      this.#reads.map((read) => warningsAbout(this.#parts.admin, read)),
+    );
     return {
       rowCount,
       recordCount: this.#sum('recordCount'),
@@ -111,42 +113,12 @@ export class Reads implements Disposable {
     for (const { source } of this.#reads) source.close();
   }
 
-  async #warningsOf({ table, source, isReadAsOf }: TopicRead): Promise<string[]> {
-    const { topic, extent } = table;
-    const { skippedCount, firstSkipped } = source.counts;
-    return [
-      skippedCount > 0 &&
-        `Skipped ${counted(skippedCount)} ${skippedCount === 1 ? 'record' : 'records'} of ${topic} that did not fit the columns. The first is at ${firstSkipped}`,
-      source.missingFields.size > 0 &&
-        table.source !== 'declared' &&
-        `Records of ${topic} have fields that are not in the result, because its ${table.source === 'schemas' ? 'schemas' : 'sampled records'} lack them: ${some([...source.missingFields])}. Declare the columns with CREATE TABLE.`,
-      extent.heldBackCount > 0 &&
-        `The last ${counted(extent.heldBackCount)} offsets of ${topic} were not read, because a transaction among them was still open.`,
-      isReadAsOf &&
-        (await isCompacted(this.#parts.admin, topic)) &&
-        `${topic} is compacted, so a row that was changed after the given time may be missing.`,
-    ].filter((warning) => warning !== false);
-  }
-
   #sum(count: 'offsetCount' | 'offsetCountMax' | 'recordCount' | 'skippedCount'): number {
     return this.#reads.reduce((sum, { source }) => sum + source.counts[count], 0);
   }
 }
 
 const origins = {
-  declared: 'declared with CREATE TABLE',
   schemas: 'from the schema registry',
   records: 'inferred from the oldest and newest records',
 };
-
-async function isCompacted(admin: Admin, name: string): Promise<boolean> {
-  try {
-    const [settings] = await admin.describeConfigs([{ type: 'topic', name }]);
-    const policy = settings?.entries.find((entry) => entry.name === 'cleanup.policy')?.value;
-    return policy?.includes('compact') ?? false;
-  } catch (error) {
-    // The right to read a topic does not include its settings.
-    if (error instanceof ClientError) return false;
-    throw error;
-  }
-}

@@ -61,6 +61,12 @@ export async function referencesOf(database: Database, query: Text): Promise<Ref
     throw new SqlError(sqlStates.syntaxError, error.error_message, position);
   }
   const { statements } = tree as { statements?: readonly Node[] };
+  // Without that list, DuckDB makes two statements of it.
+  if (statements?.length !== 1 && /\bpivot\b/i.test(query.value))
+    throw new SqlError(
+      sqlStates.notSupported,
+      'A PIVOT must list its values, as in ON year IN (2025, 2026).',
+    );
   if (statements?.length !== 1) throw notAQuery();
   const found: References = {
     tables: [],
@@ -141,8 +147,5 @@ function spanOf({ query_location: at = Infinity, query_location_length: length =
 }
 
 function notAQuery(): SqlError {
-  return new SqlError(
-    sqlStates.notSupported,
-    `This statement is not supported. ${SUPPORTED} A PIVOT must list its values with IN.`,
-  );
+  return new SqlError(sqlStates.notSupported, `This statement is not supported. ${SUPPORTED}`);
 }

@@ -150,12 +150,10 @@ test('a field that the sample lacks is named, as is a declared column that no re
   assert.match(await warnings('SELECT "in" FROM rare'), /lack them: in\.b\. Declare/);
   assert.equal(await warnings('SELECT n FROM rare'), '');
   await assert.rejects(rows('SELECT coupon FROM rare'), /Declare a rare field/);
-  assert.match(
-    await warnings('CREATE TABLE rare (N INT, coupon TEXT)'),
-    /^No sampled record of rare has a field coupon\.$/,
-  );
+  assert.match(await warnings('CREATE TABLE rare (inn TEXT)'), /field inn\. Did you mean in\?$/);
+  assert.equal(await warnings('CREATE OR REPLACE TABLE rare (coupon TEXT)'), '');
   const declared = await resultOf(session, 'SELECT n, coupon FROM rare WHERE coupon IS NOT NULL');
-  assert.deepEqual([declared.rows, declared.warnings], [[[2000, 'x']], []]);
+  assert.deepEqual([declared.rows, declared.warnings], [[['2000', 'x']], []]);
 });
 
 test('declared columns hold for every service, until they are dropped', async () => {
@@ -225,7 +223,7 @@ test('only committed records count, and an open transaction is named', async () 
     await send(3);
     const result = await resultOf(session, 'SELECT n FROM paid');
     assert.deepEqual(result.rows, [['1']]);
-    assert.match(result.warnings.join(), /last 1 offsets of paid .* transaction/);
+    assert.match(result.warnings.join(), /last 1 offset of paid, .* transaction/);
   });
 });
 
@@ -248,6 +246,42 @@ test('the latest rows of change events are the rows of their table', async () =>
     (await rows(`SELECT cdc.v FROM latest(cdc, to_timestamp(${ms / 1000})) ORDER BY id`)).flat();
   assert.deepEqual([await at(1000), await at(3000), await at(5000)], [['old'], ['a', 'b'], ['c']]);
   await assert.rejects(rows('FROM latest(cdc)'), /needs keys.* partition 0, offset 6/);
+});
+
+test('a captured table keeps values that events leave out, takes a declaration, and tells of retention', async () => {
+  const left = '__debezium_unavailable_value';
+  const changes = [
+    ['1', 'long'],
+    ['2', 'old'],
+    ['2', null],
+    ['1', left],
+    ['2', left],
+    ['3', left],
+  ] as const;
+  await cluster.fill(
+    'bios',
+    changes.map(([key, bio], n) => ({
+      key,
+      value: JSON.stringify({ before: null, after: { op: key, bio, price: n + 0.5 }, op: 'u' }),
+    })),
+  );
+  await rows('CREATE TABLE bios (price DECIMAL(5,2))');
+  const latest = await resultOf(session, 'SELECT op, bio, price FROM latest(bios) ORDER BY op');
+  assert.deepEqual(latest.rows, [
+    ['1', 'long', '3.50'],
+    ['2', null, '4.50'],
+    ['3', left, '5.50'],
+  ]);
+  assert.deepEqual(latest.warnings, []);
+  assert.deepEqual((await rows('describe latest(bios)'))[0]?.slice(0, 2), [
+    'price',
+    'DECIMAL(5,2)',
+  ]);
+  await cluster.client.admin().deleteRecords([{ topic: 'bios', partition: 0, beforeOffset: 4 }]);
+  const warnings = async (table: string) =>
+    (await resultOf(session, `FROM ${table}`)).warnings.join();
+  assert.match(await warnings('latest(bios)'), /first 4 offsets of bios, so latest\(\) lacks/);
+  assert.equal(await warnings('bios'), '');
 });
 
 test('a result is written as Parquet with exact sums', async () => {

@@ -30,7 +30,9 @@ export function clientOf({ client, sasl }: Access): Client {
 }
 
 export function registryOf({ registry }: Access): RegistryClient | undefined {
-  return registry && new RegistryClient({ ...registry, retries: 2 });
+  return (
+    registry && new RegistryClient({ ...registry, retries: 2, requestTimeoutMs: CALL_MS_MAX / 3 })
+  );
 }
 
 function settingsOf(sasl: PlainSasl): SaslSettings {

@@ -71,6 +71,8 @@ export interface Progress {
   /** Offsets that were read, and that are to be read at most. */
   readonly readCount: number;
   readonly totalCount: number;
+  /** Told once, if the service has long work to do before it can read. */
+  readonly activity?: string | undefined;
 }
 
 export interface Summary {

@@ -96,7 +96,7 @@ export class ChunkReader {
       this.#counts.firstSkipped ??= text;
       return undefined;
     }
-    const message = `A record of ${table.topic} does not fit its columns, at ${text}. Declare other columns with CREATE TABLE, look at the record with raw(), or skip such records (--skip-bad-records, or SET bad_records = skip).`;
+    const message = `A record of ${table.topic} does not fit, at ${text}. ${path && 'CREATE TABLE can give that column another type. '}raw() shows the record, and --skip-bad-records or SET bad_records = skip leaves such records out.`;
     return { type: 'misfit', error: new SqlError(sqlStates.badRecord, message) };
   }
 

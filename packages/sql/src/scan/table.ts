@@ -7,7 +7,9 @@ export interface Table {
   readonly key: PartShape;
   /** The fields of a struct are columns. Any other type is the column `_value`. */
   readonly value: PartShape;
-  readonly source: 'declared' | 'schemas' | 'records';
+  /** Of the columns that are not declared. */
+  readonly source: 'schemas' | 'records';
+  readonly declaredColumns: readonly string[];
   readonly maskedFields: readonly string[];
   /** At the start of the query. */
   readonly extent: Extent;

@@ -7,27 +7,37 @@ import type { Report } from '@odradek/world';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 
 const SCRIPT = 'scripts/sql-engine.ts';
+const ACTIVITY = 'installing DuckDB for the first query (once)';
+const checkout = checkoutAbove(import.meta.dirname);
 
 let installing: Promise<void> | undefined;
 
 /** A packed package has DuckDB as an ordinary dependency. */
-export function installedEngine(report: Report): Promise<void> {
-  installing ??= install(report).catch((error: unknown) => {
+export async function installEngine(
+  report: Report,
+  tell: (activity: string) => void,
+): Promise<void> {
+  if (checkout === undefined) return;
+  if (installing === undefined && existsSync(join(checkout, 'node_modules/@duckdb/node-api')))
+    return;
+  tell(ACTIVITY);
+  installing ??= install(checkout, report).finally(() => {
     installing = undefined;
+  });
+  await installing;
+}
+
+async function install(cwd: string, report: Report): Promise<void> {
+  report.info(ACTIVITY);
+  try {
+    await promisify(execFile)(process.execPath, ['scripts/setup.mjs', SCRIPT], { cwd });
+  } catch (error) {
     report.error('cannot install DuckDB', { error: String(error) });
     throw new SqlError(
       sqlStates.internalError,
       'DuckDB, the SQL engine, could not be installed. The log of the node says why. Run npm install in the checkout.',
     );
-  });
-  return installing;
-}
-
-async function install(report: Report): Promise<void> {
-  const cwd = checkoutAbove(import.meta.dirname);
-  if (cwd === undefined || existsSync(join(cwd, 'node_modules/@duckdb/node-api'))) return;
-  report.info('installing DuckDB for the first query (once)');
-  await promisify(execFile)(process.execPath, ['scripts/setup.mjs', SCRIPT], { cwd });
+  }
 }
 
 function checkoutAbove(folder: string): string | undefined {

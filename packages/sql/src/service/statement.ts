@@ -9,7 +9,7 @@ import { sqlErrorOf } from '../model/failure.ts';
 import type { StatementOptions, Summary, Visitor } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { EnginePool } from './engine-pool.ts';
-import { installedEngine } from './installation.ts';
+import { installEngine } from './installation.ts';
 import { type Logins, userOf } from './logins.ts';
 import type { AuditEvent, SqlOptions } from './options.ts';
 import type { Slots } from './slots.ts';
@@ -132,7 +132,9 @@ export class Statement {
     const [access, declared] = await Promise.all([
       logins.accessOf(visitor.login),
       catalog.tables(),
-      installedEngine(report),
+      installEngine(report, (activity) =>
+        this.#request.onProgress?.({ readCount: 0, totalCount: 0, activity }),
+      ),
     ]);
     return {
       ...{ goal, statement, parameters, timeZone, badRecords, access, declared },

@@ -126,12 +126,14 @@ function Outcome({ run }: { run: Run }) {
         />
       );
     case 'running': {
-      const { readCount, totalCount } = run.progress ?? {};
+      const { readCount, totalCount, activity = 'Running' } = run.progress ?? {};
       return (
         <div class="card stack" role="status">
           <progress value={readCount} max={totalCount} aria-label="Progress" />
           <p class="muted">
-            {totalCount ? `Read ${count(readCount)} of ${count(totalCount)} offsets` : 'Running…'}
+            {totalCount
+              ? `Read ${count(readCount)} of ${count(totalCount)} offsets`
+              : `${activity}…`}
           </p>
         </div>
       );

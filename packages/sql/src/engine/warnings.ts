@@ -1,0 +1,51 @@
+/** The reasons why a result may lack something that its user expects. */
+import { type Admin, ClientError } from '@odradek/client';
+import { some } from '@odradek/world/text';
+import type { TopicSource } from '../scan/topic-source.ts';
+import type { BoundTopic } from './binder.ts';
+
+const counted = (count: number, noun: string) =>
+  `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+
+export async function warningsAbout(
+  admin: Admin,
+  { table, latest, source }: BoundTopic & { readonly source: TopicSource },
+): Promise<string[]> {
+  const { topic, extent, declaredColumns } = table;
+  const { skippedCount, firstSkipped } = source.counts;
+  // A declared struct leaves out fields on purpose.
+  const missing = [...source.missingFields].filter(
+    (path) =>
+      !path
+        .split('.')
+        .slice(0, -1)
+        .some((name) => declaredColumns.includes(name)),
+  );
+  const deletedCount = extent.ranges.reduce((sum, { start }) => sum + start, 0);
+  const policy = latest.size > 0 ? await cleanupPolicyOf(admin, topic) : '';
+  return [
+    skippedCount > 0 &&
+      `Skipped ${counted(skippedCount, 'record')} of ${topic} that did not fit the columns. The first is at ${firstSkipped}`,
+    missing.length > 0 &&
+      `Records of ${topic} have fields that are not in the result, because its ${table.source === 'schemas' ? 'schemas' : 'sampled records'} lack them: ${some(missing)}. Declare them with CREATE TABLE.`,
+    extent.heldBackCount > 0 &&
+      `The query has left out the last ${counted(extent.heldBackCount, 'offset')} of ${topic}, where a transaction was still open.`,
+    deletedCount > 0 &&
+      (policy ?? 'delete').includes('delete') &&
+      `Retention has deleted the first ${counted(deletedCount, 'offset')} of ${topic}, so latest() lacks the rows that have not changed since. A topic keeps all rows with cleanup.policy=compact.`,
+    latest.has('as of') &&
+      policy?.includes('compact') === true &&
+      `${topic} is compacted, so a row that was changed after the given time may be missing.`,
+  ].filter((warning) => warning !== false);
+}
+
+/** `undefined` if the user may not see it: the right to read a topic does not include its settings. */
+async function cleanupPolicyOf(admin: Admin, name: string): Promise<string | undefined> {
+  try {
+    const [settings] = await admin.describeConfigs([{ type: 'topic', name }]);
+    return settings?.entries.find((entry) => entry.name === 'cleanup.policy')?.value ?? undefined;
+  } catch (error) {
+    if (error instanceof ClientError) return undefined;
+    throw error;
+  }
+}
