@@ -31,7 +31,10 @@ export async function* blocksOf(
   });
   const open = new Map(ranges.map((range) => [range.partition, { topic, ...range }]));
   const placeOf = (partition: number) => ({ topic, partition });
-  await consumer.assign([...open.keys()].map(placeOf), { signal });
+  const places = [...open.keys()].map(placeOf);
+  // This loads the leaders. Without them, the first fetch would come only after a back-off.
+  await consumer.endOffsets(places, { signal });
+  await consumer.assign(places, { signal });
   for (const { partition, start } of ranges) consumer.seek(placeOf(partition), start);
 
   for (let lastBlockMs = performance.now(); open.size > 0; ) {
