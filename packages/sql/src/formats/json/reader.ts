@@ -26,10 +26,10 @@ import {
   passed,
   QUOTE,
   skipColon,
+  skipField,
   skipKey,
   skipNumber,
   skipSpace,
-  skipStringIn,
   skipValue,
   skipWord,
   unescaped,
@@ -226,11 +226,10 @@ function structReader(
       if (next === undefined) break;
       key = next;
       at = (at + key.size) | 0;
-      const first = bytes[at] ?? 0;
-      if (first <= 0x20) at = skipSpace(bytes, at, end);
+      if ((bytes[at] ?? 0) <= 0x20) at = skipSpace(bytes, at, end);
       const { column } = key;
       if (column === undefined || (column.visit === visit && column.rank < key.rank))
-        at = first === QUOTE ? skipStringIn(bytes, words, at, end) : skipValue(bytes, at, end, 0);
+        at = skipField(bytes, words, at, end);
       else {
         if (column.visit === visit) column.builder.truncate(target.count);
         else filled++;

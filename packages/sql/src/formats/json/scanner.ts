@@ -9,6 +9,7 @@ import { scanNumeral } from '../../columns/numerals.ts';
 
 export const QUOTE = 0x22;
 const COMMA = 0x2c;
+const POINT = 0x2e;
 export const OPEN_ARRAY = 0x5b;
 export const CLOSE_ARRAY = 0x5d;
 export const OPEN_OBJECT = 0x7b;
@@ -66,15 +67,32 @@ export function skipValue(bytes: Buffer, at: number, end: number, depth: number)
   if (byte === QUOTE) return skipString(bytes, at, end);
   if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) return skipContainer(bytes, at, end, depth);
   if (byte === LETTER_N || byte === LETTER_T || byte === LETTER_F) return skipWord(bytes, at, end);
-  let next = at;
-  for (; next < end; next++) {
-    const digit = (bytes[next] ?? 0) - 0x30;
-    if (digit < 0 || digit > 9) break;
+  return skipNumber(bytes, at, end);
+}
+
+/** As `skipValue`, with short ways for the usual values of a field. It is small enough to be inlined. */
+export function skipField(bytes: Buffer, words: DataView, at: number, end: number): number {
+  const first = bytes[at] ?? 0;
+  if (first === QUOTE) return skipStringIn(bytes, words, at, end);
+  if (first > 0x30 && first <= 0x39) {
+    let next = skipDigits(bytes, at, end);
+    if (bytes[next] === POINT && isDigit(bytes[next + 1] ?? 0))
+      next = skipDigits(bytes, (next + 1) | 0, end);
+    const after = bytes[next];
+    if (after === COMMA || after === CLOSE_OBJECT) return next;
   }
-  // Most numbers are plain integers, whose value need not be computed.
-  const after = next < end ? bytes[next] : 0;
-  const isPlain = next > at && byte !== 0x30 && (after === COMMA || after === CLOSE_OBJECT);
-  return isPlain ? next : skipNumber(bytes, at, end);
+  return skipValue(bytes, at, end, 0);
+}
+
+/** `start` is at a digit. */
+function skipDigits(bytes: Buffer, start: number, end: number): number {
+  let at = (start + 1) | 0;
+  while (at < end && isDigit(bytes[at] ?? 0)) at = (at + 1) | 0;
+  return at;
+}
+
+function isDigit(byte: number): boolean {
+  return byte >= 0x30 && byte <= 0x39;
 }
 
 /** Leaves the number in `numeral`. */
@@ -101,7 +119,7 @@ export function skipString(bytes: Buffer, start: number, end: number): number {
 }
 
 /** `words` is `wordsOf(bytes)`. */
-export function skipStringIn(bytes: Buffer, words: DataView, start: number, end: number): number {
+function skipStringIn(bytes: Buffer, words: DataView, start: number, end: number): number {
   let at = (start + 1) | 0;
   for (const last = (end - 4) | 0; at <= last; at = (at + 4) | 0) {
     const word = words.getInt32(at, true);
