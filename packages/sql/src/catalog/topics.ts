@@ -1,5 +1,6 @@
 /** Finds the topic that a name in a statement means, among those that the user may read. */
 import { type Admin, isBrokerError, type TopicDescription } from '@odradek/client';
+import { UnsupportedField } from '@odradek/wire';
 import { nearestName } from '@odradek/world/text';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { quotedName } from '../model/types.ts';
@@ -8,7 +9,7 @@ import { quotedName } from '../model/types.ts';
 const DEFAULT_SCHEMA = 'public';
 
 export async function readableTopics(admin: Admin, signal?: AbortSignal): Promise<string[]> {
-  const topics = await admin.describeTopics(undefined, { includeOperations: true, signal });
+  const topics = await withOperations(admin, undefined, signal);
   return topics
     .filter((topic) => !topic.isInternal && allows(topic, 'read'))
     .map(({ name }) => name)
@@ -47,13 +48,22 @@ function readable(topic: TopicDescription): TopicDescription {
 async function describe(admin: Admin, name: string): Promise<TopicDescription | undefined> {
   if (!/^[\w.-]{1,249}$/.test(name)) return undefined;
   try {
-    return (await admin.describeTopics([name], { includeOperations: true }))[0];
+    return (await withOperations(admin, [name]))[0];
   } catch (error) {
     // A user without any right to a name gets the same answer whether or not the topic exists.
     if (isBrokerError(error, 'TOPIC_AUTHORIZATION_FAILED')) return undefined;
     if (isBrokerError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return undefined;
     throw error;
   }
+}
+
+function withOperations(admin: Admin, names: readonly string[] | undefined, signal?: AbortSignal) {
+  return admin
+    .describeTopics(names, { includeOperations: true, signal })
+    .catch((error: unknown) => {
+      if (error instanceof UnsupportedField) return admin.describeTopics(names, { signal });
+      throw error;
+    });
 }
 
 function unknownTopic(name: string, known: readonly string[]): SqlError {

@@ -2,7 +2,6 @@
  * Defines in DuckDB the tables that one query names. Each topic begins as an empty table, for which
  * DuckDB can show its plan. The views that users see lie on top of that.
  */
-import type { TopicDescription } from '@odradek/client';
 import { Limiter } from '@odradek/world';
 import { AS_OF, latestQuery, rawQuery, recordsQuery, tableColumns } from '../catalog/relations.ts';
 import { describeTable, type TableSources } from '../catalog/table.ts';
@@ -47,6 +46,9 @@ export class Binder {
   readonly #task: Task;
   readonly #onTopic: (topic: string) => void;
   readonly #topics = new Map<string, BoundTopic>();
+  /** By the path that names them. */
+  readonly #tables = new Map<string, Promise<Table>>();
+  readonly #limiter = new Limiter(() => SAMPLED_AT_ONCE);
   /** All that a query may name. */
   readonly #defined: Path[] = [];
 
@@ -65,6 +67,8 @@ export class Binder {
   async bind(written: Text): Promise<BoundQuery> {
     const query = written.rewritten(rewriteForEngine(written.value));
     const found = await referencesOf(this.#database, query);
+    // All topics get their ends now. An error is reported later, with its place.
+    for (const path of topicPaths(found)) this.#table(path).catch(() => undefined);
     await this.#database.run(`CREATE SCHEMA ${SCHEMA}`);
     await this.#defineTables(query, found);
     const edits: Edit[] = [];
@@ -160,8 +164,8 @@ export class Binder {
 
   /** `latest(orders, time)` becomes a call of a macro for that topic, which has the topic's name as its alias. */
   async #defineCall(query: Text, call: TableCall): Promise<Edit[]> {
-    const kind = call.path.length === 1 ? lastName(call.path) : undefined;
-    if (kind !== 'latest' && kind !== 'raw') return [];
+    const kind = kindOf(call);
+    if (kind === undefined) return [];
     const [first, time, ...others] = call.arguments;
     if (first?.path === undefined || others.length > 0 || (kind === 'raw' && time !== undefined))
       throw new SqlError(
@@ -209,25 +213,19 @@ export class Binder {
   }
 
   async #columnsOf(topics: readonly string[]): Promise<Map<string, Column[]>> {
-    const columns = new Map<string, Column[]>();
-    await new Limiter(() => SAMPLED_AT_ONCE).runEach(topics, async (name) => {
-      const topic = await findTopic(this.#sources.client.admin(), [name]);
-      columns.set(name, tableColumns(await describeTable(this.#sources, topic)));
-    });
-    return columns;
+    const entryOf = async (name: string) =>
+      [name, tableColumns(await this.#table([name]))] as const;
+    return new Map(await Promise.all(topics.map(entryOf)));
   }
 
   async #topic(path: Path, position: number | undefined): Promise<BoundTopic> {
-    const description: TopicDescription = await findTopic(this.#sources.client.admin(), path).catch(
-      (error: unknown) => {
-        this.#onTopic(path.join('.'));
-        throw error instanceof SqlError ? new SqlError(error.code, error.message, position) : error;
-      },
-    );
-    const known = this.#topics.get(description.name);
+    const table = await this.#table(path).catch((error: unknown) => {
+      this.#onTopic(path.join('.'));
+      throw error instanceof SqlError ? new SqlError(error.code, error.message, position) : error;
+    });
+    const known = this.#topics.get(table.topic);
     if (known !== undefined) return known;
-    this.#onTopic(description.name);
-    const table = await describeTable(this.#sources, description);
+    this.#onTopic(table.topic);
     const topic: BoundTopic = { table, name: `topic_${this.#topics.size + 1}`, latest: new Set() };
     await this.#database.run(
       `CREATE TABLE ${SCHEMA}.${topic.name} (${columnsText(scanColumns(table))})`,
@@ -235,9 +233,32 @@ export class Binder {
     this.#topics.set(table.topic, topic);
     return topic;
   }
+
+  #table(path: Path): Promise<Table> {
+    const key = JSON.stringify(path);
+    const sources = this.#sources;
+    const table =
+      this.#tables.get(key) ??
+      this.#limiter.run(async () =>
+        describeTable(sources, await findTopic(sources.client.admin(), path)),
+      );
+    this.#tables.set(key, table);
+    return table;
+  }
 }
 
 type Prepared = Awaited<ReturnType<Database['prepare']>>;
+
+function kindOf({ path }: TableCall): 'latest' | 'raw' | undefined {
+  const name = path.length === 1 ? lastName(path) : undefined;
+  return name === 'latest' || name === 'raw' ? name : undefined;
+}
+
+function topicPaths({ tables, tableCalls }: References): Path[] {
+  const called = tableCalls.map((call) => kindOf(call) && call.arguments[0]?.path);
+  const named = tables.map(({ path }) => path).filter((path) => !isSystemTable(path));
+  return [...named, ...called].filter((path) => path !== undefined);
+}
 
 /** DuckDB's parser copies some parts of a query. */
 function unique<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): Item[] {

@@ -120,5 +120,5 @@ export class Reads implements Disposable {
 
 const origins = {
   schemas: 'from the schema registry',
-  records: 'inferred from the oldest and newest records',
+  records: 'from the oldest and newest records',
 };
