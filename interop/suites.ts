@@ -56,6 +56,7 @@ import { metrics } from './operating/metrics/suite.ts';
 import { monitoring } from './operating/monitoring/suite.ts';
 import { tieredStorage } from './operating/tiered-storage/suite.ts';
 import { flinkCep } from './processing/flink-cep/suite.ts';
+import { sqlSources } from './processing/sql-sources/suite.ts';
 import { sqlTpch } from './processing/sql-tpch/suite.ts';
 import { streams } from './processing/streams/suite.ts';
 import { streamsEquivalence } from './processing/streams-equivalence/suite.ts';
@@ -97,6 +98,7 @@ export const suites: readonly Suite[] = [
   operations,
   lines,
   site,
+  sqlSources,
   sqlTpch,
   sqlClients,
   schemaClients,

@@ -14,6 +14,7 @@ import { freePort } from '../../harness/programs/ports.ts';
 import { propertiesText } from '../../harness/programs/properties.ts';
 import { java } from '../../harness/programs/toolchains.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
+import { queryAnyKafka } from '../../processing/sql-sources/any-kafka.ts';
 import { checkNode } from '../client/suite.ts';
 import { deployVersions } from './streams.ts';
 
@@ -22,7 +23,7 @@ const releases = ['2.1', '2.8', '3.9'] as const;
 
 export const olderKafka: Suite = {
   name: 'older-kafka',
-  proves: 'our client works with Apache Kafka 2.1 and 3.9, and Streams with 2.8 and 3.9',
+  proves: 'our client and SQL work with Apache Kafka 2.1 and 3.9, and Streams with 2.8 and 3.9',
   runsOnlyWhenNamed: true,
   run: runOlderKafka,
 };
@@ -35,6 +36,7 @@ async function runOlderKafka(score: Score, options: SuiteOptions): Promise<void>
     const classPath = await olderClassPath(release);
     await using zooKeeper = release !== '3.9' ? await ZooKeeper.start(classPath) : undefined;
     await using node = await startBroker(classPath, zooKeeper);
+    await score.check(`Kafka ${release}: SQL`, () => queryAnyKafka(node.bootstrap));
     if (release !== '2.8') await checkNode(score, node, `Kafka ${release}`);
     if (release !== '2.1')
       await score.check(`Kafka ${release}: Streams counts once through three versions`, () =>
