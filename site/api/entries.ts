@@ -18,6 +18,7 @@ export const documentedEntries: readonly Entry[] = [
   { name: '@odradek/connect', purpose: 'writing connectors, transforms and converters' },
   { name: '@odradek/connect/testing', purpose: 'testing a connector without a cluster' },
   { name: '@odradek/schemas', purpose: 'Avro, JSON Schema and Protobuf without a registry' },
+  { name: '@odradek/sql', purpose: 'SQL queries over topics' },
   { name: '@odradek/operations', purpose: 'backup, restore, apply, moves and offset resets' },
   {
     name: '@odradek/broker',
@@ -26,7 +27,7 @@ export const documentedEntries: readonly Entry[] = [
   },
   {
     name: '@odradek/server',
-    purpose: 'the same with the registry, Connect and the console',
+    purpose: 'the same with the registry, Connect, SQL and the console',
     only: ['startServer', 'StartServerOptions', 'RunningServer'],
   },
 ];
