@@ -38,6 +38,26 @@ suite('reading records', () => {
     });
   }
 
+  test('one view can take the place of each record of any batch', () => {
+    let view: RecordView | undefined;
+    for (const batch of recorded.batches) {
+      const bytes = bytesOf(batch.bytes);
+      const reader = new BatchReader(bytes, 0);
+      for (const expected of readRecords(bytes)) {
+        const record = reader.next(view)!;
+        assert.equal(record, (view ??= record));
+        assert.deepEqual(described(0, record), described(0, expected));
+        const { keyStart, keyEnd, valueStart, valueEnd } = record;
+        const part = (start: number, end: number) =>
+          end < start ? null : record.bytes.subarray(start, end);
+        assert.deepEqual(
+          [part(keyStart, keyEnd), part(valueStart, valueEnd)],
+          [expected.key, expected.value],
+        );
+      }
+    }
+  });
+
   test('several batches are read as one sequence, and a torn one ends it', () => {
     const one = bytesOf(batchNamed('v2-gzip').bytes);
     const two = bytesOf(batchNamed('v2-long-none').bytes);

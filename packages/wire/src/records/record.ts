@@ -92,6 +92,7 @@ export class RecordView {
     sequence: number,
     layout: RecordLayout,
   ): this {
+    // oxlint-disable-next-line typescript/no-this-alias -- for all other code, these stay read-only
     const self: { -readonly [Name in keyof RecordView]: RecordView[Name] } = this;
     self.offset = offset;
     self.timestamp = timestamp;
