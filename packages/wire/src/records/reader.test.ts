@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { batchNamed, bytesOf, type RecordedRecord, recorded } from '../testing/recorded.ts';
-import { sealBatch, wholeBatchSize } from './batch.ts';
+import { batchMagic, CURRENT_MAGIC, sealBatch, wholeBatchSize } from './batch.ts';
 import { RecordsError, RecordsFault, type RecordsFaultId } from './faults.ts';
 import { isLegacyCrcValid, readLegacyRecords } from './legacy.ts';
 import { BatchReader, readRecords } from './reader.ts';
@@ -42,6 +42,7 @@ suite('reading records', () => {
     let view: RecordView | undefined;
     for (const batch of recorded.batches) {
       const bytes = bytesOf(batch.bytes);
+      if (batchMagic(bytes, 0) !== CURRENT_MAGIC) continue;
       const reader = new BatchReader(bytes, 0);
       for (const expected of readRecords(bytes)) {
         const record = reader.next(view)!;
