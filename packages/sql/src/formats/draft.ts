@@ -152,10 +152,7 @@ function mergedStructs(older: StructDraft, newer: StructDraft): Draft {
   const fields = older.fields.map((old, index): DraftField => {
     const isRenamed = (field: DraftField): boolean =>
       field.names.some((name) => old.names.includes(name)) ||
-      (isSameRecord &&
-        old.number !== undefined &&
-        old.number === field.number &&
-        old.type.kind === field.type.kind);
+      (isSameRecord && old.number !== undefined && old.number === field.number);
     const field = byName[index] ?? (mayRename ? left.values().find(isRenamed) : undefined);
     // A field that was removed is null in later records, whatever its default was.
     if (field === undefined) return isSameRecord ? { ...old, default: undefined } : old;

@@ -182,6 +182,16 @@ test('a field keeps its column when it is renamed, and old records get its defau
   ]);
 });
 
+test('a field is known by its number, whatever happens to its name and its type', async () => {
+  const types = ['int32', 'int64', 'uint32', 'uint64'];
+  for (const [from, to] of types.flatMap((from) => types.map((to) => [from, to]))) {
+    const first = await schemaOf('PROTOBUF', `syntax = "proto3"; message M { ${from} a = 1; }`);
+    const second = await schemaOf('PROTOBUF', `syntax = "proto3"; message M { ${to} b = 1; }`);
+    const samples = [fromJson(first, { a: 60 }), fromJson(second, { b: 80 })];
+    assert.deepEqual(await read(shapeOf(first, second), samples), ["{'b': 60}", "{'b': 80}"]);
+  }
+});
+
 test('the columns are those of the messages that records have', async () => {
   const schema = await schemaOf(
     'PROTOBUF',
