@@ -89,10 +89,11 @@ function maskedWithin(value: Expression, fields: readonly string[]): Expression 
   }
 }
 
-/** Text may be JSON that has the field, and JSON can spell a name with escapes. */
+/** Text may be JSON that has the field, also spelled with escapes. A name within a longer word is no mention. */
 function mentions(text: string, fields: readonly string[]): string {
-  const tests = [...fields, '\\u'].map((field) => `contains(lower(${text}), ${quotedText(field)})`);
-  return `(${tests.join(' OR ')})`;
+  const names = fields.map((field) => field.replaceAll(/[^\w\P{ASCII}]/gu, '\\$&')).join('|');
+  const pattern = `\\\\u|(^|[^a-z]|\\\\.|%..)(${names})([^a-z]|$)`;
+  return `regexp_matches(lower(${text}), ${quotedText(pattern)})`;
 }
 
 function isAmong(text: string, fields: readonly string[]): string {

@@ -1,6 +1,6 @@
 /** The three ways to read a topic, each as a query over its scan: all records, the latest rows, and raw bytes. */
 import { SqlError, sqlStates } from '../model/sql-error.ts';
-import { type Column, quotedName, quotedText } from '../model/types.ts';
+import { type Column, quotedName, quotedText, type SqlType } from '../model/types.ts';
 import { type ScanColumn, scanColumns, unusedName } from '../scan/columns.ts';
 import type { Table } from '../scan/table.ts';
 import { changedColumns, UNCHANGED } from './change-events.ts';
@@ -54,8 +54,9 @@ function latestChanges(table: Table, records: string, row: readonly Column[]): s
   const { maskedFields, topic } = table;
   const taken = recordColumns.map((name) => ({ name }));
   const values = row.map((column, index) => `${knownValue(column)} AS "row ${index}"`);
-  const columns = row.map(({ name, type }, index) => {
-    const value = { text: `record."row ${index}"`, type };
+  const columns = row.map((column, index) => {
+    const { name, type } = column;
+    const value = { text: unlessLeftOut(`record."row ${index}"`, column, topic), type };
     const shown = masked(maskedFields.includes('after') ? 'after' : name, value, maskedFields);
     return { name: unusedName(name, taken), ...shown };
   });
@@ -74,12 +75,25 @@ function latestChanges(table: Table, records: string, row: readonly Column[]): s
 /** Where an event has left out a value, that of the last event which has it. */
 function knownValue({ name, type }: Column): string {
   const value = `record.after[${quotedText(name)}]`;
-  if (type.kind !== 'varchar' && type.kind !== 'blob') return value;
+  if (!canBeLeftOut(type)) return value;
   const isLeftOut = `${value} = '${UNCHANGED}'`;
   // In a list, so that a null is not ignored too.
   const earlier = `first_value(CASE WHEN ${isLeftOut} THEN NULL ELSE [${value}] END IGNORE NULLS) OVER (
     PARTITION BY _partition, _key_bytes ORDER BY _offset DESC ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING)`;
   return `coalesce(${earlier}, [${value}])[1]`;
+}
+
+/** The placeholder is never a value. */
+function unlessLeftOut(value: string, { name, type }: Column, topic: string): string {
+  if (!canBeLeftOut(type)) return value;
+  const problem = `The value of ${name} is not in ${topic}: an update has left it out, and no earlier event has it. The row is at partition `;
+  const advice = `. Leave out that column, or give the table REPLICA IDENTITY FULL and take a snapshot with odradek connect snapshot.`;
+  const failure = `error(concat(${quotedText(problem)}, record._partition, ', offset ', record._offset, ${quotedText(advice)}))`;
+  return `(CASE WHEN ${value} = '${UNCHANGED}' THEN ${failure} ELSE ${value} END)`;
+}
+
+function canBeLeftOut({ kind }: SqlType): boolean {
+  return kind === 'varchar' || kind === 'blob';
 }
 
 function valueColumns(table: Table): Output[] {

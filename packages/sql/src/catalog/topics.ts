@@ -67,7 +67,7 @@ function withOperations(admin: Admin, names: readonly string[] | undefined, sign
 }
 
 function unknownTopic(name: string, known: readonly string[]): SqlError {
-  const similar = nearestName(name, known);
+  const similar = nearestName(name, known) ?? known.find((each) => each.endsWith(`.${name}`));
   if (similar === undefined && /^(pg_|information_schema\.)/i.test(name))
     return new SqlError(
       sqlStates.unknownTable,

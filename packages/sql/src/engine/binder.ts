@@ -3,6 +3,7 @@
  * DuckDB can show its plan. The views that users see lie on top of that.
  */
 import { Limiter } from '@odradek/world';
+import { changedColumns } from '../catalog/change-events.ts';
 import { AS_OF, latestQuery, rawQuery, recordsQuery, tableColumns } from '../catalog/relations.ts';
 import { describeTable, type TableSources } from '../catalog/table.ts';
 import { findTopic, readableTopics } from '../catalog/topics.ts';
@@ -97,11 +98,13 @@ export class Binder {
   }
 
   #withAdvice(error: unknown): unknown {
-    const isInferred = [...this.#topics.values()].some(({ table }) => table.source === 'records');
-    if (!(error instanceof SqlError && error.code === sqlStates.unknownColumn && isInferred))
-      return error;
-    const advice = 'The columns come from sampled records. Declare a rare field with CREATE TABLE.';
-    return new SqlError(error.code, `${error.message}\n${advice}`, error.position);
+    if (!(error instanceof SqlError && error.code === sqlStates.unknownColumn)) return error;
+    const advice = new Set(Array.from(this.#topics.values(), adviceOnColumns));
+    return new SqlError(
+      error.code,
+      [error.message, ...advice].filter(Boolean).join('\n'),
+      error.position,
+    );
   }
 
   async #parameterTypes(
@@ -248,6 +251,15 @@ export class Binder {
 }
 
 type Prepared = Awaited<ReturnType<Database['prepare']>>;
+
+function adviceOnColumns({ table, latest }: BoundTopic): string | undefined {
+  if (changedColumns(table.value.type) === undefined)
+    return table.source === 'records'
+      ? 'The columns come from sampled records. Declare a rare field with CREATE TABLE.'
+      : undefined;
+  if (latest.size > 0) return undefined;
+  return `${table.topic} has change events. Their columns are in after, and latest(${quotedName(table.topic)}) is the captured table.`;
+}
 
 function kindOf({ path }: TableCall): 'latest' | 'raw' | undefined {
   const name = path.length === 1 ? lastName(path) : undefined;

@@ -256,7 +256,6 @@ test('a captured table keeps values that events leave out, takes a declaration, 
     ['2', null],
     ['1', left],
     ['2', left],
-    ['3', left],
   ] as const;
   await cluster.fill(
     'bios',
@@ -270,18 +269,22 @@ test('a captured table keeps values that events leave out, takes a declaration, 
   assert.deepEqual(latest.rows, [
     ['1', 'long', '3.50'],
     ['2', null, '4.50'],
-    ['3', left, '5.50'],
   ]);
   assert.deepEqual(latest.warnings, []);
+  await assert.rejects(rows('SELECT bio FROM bios'), /latest\("bios"\) is the captured table/);
   assert.deepEqual((await rows('describe latest(bios)'))[0]?.slice(0, 2), [
     'price',
     'DECIMAL(5,2)',
   ]);
   await cluster.client.admin().deleteRecords([{ topic: 'bios', partition: 0, beforeOffset: 4 }]);
   const warnings = async (table: string) =>
-    (await resultOf(session, `FROM ${table}`)).warnings.join();
+    (await resultOf(session, `SELECT op FROM ${table}`)).warnings.join();
   assert.match(await warnings('latest(bios)'), /first 4 offsets of bios, so latest\(\) lacks/);
   assert.equal(await warnings('bios'), '');
+  await assert.rejects(
+    rows('SELECT bio FROM latest(bios)'),
+    /value of bio is not in bios.* offset 4\./,
+  );
 });
 
 test('a result is written as Parquet with exact sums', async () => {

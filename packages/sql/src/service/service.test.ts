@@ -125,7 +125,7 @@ test('no statement reaches a file, a setting or a scan', async () => {
 test('a masked field cannot be read, searched for, or seen in an error', async () => {
   const secret = '078-05-1120';
   const person = {
-    name: 'visible',
+    name: 'carelessness',
     SSN: secret,
     nested: [{ ssn: secret, ok: 1 }],
     text: `{"s\\u0073n":"${secret}"}`,
@@ -165,7 +165,7 @@ test('a masked field cannot be read, searched for, or seen in an error', async (
   await check();
   assert.deepEqual(
     await rowsOf(session, 'SELECT name, ssn, nested, decode(_headers[2].value) FROM people'),
-    [['visible', HIDDEN, [[HIDDEN, '1']], 'x']],
+    [['carelessness', HIDDEN, [[HIDDEN, '1']], 'x']],
   );
   await assert.rejects(shown('FROM raw(people)'), { code: sqlStates.notPermitted });
   for (const columns of ['map MAP(VARCHAR, VARCHAR), free JSON', '_value BLOB', '_value VARCHAR']) {
@@ -184,6 +184,18 @@ test('a query that is too slow, too large or crashes harms no other', async () =
   const session = await cluster.sessionWith({ limits, spillDirectory: folder });
   const waiting = await session.run('FROM range(100000)');
   await assert.rejects(rowsOf(session, ENDLESS, { timeoutMs: 300 }), /time limit of 0.3 seconds/);
+
+  // The time limit has ended its engine, so this query starts a new one.
+  const before = engines();
+  const crashing = rowsOf(session, ENDLESS);
+  await eventually(() =>
+    process.kill(
+      engines().find((pid) => !before.includes(pid)) ?? assert.fail('no new engine'),
+      'SIGKILL',
+    ),
+  );
+  await assert.rejects(crashing, /ended with SIGKILL/);
+
   const sorted = (count: string) =>
     `SELECT max(r) FROM (SELECT row_number() OVER (ORDER BY hash(i)) r FROM range(${count}) t(i))`;
   assert.deepEqual(await rowsOf(session, sorted('8_000_000')), [['8000000']]);
@@ -195,16 +207,6 @@ test('a query that is too slow, too large or crashes harms no other', async () =
     rowsOf(session, `SELECT sum(length(repeat(i::VARCHAR, 1_000_000_000))) FROM range(9) t(i)`),
     { code: sqlStates.outOfMemory },
   );
-
-  const before = engines();
-  const crashing = rowsOf(session, ENDLESS);
-  await eventually(() =>
-    process.kill(
-      engines().find((pid) => !before.includes(pid)) ?? assert.fail('no new engine'),
-      'SIGKILL',
-    ),
-  );
-  await assert.rejects(crashing, /ended with SIGKILL/);
   assert.equal((await Array.fromAsync(waiting.batches)).flat().length, 100_000);
   await eventually(() => assert.deepEqual(readdirSync(folder), []));
 });

@@ -7,7 +7,7 @@ import type { CatalogChange, StoredCatalog } from '../catalog/stored-catalog.ts'
 import type { Output, Task } from '../engine/messages.ts';
 import { sqlErrorOf } from '../model/failure.ts';
 import type { StatementOptions, Summary, Visitor } from '../model/session.ts';
-import { SqlError, sqlStates } from '../model/sql-error.ts';
+import { SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
 import type { EnginePool } from './engine-pool.ts';
 import { installEngine } from './installation.ts';
 import { type Logins, userOf } from './logins.ts';
@@ -169,9 +169,10 @@ export class Statement {
     const { goal, statement, visitor } = this.#request;
     const isFailure = result instanceof SqlError;
     if (goal === 'description' && !isFailure) return;
-    const isDenied =
-      isFailure &&
-      (result.code === sqlStates.notPermitted || result.code === sqlStates.invalidLogin);
+    // With logins, a topic that the ACLs hide looks like one that does not exist.
+    const denials: SqlState[] = [sqlStates.notPermitted, sqlStates.invalidLogin];
+    if (visitor.login !== undefined) denials.push(sqlStates.unknownTable);
+    const isDenied = isFailure && denials.includes(result.code);
     this.#parts.audit({
       user: this.#user,
       address: visitor.address,
