@@ -35,6 +35,8 @@ export class Engine {
   }
 
   async run(task: Task): Promise<void> {
+    // The last parts of the result before are never confirmed.
+    this.#unconfirmedCount = 0;
     const isSmall = () => process.memoryUsage.rss() < IDLE_BYTES_MAX;
     const ending = await this.#execute(task).then(
       (summary): Ending => ({ type: 'done', summary, isReusable: isSmall() }),
