@@ -2,6 +2,7 @@
 import { quotedName, quotedText, type SqlType, typeText } from '../model/types.ts';
 
 export const HIDDEN = '••••';
+const CONTROL_CHARACTER = String.raw`[\x00-\x08\x0b\x0c\x0e-\x1f]`;
 
 /** The fields that are hidden in a topic, in lower case. A rule is `FIELD`, `TOPIC:FIELD` or `PREFIX*:FIELD`. */
 export function maskedFieldsOf(topic: string, rules: readonly string[]): string[] {
@@ -89,10 +90,13 @@ function maskedWithin(value: Expression, fields: readonly string[]): Expression 
   }
 }
 
-/** Text may be JSON that has the field, also spelled with escapes. A name within a longer word is no mention. */
+/**
+ * Text may be JSON that has the field, also spelled with escapes, or a binary format that happens to
+ * be valid UTF-8. A name within a longer word is no mention.
+ */
 function mentions(text: string, fields: readonly string[]): string {
   const names = fields.map((field) => field.replaceAll(/[^\w\P{ASCII}]/gu, '\\$&')).join('|');
-  const pattern = `\\\\u|(^|[^a-z]|\\\\.|%..)(${names})([^a-z]|$)`;
+  const pattern = `${CONTROL_CHARACTER}|\\\\u|(^|[^a-z]|\\\\.|%..)(${names})([^a-z]|$)`;
   return `regexp_matches(lower(${text}), ${quotedText(pattern)})`;
 }
 

@@ -34,8 +34,11 @@ export function rawQuery({ topic, maskedFields }: Table, scan: string): string {
  * the topic got more partitions, has records in several, and there the later time wins.
  */
 export function latestQuery(table: Table, scan: string, when: 'now' | 'as of'): string {
-  const until = when === 'now' ? '' : `WHERE record._timestamp <= (${AS_OF})::TIMESTAMPTZ`;
-  const records = `FROM ${scan} AS record ${until}`;
+  // The user's expression stands to the left of the scan, where it cannot name the unmasked columns.
+  const records =
+    when === 'now'
+      ? `FROM ${scan} AS record`
+      : `FROM (SELECT (${AS_OF})::TIMESTAMPTZ AS "as of") AS given, ${scan} AS record WHERE record._timestamp <= given."as of"`;
   const row = changedColumns(table.value.type);
   if (row !== undefined) return latestChanges(table, records, row);
   const list = selectList(outputs(table, valueColumns(table)));

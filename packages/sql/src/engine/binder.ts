@@ -15,7 +15,7 @@ import { installCatalog, isSystemTable, rewriteForEngine } from '../postgres/cat
 import { scanColumns } from '../scan/columns.ts';
 import type { Table } from '../scan/table.ts';
 import type { Database } from './database.ts';
-import { checkReferences, lastName } from './guard.ts';
+import { checkReferences, type Defined, lastName } from './guard.ts';
 import type { Task } from './messages.ts';
 import { expectedType, parameterCount, parameterEdits, probeOf } from './parameters.ts';
 import { type Path, type References, referencesOf, type TableCall } from './references.ts';
@@ -50,8 +50,7 @@ export class Binder {
   /** By the path that names them. */
   readonly #tables = new Map<string, Promise<Table>>();
   readonly #limiter = new Limiter(() => SAMPLED_AT_ONCE);
-  /** All that a query may name. */
-  readonly #defined: Path[] = [];
+  readonly #defined: Defined = { tables: [], macros: [] };
 
   constructor(
     database: Database,
@@ -161,7 +160,7 @@ export class Binder {
       await this.#database.run(
         `CREATE VIEW ${view} AS ${recordsQuery(table, `${SCHEMA}.${name}`)}`,
       );
-      this.#defined.push(path);
+      this.#defined.tables.push(path);
     }
   }
 
@@ -182,11 +181,11 @@ export class Binder {
     if (kind === 'latest') topic.latest.add(when);
     const body =
       kind === 'raw' ? rawQuery(topic.table, scan) : latestQuery(topic.table, scan, when);
-    const macro = `${kind} ${this.#defined.length}`;
+    const macro = `${kind} ${this.#defined.macros.length}`;
     await this.#database.run(
       `CREATE MACRO "${macro}"("the topic"${time ? `, ${AS_OF}` : ''}) AS TABLE ${body}`,
     );
-    this.#defined.push([macro]);
+    this.#defined.macros.push([macro]);
     const { start, end } = call.span;
     const alias = { start: end, end, text: ` AS ${quotedName(first.path.at(-1) ?? kind)} ` };
     return [
@@ -212,7 +211,7 @@ export class Binder {
       ],
       texts: [...found.constants, ...parameters.flatMap(({ text }) => text ?? [])],
     });
-    this.#defined.push(...tables);
+    this.#defined.tables.push(...tables);
   }
 
   async #columnsOf(topics: readonly string[]): Promise<Map<string, Column[]>> {

@@ -21,10 +21,16 @@ const refusedFunctions = [
   'write_log',
 ];
 
+/** What was defined for one query. A table and a table function may have the same name. */
+export interface Defined {
+  readonly tables: Path[];
+  readonly macros: Path[];
+}
+
 /** Everything is refused that is not known to be harmless, or among `defined`. */
-export function checkReferences(query: Text, found: References, defined: readonly Path[]): void {
+export function checkReferences(query: Text, found: References, defined: Defined): void {
   const keyOf = (path: Path) => JSON.stringify(path.map(foldCase));
-  const known = new Set(defined.map(keyOf));
+  const [tables, macros] = [new Set(defined.tables.map(keyOf)), new Set(defined.macros.map(keyOf))];
   const refuse = ({ path, span }: { path: Path; span: Span }, what: string): never => {
     throw new SqlError(
       sqlStates.notPermitted,
@@ -32,9 +38,9 @@ export function checkReferences(query: Text, found: References, defined: readonl
       query.originalIndex(span.start),
     );
   };
-  for (const table of found.tables) if (!known.has(keyOf(table.path))) refuse(table, 'table');
+  for (const table of found.tables) if (!tables.has(keyOf(table.path))) refuse(table, 'table');
   for (const call of found.tableCalls)
-    if (!known.has(keyOf(call.path)) && !tableFunctions.includes(lastName(call.path)))
+    if (!macros.has(keyOf(call.path)) && !tableFunctions.includes(lastName(call.path)))
       refuse(call, 'table function');
   for (const call of found.functions) {
     const name = lastName(call.path);

@@ -122,6 +122,36 @@ test('no statement reaches a file, a setting or a scan', async () => {
   rmSync(file);
 });
 
+test("a topic's name does not open DuckDB's table or function of that name", async () => {
+  const session = await cluster.sessionWith();
+  for (const name of ['query', 'duckdb_settings'])
+    await cluster.fill(name, jsonRecords({ own: 1 }));
+  for (const statement of [
+    "FROM query, query('SELECT 1') q",
+    'FROM duckdb_settings, duckdb_settings() s',
+  ])
+    await assert.rejects(rowsOf(session, statement), /table function \w+ is not available/);
+  const prefixes = [
+    '',
+    'main.',
+    'memory.',
+    'memory.main.',
+    'system.',
+    'system.main.',
+    'temp.',
+    'temp.main.',
+  ];
+  for (const name of prefixes.flatMap((prefix) => [
+    `${prefix}duckdb_databases`,
+    `${prefix}information_schema.check_constraints`,
+  ])) {
+    await cluster.fill(name, jsonRecords({ own: 1 }));
+    // A name in one of DuckDB's own catalogs may fail instead.
+    const described = await session.describe(`FROM ${name}`).catch(() => undefined);
+    assert.equal(described?.columns[0]?.name ?? 'own', 'own', name);
+  }
+});
+
 test('a masked field cannot be read, searched for, or seen in an error', async () => {
   const secret = '078-05-1120';
   const person = {
@@ -167,6 +197,12 @@ test('a masked field cannot be read, searched for, or seen in an error', async (
     await rowsOf(session, 'SELECT name, ssn, nested, decode(_headers[2].value) FROM people'),
     [['carelessness', HIDDEN, [[HIDDEN, '1']], 'x']],
   );
+  await assert.rejects(shown('FROM latest(people, error(ssn))'), { code: sqlStates.unknownColumn });
+  await cluster.fill('people.binary', [{ value: `\n\v${secret}` }]);
+  for (const type of ['BLOB', 'VARCHAR']) {
+    await shown(`CREATE OR REPLACE TABLE people.binary (_value ${type})`);
+    assert.doesNotMatch(await shown('SELECT _value::VARCHAR FROM people.binary'), /078/);
+  }
   await assert.rejects(shown('FROM raw(people)'), { code: sqlStates.notPermitted });
   for (const columns of ['map MAP(VARCHAR, VARCHAR), free JSON', '_value BLOB', '_value VARCHAR']) {
     await shown(`CREATE OR REPLACE TABLE people (${columns})`);
