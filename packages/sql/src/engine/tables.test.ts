@@ -139,6 +139,14 @@ test('a record that does not fit fails the query with its place, or is skipped a
   ]);
 });
 
+test('an error after many rows fails the query, and does not merely end it', async () => {
+  const { batches } = await session.run(
+    `SELECT if(i = 300000, error('late'), i) FROM range(400000) t(i)`,
+  );
+  assert.equal((await batches.next()).done, false);
+  await assert.rejects(Array.fromAsync(batches), /late/);
+});
+
 test('a field that the sample lacks is named, as is a declared column that no record has', async () => {
   const values = Array.from({ length: 4001 }, (_, n) =>
     n === 2000 ? { n, coupon: 'x', in: [{ a: 1, b: 2 }] } : { n, in: [{ a: 1 }] },
