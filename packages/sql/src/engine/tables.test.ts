@@ -169,6 +169,7 @@ test('declared columns hold for every service, until they are dropped', async ()
   const other = await cluster.sessionWith();
   await rows('CREATE TABLE prices (price DECIMAL(12,2))');
   assert.deepEqual(await rowsOf(other, 'SELECT price * 3 FROM prices'), [['59.97']]);
+  await rows('; CREATE TABLE IF NOT EXISTS prices (price INT)');
   await assert.rejects(rows('CREATE TABLE prices (a INT)'), { code: sqlStates.duplicateTable });
   await assert.rejects(rows('CREATE OR REPLACE TABLE prices (a INT PRIMARY KEY)'), /no constraint/);
   await assert.rejects(rows('DROP TABLE prices', { isReadOnly: true }), {

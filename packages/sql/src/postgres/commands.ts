@@ -1,7 +1,8 @@
 /** Tells the statements that concern the session from those that need the engine. */
+
+import { TokenReader } from '../model/token-reader.ts';
 import { type Copy, readCopy } from './copy.ts';
 import { isSetting } from './settings.ts';
-import { Words } from './words.ts';
 
 /** `undefined` gives a setting the value that it had at the start. */
 export type Assignment = readonly [name: string, value: string | undefined];
@@ -32,7 +33,7 @@ export type Command =
 
 /** `text` is one statement, without its semicolon. */
 export function commandOf(text: string): Command {
-  const words = new Words(text);
+  const words = new TokenReader(text);
   if (words.isAtEnd) return { type: 'empty' };
   if (words.take('create', 'drop')) return { type: 'declaration', text };
   const command = readTransaction(words) ?? readOther(words);
@@ -41,7 +42,7 @@ export function commandOf(text: string): Command {
   return command;
 }
 
-function readTransaction(words: Words): Command | undefined {
+function readTransaction(words: TokenReader): Command | undefined {
   if (words.take('begin', 'start transaction')) {
     words.take('work', 'transaction');
     return { type: 'begin', assignments: readModes(words, '') };
@@ -58,7 +59,7 @@ function readTransaction(words: Words): Command | undefined {
   return { type: verb === 'commit' || verb === 'end' ? 'commit' : 'rollback', isChained };
 }
 
-function readOther(words: Words): Command | undefined {
+function readOther(words: TokenReader): Command | undefined {
   if (words.take('set')) return readSet(words);
   if (words.take('reset all')) return { type: 'resetAll' };
   if (words.take('reset')) {
@@ -80,13 +81,13 @@ function readOther(words: Words): Command | undefined {
 }
 
 /** The engine has `SHOW TABLES`, and `SHOW` with the name of a table. */
-function readShow(words: Words): Command | undefined {
+function readShow(words: TokenReader): Command | undefined {
   if (words.take('all')) return words.isAtEnd ? { type: 'show', name: undefined } : undefined;
   const name = readSettingName(words);
   return words.isAtEnd && isSetting(name) ? { type: 'show', name } : undefined;
 }
 
-function readSet(words: Words): Command {
+function readSet(words: TokenReader): Command {
   const set = { type: 'set', tag: 'SET' } as const;
   if (words.take('session characteristics as transaction')) {
     return { ...set, scope: 'session', assignments: readModes(words, 'default_') };
@@ -102,7 +103,7 @@ function readSet(words: Words): Command {
   return { ...set, scope, assignments: [[name, values.join(', ')]] };
 }
 
-function readSettingName(words: Words): string {
+function readSettingName(words: TokenReader): string {
   if (words.take('time zone')) return 'TimeZone';
   if (words.take('transaction isolation level')) return 'transaction_isolation';
   if (words.take('names')) return 'client_encoding';
@@ -110,7 +111,7 @@ function readSettingName(words: Words): string {
   return words.value();
 }
 
-function readModes(words: Words, prefix: '' | 'default_'): Assignment[] {
+function readModes(words: TokenReader, prefix: '' | 'default_'): Assignment[] {
   const assignments: Assignment[] = [];
   while (!words.isAtEnd) {
     const mode = words.expect(

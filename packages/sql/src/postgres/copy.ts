@@ -1,8 +1,8 @@
 /** `COPY … TO STDOUT`, in the text and CSV formats. Spec: PostgreSQL's manual, "COPY". */
 import { SqlError, sqlStates } from '../model/sql-error.ts';
+import type { TokenReader } from '../model/token-reader.ts';
 import { quotedName } from '../model/types.ts';
 import { booleanOf } from './settings.ts';
-import type { Words } from './words.ts';
 
 export interface CopyFormat {
   readonly name: 'text' | 'csv';
@@ -19,7 +19,7 @@ export interface Copy {
 }
 
 /** Reads what follows `COPY`. */
-export function readCopy(words: Words): Copy {
+export function readCopy(words: TokenReader): Copy {
   const start = words.take('(') ? words.position : undefined;
   const query = start === undefined ? tableQuery(words) : words.enclosed();
   if (!words.take('to stdout')) {
@@ -51,15 +51,14 @@ export function linesIn(format: CopyFormat): (values: readonly (string | null)[]
 
 const letters: Readonly<Record<string, string>> = { '\n': 'n', '\r': 'r', '\t': 't' };
 
-function tableQuery(words: Words): string {
-  const path = [words.name()];
-  while (words.take('.')) path.push(words.name());
+function tableQuery(words: TokenReader): string {
+  const path = words.path();
   const columns = words.take('(') ? words.enclosed() : '*';
   return `SELECT ${columns} FROM ${path.map(quotedName).join('.')}`;
 }
 
 /** Reads both `(FORMAT csv, HEADER)` and the older `CSV HEADER`. */
-function readFormat(words: Words): CopyFormat {
+function readFormat(words: TokenReader): CopyFormat {
   words.take('with');
   const isList = words.take('(') !== undefined;
   let name: CopyFormat['name'] = 'text';

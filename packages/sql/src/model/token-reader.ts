@@ -1,8 +1,8 @@
 /** Reads the tokens of a statement from left to right. */
-import { SqlError, sqlStates } from '../model/sql-error.ts';
-import { nameOf, type Token, tokensOf } from '../model/statements.ts';
+import { SqlError, sqlStates } from './sql-error.ts';
+import { nameOf, type Token, tokensOf } from './statements.ts';
 
-export class Words {
+export class TokenReader {
   readonly #text: string;
   readonly #tokens: readonly Token[];
   #index = 0;
@@ -23,25 +23,32 @@ export class Words {
 
   /** Passes the first of these phrases that comes next, and returns it. They are in lower case. */
   take<Phrase extends string>(...phrases: readonly Phrase[]): Phrase | undefined {
-    for (const phrase of phrases) {
-      const words = phrase.split(' ');
-      if (words.every((word, at) => this.#tokens[this.#index + at]?.text.toLowerCase() === word)) {
-        this.#index += words.length;
-        return phrase;
-      }
-    }
-    return undefined;
+    const found = phrases.find((phrase) => this.follows(phrase));
+    this.#index += found?.split(' ').length ?? 0;
+    return found;
+  }
+
+  follows(phrase: string): boolean {
+    return phrase
+      .split(' ')
+      .every((word, at) => this.#tokens[this.#index + at]?.text.toLowerCase() === word);
   }
 
   expect<Phrase extends string>(...phrases: readonly Phrase[]): Phrase {
     return this.take(...phrases) ?? this.fail(phrases.join(' or ').toUpperCase());
   }
 
+  /** In lower case unless it is quoted, as in PostgreSQL. */
   name(): string {
-    const token = this.#tokens[this.#index];
-    if (token?.kind !== 'word' && token?.kind !== 'name') return this.fail('a name');
-    this.#index++;
+    const token = this.#nameToken();
     return token.kind === 'word' ? token.text.toLowerCase() : nameOf(token);
+  }
+
+  /** The parts of a topic's name, which keep their case. */
+  path(): string[] {
+    const path = [nameOf(this.#nameToken())];
+    while (this.take('.')) path.push(nameOf(this.#nameToken()));
+    return path;
   }
 
   /** A quoted text, a name, or a number. */
@@ -77,6 +84,13 @@ export class Words {
     const where = found === undefined ? 'at the end' : `at "${found}"`;
     const message = `Syntax error ${where}: expected ${expected}.`;
     throw new SqlError(sqlStates.syntaxError, message, this.position);
+  }
+
+  #nameToken(): Token {
+    const token = this.#tokens[this.#index];
+    if (token?.kind !== 'word' && token?.kind !== 'name') return this.fail('a name');
+    this.#index++;
+    return token;
   }
 }
 
