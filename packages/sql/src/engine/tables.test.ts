@@ -206,7 +206,7 @@ test('columns come from all versions of a schema, and keys of Java are not taken
   );
   const keyOf = (number: bigint) => Buffer.from(number.toString(16).padStart(16, '0'), 'hex');
   await cluster.fill('users', [
-    { key: keyOf(7n), value: Buffer.concat([first.prefix, first.bytes]) },
+    { key: keyOf(7n), value: Buffer.concat([first.prefix, first.bytes]), headers: { trace: 'x' } },
     { key: keyOf(2n ** 24n), value: second.bytes, headers: { __value_schema_id: second.prefix } },
     { key: keyOf(9n), value: Buffer.of(0, 0, 0, 1, 0, 2) },
   ]);

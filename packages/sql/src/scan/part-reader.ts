@@ -6,7 +6,7 @@ import { type Builder, builderOf } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
 import { type Decode, decoderOf } from '../formats/decoder.ts';
 import type { PartShape } from './table.ts';
-import { ID_BYTES, payloadStart, type RecordPart, type SchemaId } from './writers.ts';
+import { ID_BYTES, idHeaderOf, payloadStart, type RecordPart, type SchemaId } from './writers.ts';
 
 /** Thrown to leave the decoding loop, which cannot wait for the registry. */
 export class MissingSchema extends Error {
@@ -29,6 +29,7 @@ export class PartReader {
   readonly part: RecordPart;
   readonly builder: Builder;
   readonly #shape: PartShape;
+  readonly #idHeader: Buffer;
   readonly #plain: Decode;
   readonly #decoders = new Map<SchemaId, Decode>();
 
@@ -36,6 +37,7 @@ export class PartReader {
     this.part = part;
     this.builder = builderOf(shape.type);
     this.#shape = shape;
+    this.#idHeader = Buffer.from(idHeaderOf(part));
     this.#plain = decoderOf(undefined, this.builder, shape.hints);
   }
 
@@ -46,8 +48,7 @@ export class PartReader {
     const start = isKey ? record.keyStart : record.valueStart;
     const end = isKey ? record.keyEnd : record.valueEnd;
     if (end < start) return this.builder.appendNull();
-    const mayHaveId = (bytes[start] ?? 0) <= GUID_MARK || record.headerCount > 0;
-    if (mayHaveId && this.#shape.hasSchemaIds) this.#appendById(record, start, end);
+    if (this.#shape.hasSchemaIds) this.#appendById(record, start, end);
     else this.#plain(bytes, start, end);
   }
 
@@ -62,10 +63,12 @@ export class PartReader {
 
   #appendById(record: RecordView, start: number, end: number): void {
     const { bytes } = record;
-    if (bytes[start] === 0 && end - start >= ID_BYTES && record.headerCount === 0)
+    const mark = bytes[start];
+    const hasIdHeader = record.headerCount > 0 && record.hasHeader(this.#idHeader);
+    if (mark === 0 && end - start >= ID_BYTES && !hasIdHeader)
       return this.#decoderFor(bytes.readInt32BE(start + 1))(bytes, start + ID_BYTES, end);
-    // The id may also be a GUID, or in a header.
-    const id = schemaIdOf(record, this.part);
+    // Only these two rarer forms cost objects.
+    const id = hasIdHeader || mark === GUID_MARK ? schemaIdOf(record, this.part) : undefined;
     if (id === undefined) this.#plain(bytes, start, end);
     else this.#decoderFor(id)(bytes, start + payloadStart(record, this.part), end);
   }

@@ -25,11 +25,15 @@ export async function writerSchema(
   }
 }
 
+export function idHeaderOf(part: RecordPart): string {
+  return `__${part}_schema_id`;
+}
+
 /** Where the encoded value begins: after the id, unless that is in a header. */
 export function payloadStart(record: RecordView, part: RecordPart): number {
   const id = schemaIdOf(record, part);
   const isInHeader = record.headers.some(
-    ({ key, value }) => key === `__${part}_schema_id` && value !== null,
+    ({ key, value }) => key === idHeaderOf(part) && value !== null,
   );
   if (id === undefined || isInHeader) return 0;
   return typeof id === 'number' ? ID_BYTES : GUID_BYTES;

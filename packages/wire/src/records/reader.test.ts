@@ -48,6 +48,8 @@ suite('reading records', () => {
         const record = reader.next(view)!;
         assert.equal(record, (view ??= record));
         assert.deepEqual(described(0, record), described(0, expected));
+        for (const { key } of expected.headers) assert.ok(record.hasHeader(Buffer.from(key)), key);
+        assert.equal(record.hasHeader(Buffer.from('no such header')), false);
         const { keyStart, keyEnd, valueStart, valueEnd } = record;
         const part = (start: number, end: number) =>
           end < start ? null : record.bytes.subarray(start, end);

@@ -156,6 +156,22 @@ export class RecordView {
     return this.#valueAt + this.#valueSize;
   }
 
+  /** Unlike `headers`, it makes no objects. `name` is in UTF-8. */
+  hasHeader(name: Uint8Array): boolean {
+    const buffer = this.#buffer;
+    headerCursor.at = this.#headersAt;
+    for (let index = 0; index < this.headerCount; index++) {
+      const keySize = readVarint(buffer, headerCursor, buffer.length);
+      const keyAt = headerCursor.at;
+      if (keySize === name.length && buffer.compare(name, 0, keySize, keyAt, keyAt + keySize) === 0)
+        return true;
+      headerCursor.at += keySize;
+      const valueSize = readVarint(buffer, headerCursor, buffer.length);
+      headerCursor.at += Math.max(valueSize, 0);
+    }
+    return false;
+  }
+
   /** Decoded anew each time; their structure was checked when the record was read. */
   get headers(): RecordHeader[] {
     const headers: RecordHeader[] = [];
@@ -174,6 +190,7 @@ export class RecordView {
   }
 }
 
+const headerCursor: Cursor = { at: 0 };
 const NO_HEADERS: readonly NewHeader[] = [];
 /** Besides key, value and headers, a record takes at most: length, attributes and two deltas. */
 const RECORD_OVERHEAD_MAX = 21;
