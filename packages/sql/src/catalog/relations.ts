@@ -78,8 +78,8 @@ function latestChanges(table: Table, records: string, row: readonly Column[]): s
 /** Where an event has left out a value, that of the last event which has it. */
 function knownValue({ name, type }: Column): string {
   const value = `record.after[${quotedText(name)}]`;
-  if (!canBeLeftOut(type)) return value;
-  const isLeftOut = `${value} = '${UNCHANGED}'`;
+  const isLeftOut = leftOutTest(value, type);
+  if (isLeftOut === undefined) return value;
   // In a list, so that a null is not ignored too.
   const earlier = `first_value(CASE WHEN ${isLeftOut} THEN NULL ELSE [${value}] END IGNORE NULLS) OVER (
     PARTITION BY _partition, _key_bytes ORDER BY _offset DESC ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING)`;
@@ -88,15 +88,19 @@ function knownValue({ name, type }: Column): string {
 
 /** The placeholder is never a value. */
 function unlessLeftOut(value: string, { name, type }: Column, topic: string): string {
-  if (!canBeLeftOut(type)) return value;
+  const isLeftOut = leftOutTest(value, type);
+  if (isLeftOut === undefined) return value;
   const problem = `The value of ${name} is not in ${topic}: an update has left it out, and no earlier event has it. The row is at partition `;
   const advice = `. Leave out that column, or give the table REPLICA IDENTITY FULL and take a snapshot with odradek connect snapshot.`;
   const failure = `error(concat(${quotedText(problem)}, record._partition, ', offset ', record._offset, ${quotedText(advice)}))`;
-  return `(CASE WHEN ${value} = '${UNCHANGED}' THEN ${failure} ELSE ${value} END)`;
+  return `(CASE WHEN ${isLeftOut} THEN ${failure} ELSE ${value} END)`;
 }
 
-function canBeLeftOut({ kind }: SqlType): boolean {
-  return kind === 'varchar' || kind === 'blob';
+/** `undefined` for a type whose values are never large. A container holds the placeholder as an item. */
+function leftOutTest(value: string, { kind }: SqlType): string | undefined {
+  if (kind === 'varchar' || kind === 'blob') return `${value} = '${UNCHANGED}'`;
+  const isContainer = kind === 'list' || kind === 'map' || kind === 'json';
+  return isContainer ? `contains(${value}::VARCHAR, '${UNCHANGED}')` : undefined;
 }
 
 function valueColumns(table: Table): Output[] {

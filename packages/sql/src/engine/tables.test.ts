@@ -270,7 +270,11 @@ test('a captured table keeps values that events leave out, takes a declaration, 
     'bios',
     changes.map(([key, bio], n) => ({
       key,
-      value: JSON.stringify({ before: null, after: { op: key, bio, price: n + 0.5 }, op: 'u' }),
+      value: JSON.stringify({
+        before: null,
+        after: { op: key, bio, tags: [bio], price: n + 0.5 },
+        op: 'u',
+      }),
     })),
   );
   await rows('CREATE TABLE bios (price DECIMAL(5,2))');
@@ -280,6 +284,7 @@ test('a captured table keeps values that events leave out, takes a declaration, 
     ['2', null, '4.50'],
   ]);
   assert.deepEqual(latest.warnings, []);
+  assert.deepEqual(await rows('SELECT tags FROM latest(bios) ORDER BY op'), [[['long']], [[null]]]);
   await assert.rejects(rows('SELECT bio FROM bios'), /latest\("bios"\) is the captured table/);
   assert.deepEqual((await rows('describe latest(bios)'))[0]?.slice(0, 2), [
     'price',
