@@ -13,7 +13,7 @@ interface TaskListener {
   onTopic(topic: string): void;
   onProgress(progress: Progress): void;
   /** Called once the engine has stopped working on the task, even if nobody reads its outputs. */
-  onEnd(result: Summary | SqlError): void;
+  onEnd(): void;
 }
 
 interface Engine {
@@ -154,8 +154,8 @@ class Run {
     const result = ending.type === 'done' ? ending.summary : errorOf(ending.failure);
     this.#result = result;
     this.#listener.signal.removeEventListener('abort', this.#abort);
-    if (!ending.isReusable) return void this.#child.stop().then(() => this.#listener.onEnd(result));
+    if (!ending.isReusable) return void this.#child.stop().then(() => this.#listener.onEnd());
     this.#release();
-    this.#listener.onEnd(result);
+    this.#listener.onEnd();
   }
 }

@@ -61,6 +61,11 @@ export class Statement {
       throw (result = sqlErrorOf(error));
     } finally {
       this.#stop.abort(canceled());
+      if (result instanceof SqlError && result.code === sqlStates.internalError)
+        this.#parts.report.warn('an SQL query failed in its engine', {
+          user: this.#user,
+          error: result.message,
+        });
       this.#audit(result, rowCount);
     }
   }
