@@ -1,5 +1,4 @@
 /** The child process that `launcher.ts` starts. */
-import { writeFile } from 'node:fs/promises';
 import type { SaslSettings } from '@odradek/client';
 import { serveParent } from '@odradek/rest/child-service';
 import { renewKeys, type TlsOptions } from '@odradek/world';
@@ -18,9 +17,7 @@ export interface SqlMessages {
   readonly answer: Awaited<ReturnType<TokenLogin['token']>>;
 }
 
-serveParent<SqlMessages>(async ({ options, usesTokens }, node) => {
-  // Out of memory, Linux then ends an engine, which inherits this, rather than the broker.
-  await writeFile('/proc/self/oom_score_adj', '1000', { flag: 'r+' }).catch(() => undefined);
+serveParent<SqlMessages>(({ options, usesTokens }, node) => {
   const sasl: TokenLogin = { mechanism: 'OAUTHBEARER', token: node.ask };
   const client = usesTokens ? { ...options.client, sasl } : options.client;
   const service = new SqlService({ ...options, client }, { report: node.report, audit: node.tell });
