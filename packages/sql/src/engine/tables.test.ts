@@ -140,8 +140,9 @@ test('a record that does not fit fails the query with its place, or is skipped a
 });
 
 test('an error after many rows fails the query, and does not merely end it', async () => {
+  // DuckDB computes about a million such rows ahead of the reader.
   const { batches } = await session.run(
-    `SELECT if(i = 300000, error('late'), i) FROM range(400000) t(i)`,
+    `SELECT if(i = 1500000, error('late'), i) FROM range(2000000) t(i)`,
   );
   assert.equal((await batches.next()).done, false);
   await assert.rejects(Array.fromAsync(batches), /late/);
