@@ -485,6 +485,8 @@ export const layers: Readonly<Record<string, Layer>> = {
       'client/src/schema-registry',
       'rest',
       'schemas',
+      'streams',
+      'streams/src/node',
       'wire',
       'world',
       'world/src/node',

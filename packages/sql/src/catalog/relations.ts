@@ -45,6 +45,19 @@ export function latestQuery(table: Table, scan: string, when: 'now' | 'as of'): 
   return `SELECT ${list} FROM (${lastOfEachKey(records, '_identity')}) AS record WHERE _has_value`;
 }
 
+/** The rows that a view keeps of each key: those of the scan, and for change events the columns of `after`. */
+export function keptColumns(table: Table): Column[] {
+  const row = changedColumns(table.value.type) ?? [];
+  return [...scanColumns(table), ...row.map(({ type }, index) => ({ name: `row ${index}`, type }))];
+}
+
+/** What `latestQuery` gives, from a table with the `keptColumns`. */
+export function keptQuery(table: Table, kept: string): string {
+  const row = changedColumns(table.value.type);
+  const columns = row === undefined ? valueColumns(table) : capturedColumns(table, row);
+  return `SELECT ${selectList(outputs(table, columns))} FROM ${kept} AS record`;
+}
+
 function lastOfEachKey(records: string, key: string): string {
   const last = (group: string, order: string) =>
     `QUALIFY row_number() OVER (PARTITION BY ${group} ORDER BY ${order}) = 1`;
@@ -54,15 +67,9 @@ function lastOfEachKey(records: string, key: string): string {
 
 /** The event that truncates a table has no key, so this cannot use `_identity`. */
 function latestChanges(table: Table, records: string, row: readonly Column[]): string {
-  const { maskedFields, topic } = table;
-  const taken = recordColumns.map((name) => ({ name }));
+  const { topic } = table;
   const values = row.map((column, index) => `${knownValue(column)} AS "row ${index}"`);
-  const columns = row.map((column, index) => {
-    const { name, type } = column;
-    const value = { text: unlessLeftOut(`record."row ${index}"`, column, topic), type };
-    const shown = masked(maskedFields.includes('after') ? 'after' : name, value, maskedFields);
-    return { name: unusedName(name, taken), ...shown };
-  });
+  const columns = capturedColumns(table, row);
   const latest = lastOfEachKey(`SELECT *, ${values.join(', ')} ${records}`, '_key_bytes');
   const place = '(_timestamp, _offset)';
   const truncated = `max(${place}) FILTER (record.op = 't') OVER ()`;
@@ -73,6 +80,16 @@ function latestChanges(table: Table, records: string, row: readonly Column[]): s
     WHEN record.op = 't' OR NOT _has_value THEN false
     WHEN _key_bytes IS NULL THEN error(concat(${noKey}, _partition, ', offset ', _offset))
     ELSE record.op <> 'd' AND coalesce(${place} > ${truncated}, true) END`;
+}
+
+function capturedColumns({ maskedFields, topic }: Table, row: readonly Column[]): Output[] {
+  const taken = recordColumns.map((name) => ({ name }));
+  return row.map((column, index) => {
+    const { name, type } = column;
+    const value = { text: unlessLeftOut(`record."row ${index}"`, column, topic), type };
+    const shown = masked(maskedFields.includes('after') ? 'after' : name, value, maskedFields);
+    return { name: unusedName(name, taken), ...shown };
+  });
 }
 
 /** Where an event has left out a value, that of the last event which has it. */

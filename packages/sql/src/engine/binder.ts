@@ -4,7 +4,15 @@
  */
 import { Limiter } from '@odradek/world';
 import { changedColumns } from '../catalog/change-events.ts';
-import { AS_OF, latestQuery, rawQuery, recordsQuery, tableColumns } from '../catalog/relations.ts';
+import {
+  AS_OF,
+  keptColumns,
+  keptQuery,
+  latestQuery,
+  rawQuery,
+  recordsQuery,
+  tableColumns,
+} from '../catalog/relations.ts';
 import { describeTable, type TableSources } from '../catalog/table.ts';
 import { findTopic, readableTopics } from '../catalog/topics.ts';
 import { foldCase } from '../formats/hints.ts';
@@ -21,6 +29,7 @@ import { expectedType, parameterCount, parameterEdits, probeOf } from './paramet
 import { type Path, type References, referencesOf, type TableCall } from './references.ts';
 import { columnsOf } from './result-types.ts';
 import type { Edit, Text } from './text.ts';
+import { withWindows } from './windows.ts';
 
 export interface BoundQuery extends Description {
   /** With its parameters as constants. */
@@ -36,8 +45,13 @@ export interface BoundTopic {
   readonly latest: Set<'now' | 'as of'>;
 }
 
+/** A `continuous` query is planned but never run, and has placeholders for what a view computes by itself. */
+export type Mode = 'once' | 'continuous';
+
 /** No topic can have this name. */
 export const SCHEMA = '"odradek sql"';
+/** In a continuous query, the latest rows of a topic are a table whose name ends in this. */
+export const LATEST_SUFFIX = '_latest';
 const SAMPLED_AT_ONCE = 8;
 const PROBES_MAX = 16;
 
@@ -51,6 +65,7 @@ export class Binder {
   readonly #tables = new Map<string, Promise<Table>>();
   readonly #limiter = new Limiter(() => SAMPLED_AT_ONCE);
   readonly #defined: Defined = { tables: [], macros: [] };
+  #mode: Mode = 'once';
 
   constructor(
     database: Database,
@@ -64,8 +79,9 @@ export class Binder {
     this.#onTopic = onTopic;
   }
 
-  async bind(written: Text): Promise<BoundQuery> {
-    const query = written.rewritten(rewriteForEngine(written.value));
+  async bind(written: Text, mode: Mode = 'once'): Promise<BoundQuery> {
+    this.#mode = mode;
+    const query = withWindows(written.rewritten(rewriteForEngine(written.value)), mode);
     const found = await referencesOf(this.#database, query);
     // All topics get their ends now. An error is reported later, with its place.
     for (const path of topicPaths(found)) this.#table(path).catch(() => undefined);
@@ -179,8 +195,7 @@ export class Binder {
     const scan = `${SCHEMA}.${topic.name}`;
     const when = time ? 'as of' : 'now';
     if (kind === 'latest') topic.latest.add(when);
-    const body =
-      kind === 'raw' ? rawQuery(topic.table, scan) : latestQuery(topic.table, scan, when);
+    const body = kind === 'raw' ? rawQuery(topic.table, scan) : await this.#latest(topic, when);
     const macro = `${kind} ${this.#defined.macros.length}`;
     await this.#database.run(
       `CREATE MACRO "${macro}"("the topic"${time ? `, ${AS_OF}` : ''}) AS TABLE ${body}`,
@@ -192,6 +207,20 @@ export class Binder {
       { start, end: first.span.end, text: ` "${macro}"(NULL` },
       ...(call.hasAlias ? [] : [alias]),
     ];
+  }
+
+  async #latest({ table, name }: BoundTopic, when: 'now' | 'as of'): Promise<string> {
+    if (this.#mode === 'once') return latestQuery(table, `${SCHEMA}.${name}`, when);
+    if (when === 'as of')
+      throw new SqlError(
+        sqlStates.notSupported,
+        'A view cannot use latest() with a time. An ASOF JOIN finds the row that held at the time of another.',
+      );
+    const placeholder = `${SCHEMA}.${name}${LATEST_SUFFIX}`;
+    await this.#database.run(
+      `CREATE TABLE IF NOT EXISTS ${placeholder} (${columnsText(keptColumns(table))})`,
+    );
+    return keptQuery(table, placeholder);
   }
 
   async #defineSystemTables(found: References): Promise<void> {

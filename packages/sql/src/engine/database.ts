@@ -77,6 +77,7 @@ export class Database implements Disposable {
       SET memory_limit = '${limits.memoryBytesMax} bytes';
       SET temp_directory = ${quotedText(directory)};
       SET max_temp_directory_size = '${limits.spillBytesMax} bytes';
+      SET delim_join_as_cte = false;
       SET enable_external_access = false;
       SET lock_configuration = true`);
   }

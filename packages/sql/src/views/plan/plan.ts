@@ -1,0 +1,77 @@
+/** All that a view needs to run. It is stored with the view, so no later DuckDB can change what it computes. */
+import type { Column } from '../../model/types.ts';
+import type { ScanColumn } from '../../scan/columns.ts';
+import type { PartShape } from '../../scan/table.ts';
+import type { Expression } from './expression.ts';
+import type { Relation } from './relation.ts';
+
+export const PLAN_VERSION = 1;
+
+export interface Plan {
+  readonly version: typeof PLAN_VERSION;
+  readonly timeZone: string;
+  /** Of its internal topics. */
+  readonly partitionCount: number;
+  /** Without it no record is late, and nothing is forgotten. */
+  readonly graceMs: number | undefined;
+  readonly inputs: readonly Input[];
+  readonly relation: Relation;
+  /** What becomes of the rows of `relation`. It needs no state, so a new version may differ here and keep the rest. */
+  readonly output: Output;
+}
+
+export interface Input {
+  readonly topic: string;
+  /** When the view was planned. */
+  readonly partitionCount: number;
+  readonly key: PartShape;
+  readonly value: PartShape;
+  /** Only those that the plan uses. */
+  readonly columns: readonly ScanColumn[];
+  /** A timestamp over `columns`, which moves the watermark and makes records late. */
+  readonly time: Expression | undefined;
+}
+
+export interface Output {
+  /** A `table` is compacted and has tombstones. A `stream` is only appended to. */
+  readonly kind: 'table' | 'stream';
+  readonly columns: readonly Column[];
+  /** Both are over the columns of the plan's relation. */
+  readonly conditions: readonly Expression[];
+  readonly values: readonly Expression[];
+  /** Indexes into `columns`. A stream without any has no keys. */
+  readonly key: readonly number[];
+  /** Set for a table without a unique key. Its key is then the whole row, and a number that tells equal rows apart. */
+  readonly numbersCopies: boolean;
+}
+
+/** What a statement says beside its query. */
+export interface PlanOptions {
+  /** A `subscription` is a table that is not stored. */
+  readonly kind: 'table' | 'stream' | 'subscription';
+  /** `EMIT ON WINDOW CLOSE`, which a stream implies. */
+  readonly emitsOnClose: boolean;
+  readonly graceMs: number | undefined;
+  /** By default, as many as the largest input has. */
+  readonly partitionCount: number | undefined;
+  /** The columns that key the records of a stream. */
+  readonly key: readonly string[];
+  readonly timeZone: string;
+}
+
+/** JSON, with the numbers that it lacks as objects. Equal plans have equal texts. */
+export function storedText(plan: unknown): string {
+  return JSON.stringify(plan, (_, value: unknown) => {
+    if (typeof value === 'bigint') return { $int: String(value) };
+    if (Object.is(value, -0)) return { $float: '-0' };
+    return typeof value === 'number' && !Number.isFinite(value) ? { $float: String(value) } : value;
+  });
+}
+
+export function parseStored(text: string): unknown {
+  return JSON.parse(text, (_, value: unknown) => {
+    if (typeof value !== 'object' || value === null) return value;
+    if ('$int' in value) return BigInt(String(value.$int));
+    return '$float' in value ? Number(value.$float) : value;
+  });
+}

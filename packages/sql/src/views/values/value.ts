@@ -1,0 +1,35 @@
+/** The values that a view computes with. Each has exactly one form, so `===` compares most of them. */
+
+/** A number if it is a safe integer, and only otherwise a bigint. Never `-0`. */
+export type Int = number | bigint;
+
+/**
+ * | type | form |
+ * |---|---|
+ * | all integers | an `Int` |
+ * | `decimal` | an `Int` that counts its last digit |
+ * | `float`, `double` | a number |
+ * | `varchar`, `json`, `blob` | a string with one character for each byte, so text is UTF-8 and sorts as in DuckDB |
+ * | `uuid` | its text, in lower case |
+ * | `date` | an `Int` of days since 1970 |
+ * | `time`, `timestamp`, `timestamptz` | an `Int` of microseconds; nanoseconds in the `_ns` types. Infinity is the integer that DuckDB stores |
+ * | `interval` | an array of months, days and microseconds |
+ * | `list` | an array |
+ * | `map` | an array of pairs |
+ * | `struct` | an array, in the order of its fields |
+ */
+export type Value = null | boolean | number | bigint | string | readonly Value[];
+
+/** Never changed, so operators may keep and share it. */
+export type Row = readonly Value[];
+
+/** A value that a function cannot take, where DuckDB would fail the query. The message never quotes a value, which may be masked. */
+export class EvaluationError extends Error {
+  override readonly name = 'EvaluationError';
+}
+
+const SAFE_MAX = BigInt(Number.MAX_SAFE_INTEGER);
+
+export function intOf(value: bigint): Int {
+  return value >= -SAFE_MAX && value <= SAFE_MAX ? Number(value) : value;
+}
