@@ -41,7 +41,7 @@ export interface Output {
   readonly values: readonly Expression[];
   /** Indexes into `columns`. A stream without any has no keys. */
   readonly key: readonly number[];
-  /** Set for a table without a unique key. Its key is then the whole row, and a number that tells equal rows apart. */
+  /** Set for a table whose key is not known to be unique. The key of each record then ends in a number, from 0. */
   readonly numbersCopies: boolean;
 }
 
@@ -54,7 +54,7 @@ export interface PlanOptions {
   readonly graceMs: number | undefined;
   /** By default, as many as the largest input has. */
   readonly partitionCount: number | undefined;
-  /** The columns that key the records of a stream. */
+  /** The columns of the records' keys. By default, a table has a unique key or else all columns, and a stream none. */
   readonly key: readonly string[];
   readonly timeZone: string;
 }
