@@ -10,6 +10,7 @@ export const sqlSettings = {
   'sql.query.memory.bytes': settingOf(serviceConfigs['sql.query.memory.bytes']),
   'sql.query.spill.bytes': settingOf(serviceConfigs['sql.query.spill.bytes']),
   'sql.queries.max': settingOf(serviceConfigs['sql.queries.max']),
+  'sql.subscriptions.max': settingOf(serviceConfigs['sql.subscriptions.max']),
   'sql.spill.directory': settingOf(serviceConfigs['sql.spill.directory']),
   'console.masked.fields': consoleSettings['console.masked.fields'],
 };
@@ -26,6 +27,7 @@ export function sqlOptionsOf(
       memoryBytesMax: config['sql.query.memory.bytes'],
       spillBytesMax: config['sql.query.spill.bytes'],
       queriesMax: config['sql.queries.max'],
+      subscriptionsMax: config['sql.subscriptions.max'],
     },
   };
 }

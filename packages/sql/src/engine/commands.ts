@@ -6,6 +6,7 @@ import { Text } from './text.ts';
 
 export type Command =
   | { readonly type: 'query' | 'explain' | 'explain analyze'; readonly query: Text }
+  | { readonly type: 'subscribe'; readonly query: Text }
   | { readonly type: 'show tables' }
   | {
       readonly type: 'create table';
@@ -35,6 +36,8 @@ export function commandOf(statement: string): Command {
 
   const explain = words.take('explain analyze', 'explain');
   if (explain !== undefined) return { type: explain, query: rest() };
+  if (words.take('subscribe to', 'subscribe'))
+    return { type: 'subscribe', query: subscribed(words, rest()) };
   for (const verb of ['describe', 'summarize']) {
     const from = { start: verb.length, end: verb.length, text: ' FROM' };
     if (words.follows(`${verb} latest (`) || words.follows(`${verb} raw (`))
@@ -63,6 +66,13 @@ export function commandOf(statement: string): Command {
   words.enclosed();
   words.end();
   return { type: 'create table', path, columns, ifDeclared: ifDeclared[create] };
+}
+
+/** A query, or else what may follow `FROM`, such as a name or `latest(name)`. */
+function subscribed(words: TokenReader, rest: Text): Text {
+  if (words.isAtEnd) words.fail('a name or a query');
+  const isQuery = ['(', 'select', 'from', 'with', 'values'].some((word) => words.follows(word));
+  return isQuery ? rest : rest.within('FROM ', '');
 }
 
 const ifDeclared = {

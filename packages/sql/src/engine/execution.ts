@@ -31,6 +31,7 @@ export const PARQUET_FILE = 'result.parquet';
 const MESSAGE_SIZE = 1024 * 1024;
 const ROW_SIZE_MAX = 32 * 1024 * 1024;
 const planColumns = [{ name: 'QUERY PLAN', type: { kind: 'varchar' } }] as const;
+const diffColumn = { name: '_diff', type: { kind: 'integer' } } as const;
 
 export class Execution {
   readonly #task: Task;
@@ -51,12 +52,6 @@ export class Execution {
   async *outputs(): AsyncGenerator<Output, Summary> {
     const { statement, goal } = this.#task;
     const { reads } = this.#parts;
-    if (statement.includes('\0'))
-      throw new SqlError(
-        sqlStates.syntaxError,
-        'The statement has a NUL character.',
-        statement.indexOf('\0'),
-      );
     const command = commandOf(statement);
     if (goal === 'parquet' && command.type !== 'query' && command.type !== 'show tables')
       throw new SqlError(
@@ -75,6 +70,8 @@ export class Execution {
     switch (command.type) {
       case 'query':
         return yield* this.#query(command.query);
+      case 'subscribe':
+        return yield* this.#subscription(command.query);
       case 'show tables': {
         const names = (await readableTopics(this.#parts.client.admin())).map(quotedText);
         return yield* this.#query(Text.own(`SELECT unnest([${names.join()}]::VARCHAR[]) AS name`));
@@ -94,6 +91,27 @@ export class Execution {
     if (this.#task.goal === 'description') return 0;
     await this.#parts.reads.attach(query, this.#task);
     return yield* this.#task.goal === 'rows' ? this.#rows(query) : this.#parquet(query);
+  }
+
+  async *#subscription(text: Text): Outputs {
+    const { database, client } = this.#parts;
+    const { goal, timeZone, badRecords } = this.#task;
+    const query = await this.#binder.bind(text, 'continuous');
+    const { planQuery } = await import('../views/planner/plan-query.ts');
+    const plan = await planQuery(database, query, {
+      kind: 'subscription',
+      emitsOnClose: false,
+      graceMs: undefined,
+      partitionCount: undefined,
+      key: [],
+      timeZone,
+    });
+    const columns = [diffColumn, ...plan.output.columns];
+    yield { type: 'head', command: 'SUBSCRIBE', columns, parameters: query.parameters };
+    if (goal === 'description') return 0;
+    const { subscribe } = await import('../views/subscription/subscribe.ts');
+    const { registry } = this.#sources;
+    return yield* subscribe(plan, { client, registry, topics: query.topics, badRecords });
   }
 
   async *#rows(query: BoundQuery): Outputs {

@@ -35,11 +35,11 @@ export interface StatementOptions {
   readonly timeZone?: string | undefined;
   /** What a record that does not fit its columns does to the query; `fail` by default. */
   readonly badRecords?: 'fail' | 'skip' | undefined;
-  /** Can only lower the service's limit. */
+  /** Can only lower the service's limit. A subscription has no other. */
   readonly timeoutMs?: number | undefined;
   /** Rules like those of the service, which hold as well. */
   readonly maskedFields?: readonly string[] | undefined;
-  /** Refuses `CREATE TABLE` and `DROP TABLE`. */
+  /** Refuses `CREATE`, `ALTER` and `DROP`. */
   readonly isReadOnly?: boolean | undefined;
   /** Cancels the statement, also while its rows are read. */
   readonly signal?: AbortSignal | undefined;
@@ -61,7 +61,12 @@ export interface Description {
 }
 
 export interface Result {
-  readonly command: 'SELECT' | 'EXPLAIN' | 'CREATE TABLE' | 'DROP TABLE';
+  readonly command:
+    | 'SELECT'
+    | 'SUBSCRIBE'
+    | 'EXPLAIN'
+    | `${'CREATE' | 'DROP'} TABLE`
+    | `${'CREATE' | 'DROP' | 'ALTER'} ${'MATERIALIZED VIEW' | 'STREAM'}`;
   readonly columns: readonly Column[];
   /** The engine works only as fast as these are read. Read them to the end, or call `return`. */
   readonly batches: AsyncGenerator<readonly (readonly Cell[])[], Summary>;

@@ -14,6 +14,15 @@ export interface Table {
   /** At the start of the query. */
   readonly extent: Extent;
   readonly hasAppendTimes: boolean;
+  /** Set if a view writes the topic. `value` then has exactly the view's columns. */
+  readonly view?: WrittenView | undefined;
+}
+
+export interface WrittenView {
+  readonly kind: 'table' | 'stream';
+  /** The names of the columns in the keys of its records. */
+  readonly key: readonly string[];
+  readonly isKeyUnique: boolean;
 }
 
 export interface PartShape extends Shape {

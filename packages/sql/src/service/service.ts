@@ -21,6 +21,7 @@ import { Logins, userOf } from './logins.ts';
 import type { AuditEvent, SqlOptions } from './options.ts';
 import { Slots } from './slots.ts';
 import { type Request, type ServiceParts, Statement } from './statement.ts';
+import { SubscriptionSlots } from './subscription-slots.ts';
 
 export class SqlService implements Sessions {
   readonly needsLogin: boolean;
@@ -41,6 +42,7 @@ export class SqlService implements Sessions {
       catalog: new StoredCatalog(options.client, report),
       // No user can keep all others waiting.
       slots: new Slots({ total, perUser: this.needsLogin ? Math.max(1, total - 1) : total }),
+      subscriptions: new SubscriptionSlots(options.limits.subscriptionsMax),
       engines: new EnginePool(report),
       stopping: this.#stopping.signal,
     };

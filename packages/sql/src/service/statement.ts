@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Report } from '@odradek/world';
 import type { CatalogChange, StoredCatalog } from '../catalog/stored-catalog.ts';
+import { commandOf } from '../engine/commands.ts';
 import type { Output, Task } from '../engine/messages.ts';
 import { sqlErrorOf } from '../model/failure.ts';
 import type { StatementOptions, Summary, Visitor } from '../model/session.ts';
@@ -13,6 +14,7 @@ import { installEngine } from './installation.ts';
 import { type Logins, userOf } from './logins.ts';
 import type { AuditEvent, SqlOptions } from './options.ts';
 import type { Slots } from './slots.ts';
+import type { SubscriptionSlots } from './subscription-slots.ts';
 
 export interface ServiceParts {
   readonly options: SqlOptions;
@@ -20,6 +22,7 @@ export interface ServiceParts {
   readonly logins: Logins;
   readonly catalog: StoredCatalog;
   readonly slots: Slots;
+  readonly subscriptions: SubscriptionSlots;
   readonly engines: EnginePool;
   readonly stopping: AbortSignal;
   audit(event: AuditEvent): void;
@@ -30,6 +33,8 @@ export interface Request extends StatementOptions, Pick<Task, 'goal' | 'statemen
 }
 
 const STATEMENT_LENGTH_MAX = 1024 * 1024;
+/** A longer timer would fire at once. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export class Statement {
   readonly #parts: ServiceParts;
@@ -71,11 +76,14 @@ export class Statement {
   }
 
   async #start(): Promise<AsyncGenerator<Output, Summary>> {
-    const { onProgress } = this.#request;
+    const { onProgress, goal, statement } = this.#request;
+    const { options, slots, subscriptions } = this.#parts;
     const { signal } = this.#stop;
     try {
-      this.#limitTime();
-      this.#held.defer(await this.#parts.slots.take(this.#user, signal));
+      checkText(statement);
+      const isEndless = commandOf(statement).type === 'subscribe' && goal === 'rows';
+      this.#limitTime(isEndless ? Infinity : options.limits.timeMsMax);
+      this.#held.defer(isEndless ? subscriptions.take() : await slots.take(this.#user, signal));
       const task = await this.#task();
       signal.throwIfAborted();
       return this.#parts.engines.run(task, {
@@ -99,8 +107,7 @@ export class Statement {
     await this.#parts.catalog.apply(change);
   }
 
-  #limitTime(): void {
-    const { timeMsMax } = this.#parts.options.limits;
+  #limitTime(timeMsMax: number): void {
     const { timeoutMs = Infinity, signal } = this.#request;
     const limitMs = Math.min(timeMsMax, timeoutMs);
     const advice =
@@ -108,9 +115,8 @@ export class Statement {
         ? ''
         : ' Read fewer records, such as with a condition on _timestamp, or raise sql.query.timeout.ms.';
     const late = `The query was stopped at its time limit of ${limitMs / 1000} seconds.${advice}`;
-    this.#held.use(
-      setTimeout(() => this.#stop.abort(new SqlError(sqlStates.canceled, late)), limitMs),
-    );
+    const end = () => this.#stop.abort(new SqlError(sqlStates.canceled, late));
+    if (limitMs < Infinity) this.#held.use(setTimeout(end, Math.min(limitMs, TIMER_MS_MAX)));
 
     const either = AbortSignal.any([this.#parts.stopping, ...(signal ? [signal] : [])]);
     const cancel = () => this.#stop.abort(this.#parts.stopping.aborted ? stopped() : canceled());
@@ -129,11 +135,6 @@ export class Statement {
       timeZone = 'UTC',
       badRecords = 'fail',
     } = this.#request;
-    if (statement.length > STATEMENT_LENGTH_MAX)
-      throw new SqlError(
-        sqlStates.limitExceeded,
-        `A statement may have ${STATEMENT_LENGTH_MAX} characters at most.`,
-      );
     const [access, declared] = await Promise.all([
       logins.accessOf(visitor.login),
       catalog.tables(),
@@ -187,6 +188,20 @@ export class Statement {
       rowCount: isFailure ? rowCount : result.rowCount,
     });
   }
+}
+
+function checkText(statement: string): void {
+  if (statement.length > STATEMENT_LENGTH_MAX)
+    throw new SqlError(
+      sqlStates.limitExceeded,
+      `A statement may have ${STATEMENT_LENGTH_MAX} characters at most.`,
+    );
+  if (statement.includes('\0'))
+    throw new SqlError(
+      sqlStates.syntaxError,
+      'The statement has a NUL character.',
+      statement.indexOf('\0'),
+    );
 }
 
 function canceled(): SqlError {

@@ -131,6 +131,11 @@ export const serviceConfigs = {
     internal: true,
     documentation: 'How many SQL queries run at a time, each in a process of its own.',
   }),
+  'sql.subscriptions.max': int(16, 'MEDIUM', {
+    valid: atLeast(0),
+    internal: true,
+    documentation: 'How many SQL subscriptions run at a time, each in a process of its own.',
+  }),
   'sql.query.timeout.ms': int(10 * 60_000, 'MEDIUM', {
     valid: atLeast(1),
     internal: true,
