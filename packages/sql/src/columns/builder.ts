@@ -1,7 +1,7 @@
 /**
  * Builders collect the values of a column in DuckDB's memory layout. Each has `type`, `count`,
- * `byteSize`, `appendNull()`, `truncate(count)`, which also drops a value that is half built, and
- * `take()`, after which it is empty.
+ * `byteSize`, `appendNull()`, `isNullAt(row)`, `truncate(count)`, which also drops a value that is
+ * half built, and `take()`, after which it is empty.
  */
 import type { SqlType } from '../model/types.ts';
 import { BytesBuilder, type BytesType } from './bytes-builder.ts';
@@ -69,6 +69,10 @@ export class StructBuilder {
     this.count++;
   }
 
+  isNullAt(row: number): boolean {
+    return this.#nulls.has(row);
+  }
+
   truncate(count: number): void {
     this.count = Math.min(this.count, count);
     this.#nulls.truncate(count);
@@ -113,14 +117,18 @@ export class ListBuilder {
 
   /** Closes the list of the items since the last one. Throws a `Misfit` if a map repeats a key. */
   appendList(): void {
-    if (this.entries !== undefined) checkUnique(this.entries.keys, this.#endOf(this.count));
+    if (this.entries !== undefined) checkUnique(this.entries.keys, this.endOf(this.count));
     this.#ends[this.count++] = this.items.count;
+  }
+
+  isNullAt(row: number): boolean {
+    return this.#nulls.has(row);
   }
 
   truncate(count: number): void {
     this.count = Math.min(this.count, count);
     this.#nulls.truncate(count);
-    this.items.truncate(this.#endOf(this.count));
+    this.items.truncate(this.endOf(this.count));
   }
 
   take(): ColumnData {
@@ -128,8 +136,8 @@ export class ListBuilder {
     // The offset and the length of each list, of 64 bits each.
     const words = new Uint32Array(4 * count);
     for (let row = 0; row < count; row++) {
-      words[4 * row] = this.#endOf(row);
-      words[4 * row + 2] = this.#endOf(row + 1) - this.#endOf(row);
+      words[4 * row] = this.endOf(row);
+      words[4 * row + 2] = this.endOf(row + 1) - this.endOf(row);
     }
     this.count = 0;
     const validity = this.#nulls.take(count);
@@ -137,7 +145,8 @@ export class ListBuilder {
     return { layout: 'list', count, validity, slots: words.buffer, heap: undefined, children };
   }
 
-  #endOf(listCount: number): number {
+  /** The number of items in the first lists. */
+  endOf(listCount: number): number {
     return listCount === 0 ? 0 : (this.#ends[listCount - 1] ?? 0);
   }
 }

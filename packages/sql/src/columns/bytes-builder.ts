@@ -63,9 +63,13 @@ export class BytesBuilder {
     this.count++;
   }
 
-  appendString(text: string): void {
-    const bytes = Buffer.from(text);
+  appendString(text: string, encoding: 'utf8' | 'latin1' = 'utf8'): void {
+    const bytes = Buffer.from(text, encoding);
     this.appendBytes(bytes, 0, bytes.length);
+  }
+
+  isNullAt(row: number): boolean {
+    return this.#nulls.has(row);
   }
 
   textAt(row: number, encoding: 'utf8' | 'latin1' = 'utf8'): string {
@@ -75,9 +79,16 @@ export class BytesBuilder {
     return (isInline ? this.#slotBytes : this.#heap).toString(encoding, start, start + size);
   }
 
-  /** A text that is the same for equal values. */
+  /** A character for each byte, so it is the same for equal values. */
   keyAt(row: number): string {
-    return this.textAt(row, 'latin1');
+    const slots = this.#slots;
+    const size = slots[4 * row] ?? 0;
+    if (size > INLINE_BYTES_MAX) return this.textAt(row, 'latin1');
+    return inlineText(
+      slots[4 * row + 1] ?? 0,
+      slots[4 * row + 2] ?? 0,
+      slots[4 * row + 3] ?? 0,
+    ).slice(0, size);
   }
 
   truncate(count: number): void {
@@ -138,4 +149,14 @@ export class BytesBuilder {
     }
     return bits;
   }
+}
+
+/** The bytes of three words. This is several times faster than a call into Node. */
+function inlineText(first: number, second: number, third: number): string {
+  // biome-ignore format: a line for each word
+  return String.fromCharCode(
+    first & 0xff, (first >> 8) & 0xff, (first >> 16) & 0xff, first >>> 24,
+    second & 0xff, (second >> 8) & 0xff, (second >> 16) & 0xff, second >>> 24,
+    third & 0xff, (third >> 8) & 0xff, (third >> 16) & 0xff, third >>> 24,
+  );
 }

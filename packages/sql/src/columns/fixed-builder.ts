@@ -17,6 +17,9 @@ interface Storage {
 
 const ROWS_AT_FIRST = 16;
 const WORD = 2 ** 32;
+const HEX_DIGITS = '0123456789abcdef';
+
+const uuidText = Buffer.alloc(36, '-');
 
 export class FixedBuilder {
   readonly layout = 'fixed';
@@ -62,10 +65,7 @@ export class FixedBuilder {
   appendBigInt(value: bigint): void {
     const { min, max } = this.#storage;
     if (value < min || value > max) throw outOfRange(this.type, String(value));
-    if (this.#width < 8) return this.#store(Number(value));
-    const position = this.#next();
-    this.#slots.setBigInt64(position, value, true);
-    if (this.#width === 16) this.#slots.setBigInt64(position + 8, value >> 64n, true);
+    this.appendUnchecked(this.#width < 8 ? Number(value) : value);
   }
 
   /** Appends `value * factor + rest`, which may have more than 53 bits. */
@@ -109,6 +109,66 @@ export class FixedBuilder {
     this.#slots.setInt32(position, months, true);
     this.#slots.setInt32(position + 4, days, true);
     this.#slots.setBigInt64(position + 8, micros, true);
+  }
+
+  /** For an integer that DuckDB has or could have computed, such as an infinite date. */
+  appendUnchecked(value: number | bigint): void {
+    if (typeof value === 'number') return this.#store(value);
+    const position = this.#next();
+    this.#slots.setBigInt64(position, value, true);
+    if (this.#width === 16) this.#slots.setBigInt64(position + 8, value >> 64n, true);
+  }
+
+  isNullAt(row: number): boolean {
+    return this.#nulls.has(row);
+  }
+
+  /** A number if it is a safe integer. */
+  integerAt(row: number): number | bigint {
+    const slots = this.#slots;
+    const width = this.#width;
+    const position = row * width;
+    if (width === 4) return slots.getInt32(position, true);
+    if (width < 4) return width === 2 ? slots.getInt16(position, true) : slots.getInt8(position);
+    const low = slots.getInt32(position, true);
+    const high = slots.getInt32(position + 4, true);
+    // A small integer that came from arithmetic on doubles would be allocated on the heap.
+    const value = high === low >> 31 ? low : high * WORD + (low >>> 0);
+    if (width === 16) {
+      const sign = high >> 31;
+      const isNarrow =
+        slots.getInt32(position + 8, true) === sign && slots.getInt32(position + 12, true) === sign;
+      if (!isNarrow)
+        return (slots.getBigInt64(position + 8, true) << 64n) + slots.getBigUint64(position, true);
+    } else if (high < 0 && this.#min === 0) return slots.getBigUint64(position, true);
+    return Math.abs(value) <= Number.MAX_SAFE_INTEGER ? value : slots.getBigInt64(position, true);
+  }
+
+  floatAt(row: number): number {
+    const slots = this.#slots;
+    return this.#width === 8 ? slots.getFloat64(8 * row, true) : slots.getFloat32(4 * row, true);
+  }
+
+  /** In lower case, with its dashes. */
+  uuidAt(row: number): string {
+    let length = 0;
+    for (let index = 0; index < 16; index++) {
+      const byte = this.#slots.getUint8(16 * row + 15 - index) ^ (index ? 0 : 0x80);
+      if (index >= 4 && index <= 10 && index % 2 === 0) length++;
+      uuidText[length++] = HEX_DIGITS.charCodeAt(byte >> 4);
+      uuidText[length++] = HEX_DIGITS.charCodeAt(byte & 0xf);
+    }
+    return uuidText.toString('latin1');
+  }
+
+  intervalAt(row: number): [months: number, days: number, micros: bigint] {
+    const slots = this.#slots;
+    const position = 16 * row;
+    return [
+      slots.getInt32(position, true),
+      slots.getInt32(position + 4, true),
+      slots.getBigInt64(position + 8, true),
+    ];
   }
 
   /** A text that is the same for equal values. */

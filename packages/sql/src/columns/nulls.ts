@@ -8,8 +8,21 @@ export class Nulls {
     this.#rows.push(row);
   }
 
+  has(row: number): boolean {
+    const rows = this.#rows;
+    for (let low = 0, high = rows.length; low < high; ) {
+      const middle = (low + high) >>> 1;
+      const found = rows[middle] ?? 0;
+      if (found === row) return true;
+      if (found < row) low = middle + 1;
+      else high = middle;
+    }
+    return false;
+  }
+
   truncate(count: number): void {
-    while ((this.#rows.at(-1) ?? -1) >= count) this.#rows.pop();
+    const rows = this.#rows;
+    while (rows.length > 0 && (rows[rows.length - 1] ?? 0) >= count) rows.pop();
   }
 
   /** Returns DuckDB's validity mask, and starts again. */

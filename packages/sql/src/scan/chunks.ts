@@ -10,7 +10,6 @@ import type { Chunk, ScanRequest } from './messages.ts';
 import { MissingSchema } from './part-reader.ts';
 import { offsetCount, type Range } from './ranges.ts';
 import { RowBuilder } from './row-builder.ts';
-import { writerSchema } from './writers.ts';
 
 /** Why the decoding of a block was interrupted. */
 type Pause =
@@ -47,7 +46,7 @@ export class ChunkReader {
     for await (const { block, range } of blocksOf(client, table.topic, ranges, options)) {
       const cursor = block.cursor();
       for (let pause = this.#decode(cursor, range); pause; pause = this.#decode(cursor, range)) {
-        if (pause.type === 'schema') await this.#load(pause.missing);
+        if (pause.type === 'schema') await pause.missing.load(this.#registry, table.topic);
         // Also before a bad record, since a `LIMIT` may need no more than these rows.
         else yield this.#take();
         if (pause.type === 'misfit') throw pause.error;
@@ -98,14 +97,6 @@ export class ChunkReader {
     }
     const message = `A record of ${table.topic} does not fit, at ${text}. ${path && 'CREATE TABLE can give that column another type. '}raw() shows the record, and --skip-bad-records or SET bad_records = skip leaves such records out.`;
     return { type: 'misfit', error: new SqlError(sqlStates.badRecord, message) };
-  }
-
-  async #load({ reader, id }: MissingSchema): Promise<void> {
-    const subject = `${this.#request.table.topic}-${reader.part}`;
-    const reason = this.#registry
-      ? 'which the registry does not have'
-      : 'but the SQL service has no schema registry';
-    reader.addSchema(id, await writerSchema(this.#registry, id, subject), reason);
   }
 
   #take(): Chunk {

@@ -1,12 +1,19 @@
 /** Decodes the keys or the values of a topic into one builder, each with the schema that it names. */
-import { schemaIdOf } from '@odradek/client/schema-registry';
+import { type RegistryClient, schemaIdOf } from '@odradek/client/schema-registry';
 import type { ParsedSchema } from '@odradek/schemas';
 import type { RecordView } from '@odradek/wire/records';
 import { type Builder, builderOf } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
 import { type Decode, decoderOf } from '../formats/decoder.ts';
 import type { PartShape } from './table.ts';
-import { ID_BYTES, idHeaderOf, payloadStart, type RecordPart, type SchemaId } from './writers.ts';
+import {
+  ID_BYTES,
+  idHeaderOf,
+  payloadStart,
+  type RecordPart,
+  type SchemaId,
+  writerSchema,
+} from './writers.ts';
 
 /** Thrown to leave the decoding loop, which cannot wait for the registry. */
 export class MissingSchema extends Error {
@@ -17,6 +24,15 @@ export class MissingSchema extends Error {
     super(`the schema ${id} is not loaded`);
     this.reader = reader;
     this.id = id;
+  }
+
+  /** After this, the record can be appended again. Rejects if the registry fails. */
+  async load(registry: RegistryClient | undefined, topic: string): Promise<void> {
+    const { reader, id } = this;
+    const reason = registry
+      ? 'which the registry does not have'
+      : 'but the SQL service has no schema registry';
+    reader.addSchema(id, await writerSchema(registry, id, `${topic}-${reader.part}`), reason);
   }
 }
 

@@ -4,8 +4,10 @@ import { assert } from '@odradek/world/assert';
 import { type Builder, builderOf, type ColumnData } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
 import { headersType, type RecordSource, type ScanColumn } from './columns.ts';
-import type { ScanRequest } from './messages.ts';
 import { PartReader } from './part-reader.ts';
+import type { Table } from './table.ts';
+
+type Shapes = Pick<Table, 'key' | 'value'>;
 
 interface Filler {
   readonly builder: Builder;
@@ -25,7 +27,7 @@ export class RowBuilder {
   readonly #wholeValues: (readonly [string, Builder])[] = [];
   #byteCount = 0;
 
-  constructor({ table, columns }: Pick<ScanRequest, 'table' | 'columns'>) {
+  constructor({ table, columns }: { table: Shapes; columns: readonly ScanColumn[] }) {
     this.#columns = columns;
     this.#fillers = columns.flatMap(({ source }) =>
       typeof source === 'string' ? fillerOf(source, table) : [],
@@ -39,6 +41,13 @@ export class RowBuilder {
     const hasAllFields = type.kind === 'struct' && type.fields.length === fields.length;
     this.#fillers.push(filler);
     this.#wholeValues = hasAllFields ? [['', filler.builder]] : partsOf('', filler.builder);
+  }
+
+  /** In the order of the columns. */
+  get builders(): Builder[] {
+    const builders = this.#fillers.map(({ builder }) => builder);
+    const last = builders.at(-1);
+    return this.#inOrder(builders, last?.layout === 'struct' ? [...last.children] : []);
   }
 
   get missingFields(): string[] {
@@ -69,10 +78,21 @@ export class RowBuilder {
     const fields = [...(taken.at(-1)?.children ?? [])];
     this.rowCount = 0;
     this.#byteCount = 0;
+    return this.#inOrder(taken, fields);
+  }
+
+  clear(): void {
+    const fillers = this.#fillers;
+    for (let index = 0; index < fillers.length; index++) fillers[index]?.builder.truncate(0);
+    this.rowCount = 0;
+    this.#byteCount = 0;
+  }
+
+  #inOrder<Part>(ofFillers: Part[], ofFields: Part[]): Part[] {
     return this.#columns.map(({ source }) => {
-      const data = (typeof source === 'string' ? taken : fields).shift();
-      assert(data !== undefined, 'each column has a builder');
-      return data;
+      const part = (typeof source === 'string' ? ofFillers : ofFields).shift();
+      assert(part !== undefined, 'each column has a builder');
+      return part;
     });
   }
 }
@@ -92,7 +112,7 @@ function partsOf(path: string, builder: Builder): (readonly [string, Builder])[]
   ]);
 }
 
-function fillerOf(source: RecordSource, table: ScanRequest['table']): Filler {
+function fillerOf(source: RecordSource, table: Shapes): Filler {
   switch (source) {
     case 'partition': {
       const builder = builderOf({ kind: 'integer' });

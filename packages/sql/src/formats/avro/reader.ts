@@ -103,6 +103,8 @@ function readerOf(schema: AvroSchema, target: Builder, hints: Hints | undefined)
     return unionReader(schema, target, hints);
   if (target.layout === 'list' && schema.type === (target.entries ? 'map' : 'array'))
     return blocksReader(schema as ArraySchema | MapSchema, target, hints);
+  if (target.layout === 'list' && schema.type === 'array' && areEntries(schema, target))
+    return entriesReader(schema, target);
   const append = fromJsonText(target, hints);
   return (cursor) => append(readAsJson(schema, cursor));
 }
@@ -171,6 +173,27 @@ function blocksReader(
       }
     } catch (error) {
       throw Misfit.within('[]', error);
+    }
+    target.appendList();
+  };
+}
+
+/** Avro's maps have only strings as keys, so Connect and views write other maps as arrays. */
+function areEntries({ items }: ArraySchema, { entries }: ListBuilder): boolean {
+  const layout = entries?.keys.layout;
+  const names = items.type === 'record' ? items.fields.map(({ name }) => name) : [];
+  return (layout === 'fixed' || layout === 'bytes') && names.join() === 'key,value';
+}
+
+function entriesReader({ items }: ArraySchema, target: ListBuilder): Read {
+  const readEntry = readerOf(items, target.items, undefined);
+  const keys = target.entries?.keys;
+  return (cursor) => {
+    for (let count = readBlock(cursor); count > 0; count = readBlock(cursor)) {
+      while (count-- > 0) {
+        readEntry(cursor);
+        if (keys?.isNullAt(keys.count - 1)) throw new Misfit('a map has a key that is null');
+      }
     }
     target.appendList();
   };

@@ -10,11 +10,13 @@ import type {
 import type { Builder } from '../../columns/builder.ts';
 import {
   type AppendBytes,
+  type AppendInteger,
   fromBoolean,
   fromBytes,
   fromDecimal,
   fromDuration,
   fromFloat,
+  fromInfinity,
   fromInteger,
   fromText,
   fromTimeCount,
@@ -123,7 +125,7 @@ export function scalarReader(schema: ScalarSchema, target: Builder): Read {
     case 'int':
     case 'long': {
       const time = times[schema.logicalType?.name ?? ''];
-      const plain = time ? fromTimeCount(target, time[1], time[2]) : fromInteger(target);
+      const plain = time ? timeAppender(target, time[1], time[2]) : fromInteger(target);
       const append = named?.form === 'count' ? fromCount(target, named) : plain;
       if (schema.type === 'int') return (cursor) => append(cursor.zigzag32());
       return (cursor) => append(cursor.zigzag64());
@@ -147,11 +149,22 @@ export function scalarReader(schema: ScalarSchema, target: Builder): Read {
       return (cursor) => append(cursor.bytes, cursor.take(schema.size), cursor.at);
     }
     default: {
-      const fromString = named ? fromLogicalText : fromText;
-      const append = schema.type === 'string' ? fromString(target) : bytesAppender(schema, target);
+      const fromString = () => (named ? fromLogicalText(target, named) : fromText(target));
+      const append = schema.type === 'string' ? fromString() : bytesAppender(schema, target);
       return (cursor) => append(cursor.bytes, cursor.take(cursor.zigzag32()), cursor.at);
     }
   }
+}
+
+/** The largest count and its negative stand for infinity, as in DuckDB and so in the topics of views. */
+function timeAppender(target: Builder, kind: TimeKind, perSecond: number): AppendInteger {
+  const append = fromTimeCount(target, kind, perSecond);
+  const appendInfinity = kind === 'time' ? undefined : fromInfinity(target);
+  if (appendInfinity === undefined) return append;
+  const highest = kind === 'date' ? 2 ** 31 - 1 : 2n ** 63n - 1n;
+  const lowest = -highest;
+  return (count) =>
+    count === highest || count === lowest ? appendInfinity(count === lowest) : append(count);
 }
 
 /** For the content of a `bytes` or a `fixed`. */

@@ -13,9 +13,10 @@ import {
   isText,
 } from '../../columns/conversions.ts';
 import type { TimeKind } from '../../columns/iso-times.ts';
-import { Misfit } from '../../columns/misfit.ts';
+import { Misfit, quotation } from '../../columns/misfit.ts';
 import { DECIMAL_DIGITS_MAX, type ScalarKind } from '../../model/types.ts';
 import type { Scalar } from '../draft.ts';
+import { isJson } from '../json/scanner.ts';
 
 /** `form` says how a value is written, and `type` is that of its column. */
 export type LogicalType =
@@ -34,6 +35,9 @@ interface CountType {
 }
 
 export const CONNECT_DECIMAL = 'org.apache.kafka.connect.data.Decimal';
+
+/** The name that views give to a string that is JSON, for which Avro and Connect have no type. */
+export const JSON_TEXT = 'odradek.sql.Json';
 
 /** A column has the first, unless a sample needs more. PostgreSQL's quotients often have the second. */
 const VARIABLE_SCALE_MIN = 9;
@@ -64,6 +68,7 @@ const logicalTypes = new Map<unknown, LogicalType>([
   ['io.debezium.time.ZonedTimestamp', text('timestamptz')],
   ['io.debezium.time.Interval', text('interval')],
   ['io.debezium.data.Uuid', text('uuid')],
+  [JSON_TEXT, text('json')],
   [
     'io.debezium.data.VariableScaleDecimal',
     { form: 'variable scale', type: decimalType(DECIMAL_DIGITS_MAX, VARIABLE_SCALE_MIN) },
@@ -116,7 +121,14 @@ export function fromCount(target: Builder, { type, of, perSecond }: CountType): 
     value === lowest || value === highest ? appendInfinity(value === lowest) : append(value);
 }
 
-export function fromLogicalText(target: Builder): AppendBytes {
+export function fromLogicalText(target: Builder, { type }: LogicalType): AppendBytes {
+  if (type.kind === 'json' && isText(target)) {
+    return (bytes, start, end) => {
+      if (!isJson(bytes, start, end))
+        throw new Misfit('the text is not valid JSON', quotation(bytes, start, end));
+      target.appendBytes(bytes, start, end);
+    };
+  }
   const append = fromText(target);
   const appendInfinity = fromInfinity(target);
   if (appendInfinity === undefined) return append;

@@ -46,7 +46,7 @@ export function connectScalarReader(
     case 'bytes':
       return ofString(fromBase64(target, fromBytes(target)));
     case 'text':
-      return ofString(fromLogicalText(target));
+      return ofString(fromLogicalText(target, schema));
     case 'decimal': {
       const append = fromDecimal(target);
       const { scale } = schema;

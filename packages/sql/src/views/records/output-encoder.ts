@@ -1,0 +1,178 @@
+/** Writes the rows of a view as keys and values with the schemas of `outputSchemas`. */
+import { Buffer } from 'node:buffer';
+import { parseAvro } from '@odradek/schemas';
+import { assert } from '@odradek/world/assert';
+import { builderOf } from '../../columns/builder.ts';
+import { durationText } from '../../columns/iso-times.ts';
+import { Misfit } from '../../columns/misfit.ts';
+import { avroDecoder } from '../../formats/avro/reader.ts';
+import { isJson } from '../../formats/json/scanner.ts';
+import { type Column, DECIMAL_DIGITS_MAX, quotedName, type SqlType } from '../../model/types.ts';
+import { ID_BYTES } from '../../scan/writers.ts';
+import type { Output } from '../plan/plan.ts';
+import { EvaluationError, type Int, type Row, type Value } from '../values/value.ts';
+import { AvroWriter } from './avro-writer.ts';
+import { keyColumns, outputSchemas } from './output-schemas.ts';
+import { valueReader } from './read-builder.ts';
+
+export interface SchemaIds {
+  readonly key: number | undefined;
+  readonly value: number;
+}
+
+type Write = (writer: AvroWriter, value: Value) => void;
+
+/** The indexes in the union of every field, as Avro writes them. */
+const NULL_BRANCH = 0;
+const VALUE_BRANCH = 2;
+const HUGEINT_LIMIT = 10n ** BigInt(DECIMAL_DIGITS_MAX);
+
+export class OutputEncoder {
+  readonly #output: Output;
+  readonly #ids: SchemaIds;
+  readonly #writer = new AvroWriter();
+  readonly #writeKey: Write;
+  readonly #writeValue: Write;
+  #decodeKey: ((bytes: Buffer) => Row) | undefined;
+
+  constructor(output: Output, ids: SchemaIds) {
+    const keys = keyColumns(output);
+    assert((keys === undefined) === (ids.key === undefined), 'keys have a schema');
+    this.#output = output;
+    this.#ids = ids;
+    this.#writeKey = recordWriter(keys?.slice(0, output.key.length) ?? [], undefined);
+    this.#writeValue = recordWriter(output.columns, undefined);
+  }
+
+  /** `key` has the values of the output's key. May throw an `EvaluationError`. */
+  key(key: Row, copy: number): Buffer | null {
+    if (this.#ids.key === undefined) return null;
+    const writer = this.#writer;
+    writer.open(this.#ids.key);
+    this.#writeKey(writer, key);
+    if (this.#output.numbersCopies) {
+      writer.byte(VALUE_BRANCH);
+      writer.long(copy);
+    }
+    return writer.take();
+  }
+
+  /** May throw an `EvaluationError`. */
+  value(row: Row): Buffer {
+    const writer = this.#writer;
+    writer.open(this.#ids.value);
+    this.#writeValue(writer, row);
+    return writer.take();
+  }
+
+  /** `undefined` for bytes of another schema. */
+  readKey(bytes: Buffer): { key: Row; copy: number } | undefined {
+    if (bytes.length < ID_BYTES || bytes[0] !== 0 || bytes.readInt32BE(1) !== this.#ids.key)
+      return undefined;
+    this.#decodeKey ??= keyDecoder(this.#output);
+    try {
+      const values = this.#decodeKey(bytes);
+      const { length } = this.#output.key;
+      return { key: values.slice(0, length), copy: Number(values[length] ?? 0) };
+    } catch (error) {
+      if (error instanceof Misfit) return undefined;
+      throw error;
+    }
+  }
+}
+
+function keyDecoder(output: Output): (bytes: Buffer) => Row {
+  const builder = builderOf({ kind: 'struct', fields: keyColumns(output) ?? [] });
+  const decode = avroDecoder(parseAvro(outputSchemas('', output).key ?? ''), builder);
+  const read = valueReader(builder);
+  return (bytes) => {
+    builder.truncate(0);
+    decode(bytes, ID_BYTES, bytes.length);
+    return read(0) as Row;
+  };
+}
+
+/** `column` is the one that has the fields, unless they are columns themselves. */
+function recordWriter(fields: readonly Column[], column: string | undefined): Write {
+  const writes = fields.map(({ name, type }) => writerOf(type, column ?? name));
+  return (writer, values) => {
+    for (let index = 0; index < writes.length; index++)
+      writeOptional(writer, writes[index] as Write, (values as Row)[index] ?? null);
+  };
+}
+
+function writeOptional(writer: AvroWriter, write: Write, value: Value): void {
+  writer.byte(value === null ? NULL_BRANCH : VALUE_BRANCH);
+  if (value !== null) write(writer, value);
+}
+
+function writerOf(type: SqlType, column: string): Write {
+  switch (type.kind) {
+    case 'boolean':
+      return (writer, value) => writer.byte(value === true ? 1 : 0);
+    case 'float':
+      return (writer, value) => writer.float(value as number);
+    case 'double':
+      return (writer, value) => writer.double(value as number);
+    case 'varchar':
+    case 'blob':
+    case 'uuid':
+      return (writer, value) => writer.bytes(value as string);
+    case 'json':
+      return (writer, value) => writer.bytes(strictJson(value as string, column));
+    case 'decimal':
+    case 'ubigint':
+      return (writer, value) => writer.decimal(value as Int);
+    case 'hugeint':
+      return (writer, value) => writer.decimal(withinDigits(value as Int, column));
+    case 'interval':
+      return (writer, value) => {
+        const [months, days, micros] = value as readonly [number, number, Int];
+        writer.bytes(durationText({ months, days, nanos: BigInt(micros) * 1000n }));
+      };
+    case 'struct':
+      return recordWriter(type.fields, column);
+    case 'list': {
+      const write = writerOf(type.items, column);
+      return blockWriter((writer, item) => writeOptional(writer, write, item));
+    }
+    case 'map':
+      return blockWriter(entryWriter(type.keys, type.values, column));
+    default:
+      return (writer, value) => writer.long(value as Int);
+  }
+}
+
+function blockWriter(writeItem: Write): Write {
+  return (writer, value) => {
+    const items = value as Row;
+    if (items.length > 0) writer.long(items.length);
+    for (const item of items) writeItem(writer, item);
+    writer.long(0);
+  };
+}
+
+function entryWriter(keys: SqlType, values: SqlType, column: string): Write {
+  const [writeKey, writeValue] = [writerOf(keys, column), writerOf(values, column)];
+  return (writer, entry) => {
+    const [key, value] = entry as readonly [Value, Value];
+    if (keys.kind === 'varchar') writeKey(writer, key);
+    else writeOptional(writer, writeKey, key);
+    writeOptional(writer, writeValue, value);
+  };
+}
+
+function withinDigits(value: Int, column: string): Int {
+  if (typeof value === 'number' || (value < HUGEINT_LIMIT && -value < HUGEINT_LIMIT)) return value;
+  throw new EvaluationError(
+    `A HUGEINT in the column ${quotedName(column)} has more than the ${DECIMAL_DIGITS_MAX} digits that the topic can hold. Cast it to VARCHAR or DOUBLE.`,
+  );
+}
+
+/** DuckDB also takes `NaN` and a comma at the end, which no reader of the topic would. */
+function strictJson(text: string, column: string): string {
+  if (isJson(Buffer.from(text, 'latin1'), 0, text.length)) return text;
+  throw new EvaluationError(
+    `The column ${quotedName(column)} has a value that is not standard JSON, such as NaN. Cast it to VARCHAR.`,
+  );
+}
