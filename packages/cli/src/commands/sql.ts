@@ -1,6 +1,6 @@
 /** Runs statements at the SQL service: those given, or those typed into a shell. */
 import { buffer } from 'node:stream/consumers';
-import { SqlClient } from '@odradek/sql';
+import { isSubscription, SqlClient, statementsOf } from '@odradek/sql';
 import { decodeText, TextError } from '@odradek/world/text';
 import { offsetsIn } from '@odradek/world/text/time-zone';
 import { command, connectionOptions } from '../command-line/command.ts';
@@ -60,6 +60,7 @@ export const sql = command({
   examples: [
     "odradek sql 'SELECT country, count(*) FROM orders GROUP BY ALL'",
     "odradek sql 'FROM orders WHERE country = $1' --param CZ --output orders.parquet",
+    "odradek sql 'SUBSCRIBE SELECT country, count(*) FROM orders GROUP BY ALL'",
     'odradek sql --file report.sql --format csv',
     'odradek sql',
   ],
@@ -86,6 +87,10 @@ export const sql = command({
       return runShell(how, context, { input: process.stdin, output: process.stderr });
     }
     if (output === undefined) return runScript(script, how, context);
+    if (statementsOf(script).some(({ text }) => isSubscription(text)))
+      throw new UsageMistake(
+        '--output writes a whole result, and SUBSCRIBE has no end: use --format json > FILE',
+      );
     context.interruption.allowEnding(ENDING_MS_MAX);
     await writeWhole(output, (write) =>
       runScript(script, { ...how, write, terminalWidth: undefined }, context),

@@ -15,7 +15,7 @@ const byEnding: Readonly<Record<string, Format>> = {
   '.parquet': 'parquet',
 };
 
-/** Both return whole lines, or nothing. */
+/** Both return whole lines, or nothing. After `end`, no row is held back any more. */
 export interface RowPrinter {
   add(rows: readonly (readonly Cell[])[]): string;
   end(): string;

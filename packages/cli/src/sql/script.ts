@@ -1,5 +1,6 @@
 /** Runs statements one after the other, and prints their results. The first that fails ends the script. */
 import {
+  isSubscription,
   type Result,
   type SqlClient,
   SqlError,
@@ -39,6 +40,8 @@ export async function runScript(
   if (statements.length === 0) throw new UsageMistake('there is no statement', HELP);
   if ((format === 'csv' || format === 'parquet') && queryCount !== 1)
     throw new UsageMistake(`${format} holds the result of one query, not of ${queryCount}`, HELP);
+  if (statements.slice(0, -1).some(({ text }) => isSubscription(text)))
+    throw new UsageMistake('SUBSCRIBE does not end, so it must be the last statement', HELP);
   const needed = parameterCountOf(script);
   if (needed !== parameters.length)
     throw new UsageMistake(
@@ -80,6 +83,10 @@ async function runStatement(
             const percent = Math.floor((100 * readCount) / Math.max(totalCount, 1));
             return `${percent} % of ${counted(totalCount, 'record')}`;
           }),
+    onWarning: (message) => context.printError(`odradek: ${message}`),
+  };
+  const onLive = (): void => {
+    if (context.isTerminal) context.printError('(waiting for changes; Ctrl-C ends it)');
   };
   let summary: Summary;
   let done: string | undefined;
@@ -89,7 +96,7 @@ async function runStatement(
     else {
       const result = await client.run(statement, options);
       if (result.columns.length === 0) done = result.command;
-      pieces = printed(result, printerOf(result, format, terminalWidth));
+      pieces = printed(result, printerOf(result, format, terminalWidth), onLive);
     }
     summary = await writeAll(pieces, (bytes) => {
       if (terminalWidth !== undefined) progress.end();
@@ -117,10 +124,19 @@ function printerOf({ command, columns }: Result, format: Format, width?: number)
   return { add: (rows) => rows.map((row) => `${row.at(-1)}\n`).join(''), end: () => '' };
 }
 
-async function* printed({ batches }: Result, printer: RowPrinter): AsyncIterator<string, Summary> {
+/** `onLive` is called when the present rows of a subscription are printed. */
+async function* printed(
+  { command, batches }: Result,
+  printer: RowPrinter,
+  onLive: () => void,
+): AsyncIterator<string, Summary> {
   try {
     let next = await batches.next();
-    for (; !next.done; next = await batches.next()) yield printer.add(next.value);
+    for (; !next.done; next = await batches.next()) {
+      const isLive = command === 'SUBSCRIBE' && next.value.length === 0;
+      yield isLive ? printer.end() : printer.add(next.value);
+      if (isLive) onLive();
+    }
     yield printer.end();
     return next.value;
   } finally {
@@ -145,7 +161,7 @@ async function writeAll(
 
 /** The others return no rows. */
 function isQuery(statement: string): boolean {
-  return !/^(create|drop)\b/i.test(statement);
+  return !/^(create|alter|drop)\b/i.test(statement);
 }
 
 function parameterCountOf(text: string): number {

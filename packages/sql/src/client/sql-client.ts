@@ -6,6 +6,7 @@ import type { HttpLogin } from '@odradek/world/text';
 import type { QueryEvent } from '../model/events.ts';
 import type { Result, StatementOptions, Summary } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
+import { isSubscription } from '../model/statements.ts';
 import { linesOf, objectIn, refusalOf, SILENCE_MS_MAX } from './responses.ts';
 import { type Argument, parameterOf, type Row, rowReader } from './values.ts';
 
@@ -17,12 +18,21 @@ export interface SqlClientOptions {
   readonly tls?: TlsOptions | undefined;
 }
 
-export interface QueryOptions extends Omit<StatementOptions, 'parameters' | 'badRecords'> {
+export interface QueryOptions
+  extends Omit<StatementOptions, 'parameters' | 'badRecords' | 'onWarning'> {
   /**
    * With it, records that do not fit their columns are skipped, where otherwise the query fails.
    * If there were any, it is called after the last row.
    */
   readonly onSkipped?: ((summary: Summary) => void) | undefined;
+}
+
+export type SubscribeOptions = Omit<StatementOptions, 'parameters'>;
+
+/** One copy of a row is added or removed. An update is a removal and then an addition. */
+export interface Change<Shape = Row> {
+  readonly diff: 1 | -1;
+  readonly row: Shape;
 }
 
 type Piece = Extract<QueryEvent, { type: 'columns' | 'rows' | 'parquet' }>;
@@ -41,11 +51,16 @@ export class SqlClient {
   }
 
   /** All rows. `parameters` are for `$1`, `$2` and so on. */
-  query<Shape = Row>(
+  async query<Shape = Row>(
     statement: string,
     parameters?: readonly Argument[],
     options?: QueryOptions,
   ): Promise<Shape[]> {
+    if (isSubscription(statement))
+      throw new SqlError(
+        sqlStates.notSupported,
+        'A subscription has no last row, so query() would never return. Use subscribe().',
+      );
     return Array.fromAsync(this.rows<Shape>(statement, parameters, options));
   }
 
@@ -66,9 +81,40 @@ export class SqlClient {
       for (; !next.done; next = await batches.next())
         for (const cells of next.value) yield rowOf(cells) as Shape;
       if (next.value.skippedCount > 0) onSkipped?.(next.value);
-      else for (const warning of next.value.warnings) process.emitWarning(warning, 'SqlWarning');
+      else for (const warning of next.value.warnings) emitWarning(warning);
     } finally {
       await (batches as AsyncIterator<unknown>).return?.();
+    }
+  }
+
+  /**
+   * The first batch has all present rows, and each later one some changes. `statement` is a query,
+   * a name, or a whole `SUBSCRIBE`. It ends only with an error, or when the loop is left.
+   */
+  async *subscribe<Shape = Row>(
+    statement: string,
+    parameters: readonly Argument[] = [],
+    options: SubscribeOptions = {},
+  ): AsyncGenerator<Change<Shape>[], void> {
+    const prefix = isSubscription(statement) ? '' : 'SUBSCRIBE ';
+    const running = this.run(prefix + statement, {
+      ...options,
+      parameters: parameters.map(parameterOf),
+    });
+    const { columns, batches } = await running.catch((error: unknown) => {
+      if (!(error instanceof SqlError) || error.position === undefined) throw error;
+      throw new SqlError(error.code, error.message, Math.max(0, error.position - prefix.length));
+    });
+    const rowOf = rowReader(columns.slice(1));
+    let changes: Change<Shape>[] = [];
+    let hasPresentRows = false;
+    for await (const batch of batches) {
+      for (const [diff, ...cells] of batch)
+        changes.push({ diff: diff === 1 ? 1 : -1, row: rowOf(cells) as Shape });
+      hasPresentRows ||= batch.length === 0;
+      if (!hasPresentRows) continue;
+      yield changes;
+      changes = [];
     }
   }
 
@@ -124,7 +170,7 @@ export class SqlClient {
   async *#pieces(
     statement: string,
     format: 'rows' | 'parquet-base64',
-    { signal, onProgress, ...options }: StatementOptions,
+    { signal, onProgress, onWarning = emitWarning, ...options }: StatementOptions,
   ): AsyncIterator<Piece, Summary> {
     const body = JSON.stringify({ ...options, statement, format });
     let summary: Summary | undefined;
@@ -139,6 +185,7 @@ export class SqlClient {
           totalCount: event.totalCount,
           ...(event.activity && { activity: event.activity }),
         });
+      else if (event.type === 'warning') onWarning(event.message);
       else if (event.type === 'summary') {
         const { type: _, ...rest } = event;
         summary = rest;
@@ -183,4 +230,8 @@ export class SqlClient {
     const message = `The response of ${this.url} is not that of an SQL service, or it is incomplete.`;
     return new SqlError(sqlStates.protocolViolation, message);
   }
+}
+
+function emitWarning(message: string): void {
+  process.emitWarning(message, 'SqlWarning');
 }

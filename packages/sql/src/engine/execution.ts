@@ -2,12 +2,13 @@
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@odradek/client';
+import { assert } from '@odradek/world/assert';
 import type { TableSources } from '../catalog/table.ts';
 import { readableTopics } from '../catalog/topics.ts';
 import { registryOf } from '../model/access.ts';
 import type { Summary } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
-import { type Cell, quotedName, quotedText, type SqlType, typeText } from '../model/types.ts';
+import { quotedName, quotedText, type SqlType, typeText } from '../model/types.ts';
 import { Binder, type BoundQuery } from './binder.ts';
 import { declaration, removal } from './catalog-changes.ts';
 import { type Command, commandOf } from './commands.ts';
@@ -15,6 +16,7 @@ import type { Database } from './database.ts';
 import type { Output, Task } from './messages.ts';
 import type { Reads } from './reads.ts';
 import { cellOf, readableType, withScalars } from './result-types.ts';
+import { inMessages, MESSAGE_SIZE } from './row-messages.ts';
 import { Text } from './text.ts';
 
 interface Parts {
@@ -27,9 +29,6 @@ interface Parts {
 type Outputs = AsyncGenerator<Output, number>;
 
 export const PARQUET_FILE = 'result.parquet';
-/** The service holds a few messages for each query, so these bound its memory. */
-const MESSAGE_SIZE = 1024 * 1024;
-const ROW_SIZE_MAX = 32 * 1024 * 1024;
 const planColumns = [{ name: 'QUERY PLAN', type: { kind: 'varchar' } }] as const;
 const diffColumn = { name: '_diff', type: { kind: 'integer' } } as const;
 
@@ -41,8 +40,9 @@ export class Execution {
   readonly #warnings: string[] = [];
 
   constructor(task: Task, parts: Parts) {
-    const { access, declared, maskRules } = task;
-    const sources = { client: parts.client, registry: registryOf(access), declared, maskRules };
+    const { access, declared, views, maskRules } = task;
+    const registry = registryOf(access);
+    const sources = { client: parts.client, registry, declared, views, maskRules };
     this.#sources = sources;
     this.#task = task;
     this.#parts = parts;
@@ -50,14 +50,9 @@ export class Execution {
   }
 
   async *outputs(): AsyncGenerator<Output, Summary> {
-    const { statement, goal } = this.#task;
+    const { statement } = this.#task;
     const { reads } = this.#parts;
     const command = commandOf(statement);
-    if (goal === 'parquet' && command.type !== 'query' && command.type !== 'show tables')
-      throw new SqlError(
-        sqlStates.notSupported,
-        'Only the result of a query can be written as Parquet.',
-      );
     try {
       const summary = await reads.summary(yield* this.#outputsOf(command));
       return { ...summary, warnings: [...this.#warnings, ...summary.warnings] };
@@ -82,6 +77,13 @@ export class Execution {
       case 'create table':
       case 'drop table':
         return yield* this.#change(command);
+      case 'view': {
+        assert('query' in command.view, 'the service runs the other statements about views');
+        const { planView } = await import('./view-planning.ts');
+        const parts = { ...this.#parts, binder: this.#binder };
+        yield { type: 'plan', ...(await planView(command.view, this.#task, parts)) };
+        return 0;
+      }
     }
   }
 
@@ -186,27 +188,4 @@ function converted({ text, columns }: BoundQuery, target: (type: SqlType) => Sql
       `CAST(#${index + 1} AS ${typeText(target(type))}) AS ${quotedName(name)}`,
   );
   return text.within(`SELECT ${list.join(', ')} FROM (`, '\n)');
-}
-
-function* inMessages(rows: readonly (readonly Cell[])[]): Generator<(readonly Cell[])[]> {
-  let start = 0;
-  let size = 0;
-  for (const [index, row] of rows.entries()) {
-    const rowSize = sizeOf(row);
-    if (rowSize > ROW_SIZE_MAX)
-      throw new SqlError(
-        sqlStates.limitExceeded,
-        `A row of the result is larger than ${ROW_SIZE_MAX / 2 ** 20} MiB. Split it into several rows, or write the result as Parquet.`,
-      );
-    size += rowSize;
-    if (size < MESSAGE_SIZE && index < rows.length - 1) continue;
-    yield rows.slice(start, index + 1);
-    [start, size] = [index + 1, 0];
-  }
-}
-
-function sizeOf(cell: Cell): number {
-  if (typeof cell === 'string') return cell.length + 8;
-  if (typeof cell !== 'object' || cell === null) return 8;
-  return cell.reduce<number>((sum, item) => sum + sizeOf(item), 8);
 }

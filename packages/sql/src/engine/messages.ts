@@ -1,10 +1,13 @@
 /** What the service and an engine process tell each other. An engine works on one task at a time. */
 import type { CatalogChange } from '../catalog/stored-catalog.ts';
+import type { ViewShape } from '../catalog/stored-view.ts';
 import type { Access } from '../model/access.ts';
 import type { Limits } from '../model/limits.ts';
 import type { Description, Parameter, Progress, Result, Summary } from '../model/session.ts';
 import type { Failure } from '../model/sql-error.ts';
 import type { Cell, Column } from '../model/types.ts';
+import type { Plan } from '../views/plan/plan.ts';
+import type { Row } from '../views/values/value.ts';
 
 export interface Task {
   readonly goal: 'description' | 'rows' | 'parquet';
@@ -16,18 +19,32 @@ export interface Task {
   readonly access: Access;
   /** The columns of `CREATE TABLE`, by topic. */
   readonly declared: ReadonlyMap<string, readonly Column[]>;
+  readonly views: ReadonlyMap<string, ViewShape>;
   readonly maskRules: readonly string[];
   readonly limits: Limits;
   /** For this task alone. It exists, and is the only place where DuckDB may write. */
   readonly directory: string;
 }
 
-/** `more` follows each part of a result that was passed on. */
-export type ToEngine = ({ readonly type: 'task' } & Task) | { readonly type: 'more' };
+/** The rows of a materialized view that have these keys. `undefined` if its workers cannot tell. */
+export type LookUp = (view: string, keys: readonly Row[]) => Promise<readonly Row[] | undefined>;
+
+/** What the service needs to store a view. */
+export interface PlannedView {
+  readonly plan: Plan;
+  readonly warnings: readonly string[];
+}
+
+/** `more` follows each part of a result that was passed on. `found` answers `look up`. */
+export type ToEngine =
+  | ({ readonly type: 'task' } & Task)
+  | { readonly type: 'more' }
+  | { readonly type: 'found'; readonly rows: readonly Row[] | undefined };
 
 export type FromEngine =
   | { readonly type: 'ready' }
   | { readonly type: 'topic'; readonly topic: string }
+  | { readonly type: 'look up'; readonly view: string; readonly keys: readonly Row[] }
   | ({ readonly type: 'progress' } & Progress)
   | Output
   | Ending;
@@ -36,7 +53,9 @@ export type FromEngine =
 export type Output =
   | ({ readonly type: 'head'; readonly command: Result['command'] } & Description)
   | { readonly type: 'change'; readonly change: CatalogChange }
+  | ({ readonly type: 'plan' } & PlannedView)
   | { readonly type: 'rows'; readonly rows: readonly (readonly Cell[])[] }
+  | { readonly type: 'warning'; readonly message: string }
   | { readonly type: 'bytes'; readonly bytes: Uint8Array };
 
 export type Ending =

@@ -9,6 +9,7 @@ export interface EventSink {
   /** Resolves when the client is ready for more. */
   send(event: QueryEvent): Promise<void>;
   onProgress(progress: Progress): void;
+  onWarning(message: string): void;
 }
 
 /**
@@ -36,6 +37,7 @@ export function eventStream(
   const heartbeat = setInterval(offer, HEARTBEAT_MS);
   void work({
     onProgress: (progress) => offer({ type: 'progress', ...progress }),
+    onWarning: (message) => void write({ type: 'warning', message }),
     async send(event) {
       if (!write(event)) await once(lines, 'drain', { signal: clientGone });
     },

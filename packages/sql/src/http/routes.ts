@@ -91,7 +91,7 @@ async function answer(
   };
   if (format === 'parquet') return parquetFile(session, statement, options);
   const work = async (sink: EventSink): Promise<void> => {
-    const watched = { ...options, onProgress: sink.onProgress };
+    const watched = { ...options, onProgress: sink.onProgress, onWarning: sink.onWarning };
     if (format === 'parquet-base64')
       return sendAll(sink, [], session.parquet(statement, watched), parquetEvent);
     const { command, columns, batches } = await session.run(statement, watched);

@@ -8,6 +8,7 @@ export type QueryEvent =
   | ({ readonly type: 'columns' } & Pick<Result, 'command' | 'columns'>)
   | ({ readonly type: 'progress' } & Progress)
   | { readonly type: 'rows'; readonly rows: readonly (readonly Cell[])[] }
+  | { readonly type: 'warning'; readonly message: string }
   | { readonly type: 'parquet'; readonly base64: string }
   | ({ readonly type: 'summary' } & Summary)
   | ({ readonly type: 'error' } & Failure);

@@ -45,6 +45,8 @@ export interface StatementOptions {
   readonly signal?: AbortSignal | undefined;
   /** Called a few times each second while topics are read. */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
+  /** Gets the warnings of a subscription, which has no summary. It is called while a batch is awaited. */
+  readonly onWarning?: ((message: string) => void) | undefined;
 }
 
 /** Without a type, the text is read as whatever its place in the statement needs. */

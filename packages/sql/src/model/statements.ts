@@ -55,6 +55,10 @@ export function statementsOf(script: string): ScriptStatement[] {
   return statements;
 }
 
+export function isSubscription(statement: string): boolean {
+  return /^subscribe\b/i.test(statementsOf(statement)[0]?.text ?? '');
+}
+
 /** What a word or a quoted name stands for. */
 export function nameOf({ kind, text }: Token): string {
   return kind === 'name' ? text.slice(1, -1).replaceAll('""', '"') : text;

@@ -57,8 +57,13 @@ export class Channel {
   /** Resolves when the socket takes more. */
   async flush(): Promise<void> {
     this.closed.throwIfAborted();
-    if (this.out.length > 0) this.#socket.write(this.out.take());
+    this.send();
     while (this.#socket.writableNeedDrain) await this.#change();
+  }
+
+  /** Without back-pressure, so only for what is small and rare. */
+  send(): void {
+    if (this.out.length > 0 && !this.closed.aborted) this.#socket.write(this.out.take());
   }
 
   declineEncryption(): void {

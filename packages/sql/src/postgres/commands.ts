@@ -35,7 +35,7 @@ export type Command =
 export function commandOf(text: string): Command {
   const words = new TokenReader(text);
   if (words.isAtEnd) return { type: 'empty' };
-  if (words.take('create', 'drop')) return { type: 'declaration', text };
+  if (words.take('create', 'alter', 'drop')) return { type: 'declaration', text };
   const command = readTransaction(words) ?? readOther(words);
   if (command === undefined) return { type: 'query', text };
   words.end();
@@ -80,7 +80,7 @@ function readOther(words: TokenReader): Command | undefined {
   return words.take('copy') && { type: 'copy', ...readCopy(words) };
 }
 
-/** The engine has `SHOW TABLES`, and `SHOW` with the name of a table. */
+/** The engine has `SHOW TABLES`, `SHOW VIEWS`, `SHOW CREATE`, and `SHOW` with the name of a table. */
 function readShow(words: TokenReader): Command | undefined {
   if (words.take('all')) return words.isAtEnd ? { type: 'show', name: undefined } : undefined;
   const name = readSettingName(words);

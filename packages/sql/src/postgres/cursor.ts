@@ -93,6 +93,8 @@ export class Cursor {
         if (channel.isFull) await channel.flush();
         continue;
       }
+      // The next change may be hours away.
+      if (this.#rows.command === 'SUBSCRIBE') await channel.flush();
       const next = await this.#rows.batches.next();
       this.#isComplete = next.done === true;
       if (next.done) return { count, warnings: next.value.warnings };

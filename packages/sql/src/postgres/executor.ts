@@ -76,10 +76,14 @@ export class Executor {
     if (command.type === 'empty') return out.begin('I').end();
     const sent = await this.#perform(portal, command, rowCountMax);
     if (sent.type === 'suspended') return out.begin('s').end();
-    if (settingValue(state.settings, 'client_min_messages') !== 'error') {
-      for (const warning of sent.warnings) writeWarning(out, warning);
-    }
+    for (const warning of sent.warnings) this.#warn(warning);
     out.begin('C').string(sent.tag).end();
+  }
+
+  #warn(message: string): void {
+    const { channel, state } = this.#parts;
+    if (settingValue(state.settings, 'client_min_messages') !== 'error')
+      writeWarning(channel.out, message);
   }
 
   async #perform(
@@ -161,7 +165,16 @@ export class Executor {
   #options(portal: Pick<Portal, 'parameters' | 'cancellation'>): StatementOptions {
     const { state, channel } = this.#parts;
     const signal = AbortSignal.any([portal.cancellation.signal, channel.closed]);
-    return { ...statementOptionsOf(state.settings), parameters: portal.parameters, signal };
+    const onWarning = (message: string): void => {
+      this.#warn(message);
+      channel.send();
+    };
+    return {
+      ...statementOptionsOf(state.settings),
+      parameters: portal.parameters,
+      signal,
+      onWarning,
+    };
   }
 
   async #during<Value>(cancellation: AbortController, task: () => Promise<Value>): Promise<Value> {

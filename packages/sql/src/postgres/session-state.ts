@@ -60,7 +60,10 @@ export class SessionState {
     }
     const isReadOnly = settingValue(this.settings, 'default_transaction_read_only') === 'on';
     if (type === 'declaration' && isReadOnly) {
-      throw new SqlError(sqlStates.readOnly, 'A read-only session cannot change declarations.');
+      throw new SqlError(
+        sqlStates.readOnly,
+        'A read-only session cannot change declarations or views.',
+      );
     }
   }
 

@@ -4,7 +4,8 @@ import type { RegistryClient } from '@odradek/client/schema-registry';
 import type { RecordView } from '@odradek/wire/records';
 import { Misfit } from '../columns/misfit.ts';
 import { clientOf, registryOf } from '../model/access.ts';
-import { SqlError, sqlStates } from '../model/sql-error.ts';
+import type { SqlError } from '../model/sql-error.ts';
+import { badRecordError, badRecordText } from './bad-records.ts';
 import { blocksOf } from './blocks.ts';
 import type { Chunk, ScanRequest } from './messages.ts';
 import { MissingSchema } from './part-reader.ts';
@@ -87,16 +88,13 @@ export class ChunkReader {
     }
     if (!(error instanceof Misfit)) throw error;
     const { table, badRecords } = this.#request;
-    const { path, reason, found } = error;
-    const quotation = found === undefined || table.maskedFields.length > 0 ? '' : ` (${found})`;
-    const text = `partition ${partition}, offset ${record.offset}: ${path && `${path}: `}${reason}${quotation}`;
+    const bad = { table, partition, offset: record.offset, misfit: error };
     if (badRecords === 'skip') {
       this.#counts.skippedCount++;
-      this.#counts.firstSkipped ??= text;
+      this.#counts.firstSkipped ??= badRecordText(bad);
       return undefined;
     }
-    const message = `A record of ${table.topic} does not fit, at ${text}. ${path && 'CREATE TABLE can give that column another type. '}raw() shows the record, and --skip-bad-records or SET bad_records = skip leaves such records out.`;
-    return { type: 'misfit', error: new SqlError(sqlStates.badRecord, message) };
+    return { type: 'misfit', error: badRecordError(bad) };
   }
 
   #take(): Chunk {

@@ -60,6 +60,7 @@ export class Statement {
         if (next.done) return (result = next.value);
         if (next.value.type === 'rows') rowCount += next.value.rows.length;
         if (next.value.type === 'change') await this.#apply(next.value.change);
+        else if (next.value.type === 'warning') this.#request.onWarning?.(next.value.message);
         else yield next.value;
       }
     } catch (error) {
