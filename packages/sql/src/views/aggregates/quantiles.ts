@@ -1,0 +1,70 @@
+/** Exact quantiles, with DuckDB's choice of the position and its interpolation. */
+import type { SqlType } from '../../model/types.ts';
+import { toReal } from '../expressions/casts/numbers.ts';
+import { isOf } from '../expressions/definition.ts';
+import { divide, intOfNumber, multiply, powerOfTen, subtract } from '../expressions/integers.ts';
+import { type AggregateCall, at } from '../plan/relation.ts';
+import type { Int, Row, Value } from '../values/value.ts';
+import type { Collecting } from './aggregate-function.ts';
+
+/** A decimal with its scale, or a double. */
+type Fraction = readonly [value: Int, scale: number | null];
+type Pick = (sorted: Row) => Value;
+
+export function quantile(
+  call: AggregateCall,
+  input: SqlType,
+  method: 'continuous' | 'discrete',
+): Collecting | undefined {
+  const [isDescending, ...fractions] = call.parameters as readonly [boolean, ...Fraction[]];
+  if (method === 'continuous' && !isOf(input, 'int|decimal|real')) return undefined;
+  const picks = fractions.map((each) =>
+    method === 'discrete' ? discrete(each) : continuous(each, input),
+  );
+  const isList = depthOf(call.type) > depthOf(input);
+  const argument = at(call.arguments, 0);
+  return {
+    type: 'collecting',
+    argument,
+    order: [{ index: argument, isDescending, hasNullsFirst: false }],
+    result(values) {
+      const sorted = values.at(-1) === null ? values.slice(0, values.indexOf(null)) : values;
+      if (sorted.length === 0) return null;
+      return isList ? picks.map((pick) => pick(sorted)) : at(picks, 0)(sorted);
+    },
+  };
+}
+
+function depthOf(type: SqlType): number {
+  return type.kind === 'list' ? 1 + depthOf(type.items) : 0;
+}
+
+function discrete([value, scale]: Fraction): Pick {
+  const unit = powerOfTen(scale ?? 0);
+  return (sorted) => {
+    const count = sorted.length;
+    const after =
+      scale === null
+        ? Math.floor(count - count * Number(value))
+        : Number(divide(multiply(count, subtract(unit, value)), unit));
+    return at(sorted, Math.max(1, count - after) - 1);
+  };
+}
+
+function continuous([value, scale]: Fraction, input: SqlType): Pick {
+  const fraction = Number(value) / Number(powerOfTen(scale ?? 0));
+  const read = isOf(input, 'int') ? toReal(input, { kind: 'double' }) : Number;
+  const narrow =
+    input.kind === 'decimal'
+      ? (result: number) => intOfNumber(Math.trunc(result))
+      : input.kind === 'float'
+        ? Math.fround
+        : Number;
+  return (sorted) => {
+    const position = (sorted.length - 1) * fraction;
+    const [low, share] = [at(sorted, Math.floor(position)) as Int, position % 1];
+    if (share === 0) return input.kind === 'decimal' ? low : read(low);
+    const high = at(sorted, Math.ceil(position)) as Int;
+    return narrow(read(low) * (1 - share) + read(high) * share);
+  };
+}

@@ -1,0 +1,71 @@
+/** Turns an expression into a closure that gives DuckDB's result. */
+import { SqlError } from '../../model/sql-error.ts';
+import { typeText } from '../../model/types.ts';
+import { type Call, columnsIn, constant, type Expression } from '../plan/expression.ts';
+import { EvaluationError } from '../values/value.ts';
+import type { Evaluate, Site } from './definition.ts';
+import { refusal } from './errors.ts';
+import { overloadsOf } from './functions.ts';
+import { type Zone, zoneOf } from './time/zone.ts';
+
+export type { Evaluate };
+
+const changing =
+  /^(now|today|random|setseed|uuid(v\d)?|gen_random_uuid|nextval|currval|(get_)?current_\w+|transaction_timestamp|txid_current)$/;
+
+/** Throws a `SqlError` that names what is not supported. */
+export function compileExpression(expression: Expression, timeZone: string): Evaluate {
+  return compiled(folded(expression, timeZone), zoneOf(timeZone), new Map());
+}
+
+/** Constant parts become constants, unless they fail or are not supported. */
+export function folded(expression: Expression, timeZone: string): Expression {
+  if (expression.op !== 'call') return expression;
+  const call = {
+    ...expression,
+    arguments: expression.arguments.map((each) => folded(each, timeZone)),
+  };
+  if (columnsIn(call).length > 0) return call;
+  try {
+    return constant(compiled(call, zoneOf(timeZone), new Map())([]), call.type);
+  } catch (error) {
+    if (error instanceof SqlError || error instanceof EvaluationError) return call;
+    throw error;
+  }
+}
+
+function compiled(expression: Expression, zone: Zone, parameters: Site['parameters']): Evaluate {
+  if (expression.op === 'column') {
+    const { index } = expression;
+    return (row) => row[index] ?? null;
+  }
+  if (expression.op === 'constant') {
+    const { value } = expression;
+    return () => value;
+  }
+  const compile = (each: Expression, inner = parameters) => compiled(each, zone, inner);
+  const site: Site = { ...expression, zone, parameters, compile };
+  for (const overload of overloadsOf(expression.name)) {
+    const evaluate = overload(site);
+    if (evaluate !== undefined) return evaluate;
+  }
+  // An argument of a type that we lack is the better explanation.
+  for (const each of expression.arguments)
+    if (each.op === 'call' && each.name.startsWith('type ')) throw refusalOf(each);
+  throw refusalOf(expression);
+}
+
+function refusalOf({ name, type, arguments: inputs }: Call): SqlError {
+  const types = inputs.map((each) => typeText(each.type)).join(', ');
+  if (name === 'type TUPLE')
+    return refusal('A tuple such as (a, b)', 'Give its fields names, as in {a: a, b: b}.');
+  if (name.startsWith('type ')) return refusal(`The ${name}`, 'Use another type.');
+  if (name === 'cast' || name === 'try_cast')
+    return refusal(`The cast from ${types} to ${typeText(type)}`);
+  if (changing.test(name))
+    return refusal(
+      `The function ${name}()`,
+      'Its result changes, so the rows would not stay equal to the query.',
+    );
+  return refusal(`The function ${name}(${types})`);
+}

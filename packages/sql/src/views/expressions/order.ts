@@ -1,0 +1,50 @@
+/** DuckDB's order of values. Null is the highest, and NaN is equal to itself and above all numbers. */
+import type { SqlType } from '../../model/types.ts';
+import type { Int, Row, Value } from '../values/value.ts';
+import { type Interval, lengthOfInterval } from './time/intervals.ts';
+
+export type Comparator = (a: Value, b: Value) => number;
+
+/** Whether `===` and `<` of JavaScript give the order of two values that are not null. */
+export function hasNativeOrder({ kind }: SqlType): boolean {
+  return !['float', 'double', 'interval', 'list', 'map', 'struct'].includes(kind);
+}
+
+export function comparatorOf(type: SqlType): Comparator {
+  const compare = presentComparatorOf(type) as Comparator;
+  return (a, b) =>
+    a === null || b === null ? Number(a === null) - Number(b === null) : compare(a, b);
+}
+
+function presentComparatorOf(type: SqlType): (a: never, b: never) => number {
+  switch (type.kind) {
+    case 'float':
+    case 'double':
+      return (a: number, b: number) =>
+        natively(a, b) || Number(Number.isNaN(a)) - Number(Number.isNaN(b));
+    case 'interval':
+      return (a: Interval, b: Interval) => natively(lengthOfInterval(a), lengthOfInterval(b));
+    case 'list':
+      return inOrder([comparatorOf(type.items)]);
+    case 'map':
+      return inOrder([inOrder([type.keys, type.values].map(comparatorOf)) as Comparator]);
+    case 'struct':
+      return inOrder(type.fields.map((field) => comparatorOf(field.type)));
+    default:
+      return natively;
+  }
+}
+
+function natively(a: Int, b: Int): number {
+  return a < b ? -1 : a > b ? 1 : 0;
+}
+
+function inOrder(comparators: readonly Comparator[]): (a: Row, b: Row) => number {
+  return (a, b) => {
+    for (let index = 0; index < a.length && index < b.length; index++) {
+      const order = comparators[index % comparators.length]?.(a[index] ?? null, b[index] ?? null);
+      if (order) return order;
+    }
+    return a.length - b.length;
+  };
+}

@@ -1,0 +1,70 @@
+/** From the aggregates in the result of DuckDB's `json_serialize_plan` to ours. */
+import { bytesOf } from '../expressions/text/utf8.ts';
+import type { Expression, SortKey } from '../plan/expression.ts';
+import type { AggregateCall } from '../plan/relation.ts';
+import type { Row } from '../values/value.ts';
+import {
+  type BoundExpression,
+  type BoundValue,
+  expressionOf,
+  lackingTypeIn,
+  typeOfBound,
+  valueOfBound,
+} from './bound-expression.ts';
+
+interface BoundOrder {
+  readonly type: string;
+  readonly null_order: string;
+  readonly expression: BoundExpression;
+}
+
+interface FunctionData {
+  readonly separator?: string;
+  readonly quantiles?: readonly BoundValue[];
+  readonly desc?: boolean;
+}
+
+/** `columnOf` adds an expression to the input of the aggregate, and returns its index. */
+export function aggregateCallOf(
+  bound: BoundExpression,
+  columnOf: (expression: Expression) => number,
+): AggregateCall {
+  const parameters = parametersOf((bound['function_data'] ?? {}) as FunctionData);
+  const inputs = (bound.children ?? []).slice(0, parameters.length > 0 ? 1 : undefined);
+  const filter = bound['filter'] as BoundExpression | null | undefined;
+  const name = (bound.qname?.path.at(-1) ?? bound.type).toLowerCase();
+  const lacking = lackingTypeIn(bound.return_type);
+  return {
+    name: lacking === undefined ? name : `${name} with a result of the type ${lacking}`,
+    type: typeOfBound(bound.return_type),
+    arguments: inputs.map((input) => columnOf(expressionOf(input))),
+    parameters,
+    isDistinct: bound['aggregate_type'] === 'DISTINCT',
+    filter: filter ? columnOf(expressionOf(filter)) : undefined,
+    order: sortKeysOf(bound['order_bys'], columnOf),
+  };
+}
+
+/** `orders` is a list of them, an object that has that list, or nothing. */
+export function sortKeysOf(
+  orders: unknown,
+  columnOf: (expression: Expression) => number,
+): SortKey[] {
+  const list = Array.isArray(orders) ? orders : (orders as { orders?: unknown } | null)?.orders;
+  return ((list ?? []) as readonly BoundOrder[]).map((order) => ({
+    index: columnOf(expressionOf(order.expression)),
+    isDescending: order.type.startsWith('DESC'),
+    hasNullsFirst: order.null_order.endsWith('FIRST'),
+  }));
+}
+
+/** A separator, or whether the order is descending and then each quantile: its value, and its scale if it is a decimal. */
+function parametersOf({ separator, quantiles, desc }: FunctionData): Row {
+  if (separator !== undefined) return [bytesOf(separator)];
+  if (quantiles === undefined) return [];
+  const fractions = quantiles.map((quantile) => {
+    const type = typeOfBound(quantile.type);
+    return [valueOfBound(quantile, type), type.kind === 'decimal' ? type.scale : null];
+  });
+  return [desc === true, ...fractions];
+}
