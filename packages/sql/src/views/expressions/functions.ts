@@ -3,15 +3,31 @@ import type { Functions, Overload } from './definition.ts';
 import { arithmeticFunctions } from './functions/arithmetic.ts';
 import { comparisonFunctions } from './functions/comparisons.ts';
 import { controlFunctions } from './functions/control.ts';
+import { jsonFunctions } from './functions/json.ts';
+import { lambdaFunctions } from './functions/lambdas.ts';
+import { mathFunctions } from './functions/math.ts';
+import { nestedFunctions } from './functions/nested.ts';
+import { patternFunctions } from './functions/patterns.ts';
+import { textFunctions } from './functions/text.ts';
 import { timeArithmeticFunctions } from './functions/time-arithmetic.ts';
 import { timeBucketFunctions } from './functions/time-buckets.ts';
 import { timeConversionFunctions } from './functions/time-conversions.ts';
+import { timeFormatFunctions } from './functions/time-formats.ts';
 import { timePartFunctions } from './functions/time-parts.ts';
 
 const subjects: Readonly<Record<string, readonly Functions[]>> = {
   conditions: [controlFunctions, comparisonFunctions],
-  numbers: [arithmeticFunctions],
-  times: [timeArithmeticFunctions, timeBucketFunctions, timeConversionFunctions, timePartFunctions],
+  numbers: [arithmeticFunctions, mathFunctions],
+  text: [textFunctions, patternFunctions],
+  'lists, structs and maps': [nestedFunctions, lambdaFunctions],
+  JSON: [jsonFunctions],
+  times: [
+    timeArithmeticFunctions,
+    timeBucketFunctions,
+    timeConversionFunctions,
+    timeFormatFunctions,
+    timePartFunctions,
+  ],
 };
 
 export function overloadsOf(name: string): Overload[] {

@@ -3,7 +3,9 @@ import { type Column, type SqlType, typeText } from '../../../model/types.ts';
 import { at } from '../../plan/relation.ts';
 import type { Row, Value } from '../../values/value.ts';
 import { fail } from '../errors.ts';
+import { jsonWriter } from '../json/from-value.ts';
 import type { CastOptions, Conversion } from './conversion.ts';
+import { jsonReader } from './from-json.ts';
 import { textReader } from './from-text.ts';
 import { numberConversion } from './numbers.ts';
 import { timeConversion } from './times.ts';
@@ -28,6 +30,8 @@ function conversionOf(from: SqlType, to: SqlType, options: CastOptions): Convers
   const { zone } = options;
   if (to.kind === 'varchar') return textWriter(from, zone);
   if (from.kind === 'varchar') return textReader(to, zone);
+  if (to.kind === 'json') return jsonWriter(from, zone);
+  if (from.kind === 'json') return jsonReader(to, options);
   if (from.kind === 'list' && to.kind === 'list') {
     const cast = castOf(from.items, to.items, options);
     return cast && ((items: Row) => items.map((item) => cast(item)));

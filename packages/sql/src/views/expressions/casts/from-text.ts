@@ -12,6 +12,7 @@ import {
   rangeTest,
   scaleOf,
 } from '../integers.ts';
+import { parseJson } from '../json/document.ts';
 import { blobOfText } from '../text/utf8.ts';
 import { isInfinite } from '../time/calendar.ts';
 import { instantOf, readClock, readDate, readInterval, readTimestamp } from '../time/reading.ts';
@@ -36,6 +37,8 @@ export function textReader(to: SqlType, zone: Zone): Conversion | undefined {
         const value = readDouble(text);
         return value === undefined ? value : Math.fround(value);
       };
+    case 'json':
+      return (text: string) => (parseJson(text) === undefined ? undefined : text);
     case 'blob':
       return blobOfText;
     case 'uuid':

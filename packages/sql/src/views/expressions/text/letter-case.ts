@@ -1,0 +1,25 @@
+/** DuckDB maps each character to one character, whatever surrounds it. JavaScript does not. */
+import { bytesOf, isAscii, textOf } from './utf8.ts';
+
+export function lowerOf(bytes: string): string {
+  if (isAscii(bytes)) return bytes.toLowerCase();
+  return bytesOf(textOf(bytes).replaceAll(/\p{Changes_When_Lowercased}/gu, lowerLetter));
+}
+
+export function upperOf(bytes: string): string {
+  if (isAscii(bytes)) return bytes.toUpperCase();
+  return bytesOf(textOf(bytes).replaceAll(/\p{Changes_When_Uppercased}/gu, upperLetter));
+}
+
+function lowerLetter(letter: string): string {
+  return letter === 'İ' ? 'i' : letter.toLowerCase();
+}
+
+function upperLetter(letter: string): string {
+  const upper = letter.toUpperCase();
+  if (upper.length === letter.length) return upper;
+  if (letter === 'ß') return 'ẞ';
+  // A Greek letter with an iota below it has its capital a little further on.
+  const capitals = [8, 9].map((step) => String.fromCharCode(letter.charCodeAt(0) + step));
+  return capitals.find((capital) => capital.toLowerCase() === letter) ?? letter;
+}
