@@ -1,10 +1,16 @@
 /**
  * `@odradek/rest/service-process`: runs a service in a child process, and hands connections over to
  * it. The parent never reads or writes a byte of them. The child starts with the first connection,
- * and ends when it has been idle. Its side is in `child-service.ts`.
+ * or because it has work, and ends when it has been idle. Its side is in `child-service.ts`.
  */
 import type { Socket } from 'node:net';
-import type { Address, Report, ReportFields, ServerTls } from '@odradek/world';
+import {
+  type Address,
+  exponentialMs,
+  type Report,
+  type ReportFields,
+  type ServerTls,
+} from '@odradek/world';
 import { Child } from '@odradek/world/node/children';
 import type { SocketServer } from './listener.ts';
 
@@ -32,6 +38,12 @@ export interface ServiceProcessOptions<Kinds extends Messages> extends ChildPlac
   readonly script: URL;
   /** So long after it was told to stop, it is killed. */
   readonly stopMsMax: number;
+  /** `default` lifts the limit of its heap to that of Node. */
+  readonly heap?: 'default';
+  /** Whether it must run without connections. Asked by `resume`, and after its process has died. */
+  hasWork?(): boolean;
+  /** Called when a process has ended by itself, or has been idle. */
+  onEnd?(): void;
   /** Called for each new process. */
   start(): Kinds['start'];
   answer(): Kinds['answer'] | Promise<Kinds['answer']>;
@@ -61,6 +73,9 @@ interface Run<Kinds extends Messages> {
 }
 
 const HEAP_MIB_MAX = 1024;
+const RESTART_MS = 1000;
+/** After a run of this length, the pause is short again. */
+const RESTART_MS_MAX = 60_000;
 
 export class ServiceProcess<Kinds extends Messages> implements SocketServer {
   readonly #options: ServiceProcessOptions<Kinds>;
@@ -69,6 +84,8 @@ export class ServiceProcess<Kinds extends Messages> implements SocketServer {
   /** Resolves when the processes that were told to stop have ended. */
   #ending: Promise<unknown> | undefined;
   #isStopped = false;
+  #restart: NodeJS.Timeout | undefined;
+  #restartCount = 0;
 
   constructor(options: ServiceProcessOptions<Kinds>) {
     this.#options = options;
@@ -82,22 +99,31 @@ export class ServiceProcess<Kinds extends Messages> implements SocketServer {
     run.child.send({ type: 'connection', tls: this.#options.tls?.() }, socket);
   }
 
-  /** `updateOf` is called only if a process runs. A later one learns the same from `start`. */
-  update(updateOf: () => Kinds['update']): void {
-    if (this.#run?.hasStart) this.#run.child.send({ type: 'update', update: updateOf() });
+  /** Starts the process if there is work for it. */
+  resume(): void {
+    if (!this.#isStopped && this.#options.hasWork?.() === true) this.#run ??= this.#start();
+  }
+
+  /** Returns whether a process runs. Only then is `updateOf` called: a later one learns the same from `start`. */
+  update(updateOf: () => Kinds['update']): boolean {
+    if (this.#run?.hasStart !== true) return false;
+    this.#run.child.send({ type: 'update', update: updateOf() });
+    return true;
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
+    clearTimeout(this.#restart);
     if (this.#run !== undefined) this.#end(this.#run);
     await this.#ending;
   }
 
   #start(): Run<Kinds> {
-    const { name, script, stopMsMax, report } = this.#options;
+    const { name, script, stopMsMax, heap, report } = this.#options;
+    const startMs = performance.now();
     const child = new Child<ToChild<Kinds>, FromChild<Kinds>>({
       script,
-      execArgv: [`--max-old-space-size=${HEAP_MIB_MAX}`],
+      execArgv: heap === 'default' ? [] : [`--max-old-space-size=${HEAP_MIB_MAX}`],
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       stopMsMax,
@@ -106,11 +132,21 @@ export class ServiceProcess<Kinds extends Messages> implements SocketServer {
     });
     const run: Run<Kinds> = { child, hasStart: false, connectionCount: 0 };
     void child.ended.then(({ how }) => {
+      if (performance.now() - startMs > RESTART_MS_MAX) this.#restartCount = 0;
+      if (this.#run === run || this.#run === undefined) this.#options.onEnd?.();
+      this.#resumeLater();
       if (this.#run !== run) return;
       this.#run = undefined;
       report.warn(`${name}'s process ended`, { cause: how });
     });
     return run;
+  }
+
+  #resumeLater(): void {
+    if (this.#isStopped || this.#options.hasWork === undefined) return;
+    const pauseMs = exponentialMs(this.#restartCount++, RESTART_MS, RESTART_MS_MAX);
+    clearTimeout(this.#restart);
+    this.#restart = setTimeout(() => this.resume(), pauseMs);
   }
 
   #receive(run: Run<Kinds>, message: FromChild<Kinds>): void {

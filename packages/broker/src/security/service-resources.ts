@@ -11,6 +11,9 @@ type Operation = Permission['operation'];
 /** The operation on the cluster with which `*` covers the resource. `undefined` for an ordinary one. */
 export type ServiceGuard = (permission: Permission) => Operation | undefined;
 
+/** Of the groups, internal topics and transactional ids of SQL views. */
+const VIEW_PREFIX = '_sql-view-';
+
 export function serviceGuard(config: BrokerValues): ServiceGuard {
   const connectTopics = new Set(config.get('connect.guarded.topics'));
   const connectGroups = new Set(config.get('connect.guarded.groups'));
@@ -18,6 +21,8 @@ export function serviceGuard(config: BrokerValues): ServiceGuard {
   const registryGroup = config.get('schema.registry.group.id');
   return ({ operation, resourceType, resourceName: name }) => {
     const isDescription = operation === 'Describe' || operation === 'DescribeConfigs';
+    // The topics have copies of a view's inputs, and a member of its group gets lookups with their logins.
+    if (name.startsWith(VIEW_PREFIX)) return isDescription ? undefined : 'AlterConfigs';
     if (resourceType === 'Topic') {
       // They hold passwords. Hiding them also keeps them out of subscriptions by a pattern.
       if (connectTopics.has(name)) return 'Alter';

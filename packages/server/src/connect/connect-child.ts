@@ -7,8 +7,8 @@ import { HttpError, Reply, type RouteRequest } from '@odradek/rest';
 import { Child, Supervisor } from '@odradek/world/node/children';
 import { sendHttp } from '@odradek/world/node/http';
 import type { ServicePlace } from '../services/service.ts';
+import { WorkFlag } from '../services/work-flag.ts';
 import { SECRET_HEADER, type StartOrder, type ToNode, type ToWorker } from './connect-messages.ts';
-import { ConnectorsFlag } from './connectors-flag.ts';
 import { protectedPathsOf, workerEnvironment } from './node-secrets.ts';
 
 /** It is ready with the URL of its private port. */
@@ -23,7 +23,7 @@ export class ConnectChild {
   readonly #place: ServicePlace;
   readonly #marker: string | undefined;
   readonly #secret = randomBytes(32).toString('hex');
-  readonly #flag: ConnectorsFlag;
+  readonly #flag: WorkFlag;
   readonly #supervisor: Supervisor<Worker>;
   #hasConnectors: boolean;
   #child: Worker | undefined;
@@ -44,7 +44,7 @@ export class ConnectChild {
         place.host.report.error('the Connect worker has ended', { reason });
       },
     });
-    this.#flag = new ConnectorsFlag(place, () => this.#resume());
+    this.#flag = new WorkFlag(place, 'connectors', () => this.#resume());
     place.host.onKeysRenewed(() =>
       this.#child?.send({
         type: 'keys',
@@ -165,7 +165,7 @@ export class ConnectChild {
 
   #mark(connectorCount: number): void {
     this.#hasConnectors = connectorCount > 0;
-    this.#flag.update(connectorCount);
+    this.#flag.update(this.#hasConnectors);
     if (this.#marker === undefined) return;
     try {
       if (connectorCount === 0) rmSync(this.#marker, { force: true });

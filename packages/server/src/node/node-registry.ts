@@ -1,15 +1,20 @@
 /** The schema registry of a node. It starts with its first request, or the broker's first question. */
 import type { SchemaSource, ServiceHost } from '@odradek/broker';
+import type { AccessControl } from '@odradek/rest';
 import type { HttpService } from '@odradek/rest/listener';
 import type { SchemaAnswer, SchemaQuestion, SchemaRegistry } from '@odradek/schema-registry/server';
 import { renewKeys } from '@odradek/world';
 import type { Service, ServicePlace } from '../services/service.ts';
+
+/** No login can have it, since those are of the type `User`. */
+const SQL_SERVICE = 'Service:sql';
 
 export class NodeRegistry implements Service, SchemaSource {
   readonly name = 'schema registry';
   readonly setting = 'schema.registry.listener';
   readonly #host: () => Promise<ServiceHost>;
   readonly #stopping = new AbortController();
+  #serviceToken: string | undefined;
   #starting: Promise<SchemaRegistry> | undefined;
   #registry: SchemaRegistry | undefined;
   #clientOptions: ServiceHost['clientOptions'] | undefined;
@@ -23,6 +28,10 @@ export class NodeRegistry implements Service, SchemaSource {
     return this.#registry?.revision ?? 0;
   }
 
+  /** Lets the SQL service of this node read schemas and finish a drop, where the node's identity has no login. */
+  readonly serviceToken = (): string =>
+    (this.#serviceToken ??= `${crypto.randomUUID()}${crypto.randomUUID()}`);
+
   async ask(question: SchemaQuestion): Promise<SchemaAnswer> {
     return (await this.#started()).ask(question);
   }
@@ -31,12 +40,30 @@ export class NodeRegistry implements Service, SchemaSource {
     const groupId = host.settings.get('schema.registry.group.id');
     const isLeaderEligible = host.settings.get('schema.registry.leader.eligibility');
     const registry = await this.#started();
-    return registry.serve({ advertisedHost, port, tls, groupId, isLeaderEligible, access: host });
+    const access = await this.#accessOf(host);
+    return registry.serve({ advertisedHost, port, tls, groupId, isLeaderEligible, access });
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('the node is stopping'));
     await this.#registry?.stop();
+  }
+
+  async #accessOf(host: ServiceHost): Promise<AccessControl> {
+    const { hash } = await import('node:crypto');
+    // Digests are compared, so that the time taken tells nothing of the token.
+    const isOwn = (token: string) => hash('sha256', token) === hash('sha256', this.serviceToken());
+    return {
+      authenticate: async (credentials) =>
+        credentials.login?.type === 'token' && isOwn(credentials.login.token)
+          ? { principal: SQL_SERVICE }
+          : host.authenticate(credentials),
+      allows: (sender, permission) =>
+        sender.principal === SQL_SERVICE
+          ? ['Describe', 'Delete'].includes(permission.operation)
+          : host.allows(sender, permission),
+      audit: (request) => host.audit(request),
+    };
   }
 
   #started(): Promise<SchemaRegistry> {

@@ -1,24 +1,44 @@
-/** The SQL service of a node. It runs in a child process, and has the node's identity only for its catalog. */
+/** The SQL service of a node. It runs in a child process, and has the node's identity only for its catalog and its views. */
+import { resolve } from 'node:path';
 import type { ServiceHost } from '@odradek/broker';
+import { MemoryDisk } from '@odradek/world';
 import { parseConfig } from '@odradek/world/settings';
 import type { SocketService } from '../services/service.ts';
 
-export function nodeSql(host: ServiceHost): SocketService {
+export function nodeSql(
+  host: ServiceHost,
+  registryToken: () => string,
+  signal: AbortSignal,
+): SocketService {
+  const hasWork = () =>
+    host.liveSettings.get('sql.has.views') && host.settings.get('sql.views.worker.enable');
   return {
     name: 'SQL service',
     setting: 'sql.listener',
-    async loadServer({ urls, ...place }) {
+    hasWork,
+    async loadServer({ urls, advertisedHost, ...place }) {
       const { launchSql } = await import('@odradek/sql/launcher');
-      const { sqlOptionsOf, sqlSettings } = await import('../services/sql-settings.ts');
+      const { aclRulesOf, sqlOptionsOf, sqlSettings } = await import('../services/sql-settings.ts');
+      const { WorkFlag } = await import('../services/work-flag.ts');
       const { userAccessOf } = await import('./user-access.ts');
-      const config = parseConfig(sqlSettings, Object.fromEntries(host.settings.texts));
-      return launchSql({
+      const { texts } = host.settings;
+      const own = sqlOptionsOf(parseConfig(sqlSettings, Object.fromEntries(texts)));
+      const views = {
+        ...own.views,
+        ...aclRulesOf(texts.get('super.users'), texts.get('allow.everyone.if.no.acl.found')),
+        stateDirectory: own.views?.stateDirectory ?? stateDirectoryOf(host),
+        endpoint: { host: advertisedHost, port: place.port, hasTls: place.tls !== undefined },
+        registryToken: registryToken(),
+      };
+      const flag = new WorkFlag({ host, signal }, 'views', () => service.resume());
+      const service = launchSql({
         ...place,
         report: host.report,
         options() {
           const { client, loginMechanisms, addressOf } = userAccessOf(host, urls);
           return {
-            ...sqlOptionsOf(config),
+            ...own,
+            views,
             client: host.clientOptions,
             userClient: client,
             loginMechanisms,
@@ -27,7 +47,16 @@ export function nodeSql(host: ServiceHost): SocketService {
         },
         audit: (event) => host.auditSql(event),
         onKeysRenewed: (follow) => host.onKeysRenewed(follow),
+        hasWork,
+        onViews: (hasViews) => flag.update(hasViews),
       });
+      return service;
     },
   };
+}
+
+/** Not within the log directory, where Apache Kafka takes every folder for a partition. */
+function stateDirectoryOf({ settings, world }: ServiceHost): string | undefined {
+  if (world.disk instanceof MemoryDisk) return undefined;
+  return `${resolve(settings.logDirectories[0] ?? '')}-sql-views`;
 }

@@ -43,9 +43,14 @@ export class NodeWithServices {
         nodeConsole(host, node.#stopping.signal),
         registry,
         nodeConnect,
-        nodeSql(host),
+        nodeSql(host, registry.serviceToken, node.#stopping.signal),
       ];
-      await Promise.all(services.map((service) => node.#open(service, host)));
+      const listeners = await Promise.all(services.map((service) => node.#open(service, host)));
+      // Not earlier, since a service needs the URLs of the others.
+      for (const [index, service] of services.entries()) {
+        const listener = listeners[index];
+        if (listener !== undefined) node.#loadWithWork(service, host, listener);
+      }
       const [unusable] = options.needsServices === true ? node.#unusable : [];
       if (unusable !== undefined) throw unusable;
       if (node.#failure !== undefined) throw node.#failure;
@@ -87,7 +92,7 @@ export class NodeWithServices {
     return this.stop();
   }
 
-  #loadWithWork(service: Service, host: ServiceHost, listener: HttpListener): void {
+  #loadWithWork(service: Service | SocketService, host: ServiceHost, listener: HttpListener): void {
     const check = (): void => {
       if (this.#stopping.signal.aborted || service.hasWork?.(host) !== true) return;
       stopListening();
@@ -101,11 +106,14 @@ export class NodeWithServices {
     check();
   }
 
-  async #open(service: Service | SocketService, host: ServiceHost): Promise<void> {
+  async #open(
+    service: Service | SocketService,
+    host: ServiceHost,
+  ): Promise<HttpListener | undefined> {
     const { name, setting } = service;
     const { report } = host;
     const address = parseServiceAddress(host.settings.get(setting));
-    if (address === undefined) return;
+    if (address === undefined) return undefined;
     const tls = address.hasTls ? host.tls : undefined;
     // Missing keys should fail the start, not the first request.
     tls?.();
@@ -128,12 +136,13 @@ export class NodeWithServices {
       this.#listeners.push(listener);
       this.urls.set(setting, listener.url);
       report.info(`${name} listens`, { url: listener.url });
-      if ('load' in service) this.#loadWithWork(service, host, listener);
+      return listener;
     } catch (error) {
       // Serving Kafka's clients is more important.
       const reason = error instanceof Error ? error.message : String(error);
       this.#unusable.push(new Error(`the address in ${setting} cannot be used: ${reason}`));
       report.warn(`${name} is off, because its address cannot be used`, { setting, reason });
+      return undefined;
     }
   }
 }

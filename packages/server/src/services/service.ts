@@ -15,8 +15,10 @@ export interface Service {
 }
 
 /** A service that takes over whole connections, so that it can run in another process. */
-export interface SocketService extends Pick<Service, 'name' | 'setting'> {
-  loadServer(place: Address & Pick<ServicePlace, 'tls' | 'urls'>): Promise<SocketServer>;
+export interface SocketService extends Pick<Service, 'name' | 'setting' | 'hasWork'> {
+  loadServer(
+    place: Address & Pick<ServicePlace, 'tls' | 'urls' | 'advertisedHost'>,
+  ): Promise<SocketServer>;
 }
 
 export interface ServicePlace {

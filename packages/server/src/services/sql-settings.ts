@@ -12,16 +12,22 @@ export const sqlSettings = {
   'sql.queries.max': settingOf(serviceConfigs['sql.queries.max']),
   'sql.subscriptions.max': settingOf(serviceConfigs['sql.subscriptions.max']),
   'sql.spill.directory': settingOf(serviceConfigs['sql.spill.directory']),
+  'sql.views.worker.enable': settingOf(serviceConfigs['sql.views.worker.enable']),
+  'sql.views.state.directory': settingOf(serviceConfigs['sql.views.state.directory']),
   'console.masked.fields': consoleSettings['console.masked.fields'],
 };
 
 export function sqlOptionsOf(
   config: ConfigOf<typeof sqlSettings>,
-): Pick<SqlOptions, 'limits' | 'maskedFields' | 'spillDirectory'> {
-  const directory = config['sql.spill.directory'];
+): Pick<SqlOptions, 'limits' | 'maskedFields' | 'spillDirectory' | 'views'> {
+  const pathOf = (directory: string) => (directory === '' ? undefined : resolve(directory));
   return {
     maskedFields: config['console.masked.fields'],
-    spillDirectory: directory === '' ? undefined : resolve(directory),
+    spillDirectory: pathOf(config['sql.spill.directory']),
+    views: {
+      hasWorker: config['sql.views.worker.enable'],
+      stateDirectory: pathOf(config['sql.views.state.directory']),
+    },
     limits: {
       timeMsMax: config['sql.query.timeout.ms'],
       memoryBytesMax: config['sql.query.memory.bytes'],
@@ -29,5 +35,13 @@ export function sqlOptionsOf(
       queriesMax: config['sql.queries.max'],
       subscriptionsMax: config['sql.subscriptions.max'],
     },
+  };
+}
+
+/** From the brokers' `super.users` and `allow.everyone.if.no.acl.found`. */
+export function aclRulesOf(superUsers = '', allowsEveryone = '') {
+  return {
+    superUsers: superUsers.split(';').map((principal) => principal.trim()),
+    allowsWithoutAcl: allowsEveryone.trim().toLowerCase() === 'true',
   };
 }

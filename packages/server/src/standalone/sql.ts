@@ -1,9 +1,10 @@
 /** The SQL service by itself. */
+import { hostname } from 'node:os';
 import { HttpListener } from '@odradek/rest';
 import { type AuditEvent, SharedPort, type SqlOptions, SqlService } from '@odradek/sql/server';
 import { NodeReport } from '@odradek/world/node';
-import { type Properties, parseConfig } from '@odradek/world/settings';
-import { sqlOptionsOf, sqlSettings } from '../services/sql-settings.ts';
+import { type Properties, parseConfig, setting } from '@odradek/world/settings';
+import { aclRulesOf, sqlOptionsOf, sqlSettings } from '../services/sql-settings.ts';
 import { listenerOf, listenerSettings, renewed } from './security.ts';
 import { loginMechanismsOf, loginSettings, refuseUnknownSettings } from './user-logins.ts';
 
@@ -11,6 +12,18 @@ export const standaloneSqlSettings = {
   ...listenerSettings('http://localhost:8432'),
   ...sqlSettings,
   ...loginSettings,
+  'sql.advertised.host': setting.string(
+    "The name under which other SQL services reach this one. Empty: that of the listener, or else the machine's.",
+    '',
+  ),
+  'super.users': setting.string(
+    'As on the brokers. Their ACLs do not show that these users may own any view.',
+    '',
+  ),
+  'allow.everyone.if.no.acl.found': setting.boolean(
+    'As on the brokers, for the rights of the owners of views.',
+    false,
+  ),
 };
 
 /** Throws `ConfigError`. */
@@ -27,14 +40,23 @@ export async function startStandaloneSql(
     report.info('audit', { ...event, topics: topics.join() });
   const { tls: keys, host, port } = listenerOf(config, properties);
   const tls = renewed(keys, () => listenerOf(config, properties).tls, report);
+  const isOnAll = ['', '0.0.0.0', '::'].includes(host);
+  const advertised = config['sql.advertised.host'] || (isOnAll ? hostname() : host);
+  const rules = aclRulesOf(config['super.users'], String(config['allow.everyone.if.no.acl.found']));
   const listener = await HttpListener.open({
     host,
     port,
     tls,
     report,
-    loadServer: async (port) =>
-      new SharedPort(new SqlService(options, { report, audit }), { host, port, tls, report }),
+    async loadServer(port) {
+      const endpoint = { host: advertised, port, hasTls: tls !== undefined };
+      const views = { ...options.views, ...rules, endpoint };
+      const service = new SqlService({ ...options, views }, { report, audit });
+      return new SharedPort(service, { host, port, tls, report });
+    },
   });
+  // Views run without a request.
+  await listener.load();
   report.info('SQL service listens', { url: listener.url });
   return { [Symbol.asyncDispose]: () => listener.close() };
 }

@@ -13,7 +13,30 @@ export const AS_OF = 'as_of';
 const recordColumns = ['_key', '_partition', '_offset', '_timestamp', '_headers'];
 
 export function tableColumns(table: Table): Column[] {
-  return outputs(table, valueColumns(table)).map(({ name, type }) => ({ name, type }));
+  const all =
+    table.view?.kind === 'table' ? viewColumns(table) : outputs(table, valueColumns(table));
+  return all.map(({ name, type }) => ({ name, type }));
+}
+
+/** The columns of the captured table, if the topic has change events. A materialized view never has. */
+export function capturedRow({ view, value }: Table): readonly Column[] | undefined {
+  return view?.kind === 'table' ? undefined : changedColumns(value.type);
+}
+
+/** The columns of a scan that have the fields of the value. */
+export function fieldColumns(table: Table): ScanColumn[] {
+  return scanColumns(table).filter(({ source }) => typeof source === 'object');
+}
+
+/** A materialized view, from a table that has the `fieldColumns` of its present rows. */
+export function viewQuery(table: Table, rows: string): string {
+  return `SELECT ${selectList(viewColumns(table))} FROM ${rows} AS record`;
+}
+
+/** The `fieldColumns` of the present rows of a materialized view. */
+export function presentQuery(table: Table, scan: string): string {
+  const names = fieldColumns(table).map(({ name }) => quotedName(name));
+  return `SELECT ${names.join(', ')} FROM (${lastOfEachKey(`FROM ${scan}`, '_identity')}) WHERE _has_value`;
 }
 
 export function recordsQuery(table: Table, scan: string): string {
@@ -39,7 +62,7 @@ export function latestQuery(table: Table, scan: string, when: 'now' | 'as of'): 
     when === 'now'
       ? `FROM ${scan} AS record`
       : `FROM (SELECT (${AS_OF})::TIMESTAMPTZ AS "as of") AS given, ${scan} AS record WHERE record._timestamp <= given."as of"`;
-  const row = changedColumns(table.value.type);
+  const row = capturedRow(table);
   if (row !== undefined) return latestChanges(table, records, row);
   const list = selectList(outputs(table, valueColumns(table)));
   return `SELECT ${list} FROM (${lastOfEachKey(records, '_identity')}) AS record WHERE _has_value`;
@@ -47,13 +70,13 @@ export function latestQuery(table: Table, scan: string, when: 'now' | 'as of'): 
 
 /** The rows that a view keeps of each key: those of the scan, and for change events the columns of `after`. */
 export function keptColumns(table: Table): Column[] {
-  const row = changedColumns(table.value.type) ?? [];
+  const row = capturedRow(table) ?? [];
   return [...scanColumns(table), ...row.map(({ type }, index) => ({ name: `row ${index}`, type }))];
 }
 
 /** What `latestQuery` gives, from a table with the `keptColumns`. */
 export function keptQuery(table: Table, kept: string): string {
-  const row = changedColumns(table.value.type);
+  const row = capturedRow(table);
   const columns = row === undefined ? valueColumns(table) : capturedColumns(table, row);
   return `SELECT ${selectList(outputs(table, columns))} FROM ${kept} AS record`;
 }
@@ -127,6 +150,14 @@ function valueColumns(table: Table): Output[] {
       const field = typeof column.source === 'object' ? column.source.field : column.name;
       return { name: column.name, ...masked(field, expressionOf(column), table.maskedFields) };
     });
+}
+
+/** A view has no columns of its records, so a field may keep a name such as `_key`. */
+function viewColumns(table: Table): Output[] {
+  return fieldColumns(table).map((column) => {
+    const name = typeof column.source === 'object' ? column.source.field : column.name;
+    return { name, ...masked(name, expressionOf(column), table.maskedFields) };
+  });
 }
 
 function outputs(table: Table, values: readonly Output[]): Output[] {

@@ -1,17 +1,21 @@
 /**
  * What users have declared, in a compacted topic that all SQL services of a cluster share. The topic
  * is created by the first declaration. A key is `{"type":"table","name":TOPIC}`, and its value is
- * `{"version":1,"columns":[…]}`. Keys of other types are left alone.
+ * `{"version":1,"columns":[…]}`. The type `view` has the values of `stored-view.ts`. Keys of other
+ * types are left alone.
  */
-import { Client, isBrokerError, type NodeClientOptions } from '@odradek/client';
+import { isDeepStrictEqual } from 'node:util';
+import { type Admin, Client, isBrokerError, type NodeClientOptions } from '@odradek/client';
 import { CompactedTopic } from '@odradek/client/compacted-topic';
 import type { RecordView } from '@odradek/wire/records';
-import type { Report } from '@odradek/world';
-import { NodeClock } from '@odradek/world/node';
+import { exponentialMs, Limiter, type Report } from '@odradek/world';
+import { NodeClock, pause } from '@odradek/world/node';
 import * as z from 'zod/mini';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { sqlColumns } from '../model/type-schema.ts';
 import type { Column } from '../model/types.ts';
+import type { ViewKind } from '../model/view-status.ts';
+import { type StoredView, storedView } from './stored-view.ts';
 
 /** The engine has checked that the user may make it. The service stores it. */
 export type CatalogChange =
@@ -23,18 +27,42 @@ export type CatalogChange =
     }
   | { readonly type: 'drop'; readonly topic: string; readonly ifMissing: 'fail' | 'ignore' };
 
+export interface CatalogContents {
+  readonly tables: ReadonlyMap<string, readonly Column[]>;
+  readonly views: ReadonlyMap<string, StoredView>;
+  /** The views in a format that this release does not know. */
+  readonly unreadableViews: ReadonlyMap<string, ViewKind>;
+}
+
+/** Returns what the view is to be, which is `undefined` for none. It may be called several times. */
+type ViewChange = (
+  view: StoredView | undefined,
+  contents: CatalogContents,
+) => StoredView | undefined;
+
 const CATALOG_TOPIC = '_sql-catalog';
 const layout = { name: CATALOG_TOPIC, partitions: 'single', replicationFactor: 3 } as const;
 const TIMEOUT_MS = 15_000;
+/** Readers wait this long for a writer that has died. */
+const TRANSACTION_MS_MAX = 5000;
+const WRITE_ATTEMPTS_MAX = 10;
+const VIEW_BYTES_MAX = 1_000_000;
+const fencings = ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH', 'INVALID_TXN_STATE'] as const;
 
 const storedKey = z.object({ type: z.string(), name: z.string() });
 const storedTable = z.object({ version: z.literal(1), columns: sqlColumns });
+const anyStream = z.object({ kind: z.literal('stream') });
 
 export class StoredCatalog {
+  /** Called when records have been read. */
+  onChange: (() => void) | undefined;
   readonly #client: Client;
   readonly #report: Report;
   readonly #stopping = new AbortController();
   readonly #tables = new Map<string, readonly Column[]>();
+  readonly #views = new Map<string, StoredView>();
+  readonly #unreadableViews = new Map<string, ViewKind>();
+  readonly #writers = new Limiter(() => 1);
   #topic: Promise<CompactedTopic> | undefined;
   #hasWarned = false;
 
@@ -49,14 +77,52 @@ export class StoredCatalog {
   }
 
   /** With all that was declared before the call, by any service. */
-  async tables(): Promise<ReadonlyMap<string, readonly Column[]>> {
+  async contents(): Promise<CatalogContents> {
     if (this.#topic !== undefined || (await this.#exists())) await (await this.#opened()).catchUp();
-    return new Map(this.#tables);
+    return this.known;
+  }
+
+  /** What has been read so far. */
+  get known(): CatalogContents {
+    return {
+      tables: new Map(this.#tables),
+      views: new Map(this.#views),
+      unreadableViews: new Map(this.#unreadableViews),
+    };
+  }
+
+  /** Whether the topic exists and is being followed. */
+  get isOpen(): boolean {
+    return this.#topic !== undefined;
+  }
+
+  /** With the service's own identity. */
+  get admin(): Admin {
+    return this.#client.admin();
+  }
+
+  /**
+   * No view changes between the call of `change` and the write. All writers have one transactional id, so each
+   * fences the one before, which then tries again.
+   */
+  changeView(name: string, change: ViewChange): Promise<void> {
+    return this.#writers.run(async () => {
+      for (let attempt = 1; ; attempt++) {
+        try {
+          return await this.#writeView(name, change);
+        } catch (error) {
+          if (!isFencing(error)) throw error;
+          if (attempt === WRITE_ATTEMPTS_MAX)
+            throw new SqlError(sqlStates.tooBusy, 'Many views are being changed. Try again.');
+          await pause(Math.random() * exponentialMs(attempt, 100, 3000), this.#stopping.signal);
+        }
+      }
+    });
   }
 
   async apply(change: CatalogChange): Promise<void> {
     const { topic: name } = change;
-    const isDeclared = (await this.tables()).has(name);
+    const isDeclared = (await this.contents()).tables.has(name);
     if (change.type === 'declare' && isDeclared && change.ifDeclared !== 'replace') {
       if (change.ifDeclared === 'keep') return;
       throw new SqlError(
@@ -84,6 +150,29 @@ export class StoredCatalog {
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.#client.close({ signal: this.#stopping.signal }).catch(() => undefined);
+  }
+
+  async #writeView(name: string, change: ViewChange): Promise<void> {
+    const topic = await this.#opened();
+    const decide = async () => {
+      await topic.catchUp();
+      const before = this.#views.get(name);
+      if (this.#unreadableViews.has(name)) throw unreadableView(name);
+      const value = valueOf(change(before, this.known));
+      return isDeepStrictEqual(before ?? null, JSON.parse(value ?? 'null')) ? undefined : value;
+    };
+    // A change that is refused, or made already, need not fence anybody.
+    if ((await decide()) === undefined) return;
+    await using producer = this.#client.producer({
+      transactionalId: CATALOG_TOPIC,
+      transactionTimeoutMs: TRANSACTION_MS_MAX,
+    });
+    await producer.initTransactions();
+    const value = await decide();
+    if (value === undefined) return;
+    const key = JSON.stringify({ type: 'view', name });
+    await producer.transaction(() => producer.send({ topic: CATALOG_TOPIC, key, value }));
+    await topic.catchUp();
   }
 
   async #exists(): Promise<boolean> {
@@ -119,17 +208,50 @@ export class StoredCatalog {
       report: this.#report,
       signal: this.#stopping.signal,
       contents: 'the SQL catalog',
-      isolation: 'read_uncommitted',
+      isolation: 'read_committed',
       timeoutMs: TIMEOUT_MS,
     });
+    topic.onChange = () => this.onChange?.();
     await topic.start((record) => this.#read(record));
     return topic;
   }
 
   #read({ keyText, valueText }: RecordView): void {
     const { type, name } = storedKey.parse(JSON.parse(keyText ?? ''));
+    if (type === 'view') this.#readView(name, valueText);
     if (type !== 'table') return;
     if (valueText === null) this.#tables.delete(name);
     else this.#tables.set(name, storedTable.parse(JSON.parse(valueText)).columns);
   }
+
+  #readView(name: string, text: string | null): void {
+    this.#views.delete(name);
+    this.#unreadableViews.delete(name);
+    if (text === null) return;
+    const json: unknown = JSON.parse(text);
+    const view = storedView.safeParse(json).data;
+    if (view !== undefined) this.#views.set(name, view);
+    else this.#unreadableViews.set(name, anyStream.safeParse(json).success ? 'stream' : 'table');
+  }
+}
+
+export function unreadableView(name: string): SqlError {
+  return new SqlError(
+    sqlStates.notSupported,
+    `The view ${name} was stored by a later release of Odradek. Upgrade this SQL service.`,
+  );
+}
+
+function valueOf(view: StoredView | undefined): string | null {
+  const value = view === undefined ? null : JSON.stringify(view);
+  if (Buffer.byteLength(value ?? '') <= VIEW_BYTES_MAX) return value;
+  throw new SqlError(
+    sqlStates.limitExceeded,
+    'The statement and its plan are too large for the catalog. Split the query into several views.',
+  );
+}
+
+function isFencing(error: unknown): boolean {
+  if (fencings.some((name) => isBrokerError(error, name))) return true;
+  return error instanceof Error && isFencing(error.cause);
 }

@@ -11,24 +11,31 @@ import { declaredValueType } from './declared-columns.ts';
 import { evidenceOf } from './evidence.ts';
 import { maskedFieldsOf } from './masks.ts';
 import { sampleOf } from './sample.ts';
+import type { ViewShape } from './stored-view.ts';
 
 export interface TableSources {
   readonly client: Client;
   readonly registry: RegistryClient | undefined;
   /** The columns of `CREATE TABLE`, by topic. */
   readonly declared: ReadonlyMap<string, readonly Column[]>;
+  readonly views: ReadonlyMap<string, ViewShape>;
   readonly maskRules: readonly string[];
 }
 
 /** The fields of Connect's config topic that hold passwords, and the key with which workers sign requests. */
 const connectSecrets = ['properties', 'key'];
 
+const noKey: PartShape = { type: { kind: 'blob' }, hasSchemaIds: false };
+
 export async function describeTable(
-  { client, registry, declared, maskRules }: TableSources,
+  { client, registry, declared, views, maskRules }: TableSources,
   description: TopicDescription,
 ): Promise<Table> {
   const topic = description.name;
   const extent = await extentOf(client.admin(), description);
+  const view = views.get(topic);
+  if (view?.topicId === description.id)
+    return { ...viewParts(view), topic, extent, maskedFields: maskedFieldsOf(topic, maskRules) };
   const { records, hasAppendTimes } = await sampleOf(client, topic, extent.ranges);
   const [keys, values] = await Promise.all([
     evidenceOf(registry, { topic, part: 'key' }, records),
@@ -53,6 +60,23 @@ export async function describeTable(
     extent,
     hasAppendTimes,
   };
+}
+
+/** The catalog has the types of a view, so no record is sampled. */
+function viewParts({ kind, columns, key, isKeyUnique }: ViewShape) {
+  const keyColumns = key.flatMap((name) => columns.find((column) => column.name === name) ?? []);
+  const structOf = (fields: readonly Column[]): PartShape => ({
+    type: { kind: 'struct', fields },
+    hasSchemaIds: true,
+  });
+  return {
+    key: key.length > 0 ? structOf(keyColumns) : noKey,
+    value: structOf(columns),
+    source: 'schemas',
+    declaredColumns: [],
+    hasAppendTimes: false,
+    view: { kind, key, isKeyUnique },
+  } as const;
 }
 
 function partShape(shape: Shape, evidence: Evidence): PartShape {

@@ -1,5 +1,10 @@
 /** Finds the topic that a name in a statement means, among those that the user may read. */
-import { type Admin, isBrokerError, type TopicDescription } from '@odradek/client';
+import {
+  type AclOperation,
+  type Admin,
+  isBrokerError,
+  type TopicDescription,
+} from '@odradek/client';
 import { UnsupportedField } from '@odradek/wire';
 import { nearestName } from '@odradek/world/text';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
@@ -33,7 +38,7 @@ export async function findTopic(admin: Admin, path: readonly string[]): Promise<
 }
 
 /** Brokers before Kafka 2.3 do not list the operations, and refuse them only when they are tried. */
-export function allows({ operations }: TopicDescription, operation: 'read' | 'alter_configs') {
+export function allows({ operations }: TopicDescription, operation: AclOperation): boolean {
   return operations === undefined || operations.includes(operation);
 }
 
@@ -46,13 +51,22 @@ function readable(topic: TopicDescription): TopicDescription {
 }
 
 async function describe(admin: Admin, name: string): Promise<TopicDescription | undefined> {
-  if (!/^[\w.-]{1,249}$/.test(name)) return undefined;
+  const topic = await topicNamed(admin, name);
+  return typeof topic === 'string' ? undefined : topic;
+}
+
+/** With the operations that the caller may do. */
+export async function topicNamed(
+  admin: Admin,
+  name: string,
+): Promise<TopicDescription | 'missing' | 'hidden'> {
+  if (!/^[\w.-]{1,249}$/.test(name)) return 'missing';
   try {
-    return (await withOperations(admin, [name]))[0];
+    return (await withOperations(admin, [name]))[0] ?? 'missing';
   } catch (error) {
     // A user without any right to a name gets the same answer whether or not the topic exists.
-    if (isBrokerError(error, 'TOPIC_AUTHORIZATION_FAILED')) return undefined;
-    if (isBrokerError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return undefined;
+    if (isBrokerError(error, 'TOPIC_AUTHORIZATION_FAILED')) return 'hidden';
+    if (isBrokerError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return 'missing';
     throw error;
   }
 }

@@ -3,15 +3,17 @@
  * DuckDB can show its plan. The views that users see lie on top of that.
  */
 import { Limiter } from '@odradek/world';
-import { changedColumns } from '../catalog/change-events.ts';
 import {
   AS_OF,
+  capturedRow,
+  fieldColumns,
   keptColumns,
   keptQuery,
   latestQuery,
   rawQuery,
   recordsQuery,
   tableColumns,
+  viewQuery,
 } from '../catalog/relations.ts';
 import { describeTable, type TableSources } from '../catalog/table.ts';
 import { findTopic, readableTopics } from '../catalog/topics.ts';
@@ -43,6 +45,8 @@ export interface BoundTopic {
   readonly name: string;
   /** The forms in which the query asks for the topic's latest rows. */
   readonly latest: Set<'now' | 'as of'>;
+  /** Whether the query names a materialized view, for which there is a second empty table. */
+  hasRowsTable: boolean;
 }
 
 /** A `continuous` query is planned but never run, and has placeholders for what a view computes by itself. */
@@ -52,6 +56,8 @@ export type Mode = 'once' | 'continuous';
 export const SCHEMA = '"odradek sql"';
 /** In a continuous query, the latest rows of a topic are a table whose name ends in this. */
 export const LATEST_SUFFIX = '_latest';
+/** In a one-off query, the present rows of a materialized view are a table whose name ends in this. */
+export const ROWS_SUFFIX = '_rows';
 const SAMPLED_AT_ONCE = 8;
 const PROBES_MAX = 16;
 
@@ -159,7 +165,8 @@ export class Binder {
     const topics = tables.filter(({ path }) => !isSystemTable(path));
     const named = new Map<string, string>();
     for (const { path, span } of unique(topics, ({ path }) => JSON.stringify(path))) {
-      const { table, name } = await this.#topic(path, query.originalIndex(span.start));
+      const topic = await this.#topic(path, query.originalIndex(span.start));
+      const { table } = topic;
       const view = path.map(quotedName).join('.');
       const earlier = named.get(foldCase(view));
       if (earlier === table.topic) continue;
@@ -173,11 +180,20 @@ export class Binder {
         await this.#database.run(
           `CREATE SCHEMA IF NOT EXISTS ${path.slice(0, length).map(quotedName).join('.')}`,
         );
-      await this.#database.run(
-        `CREATE VIEW ${view} AS ${recordsQuery(table, `${SCHEMA}.${name}`)}`,
-      );
+      await this.#database.run(`CREATE VIEW ${view} AS ${await this.#tableQuery(topic)}`);
       this.#defined.tables.push(path);
     }
+  }
+
+  async #tableQuery(topic: BoundTopic): Promise<string> {
+    const { table, name } = topic;
+    if (table.view?.kind !== 'table') return recordsQuery(table, `${SCHEMA}.${name}`);
+    if (this.#mode === 'continuous') {
+      topic.latest.add('now');
+      return viewQuery(table, await this.#keptTable(topic));
+    }
+    topic.hasRowsTable = true;
+    return viewQuery(table, await this.#emptyTable(name + ROWS_SUFFIX, fieldColumns(table)));
   }
 
   /** `latest(orders, time)` becomes a call of a macro for that topic, which has the topic's name as its alias. */
@@ -209,18 +225,26 @@ export class Binder {
     ];
   }
 
-  async #latest({ table, name }: BoundTopic, when: 'now' | 'as of'): Promise<string> {
+  async #latest(topic: BoundTopic, when: 'now' | 'as of'): Promise<string> {
+    const { table, name } = topic;
     if (this.#mode === 'once') return latestQuery(table, `${SCHEMA}.${name}`, when);
     if (when === 'as of')
       throw new SqlError(
         sqlStates.notSupported,
         'A view cannot use latest() with a time. An ASOF JOIN finds the row that held at the time of another.',
       );
-    const placeholder = `${SCHEMA}.${name}${LATEST_SUFFIX}`;
-    await this.#database.run(
-      `CREATE TABLE IF NOT EXISTS ${placeholder} (${columnsText(keptColumns(table))})`,
-    );
-    return keptQuery(table, placeholder);
+    return keptQuery(table, await this.#keptTable(topic));
+  }
+
+  #keptTable({ table, name }: BoundTopic): Promise<string> {
+    return this.#emptyTable(name + LATEST_SUFFIX, keptColumns(table));
+  }
+
+  /** Returns its whole name. */
+  async #emptyTable(name: string, columns: readonly Column[]): Promise<string> {
+    const path = `${SCHEMA}.${name}`;
+    await this.#database.run(`CREATE TABLE IF NOT EXISTS ${path} (${columnsText(columns)})`);
+    return path;
   }
 
   async #defineSystemTables(found: References): Promise<void> {
@@ -257,10 +281,9 @@ export class Binder {
     const known = this.#topics.get(table.topic);
     if (known !== undefined) return known;
     this.#onTopic(table.topic);
-    const topic: BoundTopic = { table, name: `topic_${this.#topics.size + 1}`, latest: new Set() };
-    await this.#database.run(
-      `CREATE TABLE ${SCHEMA}.${topic.name} (${columnsText(scanColumns(table))})`,
-    );
+    const name = `topic_${this.#topics.size + 1}`;
+    const topic: BoundTopic = { table, name, latest: new Set(), hasRowsTable: false };
+    await this.#emptyTable(name, scanColumns(table));
     this.#topics.set(table.topic, topic);
     return topic;
   }
@@ -281,7 +304,7 @@ export class Binder {
 type Prepared = Awaited<ReturnType<Database['prepare']>>;
 
 function adviceOnColumns({ table, latest }: BoundTopic): string | undefined {
-  if (changedColumns(table.value.type) === undefined)
+  if (capturedRow(table) === undefined)
     return table.source === 'records'
       ? 'The columns come from sampled records. Declare a rare field with CREATE TABLE.'
       : undefined;

@@ -26,6 +26,11 @@ export async function declaration(
   { path, columns: written, ifDeclared }: Extract<Command, { type: 'create table' }>,
 ): Promise<CheckedChange> {
   const description = await alterableTopic(sources.client.admin(), path);
+  if (sources.views.get(description.name)?.topicId === description.id)
+    throw new SqlError(
+      sqlStates.duplicateTable,
+      `${description.name} is a view, whose query gives it its columns. Change that with CREATE OR REPLACE.`,
+    );
   const bound = await binder
     .bind(written.within('SELECT NULL::STRUCT', ''))
     .catch((error: unknown) => {

@@ -3,11 +3,13 @@ import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { statementsOf } from '../model/statements.ts';
 import { TokenReader } from '../model/token-reader.ts';
 import { Text } from './text.ts';
+import { type ViewCommand, viewCommandOf } from './view-commands.ts';
 
 export type Command =
   | { readonly type: 'query' | 'explain' | 'explain analyze'; readonly query: Text }
   | { readonly type: 'subscribe'; readonly query: Text }
   | { readonly type: 'show tables' }
+  | { readonly type: 'view'; readonly view: ViewCommand }
   | {
       readonly type: 'create table';
       readonly path: readonly string[];
@@ -22,7 +24,7 @@ export type Command =
     };
 
 export const SUPPORTED =
-  'The statements are SELECT, DESCRIBE, SUMMARIZE, EXPLAIN, SHOW TABLES, CREATE TABLE and DROP TABLE.';
+  'The statements are SELECT, DESCRIBE, SUMMARIZE, EXPLAIN, SUBSCRIBE, SHOW TABLES, SHOW VIEWS, CREATE or DROP of a TABLE, MATERIALIZED VIEW or STREAM, and ALTER of the last two.';
 
 export function commandOf(statement: string): Command {
   const [first, second] = statementsOf(statement);
@@ -34,6 +36,8 @@ export function commandOf(statement: string): Command {
   while (words.take(';'));
   const rest = () => Text.of(statement, words.position, end);
 
+  const view = viewCommandOf(words, statement.slice(0, end));
+  if (view !== undefined) return { type: 'view', view };
   const explain = words.take('explain analyze', 'explain');
   if (explain !== undefined) return { type: explain, query: rest() };
   if (words.take('subscribe to', 'subscribe'))

@@ -33,6 +33,8 @@ const states: Readonly<Record<string, SqlState>> = {
   FATAL: sqlStates.internalError,
 };
 
+type Serialization = 'json_serialize_sql(?)' | `json_serialize_plan(?, ${string})`;
+
 interface Settings {
   readonly directory: string;
   readonly timeZone: string;
@@ -87,15 +89,17 @@ export class Database implements Disposable {
   }
 
   /** The JSON that one of DuckDB's functions makes of a statement. */
-  async serialized(
-    call: 'json_serialize_sql(?)' | `json_serialize_plan(?, ${string})`,
-    text: Text,
-  ) {
+  async serialized(call: Serialization, text: Text): Promise<unknown> {
+    return JSON.parse(await this.serializedText(call, text));
+  }
+
+  /** For a reader that needs its large integers exactly. */
+  async serializedText(call: Serialization, text: Text): Promise<string> {
     const query = `SELECT ${call.replace('?', '?::VARCHAR')}`;
     const result = await this.#translating(text, () =>
       this.connection.runAndReadAll(query, [text.value]),
     );
-    return JSON.parse(String(result.value(0, 0))) as unknown;
+    return String(result.value(0, 0));
   }
 
   prepare(text: Text): Promise<DuckDBPreparedStatement> {

@@ -5,6 +5,7 @@ import { clientOf } from '../model/access.ts';
 import { failureOf } from '../model/failure.ts';
 import { sqlStates } from '../model/sql-error.ts';
 import { Readers } from '../scan/readers.ts';
+import type { Row } from '../views/values/value.ts';
 import { Database, outOfSpace } from './database.ts';
 import { Execution, PARQUET_FILE } from './execution.ts';
 import type { Ending, FromEngine, Task } from './messages.ts';
@@ -26,6 +27,7 @@ export class Engine {
   #database = Database.open();
   #unconfirmedCount = 0;
   #confirmed = Promise.withResolvers<void>();
+  #found = Promise.withResolvers<readonly Row[] | undefined>();
   #checkedMs = 0;
 
   /** `onCheck` is called regularly during a task, also while timers cannot run. */
@@ -55,6 +57,11 @@ export class Engine {
     this.#confirmed.resolve();
   }
 
+  /** The answer to the one lookup that is open. */
+  receiveRows(rows: readonly Row[] | undefined): void {
+    this.#found.resolve(rows);
+  }
+
   async #execute(task: Task) {
     using database = await this.#database;
     await using client = clientOf(task.access);
@@ -64,6 +71,11 @@ export class Engine {
       admin: client.admin(),
       readers: this.#readers,
       onProgress,
+      lookUp: (view, keys) => {
+        this.#found = Promise.withResolvers();
+        this.#send({ type: 'look up', view, keys });
+        return this.#found.promise;
+      },
     });
     using _timer = setInterval(onProgress, CHECK_MS / 2);
     await database.restrict(task);

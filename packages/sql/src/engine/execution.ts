@@ -7,7 +7,6 @@ import type { TableSources } from '../catalog/table.ts';
 import { readableTopics } from '../catalog/topics.ts';
 import { registryOf } from '../model/access.ts';
 import type { Summary } from '../model/session.ts';
-import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { quotedName, quotedText, type SqlType, typeText } from '../model/types.ts';
 import { Binder, type BoundQuery } from './binder.ts';
 import { declaration, removal } from './catalog-changes.ts';

@@ -1,16 +1,17 @@
 /** Replaces the empty tables of a bound query by scans of the records that it needs, and reports on them. */
 import type { Admin } from '@odradek/client';
+import { presentQuery } from '../catalog/relations.ts';
 import type { Progress, Summary } from '../model/session.ts';
 import type { SqlError } from '../model/sql-error.ts';
 import { quotedName } from '../model/types.ts';
-import { plannedReads, widest } from '../scan/bounds.ts';
+import { type PlannedRead, plannedReads, widest } from '../scan/bounds.ts';
 import { scanColumns } from '../scan/columns.ts';
 import { narrowed, offsetCount } from '../scan/ranges.ts';
 import type { Readers } from '../scan/readers.ts';
 import { TopicSource } from '../scan/topic-source.ts';
-import { type BoundQuery, type BoundTopic, SCHEMA } from './binder.ts';
+import { type BoundQuery, type BoundTopic, ROWS_SUFFIX, SCHEMA } from './binder.ts';
 import type { Database } from './database.ts';
-import type { Task } from './messages.ts';
+import type { LookUp, Task } from './messages.ts';
 import { warningsAbout } from './warnings.ts';
 
 interface TopicRead extends BoundTopic {
@@ -23,6 +24,7 @@ interface Parts {
   readonly database: Database;
   readonly admin: Admin;
   readonly readers: Readers;
+  readonly lookUp: LookUp;
   /** Called often while records are read, when timers may not run. */
   onProgress(this: void): void;
 }
@@ -33,6 +35,7 @@ const counted = (count: number) => count.toLocaleString('en');
 export class Reads implements Disposable {
   readonly #parts: Parts;
   readonly #reads: TopicRead[] = [];
+  readonly #viewLines: string[] = [];
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -47,34 +50,27 @@ export class Reads implements Disposable {
     return { readCount: this.#sum('offsetCount'), totalCount: this.#sum('offsetCountMax') };
   }
 
-  async attach({ text, topics }: BoundQuery, { access, badRecords }: Task): Promise<void> {
-    const { database, admin, readers, onProgress } = this.#parts;
+  async attach({ text, topics }: BoundQuery, task: Task): Promise<void> {
+    const { database } = this.#parts;
     if (topics.length === 0) return;
     // So that `now()` has one value in the plan and in the query.
     await database.run('BEGIN');
-    const planned = plannedReads(
-      await database.serialized('json_serialize_plan(?, optimize := true)', text),
-    );
+    const plan = await database.serializedText('json_serialize_plan(?, optimize := true)', text);
+    const planned = plannedReads(JSON.parse(plan));
     for (const topic of topics) {
       const own = planned?.filter(({ table }) => table === topic.name) ?? [];
-      const bounds = widest(own.map((read) => read.bounds));
-      const ranges = await narrowed(admin, topic.table, bounds);
-      await readers.prepare(ranges);
-      const request = { access, table: topic.table, ranges, times: bounds.times, badRecords };
-      const source = new TopicSource(request, readers, onProgress);
-      const usedColumns = own.length === 0 ? undefined : own.flatMap(({ columns }) => columns);
-      this.#reads.push({ ...topic, source, usedColumns });
-
-      const scan = `${topic.name}: ${topic.table.topic}`;
-      database.connection.registerTableFunction(source.tableFunction(scan));
-      await database.run(`DROP TABLE ${SCHEMA}.${topic.name}`);
-      await database.run(`CREATE VIEW ${SCHEMA}.${topic.name} AS FROM ${quotedName(scan)}()`);
+      if (!topic.hasRowsTable) await this.#scan(topic, own, task);
+      else if (!(await this.#lookUp(topic, plan))) {
+        await this.#scan(topic, [], task);
+        const rows = presentQuery(topic.table, `${SCHEMA}.${topic.name}`);
+        await this.#replace(topic.name + ROWS_SUFFIX, rows);
+      } else if (own.length > 0) await this.#scan(topic, own, task);
     }
   }
 
   /** For `EXPLAIN`. */
   lines(): string[] {
-    return this.#reads.flatMap(({ table, source, usedColumns }) => {
+    const scans = this.#reads.flatMap(({ table, source, usedColumns }) => {
       const { ranges } = source.request;
       const all = table.extent.ranges;
       const decoded = scanColumns(table)
@@ -95,6 +91,7 @@ export class Reads implements Disposable {
         `  columns: ${origins[table.source]}${table.declaredColumns.length > 0 ? ', and declared' : ''}`,
       ];
     });
+    return [...this.#viewLines, ...scans];
   }
 
   async summary(rowCount: number): Promise<Summary> {
@@ -111,6 +108,48 @@ export class Reads implements Disposable {
 
   [Symbol.dispose](): void {
     for (const { source } of this.#reads) source.close();
+  }
+
+  /** Without `reads`, it reads all. */
+  async #scan(topic: BoundTopic, reads: readonly PlannedRead[], task: Task): Promise<void> {
+    const { database, admin, readers, onProgress } = this.#parts;
+    const { access, badRecords } = task;
+    const bounds = widest(reads.map((read) => read.bounds));
+    const ranges = await narrowed(admin, topic.table, bounds);
+    await readers.prepare(ranges);
+    const request = { access, table: topic.table, ranges, times: bounds.times, badRecords };
+    const source = new TopicSource(request, readers, onProgress);
+    const usedColumns = reads.length === 0 ? undefined : reads.flatMap(({ columns }) => columns);
+    this.#reads.push({ ...topic, source, usedColumns });
+
+    const scan = `${topic.name}: ${topic.table.topic}`;
+    database.connection.registerTableFunction(source.tableFunction(scan));
+    await this.#replace(topic.name, `FROM ${quotedName(scan)}()`);
+  }
+
+  /** Returns whether the rows of the view have been found. */
+  async #lookUp(topic: BoundTopic, plan: string): Promise<boolean> {
+    const { lookedUp } = await import('./look-up.ts');
+    const result = await lookedUp(topic, plan, this.#parts.lookUp);
+    const { topic: name, view } = topic.table;
+    if (result.type !== 'found') {
+      const reason =
+        result.type === 'unavailable'
+          ? 'no worker has answered the lookup'
+          : `a lookup needs = or a short IN on each of ${view?.key.join(', ')}`;
+      this.#viewLines.push(`View ${name}: reads its topic, since ${reason}`);
+      return false;
+    }
+    const keys = result.keyCount === 1 ? '1 key' : `${result.keyCount} keys`;
+    this.#viewLines.push(`View ${name}: looks up ${keys} in the state of its workers`);
+    this.#parts.database.connection.registerTableFunction(result.rows);
+    await this.#replace(topic.name + ROWS_SUFFIX, `FROM ${quotedName(result.name)}()`);
+    return true;
+  }
+
+  async #replace(emptyTable: string, query: string): Promise<void> {
+    await this.#parts.database.run(`DROP TABLE ${SCHEMA}.${emptyTable}`);
+    await this.#parts.database.run(`CREATE VIEW ${SCHEMA}.${emptyTable} AS ${query}`);
   }
 
   #sum(count: 'offsetCount' | 'offsetCountMax' | 'recordCount' | 'skippedCount'): number {

@@ -1,6 +1,7 @@
 /** The reasons why a result may lack something that its user expects. */
 import { type Admin, ClientError } from '@odradek/client';
 import { some } from '@odradek/world/text';
+import { quotedName } from '../model/types.ts';
 import type { TopicSource } from '../scan/topic-source.ts';
 import type { BoundTopic } from './binder.ts';
 
@@ -13,8 +14,8 @@ export async function warningsAbout(
 ): Promise<string[]> {
   const { topic, extent, declaredColumns } = table;
   const { skippedCount, firstSkipped } = source.counts;
-  // A declared struct leaves out fields on purpose.
-  const missing = [...source.missingFields].filter(
+  // A declared struct leaves out fields on purpose, and so does a later version of a view.
+  const missing = [...(table.view ? [] : source.missingFields)].filter(
     (path) =>
       !path
         .split('.')
@@ -36,6 +37,23 @@ export async function warningsAbout(
     latest.has('as of') &&
       policy?.includes('compact') === true &&
       `${topic} is compacted, so a row that was changed after the given time may be missing.`,
+  ].filter((warning) => warning !== false);
+}
+
+/** What a new view cannot see of a topic. */
+export async function warningsAboutInput(
+  admin: Admin,
+  { table: { topic, extent }, latest }: BoundTopic,
+): Promise<string[]> {
+  const deletedCount = extent.ranges.reduce((sum, { start }) => sum + start, 0);
+  const policy = (await cleanupPolicyOf(admin, topic)) ?? 'delete';
+  return [
+    deletedCount > 0 &&
+      policy.includes('delete') &&
+      `Retention has deleted the first ${counted(deletedCount, 'offset')} of ${topic}, so the view begins without their records.`,
+    latest.size === 0 &&
+      policy.includes('compact') &&
+      `${topic} is compacted, so the view begins without the records that later ones have replaced. latest(${quotedName(topic)}) does not depend on those.`,
   ].filter((warning) => warning !== false);
 }
 

@@ -1,5 +1,6 @@
-/** The body of `POST /query`. A misspelled field is refused, since it could change the answer. */
+/** The bodies of requests. A misspelled field is refused, since it could change the answer. */
 import * as z from 'zod/mini';
+import { LOOK_UP_KEYS_MAX } from '../model/limits.ts';
 import { sqlType } from '../model/type-schema.ts';
 
 const text = z.nullable(z.string());
@@ -17,6 +18,12 @@ export const queryBody = z.strictObject({
   maskedFields: z.optional(z.array(z.string())),
   isReadOnly: z.optional(z.boolean()),
   format: z.optional(z.enum(['rows', 'parquet', 'parquet-base64'])),
+});
+
+export const lookUpBody = z.strictObject({
+  view: z.string(),
+  version: z.string(),
+  keys: z.array(z.string()).check(z.maxLength(LOOK_UP_KEYS_MAX)),
 });
 
 export type QueryBody = z.infer<typeof queryBody>;

@@ -14,7 +14,7 @@ import type { QueryEvent } from '../model/events.ts';
 import type { Session, Sessions, StatementOptions, Summary } from '../model/session.ts';
 import { type Failure, SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
 import { type EventSink, eventStream } from './event-stream.ts';
-import { type QueryBody, queryBody } from './query-body.ts';
+import { lookUpBody, type QueryBody, queryBody } from './query-body.ts';
 
 interface Parts {
   readonly sessions: Sessions;
@@ -38,6 +38,16 @@ const routes = [
     summary: 'Lists the topics that the user may read',
     handle: (request, parts) =>
       inSession(request, parts, (session, signal) => session.tables(signal)),
+  }),
+  route('GET /views', {
+    summary: 'Describes the materialized views and streams whose topics the user may read',
+    handle: (request, parts) => inSession(request, parts, (session) => session.views()),
+  }),
+  route('POST /views/lookup', {
+    summary: "For other SQL services: reads keys of a view from this service's worker",
+    body: lookUpBody,
+    handle: (request, parts) =>
+      inSession(request, parts, (session) => session.lookUp(request.body)),
   }),
   route('POST /query', {
     summary: 'Runs one statement',

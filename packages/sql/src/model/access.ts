@@ -35,7 +35,7 @@ export function registryOf({ registry }: Access): RegistryClient | undefined {
   );
 }
 
-function settingsOf(sasl: PlainSasl): SaslSettings {
+export function settingsOf(sasl: PlainSasl): SaslSettings {
   switch (sasl.mechanism) {
     case 'OAUTHBEARER':
       return { mechanism: sasl.mechanism, token: () => sasl.token };

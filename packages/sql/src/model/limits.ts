@@ -1,3 +1,7 @@
+/** The keys of one lookup in a view, and the rows that it may find. */
+export const LOOK_UP_KEYS_MAX = 100;
+export const LOOK_UP_ROWS_MAX = 10_000;
+
 /** What the queries of a service may use. All but the two counts apply to each query. */
 export interface Limits {
   readonly timeMsMax: number;

@@ -1,6 +1,7 @@
 /** What the service offers to each of its protocols. Everything rejects with a `SqlError`. */
 import type { Login } from '@odradek/rest';
 import type { Cell, Column, SqlType } from './types.ts';
+import type { ViewStatus } from './view-status.ts';
 
 export interface Sessions {
   /** Whether `open` needs a login. If not, it ignores one. */
@@ -26,7 +27,25 @@ export interface Session {
   parquet(statement: string, options?: StatementOptions): AsyncGenerator<Uint8Array, Summary>;
   /** The topics that the user may read, sorted. */
   tables(signal?: AbortSignal): Promise<readonly string[]>;
+  /** The views whose topics the user may read, sorted. */
+  views(): Promise<readonly ViewStatus[]>;
+  /** For another service: asks the worker of this one alone. */
+  lookUp(question: LookUpQuestion): Promise<readonly LookUpAnswer[]>;
 }
+
+export interface LookUpQuestion {
+  readonly view: string;
+  /** The version whose columns the asker expects. */
+  readonly version: string;
+  /** From `encodeRow`, as are the rows of an answer. */
+  readonly keys: readonly string[];
+}
+
+/** For one key. `endpoint` is the `host:port` of the service that has it. */
+export type LookUpAnswer =
+  | { readonly type: 'rows'; readonly rows: readonly string[] }
+  | { readonly type: 'elsewhere'; readonly endpoint: string }
+  | { readonly type: 'unavailable' };
 
 export interface StatementOptions {
   /** For `$1`, `$2` and so on. */

@@ -12,13 +12,17 @@ export interface LaunchOptions extends ChildPlace {
   options(): SqlOptions & Required<Pick<SqlOptions, 'userClient'>>;
   audit(event: AuditEvent): void;
   onKeysRenewed(follow: () => void): void;
+  /** Whether the service must run without connections. */
+  hasWork?(): boolean;
+  /** What the service has found in its catalog, or `undefined` when its process has ended. */
+  onViews?(this: void, hasViews: boolean | undefined): void;
 }
 
-/** For ending the queries, and deleting what they have spilled. */
-const STOP_MS_MAX = 5000;
+/** For ending the queries, deleting what they have spilled, and stopping the worker. */
+const STOP_MS_MAX = 15_000;
 
-export function launchSql(launch: LaunchOptions): SocketServer {
-  const { options, audit, onKeysRenewed, ...place } = launch;
+export function launchSql(launch: LaunchOptions): SocketServer & { resume(): void } {
+  const { options, audit, onKeysRenewed, onViews, ...place } = launch;
   const child = new ServiceProcess<SqlMessages>({
     ...place,
     name: 'the SQL service',
@@ -35,7 +39,8 @@ export function launchSql(launch: LaunchOptions): SocketServer {
       if (sasl !== undefined && 'token' in sasl) return sasl.token();
       throw new Error('the node no longer uses tokens');
     },
-    onEvent: audit,
+    onEnd: () => onViews?.(undefined),
+    onEvent: (told) => (told.type === 'audit' ? audit(told.event) : onViews?.(told.hasViews)),
   });
   onKeysRenewed(() =>
     child.update(() => {
@@ -43,5 +48,6 @@ export function launchSql(launch: LaunchOptions): SocketServer {
       return { own: client.tls, ofUsers: userClient?.tls };
     }),
   );
+  child.resume();
   return child;
 }

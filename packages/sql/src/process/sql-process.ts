@@ -13,21 +13,30 @@ export interface SqlMessages {
   readonly start: { options: SqlOptions; usesTokens: boolean };
   /** Renewed keys. */
   readonly update: { own: TlsOptions | undefined; ofUsers: TlsOptions | undefined };
-  readonly event: AuditEvent;
+  readonly event: { type: 'audit'; event: AuditEvent } | { type: 'views'; hasViews: boolean };
   readonly answer: Awaited<ReturnType<TokenLogin['token']>>;
 }
 
 serveParent<SqlMessages>(({ options, usesTokens }, node) => {
   const sasl: TokenLogin = { mechanism: 'OAUTHBEARER', token: node.ask };
   const client = usesTokens ? { ...options.client, sasl } : options.client;
-  const service = new SqlService({ ...options, client }, { report: node.report, audit: node.tell });
+  const service = new SqlService(
+    { ...options, client },
+    {
+      report: node.report,
+      audit: (event) => node.tell({ type: 'audit', event }),
+      onViews: (hasViews) => node.tell({ type: 'views', hasViews }),
+    },
+  );
   const port = new SharedPort(service, node);
   return {
     accept: (socket) => port.accept(socket),
     update({ own, ofUsers }) {
       renewKeys(client.tls, own);
       for (const each of [options.userClient, options.registry]) renewKeys(each?.tls, ofUsers);
+      service.renewKeys();
     },
+    isBusy: () => service.hasViews,
     stop: () => port.stop(),
   };
 });

@@ -19,10 +19,12 @@ export interface Interval {
 }
 
 /** One place in the plan at which a table is read. */
-interface PlannedRead {
+export interface PlannedRead {
   readonly table: string;
   readonly columns: readonly string[];
   readonly bounds: Bounds;
+  /** DuckDB's filters, by column. */
+  readonly filters: ReadonlyMap<string, unknown>;
 }
 
 const all: Interval = { min: -Infinity, max: Infinity };
@@ -71,13 +73,16 @@ function* tableScans(node: unknown): Generator<object> {
 
 function plannedRead(read: z.infer<typeof readShape>): PlannedRead {
   const columns = read.column_indexes.map(({ index }) => read.names[index] ?? '');
-  const allowed = (column: string): Interval[] =>
-    intervalsOf(read.table_filters.filters.find(({ key }) => columns[key] === column)?.value);
+  const filters = new Map(
+    read.table_filters.filters.map(({ key, value }) => [columns[key] ?? '', value]),
+  );
+  const allowed = (column: string): Interval[] => intervalsOf(filters.get(column));
   const partitions = allowed('_partition');
   const micros = hull(allowed('_timestamp'));
   return {
     table: read.function_data.table,
     columns,
+    filters,
     bounds: {
       partitions: (partition) =>
         partitions.some(({ min, max }) => min <= partition && partition <= max),

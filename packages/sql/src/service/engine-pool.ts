@@ -2,7 +2,7 @@
 import { extname } from 'node:path';
 import type { Report } from '@odradek/world';
 import { Child } from '@odradek/world/node/children';
-import type { Ending, FromEngine, Output, Task, ToEngine } from '../engine/messages.ts';
+import type { Ending, FromEngine, LookUp, Output, Task, ToEngine } from '../engine/messages.ts';
 import { errorOf } from '../model/failure.ts';
 import type { Progress, Summary } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
@@ -10,6 +10,8 @@ import { SqlError, sqlStates } from '../model/sql-error.ts';
 interface TaskListener {
   /** Stops the task. Its reason is what the task fails with. */
   readonly signal: AbortSignal;
+  /** Never rejects. */
+  readonly lookUp: LookUp;
   onTopic(topic: string): void;
   onProgress(progress: Progress): void;
   /** Called once the engine has stopped working on the task, even if nobody reads its outputs. */
@@ -121,6 +123,7 @@ class Run {
   receive(message: FromEngine): void {
     if (this.#result !== undefined || message.type === 'ready') return;
     if (message.type === 'topic') this.#listener.onTopic(message.topic);
+    else if (message.type === 'look up') void this.#lookUp(message);
     else if (message.type === 'progress')
       this.#listener.onProgress({ readCount: message.readCount, totalCount: message.totalCount });
     else if (message.type === 'done' || message.type === 'failed') this.#end(message);
@@ -138,6 +141,11 @@ class Run {
       else if (this.#result !== undefined) return this.#result;
       else await (this.#arrival = Promise.withResolvers()).promise;
     }
+  }
+
+  async #lookUp({ view, keys }: FromEngine & { type: 'look up' }): Promise<void> {
+    const rows = await this.#listener.lookUp(view, keys);
+    if (this.#result === undefined) this.#child.send({ type: 'found', rows });
   }
 
   /** Killing the engine needs no help from DuckDB or from a thread that waits. */

@@ -21,6 +21,7 @@ async function serve(): Promise<void> {
   });
   process.on('message', (message: ToEngine) => {
     if (message.type === 'more') return engine.confirm();
+    if (message.type === 'found') return engine.receiveRows(message.rows);
     directory = message.directory;
     void engine.run(message);
   });

@@ -94,7 +94,7 @@ function attemptsFor(login: Login): PlainSasl[] {
   return passwordMechanisms.map((mechanism) => ({ mechanism, username, password }));
 }
 
-async function plainSaslOf(options: NodeClientOptions): Promise<PlainSasl | undefined> {
+export async function plainSaslOf(options: NodeClientOptions): Promise<PlainSasl | undefined> {
   const { sasl } = options;
   if (sasl?.mechanism === 'OAUTHBEARER') return { ...sasl, token: await sasl.token() };
   if (sasl?.mechanism !== 'AWS_MSK_IAM') return sasl;

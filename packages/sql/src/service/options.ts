@@ -3,7 +3,7 @@ import type { NodeClientOptions, TlsSettings } from '@odradek/client';
 import type { Limits } from '../model/limits.ts';
 
 export interface SqlOptions {
-  /** The service's own identity, for its catalog. With `loginMechanisms`, no query gets its login. */
+  /** The service's own identity, for its catalog and its worker. With `loginMechanisms`, no query gets its login. */
   readonly client: NodeClientOptions;
   /** How queries reach the cluster, if not as `client` does. The user's login replaces its `sasl`. */
   readonly userClient?: NodeClientOptions | undefined;
@@ -15,6 +15,23 @@ export interface SqlOptions {
   /** Each query spills into a folder of its own below it. The system's temporary one by default. */
   readonly spillDirectory?: string | undefined;
   readonly limits: Limits;
+  readonly views?: ViewSettings | undefined;
+}
+
+export interface ViewSettings {
+  /** `false` leaves the views to other services. */
+  readonly hasWorker?: boolean | undefined;
+  /** By default a temporary one, so that the state is restored at each start. */
+  readonly stateDirectory?: string | undefined;
+  /** Where other services reach this one for lookups. They use TLS if this one does. */
+  readonly endpoint?:
+    | { readonly host: string; readonly port: number; readonly hasTls: boolean }
+    | undefined;
+  /** The brokers' `super.users` and `allow.everyone.if.no.acl.found`, which their ACLs do not show. */
+  readonly superUsers?: readonly string[] | undefined;
+  readonly allowsWithoutAcl?: boolean | undefined;
+  /** For the registry, in place of the login of `client`. */
+  readonly registryToken?: string | undefined;
 }
 
 /** One statement that has ended, or a login that was refused. */

@@ -1,13 +1,17 @@
-/** The SQL service without its protocols: logins, limits, the catalog and the engines. It never loads DuckDB. */
+/** The SQL service without its protocols: logins, limits, the catalog, the engines and the worker. It never loads DuckDB. */
+import type { Admin } from '@odradek/client';
 import type { Report } from '@odradek/world';
 import { assert } from '@odradek/world/assert';
+import { maskedFieldsOf } from '../catalog/masks.ts';
 import { StoredCatalog } from '../catalog/stored-catalog.ts';
-import { readableTopics } from '../catalog/topics.ts';
+import { findTopic, readableTopics } from '../catalog/topics.ts';
 import type { Output } from '../engine/messages.ts';
 import { clientOf } from '../model/access.ts';
 import { sqlErrorOf } from '../model/failure.ts';
 import type {
   Description,
+  LookUpAnswer,
+  LookUpQuestion,
   Result,
   Session,
   Sessions,
@@ -16,6 +20,8 @@ import type {
   Visitor,
 } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
+import type { ViewStatus } from '../model/view-status.ts';
+import { WorkerChild } from '../views/worker/worker-child.ts';
 import { EnginePool } from './engine-pool.ts';
 import { Logins, userOf } from './logins.ts';
 import type { AuditEvent, SqlOptions } from './options.ts';
@@ -23,29 +29,42 @@ import { Slots } from './slots.ts';
 import { type Request, type ServiceParts, Statement } from './statement.ts';
 import { SubscriptionSlots } from './subscription-slots.ts';
 
+interface Listeners {
+  readonly report: Report;
+  audit(this: void, event: AuditEvent): void;
+  /** Called once the catalog is read, and when the answer changes. */
+  onViews?(this: void, hasViews: boolean): void;
+}
+
 export class SqlService implements Sessions {
   readonly needsLogin: boolean;
   readonly #parts: ServiceParts;
   readonly #stopping = new AbortController();
 
-  constructor(
-    options: SqlOptions,
-    { report, audit }: { report: Report; audit(this: void, event: AuditEvent): void },
-  ) {
+  constructor(options: SqlOptions, { report, audit, onViews = () => undefined }: Listeners) {
     const total = options.limits.queriesMax;
     this.needsLogin = options.loginMechanisms !== undefined;
+    const catalog = new StoredCatalog(options.client, report);
+    const own = { options, report, catalog, stopping: this.#stopping.signal };
     this.#parts = {
-      options,
-      report,
+      ...own,
       audit,
       logins: new Logins(options),
-      catalog: new StoredCatalog(options.client, report),
       // No user can keep all others waiting.
       slots: new Slots({ total, perUser: this.needsLogin ? Math.max(1, total - 1) : total }),
       subscriptions: new SubscriptionSlots(options.limits.subscriptionsMax),
       engines: new EnginePool(report),
-      stopping: this.#stopping.signal,
+      worker: new WorkerChild({ ...own, onViews }),
     };
+  }
+
+  get hasViews(): boolean {
+    return this.#parts.worker.hasViews;
+  }
+
+  /** After the keys in the options were renewed. */
+  renewKeys(): void {
+    this.#parts.worker.renewKeys();
   }
 
   async open({ login, address }: Visitor): Promise<Session> {
@@ -75,7 +94,8 @@ export class SqlService implements Sessions {
 
   async stop(): Promise<void> {
     this.#stopping.abort();
-    await Promise.all([this.#parts.engines.stop(), this.#parts.catalog.stop()]);
+    const { engines, catalog, worker } = this.#parts;
+    await Promise.all([engines.stop(), catalog.stop(), worker.stop()]);
   }
 }
 
@@ -113,10 +133,41 @@ class UserSession implements Session {
     return partsOf(outputs, (output) => (output.type === 'bytes' ? output.bytes : undefined));
   }
 
-  async tables(signal?: AbortSignal): Promise<readonly string[]> {
+  tables(signal?: AbortSignal): Promise<readonly string[]> {
+    return this.#asUser((admin) => readableTopics(admin, signal));
+  }
+
+  async views(): Promise<readonly ViewStatus[]> {
+    const { viewStatuses } = await import('../views/lifecycle/status.ts');
+    return this.#asUser((admin) => viewStatuses(this.#parts.catalog, admin));
+  }
+
+  async lookUp(question: LookUpQuestion): Promise<readonly LookUpAnswer[]> {
+    const { options, worker, audit } = this.#parts;
+    const { view } = question;
+    const event = { user: this.user, address: this.#visitor.address, topics: [view] };
+    const statement = `LOOK UP ${question.keys.length} KEYS`;
+    const topic = await this.#asUser((admin) => findTopic(admin, [view])).catch(
+      (error: unknown) => {
+        audit({ ...event, statement, outcome: 'denied', rowCount: 0 });
+        throw error;
+      },
+    );
+    // Only an engine can apply masks.
+    if (topic.name !== view || maskedFieldsOf(view, options.maskedFields ?? []).length > 0)
+      return [];
+    const answers = await worker.lookUp(question);
+    const rowCount = answers.flatMap((answer) =>
+      answer.type === 'rows' ? answer.rows : [],
+    ).length;
+    audit({ ...event, statement, outcome: 'done', rowCount });
+    return answers;
+  }
+
+  async #asUser<Result>(work: (admin: Admin) => Promise<Result>): Promise<Result> {
     try {
       await using client = clientOf(await this.#parts.logins.accessOf(this.#visitor.login));
-      return await readableTopics(client.admin(), signal);
+      return await work(client.admin());
     } catch (error) {
       throw sqlErrorOf(error);
     }

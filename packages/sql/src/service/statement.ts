@@ -3,12 +3,18 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Report } from '@odradek/world';
+import { assert } from '@odradek/world/assert';
 import type { CatalogChange, StoredCatalog } from '../catalog/stored-catalog.ts';
+import { type StoredView, shapeOfView } from '../catalog/stored-view.ts';
 import { commandOf } from '../engine/commands.ts';
 import type { Output, Task } from '../engine/messages.ts';
+import type { ViewCommand } from '../engine/view-commands.ts';
+import { clientOf, registryOf } from '../model/access.ts';
 import { sqlErrorOf } from '../model/failure.ts';
 import type { StatementOptions, Summary, Visitor } from '../model/session.ts';
 import { SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
+import type { ViewResult } from '../views/lifecycle/statements.ts';
+import type { WorkerChild } from '../views/worker/worker-child.ts';
 import type { EnginePool } from './engine-pool.ts';
 import { installEngine } from './installation.ts';
 import { type Logins, userOf } from './logins.ts';
@@ -24,6 +30,7 @@ export interface ServiceParts {
   readonly slots: Slots;
   readonly subscriptions: SubscriptionSlots;
   readonly engines: EnginePool;
+  readonly worker: WorkerChild;
   readonly stopping: AbortSignal;
   audit(event: AuditEvent): void;
 }
@@ -77,35 +84,86 @@ export class Statement {
   }
 
   async #start(): Promise<AsyncGenerator<Output, Summary>> {
-    const { onProgress, goal, statement } = this.#request;
+    const { goal, statement } = this.#request;
     const { options, slots, subscriptions } = this.#parts;
-    const { signal } = this.#stop;
     try {
       checkText(statement);
-      const isEndless = commandOf(statement).type === 'subscribe' && goal === 'rows';
+      const command = commandOf(statement);
+      if (goal === 'parquet' && command.type !== 'query' && command.type !== 'show tables')
+        throw new SqlError(
+          sqlStates.notSupported,
+          'Only the result of a query can be written as Parquet.',
+        );
+      const isEndless = command.type === 'subscribe' && goal === 'rows';
       this.#limitTime(isEndless ? Infinity : options.limits.timeMsMax);
-      this.#held.defer(isEndless ? subscriptions.take() : await slots.take(this.#user, signal));
-      const task = await this.#task();
-      signal.throwIfAborted();
-      return this.#parts.engines.run(task, {
-        signal,
-        onTopic: (topic) => this.#topics.add(topic),
-        onProgress: (progress) => onProgress?.(progress),
-        onEnd: () => this.#held.dispose(),
-      });
+      this.#held.defer(
+        isEndless ? subscriptions.take() : await slots.take(this.#user, this.#stop.signal),
+      );
+      if (command.type !== 'view') return await this.#inEngine(() => this.#held.dispose());
+      using _held = this.#held;
+      return await this.#aboutViews(command.view);
     } catch (error) {
       this.#held.dispose();
       throw error;
     }
   }
 
+  async #inEngine(onEnd: () => void): Promise<AsyncGenerator<Output, Summary>> {
+    const { onProgress, visitor } = this.#request;
+    const { signal } = this.#stop;
+    const { task, views } = await this.#task();
+    signal.throwIfAborted();
+    return this.#parts.engines.run(task, {
+      signal,
+      lookUp: async (name, keys) => {
+        const { lookUp } = await import('../views/lifecycle/look-ups.ts');
+        const view = views.get(name);
+        return view && lookUp(this.#parts, visitor.login, view, keys);
+      },
+      onTopic: (topic) => this.#topics.add(topic),
+      onProgress: (progress) => onProgress?.(progress),
+      onEnd,
+    });
+  }
+
+  /** Once it has begun to change a view, it is not canceled. */
+  async #aboutViews(command: ViewCommand): Promise<AsyncGenerator<Output, Summary>> {
+    const { headOf, isChange, runViewCommand } = await import('../views/lifecycle/statements.ts');
+    const { goal, visitor, parameters = [] } = this.#request;
+    const { options, logins } = this.#parts;
+    if ('name' in command) this.#topics.add(command.name);
+    if (goal === 'description') return outputsOf(headOf(command), {});
+    if (isChange(command)) this.#checkWritable();
+    if (parameters.length > 0)
+      throw new SqlError(sqlStates.invalidParameter, 'This statement takes no parameters.');
+    const access = await logins.accessOf(visitor.login);
+    await using client = clientOf(access);
+    const isService = visitor.login === undefined && options.userClient === undefined;
+    const actor = {
+      user: this.#user,
+      principal: isService ? undefined : `User:${this.#user}`,
+      admin: client.admin(),
+      registry: registryOf(access),
+    };
+    const result = await runViewCommand(command, this.#parts, actor, async () => {
+      const [planned] = await Array.fromAsync(await this.#inEngine(() => undefined));
+      assert(planned?.type === 'plan', 'the engine answers with a plan');
+      return planned;
+    });
+    return outputsOf(headOf(command), result);
+  }
+
   async #apply(change: CatalogChange): Promise<void> {
+    this.#checkWritable();
+    await this.#parts.catalog.apply(change);
+  }
+
+  #checkWritable(): void {
     if (this.#request.isReadOnly)
       throw new SqlError(
         sqlStates.notPermitted,
-        'This connection is read-only, so it cannot change a table.',
+        'This connection is read-only, so it cannot change a table or a view.',
       );
-    await this.#parts.catalog.apply(change);
   }
 
   #limitTime(timeMsMax: number): void {
@@ -126,7 +184,7 @@ export class Statement {
     this.#held.defer(() => either.removeEventListener('abort', cancel));
   }
 
-  async #task(): Promise<Task> {
+  async #task(): Promise<{ task: Task; views: ReadonlyMap<string, StoredView> }> {
     const { options, logins, catalog, report } = this.#parts;
     const {
       goal,
@@ -136,20 +194,22 @@ export class Statement {
       timeZone = 'UTC',
       badRecords = 'fail',
     } = this.#request;
-    const [access, declared] = await Promise.all([
+    const [access, { tables: declared, views }] = await Promise.all([
       logins.accessOf(visitor.login),
-      catalog.tables(),
+      catalog.contents(),
       installEngine(report, (activity) =>
         this.#request.onProgress?.({ readCount: 0, totalCount: 0, activity }),
       ),
     ]);
-    return {
+    const task: Task = {
       ...{ goal, statement, parameters, timeZone, badRecords, access, declared },
+      views: new Map(Array.from(views, ([name, view]) => [name, shapeOfView(view)])),
       user: this.#user,
       maskRules: [...(options.maskedFields ?? []), ...(this.#request.maskedFields ?? [])],
       limits: options.limits,
       directory: await this.#makeDirectory(),
     };
+    return { task, views };
   }
 
   async #makeDirectory(): Promise<string> {
@@ -189,6 +249,15 @@ export class Statement {
       rowCount: isFailure ? rowCount : result.rowCount,
     });
   }
+}
+
+async function* outputsOf(
+  head: Output,
+  { rows = [], warnings = [] }: ViewResult,
+): AsyncGenerator<Output, Summary> {
+  yield head;
+  if (rows.length > 0) yield { type: 'rows', rows };
+  return { rowCount: rows.length, recordCount: 0, skippedCount: 0, warnings };
 }
 
 function checkText(statement: string): void {

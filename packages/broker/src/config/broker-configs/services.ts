@@ -156,6 +156,22 @@ export const serviceConfigs = {
     internal: true,
     documentation: "Where SQL queries spill. Empty: the system's temporary directory.",
   }),
+  'sql.views.worker.enable': boolean(true, 'MEDIUM', {
+    internal: true,
+    documentation:
+      'Whether materialized views and streams run in this SQL service. If not, other services must run them.',
+  }),
+  'sql.views.state.directory': string('', 'MEDIUM', {
+    internal: true,
+    documentation:
+      'Where views keep their state. Empty: in a node, the first log directory with -sql-views added to its name, and otherwise a temporary directory.',
+  }),
+  'sql.has.views': boolean(false, 'LOW', {
+    internal: true,
+    update: 'cluster-wide',
+    documentation:
+      'Written by nodes whose SQL service knows of views, so that the other nodes start their workers.',
+  }),
 } as const;
 
 /** The ports without a settings file. Of several nodes on a machine, only the first has services. */

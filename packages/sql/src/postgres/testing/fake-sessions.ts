@@ -32,10 +32,12 @@ export class FakeSessions implements Sessions {
       run: async (statement, options = {}) => this.#run(statement, options),
       parquet: unused,
       tables: unused,
+      views: unused,
+      lookUp: unused,
     };
   }
 
-  /** `rows N`, `wait` until canceled, `warn`, `crash`, or anything with the `mistake`. */
+  /** `rows N`, `wait` until canceled, `subscribe`, `warn`, `crash`, or anything with the `mistake`. */
   #run(statement: string, options: StatementOptions): Result {
     const { signal = new AbortController().signal } = options;
     this.runs.push({ ...options, statement });
@@ -47,22 +49,32 @@ export class FakeSessions implements Sessions {
     this.runningCount++;
     held.defer(() => this.runningCount--);
     signal.addEventListener('abort', () => held.dispose());
-    const batches = this.#batches(statement, signal, held);
+    const batches = this.#batches(statement, { ...options, signal }, held);
+    if (statement === 'subscribe') return { command: 'SUBSCRIBE', columns: this.columns, batches };
+    if (statement.startsWith('alter')) return { command: 'ALTER STREAM', columns: [], batches };
     return statement.startsWith('create')
       ? { command: 'CREATE TABLE', columns: [], batches }
       : { command: 'SELECT', columns: this.columns, batches };
   }
 
-  async *#batches(statement: string, signal: AbortSignal, held: Disposable): Result['batches'] {
+  async *#batches(
+    statement: string,
+    { signal, onWarning }: StatementOptions & { signal: AbortSignal },
+    held: Disposable,
+  ): Result['batches'] {
     using _ = held;
-    if (statement === 'wait' && !signal.aborted) await once(signal, 'abort');
+    if (statement === 'subscribe') {
+      yield* [[[1]], [], [[2]]];
+      onWarning?.('One record was skipped.');
+    }
+    if (/^(wait|subscribe)$/.test(statement) && !signal.aborted) await once(signal, 'abort');
     const rowCount = Number(/^rows (\d+)/.exec(statement)?.[1] ?? 0);
     for (let start = 0; start < rowCount && !signal.aborted; start += 1000) {
       this.batchCount++;
       yield Array.from({ length: Math.min(1000, rowCount - start) }, (_, at) => [start + at]);
     }
     if (signal.aborted) throw new SqlError(sqlStates.canceled, 'The query was canceled.');
-    const warnings = statement === 'warn' ? ['One record was skipped.'] : [];
+    const warnings = /^(warn$|alter)/.test(statement) ? ['One record was skipped.'] : [];
     return { rowCount, recordCount: 0, skippedCount: 0, warnings };
   }
 }

@@ -1,0 +1,125 @@
+/** A view in the catalog. All that workers and statements must agree on is in this one value. */
+import * as z from 'zod/mini';
+import { sqlColumns } from '../model/type-schema.ts';
+import type { Column } from '../model/types.ts';
+import type { WrittenView } from '../scan/table.ts';
+import { PLAN_VERSION, type Plan, parseStored } from '../views/plan/plan.ts';
+
+export const VIEW_FORMAT = 1;
+/** Of the groups, internal topics and transactional ids of views. Brokers guard these names. */
+export const APPLICATION_PREFIX = '_sql-view-';
+
+const offsets = z.record(z.string(), z.number());
+
+const problem = z.object({
+  /** All workers stop a version that has `failed`. The other two concern the worker that tells them. */
+  type: z.enum(['failed', 'retrying', 'stalled']),
+  message: z.string(),
+  worker: z.string(),
+  atMs: z.number(),
+  /** The committed offsets behind which records were deleted, by `topic-partition`. */
+  gaps: z.optional(offsets),
+});
+
+const version = z.object({
+  statement: z.string(),
+  /** The query, its options and its time zone, which tell whether a statement changes anything. */
+  source: z.string(),
+  /** From `storedText`. */
+  plan: z.string(),
+  /** What readers need of the plan, so that they do not depend on its version. */
+  columns: sqlColumns,
+  key: z.array(z.string()),
+  isKeyUnique: z.boolean(),
+  /** A topic with the same name and another id has other records. */
+  inputs: z.array(z.object({ topic: z.string(), id: z.string() })),
+  badRecords: z.enum(['fail', 'skip']),
+  schemaIds: z.object({ key: z.optional(z.number()), value: z.number() }),
+  applicationId: z.string(),
+  revision: z.number(),
+  owner: z.string(),
+  /** Missing if the owner acted with the identity of the service. */
+  principal: z.optional(z.string()),
+  problem: z.optional(problem),
+  /** The `gaps` with which `RESUME` has let it go on. */
+  acceptedGaps: z.optional(offsets),
+});
+
+export const storedView = z.object({
+  version: z.literal(VIEW_FORMAT),
+  name: z.string(),
+  kind: z.enum(['table', 'stream']),
+  topicId: z.string(),
+  rejectedTopicId: z.optional(z.string()),
+  partitionCount: z.number(),
+  /** Of all versions so far, since the topic may still have their records. */
+  knownColumns: sqlColumns,
+  isPaused: z.boolean(),
+  /** The version that writes the topic. */
+  current: version,
+  phase: z.discriminatedUnion('type', [
+    z.object({ type: z.literal('steady') }),
+    /** `next` runs beside `current`, and writes nothing. */
+    z.object({ type: z.literal('building'), next: version }),
+    /** Both stop, and then `next` takes over. */
+    z.object({ type: z.literal('switching'), next: version }),
+    z.object({ type: z.literal('dropping'), sinceMs: z.number() }),
+  ]),
+  /** The application ids whose topics and groups are still to be deleted. */
+  retired: z.array(z.string()),
+});
+
+export type StoredView = z.infer<typeof storedView>;
+export type ViewVersion = z.infer<typeof version>;
+export type Problem = z.infer<typeof problem>;
+
+/** What a query needs to read a view. */
+export interface ViewShape extends WrittenView {
+  readonly topicId: string;
+  readonly partitionCount: number;
+  readonly columns: readonly Column[];
+}
+
+export function shapeOfView({ kind, topicId, partitionCount, current }: StoredView): ViewShape {
+  const { columns, key, isKeyUnique } = current;
+  return { kind, topicId, partitionCount, columns, key, isKeyUnique };
+}
+
+export const UNKNOWN_PLAN =
+  'Its plan was made by another release of Odradek. Upgrade all SQL services, or replace the view.';
+
+/** `undefined` for a plan of another version. */
+export function planOf({ plan }: ViewVersion): Plan | undefined {
+  const parsed = parseStored(plan) as { readonly version?: unknown } | null;
+  return parsed?.version === PLAN_VERSION ? (parsed as Plan) : undefined;
+}
+
+export function nextOf({ phase }: StoredView): ViewVersion | undefined {
+  return 'next' in phase ? phase.next : undefined;
+}
+
+export function versionsOf(view: StoredView): ViewVersion[] {
+  const next = nextOf(view);
+  return next === undefined ? [view.current] : [view.current, next];
+}
+
+/** The same in every copy of a version, and in no other. */
+export function versionIdOf({ applicationId, revision }: ViewVersion): string {
+  return `${applicationId}/${revision}`;
+}
+
+export function withVersions(
+  view: StoredView,
+  change: (version: ViewVersion) => ViewVersion,
+): StoredView {
+  const { phase } = view;
+  return {
+    ...view,
+    current: change(view.current),
+    phase: 'next' in phase ? { ...phase, next: change(phase.next) } : phase,
+  };
+}
+
+export function rejectedTopicOf(name: string): string {
+  return `${name}-rejected`;
+}

@@ -1,0 +1,175 @@
+/** Reads the statements about materialized views and streams. */
+import { SqlError, sqlStates } from '../model/sql-error.ts';
+import { tokensOf } from '../model/statements.ts';
+import type { TokenReader } from '../model/token-reader.ts';
+import type { ViewKind } from '../model/view-status.ts';
+import { Text } from './text.ts';
+
+export type ViewCommand =
+  | ViewCreation
+  | { readonly type: 'show views' }
+  | ({ readonly type: 'show create view' } & NamedView)
+  | ({ readonly type: 'explain view' } & NamedView)
+  | ({ readonly type: 'alter view'; readonly action: 'pause' | 'resume' } & NamedView)
+  | ({ readonly type: 'drop view'; readonly ifMissing: 'fail' | 'ignore' } & NamedView);
+
+export interface NamedView {
+  readonly kind: ViewKind;
+  readonly name: string;
+}
+
+export interface ViewCreation extends NamedView {
+  readonly type: 'create view' | 'explain create view';
+  readonly ifExists: 'fail' | 'keep' | 'replace';
+  readonly options: ViewOptions;
+  readonly query: Text;
+  /** All that follows the name. */
+  readonly definition: string;
+}
+
+export interface ViewOptions {
+  readonly graceMs: number | undefined;
+  readonly partitionCount: number | undefined;
+  readonly key: readonly string[];
+  readonly badRecords: 'fail' | 'skip';
+  readonly emitsOnClose: boolean;
+}
+
+type Given = Partial<Omit<ViewOptions, 'emitsOnClose'>>;
+
+const PARTITIONS_MAX = 1000;
+const unitsMs: Readonly<Record<string, number>> = {
+  millisecond: 1,
+  second: 1000,
+  minute: 60_000,
+  hour: 3_600_000,
+  day: 86_400_000,
+  week: 604_800_000,
+};
+
+/** `words` are those of `statement`. They are only passed if it is about a view. */
+export function viewCommandOf(words: TokenReader, statement: string): ViewCommand | undefined {
+  if (words.take('show views')) return ended(words, { type: 'show views' });
+  if (words.follows('create view') || words.follows('create or replace view'))
+    words.fail('CREATE MATERIALIZED VIEW or CREATE STREAM, since every view is stored');
+  for (const type of ['create', 'explain create'] as const) {
+    const plain = kindAfter(words, type);
+    const kind = plain ?? kindAfter(words, `${type} or replace`);
+    if (kind === undefined) continue;
+    const ifExists = plain ? (words.take('if not exists') ? 'keep' : 'fail') : 'replace';
+    return { type: `${type} view`, kind, ifExists, ...readCreation(words, statement) };
+  }
+  for (const type of ['show create', 'explain'] as const) {
+    const kind = kindAfter(words, type);
+    if (kind) return ended(words, { type: `${type} view`, kind, name: readName(words) });
+  }
+  const altered = kindAfter(words, 'alter');
+  if (altered !== undefined) {
+    const name = readName(words);
+    const action = words.expect('pause', 'resume');
+    return ended(words, { type: 'alter view', kind: altered, name, action });
+  }
+  const kind = kindAfter(words, 'drop');
+  if (kind === undefined) return undefined;
+  const ifMissing = words.take('if exists') ? 'ignore' : 'fail';
+  return ended(words, { type: 'drop view', kind, name: readName(words), ifMissing });
+}
+
+function ended(words: TokenReader, command: ViewCommand): ViewCommand {
+  words.end();
+  return command;
+}
+
+function kindAfter(words: TokenReader, verb: string): ViewKind | undefined {
+  if (words.take(`${verb} materialized view`)) return 'table';
+  return words.take(`${verb} stream`) && 'stream';
+}
+
+function readName(words: TokenReader): string {
+  words.take('public .');
+  return words.path().join('.');
+}
+
+function readCreation(words: TokenReader, statement: string) {
+  const name = readName(words);
+  const definition = statement.slice(words.position);
+  const given = words.take('with (') ? readOptions(words) : {};
+  words.expect('as');
+  const start = words.position;
+  const tokens = tokensOf(statement).filter((token) => token.start >= start);
+  const parameter = tokens.find(({ kind }) => kind === 'parameter');
+  if (parameter !== undefined)
+    throw new SqlError(
+      sqlStates.notSupported,
+      'A view cannot have parameters. Write their values into its query.',
+      parameter.start,
+    );
+  const emit = ['emit changes', 'emit on window close'].find((phrase) => {
+    const last = tokens.slice(-phrase.split(' ').length);
+    return last.map(({ text }) => text.toLowerCase()).join(' ') === phrase;
+  });
+  const end = tokens.at(-1 - (emit?.split(' ').length ?? 0))?.end ?? words.fail('a query');
+  const options: ViewOptions = {
+    graceMs: given.graceMs,
+    partitionCount: given.partitionCount,
+    key: given.key ?? [],
+    badRecords: given.badRecords ?? 'fail',
+    emitsOnClose: emit === 'emit on window close',
+  };
+  return { name, definition, options, query: Text.of(statement, start, end) };
+}
+
+function readOptions(words: TokenReader): Given {
+  let given: Given = {};
+  do {
+    const { position } = words;
+    const name = words.expect('grace', 'partitions', 'key', 'bad_records');
+    words.expect('=');
+    const refuse = (needed: string): never => {
+      throw new SqlError(
+        sqlStates.invalidParameter,
+        `The option ${name} must ${needed}.`,
+        position,
+      );
+    };
+    const option = optionOf(name, words.value(), refuse);
+    if (Object.keys(option).some((key) => key in given)) refuse('be given only once');
+    given = { ...given, ...option };
+  } while (words.expect(',', ')') === ',');
+  return given;
+}
+
+function optionOf(
+  name: 'grace' | 'partitions' | 'key' | 'bad_records',
+  value: string,
+  refuse: (needed: string) => never,
+): Given {
+  switch (name) {
+    case 'grace':
+      return { graceMs: durationOf(value) ?? refuse("be a duration such as '90 seconds'") };
+    case 'partitions':
+      return /^[1-9]\d*$/.test(value) && Number(value) <= PARTITIONS_MAX
+        ? { partitionCount: Number(value) }
+        : refuse(`be a number from 1 to ${PARTITIONS_MAX}`);
+    case 'key': {
+      const key = value.split(',').map((column) => column.trim().replace(/^"(.*)"$/, '$1'));
+      return key.includes('') ? refuse("name columns, as in 'country, day'") : { key };
+    }
+    case 'bad_records':
+      return value === 'fail' || value === 'skip'
+        ? { badRecords: value }
+        : refuse("be 'fail' or 'skip'");
+  }
+}
+
+/** Months are left out, since their lengths differ. */
+function durationOf(text: string): number | undefined {
+  let sumMs = 0;
+  const rest = text.toLowerCase().replace(/(\d{1,15}) {0,9}([a-z]+)/g, (_, count, unit: string) => {
+    sumMs += Number(count) * (unitsMs[unit.replace(/s$/, '')] ?? NaN);
+    return '';
+  });
+  return text.trim() !== '' && rest.trim() === '' && Number.isSafeInteger(sumMs)
+    ? sumMs
+    : undefined;
+}

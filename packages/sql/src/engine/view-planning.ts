@@ -1,0 +1,31 @@
+/** The engine's part of creating a view: its plan, made with the rights of the user. */
+import type { Client } from '@odradek/client';
+import { planQuery } from '../views/planner/plan-query.ts';
+import type { Binder } from './binder.ts';
+import type { Database } from './database.ts';
+import type { PlannedView, Task } from './messages.ts';
+import type { ViewCreation } from './view-commands.ts';
+import { warningsAboutInput } from './warnings.ts';
+
+interface Parts {
+  readonly database: Database;
+  readonly client: Client;
+  readonly binder: Binder;
+}
+
+export async function planView(
+  { name, kind, query: text, options }: ViewCreation,
+  { timeZone, views }: Task,
+  { database, client, binder }: Parts,
+): Promise<PlannedView> {
+  const query = await binder.bind(text, 'continuous');
+  const { emitsOnClose, graceMs, key } = options;
+  // A new version writes the topic of the old one.
+  const partitionCount = options.partitionCount ?? views.get(name)?.partitionCount;
+  const planOptions = { kind, emitsOnClose, graceMs, partitionCount, key, timeZone };
+  const plan = await planQuery(database, query, planOptions);
+  const warnings = await Promise.all(
+    query.topics.map((topic) => warningsAboutInput(client.admin(), topic)),
+  );
+  return { plan, warnings: warnings.flat() };
+}

@@ -1,0 +1,265 @@
+/**
+ * `CREATE MATERIALIZED VIEW` and `CREATE STREAM`. The schemas come first, then the topics, and the catalog last, so
+ * a statement that is interrupted leaves no view, and can be repeated.
+ */
+import { randomBytes } from 'node:crypto';
+import type { RegistryClient } from '@odradek/client/schema-registry';
+import type { CatalogContents } from '../../catalog/stored-catalog.ts';
+import {
+  APPLICATION_PREFIX,
+  rejectedTopicOf,
+  type StoredView,
+  VIEW_FORMAT,
+  type ViewVersion,
+} from '../../catalog/stored-view.ts';
+import type { PlannedView } from '../../engine/messages.ts';
+import type { ViewCreation } from '../../engine/view-commands.ts';
+import { SqlError, sqlStates } from '../../model/sql-error.ts';
+import { quotedName } from '../../model/types.ts';
+import { kindWords } from '../../model/view-status.ts';
+import { planLines, planWarnings } from '../plan/explain.ts';
+import { type Plan, storedText } from '../plan/plan.ts';
+import { outputSchemas } from '../records/output-schemas.ts';
+import { checkInputs, readersOf } from './dependencies.ts';
+import {
+  createTopic,
+  demandWriting,
+  isRegistered,
+  leftTopicId,
+  registerSchemas,
+  type WantedTopic,
+} from './outputs.ts';
+import { missingRight } from './owner-rights.ts';
+import type { Actor, OwnParts } from './parts.ts';
+import {
+  checkReaders,
+  type Draft,
+  type Replacement,
+  replaced,
+  replacementOf,
+  replacementTexts,
+} from './replacement.ts';
+import { deleteTopic, settle } from './transitions.ts';
+import { demand, findView } from './user-rights.ts';
+
+/** All that is known before anything changes. */
+interface Prepared extends PlannedView {
+  readonly name: string;
+  readonly registry: RegistryClient;
+  readonly draft: Draft;
+  readonly old: { readonly view: StoredView; readonly replacement: Replacement } | undefined;
+  /** With the ids of those that exist. */
+  readonly topic: WantedTopic & { readonly id: string | undefined };
+  readonly rejected: (WantedTopic & { readonly id: string | undefined }) | undefined;
+}
+
+/** Leaves room for the names of its internal topics. */
+const NAME_LENGTH_MAX = 120;
+
+export class Creation {
+  readonly #command: ViewCreation;
+  readonly #parts: OwnParts;
+  readonly #actor: Actor;
+  readonly #planned: () => Promise<PlannedView>;
+
+  constructor(
+    command: ViewCreation,
+    parts: OwnParts,
+    actor: Actor,
+    planned: () => Promise<PlannedView>,
+  ) {
+    this.#command = command;
+    this.#parts = parts;
+    this.#actor = actor;
+    this.#planned = planned;
+  }
+
+  async explain(): Promise<string[]> {
+    const prepared = await this.#prepare();
+    if (prepared === undefined) return [this.#keptText];
+    const { plan, warnings, old } = prepared;
+    return [
+      ...(old ? [replacementTexts[old.replacement]] : []),
+      ...planLines(plan),
+      ...warnings.map((warning) => `Warning: ${warning}`),
+    ];
+  }
+
+  /** Resolves with the warnings. */
+  async run(): Promise<readonly string[]> {
+    const prepared = await this.#prepare();
+    if (prepared === undefined) return [this.#keptText];
+    const { name, old, warnings, registry } = prepared;
+    if (old?.replacement === 'unchanged') return [replacementTexts.unchanged];
+    const replacement = await this.#store(prepared);
+    if (replacement === undefined) return warnings;
+    if (
+      replacement === 'keeps state' &&
+      !(await settle({ ...this.#parts, registry }, name, 'switching'))
+    )
+      return [`${name} is replaced once all workers have stopped its old version.`, ...warnings];
+    return [replacementTexts[replacement], ...warnings];
+  }
+
+  get #keptText(): string {
+    return `Nothing changes, since ${this.#command.name} exists already.`;
+  }
+
+  /** `undefined` if there is nothing to do. */
+  async #prepare(): Promise<Prepared | undefined> {
+    const { ifExists } = this.#command;
+    const { admin, registry } = this.#actor;
+    checkName(this.#command.name);
+    if (registry === undefined)
+      throw new SqlError(
+        sqlStates.notSupported,
+        'A view registers the schemas of its topic, but the SQL service has no schema registry. Set schema.registry.listener, or give odradek sql-server a --registry.',
+      );
+    const contents = await this.#parts.catalog.contents();
+    const view = await findView(admin, contents, this.#command);
+    const name = view?.name ?? this.#command.name;
+    if (view !== undefined) {
+      if (view.phase.type === 'dropping') throw beingDropped(name);
+      if (ifExists === 'keep') return undefined;
+      if (ifExists === 'fail') throw viewExists(name);
+      await demand(admin, name, 'write', 'replace this view');
+    }
+    const { plan, warnings } = await this.#planned();
+    outputSchemas(name, plan.output);
+    const draft = await this.#draft(name, plan);
+    checkOthers(contents, name, draft, plan);
+    const old = view && { view, replacement: replacementOf(view, draft, plan) };
+    const topics = await this.#topics(name, view, plan, registry);
+    await this.#checkOwner(name, draft);
+    const all = [...planWarnings(plan), ...warnings];
+    return { name, registry, plan, warnings: all, draft, old, ...topics };
+  }
+
+  async #draft(name: string, plan: Plan): Promise<Draft> {
+    const { kind, definition, query, options } = this.#command;
+    const { admin, user, principal } = this.#actor;
+    const { columns, key, numbersCopies } = plan.output;
+    const topics = plan.inputs.map(({ topic }) => topic).sort();
+    const described = topics.length === 0 ? [] : await admin.describeTopics(topics);
+    return {
+      statement: `CREATE ${kindWords[kind]} ${quotedName(name)} ${definition}`,
+      source: JSON.stringify([query.value, options, plan.timeZone]),
+      plan: storedText(plan),
+      columns: [...columns],
+      key: key.flatMap((index) => columns[index]?.name ?? []),
+      isKeyUnique: kind === 'table' && !numbersCopies,
+      inputs: topics.map((topic) => ({
+        topic,
+        id: described.find((each) => each.name === topic)?.id ?? '',
+      })),
+      badRecords: options.badRecords,
+      owner: user,
+      principal,
+    };
+  }
+
+  async #topics(name: string, view: StoredView | undefined, plan: Plan, registry: RegistryClient) {
+    const { admin } = this.#actor;
+    const { kind, options } = this.#command;
+    const policy = kind === 'table' ? 'compact' : 'delete';
+    const topic = { name, partitions: plan.partitionCount, policy } as const;
+    const hasOwnSchema = () => isRegistered(registry, name, plan);
+    const id = view?.topicId ?? (await leftTopicId(admin, topic, hasOwnSchema));
+    if (options.graceMs === undefined && options.badRecords === 'fail')
+      return { topic: { ...topic, id }, rejected: undefined };
+    const rejected = { name: rejectedTopicOf(name), partitions: 1, policy: 'delete' } as const;
+    const rejectedId = view?.rejectedTopicId ?? (await leftTopicId(admin, rejected, hasOwnSchema));
+    return { topic: { ...topic, id }, rejected: { ...rejected, id: rejectedId } };
+  }
+
+  /** The workers would stop the view at once. */
+  async #checkOwner(name: string, draft: Draft): Promise<void> {
+    const right = await missingRight(this.#parts, name, draft);
+    if (right !== undefined)
+      throw new SqlError(
+        sqlStates.notPermitted,
+        `You may not create this view. It runs with your rights, and needs an ACL for all hosts that allows ${draft.principal} ${right}.`,
+      );
+  }
+
+  /** Resolves with what has become of the old version, if there is one. */
+  async #store(prepared: Prepared): Promise<Replacement | undefined> {
+    const { name, registry, plan, draft, old } = prepared;
+    const schemaIds = await registerSchemas(registry, name, plan);
+    const topicId = await this.#ensureTopic(prepared.topic);
+    const rejectedTopicId = prepared.rejected
+      ? await this.#ensureTopic(prepared.rejected)
+      : old?.view.rejectedTopicId;
+    const applicationId = `${APPLICATION_PREFIX}${name}-${randomBytes(6).toString('hex')}`;
+    const version: ViewVersion = { ...draft, schemaIds, applicationId, revision: 0 };
+    let replacement: Replacement | undefined;
+    await this.#parts.catalog.changeView(name, (now, contents) => {
+      checkOthers(contents, name, draft, plan);
+      if (old === undefined) {
+        if (now !== undefined) throw viewExists(name);
+        const { kind } = this.#command;
+        return {
+          ...{ version: VIEW_FORMAT, name, kind, topicId, rejectedTopicId },
+          partitionCount: plan.partitionCount,
+          knownColumns: draft.columns,
+          ...{ isPaused: false, current: version, phase: { type: 'steady' }, retired: [] },
+        };
+      }
+      if (now?.topicId !== topicId || now.phase.type === 'dropping') throw beingDropped(name);
+      if (!hasSameStatements(now, old.view))
+        throw new SqlError(
+          sqlStates.duplicateTable,
+          `Another statement has replaced ${name} in the meantime. SHOW CREATE tells what it is now.`,
+        );
+      replacement = replacementOf(now, draft, plan);
+      return replaced({ ...now, rejectedTopicId }, replacement, version);
+    });
+    return replacement;
+  }
+
+  async #ensureTopic({ id, ...wanted }: Prepared['topic']): Promise<string> {
+    if (id !== undefined) return id;
+    const { admin } = this.#actor;
+    const created = await createTopic(admin, wanted);
+    try {
+      await demandWriting(admin, wanted.name, this.#parts.stopping);
+      return created;
+    } catch (error) {
+      if (error instanceof SqlError) await deleteTopic(this.#parts.catalog.admin, created);
+      throw error;
+    }
+  }
+}
+
+function checkName(name: string): void {
+  if (/^[A-Za-z\d][\w.-]*$/.test(name) && name.length <= NAME_LENGTH_MAX) return;
+  throw new SqlError(
+    sqlStates.invalidStatement,
+    `The name of a view is that of its topic: up to ${NAME_LENGTH_MAX} ASCII letters, digits, dots, dashes and underscores, with a letter or digit first.`,
+  );
+}
+
+function checkOthers(contents: CatalogContents, name: string, draft: Draft, plan: Plan): void {
+  checkInputs(contents, name, draft.inputs);
+  checkReaders(name, plan, readersOf(contents, name));
+}
+
+/** A replacement that has only taken over since is no change. */
+function hasSameStatements(a: StoredView, b: StoredView): boolean {
+  const [one, other] = [a, b].map(({ phase, current }) => ('next' in phase ? phase.next : current));
+  return one?.source === other?.source;
+}
+
+function viewExists(name: string): SqlError {
+  return new SqlError(
+    sqlStates.duplicateTable,
+    `The view ${name} exists already. Change it with CREATE OR REPLACE.`,
+  );
+}
+
+export function beingDropped(name: string): SqlError {
+  return new SqlError(
+    sqlStates.invalidStatement,
+    `The view ${name} is being dropped. Try again when SHOW VIEWS no longer lists it.`,
+  );
+}

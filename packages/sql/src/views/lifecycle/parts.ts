@@ -1,0 +1,41 @@
+/** The two identities with which views are changed: that of the service, and that of the user who asks. */
+import type { Admin } from '@odradek/client';
+import { RegistryClient } from '@odradek/client/schema-registry';
+import type { Report } from '@odradek/world';
+import type { StoredCatalog } from '../../catalog/stored-catalog.ts';
+import type { SqlOptions } from '../../service/options.ts';
+
+/** What both a service and its worker have. */
+export interface OwnParts {
+  readonly options: SqlOptions;
+  readonly report: Report;
+  readonly catalog: StoredCatalog;
+  readonly stopping: AbortSignal;
+}
+
+export interface Actor {
+  readonly user: string;
+  /** `undefined` if the user has the identity of the service. */
+  readonly principal: string | undefined;
+  readonly admin: Admin;
+  readonly registry: RegistryClient | undefined;
+}
+
+export function ownRegistryOf({ options, stopping }: OwnParts): RegistryClient | undefined {
+  const { registry } = options;
+  return registry && new RegistryClient({ ...registry, auth: loginOf(options), signal: stopping });
+}
+
+/** A registry that takes the logins of users also takes that of the service. */
+function loginOf({ views, client: { sasl }, loginMechanisms }: SqlOptions) {
+  if (views?.registryToken !== undefined) return { token: views.registryToken };
+  if (sasl === undefined || loginMechanisms === undefined) return undefined;
+  if ('password' in sasl && 'username' in sasl)
+    return { username: sasl.username, password: sasl.password };
+  if (sasl.mechanism !== 'OAUTHBEARER') return undefined;
+  const token = async (): Promise<string> => {
+    const given = await sasl.token();
+    return typeof given === 'string' ? given : given.value;
+  };
+  return { token };
+}

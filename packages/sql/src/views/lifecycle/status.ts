@@ -1,0 +1,120 @@
+/** What a view is doing, from the catalog, its group and its offsets. So every service tells the same. */
+import type { Admin, GroupDescription } from '@odradek/client';
+import { Limiter } from '@odradek/world';
+import { type StoredCatalog, unreadableView } from '../../catalog/stored-catalog.ts';
+import {
+  nextOf,
+  planOf,
+  rejectedTopicOf,
+  type StoredView,
+  UNKNOWN_PLAN,
+  type ViewVersion,
+} from '../../catalog/stored-view.ts';
+import { sqlErrorOf } from '../../model/failure.ts';
+import type { ViewStatus } from '../../model/view-status.ts';
+import { readProgress, type ViewProgress } from '../runtime/progress.ts';
+import { endpointsIn, hasWorker } from './members.ts';
+import { visibleNames } from './user-rights.ts';
+
+type Health = Pick<ViewStatus, 'state' | 'error'>;
+
+const ASKED_AT_ONCE = 8;
+const NO_WORKER =
+  'No worker has this view. If that lasts, check that an SQL service with sql.views.worker.enable is up.';
+
+/** `userAdmin` decides which views are shown. */
+export async function viewStatuses(
+  catalog: StoredCatalog,
+  userAdmin: Admin,
+): Promise<ViewStatus[]> {
+  const { views, unreadableViews } = await catalog.contents();
+  const names = await visibleNames(userAdmin, [...views.keys(), ...unreadableViews.keys()]);
+  const limiter = new Limiter(() => ASKED_AT_ONCE);
+  const statusNamed = async (name: string): Promise<ViewStatus> => {
+    const view = views.get(name);
+    if (view !== undefined) return limiter.run(() => statusOf(catalog.admin, view));
+    return {
+      ...{ name, topic: name, kind: unreadableViews.get(name) ?? 'table' },
+      ...{ state: 'failed', error: unreadableView(name).message },
+      ...{ owner: '', inputs: [], group: '', workers: [], statement: '' },
+    };
+  };
+  return Promise.all(names.map(statusNamed));
+}
+
+async function statusOf(admin: Admin, view: StoredView): Promise<ViewStatus> {
+  const { name, kind, current, rejectedTopicId } = view;
+  const next = nextOf(view);
+  const [groups, own, ofNext] = await Promise.allSettled([
+    admin.describeGroups([current.applicationId], { skipMissing: true }),
+    progressOf(admin, current),
+    next && progressOf(admin, next),
+  ]);
+  const group = valueOf(groups)?.[0];
+  const progress = valueOf(own);
+  const unanswered = [groups, own].find((each) => each.status === 'rejected');
+  const { state, error } =
+    storedHealth(view) ??
+    (unanswered
+      ? { state: 'unknown', error: sqlErrorOf(unanswered.reason).message }
+      : liveHealth(view, group, progress));
+  return {
+    ...{ name, kind, owner: current.owner, state },
+    error: error ?? (next?.problem && `Its replacement: ${next.problem.message}`),
+    counts: progress && countsOf(progress),
+    replacement: next && { statement: next.statement, lag: valueOf(ofNext)?.lag },
+    inputs: current.inputs.map(({ topic }) => topic),
+    topic: name,
+    rejectedTopic: rejectedTopicId && rejectedTopicOf(name),
+    group: current.applicationId,
+    workers: endpointsIn(group),
+    statement: current.statement,
+  };
+}
+
+/** What the catalog alone decides. */
+function storedHealth({ phase, isPaused, current }: StoredView): Health | undefined {
+  if (phase.type === 'dropping') return { state: 'dropping' };
+  if (planOf(current) === undefined) return { state: 'failed', error: UNKNOWN_PLAN };
+  if (current.problem?.type === 'failed')
+    return { state: 'failed', error: current.problem.message };
+  if (isPaused) return { state: 'paused' };
+  return phase.type === 'switching' ? { state: 'replacing' } : undefined;
+}
+
+function liveHealth(
+  { kind, phase, current: { problem, revision } }: StoredView,
+  group: GroupDescription | undefined,
+  progress: ViewProgress | undefined,
+): Health {
+  const isEmpty = group === undefined || group.members.length === 0;
+  const isStable = !isEmpty && group.state.toLowerCase() === 'stable';
+  const isMember = problem !== undefined && hasWorker(group, problem.worker);
+  if (problem?.type === 'stalled' && isMember) return { state: 'stalled', error: problem.message };
+  const error = problem?.type === 'retrying' ? problem.message : undefined;
+  if (error !== undefined && (isMember || !isStable)) return { state: 'retrying', error };
+  if (isEmpty) return { state: 'waiting', error: NO_WORKER };
+  if (!isStable) return { state: 'starting' };
+  const isRewriting = kind === 'table' && revision > 0 && (progress?.revision ?? 0) < revision;
+  return { state: phase.type === 'building' || isRewriting ? 'replacing' : 'running', error };
+}
+
+async function progressOf(admin: Admin, version: ViewVersion): Promise<ViewProgress | undefined> {
+  const plan = planOf(version);
+  return plan && readProgress(admin, plan, version.applicationId);
+}
+
+function countsOf({
+  lag,
+  internalLag,
+  stateBytes,
+  lateCount,
+  badCount,
+  watermarkMs,
+}: ViewProgress) {
+  return { lag, internalLag, stateBytes, lateCount, badCount, watermarkMs };
+}
+
+function valueOf<Value>(result: PromiseSettledResult<Value>): Value | undefined {
+  return result.status === 'fulfilled' ? result.value : undefined;
+}

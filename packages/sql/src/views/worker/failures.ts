@@ -1,0 +1,27 @@
+/** Tells the failures that would come again with the same record from those that may pass. */
+import { Misfit } from '../../columns/misfit.ts';
+import { SqlError, type SqlState, sqlStates } from '../../model/sql-error.ts';
+import { EvaluationError } from '../values/value.ts';
+import type { Finding } from './checks.ts';
+
+const lastingStates: readonly SqlState[] = [
+  sqlStates.badRecord,
+  sqlStates.dataException,
+  sqlStates.notSupported,
+  sqlStates.limitExceeded,
+];
+const MESSAGE_LENGTH_MAX = 2000;
+
+export function findingOf(error: unknown): Finding {
+  const message = error instanceof Error ? error.message : String(error);
+  return {
+    type: isLasting(error) ? 'failed' : 'retrying',
+    message: message.slice(0, MESSAGE_LENGTH_MAX),
+  };
+}
+
+function isLasting(error: unknown): boolean {
+  if (error instanceof SqlError) return lastingStates.includes(error.code);
+  if (error instanceof EvaluationError || error instanceof Misfit) return true;
+  return error instanceof Error && isLasting(error.cause);
+}

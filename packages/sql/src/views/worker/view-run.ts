@@ -1,0 +1,224 @@
+/** One version of a view in one worker: it is started, watched and tried again, and its problems go to the catalog. */
+import { isRetriableError } from '@odradek/client';
+import { exponentialMs } from '@odradek/world';
+import { pause } from '@odradek/world/node';
+import {
+  type Problem,
+  rejectedTopicOf,
+  type ViewVersion,
+  versionIdOf,
+  versionsOf,
+  withVersions,
+} from '../../catalog/stored-view.ts';
+import { LOOK_UP_ROWS_MAX } from '../../model/limits.ts';
+import type { LookUpAnswer } from '../../model/session.ts';
+import { addressText } from '../lifecycle/members.ts';
+import { type OwnParts, ownRegistryOf } from '../lifecycle/parts.ts';
+import type { Plan } from '../plan/plan.ts';
+import { RunningView } from '../runtime/running-view.ts';
+import { decodeRow, encodeRow } from '../state/row-format.ts';
+import { checkView, type Finding } from './checks.ts';
+import { findingOf } from './failures.ts';
+
+export interface WorkerParts extends OwnParts {
+  readonly workerId: string;
+  /** The `host:port` of its service. */
+  readonly endpoint: string | undefined;
+  readonly directory: string;
+}
+
+export interface Assignment {
+  readonly name: string;
+  readonly version: ViewVersion;
+  readonly plan: Plan;
+  readonly isBuilding: boolean;
+}
+
+const RETRY_MS = 1000;
+const RETRY_MS_MAX = 30_000;
+const WATCH_MS = 1000;
+/** Counted in `WATCH_MS`. */
+const CHECK_TICKS = 5;
+const HEALTHY_TICKS = 3;
+/** A problem that lasts is told again after this long. One that is much older is of a worker that is gone. */
+const REPEAT_MS = 60_000;
+const STALE_MS = 2 * REPEAT_MS + RETRY_MS_MAX;
+/** Only with the classic protocol does a member choose these, which the brokers' settings for streams groups would not allow. */
+const classicGroup = { standbyReplicas: 1, sessionTimeoutMs: 10_000, heartbeatIntervalMs: 1000 };
+
+export class ViewRun {
+  readonly assignment: Assignment;
+  /** Resolves after `stop`. */
+  readonly ended: Promise<void>;
+  readonly #parts: WorkerParts;
+  readonly #stop = new AbortController();
+  #running: RunningView | undefined;
+  #failureCount = 0;
+
+  constructor(assignment: Assignment, parts: WorkerParts) {
+    this.assignment = assignment;
+    this.#parts = parts;
+    this.ended = this.#keepRunning();
+  }
+
+  get isRunning(): boolean {
+    return this.#running?.streams.state === 'running';
+  }
+
+  stop(): Promise<void> {
+    this.#stop.abort();
+    return this.ended;
+  }
+
+  /** Answers for no key if it cannot tell. */
+  async lookUp(keys: readonly string[]): Promise<LookUpAnswer[]> {
+    const running = this.#running;
+    if (running === undefined || this.#stop.signal.aborted) return [];
+    try {
+      const answers = await Promise.all(keys.map((key) => running.lookUp(decodeRow(key))));
+      let rowCount = 0;
+      return answers.map((answer) => {
+        if (answer.type === 'elsewhere')
+          return { ...answer, endpoint: addressText(answer.endpoint) };
+        if (answer.type === 'rows' && (rowCount += answer.rows.length) <= LOOK_UP_ROWS_MAX)
+          return { type: 'rows', rows: answer.rows.map(encodeRow) };
+        return { type: 'unavailable' };
+      });
+    } catch (error) {
+      const fields = { view: this.assignment.name, error: String(error) };
+      this.#parts.report.info('cannot look up a key', fields);
+      return [];
+    }
+  }
+
+  async #keepRunning(): Promise<void> {
+    const { signal } = this.#stop;
+    const stopped = new Promise<undefined>((resolve) =>
+      signal.addEventListener('abort', () => resolve(undefined)),
+    );
+    while (!signal.aborted) {
+      const finding = await this.#runOnce(stopped).catch(findingOf);
+      if (finding === undefined || signal.aborted) continue;
+      const { name: view } = this.assignment;
+      this.#parts.report.warn('a view has failed', { view, reason: finding.message });
+      await Promise.race([this.#tell(finding), stopped]);
+      await pause(exponentialMs(this.#failureCount++, RETRY_MS, RETRY_MS_MAX), signal);
+    }
+  }
+
+  /** Resolves with why it has ended, unless it was stopped. */
+  async #runOnce(stopped: Promise<undefined>): Promise<Finding | undefined> {
+    const finding = await Promise.race([this.#check(), stopped]);
+    if (finding !== undefined || this.#stop.signal.aborted) return finding;
+    const running = (this.#running = this.#open());
+    const ended = new AbortController();
+    try {
+      const watching = this.#watch(running, ended.signal);
+      return (await Promise.race([running.run(), watching, stopped])) ?? undefined;
+    } finally {
+      ended.abort();
+      this.#running = undefined;
+      await running.close();
+    }
+  }
+
+  #open(): RunningView {
+    const { options, report, workerId, endpoint, directory } = this.#parts;
+    const { name, version, plan, isBuilding } = this.assignment;
+    const { applicationId, badRecords, schemaIds, revision } = version;
+    return new RunningView(
+      {
+        ...{ plan, applicationId, badRecords },
+        topic: name,
+        rejectedTopic: rejectedTopicOf(name),
+        schemaIds: { key: schemaIds.key, value: schemaIds.value },
+        revision: isBuilding ? undefined : revision,
+      },
+      {
+        registry: ownRegistryOf(this.#parts),
+        report,
+        streams: {
+          ...options.client,
+          clientId: workerId,
+          stateDir: directory,
+          applicationServer: endpoint,
+          groupProtocol: 'classic',
+          classicGroup,
+        },
+      },
+    );
+  }
+
+  async #watch({ streams }: RunningView, signal: AbortSignal): Promise<Finding | undefined> {
+    let healthyTicks = 0;
+    for (let tick = 1; ; tick++) {
+      await pause(WATCH_MS, signal);
+      if (signal.aborted) return undefined;
+      healthyTicks = streams.state === 'running' ? healthyTicks + 1 : 0;
+      if (streams.stall !== undefined)
+        await this.#tell({
+          type: 'stalled',
+          message: `A worker is stalled: ${streams.stall.message}.`,
+        });
+      else if (healthyTicks >= HEALTHY_TICKS) await this.#tell(undefined);
+      if (tick * WATCH_MS >= REPEAT_MS) this.#failureCount = 0;
+      if (tick % CHECK_TICKS !== 0) continue;
+      const finding = await this.#check().catch((error: unknown) => {
+        // The view waits for the cluster as well.
+        if (!isRetriableError(error)) throw error;
+      });
+      if (finding) return finding;
+    }
+  }
+
+  /** A finding counts if it lasts, since a broker may not know the newest topics and ACLs yet. */
+  async #check(): Promise<Finding | undefined> {
+    const check = async () => {
+      const stored = this.#stored();
+      return stored && checkView(this.#parts, stored.view, stored.version);
+    };
+    if ((await check()) === undefined) return undefined;
+    await pause(WATCH_MS, this.#stop.signal);
+    return check();
+  }
+
+  #stored() {
+    const view = this.#parts.catalog.known.views.get(this.assignment.name);
+    const version = view && versionsOf(view).find((each) => this.#isOwn(each));
+    return view && version && { view, version };
+  }
+
+  #isOwn(version: ViewVersion): boolean {
+    return versionIdOf(version) === versionIdOf(this.assignment.version);
+  }
+
+  /** `undefined` tells that all is well here. A failure to tell it is made up for by the next call. */
+  async #tell(finding: Finding | undefined): Promise<void> {
+    const { catalog, report, workerId: worker } = this.#parts;
+    const { name } = this.assignment;
+    const problem = finding && { ...finding, worker, atMs: Date.now() };
+    const isNews = (version: ViewVersion | undefined) =>
+      version !== undefined && this.#isOwn(version) && replaces(problem, version.problem, worker);
+    if (!isNews(this.#stored()?.version)) return;
+    try {
+      await catalog.changeView(
+        name,
+        (view) =>
+          view && withVersions(view, (each) => (isNews(each) ? { ...each, problem } : each)),
+      );
+    } catch (error) {
+      if (!this.#stop.signal.aborted)
+        report.warn('cannot store the state of a view', { view: name, error: String(error) });
+    }
+  }
+}
+
+/** The catalog has one problem for all workers, so they must not take turns at writing theirs. */
+function replaces(own: Problem | undefined, stored: Problem | undefined, worker: string): boolean {
+  if (stored === undefined) return own !== undefined;
+  if (stored.type === 'failed') return false;
+  const ageMs = Date.now() - stored.atMs;
+  if (own === undefined) return stored.worker === worker || ageMs > STALE_MS;
+  if (own.type === 'failed' || ageMs > REPEAT_MS) return true;
+  return stored.worker === worker && own.message !== stored.message;
+}

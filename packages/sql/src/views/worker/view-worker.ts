@@ -1,0 +1,200 @@
+/** Runs what the catalog says: each version of a view that is to run, and the steps that finish a change. */
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Report } from '@odradek/world';
+import { pause } from '@odradek/world/node';
+import { StoredCatalog } from '../../catalog/stored-catalog.ts';
+import {
+  APPLICATION_PREFIX,
+  planOf,
+  type StoredView,
+  type ViewVersion,
+  versionIdOf,
+  versionsOf,
+} from '../../catalog/stored-view.ts';
+import type { LookUpAnswer, LookUpQuestion } from '../../model/session.ts';
+import type { SqlOptions } from '../../service/options.ts';
+import { addressText, newWorkerId } from '../lifecycle/members.ts';
+import { ownRegistryOf } from '../lifecycle/parts.ts';
+import { advance, deleteApplication } from '../lifecycle/transitions.ts';
+import { readProgress } from '../runtime/progress.ts';
+import { CatchUp } from './catch-up.ts';
+import { type Assignment, ViewRun, type WorkerParts } from './view-run.ts';
+
+const TICK_MS = 500;
+/** The service that got a `DROP` is left this long to finish it. */
+const DROP_DELAY_MS = 5000;
+const WARNING_PAUSE_MS = 60_000;
+
+export class ViewWorker {
+  readonly #stopping = new AbortController();
+  readonly #own: Omit<WorkerParts, 'directory'>;
+  /** Set once the catalog has been read. */
+  #parts: WorkerParts | undefined;
+  /** By application id. A run stays until it has ended, since the next one needs its files. */
+  readonly #runs = new Map<string, ViewRun>();
+  /** By the application id of the version that is being built. */
+  readonly #catchUps = new Map<string, CatchUp>();
+  readonly #warnedMs = new Map<string, number>();
+  #hasStaleFiles = true;
+
+  constructor(options: SqlOptions, directory: string, report: Report) {
+    const endpoint = options.views?.endpoint && addressText(options.views.endpoint);
+    this.#own = {
+      ...{ options, report, endpoint },
+      catalog: new StoredCatalog(options.client, report),
+      stopping: this.#stopping.signal,
+      workerId: newWorkerId(endpoint),
+    };
+    void this.#work(directory);
+  }
+
+  /** Never rejects. */
+  async lookUp({ view, version, keys }: LookUpQuestion): Promise<readonly LookUpAnswer[]> {
+    const run = this.#runs
+      .values()
+      .find(({ assignment }) => assignment.name === view && keyOf(assignment) === version);
+    return (await run?.lookUp(keys)) ?? [];
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await Promise.all(Array.from(this.#runs.values(), (run) => run.stop()));
+    // After the last view, no worker runs that could do it later.
+    await this.#attempt('delete the files of a view', () => this.#deleteStaleFiles());
+    await this.#own.catalog.stop();
+  }
+
+  async #work(directory: string): Promise<void> {
+    const { catalog, stopping } = this.#own;
+    while (this.#parts === undefined && !stopping.aborted)
+      await this.#attempt(
+        'read the catalog',
+        async () => {
+          // Workers of several clusters may share a directory.
+          const [{ clusterId }] = await Promise.all([
+            catalog.admin.describeCluster(),
+            catalog.contents(),
+          ]);
+          this.#parts = {
+            ...this.#own,
+            directory: join(directory, encodeURIComponent(clusterId ?? '')),
+          };
+        },
+        TICK_MS,
+      );
+    catalog.onChange = () => this.#reconcile();
+    this.#reconcile();
+    while (!stopping.aborted) {
+      for (const view of catalog.known.views.values())
+        await this.#attempt(`finish a change of ${view.name}`, () => this.#advance(view));
+      await this.#attempt('delete the files of a view', () => this.#deleteStaleFiles());
+      await pause(TICK_MS, stopping);
+    }
+  }
+
+  #reconcile(): void {
+    const parts = this.#parts;
+    if (parts === undefined || parts.stopping.aborted) return;
+    const all = [...parts.catalog.known.views.values()].flatMap(assignmentsOf);
+    const wanted = new Map(all.map((each) => [each.version.applicationId, each]));
+    this.#hasStaleFiles = true;
+    for (const id of this.#catchUps.keys()) if (!wanted.has(id)) this.#catchUps.delete(id);
+    for (const [id, run] of this.#runs) {
+      const assignment = wanted.get(id);
+      if (assignment === undefined || keyOf(assignment) !== keyOf(run.assignment)) void run.stop();
+    }
+    for (const [id, assignment] of wanted) {
+      if (this.#runs.has(id)) continue;
+      const run = new ViewRun(assignment, parts);
+      this.#runs.set(id, run);
+      void run.ended.then(() => this.#forget(id));
+    }
+  }
+
+  async #forget(id: string): Promise<void> {
+    this.#runs.delete(id);
+    this.#reconcile();
+    // A run that had not joined its group yet may have made its topics after they were deleted.
+    if (this.#usedIds()?.has(id) === false)
+      await this.#attempt('delete the topics of a view', () =>
+        deleteApplication(this.#own.catalog.admin, id),
+      );
+  }
+
+  async #advance(view: StoredView): Promise<void> {
+    const { phase } = view;
+    if (phase.type === 'dropping' && Math.abs(Date.now() - phase.sinceMs) < DROP_DELAY_MS) return;
+    await advance({ ...this.#own, registry: ownRegistryOf(this.#own) }, view);
+    if (phase.type === 'building' && (await this.#hasCaughtUp(phase.next)))
+      await this.#own.catalog.changeView(view.name, (now) =>
+        now?.phase.type === 'building' && now.phase.next.applicationId === phase.next.applicationId
+          ? { ...now, phase: { ...now.phase, type: 'switching' } }
+          : now,
+      );
+  }
+
+  async #hasCaughtUp({ applicationId: id, problem }: ViewVersion): Promise<boolean> {
+    const run = this.#runs.get(id);
+    if (run?.isRunning !== true || problem !== undefined) return false;
+    const catchUp = this.#catchUps.get(id) ?? new CatchUp();
+    this.#catchUps.set(id, catchUp);
+    const { offsets } = await readProgress(this.#own.catalog.admin, run.assignment.plan, id);
+    return catchUp.isReached(offsets, performance.now());
+  }
+
+  async #deleteStaleFiles(): Promise<void> {
+    const directory = this.#parts?.directory;
+    if (directory === undefined || !this.#hasStaleFiles) return;
+    this.#hasStaleFiles = false;
+    const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
+      if (error.code === 'ENOENT') return [];
+      throw error;
+    });
+    const isStale = (name: string) =>
+      name.startsWith(APPLICATION_PREFIX) && this.#usedIds()?.has(name) === false;
+    if (!names.some(isStale)) return;
+    // Another worker on this machine may know of a newer view.
+    await this.#own.catalog.contents();
+    for (const name of names.filter(isStale))
+      if (!this.#runs.has(name)) await rm(join(directory, name), { recursive: true, force: true });
+  }
+
+  /** `undefined` if some view cannot be read. */
+  #usedIds(): Set<string> | undefined {
+    const { views, unreadableViews } = this.#own.catalog.known;
+    if (unreadableViews.size > 0) return undefined;
+    const kept = [...views.values()].filter(({ phase }) => phase.type !== 'dropping');
+    return new Set(kept.flatMap(versionsOf).map(({ applicationId }) => applicationId));
+  }
+
+  /** All of this is tried again, so a failure is only logged, and not each time. */
+  async #attempt(what: string, work: () => Promise<unknown>, pauseMs = 0): Promise<void> {
+    const { report, stopping } = this.#own;
+    try {
+      await work();
+      this.#warnedMs.delete(what);
+    } catch (error) {
+      if (stopping.aborted) return;
+      if (performance.now() - (this.#warnedMs.get(what) ?? -Infinity) > WARNING_PAUSE_MS) {
+        report.warn(`the SQL worker cannot ${what}`, { error: String(error) });
+        this.#warnedMs.set(what, performance.now());
+      }
+      await pause(pauseMs, stopping);
+    }
+  }
+}
+
+function assignmentsOf(view: StoredView): Assignment[] {
+  if (view.isPaused || view.phase.type === 'switching' || view.phase.type === 'dropping') return [];
+  return versionsOf(view).flatMap((version) => {
+    const plan = planOf(version);
+    if (plan === undefined || version.problem?.type === 'failed') return [];
+    return { name: view.name, version, plan, isBuilding: version !== view.current };
+  });
+}
+
+/** That of the version which writes the topic is its id. */
+function keyOf({ version, isBuilding }: Assignment): string {
+  return `${versionIdOf(version)}${isBuilding ? ' building' : ''}`;
+}

@@ -1,0 +1,153 @@
+/**
+ * The service's side of its worker: it follows the catalog, and has a child process while there are views. It loads
+ * nothing that runs a view.
+ */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { extname, join } from 'node:path';
+import { ServiceProcess } from '@odradek/rest/service-process';
+import { pause } from '@odradek/world/node';
+import type { LookUpAnswer, LookUpQuestion } from '../../model/session.ts';
+import { plainSaslOf } from '../../service/logins.ts';
+import type { OwnParts } from '../lifecycle/parts.ts';
+import type { WorkerMessages } from './view-process.ts';
+
+interface Parts extends OwnParts {
+  /** Called once the catalog is read, and when the answer changes. */
+  onViews(hasViews: boolean): void;
+}
+
+/** For committing, saving the stores and leaving the groups. */
+const STOP_MS_MAX = 10_000;
+/** A catalog that does not exist yet cannot be followed. */
+const CATALOG_POLL_MS = 3000;
+const LOOK_UP_MS_MAX = 2000;
+const LOOK_UPS_MAX = 1000;
+
+export class WorkerChild {
+  /** A worker without a registry would fail on every input that has schemas. */
+  readonly isEnabled: boolean;
+  readonly #parts: Parts;
+  readonly #lookUps = new Map<number, (answers: readonly LookUpAnswer[]) => void>();
+  #lookUpCount = 0;
+  #hasViews: boolean | undefined;
+  #process: ServiceProcess<WorkerMessages> | undefined;
+  #ending: Promise<unknown> | undefined;
+  #temporaryDirectory: string | undefined;
+
+  constructor(parts: Parts) {
+    const { views, registry } = parts.options;
+    this.#parts = parts;
+    this.isEnabled = views?.hasWorker !== false && registry !== undefined;
+    void this.#follow();
+  }
+
+  get hasViews(): boolean {
+    return this.#hasViews === true;
+  }
+
+  /** Answers for no key if the worker cannot tell. */
+  async lookUp(question: LookUpQuestion): Promise<readonly LookUpAnswer[]> {
+    const id = this.#lookUpCount++;
+    if (this.#lookUps.size >= LOOK_UPS_MAX) return [];
+    if (this.#process?.update(() => ({ type: 'look up', id, question })) !== true) return [];
+    const { promise, resolve } = Promise.withResolvers<readonly LookUpAnswer[]>();
+    using _timer = setTimeout(() => resolve([]), LOOK_UP_MS_MAX);
+    this.#lookUps.set(id, resolve);
+    return await promise.finally(() => this.#lookUps.delete(id));
+  }
+
+  /** After the keys in the options were renewed. */
+  renewKeys(): void {
+    const { client, registry } = this.#parts.options;
+    this.#process?.update(() => ({ type: 'keys', own: client.tls, ofRegistry: registry?.tls }));
+  }
+
+  async stop(): Promise<void> {
+    this.#end();
+    await this.#ending;
+    if (this.#temporaryDirectory)
+      rmSync(this.#temporaryDirectory, { recursive: true, force: true });
+  }
+
+  async #follow(): Promise<void> {
+    const { catalog, report, stopping } = this.#parts;
+    let hasWarned = false;
+    while (!stopping.aborted) {
+      try {
+        await catalog.contents();
+        // Not earlier, since a part of the catalog may have a view that was dropped later.
+        catalog.onChange = () => this.#adjust();
+        this.#adjust();
+        if (catalog.isOpen) return;
+      } catch (error) {
+        if (!hasWarned && !stopping.aborted)
+          report.warn('cannot read the SQL catalog, so no view runs here yet', {
+            error: String(error),
+          });
+        hasWarned = true;
+      }
+      await pause(CATALOG_POLL_MS, stopping);
+    }
+  }
+
+  #adjust(): void {
+    const { views, unreadableViews } = this.#parts.catalog.known;
+    const hasViews = views.size + unreadableViews.size > 0;
+    if (hasViews === this.#hasViews || this.#parts.stopping.aborted) return;
+    this.#hasViews = hasViews;
+    this.#parts.onViews(hasViews);
+    if (hasViews && this.isEnabled) this.#start();
+    else this.#end();
+  }
+
+  #start(): void {
+    const { options, report } = this.#parts;
+    this.#process = new ServiceProcess<WorkerMessages>({
+      ...{ host: '', port: 0, tls: undefined, report },
+      name: 'the SQL worker',
+      script: new URL(`./view-process${extname(import.meta.url)}`, import.meta.url),
+      stopMsMax: STOP_MS_MAX,
+      heap: 'default',
+      hasWork: () => true,
+      start: () => {
+        const { sasl, ...client } = options.client;
+        const isRenewed = sasl?.mechanism === 'OAUTHBEARER' || sasl?.mechanism === 'AWS_MSK_IAM';
+        return {
+          options: {
+            ...options,
+            userClient: undefined,
+            client: isRenewed ? client : options.client,
+          },
+          renewedLogin: isRenewed ? sasl.mechanism : undefined,
+          directory: this.#directory(),
+        };
+      },
+      answer: () => plainSaslOf(options.client),
+      onEvent: ({ id, answers }) => this.#lookUps.get(id)?.(answers),
+    });
+    this.#process.resume();
+  }
+
+  #end(): void {
+    this.#ending = Promise.all([this.#ending, this.#process?.stop()]).then(() => undefined);
+    this.#process = undefined;
+  }
+
+  /** The state on disk only saves its restoring, so a view need not fail for want of the directory. */
+  #directory(): string {
+    const directory = this.#parts.options.views?.stateDirectory;
+    try {
+      if (directory !== undefined) {
+        mkdirSync(directory, { recursive: true, mode: 0o700 });
+        return directory;
+      }
+    } catch (error) {
+      this.#parts.report.warn('the state of views is kept in a temporary directory', {
+        error: String(error),
+        todo: 'set sql.views.state.directory to one that can be written',
+      });
+    }
+    return (this.#temporaryDirectory ??= mkdtempSync(join(tmpdir(), 'odradek-sql-views-')));
+  }
+}
