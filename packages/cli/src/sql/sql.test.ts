@@ -124,12 +124,15 @@ test('the shell completes, cancels only the query, and remembers whole statement
   await type(`${ENDLESS};\r`, /\n/);
   await type('\x03', /sql> /);
   await type('\x1b[A\x1b[A\r', /most;.*\n.*sql> /s);
+  await type('SUBSCRIBE SELECT max(amount) AS live FROM orders;\r', /\n/);
+  await eventually(() => assert.match(outcome(0).out, /"live"/));
+  await type('\x03', /sql> /);
   await type('\\d my\t', /"my-notes"/);
   terminal.input.write('\r\\q\r');
   await ended;
   const { out, error } = outcome(0);
-  assert.match(out, /^{"most":15}\n{"most":15}\n{"column_name":"id"/);
-  assert.match(error, /^Connected .*\nCancelled.\n$/);
+  assert.match(out, /^{"most":15}\n{"most":15}\n{"_diff":1,"live":15}\n{"column_name":"id"/);
+  assert.match(error, /^Connected .*\nCancelled.\nCancelled.\n$/);
   const [first] = readFileSync(join(folder.path, 'sql-history'), 'utf8').split('\n');
   assert.equal(first, 'FROM orders SELECT max(amount) AS most;');
 });
@@ -154,4 +157,38 @@ test('the service runs by itself, and refuses a misspelled setting', async () =>
   const [out, error, ending] = await ended;
   assert.match(out + error, /audit .*FROM orders/);
   assert.deepEqual(ending, [0, null]);
+});
+
+test('a subscription is printed as it changes, until Ctrl-C', async (t) => {
+  await using client = new Client({ bootstrapServers: server.bootstrapServers });
+  await client.admin().createTopics([{ name: 'clicks', partitions: 1 }]);
+  const click = () => client.producer().send({ topic: 'clicks', value: '{"page":"a"}' });
+  await click();
+  const statement = 'SUBSCRIBE SELECT count(*) AS n FROM clicks';
+  const expected = {
+    table: ['_diff  n\n-----  -\n    1  1\n', '   -1  1\n    1  2\n'],
+    csv: ['_diff,n\n1,2\n', '-1,2\n1,3\n'],
+    json: ['{"_diff":1,"n":3}\n', '{"_diff":-1,"n":3}\n{"_diff":1,"n":4}\n'],
+  };
+  for (const [format, [present, update]] of Object.entries(expected)) {
+    const child = spawn(process.execPath, [
+      main,
+      'sql',
+      '--url',
+      server.sqlUrl,
+      '--format',
+      format,
+      statement,
+    ]);
+    t.after(() => child.kill());
+    let out = '';
+    child.stdout.on('data', (chunk) => (out += chunk));
+    await eventually(() => assert.equal(out, present));
+    await click();
+    await eventually(() => assert.equal(out, `${present}${update}`));
+    child.kill('SIGINT');
+    assert.deepEqual(await once(child, 'close'), [130, null]);
+  }
+  assert.match((await sql(statement, '-o', join(tmpdir(), 'a.csv'))).error, /has no end/);
+  assert.match((await sql(`${statement}; SELECT 1`)).error, /must be the last/);
 });

@@ -182,3 +182,54 @@ test('Parquet comes as a file or as events, and pages of other sites get nothing
   assert.equal((await post({}, { origin: 'https://example.com' })).status, 403);
   assert.equal((await post({}, { host: 'example.com' })).status, 403);
 });
+
+test('a subscription gives its present rows as one batch, and ends with the loop', async (t) => {
+  const statements: string[] = [];
+  let isRunning = true;
+  async function* batches({ onWarning, signal }: StatementOptions): Result['batches'] {
+    try {
+      yield* [[[1, 7]], [[1, 8]], []];
+      onWarning?.('Skipped 1 record.');
+      yield [
+        [-1, 7],
+        [1, 9],
+      ];
+      if (!signal!.aborted) await once(signal!, 'abort');
+      throw signal!.reason;
+    } finally {
+      isRunning = false;
+    }
+  }
+  const client = await serve(t, {
+    async run(statement, options = {}) {
+      statements.push(statement);
+      if (statement.includes('mistake'))
+        throw new SqlError(sqlStates.syntaxError, 'A mistake.', statement.indexOf('mistake'));
+      return {
+        command: 'SUBSCRIBE',
+        columns: [{ ...numbers[0]!, name: '_diff' }, ...numbers],
+        batches: batches(options),
+      };
+    },
+  });
+  const seen: unknown[] = [];
+  for await (const changes of client.subscribe('totals', [], {
+    onWarning: (message) => seen.push(message),
+  }))
+    if (seen.push(changes) === 3) break;
+  const change = (diff: number, n: number) => ({ diff, row: { n } });
+  assert.deepEqual(seen, [
+    [change(1, 7), change(1, 8)],
+    'Skipped 1 record.',
+    [change(-1, 7), change(1, 9)],
+  ]);
+  await until('it is canceled', () => !isRunning);
+  await assert.rejects(client.subscribe('FROM mistake').next(), { position: 5 });
+  await assert.rejects(client.subscribe('/**/subscribe mistake').next(), { position: 14 });
+  await assert.rejects(client.query('SUBSCRIBE totals'), /Use subscribe\(\)/);
+  assert.deepEqual(statements, [
+    'SUBSCRIBE totals',
+    'SUBSCRIBE FROM mistake',
+    '/**/subscribe mistake',
+  ]);
+});

@@ -421,3 +421,44 @@ test('any bytes end in an error or a closed connection, before and after the log
     assert.deepEqual(await connect().ask(Buffer.from(bytes)), ['E FATAL 08P01', 'closed']);
   }
 });
+
+test('the rows and warnings of a subscription are sent at once, until it is canceled', async (t) => {
+  const { logIn, connect, running } = await start(t);
+  using client = await logIn();
+  const expect = async (...expected: string[]): Promise<void> => {
+    for (const each of expected) assert.equal(await client.next(), each);
+  };
+  const cancel = async (): Promise<void> => {
+    await connect().ask(request(CANCEL, ...client.key));
+    await expect('E ERROR 57014', 'Z I');
+  };
+  client.send(query('subscribe'));
+  await expect('T n:23', 'D 1', 'D 2', 'N WARNING 01000');
+  await cancel();
+  client.send(query('COPY (subscribe) TO STDOUT'));
+  await expect('H', 'd 1\n', 'd 2\n', 'N WARNING 01000');
+  await cancel();
+  await expectAnswers(client, [
+    ['begin', 'C BEGIN, Z T'],
+    [[parse('subscribe'), bind({}), execute('', 1)], '1, 2, D 1, s, Z T'],
+    [[execute('', 1)], 'D 2, s, Z T'],
+    ['commit', 'C COMMIT, Z I'],
+  ]);
+  await running(0);
+});
+
+test('statements about views reach the engine, but change nothing within a transaction', async (t) => {
+  const { logIn, sessions } = await start(t);
+  using client = await logIn();
+  const shown = ['show views', 'show create materialized view v', 'show create stream "a-b"'];
+  await expectAnswers(client, [
+    ['alter stream s pause', 'N WARNING 01000, C ALTER STREAM, Z I'],
+    [[parse('alter stream s resume'), describe('S')], '1, t, n, Z I'],
+    ...shown.map((each): [string, string] => [each, 'T n:23, C SELECT 0, Z I']),
+    ['begin; alter stream s resume', 'C BEGIN, E ERROR 25001, Z E'],
+  ]);
+  assert.deepEqual(
+    sessions.runs.map(({ statement }) => statement),
+    ['alter stream s pause', ...shown],
+  );
+});

@@ -23,10 +23,10 @@ interface Place {
 
 /** A partition may end with offsets that give no block, such as the marker of a transaction. */
 const CATCH_UP_POLL_MS = 10;
-/** Records end a poll at once. This is only for time, which goes on without them. */
-const IDLE_POLL_MS = 100;
+/** Records end a poll at once. This is only for the checks. */
+const IDLE_POLL_MS = 250;
 const CHECK_MS = 1000;
-/** A fetch that is older than this says nothing about the present end. */
+/** A fetch that is older than this is overdue. */
 const FRESH_MS = 5000;
 /** Counted in checks, since no fetch is expected while the subscriber does not read. */
 const SILENT_CHECKS_MAX = 60;
@@ -87,18 +87,6 @@ export class Feed implements AsyncDisposable {
     if (!this.hasReachedEnds)
       this.#behind = this.#behind.filter((place) => (consumer.position(place) ?? 0) < place.end);
     return blocks;
-  }
-
-  /** Whether the partition is known to have no more records at present. */
-  isCaughtUp(topic: string, partition: number): boolean {
-    const consumer = this.#consumer;
-    const place = { topic, partition };
-    return (
-      consumer.isAssigned(place) &&
-      consumer.lag(place) === 0 &&
-      consumer.lagAgeMs(place) < FRESH_MS &&
-      !consumer.waitsForTransaction(place)
-    );
   }
 
   [Symbol.asyncDispose](): Promise<void> {

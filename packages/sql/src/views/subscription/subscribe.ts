@@ -80,7 +80,7 @@ class Subscription {
 
   async advance(feed: Feed): Promise<void> {
     for (const block of await feed.poll()) await this.#add(block);
-    this.#view.flush(Date.now(), (topic, partition) => feed.isCaughtUp(topic, partition));
+    this.#view.flush();
   }
 
   /** Each begins with its `_diff`, which is 1 or -1. */
