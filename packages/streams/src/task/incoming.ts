@@ -180,12 +180,9 @@ export class Incoming implements Timed {
     this.whole.view = record;
     this.headers = record.headerCount === 0 ? NO_HEADERS : record.headers;
     try {
-      this.key =
-        (this.#key === serdes.string ? record.keyText : undefined) ??
-        this.#deserialize(this.#key, this.#keyPart, record.key);
-      this.value =
-        (this.#value === serdes.string ? record.valueText : undefined) ??
-        this.#deserialize(this.#value, this.#valuePart, record.value);
+      const { read } = this.source;
+      if (read === undefined) this.#deserializeBoth(record);
+      else this.value = read(record, this.partition);
       if (!isPromise(this.key) && !isPromise(this.value)) return this.#accept(record);
       this.#await();
       return true;
@@ -194,6 +191,15 @@ export class Incoming implements Timed {
       this.#skipOrThrow(record, error);
       return false;
     }
+  }
+
+  #deserializeBoth(record: InputRecord): void {
+    this.key =
+      (this.#key === serdes.string ? record.keyText : undefined) ??
+      this.#deserialize(this.#key, this.#keyPart, record.key);
+    this.value =
+      (this.#value === serdes.string ? record.valueText : undefined) ??
+      this.#deserialize(this.#value, this.#valuePart, record.value);
   }
 
   #deserialize(
@@ -276,7 +282,7 @@ export class Incoming implements Timed {
         source.timestamp({ key, value, timestamp, headers }, this.partitionTimeMs),
       );
     }
-    if (timestamp >= 0) return timestamp;
+    if (timestamp >= 0 || source.read !== undefined) return Math.max(0, timestamp);
     const where = `${this.topic}-${this.partition} at offset ${offset}`;
     throw new RangeError(
       `the record of ${where} has no time; give its source a function for it (\`timestamp\`)`,

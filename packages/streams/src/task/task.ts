@@ -248,6 +248,7 @@ export class Task {
 
   /** To be called before what was processed is committed. */
   flush(): void {
+    for (const operator of this.#operators.values()) operator.flush?.();
     this.#state.flush();
   }
 

@@ -2,6 +2,7 @@
 
 import type { Headers } from '../records/headers.ts';
 import type { Deserializer, Serializer } from '../records/serde.ts';
+import type { InputRecord } from '../task/incoming.ts';
 import type { OperatorSupplier } from './operator.ts';
 
 export type TopologyNode = SourceNode | ProcessorNode | SinkNode;
@@ -14,10 +15,14 @@ export interface SourceNode {
   readonly value: Deserializer<unknown>;
   /** Declared as a method for bivariance: a topology does not know the types of its records. */
   timestamp?(record: RecordContent<unknown, unknown>, partitionTimeMs: number): number | Date;
+  readonly read?: ReadRecord | undefined;
   readonly offsetReset: OffsetReset | undefined;
   readonly parents: readonly [];
   readonly isGlobal: boolean;
 }
+
+/** Returns the value that a source forwards for a whole record, or a promise of it. */
+export type ReadRecord = (record: InputRecord, partition: number) => unknown;
 
 /** Where a partition without a committed offset is read from. `none` makes that an error. */
 export type OffsetReset = 'earliest' | 'latest' | 'none' | { readonly agoMs: number };

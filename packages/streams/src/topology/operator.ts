@@ -21,6 +21,8 @@ export interface Operator<Key, Value> {
    */
   process(key: Key, value: Value, timestamp: number, headers: Headers, old: Value | null): void;
   close?(): void;
+  /** Called before each commit. What it forwards or stores now is part of that commit. */
+  flush?(): void;
   /** Time has advanced without a record. Returns the time before which it will forward nothing more. */
   advanceTime?(timeMs: number): number;
   /** Set for the child of a windowed aggregation that gets its late records instead of its results. */

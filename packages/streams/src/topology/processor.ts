@@ -91,6 +91,7 @@ export function wrapOperator(
         inner.process(key, value, timestamp, headers, old),
       ),
     close: () => inner.close?.(),
+    flush: () => inner.flush?.(),
     advanceTime: (timeMs) => inner.advanceTime?.(timeMs) ?? timeMs,
     takesLateRecords: inner.takesLateRecords === true,
   };

@@ -9,6 +9,7 @@ import type { Store, StoreDefinition } from '../stores/definition.ts';
 import { describe } from './describe.ts';
 import type {
   OffsetReset,
+  ReadRecord,
   StreamPartitioner,
   TimestampExtractor,
   TopicNameExtractor,
@@ -30,6 +31,8 @@ export interface SourceOptions<Key, Value> {
   readonly value: Deserializer<Value>;
   /** Extracts the event time; the record's timestamp by default. */
   readonly timestamp?: TimestampExtractor<Key | null, Value | null> | undefined;
+  /** Takes the place of both deserializers, and also gets records without a key, a value or a time. */
+  readonly read?: ReadRecord | undefined;
   /** `earliest` by default. */
   readonly offsetReset?: OffsetReset | undefined;
 }
@@ -45,7 +48,7 @@ export interface SinkOptions<Key, Value> {
 
 /** A store, and the source and processor that fill it. */
 export interface GlobalStoreOptions<Key, Value>
-  extends Omit<SourceOptions<Key, Value>, 'offsetReset'> {
+  extends Omit<SourceOptions<Key, Value>, 'offsetReset' | 'read'> {
   readonly store: StoreDefinition<Store>;
   readonly source: string;
   readonly processor: string;
@@ -286,7 +289,7 @@ export class Topology {
 
   #addSource<Key, Value>(
     name: string,
-    { topics: given, key, value, timestamp, offsetReset }: SourceOptions<Key, Value>,
+    { topics: given, key, value, timestamp, read, offsetReset }: SourceOptions<Key, Value>,
     { isGlobal }: { readonly isGlobal: boolean },
   ): this {
     const topics = typeof given === 'string' ? [given] : given;
@@ -308,6 +311,7 @@ export class Topology {
     return this.#add({
       ...{ type: 'source', name, topics, key, value, offsetReset, parents: [], isGlobal },
       ...(timestamp === undefined ? {} : { timestamp }),
+      ...(read === undefined ? {} : { read }),
     });
   }
 

@@ -73,6 +73,8 @@ export interface Union {
 export interface Latest {
   readonly op: 'latest';
   readonly input: Relation;
+  /** Columns that stand for the key, if the rows have them. */
+  readonly uniqueKey?: readonly number[] | undefined;
   /** For change events: the column of the operation, and those in which a large value may be left out. */
   readonly changes?: { readonly operation: number; readonly values: readonly number[] } | undefined;
 }

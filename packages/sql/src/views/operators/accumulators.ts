@@ -1,0 +1,149 @@
+/** Keeps one aggregate of a group: in a value that is stored with the group, and where needed in entries of a table. */
+import type { SqlType } from '../../model/types.ts';
+import type { Collecting, Extreme, Running } from '../aggregates/aggregate-function.ts';
+import { aggregateFunctionOf } from '../aggregates/functions.ts';
+import { type AggregateCall, at } from '../plan/relation.ts';
+import { Bag } from '../state/bag.ts';
+import { AFTER, KeyFormat } from '../state/key-format.ts';
+import { decodeRow, encodeRow } from '../state/row-format.ts';
+import type { Table } from '../state/tables.ts';
+import type { Row, Value } from '../values/value.ts';
+
+/** `group` is the key of the group, with which the keys of its entries begin. */
+export interface Accumulator {
+  initial(): Value;
+  add(state: Value, row: Row, weight: number, group: string): Value;
+  result(state: Value, group: string): Value;
+}
+
+export interface AccumulatorParts {
+  readonly types: readonly SqlType[];
+  readonly isAppendOnly: boolean;
+  openTable(): Table;
+}
+
+/** JavaScript's `<` orders the values of all other types as SQL does. */
+const specialOrders = ['float', 'double', 'interval', 'list', 'map', 'struct'];
+
+export function accumulatorOf(call: AggregateCall, parts: AccumulatorParts): Accumulator {
+  const kept = aggregateFunctionOf(call, parts.types);
+  let accumulator: Accumulator;
+  if (kept.type === 'running') accumulator = running(kept);
+  else if (kept.type === 'collecting') accumulator = collecting(kept, parts);
+  else accumulator = whenPresent(kept.required, extreme(kept, parts));
+  if (call.isDistinct && kept.type !== 'extreme') accumulator = distinct(call, accumulator, parts);
+  const { filter } = call;
+  if (filter === undefined) return accumulator;
+  const { add } = accumulator;
+  return {
+    ...accumulator,
+    add: (state, row, weight, group) =>
+      row[filter] === true ? add(state, row, weight, group) : state,
+  };
+}
+
+function running(kept: Running): Accumulator {
+  return {
+    initial: () => kept.initial(),
+    add(state, row, weight) {
+      kept.add(state as Value[], row, weight);
+      return state;
+    },
+    result: (state) => kept.result(state as Row),
+  };
+}
+
+function extreme({ order, result }: Extreme, parts: AccumulatorParts): Accumulator {
+  const [first] = order;
+  const format = new KeyFormat(order, parts.types);
+  if (!parts.isAppendOnly) {
+    const bag = new Bag(parts.openTable());
+    return inBag(bag, format, result, (group) => {
+      const key = bag.table.first(group, group + AFTER);
+      return key === undefined ? null : (bag.entryAt(key).row[0] ?? null);
+    });
+  }
+  const isPlain = order.length === 1 && first?.index === result && !first.hasNullsFirst;
+  if (isPlain && !specialOrders.includes(at(parts.types, result).kind))
+    return plainExtreme(result, first.isDescending);
+  return {
+    initial: () => null,
+    add(state, row) {
+      const key = format.keyOf(row);
+      const best = state as readonly [string, Value] | null;
+      return best === null || key < best[0] ? [key, row[result] ?? null] : best;
+    },
+    result: (state) => (state as Row | null)?.[1] ?? null,
+  };
+}
+
+function plainExtreme(index: number, isDescending: boolean): Accumulator {
+  return {
+    initial: () => null,
+    add(best, row) {
+      const value = row[index] ?? null;
+      if (value === null || best === null) return value ?? best;
+      return (isDescending ? value > best : value < best) ? value : best;
+    },
+    result: (best) => best,
+  };
+}
+
+function collecting(kept: Collecting, parts: AccumulatorParts): Accumulator {
+  const bag = new Bag(parts.openTable());
+  return inBag(bag, new KeyFormat(kept.order, parts.types), kept.argument, (group) => {
+    const values: Value[] = [];
+    for (const { row, weight } of bag.entries(group, group + AFTER))
+      for (let count = 0; count < weight; count++) values.push(row[0] ?? null);
+    return kept.result(values);
+  });
+}
+
+function inBag(
+  bag: Bag,
+  order: KeyFormat,
+  index: number,
+  result: (group: string) => Value,
+): Accumulator {
+  return {
+    initial: () => null,
+    add(_, row, weight, group) {
+      bag.add(group + order.keyOf(row), [row[index] ?? null], weight);
+      return null;
+    },
+    result: (_, group) => result(group),
+  };
+}
+
+function whenPresent(required: readonly number[], inner: Accumulator): Accumulator {
+  const { add } = inner;
+  return {
+    ...inner,
+    add(state, row, weight, group) {
+      for (const index of required) if (row[index] === null) return state;
+      return add(state, row, weight, group);
+    },
+  };
+}
+
+/** Passes on a value when it first comes, and takes that very row back when the last equal one goes. */
+function distinct(call: AggregateCall, inner: Accumulator, parts: AccumulatorParts): Accumulator {
+  const table = parts.openTable();
+  const format = new KeyFormat(call.arguments, parts.types);
+  const { add } = inner;
+  const addOnly: Accumulator['add'] = (state, row, _, group) => {
+    const key = group + format.keyOf(row);
+    if (table.get(key) !== undefined) return state;
+    table.put(key, '');
+    return add(state, row, 1, group);
+  };
+  const addOrRemove: Accumulator['add'] = (state, row, weight, group) => {
+    const key = group + format.keyOf(row);
+    const stored = table.get(key);
+    const [before, first] = (stored === undefined ? [0, row] : decodeRow(stored)) as [number, Row];
+    const count = before + weight;
+    table.put(key, count > 0 ? encodeRow([count, first]) : undefined);
+    return before > 0 && count > 0 ? state : add(state, first, Math.sign(weight), group);
+  };
+  return { ...inner, add: parts.isAppendOnly ? addOnly : addOrRemove };
+}

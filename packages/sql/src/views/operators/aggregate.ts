@@ -1,0 +1,123 @@
+/** `GROUP BY` and `DISTINCT`. A group is read, emitted and stored once for each flush, however many rows it gets. */
+import { assert } from '@odradek/world/assert';
+import { isAppendOnly } from '../plan/properties.ts';
+import { type Aggregate, typesOf } from '../plan/relation.ts';
+import { KeyFormat } from '../state/key-format.ts';
+import { decodeRow, encodeRow } from '../state/row-format.ts';
+import type { Budget, Table } from '../state/tables.ts';
+import type { Row, Value } from '../values/value.ts';
+import { type Accumulator, accumulatorOf } from './accumulators.ts';
+import { type Context, Deadlines, type Emit, type Operator, skip } from './operator.ts';
+
+type Group = [rowCount: number, keys: Row, states: Value[], emitted: Row | null];
+
+export class AggregateOperator implements Operator {
+  readonly inputs = [this.#add.bind(this)];
+  readonly #plan: Aggregate;
+  readonly #context: Context;
+  readonly #emit: Emit;
+  readonly #format: KeyFormat;
+  readonly #deadlines: Deadlines | undefined;
+  readonly #groups: Table;
+  readonly #entryTables: Table[] = [];
+  readonly #accumulators: readonly Accumulator[];
+  readonly #changed = new Map<string, Group>();
+  #expiredEnd = '';
+
+  constructor(plan: Aggregate, context: Context, emit: Emit) {
+    const { input, keyCount, calls, expiry } = plan;
+    const types = typesOf(input);
+    this.#plan = plan;
+    this.#context = context;
+    this.#emit = emit;
+    this.#deadlines = expiry && new Deadlines(expiry, context);
+    // With the time first, the groups are in the order in which they expire.
+    const time = expiry?.time.op === 'column' ? [expiry.time.index] : [];
+    this.#format = new KeyFormat(
+      [...new Set([...time, ...types.slice(0, keyCount).keys()])],
+      types,
+    );
+    this.#groups = context.openTable();
+    const openTable = (): Table => {
+      const table = context.openTable();
+      this.#entryTables.push(table);
+      return table;
+    };
+    const parts = { types, isAppendOnly: isAppendOnly(input), openTable };
+    this.#accumulators = calls.map((call) => accumulatorOf(call, parts));
+    // Without keys there is a result even if no row ever comes.
+    if (keyCount === 0 && context.ownsEmptyKey && this.#groups.get('') === undefined)
+      this.#open('', []);
+  }
+
+  flush(): void {
+    const { keyCount, isFinal } = this.#plan;
+    for (const [key, group] of this.#changed) {
+      const exists = group[0] > 0 || keyCount === 0;
+      if (!isFinal) this.#update(group, exists ? this.#resultOf(key, group) : null);
+      this.#groups.put(key, exists ? encodeRow(group) : undefined);
+    }
+    this.#changed.clear();
+  }
+
+  expire(watermarkMs: number, budget: Budget): boolean {
+    const end = this.#deadlines?.endAt(watermarkMs);
+    if (end === undefined) return true;
+    this.#expiredEnd = end;
+    return (
+      this.#groups.deleteRange('', end, budget, this.#plan.isFinal ? this.#close : undefined) &&
+      this.#entryTables.every((table) => table.deleteRange('', end, budget))
+    );
+  }
+
+  #add(row: Row, weight: number): void {
+    const key = this.#format.keyOf(row);
+    const group = this.#changed.get(key) ?? this.#open(key, row);
+    const states = group[2];
+    const accumulators = this.#accumulators;
+    group[0] += weight;
+    for (let index = 0; index < accumulators.length; index++)
+      states[index] = accumulators[index]?.add(states[index] ?? null, row, weight, key) ?? null;
+  }
+
+  #open(key: string, row: Row): Group {
+    assert(key >= this.#expiredEnd, 'no row comes for a window that has closed');
+    const stored = this.#groups.get(key);
+    const group: Group =
+      stored === undefined
+        ? [
+            0,
+            row.slice(0, this.#plan.keyCount),
+            this.#accumulators.map((each) => each.initial()),
+            null,
+          ]
+        : (decodeRow(stored) as Group);
+    this.#changed.set(key, group);
+    return group;
+  }
+
+  #update(group: Group, result: Row | null): void {
+    const before = group[3];
+    group[3] = result;
+    if (before !== null && result?.every((value, index) => Object.is(value, before[index]))) return;
+    if (before !== null) this.#emit(before, -1);
+    if (result !== null) this.#emit(result, 1);
+  }
+
+  readonly #close = (key: string): boolean => {
+    const result = this.#resultOf(key, decodeRow(this.#groups.get(key) ?? '') as Group);
+    if (result !== null) this.#emit(result, 1);
+    return true;
+  };
+
+  #resultOf(key: string, [, keys, states]: Group): Row | null {
+    const result = keys.slice();
+    try {
+      for (const [index, accumulator] of this.#accumulators.entries())
+        result.push(accumulator.result(states[index] ?? null, key));
+      return result;
+    } catch (error) {
+      return skip(this.#context, error, 1) ?? null;
+    }
+  }
+}

@@ -1,0 +1,76 @@
+/** The operators of one task, connected with each other. */
+import { assert } from '@odradek/world/assert';
+import { inputsOf, type Relation, type Scan, type Values } from '../plan/relation.ts';
+import type { Budget } from '../state/tables.ts';
+import { AggregateOperator } from './aggregate.ts';
+import { AsofJoinOperator } from './asof-join.ts';
+import { closeOperator } from './close.ts';
+import { JoinOperator } from './join.ts';
+import { LatestOperator } from './latest.ts';
+import type { Context, Emit, Operator } from './operator.ts';
+import { RankOperator } from './rank.ts';
+import { SessionOperator } from './session.ts';
+import { filter, project, unnest } from './stateless.ts';
+
+export class Dataflow {
+  readonly #context: Context;
+  /** Each comes before those that it emits to. */
+  readonly #operators: Operator[] = [];
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /** Creates the operator of one relation, and returns its inputs. Whoever it emits to must have been added. */
+  add(relation: Exclude<Relation, Scan | Values>, emit: Emit): readonly Emit[] {
+    const operator = operatorOf(relation, this.#context, emit);
+    assert(operator.inputs.length === inputsOf(relation).length, 'each input has a receiver');
+    this.#operators.unshift(operator);
+    return operator.inputs;
+  }
+
+  /**
+   * Lets all collected changes flow to the end. Returns whether all that has expired went with them:
+   * only then may those who read the results be told of the watermark.
+   */
+  settle(watermarkMs: number, budget: Budget): boolean {
+    let isComplete = true;
+    for (const operator of this.#operators) {
+      operator.flush?.();
+      if (isComplete && watermarkMs > -Infinity)
+        isComplete = operator.expire?.(watermarkMs, budget) ?? true;
+    }
+    return isComplete;
+  }
+}
+
+function operatorOf(
+  relation: Exclude<Relation, Scan | Values>,
+  context: Context,
+  emit: Emit,
+): Operator {
+  switch (relation.op) {
+    case 'project':
+      return { inputs: [project(relation, context, emit)] };
+    case 'filter':
+      return { inputs: [filter(relation, context, emit)] };
+    case 'unnest':
+      return { inputs: [unnest(relation, context, emit)] };
+    case 'union':
+      return { inputs: relation.inputs.map(() => emit) };
+    case 'latest':
+      return new LatestOperator(relation, context, emit);
+    case 'aggregate':
+      return new AggregateOperator(relation, context, emit);
+    case 'join':
+      return new JoinOperator(relation, context, emit);
+    case 'asof':
+      return new AsofJoinOperator(relation, context, emit);
+    case 'rank':
+      return new RankOperator(relation, context, emit);
+    case 'session':
+      return new SessionOperator(relation, context, emit);
+    case 'close':
+      return closeOperator(relation, context, emit);
+  }
+}

@@ -1,0 +1,113 @@
+/** Window functions, `LIMIT` and `DISTINCT`. */
+import { booleanType, call, column, constant, type Expression } from '../plan/expression.ts';
+import { at, type Rank, type Relation, sessionFields, typesOf } from '../plan/relation.ts';
+import { sortKeysOf } from './bound-aggregate.ts';
+import { type BoundExpression, expressionOf } from './bound-expression.ts';
+import type { BoundLimit, BoundOperator } from './bound-operator.ts';
+import type { Builder } from './builder.ts';
+import { refuse } from './refusal.ts';
+import { Columns, columnsOf } from './terms.ts';
+
+const rankFunctions: Readonly<Record<string, Rank['function']>> = {
+  WINDOW_ROW_NUMBER: 'row_number',
+  WINDOW_RANK: 'rank',
+  WINDOW_RANK_DENSE: 'dense_rank',
+};
+const bigint = { kind: 'bigint' } as const;
+
+/** Adds its result as a column. */
+export function withWindow(builder: Builder, input: Relation, window: BoundExpression): Relation {
+  const columns = new Columns(columnsOf(input));
+  const partition = (window['partitions'] as BoundExpression[]).map(expressionOf);
+  const name = rankFunctions[window.type];
+  if (name !== undefined) {
+    if (sortKeysOf(window['arg_orders'], columns.indexOf).length > 0)
+      refuse(`${name}() with ORDER BY as its argument`);
+    return ranked(builder, input, { function: name, partition, orders: window['orders'] });
+  }
+  const [span] = (window.children ?? []).map(expressionOf);
+  if (
+    span?.op !== 'call' ||
+    span.type.kind !== 'struct' ||
+    span.type.fields[0]?.name !== sessionFields[0]
+  )
+    refuse(
+      `the window function ${window.qname?.path.at(-1) ?? window.type.replace('WINDOW_', '').toLowerCase()}`,
+      'It can have row_number, rank and dense_rank with a limit, and windows of time with tumble, hop and session.',
+    );
+  const session = {
+    partition: partition.map(columns.indexOf),
+    start: columns.indexOf(at(span.arguments, 0)),
+    end: columns.indexOf(at(span.arguments, 1)),
+  };
+  const wider = builder.project(input, columns.all);
+  return withLastColumn(builder, input, { op: 'session', input: wider, ...session });
+}
+
+/** `orders` are over the columns of `input`. */
+export function limited(
+  builder: Builder,
+  input: Relation,
+  orders: unknown,
+  node: BoundOperator,
+): Relation {
+  const [count, skipped] = [countOf(node.limit_val), countOf(node.offset_val) ?? 0];
+  if (count === undefined) refuse('OFFSET without LIMIT');
+  const rank = column(typesOf(input).length, bigint);
+  const is = (name: string, value: number) =>
+    call(name, booleanType, rank, constant(value, bigint));
+  const numbered = ranked(builder, input, { function: 'row_number', partition: [], orders });
+  const kept = builder.filter(numbered, [
+    is('<=', skipped + count),
+    ...(skipped > 0 ? [is('>', skipped)] : []),
+  ]);
+  return builder.project(kept, columnsOf(input));
+}
+
+export function distinct(builder: Builder, input: Relation, node: BoundOperator): Relation {
+  const targets = (node.distinct_targets ?? []).map(expressionOf);
+  const keyCount = typesOf(input).length;
+  const named = new Set(targets.flatMap((each) => (each.op === 'column' ? each.index : [])));
+  if (named.size === keyCount) return { op: 'aggregate', input, keyCount, calls: [] };
+  if (!node.order_by)
+    refuse('DISTINCT ON without ORDER BY', 'Say with ORDER BY which row of each key is meant.');
+  const numbered = ranked(builder, input, {
+    function: 'row_number',
+    partition: targets,
+    orders: node.order_by,
+  });
+  const isFirst = call('<=', booleanType, column(keyCount, bigint), constant(1, bigint));
+  return builder.project(builder.filter(numbered, [isFirst]), columnsOf(input));
+}
+
+interface Ranking {
+  readonly function: Rank['function'];
+  readonly partition: readonly Expression[];
+  readonly orders: unknown;
+}
+
+/** A condition on the added column gives it its limit. */
+function ranked(builder: Builder, input: Relation, ranking: Ranking): Relation {
+  const columns = new Columns(columnsOf(input));
+  const partition = ranking.partition.map(columns.indexOf);
+  const order = sortKeysOf(ranking.orders, columns.indexOf);
+  return withLastColumn(builder, input, {
+    op: 'rank',
+    input: builder.project(input, columns.all),
+    function: ranking.function,
+    partition,
+    order,
+    limit: Infinity,
+    isNumbered: true,
+  });
+}
+
+function withLastColumn(builder: Builder, input: Relation, wider: Relation): Relation {
+  return builder.pick(wider, [...typesOf(input).keys(), typesOf(wider).length - 1]);
+}
+
+function countOf(limit: BoundLimit | undefined): number | undefined {
+  if (limit === undefined || limit.type === 'UNSET') return undefined;
+  if (limit.type !== 'CONSTANT_VALUE') refuse('a LIMIT or OFFSET that is not a number of rows');
+  return Number(limit.constant_integer);
+}

@@ -1,0 +1,148 @@
+/**
+ * Subqueries that refer to the rows around them. DuckDB computes one for the distinct values that it refers to,
+ * and joins the result. That works here too, but the usual cases need much less state as a direct join or `unnest`.
+ */
+import { constant, type Expression } from '../plan/expression.ts';
+import { isUniqueIn } from '../plan/properties.ts';
+import {
+  type JoinKind,
+  type Relation,
+  relationsIn,
+  typesOf,
+  type Values,
+} from '../plan/relation.ts';
+import type { Builder } from './builder.ts';
+import { withJoinKeys } from './joins.ts';
+import { refuse } from './refusal.ts';
+import { columnsOf, comparisonOf, inlined, shifted } from './terms.ts';
+
+export interface Correlated {
+  readonly kind: JoinKind | 'single';
+  readonly left: Relation;
+  /** What the subquery refers to, over the left columns. */
+  readonly references: readonly Expression[];
+  /** Over the columns of both sides. */
+  readonly conditions: readonly Expression[];
+  /** Makes the subquery, given a relation that has those references. */
+  right(referenced: Relation): Relation;
+}
+
+/** Inner joins, conditions and projections, pulled apart. */
+interface Flat {
+  readonly tables: readonly Relation[];
+  /** Both are over the columns of all tables. */
+  readonly conditions: readonly Expression[];
+  readonly columns: readonly Expression[];
+}
+
+export function correlatedJoin(builder: Builder, join: Correlated): Relation {
+  const { kind, left, references, conditions } = join;
+  const placeholder: Values = { op: 'values', types: references.map(({ type }) => type), rows: [] };
+  const trial = join.right(placeholder);
+  const direct = kind === 'inner' && forEachRow(builder, join, trial, placeholder);
+  if (direct) return builder.filter(direct, conditions);
+  const tested = kind === 'mark' && directTest(builder, join, flattened(trial), placeholder);
+  if (tested) return tested;
+  if (isNumbering(left))
+    refuse('this form of LEFT JOIN or LATERAL with unnest', 'Use FROM t, unnest(t.items).');
+  const input = builder.project(left, references);
+  const right = join.right({ op: 'aggregate', input, keyCount: references.length, calls: [] });
+  return kind === 'single'
+    ? singleJoin(builder, left, right, conditions)
+    : builder.join(kind, left, right, conditions);
+}
+
+/** One-off, it is an error if the subquery has two rows. A view must be sure that this cannot happen. */
+export function singleJoin(
+  builder: Builder,
+  left: Relation,
+  right: Relation,
+  conditions: readonly Expression[],
+): Relation {
+  const keys = conditions.flatMap((condition) => {
+    const operand = comparisonOf(condition, typesOf(left).length)?.right;
+    return operand?.op === 'column' ? operand.index : [];
+  });
+  if (!isUniqueIn(withJoinKeys(builder, right), keys))
+    refuse(
+      'a scalar subquery that may return several rows',
+      'Use an aggregate such as max() in it, or a join.',
+    );
+  return builder.join('left', left, right, conditions);
+}
+
+/** DuckDB numbers the left rows if they have no value by which to join them again, as with a list. */
+function isNumbering(relation: Relation): relation is Extract<Relation, { op: 'rank' }> {
+  return relation.op === 'rank' && relation.order.length + relation.partition.length === 0;
+}
+
+/** If the subquery needs only the one row that it refers to: the left columns, and then its own. */
+function forEachRow(
+  builder: Builder,
+  join: Correlated,
+  right: Relation,
+  placeholder: Values,
+): Relation | undefined {
+  const { left, references } = join;
+  const own = columnsOf(left);
+  if (right === placeholder) {
+    const numbered = isNumbering(left)
+      ? builder.project(left.input, [...columnsOf(left.input), constant(0, { kind: 'bigint' })])
+      : left;
+    return builder.project(numbered, [...own, ...references]);
+  }
+  if (right.op !== 'project' && right.op !== 'filter' && right.op !== 'unnest') return undefined;
+  const input = forEachRow(builder, join, right.input, placeholder);
+  if (input === undefined) return undefined;
+  const moved = (all: readonly Expression[]) => all.map((each) => shifted(each, own.length));
+  if (right.op === 'project') return builder.project(input, [...own, ...moved(right.columns)]);
+  if (right.op === 'filter') return builder.filter(input, moved(right.conditions));
+  return { op: 'unnest', input, lists: moved(right.lists) };
+}
+
+/** `EXISTS` and `IN`, if only their conditions refer to the left row. */
+function directTest(
+  builder: Builder,
+  { left, references, conditions }: Correlated,
+  flat: Flat,
+  placeholder: Values,
+): Relation | undefined {
+  const [first, ...others] = flat.tables.filter((table) => table !== placeholder);
+  if (first === undefined || others.length + 2 !== flat.tables.length) return undefined;
+  if ([first, ...others].some((table) => relationsIn(table).includes(placeholder)))
+    return undefined;
+  const right = others.reduce((all, table) => builder.join('inner', all, table, []), first);
+  const ofRight = columnsOf(right).map((each) => shifted(each, typesOf(left).length));
+  const sources = flat.tables.flatMap((table) =>
+    table === placeholder ? references : ofRight.splice(0, typesOf(table).length),
+  );
+  const joined = [...columnsOf(left), ...flat.columns.map((each) => inlined(each, sources))];
+  return builder.join('mark', left, right, [
+    ...flat.conditions.map((each) => inlined(each, sources)),
+    ...conditions.map((each) => inlined(each, joined)),
+  ]);
+}
+
+function flattened(relation: Relation): Flat {
+  if (relation.op === 'project' || relation.op === 'filter') {
+    const inner = flattened(relation.input);
+    const over = (all: readonly Expression[]) => all.map((each) => inlined(each, inner.columns));
+    return relation.op === 'project'
+      ? { ...inner, columns: over(relation.columns) }
+      : { ...inner, conditions: [...inner.conditions, ...over(relation.conditions)] };
+  }
+  if (relation.op !== 'join' || relation.kind !== 'inner')
+    return { tables: [relation], conditions: [], columns: columnsOf(relation) };
+  const [left, right] = [flattened(relation.left), flattened(relation.right)];
+  const width = left.tables.flatMap(typesOf).length;
+  const columns = [...left.columns, ...right.columns.map((each) => shifted(each, width))];
+  return {
+    tables: [...left.tables, ...right.tables],
+    conditions: [
+      ...left.conditions,
+      ...right.conditions.map((each) => shifted(each, width)),
+      ...relation.conditions.map((each) => inlined(each, columns)),
+    ],
+    columns,
+  };
+}

@@ -1,0 +1,33 @@
+/**
+ * The time of the partitions that get no records. They follow the busy ones, so that they hold nothing back. If all
+ * are quiet, time goes on from the latest record as fast as the wall clock, so that the last window closes, and a
+ * load of old records that pauses does not make its own rest late.
+ */
+
+export interface PartitionActivity {
+  readonly isCaughtUp: boolean;
+  /** The highest time of its records. Both are -Infinity without any. */
+  readonly timeMs: number;
+  /** When its last record was processed, by the wall clock. */
+  readonly arrivalMs: number;
+}
+
+const QUIET_MS = 2000;
+
+export function isQuiet({ isCaughtUp, arrivalMs }: PartitionActivity, nowMs: number): boolean {
+  return isCaughtUp && nowMs - arrivalMs >= QUIET_MS;
+}
+
+/** `followsWallClock` is only needed by a plan that waits for time. */
+export function quietTimeOf(
+  partitions: readonly PartitionActivity[],
+  { nowMs, followsWallClock }: { readonly nowMs: number; readonly followsWallClock: boolean },
+): number {
+  const busy = partitions.filter((each) => !isQuiet(each, nowMs));
+  // A record for a quiet partition may be on its way.
+  if (busy.length > 0) return Math.min(...busy.map(({ timeMs }) => timeMs)) - QUIET_MS;
+  const latestMs = Math.max(...partitions.map(({ timeMs }) => timeMs));
+  if (latestMs === -Infinity) return latestMs;
+  const quietMs = nowMs - Math.max(...partitions.map(({ arrivalMs }) => arrivalMs));
+  return Math.min(latestMs + (followsWallClock ? quietMs : 0), nowMs) - QUIET_MS;
+}

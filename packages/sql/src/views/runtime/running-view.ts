@@ -1,0 +1,230 @@
+/** One process's share of a view: an instance of its Streams application, and what that cannot do by itself. */
+import { Client, clientOptionNames, type NodeClientOptions } from '@odradek/client';
+import type { RegistryClient } from '@odradek/client/schema-registry';
+import { type Endpoint, KafkaStreams, type NodeStreamsOptions } from '@odradek/streams';
+import type { RecordView } from '@odradek/wire/records';
+import type { Report } from '@odradek/world';
+import { pause } from '@odradek/world/node';
+import { Misfit } from '../../columns/misfit.ts';
+import { SqlError } from '../../model/sql-error.ts';
+import type { Input, Plan } from '../plan/plan.ts';
+import { OutputEncoder, type SchemaIds } from '../records/output-encoder.ts';
+import { RecordReader } from '../records/record-reader.ts';
+import type { Row } from '../values/value.ts';
+import { InputWatch } from './input-watch.ts';
+import { readTasks } from './progress.ts';
+import { hasWatermark, type Layout, layoutOf, nameOf, tableKeyOf } from './stages.ts';
+import { tellKeys } from './topic-keys.ts';
+import { type StageStore, topologyOf } from './topology.ts';
+
+export interface ViewJob {
+  readonly plan: Plan;
+  readonly applicationId: string;
+  readonly topic: string;
+  readonly rejectedTopic: string;
+  readonly badRecords: 'fail' | 'skip';
+  readonly schemaIds: SchemaIds;
+  /**
+   * Without one, a table only builds its state. The first version has 0. For each higher number, the
+   * topic is once made equal to the state, and no other version may write it by then.
+   */
+  readonly revision: number | undefined;
+}
+
+interface Parts {
+  readonly registry: RegistryClient | undefined;
+  readonly report: Report;
+  readonly streams: Omit<NodeStreamsOptions, 'applicationId'>;
+}
+
+export type Lookup =
+  | { readonly type: 'rows'; readonly rows: Row[] }
+  | { readonly type: 'elsewhere'; readonly endpoint: Endpoint }
+  | { readonly type: 'unavailable' };
+
+/** A row waits for a commit in each stage that it passes. */
+const COMMIT_MS = 40;
+const WATCH_MS = 500;
+/** By then, every process has noticed a new partition, and its tasks wait for that. */
+const NOTICED_MS = 10 * WATCH_MS;
+/** A batch of rows, or the state of a key, may be larger than any record of the inputs. */
+const RECORD_BYTES_MAX = 16 * 1024 * 1024;
+
+export class RunningView {
+  readonly streams: KafkaStreams;
+  readonly #job: ViewJob;
+  readonly #parts: Parts;
+  readonly #layout: Layout;
+  readonly #encoder: OutputEncoder;
+  readonly #client: Client;
+  readonly #watch: InputWatch;
+  readonly #stopping = new AbortController();
+  /** By topic and partition, for those that were added after the view was planned. */
+  readonly #startsMs = new Map<string, number>();
+
+  constructor(job: ViewJob, parts: Parts) {
+    const { plan, applicationId } = job;
+    const own = Object.entries(parts.streams).filter(([name]) => clientOptionNames.includes(name));
+    this.#job = job;
+    this.#parts = parts;
+    this.#layout = layoutOf(plan);
+    this.#encoder = new OutputEncoder(plan.output, job.schemaIds);
+    this.#client = new Client({
+      ...Object.fromEntries(own),
+      logLevel: 'error',
+    } as NodeClientOptions);
+    this.#watch = new InputWatch(plan);
+    const mayReject = plan.graceMs !== undefined || job.badRecords === 'skip';
+    const topology = topologyOf({
+      ...job,
+      layout: this.#layout,
+      encoder: this.#encoder,
+      rejectedTopic: mayReject ? job.rejectedTopic : undefined,
+      partitionCountOf: this.#watch.partitionCountOf,
+      quietTimeOf: this.#watch.quietTimeOf,
+      readerOf: (input) => this.#readerOf(input),
+      startOf: (topic, partition) => this.#startsMs.get(`${topic} ${partition}`),
+    });
+    this.streams = new KafkaStreams(topology, {
+      commitIntervalMs: COMMIT_MS,
+      onDeletedChangelog: 'fail',
+      ...parts.streams,
+      topicConfigs: { 'max.message.bytes': `${RECORD_BYTES_MAX}`, ...parts.streams.topicConfigs },
+      producer: { requestBytesMax: RECORD_BYTES_MAX, ...parts.streams.producer },
+      applicationId,
+      processingGuarantee: 'exactly_once_v2',
+    });
+  }
+
+  /** Rejects with an error whose message is for the view's owner. */
+  async run(): Promise<void> {
+    const chores = [
+      this.#layout.stages.some(hasWatermark) &&
+        this.#repeat('watch its inputs', () => this.#watchInputs()),
+      (this.#job.revision ?? 0) > 0 && this.#repeat('take over its topic', () => this.#handOver()),
+    ];
+    try {
+      await this.streams.run();
+    } catch (error) {
+      throw causeOf(error);
+    } finally {
+      this.#stopping.abort();
+      await this.#client.close({ signal: this.#stopping.signal }).catch(() => undefined);
+      for (const chore of chores) await chore;
+    }
+  }
+
+  close(): Promise<void> {
+    return this.streams.close();
+  }
+
+  /** `key` has the values of the output's key. The rows may be one commit ahead of the topic. */
+  async lookUp(key: Row): Promise<Lookup> {
+    const { table } = this.#layout;
+    const isAnswering = this.streams.state === 'running' || this.streams.state === 'rebalancing';
+    if (table === undefined || !isAnswering) return { type: 'unavailable' };
+    const partition = this.#partitionOf(key);
+    const task = this.#tasks().get(partition);
+    if (task?.output !== undefined) return { type: 'rows', rows: task.output.rowsOf(key) };
+    const endpoint = (await this.streams.locate(nameOf(table.stage)))[partition]?.active;
+    const own = this.streams.endpoint;
+    const isOther = endpoint && (endpoint.host !== own?.host || endpoint.port !== own.port);
+    return isOther ? { type: 'elsewhere', endpoint } : { type: 'unavailable' };
+  }
+
+  /** The active ones that keep the table's rows, by partition. */
+  #tasks() {
+    const stage = this.#layout.table?.stage;
+    const stores = stage === undefined ? [] : this.streams.localStores(nameOf(stage));
+    return new Map(stores.map(({ partition, store }) => [partition, (store as StageStore).task]));
+  }
+
+  #partitionOf(key: Row): number {
+    const { plan } = this.#job;
+    const row: Row[number][] = [];
+    for (const [at, index] of tableKeyOf(plan).entries()) row[index] = key[at] ?? null;
+    return this.#layout.table?.key.partitionOf(row, plan.partitionCount) ?? 0;
+  }
+
+  #readerOf(input: Input): (record: RecordView, partition: number) => unknown {
+    const reader = new RecordReader(input, this.#parts.registry);
+    const read = (record: RecordView, partition: number) => {
+      try {
+        const row = reader.read(record, partition);
+        return row instanceof Promise ? row.catch(misfitOf) : row;
+      } catch (error) {
+        return misfitOf(error);
+      }
+    };
+    return (record, partition) => {
+      const isAdded = partition >= input.partitionCount && input.time !== undefined;
+      if (!isAdded || this.#startsMs.has(`${input.topic} ${partition}`))
+        return read(record, partition);
+      return this.#findStart(input, partition).then(() => read(record, partition));
+    };
+  }
+
+  /** The stages that an added partition sends to have gone on without it, until they learned of it. */
+  async #findStart(input: Input, partition: number): Promise<void> {
+    await pause(NOTICED_MS, this.#stopping.signal);
+    const marks = (await this.#readTasks())
+      .filter(({ stage }) => stage.senders.some((sender) => sender.input === input))
+      .map(({ marks }) => marks.get('watermark') ?? -Infinity);
+    this.#startsMs.set(`${input.topic} ${partition}`, Math.max(...marks));
+  }
+
+  #readTasks() {
+    const { plan, applicationId } = this.#job;
+    return readTasks(this.#client.admin(), this.#layout, plan, applicationId);
+  }
+
+  async #watchInputs(): Promise<void> {
+    const nowMs = Date.now();
+    this.#watch.update(await this.#readTasks(), nowMs);
+  }
+
+  async #handOver(): Promise<void> {
+    const begun = new Map(
+      Array.from(this.#tasks(), ([partition, task]) => [partition, task?.handover]),
+    );
+    if (!begun.values().some((handover) => handover?.hasAllKeys === false)) return;
+    // A task that has been closed meanwhile would never take its keys.
+    const isOpen = (partition: number) =>
+      this.#tasks().get(partition)?.handover === begun.get(partition);
+    await tellKeys(this.#client, this.#job.topic, this.#stopping.signal, {
+      begun,
+      isOpen,
+      ownerOf: (bytes) => {
+        const read = this.#encoder.readKey(bytes);
+        return { read, partition: read === undefined ? 0 : this.#partitionOf(read.key) };
+      },
+    });
+  }
+
+  async #repeat(what: string, chore: () => Promise<void>): Promise<void> {
+    const { signal } = this.#stopping;
+    for (let hasFailed = false; !signal.aborted; await pause(WATCH_MS, signal)) {
+      try {
+        await chore();
+        hasFailed = false;
+      } catch (error) {
+        const facts = { view: this.#job.topic, error: String(error) };
+        if (!hasFailed && !signal.aborted)
+          this.#parts.report.warn(`a view cannot ${what}, and keeps trying`, facts);
+        hasFailed = true;
+      }
+    }
+  }
+}
+
+function misfitOf(error: unknown): Misfit {
+  if (error instanceof Misfit) return error;
+  throw error;
+}
+
+/** Streams names its own nodes, which mean nothing to who wrote SQL. */
+function causeOf(error: unknown): unknown {
+  for (let cause = error; cause instanceof Error; cause = cause.cause)
+    if (cause instanceof SqlError) return cause;
+  return error;
+}

@@ -1,0 +1,148 @@
+/** The rows of a materialized view by key, and the records that keep its topic equal to them. */
+import type { Buffer } from 'node:buffer';
+import { type Context, type Operator, skip, testOf, valuesOf } from '../operators/operator.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { OutputEncoder } from '../records/output-encoder.ts';
+import { AFTER } from '../state/key-format.ts';
+import { decodeRow, encodeRow } from '../state/row-format.ts';
+import type { Budget, Table } from '../state/tables.ts';
+import type { Row } from '../values/value.ts';
+import { tableKeyOf } from './stages.ts';
+
+export type Encoder = Pick<OutputEncoder, 'key' | 'value'>;
+export type Write = (key: Buffer | null, value: Buffer | null) => void;
+
+/**
+ * Equal rows, and how many. Even a unique key may have two runs for a moment, since a new row
+ * can come from another task than the removal of the old one.
+ */
+type Run = readonly [row: Row, count: number];
+
+interface Entry {
+  readonly key: Row;
+  readonly before: readonly Run[];
+  readonly now: Run[];
+}
+
+export class TableOutput implements Operator {
+  readonly inputs = [this.#add.bind(this)];
+  readonly #plan: Plan;
+  readonly #context: Context;
+  readonly #encoder: Encoder;
+  /** `undefined` while another version of the view has the topic. */
+  readonly #write: Write | undefined;
+  readonly #key: readonly number[];
+  readonly #holds: (row: Row, weight: number) => boolean;
+  readonly #values: (row: Row, weight: number) => Row | undefined;
+  readonly #table: Table;
+  readonly #changed = new Map<string, Entry>();
+
+  constructor(plan: Plan, context: Context, encoder: Encoder, write: Write | undefined) {
+    this.#plan = plan;
+    this.#context = context;
+    this.#encoder = encoder;
+    this.#write = write;
+    this.#key = tableKeyOf(plan);
+    this.#holds = testOf(plan.output.conditions, context);
+    this.#values = valuesOf(plan.output.values, context);
+    this.#table = context.openTable();
+  }
+
+  flush(): void {
+    for (const [bytes, { key, before, now }] of this.#changed) {
+      this.#table.put(bytes, now.length === 0 ? undefined : encodeRow(now));
+      this.#writeChanges(key, this.#shown(before, -1), this.#shown(now, 1));
+    }
+    this.#changed.clear();
+  }
+
+  /** As of the last flush. */
+  rowsOf(key: Row): Row[] {
+    return this.#shown(this.#runsOf(encodeRow(key)), -1).flatMap(([row, count]) =>
+      Array.from({ length: count }, () => row),
+    );
+  }
+
+  /** Writes the rows after a key again. Returns the key to go on after, or `undefined` at the end. */
+  rewrite(after: string, budget: Budget): string | undefined {
+    let last = after;
+    while (budget.left-- > 0) {
+      const next = this.#table.next(last, AFTER);
+      if (next === undefined) return undefined;
+      this.#writeChanges(decodeRow(next), [], this.#shown(this.#runsOf(next), 1));
+      last = next;
+    }
+    return last;
+  }
+
+  #add(row: Row, weight: number): void {
+    const key = this.#key.map((index) => row[index] ?? null);
+    const bytes = encodeRow(key);
+    let entry = this.#changed.get(bytes);
+    if (entry === undefined) {
+      const before = this.#runsOf(bytes);
+      entry = { key, before, now: before.slice() };
+      this.#changed.set(bytes, entry);
+    }
+    const index = entry.now.findIndex(([each]) => isSame(each, row));
+    const count = weight + (entry.now[index]?.[1] ?? 0);
+    if (index < 0) entry.now.push([row, count]);
+    else if (count === 0) entry.now.splice(index, 1);
+    else entry.now[index] = [row, count];
+  }
+
+  #runsOf(bytes: string): readonly Run[] {
+    const stored = this.#table.get(bytes);
+    return stored === undefined ? [] : (decodeRow(stored) as readonly Run[]);
+  }
+
+  /** With the view's own columns. A negative `weight` keeps a bad row from being reported again. */
+  #shown(runs: readonly Run[], weight: number): Run[] {
+    const { numbersCopies } = this.#plan.output;
+    const shown: Run[] = [];
+    for (const [row, count] of numbersCopies || runs.length < 2 ? runs : runs.slice(-1)) {
+      const values = this.#holds(row, weight) ? this.#values(row, weight) : undefined;
+      if (values !== undefined) shown.push([values, numbersCopies ? count : 1]);
+    }
+    return shown;
+  }
+
+  /** Walks both lists by the numbers of the copies, and writes those whose row differs. */
+  #writeChanges(key: Row, before: readonly Run[], now: readonly Run[]): void {
+    let [oldIndex, newIndex, oldStart, newStart, copy] = [0, 0, 0, 0, 0];
+    while (oldIndex < before.length || newIndex < now.length) {
+      const [oldRun, newRun] = [before[oldIndex], now[newIndex]];
+      const oldEnd = oldStart + (oldRun?.[1] ?? Infinity);
+      const newEnd = newStart + (newRun?.[1] ?? Infinity);
+      const end = Math.min(oldEnd, newEnd);
+      if (oldRun === undefined || newRun === undefined || !isSame(oldRun[0], newRun[0]))
+        for (; copy < end; copy++) this.#writeRow(key, copy, newRun?.[0]);
+      copy = end;
+      if (oldEnd === end) [oldIndex, oldStart] = [oldIndex + 1, end];
+      if (newEnd === end) [newIndex, newStart] = [newIndex + 1, end];
+    }
+  }
+
+  #writeRow(key: Row, copy: number, row: Row | undefined): void {
+    if (this.#write === undefined) return;
+    let keyBytes: Buffer | null | undefined;
+    let value: Buffer | null = null;
+    try {
+      keyBytes = this.#encoder.key(key, copy);
+      if (row !== undefined) value = this.#encoder.value(row);
+    } catch (error) {
+      skip(this.#context, error, row === undefined ? -1 : 1);
+    }
+    if (keyBytes !== undefined) this.#write(keyBytes, value);
+  }
+}
+
+function isSame(a: Row, b: Row): boolean {
+  if (a.length !== b.length) return false;
+  for (let index = 0; index < a.length; index++) {
+    const [first, second] = [a[index], b[index]];
+    if (Object.is(first, second)) continue;
+    if (!(Array.isArray(first) && Array.isArray(second) && isSame(first, second))) return false;
+  }
+  return true;
+}
