@@ -98,6 +98,34 @@ export async function checkSql(score: Checks, browser: Browser): Promise<void> {
   await visitor.go('sql');
   for (const [name, task] of Object.entries(tasks))
     await score.check(`SQL: ${name}`, () => task(visitor));
+  const order = (value: object) => producer.send({ topic: 'orders', value: JSON.stringify(value) });
+  await score.check('SQL: keeps a subscribed table and its chart current, until Stop', async () => {
+    await run(visitor, 'SUBSCRIBE SELECT country, count(*) AS orders FROM orders GROUP BY ALL');
+    await visitor.seesRow({ country: 'DE', orders: '600' });
+    await visitor.sees(/^Live$/);
+    await Promise.all([order({ country: 'DE' }), order({ country: MARKUP })]);
+    await visitor.seesRow({ country: 'DE', orders: '601' });
+    await visitor.seesRow({ country: MARKUP, orders: '1' });
+    assert.equal(await visitor.page.locator('.bars dt').count(), 5);
+    await visitor.inspect('sql-live');
+    await visitor.press('Stop');
+    await visitor.sees(/^Stopped$/);
+    await visitor.seesRow({ country: 'DE', orders: '601' });
+  });
+  await score.check(
+    'SQL: shows the newest rows of a subscription, and that it has ended',
+    async () => {
+      await run(visitor, 'SUBSCRIBE SELECT country, total, card FROM orders');
+      await visitor.sees('Only the 500 rows that changed last');
+      await order({ country: 'SK', total: 1, card: '4111' });
+      await visitor.seesRow({ country: 'SK', card: '••••' });
+      await visitor.sees('1,403 rows');
+      await client.admin().deleteTopics(['orders']);
+      await visitor.sees('the topic orders was deleted');
+      await visitor.sees('Not live');
+      await visitor.inspect('sql-live-ended');
+    },
+  );
 }
 
 async function run(visitor: Visitor, statement: string): Promise<void> {

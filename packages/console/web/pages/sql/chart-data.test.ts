@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { AnswerColumn } from '../../../src/sql/answer.ts';
+import type { AnswerColumn } from '../../../src/sql/cells.ts';
 import { chartOf, measuresOf } from './chart-data.ts';
 
 const columnsOf = (...roles: AnswerColumn['role'][]) =>

@@ -4,7 +4,7 @@ import type { Answer } from '../../../src/sql/answer.ts';
 import { shortCount } from '../../components/format.ts';
 import { type Bar, chartOf, type Line, measuresOf } from './chart-data.ts';
 
-export function AnswerChart({ answer }: { answer: Answer }) {
+export function AnswerChart({ answer }: { answer: Pick<Answer, 'columns' | 'rows'> }) {
   const measures = measuresOf(answer);
   const [chosen, setChosen] = useState<number>();
   const measure = measures.find((index) => index === chosen) ?? measures.at(-1);

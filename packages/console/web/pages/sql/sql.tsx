@@ -1,7 +1,7 @@
 /** The SQL page: an editor, the topics with their columns, and the answer. */
 import { quotedName } from '@odradek/sql/completion';
 import { useEffect, useState } from 'preact/hooks';
-import type { AnswerColumn } from '../../../src/sql/answer.ts';
+import type { AnswerColumn } from '../../../src/sql/cells.ts';
 import { count } from '../../components/format.ts';
 import { Empty, Failure, Heading } from '../../components/layout.tsx';
 import { call, messageOf } from '../../state/api.ts';
@@ -9,7 +9,8 @@ import { useQuery, useSession } from '../../state/hooks.ts';
 import { parameter, setParameters } from '../../state/location.ts';
 import { AnswerView } from './answer.tsx';
 import { Editor } from './editor.tsx';
-import { type Run, useRun } from './run.ts';
+import { LiveView } from './live.tsx';
+import { isActive, type Run, useRun } from './run.ts';
 
 type Columns = readonly AnswerColumn[] | { readonly error: string } | 'loading';
 
@@ -20,7 +21,7 @@ export function Sql() {
     <>
       <Heading
         title="SQL"
-        about="Every topic is a table. A query reads what is committed when it starts."
+        about="Every topic is a table. A query reads what is committed when it starts, and with SUBSCRIBE before it, it keeps answering."
       />
       {useSession().hasSql ? (
         <Workspace />
@@ -63,7 +64,7 @@ function Workspace() {
           onSubmit={submit}
         />
         <div class="row">
-          {run.state === 'running' ? (
+          {isActive(run) ? (
             <button type="button" onClick={stop}>
               Stop
             </button>
@@ -140,6 +141,8 @@ function Outcome({ run }: { run: Run }) {
     }
     case 'failed':
       return <Failure error={run.message} />;
+    case 'subscribed':
+      return <LiveView run={run} />;
     case 'done':
       return <AnswerView answer={run.answer} elapsedMs={run.elapsedMs} />;
   }
