@@ -66,7 +66,7 @@ const definitions: readonly Readonly<Record<string, Definition>>[] = [
         isOf(use.input, 'text|boolean|uuid|blob') ? 'discrete' : 'continuous',
       ),
     quantile_cont: (use) => quantile(use, use.input, 'continuous'),
-    'quantile_disc quantile': (use) => quantile(use, use.input, 'discrete'),
+    quantile_disc: (use) => quantile(use, use.input, 'discrete'),
   },
   {
     'arg_min argmin min_by': (use) => extremeBy(use, ascending, use.arguments),

@@ -1,11 +1,19 @@
 /** Exact quantiles, with DuckDB's choice of the position and its interpolation. */
 import type { SqlType } from '../../model/types.ts';
-import { toReal } from '../expressions/casts/numbers.ts';
+import { isWide, toReal } from '../expressions/casts/numbers.ts';
 import { isOf } from '../expressions/definition.ts';
-import { divide, intOfNumber, multiply, powerOfTen, subtract } from '../expressions/integers.ts';
+import {
+  add,
+  divide,
+  intOfNumber,
+  multiply,
+  powerOfTen,
+  subtract,
+} from '../expressions/integers.ts';
 import { type AggregateCall, at } from '../plan/relation.ts';
 import type { Int, Row, Value } from '../values/value.ts';
 import type { Collecting } from './aggregate-function.ts';
+import { exactOf, product, quotient, sum } from './exact-sum.ts';
 
 /** A decimal with its scale, or a double. */
 type Fraction = readonly [value: Int, scale: number | null];
@@ -53,18 +61,29 @@ function discrete([value, scale]: Fraction): Pick {
 
 function continuous([value, scale]: Fraction, input: SqlType): Pick {
   const fraction = Number(value) / Number(powerOfTen(scale ?? 0));
-  const read = isOf(input, 'int') ? toReal(input, { kind: 'double' }) : Number;
-  const narrow =
-    input.kind === 'decimal'
-      ? (result: number) => intOfNumber(Math.trunc(result))
-      : input.kind === 'float'
-        ? Math.fround
-        : Number;
+  const interpolate = interpolationOf(input);
   return (sorted) => {
     const position = (sorted.length - 1) * fraction;
-    const [low, share] = [at(sorted, Math.floor(position)) as Int, position % 1];
-    if (share === 0) return input.kind === 'decimal' ? low : read(low);
-    const high = at(sorted, Math.ceil(position)) as Int;
-    return narrow(read(low) * (1 - share) + read(high) * share);
+    const [low, high] = [at(sorted, Math.floor(position)), at(sorted, Math.ceil(position))];
+    return interpolate(low as Int, high as Int, position % 1);
   };
+}
+
+function interpolationOf(input: SqlType): (low: Int, high: Int, share: number) => Int {
+  const read = isWide(input) ? toReal({ kind: 'hugeint' }, { kind: 'double' }) : Number;
+  const whole = (value: number) => intOfNumber(Math.trunc(value));
+  return (low, high, share) => {
+    const [from, to] = [read(low), read(high)];
+    if (share === 0) return input.kind === 'decimal' ? low : from;
+    if (input.kind === 'float') return Math.fround(multiplyAdd(to - from, share, from));
+    if (input.kind !== 'decimal') return multiplyAdd(from, 1 - share, to * share);
+    if (isWide(input)) return add(low, whole((to - from) * share));
+    return whole(multiplyAdd(to - from, share, from));
+  };
+}
+
+/** `a * b + c` with one rounding, as DuckDB's machine code has it. */
+function multiplyAdd(a: number, b: number, c: number): number {
+  if (!Number.isFinite(a) || !Number.isFinite(c)) return a * b + c;
+  return quotient(sum(product(exactOf(a), exactOf(b)), exactOf(c), 1), 1n);
 }

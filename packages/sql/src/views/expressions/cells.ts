@@ -1,10 +1,10 @@
 /** From the values of a view to those of a result. */
 import { Buffer } from 'node:buffer';
-import { floatText } from '../../columns/numerals.ts';
+
 import type { Cell, SqlType } from '../../model/types.ts';
 import { at } from '../plan/relation.ts';
 import type { Row, Value } from '../values/value.ts';
-import { textWriter } from './casts/to-text.ts';
+import { shortenedFloat, textWriter } from './casts/to-text.ts';
 import { textOf } from './text/utf8.ts';
 import type { Interval } from './time/intervals.ts';
 import { zoneOf } from './time/zone.ts';
@@ -23,7 +23,7 @@ function presentWriter(type: SqlType, timeZone: string): (value: never) => Cell 
     case 'integer':
       return (value: boolean | number) => value;
     case 'float':
-      return (value: number) => numberCell(value === 0 ? value : Number(floatText(value)));
+      return (value: number) => numberCell(shortenedFloat(value));
     case 'double':
       return numberCell;
     case 'varchar':

@@ -1,4 +1,5 @@
 /** From the expressions in the result of DuckDB's `json_serialize_plan` to ours. */
+import { isDeepStrictEqual } from 'node:util';
 import { assert } from '@odradek/world/assert';
 import type { ScalarKind, SqlType } from '../../model/types.ts';
 import { blobOfText, bytesOf } from '../expressions/text/utf8.ts';
@@ -87,8 +88,10 @@ const negations: Readonly<Record<string, string>> = {
 
 /** Integers are an `Int`. `NaN` and the infinities become strings, which `Number` reads. */
 export function parsePlanJson(text: string): unknown {
-  const valid = text.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|(NaN|-?Infinity)/g, (all, word) =>
-    word === undefined ? all : `"${all}"`,
+  const valid = text.replaceAll(
+    /"[^"\\]*(?:\\.[^"\\]*)*"|(-?)(nan|inf)(?:inity)?/gi,
+    (all, sign: string, word?: string) =>
+      word === undefined ? all : `"${/^n/i.test(word) ? 'NaN' : `${sign}Infinity`}"`,
   );
   return JSON.parse(valid, (_key, value: unknown, context?: { source?: string }) => {
     if (typeof value !== 'number' || Number.isSafeInteger(value)) return value;
@@ -213,7 +216,8 @@ function converted(bound: BoundExpression, scope: Scope): Expression {
 
 function callOf(bound: BoundExpression, type: SqlType, scope: Scope): Expression {
   const children = bound.children ?? [];
-  const inputs = children.map((child) => converted(child, scope));
+  const isOfEntries = nameOf(bound) === 'map_from_entries';
+  const inputs = children.map((child) => converted(isOfEntries ? uncast(child) : child, scope));
   const data = (bound['function_data'] ?? {}) as Readonly<Record<string, unknown>>;
   if (bound.type === 'OPERATOR_CAST') {
     const from = withoutNullType(boundTypeOf(at(children, 0)), boundTypeOf(bound));
@@ -229,6 +233,14 @@ function callOf(bound: BoundExpression, type: SqlType, scope: Scope): Expression
   const negated = negations[bound.type];
   if (negated !== undefined) return call('not', type, call(negated, booleanType, ...inputs));
   return call(operators[bound.type] ?? nameOf(bound), type, ...inputs);
+}
+
+/** Leaves out a cast that only makes tuples of the structs in a list. */
+function uncast(bound: BoundExpression): BoundExpression {
+  const [input] = bound.children ?? [];
+  if (bound.type !== 'OPERATOR_CAST' || input === undefined) return bound;
+  const fieldsOf = (each: BoundExpression) => partsOf(boundTypeOf(each)).flatMap(partsOf);
+  return isDeepStrictEqual(fieldsOf(input), fieldsOf(bound)) ? input : bound;
 }
 
 function nameOf(bound: BoundExpression): string {

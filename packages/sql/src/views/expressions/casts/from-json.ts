@@ -43,7 +43,7 @@ function readerOf(to: SqlType, options: CastOptions): Reader | undefined {
   ];
   const ofNumber = (json: JsonNumber) => {
     const kind = kindOfNumber(json);
-    if (kind === 'raw') return ofText(json.digits);
+    if (kind === 'raw' || to.kind === 'decimal') return ofText(jsonText(json));
     return kind === 'real' ? ofDouble(Number(json.digits)) : ofInteger(intOf(BigInt(json.digits)));
   };
   return (json) => {

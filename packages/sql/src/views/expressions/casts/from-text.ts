@@ -15,9 +15,17 @@ import {
 import { parseJson } from '../json/document.ts';
 import { blobOfText } from '../text/utf8.ts';
 import { isInfinite } from '../time/calendar.ts';
-import { instantOf, readClock, readDate, readInterval, readTimestamp } from '../time/reading.ts';
+import {
+  instantOf,
+  type Reading,
+  readClock,
+  readDate,
+  readInterval,
+  readTimestamp,
+} from '../time/reading.ts';
 import type { Zone } from '../time/zone.ts';
 import type { Conversion } from './conversion.ts';
+import { nearestFloat } from './numbers.ts';
 import { nanosecondsWithin } from './times.ts';
 
 const numeral = /^([+-]?)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d+))?$/;
@@ -35,7 +43,7 @@ export function textReader(to: SqlType, zone: Zone): Conversion | undefined {
     case 'float':
       return (text: string) => {
         const value = readDouble(text);
-        return value === undefined ? value : Math.fround(value);
+        return value === undefined ? value : nearestFloat(value, text);
       };
     case 'json':
       return (text: string) => (parseJson(text) === undefined ? undefined : text);
@@ -57,14 +65,21 @@ export function textReader(to: SqlType, zone: Zone): Conversion | undefined {
         return reading && instantOf(reading, zone);
       };
     case 'timestamp_ns':
-      return (text: string) => {
-        const reading = readTimestamp(text);
-        if (reading === undefined || isInfinite(reading.local)) return reading?.local;
-        return nanosecondsWithin(add(multiply(reading.local, 1000), reading.nanos));
-      };
+      return nanosecondReader((reading) => reading.local);
+    case 'timestamptz_ns':
+      return nanosecondReader((reading) => instantOf(reading, zone));
     default:
       return undefined;
   }
+}
+
+function nanosecondReader(timeOf: (reading: Reading) => Int | undefined): Conversion {
+  return (text: string) => {
+    const reading = readTimestamp(text);
+    const time = reading && timeOf(reading);
+    if (time === undefined || isInfinite(time)) return time;
+    return nanosecondsWithin(add(multiply(time, 1000), reading?.nanos ?? 0));
+  };
 }
 
 /** Without the space around it, and the underscores between its digits. */
@@ -78,7 +93,7 @@ function bare(text: string): string {
 }
 
 function readDouble(text: string): number | undefined {
-  const digits = bare(text);
+  const digits = bare(text).replace(/^\+-/, '-');
   if (/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(digits)) return Number(digits);
   if (/^[+-]?nan(\(\w*\))?$/i.test(digits)) return Number.NaN;
   if (!/^[+-]?inf(inity)?$/i.test(digits)) return undefined;
@@ -88,7 +103,7 @@ function readDouble(text: string): number | undefined {
 function exactReader(to: SqlType): (text: string) => Int | undefined {
   const [fits, scale] = [rangeTest(to), scaleOf(to)];
   const unit = powerOfTen(scale);
-  const hasRadixes = !isOf(to, 'decimal|hugeint');
+  const hasRadixes = to.kind !== 'decimal';
   return (text) => {
     const value = /^-?\d{1,15}$/.test(text)
       ? multiply(Number(text), unit)

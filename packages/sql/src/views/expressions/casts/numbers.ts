@@ -3,13 +3,11 @@ import type { SqlType } from '../../../model/types.ts';
 import type { Int } from '../../values/value.ts';
 import { isOf } from '../definition.ts';
 import {
-  divide,
   divideRounding,
   intOfNumber,
   multiply,
   powerOfTen,
   rangeTest,
-  remainder,
   roundHalfAway,
   roundHalfEven,
   scaleOf,
@@ -25,37 +23,56 @@ export function numberConversion(from: SqlType, to: SqlType): Conversion | undef
   }
   if (!isOf(from, 'real')) return isOf(to, 'real') ? toReal(from, to) : rescaling(from, to);
   if (to.kind === 'double') return (value: number) => value;
-  return to.kind === 'float' ? toFloat : fromReal(from, to);
+  return to.kind === 'float' ? toFloat : fromReal(to);
 }
 
-/** DuckDB converts the whole part and the fraction separately, which is not always the nearest number. */
 export function toReal(from: SqlType, to: SqlType): (value: Int) => number {
   const isFloat = to.kind === 'float';
   const round = isFloat ? Math.fround : Number;
-  const isWide = from.kind === 'hugeint' || (from.kind === 'decimal' && from.precision > 18);
-  const convert = (value: Int) => {
-    if (typeof value === 'number') return round(value);
-    return round(isWide ? wideToDouble(value) : isFloat ? roundedToOdd(value) : Number(value));
+  const scale = scaleOf(from);
+  const nearest = (value: Int) => {
+    const text = `${value}e-${scale}`;
+    return isFloat ? nearestFloat(Number(text), text) : Number(text);
   };
-  if (scaleOf(from) === 0) return convert;
-  const unit = powerOfTen(scaleOf(from));
-  const divisor = round(Number(unit));
-  const exactMax = isFloat ? 2 ** 24 : 2 ** 53;
-  return (value) => {
-    if (value <= exactMax && value >= -exactMax) return round(Number(value) / divisor);
-    return round(convert(divide(value, unit)) + round(convert(remainder(value, unit)) / divisor));
-  };
+  if (scale === 0) {
+    const convert = isWide(from) ? (value: bigint) => round(wideToDouble(value)) : nearest;
+    return (value) => (typeof value === 'number' ? round(value) : convert(value));
+  }
+  // A division gives the nearest number if both of its operands are exact.
+  const [exactMax, scaleMax] = isFloat ? [2 ** 24, 10] : [2 ** 53, 22];
+  const unit = Number(powerOfTen(scale));
+  if (scale > scaleMax) return nearest;
+  return (value) =>
+    typeof value === 'number' && Math.abs(value) <= exactMax ? round(value / unit) : nearest(value);
 }
 
+/** Whether DuckDB keeps it in 128 bits. */
+export function isWide(type: SqlType): boolean {
+  return type.kind === 'hugeint' || (type.kind === 'decimal' && type.precision > 18);
+}
+
+/** `value` is the double that is nearest to the number in `text`. */
+export function nearestFloat(value: number, text: string): number {
+  const rounded = Math.fround(value);
+  const other = 2 * value - rounded;
+  if (!Number.isFinite(rounded) || rounded === value || Math.fround(other) !== other)
+    return rounded;
+  // The double is halfway between two floats, so the digits that it has lost decide.
+  const significant = (digits: string) =>
+    digits.replace(/e.*/i, '').replaceAll(/^\D*[0.]*|\D/g, '');
+  const width = Math.max(text.length, 100);
+  const [given, middle] = [text, value.toPrecision(100)].map((each) =>
+    significant(each).padEnd(width, '0'),
+  ) as [string, string];
+  if (given === middle) return rounded;
+  return given > middle === Math.abs(other) > Math.abs(rounded) ? other : rounded;
+}
+
+/** DuckDB rounds each half, which is not always the nearest number. */
 function wideToDouble(value: bigint): number {
   const upper = value >> 64n;
   if (upper === -1n) return -Number(~value) - 1;
   return Number(BigInt.asUintN(64, value)) + Number(upper) * 2 ** 64;
-}
-
-/** Keeps a trace of the bits that a double drops, so that rounding it to a float is right. */
-function roundedToOdd(value: bigint): number {
-  return Number(value & 0xfffn ? (value & ~0xfffn) | 0x800n : value);
 }
 
 function toFloat(value: number): number | undefined {
@@ -75,12 +92,11 @@ function rescaling(from: SqlType, to: SqlType): (value: Int) => Int | undefined 
   };
 }
 
-function fromReal(from: SqlType, to: SqlType): (value: number) => Int | undefined {
+function fromReal(to: SqlType): (value: number) => Int | undefined {
   const fits = rangeTest(to);
   const factor = Number(powerOfTen(scaleOf(to)));
-  const narrow = from.kind === 'float' ? Math.fround : Number;
-  const round =
-    to.kind === 'decimal' ? (value: number) => narrow(roundHalfAway(value)) : roundHalfEven;
+
+  const round = to.kind === 'decimal' ? roundHalfAway : roundHalfEven;
   return (value) => {
     const rounded = round(value * factor);
     if (!Number.isFinite(rounded)) return undefined;

@@ -13,14 +13,18 @@ import {
   isTime,
   timeOf,
 } from '../time/calendar.ts';
-import type { Zone } from '../time/zone.ts';
+import { type Zone, zoneOf } from '../time/zone.ts';
 import type { Conversion } from './conversion.ts';
 
 type Step = (time: Int) => Int | undefined;
 
 export function timeConversion(from: SqlType, to: SqlType, zone: Zone): Conversion | undefined {
-  const read = toLocal(from, to, zone);
-  const write = fromLocal(to, zone);
+  // Between two instants, the zone does not matter.
+  const clock = [from, to].every(({ kind }) => kind.startsWith('timestamptz'))
+    ? zoneOf('UTC')
+    : zone;
+  const read = toLocal(from, to, clock);
+  const write = fromLocal(to, clock);
   if (read === undefined || write === undefined) return undefined;
   const isSourceInfinite = from.kind === 'date' ? isInfiniteDate : isInfinite;
   const infinity = to.kind === 'date' ? INFINITE_DATE : INFINITE_TIME;
@@ -42,10 +46,14 @@ function toLocal(from: SqlType, to: SqlType, zone: Zone): ((time: number) => Int
     case 'timestamp':
       return (time) => time;
     case 'timestamptz':
-      return isOf(to, 'date|timestamp|time') ? (instant) => zone.toLocal(instant) : undefined;
+      return isOf(to, 'date|timestamp|time|timestamptz_ns')
+        ? (instant) => zone.toLocal(instant)
+        : undefined;
     case 'timestamp_ns':
       if (to.kind === 'date') return (nanos) => divideDown(nanos, 1000);
       return to.kind === 'timestamp' ? (nanos) => divideRounding(nanos, 1000) : undefined;
+    case 'timestamptz_ns':
+      return to.kind === 'timestamptz' ? (nanos) => divideRounding(nanos, 1000) : undefined;
     default:
       return undefined;
   }
@@ -64,6 +72,8 @@ function fromLocal(to: SqlType, zone: Zone): Step | undefined {
       return (local) => (isTime(local) ? within(zone.toInstant(local)) : undefined);
     case 'timestamp_ns':
       return (local) => nanosecondsWithin(multiply(local, 1000));
+    case 'timestamptz_ns':
+      return (local) => nanosecondsWithin(multiply(zone.toInstant(local), 1000));
     default:
       return undefined;
   }

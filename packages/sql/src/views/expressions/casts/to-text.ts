@@ -1,5 +1,5 @@
 /** Casts to `VARCHAR`, which exist for all types. */
-import { decimalText, floatText } from '../../../columns/numerals.ts';
+import { decimalText } from '../../../columns/numerals.ts';
 import type { SqlType } from '../../../model/types.ts';
 import { at } from '../../plan/relation.ts';
 import type { Int, Row, Value } from '../../values/value.ts';
@@ -21,7 +21,22 @@ export function textWriter(type: SqlType, zone: Zone): Writer {
   return (containerWriter(type, zone) ?? scalarWriter(type, zone)) as Writer;
 }
 
-export function doubleText(value: number): string {
+/** The fewest digits that give the same float. Where choosing them meets a tie, DuckDB writes those of the double. */
+export function shortenedFloat(value: number): number {
+  if (value === 0 || !Number.isFinite(value)) return value;
+  for (let precision = 1; ; precision++) {
+    const shorter = Number(value.toPrecision(precision));
+    const neighbor = 2 * shorter - value;
+    const isAtBorder =
+      [1 - 2 ** -50, 1 + 2 ** -50].filter((by) => Math.fround(shorter * by) === value).length === 1;
+    if (isAtBorder && Math.fround(neighbor) === neighbor) return value;
+    if (Math.fround(shorter) !== value) continue;
+    const longer = value.toExponential(precision);
+    return longer.includes('5e') && Number(longer) === value ? value : shorter;
+  }
+}
+
+function doubleText(value: number): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? 'nan' : value > 0 ? 'inf' : '-inf';
   const size = Math.abs(value);
   if (size === 0) return Object.is(value, 0) ? '0.0' : '-0.0';
@@ -37,7 +52,7 @@ function scalarWriter(type: SqlType, zone: Zone): (value: never) => string {
         return type.scale === type.precision ? text.replace('0.', '.') : text;
       };
     case 'float':
-      return (value: number) => doubleText(value === 0 ? value : Number(floatText(value)));
+      return (value: number) => doubleText(shortenedFloat(value));
     case 'double':
       return doubleText;
     case 'blob':
@@ -94,7 +109,7 @@ function partWriter(type: SqlType, zone: Zone): Writer {
   return (value) => {
     if (value === null) return 'NULL';
     const text = write(value);
-    const isAmbiguous = !isNested && /^$|^[\t-\r ]|[\t-\r ]$|^null$|["'(),:=[\]{}]/i.test(text);
+    const isAmbiguous = !isNested && /^$|^[\t-\r ]|[\t-\r ]$|^null$|["'(),:=[\\\]{}]/i.test(text);
     return isAmbiguous ? quoted(text) : text;
   };
 }

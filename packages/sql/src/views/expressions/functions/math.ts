@@ -85,7 +85,9 @@ function realRounding(round: (value: number) => number): Overload {
       const unit = Math.abs(digits) < 16 ? 10 ** Math.abs(digits) : Number(`1e${Math.abs(digits)}`);
       const rounded = digits < 0 ? round(value / unit) * unit : round(value * unit) / unit;
       if (Number.isFinite(rounded)) return narrow(rounded);
-      return digits < 0 && round === roundHalfAway ? 0 : value;
+      return digits < 0 && unit === Infinity && round === roundHalfAway && Number.isFinite(value)
+        ? 0
+        : value;
     };
   });
 }

@@ -94,7 +94,7 @@ export const nestedFunctions: Functions = {
   map_extract_value: lookingUp((entry) => entry?.[1] ?? null),
   ...named(
     'map_extract element_at',
-    lookingUp((entry) => entry?.slice(1) ?? []),
+    lookingUp((entry) => entry?.slice(1) ?? [], { forNull: [] }),
   ),
   map_contains: lookingUp((entry) => entry !== undefined),
 };
@@ -128,11 +128,18 @@ function searching(finish: (index: number) => Value): Overload {
   });
 }
 
-function lookingUp(finish: (entry: Row | undefined) => Value): Overload {
-  return strict('map any', (site) => {
+function lookingUp(
+  finish: (entry: Row | undefined) => Value,
+  { forNull }: { forNull: Value } = { forNull: null },
+): Overload {
+  return lenient('map any', (site) => {
     const compare = comparatorOf(typeAt(site, 1));
-    return (entries: Entries, key: Value) =>
-      finish(entries.find((entry) => compare(at(entry, 0), key) === 0));
+    return ([entries, key]: readonly [Entries | null, Value]) => {
+      if (entries === null) return null;
+      return key === null
+        ? forNull
+        : finish(entries.find((entry) => compare(at(entry, 0), key) === 0));
+    };
   });
 }
 

@@ -2,7 +2,15 @@
 import type { Int } from '../../values/value.ts';
 import { type Functions, named, type Overload, plain, type Site, strict } from '../definition.ts';
 import { fail } from '../errors.ts';
-import { add, intOfNumber, modulo, multiply, roundHalfEven, subtract } from '../integers.ts';
+import {
+  add,
+  divideDown,
+  intOfNumber,
+  modulo,
+  multiply,
+  roundHalfEven,
+  subtract,
+} from '../integers.ts';
 import {
   checkedDate,
   checkedTime,
@@ -16,6 +24,7 @@ import {
   difference,
   type Interval,
   intervalOf,
+  lengthOfInterval,
   negated,
   plusInterval,
   plusIntervalIn,
@@ -70,6 +79,12 @@ export const timeArithmeticFunctions: Functions = {
     ...inBothOrders('interval', 'bigint', () => times),
     ...inBothOrders('interval', 'double', () => scaled),
   ),
+  // DuckDB compares and groups intervals in this form.
+  normalized_interval: plain('interval', (interval: Interval) => {
+    const length = lengthOfInterval(interval);
+    const days = divideDown(length, DAY_US);
+    return intervalOf(divideDown(days, 30), modulo(days, 30), modulo(length, DAY_US));
+  }),
   '/': plain('interval double', (interval: Interval, divisor: number) =>
     divisor === 0 ? fail('Division by zero.') : scaled(interval, 1 / divisor),
   ),

@@ -9,8 +9,10 @@ import {
   dayOf,
   firstDayOf,
   HOUR_US,
+  INFINITE_TIME,
   isInfinite,
   isInfiniteDate,
+  isTime,
   monthOf,
   timeOf,
   weekdayOf,
@@ -37,11 +39,10 @@ export const timeBucketFunctions: Functions = {
     plain('interval timestamp', (width: Interval, time: Int) =>
       bucket(width, time, originOf(width)),
     ),
-    plain('interval date', (width: Interval, days: number) =>
-      isInfiniteDate(days)
-        ? days
-        : dayOf(bucket(width, checkedTime(timeOf(days)), originOf(width))),
-    ),
+    plain('interval date', (width: Interval, days: number) => {
+      const start = bucket(width, midnightOf(days), originOf(width));
+      return isInfinite(start) ? days : dayOf(start);
+    }),
     plain('interval timestamp timestamp', (width: Interval, time: Int, origin: Int) =>
       isInfinite(origin) ? null : bucket(width, time, origin),
     ),
@@ -77,9 +78,7 @@ export const timeBucketFunctions: Functions = {
     strict('varchar date', (site) => {
       const truncation = prepared(site, 0, (name) => truncationTo(periodOf(name), zoneOf('UTC')));
       return (name: string, days: number) =>
-        isInfiniteDate(days)
-          ? BigInt(Math.sign(days)) * (2n ** 63n - 1n)
-          : checkedTime(truncation(name)(timeOf(days)));
+        isInfiniteDate(days) ? midnightOf(days) : checkedTime(truncation(name)(timeOf(days)));
     }),
   ),
   ...named(
@@ -95,12 +94,19 @@ export const timeBucketFunctions: Functions = {
         return (name: string, start: number, end: number) =>
           isInfiniteDate(start) || isInfiniteDate(end)
             ? null
-            : counter(name)(timeOf(start), timeOf(end));
+            : counter(name)(midnightOf(start), midnightOf(end));
       return (name: string, start: Int, end: Int) =>
         isInfinite(start) || isInfinite(end) ? null : counter(name)(start, end);
     }),
   ),
 };
+
+function midnightOf(days: number): Int {
+  if (isInfiniteDate(days)) return days > 0 ? INFINITE_TIME : -INFINITE_TIME;
+  return isTime(timeOf(days))
+    ? timeOf(days)
+    : unsupported('the periods of a date beyond 290,000 years');
+}
 
 function originOf(width: Interval): number {
   return width[0] === 0 ? WEEK_ORIGIN : MONTH_ORIGIN;
@@ -115,13 +121,13 @@ function unmixed(width: Interval): Interval {
 }
 
 function notPositive(): never {
-  return fail('The width of a time bucket must be positive.');
+  return fail('The width of a time bucket must be positive, and less than 290,000 years.');
 }
 
 function bucket(width: Interval, time: Int, origin: Int): Int {
   if (width[0] === 0) {
     const micros = add(multiply(width[1], DAY_US), width[2]);
-    if (micros <= 0) notPositive();
+    if (micros <= 0 || micros > INFINITE_TIME) notPositive();
     if (isInfinite(time)) return time;
     return checkedTime(subtract(time, modulo(subtract(time, origin), micros)));
   }
@@ -171,7 +177,8 @@ function truncationTo(unit: Unit, zone: Zone): (time: Int) => Int {
 /** Since the year 0. */
 function periodsIn(days: number, months: number): number {
   const month = monthOf(days);
-  if (month < 12 && months > 12) unsupported('a decade, century or millennium before the year 1');
+  if (month < 12 && months !== 1 && months !== 12)
+    unsupported('quarters, decades and longer periods before the year 1');
   return Math.floor(month / months);
 }
 

@@ -2,8 +2,10 @@
 import { daysOf } from '../../../columns/iso-times.ts';
 import type { Int } from '../../values/value.ts';
 import { type Functions, type Overload, plain, prepared, strict, typeAt } from '../definition.ts';
-import { fail } from '../errors.ts';
+import { fail, unsupported } from '../errors.ts';
 import {
+  add,
+  divide,
   divideRounding,
   intOfNumber,
   multiply,
@@ -20,6 +22,7 @@ import {
   HOUR_US,
   isInfinite,
   isInfiniteDate,
+  isTime,
   MINUTE_US,
   monthOf,
   SECOND_US,
@@ -31,6 +34,10 @@ import { zoneOf } from '../time/zone.ts';
 export const timeConversionFunctions: Functions = {
   epoch_us: sinceEpoch((micros) => micros),
   epoch_ms: [
+    plain('time', (clock: Int) => divide(clock, 1000)),
+    plain('interval', ([months, days, micros]: Interval) =>
+      add(divide(lengthOfInterval([months, days, 0]), 1000), divide(micros, 1000)),
+    ),
     ...sinceEpoch((micros) => divideRounding(micros, 1000)),
     plain('bigint', ofMilliseconds),
   ],
@@ -43,7 +50,9 @@ export const timeConversionFunctions: Functions = {
   make_date: [plain('bigint bigint bigint', dateOf), plain('integer', (days: number) => days)],
   make_time: plain('bigint bigint double', clockOf),
   make_timestamp: [
-    plain('bigint', checkedTime),
+    plain('bigint', (micros: Int) =>
+      isTime(micros) ? micros : unsupported('make_timestamp beyond 290,000 years'),
+    ),
     plain(
       'bigint bigint bigint bigint bigint double',
       (year: Int, month: Int, day: Int, hours: Int, minutes: Int, seconds: number) =>
@@ -101,7 +110,7 @@ function ofUnit(months: number, days: number, micros: number): Overload {
 }
 
 function ofMilliseconds(count: Int): Int {
-  return isInfinite(count) ? count : checkedTime(multiply(count, 1000));
+  return checkedTime(multiply(count, 1000));
 }
 
 function whole(micros: number): Int {

@@ -58,7 +58,7 @@ const numbers: Readonly<Record<string, readonly [number, (moment: Moment) => num
   S: [2, ({ clock }) => Math.floor(clock / SECOND_US) % 60],
   g: [3, ({ clock }) => Math.floor(clock / 1000) % 1000],
   f: [6, ({ clock }) => clock % SECOND_US],
-  n: [9, ({ clock }) => (clock % SECOND_US) * 1000],
+
   u: [1, ({ days }) => weekdayOf(days)],
   w: [1, ({ days }) => weekdayOf(days) % 7],
   V: [2, ({ days }) => isoWeekOf(days).week],

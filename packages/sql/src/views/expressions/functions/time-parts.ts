@@ -3,7 +3,7 @@ import type { SqlType } from '../../../model/types.ts';
 import type { Int, Value } from '../../values/value.ts';
 import { type Functions, named, prepared, type Site, strict, typeAt } from '../definition.ts';
 import { refusal } from '../errors.ts';
-import { divide, remainder } from '../integers.ts';
+import { divide, divideDown, modulo, remainder } from '../integers.ts';
 import {
   civilOf,
   clockOf,
@@ -42,6 +42,12 @@ const ofDay: Partial<Record<Unit, (days: number) => number>> = {
   dayofweek: (days) => weekdayOf(days) % 7,
   isodow: weekdayOf,
   dayofyear: dayOfYear,
+};
+
+/** With a time zone, DuckDB counts the years before Christ upward. */
+const ofEra: typeof ofDay = {
+  year: yearOfEra,
+  decade: (days) => Math.floor(yearOfEra(days) / 10),
 };
 
 const ofClock: Partial<Record<Unit, (micros: Int) => Int>> = {
@@ -85,8 +91,9 @@ function fieldOf(unit: Unit, { kind }: SqlType, site: Site): Part | undefined {
   if (kind === 'time') return clock;
   if (kind === 'date') return (days: number) => (isInfiniteDate(days) ? null : (day?.(days) ?? 0));
   const zone = kind === 'timestamptz' ? site.zone : zoneOf('UTC');
+  const read = (kind === 'timestamptz' ? ofEra[unit] : undefined) ?? day;
   if (clock) return (time: Int) => (isInfinite(time) ? null : clock(clockOf(zone.toLocal(time))));
-  return day && ((time: Int) => (isInfinite(time) ? null : day(dayOf(zone.toLocal(time)))));
+  return read && ((time: Int) => (isInfinite(time) ? null : read(dayOf(zone.toLocal(time)))));
 }
 
 function fieldOfInterval(unit: Unit): ((interval: Interval) => Int) | undefined {
@@ -100,12 +107,22 @@ function fieldOfInterval(unit: Unit): ((interval: Interval) => Int) | undefined 
 
 function epochOf({ kind }: SqlType): Part {
   if (kind === 'date') return (days: number) => (isInfiniteDate(days) ? null : days * 86_400);
+  if (kind === 'timestamptz')
+    return (time: Int) =>
+      isInfinite(time)
+        ? null
+        : Number(divideDown(time, 1000)) / 1000 + Number(modulo(time, 1000)) / SECOND_US;
   if (kind !== 'interval')
     return (time: Int) => (isInfinite(time) ? null : Number(time) / SECOND_US);
   // A year has 365.25 days.
   return ([months, days, micros]: Interval) =>
     (Math.trunc(months / 12) * 365.25 + (months % 12) * 30 + days) * 86_400 +
     Number(micros) / SECOND_US;
+}
+
+function yearOfEra(days: number): number {
+  const { year } = civilOf(days);
+  return year > 0 ? year : 1 - year;
 }
 
 /** There is no century 0. */

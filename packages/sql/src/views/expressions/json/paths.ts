@@ -16,13 +16,16 @@ export function pathOf(text: string): Path {
   const bytes = bytesOf(text);
   if (bytes === '') return [];
   if (bytes.startsWith('/')) return bytes.split('/').slice(1).map(stepOfPointer);
-  if (!bytes.startsWith('$')) return [{ key: bytes }];
+  if (/^[^$"\\*][^"\\]*$/.test(bytes)) return [{ key: bytes }];
   const steps = [
     ...bytes
       .slice(1)
       .matchAll(/\.([^.["*][^.[]*)|\."([^"\\]+)"|\[(?:#?(-[1-9]\d{0,8})|(\d{1,9}))\]/gy),
   ];
-  if (steps.reduce((size, [step]) => size + step.length, 1) !== bytes.length)
+  if (
+    !bytes.startsWith('$') ||
+    steps.reduce((size, [step]) => size + step.length, 1) !== bytes.length
+  )
     throw refusal(`The JSON path ${text}`, 'Use only keys and indexes, as in $.items[0].name.');
   return steps.map(([, bare, quoted, fromEnd, index = fromEnd]) =>
     index === undefined ? { key: bare ?? quoted } : { index: Number(index) },

@@ -56,7 +56,7 @@ export class RegularExpression {
     return (from) => {
       if (from > text.length || !matcher.find(from)) return undefined;
       const groups = Array.from({ length: this.groupCount + 1 }, (_, at) => matcher.group(at));
-      return { start: Number(matcher.start()), end: Number(matcher.end()), groups };
+      return { start: matcher.start(), end: matcher.end(), groups };
     };
   }
 

@@ -89,7 +89,8 @@ export function difference(end: Int, start: Int, zone?: Zone): Interval {
     return intervalOf(0, divide(micros, DAY_US), remainder(micros, DAY_US));
   }
   if (start > end) return negated(difference(start, end, zone));
-  const days = daysBetween(zone, start, end);
+  // Before 1970, DuckDB counts the days up to the next whole millisecond.
+  const days = daysBetween(zone, start, end < 0 ? subtract(end, remainder(end, 1000)) : end);
   return [0, days, subtract(end, plusDaysIn(zone, start, days))];
 }
 

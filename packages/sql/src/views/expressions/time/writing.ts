@@ -41,7 +41,8 @@ export function clockText(micros: Int, nanos = 0): string {
 export function timestampText(time: Int, zone?: Zone, nanos = 0): string {
   if (isInfinite(time)) return infinityText(time);
   const local = zone?.toLocal(time) ?? time;
-  const offset = zone === undefined ? '' : offsetText(zone.offsetAt(time));
+  const offset =
+    zone === undefined ? '' : offsetText(Math.trunc(zone.offsetAt(time) / MINUTE_US) * MINUTE_US);
   return `${dateText(dayOf(local))} ${clockText(clockOf(local), nanos)}${offset}`;
 }
 
