@@ -77,7 +77,8 @@ export function keptColumns(table: Table): Column[] {
 /** What `latestQuery` gives, from a table with the `keptColumns`. */
 export function keptQuery(table: Table, kept: string): string {
   const row = capturedRow(table);
-  const columns = row === undefined ? valueColumns(table) : capturedColumns(table, row);
+  const columns =
+    row === undefined ? valueColumns(table) : capturedColumns(table, row, (value) => value);
   return `SELECT ${selectList(outputs(table, columns))} FROM ${kept} AS record`;
 }
 
@@ -92,7 +93,9 @@ function lastOfEachKey(records: string, key: string): string {
 function latestChanges(table: Table, records: string, row: readonly Column[]): string {
   const { topic } = table;
   const values = row.map((column, index) => `${knownValue(column)} AS "row ${index}"`);
-  const columns = capturedColumns(table, row);
+  const columns = capturedColumns(table, row, (value, column) =>
+    unlessLeftOut(value, column, topic),
+  );
   const latest = lastOfEachKey(`SELECT *, ${values.join(', ')} ${records}`, '_key_bytes');
   const place = '(_timestamp, _offset)';
   const truncated = `max(${place}) FILTER (record.op = 't') OVER ()`;
@@ -105,11 +108,15 @@ function latestChanges(table: Table, records: string, row: readonly Column[]): s
     ELSE record.op <> 'd' AND coalesce(${place} > ${truncated}, true) END`;
 }
 
-function capturedColumns({ maskedFields, topic }: Table, row: readonly Column[]): Output[] {
+function capturedColumns(
+  { maskedFields }: Table,
+  row: readonly Column[],
+  checked: (value: string, column: Column) => string,
+): Output[] {
   const taken = recordColumns.map((name) => ({ name }));
   return row.map((column, index) => {
     const { name, type } = column;
-    const value = { text: unlessLeftOut(`record."row ${index}"`, column, topic), type };
+    const value = { text: checked(`record."row ${index}"`, column), type };
     const shown = masked(maskedFields.includes('after') ? 'after' : name, value, maskedFields);
     return { name: unusedName(name, taken), ...shown };
   });

@@ -39,7 +39,7 @@ export class LatestOperator implements Operator {
     if (record[KEY] === null) {
       if (this.#plan.changes !== undefined && record[HAS_VALUE] === false) return;
       return this.#context.reject(
-        `latest() needs keys, but the record at partition ${Number(record[PARTITION])}, offset ${Number(record[OFFSET])} has none`,
+        `latest() needs keys, but the record at ${placeOf(record)} has none`,
       );
     }
     const key = ROW + (record[KEY] as string);
@@ -55,11 +55,17 @@ export class LatestOperator implements Operator {
     const { changes } = this.#plan;
     const operation = changes && record[changes.operation];
     if (record[HAS_VALUE] === false || operation === 'd' || operation === null)
-      return record.slice(0, latestColumns.length).with(HAS_VALUE, false);
-    if (changes === undefined || previous?.[HAS_VALUE] !== true) return record;
-    return record.map((value, index) =>
-      changes.values.includes(index) && isLeftOut(value) ? (previous[index] ?? null) : value,
+      return deletionAt(record);
+    const leftOut = changes?.values.filter((index) => isLeftOut(record[index] ?? null)) ?? [];
+    if (leftOut.length === 0) return record;
+    if (previous?.[HAS_VALUE] === true)
+      return record.map((value, index) =>
+        leftOut.includes(index) ? (previous[index] ?? null) : value,
+      );
+    this.#context.reject(
+      `the update at ${placeOf(record)} has left out a large value, and no earlier event has it. Give the table REPLICA IDENTITY FULL and take a snapshot with odradek connect snapshot`,
     );
+    return deletionAt(record);
   }
 
   #truncate(event: Row): void {
@@ -92,6 +98,14 @@ function rowOf(records: readonly Row[], truncation: Row | undefined): Row | unde
   for (const each of records) if (last === undefined || isLater(each, last, PARTITION)) last = each;
   if (last?.[HAS_VALUE] !== true) return undefined;
   return truncation === undefined || isLater(last, truncation, OFFSET) ? last : undefined;
+}
+
+function deletionAt(record: Row): Row {
+  return record.slice(0, latestColumns.length).with(HAS_VALUE, false);
+}
+
+function placeOf(record: Row): string {
+  return `partition ${Number(record[PARTITION])}, offset ${Number(record[OFFSET])}`;
 }
 
 function isLater(a: Row, b: Row, tieBreaker: number): boolean {
