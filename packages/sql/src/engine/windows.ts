@@ -22,8 +22,9 @@ const [TIME, SIZE, SLIDE, ZONE, KEY] = ['time', 'size', 'slide', 'zone', 'key'].
 const hasTime = `WHERE ${TIME} IS NOT NULL`;
 /** A day of 24 hours, whatever the time zone. */
 const fixed = (interval: string) => `to_microseconds(epoch_us(${interval}::INTERVAL))`;
+/** With `error()`, DuckDB would plan a subquery as if each row gave another result. */
 const positive = (interval: string) =>
-  `CASE WHEN epoch_us(${interval}::INTERVAL) > 0 THEN ${fixed(interval)} ELSE error('The length of a window must be positive.') END`;
+  `CASE WHEN epoch_us(${interval}::INTERVAL) > 0 THEN ${fixed(interval)} ELSE 'the length of a window must be positive'::INTERVAL END`;
 
 function tumble(zone: readonly string[]): Form {
   const bucket = (time: string) =>

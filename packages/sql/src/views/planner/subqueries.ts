@@ -39,12 +39,16 @@ export function correlatedJoin(builder: Builder, join: Correlated): Relation {
   const { kind, left, references, conditions } = join;
   const placeholder: Values = { op: 'values', types: references.map(({ type }) => type), rows: [] };
   const trial = join.right(placeholder);
-  const direct = kind === 'inner' && forEachRow(builder, join, trial, placeholder);
+  const plain = { ...join, left: withoutNumbers(builder, left) };
+  const direct = kind === 'inner' && forEachRow(builder, plain, trial, placeholder);
   if (direct) return builder.filter(direct, conditions);
-  const tested = kind === 'mark' && directTest(builder, join, flattened(trial), placeholder);
+  const tested = kind === 'mark' && directTest(builder, plain, flattened(trial), placeholder);
   if (tested) return tested;
-  if (isNumbering(left))
-    refuse('this form of LEFT JOIN or LATERAL with unnest', 'Use FROM t, unnest(t.items).');
+  if (plain.left !== left)
+    refuse(
+      'a LEFT JOIN of unnest, or a subquery that groups and refers to an outer list',
+      'Write FROM t, unnest(t.items), or a join.',
+    );
   const input = builder.project(left, references);
   const right = join.right({ op: 'aggregate', input, keyCount: references.length, calls: [] });
   return kind === 'single'
@@ -71,9 +75,10 @@ export function singleJoin(
   return builder.join('left', left, right, conditions);
 }
 
-/** DuckDB numbers the left rows if they have no value by which to join them again, as with a list. */
-function isNumbering(relation: Relation): relation is Extract<Relation, { op: 'rank' }> {
-  return relation.op === 'rank' && relation.order.length + relation.partition.length === 0;
+/** DuckDB numbers the left rows if it cannot join them again by their values. The direct forms do not join them again. */
+function withoutNumbers(builder: Builder, left: Relation): Relation {
+  if (left.op !== 'rank' || left.order.length + left.partition.length > 0) return left;
+  return builder.project(left.input, [...columnsOf(left.input), constant(0, { kind: 'bigint' })]);
 }
 
 /** If the subquery needs only the one row that it refers to: the left columns, and then its own. */
@@ -85,12 +90,7 @@ function forEachRow(
 ): Relation | undefined {
   const { left, references } = join;
   const own = columnsOf(left);
-  if (right === placeholder) {
-    const numbered = isNumbering(left)
-      ? builder.project(left.input, [...columnsOf(left.input), constant(0, { kind: 'bigint' })])
-      : left;
-    return builder.project(numbered, [...own, ...references]);
-  }
+  if (right === placeholder) return builder.project(left, [...own, ...references]);
   if (right.op !== 'project' && right.op !== 'filter' && right.op !== 'unnest') return undefined;
   const input = forEachRow(builder, join, right.input, placeholder);
   if (input === undefined) return undefined;

@@ -1,0 +1,111 @@
+/** Plans queries, and has DuckDB answer them once. Both go through the real binder, over topics that are empty. */
+import { tmpdir } from 'node:os';
+import type { Client } from '@odradek/client';
+import { Binder, type BoundQuery, type Mode, SCHEMA } from '../../engine/binder.ts';
+import { Database } from '../../engine/database.ts';
+import type { Task } from '../../engine/messages.ts';
+import { cellOf, readableType } from '../../engine/result-types.ts';
+import { Text } from '../../engine/text.ts';
+import { type Cell, columnsText, quotedText, typeText } from '../../model/types.ts';
+import { testLimits } from '../../testing/test-cluster.ts';
+import type { Plan, PlanOptions } from '../plan/plan.ts';
+import { planQuery } from '../planner/plan-query.ts';
+import {
+  columnsOfTopic,
+  jsonOf,
+  partitionCounts,
+  type TestRecord,
+  type TopicName,
+  topicNames,
+} from './random-records.ts';
+
+export class Oracle implements Disposable {
+  /** By time zone. Opening one takes longer than most queries. */
+  readonly #databases = new Map<string, Database>();
+  readonly #client: Client;
+
+  static async open(client: Client): Promise<Oracle> {
+    await client
+      .admin()
+      .createTopics(topicNames.map((name) => ({ name, partitions: partitionCounts[name] })));
+    return new Oracle(client);
+  }
+
+  private constructor(client: Client) {
+    this.#client = client;
+  }
+
+  async plan(text: string, options: PlanOptions): Promise<Plan> {
+    await using transaction = await this.#begin(options.timeZone);
+    const { database } = transaction;
+    return await planQuery(
+      database,
+      await this.#bind(database, text, options.timeZone, 'continuous'),
+      options,
+    );
+  }
+
+  async answer(text: string, timeZone: string, records: readonly TestRecord[]): Promise<Cell[][]> {
+    await using transaction = await this.#begin(timeZone);
+    const { database } = transaction;
+    const { text: bound, columns, topics } = await this.#bind(database, text, timeZone, 'once');
+    for (const { name, table } of topics) {
+      const own = records.filter(({ topic }) => topic === table.topic);
+      if (own.length > 0)
+        await database.run(insertion(`${SCHEMA}.${name}`, table.topic as TopicName, own));
+    }
+    const list = columns.map(({ type }, index) => `#${index + 1}::${typeText(readableType(type))}`);
+    const chunks = await Array.fromAsync(
+      database.stream(bound.within(`SELECT ${list.join()} FROM (`, ')')),
+    );
+    return chunks
+      .flat()
+      .map((row) => columns.map(({ type }, index) => cellOf(row[index] ?? null, type)));
+  }
+
+  [Symbol.dispose](): void {
+    for (const database of this.#databases.values()) database[Symbol.dispose]();
+  }
+
+  async #begin(timeZone: string) {
+    const database = this.#databases.get(timeZone) ?? (await Database.open());
+    if (!this.#databases.has(timeZone))
+      await database.restrict({ directory: tmpdir(), timeZone, limits: testLimits });
+    this.#databases.set(timeZone, database);
+    await database.run('BEGIN');
+    return { database, [Symbol.asyncDispose]: () => database.run('ROLLBACK') };
+  }
+
+  async #bind(database: Database, text: string, timeZone: string, mode: Mode): Promise<BoundQuery> {
+    const key = { name: '_key', type: { kind: 'varchar' } } as const;
+    const declared = new Map(topicNames.map((name) => [name, [key, ...columnsOfTopic(name)]]));
+    const sources = {
+      client: this.#client,
+      registry: undefined,
+      declared,
+      views: new Map(),
+      maskRules: [],
+    };
+    const task = { goal: 'rows', parameters: [], user: 'test', timeZone } as unknown as Task;
+    return new Binder(database, sources, task, () => undefined).bind(Text.of(text), mode);
+  }
+}
+
+function insertion(table: string, topic: TopicName, records: readonly TestRecord[]): string {
+  const textOf = (text: string | null) => (text === null ? 'NULL' : quotedText(text));
+  const rows = records.map(
+    (record) =>
+      `(${record.partition}, ${record.offset}, ${record.timestampMs}, ${textOf(record.key)}, ${textOf(jsonOf(record))})`,
+  );
+  return `INSERT INTO ${table} BY NAME
+    SELECT _partition, _offset, make_timestamptz(ms * 1000) AS _timestamp, key AS _key, encode(key::VARCHAR) AS _key_bytes,
+      _key_bytes AS _identity, value IS NOT NULL AS _has_value, unnest(value::JSON::STRUCT(${columnsText(columnsOfTopic(topic))}))
+    FROM (VALUES ${rows.join()}) AS record(_partition, _offset, ms, key, value)`;
+}
+
+/** For comparing rows in any order. SQL does not tell -0 from 0, and sums of doubles may differ in their last digits. */
+export function sortedTexts(rows: readonly (readonly Cell[])[]): string[] {
+  const rounded = (_: string, value: unknown) =>
+    typeof value === 'number' ? Number(value.toPrecision(12)) : value;
+  return rows.map((row) => JSON.stringify(row, rounded)).sort();
+}

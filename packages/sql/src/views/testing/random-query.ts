@@ -1,0 +1,247 @@
+/**
+ * Queries that nest all constructs of a view. Each part has the columns `k, v, s, ts, d, x`, so any can read any.
+ * They have one right answer: where SQL leaves a choice among rows, the rows are sorted by all columns.
+ */
+import type { PlanOptions } from '../plan/plan.ts';
+import type { Dice } from './dice.ts';
+import { MARKER_KEY } from './random-records.ts';
+
+export interface TestQuery {
+  readonly text: string;
+  readonly options: PlanOptions;
+}
+
+type Part = (input: () => string, dice: Dice) => string;
+
+const ALL = 'k, v, s, ts, d, x';
+const noMarker = `WHERE k IS DISTINCT FROM ${MARKER_KEY}`;
+const span = (dice: Dice) =>
+  `INTERVAL ${dice.pick(['30 SECOND', '1 MINUTE', '150 SECOND', '2 HOUR'])}`;
+const small = (sum: string) => `(${sum} % 1000003)::BIGINT`;
+const condition = (dice: Dice, of = '') =>
+  dice
+    .pick([
+      '@v > 0',
+      '@k <> 1',
+      '@s IS NOT NULL',
+      '@d < 9.5 OR @x IS NULL',
+      "@s LIKE 'a%' OR @k % 2 = 0",
+      '@v NOT IN (1, 2)',
+      '@x >= 0',
+      '@k IS DISTINCT FROM 0',
+      'NOT @d BETWEEN 0 AND 3',
+    ])
+    .replaceAll('@', of);
+const order = (dice: Dice) =>
+  dice.pick(['v', 'v DESC', 's DESC NULLS FIRST', 'ts', 'ts', 'ts DESC', 'x, d DESC', 'x DESC']);
+
+function aggregates(dice: Dice): string {
+  const v = dice.pick([
+    'count(*)',
+    'count(v)',
+    'count(DISTINCT s)',
+    `count(*) FILTER (${condition(dice)})`,
+    small('sum(v)'),
+    small('sum(DISTINCT v)'),
+    'min(v)',
+    'max(v)',
+    `count(DISTINCT x) FILTER (${condition(dice)})`,
+    'first(v ORDER BY d, v)',
+    'len(list(k ORDER BY k))',
+  ]);
+  const s = dice.pick([
+    'min(s)',
+    'max(s)',
+    "left(string_agg(s, '' ORDER BY s DESC), 9)",
+    'arg_max(s, s)',
+    "'g'",
+  ]);
+  const d = dice.pick(['sum(d) % 1000', 'max(d)', 'quantile_disc(d, 0.5)', 'count(*)']);
+  const x = dice.pick(['sum(x)', 'min(x)', 'max(x)', 'sum(x) FILTER (abs(x) < 9)']);
+  return `${v} AS v, ${s} AS s, (${d})::DECIMAL(12,2) AS d, ${x} AS x`;
+}
+
+function grouped(dice: Dice, from: string, key: string, time: string, by: string): string {
+  const having = dice.oneIn(4) ? ` HAVING count(*) ${dice.pick(['> 1', '< 3'])}` : '';
+  return `SELECT ${ALL} FROM (SELECT ${key} AS k, ${time} AS ts, ${aggregates(dice)} FROM ${from} ${by}${having})`;
+}
+
+const pair = (dice: Dice) =>
+  dice.pick([
+    'l.k, r.v, l.s, l.ts, r.d, l.x',
+    'r.k, l.v, r.s, l.ts, l.d, r.x',
+    'l.k, l.v, r.s, r.ts, r.d, r.x',
+    'coalesce(l.k, r.k) AS k, r.v, l.s, l.ts, l.d, l.x',
+  ]);
+const keys = (dice: Dice) =>
+  dice.pick([
+    'l.k = r.k',
+    'l.k = r.k',
+    'l.k = r.k + 1',
+    'l.k IS NOT DISTINCT FROM r.k',
+    'l.k = r.k AND l.s = r.s',
+    'l.v = r.v',
+    'l.x = r.x',
+  ]);
+const extra = (dice: Dice) =>
+  dice.pick([
+    '',
+    '',
+    ' AND l.v <= r.v',
+    ` AND (${condition(dice, 'r.')})`,
+    ` AND (${condition(dice, 'l.')})`,
+    ' AND l.d + r.d > 5',
+  ]);
+const within = (dice: Dice) =>
+  dice.pick([
+    `r.ts BETWEEN l.ts AND l.ts + ${span(dice)}`,
+    `l.ts > r.ts - ${span(dice)} AND l.ts < r.ts + ${span(dice)}`,
+    `r.ts >= l.ts - INTERVAL 1 DAY AND r.ts < l.ts`,
+    'l.ts = r.ts',
+  ]);
+
+/** They keep a time that follows the watermark, or most often do. */
+const timedParts: readonly Part[] = [
+  (input, dice) => `SELECT ${ALL} FROM (${input()}) WHERE ${condition(dice)}`,
+  (input, dice) =>
+    `SELECT ${dice.pick(['k % 3', 'k', 'coalesce(k, 0)'])} AS k, ${dice.pick(['v // 2', 'CASE WHEN v > 2 THEN -v END'])} AS v, ${dice.pick(['upper(s)', "s || 'é'"])} AS s, ${dice.pick(['ts', `ts - ${span(dice)}`, "date_trunc('minute', ts)"])} AS ts, d, -x AS x FROM (${input()})`,
+  (input) => `(${input()}) UNION ALL (${input()})`,
+  (input) => `SELECT k, unnest([v, k]) AS v, s, ts, d, x FROM (${input()})`,
+  (input, dice) =>
+    `SELECT u.k, v, s, ts, d, x FROM (${input()}) i, unnest([i.k, 1]) u(k)${dice.oneIn(2) ? ' WHERE u.k > 0' : ''}`,
+  (input, dice) => {
+    const size = dice.pick([
+      span(dice),
+      span(dice),
+      "INTERVAL 1 DAY, 'Europe/Prague'",
+      'INTERVAL 1 MONTH',
+    ]);
+    const key = dice.pick(['k', 'k', '1']);
+    const by = `GROUP BY ${key === 'k' ? 'k, ' : ''}window_start, window_end`;
+    return grouped(
+      dice,
+      `tumble((${input()}), ts, ${size})`,
+      key,
+      dice.pick(['window_start', 'window_end']),
+      by,
+    );
+  },
+  (input, dice) => {
+    const from = `hop((${input()}), ts, INTERVAL 1 MINUTE, INTERVAL ${dice.pick([180, 150, 30])} SECOND)`;
+    const time = dice.pick(['window_start', 'window_end']);
+    return grouped(
+      dice,
+      from,
+      'k',
+      time,
+      `GROUP BY k, ${dice.pick([time, 'window_start, window_end'])}`,
+    );
+  },
+  (input, dice) => {
+    const from = `session((${input()}), ts, ${span(dice)}, k)`;
+    if (dice.oneIn(3))
+      return `SELECT k, epoch_ms(window_start) AS v, s, window_end AS ts, d, x FROM ${from}`;
+    return grouped(dice, from, 'k', 'window_end', 'GROUP BY k, window_start, window_end');
+  },
+  (input, dice) =>
+    grouped(
+      dice,
+      `(${input()}) i`,
+      'k',
+      "date_trunc('day', i.ts)",
+      "GROUP BY k, date_trunc('day', i.ts)",
+    ),
+  (input, dice) =>
+    `SELECT ${pair(dice)} FROM (${input()}) l ${dice.pick(['', 'LEFT', 'LEFT', 'FULL', 'RIGHT'])} JOIN (${input()}) r ON ${keys(dice)} AND ${within(dice)}${extra(dice)}`,
+  (input, dice) =>
+    `SELECT ${ALL} FROM (${input()}) l WHERE ${dice.pick(['', 'NOT', 'NOT'])} EXISTS (FROM (${input()}) r WHERE ${keys(dice)} AND ${within(dice)}${extra(dice)})`,
+  (input, dice) => {
+    const on = `l.k = r.k AND l.ts ${dice.pick(['>=', '>=', '>', '<=', '<'])} r.ts`;
+    const join = `(${input()}) l ASOF ${dice.pick(['', 'LEFT'])} JOIN`;
+    if (dice.oneIn(2))
+      return `SELECT l.k, epoch_us(r.ts) AS v, l.s, l.ts, l.d, l.x FROM ${join} (${input()}) r ON ${on}`;
+    return `SELECT ${pair(dice)} FROM ${join} (${grouped(dice, `(${input()}) i`, 'k', 'i.ts', 'GROUP BY k, i.ts')}) r ON ${on}`;
+  },
+  (input, dice) => {
+    const name = dice.pick(['row_number', 'row_number', 'rank', 'dense_rank']);
+    const by = dice.pick([
+      'PARTITION BY k',
+      'PARTITION BY ts',
+      "PARTITION BY k, date_trunc('hour', ts)",
+      '',
+    ]);
+    const rank = `${name}() OVER (${by} ORDER BY ${order(dice)}${name === 'row_number' ? `, ${ALL}` : ''})`;
+    const limit = dice.pick(['= 1', '= 1', '<= 3', '< 3', '= 2']);
+    if (dice.oneIn(2)) return `SELECT ${ALL} FROM (${input()}) QUALIFY ${rank} ${limit}`;
+    return `SELECT k, n AS v, s, ts, d, x FROM (SELECT *, ${rank} AS n FROM (${input()})) WHERE n ${limit}`;
+  },
+  (input) => `SELECT DISTINCT k, v // 4 AS v, 'a' AS s, ts, d * 0 AS d, x FROM (${input()})`,
+];
+
+const untimedParts: readonly Part[] = [
+  (input, dice) => grouped(dice, `(${input()}) i`, 'k', 'max(i.ts)', 'GROUP BY k'),
+  (input, dice) =>
+    grouped(
+      dice,
+      `(${input()}) i`,
+      'min(k)',
+      'min(i.ts)',
+      dice.pick(['', 'GROUP BY i.s', 'GROUP BY i.x']),
+    ),
+  (input, dice) =>
+    `SELECT ${pair(dice)} FROM (${input()}) l ${dice.pick(['', 'LEFT', 'FULL'])} JOIN (${input()}) r ON ${keys(dice)}${extra(dice)}`,
+  (input, dice) =>
+    `SELECT ${pair(dice)} FROM (${input()}) l, (${input()}) r WHERE ${keys(dice)}${extra(dice)}`,
+  (input, dice) =>
+    `SELECT ${ALL} FROM (${input()}) l WHERE ${dice.pick(['', 'NOT', 'l.v > 2 OR'])} EXISTS (FROM (${input()}) r WHERE ${keys(dice)}${extra(dice)})`,
+  (input, dice) =>
+    `SELECT ${ALL} FROM (${input()}) l WHERE v IN (SELECT r.v FROM (${input()}) r${dice.pick(['', ' WHERE l.k = r.k'])})`,
+  (input, dice) =>
+    `SELECT ${ALL} FROM (${input()}) l WHERE d >= (SELECT ${dice.pick(['min', 'max'])}(r.d) FROM (${input()}) r${dice.pick(['', ' WHERE l.k = r.k'])})`,
+  (input) =>
+    `SELECT k, (SELECT count(*) FROM (${input()}) r WHERE r.k = l.k) AS v, s, ts, d, x FROM (${input()}) l`,
+  (input, dice) => `(${input()}) ${dice.pick(['UNION', 'EXCEPT', 'INTERSECT'])} (${input()})`,
+  (input, dice) =>
+    `SELECT ${ALL} FROM (${input()}) ORDER BY ${order(dice)}, ${ALL} LIMIT 4${dice.pick(['', ' OFFSET 2'])}`,
+  (input, dice) =>
+    `SELECT DISTINCT ON (k) ${ALL} FROM (${input()}) ORDER BY k, ${order(dice)}, ${ALL}`,
+  (input, dice) => `WITH w AS (${input()}) SELECT ${pair(dice)} FROM w l JOIN w r ON ${keys(dice)}`,
+  (input) =>
+    `SELECT k, v, r.s, ts, d, x FROM (${input()}) l LEFT JOIN (VALUES (0, 'zero'), (1, 'one'), (1, 'uno')) r(k, s) USING (k)`,
+];
+
+export function randomQuery(dice: Dice): TestQuery {
+  const mode = dice.pick(['plain', 'plain', 'grace', 'on close', 'stream', 'stream'] as const);
+  const isTimed = mode !== 'plain';
+  const source = (): string => {
+    if (dice.oneIn(10))
+      return `SELECT item AS k, v, s, ts, d, x FROM a, unnest(l) u(item) ${noMarker}`;
+    const tables =
+      mode === 'stream' || (isTimed && !dice.oneIn(5))
+        ? []
+        : ['latest(t)', 'latest(t)', 'latest(c)'];
+    return `SELECT ${ALL} FROM ${dice.pick(['a', 'b', ...tables])} ${noMarker}`;
+  };
+  const relation = (depth: number): string => {
+    if (depth === 0) return source();
+    const parts = dice.below(10) < (isTimed ? 9 : 4) ? timedParts : untimedParts;
+    let inputCount = 0;
+    // Only the first input is deep, so that joins stay small.
+    return dice.pick(parts)(
+      () => relation(inputCount++ === 0 ? depth - 1 : dice.below(Math.min(2, depth))),
+      dice,
+    );
+  };
+  const columns = dice.pick([ALL, ALL, 'k, ts', 'k, v, ts', 's']);
+  return {
+    text: `SELECT ${columns} FROM (${relation(dice.pick([1, 1, 2, 2, 3]))})`,
+    options: {
+      kind: mode === 'stream' ? 'stream' : 'table',
+      emitsOnClose: mode === 'on close',
+      graceMs: isTimed ? dice.pick([0, 60_000, 600_000]) : undefined,
+      partitionCount: dice.pick([1, 2, 3]),
+      key: columns !== 's' && dice.oneIn(6) ? ['k'] : [],
+      timeZone: dice.pick(['UTC', 'Europe/Prague']),
+    },
+  };
+}
