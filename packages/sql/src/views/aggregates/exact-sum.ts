@@ -58,3 +58,9 @@ export function quotient({ integer, exponent }: Exact, divisor: bigint): number 
   const half = Math.trunc((exponent - shift) / 2);
   return (integer < 0n ? -rounded : rounded) * 2 ** half * 2 ** (exponent - shift - half);
 }
+
+/** `a * b + c` with one rounding, as DuckDB's machine code has it. */
+export function multiplyAdd(a: number, b: number, c: number): number {
+  if (!Number.isFinite(a) || !Number.isFinite(b) || !Number.isFinite(c)) return a * b + c;
+  return quotient(sum(product(exactOf(a), exactOf(b)), exactOf(c), 1), 1n);
+}

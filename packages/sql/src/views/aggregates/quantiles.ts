@@ -13,7 +13,7 @@ import {
 import { type AggregateCall, at } from '../plan/relation.ts';
 import type { Int, Row, Value } from '../values/value.ts';
 import type { Collecting } from './aggregate-function.ts';
-import { exactOf, product, quotient, sum } from './exact-sum.ts';
+import { multiplyAdd } from './exact-sum.ts';
 
 /** A decimal with its scale, or a double. */
 type Fraction = readonly [value: Int, scale: number | null];
@@ -80,10 +80,4 @@ function interpolationOf(input: SqlType): (low: Int, high: Int, share: number) =
     if (isWide(input)) return add(low, whole((to - from) * share));
     return whole(multiplyAdd(to - from, share, from));
   };
-}
-
-/** `a * b + c` with one rounding, as DuckDB's machine code has it. */
-function multiplyAdd(a: number, b: number, c: number): number {
-  if (!Number.isFinite(a) || !Number.isFinite(c)) return a * b + c;
-  return quotient(sum(product(exactOf(a), exactOf(b)), exactOf(c), 1), 1n);
 }

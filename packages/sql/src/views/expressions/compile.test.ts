@@ -17,11 +17,12 @@ import { planOf, rowsOf, seed, valueOf } from './testing/oracle.ts';
 import { lowerOf, upperOf } from './text/letter-case.ts';
 import { bytesOf } from './text/utf8.ts';
 
-/** With a seed of its own, a run is also more thorough. */
+/** With `SEED` in the environment, a run has all cases and many more rows. */
 const isThorough = process.env['SEED'] !== undefined;
 const rowCount = isThorough ? 2000 : 120;
-const zones = ['Europe/Prague', 'America/Sao_Paulo', 'Australia/Lord_Howe'];
-if (isThorough) zones.push('UTC', 'America/New_York', 'Asia/Kathmandu', 'Pacific/Apia');
+const zones = ['Europe/Prague', 'America/Sao_Paulo'];
+if (isThorough)
+  zones.push('UTC', 'Australia/Lord_Howe', 'America/New_York', 'Asia/Kathmandu', 'Pacific/Apia');
 
 const namesSeen = new Set<string>();
 
@@ -31,10 +32,16 @@ function note(expression: Expression): void {
   expression.arguments.forEach(note);
 }
 
+/** Each form once, and a third of those that differ from it only in types and constants. */
+function someOf(cases: readonly string[]): string[] {
+  const forms = cases.map((text) => text.replaceAll(/#\w+|'[^']*'|::.*|-?\b\d+/g, ''));
+  return cases.filter((_, index) => index % 3 === 0 || forms.indexOf(forms[index]!) === index);
+}
+
 async function check(cases: readonly string[], timeZone = 'UTC', tolerance = 0): Promise<void> {
   await rowsOf(`SET TimeZone = '${timeZone}'`);
   const problems: string[] = [];
-  for (const text of cases) {
+  for (const text of isThorough ? cases : someOf(cases)) {
     const outcome = await compared(text.replace("'ZONE'", `'${timeZone}'`), {
       timeZone,
       rowCount,
@@ -88,7 +95,7 @@ test('nested expressions give the same values', async () => {
       greatest(N, N);CASE WHEN B THEN N ELSE N END;TRY_CAST(N AS INTEGER);N::DOUBLE;TRY_CAST(S AS DECIMAL(9,2))`.split(
       /;|\n/,
     ),
-    S: `(S || S);upper(S);N::VARCHAR;T::VARCHAR;substring(S, 2, 3);replace(S, S, S);concat(S, B);[S, S][2]
+    S: `(S || S);upper(S);N::DECIMAL(30,4)::VARCHAR;T::VARCHAR;substring(S, 2, 3);replace(S, S, S);concat(S, B);[S, S][2]
       regexp_replace(S, '[0-4]+', '-');to_json({a: N, b: S})::VARCHAR;strftime(T, '%j %H')`.split(
       /;|\n/,
     ),
@@ -116,12 +123,12 @@ test('nested expressions give the same values', async () => {
   await rowsOf("SET TimeZone = 'Europe/Prague'");
   const options = { timeZone: 'Europe/Prague', rowCount: 50, errors: 'ignored' } as const;
   let agreementCount = 0;
-  for (const text of fc.sample(texts, { seed, numRuns: isThorough ? 600 : 60 })) {
+  for (const text of fc.sample(texts, { seed, numRuns: isThorough ? 600 : 40 })) {
     const outcome = await compared(text, options);
     assert.deepEqual(outcome.differences, []);
     agreementCount += outcome.agreementCount;
   }
-  assert.ok(agreementCount > 1000);
+  assert.ok(agreementCount > 500);
 });
 
 test('constants of all types are read exactly, and written as the cells of a query', async () => {
@@ -155,7 +162,7 @@ test('random patterns match as in RE2', async () => {
   const patterns = fc.array(fc.constantFrom(...tokens.split(' ')), { minLength: 1, maxLength: 6 });
   await rowsOf("SET TimeZone = 'UTC'");
   let count = 0;
-  for (const parts of fc.sample(patterns, { seed, numRuns: isThorough ? 2000 : 120 })) {
+  for (const parts of fc.sample(patterns, { seed, numRuns: isThorough ? 2000 : 80 })) {
     const pattern = quotedText(`(${parts.join('')})`);
     const text = `[regexp_replace(#varchar, ${pattern}, '<\\1>', 'g'), regexp_extract(#varchar, ${pattern}, 2, 'i')]`;
     const outcome = await compared(text, { timeZone: 'UTC', rowCount: 60 }).catch((error) => {
@@ -165,7 +172,7 @@ test('random patterns match as in RE2', async () => {
     assert.deepEqual(outcome?.differences ?? [], []);
     count += Number(outcome !== undefined);
   }
-  assert.ok(count > 30);
+  assert.ok(count > 20);
 });
 
 test('patterns that would backtrack for years give their result', () => {

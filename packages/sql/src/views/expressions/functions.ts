@@ -5,6 +5,7 @@ import { comparisonFunctions } from './functions/comparisons.ts';
 import { controlFunctions } from './functions/control.ts';
 import { jsonFunctions } from './functions/json.ts';
 import { lambdaFunctions } from './functions/lambdas.ts';
+import { listAggregateFunctions } from './functions/list-aggregates.ts';
 import { mathFunctions } from './functions/math.ts';
 import { nestedFunctions } from './functions/nested.ts';
 import { patternFunctions } from './functions/patterns.ts';
@@ -13,19 +14,21 @@ import { timeArithmeticFunctions } from './functions/time-arithmetic.ts';
 import { timeBucketFunctions } from './functions/time-buckets.ts';
 import { timeConversionFunctions } from './functions/time-conversions.ts';
 import { timeFormatFunctions } from './functions/time-formats.ts';
+import { timeParsingFunctions } from './functions/time-parsing.ts';
 import { timePartFunctions } from './functions/time-parts.ts';
 
 const subjects: Readonly<Record<string, readonly Functions[]>> = {
   conditions: [controlFunctions, comparisonFunctions],
   numbers: [arithmeticFunctions, mathFunctions],
   text: [textFunctions, patternFunctions],
-  'lists, structs and maps': [nestedFunctions, lambdaFunctions],
+  'lists, structs and maps': [nestedFunctions, lambdaFunctions, listAggregateFunctions],
   JSON: [jsonFunctions],
   times: [
     timeArithmeticFunctions,
     timeBucketFunctions,
     timeConversionFunctions,
     timeFormatFunctions,
+    timeParsingFunctions,
     timePartFunctions,
   ],
 };

@@ -94,7 +94,7 @@ export function bitCountOf({ kind }: SqlType): number {
 }
 
 /** The lowest and the highest value of an integer or a decimal. */
-export function limitsOf(type: SqlType): readonly [bigint, bigint] {
+function limitsOf(type: SqlType): readonly [bigint, bigint] {
   if (type.kind === 'ubigint') return [0n, 2n ** 64n - 1n];
   if (type.kind === 'decimal') {
     const highest = 10n ** BigInt(type.precision) - 1n;

@@ -1,4 +1,4 @@
-/** Casts from `JSON` to the types without parts, and to lists of them. */
+/** Casts from `JSON` to numbers, text, and lists of them. */
 import type { SqlType } from '../../../model/types.ts';
 import { intOf, type Value } from '../../values/value.ts';
 import { isOf } from '../definition.ts';

@@ -46,7 +46,7 @@ function toLocal(from: SqlType, to: SqlType, zone: Zone): ((time: number) => Int
     case 'timestamp':
       return (time) => time;
     case 'timestamptz':
-      return isOf(to, 'date|timestamp|time|timestamptz_ns')
+      return isOf(to, 'date|timestamp|timestamptz_ns')
         ? (instant) => zone.toLocal(instant)
         : undefined;
     case 'timestamp_ns':

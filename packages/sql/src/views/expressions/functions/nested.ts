@@ -43,6 +43,10 @@ export const nestedFunctions: Functions = {
   ...named(
     'array_slice list_slice',
     sliced('list', (items: Row, from, to) => items.slice(...boundsOf(items.length, from, to))),
+    // This is how DuckDB defines `list_reverse`.
+    strict('list list list bigint', (site) =>
+      constantAt(site, 3) === -1 ? (items: Row) => items.toReversed() : undefined,
+    ),
     sliced('varchar', (text: string, from, to) =>
       sliceOf(text, ...boundsOf(lengthOf(text), from, to)),
     ),
@@ -63,6 +67,17 @@ export const nestedFunctions: Functions = {
         (items?.findIndex((item) => compare(item, wanted) === 0) ?? -1) + 1 || null;
     }),
   ),
+  ...named('list_has_any array_has_any &&', overlapping('some')),
+  ...named('list_has_all array_has_all @>', overlapping('every')),
+  struct_insert: lenient('struct any*', (site) => {
+    const count =
+      site.type.kind === 'struct' ? site.type.fields.length - site.arguments.length + 1 : 0;
+    const missing = Array.from({ length: count }, () => null);
+    return ([fields, ...added]: readonly [Row | null, ...Row]) => [
+      ...(fields ?? missing),
+      ...added,
+    ];
+  }),
   '||': plain('list list', (a: Row, b: Row) => a.concat(b)),
   ...named(
     'list_concat list_cat array_concat array_cat',
@@ -125,6 +140,17 @@ function searching(finish: (index: number) => Value): Overload {
     const compare = comparatorOf(typeAt(site, 1));
     return (items: Row, wanted: Value) =>
       finish(items.findIndex((item) => compare(item, wanted) === 0));
+  });
+}
+
+function overlapping(quantifier: 'some' | 'every'): Overload {
+  return strict('list list', (site) => {
+    const list = typeAt(site, 0);
+    const compare = comparatorOf(list.kind === 'list' ? list.items : list);
+    return (items: Row, wanted: Row) => {
+      const isFound = (value: Value) => items.some((item) => compare(item, value) === 0);
+      return wanted.filter((value) => value !== null)[quantifier](isFound);
+    };
   });
 }
 

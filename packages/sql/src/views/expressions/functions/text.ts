@@ -52,9 +52,13 @@ export const textFunctions: Functions = {
   ),
   replace: plain('text text text', (text: string, old: string, replacement: string) => {
     if (old === '' || !text.includes(old)) return text;
-    const parts = text.split(old);
-    checkSize(parts.length * replacement.length);
-    return parts.join(replacement);
+    // Counting the matches is worth its time only if the result can be large.
+    if (text.length * replacement.length > TEXT_BYTES_MAX)
+      checkSize(text.split(old).length * replacement.length);
+    return text.replaceAll(
+      old,
+      replacement.includes('$') ? replacement.replaceAll('$', '$$$$') : replacement,
+    );
   }),
   translate: plain('text text text', (text: string, from: string, to: string) => {
     const [olds, news] = [charactersOf(from), charactersOf(to)];

@@ -1,4 +1,5 @@
 /** The operators on dates, times and intervals. */
+import { multiplyAdd } from '../../aggregates/exact-sum.ts';
 import type { Int } from '../../values/value.ts';
 import { type Functions, named, type Overload, plain, type Site, strict } from '../definition.ts';
 import { fail } from '../errors.ts';
@@ -123,11 +124,12 @@ function scaled([months, days, micros]: Interval, factor: number): Interval {
   const toMicros = (value: number) => roundHalfEven(value * SECOND_US) / SECOND_US;
   const whole = (value: number) =>
     Number.isFinite(value) ? intOfNumber(Math.trunc(value)) : fail('The interval is out of range.');
-  const spilled = toMicros(((months * factor) % 1) * 30);
-  const seconds = toMicros((((days * factor) % 1) + spilled - Math.trunc(spilled)) * 86_400);
+  const fractionOf = (count: number) => multiplyAdd(count, factor, -Math.trunc(count * factor));
+  const spilled = toMicros(fractionOf(months) * 30);
+  const seconds = toMicros((fractionOf(days) + spilled - Math.trunc(spilled)) * 86_400);
   return intervalOf(
     whole(months * factor),
     add(whole(days * factor), add(whole(seconds / 86_400), whole(spilled))),
-    whole(roundHalfEven(Number(micros) * factor + (seconds % 86_400) * SECOND_US)),
+    whole(roundHalfEven(multiplyAdd(Number(micros), factor, (seconds % 86_400) * SECOND_US))),
   );
 }

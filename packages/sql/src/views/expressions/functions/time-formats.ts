@@ -25,6 +25,7 @@ import {
   SECOND_US,
   weekdayOf,
 } from '../time/calendar.ts';
+import { dayNames, monthNames } from '../time/names.ts';
 import { infinityText, offsetText, padded } from '../time/writing.ts';
 import { zoneOf } from '../time/zone.ts';
 
@@ -36,12 +37,6 @@ interface Moment {
 }
 
 type Field = (moment: Moment) => string;
-
-const dayNames = 'Monday Tuesday Wednesday Thursday Friday Saturday Sunday'.split(' ');
-const monthNames =
-  'January February March April May June July August September October November December'.split(
-    ' ',
-  );
 
 const dayName: Field = ({ days }) => dayNames[weekdayOf(days) - 1] ?? '';
 const monthName: Field = ({ date }) => monthNames[date.month - 1] ?? '';

@@ -118,6 +118,12 @@ export const exactCases: Readonly<Record<string, readonly string[]>> = {
     «list_concat¦list_cat¦array_concat¦array_cat»(#list, #list)
     list_append(#list, #count)
     flatten(#lists)
+    «list_sum¦list_min¦list_max¦list_count¦list_first¦list_last¦list_reverse»(#list)
+    «list_aggregate¦array_aggregate¦array_aggr¦aggregate»([#price, #price], 'SUM')
+    list_sum([#measure, #measure, 0.1])
+    array_to_string(#«list¦texts», 'é')
+    «list_has_any¦array_has_any¦list_has_all¦array_has_all¦"&&"¦"@>"»(#list, #list)
+    struct_insert(#struct, z := #count)
     «range¦generate_series»(#count«¦, #count¦, #count, #count»)
     «cardinality¦map_keys¦map_values¦map_entries»(#map)
     «map_extract¦element_at¦map_contains¦map_extract_value»(#map, #varchar)
@@ -136,9 +142,9 @@ export const exactCases: Readonly<Record<string, readonly string[]>> = {
     json_object(«'k'¦#varchar», #list, 'é', #price)`),
   times: casesOf(`
     #«date¦time¦timestamp¦interval» «+¦-» #interval
-    «#interval + #date¦#interval + #timestamp¦#date + #integer¦#date - #integer¦#count + #date¦#date + #time¦-#interval»
+    «#interval + #date¦#interval + #timestamp¦#date + #smallint¦#date - #smallint¦#date + 2000000000¦#count + #date¦#date + #time¦-#interval»
     #«date¦timestamp» - #§
-    #«width¦span» «*¦/» #«count¦bigint¦measure»
+    #interval «*¦/» #«count¦bigint¦measure»
     #count * #interval
     time_bucket(#«width¦interval», #«date¦timestamp»)
     time_bucket(#width, #timestamp, #«timestamp¦width»)
@@ -158,6 +164,7 @@ export const exactCases: Readonly<Record<string, readonly string[]>> = {
     make_timestamp(2024, 2, abs(#count), 12, abs(#count), #measure)
     strftime(#«date¦timestamp», '${FORMAT}')
     strftime('%H:%M', #timestamp)
+    «strptime¦try_strptime»(#timetext, '«%Y-%m-%d¦%y-%-m-%d¦%Y%m%d¦%H:%M¦%I:%M:%S %p¦%Y-%m-%dT%H:%M:%S.%f789Z¦%H:%M:%S.%g»')
     normalized_interval(#interval)`),
 };
 
@@ -175,7 +182,9 @@ export const zonedCases = casesOf(`
   #«date¦timestamp¦timetext»::TIMESTAMPTZ
   #nanostz::«VARCHAR¦TIMESTAMPTZ»
   #«timestamptz¦timetext»::TIMESTAMPTZ_NS
-  strftime(#timestamptz, '${FORMAT}')`);
+  strftime(#timestamptz, '${FORMAT}')
+  strptime(#timetext, '%Y-%m-%d %H:%M:%S%z')
+  try_strptime(upper(strftime(#timestamptz, '%a %A, é %d/%b/%Y:%H:%M:%S %B %z')), '%a %A, É %d/%b/%Y:%H:%M:%S %B %z')`);
 
 /** Libraries differ in the last digits of these. */
 export const transcendentalCases = casesOf(`

@@ -15,7 +15,7 @@ import type { Interval } from './intervals.ts';
 import type { Zone } from './zone.ts';
 
 export function padded(value: Int, width = 2): string {
-  return String(value).padStart(width, '0');
+  return width === 2 ? `${value < 10 ? '0' : ''}${value}` : String(value).padStart(width, '0');
 }
 
 export function infinityText(value: Int): string {
