@@ -98,6 +98,20 @@ export async function checkSql(score: Checks, browser: Browser): Promise<void> {
   await visitor.go('sql');
   for (const [name, task] of Object.entries(tasks))
     await score.check(`SQL: ${name}`, () => task(visitor));
+  await checkSubscriptions(score, visitor, client);
+  await score.check('SQL: keeps the rows and says so when the connection is lost', async () => {
+    await client.admin().createTopics([{ name: 'last', partitions: 1 }]);
+    await run(visitor, 'SUBSCRIBE SELECT count(*) AS records FROM "last"');
+    await visitor.sees(/^Live$/);
+    await node.kill9();
+    await visitor.sees('The connection to the console was lost');
+    await visitor.sees('Not live');
+    await visitor.seesRow({ records: '0' });
+  });
+}
+
+async function checkSubscriptions(score: Checks, visitor: Visitor, client: Client): Promise<void> {
+  const producer = client.producer();
   const order = (value: object) => producer.send({ topic: 'orders', value: JSON.stringify(value) });
   await score.check('SQL: keeps a subscribed table and its chart current, until Stop', async () => {
     await run(visitor, 'SUBSCRIBE SELECT country, count(*) AS orders FROM orders GROUP BY ALL');

@@ -115,6 +115,11 @@ function decimal(precision: number, scale: number): Schema {
   return { type: 'bytes', logicalType: 'decimal', precision, scale };
 }
 
+/** Connect has no such type of its own. Without the name that change events use, a sink would see a plain number or text. */
+function logical(type: string, logicalType: string, name: string): Schema {
+  return { type, logicalType, 'connect.name': `io.debezium.${name}` };
+}
+
 const scalarSchemas: Readonly<Record<ScalarKind, Schema>> = {
   boolean: 'boolean',
   tinyint: { type: 'int', 'connect.type': 'int8' },
@@ -129,13 +134,13 @@ const scalarSchemas: Readonly<Record<ScalarKind, Schema>> = {
   varchar: 'string',
   json: { type: 'string', 'connect.name': JSON_TEXT },
   blob: 'bytes',
-  uuid: { type: 'string', logicalType: 'uuid' },
+  uuid: logical('string', 'uuid', 'data.Uuid'),
   date: { type: 'int', logicalType: 'date' },
-  time: { type: 'long', logicalType: 'time-micros' },
-  timestamp: { type: 'long', logicalType: 'local-timestamp-micros' },
-  timestamp_ns: { type: 'long', logicalType: 'local-timestamp-nanos' },
-  timestamptz: { type: 'long', logicalType: 'timestamp-micros' },
-  timestamptz_ns: { type: 'long', logicalType: 'timestamp-nanos' },
+  time: logical('long', 'time-micros', 'time.MicroTime'),
+  timestamp: logical('long', 'local-timestamp-micros', 'time.MicroTimestamp'),
+  timestamp_ns: logical('long', 'local-timestamp-nanos', 'time.NanoTimestamp'),
+  timestamptz: logical('long', 'timestamp-micros', 'time.MicroTimestamp'),
+  timestamptz_ns: logical('long', 'timestamp-nanos', 'time.NanoTimestamp'),
   // In ISO 8601. Avro's `duration` has no sign and only milliseconds.
   interval: 'string',
 };
