@@ -17,7 +17,7 @@ const problem = z.object({
   message: z.string(),
   worker: z.string(),
   atMs: z.number(),
-  /** The committed offsets behind which records were deleted, by `topic-partition`. */
+  /** The offsets up to which records were deleted unread, by `topic-partition`. */
   gaps: z.optional(offsets),
 });
 

@@ -123,7 +123,9 @@ function readOptions(words: TokenReader): Given {
   let given: Given = {};
   do {
     const { position } = words;
-    const name = words.expect('grace', 'partitions', 'key', 'bad_records');
+    const name =
+      words.take('grace', 'partitions', 'key', 'bad_records') ??
+      words.fail('the option grace, partitions, key or bad_records');
     words.expect('=');
     const refuse = (needed: string): never => {
       throw new SqlError(

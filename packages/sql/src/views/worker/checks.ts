@@ -1,5 +1,10 @@
 /** Finds what would let a view go on with wrong results, or with rights that its owner has lost. */
-import { type Admin, SpecialTime, type TopicDescription } from '@odradek/client';
+import {
+  type Admin,
+  SpecialTime,
+  type TopicDescription,
+  type TopicPartition,
+} from '@odradek/client';
 import type { Problem, StoredView, ViewVersion } from '../../catalog/stored-view.ts';
 import { topicNamed } from '../../catalog/topics.ts';
 import { offsetsAt } from '../../scan/ranges.ts';
@@ -8,10 +13,16 @@ import type { OwnParts } from '../lifecycle/parts.ts';
 
 export type Finding = Pick<Problem, 'type' | 'message' | 'gaps'>;
 
+export interface Position extends TopicPartition {
+  readonly offset: number;
+}
+
+/** The view needs the records of its inputs from `positions` on. */
 export async function checkView(
   parts: OwnParts,
   view: StoredView,
   version: ViewVersion,
+  positions: readonly Position[],
 ): Promise<Finding | undefined> {
   const { admin } = parts.catalog;
   const advice =
@@ -32,7 +43,7 @@ export async function checkView(
   );
   if ('message' in own) return own;
   const right = await missingRight(parts, view.name, version);
-  if (right === undefined) return checkOffsets(admin, inputs, version);
+  if (right === undefined) return checkPositions(admin, inputs, version, positions);
   return {
     type: 'retrying',
     message: `Its owner ${version.principal} no longer has ${right}. It goes on when an ACL allows that again.`,
@@ -56,28 +67,29 @@ async function checkTopic(
   return { type: 'failed', message: `The topic ${name} was ${what}. ${advice}` };
 }
 
-async function checkOffsets(
+async function checkPositions(
   admin: Admin,
   inputs: readonly TopicDescription[],
-  { applicationId, acceptedGaps }: ViewVersion,
+  { acceptedGaps }: ViewVersion,
+  positions: readonly Position[],
 ): Promise<Finding | undefined> {
-  // The starts are asked first, so that an offset is not behind one only because it is older.
-  const starts = new Map<string, Map<number, number>>();
-  for (const { name, partitions } of inputs)
-    starts.set(name, await offsetsAt(admin, name, partitions, SpecialTime.earliest));
-  const gaps = (await admin.listGroupOffsets(applicationId)).flatMap(
-    ({ topic, partition, offset }) => {
-      const start = starts.get(topic)?.get(partition) ?? 0;
-      const name = `${topic}-${partition}`;
-      const isLost = offset >= 0 && offset < start && acceptedGaps?.[name] !== offset;
-      return isLost ? { name, topic, partition, offset, start } : [];
-    },
-  );
+  const gaps: (Position & { name: string; start: number })[] = [];
+  for (const { name: topic } of inputs) {
+    const own = positions.filter((each) => each.topic === topic && each.offset >= 0);
+    if (own.length === 0) continue;
+    const starts = await offsetsAt(admin, topic, own, SpecialTime.earliest);
+    for (const position of own) {
+      const name = `${topic}-${position.partition}`;
+      const start = starts.get(position.partition) ?? 0;
+      if (start > Math.max(position.offset, acceptedGaps?.[name] ?? 0))
+        gaps.push({ ...position, name, start });
+    }
+  }
   const [first] = gaps;
   if (first === undefined) return undefined;
   return {
     type: 'failed',
     message: `Records of ${first.topic} were deleted before the view had read them: offsets ${first.offset} to ${first.start - 1} of partition ${first.partition}. RESUME goes on without them.`,
-    gaps: Object.fromEntries(gaps.map(({ name, offset }) => [name, offset])),
+    gaps: Object.fromEntries(gaps.map(({ name, start }) => [name, start])),
   };
 }

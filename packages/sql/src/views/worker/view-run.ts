@@ -1,5 +1,5 @@
 /** One version of a view in one worker: it is started, watched and tried again, and its problems go to the catalog. */
-import { isRetriableError } from '@odradek/client';
+import { type ConsumerOptions, isRetriableError } from '@odradek/client';
 import { exponentialMs } from '@odradek/world';
 import { pause } from '@odradek/world/node';
 import {
@@ -17,7 +17,7 @@ import { type OwnParts, ownRegistryOf } from '../lifecycle/parts.ts';
 import type { Plan } from '../plan/plan.ts';
 import { RunningView } from '../runtime/running-view.ts';
 import { decodeRow, encodeRow } from '../state/row-format.ts';
-import { checkView, type Finding } from './checks.ts';
+import { checkView, type Finding, type Position } from './checks.ts';
 import { findingOf } from './failures.ts';
 
 export interface WorkerParts extends OwnParts {
@@ -52,6 +52,8 @@ export class ViewRun {
   readonly ended: Promise<void>;
   readonly #parts: WorkerParts;
   readonly #stop = new AbortController();
+  /** By partition, where the consumer has found its next record deleted, and has gone on. */
+  readonly #skipped = new Map<string, Position>();
   #running: RunningView | undefined;
   #failureCount = 0;
 
@@ -108,7 +110,9 @@ export class ViewRun {
 
   /** Resolves with why it has ended, unless it was stopped. */
   async #runOnce(stopped: Promise<undefined>): Promise<Finding | undefined> {
-    const finding = await Promise.race([this.#check(), stopped]);
+    const { applicationId } = this.assignment.version;
+    const checking = this.#check(() => this.#parts.catalog.admin.listGroupOffsets(applicationId));
+    const finding = await Promise.race([checking, stopped]);
     if (finding !== undefined || this.#stop.signal.aborted) return finding;
     const running = (this.#running = this.#open());
     const ended = new AbortController();
@@ -126,6 +130,12 @@ export class ViewRun {
     const { options, report, workerId, endpoint, directory } = this.#parts;
     const { name, version, plan, isBuilding } = this.assignment;
     const { applicationId, badRecords, schemaIds, revision } = version;
+    const consumer: Pick<ConsumerOptions, 'isolation' | 'onOutOfRange'> = {
+      onOutOfRange: (position) => {
+        const partition = `${position.topic}-${position.partition}`;
+        if (!this.#skipped.has(partition)) this.#skipped.set(partition, position);
+      },
+    };
     return new RunningView(
       {
         ...{ plan, applicationId, badRecords },
@@ -144,6 +154,7 @@ export class ViewRun {
           applicationServer: endpoint,
           groupProtocol: 'classic',
           classicGroup,
+          consumer,
         },
       },
     );
@@ -162,8 +173,8 @@ export class ViewRun {
         });
       else if (healthyTicks >= HEALTHY_TICKS) await this.#tell(undefined);
       if (tick * WATCH_MS >= REPEAT_MS) this.#failureCount = 0;
-      if (tick % CHECK_TICKS !== 0) continue;
-      const finding = await this.#check().catch((error: unknown) => {
+      if (tick % CHECK_TICKS !== 0 && this.#skipped.size === 0) continue;
+      const finding = await this.#check(async () => []).catch((error: unknown) => {
         // The view waits for the cluster as well.
         if (!isRetriableError(error)) throw error;
       });
@@ -172,12 +183,17 @@ export class ViewRun {
   }
 
   /** A finding counts if it lasts, since a broker may not know the newest topics and ACLs yet. */
-  async #check(): Promise<Finding | undefined> {
+  async #check(committed: () => Promise<readonly Position[]>): Promise<Finding | undefined> {
+    const skipped = new Map(this.#skipped);
     const check = async () => {
       const stored = this.#stored();
-      return stored && checkView(this.#parts, stored.view, stored.version);
+      const positions = [...skipped.values(), ...(await committed())];
+      return stored && checkView(this.#parts, stored.view, stored.version, positions);
     };
-    if ((await check()) === undefined) return undefined;
+    if ((await check()) === undefined) {
+      for (const partition of skipped.keys()) this.#skipped.delete(partition);
+      return undefined;
+    }
     await pause(WATCH_MS, this.#stop.signal);
     return check();
   }
