@@ -206,6 +206,8 @@ test('what cannot be exact is refused with its name', async () => {
     [`strftime("timestamptz"[1], '%Z')`, /specifier %Z/],
     [`"json"[1] -> '$.*'`, /JSON path \$\.\*/],
     [`"timestamp"[1] AT TIME ZONE 'UTC+1'`, /time zone UTC\+1/],
+    [`array_to_string(list[1], NULL)`, /aggregate string_agg of this list/],
+    [`regexp_extract("varchar"[1], 'a', NULL)`, /group that is null/],
     ['list_reduce(list[1], lambda a, b: a + b)', /list_reduce/],
   ] as const;
   for (const [text, message] of cases) {

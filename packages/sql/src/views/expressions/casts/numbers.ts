@@ -95,11 +95,12 @@ function rescaling(from: SqlType, to: SqlType): (value: Int) => Int | undefined 
 function fromReal(to: SqlType): (value: number) => Int | undefined {
   const fits = rangeTest(to);
   const factor = Number(powerOfTen(scaleOf(to)));
+  const limit = to.kind === 'decimal' ? Number(powerOfTen(to.precision)) : Infinity;
 
   const round = to.kind === 'decimal' ? roundHalfAway : roundHalfEven;
   return (value) => {
     const rounded = round(value * factor);
-    if (!Number.isFinite(rounded)) return undefined;
+    if (!(Math.abs(rounded) < limit)) return undefined;
     const result = intOfNumber(rounded);
     return fits(result) ? result : undefined;
   };

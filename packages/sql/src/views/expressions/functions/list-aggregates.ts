@@ -51,7 +51,9 @@ function combinerOf(name: string, items: SqlType, site: Site): Combine | undefin
       return isExact ? (a: Int, b: Int) => check(add(a, b)) : undefined;
     }
     case 'string_agg': {
-      const separator = String(constantAt(site, 2) ?? ',');
+      const given = constantAt(site, 2);
+      if (given === null) return undefined;
+      const separator = String(given ?? ',');
       return isOf(items, 'text') ? (a: string, b: string) => a + separator + b : undefined;
     }
     default:

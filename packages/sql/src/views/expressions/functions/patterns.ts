@@ -25,7 +25,8 @@ export const patternFunctions: Functions = {
   regexp_matches: matching('part'),
   regexp_full_match: matching('whole'),
   regexp_extract: strict('text text integer|text? text?', (site) => {
-    const third = constantAt(site, 2) ?? 0;
+    const third = constantAt(site, 2);
+    if (third === null) throw refusal('regexp_extract with a group that is null');
     const expression = expressionAt(site, typeof third === 'string' ? 2 : 3, 'part');
     const group = typeof third === 'number' ? third : 0;
     return (text: string, pattern: string) =>

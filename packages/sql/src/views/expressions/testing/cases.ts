@@ -64,6 +64,7 @@ export const exactCases: Readonly<Record<string, readonly string[]>> = {
     #«${numbers}¦${others}»::«VARCHAR¦JSON»
     TRY_CAST(#«numeral¦double¦json» AS «SMALLINT¦BOOLEAN¦DECIMAL(4,2)»)
     («#bigint + #fraction¦#price * #integer»)::«DOUBLE¦FLOAT::VARCHAR»
+    #double::DECIMAL(38,0)
     #numeral::«UUID¦BLOB»
     #timetext::«DATE¦TIME¦TIMESTAMP¦TIMESTAMP_NS¦INTERVAL»
     #«date¦timestamp¦nanos»::«DATE¦TIMESTAMP¦TIMESTAMP_NS»
