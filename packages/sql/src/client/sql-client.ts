@@ -1,4 +1,5 @@
 /** Runs statements at the SQL service, over HTTP. */
+
 import { Buffer } from 'node:buffer';
 import type { TlsOptions } from '@odradek/world';
 import { NoResponseError, streamHttp } from '@odradek/world/node/http';
@@ -7,6 +8,7 @@ import type { QueryEvent } from '../model/events.ts';
 import type { Result, StatementOptions, Summary } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { isSubscription } from '../model/statements.ts';
+import type { ViewStatus } from '../model/view-status.ts';
 import { linesOf, objectIn, refusalOf, SILENCE_MS_MAX } from './responses.ts';
 import { type Argument, parameterOf, type Row, rowReader } from './values.ts';
 
@@ -161,10 +163,19 @@ export class SqlClient {
 
   /** The topics that the user may read, sorted. */
   async tables(signal?: AbortSignal): Promise<readonly string[]> {
-    const lines = await Array.fromAsync(await this.#ask('/tables', undefined, signal));
-    const tables = objectIn(lines.join(''));
-    if (!Array.isArray(tables)) throw this.#unexpected();
-    return tables.map(String);
+    return (await this.#list('/tables', signal)).map(String);
+  }
+
+  /** The views whose topics the user may read, with their states. */
+  async views(signal?: AbortSignal): Promise<readonly ViewStatus[]> {
+    return (await this.#list('/views', signal)) as ViewStatus[];
+  }
+
+  async #list(path: string, signal: AbortSignal | undefined): Promise<unknown[]> {
+    const lines = await Array.fromAsync(await this.#ask(path, undefined, signal));
+    const list = objectIn(lines.join(''));
+    if (!Array.isArray(list)) throw this.#unexpected();
+    return list;
   }
 
   async *#pieces(
