@@ -3,7 +3,7 @@ import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { decodeRow, encodeRow } from '../state/row-format.ts';
 import type { Row } from '../values/value.ts';
 
-export interface Change {
+interface Change {
   readonly row: Row;
   /** How many copies are added, or removed if it is negative. */
   readonly weight: number;
