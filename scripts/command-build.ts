@@ -13,7 +13,7 @@ const input = {
   'engine-process': join(root, 'packages/sql/src/service/engine-process.ts'),
   'reader-thread': join(root, 'packages/sql/src/scan/reader-thread.ts'),
   'sql-process': join(root, 'packages/sql/src/process/sql-process.ts'),
-  'view-process': join(root, 'packages/sql/src/views/worker/view-process.ts'),
+  'view-process': join(root, 'packages/sql/src/service/worker/view-process.ts'),
   'kerberos-process': join(root, 'packages/world/src/node/kerberos/kerberos-process.ts'),
   'sandbox-thread': join(root, 'packages/console/src/messages/sandbox-thread.ts'),
   'compaction-thread': join(root, 'packages/log/src/compaction-thread/compaction-thread.ts'),

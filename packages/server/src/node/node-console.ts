@@ -50,6 +50,7 @@ export function nodeConsole(host: ServiceHost, stopping: AbortSignal): SocketSer
         recorder,
         logLines: recentLogLines,
         hasConnectors: () => nodeConnect.hasWork?.(host) ?? true,
+        hasViews: () => host.liveSettings.get('sql.has.views'),
       });
       host.onKeysRenewed(() => void launcher.renewKeys());
       return launcher;

@@ -4,14 +4,18 @@ import type { ServiceHost } from '@odradek/broker';
 import { MemoryDisk } from '@odradek/world';
 import { parseConfig } from '@odradek/world/settings';
 import type { SocketService } from '../services/service.ts';
+import type { NodeViewMetrics } from './view-metrics.ts';
 
 export function nodeSql(
   host: ServiceHost,
   registryToken: () => string,
   signal: AbortSignal,
+  metrics: NodeViewMetrics,
 ): SocketService {
   const hasWork = () =>
-    host.liveSettings.get('sql.has.views') && host.settings.get('sql.views.worker.enable');
+    host.liveSettings.get('sql.has.views') &&
+    host.settings.get('sql.views.worker.enable') &&
+    host.settings.get('schema.registry.listener') !== '';
   return {
     name: 'SQL service',
     setting: 'sql.listener',
@@ -50,6 +54,7 @@ export function nodeSql(
         hasWork,
         onViews: (hasViews) => flag.update(hasViews),
       });
+      metrics.service = service;
       return service;
     },
   };

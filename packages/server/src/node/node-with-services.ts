@@ -14,6 +14,7 @@ import { nodeConnect } from './node-connect.ts';
 import { nodeConsole } from './node-console.ts';
 import { NodeRegistry } from './node-registry.ts';
 import { nodeSql } from './node-sql.ts';
+import { NodeViewMetrics } from './view-metrics.ts';
 
 interface NodeOptions extends StartNodeOptions {
   /** Whether a service's unusable address fails the start, instead of giving a warning. */
@@ -43,7 +44,7 @@ export class NodeWithServices {
         nodeConsole(host, node.#stopping.signal),
         registry,
         nodeConnect,
-        nodeSql(host, registry.serviceToken, node.#stopping.signal),
+        nodeSql(host, registry.serviceToken, node.#stopping.signal, new NodeViewMetrics(broker)),
       ];
       const listeners = await Promise.all(services.map((service) => node.#open(service, host)));
       // Not earlier, since a service needs the URLs of the others.

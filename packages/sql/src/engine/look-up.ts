@@ -6,14 +6,14 @@ import { builderOf } from '../columns/builder.ts';
 import { duckTypeOf, fillVector } from '../columns/fill-vector.ts';
 import type { Column } from '../model/types.ts';
 import { plannedReads } from '../scan/bounds.ts';
-import { keysOf } from '../scan/keys.ts';
 import { parsePlanJson } from '../views/planner/bound-expression.ts';
 import { valueWriter } from '../views/records/fill-builder.ts';
 import type { Row } from '../views/values/value.ts';
 import { type BoundTopic, ROWS_SUFFIX } from './binder.ts';
+import { keysOf } from './keys.ts';
 import type { LookUp } from './messages.ts';
 
-export type LookedUp =
+type LookedUp =
   | {
       readonly type: 'found';
       readonly keyCount: number;

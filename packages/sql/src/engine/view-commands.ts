@@ -27,7 +27,7 @@ export interface ViewCreation extends NamedView {
   readonly definition: string;
 }
 
-export interface ViewOptions {
+interface ViewOptions {
   readonly graceMs: number | undefined;
   readonly partitionCount: number | undefined;
   readonly key: readonly string[];

@@ -10,9 +10,11 @@ import {
   routeFor,
 } from '@odradek/rest';
 import type { Report } from '@odradek/world';
+import { familyText } from '@odradek/world/text/prometheus';
 import type { QueryEvent } from '../model/events.ts';
 import type { Session, Sessions, StatementOptions, Summary } from '../model/session.ts';
 import { type Failure, SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
+import { viewMetrics } from '../model/view-metrics.ts';
 import { type EventSink, eventStream } from './event-stream.ts';
 import { lookUpBody, type QueryBody, queryBody } from './query-body.ts';
 
@@ -42,6 +44,10 @@ const routes = [
   route('GET /views', {
     summary: 'Describes the materialized views and streams whose topics the user may read',
     handle: (request, parts) => inSession(request, parts, (session) => session.views()),
+  }),
+  route('GET /metrics', {
+    summary: 'Returns the metrics of those views for Prometheus',
+    handle: (request, parts) => inSession(request, parts, metricsOf),
   }),
   route('POST /views/lookup', {
     summary: "For other SQL services: reads keys of a view from this service's worker",
@@ -84,6 +90,14 @@ async function inSession(
     const challenge = { 'www-authenticate': 'Basic realm="Odradek", charset="UTF-8"' };
     return Reply.json(status, { error_code: status, ...failure }, status === 401 ? challenge : {});
   }
+}
+
+async function metricsOf(session: Session): Promise<Reply> {
+  const texts = viewMetrics(await session.views()).map(({ name, type, samples }) =>
+    familyText(name, type, samples()),
+  );
+  const headers = { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' };
+  return new Reply(200, texts.join(''), headers);
 }
 
 async function answer(

@@ -2,6 +2,8 @@
 import { extname } from 'node:path';
 import type { SocketServer } from '@odradek/rest/listener';
 import { type ChildPlace, ServiceProcess } from '@odradek/rest/service-process';
+import { type ViewMetric, viewMetrics } from '../model/view-metrics.ts';
+import type { ViewStatus } from '../model/view-status.ts';
 import type { AuditEvent, SqlOptions } from '../service/options.ts';
 import type { SqlMessages } from './sql-process.ts';
 
@@ -18,11 +20,24 @@ export interface LaunchOptions extends ChildPlace {
   onViews?(this: void, hasViews: boolean | undefined): void;
 }
 
+export interface LaunchedSql extends SocketServer {
+  resume(): void;
+  /** Starts no process. `undefined` if none runs, or if it cannot tell in time. */
+  measure(): Promise<readonly ViewMetric[] | undefined>;
+}
+
+/** A scrape waits no longer for the views, since the node's own metrics matter more. */
+const MEASURE_MS_MAX = 2000;
 /** For ending the queries, deleting what they have spilled, and stopping the worker. */
 const STOP_MS_MAX = 15_000;
 
-export function launchSql(launch: LaunchOptions): SocketServer & { resume(): void } {
+export function launchSql(launch: LaunchOptions): LaunchedSql {
   const { options, audit, onKeysRenewed, onViews, ...place } = launch;
+  let measuring: PromiseWithResolvers<readonly ViewStatus[] | undefined> | undefined;
+  const tell = (views: readonly ViewStatus[] | undefined): void => {
+    measuring?.resolve(views);
+    measuring = undefined;
+  };
   const child = new ServiceProcess<SqlMessages>({
     ...place,
     name: 'the SQL service',
@@ -39,8 +54,15 @@ export function launchSql(launch: LaunchOptions): SocketServer & { resume(): voi
       if (sasl !== undefined && 'token' in sasl) return sasl.token();
       throw new Error('the node no longer uses tokens');
     },
-    onEnd: () => onViews?.(undefined),
-    onEvent: (told) => (told.type === 'audit' ? audit(told.event) : onViews?.(told.hasViews)),
+    onEnd() {
+      tell(undefined);
+      onViews?.(undefined);
+    },
+    onEvent(told) {
+      if (told.type === 'audit') audit(told.event);
+      else if (told.type === 'views') onViews?.(told.hasViews);
+      else tell(told.views);
+    },
   });
   onKeysRenewed(() =>
     child.update(() => {
@@ -49,5 +71,18 @@ export function launchSql(launch: LaunchOptions): SocketServer & { resume(): voi
     }),
   );
   child.resume();
-  return child;
+  return {
+    accept: (socket) => child.accept(socket),
+    resume: () => child.resume(),
+    stop: () => child.stop(),
+    async measure() {
+      // A process that is slow to answer gets no second request.
+      if (measuring === undefined && !child.update(() => 'measure')) return undefined;
+      const { promise } = (measuring ??= Promise.withResolvers());
+      const late = Promise.withResolvers<undefined>();
+      using _timer = setTimeout(() => late.resolve(undefined), MEASURE_MS_MAX);
+      const views = await Promise.race([promise, late.promise]);
+      return views && viewMetrics(views);
+    },
+  };
 }

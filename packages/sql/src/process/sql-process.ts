@@ -2,6 +2,7 @@
 import type { SaslSettings } from '@odradek/client';
 import { serveParent } from '@odradek/rest/child-service';
 import { renewKeys, type TlsOptions } from '@odradek/world';
+import type { ViewStatus } from '../model/view-status.ts';
 import type { AuditEvent, SqlOptions } from '../service/options.ts';
 import { SqlService } from '../service/service.ts';
 import { SharedPort } from './shared-port.ts';
@@ -11,9 +12,12 @@ type TokenLogin = Extract<SaslSettings, { token: unknown }>;
 export interface SqlMessages {
   /** A function cannot be copied, so if the node logs in with tokens, it is asked for each. */
   readonly start: { options: SqlOptions; usesTokens: boolean };
-  /** Renewed keys. */
-  readonly update: { own: TlsOptions | undefined; ofUsers: TlsOptions | undefined };
-  readonly event: { type: 'audit'; event: AuditEvent } | { type: 'views'; hasViews: boolean };
+  /** Renewed keys, or a request for the event `statuses`. */
+  readonly update: { own: TlsOptions | undefined; ofUsers: TlsOptions | undefined } | 'measure';
+  readonly event:
+    | { type: 'audit'; event: AuditEvent }
+    | { type: 'views'; hasViews: boolean }
+    | { type: 'statuses'; views: readonly ViewStatus[] | undefined };
   readonly answer: Awaited<ReturnType<TokenLogin['token']>>;
 }
 
@@ -29,14 +33,18 @@ serveParent<SqlMessages>(({ options, usesTokens }, node) => {
     },
   );
   const port = new SharedPort(service, node);
+  const measure = async (): Promise<void> =>
+    node.tell({ type: 'statuses', views: await service.views().catch(() => undefined) });
   return {
     accept: (socket) => port.accept(socket),
-    update({ own, ofUsers }) {
+    update(update) {
+      if (update === 'measure') return void measure();
+      const { own, ofUsers } = update;
       renewKeys(client.tls, own);
       for (const each of [options.userClient, options.registry]) renewKeys(each?.tls, ofUsers);
       service.renewKeys();
     },
-    isBusy: () => service.hasViews,
+    isBusy: () => service.runsViews,
     stop: () => port.stop(),
   };
 });

@@ -18,7 +18,7 @@ export interface SqlOptions {
   readonly views?: ViewSettings | undefined;
 }
 
-export interface ViewSettings {
+interface ViewSettings {
   /** `false` leaves the views to other services. */
   readonly hasWorker?: boolean | undefined;
   /** By default a temporary one, so that the state is restored at each start. */

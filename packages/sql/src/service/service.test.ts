@@ -281,3 +281,15 @@ function engines(): number[] {
     .filter(([, parent]) => Number(parent) === process.pid);
   return own.filter((words) => words.join().includes('engine-process')).map(([pid]) => Number(pid));
 }
+
+test('subscriptions have a limit of their own, and leave the queries their slots', async () => {
+  const limits = { ...testLimits, queriesMax: 1, subscriptionsMax: 1 };
+  const session = await cluster.sessionWith({ limits });
+  const { batches } = await session.run('SUBSCRIBE open', { isReadOnly: true });
+  await assert.rejects(session.run('SUBSCRIBE TO open'), /raise sql.subscriptions.max/);
+  assert.deepEqual(await rowsOf(session, 'SELECT n FROM open'), [['1']]);
+  await batches[Symbol.asyncDispose]();
+  await eventually(async () =>
+    (await session.run('SUBSCRIBE open')).batches[Symbol.asyncDispose](),
+  );
+});

@@ -21,13 +21,13 @@ import type {
 } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { ViewStatus } from '../model/view-status.ts';
-import { WorkerChild } from '../views/worker/worker-child.ts';
 import { EnginePool } from './engine-pool.ts';
 import { Logins, userOf } from './logins.ts';
 import type { AuditEvent, SqlOptions } from './options.ts';
 import { Slots } from './slots.ts';
 import { type Request, type ServiceParts, Statement } from './statement.ts';
 import { SubscriptionSlots } from './subscription-slots.ts';
+import { WorkerChild } from './worker/worker-child.ts';
 
 interface Listeners {
   readonly report: Report;
@@ -58,8 +58,14 @@ export class SqlService implements Sessions {
     };
   }
 
-  get hasViews(): boolean {
-    return this.#parts.worker.hasViews;
+  get runsViews(): boolean {
+    return this.#parts.worker.isRunning;
+  }
+
+  /** All views that the service's own identity may see, for the metrics of its node. */
+  async views(): Promise<readonly ViewStatus[]> {
+    const { viewStatuses } = await import('../views/lifecycle/status.ts');
+    return viewStatuses(this.#parts.catalog, this.#parts.catalog.admin);
   }
 
   /** After the keys in the options were renewed. */
@@ -138,7 +144,7 @@ class UserSession implements Session {
   }
 
   async views(): Promise<readonly ViewStatus[]> {
-    const { viewStatuses } = await import('../views/lifecycle/status.ts');
+    const { viewStatuses } = await import('./lifecycle/status.ts');
     return this.#asUser((admin) => viewStatuses(this.#parts.catalog, admin));
   }
 

@@ -13,14 +13,14 @@ import { clientOf, registryOf } from '../model/access.ts';
 import { sqlErrorOf } from '../model/failure.ts';
 import type { StatementOptions, Summary, Visitor } from '../model/session.ts';
 import { SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
-import type { ViewResult } from '../views/lifecycle/statements.ts';
-import type { WorkerChild } from '../views/worker/worker-child.ts';
 import type { EnginePool } from './engine-pool.ts';
 import { installEngine } from './installation.ts';
+import type { ViewResult } from './lifecycle/statements.ts';
 import { type Logins, userOf } from './logins.ts';
 import type { AuditEvent, SqlOptions } from './options.ts';
 import type { Slots } from './slots.ts';
 import type { SubscriptionSlots } from './subscription-slots.ts';
+import type { WorkerChild } from './worker/worker-child.ts';
 
 export interface ServiceParts {
   readonly options: SqlOptions;
@@ -116,7 +116,7 @@ export class Statement {
     return this.#parts.engines.run(task, {
       signal,
       lookUp: async (name, keys) => {
-        const { lookUp } = await import('../views/lifecycle/look-ups.ts');
+        const { lookUp } = await import('./lifecycle/look-ups.ts');
         const view = views.get(name);
         return view && lookUp(this.#parts, visitor.login, view, keys);
       },
@@ -128,7 +128,7 @@ export class Statement {
 
   /** Once it has begun to change a view, it is not canceled. */
   async #aboutViews(command: ViewCommand): Promise<AsyncGenerator<Output, Summary>> {
-    const { headOf, isChange, runViewCommand } = await import('../views/lifecycle/statements.ts');
+    const { headOf, isChange, runViewCommand } = await import('./lifecycle/statements.ts');
     const { goal, visitor, parameters = [] } = this.#request;
     const { options, logins } = this.#parts;
     if ('name' in command) this.#topics.add(command.name);

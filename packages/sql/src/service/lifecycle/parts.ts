@@ -3,7 +3,7 @@ import type { Admin } from '@odradek/client';
 import { RegistryClient } from '@odradek/client/schema-registry';
 import type { Report } from '@odradek/world';
 import type { StoredCatalog } from '../../catalog/stored-catalog.ts';
-import type { SqlOptions } from '../../service/options.ts';
+import type { SqlOptions } from '../options.ts';
 
 /** What both a service and its worker have. */
 export interface OwnParts {

@@ -17,9 +17,9 @@ import type { ViewCreation } from '../../engine/view-commands.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { quotedName } from '../../model/types.ts';
 import { kindWords } from '../../model/view-status.ts';
-import { planLines, planWarnings } from '../plan/explain.ts';
-import { type Plan, storedText } from '../plan/plan.ts';
-import { outputSchemas } from '../records/output-schemas.ts';
+import { planLines, planWarnings } from '../../views/plan/explain.ts';
+import { type Plan, storedText } from '../../views/plan/plan.ts';
+import { outputSchemas } from '../../views/records/output-schemas.ts';
 import { checkInputs, readersOf } from './dependencies.ts';
 import {
   createTopic,

@@ -5,8 +5,8 @@ import * as z from 'zod/mini';
 import { type StoredView, versionIdOf } from '../../catalog/stored-view.ts';
 import { LOOK_UP_ROWS_MAX } from '../../model/limits.ts';
 import type { LookUpAnswer, LookUpQuestion } from '../../model/session.ts';
-import { decodeRow, encodeRow } from '../state/row-format.ts';
-import type { Row } from '../values/value.ts';
+import { decodeRow, encodeRow } from '../../views/state/row-format.ts';
+import type { Row } from '../../views/values/value.ts';
 import type { WorkerChild } from '../worker/worker-child.ts';
 import { endpointsIn } from './members.ts';
 import type { OwnParts } from './parts.ts';
@@ -61,7 +61,9 @@ export async function lookUp(
   try {
     const first = parts.worker.isEnabled ? undefined : await anyEndpoint(parts, view);
     const isWhole = await ask(first, keys.map(encodeRow), 1);
-    return isWhole && rows.length <= LOOK_UP_ROWS_MAX ? rows.map(decodeRow) : undefined;
+    return isWhole && rows.length <= LOOK_UP_ROWS_MAX
+      ? rows.map((row) => decodeRow(row))
+      : undefined;
   } catch (error) {
     parts.report.info('a lookup in a view has failed, so its topic is read', {
       view: name,

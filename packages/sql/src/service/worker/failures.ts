@@ -1,7 +1,7 @@
 /** Tells the failures that would come again with the same record from those that may pass. */
 import { Misfit } from '../../columns/misfit.ts';
 import { SqlError, type SqlState, sqlStates } from '../../model/sql-error.ts';
-import { EvaluationError } from '../values/value.ts';
+import { EvaluationError } from '../../views/values/value.ts';
 import type { Finding } from './checks.ts';
 
 const lastingStates: readonly SqlState[] = [

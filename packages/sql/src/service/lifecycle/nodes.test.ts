@@ -14,9 +14,9 @@ import { eventually } from '@odradek/world/testing';
 import { freePorts } from '@odradek/world/testing/free-ports';
 import { SqlClient } from '../../client/sql-client.ts';
 import type { ViewStatus } from '../../model/view-status.ts';
-import { SqlService } from '../../service/service.ts';
 import { resultOf, testLimits } from '../../testing/test-cluster.ts';
 import { quickGroups, untilRows, untilState } from '../../testing/views.ts';
+import { SqlService } from '../service.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'odradek-views-test-'));
 after(() => rmSync(folder, { recursive: true }));

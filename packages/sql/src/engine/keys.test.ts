@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { Database } from '../engine/database.ts';
-import { Text } from '../engine/text.ts';
 import { type Column, columnsText, type ScalarKind } from '../model/types.ts';
+import { plannedReads } from '../scan/bounds.ts';
 import { parsePlanJson } from '../views/planner/bound-expression.ts';
-import { plannedReads } from './bounds.ts';
+import { Database } from './database.ts';
 import { keysOf } from './keys.ts';
+import { Text } from './text.ts';
 
 const kinds: ScalarKind[] = [
   'bigint',

@@ -4,7 +4,7 @@ import { serveParent } from '@odradek/rest/child-service';
 import { renewKeys, type TlsOptions } from '@odradek/world';
 import { type PlainSasl, settingsOf } from '../../model/access.ts';
 import type { LookUpAnswer, LookUpQuestion } from '../../model/session.ts';
-import type { SqlOptions } from '../../service/options.ts';
+import type { SqlOptions } from '../options.ts';
 import { ViewWorker } from './view-worker.ts';
 
 type RenewedLogin = 'OAUTHBEARER' | 'AWS_MSK_IAM';

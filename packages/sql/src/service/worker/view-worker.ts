@@ -13,11 +13,11 @@ import {
   versionsOf,
 } from '../../catalog/stored-view.ts';
 import type { LookUpAnswer, LookUpQuestion } from '../../model/session.ts';
-import type { SqlOptions } from '../../service/options.ts';
+import { readProgress } from '../../views/runtime/progress.ts';
 import { addressText, newWorkerId } from '../lifecycle/members.ts';
 import { ownRegistryOf } from '../lifecycle/parts.ts';
 import { advance, deleteApplication } from '../lifecycle/transitions.ts';
-import { readProgress } from '../runtime/progress.ts';
+import type { SqlOptions } from '../options.ts';
 import { CatchUp } from './catch-up.ts';
 import { type Assignment, ViewRun, type WorkerParts } from './view-run.ts';
 

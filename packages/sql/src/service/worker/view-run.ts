@@ -12,11 +12,11 @@ import {
 } from '../../catalog/stored-view.ts';
 import { LOOK_UP_ROWS_MAX } from '../../model/limits.ts';
 import type { LookUpAnswer } from '../../model/session.ts';
+import type { Plan } from '../../views/plan/plan.ts';
+import { RunningView } from '../../views/runtime/running-view.ts';
+import { decodeRow, encodeRow } from '../../views/state/row-format.ts';
 import { addressText } from '../lifecycle/members.ts';
 import { type OwnParts, ownRegistryOf } from '../lifecycle/parts.ts';
-import type { Plan } from '../plan/plan.ts';
-import { RunningView } from '../runtime/running-view.ts';
-import { decodeRow, encodeRow } from '../state/row-format.ts';
 import { checkView, type Finding, type Position } from './checks.ts';
 import { findingOf } from './failures.ts';
 

@@ -12,7 +12,7 @@ import { kindWords } from '../../model/view-status.ts';
 const operationNames = { read: 'Read', write: 'Write', delete: 'Delete' };
 
 /** A view whose topic is gone has failed, which all who could see the topic must learn. */
-export async function maySee(admin: Admin, view: string): Promise<boolean> {
+async function maySee(admin: Admin, view: string): Promise<boolean> {
   const topic = await topicNamed(admin, view);
   return topic === 'missing' || (topic !== 'hidden' && allows(topic, 'read'));
 }

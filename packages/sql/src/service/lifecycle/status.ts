@@ -12,7 +12,7 @@ import {
 } from '../../catalog/stored-view.ts';
 import { sqlErrorOf } from '../../model/failure.ts';
 import type { ViewStatus } from '../../model/view-status.ts';
-import { readProgress, type ViewProgress } from '../runtime/progress.ts';
+import { readProgress, type ViewProgress } from '../../views/runtime/progress.ts';
 import { endpointsIn, hasWorker } from './members.ts';
 import { visibleNames } from './user-rights.ts';
 

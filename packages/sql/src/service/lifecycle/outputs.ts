@@ -11,9 +11,9 @@ import { pause } from '@odradek/world/node';
 import { allows, topicNamed } from '../../catalog/topics.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { offsetsAt } from '../../scan/ranges.ts';
-import type { Plan } from '../plan/plan.ts';
-import type { SchemaIds } from '../records/output-encoder.ts';
-import { outputSchemas } from '../records/output-schemas.ts';
+import type { Plan } from '../../views/plan/plan.ts';
+import type { SchemaIds } from '../../views/records/output-encoder.ts';
+import { outputSchemas } from '../../views/records/output-schemas.ts';
 import { demandCreation, refusal } from './user-rights.ts';
 
 export interface WantedTopic {

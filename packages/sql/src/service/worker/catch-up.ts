@@ -2,7 +2,7 @@
  * Tells when a new version has caught up. Under load its lag is never zero, so this follows the records that the
  * inputs had at one moment through all stages, and does so again until that takes only a moment.
  */
-import type { ViewProgress } from '../runtime/progress.ts';
+import type { ViewProgress } from '../../views/runtime/progress.ts';
 
 type Offsets = ViewProgress['offsets'];
 

@@ -5,7 +5,7 @@ import type { ViewCommand } from '../../engine/view-commands.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import type { Cell, Column } from '../../model/types.ts';
 import { kindWords, type ViewStatus } from '../../model/view-status.ts';
-import { planLines, planWarnings } from '../plan/explain.ts';
+import { planLines, planWarnings } from '../../views/plan/explain.ts';
 import { dropView, pauseView, resumeView } from './changes.ts';
 import { Creation } from './creation.ts';
 import type { Actor, OwnParts } from './parts.ts';

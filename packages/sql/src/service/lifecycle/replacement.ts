@@ -10,8 +10,8 @@ import {
 import { foldCase } from '../../formats/hints.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { type Column, quotedName, typeText } from '../../model/types.ts';
-import { hasSameState, hasState } from '../plan/explain.ts';
-import type { Plan } from '../plan/plan.ts';
+import { hasSameState, hasState } from '../../views/plan/explain.ts';
+import type { Plan } from '../../views/plan/plan.ts';
 
 export type Replacement = 'unchanged' | 'called off' | 'keeps state' | 'rebuilds';
 

@@ -81,6 +81,17 @@ test('a materialized view is created, read, looked up, paused and dropped', asyn
   assert.match(await linesOf(other, 'EXPLAIN MATERIALIZED VIEW totals'), /sales/);
 
   const byKey = "SELECT n FROM totals WHERE shop IN ('é', 'none')";
+  const both = await run("FROM totals WHERE shop IN ('b', 'é') ORDER BY n");
+  assert.deepEqual(
+    [both.rows, both.recordCount],
+    [
+      [
+        ['b', '2'],
+        ['é', '5'],
+      ],
+      0,
+    ],
+  );
   assert.match(await linesOf(session, `EXPLAIN ${byKey}`), /^View totals: looks up 2 keys/);
   const found = await run(byKey);
   assert.deepEqual([found.rows, found.recordCount], [[['5']], 0]);
@@ -309,6 +320,17 @@ test('a view fails by itself on a bad record, a lost record or a new topic', asy
   });
   assert.match((await untilState(other, 'lost', 'failed')).error ?? '', /offsets 3 to 3/);
   for (const name of names) await run(`DROP MATERIALIZED VIEW ${name}`);
+});
+
+test('a view that cannot work is not shown as running', async () => {
+  await cluster.fill('stuck-in', jsonRecords({ n: 1 }));
+  await run('CREATE MATERIALIZED VIEW stuck AS SELECT n, count(*) AS c FROM "stuck-in" GROUP BY n');
+  await untilRows(other, 'FROM stuck', [['1', '1']]);
+  const { group } = await untilState(other, 'stuck', 'running');
+  await admin.deleteTopics((await topicsWith(group)).filter((name) => !name.includes('version')));
+  await send('stuck-in', { n: 1 });
+  assert.match((await untilState(other, 'stuck', 'stalled')).error ?? '', /^A worker is stalled/);
+  await run('DROP MATERIALIZED VIEW stuck');
 });
 
 test('a plan or a view of a later release has failed', async () => {

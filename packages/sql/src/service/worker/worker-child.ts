@@ -8,8 +8,8 @@ import { extname, join } from 'node:path';
 import { ServiceProcess } from '@odradek/rest/service-process';
 import { pause } from '@odradek/world/node';
 import type { LookUpAnswer, LookUpQuestion } from '../../model/session.ts';
-import { plainSaslOf } from '../../service/logins.ts';
 import type { OwnParts } from '../lifecycle/parts.ts';
+import { plainSaslOf } from '../logins.ts';
 import type { WorkerMessages } from './view-process.ts';
 
 interface Parts extends OwnParts {
@@ -42,8 +42,8 @@ export class WorkerChild {
     void this.#follow();
   }
 
-  get hasViews(): boolean {
-    return this.#hasViews === true;
+  get isRunning(): boolean {
+    return this.#process !== undefined;
   }
 
   /** Answers for no key if the worker cannot tell. */
