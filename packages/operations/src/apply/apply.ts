@@ -1,4 +1,4 @@
-/** Makes the topics, users, ACLs, quotas, schemas and connectors of a cluster what is declared. */
+/** Makes the topics, users, ACLs, quotas, schemas, views and connectors of a cluster what is declared. */
 import type { ClientOptions } from '@odradek/client/any-world';
 import type { RegistryClient } from '@odradek/client/schema-registry';
 import type { ClusterContext } from '../context/context.ts';
@@ -16,6 +16,8 @@ import type { Resources } from './resources.ts';
 import { planSchemas } from './schemas.ts';
 import { planTopics } from './topics.ts';
 import { planUsers } from './users.ts';
+import type { ViewService } from './view-service.ts';
+import { findViews, planViews } from './views.ts';
 
 export interface ApplyOptions extends MoveOptions {
   /** The options of the admin's client. A plan never locks that user out, and compares passwords by logging in. */
@@ -26,6 +28,8 @@ export interface ApplyOptions extends MoveOptions {
   readonly waitMs?: number;
   /** Needed for schemas. */
   readonly registry?: RegistryClient | undefined;
+  /** Called for views, and before topics or schemas are pruned in a cluster that has views. */
+  readonly sql?: (() => ViewService | Promise<ViewService>) | undefined;
   /** Needed for connectors. */
   readonly askWorker?: AskWorker | undefined;
 }
@@ -45,7 +49,7 @@ export interface ApplyPlan {
 export async function planApply(
   context: ClusterContext,
   resources: Resources,
-  { connection, prune = [], waitMs = 0, bytesPerSecond, registry, askWorker }: ApplyOptions,
+  { connection, prune = [], waitMs = 0, bytesPerSecond, registry, sql, askWorker }: ApplyOptions,
 ): Promise<ApplyPlan> {
   const { topics = [], users = [], acls = [], quotas = [] } = resources;
   const advice =
@@ -56,11 +60,13 @@ export async function planApply(
   const pruning = new Pruning(prune);
   const { steps, notes, obstacles } = await patiently(context, deadline, async () => {
     const planning = { ...context, plan: new Plan(), pruning, connection };
+    const views = await findViews(resources, planning, sql);
     await planTopics(topics, { ...planning, bytesPerSecond });
     await planUsers(users, planning);
     await planAcls(acls, planning);
     await planQuotas(quotas, planning);
     await planSchemas(resources.schemas ?? [], planning, registry);
+    if (views !== undefined) await planViews(resources, planning, views);
     await planConnectors(resources.connectors ?? [], planning, askWorker);
     return planning.plan;
   });

@@ -21,4 +21,6 @@ export {
   type SchemaResource,
   type TopicResource,
   type UserResource,
+  type ViewResource,
 } from './resources.ts';
+export type { ViewService } from './view-service.ts';

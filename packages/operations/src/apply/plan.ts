@@ -38,6 +38,8 @@ export class Plan {
   /** Differences that stay. */
   readonly notes: string[] = [];
   readonly obstacles: Obstacle[] = [];
+  /** Those that the changes create or give other columns. A view on them may not be valid before that. */
+  readonly changedTopics = new Set<string>();
 
   get steps(): readonly Step[] {
     return [...this.changes, ...this.deletions.toReversed(), ...this.lastChanges];

@@ -8,6 +8,7 @@ export const pruneKinds = [
   'acls',
   'quotas',
   'schemas',
+  'views',
   'connectors',
 ] as const;
 type Kind = (typeof pruneKinds)[number];
@@ -35,6 +36,8 @@ interface Existing<Each> {
 
 export class Pruning {
   readonly #scopes: readonly Scope[];
+  /** As `KIND=NAME`. */
+  readonly #spared = new Set<string>();
 
   constructor(scopes: readonly PruneScope[]) {
     this.#scopes = scopes.map(scopeOf);
@@ -42,6 +45,11 @@ export class Pruning {
 
   has(kind: Kind): boolean {
     return this.#scopes.some((scope) => scope.kind === kind);
+  }
+
+  /** No pattern matches these, since they belong to something else. */
+  spare(kind: Kind, names: readonly string[]): void {
+    for (const name of names) this.#spared.add(`${kind}=${name}`);
   }
 
   covers(kind: Kind, name: string): boolean {
@@ -62,8 +70,11 @@ export class Pruning {
     const names = scopes.filter(({ text }) => !text.includes('*'));
     const isSafe = (each: Each): boolean =>
       existing.isKept?.(each) || names.some(({ pattern }) => pattern.test(existing.nameOf(each)));
+    const all = existing.all.filter(
+      (each) => !this.#spared.has(`${kind}=${existing.nameOf(each)}`),
+    );
     for (const { text, pattern } of scopes) {
-      const matches = existing.all.filter((each) => pattern.test(existing.nameOf(each)));
+      const matches = all.filter((each) => pattern.test(existing.nameOf(each)));
       const others = matches.filter((each) => !existing.isDeclared(each));
       const doubtful = others.filter((each) => !isSafe(each));
       const [first] = doubtful;

@@ -10,6 +10,8 @@ export interface Resources {
   readonly quotas?: readonly QuotaResource[];
   /** In the order in which they are registered. */
   readonly schemas?: readonly SchemaResource[];
+  /** In any order. */
+  readonly views?: readonly ViewResource[];
   readonly connectors?: readonly ConnectorResource[];
 }
 
@@ -52,6 +54,16 @@ export interface SchemaResource extends Placed {
   readonly title?: string;
   readonly compatibility?: CompatibilityLevel | undefined;
   readonly normalize?: boolean | undefined;
+}
+
+export interface ViewResource extends Placed {
+  readonly name: string;
+  /** A `table` is a materialized view. */
+  readonly kind: 'table' | 'stream';
+  /** Those of `WITH`, such as `grace`. */
+  readonly options?: Readonly<Record<string, string>>;
+  /** All that follows `AS`. */
+  readonly query: string;
 }
 
 export type ConnectorConfig = Readonly<Record<string, string>> & { readonly name: string };

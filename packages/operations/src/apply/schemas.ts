@@ -75,6 +75,7 @@ async function planSubject(
   const found = conflictsOf(next, await historyOf(registry, subject, compatibility));
   if (found.length > 0)
     return plan.refuse(schema, `subject ${subject} is incompatible: ${conflictsText(found)}`);
+  plan.changedTopics.add(subject.replace(/-(key|value)$/, ''));
   plan.changes.push({
     title:
       latest === undefined ? `create subject ${subject}` : `add a version to subject ${subject}`,

@@ -66,6 +66,7 @@ async function planCreation(topic: Topic, planning: Planning): Promise<void> {
       signal,
     });
   if (!(await isValid(topic, planning, () => create({ validateOnly: true })))) return;
+  plan.changedTopics.add(name);
   plan.changes.push({
     title: `create topic ${name}`,
     details: Object.entries({ partitions, replicationFactor, ...configs }).flatMap(([key, value]) =>

@@ -64,6 +64,8 @@ export type WarningCode =
   | 'restore.state-changed'
   /** Groups go back to earlier offsets, and process records again. */
   | 'restore.groups-rewound'
+  /** SQL views do not go on in the restored cluster. */
+  | 'restore.views-stopped'
   /** A topic gets a setting that it did not have. */
   | 'restore.config-set'
   | 'restore.few-replicas'

@@ -7,3 +7,4 @@ export {
   type TopicRole,
   TopicRoles,
 } from './roles.ts';
+export { hasViews, VIEW_PREFIX } from './views.ts';

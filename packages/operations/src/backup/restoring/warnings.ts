@@ -1,6 +1,7 @@
 /** What a restore will not bring back as it was. */
 import { some } from '@odradek/world/text';
 import type { Warning, WarningCode } from '../../context/events.ts';
+import { VIEW_PREFIX, VIEWS_FLAG } from '../../topics/views.ts';
 import { chunksOf, type Manifest, omissionsOf, type TopicCopy } from '../manifest.ts';
 
 /** The result of a step of planning. */
@@ -30,6 +31,7 @@ export function warningsOf(
   };
   return [
     ...omissionsOf(backup),
+    ...warningsOfViews(backup, topics),
     ...warningAbout(
       topics.filter(({ wasBusy }) => wasBusy),
       'restore.busy-topics',
@@ -38,6 +40,19 @@ export function warningsOf(
     ),
     ...(Number.isFinite(untilMs) && untilMs > backup.timeMs ? [early] : []),
   ];
+}
+
+/** A view knows its topics by their ids, which a restore cannot keep. */
+function warningsOfViews({ groups, settings }: Manifest, topics: readonly TopicCopy[]): Warning[] {
+  const hasViews =
+    groups.some(({ id }) => id.startsWith(VIEW_PREFIX)) ||
+    settings.some(({ configs }) => VIEWS_FLAG in configs);
+  return warningAbout(
+    topics.filter(({ name }) => hasViews && name === '_sql-catalog'),
+    'restore.views-stopped',
+    (names) =>
+      `the SQL views in ${names} will fail, since restored topics have new ids. Their topics keep the rows of the backup. To run a view again, drop it, delete its topic, and create it again`,
+  );
 }
 
 /** As with a typo in the year. Both lists have the same order. */

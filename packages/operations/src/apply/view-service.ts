@@ -1,0 +1,58 @@
+/** How `apply` talks to the SQL service. */
+import { ClientError } from '@odradek/client/any-world';
+import type { ViewResource } from './resources.ts';
+
+export interface ExistingView {
+  readonly name: string;
+  readonly kind: ViewResource['kind'];
+  readonly state: string;
+  readonly error?: string | undefined;
+  readonly inputs: readonly string[];
+  readonly rejectedTopic?: string | undefined;
+  readonly statement: string;
+  readonly replacement?: { readonly statement: string } | undefined;
+}
+
+/** A `SqlClient` of `@odradek/sql` is one. Its errors have an SQLSTATE as their `code`. */
+export interface ViewService {
+  views(signal: AbortSignal): Promise<readonly ExistingView[]>;
+  run(
+    statement: string,
+    options: { readonly signal: AbortSignal; readonly onWarning: (message: string) => void },
+  ): Promise<{ readonly batches: AsyncIterable<readonly (readonly unknown[])[]> }>;
+}
+
+/** No connection, too busy, and shutting down. */
+const temporaryStates: ReadonlySet<string> = new Set(['08006', '53300', '57P01']);
+
+export function listViews(
+  service: ViewService,
+  signal: AbortSignal,
+): Promise<readonly ExistingView[]> {
+  return service.views(signal).catch(asClientError);
+}
+
+/** Resolves with the first column. The warnings are left out, since the plan has them from `EXPLAIN`. */
+export async function runStatement(
+  service: ViewService,
+  statement: string,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const batches = await service
+    .run(statement, { signal, onWarning: () => undefined })
+    .then((result) => Array.fromAsync(result.batches))
+    .catch(asClientError);
+  return batches.flat().map(([first]) => String(first));
+}
+
+export function sqlStateOf(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  if (error.name !== 'SqlError') return sqlStateOf(error.cause);
+  return 'code' in error ? String(error.code) : undefined;
+}
+
+function asClientError(error: unknown): never {
+  const state = sqlStateOf(error);
+  if (state === undefined || !(error instanceof Error)) throw error;
+  throw new ClientError(error.message, { cause: error, isRetriable: temporaryStates.has(state) });
+}

@@ -1,0 +1,161 @@
+/** Plans materialized views and streams. `EXPLAIN` validates each, and tells what becomes of its state. */
+import { UsageError } from '@odradek/client/any-world';
+import { isTemporary } from '../context/waiting.ts';
+import { hasViews } from '../topics/views.ts';
+import type { Planning } from './plan.ts';
+import type { Resources, ViewResource as View } from './resources.ts';
+import { inOrder, namesIn, topicsOfView } from './view-order.ts';
+import {
+  type ExistingView,
+  listViews,
+  runStatement,
+  sqlStateOf,
+  type ViewService,
+} from './view-service.ts';
+
+interface FoundViews {
+  readonly service: ViewService;
+  readonly existing: readonly ExistingView[];
+}
+
+const kindWords = { table: 'materialized view', stream: 'stream' } as const;
+/** With these, `EXPLAIN CREATE OR REPLACE` begins a line. */
+const UNCHANGED = 'Nothing changes';
+const WARNING = 'Warning: ';
+/** Wrong syntax and wrong options stay so, whatever becomes of the inputs. */
+const lastingStates: ReadonlySet<string | undefined> = new Set(['42601', '22023']);
+
+/** Also keeps the topics and subjects of all views from being pruned. `undefined` if views play no part. */
+export async function findViews(
+  { views = [] }: Resources,
+  { admin, pruning, signal }: Planning,
+  open: (() => ViewService | Promise<ViewService>) | undefined,
+): Promise<FoundViews | undefined> {
+  const mayPruneOutputs = async () =>
+    (pruning.has('topics') || pruning.has('schemas')) &&
+    (await hasViews(admin, await admin.listGroups({ signal }), { signal }));
+  if (views.length === 0 && !pruning.has('views') && !(await mayPruneOutputs())) return undefined;
+  if (open === undefined)
+    throw new UsageError('views, and pruning in a cluster with views, need the option sql');
+  const service = await open();
+  const existing = await listViews(service, signal);
+  for (const { name, rejectedTopic } of existing) {
+    pruning.spare('topics', [name, ...(rejectedTopic === undefined ? [] : [rejectedTopic])]);
+    pruning.spare('schemas', [`${name}-key`, `${name}-value`]);
+  }
+  return { service, existing };
+}
+
+export async function planViews(
+  { views = [], topics = [] }: Resources,
+  planning: Planning,
+  found: FoundViews,
+): Promise<void> {
+  const { plan } = planning;
+  for (const view of inOrder(views)) {
+    const before = found.existing.find(({ name }) => name === view.name);
+    if (topics.some(({ name }) => name === view.name))
+      plan.refuse(view, `view ${view.name} makes its own topic: remove that from topics`);
+    else if (before !== undefined && before.kind !== view.kind)
+      plan.refuse(
+        view,
+        `${view.name} is a ${kindWords[before.kind]}, and cannot change its kind. Drop it first, or choose another name.`,
+      );
+    else await plan.checking(view, () => planView(view, before, found.service, planning));
+  }
+  planDrops(views, planning, found);
+}
+
+async function planView(
+  view: View,
+  before: ExistingView | undefined,
+  service: ViewService,
+  { plan, signal }: Planning,
+): Promise<void> {
+  const subject = `${kindWords[view.kind]} ${view.name}`;
+  const statement = `CREATE OR REPLACE ${nameText(view)} ${definitionOf(view)}`;
+  const names = new Set(namesIn(view.query));
+  const awaited = [...plan.changedTopics].find((topic) => names.has(topic.toLowerCase()));
+  const lines = await runStatement(service, `EXPLAIN ${statement}`, signal).catch(
+    (error: unknown) => {
+      if (awaited === undefined || isTemporary(error) || lastingStates.has(sqlStateOf(error)))
+        throw error;
+      return undefined;
+    },
+  );
+  if (before !== undefined && lines?.[0]?.startsWith(UNCHANGED) === true) {
+    if (before.state === 'paused' || before.error !== undefined)
+      plan.notes.push(
+        `keep ${subject} (${before.state})${before.error ? `: ${before.error}` : ''}`,
+      );
+    return;
+  }
+  const unchecked = `it is only checked after the change of ${awaited}${before ? ', and may lose its state' : ''}`;
+  for (const topic of topicsOfView(view.name)) plan.changedTopics.add(topic);
+  plan.changes.push({
+    title: `${before === undefined ? 'create' : 'replace'} ${subject}`,
+    details:
+      before === undefined ? [] : [...differenceOf(before, view), ...(lines?.slice(0, 1) ?? [])],
+    warnings: lines?.flatMap((line) =>
+      line.startsWith(WARNING) ? line.slice(WARNING.length) : [],
+    ) ?? [unchecked],
+    isRepeatable: true,
+    run: () => runStatement(service, statement, signal),
+  });
+}
+
+function planDrops(
+  views: readonly View[],
+  { plan, pruning, signal }: Planning,
+  { service, existing }: FoundViews,
+): void {
+  const doomed = pruning.undeclared('views', plan, {
+    all: existing,
+    nameOf: ({ name }) => name,
+    isDeclared: ({ name }) => views.some((view) => view.name === name),
+  });
+  const reads = (reader: ExistingView, { name }: ExistingView) =>
+    topicsOfView(name).some((topic) => reader.inputs.includes(topic));
+  const left = new Set(doomed);
+  // Deletions run in reverse, so a view is added before its readers.
+  const add = (view: ExistingView): void => {
+    if (!left.delete(view)) return;
+    for (const input of doomed) if (reads(view, input)) add(input);
+    const reader = existing.find(
+      (each) => reads(each, view) && !doomed.includes(each) && !plan.changedTopics.has(each.name),
+    );
+    if (reader !== undefined)
+      plan.refuse(
+        {},
+        `view ${view.name} cannot be dropped, since ${reader.name} reads it. Declare it, or prune both.`,
+      );
+    plan.deletions.push({
+      title: `drop ${kindWords[view.kind]} ${view.name}`,
+      warnings: ['destroys data: its topic and its state are deleted'],
+      run: () => runStatement(service, `DROP ${nameText(view)}`, signal),
+    });
+  };
+  for (const view of doomed) add(view);
+}
+
+function nameText({ kind, name }: Pick<View, 'kind' | 'name'>): string {
+  return `${kindWords[kind].toUpperCase()} "${name.replaceAll('"', '""')}"`;
+}
+
+function definitionOf({ options = {}, query }: View): string {
+  const given = Object.entries(options).map(
+    ([name, value]) => `${name} = '${value.replaceAll("'", "''")}'`,
+  );
+  const head = given.length === 0 ? '' : `WITH (${given.join(', ')}) `;
+  return `${head}AS\n${query.trim().replace(/;$/, '')}`;
+}
+
+function differenceOf(before: ExistingView, view: View): string[] {
+  const { statement } = before.replacement ?? before;
+  const old = statement.replace(`CREATE ${nameText(before)} `, '').split('\n');
+  const next = definitionOf(view).split('\n');
+  return [
+    ...old.filter((line) => !next.includes(line)).map((line) => `- ${line}`),
+    ...next.filter((line) => !old.includes(line)).map((line) => `+ ${line}`),
+  ];
+}
