@@ -119,7 +119,7 @@ groups:
           description: "A replica has damaged or missing records that are not repaired yet. Its readers stop there."
           runbook: "Start all brokers with a replica of the partition: the records are copied from any that has them. If none has, the broker's log names the offsets and the command that gives them up. Check the disk of the broker."
       - alert: KafkaGroupStuck
-        expr: "max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 300 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) == 0 and ignoring (group) kafka_consumergroup_lag > 1) and on (job, consumergroup) kafka_consumergroup_members > 0"
+        expr: "(max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 300 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) == 0 and ignoring (group) kafka_consumergroup_lag > 1) and on (job, consumergroup) kafka_consumergroup_members > 0) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~\"_sql-view-.+\"}"
         for: 1m
         labels:
           severity: warning
@@ -128,7 +128,7 @@ groups:
           description: "A group has members and records to read, but its offsets do not move."
           runbook: "`odradek groups describe GROUP` shows which member has the partition. Read its log. If none has, the group no longer reads the topic: remove its offsets with `odradek groups delete-offsets GROUP --topic TOPIC`. With `read_committed`, it may wait behind an open transaction, or be ahead of its commit by aborted records. If it fails on one record, fix the application. To skip the record, stop it, take the record's place from its error, and run `odradek groups reset-offsets GROUP --topic TOPIC:PARTITION --to-offset NEXT` with the offset after it. That also skips what lies between the last commit and the record. `--execute` applies it."
       - alert: KafkaGroupKeepsFailing
-        expr: "changes((odradek_consumergroup_epoch_left_without_commit > 0)[15m:15s]) >= 2"
+        expr: "(changes((odradek_consumergroup_epoch_left_without_commit > 0)[15m:15s]) >= 2) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~\"_sql-view-.+\"}"
         for: 0m
         labels:
           severity: warning
@@ -137,7 +137,7 @@ groups:
           description: "The members of a group keep joining and leaving, and have never committed an offset."
           runbook: "Read the log of its application, which probably crashes at its start. If it fails on one record, fix the application. To skip the record, stop it, take the record's place from its error, and run `odradek groups reset-offsets GROUP --topic TOPIC:PARTITION --to-offset NEXT` with the offset after it. That also skips what lies between the last commit and the record. `--execute` applies it."
       - alert: KafkaGroupHasNoOffset
-        expr: "max by (job, consumergroup, topic) (odradek_consumergroup_offsets_without_commit{consumergroup!~\"console-consumer-[0-9]+\"} > 1)"
+        expr: "max by (job, consumergroup, topic) (odradek_consumergroup_offsets_without_commit{consumergroup!~\"console-consumer-[0-9]+|_sql-view-.+\"} > 1)"
         for: 5m
         labels:
           severity: warning
@@ -146,7 +146,7 @@ groups:
           description: "Records arrive in a partition that a group reads, but the group has never committed an offset there."
           runbook: "`odradek groups describe GROUP` shows which member has the partition. Read its log. If it fails on one record, fix the application. To skip the record, stop it, take the record's place from its error, and run `odradek groups reset-offsets GROUP --topic TOPIC:PARTITION --to-offset NEXT` with the offset after it. That also skips what lies between the last commit and the record. `--execute` applies it. If it keeps its position elsewhere, let it commit too, so that its lag can be seen."
       - alert: KafkaGroupAbandoned
-        expr: "max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 300 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) == 0 and ignoring (group) kafka_consumergroup_lag > 1) and on (job, consumergroup) min_over_time(kafka_consumergroup_members{consumergroup!~\"connect-.+\"}[2m]) == 0 and on (job, topic) changes(kafka_topic_partition_current_offset[60m]) > 0"
+        expr: "max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 300 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) == 0 and ignoring (group) kafka_consumergroup_lag > 1) and on (job, consumergroup) min_over_time(kafka_consumergroup_members{consumergroup!~\"connect-.+|_sql-view-.+\"}[2m]) == 0 and on (job, topic) changes(kafka_topic_partition_current_offset[60m]) > 0"
         for: 5m
         labels:
           severity: warning
@@ -155,7 +155,7 @@ groups:
           description: "A group has no members, or they keep ending, while records arrive and wait for it."
           runbook: "Start its application again, and read its log to see why it has ended. A batch job catches up at its next run. If it fails on one record, fix the application. To skip the record, stop it, take the record's place from its error, and run `odradek groups reset-offsets GROUP --topic TOPIC:PARTITION --to-offset NEXT` with the offset after it. That also skips what lies between the last commit and the record. `--execute` applies it. If the group is not needed, delete it with `odradek groups delete GROUP`."
       - alert: KafkaGroupMissedRecords
-        expr: "max by (job, consumergroup, topic) ((kafka_consumergroup_current_offset and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) == 0) < on (job, topic, partition) group_left () min by (job, topic, partition) (kafka_topic_partition_oldest_offset))"
+        expr: "(max by (job, consumergroup, topic) ((kafka_consumergroup_current_offset and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) == 0) < on (job, topic, partition) group_left () min by (job, topic, partition) (kafka_topic_partition_oldest_offset))) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~\"_sql-view-.+\"}"
         for: 5m
         labels:
           severity: warning
@@ -244,8 +244,62 @@ groups:
           summary: "The connector {{ $labels.connector }} does not do all of its work: {{ $labels.code }}"
           description: "A connector runs, but some of its work waits. Nothing is lost while it does."
           runbook: "`odradek connect status CONNECTOR --url http://WORKER` shows all its problems, with advice. It goes on by itself when their cause is gone."
+      - alert: KafkaViewFailed
+        expr: "max by (job, view) (max_over_time(odradek_sql_view_state{state=~\"failed|retrying\"}[2m]))"
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The view {{ $labels.view }} has failed"
+          description: "A materialized view or stream has failed. Its topic is out of date."
+          runbook: "`odradek sql \"SHOW VIEWS\"` has the whole error. Correct its cause. A view that is `retrying` then goes on by itself. For one that has `failed`, resume it with `odradek sql STATEMENT`. The statement is `ALTER MATERIALIZED VIEW` or `ALTER STREAM`, its name, and `RESUME`. It goes on where it stopped. If it cannot get past a record, change its query with `CREATE OR REPLACE`, or give it the option `bad_records = 'skip'`."
+      - alert: KafkaViewStalled
+        expr: "max by (job, view) (odradek_sql_view_state{state=~\"stalled\"}) unless on (job) (count by (job) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d])) unless on (job) kafka_controller_kafkacontroller_activecontrollercount == 1)"
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The view {{ $labels.view }} is stalled"
+          description: "A worker has a view, but cannot work on it. Its topic is out of date."
+          runbook: "`odradek sql \"SHOW VIEWS\"` tells what it waits for, such as the schema registry or a partition. It goes on by itself when that is back."
+      - alert: KafkaViewHasNoWorker
+        expr: "max by (job, view) (odradek_sql_view_state{state=~\"waiting\"})"
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No worker has the view {{ $labels.view }}"
+          description: "No worker runs a view. Its topic is out of date."
+          runbook: "At least one node or `odradek sql-server` must run with `sql.views.worker.enable=true` and a schema registry. If one does, look in its log for `the SQL worker`."
+      - alert: KafkaViewsUnknown
+        expr: "((max by (job) (odradek_sql_views_unknown) == 1 unless on (job) odradek_sql_view_state) or max by (job) (max by (job, view) (odradek_sql_view_state{state=~\"unknown\"}) unless max by (job, view) (odradek_sql_view_state{state=~\"running|paused\"}))) unless on (job) (count by (job) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d])) unless on (job) kafka_controller_kafkacontroller_activecontrollercount == 1)"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "It is not known whether the views of {{ $labels.job }} run"
+          description: "The cluster has views, but no SQL service tells how they are. They may not run."
+          runbook: "Run `odradek sql \"SHOW VIEWS\"`, and look in the logs of the nodes for `the SQL service`. If only `odradek sql-server` runs views, have Prometheus scrape its port in the job of this cluster."
+      - alert: KafkaViewBehind
+        expr: "((min by (job, view) (min_over_time(odradek_sql_view_lag[5m]) + min_over_time(odradek_sql_view_internal_lag[5m])) > 1000 and min by (job, view) (min_over_time(odradek_sql_view_lag[5m]) + min_over_time(odradek_sql_view_internal_lag[5m])) > max by (job, view) (max_over_time(odradek_sql_view_lag[5m] offset 8m) + max_over_time(odradek_sql_view_internal_lag[5m] offset 8m))) or max by (job, view) (label_replace(max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 300 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) == 0 and ignoring (group) kafka_consumergroup_lag > 1), \"view\", \"$1\", \"consumergroup\", \"_sql-view-(.+)-[0-9a-f]+\"))) and max by (job, view) (odradek_sql_view_state{state=~\"running|replacing|starting\"})"
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The view {{ $labels.view }} does not keep up with its inputs"
+          description: "A view does not keep up with its inputs, or its replacement cannot take over."
+          runbook: "`odradek sql \"SHOW VIEWS\"` has its lag and any error. A new view first reads all old records: if its lag falls, wait. If the lag does not move, look for an open transaction in its inputs, and at the log of its workers. If it grows, add workers, up to the number of its partitions, or make its query cheaper."
+      - alert: KafkaViewLeavesOutRecords
+        expr: "max by (job, view) (odradek_sql_view_late_records_total - odradek_sql_view_late_records_total offset 15m) > 0 or max by (job, view) (odradek_sql_view_bad_records_total - odradek_sql_view_bad_records_total offset 15m) > 0"
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The view {{ $labels.view }} has left out {{ $value }} late or bad records"
+          description: "A view has lately left out late or bad records, so its results lack them."
+          runbook: "The topic with its name and `-rejected` tells which, and why: `odradek sql QUERY`, with a query such as `FROM \"name-rejected\"`. For late records, replace the view with a longer `grace`. For bad ones, correct their producer or the query."
       - alert: KafkaGroupBehind
-        expr: "max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 600 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) > 0)"
+        expr: "(max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 600 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) > 0)) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~\"_sql-view-.+\"}"
         for: 10m
         labels:
           severity: warning

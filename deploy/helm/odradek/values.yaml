@@ -115,6 +115,7 @@ schemaRegistry:
 console:
   enabled: false
 # Queries run in the brokers' pods: leave room for sql.queries.max times sql.query.memory.bytes.
+# Views also need the schema registry. They keep their state on the brokers' volumes.
 sql:
   enabled: false
 
@@ -135,7 +136,7 @@ connect:
 
 # A pod runs odradek apply whenever one of these values changes.
 apply:
-  # Topics, users, ACLs, quotas, schemas and connectors, as a map or as the text of a file.
+  # Topics, users, ACLs, quotas, schemas, views and connectors, as a map or as the text of a file.
   resources: {}
   # Such as topics=shop-*. Nothing is deleted without it.
   prune: []

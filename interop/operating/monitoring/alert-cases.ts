@@ -20,6 +20,7 @@ const REPLICAS = 'kafka_server_replicamanager';
 const STREAMS_GROUPS = 'kafka_server_group_coordinator_metrics_streams_group_count';
 const FAILED_LOGINS = 'kafka_server_socket_server_metrics_failed_authentication_total';
 const connectorProblems = (severity: string) => `odradek_connect_problems{severity="${severity}"}`;
+const viewState = (state: string) => `odradek_sql_view_state{state="${state}"}`;
 const rising = `0+1x${MINUTES}`;
 
 /** Each value is close to its threshold. */
@@ -61,6 +62,14 @@ const healthy: Series = {
   odradek_quorum_absent_voters: 0,
   [FAILED_LOGINS]: `0+3x${MINUTES}`,
   odradek_tls_keys_refused: 0,
+  odradek_sql_views_unknown: 0,
+  [viewState('running')]: 1,
+  // The load has risen once.
+  odradek_sql_view_lag: '0x4 5000x15',
+  odradek_sql_view_internal_lag: 0,
+  odradek_sql_view_late_records_total: 3,
+  // A rebuilt view has fewer.
+  odradek_sql_view_bad_records_total: '9x14 5x5',
   process_max_fds: 100,
   process_open_fds: 89,
 };
@@ -108,6 +117,12 @@ const faults: Readonly<Record<string, Series>> = {
   ConnectorLostData: { [connectorProblems('data-lost')]: 1 },
   ConnectorDataInDoubt: { [connectorProblems('data-in-doubt')]: 1 },
   ConnectorHasProblems: { [connectorProblems('stalled')]: 1 },
+  ViewFailed: { [viewState('running')]: '_', [viewState('retrying')]: 1 },
+  ViewStalled: { [viewState('running')]: '_', [viewState('stalled')]: 1 },
+  ViewHasNoWorker: { [viewState('running')]: '_', [viewState('waiting')]: 1 },
+  ViewsUnknown: { [viewState('running')]: '_', odradek_sql_views_unknown: 1 },
+  ViewBehind: { odradek_sql_view_lag: `2000+100x${MINUTES}` },
+  ViewLeavesOutRecords: { odradek_sql_view_late_records_total: rising },
   GroupBehind: { kafka_consumergroup_group_lag_seconds: 610 },
   TransactionHangs: { [`${REPLICAS}_partitionswithlatetransactionscount`]: 1 },
   NodeOverloaded: { kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent: 0.09 },
@@ -125,9 +140,13 @@ export async function checkAlertRules(score: Score): Promise<void> {
   const cwd = temporaryFolder('alerts');
   const rules = monitoringFiles().get('alerts.yml') ?? '';
   writeFileSync(join(cwd, 'alerts.yml'), rules);
-  const expect = async (series: Series, problems: readonly string[]): Promise<void> => {
+  const expect = async (
+    series: Series,
+    problems: readonly string[],
+    group = 'g',
+  ): Promise<void> => {
     // JSON is valid YAML.
-    writeFileSync(join(cwd, 'test.yml'), JSON.stringify(ruleTest(series, problems)));
+    writeFileSync(join(cwd, 'test.yml'), JSON.stringify(ruleTest(series, problems, group)));
     await runOrThrow('promtool', ['test', 'rules', 'test.yml'], { cwd });
   };
   await score.check('each alert has a case', async () =>
@@ -138,6 +157,13 @@ export async function checkAlertRules(score: Score): Promise<void> {
     const members = '0 1 '.repeat(MINUTES).trim();
     const series = { ...healthy, ...faults['GroupStuck'], kafka_consumergroup_members: members };
     return expect(series, ['GroupAbandoned']);
+  });
+  await score.check('the group of a view raises only the alerts of views', async () => {
+    const group = '_sql-view-v-0a1b';
+    const stuck = { ...healthy, ...faults['GroupStuck'] };
+    await expect(stuck, ['ViewBehind'], group);
+    const paused = { [viewState('running')]: '_', [viewState('paused')]: 1 };
+    await expect({ ...stuck, ...paused, kafka_consumergroup_members: 0 }, [], group);
   });
   for (const [problem, fault] of Object.entries(faults)) {
     await score.check(`its series raise ${problem} and no other alert`, () =>
@@ -150,15 +176,16 @@ const labelsByPrefix = [
   ['kafka_consumergroup', ',consumergroup="g",topic="_schemas",partition="0"'],
   ['odradek_sharegroup', ',group="g",topic="_schemas",partition="0"'],
   ['kafka_topic', ',topic="_schemas",partition="0"'],
+  ['odradek_sql_view_', ',view="v"'],
   [STREAMS_GROUPS, ',state="NotReady"'],
 ] as const;
 
-function ruleTest(series: Series, problems: readonly string[]): object {
+function ruleTest(series: Series, problems: readonly string[], group: string): object {
   const input = Object.entries(series).map(([metric, values]) => {
     const [, labels = ''] = labelsByPrefix.find(([prefix]) => metric.startsWith(prefix)) ?? [];
     const [name, own = ''] = metric.split(/[{}]/);
     return {
-      series: `${name}{job="odradek",instance="one"${labels}${own && `,${own}`}}`,
+      series: `${name}{job="odradek",instance="one"${labels.replace('"g"', `"${group}"`)}${own && `,${own}`}}`,
       values: typeof values === 'number' ? `${values}+0x${MINUTES}` : values,
     };
   });

@@ -19,6 +19,7 @@ import type { Prometheus } from './prometheus.ts';
 import { queriesOf } from './queries.ts';
 import { Scene } from './scene.ts';
 import { tierIncidents } from './tier-incidents.ts';
+import { withView } from './view-scene.ts';
 
 export const monitoring: Suite = {
   name: 'monitoring',
@@ -42,6 +43,7 @@ async function runMonitoring(score: Score, { words, isNamed, all }: SuiteOptions
   if ((await run('sh', ['-c', 'command -v promtool'])).stdout === '')
     return score.skip('monitoring', 'prometheus');
   await checkAlertRules(score);
+  await withView((prometheus) => checkQueries(score, prometheus, [], 'views'));
   if (process.getuid?.() !== 0) return score.skip('monitoring', 'root, to mount small disks');
   await using scene = await Scene.start();
   const { prometheus, client } = scene;
@@ -51,7 +53,7 @@ async function runMonitoring(score: Score, { words, isNamed, all }: SuiteOptions
     assert.match(stdout, /^backup /, stderr);
     assert.doesNotMatch(stderr, /will not show it/);
   });
-  await checkQueries(score, prometheus, files);
+  await checkQueries(score, prometheus, files, 'cluster');
   await score.check('lag is known where the coordinator has no replica', () =>
     checkRemoteLag(prometheus, client),
   );
@@ -75,15 +77,19 @@ async function checkQueries(
   score: Score,
   prometheus: Prometheus,
   others: readonly string[],
+  part: 'cluster' | 'views',
 ): Promise<void> {
   const empty = async (queries: readonly string[]): Promise<string[]> => {
     const results = await Promise.all(queries.map((query) => prometheus.query(query)));
     return queries.filter((_, index) => results[index]?.length === 0);
   };
-  const haveData = (what: string, queries: readonly string[]) =>
-    score.check(`${what}: ${queries.length} queries have data`, () =>
+  const haveData = async (what: string, all: readonly string[]): Promise<void> => {
+    const queries = all.filter((query) => query.includes('odradek_sql_') === (part === 'views'));
+    if (queries.length === 0) return;
+    await score.check(`${what}: ${queries.length} queries have data`, () =>
       eventually(async () => assert.deepEqual(await empty(queries), [])),
     );
+  };
   const files = monitoringFiles();
   for (const [name, text] of files)
     if (name.endsWith('.json')) await haveData(name, queriesOf(text));

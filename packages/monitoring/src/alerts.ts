@@ -2,6 +2,7 @@
  * Prometheus's alert rules. A cluster is a `job`. One cause should raise one alert: replicas that
  * are behind are not reported while a broker is down, nor a group as slow while it is stuck.
  */
+import { VIEW_PREFIX } from '@odradek/operations/topics';
 import { type Problem, runbooks } from './runbooks.ts';
 
 interface Alert {
@@ -31,6 +32,19 @@ const SHARE_PROGRESS = 'odradek_sharegroup_progress';
 const connectorProblems = (severity: string): string =>
   `sum by (job, connector, code) (odradek_connect_problems{severity="${severity}"}) > 0`;
 const CONNECTORS = 'kafka_connect_worker_connector_count';
+/** Views have alerts of their own, which know that one is paused. */
+const exceptViews = (expr: string): string =>
+  `(${expr}) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~"${VIEW_PREFIX}.+"}`;
+/** Every SQL service reports all views. */
+const viewsThatAre = (states: string): string =>
+  `max by (job, view) (odradek_sql_view_state{state=~"${states}"})`;
+const viewLag = (aggregate: string, offset = ''): string =>
+  `${aggregate} by (job, view) (${aggregate}_over_time(odradek_sql_view_lag[5m]${offset}) + ${aggregate}_over_time(odradek_sql_view_internal_lag[5m]${offset}))`;
+const viewLagGrows = `${viewLag('min')} > 1000 and ${viewLag('min')} > ${viewLag('max', ' offset 8m')}`;
+const viewStandsStill = `max by (job, view) (label_replace(${standsStill}, "view", "$1", "consumergroup", "${VIEW_PREFIX}(.+)-[0-9a-f]+"))`;
+/** Not `increase`, which takes the lower count of a rebuilt view for new records. */
+const viewLeavesOut = (what: string): string =>
+  `max by (job, view) (odradek_sql_view_${what}_records_total - odradek_sql_view_${what}_records_total offset 15m) > 0`;
 
 const alerts: readonly Alert[] = [
   {
@@ -115,19 +129,21 @@ const alerts: readonly Alert[] = [
   },
   {
     problem: 'GroupStuck',
-    expr: `${standsStill} and on (job, consumergroup) kafka_consumergroup_members > 0`,
+    expr: exceptViews(`${standsStill} and on (job, consumergroup) kafka_consumergroup_members > 0`),
     for: '1m',
     summary: 'The group $consumergroup is stuck in $topic',
   },
   {
     problem: 'GroupKeepsFailing',
-    expr: 'changes((odradek_consumergroup_epoch_left_without_commit > 0)[15m:15s]) >= 2',
+    expr: exceptViews(
+      'changes((odradek_consumergroup_epoch_left_without_commit > 0)[15m:15s]) >= 2',
+    ),
     for: '0m',
     summary: 'The members of $consumergroup keep leaving before their first commit',
   },
   {
     problem: 'GroupHasNoOffset',
-    expr: 'max by (job, consumergroup, topic) (odradek_consumergroup_offsets_without_commit{consumergroup!~"console-consumer-[0-9]+"} > 1)',
+    expr: `max by (job, consumergroup, topic) (odradek_consumergroup_offsets_without_commit{consumergroup!~"console-consumer-[0-9]+|${VIEW_PREFIX}.+"} > 1)`,
     for: '5m',
     summary: 'The group $consumergroup has never committed in a partition of $topic',
   },
@@ -135,7 +151,7 @@ const alerts: readonly Alert[] = [
     // A sink without members has an alert of its own, or was stopped. Members that keep crashing count as none.
     problem: 'GroupAbandoned',
     expr:
-      `${standsStill} and on (job, consumergroup) min_over_time(kafka_consumergroup_members{consumergroup!~"connect-.+"}[2m]) == 0 ` +
+      `${standsStill} and on (job, consumergroup) min_over_time(kafka_consumergroup_members{consumergroup!~"connect-.+|${VIEW_PREFIX}.+"}[2m]) == 0 ` +
       'and on (job, topic) changes(kafka_topic_partition_current_offset[60m]) > 0',
     for: '5m',
     summary: 'The group $consumergroup has no members that last, and $topic waits for it',
@@ -143,7 +159,9 @@ const alerts: readonly Alert[] = [
   {
     problem: 'GroupMissedRecords',
     // A group that moves may seem to be behind the start, since the two values come from different scrapes.
-    expr: `max by (job, consumergroup, topic) (${restingOffset} < ${ofPartition('min', 'oldest')})`,
+    expr: exceptViews(
+      `max by (job, consumergroup, topic) (${restingOffset} < ${ofPartition('min', 'oldest')})`,
+    ),
     for: '5m',
     summary: 'Records of $topic were deleted before $consumergroup had read them',
   },
@@ -204,8 +222,48 @@ const alerts: readonly Alert[] = [
     summary: 'The connector $connector does not do all of its work: $code',
   },
   {
+    problem: 'ViewFailed',
+    // A view that fails again and again starts in between.
+    expr: 'max by (job, view) (max_over_time(odradek_sql_view_state{state=~"failed|retrying"}[2m]))',
+    for: '3m',
+    summary: 'The view $view has failed',
+  },
+  {
+    problem: 'ViewStalled',
+    expr: `${viewsThatAre('stalled')} unless on (job) (${noController})`,
+    for: '5m',
+    summary: 'The view $view is stalled',
+  },
+  {
+    problem: 'ViewHasNoWorker',
+    expr: viewsThatAre('waiting'),
+    for: '5m',
+    summary: 'No worker has the view $view',
+  },
+  {
+    problem: 'ViewsUnknown',
+    expr: `((max by (job) (odradek_sql_views_unknown) == 1 unless on (job) odradek_sql_view_state) or max by (job) (${viewsThatAre('unknown')} unless ${viewsThatAre('running|paused')})) unless on (job) (${noController})`,
+    for: '5m',
+    summary: 'It is not known whether the views of $job run',
+  },
+  {
+    problem: 'ViewBehind',
+    expr: `((${viewLagGrows}) or ${viewStandsStill}) and ${viewsThatAre('running|replacing|starting')}`,
+    // A single rise of the load keeps the comparison true for less than that.
+    for: '10m',
+    summary: 'The view $view does not keep up with its inputs',
+  },
+  {
+    problem: 'ViewLeavesOutRecords',
+    expr: `${viewLeavesOut('late')} or ${viewLeavesOut('bad')}`,
+    for: '0m',
+    summary: 'The view $view has left out $value late or bad records',
+  },
+  {
     problem: 'GroupBehind',
-    expr: `max by (job, consumergroup, topic) (${LAG_SECONDS} > 600 and ${offsetChanges} > 0)`,
+    expr: exceptViews(
+      `max by (job, consumergroup, topic) (${LAG_SECONDS} > 600 and ${offsetChanges} > 0)`,
+    ),
     for: '10m',
     summary: 'The group $consumergroup is $value seconds behind in $topic',
   },

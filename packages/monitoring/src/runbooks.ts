@@ -352,6 +352,55 @@ export const runbooks = {
       'After a restore, that broker may log `a transaction marker was refused`: the partition knows a higher coordinator epoch. Each restart of the coordinating broker raises the epoch, so repeat that until the transaction ends.',
     ],
   },
+  ViewFailed: {
+    severity: 'critical',
+    meaning: 'A materialized view or stream has failed. Its topic is out of date.',
+    steps: [
+      '`odradek sql "SHOW VIEWS"` has the whole error. Correct its cause. A view that is `retrying` then goes on by itself.',
+      'For one that has `failed`, resume it with `odradek sql STATEMENT`. The statement is `ALTER MATERIALIZED VIEW` or `ALTER STREAM`, its name, and `RESUME`. It goes on where it stopped.',
+      "If it cannot get past a record, change its query with `CREATE OR REPLACE`, or give it the option `bad_records = 'skip'`.",
+    ],
+  },
+  ViewStalled: {
+    severity: 'critical',
+    meaning: 'A worker has a view, but cannot work on it. Its topic is out of date.',
+    steps: [
+      '`odradek sql "SHOW VIEWS"` tells what it waits for, such as the schema registry or a partition. It goes on by itself when that is back.',
+    ],
+  },
+  ViewHasNoWorker: {
+    severity: 'critical',
+    meaning: 'No worker runs a view. Its topic is out of date.',
+    steps: [
+      'At least one node or `odradek sql-server` must run with `sql.views.worker.enable=true` and a schema registry.',
+      'If one does, look in its log for `the SQL worker`.',
+    ],
+  },
+  ViewsUnknown: {
+    severity: 'warning',
+    meaning: 'The cluster has views, but no SQL service tells how they are. They may not run.',
+    steps: [
+      'Run `odradek sql "SHOW VIEWS"`, and look in the logs of the nodes for `the SQL service`.',
+      'If only `odradek sql-server` runs views, have Prometheus scrape its port in the job of this cluster.',
+    ],
+  },
+  ViewBehind: {
+    severity: 'warning',
+    meaning: 'A view does not keep up with its inputs, or its replacement cannot take over.',
+    steps: [
+      '`odradek sql "SHOW VIEWS"` has its lag and any error. A new view first reads all old records: if its lag falls, wait.',
+      'If the lag does not move, look for an open transaction in its inputs, and at the log of its workers.',
+      'If it grows, add workers, up to the number of its partitions, or make its query cheaper.',
+    ],
+  },
+  ViewLeavesOutRecords: {
+    severity: 'warning',
+    meaning: 'A view has lately left out late or bad records, so its results lack them.',
+    steps: [
+      'The topic with its name and `-rejected` tells which, and why: `odradek sql QUERY`, with a query such as `FROM "name-rejected"`.',
+      'For late records, replace the view with a longer `grace`. For bad ones, correct their producer or the query.',
+    ],
+  },
   NodeOverloaded: {
     severity: 'warning',
     meaning: "A node's thread is busy more than nine tenths of the time, so requests wait.",

@@ -197,6 +197,34 @@ const connect: Dashboard = {
   ],
 };
 
+const viewsThatAre = (states: string): string =>
+  `count(max by (view) (odradek_sql_view_state{CHOSEN, state=~"${states}"})) or 0 * count(odradek_sql_view_state{CHOSEN})`;
+const viewRate = (metric: string): string => `max by (view) (rate(${metric}{CHOSEN}[RATE]))`;
+
+const views: Dashboard = {
+  name: 'views',
+  source: 'odradek_sql_view_state',
+  filter: 'view',
+  stats: [
+    ['Running', 'short', viewsThatAre('running|replacing')],
+    ['Paused', 'short', viewsThatAre('paused')],
+    ['Failed or stalled', 'faults', viewsThatAre('failed|retrying|stalled')],
+    ['Without a worker, or unknown', 'faults', viewsThatAre('waiting|unknown')],
+  ],
+  charts: [
+    ['Lag', 'short', top(max('view', 'odradek_sql_view_lag'))],
+    ['Lag between stages', 'short', top(max('view', 'odradek_sql_view_internal_lag'))],
+    ['State', 'bytes', top(max('view', 'odradek_sql_view_state_bytes'))],
+    [
+      'Age of the watermark',
+      's',
+      top(`time() - ${max('view', 'odradek_sql_view_watermark_seconds')}`),
+    ],
+    ['Late records', 'cps', top(viewRate('odradek_sql_view_late_records_total'))],
+    ['Bad records', 'cps', top(viewRate('odradek_sql_view_bad_records_total'))],
+  ],
+};
+
 export const dashboards: readonly Dashboard[] = [
   cluster,
   topics,
@@ -204,4 +232,5 @@ export const dashboards: readonly Dashboard[] = [
   clients,
   streams,
   connect,
+  views,
 ];

@@ -15,7 +15,7 @@ const flagsOf: readonly (readonly [command: RegExp, flags: readonly Flag[]])[] =
     /^odradek (cluster|configs|debug bundle|delete-records|doctor|groups|log dirs|quorum|streams|topics)\b/,
     allFlags,
   ],
-  [/^odradek connect /, ['profile', 'command-config']],
+  [/^odradek (connect|sql) /, ['profile', 'command-config']],
   [/^kafka-\S+\.sh /, ['bootstrap-server', 'command-config']],
 ];
 

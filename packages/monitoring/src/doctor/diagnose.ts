@@ -16,6 +16,13 @@ import { checkInternalTopics, checkRegistry, type Registry } from './service-che
 import { checkThrottles } from './throttle-check.ts';
 import { checkTier } from './tier-check.ts';
 import { checkTransactions } from './transaction-check.ts';
+import {
+  type AskViews,
+  checkViews,
+  describeViews,
+  withoutViews,
+  workingGroupsOf,
+} from './view-check.ts';
 
 export interface DiagnoseOptions extends PatientOptions {
   /** Waits so long, and calls every group with lag stuck that has not committed meanwhile. */
@@ -24,6 +31,8 @@ export interface DiagnoseOptions extends PatientOptions {
   readonly watch?: GroupWatch;
   /** A schema registry that should respond. */
   readonly registry?: Registry | undefined;
+  /** Asks an SQL service, but only in a cluster with views. Without it, views and their groups are left out. */
+  readonly views?: AskViews | undefined;
 }
 
 export interface Diagnosis {
@@ -48,6 +57,7 @@ const ofVisible: ReadonlySet<string> = new Set([
   'groups',
   'transactions',
   'connectors',
+  'views',
 ]);
 
 /** Rejects if no broker answers. */
@@ -58,13 +68,16 @@ export async function diagnose(admin: Admin, options: DiagnoseOptions = {}): Pro
 /** The symptoms list all that is affected. */
 export async function examine(
   patient: Patient,
-  { watchMs = 0, watch = new GroupWatch({ watchMs }), registry }: DiagnoseOptions = {},
+  { watchMs = 0, watch = new GroupWatch({ watchMs }), registry, views }: DiagnoseOptions = {},
 ): Promise<{ readonly diagnosis: Diagnosis; readonly symptoms: Symptoms }> {
   const connect = checkConnect(patient);
   const idleSinks = connect.then(
     (found) => found.idleGroups,
     () => new Set<string>(),
   );
+  const described = describeViews(patient, views);
+  const workingViews = described.then(workingGroupsOf, () => workingGroupsOf());
+  const groups = checkGroups(patient, watch, idleSinks, workingViews);
   const gauges = gaugesOf(patient);
   // A check that does not apply to this cluster has no outcome, and is not listed.
   const checks: Readonly<Record<string, Promise<Symptoms | undefined>>> = {
@@ -73,7 +86,7 @@ export async function examine(
     replicas: checkReplicas(patient),
     disks: checkDisks(patient),
     'room for replicas': checkRoom(patient),
-    groups: checkGroups(patient, watch, idleSinks),
+    groups: groups.then(withoutViews),
     transactions: checkTransactions(patient),
     'internal topics': checkInternalTopics(patient),
     logs: checkDamage(patient),
@@ -81,6 +94,15 @@ export async function examine(
     nodes: gauges.then((all) => checkNodes(patient, all)),
     'tiered storage': gauges.then((all) => checkTier(patient, all)),
     connectors: connect.then((found) => found.symptoms),
+    views: described.then(
+      (all) =>
+        all &&
+        checkViews(
+          patient,
+          all,
+          groups.catch(() => ({})),
+        ),
+    ),
     ...(registry && { 'the schema registry': checkRegistry(registry) }),
   };
   const outcomes = await Promise.all(Object.values(checks).map((each) => outcomeOf(patient, each)));

@@ -34,6 +34,9 @@ const causes: readonly Problem[] = [
   'ConnectWorkersDown',
   'ConnectorFailed',
   'ConnectorHasProblems',
+  'ViewHasNoWorker',
+  'ViewFailed',
+  'ViewStalled',
   'StreamsNotReady',
 ];
 

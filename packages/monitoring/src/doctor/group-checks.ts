@@ -1,6 +1,7 @@
 /** Checks whether groups have missed records, have members, and make progress. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GroupDescription, GroupListing } from '@odradek/client';
+import { VIEW_PREFIX } from '@odradek/operations/topics';
 import { BACKUP_GROUP, RESTORE_GROUP } from '@odradek/wire/backup-mark';
 import { some } from '@odradek/world/text';
 import {
@@ -25,17 +26,25 @@ import { checkProgress, remarkOnHeld, remarkOnUnread } from './group-progress.ts
 import { type GroupWatch, hasRecords } from './group-watch.ts';
 import { checkRestore } from './restore-check.ts';
 
-/** `idleSinks` are the groups of connectors that are paused, or have a finding of their own. */
+/**
+ * `idleSinks` are the groups of connectors that are paused, or have a finding of their own. Of
+ * the groups of views, only `workingViews` are checked.
+ */
 export async function checkGroups(
   patient: Patient,
   watch: GroupWatch,
   idleSinks: Promise<ReadonlySet<string>>,
+  workingViews: Promise<ReadonlySet<string>>,
 ): Promise<Symptoms> {
-  const symptoms = await lookAt(patient, watch, await idleSinks);
+  const [idle, working] = await Promise.all([idleSinks, workingViews]);
+  const look = (listed: readonly GroupListing[]): Promise<Symptoms> => {
+    const groups = listed.filter(({ id }) => !id.startsWith(VIEW_PREFIX) || working.has(id));
+    return lookAt({ ...patient, groups: () => Promise.resolve(groups) }, watch, idle);
+  };
+  const symptoms = await look(await patient.groups());
   if (watch.watchMs === 0 || watch.undecided.length === 0) return symptoms;
   await sleep(watch.watchMs, undefined, { signal: patient.how.signal });
-  const listed = await patient.admin.listGroups(patient.how);
-  return lookAt({ ...patient, groups: () => Promise.resolve(listed) }, watch, await idleSinks);
+  return look(await patient.admin.listGroups(patient.how));
 }
 
 async function lookAt(

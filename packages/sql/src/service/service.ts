@@ -64,7 +64,7 @@ export class SqlService implements Sessions {
 
   /** All views that the service's own identity may see, for the metrics of its node. */
   async views(): Promise<readonly ViewStatus[]> {
-    const { viewStatuses } = await import('../views/lifecycle/status.ts');
+    const { viewStatuses } = await import('./lifecycle/status.ts');
     return viewStatuses(this.#parts.catalog, this.#parts.catalog.admin);
   }
 
