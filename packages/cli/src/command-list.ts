@@ -29,7 +29,7 @@ export const commands: CommandList = {
     async () => (await import('./commands/topics/delete.ts')).topicsDelete,
   ],
   apply: [
-    'Makes topics, users, ACLs, quotas, schemas and connectors what YAML files say',
+    'Makes topics, users, ACLs, quotas, schemas, views and connectors what YAML files say',
     async () => (await import('./commands/apply.ts')).apply,
   ],
   produce: ['Sends lines as records', async () => (await import('./commands/produce.ts')).produce],

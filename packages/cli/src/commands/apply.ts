@@ -1,4 +1,4 @@
-/** Makes the topics, users, ACLs, quotas, schemas and connectors of a cluster what files say. */
+/** Makes the topics, users, ACLs, quotas, schemas, views and connectors of a cluster what files say. */
 import { topicConfigs } from '@odradek/broker';
 import { Client } from '@odradek/client';
 import {
@@ -18,6 +18,7 @@ import { command, connectionOptions } from '../command-line/command.ts';
 import { didYouMean } from '../command-line/nearest.ts';
 import { remoteOptions, remoteWorker } from '../connect/remote.ts';
 import { clientOptionsOf } from '../connecting/client.ts';
+import { sqlOption, sqlServiceOf } from '../connecting/sql.ts';
 import { operate } from '../operating/operate.ts';
 import type { Context } from '../process/context.ts';
 import { UsageMistake } from '../process/failure.ts';
@@ -41,13 +42,14 @@ export const apply = command({
     wait: {
       type: 'string',
       value: 'SECONDS',
-      description: 'wait so long for brokers, the registry and Connect to come up',
+      description: 'wait so long for brokers, the registry, SQL and Connect to come up',
     },
     throttle: {
       ...executionOptions.throttle,
       description: `for new replicas: ${executionOptions.throttle.description}`,
     },
     registry: registryOptions.registry,
+    ...sqlOption,
     url: { ...remoteOptions.url, description: `Connect: ${remoteOptions.url.description}` },
     ...connectionOptions,
   },
@@ -69,7 +71,8 @@ export const apply = command({
     const askWorker = needs('connectors') ? remoteWorker(options) : undefined;
     await using client = new Client(connection);
     await operate(client.admin(), context, async (operation) => {
-      const how = { connection, prune, waitMs, bytesPerSecond, registry, askWorker };
+      const sql = () => sqlServiceOf(options);
+      const how = { connection, prune, waitMs, bytesPerSecond, registry, sql, askWorker };
       const plan = await planApply(operation, resources, how);
       if (planText(plan) !== '') context.print(planText(plan));
       checkApply({ obstacles: plan.obstacles.map(withSuggestion) });

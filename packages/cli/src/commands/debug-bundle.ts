@@ -4,6 +4,7 @@ import { diagnose } from '@odradek/monitoring';
 import { sendHttp } from '@odradek/world/node/http';
 import { command, connectionOptions } from '../command-line/command.ts';
 import { openClient } from '../connecting/client.ts';
+import { askViewsIfKnown } from '../connecting/sql.ts';
 import { CommandFailure, UsageMistake } from '../process/failure.ts';
 import { writeFiles } from '../process/write-files.ts';
 
@@ -47,7 +48,8 @@ export const debugBundle = command({
     const files = new Map<string, string>();
     const parts: Record<string, () => Promise<string>> = {
       'metrics.txt': () => download(node, '/metrics', signal),
-      'doctor.json': async () => json(await diagnose(admin, { signal })),
+      'doctor.json': async () =>
+        json(await diagnose(admin, { signal, views: await askViewsIfKnown(options) })),
       'topics.json': async () => json(await admin.describeTopics(undefined, { signal })),
       'settings.json': async () => json(await settingsOf(admin, signal)),
       'process.json': async () => {

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type DiagnoseOptions, type Diagnosis, diagnose, GroupWatch } from '@odradek/monitoring';
 import { command, connectionOptions, outputOptions } from '../command-line/command.ts';
 import { settingsOf, withClient } from '../connecting/client.ts';
+import { sqlOption, sqlServiceOf } from '../connecting/sql.ts';
 import { findingLines, printable } from '../doctor/findings-text.ts';
 import type { Context } from '../process/context.ts';
 import { UsageMistake } from '../process/failure.ts';
@@ -30,6 +31,7 @@ export const doctor = command({
       value: 'URL',
       description: 'a schema registry to check (default: schema.registry.url)',
     },
+    ...sqlOption,
   },
   examples: ['odradek doctor', 'odradek doctor --watch 60 --json'],
   run: async ({ options, context }) => {
@@ -38,7 +40,8 @@ export const doctor = command({
     if (!(seconds >= 0 && seconds <= 3600))
       throw new UsageMistake(`--watch ${options.watch}: seconds from 0 to 3600`);
     const watch = new GroupWatch({ watchMs: seconds * 1000 });
-    const how = { watch, signal, registry: await registryOf(options, context) };
+    const views = async (until: AbortSignal) => (await sqlServiceOf(options)).views(until);
+    const how = { watch, signal, views, registry: await registryOf(options, context) };
     const progress = new Progress();
     const printed = new Map<string, number>();
     const printNew = ({ findings }: Diagnosis): void => {
@@ -73,7 +76,13 @@ export const doctor = command({
 
 /** The others may get more groups while some are watched. */
 function isFinal({ problem }: Diagnosis['findings'][number]): boolean {
-  return !['GroupStuck', 'GroupHasNoOffset', 'GroupBehind', 'StreamsNotReady'].includes(problem);
+  return ![
+    'GroupStuck',
+    'GroupHasNoOffset',
+    'GroupBehind',
+    'StreamsNotReady',
+    'ViewBehind',
+  ].includes(problem);
 }
 
 async function registryOf(

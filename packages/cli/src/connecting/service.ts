@@ -9,6 +9,8 @@ export interface ServiceChoice extends ConnectionChoice {
 }
 
 interface ServiceKind {
+  /** The option with its URL, if that is not `url`. */
+  readonly option?: string;
   /** The config with its URL. */
   readonly setting: string;
   /** It belongs to the default broker. */
@@ -18,14 +20,17 @@ interface ServiceKind {
 }
 
 /** Throws a `UsageMistake`. */
-export function serviceOf(choice: ServiceChoice, { setting, urlDefault, unknown }: ServiceKind) {
+export function serviceOf(
+  choice: ServiceChoice,
+  { option = 'url', setting, urlDefault, unknown }: ServiceKind,
+) {
   const settings = settingsOf(choice);
   const isLocal = /^(localhost|127\.0\.0\.1):9092\b/.test(
     choice['bootstrap-server'] ?? settings.get('bootstrap.servers') ?? 'localhost:9092',
   );
   const ownUrl = settings.get(setting) ?? (isLocal ? urlDefault : undefined);
   const url = choice.url ?? ownUrl;
-  if (url === undefined) throw new UsageMistake(`${unknown}: use --url or ${setting}`);
+  if (url === undefined) throw new UsageMistake(`${unknown}: use --${option} or ${setting}`);
   if (!/^https?:$/.test(URL.parse(url)?.protocol ?? ''))
     throw new UsageMistake(`${url} is not a URL such as ${urlDefault}`);
   // The password of the default profile is only for its own services.

@@ -14,9 +14,10 @@ import {
   readSchemas,
   readTopics,
   readUsers,
+  readViews,
 } from './resources.ts';
 
-const sections = ['topics', 'users', 'acls', 'quotas', 'schemas', 'connectors'];
+const sections = ['topics', 'users', 'acls', 'quotas', 'schemas', 'views', 'connectors'];
 
 /** An empty file may be one whose writing failed, so it is refused if anything may be deleted. */
 export function readResources(
@@ -52,6 +53,7 @@ export function readResources(
     acls: all('ACL', readAcls),
     quotas: all('the quota of', readQuotas),
     schemas: all('subject', readSchemas),
+    views: all('view', readViews),
     connectors: all('connector', readConnectors),
   };
   if (mistakes.length === 0) return resources;

@@ -7,6 +7,7 @@ import type {
   QuotaResource,
   TopicResource,
   UserResource,
+  ViewResource,
 } from '@odradek/operations/apply';
 import {
   type CompatibilityLevel,
@@ -31,6 +32,7 @@ type Topic = Declared & TopicResource;
 type User = Declared & UserResource;
 export type Acl = Declared & AclResource;
 export type Quota = Declared & QuotaResource;
+type View = Declared & ViewResource;
 type Connector = Declared & ConnectorResource;
 
 export interface Schema extends Declared {
@@ -52,6 +54,7 @@ export interface Resources {
   readonly acls: readonly Acl[];
   readonly quotas: readonly Quota[];
   readonly schemas: readonly Schema[];
+  readonly views: readonly View[];
   readonly connectors: readonly Connector[];
 }
 
@@ -133,6 +136,22 @@ export function readSchemas(document: Fields): Schema[] {
         return `${isNamed ? reference.slice(0, -source.length) : `${source}=`}${beside(source)}`;
       }),
       protoPath: fields.texts('protoPath')?.map(beside),
+    };
+  });
+}
+
+export function readViews(document: Fields): View[] {
+  return document.list('views', 'a view', ['name', 'kind', 'options', 'query']).map((fields) => {
+    const options = fields.mapping('options', ['grace', 'partitions', 'key', 'bad_records']);
+    fields.require('query');
+    return {
+      name: fields.requiredText('name'),
+      place: fields.place(),
+      kind: fields.choice('kind', ['materialized', 'stream']) === 'stream' ? 'stream' : 'table',
+      options: Object.fromEntries(
+        options.keys.map((key) => [key, options.texts(key)?.join(', ') ?? '']),
+      ),
+      query: fields.rawText('query') ?? '',
     };
   });
 }

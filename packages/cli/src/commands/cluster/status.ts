@@ -11,6 +11,7 @@ import {
 import {
   absentVoters,
   affectedText,
+  type DiagnoseOptions,
   describePatient,
   examine,
   type Finding,
@@ -23,6 +24,7 @@ import { keyOf } from '@odradek/monitoring/lag';
 import { some } from '@odradek/world/text';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
+import { askViewsIfKnown } from '../../connecting/sql.ts';
 import { printable } from '../../doctor/findings-text.ts';
 import { membersOf } from '../../quorum/members.ts';
 
@@ -102,19 +104,20 @@ export const clusterStatus = command({
   options: { ...connectionOptions, ...outputOptions },
   examples: ['odradek cluster status', 'odradek cluster status --json'],
   run: async ({ options, context }) => {
-    const status = await withClient(options, (client) => statusOf(client.admin(), context.signal));
+    const how = { signal: context.signal, views: await askViewsIfKnown(options) };
+    const status = await withClient(options, (client) => statusOf(client.admin(), how));
     if (options.json === true) context.print(JSON.stringify(status, null, 2));
     else context.print(textOf(status));
     return status.isWell ? 0 : 1;
   },
 });
 
-async function statusOf(admin: Admin, signal: AbortSignal): Promise<ClusterStatus> {
-  const patient = await describePatient(admin, { signal });
+async function statusOf(admin: Admin, options: DiagnoseOptions): Promise<ClusterStatus> {
+  const patient = await describePatient(admin, options);
   const { clusterId, how, brokers, silent, fencedIds: fenced, partitions } = patient;
   if (patient.quorum instanceof ClientError) throw patient.quorum;
   const [{ diagnosis, symptoms }, moves, disks] = await Promise.all([
-    examine(patient),
+    examine(patient, options),
     outcomeOf(patient, admin.listReassignments(how)),
     outcomeOf(patient, unusableDisks(patient)),
   ]);
