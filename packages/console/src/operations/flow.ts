@@ -1,4 +1,5 @@
-/** How data flows: from source connectors through topics to the groups and sinks that read them. */
+/** How data flows: from source connectors through topics and views to the groups and sinks that read them. */
+import { VIEW_PREFIX } from '@odradek/operations/topics';
 import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { askForEach } from '../figures/batches.ts';
@@ -6,6 +7,7 @@ import { type GroupRow, isUnknown } from '../figures/groups.ts';
 import { lacksSome, sumOf } from '../figures/partial.ts';
 import type { Session } from '../sessions/session.ts';
 import { activeTopicsOf, connectorsInUse } from './connect.ts';
+import { inFlowOrder, viewsOf } from './flow-views.ts';
 import { query } from './operation.ts';
 import { sorted } from './sorting.ts';
 
@@ -16,19 +18,29 @@ const SOURCES_MAX = 100;
 export const flowOperations = {
   flow: query({ filter: z.optional(z.string()) }, async ({ filter = '' }, session) => {
     const { allTopics, allGroups } = session;
-    const [topics, groups, connect] = await Promise.all([
+    const [topics, groups, connect, views] = await Promise.all([
       allTopics.get(),
       allGroups.get(),
       connectorsOf(session),
+      viewsOf(session),
     ]);
-    const readers = groups.rows.map((group) => readerOf(group, connect.sinks));
+    // A view that is being replaced has two groups.
+    const isOfView = ({ id }: GroupRow) =>
+      views.boxes.some(({ name }) => id.replace(/-[^-]+$/, '') === VIEW_PREFIX + name);
+    const others = groups.rows.filter((group) => !isOfView(group));
+    const readers = others.map((group) => readerOf(group, connect.sinks));
     const matches = ({ name }: { name: string }) =>
       name.toLowerCase().includes(filter.trim().toLowerCase());
-    const linked = new Set(
-      [...connect.sources, ...readers].filter(matches).flatMap((each) => each.topics),
-    );
+    const linked = new Set([
+      ...[...connect.sources, ...readers].filter(matches).flatMap((each) => each.topics),
+      ...views.boxes
+        .filter((view) => matches(view) || view.topics.some((name) => matches({ name })))
+        .flatMap((view) => [view.name, ...view.topics]),
+    ]);
     const found = topics.rows.filter(
-      (topic) => linked.has(topic.name) || (filter !== '' && matches(topic)),
+      (topic) =>
+        !topic.name.startsWith(VIEW_PREFIX) &&
+        (linked.has(topic.name) || (filter !== '' && matches(topic))),
     );
     const shown = sorted(sorted(found, '-rate').slice(0, TOPICS_MAX), 'name');
     const names = new Set(shown.map(({ name }) => name));
@@ -38,14 +50,15 @@ export const flowOperations = {
     return {
       ageMs: Math.max(allTopics.ageMs, allGroups.ageMs),
       sources: connect.sources.filter(isShown),
-      topics: shown,
+      topics: inFlowOrder(shown, views.boxes),
+      views: views.boxes.filter((view) => names.has(view.name) || isShown(view)),
       readers: sorted(shownReaders.slice(0, READERS_MAX), 'name'),
       omittedCount:
         sumOf(
           [found.length - TOPICS_MAX, shownReaders.length - READERS_MAX, connect.omittedCount],
           (count) => Math.max(0, count),
         ) ?? 0,
-      unknownCount: groups.rows.filter(isUnknown).length,
+      unknownCount: others.filter(isUnknown).length,
       /** Such as a sink that failed before its first commit. */
       unplaced: [
         ...connect.sources.filter((each) => each.topics.length === 0),
@@ -59,6 +72,7 @@ export const flowOperations = {
         .filter(matches)
         .slice(0, READERS_MAX),
       connectError: connect.error,
+      viewsError: views.error,
     };
   }),
 };

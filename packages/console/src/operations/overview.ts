@@ -7,6 +7,7 @@ import { isUnknown } from '../figures/groups.ts';
 import { ifUnavailable, sumOf } from '../figures/partial.ts';
 import { chartOf, readings } from '../history/charts.ts';
 import { keys } from '../history/sample.ts';
+import { askViewsOf } from '../sessions/views.ts';
 import { connectedDiagnosis } from './advice.ts';
 import { query } from './operation.ts';
 import { sorted } from './sorting.ts';
@@ -47,10 +48,14 @@ export const overviewOperations = {
 
   health: query(
     { watchesGroups: z.optional(z.boolean()) },
-    async ({ watchesGroups }, { slowAdmin, diagnosis, signal, options }) => {
+    async ({ watchesGroups }, { slowAdmin, diagnosis, signal, options, user }) => {
       if (watchesGroups)
         return connectedDiagnosis(
-          await diagnose(slowAdmin, { watchMs: WATCH_MS, signal }),
+          await diagnose(slowAdmin, {
+            watchMs: WATCH_MS,
+            signal,
+            views: askViewsOf(options, user?.login),
+          }),
           options,
         );
       return { ...connectedDiagnosis(await diagnosis.get(), options), ageMs: diagnosis.ageMs };

@@ -11,7 +11,7 @@ const byRole: Partial<Record<TopicRole, string>> = {
   'connect-status':
     'Connect keeps the states of its connectors here. Their failures and their lists of topics would be lost.',
   'sql-catalog':
-    'The SQL service keeps the declared columns of topics here. All declarations would be lost.',
+    'The SQL service keeps its views and the declared columns of topics here. All of them would be lost.',
   'streams-changelog':
     'A Streams application keeps the backup of a store here. It could no longer restore that state.',
   'streams-repartition':

@@ -12,6 +12,7 @@ import type { ConsoleOptions } from '../sessions/options.ts';
 export interface NodeFacts {
   readonly logLines: readonly string[];
   readonly hasConnectors: boolean;
+  readonly hasViews: boolean;
 }
 
 export interface ConsoleMessages {
@@ -33,6 +34,7 @@ serveParent<ConsoleMessages>(async ({ options, series }, node) => {
     history,
     logLines: async () => (await node.ask()).logLines,
     hasConnectors: async () => (await node.ask()).hasConnectors,
+    hasViews: async () => (await node.ask()).hasViews,
   };
   const service = await ConsoleService.start({ ...options, ...fromNode }, node.report);
   const server = new HttpServer({ ...node, load: async () => service }, node.port);

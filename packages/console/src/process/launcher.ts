@@ -13,6 +13,8 @@ export interface LaunchOptions extends ChildPlace {
   logLines(): readonly string[];
   /** Whether a request to Connect is worth the start of its worker. By default it is. */
   hasConnectors?(): boolean;
+  /** The same for the SQL service. */
+  hasViews?(): boolean;
   readonly recorder?: Recorder;
 }
 
@@ -20,7 +22,7 @@ export class ConsoleLauncher implements SocketServer {
   readonly #options: LaunchOptions['options'];
   readonly #process: ServiceProcess<ConsoleMessages>;
 
-  constructor({ options, logLines, hasConnectors, recorder, ...place }: LaunchOptions) {
+  constructor({ options, logLines, hasConnectors, hasViews, recorder, ...place }: LaunchOptions) {
     this.#options = options;
     this.#process = new ServiceProcess({
       ...place,
@@ -29,7 +31,11 @@ export class ConsoleLauncher implements SocketServer {
       // The console stores nothing, and could not finish its moves without the node.
       stopMsMax: 0,
       start: () => ({ options: options(), series: recorder?.history.series }),
-      answer: () => ({ logLines: logLines(), hasConnectors: hasConnectors?.() ?? true }),
+      answer: () => ({
+        logLines: logLines(),
+        hasConnectors: hasConnectors?.() ?? true,
+        hasViews: hasViews?.() ?? true,
+      }),
     });
     if (recorder)
       recorder.onSample = (sample) => this.#process.update(() => ({ type: 'sample', sample }));

@@ -20,6 +20,8 @@ export interface ConsoleOptions {
   readonly logLines?: (() => Promise<readonly string[]>) | undefined;
   /** Lets pages do without a node's Connect worker, which any request would start. */
   readonly hasConnectors?: (() => Promise<boolean>) | undefined;
+  /** The same for its SQL service. */
+  readonly hasViews?: (() => Promise<boolean>) | undefined;
   /** Kept up to date by a node. Without it, the console measures by itself. */
   readonly history?: History | undefined;
 }

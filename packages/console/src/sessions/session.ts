@@ -18,6 +18,7 @@ import type { History } from '../history/history.ts';
 import type { Mover } from '../moves/mover.ts';
 import { Cached } from './cached.ts';
 import type { ConsoleOptions } from './options.ts';
+import { askViewsOf } from './views.ts';
 
 type TopicFigures = Omit<Awaited<ReturnType<typeof measureTopics>>, 'partitions'>;
 type GroupFigures = Awaited<ReturnType<typeof measureGroups>>;
@@ -138,7 +139,12 @@ export class Session {
           requestTimeoutMs: REGISTRY_MS,
         }).subjects({ prefix: '_' }),
     };
-    return diagnose(this.slowAdmin, { signal, watch: this.#groupWatch, registry: asked });
+    return diagnose(this.slowAdmin, {
+      signal,
+      watch: this.#groupWatch,
+      registry: asked,
+      views: askViewsOf(options, auth),
+    });
   }
 
   async close(): Promise<void> {

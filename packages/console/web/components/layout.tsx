@@ -112,7 +112,7 @@ const tones = {
   good: /^(stable|running|healthy|online|leader|allow|in sync|done)$/i,
   bad: /^(damaged|dead|refuses writes|failed|fenced|offline|unreachable|critical|deny|overdue|data lost)$/i,
   warning:
-    /rebalanc|reconciling|assign|warning|under-|paused|restarting|behind|not.?ready|problems|unknown|cordoned|doubt|stalled/i,
+    /rebalanc|reconciling|assign|warning|under-|paused|restarting|behind|not.?ready|problems|unknown|cordoned|doubt|stalled|^retrying$|^waiting$/i,
 };
 
 export function Badge({ text }: { text: string }) {

@@ -1,6 +1,6 @@
 /** A map of who writes and reads which topic. */
 import { Lag, Loaded, waitText } from '../../components/facts.tsx';
-import { count, rate } from '../../components/format.ts';
+import { bytes, count, rate } from '../../components/format.ts';
 import { Badge, Empty, Heading, LinkTo, type Parent } from '../../components/layout.tsx';
 import { StaleInOutage } from '../../components/outage.tsx';
 import { Filter } from '../../components/table.tsx';
@@ -11,6 +11,7 @@ import { rowsOf } from './rows.ts';
 
 type Flows = Output<'flow'>;
 type Reader = Flows['readers'][number];
+type View = Flows['views'][number];
 /** The rows of a line's two ends. */
 type Line = readonly [number | undefined, number | undefined];
 
@@ -31,6 +32,11 @@ export function Flow() {
             <>
               {flows.connectError && (
                 <p class="notice warning">Connectors are missing. {flows.connectError}</p>
+              )}
+              {flows.viewsError && (
+                <p class="notice warning">
+                  Views are missing, or shown as groups. {flows.viewsError}
+                </p>
               )}
               {flows.unknownCount > 0 && (
                 <p class="notice warning">
@@ -56,6 +62,7 @@ export function Flow() {
               <small>
                 {flows.omittedCount > 0 &&
                   `${count(flows.omittedCount)} more do not fit; use the filter. `}
+                {flows.views.length > 0 && 'A dashed line leads from a view to its topic. '}
                 Brokers do not know which topics a producer or a Streams application writes.
               </small>
             </>
@@ -66,18 +73,21 @@ export function Flow() {
   );
 }
 
-function FlowMap({ sources, topics, readers }: Flows) {
+function FlowMap({ sources, topics, readers, views }: Flows) {
   const names = topics.map(({ name }) => name);
-  const { topicRows, boxRows, rowCount } = rowsOf<Flows['sources'][number] | Reader>(names, [
-    sources,
-    readers,
-  ]);
+  const { topicRows, boxRows, rowCount } = rowsOf<Flows['sources'][number] | Reader | View>(
+    names,
+    [sources, [...readers, ...views]],
+    // A view whose inputs are gone stays beside its own topic.
+    (box) => ('kind' in box ? [...box.topics, box.name] : box.topics),
+  );
   const written = sources.flatMap((box) =>
     box.topics.map((topic): Line => [boxRows.get(box), topicRows.get(topic)]),
   );
-  const read = readers.flatMap((box) =>
+  const read = [...readers, ...views].flatMap((box) =>
     box.topics.map((topic): Line => [topicRows.get(topic), boxRows.get(box)]),
   );
+  const derived = views.map((box): Line => [topicRows.get(box.name), boxRows.get(box)]);
   return (
     <section
       class={sources.length > 0 ? 'card map' : 'card map without-sources'}
@@ -109,23 +119,50 @@ function FlowMap({ sources, topics, readers }: Flows) {
           </Box>
         ))}
       </div>
-      <Lines lines={read} rowCount={rowCount} />
+      <Lines lines={read} returning={derived} rowCount={rowCount} />
       <div class="boxes">
+        {views.map((box) => (
+          <ViewBox key={`view ${box.name}`} row={boxRows.get(box)} {...box} />
+        ))}
         {readers.map((box) => (
-          <Box
-            key={box.id}
-            row={boxRows.get(box)}
-            section={box.type === 'sink' ? 'connect' : 'groups'}
-            name={box.name}
-            state={box.state}
-          >
-            {kinds[box.type] ?? 'Group'} · lag <Lag {...box} />
-            {Boolean(box.waitMs) && ` (${waitText(box)})`} · {rate(box.rate)}/s
-            <span class="unseen">, reads {box.topics.join(', ')}</span>
-          </Box>
+          <ReaderBox key={box.id} row={boxRows.get(box)} box={box} />
         ))}
       </div>
     </section>
+  );
+}
+
+function ReaderBox({ row, box }: { row: number | undefined; box: Reader }) {
+  const section = box.type === 'sink' ? 'connect' : 'groups';
+  return (
+    <Box row={row} section={section} name={box.name} state={box.state}>
+      {kinds[box.type] ?? 'Group'} · lag <Lag {...box} />
+      {Boolean(box.waitMs) && ` (${waitText(box)})`} · {rate(box.rate)}/s
+      <span class="unseen">, reads {box.topics.join(', ')}</span>
+    </Box>
+  );
+}
+
+function ViewBox({
+  row,
+  name,
+  kind,
+  state,
+  error,
+  counts,
+  topics,
+}: View & { row: number | undefined }) {
+  const figures = counts
+    ? `lag ${count(counts.lag)} · state ${bytes(counts.stateBytes)} · ${count(counts.lateCount)} late · ${count(counts.badCount)} bad`
+    : 'its counts are unknown';
+  const text = [kind === 'table' ? 'View' : 'Stream', error, figures].filter(Boolean).join(' · ');
+  return (
+    <Box row={row} section="topics" name={name} state={state}>
+      <span title={text}>{text}</span>
+      <span class="unseen">
+        , reads {topics.join(', ')}, writes {name}
+      </span>
+    </Box>
   );
 }
 
@@ -147,16 +184,29 @@ function Box({
   );
 }
 
-function Lines({ lines, rowCount }: { lines: readonly Line[]; rowCount: number }) {
-  const curves = lines.map(([from, to]) =>
-    from === undefined || to === undefined
-      ? ''
-      : `M0 ${from + 0.5}C0.5 ${from + 0.5} 0.5 ${to + 0.5} 1 ${to + 0.5}`,
-  );
+/** Data flows from right to left along those that are `returning`. */
+function Lines({
+  lines,
+  returning = [],
+  rowCount,
+}: {
+  lines: readonly Line[];
+  returning?: readonly Line[];
+  rowCount: number;
+}) {
+  const curvesOf = (all: readonly Line[], height: number) =>
+    all
+      .map(([from, to]) =>
+        from === undefined || to === undefined
+          ? ''
+          : `M0 ${from + 1 - height}C0.5 ${from + 1 - height} 0.5 ${to + height} 1 ${to + height}`,
+      )
+      .join('');
   return (
     <div class="lines">
       <svg viewBox={`0 0 1 ${rowCount}`} preserveAspectRatio="none" aria-hidden="true">
-        <path d={curves.join('')} />
+        <path d={curvesOf(lines, 0.5)} />
+        {returning.length > 0 && <path class="returning" d={curvesOf(returning, 0.7)} />}
       </svg>
     </div>
   );

@@ -10,6 +10,7 @@ interface Linked {
 export function rowsOf<Box extends Linked>(
   topics: readonly string[],
   sides: readonly (readonly Box[])[],
+  topicsOf = (box: Box): readonly string[] => box.topics,
 ) {
   const topicRows = new Map<string, number>();
   const boxRows = new Map<Box, number>();
@@ -17,7 +18,7 @@ export function rowsOf<Box extends Linked>(
   for (const topic of topics) {
     topicRows.set(topic, row);
     const heights = sides.map((side) => {
-      const own = side.filter((box) => !boxRows.has(box) && box.topics.includes(topic));
+      const own = side.filter((box) => !boxRows.has(box) && topicsOf(box).includes(topic));
       for (const [index, box] of own.entries()) boxRows.set(box, row + index);
       return own.length;
     });
