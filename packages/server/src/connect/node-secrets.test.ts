@@ -18,3 +18,10 @@ test("file connectors cannot read the tier's directory", () => {
     ]);
   }
 });
+
+test('file connectors cannot read the state of views', () => {
+  const get = () => '';
+  const settings = { texts: new Map(), logDirectories: ['/data/'], metadataDirectory: '', get };
+  const paths = protectedPathsOf(settings as unknown as ServiceHost['settings']);
+  assert.ok(paths.includes('/data-sql-views'));
+});

@@ -1,6 +1,7 @@
 /** What a node keeps from its Connect worker. */
 import { fileURLToPath } from 'node:url';
 import type { ServiceHost } from '@odradek/broker';
+import { viewStateDirectoryOf } from '../services/service.ts';
 
 type Settings = ServiceHost['settings'];
 
@@ -16,6 +17,7 @@ export function protectedPathsOf(settings: Settings): string[] {
     ...keys,
     settings.get('audit.log.file'),
     settings.get('sql.spill.directory'),
+    viewStateDirectoryOf(settings),
     settings.get('connect.worker.config') ?? '',
     // The environment and the memory of the node's processes.
     '/proc',

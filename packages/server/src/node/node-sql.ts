@@ -1,9 +1,8 @@
 /** The SQL service of a node. It runs in a child process, and has the node's identity only for its catalog and its views. */
-import { resolve } from 'node:path';
 import type { ServiceHost } from '@odradek/broker';
 import { MemoryDisk } from '@odradek/world';
 import { parseConfig } from '@odradek/world/settings';
-import type { SocketService } from '../services/service.ts';
+import { type SocketService, viewStateDirectoryOf } from '../services/service.ts';
 import type { NodeViewMetrics } from './view-metrics.ts';
 
 export function nodeSql(
@@ -27,10 +26,13 @@ export function nodeSql(
       const { userAccessOf } = await import('./user-access.ts');
       const { texts } = host.settings;
       const own = sqlOptionsOf(parseConfig(sqlSettings, Object.fromEntries(texts)));
+      const isInMemory = host.world.disk instanceof MemoryDisk;
       const views = {
         ...own.views,
         ...aclRulesOf(texts.get('super.users'), texts.get('allow.everyone.if.no.acl.found')),
-        stateDirectory: own.views?.stateDirectory ?? stateDirectoryOf(host),
+        stateDirectory:
+          own.views?.stateDirectory ??
+          (isInMemory ? undefined : viewStateDirectoryOf(host.settings)),
         endpoint: { host: advertisedHost, port: place.port, hasTls: place.tls !== undefined },
         registryToken: registryToken(),
       };
@@ -58,10 +60,4 @@ export function nodeSql(
       return service;
     },
   };
-}
-
-/** Not within the log directory, where Apache Kafka takes every folder for a partition. */
-function stateDirectoryOf({ settings, world }: ServiceHost): string | undefined {
-  if (world.disk instanceof MemoryDisk) return undefined;
-  return `${resolve(settings.logDirectories[0] ?? '')}-sql-views`;
 }

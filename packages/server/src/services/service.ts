@@ -1,4 +1,5 @@
 /** A service that runs beside a broker, on a port of its own. */
+import { resolve } from 'node:path';
 import { type ServiceHost, type ServiceListener, servicePorts } from '@odradek/broker';
 import type { HttpService, SocketServer } from '@odradek/rest/listener';
 import type { Address, ServerTls } from '@odradek/world';
@@ -39,4 +40,10 @@ export function defaultServices(kafkaPort: number): [name: string, url: string][
     name,
     `http://localhost:${kafkaPort === 0 ? 0 : port}`,
   ]);
+}
+
+/** Not within the log directory, where Apache Kafka takes every folder for a partition. */
+export function viewStateDirectoryOf(settings: ServiceHost['settings']): string {
+  const [data] = settings.logDirectories;
+  return settings.get('sql.views.state.directory') || (data ? `${resolve(data)}-sql-views` : '');
 }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { AclEntry, AclOperation } from '@odradek/client';
+import { startStandaloneSql } from '@odradek/server/standalone/sql';
 import { sendHttp } from '@odradek/world/node/http';
 import { eventually } from '@odradek/world/testing';
 import { freePorts } from '@odradek/world/testing/free-ports';
@@ -26,7 +27,7 @@ after(() => cluster.stop());
 const admin = cluster.client.admin();
 const password = 'secret-word';
 await admin.alterScramUsers(
-  ['ann', 'bob', 'root'].map((name) => ({ name, mechanism: 'SCRAM-SHA-512', password })),
+  ['ann', 'bob', 'root', 'service'].map((name) => ({ name, mechanism: 'SCRAM-SHA-512', password })),
 );
 await cluster.fill('events', jsonRecords({ k: 1 }));
 
@@ -116,5 +117,43 @@ test('a view stops while its owner lacks a right', async () => {
   assert.deepEqual(await ann.query('FROM counts'), [{ k: 1n, n: 2n }]);
   await allow('ann', 'delete', 'counts');
   await run(ann, 'DROP MATERIALIZED VIEW counts');
+  assert.deepEqual(await root.query('SHOW VIEWS'), []);
+});
+
+test('a separate service needs the rights that the manual lists', async () => {
+  const own = { ...aclOf('service', 'all', '_sql-'), patternType: 'prefixed' } as const;
+  await admin.createAcls([
+    ...(['topic', 'group', 'transactional_id'] as const).map((resourceType) => ({
+      ...own,
+      resourceType,
+    })),
+    { ...aclOf('service', 'describe', 'kafka-cluster'), resourceType: 'cluster' },
+    aclOf('service', 'read', 'events'),
+    aclOf('service', 'write', 'counts'),
+    aclOf('service', 'delete', 'counts'),
+  ]);
+  const url = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  const login = { mechanism: 'SCRAM-SHA-512', username: 'service', password } as const;
+  await using _service = await startStandaloneSql(
+    { listeners: url },
+    {
+      client: { bootstrapServers: sasl, sasl: login },
+      registry: { url: cluster.server.registryUrl },
+    },
+  );
+  const separate = new SqlClient({ url, auth: { username: 'ann', password } });
+  await run(separate, CREATE.replace(' AS SELECT', ' WITH (partitions = 2) AS SELECT'));
+  await eventually(
+    async () => {
+      const { body } = await sendHttp(`${url}/views`, {
+        login: { username: 'ann', password },
+        timeoutMs: 30_000,
+      });
+      const [{ state, error, workers, counts }] = JSON.parse(body.toString()) as [ViewStatus];
+      assert.deepEqual([state, error, workers.length, counts?.lag], ['running', undefined, 2, 0]);
+    },
+    { pauseMs: 500 },
+  );
+  await run(separate, 'DROP MATERIALIZED VIEW counts');
   assert.deepEqual(await root.query('SHOW VIEWS'), []);
 });
