@@ -42,5 +42,11 @@ export { apacheClassPath } from './harness/programs/java.ts';
 export { freePort } from './harness/programs/ports.ts';
 export type { Properties } from './harness/programs/properties.ts';
 export { NotInstalled } from './harness/programs/servers.ts';
-export { type Found, goProgram, java, javaClasses } from './harness/programs/toolchains.ts';
+export {
+  type Found,
+  goProgram,
+  java,
+  javaClasses,
+  prepared,
+} from './harness/programs/toolchains.ts';
 export { directoryTier, quickTier, startMinio } from './operating/tiered-storage/stores.ts';

@@ -39,6 +39,7 @@ import { changeTable, comparisonTable } from './table.ts';
 import { tier } from './tier/tier.ts';
 import { tlsLoads } from './tls-loads.ts';
 import { transactions } from './transactions.ts';
+import { views } from './views/views.ts';
 import { webConsole } from './web-console.ts';
 
 const sections: readonly Section[] = [
@@ -61,6 +62,7 @@ const sections: readonly Section[] = [
   transactions,
   patterns,
   sql,
+  views,
   registry,
   webConsole,
   connect,

@@ -93,7 +93,7 @@ interface DefaultedOptions {
   >;
   readonly consumer: Pick<
     ConsumerOptions,
-    'isolation' | 'pollIntervalMsMax' | 'partitionBytesMax' | 'bufferBytesMax' | 'rack'
+    'isolation' | 'pollIntervalMsMax' | 'partitionBytesMax' | 'bufferBytesMax' | 'rack' | 'onOutOfRange'
   >;
 }
 

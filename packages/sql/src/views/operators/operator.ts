@@ -7,7 +7,7 @@ import type { Expression } from '../plan/expression.ts';
 import type { Expiry } from '../plan/relation.ts';
 import { valueKey } from '../state/key-format.ts';
 import type { Budget, Table } from '../state/tables.ts';
-import { EvaluationError, intOf, type Row } from '../values/value.ts';
+import { EvaluationError, intOf, type Row, type Value } from '../values/value.ts';
 
 export type Emit = (row: Row, weight: number) => void;
 
@@ -43,9 +43,16 @@ export function valuesOf(
   context: Context,
 ): (row: Row, weight: number) => Row | undefined {
   const all = expressions.map((each) => compileExpression(each, context.timeZone));
+  const picked = expressions.map((each) => (each.op === 'column' ? each.index : -1));
+  const blank: Value[] = expressions.map(() => null);
   return (row, weight) => {
     try {
-      return all.map((evaluate) => evaluate(row));
+      const values = blank.slice();
+      for (let at = 0; at < picked.length; at++) {
+        const index = picked[at] ?? -1;
+        values[at] = (index < 0 ? all[at]?.(row) : row[index]) ?? null;
+      }
+      return values;
     } catch (error) {
       return skip(context, error, weight);
     }

@@ -1,5 +1,5 @@
 /** The relations for the empty tables that the binder has defined. */
-import { changedColumns } from '../../catalog/change-events.ts';
+import { capturedRow } from '../../catalog/relations.ts';
 import { keptColumns } from '../../catalog/relations.ts';
 import { type BoundTopic, LATEST_SUFFIX } from '../../engine/binder.ts';
 import { scanColumns } from '../../scan/columns.ts';
@@ -31,7 +31,7 @@ function latestOf(table: Table, builder: Builder): Relation {
   const scan = scanOf(table);
   const indexOf = (name: string) => scan.columns.findIndex((each) => each.name === name);
   const columnOf = (name: string) => column(indexOf(name), at(scan.columns, indexOf(name)).type);
-  const captured = changedColumns(table.value.type);
+  const captured = capturedRow(table);
   const values = (captured ?? []).map(({ name, type }) =>
     call('struct_extract', type, columnOf('after'), constant(bytesOf(name), { kind: 'varchar' })),
   );

@@ -126,7 +126,10 @@ export class RunningView {
     const partition = this.#partitionOf(key);
     const task = this.#tasks().get(partition);
     if (task?.output !== undefined) return { type: 'rows', rows: task.output.rowsOf(key) };
-    const endpoint = (await this.streams.locate(nameOf(table.stage)))[partition]?.active;
+    const topics = this.streams.sourceTopicsOf(nameOf(table.stage));
+    const endpoint = this.streams.endpoints.find(({ activePartitions }) =>
+      activePartitions.some((each) => each.partition === partition && topics.includes(each.topic)),
+    );
     const own = this.streams.endpoint;
     const isOther = endpoint && (endpoint.host !== own?.host || endpoint.port !== own.port);
     return isOther ? { type: 'elsewhere', endpoint } : { type: 'unavailable' };
