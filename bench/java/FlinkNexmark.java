@@ -1,5 +1,7 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.EnvironmentSettings;
 import org.apache.flink.table.api.TableEnvironment;
@@ -10,6 +12,9 @@ import org.apache.flink.table.api.TableResult;
  * `submitted` when the statement is planned and its job has started, and `done` when that has ended.
  */
 public class FlinkNexmark {
+  /** Stands for the columns of a view, since a primary key cannot be given to CREATE TABLE AS. */
+  static final Pattern COLUMNS = Pattern.compile("COLUMNS_OF\\((\\w+)\\)");
+
   public static void main(String[] args) throws Exception {
     Configuration settings = new Configuration();
     settings.setString("parallelism.default", "" + Runtime.getRuntime().availableProcessors());
@@ -31,11 +36,18 @@ public class FlinkNexmark {
             EnvironmentSettings.newInstance().inStreamingMode().withConfiguration(settings).build());
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
     for (String line = input.readLine(); line != null; line = input.readLine()) {
-      TableResult result = tables.executeSql(line);
+      TableResult result =
+          tables.executeSql(COLUMNS.matcher(line).replaceAll(view -> columnsOf(tables, view.group(1))));
       System.out.println("submitted");
       result.await();
       System.out.println("done");
     }
     System.exit(0);
+  }
+
+  static String columnsOf(TableEnvironment tables, String view) {
+    return tables.from(view).getResolvedSchema().getColumns().stream()
+        .map(column -> "`" + column.getName() + "` " + column.getDataType().getLogicalType().asSerializableString())
+        .collect(Collectors.joining(", "));
   }
 }

@@ -57,13 +57,18 @@ export class FlinkSide implements Disposable {
       await this.#execute(`CREATE TEMPORARY VIEW ${name} AS SELECT ${names}, extra AS ${name}_extra, ts
         ${expiry(`, ${time('expires')} AS expires`)} FROM all_${name} WHERE ${firstColumnOf(name)} >= 0`);
     }
-    const sink =
+    const [primaryKey, formats] =
       key === undefined
-        ? `WITH ('connector' = 'kafka', 'format' = 'avro'`
-        : `(${keyColumnsOf(key)}, PRIMARY KEY (${key}) NOT ENFORCED) WITH ('connector' = 'upsert-kafka', 'key.format' = 'avro', 'value.format' = 'avro'`;
-    return this.#execute(
-      `CREATE TABLE ${topic} ${sink}, 'topic' = '${topic}', ${servers}) AS ${text(flink)}`,
+        ? ['', `'connector' = 'kafka', 'format' = 'avro'`]
+        : [
+            `, PRIMARY KEY (${key}) NOT ENFORCED`,
+            `'connector' = 'upsert-kafka', 'key.format' = 'avro', 'value.format' = 'avro'`,
+          ];
+    await this.#execute(`CREATE TEMPORARY VIEW ${topic}_query AS ${text(flink)}`);
+    await this.#execute(
+      `CREATE TABLE ${topic} (COLUMNS_OF(${topic}_query)${primaryKey}) WITH (${formats}, 'topic' = '${topic}', ${servers})`,
     );
+    return this.#execute(`INSERT INTO ${topic} SELECT * FROM ${topic}_query`);
   }
 
   [Symbol.dispose](): void {
@@ -84,10 +89,4 @@ export class FlinkSide implements Disposable {
       if (line.done)
         throw new Error(`Flink has ended:\n${this.#errors.replaceAll(/\n\tat .*/g, '')}`);
   }
-}
-
-/** Flink wants to be told that they are never null. */
-function keyColumnsOf(key: string): string {
-  const typeOf = (name: string) => (name === 'dt' || name === 'channel' ? 'STRING' : 'BIGINT');
-  return key.replaceAll(/\w+/g, (name) => `${name} ${typeOf(name)} NOT NULL`);
 }

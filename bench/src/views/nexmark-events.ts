@@ -13,7 +13,7 @@ export const eventTables = {
     'id BIGINT, item_name VARCHAR, description VARCHAR, initial_bid BIGINT, reserve BIGINT, seller BIGINT, category BIGINT',
   bid: 'auction BIGINT, bidder BIGINT, price BIGINT, channel VARCHAR, url VARCHAR',
 };
-export type EventTable = keyof typeof eventTables;
+type EventTable = keyof typeof eventTables;
 export const tableNames = Object.keys(eventTables) as EventTable[];
 export const PARTITIONS = 2;
 

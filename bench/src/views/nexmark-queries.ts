@@ -10,13 +10,15 @@ export interface NexmarkQuery {
   text(dialect: Dialect): string;
 }
 
-export interface Dialect {
+interface Dialect {
   tumble(table: string): string;
   hop(table: string): string;
   session(table: string, key: string): string;
   format(pattern: 'day' | 'minute'): string;
   part(text: string, separator: string, index: number): string;
   group(text: string, pattern: string, index: number): string;
+  /** Flink writes only one column that is the time of its rows. */
+  plain(time: string): string;
   /** More columns to sort by, so that a result can be checked. Flink keeps its faster operators without them. */
   readonly tieBreak: string;
 }
@@ -28,6 +30,7 @@ export const ours: Dialect = {
   format: (pattern) => `strftime(ts, '${pattern === 'day' ? '%Y-%m-%d' : '%H:%M'}')`,
   part: (text, separator, index) => `split_part(${text}, '${separator}', ${index + 1})`,
   group: (text, pattern, index) => `nullif(regexp_extract(${text}, '${pattern}', ${index}), '')`,
+  plain: (time) => time,
   tieBreak: ', bidder, price, bid_extra',
 };
 
@@ -40,6 +43,7 @@ export const flink: Dialect = {
   format: (pattern) => `DATE_FORMAT(ts, '${pattern === 'day' ? 'yyyy-MM-dd' : 'HH:mm'}')`,
   part: (text, separator, index) => `SPLIT_INDEX(${text}, '${separator}', ${index})`,
   group: (text, pattern, index) => `REGEXP_EXTRACT(${text}, '${pattern}', ${index})`,
+  plain: (time) => `CAST(${time} AS TIMESTAMP(3))`,
   tieBreak: '',
 };
 
@@ -103,8 +107,11 @@ export const nexmarkQueries: readonly NexmarkQuery[] = [
   {
     name: 'q9',
     key: 'id',
-    text: ({ tieBreak }) => `SELECT id, ${AUCTION}, opened, bidder, price, ts, bid_extra FROM (
-      SELECT a.id, ${AUCTION}, CAST(a.ts AS TIMESTAMP) AS opened, bidder, price, b.ts, bid_extra,
+    text: ({
+      plain,
+      tieBreak,
+    }) => `SELECT id, ${AUCTION}, opened, bidder, price, ts, bid_extra FROM (
+      SELECT a.id, ${AUCTION}, ${plain('a.ts')} AS opened, bidder, price, b.ts, bid_extra,
         row_number() OVER (PARTITION BY a.id ORDER BY price DESC, b.ts${tieBreak}) AS place FROM ${whileOpen}) WHERE place <= 1`,
   },
   {
@@ -162,7 +169,9 @@ export const nexmarkQueries: readonly NexmarkQuery[] = [
   },
   {
     name: 'q20',
-    text: () => `SELECT auction, bidder, price, channel, url, b.ts, bid_extra, ${AUCTION}, CAST(a.ts AS TIMESTAMP) AS opened
+    text: ({
+      plain,
+    }) => `SELECT auction, bidder, price, channel, url, b.ts, bid_extra, ${AUCTION}, ${plain('a.ts')} AS opened
       FROM bid b JOIN auction a ON b.auction = a.id WHERE a.category = 10`,
   },
   {

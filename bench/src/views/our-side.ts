@@ -32,7 +32,8 @@ export class OurSide {
       const { counts, state } = status ?? {};
       const isWell = state !== 'failed' && state !== 'retrying' && !counts?.lateCount;
       assert.ok(isWell && performance.now() < dueMs, JSON.stringify(status));
-      if (counts?.lag === 0 && counts.internalLag === 0 && (counts.watermarkMs ?? END_MS) >= END_MS) break;
+      if (counts?.lag === 0 && counts.internalLag === 0 && (counts.watermarkMs ?? END_MS) >= END_MS)
+        break;
     }
     return seconds() - before;
   }

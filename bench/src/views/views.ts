@@ -106,14 +106,12 @@ async function nexmark(
 }
 
 async function recordCountOf(client: Client, topic: string): Promise<number> {
-  const ends = await client
-    .admin()
-    .listOffsets(
-      Array.from({ length: PARTITIONS }, (_, partition) => ({
-        topic,
-        partition,
-        timestamp: SpecialTime.latest,
-      })),
-    );
+  const ends = await client.admin().listOffsets(
+    Array.from({ length: PARTITIONS }, (_, partition) => ({
+      topic,
+      partition,
+      timestamp: SpecialTime.latest,
+    })),
+  );
   return ends.reduce((sum, { offset }) => sum + offset, 0);
 }

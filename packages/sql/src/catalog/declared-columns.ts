@@ -1,8 +1,9 @@
 /** What a declaration makes of a value's type: it adds columns or gives them other types, and the others stay. */
+
+import { changedColumns } from '../formats/change-events.ts';
 import { foldCase, type Hints } from '../formats/hints.ts';
 import type { Shape } from '../formats/shape.ts';
 import type { Column, SqlType } from '../model/types.ts';
-import { changedColumns } from './change-events.ts';
 
 export function declaredValueType({ type, hints }: Shape, columns: readonly Column[]): SqlType {
   const whole = columns.find(({ name }) => name === '_value');

@@ -98,7 +98,7 @@ export class Execution {
     const { database, client } = this.#parts;
     const { goal, timeZone, badRecords } = this.#task;
     const query = await this.#binder.bind(text, 'continuous');
-    const { planQuery } = await import('../views/planner/plan-query.ts');
+    const { planQuery } = await import('./planner/plan-query.ts');
     const plan = await planQuery(database, query, {
       kind: 'subscription',
       emitsOnClose: false,
@@ -110,7 +110,7 @@ export class Execution {
     const columns = [diffColumn, ...plan.output.columns];
     yield { type: 'head', command: 'SUBSCRIBE', columns, parameters: query.parameters };
     if (goal === 'description') return 0;
-    const { subscribe } = await import('../views/subscription/subscribe.ts');
+    const { subscribe } = await import('./subscription/subscribe.ts');
     const { registry } = this.#sources;
     return yield* subscribe(plan, { client, registry, topics: query.topics, badRecords });
   }

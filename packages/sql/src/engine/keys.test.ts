@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { type Column, columnsText, type ScalarKind } from '../model/types.ts';
 import { plannedReads } from '../scan/bounds.ts';
-import { parsePlanJson } from '../views/planner/bound-expression.ts';
 import { Database } from './database.ts';
 import { keysOf } from './keys.ts';
+import { parsePlanJson } from './planner/bound-expression.ts';
 import { Text } from './text.ts';
 
 const kinds: ScalarKind[] = [

@@ -3,8 +3,8 @@ import * as z from 'zod/mini';
 import { LOOK_UP_KEYS_MAX as KEYS_MAX } from '../model/limits.ts';
 import type { Column } from '../model/types.ts';
 import type { PlannedRead } from '../scan/bounds.ts';
-import { type BoundExpression, expressionOf } from '../views/planner/bound-expression.ts';
 import { type Row, type Value } from '../views/values/value.ts';
+import { type BoundExpression, expressionOf } from './planner/bound-expression.ts';
 
 /** Equal values of these have several forms, or parts that have. */
 const inexactKinds = ['float', 'double', 'interval', 'list', 'map', 'struct'];

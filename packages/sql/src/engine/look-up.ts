@@ -6,12 +6,12 @@ import { builderOf } from '../columns/builder.ts';
 import { duckTypeOf, fillVector } from '../columns/fill-vector.ts';
 import type { Column } from '../model/types.ts';
 import { plannedReads } from '../scan/bounds.ts';
-import { parsePlanJson } from '../views/planner/bound-expression.ts';
 import { valueWriter } from '../views/records/fill-builder.ts';
 import type { Row } from '../views/values/value.ts';
 import { type BoundTopic, ROWS_SUFFIX } from './binder.ts';
 import { keysOf } from './keys.ts';
 import type { LookUp } from './messages.ts';
+import { parsePlanJson } from './planner/bound-expression.ts';
 
 type LookedUp =
   | {

@@ -1,9 +1,9 @@
 /** The engine's part of creating a view: its plan, made with the rights of the user. */
 import type { Client } from '@odradek/client';
-import { planQuery } from '../views/planner/plan-query.ts';
 import type { Binder } from './binder.ts';
 import type { Database } from './database.ts';
 import type { PlannedView, Task } from './messages.ts';
+import { planQuery } from './planner/plan-query.ts';
 import type { ViewCreation } from './view-commands.ts';
 import { warningsAboutInput } from './warnings.ts';
 

@@ -20,11 +20,12 @@ const [TIME, SIZE, SLIDE, ZONE, KEY] = ['time', 'size', 'slide', 'zone', 'key'].
   (name) => `"window ${name}"`,
 ) as [string, string, string, string, string];
 const hasTime = `WHERE ${TIME} IS NOT NULL`;
+const micros = (interval: string) => `epoch_us(${interval}::INTERVAL)`;
 /** A day of 24 hours, whatever the time zone. */
-const fixed = (interval: string) => `to_microseconds(epoch_us(${interval}::INTERVAL))`;
+const fixed = (interval: string) => `to_microseconds(${micros(interval)})`;
 /** With `error()`, DuckDB would plan a subquery as if each row gave another result. */
 const positive = (interval: string) =>
-  `CASE WHEN epoch_us(${interval}::INTERVAL) > 0 THEN ${fixed(interval)} ELSE 'the length of a window must be positive'::INTERVAL END`;
+  `CASE WHEN ${micros(interval)} > 0 THEN ${fixed(interval)} ELSE 'the length of a window must be positive'::INTERVAL END`;
 
 function tumble(zone: readonly string[]): Form {
   const bucket = (time: string) =>
@@ -37,7 +38,7 @@ function tumble(zone: readonly string[]): Form {
       `SELECT *, ${bucket(TIME)} AS "window start" ${hasTime}`,
       // Days and months differ in length, but the middle of the next window is always in it.
       `SELECT * EXCLUDE (${[TIME, SIZE, ...zone].join(', ')}, "window start"), "window start" AS window_start,
-        ${bucket(`"window start" + to_microseconds(epoch_us(${SIZE}::INTERVAL) * 3 // 2)`)} AS window_end`,
+        ${bucket(`"window start" + to_microseconds(${micros(SIZE)} * 3 // 2)`)} AS window_end`,
     ],
   };
 }
@@ -47,10 +48,12 @@ const hop: Form = {
     'hop(orders, _timestamp, INTERVAL 1 MINUTE, INTERVAL 5 MINUTE), with the step before the size',
   names: [TIME, SLIDE, SIZE],
   steps: [
-    `SELECT *, time_bucket(${positive(SLIDE)}, ${TIME}) + ${positive(SIZE)}
-      - to_microseconds(unnest(range(0, epoch_us(${SIZE}::INTERVAL), epoch_us(${SLIDE}::INTERVAL)))) AS "window end"`,
-    `SELECT * EXCLUDE (${TIME}, ${SLIDE}, ${SIZE}, "window end"), "window end" - ${fixed(SIZE)} AS window_start,
-      "window end" AS window_end WHERE "window end" > ${TIME}`,
+    // All times within a pane are in the same windows, so a view can add up its rows first.
+    `SELECT *, time_bucket(to_microseconds(if(${micros(SIZE)} % ${micros(SLIDE)} = 0, ${micros(SLIDE)}, 1)), ${TIME}) AS "window pane"`,
+    `SELECT *, time_bucket(${positive(SLIDE)}, "window pane") + ${positive(SIZE)}
+      - to_microseconds(unnest(range(0, ${micros(SIZE)}, ${micros(SLIDE)}))) AS "window end"`,
+    `SELECT * EXCLUDE (${TIME}, ${SLIDE}, ${SIZE}, "window pane", "window end"),
+      "window end" - ${fixed(SIZE)} AS window_start, "window end" AS window_end WHERE "window end" > "window pane"`,
   ],
 };
 

@@ -25,7 +25,7 @@ test(`${caseCount} random views equal their queries`, async (t) => {
   for (let seed = firstSeed; seed < firstSeed + caseCount; seed++) {
     const dice = new Dice(seed);
     const query = randomQuery(dice);
-    const records = randomRecords(dice, dice.pick([0, 20, 60, 60, 90]));
+    const records = randomRecords(dice, dice.pick([0, 20, 20, 60, 60, 60, 90, 90, 90, 300]));
     try {
       for (const kind of await check(oracle, query, records, dice)) counts[kind]++;
     } catch (error) {

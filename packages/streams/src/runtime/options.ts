@@ -93,7 +93,12 @@ interface DefaultedOptions {
   >;
   readonly consumer: Pick<
     ConsumerOptions,
-    'isolation' | 'pollIntervalMsMax' | 'partitionBytesMax' | 'bufferBytesMax' | 'rack' | 'onOutOfRange'
+    | 'isolation'
+    | 'pollIntervalMsMax'
+    | 'partitionBytesMax'
+    | 'bufferBytesMax'
+    | 'rack'
+    | 'onOutOfRange'
   >;
 }
 

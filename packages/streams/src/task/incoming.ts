@@ -10,6 +10,7 @@ import {
   type RecordPart,
   serdes,
 } from '@odradek/client/any-world';
+import type { RecordView } from '@odradek/wire/records';
 import { InfrastructureError } from '../errors.ts';
 import type { Headers } from '../records/headers.ts';
 import { NO_HEADERS } from '../records/headers.ts';
@@ -182,7 +183,7 @@ export class Incoming implements Timed {
     try {
       const { read } = this.source;
       if (read === undefined) this.#deserializeBoth(record);
-      else this.value = read(record, this.partition);
+      else this.value = read(record as RecordView, this.partition);
       if (!isPromise(this.key) && !isPromise(this.value)) return this.#accept(record);
       this.#await();
       return true;

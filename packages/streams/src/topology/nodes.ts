@@ -1,8 +1,8 @@
 /** The definitions of a topology's nodes, which tasks instantiate. */
 
+import type { RecordView } from '@odradek/wire/records';
 import type { Headers } from '../records/headers.ts';
 import type { Deserializer, Serializer } from '../records/serde.ts';
-import type { InputRecord } from '../task/incoming.ts';
 import type { OperatorSupplier } from './operator.ts';
 
 export type TopologyNode = SourceNode | ProcessorNode | SinkNode;
@@ -21,8 +21,8 @@ export interface SourceNode {
   readonly isGlobal: boolean;
 }
 
-/** Returns the value that a source forwards for a whole record, or a promise of it. */
-export type ReadRecord = (record: InputRecord, partition: number) => unknown;
+/** Returns the value that a source forwards for a fetched record, or a promise of it. The test driver has no such records. */
+export type ReadRecord = (record: RecordView, partition: number) => unknown;
 
 /** Where a partition without a committed offset is read from. `none` makes that an error. */
 export type OffsetReset = 'earliest' | 'latest' | 'none' | { readonly agoMs: number };

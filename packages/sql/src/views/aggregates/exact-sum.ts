@@ -5,7 +5,7 @@
 import { type Int, intOf, type Value } from '../values/value.ts';
 
 /** `integer * 2 ** exponent`. The exponent is a multiple of `STEP`. */
-export interface Exact {
+interface Exact {
   readonly integer: bigint;
   readonly exponent: number;
 }

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
+import { aggregateCallOf } from '../../engine/planner/bound-aggregate.ts';
+import { expressionOf } from '../../engine/planner/bound-expression.ts';
 import type { SqlType } from '../../model/types.ts';
 import { compileExpression } from '../expressions/compile.ts';
 import { comparatorOf } from '../expressions/order.ts';
 import { attempt, FAILS, queryOf } from '../expressions/testing/differences.ts';
 import { isClose, planOf, rowsOf, valueOf } from '../expressions/testing/oracle.ts';
 import type { Expression } from '../plan/expression.ts';
-import { aggregateCallOf } from '../planner/bound-aggregate.ts';
-import { expressionOf } from '../planner/bound-expression.ts';
 import type { Row, Value } from '../values/value.ts';
 import type { AggregateFunction, Running } from './aggregate-function.ts';
 import { aggregateFunctionOf, supportedAggregates } from './functions.ts';

@@ -8,8 +8,6 @@ import { refusal } from './errors.ts';
 import { overloadsOf } from './functions.ts';
 import { type Zone, zoneOf } from './time/zone.ts';
 
-export type { Evaluate };
-
 const changing =
   /^(now|today|random|setseed|uuid(v\d)?|gen_random_uuid|nextval|currval|(get_)?current_\w+|transaction_timestamp|txid_current)$/;
 

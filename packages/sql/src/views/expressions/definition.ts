@@ -23,7 +23,7 @@ export type Overload = (site: Site) => Evaluate | undefined;
 export type Functions = Readonly<Record<string, Overload | readonly Overload[]>>;
 
 /** Its parameters have the forms of the types in the signature. */
-export type Operation = (...values: never[]) => Value;
+type Operation = (...values: never[]) => Value;
 type Applicable = (...values: Value[]) => Value;
 
 const families: Readonly<Record<string, readonly string[]>> = {

@@ -3,7 +3,7 @@ import type { SqlType } from '../../model/types.ts';
 import type { Int, Row, Value } from '../values/value.ts';
 import { type Interval, lengthOfInterval } from './time/intervals.ts';
 
-export type Comparator = (a: Value, b: Value) => number;
+type Comparator = (a: Value, b: Value) => number;
 
 /** Whether `===` and `<` of JavaScript give the order of two values that are not null. */
 export function hasNativeOrder({ kind }: SqlType): boolean {

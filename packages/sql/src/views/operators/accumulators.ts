@@ -16,7 +16,7 @@ export interface Accumulator {
   result(state: Value, group: string): Value;
 }
 
-export interface AccumulatorParts {
+interface AccumulatorParts {
   readonly types: readonly SqlType[];
   readonly isAppendOnly: boolean;
   openTable(): Table;

@@ -1,48 +1,62 @@
 /** `ASOF JOIN`. A right row that comes out of order corrects the left rows that it is the nearest for. */
 import { column } from '../plan/expression.ts';
 import { type AsofJoin, at, typesOf } from '../plan/relation.ts';
+import { Bag } from '../state/bag.ts';
 import { AFTER, KeyFormat } from '../state/key-format.ts';
 import type { Budget } from '../state/tables.ts';
+import { Timers } from '../state/timers.ts';
 import type { Row } from '../values/value.ts';
-import { JoinSide } from './join-side.ts';
+import { joinKeyOf, nullsOf } from './join-keys.ts';
 import { type Context, Deadlines, type Emit, type Operator } from './operator.ts';
+
+interface Side {
+  readonly keyOf: (row: Row) => string | undefined;
+  /** In the direction in which the right row comes first. */
+  readonly order: KeyFormat;
+  readonly rows: Bag;
+  readonly timers: Timers;
+}
 
 export class AsofJoinOperator implements Operator {
   readonly inputs = [this.#addLeft.bind(this), this.#addRight.bind(this)];
   readonly #plan: AsofJoin;
   readonly #emit: Emit;
-  readonly #left: JoinSide;
-  readonly #right: JoinSide;
-  /** In the direction in which the right row comes first. */
-  readonly #leftOrder: KeyFormat;
-  readonly #rightOrder: KeyFormat;
+  readonly #left: Side;
+  readonly #right: Side;
+  readonly #nulls: Row;
   readonly #deadlines: Deadlines | undefined;
 
   constructor(plan: AsofJoin, context: Context, emit: Emit) {
-    const { keys, order, bound } = plan;
-    const [leftTypes, rightTypes] = [typesOf(plan.left), typesOf(plan.right)];
+    const { order, bound } = plan;
     const direction = { isDescending: order.comparison.startsWith('<'), hasNullsFirst: false };
-    const time = column(order.left, at(leftTypes, order.left));
+    const sideOf = (side: 'left' | 'right'): Side => ({
+      keyOf: joinKeyOf(plan, side),
+      order: new KeyFormat([{ index: order[side], ...direction }], typesOf(plan[side])),
+      rows: new Bag(context.openTable()),
+      timers: new Timers(context.openTable(), 'lazy'),
+    });
+    const time = column(order.left, at(typesOf(plan.left), order.left));
     this.#plan = plan;
     this.#emit = emit;
-    this.#left = new JoinSide('left', keys, leftTypes, context);
-    this.#right = new JoinSide('right', keys, rightTypes, context);
-    this.#leftOrder = new KeyFormat([{ index: order.left, ...direction }], leftTypes);
-    this.#rightOrder = new KeyFormat([{ index: order.right, ...direction }], rightTypes);
+    this.#left = sideOf('left');
+    this.#right = sideOf('right');
+    this.#nulls = nullsOf(plan, 'right');
     this.#deadlines = bound && new Deadlines({ time, bound }, context);
   }
 
+  flush(): void {
+    this.#left.timers.flush();
+    this.#right.timers.flush();
+  }
+
   expire(watermarkMs: number, budget: Budget): boolean {
-    const end = this.#deadlines?.endAt(watermarkMs);
-    if (end === undefined) return true;
-    const [left, right] = [this.#left, this.#right];
+    const end = this.#deadlines?.endAt(watermarkMs) ?? '';
+    const [left, right] = [this.#left.rows.table, this.#right.rows.table];
     return (
-      left.expire(end, budget, (key, time) =>
-        left.rows.table.deleteRange(key + time, key + time + AFTER, budget),
-      ) &&
+      this.#left.timers.expire(end, budget, (key) => left.deleteRange(key, key + end, budget)) &&
       // The last right row of a key stays, however old it is.
-      right.expire(end, budget, (key, time) =>
-        right.rows.table.deleteRange(key, key + time, budget),
+      this.#right.timers.expire(end, budget, (key) =>
+        right.deleteRange(key, right.last(key, key + end) ?? key, budget),
       )
     );
   }
@@ -51,7 +65,7 @@ export class AsofJoinOperator implements Operator {
     const key = this.#left.keyOf(row);
     if (key === undefined || row[this.#plan.order.left] === null)
       return this.#emitPair(row, undefined, weight);
-    const time = this.#leftOrder.keyOf(row);
+    const time = this.#left.order.keyOf(row);
     this.#emitPair(row, this.#rowAt(this.#nearest(key, key + time)), weight);
     this.#store(this.#left, key, time, row, weight);
   }
@@ -59,7 +73,7 @@ export class AsofJoinOperator implements Operator {
   #addRight(row: Row, weight: number): void {
     const key = this.#right.keyOf(row);
     if (key === undefined || row[this.#plan.order.right] === null) return;
-    const time = this.#rightOrder.keyOf(row);
+    const time = this.#right.order.keyOf(row);
     const { rows } = this.#right;
     const next = rows.table.first(key + time + AFTER, key + AFTER);
     const end = (next === undefined ? key : next.slice(0, rows.entryAt(next).start)) + AFTER;
@@ -77,9 +91,9 @@ export class AsofJoinOperator implements Operator {
     }
   }
 
-  #store(side: JoinSide, key: string, time: string, row: Row, weight: number): void {
+  #store(side: Side, key: string, time: string, row: Row, weight: number): void {
     side.rows.add(key + time, row, weight);
-    if (this.#deadlines !== undefined) side.setTimer(key, time);
+    if (this.#deadlines !== undefined) side.timers.add(time, key);
   }
 
   /** `place` is the key and the time of a left row. */
@@ -94,6 +108,6 @@ export class AsofJoinOperator implements Operator {
 
   #emitPair(left: Row, right: Row | undefined, weight: number): void {
     if (right !== undefined || this.#plan.kind === 'left')
-      this.#emit(left.concat(right ?? this.#right.nulls), weight);
+      this.#emit(left.concat(right ?? this.#nulls), weight);
   }
 }

@@ -8,9 +8,9 @@ import { closeOperator } from './close.ts';
 import { JoinOperator } from './join.ts';
 import { LatestOperator } from './latest.ts';
 import type { Context, Emit, Operator } from './operator.ts';
-import { RankOperator } from './rank.ts';
+import { rankOperator } from './rank.ts';
 import { SessionOperator } from './session.ts';
-import { filter, project, unnest } from './stateless.ts';
+import { filter, project, unnestOperator } from './stateless.ts';
 
 export class Dataflow {
   readonly #context: Context;
@@ -55,7 +55,7 @@ function operatorOf(
     case 'filter':
       return { inputs: [filter(relation, context, emit)] };
     case 'unnest':
-      return { inputs: [unnest(relation, context, emit)] };
+      return unnestOperator(relation, context, emit);
     case 'union':
       return { inputs: relation.inputs.map(() => emit) };
     case 'latest':
@@ -67,7 +67,7 @@ function operatorOf(
     case 'asof':
       return new AsofJoinOperator(relation, context, emit);
     case 'rank':
-      return new RankOperator(relation, context, emit);
+      return rankOperator(relation, context, emit);
     case 'session':
       return new SessionOperator(relation, context, emit);
     case 'close':

@@ -1,16 +1,22 @@
 /** All joins but `ASOF`. Each side keeps its rows with the number of their matches, and a change meets the other side's. */
-import { type Join, typesOf } from '../plan/relation.ts';
-import { AFTER } from '../state/key-format.ts';
-import type { Budget } from '../state/tables.ts';
+import { isAppendOnly } from '../plan/properties.ts';
+import type { Join } from '../plan/relation.ts';
+import { BundledRows, type KeyedRows, singleRows } from '../state/keyed-rows.ts';
+import type { Budget, Table } from '../state/tables.ts';
+import { Timers } from '../state/timers.ts';
 import type { Row } from '../values/value.ts';
-import { JoinSide } from './join-side.ts';
-import { type Context, Deadlines, type Emit, type Operator, testOf } from './operator.ts';
+import { joinKeyOf, nullsOf } from './join-keys.ts';
+import { type Context, Deadlines, type Emit, NO_TIME, type Operator, testOf } from './operator.ts';
 
 /** Emits what a row adds to the result beside its pairs, which depends on whether it has any. */
 type EmitAlone = (row: Row, weight: number, isMatched: boolean) => void;
 
 interface Side {
-  readonly state: JoinSide;
+  readonly isAppendOnly: boolean;
+  readonly keyOf: (row: Row) => string | undefined;
+  readonly table: Table;
+  readonly rows: KeyedRows;
+  readonly timers: Timers;
   readonly deadlines: Deadlines | undefined;
   readonly emitAlone: EmitAlone | undefined;
 }
@@ -23,31 +29,23 @@ export class JoinOperator implements Operator {
   readonly #emitPair: Emit | undefined;
 
   constructor(plan: Join, context: Context, emit: Emit) {
-    const { kind, keys, leftExpiry, rightExpiry } = plan;
-    const left = new JoinSide('left', keys, typesOf(plan.left), context);
-    const right = new JoinSide('right', keys, typesOf(plan.right), context);
+    const { kind } = plan;
+    const [leftNulls, rightNulls] = [nullsOf(plan, 'left'), nullsOf(plan, 'right')];
     const unmatched =
       (padded: (row: Row) => Row): EmitAlone =>
       (row, weight, isMatched) =>
         isMatched || emit(padded(row), weight);
     const leftAlone: Record<Join['kind'], EmitAlone | undefined> = {
       inner: undefined,
-      left: unmatched((row) => [...row, ...right.nulls]),
-      full: unmatched((row) => [...row, ...right.nulls]),
+      left: unmatched((row) => paired(row, rightNulls)),
+      full: unmatched((row) => paired(row, rightNulls)),
       anti: unmatched((row) => row),
       semi: (row, weight, isMatched) => isMatched && emit(row, weight),
       mark: (row, weight, isMatched) => emit([...row, isMatched], weight),
     };
-    this.#left = {
-      state: left,
-      deadlines: leftExpiry && new Deadlines(leftExpiry, context),
-      emitAlone: leftAlone[kind],
-    };
-    this.#right = {
-      state: right,
-      deadlines: rightExpiry && new Deadlines(rightExpiry, context),
-      emitAlone: kind === 'full' ? unmatched((row) => [...left.nulls, ...row]) : undefined,
-    };
+    const rightAlone = kind === 'full' ? unmatched((row) => paired(leftNulls, row)) : undefined;
+    this.#left = sideOf(plan, 'left', context, leftAlone[kind]);
+    this.#right = sideOf(plan, 'right', context, rightAlone);
     this.#holds = testOf(plan.conditions, context);
     this.#emitPair = ['inner', 'left', 'full'].includes(kind) ? emit : undefined;
     this.inputs = [
@@ -56,38 +54,70 @@ export class JoinOperator implements Operator {
     ];
   }
 
+  flush(): void {
+    for (const { rows, timers } of [this.#left, this.#right]) {
+      rows.flush();
+      timers.flush();
+    }
+  }
+
   expire(watermarkMs: number, budget: Budget): boolean {
-    return [this.#left, this.#right].every(
-      ({ state, deadlines }) =>
-        deadlines === undefined ||
-        state.expire(deadlines.endAt(watermarkMs), budget, (key, time) =>
-          state.rows.table.deleteRange(key + time, key + time + AFTER, budget),
-        ),
-    );
+    return [this.#left, this.#right].every(({ table, timers, deadlines }) => {
+      const end = deadlines?.endAt(watermarkMs) ?? '';
+      return timers.expire(end, budget, (key) => table.deleteRange(key, key + end, budget));
+    });
   }
 
   #add(own: Side, other: Side, row: Row, weight: number): void {
-    const key = own.state.keyOf(row);
+    const key = own.keyOf(row);
     if (key === undefined) return own.emitAlone?.(row, weight, false);
-    const { rows } = other.state;
-    const end = key + AFTER;
+    const { emitAlone } = other;
     let matchCount = 0;
-    for (let at = rows.table.first(key, end); at !== undefined; at = rows.table.next(at, end)) {
-      const entry = rows.entryAt(at);
-      const pair = own === this.#left ? row.concat(entry.row) : entry.row.concat(row);
-      if (!this.#holds(pair, weight)) continue;
-      matchCount += entry.weight;
-      this.#emitPair?.(pair, weight * entry.weight);
-      if (other.emitAlone === undefined) continue;
-      const [wasMatched, isMatched] = [entry.note > 0, entry.note + weight > 0];
-      rows.setNote(entry, entry.note + weight);
-      if (wasMatched === isMatched) continue;
-      other.emitAlone(entry.row, -entry.weight, wasMatched);
-      other.emitAlone(entry.row, entry.weight, isMatched);
-    }
+    other.rows.forEach(key, (kept) => {
+      const pair = own === this.#left ? paired(row, kept[0]) : paired(kept[0], row);
+      if (!this.#holds(pair, weight)) return false;
+      matchCount += kept[1];
+      this.#emitPair?.(pair, weight * kept[1]);
+      const wasMatched = kept[2] > 0;
+      // If no match is ever taken back, it is enough to know of the first.
+      if (emitAlone === undefined || (wasMatched && own.isAppendOnly)) return false;
+      kept[2] += weight;
+      if (wasMatched === kept[2] > 0) return true;
+      emitAlone(kept[0], -kept[1], wasMatched);
+      emitAlone(kept[0], kept[1], !wasMatched);
+      return true;
+    });
     own.emitAlone?.(row, weight, matchCount > 0);
     const time = own.deadlines?.keyOf(row) ?? '';
-    own.state.rows.add(key + time, row, weight, own.emitAlone === undefined ? 0 : matchCount);
-    if (time !== '') own.state.setTimer(key, time);
+    // The time is compared in a condition, so a row without one can match nothing.
+    if (time === NO_TIME) return;
+    own.rows.add(key, time, [row, weight, own.emitAlone === undefined ? 0 : matchCount]);
   }
+}
+
+function sideOf(
+  plan: Join,
+  side: 'left' | 'right',
+  context: Context,
+  emitAlone: Side['emitAlone'],
+): Side {
+  const expiry = side === 'left' ? plan.leftExpiry : plan.rightExpiry;
+  const table = context.openTable();
+  const timers = new Timers(context.openTable(), 'lazy');
+  const onStored = (key: string, time: string) => expiry && timers.add(time, key);
+  const isBundled = isAppendOnly(plan[side]);
+  return {
+    ...{ table, timers, emitAlone },
+    isAppendOnly: isBundled,
+    keyOf: joinKeyOf(plan, side),
+    rows: isBundled ? new BundledRows(table, onStored) : singleRows(table, onStored),
+    deadlines: expiry && new Deadlines(expiry, context),
+  };
+}
+
+/** Faster than `concat`, which looks at what its arguments are. */
+function paired(left: Row, right: Row): Row {
+  const pair = left.slice();
+  for (const value of right) pair.push(value);
+  return pair;
 }

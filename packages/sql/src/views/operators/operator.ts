@@ -74,6 +74,8 @@ export function testOf(
   };
 }
 
+export const NO_TIME = valueKey(null, { kind: 'timestamp' });
+
 /** An `Expiry` as keys, which put the rows that expire first at the beginning of a table. */
 export class Deadlines {
   readonly keyOf: (row: Row) => string;
@@ -81,7 +83,7 @@ export class Deadlines {
 
   constructor({ time, bound }: Expiry, { timeZone }: Context) {
     // What has no time never expires, and without a bound nothing does.
-    this.keyOf = keyOr(time, timeZone, valueKey(null, time.type));
+    this.keyOf = keyOr(time, timeZone, NO_TIME);
     this.#bound = keyOr(bound, timeZone, '');
   }
 

@@ -1,31 +1,35 @@
 /** Sessions. A change takes apart the sessions that it touches, and merges their rows again. */
 import { column } from '../plan/expression.ts';
+import { isAppendOnly } from '../plan/properties.ts';
 import { at, type Session, typesOf } from '../plan/relation.ts';
+import { Bag } from '../state/bag.ts';
 import { Changes } from '../state/changes.ts';
-import { AFTER, valueKey } from '../state/key-format.ts';
+import { AFTER, KeyFormat, valueKey } from '../state/key-format.ts';
 import { decodeRow, encodeRow } from '../state/row-format.ts';
 import type { Budget, Table } from '../state/tables.ts';
+import { Timers } from '../state/timers.ts';
 import type { Int, Row } from '../values/value.ts';
-import { JoinSide } from './join-side.ts';
 import { type Context, Deadlines, type Emit, type Operator } from './operator.ts';
 
 /** The end is not part of it. */
 type Span = [start: Int, end: Int];
+type Change = readonly [row: Row, weight: number];
 
-interface Change {
-  readonly row: Row;
-  readonly weight: number;
-}
+const BUNDLE_ROWS_MAX = 64;
 
 export class SessionOperator implements Operator {
   readonly inputs = [this.#add.bind(this)];
   readonly #plan: Session;
   readonly #emit: Emit;
+  readonly #partition: KeyFormat;
   readonly #timeKey: (time: Int) => string;
-  /** The rows by partition and start, and a timer for the end of each session. */
-  readonly #state: JoinSide;
+  /** Rows that are never taken back stay in one session once they are, and then share an entry. */
+  readonly #isBundled: boolean;
+  /** By partition and start. */
+  readonly #rows: Bag;
   /** By partition and end. */
   readonly #spans: Table;
+  readonly #timers: Timers;
   readonly #deadlines: Deadlines | undefined;
   readonly #pending = new Map<string, Change[]>();
   readonly #changes = new Changes();
@@ -33,72 +37,101 @@ export class SessionOperator implements Operator {
   constructor(plan: Session, context: Context, emit: Emit) {
     const { input, partition, start, bound } = plan;
     const types = typesOf(input);
-    const keys = partition.map((index) => ({ left: index, right: index, matchesNull: true }));
     const time = column(start, at(types, start));
     this.#plan = plan;
     this.#emit = emit;
+    this.#partition = new KeyFormat(partition, types);
     this.#timeKey = (value) => valueKey(value, time.type);
-    this.#state = new JoinSide('left', keys, types, context);
+    this.#isBundled = isAppendOnly(input);
+    this.#rows = new Bag(context.openTable());
     this.#spans = context.openTable();
+    this.#timers = new Timers(context.openTable(), plan.isFinal ? 'exact' : 'lazy');
     this.#deadlines = bound && new Deadlines({ time, bound }, context);
   }
 
   flush(): void {
     for (const [key, changes] of this.#pending) {
-      const spans = changes.map(({ row }) => this.#spanOf(row));
-      const touched = merged(spans).flatMap((span) => this.#takeOverlapping(key, span));
+      const spans = merged(changes.map(([row]) => this.#spanOf(row)));
+      const touched = spans.flatMap((span) => this.#takeOverlapping(key, span));
       if (!this.#plan.isFinal) for (const span of touched) this.#note(key, span, -1);
-      for (const { row, weight } of changes)
-        this.#state.rows.add(key + this.#timeKey(this.#spanOf(row)[0]), row, weight);
+      this.#store(key, changes, spans);
       let sessions = merged([...touched, ...spans]);
       // A row that is taken back may have held two sessions together.
-      if (changes.some(({ weight }) => weight < 0))
+      if (changes.some(([, weight]) => weight < 0))
         sessions = sessions.flatMap((span) =>
-          merged(Array.from(this.#rowsIn(key, span), ({ row }) => this.#spanOf(row))),
+          merged(Array.from(this.#rowsIn(key, span), ([row]) => this.#spanOf(row))),
         );
       for (const span of sessions) this.#keep(key, span);
       this.#changes.drain(this.#emit);
     }
     this.#pending.clear();
+    this.#timers.flush();
   }
 
   expire(watermarkMs: number, budget: Budget): boolean {
-    const end = this.#deadlines?.endAt(watermarkMs);
-    if (end === undefined) return true;
-    return this.#state.expire(end, budget, (key, time) => {
-      // The session may have grown since.
-      const stored = this.#spans.get(key + time);
-      if (stored === undefined) return true;
-      const span = decodeRow(stored) as Span;
-      const { rows } = this.#state;
-      const isDone = rows.table.deleteRange(key, key + time, budget, (rowKey) => {
-        const { row, weight } = rows.entryAt(rowKey);
-        if (this.#plan.isFinal) this.#emit([...row, span], weight);
-        return true;
-      });
-      if (isDone) this.#spans.put(key + time, undefined);
-      return isDone;
-    });
+    const end = this.#deadlines?.endAt(watermarkMs) ?? '';
+    return this.#timers.expire(end, budget, (key) =>
+      this.#spans.deleteRange(key, key + end, budget, (place) => {
+        const span = decodeRow(this.#spans.get(place) ?? '') as Span;
+        return this.#rows.table.deleteRange(key, place, budget, (entry) => {
+          if (this.#plan.isFinal)
+            for (const [row, weight] of this.#rowsAt(entry)) this.#emit([...row, span], weight);
+          return true;
+        });
+      }),
+    );
   }
 
   #add(row: Row, weight: number): void {
-    const key = this.#state.keyOf(row) ?? '';
+    const key = this.#partition.keyOf(row);
     const changes = this.#pending.get(key);
-    if (changes === undefined) this.#pending.set(key, [{ row, weight }]);
-    else changes.push({ row, weight });
+    if (changes === undefined) this.#pending.set(key, [[row, weight]]);
+    else changes.push([row, weight]);
   }
 
   #spanOf(row: Row): Span {
     return [row[this.#plan.start] as Int, row[this.#plan.end] as Int];
   }
 
+  /** `spans` are those of the changes, merged. */
+  #store(key: string, changes: readonly Change[], spans: readonly Span[]): void {
+    const startOf = ([row]: Change) => row[this.#plan.start] as Int;
+    if (!this.#isBundled) {
+      for (const change of changes) this.#rows.add(key + this.#timeKey(startOf(change)), ...change);
+      return;
+    }
+    const sorted = changes.toSorted((a, b) => compare(startOf(a), startOf(b)));
+    let next = 0;
+    for (const [start, end] of spans) {
+      const first = next;
+      while (next < sorted.length && startOf(at(sorted, next)) < end) next++;
+      for (let from = first; from < next; from += BUNDLE_ROWS_MAX) {
+        const bundle = sorted.slice(from, Math.min(next, from + BUNDLE_ROWS_MAX));
+        this.#rows.table.append(key + this.#timeKey(start), encodeRow(bundle));
+      }
+    }
+  }
+
+  #rowsAt(entry: string): readonly Change[] {
+    if (this.#isBundled) return decodeRow(this.#rows.table.get(entry) ?? '') as readonly Change[];
+    const { row, weight } = this.#rows.entryAt(entry);
+    return [[row, weight]];
+  }
+
+  *#rowsIn(key: string, span: Span): Generator<Change, void> {
+    const { table } = this.#rows;
+    const [start, end] = [key + this.#timeKey(span[0]), key + this.#timeKey(span[1])];
+    for (let entry = table.first(start, end); entry !== undefined; entry = table.next(entry, end))
+      yield* this.#rowsAt(entry);
+  }
+
   #takeOverlapping(key: string, [start, end]: Span): Span[] {
     const found: Span[] = [];
     for (;;) {
       const next = this.#spans.first(key + this.#timeKey(start) + AFTER, key + AFTER);
-      const span =
-        next === undefined ? undefined : (decodeRow(this.#spans.get(next) ?? '') as Span);
-      if (next === undefined || span === undefined || span[0] >= end) return found;
+      if (next === undefined) return found;
+      const span = decodeRow(this.#spans.get(next) ?? '') as Span;
+      if (span[0] >= end) return found;
       this.#spans.put(next, undefined);
       found.push(span);
     }
@@ -107,26 +140,26 @@ export class SessionOperator implements Operator {
   #keep(key: string, span: Span): void {
     const end = this.#timeKey(span[1]);
     this.#spans.put(key + end, encodeRow(span));
-    if (this.#deadlines !== undefined) this.#state.setTimer(key, end);
+    if (this.#deadlines !== undefined) this.#timers.add(end, key);
     if (!this.#plan.isFinal) this.#note(key, span, 1);
   }
 
-  #rowsIn(key: string, [start, end]: Span): Iterable<Change> {
-    return this.#state.rows.entries(key + this.#timeKey(start), key + this.#timeKey(end));
-  }
-
   #note(key: string, span: Span, sign: 1 | -1): void {
-    for (const { row, weight } of this.#rowsIn(key, span))
+    for (const [row, weight] of this.#rowsIn(key, span))
       this.#changes.add([...row, span], sign * weight);
   }
 }
 
 function merged(spans: readonly Span[]): Span[] {
   const result: Span[] = [];
-  for (const [start, end] of spans.toSorted(([a], [b]) => (a < b ? -1 : Number(a > b)))) {
+  for (const [start, end] of spans.toSorted(([a], [b]) => compare(a, b))) {
     const last = result.at(-1);
     if (last === undefined || start >= last[1]) result.push([start, end]);
     else if (end > last[1]) last[1] = end;
   }
   return result;
+}
+
+function compare(a: Int, b: Int): number {
+  return a < b ? -1 : Number(a > b);
 }

@@ -1,7 +1,8 @@
-/** The operators that keep nothing. */
+/** The operators that store nothing. */
 import type { Filter, Project, Unnest } from '../plan/relation.ts';
+import { Changes } from '../state/changes.ts';
 import type { Row } from '../values/value.ts';
-import { type Context, type Emit, testOf, valuesOf } from './operator.ts';
+import { type Context, type Emit, type Operator, testOf, valuesOf } from './operator.ts';
 
 export function project({ columns }: Project, context: Context, emit: Emit): Emit {
   const evaluate = valuesOf(columns, context);
@@ -18,7 +19,15 @@ export function filter({ conditions }: Filter, context: Context, emit: Emit): Em
   };
 }
 
-export function unnest({ lists }: Unnest, context: Context, emit: Emit): Emit {
+/** A constant list, as that of a hopping window, multiplies each row. So equal rows are first added up. */
+export function unnestOperator(relation: Unnest, context: Context, emit: Emit): Operator {
+  const add = unnest(relation, context, emit);
+  if (relation.lists.some(({ op }) => op !== 'constant')) return { inputs: [add] };
+  const changes = new Changes();
+  return { inputs: [(row, weight) => changes.add(row, weight)], flush: () => changes.drain(add) };
+}
+
+function unnest({ lists }: Unnest, context: Context, emit: Emit): Emit {
   const evaluate = valuesOf(lists, context);
   return (row, weight) => {
     const all = (evaluate(row, weight) ?? []) as readonly (Row | null)[];

@@ -4,7 +4,7 @@ import type { Value } from '../values/value.ts';
 
 export type Expression = ColumnReference | Constant | Call;
 
-export interface ColumnReference {
+interface ColumnReference {
   readonly op: 'column';
   readonly type: SqlType;
   readonly index: number;

@@ -64,7 +64,7 @@ export interface Unnest {
   readonly lists: readonly Expression[];
 }
 
-export interface Union {
+interface Union {
   readonly op: 'union';
   readonly inputs: readonly Relation[];
 }

@@ -15,7 +15,7 @@ const BATCH_BYTES = 64 * 1024;
 /** A watermark without rows goes to each partition, so it is sent less often than each commit. */
 const WATERMARK_MS = 200;
 
-export interface Sender {
+interface Sender {
   readonly stage: number;
   readonly partition: number;
 }

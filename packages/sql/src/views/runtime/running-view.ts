@@ -17,7 +17,7 @@ import { hasWatermark, type Layout, layoutOf, nameOf, tableKeyOf } from './stage
 import { tellKeys } from './topic-keys.ts';
 import { type StageStore, topologyOf } from './topology.ts';
 
-export interface ViewJob {
+interface ViewJob {
   readonly plan: Plan;
   readonly applicationId: string;
   readonly topic: string;
@@ -37,13 +37,15 @@ interface Parts {
   readonly streams: Omit<NodeStreamsOptions, 'applicationId'>;
 }
 
-export type Lookup =
+type Lookup =
   | { readonly type: 'rows'; readonly rows: Row[] }
   | { readonly type: 'elsewhere'; readonly endpoint: Endpoint }
   | { readonly type: 'unavailable' };
 
 /** A row waits for a commit in each stage that it passes. */
 const COMMIT_MS = 40;
+/** An entry may hold dozens of rows, and a transaction must end within seconds. */
+const ENTRIES_PER_FLUSH = 5000;
 const WATCH_MS = 500;
 /** By then, every process has noticed a new partition, and its tasks wait for that. */
 const NOTICED_MS = 10 * WATCH_MS;
@@ -77,6 +79,7 @@ export class RunningView {
     const mayReject = plan.graceMs !== undefined || job.badRecords === 'skip';
     const topology = topologyOf({
       ...job,
+      entriesPerFlush: ENTRIES_PER_FLUSH,
       layout: this.#layout,
       encoder: this.#encoder,
       rejectedTopic: mayReject ? job.rejectedTopic : undefined,

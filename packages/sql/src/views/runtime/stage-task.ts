@@ -25,6 +25,8 @@ export interface ViewParts {
   readonly layout: Layout;
   readonly encoder: Encoder;
   readonly badRecords: 'fail' | 'skip';
+  /** How many entries of its state a task expires or writes again before a commit. */
+  readonly entriesPerFlush: number;
   /** As in `ViewJob`. */
   readonly revision: number | undefined;
   /** `undefined` while that is not known. */
@@ -33,7 +35,7 @@ export interface ViewParts {
   quietTimeOf(topic: string, partition: number): { offset: number; timeMs: number } | undefined;
 }
 
-export interface TaskParts {
+interface TaskParts {
   readonly stage: Stage;
   readonly partition: number;
   readonly tables: Tables;
@@ -46,8 +48,7 @@ export interface TaskParts {
 
 /** Collected changes are passed on after so many rows, even before a commit. */
 const ROWS_MAX = 50_000;
-/** Beside this, each row pays for a few entries, so that expiry keeps up with any rate. */
-const EXPIRED_AT_ONCE = 20_000;
+/** Beside the budget of a flush, each row pays for a few entries, so that expiry keeps up with any rate. */
 const EXPIRED_PER_ROW = 4;
 
 export class StageTask {
@@ -129,6 +130,7 @@ export class StageTask {
       else for (const emit of this.#scans) emit(row, 1);
     }
     this.#isInRecord = false;
+    if (this.#rowCount >= ROWS_MAX) this.flush();
   }
 
   /** A record of the stage's repartition topic. */
@@ -151,7 +153,7 @@ export class StageTask {
       for (const emit of this.#wiring.constants) emit();
       marks.set('started', 1);
     }
-    const budget = { left: EXPIRED_AT_ONCE + EXPIRED_PER_ROW * this.#rowCount };
+    const budget = { left: this.#view.entriesPerFlush + EXPIRED_PER_ROW * this.#rowCount };
     this.#reachedMs = Math.max(this.#reachedMs, this.#incomingWatermarkMs());
     if (this.#dataflow.settle(this.#reachedMs, budget)) this.#promise(this.#reachedMs);
     this.output?.flush();

@@ -26,7 +26,7 @@ export interface Route {
   readonly isForAll?: ((row: Row) => boolean) | undefined;
 }
 
-export interface Placed {
+interface Placed {
   readonly relation: Relation;
   /** `undefined` for an operator without state, which runs wherever its rows come from. */
   readonly stage: Stage | undefined;

@@ -18,7 +18,7 @@ import type { Row } from '../values/value.ts';
 import { StageTask, type ViewParts } from './stage-task.ts';
 import { nameOf, type Stage } from './stages.ts';
 
-export interface TopologyParts extends ViewParts {
+interface TopologyParts extends ViewParts {
   readonly topic: string;
   /** `undefined` if nothing can be rejected. */
   readonly rejectedTopic: string | undefined;
@@ -56,11 +56,10 @@ export function topologyOf(view: TopologyParts): Topology {
     const store = input === undefined ? storeOf(name) : undefined;
     const parents = [name];
     if (input === undefined) topology.addInternalTopic(name, { partitions: plan.partitionCount });
-    const read = input && view.readerOf(input);
     topology.addSource(`${name}-source`, {
       ...bytes,
       topics: input?.topic ?? name,
-      read: read && ((record, partition) => read(record as RecordView, partition)),
+      read: input && view.readerOf(input),
     });
     topology.addOperator(name, (context) => operatorOf(view, stage, store, context), [
       `${name}-source`,

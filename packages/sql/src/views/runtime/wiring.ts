@@ -16,7 +16,7 @@ export interface Wiring {
 }
 
 /** Without one, rows need no routes. */
-export interface Section {
+interface Section {
   readonly stage: Stage;
   send(route: Route): Emit;
 }

@@ -3,7 +3,7 @@ import type { Row } from '../values/value.ts';
 import { decodeRow, encodeRow } from './row-format.ts';
 import type { Table } from './tables.ts';
 
-export interface BagEntry {
+interface BagEntry {
   readonly key: string;
   /** Where the row begins in the key. */
   readonly start: number;

@@ -1,5 +1,6 @@
 /** A growing buffer that is written again and again. */
 import { Buffer } from 'node:buffer';
+import { readByteString } from '@odradek/streams/operators';
 
 /** Up to this size, a loop is faster than a call into Node. */
 const SHORT_BYTES = 48;
@@ -34,7 +35,7 @@ export class ByteWriter {
   takeText(): string {
     const { size } = this;
     this.size = 0;
-    return this.bytes.toString('latin1', 0, size);
+    return readByteString(this.bytes, 0, size);
   }
 
   #grow(keptSize: number): void {

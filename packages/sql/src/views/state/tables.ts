@@ -1,8 +1,9 @@
 /** The state of one task: numbered tables of sorted bytes, which share a changelog. */
 import type { ByteStore, ByteStores } from '@odradek/streams/operators';
+import { AFTER } from './key-format.ts';
 
 /** `key` begins with the number of its table. */
-export type Log = (key: string, value: string | undefined) => void;
+type Log = (key: string, value: string | undefined) => void;
 
 export const TABLES_MAX = 256;
 
@@ -58,6 +59,15 @@ export class Table {
     if (value === undefined) this.#store.delete(key);
     else this.#store.set(key, value);
     this.#onChange(key, value, sizeOf(key, value) - sizeOf(key, before));
+  }
+
+  /** Adds an entry whose key is `place` and a number, after the others that are there. */
+  append(place: string, value: string): void {
+    const last = this.last(place, place + AFTER);
+    const number = last === undefined ? 0 : Number.parseInt(last.slice(place.length + 1), 36) + 1;
+    const digits = number.toString(36);
+    // With the length first, the keys sort as the numbers do.
+    this.put(place + String.fromCharCode(digits.length) + digits, value);
   }
 
   /** The first key from `start` on, if it is below `end`. A table is only sorted once this is asked. */

@@ -4,12 +4,12 @@ import type { Client } from '@odradek/client';
 import { Binder, type BoundQuery, type Mode, SCHEMA } from '../../engine/binder.ts';
 import { Database } from '../../engine/database.ts';
 import type { Task } from '../../engine/messages.ts';
+import { planQuery } from '../../engine/planner/plan-query.ts';
 import { cellOf, readableType } from '../../engine/result-types.ts';
 import { Text } from '../../engine/text.ts';
 import { type Cell, columnsText, quotedText, typeText } from '../../model/types.ts';
 import { testLimits } from '../../testing/test-cluster.ts';
 import type { Plan, PlanOptions } from '../plan/plan.ts';
-import { planQuery } from '../planner/plan-query.ts';
 import {
   columnsOfTopic,
   jsonOf,

@@ -171,7 +171,7 @@ const timedParts: readonly Part[] = [
       '',
     ]);
     const rank = `${name}() OVER (${by} ORDER BY ${order(dice)}${name === 'row_number' ? `, ${ALL}` : ''})`;
-    const limit = dice.pick(['= 1', '= 1', '<= 3', '< 3', '= 2']);
+    const limit = dice.pick(['= 1', '= 1', '<= 3', '< 3', '= 2', '<= 101']);
     if (dice.oneIn(2)) return `SELECT ${ALL} FROM (${input()}) QUALIFY ${rank} ${limit}`;
     return `SELECT k, n AS v, s, ts, d, x FROM (SELECT *, ${rank} AS n FROM (${input()})) WHERE n ${limit}`;
   },

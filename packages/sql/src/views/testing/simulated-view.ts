@@ -52,6 +52,7 @@ export class SimulatedView {
       encoder: { key: (key, copy) => bufferOf([key, copy]), value: bufferOf },
       badRecords: 'fail',
       revision: 0,
+      entriesPerFlush: dice.pick([4, 1000]),
       partitionCountOf: (topic) => plan.inputs.find((each) => each.topic === topic)?.partitionCount,
       quietTimeOf: (topic, partition) => {
         const slot = this.#slotOf(topic, partition);

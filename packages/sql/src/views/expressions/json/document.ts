@@ -11,7 +11,7 @@ export interface JsonNumber {
 }
 
 /** A key may be repeated. */
-export interface JsonObject {
+interface JsonObject {
   readonly keys: readonly string[];
   readonly values: readonly Json[];
 }

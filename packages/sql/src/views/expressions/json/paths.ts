@@ -10,7 +10,7 @@ interface Step {
   readonly index?: number | undefined;
 }
 
-export type Path = readonly Step[];
+type Path = readonly Step[];
 
 export function pathOf(text: string): Path {
   const bytes = bytesOf(text);

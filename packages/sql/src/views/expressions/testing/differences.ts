@@ -1,9 +1,9 @@
 /** Evaluates an expression over edge values, here and in DuckDB. */
 import { inspect, isDeepStrictEqual } from 'node:util';
 import type { DuckDBStructValue, DuckDBValue } from '@duckdb/node-api';
+import { expressionOf } from '../../../engine/planner/bound-expression.ts';
 import { type Expression, renumbered } from '../../plan/expression.ts';
 import { at } from '../../plan/relation.ts';
-import { expressionOf } from '../../planner/bound-expression.ts';
 import { EvaluationError, type Value } from '../../values/value.ts';
 import { compileExpression } from '../compile.ts';
 import { UnsupportedValue } from '../errors.ts';
@@ -18,7 +18,7 @@ interface Options {
   readonly errors?: 'same' | 'ignored';
 }
 
-export interface Outcome {
+interface Outcome {
   readonly expression: Expression;
   readonly differences: string[];
   /** The rows for which both have the same value, and it is not null. */

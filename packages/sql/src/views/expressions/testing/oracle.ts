@@ -1,14 +1,14 @@
 /** A real DuckDB whose table `edges` has a list of values for each sort, to compare results with. */
 import { Buffer } from 'node:buffer';
 import { DuckDBInstance, type DuckDBValue } from '@duckdb/node-api';
+import { type BoundExpression, parsePlanJson } from '../../../engine/planner/bound-expression.ts';
 import { quotedText, type SqlType } from '../../../model/types.ts';
 import { at } from '../../plan/relation.ts';
-import { type BoundExpression, parsePlanJson } from '../../planner/bound-expression.ts';
 import { intOf, type Value } from '../../values/value.ts';
 import { bytesOf } from '../text/utf8.ts';
 import { edgeValues } from './edge-values.ts';
 
-export interface BoundOperator {
+interface BoundOperator {
   readonly expressions: readonly BoundExpression[];
   readonly children: readonly BoundOperator[];
 }

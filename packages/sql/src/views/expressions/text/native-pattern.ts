@@ -3,7 +3,7 @@
  * On ASCII text they mean the same, and their backtracking has a bound that is known beforehand.
  */
 
-export interface NativePattern {
+interface NativePattern {
   readonly source: string;
   readonly groupCount: number;
   /** On longer text, a search might take more than `STEPS_MAX`. */

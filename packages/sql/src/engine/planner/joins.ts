@@ -1,12 +1,12 @@
 /** The conditions of DuckDB's joins, and the keys by which ours find matching rows. */
-import { booleanType, call, type Expression, renumbered } from '../plan/expression.ts';
+import { booleanType, call, type Expression, renumbered } from '../../views/plan/expression.ts';
 import {
   type Inequality,
   type JoinKey,
   type Relation,
   typesOf,
   withInputs,
-} from '../plan/relation.ts';
+} from '../../views/plan/relation.ts';
 import { expressionOf } from './bound-expression.ts';
 import type { BoundOperator } from './bound-operator.ts';
 import type { Builder } from './builder.ts';

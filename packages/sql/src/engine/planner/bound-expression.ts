@@ -2,10 +2,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '@odradek/world/assert';
 import type { ScalarKind, SqlType } from '../../model/types.ts';
-import { blobOfText, bytesOf } from '../expressions/text/utf8.ts';
-import { booleanType, call, column, constant, type Expression } from '../plan/expression.ts';
-import { at } from '../plan/relation.ts';
-import { type Int, intOf, type Value } from '../values/value.ts';
+import { blobOfText, bytesOf } from '../../views/expressions/text/utf8.ts';
+import {
+  booleanType,
+  call,
+  column,
+  constant,
+  type Expression,
+} from '../../views/plan/expression.ts';
+import { at } from '../../views/plan/relation.ts';
+import { type Int, intOf, type Value } from '../../views/values/value.ts';
 
 export interface BoundExpression {
   readonly expression_class: string;

@@ -1,12 +1,11 @@
 /** The relations for the empty tables that the binder has defined. */
-import { capturedRow } from '../../catalog/relations.ts';
-import { keptColumns } from '../../catalog/relations.ts';
-import { type BoundTopic, LATEST_SUFFIX } from '../../engine/binder.ts';
+import { capturedRow, keptColumns } from '../../catalog/relations.ts';
 import { scanColumns } from '../../scan/columns.ts';
 import type { Table } from '../../scan/table.ts';
-import { bytesOf } from '../expressions/text/utf8.ts';
-import { call, column, constant } from '../plan/expression.ts';
-import { at, latestColumns, type Relation, type Scan } from '../plan/relation.ts';
+import { bytesOf } from '../../views/expressions/text/utf8.ts';
+import { call, column, constant } from '../../views/plan/expression.ts';
+import { at, latestColumns, type Relation, type Scan } from '../../views/plan/relation.ts';
+import { type BoundTopic, LATEST_SUFFIX } from '../binder.ts';
 import type { Builder } from './builder.ts';
 import { columnsOf } from './terms.ts';
 

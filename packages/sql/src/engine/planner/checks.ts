@@ -1,14 +1,14 @@
 /** Refuses a plan that could not run, or could not stay equal to its query. */
 import { MemoryByteStores } from '@odradek/streams/operators';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
-import { Dataflow } from '../operators/dataflow.ts';
-import type { Context } from '../operators/operator.ts';
-import { describe } from '../plan/explain.ts';
-import { type Plan, type PlanOptions, storedText } from '../plan/plan.ts';
-import { isAppendOnly, keepsState, waitsForTime } from '../plan/properties.ts';
-import { inputsOf, type Relation, relationsIn } from '../plan/relation.ts';
-import { asOutput } from '../runtime/stream-output.ts';
-import { TABLES_MAX, Tables } from '../state/tables.ts';
+import { Dataflow } from '../../views/operators/dataflow.ts';
+import type { Context } from '../../views/operators/operator.ts';
+import { describe } from '../../views/plan/explain.ts';
+import { type Plan, type PlanOptions, storedText } from '../../views/plan/plan.ts';
+import { isAppendOnly, keepsState, waitsForTime } from '../../views/plan/properties.ts';
+import { inputsOf, type Relation, relationsIn } from '../../views/plan/relation.ts';
+import { asOutput } from '../../views/runtime/stream-output.ts';
+import { TABLES_MAX, Tables } from '../../views/state/tables.ts';
 import { MEMBERSHIP } from './builder.ts';
 import { refuse } from './refusal.ts';
 

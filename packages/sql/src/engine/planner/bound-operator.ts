@@ -41,7 +41,7 @@ export interface BoundOperator {
 }
 
 /** Without a comparison, `left` is the whole condition, over the columns of both sides. */
-export interface BoundCondition {
+interface BoundCondition {
   readonly left: BoundExpression;
   readonly right: BoundExpression | null;
   readonly comparison: string;

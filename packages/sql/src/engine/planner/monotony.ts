@@ -1,10 +1,10 @@
 /** Functions of a time that never decrease, so that a lower bound of their argument gives one of their result. */
-import { call, constant, type Expression } from '../plan/expression.ts';
-import { at } from '../plan/relation.ts';
-import type { Row } from '../values/value.ts';
+import { call, constant, type Expression } from '../../views/plan/expression.ts';
+import { at } from '../../views/plan/relation.ts';
+import type { Row } from '../../views/values/value.ts';
 import { isEqual, isTime } from './terms.ts';
 
-export interface Monotone {
+interface Monotone {
   readonly argument: Expression;
   boundFrom(ofArgument: Expression): Expression;
   /** The other way round. Only known for the addition of an interval. */

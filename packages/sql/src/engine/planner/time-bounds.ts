@@ -2,8 +2,8 @@
  * Finds how low an expression can still be in the changes of a relation, as a function of the watermark.
  * The search ends at the topics, and the first time that it asks of a topic becomes the time of its records.
  */
-import { column, columnsIn, type Expression, renumbered } from '../plan/expression.ts';
-import type { Input } from '../plan/plan.ts';
+import { column, columnsIn, type Expression, renumbered } from '../../views/plan/expression.ts';
+import type { Input } from '../../views/plan/plan.ts';
 import {
   type Aggregate,
   at,
@@ -13,7 +13,7 @@ import {
   type Scan,
   sessionFields,
   typesOf,
-} from '../plan/relation.ts';
+} from '../../views/plan/relation.ts';
 import { lowerOf, monotoneOf } from './monotony.ts';
 import {
   type Comparison,
@@ -31,7 +31,7 @@ import {
 type Bound = Expression | undefined;
 
 /** `time`, of a row on one side of a join, is at least `other` of each row that it matches. */
-export interface Floor {
+interface Floor {
   readonly time: Expression;
   readonly other: Expression;
 }
@@ -166,11 +166,14 @@ export function otherOf(side: Side): Side {
 export function floorsOf({ left, right, keys, conditions }: Join, side: Side): Floor[] {
   const [ofLeft, ofRight] = [columnsOf(left), columnsOf(right)];
   const comparisons: Comparison[] = [
-    ...keys.map((key) => ({
-      name: '=',
-      left: at(ofLeft, key.left),
-      right: at(ofRight, key.right),
-    })),
+    // A null has no place in time, so a key that matches it bounds nothing.
+    ...keys
+      .filter(({ matchesNull }) => !matchesNull)
+      .map((key) => ({
+        name: '=',
+        left: at(ofLeft, key.left),
+        right: at(ofRight, key.right),
+      })),
     ...conditions.flatMap((condition) => comparisonOf(condition, ofLeft.length) ?? []),
   ];
   return comparisons

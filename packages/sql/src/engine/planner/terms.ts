@@ -7,9 +7,9 @@ import {
   type Expression,
   renumbered,
   substituted,
-} from '../plan/expression.ts';
-import { storedText } from '../plan/plan.ts';
-import { at, type Relation, typesOf } from '../plan/relation.ts';
+} from '../../views/plan/expression.ts';
+import { storedText } from '../../views/plan/plan.ts';
+import { at, type Relation, typesOf } from '../../views/plan/relation.ts';
 
 export type Side = 'left' | 'right';
 

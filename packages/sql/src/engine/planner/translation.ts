@@ -1,7 +1,14 @@
 /** From DuckDB's plan, as its binder has made it, to our relations. */
-import type { BoundTopic } from '../../engine/binder.ts';
-import { booleanType, call, column, constant, type Expression } from '../plan/expression.ts';
-import { at, type JoinKind, type Relation, typesOf } from '../plan/relation.ts';
+
+import {
+  booleanType,
+  call,
+  column,
+  constant,
+  type Expression,
+} from '../../views/plan/expression.ts';
+import { at, type JoinKind, type Relation, typesOf } from '../../views/plan/relation.ts';
+import type { BoundTopic } from '../binder.ts';
 import { aggregateCallOf } from './bound-aggregate.ts';
 import { type BoundExpression, expressionOf, typeOfBound } from './bound-expression.ts';
 import type { BoundOperator } from './bound-operator.ts';

@@ -1,5 +1,5 @@
 /** Makes relations in their simplest form: constants are computed, projections merged, and conditions pushed to the inputs. */
-import { folded } from '../expressions/compile.ts';
+import { folded } from '../../views/expressions/compile.ts';
 import {
   booleanType,
   column,
@@ -7,7 +7,7 @@ import {
   constant,
   type Expression,
   substituted,
-} from '../plan/expression.ts';
+} from '../../views/plan/expression.ts';
 import {
   at,
   type Join,
@@ -15,7 +15,7 @@ import {
   type Rank,
   type Relation,
   typesOf,
-} from '../plan/relation.ts';
+} from '../../views/plan/relation.ts';
 import {
   asCall,
   columnsOf,

@@ -1,8 +1,8 @@
 /** From the aggregates in the result of DuckDB's `json_serialize_plan` to ours. */
-import { bytesOf } from '../expressions/text/utf8.ts';
-import type { Expression, SortKey } from '../plan/expression.ts';
-import type { AggregateCall } from '../plan/relation.ts';
-import type { Row } from '../values/value.ts';
+import { bytesOf } from '../../views/expressions/text/utf8.ts';
+import type { Expression, SortKey } from '../../views/plan/expression.ts';
+import type { AggregateCall } from '../../views/plan/relation.ts';
+import type { Row } from '../../views/values/value.ts';
 import {
   type BoundExpression,
   type BoundValue,

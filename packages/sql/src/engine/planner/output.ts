@@ -2,9 +2,9 @@
 import { foldCase } from '../../formats/hints.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import type { Column } from '../../model/types.ts';
-import type { Output, PlanOptions } from '../plan/plan.ts';
-import { isUniqueIn, keepsState, uniqueKeysOf } from '../plan/properties.ts';
-import type { Relation } from '../plan/relation.ts';
+import type { Output, PlanOptions } from '../../views/plan/plan.ts';
+import { isUniqueIn, keepsState, uniqueKeysOf } from '../../views/plan/properties.ts';
+import type { Relation } from '../../views/plan/relation.ts';
 import { columnsOf } from './terms.ts';
 
 export function withOutput(

@@ -2,21 +2,21 @@
  * Subqueries that refer to the rows around them. DuckDB computes one for the distinct values that it refers to,
  * and joins the result. That works here too, but the usual cases need much less state as a direct join or `unnest`.
  */
-import { constant, type Expression } from '../plan/expression.ts';
-import { isUniqueIn } from '../plan/properties.ts';
+import { constant, type Expression } from '../../views/plan/expression.ts';
+import { isUniqueIn } from '../../views/plan/properties.ts';
 import {
   type JoinKind,
   type Relation,
   relationsIn,
   typesOf,
   type Values,
-} from '../plan/relation.ts';
+} from '../../views/plan/relation.ts';
 import type { Builder } from './builder.ts';
 import { withJoinKeys } from './joins.ts';
 import { refuse } from './refusal.ts';
 import { columnsOf, comparisonOf, inlined, shifted } from './terms.ts';
 
-export interface Correlated {
+interface Correlated {
   readonly kind: JoinKind | 'single';
   readonly left: Relation;
   /** What the subquery refers to, over the left columns. */

@@ -1,6 +1,6 @@
 /** Gives the operators of a plan with a grace the times at which they forget rows, or emit them as final. */
-import type { Expression } from '../plan/expression.ts';
-import { isAppendOnly, keepsState } from '../plan/properties.ts';
+import type { Expression } from '../../views/plan/expression.ts';
+import { isAppendOnly, keepsState } from '../../views/plan/properties.ts';
 import {
   type AsofJoin,
   at,
@@ -8,7 +8,7 @@ import {
   type Join,
   type Relation,
   withInputs,
-} from '../plan/relation.ts';
+} from '../../views/plan/relation.ts';
 import { lowerOf } from './monotony.ts';
 import { columnsOf, isTime, type Side, sizeOf } from './terms.ts';
 import { floorsOf, otherOf, type TimeBounds } from './time-bounds.ts';

@@ -1,7 +1,7 @@
 /** The changes that a subscriber has not been told yet, without those that cancel each other. */
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
-import { decodeRow, encodeRow } from '../state/row-format.ts';
-import type { Row } from '../values/value.ts';
+import { decodeRow, encodeRow } from '../../views/state/row-format.ts';
+import type { Row } from '../../views/values/value.ts';
 
 interface Change {
   readonly row: Row;

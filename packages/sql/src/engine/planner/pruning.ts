@@ -1,5 +1,10 @@
 /** Removes what no result needs, so that it is not decoded, sent or stored, and need not be supported. */
-import { columnsIn, type Expression, renumbered, type SortKey } from '../plan/expression.ts';
+import {
+  columnsIn,
+  type Expression,
+  renumbered,
+  type SortKey,
+} from '../../views/plan/expression.ts';
 import {
   type Aggregate,
   type AsofJoin,
@@ -11,7 +16,7 @@ import {
   type Relation,
   type Session,
   typesOf,
-} from '../plan/relation.ts';
+} from '../../views/plan/relation.ts';
 import type { Builder } from './builder.ts';
 
 /** `kept` says which column of the former relation each one is. It may have more than were needed. */

@@ -1,11 +1,12 @@
 /** Plans a continuous query. DuckDB has bound it; all that follows is ours. */
-import type { BoundQuery } from '../../engine/binder.ts';
-import type { Database } from '../../engine/database.ts';
+
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { typeText } from '../../model/types.ts';
 import { scanColumns } from '../../scan/columns.ts';
-import { type Input, PLAN_VERSION, type Plan, type PlanOptions } from '../plan/plan.ts';
-import { at, type Relation, relationsIn, typesOf } from '../plan/relation.ts';
+import { type Input, PLAN_VERSION, type Plan, type PlanOptions } from '../../views/plan/plan.ts';
+import { at, type Relation, relationsIn, typesOf } from '../../views/plan/relation.ts';
+import type { BoundQuery } from '../binder.ts';
+import type { Database } from '../database.ts';
 import { parsePlanJson } from './bound-expression.ts';
 import type { BoundOperator } from './bound-operator.ts';
 import { Builder } from './builder.ts';

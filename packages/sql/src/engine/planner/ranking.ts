@@ -1,6 +1,12 @@
 /** Window functions, `LIMIT` and `DISTINCT`. */
-import { booleanType, call, column, constant, type Expression } from '../plan/expression.ts';
-import { at, type Rank, type Relation, sessionFields, typesOf } from '../plan/relation.ts';
+import {
+  booleanType,
+  call,
+  column,
+  constant,
+  type Expression,
+} from '../../views/plan/expression.ts';
+import { at, type Rank, type Relation, sessionFields, typesOf } from '../../views/plan/relation.ts';
 import { sortKeysOf } from './bound-aggregate.ts';
 import { type BoundExpression, expressionOf } from './bound-expression.ts';
 import type { BoundLimit, BoundOperator } from './bound-operator.ts';

@@ -1,0 +1,37 @@
+/** The keys under which something expires, by time. */
+import { decodeRow, encodeRow } from './row-format.ts';
+import type { Budget, Table } from './tables.ts';
+
+/** For state that is only forgotten, keys of similar times can share an entry, and expire with the last of them. */
+const keysPerEntry = { exact: 1, lazy: 128 };
+
+export class Timers {
+  readonly #table: Table;
+  readonly #keysPerEntry: number;
+  readonly #added: (readonly [time: string, key: string])[] = [];
+
+  constructor(table: Table, precision: keyof typeof keysPerEntry) {
+    this.#table = table;
+    this.#keysPerEntry = keysPerEntry[precision];
+  }
+
+  add(time: string, key: string): void {
+    this.#added.push([time, key]);
+  }
+
+  flush(): void {
+    const sorted = this.#added.splice(0).sort(([a], [b]) => (a < b ? -1 : Number(a > b)));
+    for (let start = 0; start < sorted.length; start += this.#keysPerEntry) {
+      const part = sorted.slice(start, start + this.#keysPerEntry);
+      const keys = new Set(part.map(([, key]) => key));
+      this.#table.append(part.at(-1)?.[0] ?? '', encodeRow([...keys]));
+    }
+  }
+
+  /** `forget` returns false if the budget has ended. It may then get the same keys again. */
+  expire(end: string, budget: Budget, forget: (key: string) => boolean): boolean {
+    return this.#table.deleteRange('', end, budget, (entry) =>
+      (decodeRow(this.#table.get(entry) ?? '') as readonly string[]).every(forget),
+    );
+  }
+}
