@@ -25,6 +25,11 @@ const example = (...args: string[]) =>
 suite('with --check', { concurrency: 2 }, () => {
   for (const name of names)
     test(name, async () => assert.match((await example(name, '--check')).stdout, /s {2}ok: /));
+  test('clickstream in SQL', async () =>
+    assert.match(
+      (await example('clickstream', '--check', '--engine=sql')).stdout,
+      /ok: .*also-viewed/,
+    ));
 });
 
 test('on a given cluster, an example removes its connectors, and refuses to run twice', async () => {

@@ -39,6 +39,8 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
       async () => (await import('./docs/plugins.ts')).withSettings(current(path) ?? ''),
     ]),
   ),
+  'docs/sql/view-functions.md': async () =>
+    (await import('./docs/view-functions.ts')).viewFunctionsPage(),
   'docs/connect/connectors/jdbc-types.md': async () =>
     (await import('./docs/jdbc-types.ts')).jdbcTypesPage(),
   ...Object.fromEntries(

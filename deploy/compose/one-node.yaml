@@ -26,6 +26,7 @@ services:
       - 127.0.0.1:8432:8432
     volumes:
       - data:/var/lib/kafka/data
+      - views:/var/lib/kafka/data-sql-views
     read_only: true
     tmpfs: [/tmp]
     cap_drop: [ALL]
@@ -36,3 +37,4 @@ services:
 
 volumes:
   data:
+  views:

@@ -51,6 +51,7 @@ services:
       - 127.0.0.1:8432:8432
     volumes:
       - data-1:/var/lib/kafka/data
+      - views-1:/var/lib/kafka/data-sql-views
 
   kafka-2:
     <<: *node
@@ -63,6 +64,7 @@ services:
       - 127.0.0.1:9094:9092
     volumes:
       - data-2:/var/lib/kafka/data
+      - views-2:/var/lib/kafka/data-sql-views
 
   kafka-3:
     <<: *node
@@ -75,6 +77,7 @@ services:
       - 127.0.0.1:9096:9092
     volumes:
       - data-3:/var/lib/kafka/data
+      - views-3:/var/lib/kafka/data-sql-views
 
   # It has no login, so only Grafana shows its data.
   prometheus:
@@ -105,5 +108,8 @@ volumes:
   data-1:
   data-2:
   data-3:
+  views-1:
+  views-2:
+  views-3:
   prometheus:
   grafana:

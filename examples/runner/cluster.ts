@@ -65,7 +65,12 @@ export async function startNodes(
     const file = `node-${id}.properties`;
     const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}\n`);
     writeFileSync(join(place.directory, file), lines.join(''));
-    return new Program({ ...place, name: `node ${id}`, command: odradek('start', file), env });
+    return new Program({
+      ...place,
+      name: `node ${id}`,
+      command: odradekCommand('start', file),
+      env,
+    });
   });
   const bootstrapServers = nodes.map(({ open }) => open).join();
   const loginServers = hasLogins ? nodes.map(({ login }) => login).join() : undefined;
@@ -89,7 +94,7 @@ export async function useCluster(
   const host = bootstrapServers.replace(/:\d+(,.*)?$/, '');
   const { registry = `http://${host}:8081`, connect = `http://${host}:8083` } = given;
   const consoleUrl = `http://${HOST}:${await place.ports.take()}`;
-  const command = odradek(
+  const command = odradekCommand(
     'console',
     `--bootstrap-server=${bootstrapServers}`,
     `--listener=${consoleUrl}`,
@@ -122,7 +127,7 @@ const logins = {
   'http.security.listener.name': 'PLAINTEXT',
 };
 
-function odradek(...args: string[]): [string, ...string[]] {
+export function odradekCommand(...args: string[]): [string, ...string[]] {
   const file = findPackageJSON('odradek', import.meta.url) ?? '';
   const { bin } = JSON.parse(readFileSync(file, 'utf8'));
   return [process.execPath, join(dirname(file), bin.odradek), ...args];

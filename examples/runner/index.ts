@@ -1,4 +1,6 @@
 /** What the `main.ts` and the data generators of the examples share. Their applications use none of it. */
+
+export { odradekCommand } from './cluster.ts';
 export { ExampleError } from './error.ts';
 export { type Example, runExample } from './example.ts';
 export { readLines, readRows, timeOf } from './files.ts';

@@ -67,7 +67,8 @@ export class Run implements AsyncDisposable {
       name,
       command: command ?? [process.execPath, join(this.#parts.sources, name)],
       env: { BOOTSTRAP_SERVERS: bootstrapServers, REGISTRY_URL: registryUrl, ...env },
-      onLine: (line) => this.say(`${name}: ${line}`),
+      // A service logs each request.
+      onLine: (line) => line.includes(' INFO audit ') || this.say(`${name}: ${line}`),
     });
     this.#programs.push(program);
     return program;

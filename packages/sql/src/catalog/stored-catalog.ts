@@ -62,6 +62,7 @@ export class StoredCatalog {
   readonly #tables = new Map<string, readonly Column[]>();
   readonly #views = new Map<string, StoredView>();
   readonly #unreadableViews = new Map<string, ViewKind>();
+  readonly #changedMs = new Map<string, number>();
   readonly #writers = new Limiter(() => 1);
   #topic: Promise<CompactedTopic> | undefined;
   #hasWarned = false;
@@ -147,6 +148,11 @@ export class StoredCatalog {
     });
   }
 
+  /** When a view was last written, as far as the catalog has been read. */
+  changedMsOf(name: string): number | undefined {
+    return this.#changedMs.get(name);
+  }
+
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.#client.close({ signal: this.#stopping.signal }).catch(() => undefined);
@@ -216,18 +222,20 @@ export class StoredCatalog {
     return topic;
   }
 
-  #read({ keyText, valueText }: RecordView): void {
+  #read({ keyText, valueText, timestamp }: RecordView): void {
     const { type, name } = storedKey.parse(JSON.parse(keyText ?? ''));
-    if (type === 'view') this.#readView(name, valueText);
+    if (type === 'view') this.#readView(name, valueText, timestamp);
     if (type !== 'table') return;
     if (valueText === null) this.#tables.delete(name);
     else this.#tables.set(name, storedTable.parse(JSON.parse(valueText)).columns);
   }
 
-  #readView(name: string, text: string | null): void {
+  #readView(name: string, text: string | null, timestamp: number): void {
+    this.#changedMs.delete(name);
     this.#views.delete(name);
     this.#unreadableViews.delete(name);
     if (text === null) return;
+    this.#changedMs.set(name, timestamp);
     const json: unknown = JSON.parse(text);
     const view = storedView.safeParse(json).data;
     if (view !== undefined) this.#views.set(name, view);

@@ -20,8 +20,7 @@ export interface SqlClientOptions {
   readonly tls?: TlsOptions | undefined;
 }
 
-export interface QueryOptions
-  extends Omit<StatementOptions, 'parameters' | 'badRecords' | 'onWarning'> {
+export interface QueryOptions extends Omit<StatementOptions, 'parameters' | 'badRecords'> {
   /**
    * With it, records that do not fit their columns are skipped, where otherwise the query fails.
    * If there were any, it is called after the last row.
@@ -83,7 +82,7 @@ export class SqlClient {
       for (; !next.done; next = await batches.next())
         for (const cells of next.value) yield rowOf(cells) as Shape;
       if (next.value.skippedCount > 0) onSkipped?.(next.value);
-      else for (const warning of next.value.warnings) emitWarning(warning);
+      else for (const warning of next.value.warnings) (options.onWarning ?? emitWarning)(warning);
     } finally {
       await (batches as AsyncIterator<unknown>).return?.();
     }

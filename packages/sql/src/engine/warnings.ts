@@ -29,7 +29,9 @@ export async function warningsAbout(
       `Skipped ${counted(skippedCount, 'record')} of ${topic} that did not fit the columns. The first is at ${firstSkipped}`,
     missing.length > 0 &&
       `Records of ${topic} have fields that are not in the result, because its ${table.source === 'schemas' ? 'schemas' : 'sampled records'} lack them: ${some(missing)}. Declare them with CREATE TABLE.`,
+    // A busy view nearly always has one, and its state says if it is stuck.
     extent.heldBackCount > 0 &&
+      table.view === undefined &&
       `The query has left out the last ${counted(extent.heldBackCount, 'offset')} of ${topic}, where a transaction was still open.`,
     deletedCount > 0 &&
       (policy ?? 'delete').includes('delete') &&

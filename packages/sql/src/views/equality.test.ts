@@ -30,15 +30,6 @@ test(`${caseCount} random views equal their queries`, async (t) => {
       for (const kind of await check(oracle, query, records, dice)) counts[kind]++;
     } catch (error) {
       t.diagnostic(`ODRADEK_SEED=${seed}: ${JSON.stringify(query.options)}\n${query.text}`);
-      if (process.env.GO) {
-        console.log(
-          seed,
-          JSON.stringify(query.options),
-          query.text,
-          String(error.stack).slice(0, 600),
-        );
-        continue;
-      }
       throw error;
     }
   }

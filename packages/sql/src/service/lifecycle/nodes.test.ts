@@ -177,10 +177,10 @@ test('a node without a worker leaves its views to a separate service', async () 
   await sendEachKey(client);
   const sql = new SqlClient({ url: node.sqlUrl });
   await sql.query(CREATE);
-  assert.deepEqual(
-    (await sql.query('SHOW VIEWS')).map(({ state, lag }) => [state, lag]),
-    [['waiting', 6n]],
-  );
+  const states = async () => (await sql.query('SHOW VIEWS')).map(({ state, lag }) => [state, lag]);
+  await eventually(async () => assert.deepEqual(await states(), [['waiting', 6n]]), {
+    pauseMs: 500,
+  });
   await using _separate = await startStandaloneSql(
     { listeners: 'http://127.0.0.1:0' },
     { client: { bootstrapServers }, registry: { url } },

@@ -19,6 +19,8 @@ import { visibleNames } from './user-rights.ts';
 type Health = Pick<ViewStatus, 'state' | 'error'>;
 
 const ASKED_AT_ONCE = 8;
+/** So long after a view was created or resumed, its workers may still be starting. */
+const START_MS_MAX = 10_000;
 const NO_WORKER =
   'No worker has this view. If that lasts, check that an SQL service with sql.views.worker.enable is up.';
 
@@ -32,7 +34,7 @@ export async function viewStatuses(
   const limiter = new Limiter(() => ASKED_AT_ONCE);
   const statusNamed = async (name: string): Promise<ViewStatus> => {
     const view = views.get(name);
-    if (view !== undefined) return limiter.run(() => statusOf(catalog.admin, view));
+    if (view !== undefined) return limiter.run(() => statusOf(catalog, view));
     return {
       ...{ name, topic: name, kind: unreadableViews.get(name) ?? 'table' },
       ...{ state: 'failed', error: unreadableView(name).message },
@@ -42,7 +44,8 @@ export async function viewStatuses(
   return Promise.all(names.map(statusNamed));
 }
 
-async function statusOf(admin: Admin, view: StoredView): Promise<ViewStatus> {
+async function statusOf(catalog: StoredCatalog, view: StoredView): Promise<ViewStatus> {
+  const { admin } = catalog;
   const { name, kind, current, rejectedTopicId } = view;
   const next = nextOf(view);
   const [groups, own, ofNext] = await Promise.allSettled([
@@ -57,7 +60,7 @@ async function statusOf(admin: Admin, view: StoredView): Promise<ViewStatus> {
     storedHealth(view) ??
     (unanswered
       ? { state: 'unknown', error: sqlErrorOf(unanswered.reason).message }
-      : liveHealth(view, group, progress));
+      : liveHealth(view, group, progress, catalog.changedMsOf(name) ?? 0));
   return {
     ...{ name, kind, owner: current.owner, state },
     error: error ?? (next?.problem && `Its replacement: ${next.problem.message}`),
@@ -86,6 +89,7 @@ function liveHealth(
   { kind, phase, current: { problem, revision } }: StoredView,
   group: GroupDescription | undefined,
   progress: ViewProgress | undefined,
+  changedMs: number,
 ): Health {
   const isEmpty = group === undefined || group.members.length === 0;
   const isStable = !isEmpty && group.state.toLowerCase() === 'stable';
@@ -93,7 +97,8 @@ function liveHealth(
   if (problem?.type === 'stalled' && isMember) return { state: 'stalled', error: problem.message };
   const error = problem?.type === 'retrying' ? problem.message : undefined;
   if (error !== undefined && (isMember || !isStable)) return { state: 'retrying', error };
-  if (isEmpty) return { state: 'waiting', error: NO_WORKER };
+  if (isEmpty && Date.now() - changedMs > START_MS_MAX)
+    return { state: 'waiting', error: NO_WORKER };
   if (!isStable) return { state: 'starting' };
   const isRewriting = kind === 'table' && revision > 0 && (progress?.revision ?? 0) < revision;
   return { state: phase.type === 'building' || isRewriting ? 'replacing' : 'running', error };

@@ -17,6 +17,7 @@ import {
 } from './relation.ts';
 
 const NAME_LENGTH_MAX = 80;
+const WINDOW = 'the window of ';
 const joinNames = {
   inner: 'join',
   left: 'left join',
@@ -98,7 +99,8 @@ export function hasSameState(a: Plan, b: Plan): boolean {
 
 export function describe(relation: Relation): string {
   const names = inputsOf(relation).flatMap(namesOf);
-  const listed = (indexes: readonly number[]) => indexes.map((index) => names[index]).join(', ');
+  const listed = (indexes: readonly number[]) =>
+    [...new Set(indexes.map((index) => names[index]))].join(', ');
   const by = (word: string, indexes: readonly number[]) =>
     indexes.length === 0 ? '' : ` ${word} ${listed(indexes)}`;
   switch (relation.op) {
@@ -220,8 +222,13 @@ function textOf(expression: Expression, names: readonly string[]): string {
 
 function callText({ name, arguments: all }: Call, names: readonly string[]): string {
   const parts = all.map((each) => textOf(each, names));
+  // The arithmetic of a window's start and end would say less than that.
+  const bucketed = parts.find((part) => part.startsWith(WINDOW));
+  if (bucketed !== undefined && ['+', '-', 'time_bucket'].includes(name)) return bucketed;
+  if (name === 'time_bucket') return `${WINDOW}${parts[1]}`;
   if (name === 'cast') return parts.join();
-  if (name === 'struct_extract') return `${parts[0]}.${parts[1]?.slice(1, -1)}`;
+  if (name === 'struct_extract' || (name === 'array_extract' && all[0]?.type.kind === 'struct'))
+    return `${parts[0]}.${parts[1]?.slice(1, -1)}`;
   const isInfix = parts.length > 1 && /^(\W+|and|or|is not distinct from)$/.test(name);
   return isInfix ? `(${parts.join(` ${name} `)})` : `${name}(${parts.join(', ')})`;
 }

@@ -1,0 +1,3 @@
+/** `@odradek/sql/view-functions`: the functions that a continuous query may use, for the manual. */
+export { supportedAggregates } from './aggregates/functions.ts';
+export { supportedFunctions } from './expressions/functions.ts';
