@@ -32,8 +32,12 @@ export class OurSide {
       const { counts, state } = status ?? {};
       const isWell = state !== 'failed' && state !== 'retrying' && !counts?.lateCount;
       assert.ok(isWell && performance.now() < dueMs, JSON.stringify(status));
-      if (counts?.lag === 0 && counts.internalLag === 0 && (counts.watermarkMs ?? END_MS) >= END_MS)
-        break;
+      // A view that waits for time goes on sending its watermark.
+      const isThrough =
+        counts?.watermarkMs === undefined
+          ? counts?.internalLag === 0
+          : counts.watermarkMs >= END_MS;
+      if (counts?.lag === 0 && isThrough) break;
     }
     return seconds() - before;
   }

@@ -38,8 +38,8 @@ export interface ServiceProcessOptions<Kinds extends Messages> extends ChildPlac
   readonly script: URL;
   /** So long after it was told to stop, it is killed. */
   readonly stopMsMax: number;
-  /** `default` lifts the limit of its heap to that of Node. */
-  readonly heap?: 'default';
+  /** Node's options, in place of the limit on its heap. */
+  readonly execArgv?: readonly string[];
   /** Whether it must run without connections. Asked by `resume`, and after its process has died. */
   hasWork?(): boolean;
   /** Called when a process has ended by itself, or has been idle. */
@@ -119,11 +119,11 @@ export class ServiceProcess<Kinds extends Messages> implements SocketServer {
   }
 
   #start(): Run<Kinds> {
-    const { name, script, stopMsMax, heap, report } = this.#options;
+    const { name, script, stopMsMax, execArgv, report } = this.#options;
     const startMs = performance.now();
     const child = new Child<ToChild<Kinds>, FromChild<Kinds>>({
       script,
-      execArgv: heap === 'default' ? [] : [`--max-old-space-size=${HEAP_MIB_MAX}`],
+      execArgv: [...(execArgv ?? [`--max-old-space-size=${HEAP_MIB_MAX}`])],
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       stopMsMax,

@@ -54,7 +54,7 @@ function compile(plan: Plan): void {
   const dataflow = new Dataflow(context);
   const emit = asOutput(plan, context, () => undefined);
   for (const relation of relationsIn(plan.relation))
-    if (relation.op !== 'scan' && relation.op !== 'values') dataflow.add(relation, emit);
+    if (relation.op !== 'scan' && relation.op !== 'values') dataflow.add(relation, 0, emit);
   if (tableCount > TABLES_MAX)
     refuse('so many joins and aggregates', 'Make a part of it a view of its own.');
 }

@@ -10,6 +10,7 @@ import { pause } from '@odradek/world/node';
 import type { LookUpAnswer, LookUpQuestion } from '../../model/session.ts';
 import type { OwnParts } from '../lifecycle/parts.ts';
 import { plainSaslOf } from '../logins.ts';
+import { inliningFlags } from '../v8-flags.ts';
 import type { WorkerMessages } from './view-process.ts';
 
 interface Parts extends OwnParts {
@@ -21,6 +22,8 @@ interface Parts extends OwnParts {
 const STOP_MS_MAX = 10_000;
 /** A catalog that does not exist yet cannot be followed. */
 const CATALOG_POLL_MS = 3000;
+/** Rows live until the next commit. With less room for young objects, many would be copied twice. */
+const YOUNG_MIB_MAX = 64;
 const LOOK_UP_MS_MAX = 2000;
 const LOOK_UPS_MAX = 1000;
 
@@ -108,7 +111,7 @@ export class WorkerChild {
       name: 'the SQL worker',
       script: new URL(`./view-process${extname(import.meta.url)}`, import.meta.url),
       stopMsMax: STOP_MS_MAX,
-      heap: 'default',
+      execArgv: [...inliningFlags, `--max-semi-space-size=${YOUNG_MIB_MAX}`],
       hasWork: () => true,
       start: () => {
         const { sasl, ...client } = options.client;

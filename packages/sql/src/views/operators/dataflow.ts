@@ -15,17 +15,18 @@ import { filter, project, unnestOperator } from './stateless.ts';
 export class Dataflow {
   readonly #context: Context;
   /** Each comes before those that it emits to. */
-  readonly #operators: Operator[] = [];
+  readonly #operators: { readonly operator: Operator; readonly depth: number }[] = [];
 
   constructor(context: Context) {
     this.#context = context;
   }
 
-  /** Creates the operator of one relation, and returns its inputs. Whoever it emits to must have been added. */
-  add(relation: Exclude<Relation, Scan | Values>, emit: Emit): readonly Emit[] {
+  /** Creates the operator of one relation, and returns its inputs. `depth` must be higher than that of its inputs. */
+  add(relation: Exclude<Relation, Scan | Values>, depth: number, emit: Emit): readonly Emit[] {
     const operator = operatorOf(relation, this.#context, emit);
     assert(operator.inputs.length === inputsOf(relation).length, 'each input has a receiver');
-    this.#operators.unshift(operator);
+    this.#operators.push({ operator, depth });
+    this.#operators.sort((a, b) => a.depth - b.depth);
     return operator.inputs;
   }
 
@@ -35,7 +36,7 @@ export class Dataflow {
    */
   settle(watermarkMs: number, budget: Budget): boolean {
     let isComplete = true;
-    for (const operator of this.#operators) {
+    for (const { operator } of this.#operators) {
       operator.flush?.();
       if (isComplete && watermarkMs > -Infinity)
         isComplete = operator.expire?.(watermarkMs, budget) ?? true;

@@ -2,9 +2,9 @@
 import { isAppendOnly } from '../plan/properties.ts';
 import type { Join } from '../plan/relation.ts';
 import { BundledRows, type KeyedRows, singleRows } from '../state/keyed-rows.ts';
-import type { Budget, Table } from '../state/tables.ts';
+import type { Budget } from '../state/tables.ts';
 import { Timers } from '../state/timers.ts';
-import type { Row } from '../values/value.ts';
+import type { Row, Value } from '../values/value.ts';
 import { joinKeyOf, nullsOf } from './join-keys.ts';
 import { type Context, Deadlines, type Emit, NO_TIME, type Operator, testOf } from './operator.ts';
 
@@ -14,7 +14,6 @@ type EmitAlone = (row: Row, weight: number, isMatched: boolean) => void;
 interface Side {
   readonly isAppendOnly: boolean;
   readonly keyOf: (row: Row) => string | undefined;
-  readonly table: Table;
   readonly rows: KeyedRows;
   readonly timers: Timers;
   readonly deadlines: Deadlines | undefined;
@@ -62,9 +61,9 @@ export class JoinOperator implements Operator {
   }
 
   expire(watermarkMs: number, budget: Budget): boolean {
-    return [this.#left, this.#right].every(({ table, timers, deadlines }) => {
+    return [this.#left, this.#right].every(({ rows, timers, deadlines }) => {
       const end = deadlines?.endAt(watermarkMs) ?? '';
-      return timers.expire(end, budget, (key) => table.deleteRange(key, key + end, budget));
+      return timers.expire(end, budget, (key) => rows.forget(key, end, budget));
     });
   }
 
@@ -107,17 +106,23 @@ function sideOf(
   const onStored = (key: string, time: string) => expiry && timers.add(time, key);
   const isBundled = isAppendOnly(plan[side]);
   return {
-    ...{ table, timers, emitAlone },
+    timers,
+    emitAlone,
     isAppendOnly: isBundled,
     keyOf: joinKeyOf(plan, side),
-    rows: isBundled ? new BundledRows(table, onStored) : singleRows(table, onStored),
+    rows: isBundled
+      ? new BundledRows(table, context.openTable(), onStored)
+      : singleRows(table, onStored),
     deadlines: expiry && new Deadlines(expiry, context),
   };
 }
 
 /** Faster than `concat`, which looks at what its arguments are. */
 function paired(left: Row, right: Row): Row {
-  const pair = left.slice();
-  for (const value of right) pair.push(value);
+  // oxlint-disable-next-line unicorn/no-new-array -- of the exact size
+  const pair = new Array<Value>(left.length + right.length);
+  for (let index = 0; index < left.length; index++) pair[index] = left[index] ?? null;
+  for (let index = 0; index < right.length; index++)
+    pair[left.length + index] = right[index] ?? null;
   return pair;
 }

@@ -45,7 +45,9 @@ export function valuesOf(
   const all = expressions.map((each) => compileExpression(each, context.timeZone));
   const picked = expressions.map((each) => (each.op === 'column' ? each.index : -1));
   const blank: Value[] = expressions.map(() => null);
+  const isPrefix = picked.every((index, at) => index === at);
   return (row, weight) => {
+    if (isPrefix && row.length === picked.length) return row;
     try {
       const values = blank.slice();
       for (let at = 0; at < picked.length; at++) {

@@ -5,7 +5,7 @@
  */
 import { assert } from '@odradek/world/assert';
 import { isTruncation } from '../operators/latest.ts';
-import type { Input, Plan } from '../plan/plan.ts';
+import { type Input, type Plan, storedText } from '../plan/plan.ts';
 import { keepsState } from '../plan/properties.ts';
 import { at, inputsOf, type Relation, typesOf } from '../plan/relation.ts';
 import { KeyFormat } from '../state/key-format.ts';
@@ -26,11 +26,13 @@ export interface Route {
   readonly isForAll?: ((row: Row) => boolean) | undefined;
 }
 
-interface Placed {
+export interface Placed {
   readonly relation: Relation;
   /** `undefined` for an operator without state, which runs wherever its rows come from. */
   readonly stage: Stage | undefined;
   readonly inputs: readonly Link[];
+  /** Higher than that of its inputs. */
+  readonly depth: number;
 }
 
 export interface Link {
@@ -50,6 +52,12 @@ export interface Layout {
 /** For each part of the key that has chosen a row's partition, the columns that still have it. */
 type Spread = readonly (readonly number[])[];
 
+interface Placing {
+  readonly stages: Stage[];
+  /** By the text of their relations. A part that a plan has twice is computed once. */
+  readonly known: Map<string, Flow>;
+}
+
 interface Flow {
   readonly placed: Placed;
   readonly stages: readonly Stage[];
@@ -58,7 +66,7 @@ interface Flow {
 
 export function layoutOf(plan: Plan): Layout {
   const stages = plan.inputs.map((input, index): Stage => ({ index, input, senders: [] }));
-  const flow = place(plan.relation, stages);
+  const flow = place(plan.relation, { stages, known: new Map() });
   if (plan.output.kind === 'stream') {
     const result = { from: flow.placed, route: undefined };
     return { stages, result, writers: flow.stages, table: undefined };
@@ -89,19 +97,33 @@ export function nameOf({ index }: Stage): string {
   return `stage-${index}`;
 }
 
-function place(relation: Relation, stages: Stage[]): Flow {
+function place(relation: Relation, placing: Placing): Flow {
+  if (!keepsState(relation)) return placeAnew(relation, placing);
+  const text = storedText(relation);
+  const flow = placing.known.get(text) ?? placeAnew(relation, placing);
+  placing.known.set(text, flow);
+  return flow;
+}
+
+function placeAnew(relation: Relation, placing: Placing): Flow {
+  const { stages } = placing;
   if (relation.op === 'scan' || relation.op === 'values') {
     const index = stages.findIndex(
       ({ input }) => relation.op === 'values' || input?.topic === relation.topic,
     );
     const stage = at(stages, index);
-    return { placed: { relation, stage, inputs: [] }, stages: [stage], spread: undefined };
+    return {
+      placed: { relation, stage, inputs: [], depth: 0 },
+      stages: [stage],
+      spread: undefined,
+    };
   }
-  const flows = inputsOf(relation).map((input) => place(input, stages));
+  const flows = inputsOf(relation).map((input) => place(input, placing));
+  const depth = 1 + Math.max(...flows.map(({ placed }) => placed.depth));
   if (!keepsState(relation)) {
     const inputs = flows.map(({ placed }) => ({ from: placed, route: undefined }));
     return {
-      placed: { relation, stage: undefined, inputs },
+      placed: { relation, stage: undefined, inputs, depth },
       stages: [...new Set(flows.flatMap((flow) => flow.stages))],
       spread: spreadAfter(relation, flows.length === 1 ? flows[0]?.spread : undefined),
     };
@@ -114,12 +136,12 @@ function place(relation: Relation, stages: Stage[]): Flow {
     first.stages[0]?.input === undefined
   ) {
     const inputs = [{ from: first.placed, route: undefined }];
-    return { ...first, placed: { relation, stage: first.stages[0], inputs } };
+    return { ...first, placed: { relation, stage: first.stages[0], inputs, depth } };
   }
   const isForAll = relation.op === 'latest' ? (row: Row) => isTruncation(relation, row) : undefined;
   const { stage, links, spread } = gather(flows, keysOf(relation), stages, isForAll);
   return {
-    placed: { relation, stage, inputs: links },
+    placed: { relation, stage, inputs: links, depth },
     stages: [stage],
     spread: spreadAfter(relation, spread),
   };

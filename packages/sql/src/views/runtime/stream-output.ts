@@ -7,15 +7,19 @@ import type { Plan } from '../plan/plan.ts';
 import type { Encoder, Write } from './table-output.ts';
 
 export function streamOutput(plan: Plan, context: Context, encoder: Encoder, write: Write): Emit {
+  const indexes = plan.output.key;
   return asOutput(plan, context, (row, weight) => {
     assert(weight > 0, 'a stream only gets new rows');
     let key: Buffer | null;
     let value: Buffer;
     try {
-      key = encoder.key(
-        plan.output.key.map((index) => row[index] ?? null),
-        0,
-      );
+      key =
+        indexes.length === 0
+          ? null
+          : encoder.key(
+              indexes.map((index) => row[index] ?? null),
+              0,
+            );
       value = encoder.value(row);
     } catch (error) {
       return skip(context, error, weight);
@@ -28,5 +32,7 @@ export function streamOutput(plan: Plan, context: Context, encoder: Encoder, wri
 export function asOutput({ relation: input, output }: Plan, context: Context, emit: Emit): Emit {
   const { conditions, values: columns } = output;
   const values = project({ op: 'project', input, columns }, context, emit);
-  return filter({ op: 'filter', input, conditions }, context, values);
+  return conditions.length === 0
+    ? values
+    : filter({ op: 'filter', input, conditions }, context, values);
 }

@@ -2,6 +2,7 @@
 import type { Buffer } from 'node:buffer';
 import { type Context, type Operator, skip, testOf, valuesOf } from '../operators/operator.ts';
 import type { Plan } from '../plan/plan.ts';
+import { at } from '../plan/relation.ts';
 import type { OutputEncoder } from '../records/output-encoder.ts';
 import { AFTER } from '../state/key-format.ts';
 import { decodeRow, encodeRow } from '../state/row-format.ts';
@@ -84,8 +85,9 @@ export class TableOutput implements Operator {
       entry = { key, before, now: before.slice() };
       this.#changed.set(bytes, entry);
     }
-    const index = entry.now.findIndex(([each]) => isSame(each, row));
-    const count = weight + (entry.now[index]?.[1] ?? 0);
+    let index = entry.now.length - 1;
+    while (index >= 0 && !isSame(at(entry.now, index)[0], row)) index--;
+    const count = index < 0 ? weight : weight + at(entry.now, index)[1];
     if (index < 0) entry.now.push([row, count]);
     else if (count === 0) entry.now.splice(index, 1);
     else entry.now[index] = [row, count];
@@ -140,7 +142,8 @@ export class TableOutput implements Operator {
 function isSame(a: Row, b: Row): boolean {
   if (a.length !== b.length) return false;
   for (let index = 0; index < a.length; index++) {
-    const [first, second] = [a[index], b[index]];
+    const first = a[index];
+    const second = b[index];
     if (Object.is(first, second)) continue;
     if (!(Array.isArray(first) && Array.isArray(second) && isSame(first, second))) return false;
   }

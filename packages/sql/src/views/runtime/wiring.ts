@@ -1,10 +1,10 @@
 /** Creates the operators of one stage, or of all, and finds where rows enter them. */
 import type { Dataflow } from '../operators/dataflow.ts';
 import type { Emit } from '../operators/operator.ts';
-import type { Input, Plan } from '../plan/plan.ts';
+import type { Plan } from '../plan/plan.ts';
 import { at, type Scan } from '../plan/relation.ts';
 import type { Row } from '../values/value.ts';
-import type { Link, Route, Stage } from './stages.ts';
+import type { Link, Placed, Route, Stage } from './stages.ts';
 
 export interface Wiring {
   /** By topic. They get the columns of the plan's input. */
@@ -30,40 +30,56 @@ export function wire(
   section?: Section,
 ): Wiring {
   const wiring: Wiring = { scans: new Map(), ports: [], constants: [] };
-  const visit = (
-    { from: { relation, stage, inputs }, route }: Link,
-    receiver: () => Emit,
-  ): void => {
+  /** For an operator with state, all that read it so far. */
+  const readers = new Map<Placed, Emit[]>();
+  const visitInputs = (inputs: readonly Link[], receivers: () => readonly Emit[]): void => {
+    for (const [index, input] of inputs.entries()) visit(input, () => at(receivers(), index));
+  };
+  const visit = ({ from, route }: Link, receiver: () => Emit): void => {
+    const { relation, stage, inputs, depth } = from;
     let target = receiver;
     if (route !== undefined && section !== undefined) {
       if (route.stage === section.stage) wiring.ports[route.port] = receiver();
       target = () => section.send(route);
     }
-    const isHere = section === undefined ? stage !== undefined : stage === section.stage;
+    const isHere = section === undefined || stage === section.stage;
     if (relation.op === 'scan') {
       const { topic } = relation;
-      const input = at(
-        plan.inputs.filter((each) => each.topic === topic),
-        0,
-      );
       if (isHere)
         wiring.scans.set(topic, [
           ...(wiring.scans.get(topic) ?? []),
-          picking(relation, input, target()),
+          picking(plan, relation, target()),
         ]);
     } else if (relation.op === 'values') {
       if (isHere) wiring.constants.push(emitting(relation.rows, target()));
+    } else if (stage === undefined) {
+      let receivers: readonly Emit[] | undefined;
+      visitInputs(inputs, () => (receivers ??= dataflow.add(relation, depth, target())));
     } else {
-      let receivers = isHere ? dataflow.add(relation, target()) : undefined;
-      for (const [index, input] of inputs.entries())
-        visit(input, () => at((receivers ??= dataflow.add(relation, target())), index));
+      const isFirst = !readers.has(from);
+      const all = readers.get(from) ?? [];
+      readers.set(from, all);
+      if (isHere) all.push(target());
+      if (!isFirst) return;
+      const receivers = isHere ? dataflow.add(relation, depth, toAll(all)) : [];
+      visitInputs(inputs, () => receivers);
     }
   };
   visit(result, output);
   return wiring;
 }
 
-function picking({ columns }: Scan, input: Input, emit: Emit): Emit {
+function toAll(receivers: readonly Emit[]): Emit {
+  return (row, weight) => {
+    for (const emit of receivers) emit(row, weight);
+  };
+}
+
+function picking({ inputs }: Plan, { topic, columns }: Scan, emit: Emit): Emit {
+  const input = at(
+    inputs,
+    inputs.findIndex((each) => each.topic === topic),
+  );
   const indexes = columns.map(({ name }) => input.columns.findIndex((each) => each.name === name));
   if (indexes.length === input.columns.length && indexes.every((index, at) => index === at))
     return emit;

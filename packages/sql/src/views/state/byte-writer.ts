@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import { readByteString } from '@odradek/streams/operators';
 
 /** Up to this size, a loop is faster than a call into Node. */
-const SHORT_BYTES = 48;
+const SHORT_BYTES = 20;
 
 export class ByteWriter {
   bytes = Buffer.allocUnsafeSlow(256);

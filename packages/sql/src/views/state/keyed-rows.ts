@@ -2,21 +2,22 @@
 import type { Row } from '../values/value.ts';
 import { Bag } from './bag.ts';
 import { AFTER } from './key-format.ts';
-import { decodeRow, encodeRow } from './row-format.ts';
-import type { Table } from './tables.ts';
+import { encodeRow, RowReader } from './row-format.ts';
+import type { Budget, Table } from './tables.ts';
 
 /** The note is a number of the owner's. */
 export type Kept = [row: Row, weight: number, note: number];
 
-/** Each entry of the table begins with a key, and a time that none of its rows is later than. */
 export interface KeyedRows {
   add(key: string, time: string, kept: Kept): void;
   /** `visit` returns true if it has changed the note. It must not add to these rows. */
   forEach(key: string, visit: (kept: Kept) => boolean): void;
   flush(): void;
+  /** Deletes rows whose time is below `end`, perhaps not all. Returns false if the budget ended first. */
+  forget(key: string, end: string, budget: Budget): boolean;
 }
 
-/** `onStored` is told the key and the time of each entry. */
+/** `onStored` is told when `forget` is due for a key. */
 type OnStored = (key: string, time: string) => void;
 
 /** One entry for each row, so that any can be taken back. */
@@ -34,80 +35,124 @@ export function singleRows(table: Table, onStored: OnStored): KeyedRows {
       }
     },
     flush: () => undefined,
+    forget: (key, end, budget) => table.deleteRange(key, key + end, budget),
   };
 }
 
-interface Bundle {
-  readonly place: string;
-  readonly rows: readonly Kept[];
-}
-
-interface Recent {
-  /** What the table has, if that was asked for and is little. */
-  stored: readonly Bundle[] | undefined;
-  added: Kept[];
+/** The newest rows of a key. It is stored as `[time, count, hasOlder]`, followed by `bytes`. */
+interface Head {
+  /** The latest of its rows. */
   time: string;
+  count: number;
+  hasOlder: boolean;
+  /** The rows, one after the other, so that adding one reads none. */
+  bytes: string;
+  /** The same, once they were asked for. */
+  rows: Kept[] | undefined;
+  isChanged: boolean;
 }
 
-const BUNDLE_ROWS_MAX = 64;
-const CACHED_BUNDLES_MAX = 8;
+const HEAD_ROWS_MAX = 16;
 
-/** For rows that are never taken back: those that a key gets between two flushes share an entry. */
+/**
+ * For rows that are never taken back. Most keys have one entry, which is read and written once for each flush
+ * and needs no sorted table. When that is full, its rows move to a second table, under the key and their time.
+ */
 export class BundledRows implements KeyedRows {
-  readonly #table: Table;
+  readonly #heads: Table;
+  readonly #older: Table;
   readonly #onStored: OnStored;
-  readonly #recent = new Map<string, Recent>();
+  readonly #opened = new Map<string, Head>();
 
-  constructor(table: Table, onStored: OnStored) {
-    this.#table = table;
+  constructor(heads: Table, older: Table, onStored: OnStored) {
+    this.#heads = heads;
+    this.#older = older;
     this.#onStored = onStored;
   }
 
   add(key: string, time: string, kept: Kept): void {
-    const recent = this.#recentOf(key);
-    if (time > recent.time) recent.time = time;
-    if (recent.added.push(kept) === BUNDLE_ROWS_MAX) this.#store(key, recent);
+    const head = this.#opened.get(key) ?? this.#open(key, this.#headOf(key) ?? emptyHead(false));
+    if (head.count === HEAD_ROWS_MAX) {
+      this.#older.append(key + head.time, head.bytes);
+      this.#onStored(key, head.time);
+      Object.assign(head, emptyHead(true));
+    }
+    if (time > head.time) head.time = time;
+    head.count++;
+    head.bytes += encodeRow(kept);
+    head.rows?.push(kept);
+    head.isChanged = true;
   }
 
   forEach(key: string, visit: (kept: Kept) => boolean): void {
-    const recent = this.#recentOf(key);
-    for (const { place, rows } of recent.stored ?? this.#read(key, recent)) {
-      let isChanged = false;
-      for (const kept of rows) if (visit(kept)) isChanged = true;
-      if (isChanged) this.#table.put(place, encodeRow(rows));
-    }
-    for (const kept of recent.added) visit(kept);
+    const head = this.#opened.get(key) ?? this.#open(key, this.#headOf(key));
+    if (head === undefined) return;
+    if (head.hasOlder) this.#visitOlder(key, visit);
+    if (!visitAll((head.rows ??= rowsIn(head.bytes)), visit)) return;
+    head.bytes = head.rows.map(encodeRow).join('');
+    head.isChanged = true;
   }
 
   flush(): void {
-    for (const [key, recent] of this.#recent) if (recent.added.length > 0) this.#store(key, recent);
-    this.#recent.clear();
-  }
-
-  #recentOf(key: string): Recent {
-    let recent = this.#recent.get(key);
-    if (recent === undefined)
-      this.#recent.set(key, (recent = { stored: undefined, added: [], time: '' }));
-    return recent;
-  }
-
-  *#read(key: string, recent: Recent): Generator<Bundle, void> {
-    const table = this.#table;
-    const end = key + AFTER;
-    const all: Bundle[] = [];
-    for (let place = table.first(key, end); place !== undefined; place = table.next(place, end)) {
-      const bundle = { place, rows: decodeRow(table.get(place) ?? '') as readonly Kept[] };
-      if (all.length <= CACHED_BUNDLES_MAX) all.push(bundle);
-      yield bundle;
+    for (const [key, head] of this.#opened) {
+      if (!head.isChanged) continue;
+      this.#store(key, head);
+      this.#onStored(key, head.time);
     }
-    if (all.length <= CACHED_BUNDLES_MAX) recent.stored = all;
+    this.#opened.clear();
   }
 
-  #store(key: string, recent: Recent): void {
-    this.#table.append(key + recent.time, encodeRow(recent.added));
-    this.#onStored(key, recent.time);
-    recent.stored = undefined;
-    recent.added = [];
-    recent.time = '';
+  forget(key: string, end: string, budget: Budget): boolean {
+    const head = this.#headOf(key);
+    if (head === undefined) return true;
+    if (head.hasOlder && !this.#older.deleteRange(key, key + end, budget)) return false;
+    const hasOlder = head.hasOlder && this.#older.first(key, key + AFTER) !== undefined;
+    if (head.time < end) this.#store(key, emptyHead(hasOlder));
+    else if (hasOlder !== head.hasOlder) this.#store(key, { ...head, hasOlder });
+    return true;
   }
+
+  #headOf(key: string): Head | undefined {
+    const stored = this.#heads.get(key);
+    if (stored === undefined) return undefined;
+    const [time, count, hasOlder] = reader.open(stored).row() as [string, number, boolean];
+    return { time, count, hasOlder, bytes: reader.rest, rows: undefined, isChanged: false };
+  }
+
+  #open<Found extends Head | undefined>(key: string, head: Found): Found {
+    if (head !== undefined) this.#opened.set(key, head);
+    return head;
+  }
+
+  #store(key: string, { time, count, hasOlder, bytes }: Head): void {
+    const isEmpty = count === 0 && !hasOlder;
+    this.#heads.put(key, isEmpty ? undefined : encodeRow([time, count, hasOlder]) + bytes);
+  }
+
+  #visitOlder(key: string, visit: (kept: Kept) => boolean): void {
+    const table = this.#older;
+    const end = key + AFTER;
+    for (let place = table.first(key, end); place !== undefined; place = table.next(place, end)) {
+      const rows = rowsIn(table.get(place) ?? '');
+      if (visitAll(rows, visit)) table.put(place, rows.map(encodeRow).join(''));
+    }
+  }
+}
+
+const reader = new RowReader();
+
+function emptyHead(hasOlder: boolean): Head {
+  return { time: '', count: 0, hasOlder, bytes: '', rows: undefined, isChanged: false };
+}
+
+function rowsIn(bytes: string): Kept[] {
+  const rows: Kept[] = [];
+  for (reader.open(bytes); !reader.isAtEnd; ) rows.push(reader.row() as Kept);
+  return rows;
+}
+
+function visitAll(rows: readonly Kept[], visit: (kept: Kept) => boolean): boolean {
+  let isChanged = false;
+  for (const kept of rows) if (visit(kept)) isChanged = true;
+  return isChanged;
 }

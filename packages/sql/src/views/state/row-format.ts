@@ -76,6 +76,10 @@ export class RowReader {
     return this.#position >= this.#bytes.length;
   }
 
+  get rest(): string {
+    return this.#bytes.slice(this.#position);
+  }
+
   open(bytes: string, start = 0): this {
     this.#bytes = bytes;
     this.#position = start;
@@ -84,8 +88,9 @@ export class RowReader {
 
   row(): Value[] {
     const length = this.number();
-    const row: Value[] = [];
-    for (let index = 0; index < length; index++) row.push(this.#value());
+    // oxlint-disable-next-line unicorn/no-new-array -- `push` would reserve room for 17 values
+    const row = new Array<Value>(length);
+    for (let index = 0; index < length; index++) row[index] = this.#value();
     return row;
   }
 

@@ -30,8 +30,12 @@ export class Timers {
 
   /** `forget` returns false if the budget has ended. It may then get the same keys again. */
   expire(end: string, budget: Budget, forget: (key: string) => boolean): boolean {
-    return this.#table.deleteRange('', end, budget, (entry) =>
-      (decodeRow(this.#table.get(entry) ?? '') as readonly string[]).every(forget),
-    );
+    return this.#table.deleteRange('', end, budget, (entry) => {
+      const keys = decodeRow(this.#table.get(entry) ?? '') as readonly string[];
+      const isDone = keys.every(forget);
+      // Only now, so that an entry with many keys cannot use up each budget before any work.
+      budget.left -= keys.length;
+      return isDone;
+    });
   }
 }

@@ -106,6 +106,9 @@ const timedParts: readonly Part[] = [
   (input, dice) =>
     `SELECT ${dice.pick(['k % 3', 'k', 'coalesce(k, 0)'])} AS k, ${dice.pick(['v // 2', 'CASE WHEN v > 2 THEN -v END'])} AS v, ${dice.pick(['upper(s)', "s || 'é'"])} AS s, ${dice.pick(['ts', `ts - ${span(dice)}`, "date_trunc('minute', ts)"])} AS ts, d, -x AS x FROM (${input()})`,
   (input) => `(${input()}) UNION ALL (${input()})`,
+  (input, dice) =>
+    `WITH w AS (${input()}) SELECT ${pair(dice)} FROM w l LEFT JOIN (FROM w WHERE ${condition(dice)}) r ON ${keys(dice)} AND ${within(dice)}`,
+  (input) => `WITH w AS (${input()}) (FROM w) UNION ALL (FROM w)`,
   (input) => `SELECT k, unnest([v, k]) AS v, s, ts, d, x FROM (${input()})`,
   (input, dice) =>
     `SELECT u.k, v, s, ts, d, x FROM (${input()}) i, unnest([i.k, 1]) u(k)${dice.oneIn(2) ? ' WHERE u.k > 0' : ''}`,
