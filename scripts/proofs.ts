@@ -93,6 +93,12 @@ async function proofsFrom(seed: number): Promise<readonly Proof[]> {
       env: { ODRADEK_SEED: `${seed}`, ODRADEK_PROGRAM_SEEDS: `${PROGRAM_SEED_COUNT}` },
     },
     {
+      name: 'views',
+      proves: "5,000 random views equal DuckDB's answers, and 300 more with kills and rebalances",
+      args: ['--test', 'packages/sql/src/views/{equality,kills}.test.ts'],
+      env: { ODRADEK_SEED: `${seed}`, ODRADEK_VIEW_CASES: '5000', ODRADEK_VIEW_ROUNDS: '15' },
+    },
+    {
       name: 'sim-year',
       proves: 'in a simulated year, counters pass their limits, and memory and disks level off',
       args: ['sim/year.ts', '--seed', `${seed}`],

@@ -19,6 +19,7 @@ export const slowTests: readonly string[] = [
   'packages/client/src/{consumer/group/*,share-consumer/failover}.test.ts',
   'packages/broker/src/{replicas/replication-chaos,reset-connections}.test.ts',
   'packages/sql/src/{engine,service}/**',
+  'packages/sql/src/views/{*.test.ts,{expressions,aggregates,records}/**}',
   'packages/schema-registry/src/{leader,work}/**',
   // These try thousands of inputs, or very large ones.
   'packages/**/{contract,corpus,damaged-frames,every-version,programs,soak,*fuzz}.test.ts',

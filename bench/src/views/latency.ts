@@ -26,7 +26,7 @@ export async function latencies(
   const total = WARM_UP_COUNT + seconds * PER_SECOND;
   const sentMs = new Float64Array(total);
   const takenMs = new Float64Array(total);
-  const counts = new Array<number>(KEY_COUNT).fill(0);
+  const counts = new Float64Array(KEY_COUNT);
   let sending: Promise<void> | undefined;
   let seenCount = 0;
   for await (const changes of sql.subscribe('SUBSCRIBE tick_counts')) {

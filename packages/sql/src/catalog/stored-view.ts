@@ -41,6 +41,8 @@ const version = z.object({
   /** Missing if the owner acted with the identity of the service. */
   principal: z.optional(z.string()),
   problem: z.optional(problem),
+  /** Missing before its first commit. Brokers delete the offsets of a group that has been stopped for days. */
+  groupOffsets: z.optional(z.enum(['committed', 'lost'])),
   /** The `gaps` with which `RESUME` has let it go on. */
   acceptedGaps: z.optional(offsets),
 });

@@ -21,8 +21,28 @@ const rankFunctions: Readonly<Record<string, Rank['function']>> = {
 };
 const bigint = { kind: 'bigint' } as const;
 
-/** Adds its result as a column. */
-export function withWindow(builder: Builder, input: Relation, window: BoundExpression): Relation {
+/** Adds a column for each. DuckDB repeats a window that both the result and `QUALIFY` have, and its limit must reach both. */
+export function withWindows(
+  builder: Builder,
+  input: Relation,
+  windows: readonly BoundExpression[],
+): Relation {
+  const texts = windows.map((window) =>
+    JSON.stringify(window, (key, value: unknown) => {
+      if (key === 'alias' || key.startsWith('query_location')) return undefined;
+      return typeof value === 'bigint' ? String(value) : value;
+    }),
+  );
+  const different = [...new Set(texts)];
+  const all = different.reduce(
+    (relation, text) => withWindow(builder, relation, at(windows, texts.indexOf(text))),
+    input,
+  );
+  const own = [...typesOf(input).keys()];
+  return builder.pick(all, [...own, ...texts.map((text) => own.length + different.indexOf(text))]);
+}
+
+function withWindow(builder: Builder, input: Relation, window: BoundExpression): Relation {
   const columns = new Columns(columnsOf(input));
   const partition = (window['partitions'] as BoundExpression[]).map(expressionOf);
   const name = rankFunctions[window.type];
@@ -50,13 +70,10 @@ export function withWindow(builder: Builder, input: Relation, window: BoundExpre
   return withLastColumn(builder, input, { op: 'session', input: wider, ...session });
 }
 
-/** `orders` are over the columns of `input`. */
-export function limited(
-  builder: Builder,
-  input: Relation,
-  orders: unknown,
-  node: BoundOperator,
-): Relation {
+export function limited(builder: Builder, input: Relation, node: BoundOperator): Relation {
+  const { type, orders } = at(node.children, 0);
+  if (type !== 'LOGICAL_ORDER_BY')
+    refuse('LIMIT without ORDER BY, or EXISTS without a condition on the outer row');
   const [count, skipped] = [countOf(node.limit_val), countOf(node.offset_val) ?? 0];
   if (count === undefined) refuse('OFFSET without LIMIT');
   const rank = column(typesOf(input).length, bigint);

@@ -67,12 +67,15 @@ export function singleJoin(
     const operand = comparisonOf(condition, typesOf(left).length)?.right;
     return operand?.op === 'column' ? operand.index : [];
   });
-  if (!isUniqueIn(withJoinKeys(builder, right), keys))
-    refuse(
-      'a scalar subquery that may return several rows',
-      'Use an aggregate such as max() in it, or a join.',
-    );
+  if (!isUniqueIn(withJoinKeys(builder, right), keys)) refuseSeveralRows();
   return builder.join('left', left, right, conditions);
+}
+
+export function refuseSeveralRows(): never {
+  refuse(
+    'a scalar subquery that may return several rows',
+    'Use an aggregate such as max() in it, or a join.',
+  );
 }
 
 /** DuckDB numbers the left rows if it cannot join them again by their values. The direct forms do not join them again. */

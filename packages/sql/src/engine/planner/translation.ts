@@ -14,9 +14,9 @@ import { type BoundExpression, expressionOf, typeOfBound } from './bound-express
 import type { BoundOperator } from './bound-operator.ts';
 import { type Builder, MEMBERSHIP } from './builder.ts';
 import { asofJoin, conditionsOf } from './joins.ts';
-import { distinct, limited, withWindow } from './ranking.ts';
+import { distinct, limited, withWindows } from './ranking.ts';
 import { refuse } from './refusal.ts';
-import { correlatedJoin, singleJoin } from './subqueries.ts';
+import { correlatedJoin, refuseSeveralRows, singleJoin } from './subqueries.ts';
 import { Columns, columnsOf, shifted } from './terms.ts';
 import { relationOfTable } from './topic-scans.ts';
 
@@ -88,16 +88,12 @@ export class Translation {
       case 'LOGICAL_DISTINCT':
         return distinct(builder, input(), node);
       case 'LOGICAL_WINDOW':
-        return expressions.reduce((all, window) => withWindow(builder, all, window), input());
+        return withWindows(builder, input(), expressions);
       // A table has no order.
       case 'LOGICAL_ORDER_BY':
         return input();
-      case 'LOGICAL_LIMIT': {
-        const { type, orders } = at(node.children, 0);
-        if (type !== 'LOGICAL_ORDER_BY')
-          refuse('LIMIT without ORDER BY, or EXISTS without a condition on the outer row');
-        return limited(builder, input(), orders, node);
-      }
+      case 'LOGICAL_LIMIT':
+        return limited(builder, input(), node);
       case 'LOGICAL_UNION':
         return { op: 'union', inputs: node.children.map((each) => this.relationOf(each, scope)) };
       case 'LOGICAL_EXCEPT':
@@ -171,6 +167,13 @@ export class Translation {
     const keys = (node.groups ?? []).map(expressionOf);
     const columns = new Columns(keys);
     const calls = (node.expressions ?? []).map((each) => aggregateCallOf(each, columns.indexOf));
+    // So DuckDB takes the one row of a subquery, and checks that there is no other.
+    if (
+      keys.length === 0 &&
+      calls.map(({ name }) => name).join() === 'first,count_star' &&
+      calls[0]?.order.length === 0
+    )
+      refuseSeveralRows();
     return {
       op: 'aggregate',
       input: this.#builder.project(input, columns.all),

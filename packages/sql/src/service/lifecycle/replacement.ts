@@ -31,7 +31,7 @@ export function replacementOf(view: StoredView, draft: Draft, plan: Plan): Repla
   const isSame = (version: ViewVersion) =>
     version.source === draft.source &&
     isDeepStrictEqual(version.inputs, draft.inputs) &&
-    planOf(version) !== undefined;
+    canGoOn(version);
   if (isSame(nextOf(view) ?? view.current)) return 'unchanged';
   if (isSame(view.current)) return 'called off';
   checkTopic(view, plan);
@@ -39,7 +39,7 @@ export function replacementOf(view: StoredView, draft: Draft, plan: Plan): Repla
   const hasNewTopic = view.current.inputs.some(({ topic, id }) =>
     draft.inputs.some((input) => input.topic === topic && input.id !== id),
   );
-  if (old !== undefined && !hasNewTopic) {
+  if (old !== undefined && canGoOn(view.current) && !hasNewTopic) {
     if (hasSameState(old, plan)) return 'keeps state';
     if (view.kind === 'stream' && !hasState(old) && !hasState(plan)) return 'keeps state';
   }
@@ -48,6 +48,10 @@ export function replacementOf(view: StoredView, draft: Draft, plan: Plan): Repla
     sqlStates.notSupported,
     `The new version of ${view.name} cannot go on with the state and offsets of the old one, and a stream cannot take back the rows that it has written. Create it under another name, or drop the stream first.`,
   );
+}
+
+function canGoOn(version: ViewVersion): boolean {
+  return planOf(version) !== undefined && version.groupOffsets !== 'lost';
 }
 
 export function replaced(
@@ -65,7 +69,7 @@ export function replaced(
   const added = next.columns.filter(
     ({ name }) => columnNamed(view.knownColumns, name) === undefined,
   );
-  const { applicationId, revision, acceptedGaps } = view.current;
+  const { applicationId, revision, acceptedGaps, groupOffsets } = view.current;
   return {
     ...view,
     retired,
@@ -75,7 +79,7 @@ export function replaced(
         ? { type: 'building', next: { ...next, revision: revision + 1 } }
         : {
             type: 'switching',
-            next: { ...next, applicationId, acceptedGaps, revision: revision + 1 },
+            next: { ...next, applicationId, acceptedGaps, groupOffsets, revision: revision + 1 },
           },
   };
 }

@@ -349,3 +349,24 @@ test('a plan or a view of a later release has failed', async () => {
   assert.match((await untilState(other, 'later', 'failed')).error ?? '', /later release/);
   await assert.rejects(run('DROP MATERIALIZED VIEW later'), /later release/);
 });
+
+test('a view whose offsets have expired fails, and counts nothing twice', async () => {
+  await cluster.fill('expiring-in', jsonRecords({ n: 1 }, { n: 2 }));
+  const create =
+    'CREATE OR REPLACE MATERIALIZED VIEW expiring AS SELECT sum(n) AS n FROM "expiring-in"';
+  await run(create);
+  const { group } = await untilState(other, 'expiring', 'running');
+  await eventually(async () =>
+    assert.ok((await catalog.contents()).views.get('expiring')?.current.groupOffsets),
+  );
+  await run('ALTER MATERIALIZED VIEW expiring PAUSE');
+  await admin.deleteGroups([group]);
+  await run('ALTER MATERIALIZED VIEW expiring RESUME');
+  assert.match(
+    (await untilState(other, 'expiring', 'failed')).error ?? '',
+    /offsets of its group are gone/,
+  );
+  assert.match((await run(create)).warnings.join(), /state is not kept/);
+  await send('expiring-in', { n: 4 });
+  await untilRows(other, 'FROM expiring', [['7']]);
+});

@@ -100,7 +100,7 @@ function liveHealth(
   if (isEmpty && Date.now() - changedMs > START_MS_MAX)
     return { state: 'waiting', error: NO_WORKER };
   if (!isStable) return { state: 'starting' };
-  const isRewriting = kind === 'table' && revision > 0 && (progress?.revision ?? 0) < revision;
+  const isRewriting = kind === 'table' && (progress?.revision ?? 0) < revision;
   return { state: phase.type === 'building' || isRewriting ? 'replacing' : 'running', error };
 }
 

@@ -17,6 +17,8 @@ export interface Position extends TopicPartition {
   readonly offset: number;
 }
 
+const DROP_STREAM = 'Drop the stream, and create it again.';
+
 /** The view needs the records of its inputs from `positions` on. */
 export async function checkView(
   parts: OwnParts,
@@ -28,13 +30,8 @@ export async function checkView(
   const advice =
     view.kind === 'table'
       ? 'Once it exists, CREATE OR REPLACE builds the view again.'
-      : 'Drop the stream, and create it again.';
-  const inputs: TopicDescription[] = [];
-  for (const { topic, id } of version.inputs) {
-    const found = await checkTopic(admin, topic, id, advice);
-    if ('message' in found) return found;
-    inputs.push(found);
-  }
+      : DROP_STREAM;
+  // First, since after a restore all topics are new, and only this advice helps.
   const own = await checkTopic(
     admin,
     view.name,
@@ -42,11 +39,25 @@ export async function checkView(
     'Drop the view, and create it again.',
   );
   if ('message' in own) return own;
+  const inputs: TopicDescription[] = [];
+  for (const { topic, id } of version.inputs) {
+    const found = await checkTopic(admin, topic, id, advice);
+    if ('message' in found) return found;
+    inputs.push(found);
+  }
   const right = await missingRight(parts, view.name, version);
   if (right === undefined) return checkPositions(admin, inputs, version, positions);
   return {
     type: 'retrying',
     message: `Its owner ${version.principal} no longer has ${right}. It goes on when an ACL allows that again.`,
+  };
+}
+
+export function lostOffsets({ kind }: StoredView): Finding {
+  const advice = kind === 'table' ? 'CREATE OR REPLACE builds the view again.' : DROP_STREAM;
+  return {
+    type: 'failed',
+    message: `The offsets of its group are gone, as happens after offsets.retention.minutes without a worker. ${advice}`,
   };
 }
 

@@ -17,7 +17,7 @@ import { RunningView } from '../../views/runtime/running-view.ts';
 import { decodeRow, encodeRow } from '../../views/state/row-format.ts';
 import { addressText } from '../lifecycle/members.ts';
 import { type OwnParts, ownRegistryOf } from '../lifecycle/parts.ts';
-import { checkView, type Finding, type Position } from './checks.ts';
+import { checkView, type Finding, lostOffsets, type Position } from './checks.ts';
 import { findingOf } from './failures.ts';
 
 export interface WorkerParts extends OwnParts {
@@ -110,9 +110,7 @@ export class ViewRun {
 
   /** Resolves with why it has ended, unless it was stopped. */
   async #runOnce(stopped: Promise<undefined>): Promise<Finding | undefined> {
-    const { applicationId } = this.assignment.version;
-    const checking = this.#check(() => this.#parts.catalog.admin.listGroupOffsets(applicationId));
-    const finding = await Promise.race([checking, stopped]);
+    const finding = await Promise.race([this.#checkStart(), stopped]);
     if (finding !== undefined || this.#stop.signal.aborted) return finding;
     const running = (this.#running = this.#open());
     const ended = new AbortController();
@@ -124,6 +122,35 @@ export class ViewRun {
       this.#running = undefined;
       await running.close();
     }
+  }
+
+  /** Without its offsets, the view would count its records again. */
+  async #checkStart(): Promise<Finding | undefined> {
+    const stored = this.#stored();
+    if (stored?.version.groupOffsets !== undefined && (await this.#committed()).length === 0) {
+      await this.#noteOffsets('lost');
+      return lostOffsets(stored.view);
+    }
+    return this.#check(() => this.#committed());
+  }
+
+  #committed(): Promise<readonly Position[]> {
+    return this.#parts.catalog.admin.listGroupOffsets(this.assignment.version.applicationId);
+  }
+
+  async #noteOffsets(groupOffsets: ViewVersion['groupOffsets']): Promise<void> {
+    await this.#parts.catalog.changeView(
+      this.assignment.name,
+      (view) =>
+        view &&
+        withVersions(view, (each) => (this.#isOwn(each) ? { ...each, groupOffsets } : each)),
+    );
+  }
+
+  async #noteFirstCommit(): Promise<void> {
+    const version = this.#stored()?.version;
+    if (version === undefined || version.groupOffsets !== undefined) return;
+    if ((await this.#committed()).length > 0) await this.#noteOffsets('committed');
   }
 
   #open(): RunningView {
@@ -172,12 +199,10 @@ export class ViewRun {
           message: `A worker is stalled: ${streams.stall.message}.`,
         });
       else if (healthyTicks >= HEALTHY_TICKS) await this.#tell(undefined);
+      if (healthyTicks > 0) await this.#noteFirstCommit().catch(unlessRetriable);
       if (tick * WATCH_MS >= REPEAT_MS) this.#failureCount = 0;
       if (tick % CHECK_TICKS !== 0 && this.#skipped.size === 0) continue;
-      const finding = await this.#check(async () => []).catch((error: unknown) => {
-        // The view waits for the cluster as well.
-        if (!isRetriableError(error)) throw error;
-      });
+      const finding = await this.#check(async () => []).catch(unlessRetriable);
       if (finding) return finding;
     }
   }
@@ -227,6 +252,11 @@ export class ViewRun {
         report.warn('cannot store the state of a view', { view: name, error: String(error) });
     }
   }
+}
+
+/** The view waits for the cluster as well. */
+function unlessRetriable(error: unknown): undefined {
+  if (!isRetriableError(error)) throw error;
 }
 
 /** The catalog has one problem for all workers, so they must not take turns at writing theirs. */

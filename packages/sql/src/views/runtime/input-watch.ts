@@ -4,19 +4,30 @@ import { waitsForTime } from '../plan/properties.ts';
 import type { TaskProgress } from './progress.ts';
 import { isQuiet, type PartitionActivity, quietTimeOf } from './quiet-time.ts';
 
+/** A longer pause between two updates is an outage, after which producers first send what they have held. */
+const GAP_MS_MAX = 5000;
+const RECOVERY_MS = 15_000;
+
 export class InputWatch {
-  readonly #followsWallClock: boolean;
+  readonly #waitsForTime: boolean;
+  #updatedMs = -Infinity;
+  #steadySinceMs = -Infinity;
   #partitionCounts = new Map<string, number>();
   #quiet = new Map<string, { offset: number; timeMs: number }>();
 
   constructor(plan: Plan) {
-    this.#followsWallClock = waitsForTime(plan.relation);
+    this.#waitsForTime = waitsForTime(plan.relation);
   }
 
-  /** `nowMs` is from before the tasks were read. */
-  update(tasks: readonly TaskProgress[], nowMs: number): void {
-    const timed = tasks.filter(({ stage }) => stage.input?.time !== undefined);
-    const followsWallClock = this.#followsWallClock;
+  /** `timed` are the tasks of the inputs that have a time, and `nowMs` is from before they were read. */
+  update(timed: readonly TaskProgress[], nowMs: number): void {
+    if (nowMs - this.#updatedMs > GAP_MS_MAX) this.#steadySinceMs = nowMs;
+    this.#updatedMs = nowMs;
+    // Time that has passed since the last record only counts if the cluster could have taken the next.
+    const isSteady =
+      nowMs - this.#steadySinceMs >= RECOVERY_MS ||
+      timed.some(({ marks }) => (marks.get('arrival') ?? -Infinity) >= this.#steadySinceMs);
+    const followsWallClock = this.#waitsForTime && isSteady;
     const timeMs = quietTimeOf(timed.map(activityOf), { nowMs, followsWallClock });
     const byTopic = Map.groupBy(timed, ({ topic }) => topic);
     this.#partitionCounts = new Map(Array.from(byTopic, ([topic, all]) => [topic, all.length]));

@@ -4,7 +4,7 @@ import { decodeOffsetMetadata } from '@odradek/streams/operators';
 import { offsetsAt } from '../../scan/ranges.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Mark } from './marks.ts';
-import { hasWatermark, type Layout, layoutOf, nameOf, type Stage } from './stages.ts';
+import { hasWatermark, layoutOf, nameOf, type Stage } from './stages.ts';
 
 interface Position {
   readonly topic: string;
@@ -39,7 +39,7 @@ export async function readProgress(
   applicationId: string,
 ): Promise<ViewProgress> {
   const layout = layoutOf(plan);
-  const tasks = await readTasks(admin, layout, plan, applicationId);
+  const tasks = await readTasks(admin, layout.stages, plan, applicationId);
   const lagOf = (isInput: boolean) =>
     sum(
       tasks
@@ -68,7 +68,7 @@ export async function readProgress(
 
 export async function readTasks(
   admin: Admin,
-  { stages }: Layout,
+  stages: readonly Stage[],
   { partitionCount }: Plan,
   applicationId: string,
 ): Promise<TaskProgress[]> {

@@ -13,6 +13,8 @@ export interface PartitionActivity {
 }
 
 const QUIET_MS = 2000;
+const LONG_QUIET_MS = 600_000;
+const LONG_STEP_MS = 10_000;
 
 export function isQuiet({ isCaughtUp, arrivalMs }: PartitionActivity, nowMs: number): boolean {
   return isCaughtUp && nowMs - arrivalMs >= QUIET_MS;
@@ -29,5 +31,8 @@ export function quietTimeOf(
   const latestMs = Math.max(...partitions.map(({ timeMs }) => timeMs));
   if (latestMs === -Infinity) return latestMs;
   const quietMs = nowMs - Math.max(...partitions.map(({ arrivalMs }) => arrivalMs));
-  return Math.min(latestMs + (followsWallClock ? quietMs : 0), nowMs) - QUIET_MS;
+  // Each step is written to all partitions, so the steps grow when nothing happens for long.
+  const stepMs = quietMs < LONG_QUIET_MS ? 1 : LONG_STEP_MS;
+  const passedMs = followsWallClock ? quietMs - (quietMs % stepMs) : 0;
+  return Math.min(latestMs + passedMs, nowMs) - QUIET_MS;
 }

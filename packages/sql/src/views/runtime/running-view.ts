@@ -13,7 +13,7 @@ import { RecordReader } from '../records/record-reader.ts';
 import type { Row } from '../values/value.ts';
 import { InputWatch } from './input-watch.ts';
 import { readTasks } from './progress.ts';
-import { hasWatermark, type Layout, layoutOf, nameOf, tableKeyOf } from './stages.ts';
+import { hasWatermark, type Layout, layoutOf, nameOf, type Stage, tableKeyOf } from './stages.ts';
 import { tellKeys } from './topic-keys.ts';
 import { type StageStore, topologyOf } from './topology.ts';
 
@@ -46,9 +46,9 @@ type Lookup =
 const COMMIT_MS = 40;
 /** An entry may hold dozens of rows, and a transaction must end within seconds. */
 const ENTRIES_PER_FLUSH = 5000;
-const WATCH_MS = 500;
+const WATCH_MS = 1000;
 /** By then, every process has noticed a new partition, and its tasks wait for that. */
-const NOTICED_MS = 10 * WATCH_MS;
+const NOTICED_MS = 5 * WATCH_MS;
 /** A batch of rows, or the state of a key, may be larger than any record of the inputs. */
 const RECORD_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -173,20 +173,26 @@ export class RunningView {
   /** The stages that an added partition sends to have gone on without it, until they learned of it. */
   async #findStart(input: Input, partition: number): Promise<void> {
     await pause(NOTICED_MS, this.#stopping.signal);
-    const marks = (await this.#readTasks())
-      .filter(({ stage }) => stage.senders.some((sender) => sender.input === input))
-      .map(({ marks }) => marks.get('watermark') ?? -Infinity);
+    const receivers = await this.#readTasks(({ senders }) =>
+      senders.some((each) => each.input === input),
+    );
+    const marks = receivers.map(({ marks }) => marks.get('watermark') ?? -Infinity);
     this.#startsMs.set(`${input.topic} ${partition}`, Math.max(...marks));
   }
 
-  #readTasks() {
+  #readTasks(isWanted: (stage: Stage) => boolean) {
     const { plan, applicationId } = this.#job;
-    return readTasks(this.#client.admin(), this.#layout, plan, applicationId);
+    return readTasks(
+      this.#client.admin(),
+      this.#layout.stages.filter(isWanted),
+      plan,
+      applicationId,
+    );
   }
 
   async #watchInputs(): Promise<void> {
     const nowMs = Date.now();
-    this.#watch.update(await this.#readTasks(), nowMs);
+    this.#watch.update(await this.#readTasks(({ input }) => input?.time !== undefined), nowMs);
   }
 
   async #handOver(): Promise<void> {

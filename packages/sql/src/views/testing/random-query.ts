@@ -175,7 +175,9 @@ const timedParts: readonly Part[] = [
     ]);
     const rank = `${name}() OVER (${by} ORDER BY ${order(dice)}${name === 'row_number' ? `, ${ALL}` : ''})`;
     const limit = dice.pick(['= 1', '= 1', '<= 3', '< 3', '= 2', '<= 101']);
-    if (dice.oneIn(2)) return `SELECT ${ALL} FROM (${input()}) QUALIFY ${rank} ${limit}`;
+    if (dice.oneIn(3)) return `SELECT ${ALL} FROM (${input()}) QUALIFY ${rank} ${limit}`;
+    if (dice.oneIn(2))
+      return `SELECT k, n AS v, s, ts, d, x FROM (SELECT *, ${rank} AS n FROM (${input()}) QUALIFY n ${limit})`;
     return `SELECT k, n AS v, s, ts, d, x FROM (SELECT *, ${rank} AS n FROM (${input()})) WHERE n ${limit}`;
   },
   (input) => `SELECT DISTINCT k, v // 4 AS v, 'a' AS s, ts, d * 0 AS d, x FROM (${input()})`,

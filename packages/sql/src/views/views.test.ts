@@ -1,0 +1,104 @@
+/** What the random views do not reach: the manual's statements, refusals, time on a real clock, and topics that grow. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { after, test } from 'node:test';
+import { eventually } from '@odradek/world/testing';
+import { statementsOf } from '../model/statements.ts';
+import { resultOf, rowsOf, testCluster } from '../testing/test-cluster.ts';
+import { quickGroups, untilRows, untilState } from '../testing/views.ts';
+
+const cluster = await testCluster(quickGroups);
+const session = await cluster.sessionWith();
+const producer = cluster.client.producer();
+after(() => cluster.stop());
+
+const order = { country: 'CZ', totalCents: 500, productId: 'p', quantity: 1 };
+await cluster.fill('orders', [{ key: 'o', value: JSON.stringify(order) }]);
+await cluster.fill('products', [{ key: 'p', value: '{"name":"thread"}' }], 1, {
+  'cleanup.policy': 'compact',
+});
+
+test('the statements of the manual run', async () => {
+  const page = readFileSync(new URL('../../../../docs/sql/views.md', import.meta.url), 'utf8');
+  for (const [, script = ''] of page.matchAll(/```sql\n(.*?)```/gs))
+    for (const { text } of statementsOf(script)) await rowsOf(session, text);
+  await untilRows(session, 'FROM revenue', [['CZ', '500', '1']]);
+  await untilRows(session, 'FROM named_orders', [['o', 'thread', '1']]);
+  await untilRows(session, 'FROM largest_orders', [['CZ', '1', '500']]);
+});
+
+test('what cannot be kept equal is refused by its name', async () => {
+  const refusals: [string, RegExp][] = [
+    ['SELECT now() AS n FROM orders', /now\(\)/],
+    ['SELECT lag(quantity) OVER (ORDER BY _offset) AS n FROM orders', /window function lag/],
+    [
+      'SELECT rank() OVER (ORDER BY quantity) AS n FROM orders',
+      /rank\(\) or LIMIT without a limit/,
+    ],
+    ['FROM orders LIMIT 3', /LIMIT without ORDER BY/],
+    ['SELECT country, count(*) AS n FROM orders GROUP BY ROLLUP (country)', /ROLLUP/],
+    ['SELECT country FROM orders WHERE productId NOT IN (SELECT _key FROM products)', /NOT IN/],
+    ['SELECT first(country) AS c FROM orders', /first without ORDER BY/],
+    [
+      'SELECT (SELECT name FROM products p WHERE p._key = productId) AS n FROM orders',
+      /scalar subquery/,
+    ],
+    ['SELECT (SELECT name FROM products) AS n FROM orders', /scalar subquery/],
+    [
+      'SELECT n FROM (SELECT [quantity] AS l FROM orders) LEFT JOIN unnest(l) u(n) ON true',
+      /LEFT JOIN of unnest/,
+    ],
+    [
+      'WITH RECURSIVE r(n) AS (SELECT quantity FROM orders UNION SELECT n + 1 FROM r) FROM r',
+      /RECURSIVE/,
+    ],
+    ['SELECT 1 AS n', /reads no topic/],
+    ['SELECT country FROM tumble(orders, _timestamp)', /Write tumble\(/],
+  ];
+  for (const [query, message] of refusals)
+    await assert.rejects(
+      rowsOf(session, `EXPLAIN CREATE MATERIALIZED VIEW v AS ${query}`),
+      { message },
+      query,
+    );
+  await assert.rejects(
+    rowsOf(
+      session,
+      'EXPLAIN CREATE STREAM s AS SELECT country, count(*) AS n FROM orders GROUP BY ALL',
+    ),
+    { message: /grouping of orders by country may change/ },
+  );
+});
+
+test('the last window closes, also after partitions were added, and a late record is named', async () => {
+  const startMs = Date.parse('2026-03-01T10:00:00Z');
+  const send = (partition: number, second: number) =>
+    producer.send({
+      topic: 'ticks',
+      partition,
+      value: JSON.stringify({ ms: startMs + 1000 * second }),
+    });
+  await cluster.fill('ticks', [], 2);
+  await send(0, 0);
+  await send(0, 1);
+  const { warnings } = await resultOf(
+    session,
+    `CREATE STREAM per_window WITH (grace = '0 seconds') AS
+     SELECT minute(window_start) AS m, count(*) AS n FROM tumble(ticks, epoch_ms(ms), INTERVAL 2 SECOND) GROUP BY window_start`,
+  );
+  assert.match(warnings.join(), /record of ticks is late.* if its epoch_ms\(ms\)/);
+  const query = 'SELECT m, n FROM per_window ORDER BY m';
+  await untilRows(session, query, [['0', '2']]);
+
+  await cluster.client.admin().createPartitions([{ name: 'ticks', count: 3 }]);
+  await eventually(() => send(2, 0));
+  await send(2, 3000);
+  await untilRows(session, query, [
+    ['0', '2'],
+    ['50', '1'],
+  ]);
+  await untilRows(session, 'SELECT reason, "partition", "offset" FROM "per_window-rejected"', [
+    ['late', '2', '0'],
+  ]);
+  assert.equal((await untilState(session, 'per_window', 'running')).counts?.lateCount, 1);
+});
