@@ -7,7 +7,7 @@ import { cpuSecondsOfAll, descendantsOf } from '../measuring/process-cost.ts';
 import { END_MS, eventTables, firstColumnOf, tableNames } from './nexmark-events.ts';
 import { type NexmarkQuery, ours } from './nexmark-queries.ts';
 
-const RUN_MS_MAX = 90_000;
+const RUN_MS_MAX = 300_000;
 
 export class OurSide {
   readonly #sql: SqlClient;
@@ -22,6 +22,8 @@ export class OurSide {
   async run(query: NexmarkQuery, prefix: string, name: string): Promise<number> {
     await this.#sql.query(
       `CREATE ${kindOf(query)} ${name} WITH (grace = '4 seconds') AS ${textOf(query, prefix)}`,
+      [],
+      { onWarning: () => undefined },
     );
     const { pid } = this.#node;
     const seconds = () =>
@@ -62,7 +64,7 @@ function kindOf({ key }: NexmarkQuery): string {
   return key === undefined ? 'STREAM' : 'MATERIALIZED VIEW';
 }
 
-export function textOf(query: NexmarkQuery, prefix: string): string {
+function textOf(query: NexmarkQuery, prefix: string): string {
   const tables = tableNames.map((name) => {
     const names = eventTables[name].replaceAll(/ [A-Z]+/g, '');
     const expiry = name === 'auction' ? ', epoch_ms(expires) AS expires' : '';

@@ -11,7 +11,7 @@ import { type NexmarkQuery, nexmarkQueries } from './nexmark-queries.ts';
 import { OurSide } from './our-side.ts';
 
 /** Before they are divided by the run's divisor, which is 2 for a full run. */
-const EVENT_COUNT = 4_000_000;
+const EVENT_COUNT = 2_000_000;
 const LATENCY_SECONDS = 60;
 /** Each side first runs these over a tenth of the events, for its compiler. */
 const WARM_UP = ['q0', 'q4', 'q5', 'q19'];

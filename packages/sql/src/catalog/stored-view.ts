@@ -80,11 +80,15 @@ export interface ViewShape extends WrittenView {
   readonly topicId: string;
   readonly partitionCount: number;
   readonly columns: readonly Column[];
+  /** Set if it does not follow its inputs, as far as the catalog knows. */
+  readonly stoppedAs: 'paused' | Problem['type'] | undefined;
 }
 
-export function shapeOfView({ kind, topicId, partitionCount, current }: StoredView): ViewShape {
-  const { columns, key, isKeyUnique } = current;
-  return { kind, topicId, partitionCount, columns, key, isKeyUnique };
+export function shapeOfView(view: StoredView): ViewShape {
+  const { kind, topicId, partitionCount, isPaused, current } = view;
+  const { columns, key, isKeyUnique, problem } = current;
+  const stoppedAs = problem?.type ?? (isPaused ? 'paused' : undefined);
+  return { kind, topicId, partitionCount, columns, key, isKeyUnique, stoppedAs };
 }
 
 export const UNKNOWN_PLAN =

@@ -7,8 +7,10 @@ import { type Evidence, keyShape, type Shape, valueShape } from '../formats/shap
 import type { Column } from '../model/types.ts';
 import { extentOf } from '../scan/ranges.ts';
 import type { PartShape, Table } from '../scan/table.ts';
+import type { Input } from '../views/plan/plan.ts';
 import { declaredValueType } from './declared-columns.ts';
 import { evidenceOf } from './evidence.ts';
+import { withFormerTypes } from './former-types.ts';
 import { maskedFieldsOf } from './masks.ts';
 import { sampleOf } from './sample.ts';
 import type { ViewShape } from './stored-view.ts';
@@ -20,6 +22,8 @@ export interface TableSources {
   readonly declared: ReadonlyMap<string, readonly Column[]>;
   readonly views: ReadonlyMap<string, ViewShape>;
   readonly maskRules: readonly string[];
+  /** Of the view that a statement replaces. */
+  readonly formerInputs?: readonly Input[] | undefined;
 }
 
 /** The fields of Connect's config topic that hold passwords, and the key with which workers sign requests. */
@@ -28,7 +32,7 @@ const connectSecrets = ['properties', 'key'];
 const noKey: PartShape = { type: { kind: 'blob' }, hasSchemaIds: false };
 
 export async function describeTable(
-  { client, registry, declared, views, maskRules }: TableSources,
+  { client, registry, declared, views, maskRules, formerInputs }: TableSources,
   description: TopicDescription,
 ): Promise<Table> {
   const topic = description.name;
@@ -42,7 +46,13 @@ export async function describeTable(
     evidenceOf(registry, { topic, part: 'value' }, records),
   ]);
   const columns = declared.get(topic) ?? [];
-  const [foundKey, foundValue] = [keyShape(keys), valueShape(values)];
+  const former = formerInputs?.find((input) => input.topic === topic);
+  const foundKey = withFormerTypes(keyShape(keys), 'key', hasSchemas(keys) ? undefined : former);
+  const foundValue = withFormerTypes(
+    valueShape(values),
+    'value',
+    hasSchemas(values) ? undefined : former,
+  );
   const keyType = columns.find(({ name }) => name === '_key')?.type ?? foundKey.type;
   const key = partShape({ ...foundKey, type: keyType }, keys);
   const value = partShape({ ...foundValue, type: declaredValueType(foundValue, columns) }, values);

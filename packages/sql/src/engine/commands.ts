@@ -62,9 +62,16 @@ export function commandOf(statement: string): Command {
     'create table if not exists',
     'create table',
   );
+  if (create === undefined && /\semit\s+changes$/i.test(first.text))
+    throw new SqlError(
+      sqlStates.syntaxError,
+      'Write SUBSCRIBE before the query, in place of EMIT CHANGES after it.',
+    );
   if (create === undefined) return { type: 'query', query: rest() };
   const path = words.path();
   const columns = rest();
+  if (words.follows('as') || words.follows('with'))
+    words.fail('columns. To keep the result of a query, write CREATE MATERIALIZED VIEW');
   if (!words.take('('))
     words.fail('columns, as in CREATE TABLE "my-topic" (id BIGINT, total DECIMAL(12,2))');
   words.enclosed();

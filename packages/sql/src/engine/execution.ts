@@ -39,9 +39,9 @@ export class Execution {
   readonly #warnings: string[] = [];
 
   constructor(task: Task, parts: Parts) {
-    const { access, declared, views, maskRules } = task;
+    const { access, declared, views, maskRules, formerInputs } = task;
     const registry = registryOf(access);
-    const sources = { client: parts.client, registry, declared, views, maskRules };
+    const sources = { client: parts.client, registry, declared, views, maskRules, formerInputs };
     this.#sources = sources;
     this.#task = task;
     this.#parts = parts;
@@ -90,6 +90,13 @@ export class Execution {
     const query = await this.#binder.bind(text);
     yield { type: 'head', command: 'SELECT', columns: query.columns, parameters: query.parameters };
     if (this.#task.goal === 'description') return 0;
+    for (const { table } of query.topics) {
+      const state = table.view && this.#task.views.get(table.topic)?.stoppedAs;
+      if (state !== undefined)
+        this.#warnings.push(
+          `The view ${table.topic} has the state ${state}, so its rows may be old. SHOW VIEWS tells more.`,
+        );
+    }
     await this.#parts.reads.attach(query, this.#task);
     return yield* this.#task.goal === 'rows' ? this.#rows(query) : this.#parquet(query);
   }

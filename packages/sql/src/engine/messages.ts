@@ -20,6 +20,8 @@ export interface Task {
   /** The columns of `CREATE TABLE`, by topic. */
   readonly declared: ReadonlyMap<string, readonly Column[]>;
   readonly views: ReadonlyMap<string, ViewShape>;
+  /** Of the view that the statement replaces. */
+  readonly formerInputs: Plan['inputs'] | undefined;
   readonly maskRules: readonly string[];
   readonly limits: Limits;
   /** For this task alone. It exists, and is the only place where DuckDB may write. */

@@ -49,7 +49,8 @@ const unitsMs: Readonly<Record<string, number>> = {
 
 /** `words` are those of `statement`. They are only passed if it is about a view. */
 export function viewCommandOf(words: TokenReader, statement: string): ViewCommand | undefined {
-  if (words.take('show views')) return ended(words, { type: 'show views' });
+  if (words.take('show views', 'show materialized views'))
+    return ended(words, { type: 'show views' });
   if (words.follows('create view') || words.follows('create or replace view'))
     words.fail('CREATE MATERIALIZED VIEW or CREATE STREAM, since every view is stored');
   for (const type of ['create', 'explain create'] as const) {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Report } from '@odradek/world';
 import { assert } from '@odradek/world/assert';
 import type { CatalogChange, StoredCatalog } from '../catalog/stored-catalog.ts';
-import { type StoredView, shapeOfView } from '../catalog/stored-view.ts';
+import { planOf, type StoredView, shapeOfView } from '../catalog/stored-view.ts';
 import { commandOf } from '../engine/commands.ts';
 import type { Output, Task } from '../engine/messages.ts';
 import type { ViewCommand } from '../engine/view-commands.ts';
@@ -201,7 +201,11 @@ export class Statement {
         this.#request.onProgress?.({ readCount: 0, totalCount: 0, activity }),
       ),
     ]);
+    const command = commandOf(statement);
+    const former =
+      command.type === 'view' && 'query' in command.view ? views.get(command.view.name) : undefined;
     const task: Task = {
+      formerInputs: former && planOf(former.current)?.inputs,
       ...{ goal, statement, parameters, timeZone, badRecords, access, declared },
       views: new Map(Array.from(views, ([name, view]) => [name, shapeOfView(view)])),
       user: this.#user,

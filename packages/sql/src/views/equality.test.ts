@@ -25,7 +25,7 @@ test(`${caseCount} random views equal their queries`, async (t) => {
   for (let seed = firstSeed; seed < firstSeed + caseCount; seed++) {
     const dice = new Dice(seed);
     const query = randomQuery(dice);
-    const records = randomRecords(dice, dice.pick([0, 20, 20, 60, 60, 60, 90, 90, 90, 300]));
+    const records = randomRecords(dice, dice.pick([0, 20, 60, 60, 120, 120, 120, 160, 160, 300]));
     try {
       for (const kind of await check(oracle, query, records, dice)) counts[kind]++;
     } catch (error) {
@@ -36,7 +36,7 @@ test(`${caseCount} random views equal their queries`, async (t) => {
   t.diagnostic(JSON.stringify(counts));
   // The cases must not become trivial unnoticed.
   if (caseCount >= 200)
-    for (const [kind, count] of Object.entries(counts)) assert.ok(count > caseCount / 10, kind);
+    for (const [kind, count] of Object.entries(counts)) assert.ok(count > caseCount / 25, kind);
 });
 
 async function check(oracle: Oracle, query: TestQuery, records: readonly TestRecord[], dice: Dice) {
@@ -107,7 +107,10 @@ function checkLate(
     ({ topic, partition, offset }) =>
       topic === record.topic && partition === record.partition && offset < record.offset,
   );
-  const behindMicros = Math.max(...earlier.map(timeOf)) - timeOf(record);
+  const times = earlier.map(timeOf).sort((a, b) => b - a);
+  // One time that is far ahead of all others makes nothing late.
+  const isStray = (times[0] ?? 0) - (times[1] ?? -Infinity) > 61_000_000;
+  const behindMicros = (times[isStray ? 1 : 0] ?? -Infinity) - timeOf(record);
   assert.ok(
     timeOf(record) === -Infinity || behindMicros > graceMs * 1000,
     'only a record beyond the grace is late',

@@ -2,9 +2,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { DuckDBInstance } from '@duckdb/node-api';
+import { Client } from '@odradek/client';
 import { eventually } from '@odradek/world/testing';
+import { clockFunctions } from '../engine/guard.ts';
 import { statementsOf } from '../model/statements.ts';
-import { resultOf, rowsOf, testCluster } from '../testing/test-cluster.ts';
+import { jsonRecords, resultOf, rowsOf, testCluster } from '../testing/test-cluster.ts';
 import { quickGroups, untilRows, untilState } from '../testing/views.ts';
 
 const cluster = await testCluster(quickGroups);
@@ -30,6 +34,8 @@ test('the statements of the manual run', async () => {
 test('what cannot be kept equal is refused by its name', async () => {
   const refusals: [string, RegExp][] = [
     ['SELECT now() AS n FROM orders', /now\(\)/],
+    ['FROM orders WHERE _timestamp > now() - INTERVAL 1 HOUR', /now\(\)/],
+    ['FROM orders WHERE _timestamp > current_date - 1', /current_date/],
     ['SELECT lag(quantity) OVER (ORDER BY _offset) AS n FROM orders', /window function lag/],
     [
       'SELECT rank() OVER (ORDER BY quantity) AS n FROM orders',
@@ -72,8 +78,9 @@ test('what cannot be kept equal is refused by its name', async () => {
 
 test('the last window closes, also after partitions were added, and a late record is named', async () => {
   const startMs = Date.parse('2026-03-01T10:00:00Z');
+  let writer = producer;
   const send = (partition: number, second: number) =>
-    producer.send({
+    writer.send({
       topic: 'ticks',
       partition,
       value: JSON.stringify({ ms: startMs + 1000 * second }),
@@ -91,7 +98,10 @@ test('the last window closes, also after partitions were added, and a late recor
   await untilRows(session, query, [['0', '2']]);
 
   await cluster.client.admin().createPartitions([{ name: 'ticks', count: 3 }]);
-  await eventually(() => send(2, 0));
+  // A producer learns of partitions only from time to time.
+  await using client = new Client({ bootstrapServers: cluster.server.bootstrapServers });
+  writer = client.producer();
+  await send(2, 0);
   await send(2, 3000);
   await untilRows(session, query, [
     ['0', '2'],
@@ -101,4 +111,68 @@ test('the last window closes, also after partitions were added, and a late recor
     ['late', '2', '0'],
   ]);
   assert.equal((await untilState(session, 'per_window', 'running')).counts?.lateCount, 1);
+});
+
+test('all functions of DuckDB that read the clock are known', async () => {
+  const connection = await (await DuckDBInstance.create()).connect();
+  const found =
+    await connection.runAndReadAll(String.raw`SELECT DISTINCT function_name FROM duckdb_functions()
+    WHERE stability = 'CONSISTENT_WITHIN_QUERY' AND regexp_matches(return_type, 'DATE|TIME')
+      OR function_type = 'scalar' AND len(parameters) = 0 AND regexp_matches(return_type, 'DATE|TIME')
+      OR regexp_matches(macro_definition, '\b(now|today|current_(date|time|timestamp)|localtime\w*)\b')`);
+  assert.ok(found.currentRowCount > 5);
+  assert.deepEqual(
+    found
+      .getRows()
+      .flat()
+      .filter((name) => !clockFunctions.includes(String(name))),
+    [],
+  );
+});
+
+test('time waits for a view that is paused, so its records are not late', async () => {
+  const send = (ms: number) => producer.send({ topic: 'dirty', value: JSON.stringify({ ms }) });
+  await cluster.fill('dirty', jsonRecords({ ms: 0 }));
+  await rowsOf(session, 'CREATE STREAM clean AS SELECT epoch_ms(ms) AS ts FROM dirty');
+  await rowsOf(
+    session,
+    `CREATE STREAM per_second WITH (grace = '0 seconds') AS
+     SELECT epoch(window_start) AS s, count(*) AS n FROM tumble(clean, ts, INTERVAL 1 SECOND) GROUP BY ALL`,
+  );
+  const query = 'SELECT s, n FROM per_second WHERE s < 3600 ORDER BY s';
+  await untilRows(session, query, [[0, '1']]);
+  await rowsOf(session, 'ALTER STREAM clean PAUSE');
+  assert.match((await resultOf(session, 'FROM clean')).warnings.join(), /has the state paused/);
+  await send(3_600_000);
+  const watermarkMs = async () =>
+    (await untilState(session, 'per_second', 'running')).counts?.watermarkMs;
+  // It stands still for longer than it takes to move.
+  const heldMs = await eventually(async () => {
+    const before = await watermarkMs();
+    await sleep(3000);
+    assert.equal(await watermarkMs(), before);
+    return before ?? 0;
+  });
+  await send(heldMs);
+  await rowsOf(session, 'ALTER STREAM clean RESUME');
+  await untilRows(session, query, [
+    [0, '1'],
+    [Math.floor(heldMs / 1000), '1'],
+  ]);
+});
+
+test('a stray record does not change the types of a new version', async () => {
+  await cluster.fill('payments', jsonRecords({ id: 1 }, { id: 1 }));
+  const create = (options: string) =>
+    resultOf(
+      session,
+      `CREATE OR REPLACE STREAM paid ${options} AS SELECT DISTINCT id FROM payments`,
+    );
+  await create('');
+  await untilRows(session, 'SELECT id FROM paid', [['1']]);
+  for (const id of ['abc', 1, 2])
+    await producer.send({ topic: 'payments', value: JSON.stringify({ id }) });
+  await untilState(session, 'paid', 'failed');
+  assert.match((await create('WITH (bad_records = skip)')).warnings.join(), /state is kept/);
+  await untilRows(session, 'SELECT id FROM paid ORDER BY id', [['1'], ['2']]);
 });

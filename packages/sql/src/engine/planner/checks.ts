@@ -70,6 +70,11 @@ function checkFinal({ relation, graceMs }: Plan, { kind }: PlanOptions): void {
     graceMs === undefined
       ? "Say how late a record may be, as in WITH (grace = '1 minute')"
       : 'Group by a window, with window_end for a session, or bound the join by the times of both sides';
+  if (kind === 'stream' && relationsIn(relation).some(({ op }) => op === 'latest'))
+    throw new SqlError(
+      sqlStates.notSupported,
+      'The rows of latest() and of materialized views change, and a stream cannot take rows back. Join the row that held at the time, as in ASOF LEFT JOIN customers c ON c._key = o.customer AND c._timestamp <= o._timestamp, with a grace. Or create a materialized view.',
+    );
   const other = kind === 'stream' ? 'create a materialized view' : 'leave out EMIT ON WINDOW CLOSE';
   throw new SqlError(sqlStates.notSupported, `${problem} ${advice}, or ${other}.`);
 }

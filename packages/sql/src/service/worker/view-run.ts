@@ -19,6 +19,7 @@ import { addressText } from '../lifecycle/members.ts';
 import { type OwnParts, ownRegistryOf } from '../lifecycle/parts.ts';
 import { checkView, type Finding, lostOffsets, type Position } from './checks.ts';
 import { findingOf } from './failures.ts';
+import { Upstream } from './upstream.ts';
 
 export interface WorkerParts extends OwnParts {
   readonly workerId: string;
@@ -163,6 +164,7 @@ export class ViewRun {
         if (!this.#skipped.has(partition)) this.#skipped.set(partition, position);
       },
     };
+    const upstream = new Upstream(this.#parts.catalog);
     return new RunningView(
       {
         ...{ plan, applicationId, badRecords },
@@ -174,6 +176,7 @@ export class ViewRun {
       {
         registry: ownRegistryOf(this.#parts),
         report,
+        heldUp: (topics) => upstream.heldUp(topics),
         streams: {
           ...options.client,
           clientId: workerId,

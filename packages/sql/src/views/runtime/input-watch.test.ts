@@ -24,7 +24,7 @@ function task(partition: number, lag: number, marks: Partial<Record<Mark, number
 
 /** The time of partition 0 after an update in each second from `fromMs` to `toMs`. */
 function timeAfter(watch: InputWatch, tasks: TaskProgress[], fromMs: number, toMs: number) {
-  for (let nowMs = fromMs; nowMs <= toMs; nowMs += 1000) watch.update(tasks, nowMs);
+  for (let nowMs = fromMs; nowMs <= toMs; nowMs += 1000) watch.update(tasks, [], nowMs);
   return watch.quietTimeOf('in', 0)?.timeMs;
 }
 
@@ -40,13 +40,13 @@ test('a quiet partition follows the slowest busy one, and waits for one that has
 });
 
 test('without any record, time goes on from the last one, if the view waits for it', () => {
-  const tasks = [task(0, 0, { time: 50_000, arrival: NOW_MS })];
+  const tasks = [task(0, 0, { 'last time': 50_000, arrival: NOW_MS })];
   assert.equal(timeAfter(watchOf(true), tasks, NOW_MS, NOW_MS + 5000), 53_000);
   assert.equal(timeAfter(watchOf(false), tasks, NOW_MS, NOW_MS + 5000), 48_000);
 });
 
 test('after an outage, producers get time to send what they have held', () => {
-  const tasks = [task(0, 0, { time: 50_000, arrival: NOW_MS })];
+  const tasks = [task(0, 0, { 'last time': 50_000, arrival: NOW_MS })];
   const watch = watchOf(true);
   timeAfter(watch, tasks, NOW_MS, NOW_MS + 3000);
   assert.equal(timeAfter(watch, tasks, NOW_MS + 300_000, NOW_MS + 314_000), 48_000);

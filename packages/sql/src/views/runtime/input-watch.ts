@@ -20,7 +20,13 @@ export class InputWatch {
   }
 
   /** `timed` are the tasks of the inputs that have a time, and `nowMs` is from before they were read. */
-  update(timed: readonly TaskProgress[], nowMs: number): void {
+  update(timed: readonly TaskProgress[], heldUpTopics: readonly string[], nowMs: number): void {
+    const activityOf = ({ topic, offset, end, marks }: TaskProgress): PartitionActivity => ({
+      isCaughtUp: offset >= end && !heldUpTopics.includes(topic),
+      timeMs: marks.get('time') ?? -Infinity,
+      lastTimeMs: marks.get('last time') ?? -Infinity,
+      arrivalMs: marks.get('arrival') ?? -Infinity,
+    });
     if (nowMs - this.#updatedMs > GAP_MS_MAX) this.#steadySinceMs = nowMs;
     this.#updatedMs = nowMs;
     // Time that has passed since the last record only counts if the cluster could have taken the next.
@@ -42,12 +48,4 @@ export class InputWatch {
 
   readonly quietTimeOf = (topic: string, partition: number) =>
     this.#quiet.get(`${topic} ${partition}`);
-}
-
-function activityOf({ offset, end, marks }: TaskProgress): PartitionActivity {
-  return {
-    isCaughtUp: offset >= end,
-    timeMs: marks.get('time') ?? -Infinity,
-    arrivalMs: marks.get('arrival') ?? -Infinity,
-  };
 }

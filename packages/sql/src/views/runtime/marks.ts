@@ -2,8 +2,9 @@
 
 export type Mark =
   | 'watermark'
-  /** The highest time of a record, and when the last one was processed. */
+  /** As in `PartitionClock`, and when the last record was processed. */
   | 'time'
+  | 'last time'
   | 'arrival'
   /** Counts of what was left out. */
   | 'late'

@@ -6,8 +6,9 @@
 
 export interface PartitionActivity {
   readonly isCaughtUp: boolean;
-  /** The highest time of its records. Both are -Infinity without any. */
+  /** As in `PartitionClock`. All three are -Infinity without any record. */
   readonly timeMs: number;
+  readonly lastTimeMs: number;
   /** When its last record was processed, by the wall clock. */
   readonly arrivalMs: number;
 }
@@ -28,7 +29,7 @@ export function quietTimeOf(
   const busy = partitions.filter((each) => !isQuiet(each, nowMs));
   // A record for a quiet partition may be on its way.
   if (busy.length > 0) return Math.min(...busy.map(({ timeMs }) => timeMs)) - QUIET_MS;
-  const latestMs = Math.max(...partitions.map(({ timeMs }) => timeMs));
+  const latestMs = Math.max(...partitions.map(({ lastTimeMs }) => lastTimeMs));
   if (latestMs === -Infinity) return latestMs;
   const quietMs = nowMs - Math.max(...partitions.map(({ arrivalMs }) => arrivalMs));
   // Each step is written to all partitions, so the steps grow when nothing happens for long.

@@ -35,6 +35,8 @@ interface Parts {
   readonly registry: RegistryClient | undefined;
   readonly report: Report;
   readonly streams: Omit<NodeStreamsOptions, 'applicationId'>;
+  /** Those of these inputs whose writers are known to be behind. Called at intervals. */
+  heldUp(topics: readonly string[]): Promise<readonly string[]>;
 }
 
 type Lookup =
@@ -90,6 +92,8 @@ export class RunningView {
     });
     this.streams = new KafkaStreams(topology, {
       commitIntervalMs: COMMIT_MS,
+      // Windows do not close until an added partition is read.
+      metadataAgeMsMax: NOTICED_MS,
       onDeletedChangelog: 'fail',
       ...parts.streams,
       topicConfigs: { 'max.message.bytes': `${RECORD_BYTES_MAX}`, ...parts.streams.topicConfigs },
@@ -192,7 +196,11 @@ export class RunningView {
 
   async #watchInputs(): Promise<void> {
     const nowMs = Date.now();
-    this.#watch.update(await this.#readTasks(({ input }) => input?.time !== undefined), nowMs);
+    const timed = this.#job.plan.inputs.filter(({ time }) => time !== undefined);
+    // First, since what a writer has caught up with is then in the topic.
+    const heldUp = await this.#parts.heldUp(timed.map(({ topic }) => topic));
+    const tasks = await this.#readTasks(({ input }) => input?.time !== undefined);
+    this.#watch.update(tasks, heldUp, nowMs);
   }
 
   async #handOver(): Promise<void> {

@@ -178,8 +178,11 @@ export class StageTask {
     if (clock === undefined || stage.input === undefined) return -Infinity;
     const quiet = view.quietTimeOf(stage.input.topic, partition);
     if (quiet !== undefined && this.#offset < quiet.offset) clock.advanceTo(quiet.timeMs);
-    this.#mark('time', clock.timeMs);
-    if (this.#rowCount > 0) this.#mark('arrival', this.#nowMs);
+    if (this.#rowCount > 0) {
+      this.#mark('time', clock.timeMs);
+      this.#mark('last time', clock.lastTimeMs);
+      this.#mark('arrival', this.#nowMs);
+    }
     return clock.watermarkMs;
   }
 

@@ -243,7 +243,7 @@ export function randomQuery(dice: Dice): TestQuery {
     options: {
       kind: mode === 'stream' ? 'stream' : 'table',
       emitsOnClose: mode === 'on close',
-      graceMs: isTimed ? dice.pick([0, 60_000, 600_000]) : undefined,
+      graceMs: isTimed ? dice.pick([0, 0, 20_000, 600_000]) : undefined,
       partitionCount: dice.pick([1, 2, 3]),
       key: columns !== 's' && dice.oneIn(6) ? ['k'] : [],
       timeZone: dice.pick(['UTC', 'Europe/Prague']),

@@ -40,6 +40,7 @@ export const TIME_INDEX = 3;
 /** No query counts a record with this `k`, so it only moves the time. */
 export const MARKER_KEY = -99;
 
+const WRONG_MICROS = 20 * 86_400_000_000;
 const integers = [
   0,
   1,
@@ -78,7 +79,7 @@ export function jsonOf({ topic, value }: TestRecord): string | null {
 export function randomRecords(dice: Dice, count: number): TestRecord[] {
   const offsets = new Map<string, number>();
   const keyCount = dice.pick([2, 4, 12]);
-  const stepMs = dice.pick([5000, 30_000, 30_000, 3_000_000]);
+  const stepMs = dice.pick([5000, 5000, 20_000, 20_000, 3_000_000]);
   const disorder = dice.pick([1, 3, 12]);
   const captured = new Set<string>();
   let timeMs = dice.pick(startsMs);
@@ -87,7 +88,8 @@ export function randomRecords(dice: Dice, count: number): TestRecord[] {
     const k = dice.below(keyCount);
     timeMs += dice.below(2) * stepMs;
     const micros = (timeMs - dice.below(disorder) * stepMs) * 1000 + dice.pick([0, 0, 0, 1, -1]);
-    const row = randomRow(dice, k, micros);
+    // A few have a time that is days ahead.
+    const row = randomRow(dice, k, micros + (dice.oneIn(40) ? WRONG_MICROS : 0));
     // A key moves to another partition when its topic grows.
     const partition = (dice.oneIn(8) ? dice.below(3) : k) % partitionCounts[topic];
     const offset = offsets.get(`${topic}${partition}`) ?? 0;
