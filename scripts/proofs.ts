@@ -39,6 +39,15 @@ export function outcomeOf(code: number, output: string): Outcome {
   return { type: isNotRun ? 'not run' : 'failed', missing };
 }
 
+function viewProof(seed: number): Proof {
+  return {
+    name: 'views',
+    proves: "5,000 random views equal DuckDB's answers, and 300 more with kills and rebalances",
+    args: ['--test', 'packages/sql/src/views/{equality,kills}.test.ts'],
+    env: { ODRADEK_SEED: `${seed}`, ODRADEK_VIEW_CASES: '5000', ODRADEK_VIEW_ROUNDS: '15' },
+  };
+}
+
 async function proofsFrom(seed: number): Promise<readonly Proof[]> {
   // Loading the suites loads all clients, which the unit test of this file does not need.
   const { suites } = await import('../interop/suites.ts');
@@ -92,12 +101,7 @@ async function proofsFrom(seed: number): Promise<readonly Proof[]> {
       args: ['--test', 'packages/client/src/**/programs.test.ts'],
       env: { ODRADEK_SEED: `${seed}`, ODRADEK_PROGRAM_SEEDS: `${PROGRAM_SEED_COUNT}` },
     },
-    {
-      name: 'views',
-      proves: "5,000 random views equal DuckDB's answers, and 300 more with kills and rebalances",
-      args: ['--test', 'packages/sql/src/views/{equality,kills}.test.ts'],
-      env: { ODRADEK_SEED: `${seed}`, ODRADEK_VIEW_CASES: '5000', ODRADEK_VIEW_ROUNDS: '15' },
-    },
+    viewProof(seed),
     {
       name: 'sim-year',
       proves: 'in a simulated year, counters pass their limits, and memory and disks level off',

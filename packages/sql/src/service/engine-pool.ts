@@ -6,7 +6,6 @@ import type { Ending, FromEngine, LookUp, Output, Task, ToEngine } from '../engi
 import { errorOf } from '../model/failure.ts';
 import type { Progress, Summary } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
-import { inliningFlags } from './v8-flags.ts';
 
 interface TaskListener {
   /** Stops the task. Its reason is what the task fails with. */
@@ -26,8 +25,16 @@ interface Engine {
 }
 
 const IDLE_MS = 2 * 60_000;
-/** Fetched buffers would set off a full collection of the small heap again and again. */
-const v8Flags = [...inliningFlags, '--initial-old-space-size=64'];
+/**
+ * A decoder is many small closures, which V8 by default inlines only in part. And fetched buffers
+ * would set off a full collection of the small heap again and again.
+ */
+const v8Flags = [
+  '--max-inlined-bytecode-size=2000',
+  '--max-inlined-bytecode-size-cumulative=8000',
+  '--max-inlined-bytecode-size-absolute=12000',
+  '--initial-old-space-size=64',
+];
 const processUrl = new URL(`./engine-process${extname(import.meta.url)}`, import.meta.url);
 
 export class EnginePool {

@@ -10,7 +10,6 @@ import { pause } from '@odradek/world/node';
 import type { LookUpAnswer, LookUpQuestion } from '../../model/session.ts';
 import type { OwnParts } from '../lifecycle/parts.ts';
 import { plainSaslOf } from '../logins.ts';
-import { inliningFlags } from '../v8-flags.ts';
 import type { WorkerMessages } from './view-process.ts';
 
 interface Parts extends OwnParts {
@@ -111,7 +110,7 @@ export class WorkerChild {
       name: 'the SQL worker',
       script: new URL(`./view-process${extname(import.meta.url)}`, import.meta.url),
       stopMsMax: STOP_MS_MAX,
-      execArgv: [...inliningFlags, `--max-semi-space-size=${YOUNG_MIB_MAX}`],
+      execArgv: [`--max-semi-space-size=${YOUNG_MIB_MAX}`],
       hasWork: () => true,
       start: () => {
         const { sasl, ...client } = options.client;

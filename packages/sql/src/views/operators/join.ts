@@ -4,7 +4,7 @@ import type { Join } from '../plan/relation.ts';
 import { BundledRows, type KeyedRows, singleRows } from '../state/keyed-rows.ts';
 import type { Budget } from '../state/tables.ts';
 import { Timers } from '../state/timers.ts';
-import type { Row, Value } from '../values/value.ts';
+import { blankRow, type Row } from '../values/value.ts';
 import { joinKeyOf, nullsOf } from './join-keys.ts';
 import { type Context, Deadlines, type Emit, NO_TIME, type Operator, testOf } from './operator.ts';
 
@@ -119,8 +119,7 @@ function sideOf(
 
 /** Faster than `concat`, which looks at what its arguments are. */
 function paired(left: Row, right: Row): Row {
-  // oxlint-disable-next-line unicorn/no-new-array -- of the exact size
-  const pair = new Array<Value>(left.length + right.length);
+  const pair = blankRow(left.length + right.length);
   for (let index = 0; index < left.length; index++) pair[index] = left[index] ?? null;
   for (let index = 0; index < right.length; index++)
     pair[left.length + index] = right[index] ?? null;

@@ -7,7 +7,7 @@ import type { Expression } from '../plan/expression.ts';
 import type { Expiry } from '../plan/relation.ts';
 import { valueKey } from '../state/key-format.ts';
 import type { Budget, Table } from '../state/tables.ts';
-import { EvaluationError, intOf, type Row, type Value } from '../values/value.ts';
+import { blankRow, EvaluationError, intOf, type Row } from '../values/value.ts';
 
 export type Emit = (row: Row, weight: number) => void;
 
@@ -44,12 +44,11 @@ export function valuesOf(
 ): (row: Row, weight: number) => Row | undefined {
   const all = expressions.map((each) => compileExpression(each, context.timeZone));
   const picked = expressions.map((each) => (each.op === 'column' ? each.index : -1));
-  const blank: Value[] = expressions.map(() => null);
   const isPrefix = picked.every((index, at) => index === at);
   return (row, weight) => {
     if (isPrefix && row.length === picked.length) return row;
     try {
-      const values = blank.slice();
+      const values = blankRow(picked.length);
       for (let at = 0; at < picked.length; at++) {
         const index = picked[at] ?? -1;
         values[at] = (index < 0 ? all[at]?.(row) : row[index]) ?? null;

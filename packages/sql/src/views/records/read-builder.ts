@@ -1,6 +1,6 @@
 /** From the columns that decoders fill to the values that views compute with. */
 import type { Builder, FixedBuilder, ListBuilder } from '../../columns/builder.ts';
-import { intOf, type Value } from '../values/value.ts';
+import { blankRow, intOf, type Value } from '../values/value.ts';
 
 export type ReadValue = (row: number) => Value;
 
@@ -20,9 +20,7 @@ export function valueReader(builder: Builder): ReadValue {
 }
 
 export function valuesAt(reads: readonly ReadValue[], row: number): Value[] {
-  // Of the exact size, since state may keep it. `map` would allocate a closure for each row.
-  // oxlint-disable-next-line unicorn/no-new-array -- `Array.from` is many times slower
-  const values = new Array<Value>(reads.length);
+  const values = blankRow(reads.length);
   for (let index = 0; index < reads.length; index++)
     values[index] = (reads[index] as ReadValue)(row);
   return values;
@@ -53,8 +51,7 @@ function listReader(builder: ListBuilder): ReadValue {
   return (row) => {
     if (builder.isNullAt(row)) return null;
     const start = builder.endOf(row);
-    // oxlint-disable-next-line unicorn/no-new-array -- `Array.from` is many times slower
-    const items = new Array<Value>(builder.endOf(row + 1) - start);
+    const items = blankRow(builder.endOf(row + 1) - start);
     for (let index = 0; index < items.length; index++) items[index] = readItem(start + index);
     return items;
   };

@@ -115,8 +115,15 @@ export class BundledRows implements KeyedRows {
   #headOf(key: string): Head | undefined {
     const stored = this.#heads.get(key);
     if (stored === undefined) return undefined;
-    const [time, count, hasOlder] = reader.open(stored).row() as [string, number, boolean];
-    return { time, count, hasOlder, bytes: reader.rest, rows: undefined, isChanged: false };
+    const own = reader.open(stored).row() as [string, number, boolean];
+    return {
+      time: own[0],
+      count: own[1],
+      hasOlder: own[2],
+      bytes: reader.rest,
+      rows: undefined,
+      isChanged: false,
+    };
   }
 
   #open<Found extends Head | undefined>(key: string, head: Found): Found {

@@ -2,7 +2,7 @@
  * Rows as bytes, in stores and repartition topics. Each value begins with a tag, so reading needs no types.
  * The bytes are equal exactly if the rows are. Running views have them, so tags can only be added.
  */
-import type { Row, Value } from '../values/value.ts';
+import { blankRow, type Row, type Value } from '../values/value.ts';
 import { ByteWriter } from './byte-writer.ts';
 
 const NULL = 0;
@@ -88,8 +88,7 @@ export class RowReader {
 
   row(): Value[] {
     const length = this.number();
-    // oxlint-disable-next-line unicorn/no-new-array -- `push` would reserve room for 17 values
-    const row = new Array<Value>(length);
+    const row = blankRow(length);
     for (let index = 0; index < length; index++) row[index] = this.#value();
     return row;
   }

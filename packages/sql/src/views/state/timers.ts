@@ -20,11 +20,10 @@ export class Timers {
   }
 
   flush(): void {
-    const sorted = this.#added.splice(0).sort(([a], [b]) => (a < b ? -1 : Number(a > b)));
+    const sorted = this.#added.splice(0).sort((a, b) => (a[0] < b[0] ? -1 : Number(a[0] > b[0])));
     for (let start = 0; start < sorted.length; start += this.#keysPerEntry) {
       const part = sorted.slice(start, start + this.#keysPerEntry);
-      const keys = new Set(part.map(([, key]) => key));
-      this.#table.append(part.at(-1)?.[0] ?? '', encodeRow([...keys]));
+      this.#table.append(part.at(-1)?.[0] ?? '', encodeRow(part.map((each) => each[1])));
     }
   }
 

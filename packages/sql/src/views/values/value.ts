@@ -33,3 +33,10 @@ const SAFE_MAX = BigInt(Number.MAX_SAFE_INTEGER);
 export function intOf(value: bigint): Int {
   return value >= -SAFE_MAX && value <= SAFE_MAX ? Number(value) : value;
 }
+
+const blanks = Array.from({ length: 64 }, (_, length) => Array.from({ length }, (): Value => null));
+
+/** Nulls to be filled in. A copy has room for any value, while a new array changes its form with each kind. */
+export function blankRow(length: number): Value[] {
+  return blanks[length]?.slice() ?? Array.from({ length }, () => null);
+}

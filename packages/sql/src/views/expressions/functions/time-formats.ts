@@ -116,12 +116,11 @@ function naming(field: Field): Overload {
 function momentReader(site: Site, index: number): (time: Int) => Moment | undefined {
   const { kind } = typeAt(site, index);
   const zone = kind === 'timestamptz' ? site.zone : zoneOf('UTC');
-  const momentOf = (days: number, clock: number, offset: number) => ({
-    days,
-    date: civilOf(days),
-    clock,
-    offset,
-  });
+  let last = { days: 0, date: civilOf(0) };
+  const momentOf = (days: number, clock: number, offset: number) => {
+    if (days !== last.days) last = { days, date: civilOf(days) };
+    return { days, date: last.date, clock, offset };
+  };
   if (kind === 'date')
     return (days) => (isInfiniteDate(Number(days)) ? undefined : momentOf(Number(days), 0, 0));
   return (time) => {
@@ -134,10 +133,15 @@ function momentReader(site: Site, index: number): (time: Int) => Moment | undefi
 
 function formatOf(format: string): Field {
   const fields = (format.match(/%-?.?|[^%]+/gs) ?? []).map(fieldOf);
+  const hasFraction = /%[fg]/.test(format);
+  // Neighbouring rows mostly have the same second.
+  let last = { days: Number.NaN, second: 0, offset: 0, text: '' };
   return (moment) => {
-    let text = '';
-    for (const field of fields) text += field(moment);
-    return text;
+    const { days, clock, offset } = moment;
+    const second = hasFraction ? clock : Math.floor(clock / 1_000_000);
+    if (days !== last.days || second !== last.second || offset !== last.offset)
+      last = { days, second, offset, text: fields.map((field) => field(moment)).join('') };
+    return last.text;
   };
 }
 
