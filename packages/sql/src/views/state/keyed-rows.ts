@@ -6,7 +6,7 @@ import { encodeRow, RowReader } from './row-format.ts';
 import type { Budget, Table } from './tables.ts';
 
 /** The note is a number of the owner's. */
-export type Kept = [row: Row, weight: number, note: number];
+type Kept = [row: Row, weight: number, note: number];
 
 export interface KeyedRows {
   add(key: string, time: string, kept: Kept): void;
