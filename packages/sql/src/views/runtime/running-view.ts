@@ -45,7 +45,7 @@ type Lookup =
   | { readonly type: 'unavailable' };
 
 /** A row waits for a commit in each stage that it passes. */
-const COMMIT_MS = 40;
+const COMMIT_MS = 20;
 /** An entry may hold dozens of rows, and a transaction must end within seconds. */
 const ENTRIES_PER_FLUSH = 5000;
 const WATCH_MS = 1000;
