@@ -4,9 +4,9 @@ import { ensureTopic } from '@odradek/client/compacted-topic';
 import type { SinkConfig } from '../config/connector-settings.ts';
 import { messageOf, traceOf } from '../config/properties.ts';
 import type { SinkRecord } from '../data/record.ts';
+import { withSizeAdvice } from './refusal-advice.ts';
 import type { Incoming, StageName } from './stages.ts';
 import type { TaskParts } from './task.ts';
-import { withSizeAdvice } from './too-large.ts';
 
 const HEADER_LENGTH_MAX = 8192;
 

@@ -142,6 +142,21 @@ test('a source stores no offset beyond a record that the broker refuses', async 
   );
 });
 
+test('a source whose record has no key is told what a compacted topic needs', async () => {
+  await client.admin().createTopics([{ name: 'rows', configs: { 'cleanup.policy': 'compact' } }]);
+  const source = sourceConnector({
+    ...description,
+    name: 'Keyless',
+    async *read() {
+      yield [{ topic: 'rows', value: 'x', sourcePartition: {}, sourceOffset: { n: 1 } }];
+    },
+  });
+  await using worker = await start([source]);
+  await worker.put('keyless', { 'connector.class': 'Keyless' });
+  assert.match(await failureOf(worker, 'keyless'), /rows-0.*TRUNCATE.*cleanup\.policy=delete/);
+  assert.deepEqual(await offsetsOf(worker, 'keyless'), []);
+});
+
 test("a sink's offsets change only while it is stopped, and only to valid ones", async () => {
   await fill('rewound', 'a', 'b');
   const sink = sinkConnector({ ...description, name: 'Idle', open: () => ({ write() {} }) });

@@ -20,9 +20,9 @@ import { Serial, untilAborted } from '../waiting.ts';
 import { KeyPartitions } from './key-partitions.ts';
 import { Pipeline } from './pipeline.ts';
 import { topicMissing } from './problem-kinds.ts';
+import { withKeyAdvice, withSizeAdvice } from './refusal-advice.ts';
 import { Outgoing, type Stage, type StageName, sourceStages } from './stages.ts';
 import type { TaskParts } from './task.ts';
-import { withSizeAdvice } from './too-large.ts';
 import { createTopic, hasRecords } from './topic-creation.ts';
 
 interface SourceParts extends TaskParts {
@@ -81,7 +81,11 @@ export async function runSource(connector: SourceConnector, parts: SourceParts):
     context,
     parts.setup.time.clock,
   );
-  await new SourceLoop(parts, { producer, admin: client.admin() }, stages, keys).run(connector);
+  await new SourceLoop(parts, { producer, admin: client.admin() }, stages, keys)
+    .run(connector)
+    .catch((error: unknown) => {
+      throw withKeyAdvice(error);
+    });
 }
 
 class SourceLoop {
