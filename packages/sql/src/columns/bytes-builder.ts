@@ -8,8 +8,9 @@ import { Nulls } from './nulls.ts';
 export type BytesType = SqlType & { readonly kind: 'varchar' | 'json' | 'blob' };
 
 const ROWS_AT_FIRST = 16;
-/** Up to this size, a loop is faster than a call into Node. */
-const SHORT_BYTES = 96;
+/** Up to these sizes, a loop copies, and looks for bytes beyond ASCII, faster than a call into Node. */
+const LOOP_BYTES = 24;
+const SHORT_BYTES = 256;
 /** A larger heap is not kept for the next chunk. */
 const KEPT_HEAP_BYTES_MAX = 4 << 20;
 
@@ -23,6 +24,7 @@ export class BytesBuilder {
   #slots = new Int32Array(4 * ROWS_AT_FIRST);
   #slotBytes = Buffer.from(this.#slots.buffer);
   #heap = Buffer.alloc(0);
+  #heapWords = new DataView(this.#heap.buffer);
   #heapSize = 0;
 
   constructor(type: BytesType) {
@@ -103,7 +105,7 @@ export class BytesBuilder {
     const { count } = this;
     const slots = this.#slots.buffer.slice(0, 16 * count);
     const heap = this.#heapSize === 0 ? undefined : this.#heap.buffer.slice(0, this.#heapSize);
-    if (this.#heap.length > KEPT_HEAP_BYTES_MAX) this.#heap = Buffer.alloc(0);
+    if (this.#heap.length > KEPT_HEAP_BYTES_MAX) this.#useHeap(Buffer.alloc(0));
     this.count = 0;
     this.#heapSize = 0;
     return { layout: 'bytes', count, validity: this.#nulls.take(count), slots, heap, children: [] };
@@ -128,26 +130,34 @@ export class BytesBuilder {
     this.#slotBytes = Buffer.from(larger.buffer);
   }
 
+  #useHeap(heap: Buffer<ArrayBuffer>): void {
+    this.#heap = heap;
+    this.#heapWords = new DataView(heap.buffer);
+  }
+
   /** Returns a value above 0x7f unless all bytes are known to be ASCII. */
   #copyToHeap(bytes: Buffer, start: number, end: number): number {
     const needed = this.#heapSize + end - start;
     if (needed > this.#heap.length) {
       const larger = Buffer.allocUnsafeSlow(2 * needed);
       this.#heap.copy(larger, 0, 0, this.#heapSize);
-      this.#heap = larger;
+      this.#useHeap(larger);
     }
     const heap = this.#heap;
-    if (end - start > SHORT_BYTES) {
-      bytes.copy(heap, this.#heapSize, start, end);
-      return 0xff;
-    }
     let bits = 0;
-    for (let from = start, to = this.#heapSize; from < end; from++, to++) {
-      const byte = bytes[from] ?? 0;
-      bits |= byte;
-      heap[to] = byte;
+    if (end - start <= LOOP_BYTES) {
+      for (let from = start, to = this.#heapSize; from < end; from++, to++) {
+        const byte = bytes[from] ?? 0;
+        bits |= byte;
+        heap[to] = byte;
+      }
+      return bits;
     }
-    return bits;
+    bytes.copy(heap, this.#heapSize, start, end);
+    if (end - start > SHORT_BYTES) return 0xff;
+    const words = this.#heapWords;
+    for (let at = this.#heapSize; at < needed - 4; at += 4) bits |= words.getInt32(at, true);
+    return ((bits | words.getInt32(needed - 4, true)) & 0x80808080) === 0 ? 0 : 0xff;
   }
 }
 

@@ -12,10 +12,17 @@ const BYTE = 0xff;
 const WORD = 2 ** 32;
 /** Up to this size, a loop is faster than a call into the runtime. */
 const SHORT_SIZE = 24;
+const SHORT_WRITE_SIZE = 12;
 /** An argument list of each short size, for reuse. */
 const codeLists = Array.from({ length: SHORT_SIZE + 1 }, (_, length) =>
   Array.from({ length }, () => 0),
 );
+
+/** What `toString` and `write` call after they have looked at their arguments. */
+const { latin1Slice, latin1Write } = Buffer.prototype as {
+  readonly latin1Slice: (this: Buffer, start: number, end: number) => string;
+  readonly latin1Write: (this: Buffer, text: string, at: number, size: number) => number;
+};
 
 /** Texts become UTF-8. */
 export function byteString(content: Content): ByteString {
@@ -32,7 +39,7 @@ export function bufferOf(bytes: ByteString): Buffer {
 
 export function readByteString(buffer: Buffer, at: number, size: number): ByteString {
   const codes = codeLists[size];
-  if (codes === undefined) return buffer.toString('latin1', at, at + size);
+  if (codes === undefined) return latin1Slice.call(buffer, at, at + size);
   for (let index = 0; index < size; index++) codes[index] = buffer[at + index] ?? 0;
   return String.fromCharCode.apply(undefined, codes);
 }
@@ -40,7 +47,7 @@ export function readByteString(buffer: Buffer, at: number, size: number): ByteSt
 /** Returns the position after the bytes. */
 export function writeByteString(buffer: Buffer, at: number, bytes: ByteString): number {
   const size = bytes.length;
-  if (size > SHORT_SIZE) buffer.write(bytes, at, size, 'latin1');
+  if (size > SHORT_WRITE_SIZE) latin1Write.call(buffer, bytes, at, size);
   else for (let index = 0; index < size; index++) buffer[at + index] = bytes.charCodeAt(index);
   return at + size;
 }

@@ -1,4 +1,5 @@
 /** The child process in which the views of an SQL service run. It never loads DuckDB. */
+import { setFlagsFromString } from 'node:v8';
 import type { SaslSettings } from '@odradek/client';
 import { serveParent } from '@odradek/rest/child-service';
 import { renewKeys, type TlsOptions } from '@odradek/world';
@@ -22,6 +23,9 @@ export interface WorkerMessages {
   readonly event: { id: number; answers: readonly LookUpAnswer[] };
   readonly answer: PlainSasl | undefined;
 }
+
+// Otherwise each 64 MB of fetched and produced buffers set off a full collection.
+setFlagsFromString('--external-memory-accounted-in-global-limit');
 
 serveParent<WorkerMessages>(({ options, renewedLogin, directory }, service) => {
   const sasl = renewedLogin ? askingLogin(renewedLogin, service.ask) : options.client.sasl;

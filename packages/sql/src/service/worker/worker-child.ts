@@ -23,6 +23,8 @@ const STOP_MS_MAX = 10_000;
 const CATALOG_POLL_MS = 3000;
 /** Rows live until the next commit. With less room for young objects, many would be copied twice. */
 const YOUNG_MIB_MAX = 64;
+/** Below this, a full collection would free little, and come again within seconds. */
+const OLD_MIB_MIN = 128;
 const LOOK_UP_MS_MAX = 2000;
 const LOOK_UPS_MAX = 1000;
 
@@ -110,7 +112,10 @@ export class WorkerChild {
       name: 'the SQL worker',
       script: new URL(`./view-process${extname(import.meta.url)}`, import.meta.url),
       stopMsMax: STOP_MS_MAX,
-      execArgv: [`--max-semi-space-size=${YOUNG_MIB_MAX}`],
+      execArgv: [
+        `--max-semi-space-size=${YOUNG_MIB_MAX}`,
+        `--initial-old-space-size=${OLD_MIB_MIN}`,
+      ],
       hasWork: () => true,
       start: () => {
         const { sasl, ...client } = options.client;

@@ -1,5 +1,7 @@
 /** DuckDB's order of values. Null is the highest, and NaN is equal to itself and above all numbers. */
 import type { SqlType } from '../../model/types.ts';
+import type { SortKey } from '../plan/expression.ts';
+import { at } from '../plan/relation.ts';
 import type { Int, Row, Value } from '../values/value.ts';
 import { type Interval, lengthOfInterval } from './time/intervals.ts';
 
@@ -14,6 +16,25 @@ export function comparatorOf(type: SqlType): Comparator {
   const compare = presentComparatorOf(type) as Comparator;
   return (a, b) =>
     a === null || b === null ? Number(a === null) - Number(b === null) : compare(a, b);
+}
+
+export function rowComparatorOf(
+  order: readonly SortKey[],
+  types: readonly SqlType[],
+): (a: Row, b: Row) => number {
+  return order.reduceRight(
+    (next: (a: Row, b: Row) => number, { index, isDescending, hasNullsFirst }) => {
+      const compare = presentComparatorOf(at(types, index)) as Comparator;
+      return (a, b) => {
+        const first = a[index] ?? null;
+        const second = b[index] ?? null;
+        if (first === second) return next(a, b);
+        if (first === null || second === null) return (first === null) === hasNullsFirst ? -1 : 1;
+        return (isDescending ? compare(second, first) : compare(first, second)) || next(a, b);
+      };
+    },
+    () => 0,
+  );
 }
 
 function presentComparatorOf(type: SqlType): (a: never, b: never) => number {

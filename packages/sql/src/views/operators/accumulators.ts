@@ -2,10 +2,12 @@
 import type { SqlType } from '../../model/types.ts';
 import type { Collecting, Extreme, Running } from '../aggregates/aggregate-function.ts';
 import { aggregateFunctionOf } from '../aggregates/functions.ts';
+import { hasNativeOrder } from '../expressions/order.ts';
 import { type AggregateCall, at } from '../plan/relation.ts';
 import { Bag } from '../state/bag.ts';
 import { AFTER, KeyFormat } from '../state/key-format.ts';
 import { decodeRow, encodeRow } from '../state/row-format.ts';
+import { type IsNew, SeenValues } from '../state/seen-values.ts';
 import type { Table } from '../state/tables.ts';
 import type { Row, Value } from '../values/value.ts';
 
@@ -22,21 +24,32 @@ interface AccumulatorParts {
   openTable(): Table;
 }
 
-/** JavaScript's `<` orders the values of all other types as SQL does. */
-const specialOrders = ['float', 'double', 'interval', 'list', 'map', 'struct'];
+/** For each row, they must be added to in this order. */
+export function accumulatorsOf(
+  calls: readonly AggregateCall[],
+  parts: AccumulatorParts,
+): Accumulator[] {
+  const seenByArguments = new Map<string, SeenValues>();
+  return calls.map((call) => {
+    const kept = aggregateFunctionOf(call, parts.types);
+    if (kept.type === 'extreme')
+      return filtered(call, whenPresent(kept.required, extreme(kept, parts)));
+    const inner = kept.type === 'running' ? running(kept) : collecting(kept, parts);
+    if (!call.isDistinct) return filtered(call, inner);
+    const format = new KeyFormat(call.arguments, parts.types);
+    if (!parts.isAppendOnly) return filtered(call, distinct(format, inner, parts.openTable()));
+    let seen = seenByArguments.get(`${call.arguments}`);
+    if (seen === undefined || seen.isFull) seen = new SeenValues(format, parts.openTable());
+    seenByArguments.set(`${call.arguments}`, seen);
+    return whenNew(seen.watch(call.filter), inner);
+  });
+}
 
-export function accumulatorOf(call: AggregateCall, parts: AccumulatorParts): Accumulator {
-  const kept = aggregateFunctionOf(call, parts.types);
-  let accumulator: Accumulator;
-  if (kept.type === 'running') accumulator = running(kept);
-  else if (kept.type === 'collecting') accumulator = collecting(kept, parts);
-  else accumulator = whenPresent(kept.required, extreme(kept, parts));
-  if (call.isDistinct && kept.type !== 'extreme') accumulator = distinct(call, accumulator, parts);
-  const { filter } = call;
-  if (filter === undefined) return accumulator;
-  const { add } = accumulator;
+function filtered({ filter }: AggregateCall, inner: Accumulator): Accumulator {
+  if (filter === undefined) return inner;
+  const { add } = inner;
   return {
-    ...accumulator,
+    ...inner,
     add: (state, row, weight, group) =>
       row[filter] === true ? add(state, row, weight, group) : state,
   };
@@ -64,7 +77,7 @@ function extreme({ order, result }: Extreme, parts: AccumulatorParts): Accumulat
     });
   }
   const isPlain = order.length === 1 && first?.index === result && !first.hasNullsFirst;
-  if (isPlain && !specialOrders.includes(at(parts.types, result).kind))
+  if (isPlain && hasNativeOrder(at(parts.types, result)))
     return plainExtreme(result, first.isDescending);
   return {
     initial: () => null,
@@ -126,24 +139,28 @@ function whenPresent(required: readonly number[], inner: Accumulator): Accumulat
   };
 }
 
-/** Passes on a value when it first comes, and takes that very row back when the last equal one goes. */
-function distinct(call: AggregateCall, inner: Accumulator, parts: AccumulatorParts): Accumulator {
-  const table = parts.openTable();
-  const format = new KeyFormat(call.arguments, parts.types);
+function whenNew(isNew: IsNew, inner: Accumulator): Accumulator {
   const { add } = inner;
-  const addOnly: Accumulator['add'] = (state, row, _, group) => {
-    const key = group + format.keyOf(row);
-    if (table.get(key) !== undefined) return state;
-    table.put(key, '');
-    return add(state, row, 1, group);
+  return {
+    ...inner,
+    add: (state, row, _, group) => (isNew(row, group) ? add(state, row, 1, group) : state),
   };
-  const addOrRemove: Accumulator['add'] = (state, row, weight, group) => {
-    const key = group + format.keyOf(row);
-    const stored = table.get(key);
-    const [before, first] = (stored === undefined ? [0, row] : decodeRow(stored)) as [number, Row];
-    const count = before + weight;
-    table.put(key, count > 0 ? encodeRow([count, first]) : undefined);
-    return before > 0 && count > 0 ? state : add(state, first, Math.sign(weight), group);
+}
+
+/** Passes on a value when it first comes, and takes that very row back when the last equal one goes. */
+function distinct(format: KeyFormat, inner: Accumulator, table: Table): Accumulator {
+  return {
+    ...inner,
+    add(state, row, weight, group) {
+      const key = group + format.keyOf(row);
+      const stored = table.get(key);
+      const [before, first] = (stored === undefined ? [0, row] : decodeRow(stored)) as [
+        number,
+        Row,
+      ];
+      const count = before + weight;
+      table.put(key, count > 0 ? encodeRow([count, first]) : undefined);
+      return before > 0 && count > 0 ? state : inner.add(state, first, Math.sign(weight), group);
+    },
   };
-  return { ...inner, add: parts.isAppendOnly ? addOnly : addOrRemove };
 }

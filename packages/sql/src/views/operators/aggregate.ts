@@ -3,13 +3,16 @@ import { assert } from '@odradek/world/assert';
 import { isAppendOnly } from '../plan/properties.ts';
 import { type Aggregate, typesOf } from '../plan/relation.ts';
 import { KeyFormat } from '../state/key-format.ts';
+import { KeyMap } from '../state/key-map.ts';
 import { decodeRow, encodeRow } from '../state/row-format.ts';
 import type { Budget, Table } from '../state/tables.ts';
-import type { Row, Value } from '../values/value.ts';
-import { type Accumulator, accumulatorOf } from './accumulators.ts';
+import { eachOf } from '../values/unrolled.ts';
+import { type Row, type Value, widened } from '../values/value.ts';
+import { type Accumulator, accumulatorsOf } from './accumulators.ts';
 import { type Context, Deadlines, type Emit, type Operator, skip } from './operator.ts';
 
 type Group = [rowCount: number, keys: Row, states: Value[], emitted: Row | null];
+type Accumulate = (states: Value[], row: Row, weight: number, key: string) => void;
 
 export class AggregateOperator implements Operator {
   readonly inputs = [this.#add.bind(this)];
@@ -21,7 +24,8 @@ export class AggregateOperator implements Operator {
   readonly #groups: Table;
   readonly #entryTables: Table[] = [];
   readonly #accumulators: readonly Accumulator[];
-  readonly #changed = new Map<string, Group>();
+  readonly #accumulate: Accumulate;
+  readonly #changed = new KeyMap<Group>();
   #expiredEnd = '';
 
   constructor(plan: Aggregate, context: Context, emit: Emit) {
@@ -44,7 +48,15 @@ export class AggregateOperator implements Operator {
       return table;
     };
     const parts = { types, isAppendOnly: isAppendOnly(input), openTable };
-    this.#accumulators = calls.map((call) => accumulatorOf(call, parts));
+    this.#accumulators = accumulatorsOf(calls, parts);
+    this.#accumulate = eachOf(
+      this.#accumulators.map(
+        ({ add }, index): Accumulate =>
+          (states, row, weight, key) => {
+            states[index] = add(states[index] ?? null, row, weight, key);
+          },
+      ),
+    );
     // Without keys there is a result even if no row ever comes.
     if (keyCount === 0 && context.ownsEmptyKey && this.#groups.get('') === undefined)
       this.#open('', []);
@@ -52,12 +64,11 @@ export class AggregateOperator implements Operator {
 
   flush(): void {
     const { keyCount, isFinal } = this.#plan;
-    for (const [key, group] of this.#changed) {
+    this.#changed.drain((key, group) => {
       const exists = group[0] > 0 || keyCount === 0;
       if (!isFinal) this.#update(group, exists ? this.#resultOf(key, group) : null);
       this.#groups.put(key, exists ? encodeRow(group) : undefined);
-    }
-    this.#changed.clear();
+    });
   }
 
   expire(watermarkMs: number, budget: Budget): boolean {
@@ -73,11 +84,8 @@ export class AggregateOperator implements Operator {
   #add(row: Row, weight: number): void {
     const key = this.#format.keyOf(row);
     const group = this.#changed.get(key) ?? this.#open(key, row);
-    const states = group[2];
-    const accumulators = this.#accumulators;
     group[0] += weight;
-    for (let index = 0; index < accumulators.length; index++)
-      states[index] = accumulators[index]?.add(states[index] ?? null, row, weight, key) ?? null;
+    this.#accumulate(group[2], row, weight, key);
   }
 
   #open(key: string, row: Row): Group {
@@ -92,8 +100,7 @@ export class AggregateOperator implements Operator {
             null,
           ]
         : (decodeRow(stored) as Group);
-    this.#changed.set(key, group);
-    return group;
+    return this.#changed.add(key, group);
   }
 
   #update(group: Group, result: Row | null): void {
@@ -110,11 +117,13 @@ export class AggregateOperator implements Operator {
     return true;
   };
 
-  #resultOf(key: string, [, keys, states]: Group): Row | null {
-    const result = keys.slice();
+  #resultOf(key: string, { 1: keys, 2: states }: Group): Row | null {
+    const accumulators = this.#accumulators;
+    const result = widened(keys, accumulators.length);
     try {
-      for (const [index, accumulator] of this.#accumulators.entries())
-        result.push(accumulator.result(states[index] ?? null, key));
+      for (let index = 0; index < accumulators.length; index++)
+        result[keys.length + index] =
+          accumulators[index]?.result(states[index] ?? null, key) ?? null;
       return result;
     } catch (error) {
       return skip(this.#context, error, 1) ?? null;

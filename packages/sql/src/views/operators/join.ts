@@ -4,7 +4,7 @@ import type { Join } from '../plan/relation.ts';
 import { BundledRows, type KeyedRows, singleRows } from '../state/keyed-rows.ts';
 import type { Budget } from '../state/tables.ts';
 import { Timers } from '../state/timers.ts';
-import { blankRow, type Row } from '../values/value.ts';
+import { extended, type Row, widened } from '../values/value.ts';
 import { joinKeyOf, nullsOf } from './join-keys.ts';
 import { type Context, Deadlines, type Emit, NO_TIME, type Operator, testOf } from './operator.ts';
 
@@ -40,7 +40,7 @@ export class JoinOperator implements Operator {
       full: unmatched((row) => paired(row, rightNulls)),
       anti: unmatched((row) => row),
       semi: (row, weight, isMatched) => isMatched && emit(row, weight),
-      mark: (row, weight, isMatched) => emit([...row, isMatched], weight),
+      mark: (row, weight, isMatched) => emit(extended(row, isMatched), weight),
     };
     const rightAlone = kind === 'full' ? unmatched((row) => paired(leftNulls, row)) : undefined;
     this.#left = sideOf(plan, 'left', context, leftAlone[kind]);
@@ -117,10 +117,8 @@ function sideOf(
   };
 }
 
-/** Faster than `concat`, which looks at what its arguments are. */
 function paired(left: Row, right: Row): Row {
-  const pair = blankRow(left.length + right.length);
-  for (let index = 0; index < left.length; index++) pair[index] = left[index] ?? null;
+  const pair = widened(left, right.length);
   for (let index = 0; index < right.length; index++)
     pair[left.length + index] = right[index] ?? null;
   return pair;

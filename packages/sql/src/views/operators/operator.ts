@@ -7,7 +7,8 @@ import type { Expression } from '../plan/expression.ts';
 import type { Expiry } from '../plan/relation.ts';
 import { valueKey } from '../state/key-format.ts';
 import type { Budget, Table } from '../state/tables.ts';
-import { blankRow, EvaluationError, intOf, type Row } from '../values/value.ts';
+import { allOf, rowOf } from '../values/unrolled.ts';
+import { EvaluationError, intOf, type Row } from '../values/value.ts';
 
 export type Emit = (row: Row, weight: number) => void;
 
@@ -42,18 +43,12 @@ export function valuesOf(
   expressions: readonly Expression[],
   context: Context,
 ): (row: Row, weight: number) => Row | undefined {
-  const all = expressions.map((each) => compileExpression(each, context.timeZone));
-  const picked = expressions.map((each) => (each.op === 'column' ? each.index : -1));
-  const isPrefix = picked.every((index, at) => index === at);
+  const evaluate = rowOf(expressions.map((each) => compileExpression(each, context.timeZone)));
+  const isPrefix = expressions.every((each, index) => each.op === 'column' && each.index === index);
   return (row, weight) => {
-    if (isPrefix && row.length === picked.length) return row;
+    if (isPrefix && row.length === expressions.length) return row;
     try {
-      const values = blankRow(picked.length);
-      for (let at = 0; at < picked.length; at++) {
-        const index = picked[at] ?? -1;
-        values[at] = (index < 0 ? all[at]?.(row) : row[index]) ?? null;
-      }
-      return values;
+      return evaluate(row);
     } catch (error) {
       return skip(context, error, weight);
     }
@@ -64,11 +59,10 @@ export function testOf(
   conditions: readonly Expression[],
   context: Context,
 ): (row: Row, weight: number) => boolean {
-  const all = conditions.map((each) => compileExpression(each, context.timeZone));
+  const holds = allOf(conditions.map((each) => compileExpression(each, context.timeZone)));
   return (row, weight) => {
     try {
-      for (const evaluate of all) if (evaluate(row) !== true) return false;
-      return true;
+      return holds(row);
     } catch (error) {
       return skip(context, error, weight) ?? false;
     }

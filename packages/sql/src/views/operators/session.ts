@@ -5,10 +5,11 @@ import { at, type Session, typesOf } from '../plan/relation.ts';
 import { Bag } from '../state/bag.ts';
 import { Changes } from '../state/changes.ts';
 import { AFTER, KeyFormat, valueKey } from '../state/key-format.ts';
+import { KeyMap } from '../state/key-map.ts';
 import { decodeRow, encodeRow } from '../state/row-format.ts';
 import type { Budget, Table } from '../state/tables.ts';
 import { Timers } from '../state/timers.ts';
-import type { Int, Row } from '../values/value.ts';
+import { extended, type Int, type Row } from '../values/value.ts';
 import { type Context, Deadlines, type Emit, type Operator } from './operator.ts';
 
 /** The end is not part of it. */
@@ -31,7 +32,7 @@ export class SessionOperator implements Operator {
   readonly #spans: Table;
   readonly #timers: Timers;
   readonly #deadlines: Deadlines | undefined;
-  readonly #pending = new Map<string, Change[]>();
+  readonly #pending = new KeyMap<Change[]>();
   readonly #changes = new Changes();
 
   constructor(plan: Session, context: Context, emit: Emit) {
@@ -50,7 +51,7 @@ export class SessionOperator implements Operator {
   }
 
   flush(): void {
-    for (const [key, changes] of this.#pending) {
+    this.#pending.drain((key, changes) => {
       const spans = merged(changes.map(([row]) => this.#spanOf(row)));
       const touched = spans.flatMap((span) => this.#takeOverlapping(key, span));
       if (!this.#plan.isFinal) for (const span of touched) this.#note(key, span, -1);
@@ -63,8 +64,7 @@ export class SessionOperator implements Operator {
         );
       for (const span of sessions) this.#keep(key, span);
       this.#changes.drain(this.#emit);
-    }
-    this.#pending.clear();
+    });
     this.#timers.flush();
   }
 
@@ -75,7 +75,8 @@ export class SessionOperator implements Operator {
         const span = decodeRow(this.#spans.get(place) ?? '') as Span;
         return this.#rows.table.deleteRange(key, place, budget, (entry) => {
           if (this.#plan.isFinal)
-            for (const [row, weight] of this.#rowsAt(entry)) this.#emit([...row, span], weight);
+            for (const [row, weight] of this.#rowsAt(entry))
+              this.#emit(extended(row, span), weight);
           return true;
         });
       }),
@@ -85,7 +86,7 @@ export class SessionOperator implements Operator {
   #add(row: Row, weight: number): void {
     const key = this.#partition.keyOf(row);
     const changes = this.#pending.get(key);
-    if (changes === undefined) this.#pending.set(key, [[row, weight]]);
+    if (changes === undefined) this.#pending.add(key, [[row, weight]]);
     else changes.push([row, weight]);
   }
 
@@ -146,7 +147,7 @@ export class SessionOperator implements Operator {
 
   #note(key: string, span: Span, sign: 1 | -1): void {
     for (const [row, weight] of this.#rowsIn(key, span))
-      this.#changes.add([...row, span], sign * weight);
+      this.#changes.add(extended(row, span), sign * weight);
   }
 }
 

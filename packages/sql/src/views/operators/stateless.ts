@@ -1,7 +1,7 @@
 /** The operators that store nothing. */
 import type { Filter, Project, Unnest } from '../plan/relation.ts';
 import { Changes } from '../state/changes.ts';
-import type { Row } from '../values/value.ts';
+import { type Row, widened } from '../values/value.ts';
 import { type Context, type Emit, type Operator, testOf, valuesOf } from './operator.ts';
 
 export function project({ columns }: Project, context: Context, emit: Emit): Emit {
@@ -34,8 +34,8 @@ function unnest({ lists }: Unnest, context: Context, emit: Emit): Emit {
     let count = 0;
     for (const list of all) count = Math.max(count, list?.length ?? 0);
     for (let index = 0; index < count; index++) {
-      const longer = row.slice();
-      for (const list of all) longer.push(list?.[index] ?? null);
+      const longer = widened(row, all.length);
+      for (let at = 0; at < all.length; at++) longer[row.length + at] = all[at]?.[index] ?? null;
       emit(longer, weight);
     }
   };

@@ -1,12 +1,13 @@
 /** Writes the scalars of Avro's binary encoding into one buffer that serves all records. */
 import { Buffer } from 'node:buffer';
+import { writeByteString } from '@odradek/streams/operators';
 import type { Int } from '../values/value.ts';
 
 const BYTES_AT_FIRST = 1024;
 /** A larger buffer is not kept for the next record. */
 const KEPT_BYTES_MAX = 1 << 20;
 /** Up to this size, a loop is faster than a call into Node. */
-const SHORT_BYTES = 48;
+const SHORT_BYTES = 24;
 const VARINT_BYTES_MAX = 10;
 const DECIMAL_BYTES_MAX = 17;
 
@@ -71,11 +72,7 @@ export class AvroWriter {
   bytes(text: string): void {
     const { length } = text;
     this.long(length);
-    const bytes = this.#room(length);
-    const start = this.#size;
-    if (length > SHORT_BYTES) bytes.write(text, start, 'latin1');
-    else for (let index = 0; index < length; index++) bytes[start + index] = text.charCodeAt(index);
-    this.#size = start + length;
+    this.#size = writeByteString(this.#room(length), this.#size, text);
   }
 
   /** The fewest bytes of two's complement, with the highest first. */

@@ -10,6 +10,7 @@ import { isJson } from '../../formats/json/scanner.ts';
 import { type Column, DECIMAL_DIGITS_MAX, quotedName, type SqlType } from '../../model/types.ts';
 import { ID_BYTES } from '../../scan/writers.ts';
 import type { Output } from '../plan/plan.ts';
+import { eachOf } from '../values/unrolled.ts';
 import { EvaluationError, type Int, type Row, type Value } from '../values/value.ts';
 import { AvroWriter } from './avro-writer.ts';
 import { keyColumns, outputSchemas } from './output-schemas.ts';
@@ -94,11 +95,12 @@ function keyDecoder(output: Output): (bytes: Buffer) => Row {
 
 /** `column` is the one that has the fields, unless they are columns themselves. */
 function recordWriter(fields: readonly Column[], column: string | undefined): Write {
-  const writes = fields.map(({ name, type }) => writerOf(type, column ?? name));
-  return (writer, values) => {
-    for (let index = 0; index < writes.length; index++)
-      writeOptional(writer, writes[index] as Write, (values as Row)[index] ?? null);
-  };
+  return eachOf(
+    fields.map(({ name, type }, index): Write => {
+      const write = writerOf(type, column ?? name);
+      return (writer, values) => writeOptional(writer, write, (values as Row)[index] ?? null);
+    }),
+  );
 }
 
 function writeOptional(writer: AvroWriter, write: Write, value: Value): void {

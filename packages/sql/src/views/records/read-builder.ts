@@ -1,8 +1,9 @@
 /** From the columns that decoders fill to the values that views compute with. */
 import type { Builder, FixedBuilder, ListBuilder } from '../../columns/builder.ts';
+import { rowOf } from '../values/unrolled.ts';
 import { blankRow, intOf, type Value } from '../values/value.ts';
 
-export type ReadValue = (row: number) => Value;
+type ReadValue = (row: number) => Value;
 
 export function valueReader(builder: Builder): ReadValue {
   switch (builder.layout) {
@@ -13,17 +14,10 @@ export function valueReader(builder: Builder): ReadValue {
     case 'list':
       return listReader(builder);
     case 'struct': {
-      const reads = builder.children.map(valueReader);
-      return (row) => (builder.isNullAt(row) ? null : valuesAt(reads, row));
+      const read = rowOf(builder.children.map(valueReader));
+      return (row) => (builder.isNullAt(row) ? null : read(row));
     }
   }
-}
-
-export function valuesAt(reads: readonly ReadValue[], row: number): Value[] {
-  const values = blankRow(reads.length);
-  for (let index = 0; index < reads.length; index++)
-    values[index] = (reads[index] as ReadValue)(row);
-  return values;
 }
 
 function fixedReader(builder: FixedBuilder): ReadValue {

@@ -4,21 +4,22 @@ import type { RecordView } from '@odradek/wire/records';
 import { MissingSchema } from '../../scan/part-reader.ts';
 import { RowBuilder } from '../../scan/row-builder.ts';
 import type { Input } from '../plan/plan.ts';
+import { rowOf } from '../values/unrolled.ts';
 import type { Row } from '../values/value.ts';
-import { type ReadValue, valueReader, valuesAt } from './read-builder.ts';
+import { valueReader } from './read-builder.ts';
 
 export class RecordReader {
   readonly #topic: string;
   readonly #registry: RegistryClient | undefined;
   /** Holds no more than the last record. */
   readonly #rows: RowBuilder;
-  readonly #reads: readonly ReadValue[];
+  readonly #rowAt: (index: number) => Row;
 
   constructor(input: Input, registry: RegistryClient | undefined) {
     this.#topic = input.topic;
     this.#registry = registry;
     this.#rows = new RowBuilder({ table: input, columns: input.columns });
-    this.#reads = this.#rows.builders.map(valueReader);
+    this.#rowAt = rowOf(this.#rows.builders.map(valueReader));
   }
 
   /**
@@ -34,7 +35,7 @@ export class RecordReader {
       if (error instanceof MissingSchema) return this.#readAfter(error, record, partition);
       throw error;
     }
-    return valuesAt(this.#reads, 0);
+    return this.#rowAt(0);
   }
 
   async #readAfter(missing: MissingSchema, record: RecordView, partition: number): Promise<Row> {

@@ -97,8 +97,10 @@ export interface Received extends Sender {
   readonly watermarkMs: number;
 }
 
+const reader = new RowReader();
+
 export function receive(bytes: Buffer, ports: readonly Emit[]): Received {
-  const reader = new RowReader().open(bytes.toString('latin1'));
+  reader.open(bytes.toString('latin1'));
   const [stage, partition, floorMs] = reader.row() as [number, number, number];
   let rowCount = 0;
   for (let port = reader.number(); port !== END; port = reader.number(), rowCount++) {

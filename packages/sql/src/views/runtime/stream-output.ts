@@ -4,22 +4,17 @@ import { assert } from '@odradek/world/assert';
 import { type Context, type Emit, skip } from '../operators/operator.ts';
 import { filter, project } from '../operators/stateless.ts';
 import type { Plan } from '../plan/plan.ts';
+import { picker } from '../values/unrolled.ts';
 import type { Encoder, Write } from './table-output.ts';
 
 export function streamOutput(plan: Plan, context: Context, encoder: Encoder, write: Write): Emit {
-  const indexes = plan.output.key;
+  const keyOf = picker(plan.output.key);
   return asOutput(plan, context, (row, weight) => {
     assert(weight > 0, 'a stream only gets new rows');
     let key: Buffer | null;
     let value: Buffer;
     try {
-      key =
-        indexes.length === 0
-          ? null
-          : encoder.key(
-              indexes.map((index) => row[index] ?? null),
-              0,
-            );
+      key = plan.output.key.length === 0 ? null : encoder.key(keyOf(row), 0);
       value = encoder.value(row);
     } catch (error) {
       return skip(context, error, weight);

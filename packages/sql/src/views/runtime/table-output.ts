@@ -5,8 +5,10 @@ import type { Plan } from '../plan/plan.ts';
 import { at } from '../plan/relation.ts';
 import type { OutputEncoder } from '../records/output-encoder.ts';
 import { AFTER } from '../state/key-format.ts';
+import { KeyMap } from '../state/key-map.ts';
 import { decodeRow, encodeRow } from '../state/row-format.ts';
 import type { Budget, Table } from '../state/tables.ts';
+import { picker } from '../values/unrolled.ts';
 import type { Row } from '../values/value.ts';
 import { tableKeyOf } from './stages.ts';
 
@@ -32,29 +34,28 @@ export class TableOutput implements Operator {
   readonly #encoder: Encoder;
   /** `undefined` while another version of the view has the topic. */
   readonly #write: Write | undefined;
-  readonly #key: readonly number[];
+  readonly #keyOf: (row: Row) => Row;
   readonly #holds: (row: Row, weight: number) => boolean;
   readonly #values: (row: Row, weight: number) => Row | undefined;
   readonly #table: Table;
-  readonly #changed = new Map<string, Entry>();
+  readonly #changed = new KeyMap<Entry>();
 
   constructor(plan: Plan, context: Context, encoder: Encoder, write: Write | undefined) {
     this.#plan = plan;
     this.#context = context;
     this.#encoder = encoder;
     this.#write = write;
-    this.#key = tableKeyOf(plan);
+    this.#keyOf = picker(tableKeyOf(plan));
     this.#holds = testOf(plan.output.conditions, context);
     this.#values = valuesOf(plan.output.values, context);
     this.#table = context.openTable();
   }
 
   flush(): void {
-    for (const [bytes, { key, before, now }] of this.#changed) {
+    this.#changed.drain((bytes, { key, before, now }) => {
       this.#table.put(bytes, now.length === 0 ? undefined : encodeRow(now));
       this.#writeChanges(key, this.#shown(before, -1), this.#shown(now, 1));
-    }
-    this.#changed.clear();
+    });
   }
 
   /** As of the last flush. */
@@ -77,13 +78,12 @@ export class TableOutput implements Operator {
   }
 
   #add(row: Row, weight: number): void {
-    const key = this.#key.map((index) => row[index] ?? null);
+    const key = this.#keyOf(row);
     const bytes = encodeRow(key);
     let entry = this.#changed.get(bytes);
     if (entry === undefined) {
       const before = this.#runsOf(bytes);
-      entry = { key, before, now: before.slice() };
-      this.#changed.set(bytes, entry);
+      entry = this.#changed.add(bytes, { key, before, now: before.slice() });
     }
     let index = entry.now.length - 1;
     while (index >= 0 && !isSame(at(entry.now, index)[0], row)) index--;
@@ -111,17 +111,19 @@ export class TableOutput implements Operator {
 
   /** Walks both lists by the numbers of the copies, and writes those whose row differs. */
   #writeChanges(key: Row, before: readonly Run[], now: readonly Run[]): void {
-    let [oldIndex, newIndex, oldStart, newStart, copy] = [0, 0, 0, 0, 0];
-    while (oldIndex < before.length || newIndex < now.length) {
-      const [oldRun, newRun] = [before[oldIndex], now[newIndex]];
-      const oldEnd = oldStart + (oldRun?.[1] ?? Infinity);
-      const newEnd = newStart + (newRun?.[1] ?? Infinity);
+    let oldIndex = 0;
+    let newIndex = 0;
+    let oldEnd = before[0]?.[1] ?? Infinity;
+    let newEnd = now[0]?.[1] ?? Infinity;
+    for (let copy = 0; oldIndex < before.length || newIndex < now.length; ) {
+      const oldRow = before[oldIndex]?.[0];
+      const newRow = now[newIndex]?.[0];
       const end = Math.min(oldEnd, newEnd);
-      if (oldRun === undefined || newRun === undefined || !isSame(oldRun[0], newRun[0]))
-        for (; copy < end; copy++) this.#writeRow(key, copy, newRun?.[0]);
+      if (oldRow === undefined || newRow === undefined || !isSame(oldRow, newRow))
+        for (; copy < end; copy++) this.#writeRow(key, copy, newRow);
       copy = end;
-      if (oldEnd === end) [oldIndex, oldStart] = [oldIndex + 1, end];
-      if (newEnd === end) [newIndex, newStart] = [newIndex + 1, end];
+      if (oldEnd === end) oldEnd += before[++oldIndex]?.[1] ?? Infinity;
+      if (newEnd === end) newEnd += now[++newIndex]?.[1] ?? Infinity;
     }
   }
 

@@ -3,7 +3,8 @@ import type { Dataflow } from '../operators/dataflow.ts';
 import type { Emit } from '../operators/operator.ts';
 import type { Plan } from '../plan/plan.ts';
 import { at, type Scan } from '../plan/relation.ts';
-import { blankRow, type Row } from '../values/value.ts';
+import { picker } from '../values/unrolled.ts';
+import type { Row } from '../values/value.ts';
 import type { Link, Placed, Route, Stage } from './stages.ts';
 
 export interface Wiring {
@@ -83,11 +84,8 @@ function picking({ inputs }: Plan, { topic, columns }: Scan, emit: Emit): Emit {
   const indexes = columns.map(({ name }) => input.columns.findIndex((each) => each.name === name));
   if (indexes.length === input.columns.length && indexes.every((index, at) => index === at))
     return emit;
-  return (row, weight) => {
-    const picked = blankRow(indexes.length);
-    for (let at = 0; at < picked.length; at++) picked[at] = row[indexes[at] ?? 0] ?? null;
-    emit(picked, weight);
-  };
+  const pick = picker(indexes);
+  return (row, weight) => emit(pick(row), weight);
 }
 
 function emitting(rows: readonly Row[], emit: Emit): () => void {

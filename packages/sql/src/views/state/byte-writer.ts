@@ -1,9 +1,6 @@
 /** A growing buffer that is written again and again. */
 import { Buffer } from 'node:buffer';
-import { readByteString } from '@odradek/streams/operators';
-
-/** Up to this size, a loop is faster than a call into Node. */
-const SHORT_BYTES = 20;
+import { readByteString, writeByteString } from '@odradek/streams/operators';
 
 export class ByteWriter {
   bytes = Buffer.allocUnsafeSlow(256);
@@ -25,11 +22,8 @@ export class ByteWriter {
 
   /** One byte for each character. */
   text(text: string): void {
-    const { length } = text;
-    const start = this.extend(length);
-    const { bytes } = this;
-    if (length > SHORT_BYTES) bytes.write(text, start, length, 'latin1');
-    else for (let index = 0; index < length; index++) bytes[start + index] = text.charCodeAt(index);
+    const start = this.extend(text.length);
+    writeByteString(this.bytes, start, text);
   }
 
   takeText(): string {

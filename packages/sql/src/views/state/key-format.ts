@@ -5,21 +5,28 @@
 import type { SqlType } from '../../model/types.ts';
 import type { SortKey } from '../plan/expression.ts';
 import { at } from '../plan/relation.ts';
-import type { Row, Value } from '../values/value.ts';
+import { intOf, type Row, type Value } from '../values/value.ts';
 import { ByteWriter } from './byte-writer.ts';
 
 const END = 0;
 const NULL_FIRST = 1;
-const PRESENT = 2;
-const NULL_LAST = 3;
+/** Begins a value. An integer adds the number of its bytes, or takes that away if it is negative. */
+const PRESENT = 0x80;
+const NULL_LAST = 0xfe;
+const WORD = 2 ** 32;
 const DAY_MICROS = 86_400_000_000n;
 /** Sorts after every key that begins with what stands before it. */
 export const AFTER = '\xff';
 
 const scratch = new ByteWriter();
 
+type Column = SortKey & { readonly type: SqlType };
+
 export class KeyFormat {
-  readonly #columns: readonly (SortKey & { readonly type: SqlType })[];
+  readonly #columns: readonly Column[];
+  /** Neighbours often have the same key, and a map finds the very same text without reading it. */
+  #lastRow: Row = [];
+  #lastKey: string | undefined;
 
   /** A number is a column in ascending order. `types` are those of the whole row. */
   constructor(columns: readonly (number | SortKey)[], types: readonly SqlType[]) {
@@ -33,8 +40,9 @@ export class KeyFormat {
   }
 
   keyOf(row: Row): string {
+    if (this.#isAsBefore(row) && this.#lastKey !== undefined) return this.#lastKey;
     this.#write(row);
-    return scratch.takeText();
+    return (this.#lastKey = scratch.takeText());
   }
 
   /** FNV-1a, with a last step that spreads it over the low bits. */
@@ -50,13 +58,26 @@ export class KeyFormat {
     return ((hash ^ (hash >>> 13)) >>> 0) % partitionCount;
   }
 
+  #isAsBefore(row: Row): boolean {
+    const columns = this.#columns;
+    const last = this.#lastRow;
+    this.#lastRow = row;
+    for (let at = 0; at < columns.length; at++) {
+      const { index } = columns[at] as Column;
+      if (row[index] !== last[index]) return false;
+    }
+    return true;
+  }
+
   #write(row: Row): void {
-    for (const { index, type, isDescending, hasNullsFirst } of this.#columns) {
+    const columns = this.#columns;
+    for (let at = 0; at < columns.length; at++) {
+      const { index, type, isDescending, hasNullsFirst } = columns[at] as Column;
       const value = row[index] ?? null;
-      const start = scratch.size + 1;
+      const start = scratch.size;
       if (value === null) scratch.byte(hasNullsFirst ? NULL_FIRST : NULL_LAST);
       else write(value, type);
-      if (isDescending) invert(start);
+      if (isDescending && value !== null) invert(start);
     }
   }
 }
@@ -69,9 +90,13 @@ export function valueKey(value: Value, type: SqlType): string {
 
 function write(value: Value, type: SqlType): void {
   if (value === null) return scratch.byte(NULL_LAST);
+  if (typeof value === 'number')
+    return type.kind === 'double' || type.kind === 'float'
+      ? writeFloat(value)
+      : writeInteger(value);
+  if (typeof value === 'bigint') return writeLargeInteger(value);
   scratch.byte(PRESENT);
-  if (typeof value === 'number' || typeof value === 'bigint') writeNumber(value);
-  else if (typeof value === 'string') {
+  if (typeof value === 'string') {
     scratch.text(value.includes('\0') ? value.replaceAll('\0', '\0\xff') : value);
     scratch.byte(END);
     scratch.byte(END);
@@ -90,27 +115,42 @@ function writeParts(parts: readonly Value[], type: SqlType): void {
     }
   else {
     const [months = 0n, days = 0n, micros = 0n] = parts.map((part) => BigInt(part as number));
-    writeNumber((30n * months + days) * DAY_MICROS + micros);
+    write(intOf((30n * months + days) * DAY_MICROS + micros), { kind: 'hugeint' });
   }
   scratch.byte(END);
 }
 
-/** The nearest double, and for a large integer how far it is from that. */
-function writeNumber(value: number | bigint): void {
-  const nearest = Number(value) + 0;
+/** The fewest bytes of the integer, or of its complement if it is negative. */
+function writeInteger(value: number): void {
+  const magnitude = value < 0 ? -value - 1 : value;
+  const high = magnitude < WORD ? 0 : Math.floor(magnitude / WORD);
+  const low = magnitude >>> 0;
+  const size = ((high === 0 ? 32 - Math.clz32(low) : 64 - Math.clz32(high)) + 7) >> 3;
+  const start = scratch.extend(1 + size);
+  const { bytes } = scratch;
+  bytes[start] = PRESENT + size;
+  for (let index = 0; index < size; index++)
+    bytes[start + size - index] = (index < 4 ? low : high) >>> (8 * (index & 3));
+  if (value < 0) invert(start);
+}
+
+function writeLargeInteger(value: bigint): void {
+  const digits = (value < 0n ? ~value : value).toString(16);
+  const size = Math.ceil(digits.length / 2);
+  const start = scratch.extend(1 + size);
+  scratch.bytes[start] = PRESENT + size;
+  scratch.bytes.write(digits.padStart(2 * size, '0'), start + 1, 'hex');
+  if (value < 0n) invert(start);
+}
+
+function writeFloat(value: number): void {
+  scratch.byte(PRESENT);
   const position = scratch.extend(8);
   const { view } = scratch;
-  if (Number.isNaN(nearest)) view.setBigInt64(position, -1n);
-  else {
-    view.setFloat64(position, nearest);
-    if (nearest < 0) invert(position);
-    else view.setUint8(position, view.getUint8(position) | 0x80);
-  }
-  if (Math.abs(nearest) <= Number.MAX_SAFE_INTEGER) return;
-  const rest = (typeof value === 'bigint' ? value - BigInt(nearest) : 0n) + 2n ** 79n;
-  const restPosition = scratch.extend(10);
-  scratch.view.setUint16(restPosition, Number(rest >> 64n));
-  scratch.view.setBigUint64(restPosition + 2, rest);
+  if (Number.isNaN(value)) return view.setBigInt64(position, -1n);
+  view.setFloat64(position, value + 0);
+  if (value < 0) invert(position);
+  else view.setUint8(position, view.getUint8(position) | 0x80);
 }
 
 function invert(start: number): void {

@@ -2,6 +2,7 @@
 import type { Row } from '../values/value.ts';
 import { Bag } from './bag.ts';
 import { AFTER } from './key-format.ts';
+import { KeyMap } from './key-map.ts';
 import { encodeRow, RowReader } from './row-format.ts';
 import type { Budget, Table } from './tables.ts';
 
@@ -62,7 +63,7 @@ export class BundledRows implements KeyedRows {
   readonly #heads: Table;
   readonly #older: Table;
   readonly #onStored: OnStored;
-  readonly #opened = new Map<string, Head>();
+  readonly #opened = new KeyMap<Head>();
 
   constructor(heads: Table, older: Table, onStored: OnStored) {
     this.#heads = heads;
@@ -94,12 +95,11 @@ export class BundledRows implements KeyedRows {
   }
 
   flush(): void {
-    for (const [key, head] of this.#opened) {
-      if (!head.isChanged) continue;
+    this.#opened.drain((key, head) => {
+      if (!head.isChanged) return;
       this.#store(key, head);
       this.#onStored(key, head.time);
-    }
-    this.#opened.clear();
+    });
   }
 
   forget(key: string, end: string, budget: Budget): boolean {
@@ -127,7 +127,7 @@ export class BundledRows implements KeyedRows {
   }
 
   #open<Found extends Head | undefined>(key: string, head: Found): Found {
-    if (head !== undefined) this.#opened.set(key, head);
+    if (head !== undefined) this.#opened.add(key, head);
     return head;
   }
 

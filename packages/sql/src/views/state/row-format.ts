@@ -2,6 +2,7 @@
  * Rows as bytes, in stores and repartition topics. Each value begins with a tag, so reading needs no types.
  * The bytes are equal exactly if the rows are. Running views have them, so tags can only be added.
  */
+import { assert } from '@odradek/world/assert';
 import { blankRow, type Row, type Value } from '../values/value.ts';
 import { ByteWriter } from './byte-writer.ts';
 
@@ -19,7 +20,6 @@ const SMALL = 16;
 const SMALL_MAX = 254 - SMALL;
 
 const scratch = new ByteWriter();
-const doubles = new DataView(new ArrayBuffer(8));
 
 /** One character for each byte. The first is never 255. */
 export function encodeRow(row: Row): string {
@@ -69,19 +69,23 @@ function writeText(writer: ByteWriter, tag: number, text: string): void {
 }
 
 export class RowReader {
-  #bytes = '';
+  /** Texts are cut from the one, and all else is faster to read from the other. */
+  #text = '';
+  readonly #copy = new ByteWriter();
   #position = 0;
 
   get isAtEnd(): boolean {
-    return this.#position >= this.#bytes.length;
+    return this.#position >= this.#text.length;
   }
 
   get rest(): string {
-    return this.#bytes.slice(this.#position);
+    return this.#text.slice(this.#position);
   }
 
   open(bytes: string, start = 0): this {
-    this.#bytes = bytes;
+    this.#text = bytes;
+    this.#copy.size = 0;
+    this.#copy.text(bytes);
     this.#position = start;
     return this;
   }
@@ -94,11 +98,16 @@ export class RowReader {
   }
 
   number(): number {
-    return this.#number(this.#bytes.charCodeAt(this.#position++));
+    return this.#number(this.#tag());
+  }
+
+  #tag(): number {
+    assert(!this.isAtEnd, 'the bytes of a row are complete');
+    return this.#copy.bytes[this.#position++] ?? NULL;
   }
 
   #value(): Value {
-    const tag = this.#bytes.charCodeAt(this.#position++);
+    const tag = this.#tag();
     switch (tag) {
       case NULL:
         return null;
@@ -106,9 +115,9 @@ export class RowReader {
       case TRUE:
         return tag === TRUE;
       case BYTES:
-        return this.#text();
+        return this.#bytes();
       case BIGINT:
-        return BigInt(this.#text());
+        return BigInt(this.#bytes());
       case ARRAY:
         return this.row();
       default:
@@ -118,30 +127,20 @@ export class RowReader {
 
   #number(tag: number): number {
     if (tag >= SMALL) return tag - SMALL;
-    if (tag === INT32) return this.#word();
+    if (tag === INT32) return this.#copy.view.getInt32(this.#pass(4));
     if (tag === NAN) return Number.NaN;
-    if (tag !== DOUBLE) throw new Error('the state of the view has bytes that are no row');
-    doubles.setInt32(0, this.#word());
-    doubles.setInt32(4, this.#word());
-    return doubles.getFloat64(0);
+    assert(tag === DOUBLE, 'the bytes of a row have known tags');
+    return this.#copy.view.getFloat64(this.#pass(8));
   }
 
-  #word(): number {
-    const bytes = this.#bytes;
-    const at = this.#position;
-    this.#position += 4;
-    return (
-      (bytes.charCodeAt(at) << 24) |
-      (bytes.charCodeAt(at + 1) << 16) |
-      (bytes.charCodeAt(at + 2) << 8) |
-      bytes.charCodeAt(at + 3)
-    );
+  #bytes(): string {
+    const start = this.#pass(this.number());
+    return this.#text.slice(start, this.#position);
   }
 
-  #text(): string {
-    const length = this.number();
-    this.#position += length;
-    return this.#bytes.slice(this.#position - length, this.#position);
+  #pass(size: number): number {
+    this.#position += size;
+    return this.#position - size;
   }
 }
 

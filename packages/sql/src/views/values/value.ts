@@ -40,3 +40,16 @@ const blanks = Array.from({ length: 64 }, (_, length) => Array.from({ length }, 
 export function blankRow(length: number): Value[] {
   return blanks[length]?.slice() ?? Array.from({ length }, () => null);
 }
+
+/** A copy, followed by nulls to be filled in. It is faster than `concat` and `...`, which look at their arguments. */
+export function widened(row: Row, count: number): Value[] {
+  const longer = blankRow(row.length + count);
+  for (let index = 0; index < row.length; index++) longer[index] = row[index] ?? null;
+  return longer;
+}
+
+export function extended(row: Row, last: Value): Row {
+  const longer = widened(row, 1);
+  longer[row.length] = last;
+  return longer;
+}

@@ -4,6 +4,7 @@ import { at } from '../../plan/relation.ts';
 import type { Int, Row, Value } from '../../values/value.ts';
 import {
   constantAt,
+  type Evaluate,
   type Functions,
   lenient,
   named,
@@ -33,6 +34,7 @@ export const nestedFunctions: Functions = {
       const index = fieldIndexOf(site);
       return index < 0 ? undefined : (fields: Row) => fields[index] ?? null;
     }),
+    splitPart,
     plain('list bigint', (items: Row, position: Int) =>
       position === 0 ? null : (items.at(Number(position) - Number(position > 0)) ?? null),
     ),
@@ -192,4 +194,27 @@ function series({ includesEnd }: { includesEnd: boolean }): Overload {
     if (includesEnd && item === end) items.push(item);
     return items;
   });
+}
+
+/** DuckDB defines `split_part` as an item of `string_split`. This finds that item without making the others. */
+function splitPart(site: Site): Evaluate | undefined {
+  const [list, position] = site.arguments;
+  if (list?.op !== 'call' || list.name !== 'string_split' || position?.op !== 'constant') return;
+  const [input, separator] = list.arguments;
+  if (input === undefined || separator?.op !== 'constant') return;
+  const [mark, number] = [separator.value, position.value];
+  if (typeof mark !== 'string' || mark === '' || typeof number !== 'number' || number < 1) return;
+  const textOf = site.compile(input);
+  return (row) => {
+    const text = textOf(row) as string | null;
+    if (text === null) return null;
+    let start = 0;
+    for (let count = 1; count < number; count++) {
+      const found = text.indexOf(mark, start);
+      if (found < 0) return null;
+      start = found + mark.length;
+    }
+    const end = text.indexOf(mark, start);
+    return text.slice(start, end < 0 ? undefined : end);
+  };
 }

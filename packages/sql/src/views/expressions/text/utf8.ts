@@ -1,10 +1,8 @@
 /** A text value has one character for each byte of its UTF-8. These convert it, and count in it. */
 import { Buffer } from 'node:buffer';
 
-const beyondAscii = /[^\0-\x7f]/;
-
 export function isAscii(text: string): boolean {
-  return !beyondAscii.test(text);
+  return Buffer.byteLength(text) === text.length;
 }
 
 /** From a string of JavaScript to a value. */
