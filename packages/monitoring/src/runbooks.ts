@@ -401,6 +401,14 @@ export const runbooks = {
       'For late records, replace the view with a longer `grace`. For bad ones, correct their producer or the query.',
     ],
   },
+  ViewMissesFields: {
+    severity: 'warning',
+    meaning:
+      'A view may get null for a field that was removed or renamed in the schema of an input.',
+    steps: [
+      'Replace the view with a query that uses the present fields. Older records have only the former name, so a renamed field needs `coalesce(new, old)`.',
+    ],
+  },
   NodeOverloaded: {
     severity: 'warning',
     meaning: "A node's thread is busy more than nine tenths of the time, so requests wait.",

@@ -19,6 +19,7 @@ export interface View {
   readonly kind: 'table' | 'stream';
   readonly state: string;
   readonly error?: string | undefined;
+  readonly warning?: string | undefined;
   readonly counts?: { readonly lateCount: number; readonly badCount: number } | undefined;
   readonly rejectedTopic?: string | undefined;
   readonly group: string;
@@ -87,6 +88,9 @@ export async function checkViews(
       text: `${name}: ${counts?.lateCount} late and ${counts?.badCount} bad records so far`,
       names: { QUERY: `FROM "${rejectedTopic}"` },
     })),
+    ViewMissesFields: views.flatMap(({ name, warning }) =>
+      warning === undefined ? [] : `${name}: ${warning}`,
+    ),
     remarks: [
       ...remarkOn('These views are paused, and their lag is not checked', inState('paused')),
       ...remarkOn('These views are starting, and their lag is not checked', inState('starting')),

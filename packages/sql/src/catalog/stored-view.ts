@@ -33,6 +33,8 @@ const version = z.object({
   isKeyUnique: z.boolean(),
   /** A topic with the same name and another id has other records. */
   inputs: z.array(z.object({ topic: z.string(), id: z.string() })),
+  /** For each input with a subject, the used fields that its newest schema lacked from the start. */
+  absentFields: z.optional(z.array(z.object({ topic: z.string(), fields: z.array(z.string()) }))),
   badRecords: z.enum(['fail', 'skip']),
   schemaIds: z.object({ key: z.optional(z.number()), value: z.number() }),
   applicationId: z.string(),
@@ -81,14 +83,28 @@ export interface ViewShape extends WrittenView {
   readonly partitionCount: number;
   readonly columns: readonly Column[];
   /** Set if it does not follow its inputs, as far as the catalog knows. */
-  readonly stoppedAs: 'paused' | Problem['type'] | undefined;
+  readonly stoppedAs: Stop | undefined;
+  /** The same for any view that it reads, directly or not. */
+  readonly inputStoppedAs: Stop | undefined;
 }
 
-export function shapeOfView(view: StoredView): ViewShape {
-  const { kind, topicId, partitionCount, isPaused, current } = view;
-  const { columns, key, isKeyUnique, problem } = current;
-  const stoppedAs = problem?.type ?? (isPaused ? 'paused' : undefined);
-  return { kind, topicId, partitionCount, columns, key, isKeyUnique, stoppedAs };
+type Stop = 'paused' | Problem['type'];
+
+export function shapeOfView(view: StoredView, all: ReadonlyMap<string, StoredView>): ViewShape {
+  const { kind, topicId, partitionCount, current } = view;
+  const { columns, key, isKeyUnique } = current;
+  const upstream = new Set([view]);
+  // The set grows while it is read.
+  for (const each of upstream)
+    for (const input of each.current.inputs.flatMap(({ topic }) => all.get(topic) ?? []))
+      upstream.add(input);
+  const [stoppedAs, ...ofInputs] = Array.from(upstream, stopOf);
+  const inputStoppedAs = ofInputs.find((stop) => stop !== undefined);
+  return { kind, topicId, partitionCount, columns, key, isKeyUnique, stoppedAs, inputStoppedAs };
+}
+
+function stopOf({ current, isPaused }: StoredView): Stop | undefined {
+  return current.problem?.type ?? (isPaused ? 'paused' : undefined);
 }
 
 export const UNKNOWN_PLAN =

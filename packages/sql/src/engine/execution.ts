@@ -91,10 +91,12 @@ export class Execution {
     yield { type: 'head', command: 'SELECT', columns: query.columns, parameters: query.parameters };
     if (this.#task.goal === 'description') return 0;
     for (const { table } of query.topics) {
-      const state = table.view && this.#task.views.get(table.topic)?.stoppedAs;
+      const view = table.view && this.#task.views.get(table.topic);
+      const state = view?.stoppedAs ?? view?.inputStoppedAs;
+      const has = view?.stoppedAs === undefined ? 'depends on one that has' : 'has';
       if (state !== undefined)
         this.#warnings.push(
-          `The view ${table.topic} has the state ${state}, so its rows may be old. SHOW VIEWS tells more.`,
+          `The view ${table.topic} ${has} the state ${state}, so its rows may be old. SHOW VIEWS tells more.`,
         );
     }
     await this.#parts.reads.attach(query, this.#task);

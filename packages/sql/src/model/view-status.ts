@@ -35,6 +35,8 @@ export interface ViewStatus {
   readonly state: ViewState;
   /** A view that runs may have one too: that of a single worker, or of its replacement. */
   readonly error?: string | undefined;
+  /** What may make its rows other than expected, although it works. */
+  readonly warning?: string | undefined;
   readonly counts?: ViewCounts | undefined;
   /** The version that is to take over. */
   readonly replacement?:

@@ -65,7 +65,7 @@ export class SqlService implements Sessions {
   /** All views that the service's own identity may see, for the metrics of its node. */
   async views(): Promise<readonly ViewStatus[]> {
     const { viewStatuses } = await import('./lifecycle/status.ts');
-    return viewStatuses(this.#parts.catalog, this.#parts.catalog.admin);
+    return viewStatuses(this.#parts.catalog, this.#parts.catalog.admin, undefined);
   }
 
   /** After the keys in the options were renewed. */
@@ -145,7 +145,9 @@ class UserSession implements Session {
 
   async views(): Promise<readonly ViewStatus[]> {
     const { viewStatuses } = await import('./lifecycle/status.ts');
-    return this.#asUser((admin) => viewStatuses(this.#parts.catalog, admin));
+    const { ownRegistryOf } = await import('./lifecycle/parts.ts');
+    const registry = ownRegistryOf(this.#parts);
+    return this.#asUser((admin) => viewStatuses(this.#parts.catalog, admin, registry));
   }
 
   async lookUp(question: LookUpQuestion): Promise<readonly LookUpAnswer[]> {

@@ -207,7 +207,7 @@ export class Statement {
     const task: Task = {
       formerInputs: former && planOf(former.current)?.inputs,
       ...{ goal, statement, parameters, timeZone, badRecords, access, declared },
-      views: new Map(Array.from(views, ([name, view]) => [name, shapeOfView(view)])),
+      views: new Map(Array.from(views, ([name, view]) => [name, shapeOfView(view, views)])),
       user: this.#user,
       maskRules: [...(options.maskedFields ?? []), ...(this.#request.maskedFields ?? [])],
       limits: options.limits,

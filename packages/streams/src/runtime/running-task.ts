@@ -134,9 +134,13 @@ export class RunningTask {
   }
 
   take(block: RecordBlock): void {
-    this.task.add(block.topic, block.cursor());
+    const { topic, topicId } = block;
+    const wantedId = this.inputs.find((input) => input.topic === topic)?.source.topicId;
+    if (topicId !== undefined && (wantedId ?? topicId) !== topicId)
+      throw new Error(`the topic ${topic} was deleted and created again`);
+    this.task.add(topic, block.cursor());
     for (const input of this.inputs) {
-      if (input.topic !== block.topic) continue;
+      if (input.topic !== topic) continue;
       input.endOffset = block.nextOffset;
       if (this.#idleSinceMs.delete(input)) this.#checkOrder(input);
       this.#held.delete(input);

@@ -16,6 +16,7 @@ export interface SourceNode {
   /** Declared as a method for bivariance: a topology does not know the types of its records. */
   timestamp?(record: RecordContent<unknown, unknown>, partitionTimeMs: number): number | Date;
   readonly read?: ReadRecord | undefined;
+  readonly topicId?: string | undefined;
   readonly offsetReset: OffsetReset | undefined;
   readonly parents: readonly [];
   readonly isGlobal: boolean;

@@ -33,6 +33,8 @@ export interface SourceOptions<Key, Value> {
   readonly timestamp?: TimestampExtractor<Key | null, Value | null> | undefined;
   /** Takes the place of both deserializers, and also gets records without a key, a value or a time. */
   readonly read?: ReadRecord | undefined;
+  /** The id of its one topic. The instance fails before it processes a record of another topic with that name. */
+  readonly topicId?: string | undefined;
   /** `earliest` by default. */
   readonly offsetReset?: OffsetReset | undefined;
 }
@@ -48,7 +50,7 @@ export interface SinkOptions<Key, Value> {
 
 /** A store, and the source and processor that fill it. */
 export interface GlobalStoreOptions<Key, Value>
-  extends Omit<SourceOptions<Key, Value>, 'offsetReset' | 'read'> {
+  extends Omit<SourceOptions<Key, Value>, 'offsetReset' | 'read' | 'topicId'> {
   readonly store: StoreDefinition<Store>;
   readonly source: string;
   readonly processor: string;
@@ -289,7 +291,7 @@ export class Topology {
 
   #addSource<Key, Value>(
     name: string,
-    { topics: given, key, value, timestamp, read, offsetReset }: SourceOptions<Key, Value>,
+    { topics: given, key, value, timestamp, read, topicId, offsetReset }: SourceOptions<Key, Value>,
     { isGlobal }: { readonly isGlobal: boolean },
   ): this {
     const topics = typeof given === 'string' ? [given] : given;
@@ -312,6 +314,7 @@ export class Topology {
       ...{ type: 'source', name, topics, key, value, offsetReset, parents: [], isGlobal },
       ...(timestamp === undefined ? {} : { timestamp }),
       ...(read === undefined ? {} : { read }),
+      ...(topicId === undefined ? {} : { topicId }),
     });
   }
 

@@ -29,9 +29,13 @@ export async function dropView(
   if (readers.length > 0) {
     const visible = await visibleNames(admin, readers);
     const which = visible.length > 0 ? `: ${some(visible)}` : '';
+    const hidden =
+      visible.length < readers.length
+        ? ' You may not see all of them, so ask an administrator.'
+        : '';
     throw new SqlError(
       sqlStates.invalidStatement,
-      `Other views read ${name}${which}. Drop those first.`,
+      `Other views read ${name}${which}. Drop those first.${hidden}`,
     );
   }
   if (await settle({ ...parts, registry }, name, 'dropping')) return [];

@@ -31,7 +31,9 @@ import {
 } from './outputs.ts';
 import { missingRight } from './owner-rights.ts';
 import type { Actor, OwnParts } from './parts.ts';
+import { NewestSchemas } from './removed-fields.ts';
 import {
+  changesNothing,
   checkReaders,
   type Draft,
   type Replacement,
@@ -90,7 +92,8 @@ export class Creation {
     const prepared = await this.#prepare();
     if (prepared === undefined) return [this.#keptText];
     const { name, old, warnings, registry } = prepared;
-    if (old?.replacement === 'unchanged') return [replacementTexts.unchanged];
+    if (old !== undefined && changesNothing(old.replacement))
+      return [replacementTexts[old.replacement]];
     const replacement = await this.#store(prepared);
     if (replacement === undefined) return warnings;
     if (
@@ -137,7 +140,7 @@ export class Creation {
 
   async #draft(name: string, plan: Plan): Promise<Draft> {
     const { kind, definition, query, options } = this.#command;
-    const { admin, user, principal } = this.#actor;
+    const { admin, registry, user, principal } = this.#actor;
     const { columns, key, numbersCopies } = plan.output;
     const topics = plan.inputs.map(({ topic }) => topic).sort();
     const described = topics.length === 0 ? [] : await admin.describeTopics(topics);
@@ -152,6 +155,7 @@ export class Creation {
         topic,
         id: described.find((each) => each.name === topic)?.id ?? '',
       })),
+      absentFields: await new NewestSchemas(registry).absentFields(plan, topics),
       badRecords: options.badRecords,
       owner: user,
       principal,

@@ -130,6 +130,6 @@ async function isUnused(
 function topicExists(name: string): SqlError {
   return new SqlError(
     sqlStates.duplicateTable,
-    `The topic ${name} exists already, and a view writes only topics of its own. Choose another name, or delete the topic.`,
+    `The topic ${name} exists already, and a view writes only topics of its own. Choose another name, or delete the topic. If it comes back, a consumer such as a sink creates it: stop that until the view exists.`,
   );
 }

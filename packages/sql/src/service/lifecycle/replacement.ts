@@ -11,12 +11,15 @@ import { foldCase } from '../../formats/hints.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { type Column, quotedName, typeText } from '../../model/types.ts';
 import { hasSameState, hasState } from '../../views/plan/explain.ts';
-import type { Plan } from '../../views/plan/plan.ts';
+import { type Plan, storedText } from '../../views/plan/plan.ts';
+import { usedFieldsOf } from '../../views/plan/used-fields.ts';
 
-export type Replacement = 'unchanged' | 'called off' | 'keeps state' | 'rebuilds';
+export type Replacement = 'unchanged' | 'outdated' | 'called off' | 'keeps state' | 'rebuilds';
 
 export const replacementTexts: Readonly<Record<Replacement, string>> = {
   unchanged: 'Nothing changes, since the view has this query and these options already.',
+  outdated:
+    'Nothing changes. Its inputs have other columns or types by now, which its topic or its state cannot take. To use them, create it under another name, or drop it first.',
   'called off': 'The running version stays, and the one that was to replace it is deleted.',
   'keeps state': 'The state is kept: the new version goes on where the old one stops.',
   rebuilds:
@@ -28,12 +31,31 @@ export type Draft = Omit<ViewVersion, 'applicationId' | 'revision' | 'schemaIds'
 
 /** Throws a `SqlError` if the view cannot be replaced so. */
 export function replacementOf(view: StoredView, draft: Draft, plan: Plan): Replacement {
-  const isSame = (version: ViewVersion) =>
+  const hasSameStatement = (version: ViewVersion) =>
     version.source === draft.source &&
     isDeepStrictEqual(version.inputs, draft.inputs) &&
     canGoOn(version);
-  if (isSame(nextOf(view) ?? view.current)) return 'unchanged';
+  const isSame = (version: ViewVersion) => {
+    const old = hasSameStatement(version) ? planOf(version) : undefined;
+    return old !== undefined && storedText(usedFieldsOf(old)) === storedText(usedFieldsOf(plan));
+  };
+  const newest = nextOf(view) ?? view.current;
+  if (isSame(newest)) return 'unchanged';
   if (isSame(view.current)) return 'called off';
+  try {
+    return changeOf(view, draft, plan);
+  } catch (error) {
+    // A file of statements must stay applicable while the schemas of the inputs evolve.
+    if (error instanceof SqlError && hasSameStatement(newest)) return 'outdated';
+    throw error;
+  }
+}
+
+export function changesNothing(replacement: Replacement): boolean {
+  return replacement === 'unchanged' || replacement === 'outdated';
+}
+
+function changeOf(view: StoredView, draft: Draft, plan: Plan): Replacement {
   checkTopic(view, plan);
   const old = planOf(view.current);
   const hasNewTopic = view.current.inputs.some(({ topic, id }) =>
@@ -59,7 +81,7 @@ export function replaced(
   replacement: Replacement,
   next: ViewVersion,
 ): StoredView {
-  if (replacement === 'unchanged') return view;
+  if (changesNothing(replacement)) return view;
   const abandoned = nextOf(view)?.applicationId ?? view.current.applicationId;
   const retired = [
     ...view.retired,

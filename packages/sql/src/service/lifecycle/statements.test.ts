@@ -296,6 +296,7 @@ test('a view fails by itself on a bad record, a lost record or a new topic', asy
   await admin.deleteTopics(['renewed-in']);
   await eventually(() => cluster.fill('renewed-in', jsonRecords({ n: 7 })));
   assert.match((await untilState(other, 'renewed', 'failed')).error ?? '', /created again/);
+  assert.deepEqual(await rowsOf(other, 'FROM renewed'), [['1']]);
   await run('CREATE OR REPLACE MATERIALIZED VIEW renewed AS SELECT sum(n) AS n FROM "renewed-in"');
   assert.match(
     (await run('ALTER MATERIALIZED VIEW lost RESUME')).warnings.join(),
@@ -369,4 +370,59 @@ test('a view whose offsets have expired fails, and counts nothing twice', async 
   assert.match((await run(create)).warnings.join(), /state is not kept/);
   await send('expiring-in', { n: 4 });
   await untilRows(other, 'FROM expiring', [['7']]);
+});
+
+test('a view follows the fields that it uses through the versions of a schema', async () => {
+  const register = (fields: Record<string, string>) => {
+    const row = {
+      ...{ type: 'record', name: 'Row' },
+      fields: Object.entries(fields).map(([name, type]) => ({
+        name,
+        type: ['null', type],
+        default: null,
+      })),
+    };
+    const schema = { type: 'record', name: 'Event', fields: [{ name: 'after', type: row }] };
+    return registry.register('evolving-value', { schema: JSON.stringify(schema) });
+  };
+  const create = async (name: string, columns: string) =>
+    (
+      await run(`CREATE OR REPLACE MATERIALIZED VIEW ${name} AS SELECT ${columns} FROM evolving`)
+    ).warnings.join();
+  const warningOf = async (name: string) =>
+    (await other.views()).find((each) => each.name === name)?.warning;
+  await admin.createTopics([{ name: 'evolving' }]);
+  await register({ price: 'int', note: 'string' });
+  await create('prices', 'sum(after.price) AS total');
+  await create('highest', 'max(after.price) AS price');
+
+  await register({ price: 'int', size: 'int' });
+  assert.equal(await warningOf('prices'), undefined);
+  assert.match(await create('prices', 'sum(after.price) AS total'), /has this query/);
+
+  await register({ price: 'long' });
+  assert.match(await create('prices', 'sum(after.price) AS total'), /state is not kept/);
+  assert.match(
+    await create('highest', 'max(after.price) AS price'),
+    /^Nothing changes. Its inputs/,
+  );
+
+  await register({ cost: 'long' });
+  assert.match((await warningOf('highest')) ?? '', /after.price of evolving/);
+  await create('highest', 'max(coalesce(after.cost, after.price))::INTEGER AS price');
+  await eventually(async () => assert.equal(await warningOf('highest'), undefined), {
+    timeoutMs: 60_000,
+  });
+  for (const name of ['prices', 'highest']) await run(`DROP MATERIALIZED VIEW ${name}`);
+});
+
+test('a query warns if a view that its view reads has stopped', async () => {
+  await run('CREATE MATERIALIZED VIEW shops AS SELECT DISTINCT shop FROM orders');
+  await run('CREATE MATERIALIZED VIEW shop_count AS SELECT count(*) AS n FROM shops');
+  await run('ALTER MATERIALIZED VIEW shops PAUSE');
+  assert.match(
+    (await run('FROM shop_count')).warnings.join(),
+    /depends on one that has the state paused/,
+  );
+  for (const name of ['shop_count', 'shops']) await run(`DROP MATERIALIZED VIEW ${name}`);
 });

@@ -8,7 +8,7 @@ import { kindWords, type ViewStatus } from '../../model/view-status.ts';
 import { planLines, planWarnings } from '../../views/plan/explain.ts';
 import { dropView, pauseView, resumeView } from './changes.ts';
 import { Creation } from './creation.ts';
-import type { Actor, OwnParts } from './parts.ts';
+import { type Actor, type OwnParts, ownRegistryOf } from './parts.ts';
 import { viewStatuses } from './status.ts';
 import { demand, findView, unknownView } from './user-rights.ts';
 
@@ -21,7 +21,7 @@ const columnsOf = (kind: 'varchar' | 'bigint', ...names: string[]): Column[] =>
   names.map((name) => ({ name, type: { kind } }));
 const statusColumns = [
   ...columnsOf('varchar', 'name', 'kind', 'owner', 'state'),
-  ...columnsOf('bigint', 'lag', 'state_bytes', 'late_records', 'bad_records'),
+  ...columnsOf('bigint', 'lag', 'state_bytes', 'late_records', 'bad_records', 'replacement_lag'),
   ...columnsOf('varchar', 'error'),
 ];
 const verbs = { 'create view': 'CREATE', 'alter view': 'ALTER', 'drop view': 'DROP' } as const;
@@ -53,7 +53,7 @@ export async function runViewCommand(
 ): Promise<ViewResult> {
   const { admin } = actor;
   if (command.type === 'show views')
-    return { rows: (await viewStatuses(parts.catalog, admin)).map(rowOf) };
+    return { rows: (await viewStatuses(parts.catalog, admin, ownRegistryOf(parts))).map(rowOf) };
   if ('query' in command) {
     const creation = new Creation(command, parts, actor, planned);
     if (command.type === 'create view') return { warnings: await creation.run() };
@@ -81,9 +81,26 @@ function linesOf({ current }: StoredView): string[] {
   return [...planLines(plan), ...planWarnings(plan).map((warning) => `Warning: ${warning}`)];
 }
 
-function rowOf({ name, kind, owner, state, counts, error }: ViewStatus): Cell[] {
+function rowOf({
+  name,
+  kind,
+  owner,
+  state,
+  counts,
+  replacement,
+  error,
+  warning,
+}: ViewStatus): Cell[] {
   const numbers = (['lag', 'stateBytes', 'lateCount', 'badCount'] as const).map((each) =>
     counts === undefined ? null : String(counts[each]),
   );
-  return [name, kindWords[kind].toLowerCase(), owner, state, ...numbers, error ?? null];
+  return [
+    name,
+    kindWords[kind].toLowerCase(),
+    owner,
+    state,
+    ...numbers,
+    replacement?.lag?.toString() ?? null,
+    error ?? warning ?? null,
+  ];
 }

@@ -1,5 +1,6 @@
 /** What a view is doing, from the catalog, its group and its offsets. So every service tells the same. */
 import type { Admin, GroupDescription } from '@odradek/client';
+import type { RegistryClient } from '@odradek/client/schema-registry';
 import { Limiter } from '@odradek/world';
 import { type StoredCatalog, unreadableView } from '../../catalog/stored-catalog.ts';
 import {
@@ -14,6 +15,7 @@ import { sqlErrorOf } from '../../model/failure.ts';
 import type { ViewStatus } from '../../model/view-status.ts';
 import { readProgress, type ViewProgress } from '../../views/runtime/progress.ts';
 import { endpointsIn, hasWorker } from './members.ts';
+import { NewestSchemas } from './removed-fields.ts';
 import { visibleNames } from './user-rights.ts';
 
 type Health = Pick<ViewStatus, 'state' | 'error'>;
@@ -24,17 +26,19 @@ const START_MS_MAX = 10_000;
 const NO_WORKER =
   'No worker has this view. If that lasts, check that an SQL service with sql.views.worker.enable is up.';
 
-/** `userAdmin` decides which views are shown. */
+/** `userAdmin` decides which views are shown. Without a registry, there are no warnings. */
 export async function viewStatuses(
   catalog: StoredCatalog,
   userAdmin: Admin,
+  registry: RegistryClient | undefined,
 ): Promise<ViewStatus[]> {
   const { views, unreadableViews } = await catalog.contents();
   const names = await visibleNames(userAdmin, [...views.keys(), ...unreadableViews.keys()]);
   const limiter = new Limiter(() => ASKED_AT_ONCE);
+  const schemas = new NewestSchemas(registry);
   const statusNamed = async (name: string): Promise<ViewStatus> => {
     const view = views.get(name);
-    if (view !== undefined) return limiter.run(() => statusOf(catalog, view));
+    if (view !== undefined) return limiter.run(() => statusOf(catalog, view, schemas));
     return {
       ...{ name, topic: name, kind: unreadableViews.get(name) ?? 'table' },
       ...{ state: 'failed', error: unreadableView(name).message },
@@ -44,14 +48,19 @@ export async function viewStatuses(
   return Promise.all(names.map(statusNamed));
 }
 
-async function statusOf(catalog: StoredCatalog, view: StoredView): Promise<ViewStatus> {
+async function statusOf(
+  catalog: StoredCatalog,
+  view: StoredView,
+  schemas: NewestSchemas,
+): Promise<ViewStatus> {
   const { admin } = catalog;
   const { name, kind, current, rejectedTopicId } = view;
   const next = nextOf(view);
-  const [groups, own, ofNext] = await Promise.allSettled([
+  const [groups, own, ofNext, warning] = await Promise.allSettled([
     admin.describeGroups([current.applicationId], { skipMissing: true }),
     progressOf(admin, current),
     next && progressOf(admin, next),
+    schemas.warningFor(current),
   ]);
   const group = valueOf(groups)?.[0];
   const progress = valueOf(own);
@@ -64,6 +73,10 @@ async function statusOf(catalog: StoredCatalog, view: StoredView): Promise<ViewS
   return {
     ...{ name, kind, owner: current.owner, state },
     error: error ?? (next?.problem && `Its replacement: ${next.problem.message}`),
+    warning:
+      warning.status === 'fulfilled'
+        ? warning.value
+        : `The schemas of its inputs cannot be checked: ${sqlErrorOf(warning.reason).message}`,
     counts: progress && countsOf(progress),
     replacement: next && { statement: next.statement, lag: valueOf(ofNext)?.lag },
     inputs: current.inputs.map(({ topic }) => topic),

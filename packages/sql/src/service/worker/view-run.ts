@@ -169,6 +169,7 @@ export class ViewRun {
       {
         ...{ plan, applicationId, badRecords },
         topic: name,
+        inputIds: new Map(version.inputs.map(({ topic, id }) => [topic, id])),
         rejectedTopic: rejectedTopicOf(name),
         schemaIds: { key: schemaIds.key, value: schemaIds.value },
         revision: isBuilding ? undefined : revision,

@@ -22,6 +22,8 @@ interface ViewJob {
   readonly applicationId: string;
   readonly topic: string;
   readonly rejectedTopic: string;
+  /** By topic. */
+  readonly inputIds?: ReadonlyMap<string, string>;
   readonly badRecords: 'fail' | 'skip';
   readonly schemaIds: SchemaIds;
   /**

@@ -22,6 +22,7 @@ interface TopologyParts extends ViewParts {
   readonly topic: string;
   /** `undefined` if nothing can be rejected. */
   readonly rejectedTopic: string | undefined;
+  readonly inputIds?: ReadonlyMap<string, string>;
   readerOf(input: Input): (record: RecordView, partition: number) => unknown;
   /** For a partition that was added to its topic, once `readerOf` has given a row of it. */
   startOf(topic: string, partition: number): number | undefined;
@@ -59,6 +60,7 @@ export function topologyOf(view: TopologyParts): Topology {
     topology.addSource(`${name}-source`, {
       ...bytes,
       topics: input?.topic ?? name,
+      topicId: input && view.inputIds?.get(input.topic),
       read: input && view.readerOf(input),
     });
     topology.addOperator(name, (context) => operatorOf(view, stage, store, context), [

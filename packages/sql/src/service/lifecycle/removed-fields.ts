@@ -1,0 +1,87 @@
+/** Finds the fields that a view uses and that the newest schemas of its inputs lack. New records have null for them. */
+import { type RegistryClient, RegistryError } from '@odradek/client/schema-registry';
+import { some } from '@odradek/world/text';
+import { planOf, type ViewVersion } from '../../catalog/stored-view.ts';
+import { foldCase, type Hints } from '../../formats/hints.ts';
+import { type Shape, valueShape } from '../../formats/shape.ts';
+import type { Plan } from '../../views/plan/plan.ts';
+import { usedFieldsOf } from '../../views/plan/used-fields.ts';
+
+type AbsentFields = NonNullable<ViewVersion['absentFields']>;
+
+/** Asks the registry once for each topic. */
+export class NewestSchemas {
+  readonly #registry: RegistryClient | undefined;
+  readonly #shapes = new Map<string, Promise<Shape | undefined>>();
+
+  constructor(registry: RegistryClient | undefined) {
+    this.#registry = registry;
+  }
+
+  /** For each of these inputs that has a subject. */
+  async absentFields(plan: Plan, topics: readonly string[]): Promise<AbsentFields> {
+    const used = usedFieldsOf(plan);
+    const absent: AbsentFields = [];
+    for (const { topic, value } of plan.inputs) {
+      const shape = topics.includes(topic) ? await this.#shapeOf(topic) : undefined;
+      if (shape === undefined) continue;
+      const own = used.filter(
+        (each) => each.topic === topic && !has(shape, each.path, value.hints),
+      );
+      absent.push({ topic, fields: own.map(({ path }) => path.join('.')) });
+    }
+    return absent;
+  }
+
+  /** A field that was gone when the view was created is read on purpose, for the older records. */
+  async warningFor(version: ViewVersion): Promise<string | undefined> {
+    const [plan, before = []] = [planOf(version), version.absentFields];
+    const now =
+      plan &&
+      (await this.absentFields(
+        plan,
+        before.map(({ topic }) => topic),
+      ));
+    const removed = (now ?? []).flatMap(({ topic, fields }) => {
+      const known = before.find((each) => each.topic === topic)?.fields;
+      return fields
+        .filter((field) => !known?.includes(field))
+        .map((field) => `${field} of ${topic}`);
+    });
+    if (removed.length === 0) return undefined;
+    return `It uses fields that the newest schemas lack, and gets null for them: ${some(removed)}. Change its query with CREATE OR REPLACE.`;
+  }
+
+  #shapeOf(topic: string): Promise<Shape | undefined> {
+    const shape = this.#shapes.get(topic) ?? this.#load(`${topic}-value`);
+    this.#shapes.set(topic, shape);
+    return shape;
+  }
+
+  async #load(subject: string): Promise<Shape | undefined> {
+    const registry = this.#registry;
+    try {
+      const schema = await registry?.parse(await registry.version(subject), { subject });
+      return schema && valueShape({ versions: [schema], samples: [] });
+    } catch (error) {
+      if (error instanceof RegistryError && error.status === 404) return undefined;
+      throw error;
+    }
+  }
+}
+
+/** A field may have other names, both in the schema and in the view's plan. What is no struct says nothing. */
+function has({ type, hints }: Shape, [name, ...rest]: readonly string[], planned?: Hints): boolean {
+  if (name === undefined || type.kind !== 'struct') return true;
+  const hintOf = (all: Hints | undefined, column: string) =>
+    all?.find((hint) => foldCase(hint.column) === foldCase(column));
+  const own = hintOf(planned, name);
+  const wanted = [name, ...(own?.names ?? [])].map(foldCase);
+  return type.fields.some((field) => {
+    const hint = hintOf(hints, field.name);
+    const isNamed = [field.name, ...(hint?.names ?? [])].some((each) =>
+      wanted.includes(foldCase(each)),
+    );
+    return isNamed && has({ type: field.type, hints: hint?.inner }, rest, own?.inner);
+  });
+}
