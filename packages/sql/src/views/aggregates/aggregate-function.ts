@@ -11,6 +11,8 @@ export interface Running {
   initial(): Value[];
   /** Changes `state` in place, and never throws. A negative weight takes the row back. */
   add(state: Value[], row: Row, weight: number): void;
+  /** The same for all rows that `other` has. */
+  merge(state: Value[], other: readonly Value[]): void;
   /** May throw an `EvaluationError`. */
   result(state: readonly Value[]): Value;
 }

@@ -16,6 +16,7 @@ export function countOfRows(): Running {
     type: 'running',
     initial: () => [0],
     add: (state, _row, weight) => increase(state, 0, weight),
+    merge: addPlaces,
     result: (state) => countAt(state, 0),
   };
 }
@@ -41,6 +42,7 @@ export function ofBooleans(
       if (row[column] !== null) increase(state, 0, weight);
       if (row[column] === true) increase(state, 1, weight);
     },
+    merge: addPlaces,
     result: (state) => (state[0] === 0 ? null : finish(countAt(state, 1), countAt(state, 0))),
   };
 }
@@ -96,6 +98,7 @@ function ofIntegers(column: number, finish: (total: Int, count: number) => Value
       increase(state, 0, weight);
       state[1] = add(state[1] as Int, weight === 1 ? value : multiply(value, weight));
     },
+    merge: addPlaces,
     result: (state) => (state[0] === 0 ? null : finish(state[1] as Int, countAt(state, 0))),
   };
 }
@@ -116,6 +119,11 @@ function ofDoubles(column: number, lastSum: number, finish: (state: State) => Va
       addAt(state, SUM, term, weight);
       if (lastSum === SQUARES) addAt(state, SQUARES, product(term, term), weight);
     },
+    merge(state, other) {
+      addPlaces(state, other, SUM);
+      for (let place = SUM; place <= lastSum; place += 2)
+        addAt(state, place, sumAt(other, place), 1);
+    },
     result: (state) => (state[0] === 0 ? null : finish(state)),
   };
 }
@@ -125,6 +133,11 @@ function beyondNumbers(state: State): number | undefined {
   if (state[NANS] !== 0) return Number.NaN;
   if (state[INFINITIES] !== 0) return state[MINUS_INFINITIES] === 0 ? Infinity : Number.NaN;
   return state[MINUS_INFINITIES] === 0 ? undefined : -Infinity;
+}
+
+function addPlaces(state: Value[], other: State, count = state.length): void {
+  for (let index = 0; index < count; index++)
+    state[index] = add(state[index] as Int, other[index] as Int);
 }
 
 function countAt(state: State, index: number): number {

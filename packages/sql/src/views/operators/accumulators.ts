@@ -9,6 +9,7 @@ import { AFTER, KeyFormat } from '../state/key-format.ts';
 import { decodeRow, encodeRow } from '../state/row-format.ts';
 import { type IsNew, SeenValues } from '../state/seen-values.ts';
 import type { Table } from '../state/tables.ts';
+import { eachOf } from '../values/unrolled.ts';
 import type { Row, Value } from '../values/value.ts';
 
 /** `group` is the key of the group, with which the keys of its entries begin. */
@@ -16,7 +17,13 @@ export interface Accumulator {
   initial(): Value;
   add(state: Value, row: Row, weight: number, group: string): Value;
   result(state: Value, group: string): Value;
+  /** Adds the state of other rows. Only for one that has no table. */
+  merge?(state: Value, other: Value): Value;
 }
+
+type Accumulate = (states: Value[], row: Row, weight: number, group: string) => void;
+
+type Keyed = readonly [order: string, value: Value];
 
 interface AccumulatorParts {
   readonly types: readonly SqlType[];
@@ -45,6 +52,18 @@ export function accumulatorsOf(
   });
 }
 
+/** Adds a row to the state of each. */
+export function adderOf(accumulators: readonly Accumulator[]): Accumulate {
+  return eachOf(
+    accumulators.map(
+      ({ add }, index): Accumulate =>
+        (states, row, weight, group) => {
+          states[index] = add(states[index] ?? null, row, weight, group);
+        },
+    ),
+  );
+}
+
 function filtered({ filter }: AggregateCall, inner: Accumulator): Accumulator {
   if (filter === undefined) return inner;
   const { add } = inner;
@@ -63,6 +82,10 @@ function running(kept: Running): Accumulator {
       return state;
     },
     result: (state) => kept.result(state as Row),
+    merge(state, other) {
+      kept.merge(state as Value[], other as Row);
+      return state;
+    },
   };
 }
 
@@ -79,26 +102,26 @@ function extreme({ order, result }: Extreme, parts: AccumulatorParts): Accumulat
   const isPlain = order.length === 1 && first?.index === result && !first.hasNullsFirst;
   if (isPlain && hasNativeOrder(at(parts.types, result)))
     return plainExtreme(result, first.isDescending);
+  const merge = (best: Value, other: Value) =>
+    other !== null && (best === null || (other as Keyed)[0] < (best as Keyed)[0]) ? other : best;
   return {
     initial: () => null,
-    add(state, row) {
-      const key = format.keyOf(row);
-      const best = state as readonly [string, Value] | null;
-      return best === null || key < best[0] ? [key, row[result] ?? null] : best;
-    },
-    result: (state) => (state as Row | null)?.[1] ?? null,
+    add: (best, row) => merge(best, [format.keyOf(row), row[result] ?? null]),
+    result: (best) => (best as Keyed | null)?.[1] ?? null,
+    merge,
   };
 }
 
 function plainExtreme(index: number, isDescending: boolean): Accumulator {
+  const merge = (best: Value, value: Value): Value => {
+    if (value === null || best === null) return value ?? best;
+    return (isDescending ? value > best : value < best) ? value : best;
+  };
   return {
     initial: () => null,
-    add(best, row) {
-      const value = row[index] ?? null;
-      if (value === null || best === null) return value ?? best;
-      return (isDescending ? value > best : value < best) ? value : best;
-    },
+    add: (best, row) => merge(best, row[index] ?? null),
     result: (best) => best,
+    merge,
   };
 }
 

@@ -6,16 +6,17 @@ import { KeyFormat } from '../state/key-format.ts';
 import { KeyMap } from '../state/key-map.ts';
 import { decodeRow, encodeRow } from '../state/row-format.ts';
 import type { Budget, Table } from '../state/tables.ts';
-import { eachOf } from '../values/unrolled.ts';
 import { type Row, type Value, widened } from '../values/value.ts';
-import { type Accumulator, accumulatorsOf } from './accumulators.ts';
+import { type Accumulator, accumulatorsOf, adderOf } from './accumulators.ts';
+import type { Combined } from './combine.ts';
 import { type Context, Deadlines, type Emit, type Operator, skip } from './operator.ts';
 
 type Group = [rowCount: number, keys: Row, states: Value[], emitted: Row | null];
-type Accumulate = (states: Value[], row: Row, weight: number, key: string) => void;
+
+export type Takes = 'rows' | 'combined rows';
 
 export class AggregateOperator implements Operator {
-  readonly inputs = [this.#add.bind(this)];
+  readonly inputs: readonly Emit[];
   readonly #plan: Aggregate;
   readonly #context: Context;
   readonly #emit: Emit;
@@ -24,13 +25,14 @@ export class AggregateOperator implements Operator {
   readonly #groups: Table;
   readonly #entryTables: Table[] = [];
   readonly #accumulators: readonly Accumulator[];
-  readonly #accumulate: Accumulate;
+  readonly #accumulate: ReturnType<typeof adderOf>;
   readonly #changed = new KeyMap<Group>();
   #expiredEnd = '';
 
-  constructor(plan: Aggregate, context: Context, emit: Emit) {
+  constructor(plan: Aggregate, context: Context, emit: Emit, takes: Takes) {
     const { input, keyCount, calls, expiry } = plan;
     const types = typesOf(input);
+    this.inputs = [(takes === 'rows' ? this.#add : this.#merge).bind(this)];
     this.#plan = plan;
     this.#context = context;
     this.#emit = emit;
@@ -49,14 +51,7 @@ export class AggregateOperator implements Operator {
     };
     const parts = { types, isAppendOnly: isAppendOnly(input), openTable };
     this.#accumulators = accumulatorsOf(calls, parts);
-    this.#accumulate = eachOf(
-      this.#accumulators.map(
-        ({ add }, index): Accumulate =>
-          (states, row, weight, key) => {
-            states[index] = add(states[index] ?? null, row, weight, key);
-          },
-      ),
-    );
+    this.#accumulate = adderOf(this.#accumulators);
     // Without keys there is a result even if no row ever comes.
     if (keyCount === 0 && context.ownsEmptyKey && this.#groups.get('') === undefined)
       this.#open('', []);
@@ -86,6 +81,17 @@ export class AggregateOperator implements Operator {
     const group = this.#changed.get(key) ?? this.#open(key, row);
     group[0] += weight;
     this.#accumulate(group[2], row, weight, key);
+  }
+
+  #merge(row: Row): void {
+    const key = this.#format.keyOf(row);
+    const group = this.#changed.get(key) ?? this.#open(key, row);
+    const { 0: rowCount, 1: others } = row[this.#plan.keyCount] as Combined;
+    const states = group[2];
+    group[0] += rowCount;
+    for (let index = 0; index < states.length; index++)
+      states[index] =
+        this.#accumulators[index]?.merge?.(states[index] ?? null, others[index] ?? null) ?? null;
   }
 
   #open(key: string, row: Row): Group {

@@ -1,10 +1,18 @@
 /** The operators of one task, connected with each other. */
 import { assert } from '@odradek/world/assert';
-import { inputsOf, type Relation, type Scan, type Values } from '../plan/relation.ts';
+import {
+  type Aggregate,
+  at,
+  inputsOf,
+  type Relation,
+  type Scan,
+  type Values,
+} from '../plan/relation.ts';
 import type { Budget } from '../state/tables.ts';
-import { AggregateOperator } from './aggregate.ts';
+import { AggregateOperator, type Takes } from './aggregate.ts';
 import { AsofJoinOperator } from './asof-join.ts';
 import { closeOperator } from './close.ts';
+import { combineOperator } from './combine.ts';
 import { JoinOperator } from './join.ts';
 import { LatestOperator } from './latest.ts';
 import type { Context, Emit, Operator } from './operator.ts';
@@ -22,12 +30,20 @@ export class Dataflow {
   }
 
   /** Creates the operator of one relation, and returns its inputs. `depth` must be higher than that of its inputs. */
-  add(relation: Exclude<Relation, Scan | Values>, depth: number, emit: Emit): readonly Emit[] {
-    const operator = operatorOf(relation, this.#context, emit);
+  add(
+    relation: Exclude<Relation, Scan | Values>,
+    depth: number,
+    emit: Emit,
+    takes: Takes = 'rows',
+  ): readonly Emit[] {
+    const operator = operatorOf(relation, this.#context, emit, takes);
     assert(operator.inputs.length === inputsOf(relation).length, 'each input has a receiver');
-    this.#operators.push({ operator, depth });
-    this.#operators.sort((a, b) => a.depth - b.depth);
-    return operator.inputs;
+    return this.#insert(operator, depth);
+  }
+
+  /** Creates what combines the rows for a grouping in another task, after all other operators. */
+  combine(relation: Aggregate, emit: Emit): Emit {
+    return at(this.#insert(combineOperator(relation, emit), Number.MAX_SAFE_INTEGER), 0);
   }
 
   /**
@@ -43,12 +59,19 @@ export class Dataflow {
     }
     return isComplete;
   }
+
+  #insert(operator: Operator, depth: number): readonly Emit[] {
+    this.#operators.push({ operator, depth });
+    this.#operators.sort((a, b) => a.depth - b.depth);
+    return operator.inputs;
+  }
 }
 
 function operatorOf(
   relation: Exclude<Relation, Scan | Values>,
   context: Context,
   emit: Emit,
+  takes: Takes,
 ): Operator {
   switch (relation.op) {
     case 'project':
@@ -62,7 +85,7 @@ function operatorOf(
     case 'latest':
       return new LatestOperator(relation, context, emit);
     case 'aggregate':
-      return new AggregateOperator(relation, context, emit);
+      return new AggregateOperator(relation, context, emit, takes);
     case 'join':
       return new JoinOperator(relation, context, emit);
     case 'asof':

@@ -4,10 +4,11 @@
  * The names of topics and the places of state follow from this, so it must stay as it is for a plan's version.
  */
 import { assert } from '@odradek/world/assert';
+import { canCombine } from '../operators/combine.ts';
 import { isTruncation } from '../operators/latest.ts';
 import { type Input, type Plan, storedText } from '../plan/plan.ts';
 import { keepsState } from '../plan/properties.ts';
-import { at, inputsOf, type Relation, typesOf } from '../plan/relation.ts';
+import { type Aggregate, at, inputsOf, type Relation, typesOf } from '../plan/relation.ts';
 import { KeyFormat } from '../state/key-format.ts';
 import type { Row } from '../values/value.ts';
 
@@ -24,6 +25,8 @@ export interface Route {
   readonly port: number;
   readonly key: KeyFormat;
   readonly isForAll?: ((row: Row) => boolean) | undefined;
+  /** The grouping that they go to, if they are combined for it first. */
+  readonly combinedFor?: Aggregate | undefined;
 }
 
 export interface Placed {
@@ -139,7 +142,11 @@ function placeAnew(relation: Relation, placing: Placing): Flow {
     return { ...first, placed: { relation, stage: first.stages[0], inputs, depth } };
   }
   const isForAll = relation.op === 'latest' ? (row: Row) => isTruncation(relation, row) : undefined;
-  const { stage, links, spread } = gather(flows, keysOf(relation), stages, isForAll);
+  const combinedFor = relation.op === 'aggregate' && canCombine(relation) ? relation : undefined;
+  const { stage, links, spread } = gather(flows, keysOf(relation), stages, {
+    isForAll,
+    combinedFor,
+  });
   return {
     placed: { relation, stage, inputs: links, depth },
     stages: [stage],
@@ -170,7 +177,7 @@ function gather(
   flows: readonly Flow[],
   keys: readonly (readonly number[])[],
   stages: Stage[],
-  isForAll?: Route['isForAll'],
+  how: Pick<Route, 'isForAll' | 'combinedFor'> = {},
 ): { stage: Stage; links: Link[]; spread: Spread } {
   const [first, key] = [at(flows, 0), at(keys, 0)];
   const kept = first.spread?.map((columns) => columns.filter((index) => key.includes(index)));
@@ -185,7 +192,7 @@ function gather(
   stages.push(stage);
   const links = flows.map(({ placed }, port) => {
     const key = new KeyFormat(at(keys, port), typesOf(placed.relation));
-    return { from: placed, route: { stage, port, key, isForAll } };
+    return { from: placed, route: { stage, port, key, ...how } };
   });
   return { stage, links, spread: key.map((index) => [index]) };
 }

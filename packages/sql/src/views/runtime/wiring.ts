@@ -41,7 +41,9 @@ export function wire(
     let target = receiver;
     if (route !== undefined && section !== undefined) {
       if (route.stage === section.stage) wiring.ports[route.port] = receiver();
-      target = () => section.send(route);
+      const { combinedFor } = route;
+      target = () =>
+        combinedFor ? dataflow.combine(combinedFor, section.send(route)) : section.send(route);
     }
     const isHere = section === undefined || stage === section.stage;
     if (relation.op === 'scan') {
@@ -62,7 +64,8 @@ export function wire(
       readers.set(from, all);
       if (isHere) all.push(target());
       if (!isFirst) return;
-      const receivers = isHere ? dataflow.add(relation, depth, toAll(all)) : [];
+      const takes = section && inputs[0]?.route?.combinedFor ? 'combined rows' : 'rows';
+      const receivers = isHere ? dataflow.add(relation, depth, toAll(all), takes) : [];
       visitInputs(inputs, () => receivers);
     }
   };
