@@ -6,7 +6,7 @@ import type { Expression } from './expression.ts';
 import type { Plan } from './plan.ts';
 import { inputsOf, type Relation } from './relation.ts';
 
-export interface UsedField {
+interface UsedField {
   readonly topic: string;
   readonly path: readonly string[];
   readonly type: SqlType;
@@ -28,7 +28,7 @@ export function usedFieldsOf({ inputs, relation, output }: Plan): UsedField[] {
     const [[struct], [, name]] = [origins, expression.arguments];
     if (
       struct?.type.kind === 'struct' &&
-      /_extract$/.test(expression.name) &&
+      expression.name.endsWith('_extract') &&
       name?.op === 'constant'
     ) {
       const path = [...struct.path, foldCase(textOf(String(name.value)))];

@@ -92,7 +92,7 @@ export const exactCases: Readonly<Record<string, readonly string[]>> = {
     repeat(#varchar, #count)
     «lpad¦rpad»(#varchar, #count, #varchar)
     «replace¦translate»(#varchar, #varchar, #varchar)
-    split_part(#varchar, «','¦'X'¦''¦#varchar», #count)
+    split_part(#varchar, «','¦'X'¦''¦#varchar», «#count¦1¦2¦3¦-1»)
     #varchar[«#count¦#count:#count¦:#count¦#count:»]
     #varchar «¦NOT» «LIKE¦ILIKE» #varchar «¦ESCAPE '\'»
     not_«like¦ilike»_escape(#varchar, #varchar, '\')
