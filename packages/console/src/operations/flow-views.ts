@@ -39,7 +39,7 @@ export function inFlowOrder<Topic extends { readonly name: string }>(
   return ordered;
 }
 
-function boxOf({ name, kind, state, error, counts, inputs }: ViewStatus) {
+function boxOf({ name, kind, state, error, warning, counts, inputs }: ViewStatus) {
   const text = state.charAt(0).toUpperCase() + state.slice(1);
-  return { name, kind, state: text, error, counts, topics: inputs };
+  return { name, kind, state: text, error: error ?? warning, counts, topics: inputs };
 }
