@@ -41,7 +41,7 @@ test('a quiet partition follows the slowest busy one, and waits for one that has
 
 test('without any record, time goes on from the last one, if the view waits for it', () => {
   const tasks = [task(0, 0, { 'last time': 50_000, arrival: NOW_MS })];
-  assert.equal(timeAfter(watchOf(true), tasks, NOW_MS, NOW_MS + 5000), 53_000);
+  assert.equal(timeAfter(watchOf(true), tasks, NOW_MS, NOW_MS + 5000), 52_992);
   assert.equal(timeAfter(watchOf(false), tasks, NOW_MS, NOW_MS + 5000), 48_000);
 });
 
@@ -50,5 +50,19 @@ test('after an outage, producers get time to send what they have held', () => {
   const watch = watchOf(true);
   timeAfter(watch, tasks, NOW_MS, NOW_MS + 3000);
   assert.equal(timeAfter(watch, tasks, NOW_MS + 300_000, NOW_MS + 314_000), 48_000);
-  assert.equal(timeAfter(watch, tasks, NOW_MS + 315_000, NOW_MS + 315_000), 363_000);
+  assert.equal(timeAfter(watch, tasks, NOW_MS + 315_000, NOW_MS + 315_000), 359_296);
+});
+
+test('the steps of time grow while all is quiet, never go back, and are at most 1/64 behind', () => {
+  const tasks = [task(0, 0, { 'last time': 2000, arrival: NOW_MS })];
+  const watch = watchOf(true);
+  timeAfter(watch, tasks, NOW_MS, NOW_MS);
+  let [lastMs, stepCount] = [0, 0];
+  for (let quietMs = 2000; quietMs <= 600_000; quietMs += 100) {
+    const timeMs = timeAfter(watch, tasks, NOW_MS + quietMs, NOW_MS + quietMs) ?? -1;
+    assert(timeMs >= Math.max(lastMs, (quietMs * 63) / 64) && timeMs <= quietMs, `at ${quietMs}`);
+    stepCount += Number(timeMs > lastMs);
+    lastMs = timeMs;
+  }
+  assert(stepCount < 700, `${stepCount} steps`);
 });

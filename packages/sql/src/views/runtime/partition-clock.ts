@@ -24,6 +24,7 @@ export class PartitionClock {
   /** The lowest time among the last records that have all jumped, and their number. */
   #jumpMs = Infinity;
   #jumpCount = 0;
+  #notedMs = -Infinity;
 
   constructor(plan: Plan, time: Expression) {
     this.#timeOf = compileExpression(time, plan.timeZone);
@@ -33,7 +34,7 @@ export class PartitionClock {
 
   /** With a jump that nothing has followed yet, which is all that there is to go by if nothing more comes. */
   get lastTimeMs(): number {
-    return this.#jumpCount > 0 ? Math.max(this.timeMs, this.#jumpMs) : this.timeMs;
+    return Math.max(this.timeMs, this.#notedMs);
   }
 
   /** Returns why the record is late, if it is. */
@@ -51,6 +52,7 @@ export class PartitionClock {
   }
 
   #note(timeMs: number): void {
+    this.#notedMs = timeMs;
     const isJump = timeMs > this.watermarkMs + this.#graceMs + JUMP_MS;
     const lowestMs = Math.min(this.#jumpMs, timeMs);
     const isOpen = isJump && ++this.#jumpCount < JUMP_RECORDS;

@@ -14,8 +14,9 @@ export interface PartitionActivity {
 }
 
 const QUIET_MS = 2000;
-const LONG_QUIET_MS = 600_000;
-const LONG_STEP_MS = 10_000;
+/** A step of time is at most this part of the time without records, and at most so long. */
+const STEP_SHARE = 1 / 64;
+const STEP_MS_MAX = 8192;
 
 export function isQuiet({ isCaughtUp, arrivalMs }: PartitionActivity, nowMs: number): boolean {
   return isCaughtUp && nowMs - arrivalMs >= QUIET_MS;
@@ -32,8 +33,8 @@ export function quietTimeOf(
   const latestMs = Math.max(...partitions.map(({ lastTimeMs }) => lastTimeMs));
   if (latestMs === -Infinity) return latestMs;
   const quietMs = nowMs - Math.max(...partitions.map(({ arrivalMs }) => arrivalMs));
-  // Each step is written to all partitions, so the steps grow when nothing happens for long.
-  const stepMs = quietMs < LONG_QUIET_MS ? 1 : LONG_STEP_MS;
+  // Each step is written to all partitions, so the steps grow. They double, so that time never goes back.
+  const stepMs = Math.min(2 ** Math.floor(Math.log2(quietMs * STEP_SHARE)), STEP_MS_MAX);
   const passedMs = followsWallClock ? quietMs - (quietMs % stepMs) : 0;
   return Math.min(latestMs + passedMs, nowMs) - QUIET_MS;
 }
