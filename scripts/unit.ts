@@ -17,6 +17,9 @@ const env = { ...testEnvironment, AWS_EC2_METADATA_DISABLED: 'true' };
 const PROCESSES_AT_ONCE = 4;
 /** The longest runs, which start first and in this order. A file or folder here has a process of its own. */
 const longest: readonly string[] = [
+  // It counts and kills the processes that its own has started.
+  'packages/sql/src/views/kills.test.ts',
+  'packages/sql',
   'packages/cli/src/one-node-to-three.test.ts',
   'packages/cli/src/live-changes.test.ts',
   'packages/cli/src/recovery-pages.test.ts',

@@ -159,7 +159,7 @@ test('a restore says that views stop, and its advice brings them back', async ()
   assert.match(restored.error, /SQL views in _sql-catalog will fail/);
   await other.untilStates('failed,paused');
   const { out } = await run(`doctor ${other.where}`);
-  assert.match(out, /large \(failed\): .*totals/);
+  assert.match(out, /large \(failed\): .* created again/);
   assert.doesNotMatch(out, /_sql-view-/);
   for (const name of ['large', 'totals']) await other.sql.query(`DROP MATERIALIZED VIEW ${name}`);
   await other.client.admin().deleteTopics(['large', 'totals', 'totals-rejected']);
