@@ -12,6 +12,7 @@ import type { Manifest } from './manifest.ts';
 import { decodeManifest, encodeManifest } from './stored-manifest.ts';
 
 const READ_MS_MAX = 30_000;
+const LOOK_MS = 100;
 
 /** Named like a changelog, so that Kafka's reset tool deletes it too. */
 export function versionTopicOf(applicationId: string): string {
@@ -31,10 +32,15 @@ export async function readManifest(
   if (start >= end) return undefined;
   await using consumer = client.consumer({ fetchWaitMsMax: 0 });
   await consumer.assign([partition], options);
-  consumer.seek(partition, end - 1);
-  const blocks = await consumer.poll({ ...options, timeoutMs: READ_MS_MAX });
-  const last = blocks.flatMap((block) => Array.from(block, ({ value }) => String(value))).at(-1);
-  if (last === undefined) throw new TimeoutError(`cannot read ${topic} in time`);
+  // The last offsets may have no record: a promoted copy ends with markers.
+  consumer.seek(partition, start);
+  let last: string | undefined;
+  for (let waitedMs = 0; (consumer.position(partition) ?? start) < end; waitedMs += LOOK_MS) {
+    if (waitedMs >= READ_MS_MAX) throw new TimeoutError(`cannot read ${topic} in time`);
+    for (const block of await consumer.poll({ ...options, timeoutMs: LOOK_MS }))
+      last = Array.from(block, ({ value }) => String(value)).at(-1) ?? last;
+  }
+  if (last === undefined) return undefined;
   const stored = decodeManifest(last);
   if (stored === undefined)
     throw new Error(`the last record of ${topic} does not describe a version. Delete that topic`);
