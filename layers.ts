@@ -116,7 +116,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'telemetry',
         'tier',
       ),
-      ...packages('log', 'machines', 'world', 'world/src/text'),
+      ...packages('broker/src/links', 'log', 'machines', 'world', 'world/src/text'),
     ],
     class: 'deterministic',
   },
@@ -309,6 +309,14 @@ export const layers: Readonly<Record<string, Layer>> = {
     ],
     class: 'deterministic',
   },
+  'packages/broker/src/links': {
+    purpose: 'Cluster links: copies the partitions that this broker leads from another cluster.',
+    imports: [
+      ...broker('config', 'hosting', 'metadata', 'replicas', 'report'),
+      ...packages('client', 'log', 'machines', 'wire', 'world'),
+    ],
+    class: 'deterministic',
+  },
   'packages/broker/src/api': {
     purpose: 'One file per API of the protocol.',
     imports: [
@@ -330,7 +338,15 @@ export const layers: Readonly<Record<string, Layer>> = {
         'shares',
         'telemetry',
       ),
-      ...packages('client/src/connection.ts', 'log', 'machines', 'raft', 'wire', 'world'),
+      ...packages(
+        'world/src/text',
+        'client/src/connection.ts',
+        'log',
+        'machines',
+        'raft',
+        'wire',
+        'world',
+      ),
     ],
     class: 'deterministic',
   },
@@ -430,12 +446,24 @@ export const layers: Readonly<Record<string, Layer>> = {
   },
   'packages/operations': {
     purpose: 'Operations on a cluster: backup, restore, verification, moves and offset resets.',
-    imports: packages('client', 'machines', 'wire', 'world', 'world/src/text'),
+    imports: packages(
+      'world/src/settings',
+      'client',
+      'machines',
+      'wire',
+      'world',
+      'world/src/text',
+    ),
     class: 'deterministic',
   },
   'packages/operations/src/schemas': {
     purpose: 'Compares schemas with those in a registry.',
-    imports: packages('operations', 'client/src/schema-registry', 'schemas'),
+    imports: packages(
+      'client/src/properties',
+      'operations',
+      'client/src/schema-registry',
+      'schemas',
+    ),
     class: 'outside',
   },
   'packages/operations/src/apply': {
@@ -551,6 +579,10 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: [
       ...broker('config', 'security'),
       ...packages(
+        'broker/src/links',
+        'client/src/schema-registry',
+        'operations',
+        'operations/src/schemas',
         'broker',
         'client',
         'client/src/node',
@@ -608,6 +640,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     purpose: 'Whole clusters in one process, from a seed.',
     imports: [
       ...packages(
+        'broker/src/links',
         'wire',
         'world',
         'world/src/memory',

@@ -89,7 +89,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has set committed records aside"
-          description: "A replica had committed records that its leader lacks. It keeps them aside for a time."
+          description: "A replica had committed records that its leader, or the source of its link, lacks. It keeps them aside for a time."
           runbook: "Search the log of the node for `set aside`, which names the directories. Read the records with `odradek log dump`, and send those again that are needed. Delete the directories, which ends this alert."
       - alert: KafkaDiskAlmostFull
         expr: "odradek_log_directory_usable_bytes / odradek_log_directory_total_bytes < 0.1"
@@ -298,6 +298,51 @@ groups:
           summary: "The view {{ $labels.view }} has left out {{ $value }} late or bad records"
           description: "A view has lately left out late or bad records, so its results lack them."
           runbook: "The topic with its name and `-rejected` tells which, and why: `odradek sql QUERY`, with a query such as `FROM \"name-rejected\"`. For late records, replace the view with a longer `grace`. For bad ones, correct their producer or the query."
+      - alert: KafkaLinkFailed
+        expr: "sum by (job, link) (odradek_link_failed_partitions) > 0"
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The link {{ $labels.link }} has stopped copying {{ $value }} partitions"
+          description: "A cluster link has stopped copying partitions, because the source no longer continues them."
+          runbook: "`odradek links describe LINK` names the cause, and what to do. If the source has lost records, the copy may be the only one that has them. Read them before you let the link go on."
+      - alert: KafkaLinkBehind
+        expr: "count by (job, link) ((odradek_link_lag_seconds > 60 or odradek_link_lag_seconds != odradek_link_lag_seconds) unless on (job, link, topic) odradek_link_failed_partitions)"
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The link {{ $labels.link }} is behind its source"
+          description: "The copy of a cluster link is more than a minute behind its source, or nobody knows how far. A failover would lose what came since."
+          runbook: "`odradek links describe LINK` tells whether the source answers, and whether the link is paused. A new link first copies all old records: if its lag falls, wait. If it grows, raise the throttle, or `max.partition.fetch.bytes` for a distant source."
+      - alert: KafkaLinkMissedRecords
+        expr: "sum by (job, link) (odradek_link_missed_offsets) > 0"
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The source of the link {{ $labels.link }} has deleted {{ $value }} offsets before they were copied"
+          description: "The source of a cluster link has deleted records before they were copied. The link has gone on behind them."
+          runbook: "Raise the retention at the source, or the throttle of the link. `odradek links describe LINK` names the offsets, and `odradek links recover LINK` clears the report."
+      - alert: KafkaLinkCannotSync
+        expr: "count by (job, link) (odradek_link_sync_problems != 0)"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The link {{ $labels.link }} cannot sync all topics, groups, ACLs or schemas"
+          description: "A cluster link cannot copy some topics, settings, group offsets, ACLs or schemas."
+          runbook: "`odradek links describe LINK` names each, and the reason. The link keeps trying."
+      - alert: KafkaLinkLeftRecordsBehind
+        expr: "sum by (job, link) (odradek_link_left_behind_records) > 0"
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The source of the link {{ $labels.link }} has {{ $value }} offsets that were not copied"
+          description: "The source of a promoted topic has records that were not copied."
+          runbook: "If their number grows, a producer still writes to the source: move it. `odradek links describe LINK --partitions` shows the offsets at which to read them there. The report ends with the link, or with a failback."
       - alert: KafkaGroupBehind
         expr: "(max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 600 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) > 0)) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~\"_sql-view-.+\"}"
         for: 10m

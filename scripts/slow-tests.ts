@@ -10,7 +10,7 @@ export const slowTests: readonly string[] = [
   '{sim,interop}/**',
   'examples/examples.test.ts',
   'packages/cli/src/{examples,live-changes,one-node-to-three,recovery-pages,service-topics}.test.ts',
-  'packages/cli/src/{apply,backup,commands,demo,kafka,process,starting,verify}/**',
+  'packages/cli/src/{apply,backup,commands,demo,kafka,links,process,starting,verify}/**',
   'packages/server/src/node/{key-renewal,node-connect,service-guards}.test.ts',
   'packages/console/src/{messages,operations,sessions}/**',
   'packages/connect/src/{entries/worker,storage/offset-store}.test.ts',

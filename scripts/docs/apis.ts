@@ -1,6 +1,7 @@
 /** `docs/reference/apis.md`: which APIs are served, in which versions, and whom they ask for permission. */
 import { handlers } from '@odradek/broker/handlers';
 import { apis, type VersionRange } from '@odradek/wire';
+import { linkApis } from '@odradek/wire/links';
 import { pageOf } from './page.ts';
 
 const API_VERSIONS_KEY = 18;
@@ -28,5 +29,13 @@ export function apisPage(): string {
     '| key | API | versions of 4.4.0 | offered here | permissions that it asks for |',
     '|--:|---|---|---|---|',
     ...rows,
+    '',
+    "[Cluster links](../operate/links.md) have requests of their own, which only Odradek's client is told of:",
+    '',
+    '| key | API | permissions that it asks for |',
+    '|--:|---|---|',
+    ...linkApis.map(
+      ({ key, name }) => `| ${key} | ${name} | ${permissions.get(key)?.join(', ')} |`,
+    ),
   );
 }

@@ -214,6 +214,10 @@ export const kips: Readonly<Record<number, Kip>> = {
   1251: { title: 'Assignment epochs in consumer groups' },
   1271: { title: 'Headers in state stores' },
   1276: { title: 'Subnets in ACLs' },
+  1279: {
+    title: 'Cluster mirroring',
+    missing: 'its requests, records and script: links have their own',
+  },
   1291: { title: 'All I/O counters of Linux as metrics' },
   1299: { title: 'Keys in the producer’s performance test' },
   1301: { title: 'Group coordinator metrics under one name' },

@@ -2,6 +2,7 @@
 import type { Plugin, Setting } from '@odradek/connect';
 import { builtInPlugins } from '@odradek/connect/built-in';
 import { connectors } from '@odradek/connectors';
+import { linkSettings } from '@odradek/operations/links';
 import { standaloneConsoleSettings } from '@odradek/server/standalone/console';
 import { registrySettings } from '@odradek/server/standalone/registry';
 import { standaloneSqlSettings } from '@odradek/server/standalone/sql';
@@ -10,6 +11,7 @@ const services = [
   { name: 'registry', settings: registrySettings },
   { name: 'console', settings: standaloneConsoleSettings },
   { name: 'sql-server', settings: standaloneSqlSettings },
+  { name: 'link', settings: linkSettings },
 ];
 
 /** Instead of a name, a type stands for all built-in plugins of that type. */

@@ -54,6 +54,8 @@ const healthy: Series = {
   kafka_log_logmanager_offlinelogdirectorycount: 0,
   kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent: 0.11,
   odradek_committed_records_truncated_total: 1,
+  odradek_link_lag_seconds: 59,
+  odradek_link_sync_problems: 0,
   odradek_log_damaged_replicas: 0,
   odradek_log_directory_set_aside_bytes: 0,
   odradek_log_directory_total_bytes: 100,
@@ -123,6 +125,11 @@ const faults: Readonly<Record<string, Series>> = {
   ViewsUnknown: { [viewState('running')]: '_', odradek_sql_views_unknown: 1 },
   ViewBehind: { odradek_sql_view_lag: `2000+100x${MINUTES}` },
   ViewLeavesOutRecords: { odradek_sql_view_late_records_total: rising },
+  LinkFailed: { odradek_link_failed_partitions: 1, odradek_link_lag_seconds: 600 },
+  LinkBehind: { odradek_link_lag_seconds: 61 },
+  LinkMissedRecords: { odradek_link_missed_offsets: 1 },
+  LinkCannotSync: { odradek_link_sync_problems: 1 },
+  LinkLeftRecordsBehind: { odradek_link_left_behind_records: 1 },
   GroupBehind: { kafka_consumergroup_group_lag_seconds: 610 },
   TransactionHangs: { [`${REPLICAS}_partitionswithlatetransactionscount`]: 1 },
   NodeOverloaded: { kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent: 0.09 },
@@ -165,6 +172,11 @@ export async function checkAlertRules(score: Score): Promise<void> {
     const paused = { [viewState('running')]: '_', [viewState('paused')]: 1 };
     await expect({ ...stuck, ...paused, kafka_consumergroup_members: 0 }, [], group);
   });
+  await score.check('an unknown lag of a link raises an alert', () =>
+    expect({ ...healthy, odradek_link_lag_seconds: 'NaN '.repeat(MINUTES + 1).trim() }, [
+      'LinkBehind',
+    ]),
+  );
   for (const [problem, fault] of Object.entries(faults)) {
     await score.check(`its series raise ${problem} and no other alert`, () =>
       expect({ ...healthy, ...fault }, [problem]),
@@ -177,6 +189,7 @@ const labelsByPrefix = [
   ['odradek_sharegroup', ',group="g",topic="_schemas",partition="0"'],
   ['kafka_topic', ',topic="_schemas",partition="0"'],
   ['odradek_sql_view_', ',view="v"'],
+  ['odradek_link_', ',link="l",topic="t"'],
   [STREAMS_GROUPS, ',state="NotReady"'],
 ] as const;
 

@@ -36,6 +36,12 @@ const ofIncidents = new Set([
   'odradek_connect_problems',
   'odradek_consumer_missed_offsets',
   'odradek_sharegroup_progress',
+  // The tests of cluster links scrape these.
+  'odradek_link_failed_partitions',
+  'odradek_link_lag_seconds',
+  'odradek_link_left_behind_records',
+  'odradek_link_missed_offsets',
+  'odradek_link_sync_problems',
 ]);
 const eventually = (check: () => Promise<void>) => repeat(check, { pauseMs: 1000 });
 

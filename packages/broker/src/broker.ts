@@ -108,7 +108,11 @@ export class Broker {
   serviceHost(): ServiceHost {
     const { world, listeners, security, authorizer, audit } = this.#parts;
     const parts = { config: this.config, listeners, security, authorizer, audit };
-    return new ServiceHost(world, { ...parts, offsets: this.#parts });
+    return new ServiceHost(world, {
+      ...parts,
+      offsets: this.#parts,
+      ownClient: () => this.#parts.ownClient,
+    });
   }
 
   /** Rejects when the node is stopped meanwhile. */
@@ -214,6 +218,7 @@ export class Broker {
     parts.backgroundCheck.start();
     parts.repairs.start();
     parts.tier?.start();
+    if (this.config.static.roles.includes('broker')) parts.links.start();
   }
 
   /** Ends in order. Calling it again waits for the same end. */
@@ -227,6 +232,7 @@ export class Broker {
     this.#isReady = false;
     for (const job of this.#jobs) job.stop();
     parts.tier?.stop();
+    parts.links.stop();
     parts.security.stop();
     parts.authorizerMetrics?.stop();
     const { ofBrokers } = parts.listeners;

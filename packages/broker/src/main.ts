@@ -76,7 +76,7 @@ export async function startBroker(options: StartBrokerOptions = {}): Promise<Run
   };
 }
 
-export interface StartNodeOptions extends Pick<BrokerOptions, 'schemas'>, NewCluster {
+export interface StartNodeOptions extends Pick<BrokerOptions, 'schemas' | 'openLinks'>, NewCluster {
   /** From `gatherSettings`. */
   readonly settings: ReadonlyMap<string, string>;
   readonly inMemory?: boolean;
@@ -100,6 +100,7 @@ export async function startNode(options: StartNodeOptions): Promise<Broker> {
     isDefaultClusterId: options.isDefaultClusterId,
     initialControllers: options.initialControllers,
     scramUsers: options.scramUsers,
+    openLinks: options.openLinks,
     schemas: options.schemas,
     ...(isInMemory ? ofMachine : withDisk),
   });

@@ -18,7 +18,8 @@ import { BackgroundCheck } from './integrity/background-check.ts';
 import { Repairs } from './integrity/repairs.ts';
 import { Cleanup } from './jobs/cleanup.ts';
 import { Compactions } from './jobs/compaction.ts';
-import { Listeners } from './listeners.ts';
+import type { MakeLinks } from './links/links.ts';
+import { addressText, Listeners } from './listeners.ts';
 import { Balancer } from './metadata/balance/balancer.ts';
 import { ClusterRoom } from './metadata/balance/cluster-room.ts';
 import { BrokerWatch } from './metadata/broker-watch.ts';
@@ -33,12 +34,15 @@ import { ClientQuotas } from './quotas/client-quotas.ts';
 import { ConnectionRates } from './quotas/connection-rates.ts';
 import { ReplicaSet } from './replicas/replica-set.ts';
 import { integrityMetrics } from './report/integrity-metrics.ts';
+import { LinkHost } from './report/link-host.ts';
+import { linkMetrics } from './report/link-metrics.ts';
 import { configuredRegistry, nodeMetrics } from './report/node-metrics.ts';
 import type { ProcessUsage } from './report/process-metrics.ts';
 import { RequestMetrics } from './report/request-metrics.ts';
 import { tierMetrics } from './report/tier-metrics.ts';
 import { type Authorizer, configuredAuthorizer } from './security/authorization.ts';
 import { AuthorizerMetrics } from './security/authorizer-metrics.ts';
+import type { OutgoingSecurity } from './security/outgoing.ts';
 import { type ListenerSecurity, Security, type SecurityParts } from './security/security.ts';
 import { Shares } from './shares/shares.ts';
 import type { NewCluster } from './storage/founding.ts';
@@ -63,6 +67,8 @@ export interface BrokerOptions extends NewCluster {
   readonly compactInThread?: BeginCompaction | undefined;
   /** Loads tiered storage with the store of `remote.log.storage.url`. */
   readonly openTier?: (url: string) => Promise<MakeTier>;
+  /** Loads what runs cluster links. Without it, this node copies nothing. */
+  readonly openLinks?: (() => Promise<MakeLinks>) | undefined;
   /** Without it, topics with a schema contract refuse all records. */
   readonly schemas?: SchemaSource | undefined;
 }
@@ -110,6 +116,7 @@ export class NodeParts {
   readonly backgroundCheck: BackgroundCheck;
   readonly repairs: Repairs;
   readonly tier: Tier | undefined;
+  readonly links: LinkHost;
 
   /** Throws `ConfigError` and `StorageError`, before anything is started. */
   static async open(
@@ -200,8 +207,28 @@ export class NodeParts {
       security,
     });
     this.tier = opened.makeTier?.(this);
+    this.links = this.#makeLinks();
     this.listeners = this.#makeListeners(opened.secured);
     this.#measure();
+  }
+
+  /** Connects to this cluster with the node's own identity. Throws `ConfigError` if it has none. */
+  get ownClient(): OutgoingSecurity & { readonly bootstrapServers: string } {
+    const { name } = this.config.static.interBroker;
+    const { host = 'localhost', port = 0 } =
+      this.listeners.advertised.find((each) => each.name === name) ?? {};
+    return {
+      bootstrapServers: addressText(host, port),
+      ...this.security.outgoing.securityFor('broker'),
+    };
+  }
+
+  #makeLinks(): LinkHost {
+    const { world, config, metadata, replicas } = this;
+    const { openLinks } = this.#options;
+    const parts = { world, config, metadata, replicas, ownClient: () => this.ownClient };
+    const load = openLinks && (async () => (await openLinks()).bind(undefined, parts));
+    return new LinkHost(world, metadata, load);
   }
 
   #makeListeners(secured: ReadonlyMap<string, ListenerSecurity>): Listeners {
@@ -216,6 +243,7 @@ export class NodeParts {
         peers: this.peers,
         replicas: this.replicas,
         tier: this.tier,
+        links: this.links,
         contracts: new Contracts(this.world, this.#options.schemas),
         groups: this.groups,
         shares: this.shares,
@@ -255,6 +283,7 @@ export class NodeParts {
     this.metrics.addAll(families);
     this.metrics.addAll(integrityMetrics(this.backgroundCheck, this.repairs));
     this.metrics.addAll(tierMetrics(this));
+    this.metrics.addAll(linkMetrics(this));
     this.metrics.addAll(this.forwarding.metrics.families());
     this.metrics.addAll(this.security.counts.families());
     this.metrics.addAll(this.authorizerMetrics?.families() ?? []);

@@ -3,6 +3,7 @@
  * and its security. A service lets in whom one of the node's listeners lets in, and uses the node's
  * ACLs and audit log. The node knows nothing of the services.
  */
+import { LINK_TOKEN, linkSettingsOf } from '@odradek/machines/cluster';
 import type { Report, ServerTls, World } from '@odradek/world';
 import type { Audit } from './audit/audit.ts';
 import type { BrokerValues } from './config/broker-values.ts';
@@ -24,6 +25,7 @@ interface HostParts {
   readonly authorizer: Authorizer | undefined;
   readonly audit: Audit | undefined;
   readonly offsets: OffsetParts;
+  readonly ownClient: () => ServiceHost['clientOptions'];
 }
 
 interface Credentials {
@@ -89,8 +91,7 @@ export class ServiceHost {
 
   /** Connects with the node's own identity. Throws `ConfigError` if it has none. */
   get clientOptions(): OutgoingSecurity & { readonly bootstrapServers: string } {
-    const bootstrapServers = addressText(this.advertisedHost, this.#interBroker?.port ?? 0);
-    return { bootstrapServers, ...this.#parts.security.outgoing.securityFor('broker') };
+    return this.#parts.ownClient();
   }
 
   /** Where clients reach the listener, for a service that connects as its callers. */
@@ -140,6 +141,11 @@ export class ServiceHost {
       },
     });
     return identity;
+  }
+
+  /** What a cluster link logs in to the schema registry with. It begins with the link's name and a colon. */
+  tokenOfLink(link: string): string | undefined {
+    return linkSettingsOf(this.#parts.offsets.metadata.state, link)?.get(LINK_TOKEN);
   }
 
   clusterOffsets(): Promise<ClusterOffsets> {

@@ -29,7 +29,7 @@ export const commands: CommandList = {
     async () => (await import('./commands/topics/delete.ts')).topicsDelete,
   ],
   apply: [
-    'Makes topics, users, ACLs, quotas, schemas, views and connectors what YAML files say',
+    'Makes topics, users, ACLs, quotas, schemas, views, connectors and links what YAML files say',
     async () => (await import('./commands/apply.ts')).apply,
   ],
   produce: ['Sends lines as records', async () => (await import('./commands/produce.ts')).produce],
@@ -162,6 +162,50 @@ export const commands: CommandList = {
   registry: [
     'Runs a schema registry for any Kafka cluster',
     async () => (await import('./commands/registry.ts')).registry,
+  ],
+  'links create': [
+    'Starts to copy another cluster into this one, with the same offsets',
+    async () => (await import('./commands/links/create.ts')).linksCreate,
+  ],
+  'links list': [
+    'Lists cluster links with their state and lag',
+    async () => (await import('./commands/links/list.ts')).linksList,
+  ],
+  'links describe': [
+    'Shows the topics, lag and problems of a link; exit status 1 if it has any',
+    async () => (await import('./commands/links/describe.ts')).linksDescribe,
+  ],
+  'links alter': [
+    'Changes the settings of a link',
+    async () => (await import('./commands/links/alter.ts')).linksAlter,
+  ],
+  'links pause': [
+    'Pauses the copying of a link',
+    async () => (await import('./commands/links/pause.ts')).linksPause,
+  ],
+  'links resume': [
+    'Resumes the copying of a link',
+    async () => (await import('./commands/links/resume.ts')).linksResume,
+  ],
+  'links promote': [
+    'Opens linked topics for writes when nothing is left to copy',
+    async () => (await import('./commands/links/promote.ts')).linksPromote,
+  ],
+  'links fail-over': [
+    'Opens linked topics for writes at once, when the source is gone',
+    async () => (await import('./commands/links/fail-over.ts')).linksFailOver,
+  ],
+  'links fail-back': [
+    'Makes topics copies of the cluster that took over from this one',
+    async () => (await import('./commands/links/fail-back.ts')).linksFailBack,
+  ],
+  'links recover': [
+    'Shows records that differ from the source, and sets them aside with --discard',
+    async () => (await import('./commands/links/recover.ts')).linksRecover,
+  ],
+  'links delete': [
+    'Deletes a link whose topics are promoted',
+    async () => (await import('./commands/links/delete.ts')).linksDelete,
   ],
   mirror: [
     'Copies one cluster to another, and keeps it up to date',

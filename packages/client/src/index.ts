@@ -15,6 +15,12 @@ export {
 export { Admin } from './admin/admin.ts';
 export type { StoredBatches } from './admin/backup-requests.ts';
 export type {
+  BatchSession,
+  BatchSource,
+  FetchedBatches,
+  LedPartition,
+} from './admin/batch-source.ts';
+export type {
   ClientQuota,
   QuotaChange,
   QuotaEntity,
@@ -57,6 +63,8 @@ export {
   type ServiceRole,
   serviceRoles,
 } from './admin/internal-topics.ts';
+export type { LinkedPartitionStatus, LinkedTopicStatus, LinkStatus } from './admin/link-status.ts';
+export type { LinkEntries, LinkedTopicChange } from './admin/links.ts';
 export type {
   Election,
   ElectionOutcome,

@@ -2,6 +2,7 @@
  * Prometheus's alert rules. A cluster is a `job`. One cause should raise one alert: replicas that
  * are behind are not reported while a broker is down, nor a group as slow while it is stuck.
  */
+import { LINK_LAG_MS_MAX } from '@odradek/operations/links';
 import { VIEW_PREFIX } from '@odradek/operations/topics';
 import { type Problem, runbooks } from './runbooks.ts';
 
@@ -32,6 +33,7 @@ const SHARE_PROGRESS = 'odradek_sharegroup_progress';
 const connectorProblems = (severity: string): string =>
   `sum by (job, connector, code) (odradek_connect_problems{severity="${severity}"}) > 0`;
 const CONNECTORS = 'kafka_connect_worker_connector_count';
+const LINK_LAG = 'odradek_link_lag_seconds';
 /** Views have alerts of their own, which know that one is paused. */
 const exceptViews = (expr: string): string =>
   `(${expr}) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~"${VIEW_PREFIX}.+"}`;
@@ -258,6 +260,37 @@ const alerts: readonly Alert[] = [
     expr: `${viewLeavesOut('late')} or ${viewLeavesOut('bad')}`,
     for: '0m',
     summary: 'The view $view has left out $value late or bad records',
+  },
+  {
+    problem: 'LinkFailed',
+    expr: 'sum by (job, link) (odradek_link_failed_partitions) > 0',
+    for: '1m',
+    summary: 'The link $link has stopped copying $value partitions',
+  },
+  {
+    problem: 'LinkBehind',
+    // Only NaN, which stands for unknown, differs from itself.
+    expr: `count by (job, link) ((${LINK_LAG} > ${LINK_LAG_MS_MAX / 1000} or ${LINK_LAG} != ${LINK_LAG}) unless on (job, link, topic) odradek_link_failed_partitions)`,
+    for: '2m',
+    summary: 'The link $link is behind its source',
+  },
+  {
+    problem: 'LinkMissedRecords',
+    expr: 'sum by (job, link) (odradek_link_missed_offsets) > 0',
+    for: '0m',
+    summary: 'The source of the link $link has deleted $value offsets before they were copied',
+  },
+  {
+    problem: 'LinkCannotSync',
+    expr: 'count by (job, link) (odradek_link_sync_problems != 0)',
+    for: '5m',
+    summary: 'The link $link cannot sync all topics, groups, ACLs or schemas',
+  },
+  {
+    problem: 'LinkLeftRecordsBehind',
+    expr: 'sum by (job, link) (odradek_link_left_behind_records) > 0',
+    for: '1m',
+    summary: 'The source of the link $link has $value offsets that were not copied',
   },
   {
     problem: 'GroupBehind',

@@ -166,7 +166,7 @@ export const runbooks = {
   CommittedRecordsTruncated: {
     severity: 'critical',
     meaning:
-      'A replica had committed records that its leader lacks. It keeps them aside for a time.',
+      'A replica had committed records that its leader, or the source of its link, lacks. It keeps them aside for a time.',
     steps: [
       'Search the log of the node for `set aside`, which names the directories.',
       'Read the records with `odradek log dump`, and send those again that are needed.',
@@ -407,6 +407,46 @@ export const runbooks = {
       'A view may get null for a field that was removed or renamed in the schema of an input.',
     steps: [
       'Replace the view with a query that uses the present fields. Older records have only the former name, so a renamed field needs `coalesce(new, old)`.',
+    ],
+  },
+  LinkFailed: {
+    severity: 'critical',
+    meaning:
+      'A cluster link has stopped copying partitions, because the source no longer continues them.',
+    steps: [
+      '`odradek links describe LINK` names the cause, and what to do.',
+      'If the source has lost records, the copy may be the only one that has them. Read them before you let the link go on.',
+    ],
+  },
+  LinkBehind: {
+    severity: 'warning',
+    meaning:
+      'The copy of a cluster link is more than a minute behind its source, or nobody knows how far. A failover would lose what came since.',
+    steps: [
+      '`odradek links describe LINK` tells whether the source answers, and whether the link is paused.',
+      'A new link first copies all old records: if its lag falls, wait. If it grows, raise the throttle, or `max.partition.fetch.bytes` for a distant source.',
+    ],
+  },
+  LinkMissedRecords: {
+    severity: 'warning',
+    meaning:
+      'The source of a cluster link has deleted records before they were copied. The link has gone on behind them.',
+    steps: [
+      'Raise the retention at the source, or the throttle of the link.',
+      '`odradek links describe LINK` names the offsets, and `odradek links recover LINK` clears the report.',
+    ],
+  },
+  LinkCannotSync: {
+    severity: 'warning',
+    meaning: 'A cluster link cannot copy some topics, settings, group offsets, ACLs or schemas.',
+    steps: ['`odradek links describe LINK` names each, and the reason. The link keeps trying.'],
+  },
+  LinkLeftRecordsBehind: {
+    severity: 'warning',
+    meaning: 'The source of a promoted topic has records that were not copied.',
+    steps: [
+      'If their number grows, a producer still writes to the source: move it.',
+      '`odradek links describe LINK --partitions` shows the offsets at which to read them there. The report ends with the link, or with a failback.',
     ],
   },
   NodeOverloaded: {

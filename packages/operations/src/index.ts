@@ -1,6 +1,7 @@
 /** `@odradek/operations/any-world`: the operations that reach the machine through `World` alone. */
 export * from './backup/index.ts';
 export * from './context/index.ts';
+export * from './links/index.ts';
 export * from './moves/index.ts';
 export * from './offsets/reset.ts';
 export * from './topics/index.ts';

@@ -5,14 +5,15 @@
  */
 import type { Api } from './codec/api.ts';
 import * as definitions from './definitions/index.ts';
+import { linkApis } from './links/index.ts';
 
-/** In the order of their keys. */
+/** Kafka's, in the order of their keys. */
 export const apis: readonly Api[] = Object.values(definitions)
   .filter((definition) => 'listeners' in definition && 'request' in definition)
   .toSorted((a, b) => a.key - b.key);
 
 const byKey: (Api | undefined)[] = [];
-for (const api of apis) byKey[api.key] = api;
+for (const api of [...apis, ...linkApis]) byKey[api.key] = api;
 
 export function apiOf(key: number): Api | undefined {
   return key >= 0 ? byKey[key] : undefined;

@@ -16,6 +16,7 @@ import type { MetricRegistry } from '../metrics/registry.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { ClientQuotas } from '../quotas/client-quotas.ts';
 import type { ReplicaSet } from '../replicas/replica-set.ts';
+import type { LinkHost } from '../report/link-host.ts';
 import type { TierStatus } from '../report/tier-metrics.ts';
 import type { Authorizer } from '../security/authorization.ts';
 import type { Security } from '../security/security.ts';
@@ -43,6 +44,7 @@ export interface BrokerParts extends TransactionParts {
   readonly replicas: ReplicaSet;
   /** Tiered storage, if the node has a store. */
   readonly tier?: TierStatus | undefined;
+  readonly links: LinkHost;
   /** Checks the schemas of produced records, for topics that ask for it. */
   readonly contracts: Contracts;
   readonly groups: GroupCoordinator;

@@ -29,6 +29,7 @@ const unwritten: ReadonlyMap<string, string> = new Map([
   ['Metadata', 'tells of the topics that it makes by itself'],
   ['DescribeCluster', 'only shows the controllers to who may change them'],
   ['StreamsGroupHeartbeat', 'makes only topics that a topology needs'],
+  ['SyncLink', 'only hastens what a link does anyway, with requests that are audited'],
   ['WriteTxnMarkers', 'is what coordinators say to each other; audit.log.sample may ask for it'],
 ]);
 const changes = /^(Create|Delete|Alter|AlterConfigs|CreateTokens) /;

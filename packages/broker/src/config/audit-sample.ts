@@ -3,6 +3,7 @@
  * audit log (`audit/`) uses it.
  */
 import { apis } from '@odradek/wire';
+import { linkApis } from '@odradek/wire/links';
 import type { Validator } from '@odradek/world/settings/validators';
 import { ConfigError } from './config-error.ts';
 import { readPairs } from './listeners.ts';
@@ -13,7 +14,7 @@ const SETTING_NAME = 'audit.log.sample';
 export function parseAuditSample(text: string): ReadonlyMap<number, number> {
   const oneOf = new Map<number, number>();
   for (const [name, count] of readPairs(SETTING_NAME, text)) {
-    const key = apis.find((api) => api.name === name)?.key;
+    const key = [...apis, ...linkApis].find((api) => api.name === name)?.key;
     if (key === undefined) throw invalid(text, `there is no API ${name}`);
     if (!/^[1-9][0-9]{0,8}$/.test(count)) {
       throw invalid(text, `one of how many, a whole number from 1 on, follows ${name}:`);

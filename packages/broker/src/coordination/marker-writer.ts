@@ -59,6 +59,11 @@ export class MarkerWriter {
       done(errorCode.KAFKA_STORAGE_ERROR);
       return;
     }
+    // It has no records of this cluster's transactions, and a refusal would keep them open for ever.
+    if (replica.isReadOnly) {
+      done(errorCode.NONE);
+      return;
+    }
     if (replica.lacksInSync) {
       done(errorCode.NOT_ENOUGH_REPLICAS);
       return;

@@ -1,6 +1,6 @@
 /**
  * Runs the effects of `machines/replication/reconciliation` for the partitions of one fetcher. It
- * decides nothing, and no other code truncates a follower's log.
+ * decides nothing, and no other code truncates the log of a follower that has a leader.
  */
 import {
   applyChange,

@@ -8,6 +8,8 @@ import { margins } from '@odradek/machines/balance';
 import {
   isReservedDirectory,
   LOST_DIRECTORY,
+  linkOfPartition,
+  NO_LEADER,
   type Partition,
   type Topic,
 } from '@odradek/machines/cluster';
@@ -20,6 +22,7 @@ import type { Metadata } from '../metadata/metadata.ts';
 import type { Turn } from '../net/turn.ts';
 import { FormerReplicas } from './former-replicas.ts';
 import { addFound, addStrays, type FoundDirectories, latestLog } from './found-directories.ts';
+import { forgetCopiedProducers, hasDivergedRecords, setDivergedAside } from './linked-replicas.ts';
 import { Replica } from './replica.ts';
 import type { ReplicaDirectory, ReplicaSet } from './replica-set.ts';
 import type { ReplicaTable } from './replica-table.ts';
@@ -46,7 +49,9 @@ export class ReplicaAssignments {
   readonly #unsubscribe: (() => void)[] = [];
   /** For partitions that could not be opened for a lack of room: each is tried again. */
   readonly #openAgain = new Set<Timer>();
+  readonly #settingAside = new Set<Replica>();
   #wasMetadataReset = false;
+  #isStopped = false;
 
   constructor(world: World, parts: AssignmentParts) {
     this.#world = world;
@@ -107,6 +112,7 @@ export class ReplicaAssignments {
   }
 
   stop(): void {
+    this.#isStopped = true;
     for (const unsubscribe of this.#unsubscribe) unsubscribe();
     for (const timer of this.#openAgain) timer.cancel();
     this.#former.stop();
@@ -179,12 +185,40 @@ export class ReplicaAssignments {
   }
 
   #applyRole(replica: Replica, partition: Immutable<Partition>): void {
+    const { metadata, config } = this.#parts;
+    const { topic: name, topicId: id } = replica;
+    replica.link = linkOfPartition(metadata.state, { name, id }, replica.partition);
+    if (this.#settingAside.has(replica)) return;
     try {
+      if (hasDivergedRecords(replica)) return this.#setAside(replica, partition);
+      const wasLeading = replica.isLeader && replica.leaderEpoch === partition.leaderEpoch;
       this.#set.roles.apply(replica, partition);
+      if (replica.link?.state === 'stopped' && replica.isLeader && !wasLeading) {
+        const expirationMs = config.get('producer.id.expiration.ms');
+        forgetCopiedProducers(replica, replica.link, this.#world.clock.nowMs(), expirationMs);
+      }
       this.#set.claims.update(replica, partition);
     } catch (error) {
       this.#set.diskFailures.ofReplica(replica, error);
     }
+  }
+
+  /** Meanwhile it neither leads nor follows. Then it gets the role that the metadata has by then. */
+  #setAside(replica: Replica, partition: Immutable<Partition>): void {
+    if (replica.closed) return;
+    this.#set.roles.apply(replica, { ...partition, leader: NO_LEADER });
+    this.#settingAside.add(replica);
+    const goOn = (delayMs: number): void => {
+      this.#settingAside.delete(replica);
+      if (!replica.closed) this.#applyLater(replica.topicId, replica.partition, delayMs);
+    };
+    setDivergedAside(replica, this.#world).then(
+      () => goOn(0),
+      (error: unknown) => {
+        this.#set.diskFailures.ofReplica(replica, error);
+        goOn(OPEN_AGAIN_MS);
+      },
+    );
   }
 
   #open(
@@ -247,7 +281,12 @@ export class ReplicaAssignments {
       this.#set.directoryReports.add({ topicId, partition, directoryId: LOST_DIRECTORY });
       return;
     }
-    const timer = this.#world.clock.after(OPEN_AGAIN_MS, () => {
+    this.#applyLater(topicId, partition, OPEN_AGAIN_MS);
+  }
+
+  #applyLater(topicId: string, partition: number, delayMs: number): void {
+    if (this.#isStopped) return;
+    const timer = this.#world.clock.after(delayMs, () => {
       this.#openAgain.delete(timer);
       const topic = this.#parts.metadata.state.topicsById.get(topicId);
       const wanted = topic?.partitions[partition];

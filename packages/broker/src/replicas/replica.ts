@@ -8,7 +8,7 @@
  */
 
 import type { AppendOptions, AppendResult, CleanupConfig, Log } from '@odradek/log';
-import { isInternalTopic } from '@odradek/machines/cluster';
+import { isInternalTopic, type PartitionLink } from '@odradek/machines/cluster';
 import {
   confirmLog,
   type FollowerFetch,
@@ -52,6 +52,8 @@ export class Replica implements Flushable {
   clientAppend: AppendOptions;
   /** The schemas that the topic's records must have. */
   contract: SchemaContract | undefined;
+  /** Set if a cluster link copies the partition, or once did. It only changes with the leader epoch. */
+  link: PartitionLink | undefined;
   /** Nothing is served any more: the partition is not here, or the log's disk has failed. */
   closed = false;
   /** The error that requests get once it is closed. */
@@ -264,8 +266,14 @@ export class Replica implements Flushable {
     return false;
   }
 
+  /** Only a cluster link appends to it. */
+  get isReadOnly(): boolean {
+    return this.link !== undefined && this.link.state !== 'stopped';
+  }
+
   /** Gives a batch its offsets; it is written at the end of the turn, or a producer's a moment later. */
   append(records: Buffer, options: AppendOptions): AppendResult {
+    if (this.isReadOnly) return readOnlyRefusal(this);
     const result = this.log.append(records, options);
     if (result.errorCode !== 0 || result.duplicate || this.#queuedAs === 'log') return result;
     if (options.origin !== 'client') {
@@ -275,6 +283,16 @@ export class Replica implements Flushable {
       this.#queuedAs = 'produced';
       this.#turn.addProducedLog(this);
     }
+    return result;
+  }
+
+  /** For a cluster link: appends batches that have their offsets and this leader's epoch, and begins to write them. */
+  appendCopies(records: Buffer): AppendResult {
+    const result = this.log.append(records, {
+      origin: 'replication',
+      leaderEpoch: this.leaderEpoch,
+    });
+    if (result.errorCode === 0) this.log.flushWrites();
     return result;
   }
 
@@ -423,7 +441,8 @@ export class Replica implements Flushable {
 
   #truncated(offset: number, truncate: () => void | Promise<void>): void | Promise<void> {
     const phase = this.reconciliation.phase.type;
-    assert(phase === 'discarding', 'only the reconciliation truncates a log', phase, offset);
+    const isAllowed = phase === 'discarding' || (phase === 'idle' && this.link?.cut !== undefined);
+    assert(isAllowed, 'only the reconciliation or a link truncates a log', phase, offset);
     const { logStartOffset, compactor } = this.log;
     const { cleanedOffset } = compactor;
     const durable = truncate()?.then(() => {
@@ -492,4 +511,16 @@ export class Replica implements Flushable {
       this.#advanceAsLeader();
     }
   }
+}
+
+function readOnlyRefusal({ topic, link, logStartOffset }: Replica): AppendResult {
+  return {
+    errorCode: errorCode.POLICY_VIOLATION,
+    errorMessage: `The topic ${topic} is a copy that the link ${link?.link} keeps, and takes no writes until it is promoted.`,
+    firstOffset: -1,
+    lastOffset: -1,
+    logAppendTimeMs: -1,
+    logStartOffset,
+    duplicate: false,
+  };
 }

@@ -1,5 +1,6 @@
 /** Lists the API versions that a broker supports. */
 import { apis } from '@odradek/wire';
+import { linkApis } from '@odradek/wire/links';
 import { wholeNumber } from '../command-line/arguments.ts';
 import { command, connectionOptions, outputOptions } from '../command-line/command.ts';
 import { withClient } from '../connecting/client.ts';
@@ -20,7 +21,7 @@ export const apiVersions = command({
     );
     const named = ranges.map((range) => ({
       ...range,
-      name: apis.find(({ key }) => key === range.key)?.name,
+      name: [...apis, ...linkApis].find(({ key }) => key === range.key)?.name,
     }));
     show(context, options.json, named, {
       titles: ['KEY', 'API', 'LOWEST', 'HIGHEST'],

@@ -1,4 +1,4 @@
-/** Makes the topics, users, ACLs, quotas, schemas, views and connectors of a cluster what files say. */
+/** Makes the topics, users, ACLs, quotas, schemas, views, connectors and links of a cluster what files say. */
 import { topicConfigs } from '@odradek/broker';
 import { Client } from '@odradek/client';
 import {

@@ -1,7 +1,7 @@
 /** Connects to a schema registry, by the config names of Confluent's clients. */
 
-import { clientSecurity } from '@odradek/client/properties';
 import { RegistryClient, type RegistryClientOptions } from '@odradek/client/schema-registry';
+import { registrySecurity } from '@odradek/operations/schemas';
 import { type ConnectionChoice, settingsOf } from '../connecting/client.ts';
 import type { Context } from '../process/context.ts';
 import { UsageMistake } from '../process/failure.ts';
@@ -27,20 +27,7 @@ export function openRegistry(
   const isElsewhere =
     choice.registry !== undefined && url !== settingsOf(choice).get(`${PREFIX}url`);
   const all = settingsOf(isElsewhere ? { ...choice, 'bootstrap-server': url } : choice);
-  const own = new Map(
-    [...all]
-      .filter(([name]) => name.startsWith(PREFIX))
-      .map(([name, value]) => [name.slice(PREFIX.length), value]),
-  );
-  const { tls } = clientSecurity(new Map([...own, ['security.protocol', 'SSL']]));
-  const hasTlsSettings = own.keys().some((name) => name.startsWith('ssl.'));
-  return new RegistryClient({
-    url,
-    auth: authOf(new Map([...all, ...own])),
-    tls: hasTlsSettings && typeof tls === 'object' ? tls : undefined,
-    ...patience,
-    signal,
-  });
+  return new RegistryClient({ url, ...registrySecurity(all), ...patience, signal });
 }
 
 /** The default registry belongs to the default broker: its ids mean nothing in another cluster. */
@@ -63,11 +50,4 @@ export function subjectAndVersion(text: string): {
     subject,
     version: version === undefined || version === 'latest' ? version : Number(version),
   };
-}
-
-function authOf(settings: ReadonlyMap<string, string>): RegistryClientOptions['auth'] {
-  const token = settings.get('bearer.auth.token');
-  if (token !== undefined) return { token };
-  const [username, ...rest] = settings.get('basic.auth.user.info')?.split(':') ?? [];
-  return username === undefined ? undefined : { username, password: rest.join(':') };
 }

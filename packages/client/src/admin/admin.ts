@@ -18,12 +18,14 @@ import {
 } from '../offsets/find-offsets.ts';
 import * as acls from './acls.ts';
 import { BackupRequests } from './backup-requests.ts';
+import { BatchSource } from './batch-source.ts';
 import * as quotas from './client-quotas.ts';
 import * as ofCluster from './cluster.ts';
 import * as configs from './configs.ts';
 import * as tokens from './delegation-tokens.ts';
 import * as descriptions from './group-descriptions.ts';
 import * as groups from './groups.ts';
+import { LinkRequests } from './links.ts';
 import type { GroupAccess } from './many-groups.ts';
 import * as moves from './reassignments.ts';
 import { type ReplicaPosition, readReplica } from './replica-batches.ts';
@@ -245,6 +247,16 @@ export class Admin {
   /** About a megabyte of committed batches as one replica stores them. It is not retried. */
   readReplica(position: ReplicaPosition, options: AskOptions = {}): Promise<Buffer> {
     return readReplica(this.#cluster, position, options);
+  }
+
+  /** The requests for cluster links. */
+  get links(): LinkRequests {
+    return new LinkRequests(this.#cluster);
+  }
+
+  /** What a cluster link reads its source with. */
+  get batchSource(): BatchSource {
+    return new BatchSource(this.#cluster);
   }
 
   /** The requests of `odradek backup` and `odradek restore`. */

@@ -3,6 +3,7 @@ import { clusterOperations } from './cluster.ts';
 import { connectOperations } from './connect.ts';
 import { flowOperations } from './flow.ts';
 import { groupOperations } from './groups.ts';
+import { linkOperations } from './links.ts';
 import { moveOperations } from './moves.ts';
 import { overviewOperations } from './overview.ts';
 import { recordOperations } from './records.ts';
@@ -16,6 +17,7 @@ export const operations = {
   ...connectOperations,
   ...flowOperations,
   ...groupOperations,
+  ...linkOperations,
   ...moveOperations,
   ...overviewOperations,
   ...recordOperations,

@@ -109,7 +109,7 @@ export function Prose({ text }: { text: string }) {
 }
 
 const tones = {
-  good: /^(stable|running|healthy|online|leader|allow|in sync|done)$/i,
+  good: /^(stable|running|healthy|online|leader|allow|in sync|done|mirroring)$/i,
   bad: /^(damaged|dead|refuses writes|failed|fenced|offline|unreachable|critical|deny|overdue|data lost)$/i,
   warning:
     /rebalanc|reconciling|assign|warning|under-|paused|restarting|behind|not.?ready|problems|unknown|cordoned|doubt|stalled|^retrying$|^waiting$/i,

@@ -50,6 +50,7 @@ interface ClusterCommands {
     command: AlterConfigs;
     reply: { readonly resources: readonly (Outcome & ConfigResource)[] };
   };
+  alterLink: { command: AlterLink; reply: Outcome & { readonly changed: readonly string[] } };
   alterClientQuotas: {
     command: AlterClientQuotas;
     reply: { readonly entities: readonly (Outcome & { readonly entity: QuotaEntity })[] };
@@ -264,6 +265,38 @@ export interface AlterConfigs {
   readonly validateOnly: boolean;
   /** No broker has looked at it before. */
   readonly isAskedOfController?: boolean | undefined;
+}
+
+export interface AlterLink {
+  readonly link: string;
+  readonly action:
+    | 'create'
+    | 'alter'
+    | 'delete'
+    | 'note-acls'
+    | 'add'
+    | 'start'
+    | 'pause'
+    | 'resume'
+    | 'stop'
+    | 'recover'
+    | 'note-missed';
+  /** New values; `null` removes one. */
+  readonly entries: readonly { readonly name: string; readonly value: string | null }[];
+  readonly topics: readonly {
+    readonly name: string;
+    readonly topicId: string;
+    readonly sourceTopicId: string;
+    readonly partitions: readonly {
+      readonly partition: number;
+      readonly fromOffset: number;
+      readonly toOffset: number;
+    }[];
+  }[];
+  readonly validateOnly: boolean;
+  readonly nowMs: number;
+  /** A secret for a new link. */
+  readonly token: string;
 }
 
 /** `null` is the default entity of a type. */

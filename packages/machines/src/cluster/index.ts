@@ -16,6 +16,19 @@ export { scramKey } from './credentials.ts';
 export { isDirectoryOnline, isReservedDirectory, LOST_DIRECTORY } from './directory-ids.ts';
 export type { ClusterEntry, ClusterEntryOf, ClusterEntryType } from './entries.ts';
 export { canonicalAddress, canonicalHost } from './ip-address.ts';
+export {
+  copiedAclsOf,
+  LINK_TOKEN,
+  lastLinkOf,
+  linkCoordinator,
+  linkedPartitionOf,
+  linkNames,
+  linkOfPartition,
+  linkResourceType,
+  linkSettingsOf,
+  type PartitionLink,
+  topicsOfLink,
+} from './link-state.ts';
 export { applyEntry, ClusterMachine } from './machine.ts';
 export {
   LATEST_KNOWN_VERSION,

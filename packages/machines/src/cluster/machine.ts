@@ -42,6 +42,7 @@ import { electLeaders } from './elections.ts';
 import type { ClusterEntry } from './entries.ts';
 import { applyFeatureLevel, updateFeatures } from './features.ts';
 import { alterPartitions, assignReplicasToDirectories } from './in-sync-changes.ts';
+import { alterLink } from './links.ts';
 import { createPartitions } from './more-partitions.ts';
 import { applyClearElr, applyPartition, applyPartitionChange } from './partitions.ts';
 import { allocateProducerIds, applyProducerIds } from './producer-ids.ts';
@@ -90,6 +91,7 @@ const deciders: Deciders = {
   alterReassignments,
   assignReplicasToDirectories,
   alterConfigs: (state, _rules, command) => alterConfigs(state, command),
+  alterLink: (state, _rules, command) => alterLink(state, command),
   alterClientQuotas: (state, _rules, command) => alterClientQuotas(state, command),
   alterScramCredentials: (state, _rules, command) => alterScramCredentials(state, command),
   createAcls,

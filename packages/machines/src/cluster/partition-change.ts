@@ -126,6 +126,27 @@ export function changePartition(
   return isEmpty(entry) ? undefined : entry;
 }
 
+/** Naming the leader again begins a new leader epoch, and changes nothing else. */
+export function nextEpochOf(
+  { leader }: Partition,
+  { topicId, partitionId }: Pick<PartitionTarget, 'topicId' | 'partitionId'>,
+): PartitionChangeEntry {
+  return {
+    type: 'partitionChangeRecord',
+    partitionId,
+    topicId,
+    isr: null,
+    leader,
+    replicas: null,
+    removingReplicas: null,
+    addingReplicas: null,
+    leaderRecoveryState: NO_RECOVERY_CHANGE,
+    eligibleLeaderReplicas: null,
+    lastKnownElr: null,
+    directories: null,
+  };
+}
+
 // --- 1. reassignment ---
 
 /** Removed replicas leave once all added ones are in sync and somebody stays. */

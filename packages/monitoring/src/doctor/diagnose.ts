@@ -9,6 +9,7 @@ import { checkDamage } from './damage-check.ts';
 import { type Finding, findingsOf } from './findings.ts';
 import { checkGroups } from './group-checks.ts';
 import { GroupWatch } from './group-watch.ts';
+import { checkLinks } from './link-check.ts';
 import { checkNodes } from './node-check.ts';
 import { describePatient, outcomeOf, type PatientOptions } from './patient.ts';
 import { checkRoom } from './room-check.ts';
@@ -93,6 +94,7 @@ export async function examine(
     throttles: checkThrottles(patient),
     nodes: gauges.then((all) => checkNodes(patient, all)),
     'tiered storage': gauges.then((all) => checkTier(patient, all)),
+    links: checkLinks(patient),
     connectors: connect.then((found) => found.symptoms),
     views: described.then(
       (all) =>

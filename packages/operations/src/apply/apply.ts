@@ -1,4 +1,4 @@
-/** Makes the topics, users, ACLs, quotas, schemas, views and connectors of a cluster what is declared. */
+/** Makes the topics, users, ACLs, quotas, schemas, views, connectors and links of a cluster what is declared. */
 import type { ClientOptions } from '@odradek/client/any-world';
 import type { RegistryClient } from '@odradek/client/schema-registry';
 import type { ClusterContext } from '../context/context.ts';
@@ -9,6 +9,7 @@ import type { MoveOptions } from '../moves/throttle.ts';
 import { planAcls } from './acls.ts';
 import type { AskWorker } from './connector-changes.ts';
 import { planConnectors } from './connectors.ts';
+import { findLinks, planLinks, withoutLinked } from './links.ts';
 import { type Obstacle, obstacleText, Plan, type Step } from './plan.ts';
 import { type PruneScope, Pruning } from './pruning.ts';
 import { planQuotas } from './quotas.ts';
@@ -61,10 +62,12 @@ export async function planApply(
   const { steps, notes, obstacles } = await patiently(context, deadline, async () => {
     const planning = { ...context, plan: new Plan(), pruning, connection };
     const views = await findViews(resources, planning, sql);
-    await planTopics(topics, { ...planning, bytesPerSecond });
+    const links = await findLinks(resources, planning);
+    await planTopics(withoutLinked(topics, links, planning), { ...planning, bytesPerSecond });
     await planUsers(users, planning);
     await planAcls(acls, planning);
     await planQuotas(quotas, planning);
+    await planLinks(resources.links ?? [], links, planning);
     await planSchemas(resources.schemas ?? [], planning, registry);
     if (views !== undefined) await planViews(resources, planning, views);
     await planConnectors(resources.connectors ?? [], planning, askWorker);

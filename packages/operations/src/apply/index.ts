@@ -16,6 +16,7 @@ export {
   type ConnectorResource,
   DEFAULT_ENTITY,
   entityText,
+  type LinkResource,
   type QuotaResource,
   type Resources,
   type SchemaResource,

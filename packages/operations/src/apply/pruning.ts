@@ -10,6 +10,7 @@ export const pruneKinds = [
   'schemas',
   'views',
   'connectors',
+  'links',
 ] as const;
 type Kind = (typeof pruneKinds)[number];
 

@@ -13,6 +13,7 @@ export interface Resources {
   /** In any order. */
   readonly views?: readonly ViewResource[];
   readonly connectors?: readonly ConnectorResource[];
+  readonly links?: readonly LinkResource[];
 }
 
 export interface Placed {
@@ -71,6 +72,13 @@ export type ConnectorConfig = Readonly<Record<string, string>> & { readonly name
 export interface ConnectorResource extends Placed {
   readonly config: ConnectorConfig;
   /** Texts in the config that no plan and no error may show. */
+  readonly secrets?: readonly string[];
+}
+
+export interface LinkResource extends Placed {
+  readonly name: string;
+  readonly settings: Readonly<Record<string, string>>;
+  /** Texts in the settings that no plan may show. */
   readonly secrets?: readonly string[];
 }
 

@@ -5,8 +5,8 @@ import {
   checkRecords,
   RecordsFault,
 } from '@odradek/wire/records';
+import { endOffsetOf } from '@odradek/wire/stored-batches';
 import { Limiter } from '@odradek/world';
-import { endOffsetOf } from '../batches.ts';
 import type { Context } from '../context/context.ts';
 import { isOperationError } from '../context/errors.ts';
 import { Progress } from '../context/progress.ts';

@@ -49,6 +49,13 @@ export type OperationErrorCode =
   /** Replicas are left after a drain. */
   | 'moves.drain-incomplete'
   | 'offsets.invalid-reset'
+  /** A setting of a link, or a pattern for its topics, is wrong. */
+  | 'link.invalid'
+  /** The link could not sync some topics, groups, ACLs or schemas. */
+  | 'link.sync-failed'
+  /** A topic that is to be promoted is paused, has failed, or is not linked. */
+  | 'link.not-copying'
+  | 'link.group-active'
   /** The plan has obstacles, and nothing was changed. */
   | 'apply.refused'
   | 'apply.invalid-connector'

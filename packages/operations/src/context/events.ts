@@ -70,5 +70,8 @@ export type WarningCode =
   | 'restore.config-set'
   | 'restore.few-replicas'
   | 'restore.passwords-kept'
+  | 'link.settings-unused'
+  /** Groups had read records that are discarded. */
+  | 'link.groups-rewound'
   /** A throttle was set before the moves, or could not be removed after them. */
   | 'moves.throttle-left';

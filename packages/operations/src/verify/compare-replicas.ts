@@ -8,7 +8,7 @@ import {
   hasDeleteHorizon,
   wholeBatchSize,
 } from '@odradek/wire/records';
-import { endOffsetOf, isIntact, isLegacy } from '../batches.ts';
+import { endOffsetOf, isIntact, isLegacy } from '@odradek/wire/stored-batches';
 import { LastValues } from './last-values.ts';
 import type { ReplicaProblem } from './problem.ts';
 

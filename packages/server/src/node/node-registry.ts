@@ -8,6 +8,7 @@ import type { Service, ServicePlace } from '../services/service.ts';
 
 /** No login can have it, since those are of the type `User`. */
 const SQL_SERVICE = 'Service:sql';
+const LINK_SERVICE = 'Service:link';
 
 export class NodeRegistry implements Service, SchemaSource {
   readonly name = 'schema registry';
@@ -52,16 +53,22 @@ export class NodeRegistry implements Service, SchemaSource {
   async #accessOf(host: ServiceHost): Promise<AccessControl> {
     const { hash } = await import('node:crypto');
     // Digests are compared, so that the time taken tells nothing of the token.
-    const isOwn = (token: string) => hash('sha256', token) === hash('sha256', this.serviceToken());
+    const serviceOf = (token: string): string | undefined => {
+      const isLike = (secret = ''): boolean =>
+        secret !== '' && hash('sha256', token) === hash('sha256', secret);
+      if (isLike(this.serviceToken())) return SQL_SERVICE;
+      return isLike(host.tokenOfLink(token.split(':', 1)[0] ?? '')) ? LINK_SERVICE : undefined;
+    };
     return {
-      authenticate: async (credentials) =>
-        credentials.login?.type === 'token' && isOwn(credentials.login.token)
-          ? { principal: SQL_SERVICE }
-          : host.authenticate(credentials),
+      authenticate: async (credentials) => {
+        const { login } = credentials;
+        const principal = login?.type === 'token' ? serviceOf(login.token) : undefined;
+        return principal === undefined ? host.authenticate(credentials) : { principal };
+      },
       allows: (sender, permission) =>
         sender.principal === SQL_SERVICE
           ? ['Describe', 'Delete'].includes(permission.operation)
-          : host.allows(sender, permission),
+          : sender.principal === LINK_SERVICE || host.allows(sender, permission),
       audit: (request) => host.audit(request),
     };
   }

@@ -22,7 +22,7 @@ interface NodeOptions extends StartNodeOptions {
 }
 
 export class NodeWithServices {
-  readonly urls = new Map<ServiceListener, string>();
+  readonly urls: Map<ServiceListener, string>;
   onFailure: ((error: Error) => void) | undefined;
   readonly #broker: Broker;
   readonly #registry: NodeRegistry;
@@ -33,9 +33,14 @@ export class NodeWithServices {
 
   static async start(options: NodeOptions): Promise<NodeWithServices> {
     const registry = new NodeRegistry(async () => (await starting).serviceHost());
-    const starting: Promise<Broker> = startNode({ ...options, schemas: registry });
+    const urls = new Map<ServiceListener, string>();
+    const openLinks = async () => {
+      const { nodeLinks } = await import('./node-links.ts');
+      return nodeLinks((await starting).serviceHost(), urls);
+    };
+    const starting: Promise<Broker> = startNode({ ...options, schemas: registry, openLinks });
     const broker = await starting;
-    const node = new NodeWithServices(broker, registry);
+    const node = new NodeWithServices(broker, registry, urls);
     void exportMetricsOf(broker, node.#stopping.signal);
     if (!broker.config.static.roles.includes('broker')) return node;
     try {
@@ -62,7 +67,8 @@ export class NodeWithServices {
     }
   }
 
-  private constructor(broker: Broker, registry: NodeRegistry) {
+  private constructor(broker: Broker, registry: NodeRegistry, urls: Map<ServiceListener, string>) {
+    this.urls = urls;
     this.#broker = broker;
     this.#registry = registry;
     broker.onFailure = (error) => {

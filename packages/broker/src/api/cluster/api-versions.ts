@@ -8,6 +8,7 @@
  */
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
+import { linkApis } from '@odradek/wire/links';
 import { featuresKnown } from '../../metadata/cluster-rules.ts';
 import { finalizedFeatures } from '../../metadata/finalized-features.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
@@ -15,6 +16,10 @@ import { type ApiHandler, handler } from '../handler.ts';
 import type { ServedRange } from '../served-apis.ts';
 
 const softwareName = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
+const OWN_CLIENT = 'odradek';
+
+/** Other clients see exactly Kafka's APIs. */
+const isKafkas = ({ apiKey }: ServedRange): boolean => !linkApis.some(({ key }) => key === apiKey);
 
 /** `served` is called late, because the list also contains this handler. */
 export function apiVersions(served: () => readonly ServedRange[]): ApiHandler {
@@ -50,9 +55,10 @@ export function apiVersions(served: () => readonly ServedRange[]): ApiHandler {
       const supported = isForControllers
         ? featuresKnown(config.static.get('unstable.api.versions.enable'))
         : metadata.node.features;
+      const known = clientSoftwareName === OWN_CLIENT ? served() : served().filter(isKafkas);
       return {
         errorCode: 0,
-        apiKeys: isForControllers ? named(served()) : common(served(), broker.forwarding),
+        apiKeys: isForControllers ? named(known) : common(known, broker.forwarding),
         supportedFeatures: supported
           // Before version 4, clients do not accept 0 as the lowest level (KAFKA-17011).
           .filter(({ minSupportedVersion }) => apiVersion >= 4 || minSupportedVersion > 0)

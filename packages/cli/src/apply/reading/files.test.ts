@@ -24,7 +24,7 @@ test("the manual's example is read alike, however an editor saved it", () => {
   const expected = names(example);
   assert.deepEqual(
     expected.map((all) => all.length),
-    [1, 1, 5, 1, 1, 0, 1],
+    [1, 1, 5, 1, 1, 0, 1, 0],
   );
   for (const { how, bytes } of writtenFiles.writtenForms(example))
     assert.deepEqual(names(bytes), expected, how);

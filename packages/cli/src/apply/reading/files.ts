@@ -11,13 +11,14 @@ import {
   type Declared,
   type Resources,
   readConnectors,
+  readLinks,
   readSchemas,
   readTopics,
   readUsers,
   readViews,
 } from './resources.ts';
 
-const sections = ['topics', 'users', 'acls', 'quotas', 'schemas', 'views', 'connectors'];
+const sections = ['topics', 'users', 'acls', 'quotas', 'schemas', 'views', 'connectors', 'links'];
 
 /** An empty file may be one whose writing failed, so it is refused if anything may be deleted. */
 export function readResources(
@@ -55,6 +56,7 @@ export function readResources(
     schemas: all('subject', readSchemas),
     views: all('view', readViews),
     connectors: all('connector', readConnectors),
+    links: all('link', readLinks),
   };
   if (mistakes.length === 0) return resources;
   const sorted = [...new Set(mistakes)].sort(new Intl.Collator('en', { numeric: true }).compare);

@@ -4,6 +4,7 @@ import { dirname, isAbsolute, join } from 'node:path';
 import type {
   AclResource,
   ConnectorResource,
+  LinkResource,
   QuotaResource,
   TopicResource,
   UserResource,
@@ -34,6 +35,7 @@ export type Acl = Declared & AclResource;
 export type Quota = Declared & QuotaResource;
 type View = Declared & ViewResource;
 type Connector = Declared & ConnectorResource;
+type Link = Declared & LinkResource;
 
 export interface Schema extends Declared {
   /** The schema's file; for a schema within a resource file, that one. */
@@ -56,6 +58,7 @@ export interface Resources {
   readonly schemas: readonly Schema[];
   readonly views: readonly View[];
   readonly connectors: readonly Connector[];
+  readonly links: readonly Link[];
 }
 
 const REPLICAS_MAX = 32_767;
@@ -169,6 +172,20 @@ export function readConnectors(document: Fields): Connector[] {
       name,
       place: fields.place(),
       config: { ...Object.fromEntries(values.map(([key, each]) => [key, each?.text ?? ''])), name },
+      secrets: values.flatMap(([, each]) => each?.secrets ?? []),
+    };
+  });
+}
+
+export function readLinks(document: Fields): Link[] {
+  return document.list('links', 'a link', ['name', 'settings']).map((fields) => {
+    const settings = fields.mapping('settings');
+    settings.require('bootstrap.servers');
+    const values = settings.keys.map((key) => [key, secretOf(settings, key)] as const);
+    return {
+      name: fields.requiredText('name'),
+      place: fields.place(),
+      settings: Object.fromEntries(values.map(([key, each]) => [key, each?.text ?? ''])),
       secrets: values.flatMap(([, each]) => each?.secrets ?? []),
     };
   });

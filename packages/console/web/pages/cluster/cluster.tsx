@@ -10,6 +10,7 @@ import { Filter, Table } from '../../components/table.tsx';
 import { call } from '../../state/api.ts';
 import { may, useQuery, useSession } from '../../state/hooks.ts';
 import { link, paging, parameter } from '../../state/location.ts';
+import { Links } from './links.tsx';
 import { Balance, Moves, PlannedMoves } from './moves.tsx';
 
 export function Cluster() {
@@ -19,6 +20,7 @@ export function Cluster() {
     Quorum: <Quorum />,
     Balance: <Balance />,
     Moves: <Moves />,
+    Links: <Links />,
   };
   return (
     <>

@@ -1,7 +1,7 @@
 /** Writes the copy of one partition, from wherever an earlier attempt has stopped. */
 import { SpecialTime } from '@odradek/client/any-world';
 import { batchBaseOffset, batchCrc } from '@odradek/wire/records';
-import { batchesIn } from '../../batches.ts';
+import { batchesIn } from '@odradek/wire/stored-batches';
 import { OperationError } from '../../context/errors.ts';
 import type { Progress } from '../../context/progress.ts';
 import { type Job, tellIfSlow } from '../job.ts';

@@ -7,8 +7,8 @@ import {
   isBatchCrcValid,
   readRecords,
 } from '@odradek/wire/records';
+import { endOffsetOf } from '@odradek/wire/stored-batches';
 import fc from 'fast-check';
-import { endOffsetOf } from '../../batches.ts';
 import type { Archive } from '../archive.ts';
 import type { Chunk } from '../manifest.ts';
 import { restoredLog } from './restored-log.ts';

@@ -5,7 +5,13 @@
  * batches for damage, and KafkaJS does not get past a response that has only empty batches.
  */
 import { batchBaseOffset, batchMaxTimestamp, setBatchLastOffset } from '@odradek/wire/records';
-import { BATCH_OFFSETS_MAX, batchesIn, endOffsetOf, fillers, filtered } from '../../batches.ts';
+import {
+  BATCH_OFFSETS_MAX,
+  batchesIn,
+  endOffsetOf,
+  fillers,
+  filtered,
+} from '@odradek/wire/stored-batches';
 import type { Archive } from '../archive.ts';
 import type { PartitionCopy } from '../manifest.ts';
 

@@ -6,7 +6,7 @@ import {
   isControlBatch,
   isTransactionalBatch,
 } from '@odradek/wire/records';
-import { endOffsetOf, isLegacy } from '../../batches.ts';
+import { endOffsetOf, isLegacy } from '@odradek/wire/stored-batches';
 
 /** The result must be called for each batch, in order. */
 export function committedTest({ aborted }: StoredBatches): (batch: Buffer) => boolean {

@@ -10,7 +10,7 @@ import {
   crc32c,
   removeBatchProducer,
 } from '@odradek/wire/records';
-import { batchesIn, endOffsetOf, filtered, isIntact, isLegacy } from '../../batches.ts';
+import { batchesIn, endOffsetOf, filtered, isIntact, isLegacy } from '@odradek/wire/stored-batches';
 import { warn } from '../../context/context.ts';
 import { OperationError } from '../../context/errors.ts';
 import type { Progress } from '../../context/progress.ts';

@@ -1,4 +1,4 @@
-/** Reads stored batches of any format, and builds those of a backup: format 2, without a producer or a transaction. */
+/** `@odradek/wire/stored-batches`: reads stored batches of any format, and builds those that a copy of a log needs. */
 import {
   BatchBuilder,
   batchBaseOffset,
@@ -21,7 +21,7 @@ import {
   type RecordView,
   readRecords,
   TimestampType,
-} from '@odradek/wire/records';
+} from '../records/index.ts';
 
 /** Offsets within a batch and within a segment have 31 bits. */
 export const BATCH_OFFSETS_MAX = 2 ** 30;

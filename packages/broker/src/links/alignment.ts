@@ -1,0 +1,140 @@
+/** Decides where copying goes on when the source does not simply show the last local batch again. */
+import { BrokerError, type LedPartition } from '@odradek/client/any-world';
+import { errorCode } from '@odradek/wire/errors';
+import { lastRecordEpoch } from '../replicas/last-epoch.ts';
+import { readRecords, releaseRecords } from '../replicas/read-records.ts';
+import type { Replica } from '../replicas/replica.ts';
+import {
+  agreeFrom,
+  type BatchLog,
+  type Comparison,
+  divergedOffsetOf,
+  hasGapsFrom,
+} from './comparison.ts';
+import type { CopyContext } from './context.ts';
+import { wholeBatches } from './copied-batches.ts';
+
+type Alignment = { readonly sourceEndOffset: number } & (
+  | { readonly type: 'aligned'; readonly offset: number }
+  | { readonly type: 'diverged'; readonly offset: number; readonly reason: string }
+);
+
+const READ_BYTES = 256 * 1024;
+const REMOTE_POLL_MS = 50;
+const REMOTE_POLLS_MAX = 600;
+
+/** Rejects with a `ClientError` or a `DamagedBatch`. */
+export async function align(
+  context: CopyContext,
+  replica: Replica,
+  place: LedPartition,
+): Promise<Alignment> {
+  const comparison = await comparisonOf(context, replica, place);
+  const { own, source, isCopy } = comparison;
+  const sourceEndOffset = source.endOffset;
+  const offset = await divergedOffsetOf(comparison);
+  if (offset !== undefined) {
+    const reason = isCopy
+      ? `the source has lost or replaced the records from offset ${offset} on`
+      : `the records from offset ${offset} on were written here, and are not known to be at the source`;
+    return { type: 'diverged', offset, reason, sourceEndOffset };
+  }
+  const isDeleted = source.startOffset > own.endOffset;
+  if (
+    !isDeleted &&
+    mayLackTombstones(replica, context) &&
+    (await hasGapsFrom(source, own.endOffset))
+  ) {
+    const reason =
+      'the copy is older than delete.retention.ms, so it may have keys that the source has deleted';
+    return { type: 'diverged', offset: 0, reason, sourceEndOffset };
+  }
+  if (isDeleted && own.endOffset > 0) {
+    const { topic: name, topicId, partition } = replica;
+    const partitions = [{ partition, fromOffset: own.endOffset, toOffset: source.startOffset }];
+    const { target, signal, world } = context;
+    await target.links.alterTopics(context.name, 'note-missed', [{ name, topicId, partitions }], {
+      signal,
+    });
+    const fields = { link: context.name, topic: name, ...partitions[0] };
+    world.report.warn('the source of a link has deleted records before they were copied', fields);
+  }
+  return { type: 'aligned', offset: Math.max(source.startOffset, own.endOffset), sourceEndOffset };
+}
+
+/** After a failback, what the former source gets is a copy of this log, and is not left behind. */
+export async function isCopiedBack(
+  context: CopyContext,
+  replica: Replica,
+  place: LedPartition,
+  offset: number,
+): Promise<boolean> {
+  return agreeFrom(await comparisonOf(context, replica, place), offset);
+}
+
+/** The source keeps a tombstone for `delete.retention.ms`, and one that the copy lacks is younger than its last write. */
+export function mayLackTombstones({ log }: Replica, { world }: CopyContext): boolean {
+  if (!log.config.cleanupCompact || log.endOffset === log.logStartOffset) return false;
+  const last = log.segments.all.findLast(({ size }) => size > 0);
+  return (
+    last !== undefined && world.clock.nowMs() - last.modifiedMs() >= log.config.deleteRetentionMs
+  );
+}
+
+async function comparisonOf(
+  context: CopyContext,
+  replica: Replica,
+  place: LedPartition,
+): Promise<Comparison> {
+  const { source } = context;
+  const offsetOf = async (which: 'start' | 'end'): Promise<number> => {
+    const [found = -1] = await source.offsets([place], which);
+    if (found instanceof BrokerError) throw found;
+    return found;
+  };
+  const [startOffset, endOffset] = await Promise.all([offsetOf('start'), offsetOf('end')]);
+  const read = async (offset: number): Promise<Buffer> => {
+    const { records } = await source.read(place, offset, READ_BYTES);
+    const batches = wholeBatches(records ?? Buffer.alloc(0));
+    // The offset is below the end, so only a quota keeps the records back.
+    if (batches.length === 0)
+      throw new BrokerError(
+        errorCode.THROTTLING_QUOTA_EXCEEDED,
+        `reading offset ${offset} at the source`,
+      );
+    return batches;
+  };
+  const { log, link } = replica;
+  await log.written();
+  const isEmpty = replica.logStartOffset === log.endOffset;
+  return {
+    own: ownLogOf(context, replica),
+    source: { startOffset, endOffset, read },
+    isCompacted: log.config.cleanupCompact,
+    isCopy: isEmpty || (lastRecordEpoch(log)?.epoch ?? -1) >= (link?.sinceEpoch ?? 0),
+  };
+}
+
+function ownLogOf({ replicas, world, signal }: CopyContext, replica: Replica): BatchLog {
+  const { logStartOffset: startOffset } = replica;
+  const endOffset = replica.log.writtenEndOffset;
+  const read = async (offset: number): Promise<Buffer> => {
+    const about = `reading offset ${offset} of the copy`;
+    for (
+      let polls = 0;
+      replica.isRemote(offset) && replica.remote?.isAtHand(offset) === false;
+      polls++
+    ) {
+      if (polls === REMOTE_POLLS_MAX) throw new BrokerError(errorCode.REQUEST_TIMED_OUT, about);
+      await world.clock.sleep(REMOTE_POLL_MS, signal);
+    }
+    if (replica.closed) throw new BrokerError(replica.closedCode, about);
+    const options = { bytesMax: READ_BYTES, upTo: endOffset, minOneBatch: true, checksAll: true };
+    const found = await readRecords(replica, offset, options, replicas.pool);
+    const records = Buffer.from(found.records);
+    releaseRecords(found, replicas.pool);
+    if (found.errorCode !== errorCode.NONE) throw new BrokerError(found.errorCode, about);
+    return wholeBatches(records);
+  };
+  return { startOffset, endOffset, read };
+}

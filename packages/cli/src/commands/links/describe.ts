@@ -1,0 +1,35 @@
+/** Shows the topics, lag and problems of a cluster link. */
+import { chosenTopics, describeLink, troublesOfLink } from '@odradek/operations/links';
+import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
+import { linkNameOf, topicChoiceOf, topicsOption, withCluster } from '../../links/options.ts';
+import { partitionsTable, printTroubles, topicsTable } from '../../links/show.ts';
+
+export const linksDescribe = command({
+  name: 'links describe',
+  positionals: 'LINK',
+  options: {
+    ...topicsOption,
+    partitions: { type: 'boolean', description: 'a row for each partition, with its offsets' },
+    ...connectionOptions,
+    ...outputOptions,
+  },
+  examples: [
+    'odradek links describe old',
+    'odradek links describe old --topics orders --partitions',
+  ],
+  run: async ({ options, positionals, context }) => {
+    const link = linkNameOf(positionals, 'describe');
+    const whole = await withCluster(options, context, (operation) => describeLink(operation, link));
+    const status = { ...whole, topics: chosenTopics(whole.topics, topicChoiceOf(options)) };
+    if (options.json === true) {
+      const troubles = troublesOfLink(status);
+      context.print(JSON.stringify({ ...status, troubles }, null, 2));
+      return Number(troubles.length > 0);
+    }
+    for (const [name, value] of Object.entries(status.settings))
+      context.print(`${name}=${value ?? '[hidden]'}`);
+    if (status.topics.length > 0)
+      context.print(`\n${(options.partitions === true ? partitionsTable : topicsTable)(status)}`);
+    return Number(printTroubles(context, status));
+  },
+});

@@ -1,0 +1,52 @@
+/** The topics that this cluster copies from others. */
+import { Loaded } from '../../components/facts.tsx';
+import { count, duration } from '../../components/format.ts';
+import { Badge, LinkTo } from '../../components/layout.tsx';
+import { Filter, Table } from '../../components/table.tsx';
+import { useQuery } from '../../state/hooks.ts';
+import { paging } from '../../state/location.ts';
+
+const stateText = (state: string): string =>
+  state.charAt(0) + state.slice(1).toLowerCase().replace('_', ' ');
+
+export function Links() {
+  const lagText = (
+    state: string,
+    value: number | undefined,
+    format: (value: number) => string,
+  ): string => (state === 'STOPPED' ? '–' : value === undefined ? 'Unknown' : format(value));
+  return (
+    <>
+      <Filter label="Filter topics" />
+      <Loaded answer={useQuery('links', paging())}>
+        {({ troubles, topics }) => (
+          <>
+            {troubles.map(({ link, message, advice }) => (
+              <p class="notice warning">
+                Link {link}: {message}. {advice}
+              </p>
+            ))}
+            <Table
+              of="linked topics"
+              hint="`odradek links create` copies another cluster into this one, with the same offsets."
+              {...topics}
+              columns={[
+                ['Topic', 'topic', ({ topic }) => <LinkTo section="topics" name={topic} />],
+                ['Link', 'link', ({ link }) => link],
+                ['Source', 'source', ({ source }) => source, 'wide'],
+                ['State', 'state', ({ state }) => <Badge text={stateText(state)} />],
+                ['Lag', '-lag', ({ state, lag }) => lagText(state, lag, count), 'number'],
+                [
+                  'Behind',
+                  '-lagMs',
+                  ({ state, lagMs }) => lagText(state, lagMs, duration),
+                  'number',
+                ],
+              ]}
+            />
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}

@@ -1,0 +1,39 @@
+/** `@odradek/operations/link-setup`: what a broker needs to run a link with these settings. */
+import type { ClientOptions } from '@odradek/client/any-world';
+import { parseConfig } from '@odradek/world/settings';
+import { isChosen, linkSettings } from './settings.ts';
+import { type CopySchemas, linkSync } from './sync.ts';
+import type { SyncParts } from './sync-run.ts';
+
+interface Connections {
+  /** TLS, login and timeouts for the source. */
+  readonly client?: Partial<ClientOptions>;
+  /** Only called if the source has a registry. */
+  readonly schemas?: (isWanted: (subject: string) => boolean, signal: AbortSignal) => CopySchemas;
+}
+
+/** Throws `ConfigError`. */
+export function linkSetupOf(
+  link: string,
+  settings: ReadonlyMap<string, string>,
+  { client, schemas }: Connections = {},
+) {
+  const config = parseConfig(linkSettings, Object.fromEntries(settings));
+  const hasSchemas = config['schema.registry.url'] !== null && !config['subjects.include'].isEmpty;
+  return {
+    source: { ...client, bootstrapServers: config['bootstrap.servers'] },
+    bytesPerSecond: config['mirror.replication.throttled.rate'] ?? Number.POSITIVE_INFINITY,
+    fetchBytesMax: config['fetch.max.bytes'],
+    partitionBytesMax: config['max.partition.fetch.bytes'],
+    syncIntervalMs: config['mirror.metadata.refresh.interval.ms'],
+    newSync: (parts: SyncParts) => {
+      const isWanted = (subject: string): boolean => isChosen(config, 'subjects', subject);
+      return linkSync(
+        link,
+        config,
+        parts,
+        hasSchemas ? schemas?.(isWanted, parts.signal) : undefined,
+      );
+    },
+  };
+}

@@ -1,0 +1,237 @@
+/** Creates and links the source's new topics, and gives linked ones its partitions and settings. */
+import {
+  ClientError,
+  isBrokerError,
+  type LinkedTopicStatus,
+  SpecialTime,
+  type TopicDescription,
+} from '@odradek/client/any-world';
+import { ZERO_UUID } from '@odradek/wire';
+import { isSameTopic, type SyncReport } from '@odradek/wire/links';
+import { describeTopicRoles } from '../topics/roles.ts';
+import { VIEW_PREFIX } from '../topics/views.ts';
+import { inPortions } from './chosen-topics.ts';
+import { isChosen } from './settings.ts';
+import { attempt, forAll, type SyncRun } from './sync-run.ts';
+import { alignConfigs, wantedConfigs } from './topic-configs.ts';
+
+interface SyncedTopics extends Pick<SyncReport, 'existing' | 'skipped'> {
+  /** Those that are copied from the topic that the source has now. */
+  readonly followed: readonly LinkedTopicStatus[];
+  readonly promoted: readonly string[];
+  readonly hasRegistry: boolean;
+}
+
+interface Pair {
+  readonly theirs: TopicDescription;
+  readonly own: Pick<TopicDescription, 'name' | 'id'> & { readonly partitionCount: number };
+}
+
+/** A copy of these would make a service here read-only, or run the source's connectors a second time. */
+const serviceRoles = /^(schemas|connect-.*|sql-catalog)$/;
+const REACH_MS_MAX = 5000;
+
+export async function syncTopics(run: SyncRun): Promise<SyncedTopics> {
+  const { source, target, config, signal } = run;
+  await reachSource(run);
+  const all = await source.describeTopics(undefined, { signal });
+  const roles = await describeTopicRoles(source, { signal });
+  const isOfService = (name: string): boolean =>
+    !config['topics.include'].names(name) &&
+    (serviceRoles.test(roles.roleOf(name)) || name.startsWith(VIEW_PREFIX));
+  const matching = all.filter(
+    ({ name, isInternal }) => !isInternal && isChosen(config, 'topics', name),
+  );
+  const linked = await linkedTopicsOf(run);
+  const here = new Map(
+    (await target.describeTopics(undefined, { signal })).map((each) => [each.name, each]),
+  );
+  const pairs = all.flatMap((theirs): Pair[] => {
+    const own = here.get(theirs.name);
+    return own === undefined
+      ? []
+      : [{ theirs, own: { ...own, partitionCount: own.partitions.length } }];
+  });
+  if (pairs.some(({ theirs, own }) => theirs.id === own.id))
+    throw new ClientError('the source is this cluster');
+  const isFollowed = ({ name, id }: TopicDescription): boolean => {
+    const topic = linked.get(name);
+    return topic !== undefined && topic.state !== 'stopped' && isSameTopic(topic.sourceTopicId, id);
+  };
+  const wanted = new Set(matching.filter(({ name }) => !isOfService(name)));
+  const others = pairs.filter(
+    ({ theirs }) =>
+      wanted.has(theirs) && (linked.get(theirs.name)?.state ?? 'stopped') === 'stopped',
+  );
+  const { unused, existing } = await sortOut(run, others);
+  const aligned = await alignTopics(run, [
+    ...pairs.filter(({ theirs }) => isFollowed(theirs)),
+    ...unused,
+  ]);
+  const created = await createTopics(
+    run,
+    [...wanted].filter(({ name }) => !here.has(name) && !run.wasPromoted(name)),
+  );
+  const added = [...unused.filter((pair) => aligned.has(pair.own.name)), ...created];
+  await link(run, added);
+  const now = added.length > 0 ? await linkedTopicsOf(run) : linked;
+  const ids = new Map(all.map(({ name, id }) => [name, id]));
+  return {
+    followed: [...now.values()].filter(
+      ({ name, state, sourceTopicId }) =>
+        state !== 'stopped' && ids.has(name) && isSameTopic(sourceTopicId, ids.get(name)),
+    ),
+    promoted: [...now.values()].flatMap(({ name, state }) => (state === 'stopped' ? name : [])),
+    existing,
+    skipped: matching.flatMap(({ name }) => (isOfService(name) ? name : [])),
+    hasRegistry: all.some(({ name }) => roles.roleOf(name) === 'schemas'),
+  };
+}
+
+/** With less patience than other requests, since somebody may wait to hear that an address is wrong. */
+async function reachSource({ source, signal }: SyncRun): Promise<void> {
+  await source.links.areSupported({ signal, timeoutMs: REACH_MS_MAX }).catch((error: unknown) => {
+    throw error instanceof ClientError
+      ? new ClientError(`the source cannot be asked: ${error.message}`)
+      : error;
+  });
+}
+
+async function linkedTopicsOf({
+  target,
+  link,
+  signal,
+}: SyncRun): Promise<Map<string, LinkedTopicStatus>> {
+  const [status] = await target.links.describe(link, { signal });
+  return new Map(status?.topics.map((topic) => [topic.name, topic]));
+}
+
+/**
+ * Of the topics that exist on both sides. One that never had a record is linked like a new one: an earlier
+ * sync or a client that came too early has created it.
+ */
+async function sortOut(
+  run: SyncRun,
+  pairs: readonly Pair[],
+): Promise<{ unused: Pair[]; existing: SyncReport['existing'] }> {
+  if (pairs.length === 0) return { unused: [], existing: [] };
+  const { target, signal } = run;
+  const [atSource, ofOtherLinks] = await Promise.all([
+    copiesAtSource(run),
+    target.links.describe(undefined, { signal }),
+  ]);
+  const taken = new Set(ofOtherLinks.flatMap(({ topics }) => topics.map(({ name }) => name)));
+  const stateThere = ({ own }: Pair) => atSource.get(own.id)?.state;
+  // What the source copies from here would be read-only on both sides.
+  const free = pairs.filter((pair) => (stateThere(pair) ?? 'stopped') === 'stopped');
+  const candidates = free.filter(
+    ({ own, theirs }) =>
+      !taken.has(own.name) &&
+      !run.wasPromoted(own.name) &&
+      own.partitionCount <= theirs.partitions.length,
+  );
+  const ends = await target.listOffsets(
+    candidates.flatMap(({ own: { name: topic, partitionCount } }) =>
+      Array.from({ length: partitionCount }, (_, partition) => ({
+        topic,
+        partition,
+        timestamp: SpecialTime.latest,
+      })),
+    ),
+    { signal },
+  );
+  const used = new Set(ends.flatMap(({ topic, offset }) => (offset > 0 ? topic : [])));
+  const unused = new Set(candidates.filter(({ own }) => !used.has(own.name)));
+  const existing = free
+    .filter((pair) => !unused.has(pair))
+    .map((pair) => ({
+      name: pair.own.name,
+      topicId: pair.own.id,
+      sourceTopicId: pair.theirs.id,
+      wasPromoted: run.wasPromoted(pair.own.name),
+      isOriginal: stateThere(pair) === 'stopped',
+    }));
+  return { unused: [...unused], existing };
+}
+
+/** By the ids of the topics that they were copied from. */
+async function copiesAtSource({
+  source,
+  signal,
+}: SyncRun): Promise<Map<string, LinkedTopicStatus>> {
+  if (!(await source.links.areSupported({ signal }))) return new Map();
+  const links = await source.links.describe(undefined, { signal }).catch((error: unknown) => {
+    if (isBrokerError(error, 'CLUSTER_AUTHORIZATION_FAILED')) return [];
+    throw error;
+  });
+  const copies = links
+    .flatMap(({ topics }) => topics)
+    .filter(({ sourceTopicId }) => sourceTopicId !== ZERO_UUID);
+  return new Map(copies.map((topic) => [topic.sourceTopicId, topic]));
+}
+
+/** Returns the names of those that have the source's settings. */
+async function alignTopics(run: SyncRun, pairs: readonly Pair[]): Promise<ReadonlySet<string>> {
+  const { target, signal } = run;
+  for (const { own, theirs } of pairs) {
+    const count = theirs.partitions.length;
+    if (own.partitionCount < count)
+      await attempt(run, 'partitions', () =>
+        target.createPartitions([{ name: own.name, count }], { signal }),
+      );
+  }
+  return alignConfigs(
+    run,
+    pairs.map(({ own }) => own.name),
+  );
+}
+
+/** With their settings, since a shorter retention of this cluster would delete what is copied. */
+async function createTopics(run: SyncRun, topics: readonly TopicDescription[]): Promise<Pair[]> {
+  if (topics.length === 0) return [];
+  const { target, signal } = run;
+  const configs = await wantedConfigs(
+    run,
+    topics.map(({ name }) => name),
+  );
+  const { brokers } = await target.describeCluster({ signal });
+  const newTopicOf = ({ name, partitions }: TopicDescription) => ({
+    name,
+    partitions: partitions.length,
+    replicationFactor: Math.max(
+      run.defaultReplicationFactor(),
+      Math.min(partitions[0]?.replicas.length ?? 1, brokers.length),
+    ),
+    configs: configs.get(name),
+  });
+  const known = topics.filter(({ name }) => configs.has(name));
+  const valid = await forAll(run, 'topics', known, async (some) => {
+    await target.createTopics(some.map(newTopicOf), { signal, validateOnly: true });
+    return some;
+  });
+  const pairs: Pair[] = [];
+  for (const some of inPortions(valid)) {
+    const created = await attempt(run, 'topics', () =>
+      target.createTopics(some.map(newTopicOf), { signal }),
+    );
+    for (const { name, id, partitions: partitionCount } of created ?? []) {
+      const theirs = some.find((each) => each.name === name);
+      if (theirs !== undefined) pairs.push({ theirs, own: { name, id, partitionCount } });
+    }
+  }
+  return pairs;
+}
+
+async function link(run: SyncRun, pairs: readonly Pair[]): Promise<void> {
+  const { target, link: name, signal } = run;
+  const topics = pairs.map(({ own, theirs }) => ({
+    name: own.name,
+    topicId: own.id,
+    sourceTopicId: theirs.id,
+    partitions: theirs.partitions,
+  }));
+  for (const some of inPortions(topics)) {
+    const changes = some.map((topic) => ({ ...topic, partitions: [] }));
+    await attempt(run, 'topics', () => target.links.alterTopics(name, 'add', changes, { signal }));
+  }
+}
