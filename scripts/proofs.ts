@@ -94,6 +94,7 @@ async function proofsFrom(seed: number): Promise<readonly Proof[]> {
     ),
     simulation('sim-tiered', 'tiered storage', '--nodes', 'any', '--workload', 'tiered-operations'),
     simulation('sim-backup', 'backups', '--nodes', 'any', '--workload', 'backup-restore'),
+    simulation('sim-links', 'cluster links', '--nodes', 'any', '--workload', 'cluster-links'),
     simulation('sim-sized-disks', 'moves between small disks', '--workload', 'sized-disks'),
     {
       name: 'consumer-programs',

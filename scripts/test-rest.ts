@@ -10,6 +10,18 @@ import { unit } from './unit.ts';
 const simulation = startInIdleTime([
   ['sim/src/main.ts', '--from', `${QUICK_SEEDS + 1}`, '--to', '48'],
   ['sim/src/main.ts', '--found'],
+  [
+    'sim/src/main.ts',
+    '--workload',
+    'cluster-links',
+    '--nodes',
+    'any',
+    '--from',
+    '1',
+    '--to',
+    '8',
+    '--once',
+  ],
   ['sim/year.ts', '--short'],
 ]);
 

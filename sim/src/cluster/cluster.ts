@@ -29,6 +29,8 @@ interface ClusterOptions {
   /** Further settings of the nodes that are controllers. */
   readonly controllerSettings?: Readonly<Record<string, string>>;
   readonly probes: Probes;
+  /** The beginning of its machines' names, for a second cluster. */
+  readonly site?: string;
 }
 
 /** Log messages about unexpected errors in a request. */
@@ -70,6 +72,7 @@ export class Cluster {
   readonly absent: Set<SimulatedNode> = new Set();
   /** Nodes that the operator keeps stopped for now. Nothing starts them. */
   readonly held: Set<SimulatedNode> = new Set();
+  readonly #site: string;
   readonly #probes: Probes;
   readonly #random: SimulatedRandom;
   readonly #clients = new Set<SimulatedMachine>();
@@ -78,7 +81,8 @@ export class Cluster {
 
   constructor(simulation: Simulation, options: ClusterOptions) {
     this.simulation = simulation;
-    this.#random = simulation.random.fork('cluster');
+    this.#site = options.site ?? '';
+    this.#random = simulation.random.fork(`${this.#site}cluster`);
     this.store = new SimulatedStore(simulation.random.fork('store'));
     this.#probes = options.probes;
     const nodes: SimulatedNode[] = [];
@@ -136,7 +140,7 @@ export class Cluster {
 
   /** Starts a process on a client's machine. */
   client(name: string): SimulatedWorld {
-    const machine = this.simulation.machine(name, { skew: this.#skew() });
+    const machine = this.simulation.machine(this.#site + name, { skew: this.#skew() });
     this.#clients.add(machine);
     return machine.boot();
   }
@@ -251,7 +255,7 @@ export class Cluster {
 }
 
 function membersOf(options: ClusterOptions): readonly Member[] {
-  const { nodeCount = 1, controllerCount = 0, spareCount = 0 } = options;
+  const { nodeCount = 1, controllerCount = 0, spareCount = 0, site = '' } = options;
   const brokerCount = nodeCount + spareCount;
   const isSeparate = controllerCount > 0;
   const members: Member[] = [];
@@ -260,12 +264,16 @@ function membersOf(options: ClusterOptions): readonly Member[] {
     members.push({
       id,
       isSpare,
-      name: `node${id}`,
+      name: `${site}node${id}`,
       roles: isSeparate || isSpare ? ['broker'] : ['broker', 'controller'],
     });
   }
   for (let index = 1; index <= controllerCount; index += 1) {
-    members.push({ id: brokerCount + index, name: `controller${index}`, roles: ['controller'] });
+    members.push({
+      id: brokerCount + index,
+      name: `${site}controller${index}`,
+      roles: ['controller'],
+    });
   }
   return members;
 }

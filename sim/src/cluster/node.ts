@@ -5,7 +5,9 @@
  */
 
 import { Broker, type BrokerInsides, standaloneSettings } from '@odradek/broker';
+import { linksWith } from '@odradek/broker/links';
 import { tierOn } from '@odradek/broker/tier';
+import { linkSetupOf } from '@odradek/operations/link-setup';
 import type { Unsynced } from '../disk/operations.ts';
 import type { ReportedLine } from '../engine/report.ts';
 import type { SimulatedMachine, SimulatedWorld } from '../machine/machine.ts';
@@ -142,6 +144,10 @@ export class SimulatedNode {
       const broker = await Broker.open(world, this.#settings, {
         hostName: this.name,
         clusterId: CLUSTER_ID,
+        openLinks: async () =>
+          linksWith((link, settings) =>
+            linkSetupOf(link, settings, { client: { requestTimeoutMs: 5000 } }),
+          ),
         ...(store && { openTier: async () => tierOn(store.open(world.clock)) }),
       });
       this.#broker = broker;

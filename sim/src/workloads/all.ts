@@ -5,6 +5,7 @@ import { connectWorkers } from './connect-workers.ts';
 import { consumerGroups, consumerGroupsSynced } from './consumer-groups.ts';
 import { groupChurn, groupChurnSynced } from './group-churn.ts';
 import { idempotence } from './idempotence.ts';
+import { clusterLinks } from './links/cluster-links.ts';
 import { metadataChanges } from './metadata-changes.ts';
 import { lingeringProduce, plainProduce } from './plain-produce.ts';
 import { produceConsumeOrder } from './produce-consume-order.ts';
@@ -43,4 +44,5 @@ export const furtherWorkloads: readonly Workload[] = [
   transactionsTiered,
   backupRestore,
   lingeringProduce,
+  clusterLinks,
 ];
