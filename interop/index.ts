@@ -4,6 +4,7 @@ export { eventually } from '@odradek/world/testing';
 export { captureOf, jdbcOf } from './connect/connect-databases/examples.ts';
 export { type SqlServer, startSqlServer } from './connect/connect-databases/sql-servers.ts';
 export { type DatabaseWorker, startDatabaseWorker } from './connect/connect-databases/workers.ts';
+export { startMirrorMaker } from './connect/mirror/mirror-maker.ts';
 export {
   type ClusterOptions,
   formatCluster,
@@ -12,7 +13,13 @@ export {
   startCluster,
 } from './harness/brokers/cluster.ts';
 export { ConnectWorker } from './harness/brokers/connect-worker.ts';
-export { BrokerNode, type NodeKind, type NodeOptions, startNode } from './harness/brokers/nodes.ts';
+export {
+  BrokerNode,
+  type NodeKind,
+  type NodeOptions,
+  scripts,
+  startNode,
+} from './harness/brokers/nodes.ts';
 export {
   assertWhole,
   checkRecords,

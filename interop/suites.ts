@@ -52,6 +52,7 @@ import { metadataLog } from './formats/metadata-log/suite.ts';
 import type { Suite } from './harness/suite.ts';
 import { backup } from './operating/backup/suite.ts';
 import { webConsole } from './operating/console/suite.ts';
+import { links } from './operating/links/suite.ts';
 import { metrics } from './operating/metrics/suite.ts';
 import { monitoring } from './operating/monitoring/suite.ts';
 import { tieredStorage } from './operating/tiered-storage/suite.ts';
@@ -92,6 +93,7 @@ export const suites: readonly Suite[] = [
   mixedRecovery,
   dataDirectory,
   compaction,
+  links,
   tieredStorage,
   backup,
   crash,

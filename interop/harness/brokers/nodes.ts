@@ -35,6 +35,8 @@ export interface NodeOptions {
   readonly javaFlags?: readonly string[];
   /** The jars of another release of Apache Kafka. */
   readonly classPath?: string;
+  /** Further flags for formatting. */
+  readonly formatFlags?: readonly string[];
   /** The ports of a stopped node, which this one replaces. */
   readonly ports?: Pick<NodePlace, 'port' | 'controllerPort'>;
 }
@@ -78,7 +80,8 @@ export async function startNode(options: NodeOptions): Promise<BrokerNode> {
   const at = { ...place, folder, configuration, javaFlags, classPath };
   const node = new BrokerNode(options.kind, at);
   node.environment = options.environment ?? {};
-  if (!existsSync(join(dataDirectory, 'meta.properties'))) await node.format();
+  if (!existsSync(join(dataDirectory, 'meta.properties')))
+    await node.format(...(options.formatFlags ?? []));
   await node.start();
   return node;
 }
