@@ -21,6 +21,7 @@ import { controller } from './controller/controller.ts';
 import { cores } from './cores/cores.ts';
 import { groupMembers } from './group-members.ts';
 import { growth } from './growth/growth.ts';
+import { links } from './links.ts';
 import { manyTopics } from './many-topics.ts';
 import type { BenchRun, Section } from './measuring/bench-run.ts';
 import { appendHistory, historyEntry, readHistory } from './measuring/history.ts';
@@ -54,6 +55,7 @@ const sections: readonly Section[] = [
   partitions,
   compaction,
   tier,
+  links,
   clientLoads,
   serdes,
   connectDatabases,
