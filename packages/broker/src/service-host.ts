@@ -143,7 +143,7 @@ export class ServiceHost {
     return identity;
   }
 
-  /** What a cluster link logs in to the schema registry with. It begins with the link's name and a colon. */
+  /** What a cluster link logs in to the schema registry with. It begins with the link's name and a tilde. */
   tokenOfLink(link: string): string | undefined {
     return linkSettingsOf(this.#parts.offsets.metadata.state, link)?.get(LINK_TOKEN);
   }

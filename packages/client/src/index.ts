@@ -64,7 +64,7 @@ export {
   serviceRoles,
 } from './admin/internal-topics.ts';
 export type { LinkedPartitionStatus, LinkedTopicStatus, LinkStatus } from './admin/link-status.ts';
-export type { LinkEntries, LinkedTopicChange } from './admin/links.ts';
+export type { LinkEntries, LinkedTopicChange, LinkListing } from './admin/links.ts';
 export type {
   Election,
   ElectionOutcome,

@@ -71,7 +71,9 @@ export function* storageMetrics(
     'Led partitions with a transaction that is open for longer than any timeout allows.',
     sum((replica) => {
       const limitMs = clock.nowMs() - config.get('transaction.max.timeout.ms') - LATE_MS;
-      return Number(replica.isLeader && hasTransactionBefore(replica, limitMs));
+      return Number(
+        replica.isLeader && !replica.isReadOnly && hasTransactionBefore(replica, limitMs),
+      );
     }),
   );
 }

@@ -20,6 +20,8 @@ export interface LinkedTopicChange {
   }[];
 }
 
+export type LinkListing = Pick<wire.BrokerLinkView, 'name' | 'topics' | 'copiedAcls'>;
+
 type EntryAction = Extract<wire.LinkAction, 'create' | 'alter' | 'delete' | 'note-acls'>;
 
 /** A broker that hangs must not hide what the others know. */
@@ -59,6 +61,20 @@ export class LinkRequests {
     options: ChangeOptions = {},
   ): Promise<readonly string[]> {
     return this.#alter({ link, action, topics }, options);
+  }
+
+  /** What the metadata of one broker says. Apache Kafka and older releases have no links. */
+  async list({
+    withAcls = false,
+    ...options
+  }: AskOptions & { readonly withAcls?: boolean } = {}): Promise<readonly LinkListing[]> {
+    const cluster = this.#cluster;
+    if (!(await this.areSupported(options))) return [];
+    return cluster.retry('listing links', options, async (attempt) => {
+      const response = await cluster.any(wire.describeLinks, { link: null, withAcls }, attempt);
+      checkCode(response.errorCode, 'listing links', response.errorMessage);
+      return response.links;
+    });
   }
 
   /** Of one link or all. It asks every broker; what only a silent one knows is `UNKNOWN`. */

@@ -276,6 +276,7 @@ export interface AlterLink {
     | 'note-acls'
     | 'add'
     | 'start'
+    | 'grow'
     | 'pause'
     | 'resume'
     | 'stop'

@@ -21,9 +21,10 @@ import {
   TOPIC_ENTRY,
   topicsOfLink,
 } from './link-state.ts';
+import { growthTo } from './more-partitions.ts';
 import { refusal, success } from './outcomes.ts';
 import { nextEpochOf } from './partition-change.ts';
-import { configKey } from './rules.ts';
+import { type ClusterRules, configKey } from './rules.ts';
 import type { ClusterState, Topic } from './state.ts';
 import { isInternalTopic } from './topic-names.ts';
 
@@ -44,15 +45,16 @@ const SOURCE_SETTING = 'bootstrap.servers';
 
 export function alterLink(
   state: State,
+  rules: ClusterRules,
   command: AlterLink,
 ): Decision<ClusterEntry, ClusterReplyOf<'alterLink'>> {
-  const made = changesOf(state, command);
+  const made = changesOf(state, rules, command);
   if ('errorCode' in made) return { entries: [], reply: { ...made, changed: [] } };
   const { entries, changed } = made;
   return { entries: command.validateOnly ? [] : entries, reply: { ...success, changed } };
 }
 
-function changesOf(state: State, command: AlterLink): Changes | Outcome {
+function changesOf(state: State, rules: ClusterRules, command: AlterLink): Changes | Outcome {
   const { link, action } = command;
   if (linkSettingsOf(state, link) === undefined && action !== 'create')
     return refusal(errorCode.RESOURCE_NOT_FOUND, `There is no link ${link}.`);
@@ -66,7 +68,7 @@ function changesOf(state: State, command: AlterLink): Changes | Outcome {
     case 'delete':
       return deletion(state, link);
     default:
-      return topicChanges(state, command);
+      return topicChanges(state, rules, command);
   }
 }
 
@@ -135,7 +137,7 @@ function deletion(state: State, link: string): Changes | Outcome {
 }
 
 /** All topics change, or none. */
-function topicChanges(state: State, command: AlterLink): Changes | Outcome {
+function topicChanges(state: State, rules: ClusterRules, command: AlterLink): Changes | Outcome {
   const entries: ClusterEntry[] = [];
   const changed = new Set<string>();
   let partitionCount = 0;
@@ -150,7 +152,7 @@ function topicChanges(state: State, command: AlterLink): Changes | Outcome {
     partitionCount += topic.partitions.length;
     if (partitionCount > PARTITIONS_MAX && changed.size > 0)
       return invalid(`One request changes at most ${PARTITIONS_MAX} partitions.`);
-    const made = changeOf(state, topic, asked, command);
+    const made = changeOf(state, rules, topic, asked, command);
     if ('errorCode' in made) return made;
     if (made.length > 0) changed.add(topic.name);
     for (const entry of made) entries.push(entry);
@@ -160,6 +162,7 @@ function topicChanges(state: State, command: AlterLink): Changes | Outcome {
 
 function changeOf(
   state: State,
+  rules: ClusterRules,
   topic: Immutable<Topic>,
   asked: Asked,
   command: AlterLink,
@@ -171,6 +174,9 @@ function changeOf(
     return invalid(`The link ${link} does not have the topic ${topic.name}.`);
   if (action === 'note-missed') return missedEntries(state, topic, asked);
   if (action === 'recover') return recoveryOf(state, topic, linked, asked);
+  if (action === 'grow' && linked.state === 'stopped') return stoppedRefusal(topic);
+  if (action === 'grow')
+    return growthTo(state, rules, topic, (asked.partitions.at(-1)?.partition ?? 0) + 1);
   const next = action === 'stop' ? 'stopped' : action === 'pause' ? 'paused' : 'mirroring';
   if (linked.state === next) return [];
   if (linked.state === 'stopped') return stoppedRefusal(topic);
@@ -195,7 +201,9 @@ function startOf(
   )
     return [];
   if (linked !== undefined && linked.state !== 'stopped')
-    return linked.link === link ? [] : invalid(`The link ${linked.link} copies ${topic.name}.`);
+    return linked.link === link
+      ? []
+      : invalid(`The link ${linked.link} copies ${topic.name}. Promote it, or leave it out.`);
   const started = {
     link,
     topicId: topic.id,

@@ -91,7 +91,7 @@ const deciders: Deciders = {
   alterReassignments,
   assignReplicasToDirectories,
   alterConfigs: (state, _rules, command) => alterConfigs(state, command),
-  alterLink: (state, _rules, command) => alterLink(state, command),
+  alterLink,
   alterClientQuotas: (state, _rules, command) => alterClientQuotas(state, command),
   alterScramCredentials: (state, _rules, command) => alterScramCredentials(state, command),
   createAcls,

@@ -8,6 +8,7 @@ import type { Decision, Immutable } from '../machine.ts';
 import { isActive, usableBrokers } from './brokers.ts';
 import type { ClusterReplyOf, CreatePartitions, Outcome } from './commands.ts';
 import type { ClusterEntry } from './entries.ts';
+import { linkOfTopic } from './link-state.ts';
 import { assignmentRefusal } from './manual-assignment.ts';
 import { refusal, success } from './outcomes.ts';
 import { newPartition } from './partitions.ts';
@@ -42,6 +43,11 @@ export function createPartitions(
     if (topic === undefined) {
       return { name: asked.name, ...refusal(errorCode.UNKNOWN_TOPIC_OR_PARTITION) };
     }
+    const linked = linkOfTopic(state, topic);
+    if (linked !== undefined && linked.state !== 'stopped') {
+      const reason = `The link ${linked.link} gives ${topic.name} the partitions of its source. Add them there.`;
+      return { name: asked.name, ...refusal(errorCode.POLICY_VIOLATION, reason) };
+    }
     const room = PARTITIONS_PER_REQUEST_MAX - entries.length;
     const replicas = replicasFor(state, rules, topic, asked, room);
     if ('errorCode' in replicas) return { name: asked.name, ...replicas };
@@ -49,13 +55,31 @@ export function createPartitions(
       const code = errorCode.THROTTLING_QUOTA_EXCEEDED;
       return { name: asked.name, ...refusal(code, errorMessage(code)) };
     }
-    const first = topic.partitions.length;
-    for (const [index, ids] of replicas.entries()) {
-      entries.push(newPartition(state, topic.id, first + index, ids));
-    }
+    for (const entry of entriesOf(state, topic, replicas)) entries.push(entry);
     return { name: asked.name, ...success };
   });
   return { entries: command.validateOnly ? [] : entries, reply: { topics } };
+}
+
+/** For a cluster link. A topic that has so many partitions needs no entries. */
+export function growthTo(
+  state: State,
+  rules: ClusterRules,
+  topic: Immutable<Topic>,
+  count: number,
+): ClusterEntry[] | Outcome {
+  if (count <= topic.partitions.length) return [];
+  const asked = { name: topic.name, count, assignments: null };
+  const replicas = replicasFor(state, rules, topic, asked, PARTITIONS_PER_REQUEST_MAX);
+  return 'errorCode' in replicas ? replicas : entriesOf(state, topic, replicas);
+}
+
+function entriesOf(
+  state: State,
+  { id, partitions }: Immutable<Topic>,
+  replicas: readonly (readonly number[])[],
+): ClusterEntry[] {
+  return replicas.map((ids, index) => newPartition(state, id, partitions.length + index, ids));
 }
 
 /** The replicas of each additional partition. */

@@ -24,6 +24,7 @@ import {
 } from './group-offsets.ts';
 import { checkProgress, remarkOnHeld, remarkOnUnread } from './group-progress.ts';
 import { type GroupWatch, hasRecords } from './group-watch.ts';
+import { copiedTopicsOf } from './link-check.ts';
 import { checkRestore } from './restore-check.ts';
 
 /**
@@ -55,7 +56,10 @@ async function lookAt(
   const groups = (await patient.groups()).filter(
     ({ id }) => id !== RESTORE_GROUP && id !== BACKUP_GROUP,
   );
-  const offsets = await offsetsOf(patient, groups);
+  const [offsets, copies] = await Promise.all([
+    offsetsOf(patient, groups),
+    copiedTopicsOf(patient),
+  ]);
   const read = limitedTo(patient, offsets);
   // After the offsets, since groups and partitions advance meanwhile.
   const [starts, ends, stableEnds] = await Promise.all([
@@ -65,7 +69,10 @@ async function lookAt(
   ]);
   const shared = new Set(groups.filter(({ type }) => type === 'share').map(({ id }) => id));
   const own = offsets.filter(({ group }) => !shared.has(group));
-  const busy = offsets.filter(({ group, lag }) => !idleSinks.has(group) && lag !== 0);
+  const empty = new Set(groups.filter(({ state }) => state === 'Empty').map(({ id }) => id));
+  const busy = offsets
+    .filter(({ group, lag }) => !idleSinks.has(group) && lag !== 0)
+    .filter(({ group, topic }) => !(copies.has(topic) && empty.has(group)));
   const upTo = (offsets: ReadonlyMap<string, number>): Waiting[] =>
     busy
       .map((each) => ({ ...each, end: offsets.get(nameOf(each)) ?? 0 }))

@@ -15,6 +15,7 @@ import {
   SECOND_LOOK_MS,
   type Symptoms,
 } from './check.ts';
+import { copiedTopicsOf } from './link-check.ts';
 
 interface OpenTransaction extends TopicPartition {
   readonly producerId: number;
@@ -31,7 +32,14 @@ const endingStates = ['PrepareCommit', 'PrepareAbort'];
 const ongoingStates = ['Ongoing', ...endingStates, 'PrepareEpochFence'];
 
 export async function checkTransactions(patient: Patient): Promise<Symptoms> {
-  const open = await openTransactions(patient, await blockedPartitions(patient));
+  const [blocked, copies] = await Promise.all([
+    blockedPartitions(patient),
+    copiedTopicsOf(patient),
+  ]);
+  const open = await openTransactions(
+    patient,
+    blocked.filter(({ topic }) => !copies.has(topic)),
+  );
   const [hanging, stuck, long] = await Promise.all([
     checkHanging(patient, open),
     checkEnding(patient),

@@ -73,5 +73,7 @@ export type WarningCode =
   | 'link.settings-unused'
   /** Groups had read records that are discarded. */
   | 'link.groups-rewound'
+  /** A failback has linked its topics, but its link cannot sync all else. */
+  | 'link.sync-incomplete'
   /** A throttle was set before the moves, or could not be removed after them. */
   | 'moves.throttle-left';

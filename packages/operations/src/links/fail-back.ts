@@ -9,12 +9,11 @@ import {
   changeTopics,
   chosen,
   describeLink,
-  describeLinks,
   inPortions,
   type TopicChoice,
 } from './chosen-topics.ts';
 import { hasMembers, hasOffsets, offsetsOf, setOffsets } from './group-offsets.ts';
-import { alterLink, createLink } from './manage.ts';
+import { checkSynced, putLink, syncLink } from './manage.ts';
 
 const ALIGN_MS_MAX = 300_000;
 
@@ -29,10 +28,12 @@ export async function failBackLink(
   choice: TopicChoice = {},
 ): Promise<LinkStatus> {
   const { admin, signal } = context;
-  const exists = (await describeLinks(context, link)).length > 0;
-  const { sync, topics } = await (exists ? alterLink : createLink)(context, link, settings);
+  const status = await putLink(context, link, settings);
+  const { sync, topics } = status;
   const copied = topics.filter(({ state }) => state !== 'stopped');
   const existing = sync?.existing ?? [];
+  // Other problems must not leave the topics writable on both sides.
+  if (existing.length === 0) checkSynced(status);
   const names = new Set(chosen([...existing, ...copied], choice).map(({ name }) => name));
   const taken = existing.filter(({ name, isOriginal }) =>
     choice.topics?.length ? names.has(name) : isOriginal,
@@ -42,6 +43,13 @@ export async function failBackLink(
       'not-found',
       'the source has no promoted copy of a topic of this cluster, as far as it tells',
       'Name the topics with --topics.',
+    );
+  const wider = taken.flatMap(({ name, hasMorePartitions }) => (hasMorePartitions ? name : []));
+  if (wider.length > 0)
+    throw new OperationError(
+      'link.not-copying',
+      `${some(wider)} cannot become a copy: there are more partitions here than at the source`,
+      'No topic was changed. Add those partitions at the source, or choose the other topics with --topics.',
     );
   const described =
     taken.length === 0
@@ -54,7 +62,8 @@ export async function failBackLink(
     const changes = taken.filter(({ name }) => portion.some((each) => each.name === name));
     await admin.links.alterTopics(link, 'start', changes, { signal });
   }
-  await admin.links.sync(link, { signal, timeoutMs: ALIGN_MS_MAX });
+  for (const problem of (await syncLink(context, link)).sync?.problems ?? [])
+    warn(context, 'link.sync-incomplete', `the link cannot sync everything yet: ${problem}`);
   const started = new Set([...taken, ...copied].map(({ name }) => name));
   return aligned(context, link, started, new Map());
 }

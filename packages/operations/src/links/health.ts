@@ -97,7 +97,7 @@ function failures(link: string, partitions: readonly LinkedPartitionStatus[]): L
   if (first !== undefined)
     troubles.push({
       kind: 'failed',
-      message: `${some(diverged.map(keyOf))} no longer continue the source's logs; in ${keyOf(first)}, ${first.problem}`,
+      message: `the copy differs from the source in ${some(diverged.map(keyOf))}; in ${keyOf(first)}, ${first.problem}`,
       advice: `odradek links recover ${link} shows the records that differ, and sets them aside with --discard.`,
     });
   return troubles;
@@ -137,12 +137,30 @@ function syncTroubles({ name, sync, topics }: LinkStatus): LinkTrouble[] {
   const troubles = (sync?.problems ?? []).map(
     (message): LinkTrouble => ({ kind: 'sync', message, advice }),
   );
-  const occupied = sync?.existing.flatMap((each) => (each.wasPromoted ? [] : each.name)) ?? [];
-  if (occupied.length > 0)
-    troubles.push({
-      kind: 'sync',
-      message: `these topics are not copied, since this cluster has its own: ${some(occupied)}`,
-      advice: `Add them to topics.exclude, or delete them here. If they began as the same topic, run odradek links fail-back ${name} --topics TOPIC.`,
-    });
+  const occupied = sync?.existing.filter(({ wasPromoted }) => !wasPromoted) ?? [];
+  for (const [kind, those] of Map.groupBy(occupied, kindOf)) {
+    const [why, todo] = (
+      {
+        original: [
+          'this cluster still takes writes for them',
+          `Run odradek links fail-back ${name}.`,
+        ],
+        wider: [
+          'they have more partitions here',
+          'Add them to topics.exclude, or delete them here.',
+        ],
+        own: [
+          'this cluster has its own',
+          `Add them to topics.exclude, or delete them here. If they began as the same topic, run odradek links fail-back ${name} --topics TOPIC.`,
+        ],
+      } as const
+    )[kind];
+    const message = `these topics are not copied, since ${why}: ${some(those.map((each) => each.name))}`;
+    troubles.push({ kind: 'sync', message, advice: todo });
+  }
   return troubles;
+}
+
+function kindOf(topic: { readonly isOriginal: boolean; readonly hasMorePartitions: boolean }) {
+  return topic.isOriginal ? 'original' : topic.hasMorePartitions ? 'wider' : 'own';
 }

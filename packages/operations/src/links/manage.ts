@@ -5,7 +5,13 @@ import { some } from '@odradek/world/text';
 import { type ClusterContext, warn } from '../context/context.ts';
 import { OperationError } from '../context/errors.ts';
 import { untilMetadataIsCurrent } from '../moves/current-metadata.ts';
-import { changeTopics, chosen, describeLink, type TopicChoice } from './chosen-topics.ts';
+import {
+  changeTopics,
+  chosen,
+  describeLink,
+  describeLinks,
+  type TopicChoice,
+} from './chosen-topics.ts';
 import { unusedLinkSettings } from './settings.ts';
 
 /** The first sync creates all topics. */
@@ -13,6 +19,24 @@ const SYNC_MS_MAX = 300_000;
 
 /** Resolves after the first sync. If that fails before any topic is linked, no link is left behind. */
 export async function createLink(
+  context: ClusterContext,
+  link: string,
+  settings: LinkEntries,
+): Promise<LinkStatus> {
+  return checkSynced(await created(context, link, settings));
+}
+
+/** Creates the link or changes it. What its sync could not do is in the status. */
+export async function putLink(
+  context: ClusterContext,
+  link: string,
+  settings: LinkEntries,
+): Promise<LinkStatus> {
+  const exists = (await describeLinks(context, link)).length > 0;
+  return (exists ? altered : created)(context, link, settings);
+}
+
+async function created(
   context: ClusterContext,
   link: string,
   settings: LinkEntries,
@@ -30,7 +54,7 @@ export async function createLink(
       'The link was not created. The brokers connect to the source, and read the files that its settings name.',
     );
   }
-  return checkSynced(status);
+  return status;
 }
 
 /** `null` gives a setting its default again. */
@@ -40,10 +64,18 @@ export async function alterLink(
   settings: LinkEntries,
 ): Promise<LinkStatus> {
   await describeLink(context, link);
+  return checkSynced(await altered(context, link, settings));
+}
+
+async function altered(
+  context: ClusterContext,
+  link: string,
+  settings: LinkEntries,
+): Promise<LinkStatus> {
   await context.admin.links.alter(link, 'alter', usedOf(context, settings), {
     signal: context.signal,
   });
-  return checkSynced(await syncLink(context, link));
+  return syncLink(context, link);
 }
 
 /** Its topics must be promoted or deleted. They stay, and so do the ACLs that it has copied. */
@@ -78,7 +110,8 @@ function problemsOf({ sync }: LinkStatus): readonly string[] {
   return sync?.problems ?? [];
 }
 
-function checkSynced(status: LinkStatus): LinkStatus {
+/** Throws if the last sync had problems. */
+export function checkSynced(status: LinkStatus): LinkStatus {
   if (problemsOf(status).length === 0) return status;
   const advice = `The link ${status.name} runs, and tries again. odradek links alter changes its settings.`;
   throw new OperationError('link.sync-failed', problemsOf(status).join('\n'), advice);

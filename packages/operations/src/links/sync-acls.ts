@@ -1,6 +1,6 @@
 /**
  * Copies the ACLs of linked topics, of groups and of transactional ids. It deletes only what it has copied,
- * which the metadata lists, so the ACLs of this cluster's own users are safe.
+ * or what the source has once copied from here, so the ACLs of this cluster's own users are safe.
  */
 import {
   type AclEntry,
@@ -9,7 +9,7 @@ import {
   type LinkedTopicStatus,
 } from '@odradek/client/any-world';
 import { isChosen } from './settings.ts';
-import type { SyncRun } from './sync-run.ts';
+import { linksAtSource, type SyncRun } from './sync-run.ts';
 
 const CHANGES_MAX = 1000;
 
@@ -19,7 +19,6 @@ export async function syncAcls(
   promoted: readonly string[],
 ): Promise<void> {
   const { source, target, config, link, signal } = run;
-  const copied = new Set(run.copiedAcls());
   if (config['acls.include'].isEmpty) return;
   const theirs = await aclsOf(source, signal);
   if (theirs === undefined) return;
@@ -42,6 +41,7 @@ export async function syncAcls(
   const added = wanted
     .filter((acl) => !ownKeys.has(keyOf(acl)))
     .sort((a, b) => Number(b.permission === 'deny') - Number(a.permission === 'deny'));
+  const copied = new Set([...run.copiedAcls(), ...(await copiedFromHere(run, followed))]);
   const removed = own.filter(
     (acl) => copied.has(keyOf(acl)) && !theirKeys.has(keyOf(acl)) && !covers(acl, promoted),
   );
@@ -60,6 +60,17 @@ export async function syncAcls(
     await target.deleteAcls(removed.slice(at, at + CHANGES_MAX), { signal });
     await note(removed.slice(at, at + CHANGES_MAX), null);
   }
+}
+
+/** After a failback. What the source has revoked since would otherwise return with the next move. */
+async function copiedFromHere(
+  run: SyncRun,
+  followed: readonly LinkedTopicStatus[],
+): Promise<string[]> {
+  const ids = new Set(followed.map(({ topicId }) => topicId));
+  return (await linksAtSource(run, true))
+    .filter(({ topics }) => topics.some(({ sourceTopicId }) => ids.has(sourceTopicId)))
+    .flatMap(({ copiedAcls }) => copiedAcls);
 }
 
 /** Undefined if the cluster has no authorizer. */

@@ -1,5 +1,10 @@
 /** One sync of a link: what its steps share. A step that fails in part goes on, and notes a problem. */
-import { type Admin, ClientError } from '@odradek/client/any-world';
+import {
+  type Admin,
+  ClientError,
+  isBrokerError,
+  type LinkListing,
+} from '@odradek/client/any-world';
 import type { World } from '@odradek/world';
 import type { LinkConfig } from './settings.ts';
 
@@ -59,4 +64,15 @@ export async function forAll<Item, Result>(
     ...(await forAll(run, what, items.slice(0, half), ask)),
     ...(await forAll(run, what, items.slice(half), ask)),
   ];
+}
+
+/** None if the source has no links, or does not show them. */
+export function linksAtSource(
+  { source, signal }: SyncRun,
+  withAcls = false,
+): Promise<readonly LinkListing[]> {
+  return source.links.list({ signal, withAcls }).catch((error: unknown) => {
+    if (isBrokerError(error, 'CLUSTER_AUTHORIZATION_FAILED')) return [];
+    throw error;
+  });
 }

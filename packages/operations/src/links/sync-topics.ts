@@ -1,7 +1,6 @@
 /** Creates and links the source's new topics, and gives linked ones its partitions and settings. */
 import {
   ClientError,
-  isBrokerError,
   type LinkedTopicStatus,
   SpecialTime,
   type TopicDescription,
@@ -12,7 +11,7 @@ import { describeTopicRoles } from '../topics/roles.ts';
 import { VIEW_PREFIX } from '../topics/views.ts';
 import { inPortions } from './chosen-topics.ts';
 import { isChosen } from './settings.ts';
-import { attempt, forAll, type SyncRun } from './sync-run.ts';
+import { attempt, forAll, linksAtSource, type SyncRun } from './sync-run.ts';
 import { alignConfigs, wantedConfigs } from './topic-configs.ts';
 
 interface SyncedTopics extends Pick<SyncReport, 'existing' | 'skipped'> {
@@ -64,16 +63,18 @@ export async function syncTopics(run: SyncRun): Promise<SyncedTopics> {
       wanted.has(theirs) && (linked.get(theirs.name)?.state ?? 'stopped') === 'stopped',
   );
   const { unused, existing } = await sortOut(run, others);
-  const aligned = await alignTopics(run, [
-    ...pairs.filter(({ theirs }) => isFollowed(theirs)),
-    ...unused,
-  ]);
+  const following = pairs.filter(({ theirs }) => isFollowed(theirs));
+  const aligned = await alignConfigs(
+    run,
+    [...following, ...unused].map(({ own }) => own.name),
+  );
   const created = await createTopics(
     run,
     [...wanted].filter(({ name }) => !here.has(name) && !run.wasPromoted(name)),
   );
   const added = [...unused.filter((pair) => aligned.has(pair.own.name)), ...created];
   await link(run, added);
+  await addPartitions(run, [...following, ...added]);
   const now = added.length > 0 ? await linkedTopicsOf(run) : linked;
   const ids = new Map(all.map(({ name, id }) => [name, id]));
   return {
@@ -118,7 +119,7 @@ async function sortOut(
   const { target, signal } = run;
   const [atSource, ofOtherLinks] = await Promise.all([
     copiesAtSource(run),
-    target.links.describe(undefined, { signal }),
+    target.links.list({ signal }),
   ]);
   const taken = new Set(ofOtherLinks.flatMap(({ topics }) => topics.map(({ name }) => name)));
   const stateThere = ({ own }: Pair) => atSource.get(own.id)?.state;
@@ -150,40 +151,31 @@ async function sortOut(
       sourceTopicId: pair.theirs.id,
       wasPromoted: run.wasPromoted(pair.own.name),
       isOriginal: stateThere(pair) === 'stopped',
+      hasMorePartitions: pair.own.partitionCount > pair.theirs.partitions.length,
     }));
   return { unused: [...unused], existing };
 }
 
 /** By the ids of the topics that they were copied from. */
-async function copiesAtSource({
-  source,
-  signal,
-}: SyncRun): Promise<Map<string, LinkedTopicStatus>> {
-  if (!(await source.links.areSupported({ signal }))) return new Map();
-  const links = await source.links.describe(undefined, { signal }).catch((error: unknown) => {
-    if (isBrokerError(error, 'CLUSTER_AUTHORIZATION_FAILED')) return [];
-    throw error;
-  });
-  const copies = links
+async function copiesAtSource(run: SyncRun): Promise<Map<string, LinkedTopicStatus>> {
+  if ((await linksAtSource(run)).length === 0) return new Map();
+  // From all brokers, since one may not have heard of a promotion yet.
+  const copies = (await run.source.links.describe(undefined, { signal: run.signal }))
     .flatMap(({ topics }) => topics)
     .filter(({ sourceTopicId }) => sourceTopicId !== ZERO_UUID);
   return new Map(copies.map((topic) => [topic.sourceTopicId, topic]));
 }
 
-/** Returns the names of those that have the source's settings. */
-async function alignTopics(run: SyncRun, pairs: readonly Pair[]): Promise<ReadonlySet<string>> {
-  const { target, signal } = run;
+async function addPartitions(run: SyncRun, pairs: readonly Pair[]): Promise<void> {
+  const { target, link: name, signal } = run;
   for (const { own, theirs } of pairs) {
-    const count = theirs.partitions.length;
-    if (own.partitionCount < count)
-      await attempt(run, 'partitions', () =>
-        target.createPartitions([{ name: own.name, count }], { signal }),
-      );
+    if (own.partitionCount >= theirs.partitions.length) continue;
+    const partitions = [{ partition: theirs.partitions.length - 1, fromOffset: 0 }];
+    const change = { name: own.name, topicId: own.id, partitions };
+    await attempt(run, 'partitions', () =>
+      target.links.alterTopics(name, 'grow', [change], { signal }),
+    );
   }
-  return alignConfigs(
-    run,
-    pairs.map(({ own }) => own.name),
-  );
 }
 
 /** With their settings, since a shorter retention of this cluster would delete what is copied. */

@@ -57,7 +57,7 @@ export class NodeRegistry implements Service, SchemaSource {
       const isLike = (secret = ''): boolean =>
         secret !== '' && hash('sha256', token) === hash('sha256', secret);
       if (isLike(this.serviceToken())) return SQL_SERVICE;
-      return isLike(host.tokenOfLink(token.split(':', 1)[0] ?? '')) ? LINK_SERVICE : undefined;
+      return isLike(host.tokenOfLink(token.split('~', 1)[0] ?? '')) ? LINK_SERVICE : undefined;
     };
     return {
       authenticate: async (credentials) => {

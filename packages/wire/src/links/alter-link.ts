@@ -25,6 +25,8 @@ export const linkActions = [
   /** With `topics`. Like `start`, but leaves out topics that this link has or once had. */
   'add',
   'start',
+  /** Adds partitions, up to the last that is named. Nobody else may. */
+  'grow',
   'pause',
   'resume',
   'stop',

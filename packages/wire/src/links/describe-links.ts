@@ -34,7 +34,7 @@ export type CopyState = (typeof copyStates)[number];
 const request = message(
   'DescribeLinksRequest',
   { apiKey: 1001, type: 'request', versions: '0', flexible: '0+', listeners: ['broker'] },
-  { link: nullable(string()) },
+  { link: nullable(string()), withAcls: bool() },
 );
 
 const topics = array({
@@ -81,6 +81,8 @@ const sync = struct({
     wasPromoted: bool(),
     /** The source's topic is a promoted copy of this one. */
     isOriginal: bool(),
+    /** Than the source's, so that it cannot become its copy. */
+    hasMorePartitions: bool(),
   }),
   /** Topics of the source's services. */
   skipped: array(string()),
@@ -102,6 +104,8 @@ const response = message(
       /** Secrets are null. */
       settings: array({ name: string(), value: nullable(string()) }),
       topics,
+      /** Only `withAcls`: those that the link has copied, as `note-acls` has named them. */
+      copiedAcls: array(string()),
       led,
       sync: nullable(sync),
     }),

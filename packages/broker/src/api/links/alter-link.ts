@@ -33,7 +33,7 @@ export const alterLink = handler(wire.alterLink, {
     if (action === undefined)
       return { errorCode: errorCode.INVALID_REQUEST, errorMessage: 'A link has no such action.' };
     const nowMs = world.clock.nowMs();
-    const token = `${link}:${Buffer.from(world.random.bytes(TOKEN_BYTES)).toString('hex')}`;
+    const token = `${link}~${Buffer.from(world.random.bytes(TOKEN_BYTES)).toString('hex')}`;
     return metadata.submit({
       type: 'alterLink',
       link,

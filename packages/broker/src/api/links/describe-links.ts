@@ -5,6 +5,7 @@
 import type { Immutable } from '@odradek/machines';
 import {
   type ClusterState,
+  copiedAclsOf,
   LINK_TOKEN,
   linkCoordinator,
   linkedPartitionOf,
@@ -19,7 +20,11 @@ import { handler } from '../handler.ts';
 
 export const describeLinks = handler(wire.describeLinks, {
   permissions: ['Describe Cluster'],
-  handle: ({ link }, _context, { metadata: { state, appliedOffset }, links: { running } }) => ({
+  handle: (
+    { link, withAcls },
+    _context,
+    { metadata: { state, appliedOffset }, links: { running } },
+  ) => ({
     errorCode: errorCode.NONE,
     errorMessage: null,
     metadataOffset: appliedOffset,
@@ -31,6 +36,7 @@ export const describeLinks = handler(wire.describeLinks, {
         coordinator: linkCoordinator(state),
         settings: settingsOf(state, name),
         topics: topicsOf(state, name),
+        copiedAcls: withAcls ? copiedAclsOf(state, name) : [],
         led: running?.ledBy(name) ?? [],
         sync: running?.syncOf(name) ?? null,
       })),

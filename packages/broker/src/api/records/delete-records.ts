@@ -141,7 +141,7 @@ class Deletion implements Expiring {
 /** Deletes the records before `offset` on this node. Returns 0 or an error code. */
 function deleteHere(replica: Replica, offset: number): number {
   const { cleanupDelete, cleanupCompact } = replica.log.config;
-  if (cleanupCompact && !cleanupDelete) return errorCode.POLICY_VIOLATION;
+  if (replica.isReadOnly || (cleanupCompact && !cleanupDelete)) return errorCode.POLICY_VIOLATION;
   if (replica.internal) return errorCode.INVALID_TOPIC_EXCEPTION;
   const target = offset === TO_HIGH_WATERMARK ? replica.highWatermark : offset;
   if (target < 0 || target > replica.highWatermark) return errorCode.OFFSET_OUT_OF_RANGE;
