@@ -46,8 +46,25 @@ export class Oracle implements Disposable {
   }
 
   async answer(text: string, timeZone: string, records: readonly TestRecord[]): Promise<Cell[][]> {
-    await using transaction = await this.#begin(timeZone);
-    const { database } = transaction;
+    try {
+      await using transaction = await this.#begin(timeZone);
+      return await this.#answerIn(transaction.database, text, timeZone, records);
+    } catch (error) {
+      if (!String(error).includes('Failed to bind column reference')) throw error;
+      // DuckDB's optimizer loses a column of some rare queries, such as that of seed 4613.
+      using database = await Database.open();
+      await database.run('PRAGMA disable_optimizer');
+      await database.restrict({ directory: tmpdir(), timeZone, limits: testLimits });
+      return await this.#answerIn(database, text, timeZone, records);
+    }
+  }
+
+  async #answerIn(
+    database: Database,
+    text: string,
+    timeZone: string,
+    records: readonly TestRecord[],
+  ): Promise<Cell[][]> {
     const { text: bound, columns, topics } = await this.#bind(database, text, timeZone, 'once');
     for (const { name, table } of topics) {
       const own = records.filter(({ topic }) => topic === table.topic);
