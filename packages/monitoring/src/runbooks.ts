@@ -412,7 +412,7 @@ export const runbooks = {
   LinkFailed: {
     severity: 'critical',
     meaning:
-      'A cluster link has stopped copying partitions, because the source no longer continues them.',
+      'A cluster link has stopped copying partitions, because they do not match the source’s logs.',
     steps: [
       '`odradek links describe LINK` names the cause, and what to do.',
       'If the source has lost records, the copy may be the only one that has them. Read them before you let the link go on.',

@@ -305,7 +305,7 @@ groups:
           severity: critical
         annotations:
           summary: "The link {{ $labels.link }} has stopped copying {{ $value }} partitions"
-          description: "A cluster link has stopped copying partitions, because the source no longer continues them."
+          description: "A cluster link has stopped copying partitions, because they do not match the source’s logs."
           runbook: "`odradek links describe LINK` names the cause, and what to do. If the source has lost records, the copy may be the only one that has them. Read them before you let the link go on."
       - alert: KafkaLinkBehind
         expr: "count by (job, link) ((odradek_link_lag_seconds > 60 or odradek_link_lag_seconds != odradek_link_lag_seconds) unless on (job, link, topic) odradek_link_failed_partitions)"

@@ -15,7 +15,7 @@ export interface LinksParts {
   readonly ownClient: () => ClientOptions;
 }
 
-/** Whoever assembles a node reads the settings of its links, and syncs all but their records. */
+/** Provided by the server, which reads the settings of links, and syncs all but their records. */
 export type SetUpLink = (name: string, settings: ReadonlyMap<string, string>) => LinkSetup;
 
 export interface LinkSetup {

@@ -2,7 +2,7 @@
  * Copies many partitions from one broker of the source. One request is under way at a time, and its response
  * is written before the next, which bounds the memory.
  *
- * A partition begins by fetching its last batch again, and does so anew after any error, since the source
+ * A partition begins by fetching its last batch again, and repeats that after any error, since the source
  * may have lost records meanwhile.
  */
 import {

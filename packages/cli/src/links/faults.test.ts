@@ -207,7 +207,7 @@ test('records that are deleted before they were copied are named, and their tran
   await west.succeed('links describe l');
 });
 
-test('a compacted copy that may have missed a tombstone is copied anew', async () => {
+test('a compacted copy that may have missed a tombstone is copied again', async () => {
   await using east = await Site.start();
   await using west = await Site.start();
   await east.admin.createTopics([

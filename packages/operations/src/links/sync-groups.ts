@@ -84,7 +84,7 @@ export class GroupSync {
       if (present === undefined || present.offset < wanted.offset) return wanted;
       if (present.offset === wanted.offset)
         return present.metadata === wanted.metadata || present.leaderEpoch >= 0 ? [] : wanted;
-      // A group that has moved here early keeps its progress, as long as it stands still at the source.
+      // A group that has moved here early keeps its progress, unless its offset changes at the source.
       const synced = this.#synced.get(id)?.get(key);
       const hasMoved =
         synced === undefined ? present.leaderEpoch >= sinceEpoch : synced === each.offset;
