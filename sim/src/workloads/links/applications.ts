@@ -20,7 +20,10 @@ export interface Write {
   readonly isTransactional: boolean;
 }
 
-const PAUSE_MS_MAX = 200;
+/** A quiet partition meets other cases than a busy one, and its seed takes far less time. */
+const PAUSES_MS_MAX = { busy: 200, quiet: 2000 };
+const BUSY_CHANCE = 0.1;
+const OPEN_MS_MAX = 400;
 const KEY_COUNT = 12;
 
 export class Applications {
@@ -29,6 +32,7 @@ export class Applications {
   readonly #random: SimulatedRandom;
   readonly #name: string;
   readonly #firstId: number;
+  readonly #pauseMsMax: number;
   readonly #machines: SimulatedMachine[] = [];
   readonly #running: Promise<unknown>;
   #isStopping = false;
@@ -42,6 +46,7 @@ export class Applications {
     this.#random = random;
     this.#name = name;
     this.#firstId = firstId;
+    this.#pauseMsMax = PAUSES_MS_MAX[random.chance(BUSY_CHANCE) ? 'busy' : 'quiet'];
     this.#running = Promise.all([
       ...TOPICS.map((topic) => this.#repeat(topic, (client) => this.#produce(client, topic))),
       this.#repeat('transactions', (client, sleep) => this.#transact(client, sleep)),
@@ -72,7 +77,7 @@ export class Applications {
     const sleep = (msMax: number): Promise<void> => world.clock.sleep(this.#random.integer(msMax));
     await using client = new Client(world, { bootstrapServers: this.#cluster.bootstrapServers });
     while (!this.#isStopping) {
-      await sleep(PAUSE_MS_MAX);
+      await sleep(this.#pauseMsMax);
       await task(client, sleep).catch((error: unknown) => {
         if (!(error instanceof ClientError)) throw error;
       });
@@ -97,7 +102,7 @@ export class Applications {
     for (let count = 0; count < 10 && !this.#isStopping; count++) {
       producer.beginTransaction();
       const writes = await this.#send(producer, this.#random.chance(0.8) ? EVENTS : TRIMMED, true);
-      await sleep(2 * PAUSE_MS_MAX);
+      await sleep(Math.max(OPEN_MS_MAX, this.#pauseMsMax));
       const isAborted = this.#random.chance(0.3);
       if (isAborted) for (const write of writes) write.outcome = 'aborted';
       await (isAborted ? producer.abortTransaction() : producer.commitTransaction());
