@@ -9,6 +9,7 @@ import type { World } from '@odradek/world';
 import type { AskOptions, Cluster } from '../cluster/cluster.ts';
 import { Coordinators } from '../cluster/coordinators.ts';
 import type { TopicPartition } from '../cluster/topic-partition.ts';
+import type { RecordBlock } from '../consumer/block.ts';
 import * as committed from '../offsets/committed.ts';
 import {
   type FindOptions,
@@ -27,6 +28,7 @@ import * as descriptions from './group-descriptions.ts';
 import * as groups from './groups.ts';
 import { LinkRequests } from './links.ts';
 import type { GroupAccess } from './many-groups.ts';
+import { type BlockPosition, readBlock } from './read-block.ts';
 import * as moves from './reassignments.ts';
 import { type ReplicaPosition, readReplica } from './replica-batches.ts';
 import * as directories from './replica-directories.ts';
@@ -247,6 +249,14 @@ export class Admin {
   /** About a megabyte of committed batches as one replica stores them. It is not retried. */
   readReplica(position: ReplicaPosition, options: AskOptions = {}): Promise<Buffer> {
     return readReplica(this.#cluster, position, options);
+  }
+
+  /**
+   * The committed records from an offset on that is below the last stable one, as many as one fetch returns. For
+   * reading at many places, where a consumer would fetch ahead in vain.
+   */
+  readBlock(position: BlockPosition, options: AskOptions = {}): Promise<RecordBlock> {
+    return readBlock(this.#cluster, position, options);
   }
 
   /** The requests for cluster links. */
