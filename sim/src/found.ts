@@ -7,6 +7,7 @@ import type { FoundCase } from './explore.ts';
 import { foundOperations } from './found-operations.ts';
 import { groupChurn } from './workloads/group-churn.ts';
 import { idempotence } from './workloads/idempotence.ts';
+import { clusterLinks } from './workloads/links/cluster-links.ts';
 import { metadataChanges } from './workloads/metadata-changes.ts';
 import { plainProduce } from './workloads/plain-produce.ts';
 import { produceConsumeOrder } from './workloads/produce-consume-order.ts';
@@ -267,6 +268,12 @@ export const foundCases: readonly FoundCase[] = [
       { atMs: 2505, nodeId: 3, fault: { type: 'power off spare', ms: 135 } },
       { atMs: 2620, nodeId: 1, fault: { type: 'kill while stopping', calls: 24, ms: 347 } },
     ],
+  },
+  {
+    about: 'a sync that had waited for a lost source set offsets after the failover',
+    seed: 360,
+    workload: clusterLinks,
+    nodeCount: 3,
   },
   ...foundOperations,
 ];

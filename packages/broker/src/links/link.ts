@@ -1,4 +1,4 @@
-/** One cluster link on one broker, with one version of its settings: its clients, its copier and its sync. */
+/** One cluster link on one broker, with one version of its settings and promotions: its clients, its copier and its sync. */
 import { Client, SharedTask } from '@odradek/client/any-world';
 import { copiedAclsOf, lastLinkOf, linkCoordinator } from '@odradek/machines/cluster';
 import type { SyncReport } from '@odradek/wire/links';

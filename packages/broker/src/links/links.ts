@@ -2,7 +2,12 @@
  * `@odradek/broker/links`: runs the cluster links of the metadata on this broker. The leader of each linked
  * partition copies it, so a link survives whatever its topics do. See decision 59.
  */
-import { linkCoordinator, linkNames, linkSettingsOf } from '@odradek/machines/cluster';
+import {
+  linkCoordinator,
+  linkNames,
+  linkSettingsOf,
+  topicsOfLink,
+} from '@odradek/machines/cluster';
 import type { LedCopy, SyncReport } from '@odradek/wire/links';
 import type { Timer } from '@odradek/world';
 import type { Replica } from '../replicas/replica.ts';
@@ -13,7 +18,7 @@ import { failedSync, Link } from './link.ts';
 export type { LinkSetup, SetUpLink, SyncParts } from './context.ts';
 export type MakeLinks = (parts: LinksParts) => RunningLinks;
 
-type Entry = { readonly settings: string; led: readonly Replica[] } & (
+type Entry = { readonly version: string; led: readonly Replica[] } & (
   | { readonly link: Link }
   /** A key store may be missing on this node, and appear later. */
   | { readonly link?: undefined; readonly fault: string; readonly retryMs: number }
@@ -31,16 +36,17 @@ class Links implements RunningLinks {
   readonly #setUp: SetUpLink;
   readonly #entries = new Map<string, Entry>();
   readonly #stopListening: () => void;
-  #names: readonly string[];
+  /** By name. A link begins anew when its version changes. */
+  #versions: ReadonlyMap<string, string>;
   #timer: Timer | undefined;
 
   constructor(parts: LinksParts, setUp: SetUpLink) {
     this.#parts = parts;
     this.#setUp = setUp;
     const { metadata } = parts;
-    this.#names = linkNames(metadata.state);
+    this.#versions = versionsOf(metadata.state);
     this.#stopListening = metadata.onChange(({ configs }) => {
-      if (configs.length > 0) this.#names = linkNames(metadata.state);
+      if (configs.length > 0) this.#versions = versionsOf(metadata.state);
       this.#updateIn(0);
     });
     this.#update();
@@ -72,7 +78,7 @@ class Links implements RunningLinks {
 
   stop(): void {
     this.#stopListening();
-    this.#names = [];
+    this.#versions = new Map();
     this.#update();
   }
 
@@ -83,17 +89,17 @@ class Links implements RunningLinks {
 
   #update(): void {
     for (const [name, { link }] of this.#entries) {
-      if (this.#names.includes(name)) continue;
+      if (this.#versions.has(name)) continue;
       link?.stop();
       this.#entries.delete(name);
     }
-    if (this.#names.length === 0) return this.#timer?.cancel();
+    if (this.#versions.size === 0) return this.#timer?.cancel();
     const leaders = this.#parts.replicas
       .all()
       .filter(({ link, isLeader, closed }) => link !== undefined && isLeader && !closed);
     const led = Map.groupBy(leaders, ({ link }) => link?.link);
-    for (const name of this.#names) {
-      const entry = this.#entryOf(name);
+    for (const [name, version] of this.#versions) {
+      const entry = this.#entryOf(name, version);
       this.#entries.set(name, entry);
       entry.led = led.get(name) ?? [];
       entry.link?.update(entry.led);
@@ -101,28 +107,41 @@ class Links implements RunningLinks {
     this.#updateIn(UPDATE_MS);
   }
 
-  #entryOf(name: string): Entry {
+  #entryOf(name: string, version: string): Entry {
     const { metadata, world } = this.#parts;
-    const given = new Map(linkSettingsOf(metadata.state, name));
-    const settings = JSON.stringify([...given]);
     const known = this.#entries.get(name);
     const nowMs = world.clock.monotonicMs();
-    if (known?.settings === settings && (known.link !== undefined || known.retryMs > nowMs))
+    if (known?.version === version && (known.link !== undefined || known.retryMs > nowMs))
       return known;
     known?.link?.stop();
+    const given = new Map(linkSettingsOf(metadata.state, name));
     try {
       return {
-        settings,
+        version,
         led: [],
         link: new Link(this.#parts, name, this.#setUp(name, given), known?.link?.copier),
       };
     } catch (error) {
       const fault = `broker ${metadata.nodeId} cannot use the link's settings: ${error instanceof Error ? error.message : String(error)}`;
-      if (known?.settings !== settings)
+      if (known?.version !== version)
         world.report.error('a link cannot run', { link: name, reason: fault });
-      return { settings, led: [], fault, retryMs: nowMs + FAULT_RETRY_MS };
+      return { version, led: [], fault, retryMs: nowMs + FAULT_RETRY_MS };
     }
   }
+}
+
+/**
+ * With the promoted topics, since a sync that has waited for a lost source must not go on when that returns: it would
+ * overwrite the offsets, settings and ACLs of topics that are no longer the source's.
+ */
+function versionsOf(state: LinksParts['metadata']['state']): Map<string, string> {
+  const versionOf = (name: string): string => {
+    const promoted = [...topicsOfLink(state, name)].flatMap(([topic, linked]) =>
+      linked.state === 'stopped' ? topic : [],
+    );
+    return JSON.stringify([[...(linkSettingsOf(state, name) ?? [])], promoted]);
+  };
+  return new Map(linkNames(state).map((name) => [name, versionOf(name)]));
 }
 
 function unworked(

@@ -278,3 +278,46 @@ test('more partitions than one request may change fail over together', async () 
   assert.match(await west.succeed('links fail-over l'), /^1100 topics open for writes/);
   await west.write('topic-999', 'own');
 });
+
+test('after the move back, a topic that is deleted does not return from its copy', async () => {
+  await using east = await Site.start();
+  await using west = await Site.start();
+  await east.write('a', 'x');
+  await west.linkTo(east);
+  await west.succeed('links promote l');
+  await east.succeed(`links fail-back back --from ${west.address}`);
+  await east.succeed('links promote back');
+  await west.succeed('links fail-back l');
+  await east.write('new', 'y');
+  await west.untilEqualTo(east, 'new');
+  await east.admin.deleteTopics(['new']);
+  await west.write('own', 'z');
+  await east.admin.links.sync('back');
+  const names = (await east.admin.listTopics()).map(({ name }) => name);
+  assert.deepEqual([names.includes('new'), names.includes('own')], [false, true]);
+});
+
+test('a promotion waits for a share group that has finished records after an unfinished one', async () => {
+  await using east = await Site.start();
+  await using west = await Site.start();
+  await east.write('a', 'released', 'accepted');
+  await east.admin.alterShareGroupOffsets('jobs', [{ topic: 'a', partition: 0, startOffset: 0 }]);
+  const work = async (last: string): Promise<void> => {
+    await using worker = east.client.shareConsumer({
+      groupId: 'jobs',
+      topics: 'a',
+      acknowledgement: 'explicit',
+    });
+    for await (const job of worker) {
+      if (job.value?.toString() !== last) continue;
+      job.accept();
+      return await worker.commit();
+    }
+  };
+  await work('accepted');
+  await west.linkTo(east);
+  assert.match(await west.fail('links promote l --timeout 1s'), /finished records again.*: jobs/);
+  await work('released');
+  await west.succeed('links promote l');
+  assert.equal((await west.admin.listShareGroupOffsets('jobs'))[0]?.startOffset, 2);
+});

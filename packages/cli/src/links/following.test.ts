@@ -92,6 +92,7 @@ test('a transaction of this cluster that meets a linked topic can be aborted', a
 test('a link whose first sync fails is not created, and says why', async () => {
   await using west = await Site.start();
   const [port] = await freePorts(1);
+  assert.match(await west.fail(`links create l --from ${west.address}`), /is this cluster/);
   await west.write('a', 'x');
   assert.match(
     await west.fail(`links create l --from 127.0.0.1:${port}`),

@@ -140,3 +140,46 @@ for (const ending of ['promote', 'fail-over']) {
     ]);
   });
 }
+
+test('a failback waits for the connectors of the site that returns, and for a view that has read diverged records', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'odradek-link-'));
+  const file = (name: string): string => join(folder.path, name);
+  await using east = await Site.start();
+  await using west = await Site.start();
+  const sql = new SqlClient({ url: east.server.sqlUrl });
+  const converters = { 'value.converter': 'StringConverter', 'key.converter': 'StringConverter' };
+  const connectors = {
+    in: { 'connector.class': 'FileStreamSource', topic: 'orders', file: file('in') },
+    out: { 'connector.class': 'FileStreamSink', topics: 'orders', file: file('out') },
+    other: { 'connector.class': 'FileStreamSource', topic: 'others', file: file('in') },
+  };
+  writeFileSync(file('in'), `${order(1)}\n`);
+  await east.admin.createTopics([{ name: 'orders', partitions: 1 }]);
+  for (const [name, config] of Object.entries(connectors))
+    await connect(east, 'POST', '', { name, config: { ...config, ...converters } });
+  await west.linkTo(east, 'topics.include=orders', 'subjects.include=');
+  await west.untilLinkHas('orders', { copiedOffset: 1 });
+  await west.succeed('links fail-over l');
+  await east.write('orders', order(2));
+  await sql.query('CREATE MATERIALIZED VIEW total AS SELECT count(*) AS n FROM orders');
+  await eventually(async () => {
+    assert.equal(Number((await sql.query('FROM total'))[0]?.['n']), 2);
+    assert.equal(readFileSync(file('out'), 'utf8').trim().split('\n').length, 2);
+  }, patience);
+
+  const failBack = `links fail-back back --from ${west.address}`;
+  assert.match(await east.fail(failBack), /connectors of this cluster still use.*: in, out$/m);
+  for (const name of ['in', 'out']) await connect(east, 'PUT', `/${name}/stop`);
+  await eventually(async () => assert.match(await east.fail(failBack), /DIVERGED FROM/), patience);
+  await eventually(
+    async () =>
+      assert.match(
+        await east.fail('links recover back --discard'),
+        /the view total has read diverged/,
+      ),
+    patience,
+  );
+  await sql.query('DROP MATERIALIZED VIEW total');
+  await eventually(() => east.succeed('links recover back --discard'), patience);
+  await east.untilEqualTo(west, 'orders');
+});

@@ -100,7 +100,7 @@ export function printOpened(
   if (!isPlanned && partitions.length > 0) {
     const heard = Number.isNaN(ageMs)
       ? 'It is not known when the source last answered'
-      : `The source last answered ${Math.ceil(ageMs / 1000)} s ago`;
+      : `The source last answered for these topics ${Math.ceil(ageMs / 1000)} s ago`;
     context.print(`\n${heard}. What it took after that is missing too.`);
   }
   return incomplete.some(({ leftBehind = 0 }) => leftBehind > 0);

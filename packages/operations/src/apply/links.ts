@@ -2,6 +2,7 @@
 import { isBrokerError, type LinkStatus } from '@odradek/client/any-world';
 import { isSecretSetting, some } from '@odradek/world/text';
 import { describeLinks } from '../links/chosen-topics.ts';
+import { troublesOf } from '../links/health.ts';
 import { alterLink, createLink, deleteLink } from '../links/manage.ts';
 import { unusedLinkSettings } from '../links/settings.ts';
 import { changeLines, type Planning } from './plan.ts';
@@ -45,8 +46,10 @@ export async function planLinks(
 ): Promise<void> {
   const { admin, plan, pruning, signal } = planning;
   for (const link of links) {
-    const before = existing.find(({ name }) => name === link.name)?.settings;
-    await plan.checking(link, () => planLink(link, before, planning));
+    const before = existing.find(({ name }) => name === link.name);
+    await plan.checking(link, () => planLink(link, before?.settings, planning));
+    for (const { kind, message } of before === undefined ? [] : troublesOf(before))
+      if (kind === 'sync') plan.notes.push(`link ${link.name} has a problem: ${message}`);
   }
   const declared = new Set(links.map(({ name }) => name));
   const all = {

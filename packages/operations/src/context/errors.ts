@@ -55,6 +55,7 @@ export type OperationErrorCode =
   | 'link.sync-failed'
   /** A topic that is to be promoted is paused, has failed, or is not linked. */
   | 'link.not-copying'
+  /** A group, a connector or a view of this cluster is in the way of a failback or a recovery. */
   | 'link.group-active'
   /** The plan has obstacles, and nothing was changed. */
   | 'apply.refused'

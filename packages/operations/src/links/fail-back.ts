@@ -13,6 +13,7 @@ import {
   type TopicChoice,
 } from './chosen-topics.ts';
 import { hasMembers, hasOffsets, offsetsOf, setOffsets } from './group-offsets.ts';
+import { checkIsNoView, checkNoConnectorUses } from './local-users.ts';
 import { checkSynced, putLink, syncLink } from './manage.ts';
 
 const ALIGN_MS_MAX = 300_000;
@@ -51,6 +52,7 @@ export async function failBackLink(
       `${some(wider)} cannot become a copy: there are more partitions here than at the source`,
       'No topic was changed. Add those partitions at the source, or choose the other topics with --topics.',
     );
+  await checkNoConnectorUses(context, new Set(taken.map(({ name }) => name)));
   const described =
     taken.length === 0
       ? []
@@ -115,6 +117,7 @@ async function rewindGroups(
       },
     );
     if (offsets.length === 0) continue;
+    checkIsNoView(group.id);
     if (await hasMembers(admin, group, signal))
       throw new OperationError(
         'link.group-active',

@@ -1,5 +1,11 @@
 /** Reads and writes the positions of a group, of whatever type. */
-import type { Admin, CommittedOffset, GroupListing } from '@odradek/client/any-world';
+import {
+  type Admin,
+  type CommittedOffset,
+  type GroupListing,
+  SpecialTime,
+} from '@odradek/client/any-world';
+import { keyOf } from '../partition-key.ts';
 
 type Group = Pick<GroupListing, 'id' | 'type'>;
 
@@ -25,14 +31,24 @@ export async function offsetsOf(
   options: { readonly signal: AbortSignal; readonly requireStable: boolean },
 ): Promise<readonly CommittedOffset[]> {
   if (type !== 'share') return admin.listGroupOffsets(id, undefined, options);
-  const starts = await admin.listShareGroupOffsets(id, undefined, options);
-  return starts.map(({ topic, partition, startOffset: offset }) => ({
+  return (await shareProgressOf(admin, id, options.signal)).map(({ topic, partition, offset }) => ({
     topic,
     partition,
     offset,
     leaderEpoch: -1,
     metadata: '',
   }));
+}
+
+/** The topics in which a share group has finished records beyond its start offset, which is all that can be copied. */
+export async function unfinishedTopicsOf(
+  admin: Admin,
+  { id, type }: Group,
+  signal: AbortSignal,
+): Promise<string[]> {
+  if (type !== 'share') return [];
+  const progress = await shareProgressOf(admin, id, signal);
+  return progress.flatMap(({ topic, hasFinishedMore }) => (hasFinishedMore ? topic : []));
 }
 
 /** Without leader epochs, which each cluster counts for itself. The group must have no members. */
@@ -53,4 +69,24 @@ export function setOffsets(
         offsets.map((each) => ({ ...each, leaderEpoch: -1 })),
         { signal },
       );
+}
+
+/** A stored start offset may stay behind records that are finished. Only the lag counts those. */
+async function shareProgressOf(admin: Admin, id: string, signal: AbortSignal) {
+  const known = await admin.listShareGroupOffsets(id, undefined, { signal });
+  const questions = known.map(({ topic, partition }) => ({
+    topic,
+    partition,
+    timestamp: SpecialTime.latest,
+  }));
+  // Before the lag, so that a lag of 0 covers all up to these ends.
+  const ends = new Map(
+    (await admin.listOffsets(questions, { signal })).map((each) => [keyOf(each), each.offset]),
+  );
+  const starts = await admin.listShareGroupOffsets(id, undefined, { signal });
+  return starts.map(({ topic, partition, startOffset, lag }) => {
+    const end = ends.get(keyOf({ topic, partition })) ?? 0;
+    const offset = lag === 0 ? Math.max(startOffset, end) : startOffset;
+    return { topic, partition, offset, hasFinishedMore: lag > 0 && offset + lag < end };
+  });
 }

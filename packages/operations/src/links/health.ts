@@ -90,7 +90,7 @@ function failures(link: string, partitions: readonly LinkedPartitionStatus[]): L
     ([problem, those]): LinkTrouble => ({
       kind: 'failed',
       message: `${some(those.map(keyOf))} cannot be copied: ${problem}`,
-      advice: `To keep the copy and write to it, run odradek links fail-over ${link} --topics TOPIC. To copy the source's topic again, delete the one here.`,
+      advice: `To keep the copy and write to it, run odradek links fail-over ${link} --topics TOPIC. To copy the source's topic instead, run odradek links fail-back ${link} --topics TOPIC after that, or delete the one here.`,
     }),
   );
   const [first] = diverged;

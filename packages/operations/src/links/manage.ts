@@ -83,7 +83,7 @@ export async function deleteLink({ admin, signal }: ClusterContext, link: string
   await admin.links.alter(link, 'delete', {}, { signal });
 }
 
-/** Returns the names of the topics. */
+/** Returns the names of the topics that it has changed. */
 export async function pauseLink(
   context: ClusterContext,
   link: string,
@@ -94,7 +94,8 @@ export async function pauseLink(
   const copied = chosen(topics, choice).filter(({ state }) => state !== 'stopped');
   await changeTopics(context, link, action, copied);
   await untilMetadataIsCurrent(context);
-  return copied.map(({ name }) => name);
+  const before = action === 'pause' ? 'mirroring' : 'paused';
+  return copied.flatMap(({ name, state }) => (state === before ? name : []));
 }
 
 /** Returns the status after a sync that began after the call. */

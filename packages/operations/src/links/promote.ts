@@ -11,6 +11,7 @@ import { deadlineIn, patiently } from '../context/waiting.ts';
 import { keyOf } from '../partition-key.ts';
 import { changeTopics, chosen, describeLink, type TopicChoice } from './chosen-topics.ts';
 import { syncLink } from './manage.ts';
+import type { GroupReason } from './sync-groups.ts';
 
 export interface PromoteOptions extends TopicChoice {
   /** How long to wait for the source's clients to stop, and for the copy. Five minutes by default. */
@@ -27,6 +28,13 @@ export interface OpenedPartition extends LinkedPartitionStatus {
 /** How long the source must take no record before its producers count as stopped. */
 const QUIET_MS = 2000;
 const OPEN_MS_MAX = 60_000;
+
+const groupObstacles: Readonly<Record<GroupReason, string>> = {
+  'members-at-source': 'these groups have members at the source, which must stop',
+  'members-here': 'these groups cannot get their offsets while they have members here',
+  unfinished:
+    'these share groups would get finished records again, unless their members first finish all at the source',
+};
 
 /** Waits until the source's producers and consumers have stopped, and all that they have left is here. */
 export async function promoteLink(
@@ -83,7 +91,10 @@ async function open(
       ),
     );
     const closed = all.filter(({ state }) => state !== 'STOPPED');
-    if (closed.length > 0) throw notReady(`${some(closed.map(keyOf))} did not confirm the change`);
+    if (closed.length > 0)
+      throw notReady(
+        `${some(closed.map(keyOf))} did not confirm the change, for lack of a leader or of in-sync replicas`,
+      );
     return all.map((each) => {
       const earlier = before.get(keyOf(each));
       const {
@@ -114,11 +125,14 @@ function checkComplete(topics: readonly LinkedTopicStatus[]): void {
   const partitions = partitionsOf(topics);
   const stuck = partitions.find(({ state }) => state === 'FAILED' || state === 'PAUSED');
   if (stuck !== undefined) {
-    const why = stuck.state === 'PAUSED' ? 'it is paused' : stuck.problem;
+    const [why, advice] =
+      stuck.state === 'PAUSED'
+        ? ['it is paused', 'odradek links resume lets it go on']
+        : [stuck.problem, 'odradek links describe says what to do'];
     throw new OperationError(
       'link.not-copying',
       `${keyOf(stuck)} is not copied: ${why}`,
-      'Nothing was promoted. odradek links describe says what to do.',
+      `Nothing was promoted. ${advice}.`,
     );
   }
   const silent = partitions.find(({ state, lag }) => state !== 'MIRRORING' || lag === undefined);
@@ -173,15 +187,10 @@ function checkSync(
   const active = sync.activeGroups.filter((group) =>
     group.topics.some((topic) => names.has(topic)),
   );
-  const [there, here] = [true, false].map((side) =>
-    active.flatMap(({ id, isAtSource }) => (isAtSource === side ? id : [])),
-  );
-  if (there?.length)
-    throw notReady(`these groups have members at the source, which must stop: ${some(there)}`);
-  if (here?.length)
-    throw notReady(
-      `these groups cannot get their offsets while they have members here: ${some(here)}`,
-    );
+  for (const [reason, text] of Object.entries(groupObstacles)) {
+    const ids = active.flatMap((group) => (group.reason === reason ? group.id : []));
+    if (ids.length > 0) throw notReady(`${text}: ${some(ids)}`);
+  }
 }
 
 function partitionsOf(topics: readonly LinkedTopicStatus[]): LinkedPartitionStatus[] {

@@ -12,11 +12,18 @@ import type { SyncReport } from '@odradek/wire/links';
 import { Limiter } from '@odradek/world';
 import { keyOf } from '../partition-key.ts';
 import { VIEW_PREFIX } from '../topics/views.ts';
-import { hasMembers, hasOffsets, offsetsOf, setOffsets } from './group-offsets.ts';
+import {
+  hasMembers,
+  hasOffsets,
+  offsetsOf,
+  setOffsets,
+  unfinishedTopicsOf,
+} from './group-offsets.ts';
 import { isChosen } from './settings.ts';
 import { attempt, type SyncRun } from './sync-run.ts';
 
 type ActiveGroup = SyncReport['activeGroups'][number];
+export type GroupReason = 'members-at-source' | 'members-here' | 'unfinished';
 type Offsets = ReadonlyMap<string, number>;
 
 interface Pass {
@@ -94,10 +101,16 @@ export class GroupSync {
       changes.length > 0 && here !== undefined && (await hasMembers(target, here, signal));
     if (changes.length > 0 && !isBlocked) await setOffsets(target, group, changes, signal);
     if (!isBlocked) this.#synced.set(id, new Map(theirs.map((each) => [keyOf(each), each.offset])));
-    return [
-      ...(isActiveThere ? [{ id, isAtSource: true, topics: topicsOf(theirs) }] : []),
-      ...(isBlocked ? [{ id, isAtSource: false, topics: topicsOf(changes) }] : []),
-    ];
+    const topicsByReason: Record<GroupReason, string[]> = {
+      'members-at-source': isActiveThere ? topicsOf(theirs) : [],
+      'members-here': isBlocked ? topicsOf(changes) : [],
+      unfinished: isActiveThere
+        ? []
+        : [...new Set(await unfinishedTopicsOf(source, group, signal))],
+    };
+    return Object.entries(topicsByReason).flatMap(([reason, topics]) =>
+      topics.length > 0 ? { id, reason, topics } : [],
+    );
   }
 }
 

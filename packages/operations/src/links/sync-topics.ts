@@ -2,6 +2,7 @@
 import {
   ClientError,
   type LinkedTopicStatus,
+  type LinkStatus,
   SpecialTime,
   type TopicDescription,
 } from '@odradek/client/any-world';
@@ -51,8 +52,7 @@ export async function syncTopics(run: SyncRun): Promise<SyncedTopics> {
       ? []
       : [{ theirs, own: { ...own, partitionCount: own.partitions.length } }];
   });
-  if (pairs.some(({ theirs, own }) => theirs.id === own.id))
-    throw new ClientError('the source is this cluster');
+  if (await isItself(run, pairs)) throw new ClientError('the source is this cluster');
   const isFollowed = ({ name, id }: TopicDescription): boolean => {
     const topic = linked.get(name);
     return topic !== undefined && topic.state !== 'stopped' && isSameTopic(topic.sourceTopicId, id);
@@ -62,15 +62,18 @@ export async function syncTopics(run: SyncRun): Promise<SyncedTopics> {
     ({ theirs }) =>
       wanted.has(theirs) && (linked.get(theirs.name)?.state ?? 'stopped') === 'stopped',
   );
-  const { unused, existing } = await sortOut(run, others);
+  const missing = [...wanted].filter(({ name }) => !here.has(name) && !run.wasPromoted(name));
+  const atSource = others.length + missing.length > 0 ? await statusesAtSource(run) : [];
+  const { unused, existing } = await sortOut(run, others, atSource);
   const following = pairs.filter(({ theirs }) => isFollowed(theirs));
   const aligned = await alignConfigs(
     run,
     [...following, ...unused].map(({ own }) => own.name),
   );
+  const echoes = copiedFromHere(run, atSource, here);
   const created = await createTopics(
     run,
-    [...wanted].filter(({ name }) => !here.has(name) && !run.wasPromoted(name)),
+    missing.filter(({ name }) => !echoes.has(name)),
   );
   const added = [...unused.filter((pair) => aligned.has(pair.own.name)), ...created];
   await link(run, added);
@@ -98,6 +101,23 @@ async function reachSource({ source, signal }: SyncRun): Promise<void> {
   });
 }
 
+/** Clusters that were set up from one example have the same id, so that alone proves nothing. */
+async function isItself(
+  { source, target, signal }: SyncRun,
+  pairs: readonly Pair[],
+): Promise<boolean> {
+  if (pairs.length > 0) return pairs.some(({ theirs, own }) => theirs.id === own.id);
+  const [there, here] = await Promise.all(
+    [source, target].map((admin) => admin.describeCluster({ signal })),
+  );
+  const addressesOf = (cluster: typeof here): string =>
+    JSON.stringify([
+      cluster?.clusterId,
+      cluster?.brokers.map(({ host, port }) => `${host}:${port}`).sort(),
+    ]);
+  return addressesOf(there) === addressesOf(here);
+}
+
 async function linkedTopicsOf({
   target,
   link,
@@ -114,13 +134,15 @@ async function linkedTopicsOf({
 async function sortOut(
   run: SyncRun,
   pairs: readonly Pair[],
+  linksThere: readonly LinkStatus[],
 ): Promise<{ unused: Pair[]; existing: SyncReport['existing'] }> {
   if (pairs.length === 0) return { unused: [], existing: [] };
   const { target, signal } = run;
-  const [atSource, ofOtherLinks] = await Promise.all([
-    copiesAtSource(run),
-    target.links.list({ signal }),
-  ]);
+  const copies = linksThere
+    .flatMap(({ topics }) => topics)
+    .filter(({ sourceTopicId }) => sourceTopicId !== ZERO_UUID);
+  const atSource = new Map(copies.map((topic) => [topic.sourceTopicId, topic]));
+  const ofOtherLinks = await target.links.list({ signal });
   const taken = new Set(ofOtherLinks.flatMap(({ topics }) => topics.map(({ name }) => name)));
   const stateThere = ({ own }: Pair) => atSource.get(own.id)?.state;
   // What the source copies from here would be read-only on both sides.
@@ -156,14 +178,25 @@ async function sortOut(
   return { unused: [...unused], existing };
 }
 
-/** By the ids of the topics that they were copied from. */
-async function copiesAtSource(run: SyncRun): Promise<Map<string, LinkedTopicStatus>> {
-  if ((await linksAtSource(run)).length === 0) return new Map();
+async function statusesAtSource(run: SyncRun): Promise<readonly LinkStatus[]> {
+  if ((await linksAtSource(run)).length === 0) return [];
   // From all brokers, since one may not have heard of a promotion yet.
-  const copies = (await run.source.links.describe(undefined, { signal: run.signal }))
-    .flatMap(({ topics }) => topics)
-    .filter(({ sourceTopicId }) => sourceTopicId !== ZERO_UUID);
-  return new Map(copies.map((topic) => [topic.sourceTopicId, topic]));
+  return run.source.links.describe(undefined, { signal: run.signal });
+}
+
+/** The source's read-only copies of this cluster's topics. One that was deleted here must not come back from there. */
+function copiedFromHere(
+  run: SyncRun,
+  linksThere: readonly LinkStatus[],
+  here: ReadonlyMap<string, TopicDescription>,
+): ReadonlySet<string> {
+  const isFromHere = ({ name, sourceTopicId }: LinkedTopicStatus): boolean =>
+    here.get(name)?.id === sourceTopicId || run.wasPromoted(name);
+  return new Set(
+    linksThere
+      .flatMap(({ topics }) => (topics.some(isFromHere) ? topics : []))
+      .flatMap(({ name, state }) => (state === 'stopped' ? [] : name)),
+  );
 }
 
 async function addPartitions(run: SyncRun, pairs: readonly Pair[]): Promise<void> {

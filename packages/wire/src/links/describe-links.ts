@@ -86,8 +86,9 @@ const sync = struct({
   }),
   /** Topics of the source's services. */
   skipped: array(string()),
-  /** Groups whose offsets are not final here, because they have members. */
-  activeGroups: array({ id: string(), isAtSource: bool(), topics: array(string()) }),
+  /** Groups whose offsets are not final here, for one of these reasons: `members-at-source`, `members-here`, or
+   * `unfinished`, for a share group that has finished records after one that it has not. */
+  activeGroups: array({ id: string(), reason: string(), topics: array(string()) }),
 });
 
 const response = message(

@@ -25,6 +25,7 @@ import { type Contents, checkEqual, checkWrites, contentsOf } from './contents.t
 const LINK = 'link';
 const STEP_MS_MAX = 120_000;
 const FAULTS_MS = 25_000;
+const FAULT_MS_MAX = 12_000;
 const WATCH_EVERY_MS = 250;
 const settings = {
   'producer.id.from.clock': 'false',
@@ -128,10 +129,12 @@ class ClusterLinks implements RunningWorkload {
   }
 
   async check(): Promise<void> {
-    checkWrites(
-      await this.#settledContents(this.#east),
-      this.#writes,
-      (write) => !this.#mayBeLost.has(write),
+    await this.#whenCurrent(async () =>
+      checkWrites(
+        await this.#settledContents(this.#east),
+        this.#writes,
+        (write) => !this.#mayBeLost.has(write),
+      ),
     );
     if (this.#disagreement !== undefined) throw this.#disagreement;
     const { unexpectedStop, internalErrors } = this.#east;
@@ -147,7 +150,7 @@ class ClusterLinks implements RunningWorkload {
   async #move(applications: Applications, from: Cluster, to: Cluster): Promise<void> {
     await applications.stop();
     this.#writes.push(...applications.writes);
-    const source = await this.#settledContents(from);
+    await this.#settledContents(from);
     await this.#step('promoting', to, async (context) => {
       const status = await describeLink(context, LINK);
       // Only a compacted log that was written here may have to be confirmed again.
@@ -160,13 +163,15 @@ class ClusterLinks implements RunningWorkload {
       if (diverged.length > 0) await recoverLink(context, status);
       await promoteLink(context, LINK, { timeoutMs: 10_000 });
     });
-    const copy = await this.#settledContents(to);
-    checkEqual(source, copy);
-    if (source.groupOffset !== undefined && copy.groupOffset !== source.groupOffset)
-      throw new Violation(
-        'a group keeps its offset',
-        `${source.groupOffset} is ${copy.groupOffset} in the copy`,
-      );
+    await this.#whenCurrent(async () => {
+      const [source, copy] = [await this.#settledContents(from), await this.#settledContents(to)];
+      checkEqual(source, copy);
+      if (source.groupOffset !== undefined && copy.groupOffset !== source.groupOffset)
+        throw new Violation(
+          'a group keeps its offset',
+          `${source.groupOffset} is ${copy.groupOffset} in the copy`,
+        );
+    });
     this.#context.probes.reached('link promoted');
   }
 
@@ -231,7 +236,7 @@ class ClusterLinks implements RunningWorkload {
         'separate the sites',
         () => void this.#separateSites(random.integer(5000)),
       );
-    scheduler.after(FAULTS_MS + 12_000, 'fault', 'end at east', () => this.#endFaults());
+    scheduler.after(FAULTS_MS + FAULT_MS_MAX, 'fault', 'end at east', () => this.#endFaults());
     const watch = (): void => {
       try {
         this.#agreement.look();
@@ -267,6 +272,20 @@ class ClusterLinks implements RunningWorkload {
       'mirror.metadata.refresh.interval.ms': '1000',
       ...(isSlow && { 'max.partition.fetch.bytes': '300', 'fetch.max.bytes': '500' }),
     };
+  }
+
+  /**
+   * A leader that is cut off goes on serving what it had, so a difference counts only if it outlasts the faults.
+   * Nothing writes meanwhile, so one that is real stays.
+   */
+  async #whenCurrent(check: () => Promise<void>): Promise<void> {
+    try {
+      await check();
+    } catch (error) {
+      if (!(error instanceof Violation)) throw error;
+      await this.#context.witness.world.clock.sleep(FAULTS_MS + FAULT_MS_MAX);
+      await check();
+    }
   }
 
   /** When the transactions of stopped producers have ended. */

@@ -1,5 +1,6 @@
 /** Shows the topics, lag and problems of a cluster link. */
 import { chosenTopics, describeLink, troublesOfLink } from '@odradek/operations/links';
+import { some } from '@odradek/world/text';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { linkNameOf, topicChoiceOf, topicsOption, withCluster } from '../../links/options.ts';
 import { partitionsTable, printTroubles, topicsTable } from '../../links/show.ts';
@@ -30,6 +31,12 @@ export const linksDescribe = command({
       context.print(`${name}=${value ?? '[hidden]'}`);
     if (status.topics.length > 0)
       context.print(`\n${(options.partitions === true ? partitionsTable : topicsTable)(status)}`);
+    const blocked =
+      status.sync?.activeGroups.filter(({ reason }) => reason === 'members-here') ?? [];
+    if (blocked.length > 0)
+      context.print(
+        `\nThese groups get no offsets from the source while they have members here: ${some(blocked.map(({ id }) => id))}`,
+      );
     return Number(printTroubles(context, status));
   },
 });
