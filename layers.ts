@@ -539,6 +539,21 @@ export const layers: Readonly<Record<string, Layer>> = {
     ),
     class: 'outside',
   },
+  'packages/gateway': {
+    purpose: 'Kafka over HTTP: producing, consumers, cursors, task queues and server-sent events.',
+    imports: packages(
+      'client/src/node',
+      'client/src/schema-registry',
+      'monitoring',
+      'rest',
+      'schemas',
+      'sql',
+      'world',
+      'world/src/node',
+      'world/src/text',
+    ),
+    class: 'outside',
+  },
   'packages/connect': {
     purpose: 'Kafka Connect: workers, and the plugins that come along.',
     imports: packages(
@@ -590,6 +605,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'connect',
         'connectors',
         'console',
+        'gateway',
         'monitoring',
         'rest',
         'schema-registry',

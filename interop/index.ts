@@ -41,8 +41,10 @@ export {
 export {
   type CommandOptions,
   type CommandResult,
+  killGroup,
   run,
   runOrThrow,
+  startInBackground,
 } from './harness/programs/command.ts';
 export { flinkProgram } from './harness/programs/flink.ts';
 export { apacheClassPath } from './harness/programs/java.ts';

@@ -15,6 +15,7 @@ import { mixedRecovery } from './apache/mixed-recovery/suite.ts';
 import { client } from './clients/client/suite.ts';
 import { franzGo } from './clients/franz-go/suite.ts';
 import { franzGoCluster } from './clients/franz-go-cluster/suite.ts';
+import { gateway } from './clients/gateway/suite.ts';
 import { kafkajsCompat } from './clients/kafkajs-compat/suite.ts';
 import { lines } from './clients/lines/suite.ts';
 import { olderKafka } from './clients/older-kafka/suite.ts';
@@ -104,6 +105,7 @@ export const suites: readonly Suite[] = [
   sqlTpch,
   sqlClients,
   schemaClients,
+  gateway,
   daily,
   monitoring,
   mirror,

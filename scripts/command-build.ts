@@ -10,6 +10,7 @@ const input = {
   dispatch: join(root, 'packages/cli/src/dispatch.ts'),
   'connect-process': join(root, 'packages/server/src/connect/connect-process.ts'),
   'console-process': join(root, 'packages/console/src/process/console-process.ts'),
+  'gateway-process': join(root, 'packages/gateway/src/process/gateway-process.ts'),
   'engine-process': join(root, 'packages/sql/src/service/engine-process.ts'),
   'reader-thread': join(root, 'packages/sql/src/scan/reader-thread.ts'),
   'sql-process': join(root, 'packages/sql/src/process/sql-process.ts'),

@@ -19,6 +19,7 @@ import { connectDatabases } from './connect-databases.ts';
 import { connections } from './connections.ts';
 import { controller } from './controller/controller.ts';
 import { cores } from './cores/cores.ts';
+import { gateway } from './gateway/gateway.ts';
 import { groupMembers } from './group-members.ts';
 import { growth } from './growth/growth.ts';
 import { links } from './links.ts';
@@ -66,6 +67,7 @@ const sections: readonly Section[] = [
   sql,
   views,
   registry,
+  gateway,
   webConsole,
   connect,
   cluster,

@@ -1,9 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ExampleError, type Run, runExample } from '@odradek/example-runner';
-import { generate, MINUTE_COUNT, type Report } from './data.ts';
+import { ExampleError, runExample } from '@odradek/example-runner';
+import { generate, MINUTE_COUNT } from './data.ts';
 import { readReports, readZones } from './file.ts';
-import { events, positions, shipments } from './topology.ts';
+import { openPage, throughHttp } from './http.ts';
+import { events, shipments } from './topology.ts';
 
 const output = { topics: 'fleet.events', ...events };
 
@@ -37,7 +38,12 @@ await runExample({
       await office.send({ topic: 'fleet.shipments', key, value, timestamp: startMs - 1 });
     run.start('app.ts', zones === undefined ? {} : { ZONES: zonesFile });
     run.show(run.follow(output), ({ key, value }) => `${key} ${value?.type} ${value?.detail}`);
-    const { send, flush } = await transportOf(run);
+    const gateway = await openPage(run);
+    const { mqtt } = run.options;
+    const { send, flush } =
+      mqtt === undefined
+        ? throughHttp(gateway)
+        : await (await import('./mqtt.ts')).throughMqtt(run, mqtt);
     await run.feed(reports, send);
     await flush();
     await run.advanceTime('fleet.positions', endMs);
@@ -52,14 +58,3 @@ await runExample({
     else await run.expect(`the events are the ${planted.length} planted ones`, found, planted);
   },
 });
-
-async function transportOf(run: Run) {
-  const { mqtt } = run.options;
-  if (mqtt !== undefined) return (await import('./mqtt.ts')).throughMqtt(run, mqtt);
-  const producer = run.client.producer(positions);
-  return {
-    send: ({ vehicle, ...value }: Report) =>
-      producer.send({ topic: 'fleet.positions', key: vehicle, value }),
-    flush: () => producer.flush(),
-  };
-}

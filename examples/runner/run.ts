@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, ConsumerRecord, Deserializers } from '@odradek/client';
-import type { Cluster, Place } from './cluster.ts';
+import { type Cluster, odradekCommand, type Place } from './cluster.ts';
 import { Connectors } from './connectors.ts';
 import { ExampleError } from './error.ts';
 import { lagOf } from './lag.ts';
@@ -72,6 +72,21 @@ export class Run implements AsyncDisposable {
     });
     this.#programs.push(program);
     return program;
+  }
+
+  /** Starts a gateway for the cluster, which pages of this origin may call. Returns its URL. `--kills` spares it. */
+  async startGateway(origin: string): Promise<string> {
+    const url = `http://127.0.0.1:${await this.freePort()}`;
+    const command = odradekCommand(
+      'gateway',
+      `--bootstrap-server=${this.cluster.bootstrapServers}`,
+      `--listener=${url}`,
+      `--override=gateway.allowed.origins=${origin}`,
+    );
+    const program = new Program({ ...this.#parts, name: 'the gateway', command, env: {} });
+    this.defer(() => program.stop());
+    await this.until('the gateway to start', () => fetch(`${url}/health`));
+    return url;
   }
 
   say(text: string): void {

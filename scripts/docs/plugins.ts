@@ -4,6 +4,7 @@ import { builtInPlugins } from '@odradek/connect/built-in';
 import { connectors } from '@odradek/connectors';
 import { linkSettings } from '@odradek/operations/links';
 import { standaloneConsoleSettings } from '@odradek/server/standalone/console';
+import { standaloneGatewaySettings } from '@odradek/server/standalone/gateway';
 import { registrySettings } from '@odradek/server/standalone/registry';
 import { standaloneSqlSettings } from '@odradek/server/standalone/sql';
 
@@ -11,6 +12,7 @@ const services = [
   { name: 'registry', settings: registrySettings },
   { name: 'console', settings: standaloneConsoleSettings },
   { name: 'sql-server', settings: standaloneSqlSettings },
+  { name: 'gateway', settings: standaloneGatewaySettings },
   { name: 'link', settings: linkSettings },
 ];
 

@@ -114,6 +114,9 @@ schemaRegistry:
   enabled: false
 console:
   enabled: false
+# One more process in each broker's pod. Name the sites of your pages under config, in gateway.allowed.origins.
+gateway:
+  enabled: false
 # Queries run in the brokers' pods: leave room for sql.queries.max times sql.query.memory.bytes.
 # Views also need the schema registry. They keep their state on the brokers' volumes.
 sql:

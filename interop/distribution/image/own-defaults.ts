@@ -40,7 +40,7 @@ async function checkPlainStart(image: Image): Promise<void> {
   assert.match(await node.shell('readlink /proc/1/exe; ! touch /tmp/x'), /node/);
   await roundTrip(node, { bootstrap });
   const ports =
-    'for port in 8080 8081 8083 8432 9092 9093 9404; do ! nc kafka $port </dev/null || echo $port; done';
+    'for port in 8080 8081 8082 8083 8432 9092 9093 9404; do ! nc kafka $port </dev/null || echo $port; done';
   assert.equal(await node.shell(ports), '9092\n');
   assert.doesNotMatch(await node.shell('cat /proc/[0-9]*/status || true'), /zombie/);
   assert.equal(await node.stop(), 0);
@@ -61,6 +61,8 @@ async function checkServices(image: Image): Promise<void> {
   const env = {
     KAFKA_CONSOLE_LISTENER: 'http://0.0.0.0:8080',
     KAFKA_SCHEMA_REGISTRY_LISTENER: 'http://0.0.0.0:8081',
+    KAFKA_GATEWAY_LISTENER: 'http://0.0.0.0:8082',
+    KAFKA_GATEWAY_ANONYMOUS_ENABLE: 'true',
     KAFKA_SQL_LISTENER: 'http://0.0.0.0:8432',
     KAFKA_CONNECT_WORKER_CONFIG: '/files/worker.properties',
   };
@@ -82,6 +84,8 @@ async function checkServices(image: Image): Promise<void> {
   await eventually(async () =>
     assert.match(await post(node, 'kafka:8080/api/messages', query), /"20"/),
   );
+  const records = [{ value: 1 }];
+  assert.match(await post(node, 'kafka:8082/topics/over-http', { records }), /"offset":0/);
   const sum = 'SELECT sum(_value) FROM "from-connect"';
   assert.match(await node.shell(`odradek sql '${sum}'`), /210/);
   assert.equal(await node.stop(), 0);

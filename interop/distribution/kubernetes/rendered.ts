@@ -24,6 +24,7 @@ const values = {
   external: { type: 'LoadBalancer' },
   schemaRegistry: { enabled: true },
   console: { enabled: true },
+  gateway: { enabled: true },
   connect: { replicas: 2, config: { 'offset.flush.interval.ms': 1_000_000 } },
   monitoring: { dashboards: true },
   apply: {
@@ -129,6 +130,7 @@ export async function rendered(score: Score, release: Release): Promise<void> {
 async function checkLogins(release: Release, keys: Keys): Promise<void> {
   for (const [service, rest] of Object.entries({
     registry: '8081/subjects',
+    gateway: '8082/topics',
     connect: '8083/connectors',
     console: '8080/api/brokers',
   })) {

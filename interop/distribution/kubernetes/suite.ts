@@ -32,6 +32,7 @@ const mistakes: readonly (readonly [object, RegExp])[] = [
   ],
   [{ console: { enabled: true } }, /without a login/],
   [{ sql: { enabled: true } }, /without a login/],
+  [{ gateway: { enabled: true } }, /without a login/],
   [{ external: { type: 'NodePort' } }, /without a login/],
 ];
 

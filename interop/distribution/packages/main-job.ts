@@ -20,6 +20,7 @@ export async function runMainJob(command: string, env: Machine): Promise<void> {
   const registry = `http://127.0.0.1:${await freePort()}`;
   const connect = `http://127.0.0.1:${await freePort()}`;
   const sql = `http://127.0.0.1:${await freePort()}`;
+  const gateway = `http://127.0.0.1:${await freePort()}`;
   const overrides = [
     `listeners=PLAINTEXT://${address},CONTROLLER://127.0.0.1:0`,
     'metrics.http.listener=http://127.0.0.1:0',
@@ -27,6 +28,7 @@ export async function runMainJob(command: string, env: Machine): Promise<void> {
     `schema.registry.listener=${registry}`,
     `connect.listener=${connect}`,
     `sql.listener=${sql}`,
+    `gateway.listener=${gateway}`,
     'connect.plugin.path=counter',
   ].flatMap((each) => ['--override', each]);
   const logFile = join(cwd, 'node.log');
@@ -54,6 +56,7 @@ export async function runMainJob(command: string, env: Machine): Promise<void> {
     const answer = await odradek(['sql', query, '--format', 'csv', '--url', sql]);
     assert.match(answer, /^_value,n\r?\ntwo spools,2\r?\n$/);
 
+    assert.match(await textAt(`${gateway}/topics/orders/records?from=earliest`), /two spools/);
     assert.match(await textAt(web), /console\.js/);
     assert.match(await textAt(`${web}/licenses.txt`), /preact/);
     const registered = await textAt(`${registry}/subjects/orders-value/versions`, {

@@ -52,6 +52,14 @@ interface SqlEvent {
   readonly rowCount: number;
 }
 
+/** Requests to the gateway that were alike, or without a route, logins that were refused. */
+interface GatewayEvent extends Asker {
+  readonly api: string | undefined;
+  readonly url: string | undefined;
+  readonly status: number;
+  readonly count: number;
+}
+
 const ANONYMOUS = 'User:ANONYMOUS';
 const SETTING = 'http.security.listener.name';
 
@@ -82,6 +90,11 @@ export class ServiceHost {
   /** The settings in force, including those that the cluster stores. */
   get liveSettings(): Pick<NodeConfig, 'get' | 'onChange'> {
     return this.#parts.config;
+  }
+
+  /** Those that are registered, whether they run or not. */
+  get brokerCount(): number {
+    return this.#parts.offsets.metadata.state.brokers.size;
   }
 
   /** Under this name other nodes reach this one. */
@@ -183,6 +196,27 @@ export class ServiceHost {
             api: 'SQL',
             allowed: outcome !== 'denied',
             detail: { statement, topics, outcome, rowCount },
+          },
+    );
+  }
+
+  auditGateway({ principal, clientAddress, api, url, status, count }: GatewayEvent): void {
+    const client = { principal, clientAddress, listenerName: 'GATEWAY' };
+    const allowed = status !== 401 && status !== 403;
+    this.#parts.audit?.record(
+      api === undefined
+        ? {
+            event: 'authentication',
+            client: { ...client, principal: ANONYMOUS },
+            allowed,
+            detail: { outcome: 'failed', claimed: principal, count },
+          }
+        : {
+            event: allowed ? 'access' : 'refusal',
+            client,
+            api,
+            allowed,
+            detail: { url, status, count },
           },
     );
   }

@@ -155,6 +155,10 @@ export const commands: CommandList = {
     'Runs the SQL service for any Kafka cluster',
     async () => (await import('./commands/sql-server.ts')).sqlServer,
   ],
+  gateway: [
+    'Runs the HTTP gateway for any Kafka cluster',
+    async () => (await import('./commands/gateway.ts')).gateway,
+  ],
   console: [
     'Runs the web console for any Kafka cluster',
     async () => (await import('./commands/console.ts')).webConsole,

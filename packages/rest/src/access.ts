@@ -55,18 +55,25 @@ export interface AccessControl {
   audit(request: AuditedRequest): void;
 }
 
-export const ANONYMOUS = 'User:ANONYMOUS';
+const ANONYMOUS = 'User:ANONYMOUS';
 
 /** The sender of one request. */
 export class Caller implements Sender {
   readonly principal: string;
   readonly clientAddress: string;
+  /** What `authenticate` has returned; undefined if it was not asked. */
+  readonly identity: Identity | undefined;
   readonly #access: AccessControl | undefined;
   #demanded: Permission | undefined;
 
-  constructor(access: AccessControl | undefined, { principal, clientAddress }: Sender) {
+  constructor(
+    access: AccessControl | undefined,
+    identity: Identity | undefined,
+    clientAddress: string,
+  ) {
     this.#access = access;
-    this.principal = principal;
+    this.identity = identity;
+    this.principal = identity?.principal ?? ANONYMOUS;
     this.clientAddress = clientAddress;
   }
 

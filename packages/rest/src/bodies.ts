@@ -9,6 +9,8 @@ const BODY_BYTES_MAX = 4 * 1024 * 1024;
 const ALL_BYTES_MAX = 64 * 1024 * 1024;
 /** Each step takes milliseconds for a megabyte, and a broker may share this event loop. */
 const TURN_BYTES_MAX = 128 * 1024;
+const BODY_MS_MAX = 60_000;
+const TOO_SLOW = `The body has not arrived within ${BODY_MS_MAX} ms.`;
 const TOO_LARGE = `The body is larger than ${BODY_BYTES_MAX} bytes.`;
 const jsonType = /^application\/(?:(?:[\w.-]+\+)?json|octet-stream)\s*(?:;|$)/i;
 
@@ -24,6 +26,7 @@ export class Bodies {
     const fail = (code: number, message: string): void => {
       // The rest is read and dropped, so that the client gets to see the response.
       request.off('data', onData).off('end', onEnd).off('close', onClose);
+      clearTimeout(timer);
       this.#heldBytes -= size;
       reject(new HttpError(code, message));
     };
@@ -41,9 +44,11 @@ export class Bodies {
     };
     const onEnd = (): void => {
       request.off('close', onClose);
-      resolve(Buffer.concat(chunks));
+      clearTimeout(timer);
+      resolve(chunks.length === 1 && chunks[0] !== undefined ? chunks[0] : Buffer.concat(chunks));
     };
     const onClose = (): void => fail(400, 'The connection was closed before the body had ended.');
+    const timer = setTimeout(fail, BODY_MS_MAX, 408, TOO_SLOW);
     if (request.destroyed) onClose();
     else if (Number(request.headers['content-length']) > BODY_BYTES_MAX) fail(413, TOO_LARGE);
     else request.on('data', onData).on('end', onEnd).on('close', onClose);

@@ -7,7 +7,7 @@ import type { SocketServer } from './listener.ts';
 import type { ChildPlace, FromChild, Messages, ToChild } from './service-process.ts';
 
 export interface Parent<Kinds extends Messages> extends ChildPlace {
-  ask(): Promise<Kinds['answer']>;
+  ask(question?: Kinds['question']): Promise<Kinds['answer']>;
   tell(event: Kinds['event']): void;
 }
 
@@ -15,6 +15,9 @@ export interface ChildService<Kinds extends Messages> extends SocketServer {
   update(update: Kinds['update']): void;
   /** Whether the process must stay although it has no connections. */
   isBusy?(): boolean;
+  readonly connectionsMax?: number;
+  /** For a service whose callers are no less urgent than the broker's clients. */
+  readonly keepsPriority?: boolean;
 }
 
 type Start<Kinds extends Messages> = (
@@ -86,12 +89,13 @@ class ChildSide<Kinds extends Messages> {
       port,
       tls: tls && (() => this.#tls ?? tls),
       report,
-      ask: () => this.#ask(),
+      ask: (question) => this.#ask(question),
       tell: (event) => void send({ type: 'event', event }),
     };
-    await (this.#service = Promise.resolve(this.#start(start, parent)));
+    const service = await (this.#service = Promise.resolve(this.#start(start, parent)));
     // When cores are scarce, the broker's clients come before a search or a query.
-    setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
+    if (service.keepsPriority !== true)
+      setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
     await send({ type: 'ready' });
   }
 
@@ -102,16 +106,18 @@ class ChildSide<Kinds extends Messages> {
         this.#openCount--;
         this.#idle.refresh();
       });
-    if (++this.#openCount > CONNECTIONS_MAX) socket.destroy();
-    else await (await this.#service)?.accept(socket);
+    const count = ++this.#openCount;
+    const service = await this.#service;
+    if (count > (service?.connectionsMax ?? CONNECTIONS_MAX)) socket.destroy();
+    else await service?.accept(socket);
   }
 
-  #ask(): Promise<Kinds['answer']> {
+  #ask(question: Kinds['question']): Promise<Kinds['answer']> {
     const id = this.#questionCount++;
-    const question = Promise.withResolvers<Kinds['answer']>();
-    this.#questions.set(id, question);
-    void send({ type: 'question', id });
-    return question.promise.finally(() => this.#questions.delete(id));
+    const answer = Promise.withResolvers<Kinds['answer']>();
+    this.#questions.set(id, answer);
+    void send({ type: 'question', id, question });
+    return answer.promise.finally(() => this.#questions.delete(id));
   }
 
   async #tellIfIdle(): Promise<void> {

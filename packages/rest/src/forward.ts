@@ -10,6 +10,9 @@ export interface ForwardOptions {
   readonly timeoutMs: number;
   /** This server's certificate, and those that it trusts. */
   readonly tls?: TlsOptions | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** A new one by default, so that a refusal proves that the request has not arrived. */
+  readonly connection?: 'new' | 'pooled';
 }
 
 /** Confluent's registry marks the requests that it forwards with the same header. */
@@ -23,9 +26,9 @@ export function isForwarded({ incoming }: Pick<RouteRequest, 'incoming'>): boole
 /** Rejects if the other server cannot be reached, or does not answer in time. */
 export async function forward(
   { incoming, bytes }: Pick<RouteRequest, 'incoming' | 'bytes'>,
-  { origin, timeoutMs, tls }: ForwardOptions,
+  { origin, timeoutMs, tls, signal, connection = 'new' }: ForwardOptions,
 ): Promise<Reply> {
-  const { authorization } = incoming.headers;
+  const { authorization, accept } = incoming.headers;
   const { status, body } = await sendHttp(origin, {
     method: incoming.method,
     path: incoming.url,
@@ -33,11 +36,13 @@ export async function forward(
       [FORWARDED]: 'true',
       'content-type': 'application/json',
       ...(authorization === undefined ? {} : { authorization }),
+      ...(accept === undefined ? {} : { accept }),
     },
     body: bytes,
     tls,
     timeoutMs,
-    connection: 'new',
+    signal,
+    connection,
   });
   return new Reply(status, body);
 }

@@ -19,6 +19,8 @@ export interface HttpServerOptions {
   readonly report: Report;
   /** Called for each connection. It returns another object when the keys were renewed. */
   readonly tls?: (() => ServerTls) | undefined;
+  /** Whether a request may go on for ever. A body that is not streamed still has its time limit. */
+  readonly hasStreamedRequests?: boolean;
   /** If it rejects, the next request tries again. `signal` is aborted when the listener closes. */
   load(listener: { readonly port: number; readonly signal: AbortSignal }): Promise<HttpService>;
 }
@@ -42,10 +44,11 @@ export class HttpServer {
     this.#port = port;
     this.#tls = options.tls?.();
     this.#isLocal = this.#tls === undefined && isLoopbackHost(options.host);
+    const limits = options.hasStreamedRequests ? { ...timeouts, requestTimeout: 0 } : timeouts;
     this.#server =
       this.#tls === undefined
-        ? createServer(timeouts)
-        : new TlsServer({ ...timeouts, ...serverOptions(this.#tls) });
+        ? createServer(limits)
+        : new TlsServer({ ...limits, ...serverOptions(this.#tls) });
     this.#server.on('request', (request, response) => void this.#answer(request, response));
     // Node begins to enforce the timeouts on this event, and this server never listens itself.
     this.#server.emit('listening');

@@ -15,7 +15,15 @@ export { HttpServer } from './http-server.ts';
 export { HttpListener, type HttpListenerOptions, type HttpService } from './listener.ts';
 export { addressOf, parseLogin } from './logins.ts';
 export { openApi } from './open-api.ts';
-export { flag, integer, type Parameter, text, texts } from './parameters.ts';
+export { flag, integer, type Parameter, parameter, text, texts } from './parameters.ts';
 export { Reply } from './reply.ts';
-export { type DefineRoute, type Route, type RouteRequest, routeFor } from './route.ts';
-export { Router, type RouterOptions } from './router.ts';
+export {
+  type DefineRoute,
+  type Method,
+  type NamesIn,
+  type Route,
+  type RouteDefinition,
+  type RouteRequest,
+  routeFor,
+} from './route.ts';
+export { Router, type RouterOptions, validated } from './router.ts';

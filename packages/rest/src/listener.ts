@@ -10,7 +10,9 @@ import type { HttpServerOptions } from './http-server.ts';
 export type { HttpService } from './http-server.ts';
 
 /** An empty host means all interfaces, and port 0 a free port. */
-export interface HttpListenerOptions extends Address, HttpServerOptions {}
+export interface HttpListenerOptions extends Address, HttpServerOptions {
+  readonly connectionsMax?: number | undefined;
+}
 
 /** Takes the connections of a listener, before anything was read from them. */
 export interface SocketServer {
@@ -40,7 +42,7 @@ export class HttpListener {
   /** Rejects if the address cannot be used. */
   static async open(options: Options): Promise<HttpListener> {
     const listener = createServer({ pauseOnConnect: true, noDelay: true });
-    listener.maxConnections = CONNECTIONS_MAX;
+    listener.maxConnections = options.connectionsMax ?? CONNECTIONS_MAX;
     listener.listen({ port: options.port, host: options.host || undefined });
     await once(listener, 'listening');
     return new HttpListener(listener, options);

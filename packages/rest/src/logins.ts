@@ -27,7 +27,7 @@ export class Logins {
   }
 
   /** Throws 401. */
-  async principalOf(request: IncomingMessage): Promise<string> {
+  async identityOf(request: IncomingMessage): Promise<Identity> {
     const { authorization = '' } = request.headers;
     const { socket } = request;
     const isVerified = socket instanceof TLSSocket && socket.authorized;
@@ -36,7 +36,7 @@ export class Logins {
     const secret = authorization === '' ? '' : hash('sha256', authorization);
     const key = `${clientAddress} ${secret} ${certificate?.fingerprint256}`;
     const known = this.#known.get(key);
-    if (known !== undefined && (known.expiresAtMs ?? Infinity) > Date.now()) return known.principal;
+    if (known !== undefined && (known.expiresAtMs ?? Infinity) > Date.now()) return known;
 
     const login = parseLogin(authorization);
     const identity = await this.#check(key, {
@@ -49,7 +49,7 @@ export class Logins {
       throw new HttpError(401, `Unauthorized: ${cause}. Use those of a user of the cluster.`);
     }
     this.#known.set(key, identity);
-    return identity.principal;
+    return identity;
   }
 
   #check(key: string, credentials: Credentials): Promise<Identity | undefined> {

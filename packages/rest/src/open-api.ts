@@ -2,11 +2,17 @@
 import * as z from 'zod/mini';
 import type { Route } from './route.ts';
 
+/** Elsewhere than after a slash, a colon is written twice and stands for itself. */
+const PATH_PARAMETER = /\/:(\w+)/g;
+const json = ['application/json'];
+
 export function openApi<Service>(
   info: { readonly title: string; readonly version: string },
   routes: readonly Route<Service>[],
 ): object {
-  const byPath = Map.groupBy(routes, ({ path }) => path.replaceAll(/:(\w+)/g, '{$1}'));
+  const byPath = Map.groupBy(routes, ({ path }) =>
+    path.replaceAll(PATH_PARAMETER, '/{$1}').replaceAll('::', ':'),
+  );
   const paths = [...byPath].map(([path, own]) => [
     path,
     Object.fromEntries(own.map((route) => [route.method.toLowerCase(), operationOf(route)])),
@@ -14,8 +20,17 @@ export function openApi<Service>(
   return { openapi: '3.1.0', info, paths: Object.fromEntries(paths) };
 }
 
-function operationOf<Service>({ path, summary, query = {}, body }: Route<Service>): object {
-  const inPath = [...path.matchAll(/:(\w+)/g)].map(([, name]) => ({
+function operationOf<Service>(route: Route<Service>): object {
+  const {
+    path,
+    summary,
+    query = {},
+    body,
+    bodyTypes = json,
+    response,
+    responseTypes = json,
+  } = route;
+  const inPath = [...path.matchAll(PATH_PARAMETER)].map(([, name]) => ({
     name,
     in: 'path',
     required: true,
@@ -29,12 +44,16 @@ function operationOf<Service>({ path, summary, query = {}, body }: Route<Service
   return {
     summary,
     parameters: [...inPath, ...inQuery],
-    requestBody: body && { content: { 'application/json': { schema: jsonSchemaOf(body) } } },
+    requestBody: body && { content: contentOf(body, bodyTypes) },
     responses: {
-      '2XX': { description: 'Success' },
+      '2XX': { description: 'Success', content: response && contentOf(response, responseTypes) },
       default: { description: 'An object with `error_code` and `message`' },
     },
   };
+}
+
+function contentOf(schema: z.core.$ZodType, types: readonly string[]): object {
+  return Object.fromEntries(types.map((type) => [type, { schema: jsonSchemaOf(schema) }]));
 }
 
 function jsonSchemaOf(schema: z.core.$ZodType): object {

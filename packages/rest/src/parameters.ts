@@ -1,7 +1,7 @@
 /** The types of query parameters. Each gets all values that the query has for its name. */
 import * as z from 'zod/mini';
 
-function parameter<Value>(
+export function parameter<Value>(
   schema: z.ZodMiniType<Value>,
   read: (values: readonly string[]) => unknown,
 ): Parameter<Value> {

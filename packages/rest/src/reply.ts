@@ -6,8 +6,11 @@ type Piece = string | Uint8Array;
 
 export class Reply {
   readonly status: number;
-  /** An iterable is read only as fast as the client receives it. */
-  readonly body: Piece | AsyncIterable<Piece>;
+  /**
+   * An iterable is read only as fast as the client receives it. A function gets the response after its head, and
+   * must see to its end.
+   */
+  readonly body: Piece | AsyncIterable<Piece> | ((response: ServerResponse) => void);
   /** With names in lower case. */
   readonly headers: OutgoingHttpHeaders;
 
@@ -35,5 +38,6 @@ export async function send(
     return;
   }
   response.writeHead(status, all).flushHeaders();
-  await pipeline(body, response);
+  if (typeof body === 'function') body(response);
+  else await pipeline(body, response);
 }

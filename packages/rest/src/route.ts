@@ -4,9 +4,9 @@ import type * as z from 'zod/mini';
 import type { Caller } from './access.ts';
 import type { Parameter } from './parameters.ts';
 
-type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 
-type NamesIn<Path> = Path extends `${string}/:${infer Name}/${infer Rest}`
+export type NamesIn<Path> = Path extends `${string}/:${infer Name}/${infer Rest}`
   ? Name | NamesIn<`/${Rest}`>
   : Path extends `${string}/:${infer Name}`
     ? Name
@@ -26,10 +26,19 @@ export interface RouteRequest<Names extends string = never, Query = unknown, Bod
   readonly outgoing: Pick<ServerResponse, 'once' | 'closed'>;
 }
 
-interface RouteDefinition<Service, Names extends string, Query, Body> {
+export interface RouteDefinition<Service, Names extends string, Query, Body> {
   readonly summary: string;
   readonly query?: { readonly [Name in keyof Query]: Parameter<Query[Name]> };
   readonly body?: z.core.$ZodType<Body>;
+  /**
+   * With `bytes` or `stream`, `body` only describes the request. The route gets `bytes` unparsed, or reads
+   * `incoming` itself.
+   */
+  readonly reads?: 'json' | 'bytes' | 'stream';
+  /** For the OpenAPI document: the media types of the body, if not JSON's, and the response. */
+  readonly bodyTypes?: readonly string[];
+  readonly response?: z.core.$ZodType;
+  readonly responseTypes?: readonly string[];
   /** Needs no login. */
   readonly isPublic?: boolean;
   /** Each request is written to the audit log with its outcome. Refusals always are. */

@@ -3,9 +3,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Report } from '@odradek/world';
 import findMyWay, { type HTTPMethod } from 'find-my-way';
 import * as z from 'zod/mini';
-import { type AccessControl, ANONYMOUS, Caller } from './access.ts';
+import { type AccessControl, Caller } from './access.ts';
 import { Bodies, parseBody } from './bodies.ts';
-import { refuseOtherOrigins } from './browser-guards.ts';
+import { admitOrigin, preflightReply, refuseOtherOrigins } from './browser-guards.ts';
 import { HttpError } from './http-error.ts';
 import { addressOf, Logins } from './logins.ts';
 import { Reply, send } from './reply.ts';
@@ -21,6 +21,12 @@ export interface RouterOptions<Service> {
   readonly contentTypes?: readonly string[];
   /** Changes the URL before its route is looked up. */
   readonly rewrite?: (url: string) => string;
+  /** The sites whose pages may call the service, or `*`. With a list, even an empty one, others may not even GET. */
+  readonly origins?: readonly string[];
+  /** May change a request before its route and login are looked at. */
+  readonly prepare?: (request: IncomingMessage) => Promise<void> | undefined;
+  /** Replaces the usual response to an error, if it returns one. */
+  readonly refusal?: (error: HttpError, request: IncomingMessage) => Reply | undefined;
 }
 
 interface Match<Service> {
@@ -51,7 +57,9 @@ export class Router<Service> {
 
   /** Never rejects. */
   readonly handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const reply = await this.#reply(request, response).catch(this.#failure);
+    const reply = await this.#reply(request, response).catch((error: unknown) =>
+      this.#failure(error, request),
+    );
     try {
       await send(response, reply, this.#contentType(request));
     } catch (error) {
@@ -61,14 +69,19 @@ export class Router<Service> {
   };
 
   async #reply(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
-    refuseOtherOrigins(request);
+    const { access, origins } = this.#options;
+    if (origins === undefined) refuseOtherOrigins(request);
+    else if (admitOrigin(request, response, origins) && request.method === 'OPTIONS')
+      return preflightReply;
+    const preparing = this.#options.prepare?.(request);
+    if (preparing !== undefined) await preparing;
     const match = this.#match(request);
     const { method, path, isPublic = false, isAudited = false } = match.route;
-    const { access } = this.#options;
-    const clientAddress = addressOf(request);
-    const principal = isPublic ? undefined : await this.#logins?.principalOf(request);
-    const caller = new Caller(access, { principal: principal ?? ANONYMOUS, clientAddress });
-    const reply = await this.#run(match, caller, request, response).catch(this.#failure);
+    const identity = isPublic ? undefined : await this.#logins?.identityOf(request);
+    const caller = new Caller(access, identity, addressOf(request));
+    const reply = await this.#run(match, caller, request, response).catch((error: unknown) =>
+      this.#failure(error, request),
+    );
     if (isAudited || reply.status === 403) {
       access?.audit({
         sender: caller,
@@ -101,10 +114,14 @@ export class Router<Service> {
   ): Promise<Reply> {
     const { route, params } = match;
     const query = queryOf(match);
-    const bytes = route.body === undefined ? noBytes : await this.#bodies.read(incoming);
+    const { body: schema, reads = 'json' } = route;
+    const hasBytes = schema !== undefined && reads !== 'stream';
+    const bytes = hasBytes ? await this.#bodies.read(incoming) : noBytes;
     try {
-      const json = await parseBody(bytes, incoming.headers['content-type']);
-      const body = route.body && validated(route.body, json, 422, 'body');
+      const body =
+        hasBytes && reads === 'json'
+          ? validated(schema, await parseBody(bytes, incoming.headers['content-type']), 422, 'body')
+          : undefined;
       const request = { params, query, body, caller, bytes, incoming, outgoing };
       const result = await route.handle(request, this.#options.service);
       if (result instanceof Reply) return result;
@@ -114,16 +131,21 @@ export class Router<Service> {
     }
   }
 
-  readonly #failure = (error: unknown): Reply => {
+  #failure(error: unknown, request: IncomingMessage): Reply {
     if (error instanceof HttpError) {
+      const own = this.#options.refusal?.(error, request);
+      if (own !== undefined) return own;
       const { status, code, message } = error;
       const challenge = { 'www-authenticate': 'Basic realm="Odradek", charset="UTF-8"' };
       return Reply.json(status, { error_code: code, message }, status === 401 ? challenge : {});
     }
     const stack = error instanceof Error ? error.stack : String(error);
     this.#options.report.error('an HTTP request failed', { error: stack });
-    return this.#failure(new HttpError(500, "Internal Server Error. See the server's log."));
-  };
+    return this.#failure(
+      new HttpError(500, "Internal Server Error. See the server's log."),
+      request,
+    );
+  }
 
   #contentType({ headers: { accept = '' } }: IncomingMessage): string {
     const { contentTypes = [] } = this.#options;
@@ -142,7 +164,13 @@ function queryOf<Service>({ route, search }: Match<Service>): Record<string, unk
   return query;
 }
 
-function validated(schema: z.core.$ZodType, value: unknown, status: number, name: string): unknown {
+/** Throws an `HttpError` with this status. */
+export function validated<Value>(
+  schema: z.core.$ZodType<Value>,
+  value: unknown,
+  status: number,
+  name: string,
+): Value {
   const result = z.safeParse(schema, value, inEnglish);
   if (result.success) return result.data;
   const [first] = result.error.issues;

@@ -24,6 +24,8 @@ export interface Messages {
   readonly event: unknown;
   /** What the child can ask its parent for. */
   readonly answer: unknown;
+  /** Only if there is more than one thing to ask for. */
+  readonly question?: unknown;
 }
 
 export interface ChildPlace extends Address {
@@ -46,7 +48,7 @@ export interface ServiceProcessOptions<Kinds extends Messages> extends ChildPlac
   onEnd?(): void;
   /** Called for each new process. */
   start(): Kinds['start'];
-  answer(): Kinds['answer'] | Promise<Kinds['answer']>;
+  answer(question: Kinds['question']): Kinds['answer'] | Promise<Kinds['answer']>;
   onEvent?(event: Kinds['event']): void;
 }
 
@@ -62,7 +64,7 @@ export type FromChild<Kinds extends Messages> =
   | { type: 'loaded' }
   | { type: 'ready' }
   | { type: 'idle'; acceptedCount: number }
-  | { type: 'question'; id: number }
+  | { type: 'question'; id: number; question: Kinds['question'] }
   | { type: 'event'; event: Kinds['event'] }
   | { type: 'report'; level: keyof Report; message: string; fields: ReportFields | undefined };
 
@@ -160,7 +162,7 @@ export class ServiceProcess<Kinds extends Messages> implements SocketServer {
         if (message.acceptedCount === run.connectionCount) this.#end(run);
         return;
       case 'question':
-        return void this.#answer(run, message.id);
+        return void this.#answer(run, message.id, message.question);
       case 'event':
         return this.#options.onEvent?.(message.event);
       case 'report':
@@ -179,9 +181,9 @@ export class ServiceProcess<Kinds extends Messages> implements SocketServer {
     }
   }
 
-  async #answer({ child }: Run<Kinds>, id: number): Promise<void> {
+  async #answer({ child }: Run<Kinds>, id: number, question: Kinds['question']): Promise<void> {
     try {
-      child.send({ type: 'answer', id, answer: await this.#options.answer() });
+      child.send({ type: 'answer', id, answer: await this.#options.answer(question) });
     } catch (error) {
       child.send({ type: 'noAnswer', id, reason: String(error) });
     }

@@ -48,6 +48,7 @@ app.kubernetes.io/component: {{ index . 1 }}
   "external" (empty $values.external.type | ternary nil (pick $values.external "type" "host"))
   "hasSchemaRegistry" $values.schemaRegistry.enabled
   "hasConsole" $values.console.enabled
+  "hasGateway" $values.gateway.enabled
   "hasSql" $values.sql.enabled
   "hasConnect" (gt (int $values.connect.replicas) 0)
   "logFormat" $values.logFormat

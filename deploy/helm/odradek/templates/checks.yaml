@@ -15,7 +15,7 @@
 {{- fail "without TLS, the nodes send their password in the clear: set tls, or auth.allowWithoutTls=true" }}
 {{- end }}
 {{- if not (or .Values.auth.secretName .Values.auth.allowAnonymous) }}
-{{- range $name, $isOn := dict "external.type" .Values.external.type "console.enabled" .Values.console.enabled "schemaRegistry.enabled" .Values.schemaRegistry.enabled "sql.enabled" .Values.sql.enabled "connect.replicas" .Values.connect.replicas }}
+{{- range $name, $isOn := dict "external.type" .Values.external.type "console.enabled" .Values.console.enabled "schemaRegistry.enabled" .Values.schemaRegistry.enabled "gateway.enabled" .Values.gateway.enabled "sql.enabled" .Values.sql.enabled "connect.replicas" .Values.connect.replicas }}
 {{- if $isOn }}
 {{- fail (printf "%s would open a port without a login: set auth.secretName, or auth.allowAnonymous=true" $name) }}
 {{- end }}

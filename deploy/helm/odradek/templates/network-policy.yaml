@@ -16,7 +16,7 @@ spec:
     {{- /* An empty list of peers would allow everybody. */}}
     {{- with .Values.networkPolicy.clients }}
     - from: {{ toJson . }}
-      ports: [{port: 9092}, {port: 8080}, {port: 8081}, {port: 8083}, {port: 8432}]
+      ports: [{port: 9092}, {port: 8080}, {port: 8081}, {port: 8082}, {port: 8083}, {port: 8432}]
     {{- end }}
     {{- with .Values.networkPolicy.monitoring }}
     - from: {{ toJson . }}

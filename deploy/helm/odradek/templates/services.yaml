@@ -16,6 +16,7 @@ spec:
     - {name: connect, port: 8083, targetPort: connect}
     - {name: console, port: 8080}
     - {name: registry, port: 8081}
+    - {name: gateway, port: 8082}
     - {name: sql, port: 8432, appProtocol: tcp}
     - {name: internal, port: 9091, appProtocol: tcp}
     - {name: clients, port: 9092, appProtocol: tcp}
@@ -25,6 +26,7 @@ spec:
 {{- $services := dict $name (list "broker" "clients" 9092) }}
 {{- if .Values.schemaRegistry.enabled }}{{ $_ := set $services (printf "%s-registry" $name) (list "broker" "registry" 8081) }}{{ end }}
 {{- if .Values.console.enabled }}{{ $_ := set $services (printf "%s-console" $name) (list "broker" "console" 8080) }}{{ end }}
+{{- if .Values.gateway.enabled }}{{ $_ := set $services (printf "%s-gateway" $name) (list "broker" "gateway" 8082) }}{{ end }}
 {{- if .Values.sql.enabled }}{{ $_ := set $services (printf "%s-sql" $name) (list "broker" "sql" 8432) }}{{ end }}
 {{- if .Values.connect.replicas }}{{ $_ := set $services (printf "%s-connect" $name) (list "connect" "connect" 8083) }}{{ end }}
 {{- range $service, $to := $services }}

@@ -120,6 +120,7 @@ audit.log.topic.enable=true
 # HTTP services, with the same keys, users and permissions.
 console.listener=https://localhost:8080
 schema.registry.listener=https://localhost:8081
+gateway.listener=https://localhost:8082
 sql.listener=https://localhost:8432
 connect.protected.paths=${directory}
 

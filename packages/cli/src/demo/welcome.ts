@@ -18,6 +18,7 @@ export function welcome(server: RunningServer, takenPorts: readonly number[]): s
       `  registry  ${registryUrl}`,
       `  Connect   ${connectUrl}`,
       `  SQL       ${sqlUrl}`,
+      `  gateway   ${server.gatewayUrl}`,
       '',
       'Try:',
       '  1. See how records flow from topics to their readers:',

@@ -31,6 +31,7 @@ const defaults = [
   'listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093',
   'console.listener=http://localhost:8080',
   'schema.registry.listener=http://localhost:8081',
+  'gateway.listener=http://localhost:8082',
   'connect.listener=http://localhost:8083',
   'sql.listener=http://localhost:8432',
   'metrics.http.listener=http://localhost:9404',

@@ -62,6 +62,17 @@ export class BrokerError extends ClientError {
   }
 }
 
+/** A valid record was not written, because it was in one batch with an invalid one. */
+export class SharedBatchError extends ClientError {
+  constructor(cause: Error) {
+    super(`not written, because another record of its batch was refused: ${cause.message}`, {
+      isRetriable: true,
+      advice: 'Send this record again, without the one that was refused.',
+      cause,
+    });
+  }
+}
+
 /** The connection failed, or was closed before the answer came. */
 export class ConnectionError extends ClientError {
   constructor(message: string, cause?: unknown) {

@@ -12,3 +12,4 @@
 export * from '../index.ts';
 // Replaces the export of the same name that needs a `World`.
 export { Client, type NodeClientOptions } from './client.ts';
+export { logIn } from './log-in.ts';

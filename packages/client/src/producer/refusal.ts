@@ -5,7 +5,7 @@
  * Spec: KIP-467 (errors of single records).
  */
 import { type Decoded, errorCode } from '@odradek/wire';
-import { BrokerError, ClientError } from '../errors/errors.ts';
+import { BrokerError, SharedBatchError } from '../errors/errors.ts';
 import type { produce } from '../net/calls.ts';
 import type { ProducerBatch } from './batch.ts';
 
@@ -26,7 +26,7 @@ export class Refusal {
   /** The error of this record of the batch. */
   errorOf(place: number): Error {
     if (this.#refused.size === 0) return this.error;
-    return this.#refused.get(place) ?? sharedBatchError(this.error);
+    return this.#refused.get(place) ?? new SharedBatchError(this.error);
   }
 
   /** The first invalid record from `start` to before `end`; else `start`. */
@@ -37,13 +37,6 @@ export class Refusal {
     }
     return first < end ? first : start;
   }
-}
-
-/** The error for valid records in a batch with invalid ones. */
-function sharedBatchError(cause: Error): ClientError {
-  const message = `not written, because another record of its batch was refused: ${cause.message}`;
-  const advice = 'Send this record again, without the one that was refused.';
-  return new ClientError(message, { isRetriable: true, advice, cause });
 }
 
 /** Whether the records may have been written although the attempt failed. */

@@ -18,6 +18,7 @@ import { sizeOfId } from './schema-id.ts';
 import {
   codecOptions,
   completing,
+  jsonStyleOf,
   ownSchema,
   type PassingOptions,
   type RegistrySerdeOptions,
@@ -206,11 +207,14 @@ async function migrationsTo(
 function output(
   codec: Codec,
   schema: ParsedSchema,
-  { json, message }: RegistrySerdeOptions,
+  options: RegistrySerdeOptions,
 ): RuleStep | undefined {
+  const { json, message } = options;
   if (json !== true) return undefined;
+  const style = jsonStyleOf(options);
   const { name = schema.name } = codec;
-  if (schema.type !== 'PROTOBUF' || message !== undefined) return (value) => codec.toJson(value);
+  if (schema.type !== 'PROTOBUF' || message !== undefined)
+    return (value) => codec.toJson(value, style);
   return (value) => withMessageName(codec.toJson(value), `${name}`);
 }
 

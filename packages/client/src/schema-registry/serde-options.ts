@@ -3,6 +3,7 @@ import {
   type Codec,
   type CodecOptions,
   compileRules,
+  type JsonStyle,
   type RuleDirection,
   type RuleExtensions,
   type RuleStep,
@@ -48,6 +49,8 @@ export interface RegistrySerdeOptions extends Partial<SchemaDefinition>, RuleExt
    * would change them, and an Avro field that the schema lacks is refused.
    */
   readonly exact?: boolean | undefined;
+  /** With `json`: Avro values are in the JSON encoding of its specification, which wraps every union. */
+  readonly standardJson?: boolean | undefined;
   /** How long the latest version is used before the registry is asked again; 5 minutes by default. */
   readonly refreshMs?: number | undefined;
 }
@@ -72,6 +75,7 @@ const optionNames: OptionNames<RegistrySerdeOptions> = {
   validationStepsMax: true,
   json: true,
   exact: true,
+  standardJson: true,
   refreshMs: true,
 };
 
@@ -114,6 +118,11 @@ export function ownSchema({
 export function codecOptions(options: RegistrySerdeOptions): CodecOptions {
   const { validate, validateFormats, validationStepsMax, json, exact } = options;
   return { validate, validateFormats, validationStepsMax, keepDigits: json, exact };
+}
+
+export function jsonStyleOf({ standardJson, exact }: RegistrySerdeOptions): JsonStyle {
+  if (standardJson === true) return exact === true ? 'standard-exact' : 'standard';
+  return exact === true ? 'exact' : 'plain';
 }
 
 export function subjectFor(

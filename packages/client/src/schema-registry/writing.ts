@@ -19,6 +19,7 @@ import { encodeId, headerNames } from './schema-id.ts';
 import {
   codecOptions,
   completing,
+  jsonStyleOf,
   ownSchema,
   type PassingOptions,
   type RegistrySerdeOptions,
@@ -158,7 +159,7 @@ function messageWriter(target: Target, message: string | undefined): Write | Pro
   const idBytes = Buffer.concat([encodeId(name), codec.messageIndexes]);
   const prefix = isInHeader ? undefined : idBytes;
   const encode = (value: unknown): Buffer => codec.encode(value, prefix);
-  const style = options.exact === true ? 'exact' : 'plain';
+  const style = jsonStyleOf(options);
   const withRules = (rules?: RuleStep): Write => {
     const steps = [
       textStep(target),

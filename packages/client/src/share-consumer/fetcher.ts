@@ -34,6 +34,8 @@ export interface Delivery {
 const FAST_MS = 50;
 
 export class ShareFetcher {
+  /** For the next fetch. */
+  recordsMax: number;
   readonly #cluster: Cluster;
   readonly #settings: ShareConsumerSettings;
   readonly #member: { readonly id: string; readonly lane: string };
@@ -50,6 +52,8 @@ export class ShareFetcher {
   #takenMs = Number.NEGATIVE_INFINITY;
   /** With a limit of records: the broker that was asked last. */
   #askedLast = -1;
+  /** Fetches in a row that have brought no records. */
+  #emptyCount = 0;
   #timer: Timer | undefined;
   #isClosed = false;
 
@@ -62,6 +66,7 @@ export class ShareFetcher {
   ) {
     this.#cluster = cluster;
     this.#settings = settings;
+    this.recordsMax = settings.fetchRecordsMax;
     this.#member = member;
     this.#events = events;
     this.#counters = counters;
@@ -205,6 +210,11 @@ export class ShareFetcher {
     if (next !== undefined) this.#askedLast = next;
   }
 
+  /** Where brokers are asked in turn, waiting at an idle one would hold up the records of a busy one. */
+  get #mayOthersHaveRecords(): boolean {
+    return this.#settings.hasRecordLimit && this.#emptyCount < this.#leaders.size - 1;
+  }
+
   #leader(id: number): Leader {
     const known = this.#leaders.get(id);
     if (known !== undefined) return known;
@@ -257,8 +267,10 @@ export class ShareFetcher {
   async #ask(leader: Leader, partitions: readonly SharedPartition[] | undefined): Promise<void> {
     if (partitions === undefined || !leader.canCarry(partitions)) return leader.acknowledge();
     // A fetch ahead must not delay the acknowledgements that come meanwhile.
-    const waitMsMax = this.#isWanted ? this.#settings.fetchWaitMsMax : 0;
-    const answer = await leader.fetch(partitions, waitMsMax);
+    const mayWait = this.#isWanted && !this.#mayOthersHaveRecords;
+    const waitMsMax = mayWait ? this.#settings.fetchWaitMsMax : 0;
+    const answer = await leader.fetch(partitions, { waitMsMax, recordsMax: this.recordsMax });
+    this.#emptyCount++;
     this.#counters.reading.throttled(answer.throttleTimeMs);
     const { topology } = this.#cluster.metadata;
     for (const { nodeId: id, host, port, rack } of answer.nodeEndpoints) {
@@ -303,6 +315,7 @@ export class ShareFetcher {
       // Other members may have acquired a part of the batches, and some offsets have no record.
       const recordCount = Math.min(block.recordCount, acquired.count);
       this.#counters.reading.fetched({ topic: block.topic, size: block.size, recordCount });
+      this.#emptyCount = 0;
       this.#locks.add(acquired, leader.lockMs, this.#nowMs());
       this.#ready.push({ acquired, block, recordCount });
       return;

@@ -140,7 +140,10 @@ export class Leader {
     return true;
   }
 
-  async fetch(wanted: readonly SharedPartition[], waitMsMax: number): Promise<FetchAnswer> {
+  async fetch(
+    wanted: readonly SharedPartition[],
+    { waitMsMax, recordsMax }: { readonly waitMsMax: number; readonly recordsMax: number },
+  ): Promise<FetchAnswer> {
     const settings = this.#settings;
     const connection = await this.#connect();
     const version = connection.versionOf(wire.shareFetch);
@@ -156,8 +159,8 @@ export class Leader {
       maxWaitMs: waitMsMax,
       minBytes: settings.fetchBytesMin,
       maxBytes: settings.fetchBytesMax,
-      maxRecords: settings.fetchRecordsMax,
-      batchSize: settings.fetchRecordsMax,
+      maxRecords: recordsMax,
+      batchSize: recordsMax,
       shareAcquireMode: settings.hasRecordLimit ? 1 : 0,
       topics: topicsOf(sending, added),
       forgottenTopicsData,

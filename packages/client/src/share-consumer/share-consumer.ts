@@ -32,6 +32,18 @@ import {
 } from './options.ts';
 import type { ShareRecord, ShareRecordConverter } from './record.ts';
 
+interface SharePollOptions extends ReadOptions {
+  readonly timeoutMs: number;
+  /** Replaces `fetchRecordsMax` for the fetches that this call sends. */
+  readonly recordsMax?: number | undefined;
+}
+
+const pollOptions = shapes.fields({
+  signal: shapes.signal,
+  timeoutMs: shapes.number,
+  recordsMax: shapes.optional(shapes.count),
+});
+
 /** The longest wait before the loop checks again what is due. */
 const CHECK_MS_MAX = 1000;
 /** The last acknowledgements and the leaving of the group must not take longer. */
@@ -207,13 +219,15 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
   }
 
   /** What is there, of each partition; waits up to `timeoutMs` for the first. */
-  async poll(options: ReadOptions & { timeoutMs: number }): Promise<readonly ShareBatch[]> {
-    shapes.check(options, shapes.pollOptions, 'options');
+  async poll(options: SharePollOptions): Promise<readonly ShareBatch[]> {
+    shapes.check(options, pollOptions, 'options');
     this.#begin();
+    this.#fetcher.recordsMax = options.recordsMax ?? this.#settings.fetchRecordsMax;
     try {
       const untilMs = this.#nowMs() + options.timeoutMs;
       return await this.#take(untilMs, Number.POSITIVE_INFINITY, options.signal);
     } finally {
+      this.#fetcher.recordsMax = this.#settings.fetchRecordsMax;
       this.#isReading = false;
     }
   }

@@ -1,8 +1,7 @@
 /** Signs users in by connecting to the cluster with their credentials. */
 import { randomBytes } from 'node:crypto';
-import { AuthenticationError, type SaslSettings } from '@odradek/client';
+import { AuthenticationError, logIn } from '@odradek/client';
 import { HttpError, type Login } from '@odradek/rest';
-import { NetworkError } from '@odradek/world';
 import { LRUCache } from 'lru-cache';
 import { LoginCheck } from './login-check.ts';
 import { Pace } from './pace.ts';
@@ -21,7 +20,6 @@ const LOGINS_PER_SECOND = 50;
 const USER_LOGINS_PER_SECOND = 5;
 const USER_REQUESTS_PER_SECOND = 40;
 const PACED_NAMES_MAX = 1000;
-const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const;
 
 export class Sessions {
   readonly #common: Common;
@@ -67,19 +65,22 @@ export class Sessions {
   async signIn(login: Login, name: string, lifetimeMs = LIFETIME_MS_MAX): Promise<string> {
     await this.#loginsByName.memo(name).take();
     await this.#logins.take();
-    for (const sasl of attemptsFor(login)) {
-      if (this.#common.options.loginMechanisms?.includes(sasl.mechanism) !== true) continue;
+    const { options } = this.#common;
+    const mechanisms = options.loginMechanisms ?? [];
+    const sasl = await logIn(clientOptionsOf(options), login, mechanisms).catch(
+      (error: unknown) => {
+        if (!(error instanceof AuthenticationError)) throw error;
+        throw new HttpError(502, `The console ${error.message}. ${error.advice}`);
+      },
+    );
+    if (sasl !== undefined) {
       const session = new Session(this.#common, { name, login, sasl });
+      const check = new LoginCheck(clientOptionsOf(options, sasl));
       try {
-        await session.admin.describeCluster();
-        const check = new LoginCheck(clientOptionsOf(this.#common.options, sasl));
         return this.#add({ user: name, session, check }, lifetimeMs);
       } catch (error) {
         await session.close();
-        if (!(error instanceof AuthenticationError)) throw error;
-        // TLS has failed, so the login was never checked.
-        if (error.cause instanceof NetworkError)
-          throw new HttpError(502, `The console ${error.message}. ${error.advice}`);
+        throw error;
       }
     }
     const what = login.type === 'token' ? 'token' : 'user name and password';
@@ -127,10 +128,4 @@ export function sessionToReplace(
 
 function pacesByName(perSecond: number): LRUCache<string, Pace> {
   return new LRUCache({ max: PACED_NAMES_MAX, memoMethod: () => new Pace(perSecond) });
-}
-
-function attemptsFor(login: Login): readonly SaslSettings[] {
-  if (login.type === 'token') return [{ mechanism: 'OAUTHBEARER', token: () => login.token }];
-  const { username, password } = login;
-  return passwordMechanisms.map((mechanism) => ({ mechanism, username, password }));
 }

@@ -7,8 +7,9 @@ import type { ValueType } from './value-type.ts';
  * Only Avro has two forms. `standard` is the JSON encoding of its specification, which wraps every
  * union. `plain` wraps only ambiguous unions, and has dates and decimals as readable strings.
  * `exact` is `plain`, but refuses what would be dropped: an unknown field, or too fine a time.
+ * `standard-exact` is `standard`, but refuses an unknown field.
  */
-export type JsonStyle = 'plain' | 'standard' | 'exact';
+export type JsonStyle = 'plain' | 'standard' | 'exact' | 'standard-exact';
 
 /** All conversions throw a `ValueError` for what does not match the schema. */
 export interface Codec {

@@ -12,6 +12,7 @@ import type { Service, SocketService } from '../services/service.ts';
 import { exportMetricsOf } from './metrics-export.ts';
 import { nodeConnect } from './node-connect.ts';
 import { nodeConsole } from './node-console.ts';
+import { nodeGateway } from './node-gateway.ts';
 import { NodeRegistry } from './node-registry.ts';
 import { nodeSql } from './node-sql.ts';
 import { NodeViewMetrics } from './view-metrics.ts';
@@ -48,6 +49,7 @@ export class NodeWithServices {
       const services = [
         nodeConsole(host, node.#stopping.signal),
         registry,
+        nodeGateway(host, node.#stopping.signal),
         nodeConnect,
         nodeSql(host, registry.serviceToken, node.#stopping.signal, new NodeViewMetrics(broker)),
       ];

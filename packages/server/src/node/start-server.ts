@@ -17,6 +17,7 @@ export interface RunningServer extends AsyncDisposable {
   readonly registryUrl: string;
   readonly connectUrl: string;
   readonly consoleUrl: string;
+  readonly gatewayUrl: string;
   /** Also for PostgreSQL's clients. */
   readonly sqlUrl: string;
   stop(): Promise<void>;
@@ -41,6 +42,7 @@ export async function startServer(options: StartServerOptions = {}): Promise<Run
     registryUrl: urlOf('schema.registry.listener'),
     connectUrl: urlOf('connect.listener'),
     consoleUrl: urlOf('console.listener'),
+    gatewayUrl: urlOf('gateway.listener'),
     sqlUrl: urlOf('sql.listener'),
     stop: () => node.stop(),
     [Symbol.asyncDispose]: () => node.stop(),

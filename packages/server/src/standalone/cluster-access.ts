@@ -9,8 +9,8 @@ import {
   aclCreation,
   Client,
   isBrokerError,
+  logIn,
   type NodeClientOptions,
-  type SaslSettings,
 } from '@odradek/client';
 import {
   type AccessControl,
@@ -22,7 +22,7 @@ import {
   type Permission,
   type Sender,
 } from '@odradek/rest';
-import { NetworkError, type Report } from '@odradek/world';
+import type { Report } from '@odradek/world';
 
 interface ClusterAccessOptions {
   /** Its user needs Describe on the cluster, to read the ACLs. */
@@ -34,7 +34,6 @@ interface ClusterAccessOptions {
 }
 
 const REFRESH_MS = 5000;
-const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const;
 
 export class ClusterAccess implements AccessControl {
   readonly #options: ClusterAccessOptions;
@@ -64,9 +63,7 @@ export class ClusterAccess implements AccessControl {
 
   async authenticate({ login, clientAddress }: Credentials): Promise<Identity | undefined> {
     if (login === undefined) return undefined;
-    for (const sasl of this.#attemptsFor(login)) {
-      if (await this.#accepts(sasl)) return this.#identityOf(login);
-    }
+    if (await this.#accepts(login)) return this.#identityOf(login);
     const claimed = login.type === 'password' ? login.username : undefined;
     this.#report.info('audit: a login failed', { clientAddress, claimed });
     return undefined;
@@ -89,24 +86,14 @@ export class ClusterAccess implements AccessControl {
     return this.stop();
   }
 
-  /** The service's own mechanism comes first, since it is known to be enabled. */
-  #attemptsFor(login: Login): readonly SaslSettings[] {
-    if (login.type === 'token') return [{ mechanism: 'OAUTHBEARER', token: () => login.token }];
-    const own = this.#options.client.sasl?.mechanism;
-    return passwordMechanisms
-      .toSorted((a, b) => Number(b === own) - Number(a === own))
-      .map((mechanism) => ({ mechanism, username: login.username, password: login.password }));
-  }
-
-  async #accepts(sasl: SaslSettings): Promise<boolean> {
-    await using client = new Client({ ...this.#options.client, sasl });
+  async #accepts(login: Login): Promise<boolean> {
     try {
-      await client.admin().describeVersions();
-      return true;
+      return (await logIn(this.#options.client, login)) !== undefined;
     } catch (error) {
-      const isRefused = error instanceof AuthenticationError;
-      if (isRefused && !(error.cause instanceof NetworkError)) return false;
-      const reason = isRefused ? 'TLS with the cluster has failed' : 'the cluster does not answer';
+      const reason =
+        error instanceof AuthenticationError
+          ? 'TLS with the cluster has failed'
+          : 'the cluster does not answer';
       throw new HttpError(503, `The credentials cannot be checked: ${reason}.`);
     }
   }

@@ -18,15 +18,19 @@ type Token = Awaited<ReturnType<Extract<SaslSettings, { mechanism: 'OAUTHBEARER'
 
 const CALL_MS_MAX = 30_000;
 
-export function clientOf({ client, sasl }: Access): Client {
-  return new Client({
+export function clientOf(access: Access): Client {
+  return new Client(clientOptionsOf(access));
+}
+
+export function clientOptionsOf({ client, sasl }: Access): NodeClientOptions {
+  return {
     callTimeoutMs: CALL_MS_MAX,
     ...client,
     clientId: 'odradek-sql',
     logLevel: 'error',
     enableMetricsPush: false,
     sasl: sasl && settingsOf(sasl),
-  });
+  };
 }
 
 export function registryOf({ registry }: Access): RegistryClient | undefined {

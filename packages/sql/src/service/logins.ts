@@ -1,11 +1,10 @@
 /** Checks logins by connecting to the cluster with them, and finds how a user's queries reach it. */
 import { hash } from 'node:crypto';
-import { AuthenticationError, Client, type NodeClientOptions } from '@odradek/client';
+import { AuthenticationError, Client, logIn, type NodeClientOptions } from '@odradek/client';
 import type { Login } from '@odradek/rest';
-import { NetworkError } from '@odradek/world';
 import { LRUCache } from 'lru-cache';
 import * as z from 'zod/mini';
-import { type Access, clientOf, type PlainSasl } from '../model/access.ts';
+import { type Access, clientOptionsOf, type PlainSasl } from '../model/access.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { SqlOptions } from './options.ts';
 
@@ -13,7 +12,6 @@ import type { SqlOptions } from './options.ts';
 const CACHE_MS = 10_000;
 const CACHED_MAX = 1000;
 const CHECKS_MAX = 32;
-const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const;
 
 export class Logins {
   readonly #options: SqlOptions;
@@ -54,22 +52,15 @@ export class Logins {
   }
 
   async #logIn(login: Login): Promise<PlainSasl> {
-    for (const sasl of attemptsFor(login)) {
-      if (this.#options.loginMechanisms?.includes(sasl.mechanism) !== true) continue;
-      await using client = clientOf(this.#access(login, sasl));
-      try {
-        await client.admin().describeCluster();
-        return sasl;
-      } catch (error) {
-        if (!(error instanceof AuthenticationError)) throw error;
-        // TLS has failed, so the login was never checked.
-        if (error.cause instanceof NetworkError)
-          throw new SqlError(
-            sqlStates.connectionFailure,
-            `The SQL service ${error.message}. ${error.advice}`,
-          );
-      }
-    }
+    const options = clientOptionsOf(this.#access(login, undefined));
+    const mechanisms = this.#options.loginMechanisms ?? [];
+    const sasl = await logIn(options, login, mechanisms).catch((error: unknown) => {
+      if (!(error instanceof AuthenticationError)) throw error;
+      const message = `The SQL service ${error.message}. ${error.advice}`;
+      throw new SqlError(sqlStates.connectionFailure, message);
+    });
+    const accepted = sasl && (await plainSaslOf({ ...options, sasl }));
+    if (accepted !== undefined) return accepted;
     const what = login.type === 'token' ? 'token' : 'user name and password';
     throw new SqlError(sqlStates.invalidLogin, `The cluster does not accept this ${what}.`);
   }
@@ -86,12 +77,6 @@ export function userOf(login: Login | undefined): string {
   } catch {
     return 'a token';
   }
-}
-
-function attemptsFor(login: Login): PlainSasl[] {
-  if (login.type === 'token') return [{ mechanism: 'OAUTHBEARER', token: login.token }];
-  const { username, password } = login;
-  return passwordMechanisms.map((mechanism) => ({ mechanism, username, password }));
 }
 
 export async function plainSaslOf(options: NodeClientOptions): Promise<PlainSasl | undefined> {

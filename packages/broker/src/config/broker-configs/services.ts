@@ -87,6 +87,32 @@ export const serviceConfigs = {
     internal: true,
     documentation: 'The scopes that the console asks for, with spaces between them.',
   }),
+  'gateway.listener': string('', 'HIGH', {
+    valid: serviceListener,
+    internal: true,
+    documentation: 'Where the HTTP gateway answers, such as http://localhost:8082. Empty: nowhere.',
+  }),
+  'gateway.anonymous.enable': boolean(false, 'MEDIUM', {
+    internal: true,
+    documentation:
+      'Whether the gateway may listen on more than localhost although its callers need no login.',
+  }),
+  'gateway.allowed.origins': list([], 'MEDIUM', {
+    internal: true,
+    documentation:
+      'The sites whose pages may call the gateway, such as https://app.example.com, or * for all.',
+  }),
+  'gateway.peers': list([], 'LOW', {
+    internal: true,
+    documentation:
+      'The URLs of all gateways behind one address, the same on each. Empty: in a node, those of all nodes.',
+  }),
+  'gateway.secret': password(null, 'LOW', {
+    internal: true,
+    update: 'cluster-wide',
+    documentation:
+      'Encrypts tickets, and must be the same for all gateways. Nodes make one up for their cluster. Changing it voids all tickets.',
+  }),
   'schema.registry.listener': string('', 'HIGH', {
     valid: serviceListener,
     internal: true,
@@ -178,6 +204,7 @@ export const serviceConfigs = {
 export const servicePorts = {
   'console.listener': 8080,
   'schema.registry.listener': 8081,
+  'gateway.listener': 8082,
   'connect.listener': 8083,
   'sql.listener': 8432,
 } as const;

@@ -17,8 +17,9 @@ export interface ClusterSpec {
   readonly external: { readonly type: 'LoadBalancer' | 'NodePort'; readonly host: string } | null;
   readonly hasSchemaRegistry: boolean;
   readonly hasConsole: boolean;
-  /** The charts of earlier releases leave it out. */
+  /** The charts of earlier releases leave these two out. */
   readonly hasSql?: boolean;
+  readonly hasGateway?: boolean;
   readonly hasConnect: boolean;
   readonly logFormat: 'text' | 'json';
   /** The user's settings of the node. */
@@ -38,6 +39,7 @@ export interface Pod {
 export const ports = {
   console: 8080,
   schemaRegistry: 8081,
+  gateway: 8082,
   connect: 8083,
   sql: 8432,
   internal: 9091,

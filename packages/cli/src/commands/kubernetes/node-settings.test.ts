@@ -49,7 +49,13 @@ test('the headless Service declares each port that a pod listens on, and no othe
     );
   const numbers = (text: string, pattern: RegExp): number[] =>
     Array.from(text.matchAll(pattern), ([, port]) => Number(port));
-  const full = { ...spec, hasConsole: true, hasSchemaRegistry: true, hasSql: true };
+  const full = {
+    ...spec,
+    hasConsole: true,
+    hasSchemaRegistry: true,
+    hasSql: true,
+    hasGateway: true,
+  };
   const settings = nodeSettings(full, podNamed(full, 'kafka-0'), { externalAddress: 'outside:1' });
   const listening = [
     ...numbers(`${Object.values(settings)} ${template('connect')}`, /:\/\/:(\d+)/g),

@@ -103,6 +103,11 @@ function listenersOf(spec: ClusterSpec, pod: Pod, { externalAddress }: Placement
       'http.security.listener.name': 'CLIENTS',
       ...(spec.hasConsole && { 'console.listener': `${scheme}://:${ports.console}` }),
       ...(spec.hasSql && { 'sql.listener': `${scheme}://:${ports.sql}` }),
+      ...(spec.hasGateway && {
+        'gateway.listener': `${scheme}://:${ports.gateway}`,
+        // The chart has refused a cluster without logins, unless its user has allowed that.
+        'gateway.anonymous.enable': String(!spec.hasAuth),
+      }),
       ...(spec.hasSchemaRegistry && {
         'schema.registry.listener': `${scheme}://:${ports.schemaRegistry}`,
       }),

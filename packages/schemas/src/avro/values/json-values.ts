@@ -32,7 +32,7 @@ export function toJson(schema: AvroSchema, value: unknown, style: JsonStyle): un
     const union = Union.of(schema);
     const branch = union.branchOf(value);
     const json = toJson(branch.schema, union.unwrap(value, branch), style);
-    return union.isWrappedInJson || style === 'standard' ? { [branch.name]: json } : json;
+    return union.isWrappedInJson || isStandard(style) ? { [branch.name]: json } : json;
   }
   if (schema.type === 'record' && isObject(value)) {
     return Object.fromEntries(
@@ -43,7 +43,7 @@ export function toJson(schema: AvroSchema, value: unknown, style: JsonStyle): un
     return mapValues(value, (item) => toJson(schema.values, item, style));
   if (schema.type === 'array' && Array.isArray(value))
     return value.map((item) => toJson(schema.items, item, style));
-  const scalar = style === 'standard' ? (conversionOf(schema)?.toRaw(value) ?? value) : value;
+  const scalar = isStandard(style) ? (conversionOf(schema)?.toRaw(value) ?? value) : value;
   if (scalar instanceof Date)
     return schema.type === 'int' ? scalar.toISOString().split('T')[0] : scalar.toISOString();
   if (scalar instanceof Uint8Array) return asBuffer(scalar).toString('latin1');
@@ -110,7 +110,7 @@ export class JsonReader {
     const union = Union.of(schema);
     const direct = union.taking(exactNumber(json))?.schema;
     const mayBeWrapper =
-      this.#style === 'standard' ||
+      isStandard(this.#style) ||
       (this.#isPlain && (union.isWrappedInJson || !hasKeysOf(direct, json)));
     return mayBeWrapper ? union.namedBy(json) : undefined;
   }
@@ -122,7 +122,7 @@ export class JsonReader {
   }
 
   #record({ fields }: RecordSchema, json: JsonObject): JsonObject {
-    if (this.#style === 'exact') refuseUnknown(fields, json);
+    if (this.#style === 'exact' || this.#style === 'standard-exact') refuseUnknown(fields, json);
     const record: JsonObject = {};
     for (const field of fields) {
       try {
@@ -188,6 +188,10 @@ export class JsonReader {
     const bytes = Buffer.from(json, 'latin1');
     return conversion?.fromRaw(bytes) ?? bytes;
   }
+}
+
+function isStandard(style: JsonStyle | 'default'): boolean {
+  return style === 'standard' || style === 'standard-exact';
 }
 
 function refuseUnknown(fields: readonly RecordField[], json: JsonObject): void {

@@ -1,0 +1,193 @@
+/**
+ * One topic for all readers of one user. A single consumer follows its end, and what lies further back is fetched once
+ * for all who need it. Readers take pages at their own pace, so none has a queue.
+ *
+ * After any lasting trouble it ends. Its readers then begin again from their cursors, which checks everything anew.
+ */
+import { type Consumer, isBrokerError, SpecialTime, type TopicDescription } from '@odradek/client';
+import { HttpError } from '@odradek/rest';
+import { Limiter } from '@odradek/world';
+import type { Session } from '../access/session.ts';
+import { codes, httpErrorOf } from '../errors.ts';
+import { limits } from '../limits.ts';
+import type { Pooled } from '../pool.ts';
+import type { Format } from '../records/decoders.ts';
+import { describeReadable } from '../topics.ts';
+import { gapOf, type Page, type PageCache, pageOf } from './pages.ts';
+
+/** Called when there is more, or the feed has ended. All listeners get the same map, to share their work. */
+export type Listener = (shared: Map<string, unknown>) => void;
+
+const POLL_MS = 1000;
+const CHECK_MS = 5000;
+const LOADS_AT_ONCE = 4;
+const sizes = { partitionBytesMax: 256 * 1024, fetchBytesMax: 1 << 20, bufferBytesMax: 2 << 20 };
+
+export class Feed implements Pooled {
+  readonly topic: string;
+  /** Rejects if the topic cannot be read. */
+  readonly ready: Promise<void>;
+  readonly listeners = new Set<Listener>();
+  topicId = '';
+  /** By partition, the offset up to which there is something to read. */
+  ends: number[] = [];
+  failure: HttpError | undefined;
+  readonly #session: Session;
+  readonly #format: Format;
+  readonly #cache: PageCache;
+  readonly #consumer: Consumer;
+  readonly #shelves: Page[][] = [];
+  readonly #loads = new Map<string, Promise<void>>();
+  readonly #limiter = new Limiter(() => LOADS_AT_ONCE);
+  readonly #timer = setInterval(() => void this.#check(), CHECK_MS);
+
+  constructor(session: Session, topic: string, format: Format, cache: PageCache) {
+    this.topic = topic;
+    this.#session = session;
+    this.#format = format;
+    this.#cache = cache;
+    this.#consumer = session.client.consumer({
+      ...sizes,
+      isolation: 'read_committed',
+      autoOffsetReset: 'none',
+    });
+    this.ready = this.#open();
+    this.ready.then(() => this.#follow()).catch((error: unknown) => this.#fail(error));
+  }
+
+  get state(): Pooled['state'] {
+    if (this.failure !== undefined) return 'ended';
+    return this.listeners.size > 0 ? 'busy' : 'idle';
+  }
+
+  pageAt(partition: number, offset: number): Page | undefined {
+    return this.#shelves[partition]?.findLast(({ from, to }) => from <= offset && offset < to);
+  }
+
+  /** Fetches the page for an offset below the end. */
+  load(partition: number, offset: number): Promise<void> {
+    const key = `${partition} ${offset}`;
+    const loading =
+      this.#loads.get(key) ??
+      this.#limiter.run(() => this.#load(partition, offset)).finally(() => this.#loads.delete(key));
+    this.#loads.set(key, loading);
+    return loading;
+  }
+
+  /** By partition. `time` may be one of `SpecialTime`. */
+  async offsetsAt(
+    time: number,
+    isolation: 'read_committed' | 'read_uncommitted' = 'read_committed',
+  ): Promise<number[]> {
+    const { topic } = this;
+    const questions = this.ends.map((_, partition) => ({ topic, partition, timestamp: time }));
+    const offsets = [...this.ends];
+    for (const { partition, offset } of await this.#session.admin.listOffsets(questions, {
+      isolation,
+    }))
+      if (offset >= 0) offsets[partition] = offset;
+    return offsets;
+  }
+
+  async close(): Promise<void> {
+    this.#fail(new HttpError(codes.unavailable, 'The connection to the cluster was closed.'));
+    await this.#consumer.close().catch(() => undefined);
+  }
+
+  async #open(): Promise<void> {
+    const { topic } = this;
+    const { id, partitions } = await describeReadable(this.#session, topic);
+    checkPartitionCount(partitions.length);
+    this.topicId = id;
+    this.ends = partitions.map(() => 0);
+    this.ends = await this.offsetsAt(SpecialTime.latest);
+    const places = this.ends.map((offset, partition) => ({ topic, partition, offset }));
+    await this.#consumer.assign(places);
+    for (const place of places) this.#consumer.seek(place, place.offset);
+  }
+
+  async #follow(): Promise<void> {
+    const { topic } = this;
+    while (this.failure === undefined) {
+      const blocks = await this.#consumer.poll({ timeoutMs: POLL_MS });
+      for (const block of blocks) {
+        const { partition, nextOffset, topicId = this.topicId } = block;
+        if (topicId !== this.topicId || block.offset < (this.ends[partition] ?? 0))
+          throw changed(topic);
+        const from = this.ends[partition] ?? 0;
+        this.#add(partition, await pageOf(block, from, this.#session.decoders, this.#format));
+        this.ends[partition] = nextOffset;
+      }
+      if (blocks.length === 0) this.#passMarkers();
+      this.#notify();
+    }
+  }
+
+  /** A cursor that stayed before the markers of transactions would be told of a gap when retention deletes them. */
+  #passMarkers(): void {
+    for (const [partition, from] of this.ends.entries()) {
+      const to = this.#consumer.position({ topic: this.topic, partition }) ?? from;
+      if (to <= from) continue;
+      this.#add(partition, { from, to, entries: [] });
+      this.ends[partition] = to;
+    }
+  }
+
+  async #load(partition: number, offset: number): Promise<void> {
+    if (this.pageAt(partition, offset) !== undefined) return;
+    const { admin, decoders } = this.#session;
+    const place = { topic: this.topic, partition };
+    try {
+      const block = await admin.readBlock({ ...place, topicId: this.topicId, offset });
+      this.#add(partition, await pageOf(block, offset, decoders, this.#format));
+    } catch (error) {
+      if (!isBrokerError(error, 'OFFSET_OUT_OF_RANGE')) throw error;
+      const [start] = await admin.listOffsets([{ ...place, timestamp: SpecialTime.earliest }]);
+      if (start === undefined || start.offset <= offset) throw changed(this.topic);
+      const gap = gapOf(place, start.offset, 'Records were deleted before they were read.');
+      this.#add(partition, { from: offset, to: start.offset, entries: [gap] });
+    }
+  }
+
+  #add(partition: number, page: Page): void {
+    this.#cache.add((this.#shelves[partition] ??= []), page);
+  }
+
+  async #check(): Promise<void> {
+    const isSame = ({ id, partitions }: TopicDescription): boolean =>
+      id === this.topicId && partitions.length === this.ends.length;
+    try {
+      await this.ready;
+      if (!isSame(await describeReadable(this.#session, this.topic)))
+        this.#fail(changed(this.topic));
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #fail(error: unknown): void {
+    if (this.failure !== undefined) return;
+    clearInterval(this.#timer);
+    // The consumer has fallen behind retention, or the log has lost its end.
+    const isOutOfRange = isBrokerError(error, 'OFFSET_OUT_OF_RANGE');
+    this.failure = isOutOfRange ? changed(this.topic) : httpErrorOf(error);
+    this.#notify();
+  }
+
+  #notify(): void {
+    const shared = new Map<string, unknown>();
+    for (const listener of this.listeners) listener(shared);
+  }
+}
+
+export function checkPartitionCount(count: number): void {
+  if (count <= limits.partitions) return;
+  throw new HttpError(
+    codes.badRequest,
+    `A cursor holds at most ${limits.partitions} partitions, and this one would have ${count}. Use a consumer.`,
+  );
+}
+
+function changed(topic: string): HttpError {
+  return new HttpError(codes.unavailable, `The topic ${topic} has changed. Go on from the cursor.`);
+}

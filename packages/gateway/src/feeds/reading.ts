@@ -1,0 +1,148 @@
+/** What one reader wants of some feeds, and its steps through them. A step depends only on a cursor and the pages. */
+import { SpecialTime } from '@odradek/client';
+import { HttpError } from '@odradek/rest';
+import { codes } from '../errors.ts';
+import { type Cursor, markOf, type TopicPosition } from './cursor.ts';
+import { checkPartitionCount, type Feed } from './feed.ts';
+import { type Entry, gapOf, type Page } from './pages.ts';
+
+/** `latest`, `earliest`, or a time in milliseconds. */
+export type Start = 'latest' | 'earliest' | number;
+
+export interface Step {
+  /** After the step. */
+  readonly cursor: Cursor;
+  /** `more`: the limits were reached. Otherwise there is nothing until a page is loaded, or a feed has news. */
+  readonly next: 'more' | 'wait' | { readonly load: () => Promise<void> };
+}
+
+export interface StepLimits {
+  readonly count: number;
+  readonly length: number;
+}
+
+/** Gets each entry, with a cursor after it that is valid only during the call. */
+type Take = (entry: Entry, cursor: Cursor) => void;
+
+type Position = TopicPosition & { readonly offsets: number[] };
+
+export class Reading {
+  /** In the order of the cursor's topics. */
+  readonly feeds: readonly Feed[];
+  readonly #keys: ReadonlySet<string> | undefined;
+
+  constructor(feeds: readonly Feed[], keys: readonly string[] | undefined) {
+    checkPartitionCount(feeds.reduce((count, { ends }) => count + ends.length, 0));
+    this.feeds = feeds;
+    this.#keys = keys && new Set(keys);
+  }
+
+  /** Set once a feed has ended. */
+  get failure(): HttpError | undefined {
+    for (const { failure } of this.feeds) if (failure !== undefined) return failure;
+    return undefined;
+  }
+
+  /** Fits a reader's cursor to the topics as they are now. Those that it lacks begin at `start`. */
+  async begin(given: Cursor, start: Start): Promise<{ cursor: Cursor; gaps: Entry[] }> {
+    const gaps: Entry[] = [];
+    const positionOf = async (feed: Feed): Promise<TopicPosition> => {
+      const known = given.find(({ topic }) => topic === feed.topic);
+      const offsets = await (known ? resumed(feed, known, gaps) : offsetsAt(feed, start));
+      return { topic: feed.topic, mark: markOf(feed.topicId), offsets };
+    };
+    return { cursor: await Promise.all(this.feeds.map(positionOf)), gaps };
+  }
+
+  step(from: Cursor, limits: StepLimits, take: Take): Step {
+    const cursor = from.map((each): Position => ({ ...each, offsets: [...each.offsets] }));
+    const left = { ...limits };
+    let next: Step['next'] = 'wait';
+    const takeEntry = (entry: Entry): void => take(entry, cursor);
+    for (const [feed, { offsets }, partition] of this.#behind(cursor)) {
+      for (;;) {
+        const offset = offsets[partition] ?? 0;
+        if (offset >= (feed.ends[partition] ?? 0)) break;
+        if (left.count <= 0 || left.length <= 0) return { cursor, next: 'more' };
+        const page = feed.pageAt(partition, offset);
+        if (page === undefined) {
+          if (next === 'wait') next = { load: () => feed.load(partition, offset) };
+          break;
+        }
+        this.#takeFrom(page, offsets, partition, left, takeEntry);
+      }
+    }
+    return { cursor, next };
+  }
+
+  /** From a random one on, so that a reader that never catches up still gets all partitions. */
+  #behind(cursor: readonly Position[]): (readonly [Feed, Position, number])[] {
+    const behind: (readonly [Feed, Position, number])[] = [];
+    for (const [index, feed] of this.feeds.entries()) {
+      const position = cursor[index];
+      for (const [partition, end] of feed.ends.entries())
+        if (position !== undefined && (position.offsets[partition] ?? 0) < end)
+          behind.push([feed, position, partition]);
+    }
+    return [...behind.splice(Math.floor(Math.random() * behind.length)), ...behind];
+  }
+
+  #takeFrom(
+    { entries, to }: Page,
+    offsets: number[],
+    partition: number,
+    left: { count: number; length: number },
+    take: (entry: Entry) => void,
+  ): void {
+    const from = offsets[partition] ?? 0;
+    for (const entry of entries) {
+      if (entry.offset < from || !this.#wants(entry)) continue;
+      if (left.count <= 0 || left.length <= 0) return;
+      offsets[partition] = entry.offset + 1;
+      left.count--;
+      left.length -= entry.json.length;
+      take(entry);
+    }
+    offsets[partition] = to;
+  }
+
+  #wants({ type, key }: Entry): boolean {
+    return this.#keys === undefined || type === 'gap' || (key !== undefined && this.#keys.has(key));
+  }
+}
+
+export function parseStart(text = 'latest'): Start {
+  if (text === 'latest' || text === 'earliest') return text;
+  const timeMs = /^\d{1,15}$/.test(text) ? Number(text) : Date.parse(text.replace(' ', '+'));
+  if (timeMs >= 0 && /^\d+$|^\d{4}-\d\d-\d\d(T.*(Z|[ +-]\d\d:\d\d))?$/.test(text)) return timeMs;
+  throw new HttpError(
+    codes.badRequest,
+    'from must be latest, earliest, milliseconds since 1970, or a time such as 2026-12-01T09:30:00Z.',
+  );
+}
+
+async function offsetsAt(feed: Feed, start: Start): Promise<number[]> {
+  if (start === 'latest') return [...feed.ends];
+  return feed.offsetsAt(start === 'earliest' ? SpecialTime.earliest : start);
+}
+
+async function resumed(feed: Feed, known: TopicPosition, gaps: Entry[]): Promise<number[]> {
+  const { topic, ends } = feed;
+  if (known.mark !== markOf(feed.topicId) || known.offsets.length > ends.length) {
+    const starts = await offsetsAt(feed, 'earliest');
+    const message = 'The topic is not the one that was read before. It is read from its beginning.';
+    gaps.push(...starts.map((start, partition) => gapOf({ topic, partition }, start, message)));
+    return starts;
+  }
+  // All records of a partition that was added are new to the reader.
+  const offsets = ends.map((_, partition) => known.offsets[partition] ?? 0);
+  // Another gateway may just have been a moment ahead, so only the brokers can tell.
+  if (offsets.every((offset, partition) => offset <= (ends[partition] ?? 0))) return offsets;
+  const written = await feed.offsetsAt(SpecialTime.latest, 'read_uncommitted');
+  return offsets.map((offset, partition) => {
+    const end = written[partition] ?? 0;
+    const message = 'The partition has lost records that were read before.';
+    if (offset > end) gaps.push(gapOf({ topic, partition }, end, message));
+    return Math.min(offset, end);
+  });
+}

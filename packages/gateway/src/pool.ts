@@ -1,0 +1,89 @@
+/** What callers keep open between requests, such as consumers: limited in number, and closed when idle. */
+import { HttpError } from '@odradek/rest';
+import type { Session } from './access/session.ts';
+import { codes } from './errors.ts';
+
+export interface Pooled {
+  /** A busy one is kept. One that has ended is forgotten, and the next request makes a new one. */
+  readonly state: 'busy' | 'idle' | 'ended';
+  /** Never rejects. */
+  close(): Promise<void>;
+}
+
+interface Entry<Item> {
+  readonly item: Item;
+  readonly session: Session;
+  usedMs: number;
+}
+
+interface PoolLimits {
+  /** In the plural, for the message of a refusal. */
+  readonly what: string;
+  readonly countMax: number;
+  readonly idleMs: number;
+}
+
+/** Each session has its own names, so no caller can reach what another has opened. */
+export class Pool<Item extends Pooled> {
+  readonly #limits: PoolLimits;
+  readonly #entries = new Map<string, Entry<Item>>();
+
+  constructor(limits: PoolLimits) {
+    this.#limits = limits;
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  find(session: Session, name: readonly string[]): Item | undefined {
+    const key = keyOf(session, name);
+    const entry = this.#entries.get(key);
+    if (entry === undefined || this.#dropIfOver(key, entry)) return undefined;
+    entry.usedMs = performance.now();
+    return entry.item;
+  }
+
+  /** Throws 429 if there is no room for a new one. */
+  findOrAdd(session: Session, name: readonly string[], create: () => Item): Item {
+    const found = this.find(session, name);
+    if (found !== undefined) return found;
+    const { what, countMax } = this.#limits;
+    if (this.#entries.size >= countMax) this.sweep();
+    if (this.#entries.size >= countMax)
+      throw new HttpError(
+        codes.tooMany,
+        `This gateway has ${countMax} ${what}, which is its limit. Try again later, or run more gateways.`,
+      );
+    const item = create();
+    session.holdCount++;
+    this.#entries.set(keyOf(session, name), { item, session, usedMs: performance.now() });
+    return item;
+  }
+
+  /** To be called about once a second. */
+  sweep(): void {
+    for (const [key, entry] of this.#entries) this.#dropIfOver(key, entry);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(Array.from(this.#entries.values(), ({ item }) => item.close()));
+    this.#entries.clear();
+  }
+
+  #dropIfOver(key: string, entry: Entry<Item>): boolean {
+    const { item, session } = entry;
+    const { state } = item;
+    if (state === 'busy') entry.usedMs = performance.now();
+    const isIdle = performance.now() - entry.usedMs > this.#limits.idleMs;
+    if (!isIdle && state !== 'ended' && !session.signal.aborted) return false;
+    this.#entries.delete(key);
+    session.holdCount--;
+    void item.close();
+    return true;
+  }
+}
+
+function keyOf({ id }: Session, name: readonly string[]): string {
+  return JSON.stringify([id, ...name]);
+}

@@ -1,0 +1,156 @@
+/** Responses with server-sent events: their limit, heartbeats and end. Spec: HTML, "Server-sent events". */
+import type { ServerResponse } from 'node:http';
+import { HttpError, Reply, type RouteRequest } from '@odradek/rest';
+import { expired } from '../access/tickets.ts';
+import { codes, errorJson } from '../errors.ts';
+import { limits } from '../limits.ts';
+
+export interface Viewer {
+  /** When the stream has been silent for a while, and proxies might close it. */
+  heartbeat(): string;
+  /** After `write` has returned false. */
+  drained(): void;
+  ended(): void;
+}
+
+const HEARTBEAT_MS = 15_000;
+const RETRY_MS = 1000;
+/** What all streams together may have unsent before those that do not move are disconnected early. */
+const BACKLOG_BYTES_MAX = 256 * 1024 * 1024;
+
+const headers = {
+  'content-type': 'text/event-stream',
+  'cache-control': 'no-store, no-transform',
+  // Keeps nginx from buffering.
+  'x-accel-buffering': 'no',
+};
+
+export class EventStream {
+  readonly #response: ServerResponse;
+  readonly #expiresAtMs: number;
+  #viewer: Viewer | undefined;
+  #silentSweeps = 0;
+  #stalledSweeps = 0;
+
+  constructor(response: ServerResponse, expiresAtMs: number) {
+    this.#response = response;
+    this.#expiresAtMs = expiresAtMs;
+  }
+
+  get backlogBytes(): number {
+    return this.#response.writableLength;
+  }
+
+  attach(viewer: Viewer): void {
+    this.#viewer = viewer;
+    this.#response
+      .on('drain', () => {
+        this.#stalledSweeps = 0;
+        this.#viewer?.drained();
+      })
+      .on('close', () => this.#detach());
+    // Viewers that lose their gateway together should not come back together.
+    this.write(`retry: ${Math.round(RETRY_MS * (0.5 + Math.random()))}\n\n`);
+  }
+
+  /** Returns false if the viewer should wait for `drained`. */
+  write(events: string | Buffer): boolean {
+    this.#silentSweeps = 0;
+    return this.#viewer !== undefined && this.#response.write(events);
+  }
+
+  /** Tells why. A browser then connects again, and gives up if that is refused. */
+  end(error: HttpError): void {
+    if (this.#viewer === undefined) return;
+    this.#response.end(problemEvent(error));
+    this.#detach();
+  }
+
+  cut(): void {
+    this.#response.destroy();
+    this.#detach();
+  }
+
+  /** To be called once a second. Returns for how long it has had data that its viewer does not take. */
+  sweep(nowMs: number): number {
+    if (nowMs >= this.#expiresAtMs) this.end(expired());
+    const isStalled = this.#response.writableNeedDrain || this.#viewer === undefined;
+    if (isStalled) return ++this.#stalledSweeps * 1000;
+    if (++this.#silentSweeps * 1000 >= HEARTBEAT_MS) this.write(this.#viewer?.heartbeat() ?? '');
+    return 0;
+  }
+
+  #detach(): void {
+    const viewer = this.#viewer;
+    this.#viewer = undefined;
+    viewer?.ended();
+  }
+}
+
+export class EventStreams {
+  slowCount = 0;
+  readonly #streams = new Set<EventStream>();
+
+  get size(): number {
+    return this.#streams.size;
+  }
+
+  /** Throws 429 if there are too many. `begin` must attach a viewer. */
+  reply(
+    { incoming }: Pick<RouteRequest, 'incoming'>,
+    expiresAtMs: number,
+    begin: (stream: EventStream) => void,
+  ): Reply {
+    if (this.#streams.size >= limits.eventStreams)
+      throw new HttpError(
+        codes.tooMany,
+        `This gateway has ${limits.eventStreams} viewers, which is its limit. Try again later, or run more gateways.`,
+      );
+    if (incoming.method === 'HEAD') return new Reply(200, '', headers);
+    const open = (response: ServerResponse): void => {
+      if (response.closed) return;
+      const stream = new EventStream(response, expiresAtMs);
+      this.#streams.add(stream);
+      response.on('close', () => this.#streams.delete(stream));
+      begin(stream);
+    };
+    return new Reply(200, open, headers);
+  }
+
+  cutSlow(stream: EventStream): void {
+    this.slowCount++;
+    stream.cut();
+  }
+
+  sweep(): void {
+    const nowMs = Date.now();
+    let backlogBytes = 0;
+    for (const stream of this.#streams) {
+      const stalledMs = stream.sweep(nowMs);
+      if (stalledMs > 1000) backlogBytes += stream.backlogBytes;
+      if (stalledMs >= limits.stalledMs || (stalledMs > 1000 && backlogBytes > BACKLOG_BYTES_MAX))
+        this.cutSlow(stream);
+    }
+  }
+
+  close(): void {
+    const error = new HttpError(codes.unavailable, 'The gateway is stopping.');
+    for (const stream of this.#streams) stream.end(error);
+  }
+}
+
+/** `data` has no line break. */
+export function eventText(name: string | undefined, data: string, id?: string): string {
+  const head = name === undefined ? '' : `event: ${name}\n`;
+  return `${head}${id === undefined ? '' : `id: ${id}\n`}data: ${data}\n\n`;
+}
+
+/** After any status but 200, a browser would never try again. */
+export function retryReply(error: HttpError): Reply {
+  const retryMs = Math.round(RETRY_MS * (1 + 2 * Math.random()));
+  return new Reply(200, `retry: ${retryMs}\n\n${problemEvent(error)}`, headers);
+}
+
+function problemEvent(error: HttpError): string {
+  return eventText('problem', JSON.stringify(errorJson(error)));
+}

@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { eventually } from '@odradek/world/testing';
+import { type GatewayClient, patience, Stage } from '../testing/stage.ts';
+
+interface Task {
+  readonly value: number;
+  readonly receipt: string;
+  readonly delivery_count: number;
+}
+
+const path = '/topics/jobs/queues/workers';
+
+async function start(lockMs = 30_000): Promise<Stage> {
+  const settings = {
+    'group.share.record.lock.duration.ms': `${lockMs}`,
+    'group.share.min.record.lock.duration.ms': '1000',
+    'group.share.heartbeat.interval.ms': '200',
+    'group.share.min.heartbeat.interval.ms': '200',
+  };
+  const stage = await Stage.start({ settings });
+  await stage.admin.createTopics([{ name: 'jobs', partitions: 3 }]);
+  const changes = [
+    { name: 'share.auto.offset.reset', operation: 'set', value: 'earliest' },
+  ] as const;
+  await stage.admin.alterConfigs([{ type: 'group', name: 'workers', changes }]);
+  return stage;
+}
+
+async function receive(gateway: GatewayClient, query = ''): Promise<Task[]> {
+  return (await gateway.succeed(`POST ${path}/receive?${query}`)).records;
+}
+
+function acknowledge(gateway: GatewayClient, tasks: readonly Task[], outcome?: string) {
+  const acknowledgements = tasks.map(({ receipt }) => ({ receipt, outcome }));
+  return gateway.ask(`POST ${path}/acknowledge`, { body: { acknowledgements } });
+}
+
+test('workers at any gateway do each task once, and none is delivered in vain', async () => {
+  await using stage = await start();
+  const gateways = [await stage.gateway(), await stage.gateway(), await stage.gateway()];
+  const values = Array.from({ length: 60 }, (_, index) => index);
+  await stage.client
+    .producer()
+    .sendAll(values.map((value) => ({ topic: 'jobs', partition: value % 3, value: `${value}` })));
+  const done: Task[] = [];
+  const work = async (limit: number): Promise<void> => {
+    for (let turn = limit; done.length < values.length; turn++) {
+      const tasks = await receive(
+        gateways[turn % 3] ?? assert.fail(),
+        `limit=${limit}&timeout=500`,
+      );
+      assert.ok(tasks.length <= limit);
+      const answer = await acknowledge(gateways[(turn + 1) % 3] ?? assert.fail(), tasks);
+      assert.equal(answer.status, 200, answer.text);
+      done.push(...tasks);
+    }
+  };
+  await Promise.all([work(1), work(2), work(7)]);
+  assert.deepEqual(
+    done.map(({ value }) => value).sort((a, b) => a - b),
+    values,
+  );
+  assert.deepEqual(new Set(done.map((task) => task.delivery_count)), new Set([1]));
+});
+
+test('a task comes again if it is released or its lock expires, and a receipt counts once', async () => {
+  await using stage = await start(1000);
+  const gateway = await stage.gateway();
+  await stage.write('jobs', 1);
+  const first = await receive(gateway);
+  assert.equal((await acknowledge(gateway, first, 'renew')).status, 200);
+  assert.equal((await acknowledge(gateway, first, 'release')).status, 200);
+  assert.equal((await acknowledge(gateway, first)).status, 409);
+  const second = await receive(gateway);
+  const third = await receive(gateway);
+  assert.deepEqual(
+    [first, second, third].flat().map((task) => task.delivery_count),
+    [1, 2, 3],
+  );
+  const { status, json } = await acknowledge(gateway, [...second, ...third], 'reject');
+  assert.deepEqual(
+    [status, json.failures.map(({ receipt }: Task) => receipt)],
+    [409, [second[0]?.receipt]],
+  );
+  assert.deepEqual(await receive(gateway, 'timeout=1500'), []);
+});
+
+test('the tasks of a gateway that has stopped go to another', async () => {
+  await using stage = await start();
+  const lost = await stage.gateway();
+  await stage.write('jobs', 1);
+  const tasks = await receive(lost);
+  await lost.close();
+  const other = await stage.gateway();
+  assert.match((await acknowledge(other, tasks)).json.message, /delivered again/);
+  await eventually(
+    async () =>
+      assert.partialDeepStrictEqual(await receive(other), [{ value: 1, delivery_count: 2 }]),
+    patience,
+  );
+  assert.match(await other.fail('POST /topics/missing/queues/workers/receive'), /^40401/);
+});

@@ -1,0 +1,173 @@
+/**
+ * One member of a share group, for all workers of one user. It fetches only while a worker waits, and no more than
+ * that one asks for, since each record that is fetched counts as a delivery.
+ */
+import type { AcknowledgementResult, ShareConsumer, ShareRecord } from '@odradek/client';
+import { HttpError } from '@odradek/rest';
+import type { Session } from '../access/session.ts';
+import { codes, httpErrorOf } from '../errors.ts';
+import { limits } from '../limits.ts';
+import type { Pooled } from '../pool.ts';
+import { type Format, membersOf } from '../records/decoders.ts';
+import { describeReadable } from '../topics.ts';
+import { Turns, type Wait } from '../waiting.ts';
+
+export const outcomes = ['accept', 'release', 'reject', 'renew'] as const;
+export type Outcome = (typeof outcomes)[number];
+
+interface Task {
+  readonly receipt: string;
+  readonly record: ShareRecord;
+  lockedUntilMs: number;
+  /** Set while an acknowledgement waits for the broker's answer. */
+  answer: PromiseWithResolvers<void> | undefined;
+}
+
+/** Brokers are asked in turn, and acknowledgements wait for the fetch that is under way. */
+const FETCH_WAIT_MS = 50;
+const POLL_MS = 250;
+const LOCK_MS_DEFAULT = 30_000;
+let deliveryCount = 0;
+
+export class Queue implements Pooled {
+  /** Rejects if the topic cannot be read. */
+  readonly ready: Promise<unknown>;
+  readonly #session: Session;
+  readonly #gatewayId: string;
+  readonly #consumer: ShareConsumer;
+  readonly #turns = new Turns();
+  /** By partition and offset. The brokers limit how many records are locked. */
+  readonly #tasks = new Map<string, Task>();
+  #isEnded = false;
+
+  constructor(
+    session: Session,
+    { topic, group }: Record<'topic' | 'group', string>,
+    gatewayId: string,
+  ) {
+    this.#session = session;
+    this.#gatewayId = gatewayId;
+    this.#consumer = session.client.shareConsumer({
+      groupId: group,
+      acknowledgement: 'explicit',
+      acquireMode: 'record_limit',
+      fetchBytesMax: limits.responseBytes,
+      fetchWaitMsMax: FETCH_WAIT_MS,
+      acknowledgeWaitMsMax: 0,
+      onAcknowledged: (result) => this.#answered(result),
+    });
+    this.ready = describeReadable(session, topic).then(() => this.#consumer.subscribe(topic));
+    this.ready.catch(() => {
+      this.#isEnded = true;
+    });
+  }
+
+  get state(): Pooled['state'] {
+    if (this.#isEnded) return 'ended';
+    this.#forgetExpired();
+    return this.#turns.isBusy || this.#tasks.size > 0 ? 'busy' : 'idle';
+  }
+
+  get lockMs(): number {
+    return this.#consumer.lockDurationMs ?? LOCK_MS_DEFAULT;
+  }
+
+  /** Resolves with the JSON of each task. */
+  async receive(count: number, format: Format, wait: Wait): Promise<string[]> {
+    const records = (await this.#turns.run(() => this.#acquire(count, wait), wait)) ?? [];
+    // A fetch for a worker that has left may have brought more than this one wants.
+    for (const record of records.splice(count)) record.release();
+    try {
+      const texts = await Promise.all(records.map((record) => this.#membersOf(record, format)));
+      if (wait.isCallerGone) throw new HttpError(400, 'The caller is gone.');
+      return records.map((record, index) => `{${texts[index]},"receipt":"${this.#hold(record)}"}`);
+    } catch (error) {
+      for (const record of records) record.release();
+      throw error;
+    }
+  }
+
+  /** Resolves when the broker has taken it. */
+  async acknowledge(receipt: string, outcome: Outcome): Promise<void> {
+    const place = receipt.split('.').slice(2).join('.');
+    const task = this.#tasks.get(place);
+    if (task?.receipt !== receipt || task.answer !== undefined) throw unknownReceipt();
+    if (outcome === 'renew') {
+      await task.record.renew();
+      task.lockedUntilMs = performance.now() + this.lockMs;
+      return;
+    }
+    task.answer = Promise.withResolvers();
+    task.record[outcome]();
+    await task.answer.promise;
+  }
+
+  async close(): Promise<void> {
+    this.#isEnded = true;
+    await this.#consumer.close().catch(() => undefined);
+    for (const { answer } of this.#tasks.values()) answer?.reject(unknownReceipt());
+  }
+
+  async #acquire(recordsMax: number, wait: Wait): Promise<ShareRecord[]> {
+    for (;;) {
+      const timeoutMs = Math.min(wait.leftMs, POLL_MS);
+      const batches = await this.#consumer.poll({ timeoutMs, recordsMax });
+      const records = batches.flatMap((batch) => [...batch]);
+      if (records.length > 0 || wait.leftMs === 0) return records;
+    }
+  }
+
+  async #membersOf(record: ShareRecord, format: Format): Promise<string> {
+    const decoded = await this.#session.decoders.decode(record.topic, record, format);
+    const { timestamp, deliveryCount: count } = record;
+    return `${membersOf(record, record, decoded)},"timestamp":${timestamp},"delivery_count":${count}`;
+  }
+
+  /** Returns the receipt. That of an earlier delivery of the record is void then. */
+  #hold(record: ShareRecord): string {
+    const place = `${record.partition}.${record.offset}`;
+    const receipt = `${this.#gatewayId}.${deliveryCount++}.${place}`;
+    const lockedUntilMs = performance.now() + this.lockMs;
+    this.#forget(place);
+    this.#tasks.set(place, { receipt, record, lockedUntilMs, answer: undefined });
+    return receipt;
+  }
+
+  #answered({ partition, ranges, error }: AcknowledgementResult): void {
+    for (const { firstOffset, lastOffset } of ranges) {
+      for (let offset = firstOffset; offset <= lastOffset; offset++) {
+        const place = `${partition}.${offset}`;
+        const answer = this.#tasks.get(place)?.answer;
+        if (answer === undefined) continue;
+        this.#tasks.delete(place);
+        if (error === undefined) answer.resolve();
+        else answer.reject(new HttpError(codes.wrongState, httpErrorOf(error).message));
+      }
+    }
+  }
+
+  #forgetExpired(): void {
+    const nowMs = performance.now();
+    for (const [place, { lockedUntilMs, answer }] of this.#tasks)
+      if (nowMs > lockedUntilMs && answer === undefined) this.#forget(place);
+  }
+
+  /** Its lock has expired, so releasing it only tells the client to forget it too. */
+  #forget(place: string): void {
+    const task = this.#tasks.get(place);
+    this.#tasks.delete(place);
+    task?.answer?.reject(unknownReceipt());
+    if (task?.record.isAcknowledged === false) task.record.release();
+  }
+}
+
+export function gatewayOf(receipt: string): string {
+  return receipt.split('.', 1)[0] ?? '';
+}
+
+export function unknownReceipt(): HttpError {
+  return new HttpError(
+    codes.wrongState,
+    'The receipt is not valid: it was used, its lock has expired, or its gateway has stopped. Unless the task was acknowledged, it is delivered again.',
+  );
+}

@@ -1,0 +1,113 @@
+/** The gateway's routes: each gets its caller's session, is audited, and refuses tickets unless it checks them. */
+import {
+  HttpError,
+  type Method,
+  type NamesIn,
+  parameter,
+  type Route,
+  type RouteDefinition,
+  type RouteRequest,
+  routeFor,
+} from '@odradek/rest';
+import * as z from 'zod/mini';
+import type { Session } from './access/session.ts';
+import type { Sessions, User } from './access/sessions.ts';
+import type { Ticket, Tickets } from './access/tickets.ts';
+import { codes, httpErrorOf } from './errors.ts';
+import type { Feed } from './feeds/feed.ts';
+import type { PageCache } from './feeds/pages.ts';
+import { limits } from './limits.ts';
+import type { Counts } from './metrics.ts';
+import type { Peers } from './peers.ts';
+import type { Pool } from './pool.ts';
+import type { EventStreams } from './push/event-stream.ts';
+import type { Subscription } from './push/subscription.ts';
+import type { Queue } from './queues/queue.ts';
+import type { ConsumerInstance } from './v2/consumer-instance.ts';
+
+/** What all requests share. */
+export interface Shared {
+  readonly sessions: Sessions;
+  readonly tickets: Tickets;
+  readonly peers: Peers;
+  readonly consumers: Pool<ConsumerInstance>;
+  readonly queues: Pool<Queue>;
+  readonly feeds: Pool<Feed>;
+  readonly subscriptions: Pool<Subscription>;
+  readonly pages: PageCache;
+  readonly streams: EventStreams;
+  readonly counts: Counts;
+}
+
+export interface Context {
+  readonly shared: Shared;
+  readonly user: User;
+  readonly session: Session;
+  /** If the request has come with one. It has the rights of its issuer, so the route must narrow them. */
+  readonly ticket: Ticket | undefined;
+}
+
+export type GatewayRoute = Route<Shared>;
+
+export function route<Line extends `${Method} /${string}`, Query, Body = undefined>(
+  line: Line,
+  definition: RouteDefinition<Context, NamesIn<Line>, Query, Body> & {
+    readonly checksTicket?: boolean;
+  },
+): GatewayRoute {
+  const { checksTicket = false } = definition;
+  return routeFor<Shared>()(line, {
+    ...definition,
+    isAudited: true,
+    async handle(request, shared) {
+      const ticket = shared.tickets.of(request.incoming);
+      if (ticket !== undefined && !checksTicket)
+        throw new HttpError(codes.forbidden, 'A ticket is not enough for this request. Log in.');
+      const user = shared.sessions.userOf(request.caller);
+      try {
+        const session = shared.sessions.of(user);
+        return await definition.handle(request, { shared, user, session, ticket });
+      } catch (error) {
+        throw httpErrorOf(error);
+      }
+    },
+  });
+}
+
+/** A query parameter from `least` to `most`. */
+export function between(least: number, most: number) {
+  const schema = z.optional(z.int('expected a whole number').check(z.gte(least), z.lte(most)));
+  return parameter(schema, ([first = '']) => (first === '' ? undefined : Number(first)));
+}
+
+export const timeout = between(0, limits.waitMs);
+
+export function oneOf<const Choice extends string>(choices: readonly [Choice, ...Choice[]]) {
+  return parameter(z.optional(z.enum(choices)), ([first]) => first);
+}
+
+export const partitionNumber = z.int32().check(z.gte(0));
+export const topicName = z
+  .string()
+  .check(z.regex(/^[\w.-]{1,249}$/, 'expected the name of a topic'));
+
+/** The client would wait for a topic whose name no broker accepts. */
+export function topicIn({ topic }: { readonly topic: string }): string {
+  if (/^[\w.-]{1,249}$/.test(topic)) return topic;
+  throw new HttpError(codes.noTopic, `${JSON.stringify(topic)} cannot be the name of a topic.`);
+}
+
+export function partitionIn({ partition }: { readonly partition: string }): number {
+  if (/^\d{1,9}$/.test(partition)) return Number(partition);
+  throw new HttpError(codes.noPartition, `${JSON.stringify(partition)} is no partition number.`);
+}
+
+/** The address under which the caller has reached the gateway, also through a proxy. */
+export function originOf({
+  incoming: { headers, socket },
+}: Pick<RouteRequest, 'incoming'>): string {
+  const first = (name: string): string | undefined =>
+    headers[name]?.toString().split(',', 1)[0]?.trim();
+  const scheme = first('x-forwarded-proto') ?? ('encrypted' in socket ? 'https' : 'http');
+  return `${scheme}://${first('x-forwarded-host') ?? headers.host ?? 'localhost'}`;
+}

@@ -1,0 +1,56 @@
+/** Looks up what the path of a request names. */
+import {
+  type PartitionDescription,
+  SpecialTime,
+  type TopicDescription,
+  type TopicPartition,
+} from '@odradek/client';
+import { HttpError } from '@odradek/rest';
+import type { Session } from './access/session.ts';
+import { codes } from './errors.ts';
+import { partitionIn, topicIn } from './route.ts';
+
+export async function describeTopic(
+  { admin }: Session,
+  params: { readonly topic: string },
+  options: { readonly includeOperations?: boolean } = {},
+): Promise<TopicDescription> {
+  const [topic] = await admin.describeTopics([topicIn(params)], options);
+  if (topic !== undefined && topic.partitions.length > 0) return topic;
+  throw new HttpError(codes.unavailable, `The topic ${params.topic} is still being created.`);
+}
+
+/** Without this check, a caller who may only describe a topic would be refused after the response has begun. */
+export async function describeReadable(session: Session, name: string): Promise<TopicDescription> {
+  const topic = await describeTopic(session, { topic: name }, { includeOperations: true });
+  // Brokers before Kafka 2.3 tell none.
+  const { operations = [] } = topic;
+  if (operations.length === 0 || operations.includes('read')) return topic;
+  throw new HttpError(
+    codes.forbidden,
+    `The user lacks the permission Read on the topic ${name}. An administrator can grant it with odradek acls add.`,
+  );
+}
+
+export async function describePartition(
+  session: Session,
+  params: { readonly topic: string; readonly partition: string },
+): Promise<PartitionDescription> {
+  const { name, partitions } = await describeTopic(session, params);
+  const found = partitions[partitionIn(params)];
+  if (found !== undefined) return found;
+  throw new HttpError(
+    codes.noPartition,
+    `The topic ${name} has no partition ${params.partition}: it has ${partitions.length}.`,
+  );
+}
+
+/** The first offset, and that after the last record. */
+export async function offsetRangeOf(
+  { admin }: Session,
+  partition: TopicPartition,
+): Promise<{ readonly start: number; readonly end: number }> {
+  const offsetAt = async (timestamp: number): Promise<number> =>
+    (await admin.listOffsets([{ ...partition, timestamp }]))[0]?.offset ?? 0;
+  return { start: await offsetAt(SpecialTime.earliest), end: await offsetAt(SpecialTime.latest) };
+}

@@ -1,0 +1,85 @@
+/** Reads the body of a v2 produce request. Keys and values stay JSON text. */
+import { HttpError, validated } from '@odradek/rest';
+import * as z from 'zod/mini';
+import { codes } from '../errors.ts';
+import { base64Text, headerOf } from '../records/encoders.ts';
+import { JsonReader } from '../records/json-reader.ts';
+import type { NewRecord } from '../records/writer.ts';
+import { partitionNumber } from '../route.ts';
+
+const recordFields = {
+  value: z.optional(z.unknown()),
+  key: z.optional(z.unknown()),
+  partition: z.nullish(partitionNumber),
+  headers: z.nullish(z.array(z.strictObject({ key: z.string(), value: z.nullish(base64Text) }))),
+  timestamp: z.nullish(z.int().check(z.gte(0))),
+};
+
+const schemaFields = {
+  key_schema: z.nullish(z.string()),
+  key_schema_id: z.nullish(z.int32()),
+  value_schema: z.nullish(z.string()),
+  value_schema_id: z.nullish(z.int32()),
+};
+
+export const produceBody = z.strictObject({
+  records: z.array(z.strictObject(recordFields)).check(z.minLength(1)),
+  ...schemaFields,
+});
+
+const schemas = z.object(schemaFields);
+const recordNames = Object.keys(recordFields) as (keyof typeof recordFields)[];
+const bodyNames = ['records', ...Object.keys(schemaFields)];
+
+export type GivenRecord = { -readonly [Name in keyof NewRecord]: NewRecord[Name] };
+
+export interface ProduceRequest {
+  readonly records: GivenRecord[];
+  readonly schemas: z.output<typeof schemas>;
+}
+
+export function readProduceRequest(bytes: Buffer, topic: string): ProduceRequest {
+  const reader = JsonReader.ofBody(bytes);
+  const records: GivenRecord[] = [];
+  let given: Record<string, unknown> | undefined;
+  for (let more = reader.enterObject('The body'); more; more = reader.hasMoreMembers()) {
+    const name = reader.name(bodyNames, 'The body');
+    if (name !== 'records') (given ??= {})[name] = reader.parsed();
+    else
+      for (let more = reader.enterArray('records'); more; more = reader.hasMoreItems())
+        records.push(readRecord(reader, topic));
+  }
+  reader.expectEnd();
+  if (records.length === 0)
+    throw new HttpError(
+      codes.invalidPayload,
+      'The body has no records. Send {"records": [{"value": …}]}.',
+    );
+  return { records, schemas: given ? validated(schemas, given, codes.invalidPayload, 'body') : {} };
+}
+
+function readRecord(reader: JsonReader, topic: string): GivenRecord {
+  const record: GivenRecord = {
+    topic,
+    partition: undefined,
+    key: null,
+    value: null,
+    headers: undefined,
+    timestamp: undefined,
+  };
+  for (let more = reader.enterObject('A record'); more; more = reader.hasMoreMembers()) {
+    const name = reader.name(recordNames, 'A record');
+    if (name === 'value') record.value = reader.compact();
+    else if (name === 'key') record.key = reader.compact();
+    else if (name === 'headers')
+      record.headers = field(reader, recordFields.headers, name)?.map(({ key, value }) =>
+        headerOf(key, value),
+      );
+    else record[name] = field(reader, recordFields[name], name) ?? undefined;
+  }
+  return record;
+}
+
+function field<Value>(reader: JsonReader, schema: z.core.$ZodType<Value>, name: string): Value {
+  return validated(schema, reader.parsed(), codes.invalidPayload, name);
+}

@@ -1,0 +1,160 @@
+/** Producing in the v2 API. */
+import { HttpError, Reply, type RouteRequest, text } from '@odradek/rest';
+import * as z from 'zod/mini';
+import { demand } from '../access/tickets.ts';
+import { codes, errorJson } from '../errors.ts';
+import { keyTextOf } from '../records/decoders.ts';
+import { fromBase64, fromString, unquoted } from '../records/encoders.ts';
+import type { Outcome } from '../records/writer.ts';
+import { type Context, type GatewayRoute, partitionIn, route, topicIn } from '../route.ts';
+import { formatsIn, mediaTypes, schemaTypes, type V2Format } from './formats.ts';
+import { type ProduceRequest, produceBody, readProduceRequest } from './produce-request.ts';
+
+type Request = Pick<RouteRequest, 'bytes' | 'incoming'>;
+type SchemaIds = Readonly<Record<'key' | 'value', number | null>>;
+
+const parts = ['key', 'value'] as const;
+const noSchemas: SchemaIds = { key: null, value: null };
+const nullableNumber = z.nullable(z.int());
+
+const definition = {
+  query: { ticket: text },
+  body: produceBody,
+  reads: 'bytes',
+  bodyTypes: ['application/json', ...mediaTypes],
+  response: z.object({
+    offsets: z.array(
+      z.object({
+        partition: nullableNumber,
+        offset: nullableNumber,
+        error_code: nullableNumber,
+        error: z.nullable(z.string()),
+      }),
+    ),
+    key_schema_id: nullableNumber,
+    value_schema_id: nullableNumber,
+  }),
+  checksTicket: true,
+} as const;
+
+export const produceRoutes: readonly GatewayRoute[] = [
+  route('POST /topics/:topic', {
+    summary: 'Writes records, and tells the offset or error of each',
+    ...definition,
+    handle: (request, context) => produce(request, context, topicIn(request.params), undefined),
+  }),
+  route('POST /topics/:topic/partitions/:partition', {
+    summary: 'Writes records to one partition',
+    ...definition,
+    handle: (request, context) =>
+      produce(request, context, topicIn(request.params), partitionIn(request.params)),
+  }),
+];
+
+async function produce(
+  { bytes, incoming }: Request,
+  context: Context,
+  topic: string,
+  partition: number | undefined,
+): Promise<Reply> {
+  const { session, ticket, shared } = context;
+  demand(ticket, 'write', [topic]);
+  const format = formatOf(incoming.headers['content-type']);
+  const request = readProduceRequest(bytes, topic);
+  const { records } = request;
+  if (ticket !== undefined) checkTicket(context, format, request);
+  if (partition !== undefined) for (const record of records) record.partition ??= partition;
+  if (isPlainJson(incoming.headers['content-type']))
+    for (const record of records) record.key &&= unquoted(record.key);
+  const ids = format === 'json' ? noSchemas : await encode(context, topic, format, request);
+  const outcomes = await session.writer.write(records);
+  shared.counts.addOutcomes(outcomes);
+  return replyOf(outcomes, ids);
+}
+
+/** What a page or a device sends. Its keys lose their quotes, to equal those that other producers write. */
+function isPlainJson(contentType = ''): boolean {
+  return contentType.startsWith('application/json');
+}
+
+function formatOf(contentType: string | undefined): V2Format {
+  const [format] = isPlainJson(contentType) ? ['json' as const] : formatsIn(contentType);
+  if (format !== undefined) return format;
+  throw new HttpError(
+    415,
+    `The Content-Type must be application/json, or one of ${mediaTypes.join(', ')}.`,
+  );
+}
+
+function checkTicket({ ticket }: Context, format: V2Format, { records }: ProduceRequest): void {
+  // A schema in the request would be registered with the issuer's rights.
+  if (format in schemaTypes)
+    throw new HttpError(codes.forbidden, `A ticket does not allow the format ${format}.`);
+  if (ticket?.keys === undefined) return;
+  const keys = records.map(({ key }) => key && keyTextOf(key.toString()));
+  if (format === 'binary' || !keys.every((key) => typeof key === 'string'))
+    throw new HttpError(
+      codes.forbidden,
+      'With this ticket, each record needs a key in JSON or text.',
+    );
+  demand(ticket, 'keys', keys);
+}
+
+/** Replaces the JSON of keys and values by their bytes. If one is wrong, nothing is written. */
+async function encode(
+  { session }: Context,
+  topic: string,
+  format: Exclude<V2Format, 'json'>,
+  { records, schemas }: ProduceRequest,
+): Promise<SchemaIds> {
+  const ids = { ...noSchemas };
+  for (const part of parts) {
+    let bytesOf: (json: Buffer, what: string) => Buffer | Promise<Buffer>;
+    if (format === 'binary' || format === 'text')
+      bytesOf = format === 'binary' ? fromBase64 : fromString;
+    else {
+      const schema = schemas[`${part}_schema`] ?? undefined;
+      const id = schemas[`${part}_schema_id`] ?? undefined;
+      if ((schema ?? id) === undefined) bytesOf = () => refuseWithoutSchema(part);
+      else {
+        const type = schemaTypes[format];
+        const writer = await session.schemas.of({ topic, part, type, schema, id });
+        ids[part] = writer.id;
+        bytesOf = writer.encode;
+      }
+    }
+    for (const [index, record] of records.entries()) {
+      const json = record[part];
+      const bytes = json && bytesOf(json, `records.${index}.${part}`);
+      record[part] = bytes instanceof Promise ? await bytes : bytes;
+    }
+  }
+  return ids;
+}
+
+function refuseWithoutSchema(part: 'key' | 'value'): never {
+  throw new HttpError(
+    codes[`${part}SchemaMissing`],
+    `The records have ${part}s, so the request needs ${part}_schema or ${part}_schema_id.`,
+  );
+}
+
+/** If nothing was written, the status says so too, since many senders look at nothing else. */
+function replyOf(outcomes: readonly Outcome[], ids: SchemaIds): Reply {
+  let offsets = '';
+  let failedCount = 0;
+  for (const outcome of outcomes) {
+    if (offsets !== '') offsets += ',';
+    if (outcome instanceof HttpError) {
+      const { code, message: error } = outcome;
+      offsets += JSON.stringify({ partition: null, offset: null, error_code: code, error });
+      failedCount++;
+    } else
+      offsets += `{"partition":${outcome.partition},"offset":${outcome.offset},"error_code":null,"error":null}`;
+  }
+  const members = `"offsets":[${offsets}],"key_schema_id":${ids.key},"value_schema_id":${ids.value}`;
+  const [first] = outcomes;
+  if (failedCount < outcomes.length || !(first instanceof HttpError))
+    return new Reply(200, `{${members}}`);
+  return new Reply(first.status, `${JSON.stringify(errorJson(first)).slice(0, -1)},${members}}`);
+}
