@@ -1,7 +1,6 @@
 /** Many viewers of one topic, on plain sockets so that they take little of the machine. */
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
+import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@odradek/client';
 import { eventually } from '@odradek/interop';
@@ -11,7 +10,7 @@ const TOPIC = 'live';
 const PER_SECOND = 10;
 const WARM_UP_SECONDS = 3;
 const AT_ONCE = 100;
-const dueTimes = /"dueMs":([\d.]+)/g;
+const DUE = '"dueMs":';
 
 interface Viewing {
   readonly client: Client;
@@ -28,18 +27,25 @@ export async function measureViewers({ client, port, pid, viewerCount, seconds }
   const delays = new Float64Array(recordCount * viewerCount);
   let seenCount = 0;
   using sockets = new DisposableStack();
+  const buffer = Buffer.alloc(64 * 1024);
   const open = async (): Promise<void> => {
-    const socket: Socket = sockets.adopt(connect(port, '127.0.0.1'), (each) => each.destroy());
+    const answered = Promise.withResolvers<void>();
     let rest = '';
-    socket.setEncoding('latin1').on('data', (text: string) => {
-      const all = rest + text;
-      const end = all.lastIndexOf('\n') + 1;
-      rest = all.slice(end);
-      for (const [, dueMs] of all.slice(0, end).matchAll(dueTimes))
-        delays[seenCount++] = performance.now() - Number(dueMs);
-    });
-    socket.write(`GET /events?topic=${TOPIC} HTTP/1.1\r\nhost: localhost\r\n\r\n`);
-    await once(socket, 'data');
+    const callback = (size: number): boolean => {
+      answered.resolve();
+      const text = rest + buffer.toString('latin1', 0, size);
+      const end = text.lastIndexOf('\n') + 1;
+      rest = text.slice(end);
+      for (let at = text.indexOf(DUE); at >= 0 && at < end; at = text.indexOf(DUE, at + 1))
+        delays[seenCount++] = performance.now() - Number.parseFloat(text.slice(at + DUE.length));
+      return true;
+    };
+    const socket = connect({ port, host: '127.0.0.1', onread: { buffer, callback } });
+    sockets.defer(() => socket.destroy());
+    socket
+      .on('error', answered.reject)
+      .write(`GET /events?topic=${TOPIC} HTTP/1.1\r\nhost: localhost\r\n\r\n`);
+    await answered.promise;
   };
   await open();
   await sleep(1000);

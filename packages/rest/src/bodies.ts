@@ -16,6 +16,10 @@ const jsonType = /^application\/(?:(?:[\w.-]+\+)?json|octet-stream)\s*(?:;|$)/i;
 
 export class Bodies {
   #heldBytes = 0;
+  /** How to end each body under way, and the number of checks before it began. One timer costs less than one for each. */
+  readonly #reading = new Map<(code: number, message: string) => void, number>();
+  #checkCount = 0;
+  #timer: NodeJS.Timeout | undefined;
 
   /** The bytes count against the limit until they are given to `release`. */
   read(request: IncomingMessage): Promise<Buffer> {
@@ -26,7 +30,7 @@ export class Bodies {
     const fail = (code: number, message: string): void => {
       // The rest is read and dropped, so that the client gets to see the response.
       request.off('data', onData).off('end', onEnd).off('close', onClose);
-      clearTimeout(timer);
+      this.#reading.delete(fail);
       this.#heldBytes -= size;
       reject(new HttpError(code, message));
     };
@@ -44,11 +48,12 @@ export class Bodies {
     };
     const onEnd = (): void => {
       request.off('close', onClose);
-      clearTimeout(timer);
+      this.#reading.delete(fail);
       resolve(chunks.length === 1 && chunks[0] !== undefined ? chunks[0] : Buffer.concat(chunks));
     };
     const onClose = (): void => fail(400, 'The connection was closed before the body had ended.');
-    const timer = setTimeout(fail, BODY_MS_MAX, 408, TOO_SLOW);
+    this.#reading.set(fail, this.#checkCount);
+    this.#timer ??= setTimeout(() => this.#endSlowOnes(), BODY_MS_MAX).unref();
     if (request.destroyed) onClose();
     else if (Number(request.headers['content-length']) > BODY_BYTES_MAX) fail(413, TOO_LARGE);
     else request.on('data', onData).on('end', onEnd).on('close', onClose);
@@ -57,6 +62,13 @@ export class Bodies {
 
   release(bytes: Buffer): void {
     this.#heldBytes -= bytes.length;
+  }
+
+  #endSlowOnes(): void {
+    for (const [fail, count] of this.#reading) if (count < this.#checkCount) fail(408, TOO_SLOW);
+    this.#checkCount++;
+    if (this.#reading.size > 0) this.#timer?.refresh();
+    else this.#timer = undefined;
   }
 }
 

@@ -23,7 +23,7 @@ export interface RouteRequest<Names extends string = never, Query = unknown, Bod
   readonly bytes: Buffer;
   readonly incoming: IncomingMessage;
   /** Emits `close` when the client is gone, so that long work can stop. */
-  readonly outgoing: Pick<ServerResponse, 'once' | 'closed'>;
+  readonly outgoing: Pick<ServerResponse, 'once' | 'closed' | 'removeHeader'>;
 }
 
 export interface RouteDefinition<Service, Names extends string, Query, Body> {

@@ -10,7 +10,7 @@ spec:
   usages: [digital signature, key encipherment, server auth, client auth]
   dnsNames:
     - "*.{{ $name }}-pods.{{ include "odradek.domain" $ }}"
-    {{- range list "" "-registry" "-console" "-connect" "-sql" }}
+    {{- range list "" "-registry" "-console" "-connect" "-sql" "-gateway" }}
     - {{ $name }}{{ . }}
     - {{ $name }}{{ . }}.{{ $.Release.Namespace }}
     - {{ $name }}{{ . }}.{{ $.Release.Namespace }}.svc

@@ -1,5 +1,6 @@
 /** A producer that adds the trace context to records, and a span to each call. */
 import { type Attributes, type Context, context as contexts } from '@opentelemetry/api';
+import { asError } from '../errors/errors.ts';
 import type {
   Acknowledgement,
   Producer,
@@ -75,7 +76,10 @@ export function tracedProducer<Key, Value>(
       options,
     );
 
-  return withMethods(producer, { send, sendAll, enqueue });
+  const sendEach = async (records: readonly Sent[]): Promise<(Acknowledgement | Error)[]> =>
+    Promise.all(Array.from(records, (record) => send(record).catch(asError)));
+
+  return withMethods(producer, { send, sendAll, sendEach, enqueue });
 }
 
 function detailsOf({ key, value, partition }: ProducerRecord<unknown, unknown>): Attributes {

@@ -67,6 +67,10 @@ export class Delivery {
     this.#resolve = resolve;
   }
 
+  get isSettled(): boolean {
+    return this.#unsettled === 0;
+  }
+
   /** Splits one part into `count` parts. */
   split(count: number): void {
     this.#unsettled += count - 1;

@@ -17,6 +17,7 @@ import { producerReadings } from '../telemetry/readings.ts';
 import { orAborted, throwIfAborted, type WaitOptions, within } from '../waiting/abort.ts';
 import { Accumulator, MUST_WAIT } from './accumulator.ts';
 import type { Acknowledgement, Delivery, RangeAcknowledgement } from './delivery.ts';
+import { EachResult } from './each-result.ts';
 import { type ProducerOptions, type ProducerSettings, producerSettings } from './options.ts';
 import type { ProducerRecord } from './record.ts';
 import { Runs } from './runs.ts';
@@ -165,6 +166,24 @@ export class Producer {
       for (const range of delivery.ranges(first, count)) ranges.push(range);
     }
     return ranges;
+  }
+
+  /** Sends records in order, and resolves with the result or the error of each. It is quicker than a `send` for each. */
+  async sendEach(records: readonly ProducerRecord[]): Promise<(Acknowledgement | Error)[]> {
+    shapes.check(records, shapes.iterable, 'records');
+    this.#transactions?.checkOpen();
+    const accumulator = this.#accumulator;
+    const results = new EachResult();
+    for (const record of records) {
+      try {
+        const index = accumulator.tryAppend(record, true);
+        if (index === MUST_WAIT) results.addLater(this.#sendLater(record, undefined));
+        else results.add(accumulator.lastDelivery, index, accumulator.lastTimestamp);
+      } catch (error) {
+        results.addLater(Promise.reject(error));
+      }
+    }
+    return results.all();
   }
 
   /**

@@ -9,6 +9,7 @@ import type { Content, NewHeader } from '@odradek/wire/records';
 import type { AbortSignalLike, World } from '@odradek/world';
 import * as shapes from '../arguments/shapes.ts';
 import type { AskOptions } from '../cluster/cluster.ts';
+import { asError } from '../errors/errors.ts';
 import type { ProducerMetrics } from '../metrics/producer-counters.ts';
 import type { OffsetToCommit } from '../offsets/committed.ts';
 import type { GroupMembership } from '../offsets/transactional-offsets.ts';
@@ -22,7 +23,7 @@ import type { RecordPart, Serializer } from './serde.ts';
 
 /** Sends records with keys and values of these types; strings or bytes by default. */
 export interface Producer<Key = Content, Value = Content>
-  extends Omit<BytesProducer, 'send' | 'sendAll' | 'enqueue'> {
+  extends Omit<BytesProducer, 'send' | 'sendAll' | 'sendEach' | 'enqueue'> {
   /** Sends one record. Resolves when it is written as `acks` requires. */
   send(record: ProducerRecord<Key, Value>, options?: WaitOptions): Promise<Acknowledgement>;
   /** Sends records in order. Resolves when all are written; rejects with the first failure. */
@@ -30,6 +31,8 @@ export interface Producer<Key = Content, Value = Content>
     records: Iterable<ProducerRecord<Key, Value>>,
     options?: WaitOptions,
   ): Promise<readonly RangeAcknowledgement[]>;
+  /** Sends records in order, and resolves with the result or the error of each. */
+  sendEach(records: readonly ProducerRecord<Key, Value>[]): Promise<(Acknowledgement | Error)[]>;
   /**
    * Accepts one record without a promise for its result. Returns undefined if the record was
    * accepted, else a promise to await before the next call. `flush` throws the failures.
@@ -102,6 +105,13 @@ export class TypedProducer<Key, Value> implements Producer<Key, Value> {
       return this.#producer.sendAll(written, options);
     const all = Promise.all(written.map((each) => Promise.resolve(each)));
     return this.#inTurn(all, (bytes) => ({ promise: this.#producer.sendAll(bytes, options) }));
+  }
+
+  async sendEach(
+    records: readonly ProducerRecord<Key, Value>[],
+  ): Promise<(Acknowledgement | Error)[]> {
+    shapes.check(records, shapes.iterable, 'records');
+    return Promise.all(Array.from(records, (record) => this.send(record).catch(asError)));
   }
 
   enqueue(record: ProducerRecord<Key, Value>, options?: WaitOptions): Promise<void> | undefined {

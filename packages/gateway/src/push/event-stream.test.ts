@@ -15,7 +15,7 @@ test('a viewer that takes no data is disconnected, and a quiet one gets heartbea
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
     get(url, (response) => response.on('error', () => undefined)).on('error', () => undefined);
     const [incoming, response] = await once(server, 'request');
-    const { body } = streams.reply({ incoming }, Infinity, (stream) => {
+    const { body } = streams.reply({ incoming, outgoing: response }, Infinity, (stream) => {
       stream.attach({
         heartbeat: () => `:${told.push(`${name} beats`)}\n\n`,
         drained: () => undefined,

@@ -1,5 +1,6 @@
 /** Responses with server-sent events: their limit, heartbeats and end. Spec: HTML, "Server-sent events". */
 import type { ServerResponse } from 'node:http';
+import type { Writable } from 'node:stream';
 import { HttpError, Reply, type RouteRequest } from '@odradek/rest';
 import { expired } from '../access/tickets.ts';
 import { codes, errorJson } from '../errors.ts';
@@ -27,6 +28,8 @@ const headers = {
 
 export class EventStream {
   readonly #response: ServerResponse;
+  /** Past the response, since its buffering and chunks take longer than the write itself. */
+  readonly #sink: Writable;
   readonly #expiresAtMs: number;
   #viewer: Viewer | undefined;
   #silentSweeps = 0;
@@ -34,21 +37,21 @@ export class EventStream {
 
   constructor(response: ServerResponse, expiresAtMs: number) {
     this.#response = response;
+    this.#sink = response.socket ?? response;
     this.#expiresAtMs = expiresAtMs;
   }
 
   get backlogBytes(): number {
-    return this.#response.writableLength;
+    return this.#sink.writableLength;
   }
 
   attach(viewer: Viewer): void {
     this.#viewer = viewer;
-    this.#response
-      .on('drain', () => {
-        this.#stalledSweeps = 0;
-        this.#viewer?.drained();
-      })
-      .on('close', () => this.#detach());
+    this.#sink.on('drain', () => {
+      this.#stalledSweeps = 0;
+      this.#viewer?.drained();
+    });
+    this.#response.on('close', () => this.#detach());
     // Viewers that lose their gateway together should not come back together.
     this.write(`retry: ${Math.round(RETRY_MS * (0.5 + Math.random()))}\n\n`);
   }
@@ -56,7 +59,7 @@ export class EventStream {
   /** Returns false if the viewer should wait for `drained`. */
   write(events: string | Buffer): boolean {
     this.#silentSweeps = 0;
-    return this.#viewer !== undefined && this.#response.write(events);
+    return this.#viewer !== undefined && this.#sink.write(events);
   }
 
   /** Tells why. A browser then connects again, and gives up if that is refused. */
@@ -74,7 +77,7 @@ export class EventStream {
   /** To be called once a second. Returns for how long it has had data that its viewer does not take. */
   sweep(nowMs: number): number {
     if (nowMs >= this.#expiresAtMs) this.end(expired());
-    const isStalled = this.#response.writableNeedDrain || this.#viewer === undefined;
+    const isStalled = this.#sink.writableNeedDrain || this.#viewer === undefined;
     if (isStalled) return ++this.#stalledSweeps * 1000;
     if (++this.#silentSweeps * 1000 >= HEARTBEAT_MS) this.write(this.#viewer?.heartbeat() ?? '');
     return 0;
@@ -97,7 +100,7 @@ export class EventStreams {
 
   /** Throws 429 if there are too many. `begin` must attach a viewer. */
   reply(
-    { incoming }: Pick<RouteRequest, 'incoming'>,
+    { incoming, outgoing }: Pick<RouteRequest, 'incoming' | 'outgoing'>,
     expiresAtMs: number,
     begin: (stream: EventStream) => void,
   ): Reply {
@@ -107,6 +110,8 @@ export class EventStreams {
         `This gateway has ${limits.eventStreams} viewers, which is its limit. Try again later, or run more gateways.`,
       );
     if (incoming.method === 'HEAD') return new Reply(200, '', headers);
+    // The end of the connection ends the body then.
+    outgoing.removeHeader('transfer-encoding');
     const open = (response: ServerResponse): void => {
       if (response.closed) return;
       const stream = new EventStream(response, expiresAtMs);
@@ -114,7 +119,7 @@ export class EventStreams {
       response.on('close', () => this.#streams.delete(stream));
       begin(stream);
     };
-    return new Reply(200, open, headers);
+    return new Reply(200, open, { ...headers, connection: 'close' });
   }
 
   cutSlow(stream: EventStream): void {

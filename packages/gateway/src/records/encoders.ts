@@ -3,8 +3,8 @@ import { Buffer } from 'node:buffer';
 import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { codes } from '../errors.ts';
+import { BACKSLASH, QUOTE } from './json-scan.ts';
 
-const [QUOTE = 0, BACKSLASH = 0] = Buffer.from('"\\');
 const base64 = /^[\w+/-]*={0,2}$/;
 
 /** Node's decoder alone would skip what is not base64, and so write garbage for a text that was sent as it is. */

@@ -1,7 +1,6 @@
 /** Writes the records of a request, and tells the outcome of each. */
 import {
   type Acknowledgement,
-  asError,
   type Client,
   type Producer,
   type ProducerRecord,
@@ -38,8 +37,8 @@ export class Writer {
   }
 
   #send(records: readonly NewRecord[]): Promise<(Acknowledgement | Error)[]> {
-    const producer = (this.#producer ??= this.#client.producer(timeouts));
-    return Promise.all(records.map((record) => producer.send(record).catch(asError)));
+    this.#producer ??= this.#client.producer(timeouts);
+    return this.#producer.sendEach(records);
   }
 }
 

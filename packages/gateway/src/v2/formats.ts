@@ -13,6 +13,8 @@ export function mediaTypeOf(format: V2Format): string {
 
 /** Those that a `Content-Type` or `Accept` header names. */
 export function formatsIn(header = ''): V2Format[] {
+  const exact = v2Formats[mediaTypes.indexOf(header)];
+  if (exact !== undefined) return [exact];
   const lowerCase = header.toLowerCase();
   return v2Formats.filter((_, index) => lowerCase.includes(mediaTypes[index] ?? ''));
 }

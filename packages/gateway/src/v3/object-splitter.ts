@@ -2,9 +2,8 @@
 import { HttpError } from '@odradek/rest';
 import { codes } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { isSpace, JsonError } from '../records/json-reader.ts';
+import { BACKSLASH, CLOSING, isSpace, JsonError, OBJECT, QUOTE } from '../records/json-scan.ts';
 
-const [OPEN, CLOSE, QUOTE, BACKSLASH] = Buffer.from('{}"\\');
 const byteOrderMark = Buffer.from('\uFEFF');
 
 export class ObjectSplitter {
@@ -18,7 +17,7 @@ export class ObjectSplitter {
     let start = 0;
     for (let at = 0; at < chunk.length; at++) {
       const byte = chunk[at] ?? 0;
-      if (this.#depth === 0 && byte !== OPEN) {
+      if (this.#depth === 0 && byte !== OBJECT) {
         if (!isSpace(byte) && !byteOrderMark.includes(byte)) throw notAnObject(byte);
         start = at + 1;
       } else if (this.#endsWith(byte)) {
@@ -38,8 +37,8 @@ export class ObjectSplitter {
     if (this.#within === 'escape') this.#within = 'string';
     else if (byte === QUOTE) this.#within = this.#within === 'string' ? 'structure' : 'string';
     else if (this.#within === 'string') this.#within = byte === BACKSLASH ? 'escape' : 'string';
-    else if (byte === OPEN) this.#depth++;
-    else if (byte === CLOSE) return --this.#depth === 0;
+    else if (byte === OBJECT) this.#depth++;
+    else if (byte === OBJECT + CLOSING) return --this.#depth === 0;
     return false;
   }
 
