@@ -12,7 +12,7 @@ export const slowTests: readonly string[] = [
   'packages/cli/src/{examples,live-changes,one-node-to-three,recovery-pages,service-topics}.test.ts',
   'packages/cli/src/{apply,backup,commands,demo,kafka,links,process,starting,verify}/**',
   'packages/server/src/node/{key-renewal,node-connect,node-gateway,service-guards}.test.ts',
-  'packages/gateway/src/{access,feeds,queues,v2}/**',
+  'packages/gateway/src/{*.test.ts,{api,v2}/**}',
   'packages/console/src/{messages,operations,sessions}/**',
   'packages/connect/src/{entries/worker,storage/offset-store}.test.ts',
   'packages/connect/src/tasks/{progress,session-watch,set-aside}.test.ts',

@@ -2,18 +2,18 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type AccessControl, addressOf, type HttpService, Reply, Router } from '@odradek/rest';
 import { AuditTrail } from './access/audit-trail.ts';
+import { Pool, type Pooled } from './access/pool.ts';
 import { Sessions } from './access/sessions.ts';
 import { Tickets } from './access/tickets.ts';
-import { errorJson, isTemporary } from './errors.ts';
+import { errorJson, isTemporary } from './base/errors.ts';
+import { limits } from './base/limits.ts';
+import type { GatewayOptions, GatewayParts } from './base/options.ts';
 import { PageCache } from './feeds/pages.ts';
-import { limits } from './limits.ts';
-import { Counts } from './metrics.ts';
-import type { GatewayOptions, GatewayParts } from './options.ts';
-import { Peers } from './peers.ts';
-import { Pool, type Pooled } from './pool.ts';
 import { EventStreams, retryReply } from './push/event-stream.ts';
-import type { Shared } from './route.ts';
 import { routes } from './routes.ts';
+import { Counts } from './routing/metrics.ts';
+import { Peers } from './routing/peers.ts';
+import type { Shared } from './routing/route.ts';
 
 const SWEEP_MS = 1000;
 /** So that a page that is reloaded, or a caller that polls, finds the fetch still running. */

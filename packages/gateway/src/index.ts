@@ -1,4 +1,5 @@
 /** `@odradek/gateway`: the service, for an `HttpListener` with `listenerOptions`. */
+
+export { listenerOptions } from './base/limits.ts';
+export type { AuditEvent, GatewayOptions, GatewayParts } from './base/options.ts';
 export { Gateway } from './gateway.ts';
-export { listenerOptions } from './limits.ts';
-export type { AuditEvent, GatewayOptions, GatewayParts } from './options.ts';

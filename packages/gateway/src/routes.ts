@@ -1,13 +1,13 @@
 /** All routes, and those that are about the gateway itself. */
 import { openApi, Reply, routeFor } from '@odradek/rest';
 import * as z from 'zod/mini';
-import { ticketRoutes } from './access/ticket-routes.ts';
-import { cursorRoutes } from './feeds/routes.ts';
-import { metricsText } from './metrics.ts';
-import { health } from './peers.ts';
-import { pushRoutes } from './push/routes.ts';
-import { queueRoutes } from './queues/routes.ts';
-import { type GatewayRoute, route, type Shared } from './route.ts';
+import { cursorRoutes } from './api/cursors.ts';
+import { pushRoutes } from './api/events.ts';
+import { queueRoutes } from './api/queues.ts';
+import { ticketRoutes } from './api/tickets.ts';
+import { metricsText } from './routing/metrics.ts';
+import { health } from './routing/peers.ts';
+import { type GatewayRoute, route, type Shared } from './routing/route.ts';
 import { consumerRoutes } from './v2/consumers.ts';
 import { metadataRoutes } from './v2/metadata.ts';
 import { produceRoutes } from './v2/produce.ts';

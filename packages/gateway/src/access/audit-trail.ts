@@ -1,6 +1,6 @@
 /** Audits every request without a line for each: the first of its kind is told at once, and repetitions are counted. */
 import type { AuditedRequest } from '@odradek/rest';
-import type { AuditEvent } from '../options.ts';
+import type { AuditEvent } from '../base/options.ts';
 
 type Kind = Omit<AuditEvent, 'count'>;
 

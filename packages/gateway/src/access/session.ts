@@ -3,8 +3,8 @@ import { type Admin, Client, type NodeClientOptions, type SaslSettings } from '@
 import { RegistryClient } from '@odradek/client/schema-registry';
 import { HttpError, type Login } from '@odradek/rest';
 import { SqlClient } from '@odradek/sql';
-import { codes } from '../errors.ts';
-import type { GatewayOptions } from '../options.ts';
+import { codes } from '../base/errors.ts';
+import type { GatewayOptions } from '../base/options.ts';
 import { Decoders } from '../records/decoders.ts';
 import { SchemaWriters } from '../records/schema-writers.ts';
 import { Writer } from '../records/writer.ts';

@@ -5,9 +5,9 @@ import { logIn } from '@odradek/client';
 import { type Caller, HttpError, type Identity, type Login } from '@odradek/rest';
 import { LRUCache } from 'lru-cache';
 import * as z from 'zod/mini';
-import { codes, httpErrorOf } from '../errors.ts';
-import { limits } from '../limits.ts';
-import type { GatewayOptions } from '../options.ts';
+import { codes, httpErrorOf } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import type { GatewayOptions } from '../base/options.ts';
 import { type Credentials, clientOptionsOf, Session } from './session.ts';
 
 export interface User extends Identity, Credentials {

@@ -6,7 +6,7 @@ import { createCipheriv, createDecipheriv, hash, randomBytes } from 'node:crypto
 import type { IncomingMessage } from 'node:http';
 import { HttpError } from '@odradek/rest';
 import { some } from '@odradek/world/text';
-import { codes } from '../errors.ts';
+import { codes } from '../base/errors.ts';
 
 export interface Ticket {
   readonly read: readonly string[];

@@ -3,7 +3,7 @@
  * `orders~Ab3x~1z.0.7,payments~Qr9-~k`, with the start of each topic's id, and offsets in base 36.
  */
 import { HttpError } from '@odradek/rest';
-import { codes } from '../errors.ts';
+import { codes } from '../base/errors.ts';
 
 export interface TopicPosition {
   readonly topic: string;

@@ -7,16 +7,16 @@
 import { type Consumer, isBrokerError, SpecialTime, type TopicDescription } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
 import { Limiter } from '@odradek/world';
+import type { Pooled } from '../access/pool.ts';
 import type { Session } from '../access/session.ts';
-import { codes, httpErrorOf } from '../errors.ts';
-import { limits } from '../limits.ts';
-import type { Pooled } from '../pool.ts';
+import { describeReadable } from '../access/topics.ts';
+import { codes, httpErrorOf } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
 import type { Format } from '../records/decoders.ts';
-import { describeReadable } from '../topics.ts';
 import { gapOf, type Page, type PageCache, pageOf } from './pages.ts';
 
 /** Called when there is more, or the feed has ended. All listeners get the same map, to share their work. */
-export type Listener = (shared: Map<string, unknown>) => void;
+type Listener = (shared: Map<string, unknown>) => void;
 
 const POLL_MS = 1000;
 const CHECK_MS = 5000;

@@ -1,13 +1,13 @@
 /** What one reader wants of some feeds, and its steps through them. A step depends only on a cursor and the pages. */
 import { SpecialTime } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
-import { codes } from '../errors.ts';
+import { codes } from '../base/errors.ts';
 import { type Cursor, markOf, type TopicPosition } from './cursor.ts';
 import { checkPartitionCount, type Feed } from './feed.ts';
 import { type Entry, gapOf, type Page } from './pages.ts';
 
 /** `latest`, `earliest`, or a time in milliseconds. */
-export type Start = 'latest' | 'earliest' | number;
+type Start = 'latest' | 'earliest' | number;
 
 export interface Step {
   /** After the step. */
@@ -16,7 +16,15 @@ export interface Step {
   readonly next: 'more' | 'wait' | { readonly load: () => Promise<void> };
 }
 
-export interface StepLimits {
+/** A reader at its start. `gaps` come before all else. */
+export interface Begun {
+  readonly reading: Reading;
+  readonly keys: readonly string[] | undefined;
+  readonly cursor: Cursor;
+  readonly gaps: readonly Entry[];
+}
+
+interface StepLimits {
   readonly count: number;
   readonly length: number;
 }

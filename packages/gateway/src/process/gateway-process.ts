@@ -2,9 +2,9 @@
 import { HttpServer } from '@odradek/rest';
 import { serveParent } from '@odradek/rest/child-service';
 import { renewKeys, type TlsOptions } from '@odradek/world';
+import { listenerOptions } from '../base/limits.ts';
+import type { AuditEvent, GatewayOptions } from '../base/options.ts';
 import { Gateway } from '../gateway.ts';
-import { listenerOptions } from '../limits.ts';
-import type { AuditEvent, GatewayOptions } from '../options.ts';
 
 export interface GatewayMessages {
   readonly start: GatewayOptions;

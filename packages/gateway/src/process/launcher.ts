@@ -2,10 +2,10 @@
 import { extname } from 'node:path';
 import type { SocketServer } from '@odradek/rest/listener';
 import { type ChildPlace, ServiceProcess } from '@odradek/rest/service-process';
-import type { GatewayOptions, GatewayParts } from '../options.ts';
+import type { GatewayOptions, GatewayParts } from '../base/options.ts';
 import type { GatewayMessages } from './gateway-process.ts';
 
-export type { GatewayOptions, GatewayParts } from '../options.ts';
+export type { GatewayOptions, GatewayParts } from '../base/options.ts';
 
 export interface LaunchOptions extends ChildPlace, GatewayParts {
   /** Called for each new process, and for the current keys. */

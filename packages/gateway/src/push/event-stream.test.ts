@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, get, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import test from 'node:test';
-import { limits } from '../limits.ts';
+import { limits } from '../base/limits.ts';
 import { EventStreams } from './event-stream.ts';
 
 test('a viewer that takes no data is disconnected, and a quiet one gets heartbeats', async () => {
@@ -24,6 +24,7 @@ test('a viewer that takes no data is disconnected, and a quiet one gets heartbea
       stream.write(Buffer.alloc(bytes, ':'));
     });
     assert.ok(typeof body === 'function');
+    response.flushHeaders();
     body(response);
     return response;
   };

@@ -3,8 +3,8 @@ import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
 import { HttpError, Reply, type RouteRequest } from '@odradek/rest';
 import { expired } from '../access/tickets.ts';
-import { codes, errorJson } from '../errors.ts';
-import { limits } from '../limits.ts';
+import { codes, errorJson } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
 
 export interface Viewer {
   /** When the stream has been silent for a while, and proxies might close it. */

@@ -4,10 +4,10 @@
  */
 import { HttpError } from '@odradek/rest';
 import { type Cell, type Column, jsonTextOf, type Result, uniqueNames } from '@odradek/sql';
+import type { Pooled } from '../access/pool.ts';
 import type { Session } from '../access/session.ts';
-import { codes, httpErrorOf } from '../errors.ts';
-import { limits } from '../limits.ts';
-import type { Pooled } from '../pool.ts';
+import { codes, httpErrorOf } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
 import { type EventStream, type EventStreams, eventText } from './event-stream.ts';
 
 /** A viewer may be behind by the present rows, and by as many changes again. */

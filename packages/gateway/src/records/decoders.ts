@@ -1,11 +1,21 @@
 /** From the bytes of a record to its JSON. */
 import { isUtf8 } from 'node:buffer';
-import type { ConsumerRecord, RecordPart, TopicPartition } from '@odradek/client';
-import { type RegistryClient, RegistrySerde, schemaIdOf } from '@odradek/client/schema-registry';
+import {
+  asError,
+  type ConsumerRecord,
+  type RecordPart,
+  type TopicPartition,
+} from '@odradek/client';
+import {
+  type RegistryClient,
+  RegistryError,
+  RegistrySerde,
+  schemaIdOf,
+} from '@odradek/client/schema-registry';
 import { HttpError } from '@odradek/rest';
 import { stringifyExactly } from '@odradek/schemas';
 import * as z from 'zod/mini';
-import { codes, httpErrorOf, isTemporary } from '../errors.ts';
+import { codes, httpErrorOf } from '../base/errors.ts';
 import { compactJson } from './json-reader.ts';
 import { noRegistry } from './schema-writers.ts';
 
@@ -18,7 +28,7 @@ type Stored = Pick<ConsumerRecord, 'offset' | 'timestamp' | 'key' | 'value' | 'h
 /** JSON text, or why there is none. */
 type Part = string | HttpError;
 
-export interface Decoded {
+interface Decoded {
   readonly key: Part;
   readonly value: Part;
 }
@@ -84,9 +94,8 @@ export class Decoders {
     const serde = this.#serdes?.[format];
     if (serde === undefined) return unreadable(where, noRegistry().message);
     const fail = (error: unknown): Part => {
-      const failure = httpErrorOf(error);
-      if (isTemporary(failure) || failure.status === 403) throw failure;
-      return unreadable(where, failure.message);
+      if (error instanceof RegistryError && !error.isMissing) throw httpErrorOf(error);
+      return unreadable(where, asError(error).message);
     };
     try {
       const value = serde.deserialize(bytes, where, record);

@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
-import { codes } from '../errors.ts';
+import { codes } from '../base/errors.ts';
 import { BACKSLASH, QUOTE } from './json-scan.ts';
 
 const base64 = /^[\w+/-]*={0,2}$/;

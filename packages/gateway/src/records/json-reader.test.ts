@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { ObjectSplitter } from '../v3/object-splitter.ts';
 import { compactJson } from './json-reader.ts';
+import { ObjectSplitter } from './object-splitter.ts';
 
 const seeded = { seed: 1, numRuns: 2000 };
 

@@ -5,7 +5,7 @@
 import { Buffer, isUtf8 } from 'node:buffer';
 import { HttpError } from '@odradek/rest';
 import { decodeText, TextError } from '@odradek/world/text';
-import { codes } from '../errors.ts';
+import { codes } from '../base/errors.ts';
 import {
   ARRAY,
   afterColon,

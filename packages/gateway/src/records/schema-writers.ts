@@ -1,5 +1,5 @@
 /** Finds or registers the schema that a request names, and encodes JSON with it. */
-import type { RecordPart } from '@odradek/client';
+import { asError, type RecordPart } from '@odradek/client';
 import {
   loadWriteOf,
   type RegisteredSchema,
@@ -8,10 +8,10 @@ import {
 import { HttpError } from '@odradek/rest';
 import { parseJsonExactly, type SchemaType } from '@odradek/schemas';
 import { LRUCache } from 'lru-cache';
-import { codes, httpErrorOf } from '../errors.ts';
+import { codes } from '../base/errors.ts';
 
 /** With none of `schema`, `id` and `version`, the subject's latest version is meant. */
-export interface SchemaChoice extends RecordPart {
+interface SchemaChoice extends RecordPart {
   readonly type?: SchemaType | undefined;
   readonly schema?: string | undefined;
   readonly id?: number | undefined;
@@ -20,7 +20,7 @@ export interface SchemaChoice extends RecordPart {
   readonly strategy?: 'TOPIC_NAME' | 'RECORD_NAME' | 'TOPIC_RECORD_NAME' | undefined;
 }
 
-export interface SchemaWriter extends Pick<RegisteredSchema, 'id' | 'subject' | 'version'> {
+interface SchemaWriter extends Pick<RegisteredSchema, 'id' | 'subject' | 'version'> {
   readonly type: SchemaType;
   /** `what` names the key or value in an error. */
   encode(json: Buffer, what: string): Promise<Buffer>;
@@ -69,8 +69,8 @@ export class SchemaWriters {
       try {
         return await write(parseJsonExactly(json.toString()), undefined);
       } catch (error) {
-        const { code, message } = httpErrorOf(error);
-        throw new HttpError(code, `${what} does not fit the schema ${id}: ${message}`);
+        const message = `${what} does not fit the schema ${id}: ${asError(error).message}`;
+        throw new HttpError(codes.notConvertible, message);
       }
     };
     return { id, subject, version, type, encode };

@@ -7,7 +7,7 @@ import {
   SharedBatchError,
 } from '@odradek/client';
 import type { HttpError } from '@odradek/rest';
-import { httpErrorOf } from '../errors.ts';
+import { httpErrorOf } from '../base/errors.ts';
 
 export type Outcome = Acknowledgement | HttpError;
 export type NewRecord = ProducerRecord<Buffer, Buffer>;

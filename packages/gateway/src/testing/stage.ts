@@ -13,7 +13,7 @@ import { type AuditEvent, Gateway, type GatewayOptions, listenerOptions } from '
 
 export const patience = { timeoutMs: 40_000, pauseMs: 20 };
 
-export interface Asking {
+interface Asking {
   readonly body?: unknown;
   readonly type?: string;
   /** With the password `secret`. */
@@ -22,7 +22,7 @@ export interface Asking {
   readonly signal?: AbortSignal;
 }
 
-export interface Answer {
+interface Answer {
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
@@ -84,13 +84,13 @@ export class GatewayClient {
   }
 }
 
-export interface SentEvent {
+interface SentEvent {
   readonly name: string;
   readonly id: string | undefined;
   readonly data: Answer['json'];
 }
 
-export class Watcher implements Disposable {
+class Watcher implements Disposable {
   readonly events: SentEvent[] = [];
   readonly response: IncomingMessage;
   readonly closed: Promise<void>;

@@ -1,8 +1,8 @@
 /** The body that creates a consumer of the v2 API. */
 import * as z from 'zod/mini';
-import { limits } from '../limits.ts';
-import type { InstanceSettings } from './consumer-instance.ts';
-import { v2Formats } from './formats.ts';
+import { limits } from '../base/limits.ts';
+import type { InstanceSettings } from '../consumers/consumer-instance.ts';
+import { v2Formats } from '../consumers/formats.ts';
 
 const TIMEOUT_MS_DEFAULT = 1000;
 const name = z.string().check(z.minLength(1), z.maxLength(249));

@@ -10,14 +10,15 @@ import {
 } from '@odradek/rest';
 import { RE2JS, RE2JSException } from 're2js';
 import * as z from 'zod/mini';
-import { codes } from '../errors.ts';
-import { limits } from '../limits.ts';
+import { codes } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import { partitionNumber, topicName } from '../base/names.ts';
+import { Wait } from '../base/waiting.ts';
+import { ConsumerInstance } from '../consumers/consumer-instance.ts';
+import { formatsIn, mediaTypeOf, mediaTypes } from '../consumers/formats.ts';
 import { recordSchema } from '../records/decoders.ts';
-import { type GatewayRoute, originOf, partitionNumber, route, topicName } from '../route.ts';
-import { Wait } from '../waiting.ts';
-import { ConsumerInstance } from './consumer-instance.ts';
+import { type GatewayRoute, originOf, route } from '../routing/route.ts';
 import { consumerBody, settingsOf } from './consumer-settings.ts';
-import { formatsIn, mediaTypeOf, mediaTypes } from './formats.ts';
 
 /** A new group waits three seconds for further members. */
 const JOIN_MS_MAX = 15_000;
@@ -155,6 +156,7 @@ async function read(
   request: RouteRequest<string, Record<'timeout' | 'max_bytes', number | undefined>>,
   instance: ConsumerInstance,
 ): Promise<Reply> {
+  if (request.incoming.method === 'HEAD') throw new HttpError(405, 'HEAD would skip the records.');
   const { format, timeoutMs: usualMs } = instance.settings;
   const accepted = formatsIn(request.incoming.headers.accept);
   if (accepted.length > 0 && !accepted.includes(format))

@@ -1,9 +1,9 @@
 /** Topics, partitions and brokers in the v2 API. */
 import type { PartitionDescription } from '@odradek/client';
 import * as z from 'zod/mini';
-import { httpErrorOf } from '../errors.ts';
-import { type GatewayRoute, route } from '../route.ts';
-import { describePartition, describeTopic, offsetRangeOf } from '../topics.ts';
+import { describePartition, describeTopic, offsetRangeOf } from '../access/topics.ts';
+import { httpErrorOf } from '../base/errors.ts';
+import { type GatewayRoute, route } from '../routing/route.ts';
 
 const partitionSchema = z.object({
   partition: z.int(),

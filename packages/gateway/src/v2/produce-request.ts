@@ -1,11 +1,12 @@
 /** Reads the body of a v2 produce request. Keys and values stay JSON text. */
 import { HttpError, validated } from '@odradek/rest';
 import * as z from 'zod/mini';
-import { codes } from '../errors.ts';
+import { codes } from '../base/errors.ts';
+import { partitionNumber } from '../base/names.ts';
 import { base64Text, headerOf } from '../records/encoders.ts';
 import { JsonReader } from '../records/json-reader.ts';
 import type { NewRecord } from '../records/writer.ts';
-import { partitionNumber } from '../route.ts';
+import { checkRecordCount } from '../routing/write.ts';
 
 const recordFields = {
   value: z.optional(z.unknown()),
@@ -31,7 +32,7 @@ const schemas = z.object(schemaFields);
 const recordNames = Object.keys(recordFields) as (keyof typeof recordFields)[];
 const bodyNames = ['records', ...Object.keys(schemaFields)];
 
-export type GivenRecord = { -readonly [Name in keyof NewRecord]: NewRecord[Name] };
+type GivenRecord = { -readonly [Name in keyof NewRecord]: NewRecord[Name] };
 
 export interface ProduceRequest {
   readonly records: GivenRecord[];
@@ -47,7 +48,7 @@ export function readProduceRequest(bytes: Buffer, topic: string): ProduceRequest
     if (name !== 'records') (given ??= {})[name] = reader.parsed();
     else
       for (let more = reader.enterArray('records'); more; more = reader.hasMoreItems())
-        records.push(readRecord(reader, topic));
+        checkRecordCount(records.push(readRecord(reader, topic)));
   }
   reader.expectEnd();
   if (records.length === 0)

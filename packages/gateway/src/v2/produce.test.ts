@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { mediaTypeOf } from '../consumers/formats.ts';
 import { Stage } from '../testing/stage.ts';
-import { mediaTypeOf } from './formats.ts';
 
 test('records are written in each format, with headers, and get their offsets', async () => {
   await using stage = await Stage.start();
@@ -79,6 +79,10 @@ test('a mistake in a request is named, and nothing of it is written', async () =
   assert.match(await refusal({ records: [good] }, 'application/x-www-form-urlencoded'), /^415/);
   assert.match(await refusal({ records: [good] }, mediaTypeOf('avro')), /^42202/);
   assert.match(await refusal(`{"records":[{"value":"${'A'.repeat(5_000_000)}"}]}`), /^413/);
+  assert.match(
+    await refusal({ records: Array(100_001).fill({}) }),
+    /^41301.*at most 100000 records/,
+  );
   assert.match(await refusal({ records: [{ value: 'A'.repeat(2_000_000) }] }), /^41301/);
   assert.match(
     await gateway.fail('POST /topics/a/partitions/1', { body: { records: [good] } }),

@@ -2,12 +2,14 @@
 import { HttpError, Reply, type RouteRequest, text } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { demand } from '../access/tickets.ts';
-import { codes, errorJson } from '../errors.ts';
+import { codes, errorJson } from '../base/errors.ts';
+import { partitionIn, topicIn } from '../base/names.ts';
+import { formatsIn, mediaTypes, schemaTypes, type V2Format } from '../consumers/formats.ts';
 import { keyTextOf } from '../records/decoders.ts';
 import { fromBase64, fromString, unquoted } from '../records/encoders.ts';
 import type { Outcome } from '../records/writer.ts';
-import { type Context, type GatewayRoute, partitionIn, route, topicIn } from '../route.ts';
-import { formatsIn, mediaTypes, schemaTypes, type V2Format } from './formats.ts';
+import { type Context, type GatewayRoute, route } from '../routing/route.ts';
+import { writeRecords } from '../routing/write.ts';
 import { type ProduceRequest, produceBody, readProduceRequest } from './produce-request.ts';
 
 type Request = Pick<RouteRequest, 'bytes' | 'incoming'>;
@@ -57,7 +59,7 @@ async function produce(
   topic: string,
   partition: number | undefined,
 ): Promise<Reply> {
-  const { session, ticket, shared } = context;
+  const { ticket } = context;
   demand(ticket, 'write', [topic]);
   const format = formatOf(incoming.headers['content-type']);
   const request = readProduceRequest(bytes, topic);
@@ -67,9 +69,7 @@ async function produce(
   if (isPlainJson(incoming.headers['content-type']))
     for (const record of records) record.key &&= unquoted(record.key);
   const ids = format === 'json' ? noSchemas : await encode(context, topic, format, request);
-  const outcomes = await session.writer.write(records);
-  shared.counts.addOutcomes(outcomes);
-  return replyOf(outcomes, ids);
+  return replyOf(await writeRecords(context, records), ids);
 }
 
 /** What a page or a device sends. Its keys lose their quotes, to equal those that other producers write. */

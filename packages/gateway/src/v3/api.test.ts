@@ -98,7 +98,7 @@ test('a stream answers each record while it is still open, and goes on after a w
   outgoing.write(JSON.stringify({ key: { type: 'STRING', data: 'k' }, value: json({ n: 1 }) }));
   const [response] = await once(outgoing, 'response');
   const lines = createInterface(response)[Symbol.asyncIterator]();
-  const next = async () => JSON.parse((await lines.next()).value);
+  const next = async () => JSON.parse((await lines.next()).value ?? '');
   assert.partialDeepStrictEqual(await next(), {
     error_code: 200,
     offset: 0,

@@ -1,7 +1,7 @@
 /** The cluster and its brokers in the v3 API. */
 import type { BrokerDescription } from '@odradek/client';
 import type { Session } from '../access/session.ts';
-import { type GatewayRoute, route } from '../route.ts';
+import { type GatewayRoute, route } from '../routing/route.ts';
 import { clusterRoute, found, Place } from './resources.ts';
 
 export const clusterRoutes: readonly GatewayRoute[] = [

@@ -1,7 +1,8 @@
 /** The settings of topics in the v3 API. */
 import type { ConfigChange } from '@odradek/client';
 import * as z from 'zod/mini';
-import { type GatewayRoute, topicIn } from '../route.ts';
+import { topicIn } from '../base/names.ts';
+import { type GatewayRoute } from '../routing/route.ts';
 import { type ClusterContext, clusterRoute, found } from './resources.ts';
 
 const value = z.nullish(z.string());

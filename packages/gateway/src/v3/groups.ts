@@ -2,8 +2,9 @@
 import type { GroupDescription, GroupMemberDescription } from '@odradek/client';
 import { isLagUnknown, type LagRow, lagRows } from '@odradek/monitoring/lag';
 import { HttpError } from '@odradek/rest';
-import { codes } from '../errors.ts';
-import { type GatewayRoute, partitionIn } from '../route.ts';
+import { codes } from '../base/errors.ts';
+import { partitionIn } from '../base/names.ts';
+import { type GatewayRoute } from '../routing/route.ts';
 import { type ClusterContext, clusterRoute, constantOf, found, type Place } from './resources.ts';
 import { partitionPlace } from './topics.ts';
 

@@ -3,11 +3,11 @@ import type { RecordPart } from '@odradek/client';
 import { HttpError, validated } from '@odradek/rest';
 import * as z from 'zod/mini';
 import type { Session } from '../access/session.ts';
-import { codes } from '../errors.ts';
+import { codes } from '../base/errors.ts';
+import { partitionNumber } from '../base/names.ts';
 import { base64Text, fromBase64, fromString, headerOf } from '../records/encoders.ts';
 import type { JsonReader } from '../records/json-reader.ts';
 import type { NewRecord } from '../records/writer.ts';
-import { partitionNumber } from '../route.ts';
 
 const schemaTypes = { AVRO: 'AVRO', JSONSCHEMA: 'JSON', PROTOBUF: 'PROTOBUF' } as const;
 
@@ -41,7 +41,7 @@ type Part = Record<string, unknown> & { data?: Buffer | null };
 /** Not validated yet, so that a mistake in one record of a batch fails only that one. */
 export type GivenRecord = Record<string, unknown> & { key?: Part | null; value?: Part | null };
 
-export interface Encoded {
+interface Encoded {
   readonly record: NewRecord;
   /** For the response. */
   readonly parts: Readonly<Record<RecordPart['part'], object | undefined>>;

@@ -4,16 +4,19 @@ import type { IncomingMessage } from 'node:http';
 import { HttpError, Reply } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { expired } from '../access/tickets.ts';
-import { codes, errorJson, httpErrorOf } from '../errors.ts';
-import { limits } from '../limits.ts';
+import { codes, errorJson, httpErrorOf } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import { topicIn } from '../base/names.ts';
 import { JsonReader } from '../records/json-reader.ts';
-import { type GatewayRoute, topicIn } from '../route.ts';
-import { ObjectSplitter } from './object-splitter.ts';
+import { ObjectSplitter } from '../records/object-splitter.ts';
+import { type GatewayRoute } from '../routing/route.ts';
+import { checkRecordCount, writeRecords } from '../routing/write.ts';
 import { encodeRecord, type GivenRecord, readRecord, recordBody } from './record-request.ts';
 import { type ClusterContext, clusterRoute } from './resources.ts';
 
 /** A stream on which nothing moves for so long is closed. */
 const SILENCE_MS_MAX = 300_000;
+const SHORT_BYTES = 16 * 1024;
 
 const written = {
   cluster_id: z.optional(z.string()),
@@ -32,22 +35,13 @@ export const recordRoutes: readonly GatewayRoute[] = [
     reads: 'stream',
     response: z.looseObject({ ...failure, ...written }),
     handle({ params, incoming, outgoing }, context) {
-      const { shared, session } = context;
       const topic = topicIn(params);
       if (!/^application\/([\w.-]+[+-])?(nd)?json/i.test(incoming.headers['content-type'] ?? ''))
         throw new HttpError(415, 'The Content-Type must be application/json.');
-      if (shared.counts.produceStreams >= limits.produceStreams)
-        throw new HttpError(
-          codes.tooMany,
-          `This gateway has ${limits.produceStreams} such requests open, which is its limit. Try again later.`,
-        );
-      const hold = (count: number): void => {
-        shared.counts.produceStreams += count;
-        session.holdCount += count;
-      };
       if (outgoing.closed) return undefined;
-      hold(1);
-      outgoing.once('close', () => hold(-1));
+      // A short request is over soon, and takes no more memory than any other.
+      if (!(Number(incoming.headers['content-length']) <= SHORT_BYTES))
+        outgoing.once('close', countStream(context));
       incoming.setTimeout(SILENCE_MS_MAX, () => incoming.destroy());
       return new Reply(200, resultLines(incoming, context, topic));
     },
@@ -75,6 +69,21 @@ export const recordRoutes: readonly GatewayRoute[] = [
     },
   }),
 ];
+
+/** Returns what takes it off the count again. Throws 429. */
+function countStream({ shared: { counts }, session }: ClusterContext): () => void {
+  if (counts.produceStreams >= limits.produceStreams)
+    throw new HttpError(
+      codes.tooMany,
+      `This gateway has ${limits.produceStreams} streams of records, which is its limit. Try again later.`,
+    );
+  const add = (count: number): void => {
+    counts.produceStreams += count;
+    session.holdCount += count;
+  };
+  add(1);
+  return () => add(-1);
+}
 
 /** What has arrived is written before more is read, which keeps the order, and slows a sender that is too fast. */
 async function* resultLines(
@@ -122,7 +131,7 @@ function readEntries(reader: JsonReader): GivenRecord[] {
   for (let more = reader.enterObject('The body'); more; more = reader.hasMoreMembers()) {
     const name = reader.name(['entries'], 'The body');
     for (let more = reader.enterArray(name); more; more = reader.hasMoreItems())
-      entries.push(readRecord(reader));
+      checkRecordCount(entries.push(readRecord(reader)));
   }
   reader.expectEnd();
   const ids = new Set(entries.flatMap(({ id }) => (typeof id === 'string' ? id : [])));
@@ -134,18 +143,18 @@ function readEntries(reader: JsonReader): GivenRecord[] {
 }
 
 async function writeAll(
-  { session, shared, cluster }: ClusterContext,
+  context: ClusterContext,
   topic: string,
   given: readonly (GivenRecord | HttpError)[],
 ): Promise<(object | HttpError)[]> {
+  const { session, shared, cluster } = context;
   const encoded = await Promise.all(
     given.map(async (each) =>
       each instanceof HttpError ? each : encodeRecord(session, topic, each).catch(httpErrorOf),
     ),
   );
   const records = encoded.flatMap((each) => (each instanceof HttpError ? [] : each.record));
-  const outcomes = await session.writer.write(records);
-  shared.counts.addOutcomes(outcomes);
+  const outcomes = await writeRecords(context, records);
   shared.counts.failedRecords += given.length - records.length;
   const inOrder = outcomes.values();
   return encoded.map((each) => {

@@ -7,7 +7,7 @@ import {
   type RouteRequest,
 } from '@odradek/rest';
 import * as z from 'zod/mini';
-import { type Context, type GatewayRoute, originOf, route } from '../route.ts';
+import { type Context, type GatewayRoute, originOf, route } from '../routing/route.ts';
 
 type Step = readonly [collection: string, id: string | number];
 

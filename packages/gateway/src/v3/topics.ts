@@ -2,9 +2,10 @@
 import type { PartitionDescription, TopicDescription } from '@odradek/client';
 import { flag, HttpError, Reply } from '@odradek/rest';
 import * as z from 'zod/mini';
-import { codes } from '../errors.ts';
-import { type GatewayRoute, topicIn, topicName } from '../route.ts';
-import { describePartition, describeTopic, offsetRangeOf } from '../topics.ts';
+import { describePartition, describeTopic, offsetRangeOf } from '../access/topics.ts';
+import { codes } from '../base/errors.ts';
+import { topicIn, topicName } from '../base/names.ts';
+import { type GatewayRoute } from '../routing/route.ts';
 import { clusterRoute, constantOf, found, type Place } from './resources.ts';
 
 const count = z.int32().check(z.gte(-1));

@@ -10,20 +10,20 @@ import {
   routeFor,
 } from '@odradek/rest';
 import * as z from 'zod/mini';
-import type { Session } from './access/session.ts';
-import type { Sessions, User } from './access/sessions.ts';
-import type { Ticket, Tickets } from './access/tickets.ts';
-import { codes, httpErrorOf } from './errors.ts';
-import type { Feed } from './feeds/feed.ts';
-import type { PageCache } from './feeds/pages.ts';
-import { limits } from './limits.ts';
+import type { Pool } from '../access/pool.ts';
+import type { Session } from '../access/session.ts';
+import type { Sessions, User } from '../access/sessions.ts';
+import type { Ticket, Tickets } from '../access/tickets.ts';
+import { codes, httpErrorOf } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import type { ConsumerInstance } from '../consumers/consumer-instance.ts';
+import type { Queue } from '../consumers/queue.ts';
+import type { Feed } from '../feeds/feed.ts';
+import type { PageCache } from '../feeds/pages.ts';
+import type { EventStreams } from '../push/event-stream.ts';
+import type { Subscription } from '../push/subscription.ts';
 import type { Counts } from './metrics.ts';
 import type { Peers } from './peers.ts';
-import type { Pool } from './pool.ts';
-import type { EventStreams } from './push/event-stream.ts';
-import type { Subscription } from './push/subscription.ts';
-import type { Queue } from './queues/queue.ts';
-import type { ConsumerInstance } from './v2/consumer-instance.ts';
 
 /** What all requests share. */
 export interface Shared {
@@ -84,22 +84,6 @@ export const timeout = between(0, limits.waitMs);
 
 export function oneOf<const Choice extends string>(choices: readonly [Choice, ...Choice[]]) {
   return parameter(z.optional(z.enum(choices)), ([first]) => first);
-}
-
-export const partitionNumber = z.int32().check(z.gte(0));
-export const topicName = z
-  .string()
-  .check(z.regex(/^[\w.-]{1,249}$/, 'expected the name of a topic'));
-
-/** The client would wait for a topic whose name no broker accepts. */
-export function topicIn({ topic }: { readonly topic: string }): string {
-  if (/^[\w.-]{1,249}$/.test(topic)) return topic;
-  throw new HttpError(codes.noTopic, `${JSON.stringify(topic)} cannot be the name of a topic.`);
-}
-
-export function partitionIn({ partition }: { readonly partition: string }): number {
-  if (/^\d{1,9}$/.test(partition)) return Number(partition);
-  throw new HttpError(codes.noPartition, `${JSON.stringify(partition)} is no partition number.`);
 }
 
 /** The address under which the caller has reached the gateway, also through a proxy. */

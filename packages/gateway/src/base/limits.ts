@@ -12,6 +12,9 @@ export const limits = {
   subscriptions: 100,
   eventStreams: 10_000,
   produceStreams: 256,
+  /** In one request, and in all that wait for the brokers. Small ones take far more memory than their bodies. */
+  requestRecords: 100_000,
+  waitingRecords: 500_000,
   /** In one cursor, which must fit into a header. */
   partitions: 1000,
   /** Of one response with records, unless a single record is larger. */

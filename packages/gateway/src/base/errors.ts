@@ -1,6 +1,7 @@
 /** Turns the errors of the client, the registry and SQL into responses, with Confluent's codes where it has one. */
 import {
   AuthenticationError,
+  asError,
   BrokerError,
   ClientError,
   ClosedError,
@@ -38,7 +39,7 @@ export const codes = {
   unavailable: 50301,
 } as const;
 
-/** Throws what is not the caller's or the cluster's fault, but ours. */
+/** Never throws, since work in the background has nobody to throw to. A fault of ours is also printed. */
 export function httpErrorOf(error: unknown): HttpError {
   if (error instanceof HttpError) return error;
   if (error instanceof PartialError) return httpErrorOf([...error.failures.values()][0]);
@@ -48,7 +49,8 @@ export function httpErrorOf(error: unknown): HttpError {
   if (error instanceof ValueError || error instanceof RuleError)
     return new HttpError(codes.notConvertible, error.message);
   if (error instanceof SqlError) return new HttpError(sqlCodeOf(error), error.message);
-  throw error;
+  process.emitWarning(`the gateway has met an unexpected error: ${asError(error).stack}`);
+  return new HttpError(500, "Internal Server Error. See the gateway's log.");
 }
 
 /** Whether the same request may succeed later. */

@@ -1,13 +1,14 @@
 /** Task queues on share groups. Any gateway takes each request, and passes it on to the queue's owner. */
 import { HttpError, isForwarded, Reply, type RouteRequest } from '@odradek/rest';
 import * as z from 'zod/mini';
-import { errorJson, httpErrorOf } from '../errors.ts';
-import { limits } from '../limits.ts';
-import { jsonOf } from '../peers.ts';
+import { errorJson, httpErrorOf } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import { topicIn } from '../base/names.ts';
+import { Wait } from '../base/waiting.ts';
+import { gatewayOf, outcomes, Queue, unknownReceipt } from '../consumers/queue.ts';
 import { ownFormats, recordSchema } from '../records/decoders.ts';
-import { between, type Context, type GatewayRoute, oneOf, route, topicIn } from '../route.ts';
-import { Wait } from '../waiting.ts';
-import { gatewayOf, outcomes, Queue, unknownReceipt } from './queue.ts';
+import { jsonOf } from '../routing/peers.ts';
+import { between, type Context, type GatewayRoute, oneOf, route } from '../routing/route.ts';
 
 const COUNT_MAX = 500;
 /** A worker that does not wait would never get the records that were fetched for it. */

@@ -4,16 +4,16 @@
  */
 import type { AcknowledgementResult, ShareConsumer, ShareRecord } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
+import type { Pooled } from '../access/pool.ts';
 import type { Session } from '../access/session.ts';
-import { codes, httpErrorOf } from '../errors.ts';
-import { limits } from '../limits.ts';
-import type { Pooled } from '../pool.ts';
+import { describeReadable } from '../access/topics.ts';
+import { codes, httpErrorOf } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import { Turns, type Wait } from '../base/waiting.ts';
 import { type Format, membersOf } from '../records/decoders.ts';
-import { describeReadable } from '../topics.ts';
-import { Turns, type Wait } from '../waiting.ts';
 
 export const outcomes = ['accept', 'release', 'reject', 'renew'] as const;
-export type Outcome = (typeof outcomes)[number];
+type Outcome = (typeof outcomes)[number];
 
 interface Task {
   readonly receipt: string;

@@ -12,11 +12,11 @@ import type {
 import { HttpError } from '@odradek/rest';
 import { some } from '@odradek/world/text';
 import type { RE2JS } from 're2js';
+import type { Pooled } from '../access/pool.ts';
 import type { Session } from '../access/session.ts';
-import { codes, httpErrorOf } from '../errors.ts';
-import type { Pooled } from '../pool.ts';
+import { codes, httpErrorOf } from '../base/errors.ts';
+import { Turns, type Wait } from '../base/waiting.ts';
 import { membersOf } from '../records/decoders.ts';
-import { Turns, type Wait } from '../waiting.ts';
 import { readingFormatOf, type V2Format } from './formats.ts';
 
 export interface InstanceSettings {

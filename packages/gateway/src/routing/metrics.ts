@@ -1,6 +1,5 @@
 /** The gateway's metrics, for Prometheus. */
 import { headerText, type Sample, sampleText } from '@odradek/world/text/prometheus';
-import type { Outcome } from './records/writer.ts';
 import type { Shared } from './route.ts';
 
 export class Counts {
@@ -9,13 +8,7 @@ export class Counts {
   writtenRecords = 0;
   failedRecords = 0;
   produceStreams = 0;
-
-  addOutcomes(outcomes: readonly Outcome[]): void {
-    for (const outcome of outcomes) {
-      if (outcome instanceof Error) this.failedRecords++;
-      else this.writtenRecords++;
-    }
-  }
+  waitingRecords = 0;
 }
 
 export function metricsText(shared: Shared): string {

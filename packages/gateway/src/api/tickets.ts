@@ -1,9 +1,10 @@
 /** Issues tickets. */
 import { HttpError } from '@odradek/rest';
 import * as z from 'zod/mini';
-import { codes } from '../errors.ts';
-import { limits } from '../limits.ts';
-import { type GatewayRoute, route, topicName } from '../route.ts';
+import { codes } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import { topicName } from '../base/names.ts';
+import { type GatewayRoute, route } from '../routing/route.ts';
 
 const SECONDS_DEFAULT = 300;
 /** Proxies commonly refuse a request line of more than 8 KiB. */

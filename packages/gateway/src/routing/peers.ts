@@ -7,11 +7,11 @@ import { forward, HttpError, isForwarded, type Reply, type RouteRequest } from '
 import { NoResponseError, sendHttp } from '@odradek/world/node/http';
 import { LRUCache } from 'lru-cache';
 import * as z from 'zod/mini';
-import { codes } from './errors.ts';
-import { limits } from './limits.ts';
-import type { GatewayOptions, GatewayParts } from './options.ts';
+import { codes } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import type { GatewayOptions, GatewayParts } from '../base/options.ts';
 
-export interface Peer {
+interface Peer {
   readonly url: string;
   readonly id: string;
 }

@@ -2,8 +2,14 @@
 import { HttpError, Reply, text, texts } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { demand } from '../access/tickets.ts';
-import { codes } from '../errors.ts';
-import { limits } from '../limits.ts';
+import { codes } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import { topicIn } from '../base/names.ts';
+import { Wait } from '../base/waiting.ts';
+import { cursorText, parseCursor } from '../feeds/cursor.ts';
+import { Feed } from '../feeds/feed.ts';
+import type { Entry } from '../feeds/pages.ts';
+import { type Begun, parseStart, Reading } from '../feeds/reading.ts';
 import { type Format, ownFormats, recordSchema } from '../records/decoders.ts';
 import {
   between,
@@ -12,13 +18,7 @@ import {
   oneOf,
   route,
   timeout,
-  topicIn,
-} from '../route.ts';
-import { Wait } from '../waiting.ts';
-import { type Cursor, cursorText, parseCursor } from './cursor.ts';
-import { Feed } from './feed.ts';
-import type { Entry } from './pages.ts';
-import { parseStart, Reading } from './reading.ts';
+} from '../routing/route.ts';
 
 const COUNT_DEFAULT = 100;
 const COUNT_MAX = 10_000;
@@ -32,18 +32,11 @@ export const readingQuery = {
   ticket: text,
 };
 
-export interface ReadingQuery {
+interface ReadingQuery {
   readonly cursor: string | undefined;
   readonly from: string | undefined;
   readonly key: readonly string[];
   readonly format: Format | undefined;
-}
-
-export interface Begun {
-  readonly reading: Reading;
-  readonly keys: readonly string[] | undefined;
-  readonly cursor: Cursor;
-  readonly gaps: readonly Entry[];
 }
 
 export const cursorRoutes: readonly GatewayRoute[] = [

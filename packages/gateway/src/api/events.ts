@@ -3,11 +3,12 @@ import { HttpError, parameter, text } from '@odradek/rest';
 import { isSubscription, statementsOf } from '@odradek/sql';
 import * as z from 'zod/mini';
 import { demand } from '../access/tickets.ts';
-import { codes } from '../errors.ts';
-import { beginReading, readingQuery } from '../feeds/routes.ts';
-import { type Context, type GatewayRoute, route, topicName } from '../route.ts';
-import { Subscription } from './subscription.ts';
-import { TopicViewer } from './topic-viewer.ts';
+import { codes } from '../base/errors.ts';
+import { topicName } from '../base/names.ts';
+import { Subscription } from '../push/subscription.ts';
+import { TopicViewer } from '../push/topic-viewer.ts';
+import { type Context, type GatewayRoute, route } from '../routing/route.ts';
+import { beginReading, readingQuery } from './cursors.ts';
 
 const TOPICS_MAX = 50;
 

@@ -1,7 +1,7 @@
 /** What callers keep open between requests, such as consumers: limited in number, and closed when idle. */
 import { HttpError } from '@odradek/rest';
-import type { Session } from './access/session.ts';
-import { codes } from './errors.ts';
+import { codes } from '../base/errors.ts';
+import type { Session } from './session.ts';
 
 export interface Pooled {
   /** A busy one is kept. One that has ended is forgotten, and the next request makes a new one. */

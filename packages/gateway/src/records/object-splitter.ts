@@ -1,8 +1,8 @@
 /** Cuts a stream of JSON objects, with or without line breaks, into the single ones. */
 import { HttpError } from '@odradek/rest';
-import { codes } from '../errors.ts';
-import { limits } from '../limits.ts';
-import { BACKSLASH, CLOSING, isSpace, JsonError, OBJECT, QUOTE } from '../records/json-scan.ts';
+import { codes } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import { BACKSLASH, CLOSING, isSpace, JsonError, OBJECT, QUOTE } from './json-scan.ts';
 
 const byteOrderMark = Buffer.from('\uFEFF');
 

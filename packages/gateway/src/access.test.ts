@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { AclOperation } from '@odradek/client';
 import { eventually } from '@odradek/world/testing';
-import { routes } from '../routes.ts';
-import { type GatewayClient, patience, Stage } from '../testing/stage.ts';
+import { routes } from './routes.ts';
+import { type GatewayClient, patience, Stage } from './testing/stage.ts';
 
 const body = { records: [{ key: 'mine', value: 1 }] };
 

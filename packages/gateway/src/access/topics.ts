@@ -6,9 +6,9 @@ import {
   type TopicPartition,
 } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
-import type { Session } from './access/session.ts';
-import { codes } from './errors.ts';
-import { partitionIn, topicIn } from './route.ts';
+import { codes } from '../base/errors.ts';
+import { partitionIn, topicIn } from '../base/names.ts';
+import type { Session } from './session.ts';
 
 export async function describeTopic(
   { admin }: Session,
