@@ -62,7 +62,7 @@ test('every route but three needs a login, and a ticket opens only those that ch
     if ((await gateway.ask(line)).status !== 401) open.push(line);
     else {
       const { status, text } = await gateway.ask(
-        `${line}?topic=a&ticket=${ticket}`,
+        `${line}?ticket=${ticket}${path === '/events' ? '&topic=a' : ''}`,
         reads ? { body } : {},
       );
       // A body that is missing is refused first.
@@ -79,7 +79,10 @@ test("a request has its caller's rights, also while another's fetch runs, and is
     await gateway.succeed('POST /topics/a', { body, user: 'ann' });
   await gateway.succeed('GET /topics/a/records?from=earliest', { user: 'ann' });
   await gateway.succeed('POST /consumers/g', { body: { name: 'c' }, user: 'ann' });
-  assert.match(await gateway.fail('POST /topics/a', { body, user: 'bob' }), /^40301/);
+  assert.match(
+    await gateway.fail('POST /topics/a', { body, user: 'bob' }),
+    /^40301.*write to no topic/,
+  );
   assert.match(
     await gateway.fail('GET /topics/a/records?from=earliest', { user: 'bob' }),
     /^40301.*Read on the topic a/,
@@ -179,7 +182,7 @@ test('a stream ends with its ticket, its token, its ACL and its user', async () 
       stage.admin.alterScramUsers([{ name: 'ann', mechanism: 'SCRAM-SHA-512', password: 'other' }]),
     ),
   ]);
-  assert.ok(ofBob === 40301 && ofAnn !== undefined, `${ofBob} ${ofAnn}`);
+  assert.deepEqual([ofBob, ofAnn], [40301, 40101]);
 });
 
 test('a consumer outlives the token with which it was created', async () => {

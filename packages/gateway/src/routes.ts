@@ -7,7 +7,7 @@ import { queueRoutes } from './api/queues.ts';
 import { ticketRoutes } from './api/tickets.ts';
 import { metricsText } from './routing/metrics.ts';
 import { health } from './routing/peers.ts';
-import { type GatewayRoute, route, type Shared } from './routing/route.ts';
+import { type GatewayRoute, route, type Shared, withStrictQuery } from './routing/route.ts';
 import { consumerRoutes } from './v2/consumers.ts';
 import { metadataRoutes } from './v2/metadata.ts';
 import { produceRoutes } from './v2/produce.ts';
@@ -43,10 +43,7 @@ export const routes: readonly GatewayRoute[] = [
     handle: (_, { shared }) =>
       new Reply(200, metricsText(shared), { 'content-type': 'text/plain; version=0.0.4' }),
   }),
-  ...ticketRoutes,
-  ...cursorRoutes,
-  ...pushRoutes,
-  ...queueRoutes,
+  ...[...ticketRoutes, ...cursorRoutes, ...pushRoutes, ...queueRoutes].map(withStrictQuery),
   ...produceRoutes,
   ...metadataRoutes,
   ...consumerRoutes,

@@ -92,6 +92,7 @@ export class ShareMember {
 
   /** The topics have changed. */
   rejoin(): void {
+    this.#looks = 0;
     if (this.#isActive && !this.#isSending) this.#heartbeatAfter(0);
   }
 

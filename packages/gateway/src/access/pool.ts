@@ -6,6 +6,8 @@ import type { Session } from './session.ts';
 export interface Pooled {
   /** A busy one is kept. One that has ended is forgotten, and the next request makes a new one. */
   readonly state: 'busy' | 'idle' | 'ended';
+  /** Requests wait for this, so it counts as busy until then. */
+  readonly ready?: Promise<unknown>;
   /** Never rejects. */
   close(): Promise<void>;
 }
@@ -13,6 +15,7 @@ export interface Pooled {
 interface Entry<Item> {
   readonly item: Item;
   readonly session: Session;
+  /** Infinity while it starts. */
   usedMs: number;
 }
 
@@ -40,7 +43,7 @@ export class Pool<Item extends Pooled> {
     const key = keyOf(session, name);
     const entry = this.#entries.get(key);
     if (entry === undefined || this.#dropIfOver(key, entry)) return undefined;
-    entry.usedMs = performance.now();
+    touch(entry);
     return entry.item;
   }
 
@@ -57,7 +60,10 @@ export class Pool<Item extends Pooled> {
       );
     const item = create();
     session.holdCount++;
-    this.#entries.set(keyOf(session, name), { item, session, usedMs: performance.now() });
+    const entry = { item, session, usedMs: Infinity };
+    const started = (): number => (entry.usedMs = performance.now());
+    Promise.resolve(item.ready).then(started, started);
+    this.#entries.set(keyOf(session, name), entry);
     return item;
   }
 
@@ -74,7 +80,7 @@ export class Pool<Item extends Pooled> {
   #dropIfOver(key: string, entry: Entry<Item>): boolean {
     const { item, session } = entry;
     const { state } = item;
-    if (state === 'busy') entry.usedMs = performance.now();
+    if (state === 'busy') touch(entry);
     const isIdle = performance.now() - entry.usedMs > this.#limits.idleMs;
     if (!isIdle && state !== 'ended' && !session.signal.aborted) return false;
     this.#entries.delete(key);
@@ -82,6 +88,10 @@ export class Pool<Item extends Pooled> {
     void item.close();
     return true;
   }
+}
+
+function touch(entry: Entry<unknown>): void {
+  entry.usedMs = Math.max(entry.usedMs, performance.now());
 }
 
 function keyOf({ id }: Session, name: readonly string[]): string {

@@ -3,7 +3,7 @@ import { type Admin, Client, type NodeClientOptions, type SaslSettings } from '@
 import { RegistryClient } from '@odradek/client/schema-registry';
 import { HttpError, type Login } from '@odradek/rest';
 import { SqlClient } from '@odradek/sql';
-import { codes } from '../base/errors.ts';
+import { codes, httpErrorOf } from '../base/errors.ts';
 import type { GatewayOptions } from '../base/options.ts';
 import { Decoders } from '../records/decoders.ts';
 import { SchemaWriters } from '../records/schema-writers.ts';
@@ -80,11 +80,16 @@ export class Session {
     return (this.#clusterId ??= (await this.admin.describeCluster()).clusterId);
   }
 
+  /** Once the session is closed, that is the cause of whatever fails. */
+  errorOf(error: unknown): HttpError {
+    return httpErrorOf(this.signal.aborted ? this.signal.reason : error);
+  }
+
   /** Records that were accepted are still written, and their callers get the outcome. */
-  async close(): Promise<void> {
-    this.#closing.abort(
-      new HttpError(codes.unavailable, 'The connection to the cluster was closed.'),
-    );
+  async close(
+    reason = new HttpError(codes.unavailable, 'The connection to the cluster was closed.'),
+  ): Promise<void> {
+    this.#closing.abort(reason);
     await this.client.close().catch(() => undefined);
   }
 }

@@ -81,7 +81,7 @@ export class Sessions {
     const check = logIn(clientOptionsOf(options), login, options.loginMechanisms).then(
       (sasl) => {
         if (sasl !== undefined) return { key, login, sasl, ...this.#identityOf(login) };
-        this.#close(key);
+        this.#close(key, new HttpError(codes.unauthorized, 'The password is no longer valid.'));
         // A user who is created a moment later need not wait.
         this.#checks.delete(key);
         return undefined;
@@ -123,8 +123,8 @@ export class Sessions {
     );
   }
 
-  #close(key: string): void {
-    void this.#sessions.get(key)?.close();
+  #close(key: string, reason?: HttpError): void {
+    void this.#sessions.get(key)?.close(reason);
     this.#sessions.delete(key);
   }
 }

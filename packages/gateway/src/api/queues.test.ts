@@ -101,3 +101,29 @@ test('the tasks of a gateway that has stopped go to another', async () => {
   );
   assert.match(await other.fail('POST /topics/missing/queues/workers/receive'), /^40401/);
 });
+
+test('a member whose workers are gone leaves the partitions to the others, and keeps its tasks', async () => {
+  await using stage = await start();
+  const gateway = await stage.gateway();
+  await stage.write('jobs', 1);
+  const held = await receive(gateway);
+  const write = (value: string) =>
+    stage.client
+      .producer()
+      .sendAll([0, 1, 2].map((partition) => ({ topic: 'jobs', partition, value })));
+  await using other = stage.client.shareConsumer({ groupId: 'workers', topics: 'jobs' });
+  await write('2');
+  const got: string[] = [];
+  await eventually(async () => {
+    for (const batch of await other.poll({ timeoutMs: 100 }))
+      for (const { value } of batch) got.push(String(value));
+    assert.deepEqual(got, ['2', '2', '2']);
+  }, patience);
+  await other.commit();
+  await other.close();
+  assert.equal((await acknowledge(gateway, held, 'renew')).status, 200);
+  assert.equal((await acknowledge(gateway, held)).status, 200);
+  await write('3');
+  assert.partialDeepStrictEqual(await receive(gateway, 'timeout=500'), [{ value: 3 }]);
+  assert.match(await gateway.fail(`POST ${path}/receive?limt=5`), /^40002.*limt.*limit/);
+});

@@ -37,6 +37,13 @@ type Source =
       readonly matchedMs: number;
     };
 
+/** Of the last records that the caller has got. */
+type Delivery =
+  | { readonly type: 'confirmed' }
+  | { readonly type: 'open'; readonly sinceMs: number }
+  | { readonly type: 'revoked' };
+
+const confirmed: Delivery = { type: 'confirmed' };
 const TICK_MS = 250;
 /** A rebalance waits so long for a caller that has records, since it makes the group read them again. */
 const GRACE_MS = 5000;
@@ -58,7 +65,7 @@ export class ConsumerInstance implements Pooled {
   /** Positions that the caller has come back from, and that are not committed yet. */
   #processed: readonly OffsetToCommit[] = [];
   #committedMs = 0;
-  #deliveredMs = -Infinity;
+  #delivery = confirmed;
   /** From the work between requests, for the next read. */
   #failure: unknown;
 
@@ -136,7 +143,7 @@ export class ConsumerInstance implements Pooled {
   async commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
     this.#processed = [];
     // During a read, the position is ahead of what was returned.
-    if (offsets === undefined) await this.#turns.run(() => this.#consumer.commit());
+    if (offsets === undefined) await this.#turns.run(() => this.#commitReturned());
     else if (offsets.length > 0) await this.#consumer.commit(offsets);
   }
 
@@ -184,8 +191,12 @@ export class ConsumerInstance implements Pooled {
       onAssigned: () => {
         this.#isJoined = true;
       },
-      onRevoked: () => this.#commitProcessed(),
-      onLost: () => {
+      onRevoked: (partitions) => {
+        this.#noteRevoked(partitions);
+        return this.#commitProcessed();
+      },
+      onLost: (partitions) => {
+        this.#noteRevoked(partitions);
         this.#processed = [];
       },
     });
@@ -221,7 +232,7 @@ export class ConsumerInstance implements Pooled {
       }
     }
     if (!isDelivered) return [];
-    if (texts.length > 0) this.#deliveredMs = performance.now();
+    if (texts.length > 0) this.#delivery = { type: 'open', sinceMs: performance.now() };
     return texts;
   }
 
@@ -251,7 +262,9 @@ export class ConsumerInstance implements Pooled {
     if (type === 'nothing' || this.#turns.isBusy) return;
     const work = async (): Promise<void> => {
       await this.#doWhatIsDue();
-      if (performance.now() - this.#deliveredMs > GRACE_MS) await this.#takePart(0);
+      const delivery = this.#delivery;
+      if (delivery.type !== 'open' || performance.now() - delivery.sinceMs > GRACE_MS)
+        await this.#takePart(0);
     };
     this.#turns.run(work).catch((error: unknown) => {
       this.#failure = error;
@@ -264,8 +277,24 @@ export class ConsumerInstance implements Pooled {
     for (const block of blocks) this.#consumer.putBack(block);
   }
 
+  #noteRevoked(partitions: readonly TopicPartition[]): void {
+    if (partitions.length > 0 && this.#delivery.type === 'open')
+      this.#delivery = { type: 'revoked' };
+  }
+
+  async #commitReturned(): Promise<void> {
+    await this.#consumer.commit();
+    const { type } = this.#delivery;
+    this.#delivery = confirmed;
+    if (type === 'revoked')
+      throw new HttpError(
+        codes.wrongState,
+        'The group has rebalanced since the last read, so its records may not be committed, and may be read again. Go on reading.',
+      );
+  }
+
   #noteProcessed(): void {
-    this.#deliveredMs = -Infinity;
+    this.#delivery = confirmed;
     if (!this.settings.autoCommit) return;
     const consumer = this.#consumer;
     this.#processed = this.assignment.flatMap((each) => {

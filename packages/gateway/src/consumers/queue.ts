@@ -1,6 +1,7 @@
 /**
  * One member of a share group, for all workers of one user. It fetches only while a worker waits, and no more than
- * that one asks for, since each record that is fetched counts as a delivery.
+ * that one asks for, since each record that is fetched counts as a delivery. It has partitions only while workers
+ * come, since the group would keep them from its other members.
  */
 import type { AcknowledgementResult, ShareConsumer, ShareRecord } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
@@ -26,6 +27,9 @@ interface Task {
 /** Brokers are asked in turn, and acknowledgements wait for the fetch that is under way. */
 const FETCH_WAIT_MS = 50;
 const POLL_MS = 250;
+/** Without a worker for so long, it gives up its partitions. Its tasks stay locked. */
+const ABSENT_MS = 5000;
+const JOIN_MS_MAX = 10_000;
 const LOCK_MS_DEFAULT = 30_000;
 let deliveryCount = 0;
 
@@ -33,11 +37,14 @@ export class Queue implements Pooled {
   /** Rejects if the topic cannot be read. */
   readonly ready: Promise<unknown>;
   readonly #session: Session;
+  readonly #topic: string;
   readonly #gatewayId: string;
   readonly #consumer: ShareConsumer;
   readonly #turns = new Turns();
   /** By partition and offset. The brokers limit how many records are locked. */
   readonly #tasks = new Map<string, Task>();
+  readonly #absence = setTimeout(() => this.#giveUpPartitions(), ABSENT_MS);
+  #isSubscribed = false;
   #isEnded = false;
 
   constructor(
@@ -46,6 +53,7 @@ export class Queue implements Pooled {
     gatewayId: string,
   ) {
     this.#session = session;
+    this.#topic = topic;
     this.#gatewayId = gatewayId;
     this.#consumer = session.client.shareConsumer({
       groupId: group,
@@ -56,7 +64,7 @@ export class Queue implements Pooled {
       acknowledgeWaitMsMax: 0,
       onAcknowledged: (result) => this.#answered(result),
     });
-    this.ready = describeReadable(session, topic).then(() => this.#consumer.subscribe(topic));
+    this.ready = describeReadable(session, topic);
     this.ready.catch(() => {
       this.#isEnded = true;
     });
@@ -74,7 +82,8 @@ export class Queue implements Pooled {
 
   /** Resolves with the JSON of each task. */
   async receive(count: number, format: Format, wait: Wait): Promise<string[]> {
-    const records = (await this.#turns.run(() => this.#acquire(count, wait), wait)) ?? [];
+    const acquiring = this.#turns.run(() => this.#acquire(count, wait), wait);
+    const records = (await acquiring.finally(() => this.#absence.refresh())) ?? [];
     // A fetch for a worker that has left may have brought more than this one wants.
     for (const record of records.splice(count)) record.release();
     try {
@@ -104,17 +113,32 @@ export class Queue implements Pooled {
 
   async close(): Promise<void> {
     this.#isEnded = true;
+    clearTimeout(this.#absence);
     await this.#consumer.close().catch(() => undefined);
     for (const { answer } of this.#tasks.values()) answer?.reject(unknownReceipt());
   }
 
   async #acquire(recordsMax: number, wait: Wait): Promise<ShareRecord[]> {
+    if (!this.#isSubscribed) this.#consumer.subscribe(this.#topic);
+    this.#isSubscribed = true;
+    const joinedByMs = performance.now() + JOIN_MS_MAX;
+    let dueMs = performance.now() + wait.leftMs;
     for (;;) {
-      const timeoutMs = Math.min(wait.leftMs, POLL_MS);
+      const nowMs = performance.now();
+      // Otherwise a worker that comes rarely, and waits briefly, would never get a task.
+      if (this.#consumer.assignment.length === 0 && nowMs < joinedByMs)
+        dueMs = Math.max(dueMs, nowMs + 3 * POLL_MS);
+      if (nowMs >= dueMs || wait.isCallerGone) return [];
+      const timeoutMs = Math.min(dueMs - nowMs, POLL_MS);
       const batches = await this.#consumer.poll({ timeoutMs, recordsMax });
-      const records = batches.flatMap((batch) => [...batch]);
-      if (records.length > 0 || wait.leftMs === 0) return records;
+      if (batches.length > 0) return batches.flatMap((batch) => [...batch]);
     }
+  }
+
+  #giveUpPartitions(): void {
+    if (this.#turns.isBusy || this.#isEnded || this.#session.signal.aborted) return;
+    this.#isSubscribed = false;
+    this.#consumer.subscribe([]);
   }
 
   async #membersOf(record: ShareRecord, format: Format): Promise<string> {

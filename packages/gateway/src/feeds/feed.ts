@@ -10,7 +10,7 @@ import { Limiter } from '@odradek/world';
 import type { Pooled } from '../access/pool.ts';
 import type { Session } from '../access/session.ts';
 import { describeReadable } from '../access/topics.ts';
-import { codes, httpErrorOf } from '../base/errors.ts';
+import { codes } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { Format } from '../records/decoders.ts';
 import { gapOf, type Page, type PageCache, pageOf } from './pages.ts';
@@ -170,7 +170,7 @@ export class Feed implements Pooled {
     clearInterval(this.#timer);
     // The consumer has fallen behind retention, or the log has lost its end.
     const isOutOfRange = isBrokerError(error, 'OFFSET_OUT_OF_RANGE');
-    this.failure = isOutOfRange ? changed(this.topic) : httpErrorOf(error);
+    this.failure = isOutOfRange ? changed(this.topic) : this.#session.errorOf(error);
     this.#notify();
   }
 

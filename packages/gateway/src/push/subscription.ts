@@ -6,7 +6,7 @@ import { HttpError } from '@odradek/rest';
 import { type Cell, type Column, jsonTextOf, type Result, uniqueNames } from '@odradek/sql';
 import type { Pooled } from '../access/pool.ts';
 import type { Session } from '../access/session.ts';
-import { codes, httpErrorOf } from '../base/errors.ts';
+import { codes } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { type EventStream, type EventStreams, eventText } from './event-stream.ts';
 
@@ -16,6 +16,7 @@ const BACKLOG_BYTES_MAX = 2 * limits.subscriptionBytes;
 export class Subscription implements Pooled {
   /** Rejects if the statement is refused. */
   readonly ready: Promise<unknown>;
+  readonly #session: Session;
   readonly #all: EventStreams;
   readonly #streams = new Set<EventStream>();
   readonly #stopping = new AbortController();
@@ -31,6 +32,7 @@ export class Subscription implements Pooled {
       signal: this.#stopping.signal,
       onWarning: (message) => this.#send(eventText('warning', JSON.stringify({ message }))),
     });
+    this.#session = session;
     this.#all = all;
     this.ready = running;
     running.then((result) => this.#follow(result)).catch((error: unknown) => this.#end(error));
@@ -97,7 +99,7 @@ export class Subscription implements Pooled {
   }
 
   #end(error: unknown): void {
-    const failure = (this.#failure ??= httpErrorOf(error));
+    const failure = (this.#failure ??= this.#session.errorOf(error));
     this.#stopping.abort(failure);
     for (const stream of this.#streams) stream.end(failure);
   }

@@ -8,7 +8,7 @@ import {
 import { HttpError } from '@odradek/rest';
 import { parseJsonExactly, type SchemaType } from '@odradek/schemas';
 import { LRUCache } from 'lru-cache';
-import { codes } from '../base/errors.ts';
+import { codes, httpErrorOf } from '../base/errors.ts';
 
 /** With none of `schema`, `id` and `version`, the subject's latest version is meant. */
 interface SchemaChoice extends RecordPart {
@@ -57,7 +57,14 @@ export class SchemaWriters {
     const registry = this.#registry;
     if (registry === undefined) throw noRegistry();
     const subject = choice.subject ?? (await subjectOf(registry, choice));
-    const { id, version, schemaType: type = 'AVRO' } = await find(registry, subject, choice);
+    const {
+      id,
+      version,
+      schemaType: type = 'AVRO',
+    } = await find(registry, subject, choice).catch((error: unknown) => {
+      const { code, message } = httpErrorOf(error);
+      throw new HttpError(code, `The subject ${subject}: ${message}`);
+    });
     if (type !== (choice.type ?? type))
       throw new HttpError(
         codes.invalidSchema,

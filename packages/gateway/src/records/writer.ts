@@ -2,12 +2,13 @@
 import {
   type Acknowledgement,
   type Client,
+  isBrokerError,
   type Producer,
   type ProducerRecord,
   SharedBatchError,
 } from '@odradek/client';
-import type { HttpError } from '@odradek/rest';
-import { httpErrorOf } from '../base/errors.ts';
+import { HttpError } from '@odradek/rest';
+import { codes, httpErrorOf } from '../base/errors.ts';
 
 export type Outcome = Acknowledgement | HttpError;
 export type NewRecord = ProducerRecord<Buffer, Buffer>;
@@ -33,13 +34,20 @@ export class Writer {
       const again = await this.#send(indexes.flatMap((index) => records[index] ?? []));
       for (const [at, index] of indexes.entries()) results[index] = again[at] ?? new Error();
     }
-    return results.map((result) => (result instanceof Error ? httpErrorOf(result) : result));
+    return results.map((result) => (result instanceof Error ? failureOf(result) : result));
   }
 
   #send(records: readonly NewRecord[]): Promise<(Acknowledgement | Error)[]> {
     this.#producer ??= this.#client.producer(timeouts);
     return this.#producer.sendEach(records);
   }
+}
+
+function failureOf(error: Error): HttpError {
+  // Brokers refuse a producer id in this way, before they see a topic.
+  return isBrokerError(error, 'CLUSTER_AUTHORIZATION_FAILED')
+    ? new HttpError(codes.forbidden, 'This user may write to no topic. Ask for an ACL with Write.')
+    : httpErrorOf(error);
 }
 
 function isShared(result: unknown): boolean {

@@ -77,15 +77,19 @@ export class Peers {
     const gone = new AbortController();
     request.outgoing.once('close', () => gone.abort(new HttpError(400, 'The caller is gone.')));
     const how = { timeoutMs: FORWARD_MS_MAX, tls: this.#options.peerTls, signal: gone.signal };
+    // A gateway that hangs would keep the caller for as long as the longest wait.
+    const watch = setInterval(async () => {
+      const peers = await this.#refreshed().catch(() => undefined);
+      if (peers?.every(({ url }) => url !== origin)) gone.abort(silence(origin, 'it hangs'));
+    }, REFRESH_MS);
     try {
       return await forward(request, { origin, ...how });
     } catch (error) {
       if (!(error instanceof NoResponseError)) throw error;
       if (error.code === 'ECONNREFUSED') return undefined;
-      throw new HttpError(
-        codes.unavailable,
-        `The gateway at ${origin}, which this request is for, has not answered: ${error.message}`,
-      );
+      throw silence(origin, error.message);
+    } finally {
+      clearInterval(watch);
     }
   }
 
@@ -127,6 +131,13 @@ export class Peers {
 /** The body of a reply that another gateway has sent. */
 export function jsonOf({ body }: Reply): unknown {
   return body instanceof Buffer && body.length > 0 ? JSON.parse(body.toString()) : undefined;
+}
+
+function silence(origin: string, reason: string): HttpError {
+  return new HttpError(
+    codes.unavailable,
+    `The gateway at ${origin}, which this request is for, has not answered: ${reason}`,
+  );
 }
 
 function isMissing(reply: Reply): boolean {

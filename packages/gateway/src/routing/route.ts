@@ -74,6 +74,24 @@ export function route<Line extends `${Method} /${string}`, Query, Body = undefin
   });
 }
 
+/** For our own API, where a misspelled `from` would skip records. Confluent's ignores unknown parameters. */
+export function withStrictQuery(lenient: GatewayRoute): GatewayRoute {
+  const known = Object.keys(lenient.query ?? {});
+  return {
+    ...lenient,
+    handle(request, shared) {
+      const [, search] = request.incoming.url?.split('?', 2) ?? [];
+      for (const name of new URLSearchParams(search).keys())
+        if (!known.includes(name) && name !== 'ticket')
+          throw new HttpError(
+            codes.badRequest,
+            `The parameter ${name} is unknown. This request takes ${known.join(', ') || 'none'}.`,
+          );
+      return lenient.handle(request, shared);
+    },
+  };
+}
+
 /** A query parameter from `least` to `most`. */
 export function between(least: number, most: number) {
   const schema = z.optional(z.int('expected a whole number').check(z.gte(least), z.lte(most)));

@@ -114,9 +114,11 @@ test('an absent caller does not hold up its group, and what it has not confirmed
   await stage.client
     .producer()
     .sendAll([0, 1].map((partition) => ({ topic: 'a', partition, value: '1' })));
-  assert.deepEqual(await values(gateway, await consumer(gateway)), [1, 1]);
+  const first = await consumer(gateway);
+  assert.deepEqual(await values(gateway, first), [1, 1]);
   const second = await consumer(gateway);
   await eventually(async () => assert.deepEqual(await values(gateway, second), [1]), patience);
+  assert.match(await gateway.fail(`POST ${first}/offsets`), /^40903.*rebalanced/);
 });
 
 test('any gateway takes the requests of a consumer, until its owner is gone', async () => {
