@@ -78,10 +78,11 @@ export class Peers {
     request.outgoing.once('close', () => gone.abort(new HttpError(400, 'The caller is gone.')));
     const how = { timeoutMs: FORWARD_MS_MAX, tls: this.#options.peerTls, signal: gone.signal };
     // A gateway that hangs would keep the caller for as long as the longest wait.
-    const watch = setInterval(async () => {
+    const check = async (): Promise<void> => {
       const peers = await this.#refreshed().catch(() => undefined);
       if (peers?.every(({ url }) => url !== origin)) gone.abort(silence(origin, 'it hangs'));
-    }, REFRESH_MS);
+    };
+    const watch = setInterval(() => void check(), REFRESH_MS);
     try {
       return await forward(request, { origin, ...how });
     } catch (error) {

@@ -80,7 +80,7 @@ test('a mistake in a request is named, and nothing of it is written', async () =
   assert.match(await refusal({ records: [good] }, mediaTypeOf('avro')), /^42202/);
   assert.match(await refusal(`{"records":[{"value":"${'A'.repeat(5_000_000)}"}]}`), /^413/);
   assert.match(
-    await refusal({ records: Array(100_001).fill({}) }),
+    await refusal({ records: Array.from({ length: 100_001 }, () => ({})) }),
     /^41301.*at most 100000 records/,
   );
   assert.match(await refusal({ records: [{ value: 'A'.repeat(2_000_000) }] }), /^41301/);
