@@ -70,7 +70,7 @@ export class ShareFetcher {
     this.#member = member;
     this.#events = events;
     this.#counters = counters;
-    this.#partitions = new SharedPartitions(cluster);
+    this.#partitions = new SharedPartitions(cluster, settings.takesAllPartitions);
   }
 
   get assigned(): readonly SharedPartition[] {

@@ -23,6 +23,8 @@ export interface ShareConsumerOptions {
    * `fetchRecordsMax`. `record_limit`: never more than that at a time (KIP-1206, from Kafka 4.2 on).
    */
   readonly acquireMode?: 'batch_optimized' | 'record_limit';
+  /** With `all`, it also fetches the partitions of its topics that the group has assigned to others. */
+  readonly partitions?: 'assigned' | 'all';
   /** How many records to have at a time. */
   readonly fetchRecordsMax?: number;
   readonly fetchBytesMin?: number;
@@ -42,6 +44,7 @@ export interface ShareConsumerSettings {
   readonly groupId: string;
   readonly isExplicit: boolean;
   readonly hasRecordLimit: boolean;
+  readonly takesAllPartitions: boolean;
   readonly fetchRecordsMax: number;
   readonly fetchBytesMin: number;
   readonly fetchBytesMax: number;
@@ -68,6 +71,7 @@ export function shareConsumerSettings(
     groupId: options.groupId,
     isExplicit: options.acknowledgement === 'explicit',
     hasRecordLimit: acquireMode === 'record_limit',
+    takesAllPartitions: options.partitions === 'all',
     fetchRecordsMax,
     fetchBytesMin: options.fetchBytesMin ?? 1,
     fetchBytesMax: options.fetchBytesMax ?? 50 * 1024 * 1024,

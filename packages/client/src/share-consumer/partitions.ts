@@ -29,13 +29,15 @@ const passingCodes: ReadonlySet<number> = new Set([
 
 export class SharedPartitions {
   readonly #cluster: Cluster;
+  readonly #takesAll: boolean;
   #target: TargetAssignment = [];
   #assigned: readonly Assigned[] = [];
   /** Whether all that the coordinator named has a name here. */
   #isWhole = true;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, takesAll: boolean) {
     this.#cluster = cluster;
+    this.#takesAll = takesAll;
   }
 
   get assigned(): readonly SharedPartition[] {
@@ -56,7 +58,7 @@ export class SharedPartitions {
 
   /** What can be fetched now, by the broker that leads it. */
   byLeader(): Map<number, SharedPartition[]> {
-    if (!this.#isWhole) this.#resolve();
+    if (!this.#isWhole || this.#haveTopicsGrown()) this.#resolve();
     const nowMs = this.#nowMs();
     const byLeader = new Map<number, SharedPartition[]>();
     for (const partition of this.#assigned) {
@@ -111,10 +113,30 @@ export class SharedPartitions {
   /** Those that have no name yet are asked for. */
   #resolve(): void {
     const { metadata } = this.#cluster;
-    const { partitions, isWhole } = targetOf(this.#target, metadata.topology);
+    const { partitions, isWhole } = targetOf(this.#wanted(), metadata.topology);
     this.#isWhole = isWhole;
     this.#assigned = partitions.map((each) => ({ ...each, notBeforeMs: 0 }));
     if (!isWhole) metadata.refreshSoon();
+  }
+
+  /** Brokers lock records for any member that asks: an assignment only spreads the fetches. */
+  #wanted(): TargetAssignment {
+    if (!this.#takesAll) return this.#target;
+    return this.#target.map((each) => ({
+      topicId: each.topicId,
+      partitions: Array.from({ length: this.#countOf(each) }, (_, index) => index),
+    }));
+  }
+
+  #haveTopicsGrown(): boolean {
+    if (!this.#takesAll) return false;
+    return this.#target.reduce((sum, each) => sum + this.#countOf(each), 0) > this.#assigned.length;
+  }
+
+  #countOf({ topicId, partitions }: TargetAssignment[number]): number {
+    const { topology } = this.#cluster.metadata;
+    const known = topology.topic(topology.nameOf(topicId) ?? '')?.partitions.length ?? 0;
+    return partitions.reduce((count, index) => Math.max(count, index + 1), known);
   }
 
   #nowMs(): number {

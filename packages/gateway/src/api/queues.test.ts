@@ -127,3 +127,36 @@ test('a member whose workers are gone leaves the partitions to the others, and k
   assert.partialDeepStrictEqual(await receive(gateway, 'timeout=500'), [{ value: 3 }]);
   assert.match(await gateway.fail(`POST ${path}/receive?limt=5`), /^40002.*limt.*limit/);
 });
+
+test('no task waits for another member that is slow, also in a partition that is added', async () => {
+  await using stage = await start();
+  const gateway = await stage.gateway();
+  await using slow = stage.client.shareConsumer({
+    groupId: 'workers',
+    topics: 'jobs',
+    fetchWaitMsMax: 1,
+  });
+  await eventually(async () => {
+    await slow.poll({ timeoutMs: 10 });
+    assert.equal(slow.assignment.length, 3);
+  }, patience);
+  for (const count of [3, 5]) {
+    if (count > 3) await stage.admin.createPartitions([{ name: 'jobs', count }]);
+    await stage.admin.describeTopics(['jobs']);
+    await receive(gateway, 'timeout=0');
+    const values = Array.from({ length: count }, (_, index) => index);
+    await stage.client
+      .producer()
+      .sendAll(values.map((partition) => ({ topic: 'jobs', partition, value: `${partition}` })));
+    const got: number[] = [];
+    await eventually(async () => {
+      const tasks = await receive(gateway, 'limit=9&timeout=0');
+      await acknowledge(gateway, tasks);
+      got.push(...tasks.map(({ value }) => value));
+      assert.deepEqual(
+        got.toSorted((a, b) => a - b),
+        values,
+      );
+    }, patience);
+  }
+});

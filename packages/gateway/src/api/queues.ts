@@ -2,13 +2,19 @@
 import { HttpError, isForwarded, Reply, type RouteRequest } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { errorJson, httpErrorOf } from '../base/errors.ts';
-import { limits } from '../base/limits.ts';
 import { topicIn } from '../base/names.ts';
 import { Wait } from '../base/waiting.ts';
 import { gatewayOf, outcomes, Queue, unknownReceipt } from '../consumers/queue.ts';
 import { ownFormats, recordSchema } from '../records/decoders.ts';
 import { jsonOf } from '../routing/peers.ts';
-import { between, type Context, type GatewayRoute, oneOf, route } from '../routing/route.ts';
+import {
+  between,
+  type Context,
+  type GatewayRoute,
+  oneOf,
+  route,
+  timeout,
+} from '../routing/route.ts';
 
 const COUNT_MAX = 500;
 /** A worker that does not wait would never get the records that were fetched for it. */
@@ -31,7 +37,7 @@ export const queueRoutes: readonly GatewayRoute[] = [
     summary: 'Locks tasks for the caller, and returns them with receipts',
     query: {
       limit: between(1, COUNT_MAX),
-      timeout: between(TIMEOUT_MS_MIN, limits.waitMs),
+      timeout,
       format: oneOf(ownFormats),
     },
     response: z.object({
@@ -41,12 +47,13 @@ export const queueRoutes: readonly GatewayRoute[] = [
     handle(request, { shared, session }) {
       const { params, query } = request;
       const name = [topicIn(params), params.group];
-      // A group spreads its partitions over its members, so with several, a worker might wait at the wrong one.
+      // One member for all workers saves fetches, and serves them in the order in which they come.
       return shared.peers.atOwner(name, request, async () => {
         const create = () => new Queue(session, params, shared.peers.id);
         const queue = shared.queues.findOrAdd(session, name, create);
         await queue.ready;
-        using wait = new Wait(request, query.timeout ?? TIMEOUT_MS_DEFAULT);
+        const timeoutMs = Math.max(query.timeout ?? TIMEOUT_MS_DEFAULT, TIMEOUT_MS_MIN);
+        using wait = new Wait(request, timeoutMs);
         const tasks = await queue.receive(query.limit ?? 1, query.format ?? 'auto', wait);
         return new Reply(200, `{"records":[${tasks.join(',')}],"lock_ms":${queue.lockMs}}`);
       });

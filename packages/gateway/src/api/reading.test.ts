@@ -206,3 +206,26 @@ test('viewers share one fetch, and a slow one holds up nobody and misses nothing
   slow.response.resume();
   await slow.untilValues(['first', ...values]);
 });
+
+test('a cursor never goes back at a gateway that has not yet seen a change of the topic', async () => {
+  await using stage = await Stage.start();
+  await stage.write('a', 'old');
+  const addPartition = () => stage.admin.createPartitions([{ name: 'a', count: 2 }]);
+  const recreate = async () => {
+    await stage.admin.deleteTopics(['a']);
+    await stage.write('a', 'new');
+  };
+  for (const change of [addPartition, recreate]) {
+    const [late, fresh] = [await stage.gateway(), await stage.gateway()];
+    const path = 'GET /topics/a/records?from=earliest&timeout=100';
+    await late.succeed(path);
+    await change();
+    await stage.admin.describeTopics(['a']);
+    const { cursor } = await fresh.succeed(path);
+    const { records, gaps } = await eventually(
+      () => late.succeed(`${path}&cursor=${cursor}`),
+      patience,
+    );
+    assert.deepEqual([records, gaps], [[], []]);
+  }
+});

@@ -1,7 +1,7 @@
 /**
  * One member of a share group, for all workers of one user. It fetches only while a worker waits, and no more than
- * that one asks for, since each record that is fetched counts as a delivery. It has partitions only while workers
- * come, since the group would keep them from its other members.
+ * that one asks for, since each record that is fetched counts as a delivery. It takes from all partitions, so no
+ * task waits for another member. And it is assigned some only while workers come, since Kafka's clients leave those alone.
  */
 import type { AcknowledgementResult, ShareConsumer, ShareRecord } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
@@ -59,6 +59,7 @@ export class Queue implements Pooled {
       groupId: group,
       acknowledgement: 'explicit',
       acquireMode: 'record_limit',
+      partitions: 'all',
       fetchBytesMax: limits.responseBytes,
       fetchWaitMsMax: FETCH_WAIT_MS,
       acknowledgeWaitMsMax: 0,

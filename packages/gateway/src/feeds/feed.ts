@@ -39,7 +39,7 @@ export class Feed implements Pooled {
   readonly #shelves: Page[][] = [];
   readonly #loads = new Map<string, Promise<void>>();
   readonly #limiter = new Limiter(() => LOADS_AT_ONCE);
-  readonly #timer = setInterval(() => void this.#check(), CHECK_MS);
+  readonly #timer = setInterval(() => void this.check(), CHECK_MS);
 
   constructor(session: Session, topic: string, format: Format, cache: PageCache) {
     this.topic = topic;
@@ -87,6 +87,19 @@ export class Feed implements Pooled {
     }))
       if (offset >= 0) offsets[partition] = offset;
     return offsets;
+  }
+
+  /** Ends the feed if the topic is no longer as it was, or may no longer be read. */
+  async check(): Promise<void> {
+    const isSame = ({ id, partitions }: TopicDescription): boolean =>
+      id === this.topicId && partitions.length === this.ends.length;
+    try {
+      await this.ready;
+      if (!isSame(await describeReadable(this.#session, this.topic)))
+        this.#fail(changed(this.topic));
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 
   async close(): Promise<void> {
@@ -151,18 +164,6 @@ export class Feed implements Pooled {
 
   #add(partition: number, page: Page): void {
     this.#cache.add((this.#shelves[partition] ??= []), page);
-  }
-
-  async #check(): Promise<void> {
-    const isSame = ({ id, partitions }: TopicDescription): boolean =>
-      id === this.topicId && partitions.length === this.ends.length;
-    try {
-      await this.ready;
-      if (!isSame(await describeReadable(this.#session, this.topic)))
-        this.#fail(changed(this.topic));
-    } catch (error) {
-      this.#fail(error);
-    }
   }
 
   #fail(error: unknown): void {

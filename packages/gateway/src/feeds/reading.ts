@@ -137,6 +137,9 @@ async function offsetsAt(feed: Feed, start: Start): Promise<number[]> {
 async function resumed(feed: Feed, known: TopicPosition, gaps: Entry[]): Promise<number[]> {
   const { topic, ends } = feed;
   if (known.mark !== markOf(feed.topicId) || known.offsets.length > ends.length) {
+    // It may be this feed that is out of date, and not the cursor.
+    await feed.check();
+    if (feed.failure !== undefined) throw feed.failure;
     const starts = await offsetsAt(feed, 'earliest');
     const message = 'The topic is not the one that was read before. It is read from its beginning.';
     gaps.push(...starts.map((start, partition) => gapOf({ topic, partition }, start, message)));

@@ -94,7 +94,8 @@ export function withStrictQuery(lenient: GatewayRoute): GatewayRoute {
 
 /** A query parameter from `least` to `most`. */
 export function between(least: number, most: number) {
-  const schema = z.optional(z.int('expected a whole number').check(z.gte(least), z.lte(most)));
+  const expected = `expected a whole number from ${least} to ${most}`;
+  const schema = z.optional(z.int(expected).check(z.gte(least), z.lte(most)));
   return parameter(schema, ([first = '']) => (first === '' ? undefined : Number(first)));
 }
 
