@@ -103,7 +103,7 @@ export class Queue implements Pooled {
     const task = this.#tasks.get(place);
     if (task?.receipt !== receipt || task.answer !== undefined) throw unknownReceipt();
     if (outcome === 'renew') {
-      await task.record.renew();
+      await task.record.renew().catch((error: unknown) => Promise.reject(refusalOf(error)));
       task.lockedUntilMs = performance.now() + this.lockMs;
       return;
     }
@@ -166,7 +166,7 @@ export class Queue implements Pooled {
         if (answer === undefined) continue;
         this.#tasks.delete(place);
         if (error === undefined) answer.resolve();
-        else answer.reject(new HttpError(codes.wrongState, httpErrorOf(error).message));
+        else answer.reject(refusalOf(error));
       }
     }
   }
@@ -184,6 +184,11 @@ export class Queue implements Pooled {
     task?.answer?.reject(unknownReceipt());
     if (task?.record.isAcknowledged === false) task.record.release();
   }
+}
+
+/** Whatever the broker's reason, the worker no longer has the task. */
+function refusalOf(error: unknown): HttpError {
+  return new HttpError(codes.wrongState, httpErrorOf(error).message);
 }
 
 export function gatewayOf(receipt: string): string {
