@@ -43,8 +43,10 @@ export const codes = {
 export function httpErrorOf(error: unknown): HttpError {
   if (error instanceof HttpError) return error;
   if (error instanceof PartialError) return httpErrorOf([...error.failures.values()][0]);
-  if (error instanceof ClientError)
-    return new HttpError(clientCodeOf(error), `${error.message}. ${error.advice}`.trim());
+  if (error instanceof ClientError) {
+    const sentence = error.message.endsWith('.') ? error.message : `${error.message}.`;
+    return new HttpError(clientCodeOf(error), `${sentence} ${error.advice}`.trim());
+  }
   if (error instanceof SchemaError) return new HttpError(codes.invalidSchema, error.message);
   if (error instanceof ValueError || error instanceof RuleError)
     return new HttpError(codes.notConvertible, error.message);
