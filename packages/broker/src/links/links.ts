@@ -36,7 +36,7 @@ class Links implements RunningLinks {
   readonly #setUp: SetUpLink;
   readonly #entries = new Map<string, Entry>();
   readonly #stopListening: () => void;
-  /** By name. A link begins anew when its version changes. */
+  /** By name. A link is restarted when its version changes. */
   #versions: ReadonlyMap<string, string>;
   #timer: Timer | undefined;
 

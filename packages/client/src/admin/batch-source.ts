@@ -1,5 +1,5 @@
 /**
- * Reads batches as they are stored, with those of open and aborted transactions, for who copies logs. It
+ * Reads batches as they are stored, with those of open and aborted transactions, to copy logs. It
  * retries nothing, and works with every Kafka that the client does.
  */
 import { errorCode, type FetchResponse, ZERO_UUID } from '@odradek/wire';

@@ -2,7 +2,7 @@
  * One topic for all readers of one user. A single consumer follows its end, and what lies further back is fetched once
  * for all who need it. Readers take pages at their own pace, so none has a queue.
  *
- * After any lasting trouble it ends. Its readers then begin again from their cursors, which checks everything anew.
+ * It ends on any persistent error. Its readers then resume from their cursors, which repeats all checks.
  */
 import { type Consumer, isBrokerError, SpecialTime, type TopicDescription } from '@odradek/client';
 import { HttpError } from '@odradek/rest';

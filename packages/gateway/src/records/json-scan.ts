@@ -24,7 +24,7 @@ const LOWER_CASE = 0x20;
 const DEPTH_MAX = 1000;
 const literals = ['true', 'false', 'null'];
 
-/** Set by white space, and by an escape that JSON could do without. Whoever wants to know clears it first. */
+/** Set on white space and on unnecessary escapes. A caller clears it before a scan, and reads it afterwards. */
 export const seen = { isLoose: false };
 
 export class JsonError extends HttpError {

@@ -48,7 +48,7 @@ export function checkIsNoView(groupId: string): void {
   );
 }
 
-/** Statuses outlive workers that are gone for good, and nobody could stop their connectors. */
+/** A connector's status remains after its workers were removed, and it could then never be stopped. */
 async function hasWorkers(admin: Admin, signal: AbortSignal): Promise<boolean> {
   const groups = await admin.listGroups({ signal });
   if (groups.some(({ protocolType, state }) => protocolType === 'connect' && state !== 'Empty'))

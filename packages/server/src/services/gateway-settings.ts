@@ -30,7 +30,7 @@ export function checkExposure(
   );
 }
 
-/** Tickets hold passwords, and whoever has one could try secrets at leisure. Throws `ConfigError`. */
+/** Tickets hold passwords, and a short secret could be brute-forced offline from one. Throws `ConfigError`. */
 export function checkedSecret(secret: string | null | undefined): string | undefined {
   if (!secret || secret.length >= SECRET_LENGTH_MIN) return secret || undefined;
   throw new ConfigError(
