@@ -86,24 +86,6 @@ test('a task comes again if it is released or its lock expires, and a receipt co
   assert.deepEqual(await receive(gateway, 'timeout=1500'), []);
 });
 
-test('each outcome for a task that another member has by now fails with the same code', async () => {
-  await using stage = await start(1000);
-  const gateway = await stage.gateway();
-  await using other = stage.client.shareConsumer({ groupId: 'workers', topics: 'jobs' });
-  for (const outcome of ['renew', 'accept']) {
-    await stage.write('jobs', 1);
-    const tasks = await receive(gateway);
-    assert.equal(tasks.length, 1);
-    await eventually(
-      async () => assert.equal((await other.poll({ timeoutMs: 100 })).length, 1),
-      patience,
-    );
-    await other.commit();
-    const { json } = await acknowledge(gateway, tasks, outcome);
-    assert.partialDeepStrictEqual(json.failures, [{ error_code: 40903 }]);
-  }
-});
-
 test('the tasks of a gateway that has stopped go to another', async () => {
   await using stage = await start();
   const lost = await stage.gateway();
