@@ -25,8 +25,9 @@ const simulation = startInIdleTime([
   ['sim/year.ts', '--short'],
 ]);
 
+// The suites print thousands of lines, and often only the end of a log is kept. So they go first.
 summarize([
-  await step('slow unit tests', () => unit({ speed: 'slow' })),
   await step('interop', () => run('node', ['interop/main.ts'], { env: testEnvironment })),
+  await step('slow unit tests', () => unit({ speed: 'slow' })),
   await step('the rest of the simulation', simulation),
 ]);
