@@ -570,6 +570,22 @@ export const layers: Readonly<Record<string, Layer>> = {
     ),
     class: 'outside',
   },
+  'packages/iceberg': {
+    purpose: 'Keeps a topic as an Iceberg table: its files, its catalogs, commits and upkeep.',
+    imports: packages(
+      'client/src/node',
+      'client/src/schema-registry',
+      'object-store',
+      'operations',
+      'schemas',
+      'sql',
+      'wire',
+      'world',
+      'world/src/node',
+      'world/src/text',
+    ),
+    class: 'outside',
+  },
   'packages/connectors': {
     purpose: 'The plugins of Connect that talk to other systems.',
     imports: packages(
@@ -578,6 +594,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'client/src/properties',
       'client/src/schema-registry',
       'connect',
+      'iceberg',
       'object-store',
       'operations',
       'rest',

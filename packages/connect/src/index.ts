@@ -31,6 +31,13 @@ export {
   wrongType,
 } from './data/values.ts';
 export {
+  type BadRecord,
+  type BlockSinkConnector,
+  type BlockSinkTask,
+  blockSinkConnector,
+  type Gauge,
+} from './plugin/block-sink.ts';
+export {
   type ConnectorContext,
   type PartitionOffset,
   type SinkConnector,

@@ -7,6 +7,7 @@ import { contentFilters } from './filter/filters.ts';
 import { httpSink } from './http/sink.ts';
 import { httpSource } from './http/source.ts';
 import { webhookSource } from './http/webhook.ts';
+import { icebergSink } from './iceberg/sink.ts';
 import { journaldSource } from './logs/journald.ts';
 import { syslogSource } from './logs/syslog.ts';
 import { mirrorCheckpoint } from './mirror/checkpoint.ts';
@@ -25,6 +26,7 @@ export const connectors: readonly Plugin[] = [
   httpSink,
   httpSource,
   webhookSource,
+  icebergSink,
   journaldSource,
   syslogSource,
   mirrorCheckpoint,

@@ -4,8 +4,8 @@ import * as fs from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import {
   type ByteRange,
+  type ConditionalStore,
   Limiter,
-  type ObjectStore,
   type StoredObject,
   StoreError,
 } from '@odradek/world';
@@ -17,7 +17,9 @@ const RENAMES_MAX = 5;
 /** A mount that hangs keeps its threads. The other half of Node's pool stays free for the local disks. */
 const THREADS_EACH = Math.max(1, Math.floor((Number(process.env['UV_THREADPOOL_SIZE']) || 4) / 4));
 
-export class DirectoryStore implements ObjectStore {
+type Move = (draft: string, path: string) => Promise<void>;
+
+export class DirectoryStore implements ConditionalStore {
   readonly url: string;
   readonly #root: string;
   readonly #writes = new Limiter(() => THREADS_EACH);
@@ -31,7 +33,21 @@ export class DirectoryStore implements ObjectStore {
   }
 
   put(key: string, body: Uint8Array): Promise<void> {
-    return this.#writes.run(() => this.#put(key, body));
+    return this.#writes.run(() => this.#put(key, body, fs.rename));
+  }
+
+  async create(key: string, body: Uint8Array): Promise<boolean> {
+    let isCreated = true;
+    // Unlike a rename, a link never replaces a file.
+    const link: Move = async (draft, path) => {
+      await fs.link(draft, path).catch((error: unknown) => {
+        if (asStoreError(error).code !== 'EEXIST') throw error;
+        isCreated = false;
+      });
+      await fs.rm(draft);
+    };
+    await this.#writes.run(() => this.#put(key, body, link));
+    return isCreated;
   }
 
   async get(key: string, range?: ByteRange): Promise<Uint8Array | undefined> {
@@ -66,13 +82,13 @@ export class DirectoryStore implements ObjectStore {
   /** No file stays open between calls. */
   close(): void {}
 
-  async #put(key: string, body: Uint8Array): Promise<void> {
+  async #put(key: string, body: Uint8Array, move: Move): Promise<void> {
     const draft = join(this.#root, DRAFTS, randomUUID());
     try {
       await (this.#isPrepared ? this.#checkMounted() : this.#prepare());
       try {
         await fs.writeFile(draft, body, { flush: true, mode: 0o660 });
-        await this.#publish(draft, this.#pathOf(key));
+        await this.#publish(draft, this.#pathOf(key), move);
       } catch (error) {
         await fs.rm(draft, { force: true });
         throw error;
@@ -116,11 +132,11 @@ export class DirectoryStore implements ObjectStore {
     this.#isPrepared = true;
   }
 
-  async #publish(draft: string, path: string): Promise<void> {
+  async #publish(draft: string, path: string, move: Move): Promise<void> {
     for (let attempt = 1; ; attempt++) {
       try {
         await fs.mkdir(dirname(path), { recursive: true });
-        await fs.rename(draft, path);
+        await move(draft, path);
         break;
       } catch (error) {
         // A deletion may have removed the empty folder in between.

@@ -44,6 +44,7 @@ export type {
 export { NetworkError } from './network.ts';
 export {
   type ByteRange,
+  type ConditionalStore,
   type ObjectStore,
   observedStore,
   type StoredObject,

@@ -21,6 +21,12 @@ export interface ObjectStore {
   close(): void;
 }
 
+/** A store in which writers can race for a key. */
+export interface ConditionalStore extends ObjectStore {
+  /** Like `put`, but an existing object stays, and the result is then false. */
+  create(key: string, body: Uint8Array): Promise<boolean>;
+}
+
 export interface ByteRange {
   readonly position: number;
   /** At least 1. */

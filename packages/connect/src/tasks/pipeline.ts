@@ -35,7 +35,7 @@ export class Pipeline<Own extends Item> {
     return this.#config['errors.tolerance'] === 'all';
   }
 
-  async run(items: readonly Own[]): Promise<void> {
+  countRead(count: number): void {
     const { counters, problems } = this.#parts;
     // Only now, since a sink rejects records after their stages.
     const passed = counters.read - counters.skipped;
@@ -43,7 +43,11 @@ export class Pipeline<Own extends Item> {
       this.#lastSuccess = { passed, skipped: counters.skipped };
       problems.set(skipping(), undefined);
     }
-    counters.read += items.length;
+    counters.read += count;
+  }
+
+  async run(items: readonly Own[]): Promise<void> {
+    this.countRead(items.length);
     // By index, since for-of is twice as slow in a loop that has an `await`.
     for (let index = 0; index < items.length; index++) {
       const item = items[index] as Own;

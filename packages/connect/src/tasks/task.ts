@@ -1,5 +1,6 @@
 /** What a running task gets from its worker. */
 import type { Setup } from '../config/setup.ts';
+import type { Gauge } from '../plugin/block-sink.ts';
 import type { AnyContext } from '../plugin/configure.ts';
 import type { OffsetStore } from '../storage/offset-store.ts';
 import type { Problems } from './problems.ts';
@@ -15,6 +16,8 @@ export class Counters {
   skipped = 0;
   deadLetters = 0;
   restarts = 0;
+  /** The metrics of the plugin. */
+  gauges: readonly Gauge[] = [];
 }
 
 export interface TaskParts {

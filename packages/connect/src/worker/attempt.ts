@@ -5,11 +5,13 @@ import { commonSettings } from '../config/connector-settings.ts';
 import { unknownConnectorSettings } from '../config/unknown-settings.ts';
 import { ConfigError, RetriableError } from '../data/errors.ts';
 import type { Position } from '../data/record.ts';
+import { isBlockSink } from '../plugin/block-sink.ts';
 import { type AnyConnector, type AnyContext, configure, divide } from '../plugin/configure.ts';
 import { type Properties, parseConfig } from '../plugin/settings.ts';
 import type { StoredConnector } from '../storage/config-store.ts';
 import { type JobId, NO_TASK, parseJobId } from '../storage/job-id.ts';
 import { SourceOffsets } from '../storage/source-offsets.ts';
+import { runBlockSink } from '../tasks/block-sink-task.ts';
 import { unsafeSetting } from '../tasks/problem-kinds.ts';
 import type { Problems } from '../tasks/problems.ts';
 import { runSink } from '../tasks/sink-task.ts';
@@ -77,6 +79,10 @@ export async function runAttempt(attempt: Attempt): Promise<void> {
     onRunning,
     onTopic,
   };
+  if (isBlockSink(connector)) {
+    const confirmOwnership = () => despiteRebalances(attempt, () => demandMembership(attempt));
+    return runBlockSink(connector, { ...parts, confirmOwnership });
+  }
   if (connector.type === 'sink') return runSink(connector, parts);
   const transactions =
     config['exactly.once.source.support'] === 'enabled'
@@ -145,18 +151,21 @@ function javaTaskClass({ name }: AnyConnector): Properties {
 }
 
 async function claim(producer: Producer, name: string, attempt: Attempt): Promise<void> {
-  const { configs, leader, membership, stored, signal } = attempt;
+  const { configs, leader, stored, signal } = attempt;
   await despiteRebalances(attempt, async () => {
     if (!configs.isFenced(name)) await leader.requestFencing(name);
-    // A worker that is out of the group without knowing it would fence its successor.
-    if (!(await membership.confirm()))
-      throw new RetriableError('the workers are still rebalancing');
+    await demandMembership(attempt);
   });
   await producer.initTransactions({ signal });
   // A later round of fencing may have come too early for this producer.
   await configs.log.catchUp();
   if (configs.connectors.get(name)?.tasksRevision !== stored.tasksRevision)
     throw new RetriableError('the tasks were configured anew');
+}
+
+/** A worker that is out of the group without knowing it would fence its successor. */
+async function demandMembership({ membership }: Attempt): Promise<void> {
+  if (!(await membership.confirm())) throw new RetriableError('the workers are still rebalancing');
 }
 
 async function despiteRebalances(

@@ -2,6 +2,7 @@
 import { type Admin, isBrokerError, PartialError } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
 import { messageOf } from '../config/properties.ts';
+import { isBlockSink } from '../plugin/block-sink.ts';
 import type { PartitionOffset } from '../plugin/connector.ts';
 import type { OffsetChange } from '../storage/offset-store.ts';
 import { SourceOffsets } from '../storage/source-offsets.ts';
@@ -43,6 +44,11 @@ export async function changeOffsets(
         `for the specified connector by issuing a 'PUT' request to the '/connectors/${name}/stop' endpoint`,
     );
   };
+  if (isBlockSink(parts.plugins.connectorOf(storedConnector(configs, name).properties)))
+    throw new HttpError(
+      400,
+      `The sink ${name} stores its offsets with its data, so they cannot be changed here. To write its topics again, let it write to another place`,
+    );
   leader.demand();
   if (!isSink(parts, name) && config['exactly.once.source.support'] === 'enabled')
     await leader.fence(name);

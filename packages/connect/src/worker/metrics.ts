@@ -9,7 +9,7 @@ import type { WorkerParts } from './parts.ts';
 
 const ofTasks: readonly (readonly [
   name: string,
-  counter: keyof Counters,
+  counter: Exclude<keyof Counters, 'gauges'>,
   type?: 'source' | 'sink',
 ])[] = [
   ['kafka_connect_source_task_source_record_poll_total', 'read', 'source'],
@@ -71,7 +71,26 @@ export function metricsText({ membership, plugins }: WorkerParts, jobs: Jobs): s
         own.map((job) => [job.counters[counter], labelsOf(job)]),
       );
     }),
+    ...pluginFamilies(tasks),
   ].join('');
+}
+
+function pluginFamilies(tasks: readonly Job[]): string[] {
+  const all = tasks.flatMap(({ order, counters }) =>
+    counters.gauges.map(({ name, value, labels }) => {
+      const sample: Sample = [value, { connector: parseJobId(order.id).connector, ...labels }];
+      return { name, sample };
+    }),
+  );
+  return Array.from(
+    Map.groupBy(all, ({ name }) => name),
+    ([name, own]) =>
+      family(
+        name,
+        'gauge',
+        own.map(({ sample }) => sample),
+      ),
+  );
 }
 
 /** Subjects are no labels, since there may be thousands. */

@@ -113,7 +113,15 @@ function readersOf(
   };
 }
 
-function clientOf(config: RegistryConfig): RegistryClient {
+export function clientOf(
+  config: Pick<
+    RegistryConfig,
+    | 'schema.registry.url'
+    | 'basic.auth.user.info'
+    | 'bearer.auth.token'
+    | 'schema.registry.ssl.truststore.location'
+  >,
+): RegistryClient {
   const [username, ...password] = config['basic.auth.user.info']?.split(':') ?? [];
   const token = config['bearer.auth.token'];
   const trust = config['schema.registry.ssl.truststore.location'];

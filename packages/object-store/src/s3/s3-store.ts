@@ -1,6 +1,11 @@
 /** The objects below a prefix in a bucket of S3. */
 import { setMaxListeners } from 'node:events';
-import { type ByteRange, type ObjectStore, type StoredObject, StoreError } from '@odradek/world';
+import {
+  type ByteRange,
+  type ConditionalStore,
+  type StoredObject,
+  StoreError,
+} from '@odradek/world';
 import { bytesIn, limits, pathOf, RANGE_NOT_SATISFIABLE, rangeHeaders } from '../transfers.ts';
 import { S3Bucket } from './bucket.ts';
 import { standardCredentials } from './credentials.ts';
@@ -10,32 +15,50 @@ interface S3Location {
   readonly bucketUrl: string;
   readonly region: string;
   readonly prefix: string;
+  /** By default, both come from the environment. */
+  readonly access?: Pick<StoreOptions, 'credentials' | 'route'>;
 }
 
-export class S3Store implements ObjectStore {
+const PRECONDITION_FAILED = 412;
+
+export class S3Store implements ConditionalStore {
   readonly url: string;
   readonly #prefix: string;
   readonly #options: StoreOptions;
   readonly #closing = new AbortController();
 
-  constructor(url: string, { bucketUrl, region, prefix }: S3Location) {
+  constructor(url: string, { bucketUrl, region, prefix, access }: S3Location) {
     this.url = url;
     this.#prefix = prefix;
     setMaxListeners(0, this.#closing.signal);
-    const credentials = standardCredentials(region, 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY');
+    const credentials =
+      access?.credentials ??
+      standardCredentials(region, 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY');
     this.#options = {
       ...limits,
       url: bucketUrl,
       region,
       credentials: (how) =>
         credentials(how).catch(({ message }: Error) => Promise.reject(new StoreError(message))),
-      route: { proxy: 'environment' },
+      route: access?.route ?? { proxy: 'environment' },
       signal: this.#closing.signal,
     };
   }
 
   async put(key: string, body: Uint8Array): Promise<void> {
     await sendToStore(this.#options, { method: 'PUT', path: pathOf(this.#prefix + key), body });
+  }
+
+  /** Some servers ignore the condition. A caller can find that out with an existing key. */
+  async create(key: string, body: Uint8Array): Promise<boolean> {
+    const { status } = await sendToStore(this.#options, {
+      method: 'PUT',
+      path: pathOf(this.#prefix + key),
+      headers: { 'if-none-match': '*' },
+      body,
+      tolerated: [PRECONDITION_FAILED],
+    });
+    return status !== PRECONDITION_FAILED;
   }
 
   async get(key: string, range?: ByteRange): Promise<Uint8Array | undefined> {

@@ -12,9 +12,9 @@ import { exponentialMs, Limiter, type Report } from '@odradek/world';
 import { NodeClock, pause } from '@odradek/world/node';
 import * as z from 'zod/mini';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
-import { sqlColumns } from '../model/type-schema.ts';
 import type { Column } from '../model/types.ts';
 import type { ViewKind } from '../model/view-status.ts';
+import { CATALOG_TOPIC, storedKey, storedTable } from './declarations.ts';
 import { type StoredView, storedView } from './stored-view.ts';
 
 /** The engine has checked that the user may make it. The service stores it. */
@@ -40,7 +40,6 @@ type ViewChange = (
   contents: CatalogContents,
 ) => StoredView | undefined;
 
-const CATALOG_TOPIC = '_sql-catalog';
 const layout = { name: CATALOG_TOPIC, partitions: 'single', replicationFactor: 3 } as const;
 const TIMEOUT_MS = 15_000;
 /** Readers wait this long for a writer that has died. */
@@ -49,8 +48,6 @@ const WRITE_ATTEMPTS_MAX = 10;
 const VIEW_BYTES_MAX = 1_000_000;
 const fencings = ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH', 'INVALID_TXN_STATE'] as const;
 
-const storedKey = z.object({ type: z.string(), name: z.string() });
-const storedTable = z.object({ version: z.literal(1), columns: sqlColumns });
 const anyStream = z.object({ kind: z.literal('stream') });
 
 export class StoredCatalog {

@@ -41,27 +41,15 @@ export async function describeTable(
   if (view?.topicId === description.id)
     return { ...viewParts(view), topic, extent, maskedFields: maskedFieldsOf(topic, maskRules) };
   const { records, hasAppendTimes } = await sampleOf(client, topic, extent.ranges);
-  const [keys, values] = await Promise.all([
-    evidenceOf(registry, { topic, part: 'key' }, records),
-    evidenceOf(registry, { topic, part: 'value' }, records),
-  ]);
   const columns = declared.get(topic) ?? [];
   const former = formerInputs?.find((input) => input.topic === topic);
-  const foundKey = withFormerTypes(keyShape(keys), 'key', hasSchemas(keys) ? undefined : former);
-  const foundValue = withFormerTypes(
-    valueShape(values),
-    'value',
-    hasSchemas(values) ? undefined : former,
-  );
-  const keyType = columns.find(({ name }) => name === '_key')?.type ?? foundKey.type;
-  const key = partShape({ ...foundKey, type: keyType }, keys);
-  const value = partShape({ ...foundValue, type: declaredValueType(foundValue, columns) }, values);
+  const { key, value, source } = await shapesOf({ registry, topic, columns, former }, records);
   const hints = [...(key.hints ?? []), ...(value.hints ?? [])];
   return {
     topic,
     key,
     value,
-    source: hasSchemas(values) ? 'schemas' : 'records',
+    source,
     declaredColumns: columns.map(({ name }) => name),
     maskedFields: [
       ...withOtherNames(maskedFieldsOf(topic, maskRules), hints),
@@ -69,6 +57,39 @@ export async function describeTable(
     ],
     extent,
     hasAppendTimes,
+  };
+}
+
+export interface ShapeSources {
+  readonly registry: RegistryClient | undefined;
+  readonly topic: string;
+  /** Those of `CREATE TABLE`. */
+  readonly columns: readonly Column[];
+  readonly former?: Input | undefined;
+}
+
+export type Shapes = Pick<Table, 'key' | 'value' | 'source'>;
+
+/** The types of keys and values, as far as these records and their schemas show them. */
+export async function shapesOf(
+  { registry, topic, columns, former }: ShapeSources,
+  records: readonly RecordView[],
+): Promise<Shapes> {
+  const [keys, values] = await Promise.all([
+    evidenceOf(registry, { topic, part: 'key' }, records),
+    evidenceOf(registry, { topic, part: 'value' }, records),
+  ]);
+  const foundKey = withFormerTypes(keyShape(keys), 'key', hasSchemas(keys) ? undefined : former);
+  const foundValue = withFormerTypes(
+    valueShape(values),
+    'value',
+    hasSchemas(values) ? undefined : former,
+  );
+  const keyType = columns.find(({ name }) => name === '_key')?.type ?? foundKey.type;
+  return {
+    key: partShape({ ...foundKey, type: keyType }, keys),
+    value: partShape({ ...foundValue, type: declaredValueType(foundValue, columns) }, values),
+    source: hasSchemas(values) ? 'schemas' : 'records',
   };
 }
 

@@ -1,0 +1,79 @@
+/** The problems of the Iceberg sink. The subject of each is a topic. */
+import { problemKind } from '@odradek/connect';
+
+const subject = 'topic';
+
+export const tableFailed = problemKind({
+  code: 'iceberg.table-not-written',
+  severity: 'stalled',
+  subject,
+  meaning: 'A table cannot be opened or written. The other tables of the task go on.',
+  advice: 'The sink keeps trying, and goes on at the offsets in the table.',
+});
+
+export const tableWaits = problemKind({
+  code: 'iceberg.no-records',
+  severity: 'remark',
+  subject,
+  meaning: 'A topic does not exist, or has no record from which its table could get columns.',
+  advice:
+    'The table begins with the first record. If there should be some, check the name of the topic.',
+});
+
+export const tableRewritten = problemKind({
+  code: 'iceberg.rewriting',
+  severity: 'stalled',
+  subject,
+  meaning: 'A column of integers has got a fraction, and the table is being written again.',
+  advice: 'New records follow when that is done.',
+});
+
+export const lagUnknown = problemKind({
+  code: 'iceberg.lag-unknown',
+  severity: 'remark',
+  subject,
+  meaning: "The sink cannot read the topic's offsets, or store its own in its group.",
+  advice: 'Check the brokers, and that the sink may read its group.',
+});
+
+export const tableStalled = problemKind({
+  code: 'iceberg.table-behind',
+  severity: 'stalled',
+  subject,
+  meaning:
+    'A table has got no records for more than two commit intervals, although its topic has new ones.',
+  advice: "Check the store, the catalog and the worker's log.",
+});
+
+export const retentionNear = problemKind({
+  code: 'iceberg.retention-near',
+  severity: 'stalled',
+  subject,
+  meaning: 'The topic will soon delete records or tombstones that its table does not have.',
+  advice: 'Raise the retention of the topic until the table has caught up.',
+});
+
+export const recordsMissed = problemKind({
+  code: 'iceberg.records-deleted',
+  severity: 'data-lost',
+  subject,
+  meaning: 'Records were deleted from a topic, usually by retention, before its table got them.',
+  advice: 'The table goes on with the oldest record that is left.',
+});
+
+export const rowsInDoubt = problemKind({
+  code: 'iceberg.rows-in-doubt',
+  severity: 'data-in-doubt',
+  subject,
+  meaning: 'A table may lack rows of its topic, or have rows that the topic has not.',
+  advice: 'Compare them, or write the topic to a new table.',
+});
+
+export const tableReplaced = problemKind({
+  code: 'iceberg.table-replaced',
+  severity: 'data-in-doubt',
+  subject,
+  meaning: 'The sink has found another table, or none, in the place of the one that it wrote.',
+  advice:
+    'A new table has only the records that the topic still has. If you did not drop or move the table, check that all workers see the same directory.',
+});

@@ -1,0 +1,141 @@
+/**
+ * A table without a server, laid out as Iceberg's Hadoop catalog does: version N is the file
+ * `metadata/vN.metadata.json`, and whoever creates that file has committed.
+ */
+import { randomUUID } from 'node:crypto';
+import type { ConditionalStore } from '@odradek/world';
+import {
+  checkedMetadata,
+  jsonText,
+  NO_PARTITION_ID,
+  parseJson,
+  type TableMetadata,
+} from '../format/metadata.ts';
+import { TableError } from '../format/table-error.ts';
+import type { Catalog, Commit, LoadedTable, NewTable, TableName } from './catalog.ts';
+import type { OpenStore } from './stores.ts';
+import { afterCommit, withSchemaAndSpec } from './updates.ts';
+
+interface Version {
+  readonly number: number;
+  readonly bytes: Uint8Array;
+  readonly metadata: TableMetadata;
+}
+
+const HINT = 'metadata/version-hint.text';
+/** For readers that have just read the hint. Snapshots, not these files, are the table's history. */
+const KEPT_VERSIONS = 20;
+
+export class DirectoryCatalog implements Catalog {
+  readonly #location: string;
+  readonly #store: ConditionalStore;
+  /** As last listed, ascending. */
+  #numbers: number[] = [];
+  #current: Version | undefined;
+  #isStoreChecked = false;
+
+  constructor(warehouse: string, { namespace, name }: TableName, openStore: OpenStore) {
+    this.#location = [warehouse.replace(/\/+$/, ''), ...namespace, name].join('/');
+    this.#store = openStore(this.#location, () => ({}));
+  }
+
+  /** The hint may be behind, so the versions are listed. */
+  async load(): Promise<LoadedTable | undefined> {
+    this.#numbers = await this.#list();
+    const number = this.#numbers.at(-1);
+    if (number === undefined) return undefined;
+    const where = `${this.#location}/${keyOf(number)}`;
+    const bytes = await this.#store.get(keyOf(number));
+    if (bytes === undefined) throw new Error(`${where} was removed while it was read`);
+    if (this.#current?.number !== number || Buffer.compare(bytes, this.#current.bytes) !== 0)
+      this.#current = { number, bytes, metadata: checkedMetadata(jsonIn(bytes), where) };
+    return { metadata: this.#current.metadata, access: {} };
+  }
+
+  async create({ schema, spec, properties }: NewTable): Promise<void> {
+    const empty = {
+      'format-version': 2,
+      'table-uuid': randomUUID(),
+      location: this.#location,
+      'last-sequence-number': 0,
+      'last-updated-ms': Date.now(),
+      'last-column-id': 0,
+      'current-schema-id': 0,
+      schemas: [],
+      'default-spec-id': 0,
+      'partition-specs': [],
+      'last-partition-id': NO_PARTITION_ID,
+      'default-sort-order-id': 0,
+      'sort-orders': [{ 'order-id': 0, fields: [] }],
+      properties,
+    };
+    const metadata = withSchemaAndSpec(empty, { schema, spec });
+    await this.#store.create(keyOf(1), Buffer.from(jsonText(metadata)));
+  }
+
+  async commit(base: TableMetadata, commit: Commit): Promise<TableMetadata | undefined> {
+    const before = this.#current;
+    if (before?.metadata !== base) return undefined;
+    await this.#checkStore(before);
+    const number = before.number + 1;
+    const earlier = {
+      'metadata-file': `${this.#location}/${keyOf(before.number)}`,
+      'timestamp-ms': base['last-updated-ms'],
+    };
+    const log = [...(base['metadata-log'] ?? []), earlier].slice(-KEPT_VERSIONS);
+    const metadata = { ...afterCommit(base, commit), 'metadata-log': log };
+    const bytes = Buffer.from(jsonText(metadata));
+    if (!(await this.#store.create(keyOf(number), bytes))) return undefined;
+    // A writer that stood still for long may have created a version again that was removed as old.
+    // Versions are removed in order, so its base is then gone too.
+    if ((await this.#store.get(keyOf(before.number), { position: 0, length: 1 })) === undefined)
+      throw new Error(`${this.#location} has changed many times during a commit`);
+    this.#current = { number, bytes, metadata };
+    await this.#store.put(HINT, Buffer.from(String(number)));
+    for (const old of this.#numbers.filter((each) => each < number - KEPT_VERSIONS))
+      await this.#store.delete(keyOf(old));
+    return metadata;
+  }
+
+  close(): void {
+    this.#store.close();
+  }
+
+  async #list(): Promise<number[]> {
+    const numbers: number[] = [];
+    for await (const { key } of this.#store.keys?.('metadata/') ?? this.#store.list('metadata/')) {
+      const [, number] = /^metadata\/v(\d+)\.metadata\.json$/.exec(key) ?? [];
+      if (number !== undefined) numbers.push(Number(number));
+      else if (
+        /^metadata\/[^/]*\.metadata\.json(\.gz)?$/.test(key) &&
+        !/^metadata\/(\.|[\da-f]{8}-)/.test(key)
+      )
+        throw new TableError(
+          `${this.#location} has ${key}, so a catalog server or a writer with compressed metadata keeps this table. Use that catalog, or another place`,
+        );
+    }
+    return numbers.sort((one, other) => one - other);
+  }
+
+  /** A server that ignores the condition would let two writers overwrite each other's commits. */
+  async #checkStore({ number, bytes }: Version): Promise<void> {
+    if (this.#isStoreChecked) return;
+    if (await this.#store.create(keyOf(number), bytes))
+      throw new TableError(
+        `the server of ${this.#location} ignores If-None-Match, so commits could be lost. Upgrade it, or use a REST catalog`,
+      );
+    this.#isStoreChecked = true;
+  }
+}
+
+function keyOf(number: number): string {
+  return `metadata/v${number}.metadata.json`;
+}
+
+function jsonIn(bytes: Uint8Array): unknown {
+  try {
+    return parseJson(new TextDecoder().decode(bytes));
+  } catch {
+    return undefined;
+  }
+}

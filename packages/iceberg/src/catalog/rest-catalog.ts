@@ -1,0 +1,145 @@
+/** A table in a catalog server. Spec: Apache Iceberg's REST catalog API. */
+import {
+  checkedMetadata,
+  currentSnapshot,
+  type Properties,
+  type TableMetadata,
+} from '../format/metadata.ts';
+import {
+  type Catalog,
+  type Commit,
+  fullName,
+  type LoadedTable,
+  type NewTable,
+  type TableName,
+} from './catalog.ts';
+import { RestClient, type RestSettings } from './rest-client.ts';
+import { withSchemaAndSpec } from './updates.ts';
+
+interface TableResponse {
+  readonly metadata?: unknown;
+  readonly config?: Properties;
+  readonly 'storage-credentials'?: readonly { prefix: string; config: Properties }[];
+}
+
+const NOT_FOUND = 404;
+const CONFLICT = 409;
+const FORBIDDEN = 403;
+/** Stands for the schema or spec that the same commit has added. */
+const LAST_ADDED = -1;
+
+export class RestCatalog implements Catalog {
+  readonly #client: RestClient;
+  readonly #name: TableName;
+  readonly #closing = new AbortController();
+
+  constructor(settings: Omit<RestSettings, 'signal'>, name: TableName) {
+    this.#client = new RestClient({ ...settings, signal: this.#closing.signal });
+    this.#name = name;
+  }
+
+  async load(): Promise<LoadedTable | undefined> {
+    const { status, json } = await this.#client.ask(await this.#tablePath(), undefined, [
+      NOT_FOUND,
+    ]);
+    if (status === NOT_FOUND) return undefined;
+    const response = (json ?? {}) as TableResponse;
+    const metadata = checkedMetadata(response.metadata, fullName(this.#name));
+    const vended = response['storage-credentials']
+      ?.filter(({ prefix }) => `${metadata.location}/`.startsWith(prefix))
+      .sort((one, other) => other.prefix.length - one.prefix.length)[0];
+    const access = { ...(await this.#client.config()), ...response.config, ...vended?.config };
+    return { metadata, access };
+  }
+
+  async create({ schema, spec, properties }: NewTable): Promise<void> {
+    const { namespace, name } = this.#name;
+    // A user who may create tables in a namespace often may not create namespaces.
+    for (let depth = 1; depth <= namespace.length; depth++)
+      await this.#client.ask(
+        'namespaces',
+        { namespace: namespace.slice(0, depth), properties: {} },
+        [CONFLICT, FORBIDDEN],
+      );
+    const table = {
+      name,
+      schema,
+      'partition-spec': spec,
+      'stage-create': false,
+      properties: {
+        'format-version': '2',
+        'write.metadata.delete-after-commit.enabled': 'true',
+        ...properties,
+      },
+    };
+    await this.#client.ask(await this.#tablesPath(), table, [CONFLICT]);
+  }
+
+  async commit(base: TableMetadata, commit: Commit): Promise<TableMetadata | undefined> {
+    const body = {
+      identifier: this.#name,
+      requirements: requirementsOf(base, commit),
+      updates: updatesOf(base, commit),
+    };
+    const { status, json } = await this.#client.ask(await this.#tablePath(), body, [CONFLICT]);
+    if (status === CONFLICT) return undefined;
+    return checkedMetadata((json as TableResponse | undefined)?.metadata, fullName(this.#name));
+  }
+
+  close(): void {
+    this.#closing.abort(new Error('the catalog was closed'));
+  }
+
+  async #tablesPath(): Promise<string> {
+    const { 'namespace-separator': separator = '%1F' } = await this.#client.config();
+    return `namespaces/${this.#name.namespace.map(encodeURIComponent).join(separator)}/tables`;
+  }
+
+  async #tablePath(): Promise<string> {
+    return `${await this.#tablesPath()}/${encodeURIComponent(this.#name.name)}`;
+  }
+}
+
+function requirementsOf(base: TableMetadata, { schema, spec }: Commit): object[] {
+  const unchanged = (name: string, value: unknown) => ({ type: `assert-${name}`, [name]: value });
+  const head = currentSnapshot(base)?.['snapshot-id'] ?? null;
+  return [
+    { type: 'assert-table-uuid', uuid: base['table-uuid'] },
+    { type: 'assert-ref-snapshot-id', ref: 'main', 'snapshot-id': head },
+    unchanged('current-schema-id', base['current-schema-id']),
+    ...(schema ? [unchanged('last-assigned-field-id', base['last-column-id'])] : []),
+    ...(spec
+      ? [
+          unchanged('default-spec-id', base['default-spec-id']),
+          unchanged('last-assigned-partition-id', base['last-partition-id']),
+        ]
+      : []),
+  ];
+}
+
+function updatesOf(base: TableMetadata, commit: Commit): object[] {
+  const { schema, spec, snapshot, expired, properties } = commit;
+  const updates: object[] = [];
+  if (schema !== undefined) {
+    const { 'last-column-id': lastId } = withSchemaAndSpec(base, commit);
+    const id = schema['schema-id'];
+    const isNew = base.schemas.every((each) => each['schema-id'] !== id);
+    if (isNew) updates.push({ action: 'add-schema', schema, 'last-column-id': lastId });
+    updates.push({ action: 'set-current-schema', 'schema-id': isNew ? LAST_ADDED : id });
+  }
+  if (spec !== undefined) {
+    const id = spec['spec-id'];
+    const isNew = base['partition-specs'].every((each) => each['spec-id'] !== id);
+    if (isNew) updates.push({ action: 'add-spec', spec });
+    updates.push({ action: 'set-default-spec', 'spec-id': isNew ? LAST_ADDED : id });
+  }
+  const main = { ...base.refs?.['main'], type: 'branch', 'snapshot-id': snapshot['snapshot-id'] };
+  return [
+    ...updates,
+    { action: 'add-snapshot', snapshot },
+    { action: 'set-snapshot-ref', 'ref-name': 'main', ...main },
+    { action: 'set-properties', updates: properties },
+    // Some servers take only one id in each update.
+    ...expired.map((id) => ({ action: 'remove-snapshots', 'snapshot-ids': [id] })),
+  ];
+}

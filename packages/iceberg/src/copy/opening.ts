@@ -1,0 +1,124 @@
+/** Finds or creates the table of a topic, and takes it. */
+import { sampleOf } from '@odradek/sql/tables';
+import type { RecordView } from '@odradek/wire/records';
+import type { Catalog, NewTable } from '../catalog/catalog.ts';
+import { currentSchema, NO_PARTITION_ID } from '../format/metadata.ts';
+import { partitionFieldsOf } from '../format/partition-spec.ts';
+import { TableError } from '../format/table-error.ts';
+import { recordColumns } from '../rows/names.ts';
+import { type Found, hasChangeEvents, type TopicColumns } from '../rows/topic-columns.ts';
+import { type Mode, type Progress, progressOf } from '../table/progress.ts';
+import { Table } from '../table/table.ts';
+import type { CopyOptions } from './options.ts';
+import { startPositions } from './start-positions.ts';
+import { type TopicState, topicSettingsOf } from './topic.ts';
+
+export interface OpeningParts {
+  readonly catalog: Catalog;
+  readonly columns: TopicColumns;
+  readonly topic: TopicState;
+  /** Gets the table before anything can fail, to close it. */
+  onTable(table: Table): void;
+}
+
+const byDay = [{ column: recordColumns.timestamp, transform: 'day' }];
+
+/** Undefined while a new table cannot tell its columns, because no record has a value. */
+export async function takeTable(
+  options: CopyOptions,
+  parts: OpeningParts,
+): Promise<Table | undefined> {
+  const { catalog, columns, topic } = parts;
+  let loaded = await catalog.load();
+  let mode = loaded && progressOf(loaded.metadata)?.mode;
+  if (loaded === undefined && !options.mayCreate)
+    throw new TableError('it does not exist, and iceberg.tables.auto-create-enabled is false');
+  if (mode === undefined) {
+    const { records } = await sampleOf(options.client, options.topic, topic.ranges);
+    if (!records.some((record) => record.hasValue)) return undefined;
+    const found = await columns.find(records);
+    mode = await modeOf(options, found);
+    if (loaded === undefined)
+      await catalog.create(newTable(options, columns, { found, mode, records }));
+  }
+  loaded = await catalog.load();
+  if (loaded === undefined)
+    throw new Error('the catalog does not have the table that it has just created');
+  const table = new Table(catalog, loaded, options.openStore);
+  parts.onTable(table);
+  const { progress } = table;
+  if (progress !== undefined) demandSameUse(options, progress);
+  mode = progress?.mode ?? mode;
+  const positions = await startPositions(options, topic, { progress, mode });
+  const reached = {
+    topic: options.topic,
+    topicId: topic.id,
+    writer: options.writer,
+    mode,
+    positions,
+  };
+  await options.host.beforeCommit();
+  await options.host.confirmOwnership();
+  await table.take(({ metadata }) => {
+    const existing = {
+      fields: currentSchema(metadata).fields,
+      specs: metadata['partition-specs'],
+      lastPartitionId: metadata['last-partition-id'],
+    };
+    const partitionFields = options.partitionBy && partitionFieldsOf(options.partitionBy, existing);
+    return { operation: 'append', reached, partitionFields };
+  });
+  return table;
+}
+
+async function modeOf(options: CopyOptions, found: Found): Promise<Mode> {
+  if (options.keepsLatest === false) return 'append';
+  if (hasChangeEvents(found)) return 'changes';
+  if (options.keepsLatest) return 'latest';
+  const policy = (await topicSettingsOf(options))?.get('cleanup.policy');
+  if (policy === undefined)
+    throw new TableError(
+      `the sink may not see whether ${options.topic} is compacted. Grant DescribeConfigs, or set iceberg.tables.upsert-mode-enabled`,
+    );
+  return policy?.includes('compact') ? 'latest' : 'append';
+}
+
+function newTable(
+  options: CopyOptions,
+  columns: TopicColumns,
+  { found, mode, records }: { found: Found; mode: Mode; records: readonly RecordView[] },
+): NewTable {
+  columns.demandSchemas(found, records);
+  if (mode !== 'append' && !found.hasKeys)
+    throw new TableError(
+      `the records of ${options.topic} have no keys, which a table of the latest rows needs. For a row for each record, set iceberg.tables.upsert-mode-enabled=false`,
+    );
+  const fields = columns.evolved({ fields: [], lastId: 0 }, found, mode);
+  if (fields.length === 0)
+    throw new TableError(
+      `the records of ${options.topic} have too many fields. Declare _value as JSON with CREATE TABLE`,
+    );
+  const terms = options.partitionBy ?? (mode === 'append' ? byDay : []);
+  const partitionFields = partitionFieldsOf(terms, {
+    fields,
+    specs: [],
+    lastPartitionId: NO_PARTITION_ID,
+  });
+  return {
+    schema: { type: 'struct', 'schema-id': 0, fields },
+    spec: { 'spec-id': 0, fields: partitionFields },
+    properties: options.newProperties,
+  };
+}
+
+function demandSameUse({ topic, keepsLatest }: CopyOptions, progress: Progress): void {
+  if (progress.topic !== topic)
+    throw new TableError(
+      `it has the records of the topic ${progress.topic}. Give ${topic} another table with iceberg.tables`,
+    );
+  const hasLatest = progress.mode !== 'append';
+  if ((keepsLatest ?? hasLatest) !== hasLatest)
+    throw new TableError(
+      `it has ${hasLatest ? 'the latest row of each key' : 'a row for each record'}, and that cannot change. Write to a new table, or remove iceberg.tables.upsert-mode-enabled`,
+    );
+}

@@ -1,0 +1,57 @@
+/** What the copy of one topic is told, and what it tells. */
+import type { Client, ConsumerOptions, TopicPartition } from '@odradek/client';
+import type { RegistryClient } from '@odradek/client/schema-registry';
+import type { TableCondition } from '@odradek/operations/iceberg';
+import type { Report } from '@odradek/world';
+import type { Catalog, TableName } from '../catalog/catalog.ts';
+import type { OpenStore } from '../catalog/stores.ts';
+import type { Properties } from '../format/metadata.ts';
+import type { PartitionTerm } from '../format/partition-terms.ts';
+import type { BadRecord } from '../rows/batch.ts';
+
+export interface CopyOptions {
+  readonly topic: string;
+  readonly name: TableName;
+  /** Who writes, for the messages of another writer. */
+  readonly writer: string;
+  readonly client: Client;
+  readonly consumerOptions: ConsumerOptions & { readonly groupId: string };
+  readonly registry: RegistryClient | undefined;
+  openCatalog(): Catalog;
+  readonly openStore: OpenStore;
+  readonly intervalMs: number;
+  readonly bufferBytes: number;
+  readonly mayCreate: boolean;
+  readonly mayEvolve: boolean;
+  /** By default, for a compacted topic and for change events. */
+  readonly keepsLatest: boolean | undefined;
+  /** By default a table keeps its own, and a new one with a row for each record has days. */
+  readonly partitionBy: readonly PartitionTerm[] | undefined;
+  /** For a new table. */
+  readonly newProperties: Properties;
+  /** Where to go on in a topic that is not the one of the table's offsets. */
+  readonly reset: 'none' | 'earliest' | 'by-time';
+  readonly signal: AbortSignal;
+  readonly log: Report;
+  readonly host: CopyHost;
+}
+
+/** What has happened to the data, and stays so. */
+export type Incident = 'records-deleted' | 'rows-in-doubt' | 'table-replaced';
+
+/** Why the table gets no records for now, or why that is not known. */
+export type Trouble = 'failed' | 'waiting' | 'rewriting' | 'unwatched';
+
+export interface CopyHost {
+  /** Rejects if this task may have been replaced. */
+  confirmOwnership(): Promise<void>;
+  /** Resolves with false if the copy must end before these records. It has then aborted the signal. */
+  onRead(partition: TopicPartition, count: number, bad: readonly BadRecord[]): Promise<boolean>;
+  beforeCommit(): Promise<void>;
+  onCommitted(recordCount: number): void;
+  onIncident(kind: Incident, message: string): void;
+  /** Without a message, the trouble has ended. */
+  onTrouble(kind: Trouble, message: string | undefined): void;
+  /** Undefined while it is unknown. */
+  onCondition(condition: TableCondition | undefined): void;
+}

@@ -1,0 +1,225 @@
+/** Reads the topic into a table that this task has taken, until the task ends or anything fails. */
+import { type Consumer, isBrokerError, type RecordBlock } from '@odradek/client';
+import type { RecordView } from '@odradek/wire/records';
+import { assert } from '@odradek/world/assert';
+import { Content } from '../format/manifests.ts';
+import { currentSchema } from '../format/metadata.ts';
+import { allFields, type Field } from '../format/schema.ts';
+import { Decoder } from '../rows/decoder.ts';
+import type { ColumnSources, TopicColumns } from '../rows/topic-columns.ts';
+import { Deletes } from '../table/deletes.ts';
+import type { Position } from '../table/progress.ts';
+import type { Table } from '../table/table.ts';
+import { Housekeeping } from '../upkeep/housekeeping.ts';
+import { type Retyping, retype } from '../upkeep/retype.ts';
+import type { Upkeep } from '../upkeep/rewrite.ts';
+import type { Keys } from '../writing/keys.ts';
+import { AppendingWriter, type RowWriter } from '../writing/row-writer.ts';
+import { UpsertingWriter } from '../writing/upserting-writer.ts';
+import type { CopyOptions } from './options.ts';
+import type { TableWatch } from './table-watch.ts';
+import type { TopicState } from './topic.ts';
+
+export interface SessionParts {
+  readonly table: Table;
+  /** When the table was taken. */
+  readonly topic: TopicState;
+  readonly sources: ColumnSources;
+  readonly columns: TopicColumns;
+  readonly watch: TableWatch;
+  readonly keys: Map<string, Keys>;
+  /** Called when the table has got records, or needs none. */
+  onWorking(): void;
+}
+
+const RECORDS_AT_ONCE = 4096;
+const POLL_MS_MAX = 1000;
+/** A stray record must not change the type of a column that has held for this many rows. */
+const GUESSED_ROWS_MAX = 1_000_000;
+
+export class Session {
+  readonly #options: CopyOptions;
+  readonly #parts: SessionParts;
+  readonly #upkeep: Upkeep;
+  readonly #housekeeping: Housekeeping;
+  readonly #writer: RowWriter;
+  readonly #decoder: Decoder;
+  /** After the records that the writer has. */
+  readonly #positions: Position[];
+  #recordCount = 0;
+  #commitDueMs: number;
+  /** What a topic had at the start is committed as soon as it is read. */
+  #isStarting = true;
+
+  constructor(options: CopyOptions, parts: SessionParts) {
+    const { table, keys } = parts;
+    assert(table.progress !== undefined, 'a table that was taken has its progress');
+    const { mode, positions } = table.progress;
+    const deletes = new Deletes(table);
+    this.#options = options;
+    this.#parts = parts;
+    this.#upkeep = { table, deletes };
+    this.#housekeeping = new Housekeeping(this.#upkeep);
+    this.#positions = [...positions];
+    this.#commitDueMs = performance.now() + options.intervalMs;
+    this.#writer =
+      mode === 'append'
+        ? new AppendingWriter(table, options.bufferBytes)
+        : new UpsertingWriter(table, deletes, options.bufferBytes, keys);
+    this.#decoder = new Decoder({
+      ...parts,
+      mode,
+      mayEvolve: options.mayEvolve,
+      retype: (...given) => this.#retype(...given),
+    });
+  }
+
+  /** Also resolves if the topic has changed, so that the positions must be found again. */
+  async run(): Promise<void> {
+    const { client, consumerOptions, topic, signal, bufferBytes } = this.#options;
+    const { groupId: _, ...given } = consumerOptions;
+    await using consumer = client.consumer({
+      bufferBytesMax: bufferBytes,
+      fetchBytesMax: bufferBytes / 2,
+      ...given,
+      isolation: 'read_committed',
+      autoOffsetReset: 'none',
+      createTopics: false,
+    });
+    const partitions = this.#positions.map((_position, partition) => ({ topic, partition }));
+    // This loads the leaders. Without them, the first fetch would come only after a back-off.
+    await consumer.endOffsets(partitions, { signal });
+    await consumer.assign(partitions, { signal });
+    for (const [index, each] of partitions.entries())
+      consumer.seek(each, this.#positions[index]?.next ?? 0);
+    this.#housekeeping.begin();
+    while (!signal.aborted && !this.#hasTopicChanged && (await this.#readOnce(consumer))) {
+      const hasStarted = this.#isStarting && this.#hasReached(this.#parts.topic);
+      if (hasStarted || performance.now() >= this.#commitDueMs) await this.#commit();
+      if (hasStarted) {
+        this.#isStarting = false;
+        this.#parts.onWorking();
+      }
+      await this.#housekeeping.work();
+    }
+    await this.#commit();
+  }
+
+  get #hasTopicChanged(): boolean {
+    const { topic, watch } = this.#parts;
+    const seen = watch.seenSince(topic);
+    return (
+      seen !== undefined &&
+      (seen.topic?.id !== topic.id || seen.topic.ranges.length > topic.ranges.length)
+    );
+  }
+
+  get #hasUncommitted(): boolean {
+    const stored = this.#parts.table.progress?.positions;
+    return this.#positions.some(({ next }, partition) => next !== stored?.[partition]?.next);
+  }
+
+  #hasReached(topic: TopicState | undefined): boolean {
+    return (
+      topic?.ranges.every(({ partition, end }) => (this.#positions[partition]?.next ?? 0) >= end) ??
+      false
+    );
+  }
+
+  /** Returns whether the session can go on. */
+  async #readOnce(consumer: Consumer): Promise<boolean> {
+    const { topic, signal } = this.#options;
+    const untilDueMs = this.#hasUncommitted ? this.#commitDueMs - performance.now() : POLL_MS_MAX;
+    const waitMs = this.#isStarting ? Math.min(untilDueMs, 50) : untilDueMs;
+    const timeoutMs = this.#housekeeping.isBusy
+      ? 0
+      : Math.ceil(Math.max(0, Math.min(waitMs, POLL_MS_MAX)));
+    const blocks = await consumer.poll({ timeoutMs, signal }).catch((error: unknown) => {
+      if (!signal.aborted && !isBrokerError(error, 'OFFSET_OUT_OF_RANGE')) throw error;
+    });
+    if (blocks === undefined) return false;
+    for (const block of blocks) if (!(await this.#write(block))) return false;
+    // The markers of transactions, and aborted records, give no block.
+    for (const [partition, position] of this.#positions.entries()) {
+      const next = consumer.position({ topic, partition }) ?? position.next;
+      if (next > position.next) this.#positions[partition] = { ...position, next };
+    }
+    return true;
+  }
+
+  async #write(block: RecordBlock): Promise<boolean> {
+    const { partition, topicId = this.#parts.topic.id } = block;
+    if (topicId !== this.#parts.topic.id) return false;
+    if (block.offset < (this.#positions[partition]?.next ?? 0))
+      throw new Error(`${block.topic}-${partition} has lost records that were read already`);
+    for (const records of recordsOf(block))
+      for await (const batch of this.#decoder.batchesOf(records, partition)) {
+        if (!(await this.#options.host.onRead(block, batch.records.length, batch.bad)))
+          return false;
+        await this.#writer.add(batch);
+        const { offset, timestamp } = batch.records.at(-1) as RecordView;
+        this.#positions[partition] = { next: offset + 1, last: [offset, timestamp] };
+        this.#recordCount += batch.records.length - batch.bad.length;
+        if (this.#writer.isFull) await this.#commit();
+      }
+    return true;
+  }
+
+  async #commit(): Promise<void> {
+    if (!this.#hasUncommitted) return;
+    const { host, intervalMs } = this.#options;
+    const { table, watch, topic } = this.#parts;
+    this.#commitDueMs = performance.now() + intervalMs;
+    await host.beforeCommit();
+    const isCaughtUp =
+      this.#positions.length === 1 || this.#hasReached(watch.seenSince(topic)?.topic ?? topic);
+    await this.#writer.commit({ positions: [...this.#positions] }, isCaughtUp);
+    host.onCommitted(this.#recordCount);
+    this.#recordCount = 0;
+    watch.onCommitted(table, true);
+    this.#parts.onWorking();
+    this.#housekeeping.begin();
+  }
+
+  async #retype(retyping: Retyping, fields: readonly Field[], isGuess: boolean): Promise<boolean> {
+    const { table } = this.#parts;
+    const { host, log, signal } = this.#options;
+    const { metadata, files } = await table.refresh();
+    const rowCount = files.reduce(
+      (sum, each) => sum + (each.content === Content.data ? each.rowCount : 0),
+      0,
+    );
+    const isSource = metadata['partition-specs'].some((spec) =>
+      spec.fields.some((each) => each['source-id'] === retyping.oldId),
+    );
+    if (isSource || (isGuess && rowCount + this.#recordCount > GUESSED_ROWS_MAX)) return false;
+    const column = allFields(currentSchema(metadata).fields).find(
+      ({ id }) => id === retyping.oldId,
+    )?.name;
+    await this.#commit();
+    this.#housekeeping.cancel();
+    log.info('a column of integers gets fractions, so the table is rewritten', { column });
+    try {
+      return await retype(this.#upkeep, retyping, fields, (doneCount, count) => {
+        signal.throwIfAborted();
+        host.onTrouble(
+          'rewriting',
+          `the column ${column} becomes a double: ${doneCount} of ${count} files are rewritten`,
+        );
+      });
+    } finally {
+      host.onTrouble('rewriting', undefined);
+    }
+  }
+}
+
+function* recordsOf(block: RecordBlock): Generator<RecordView[]> {
+  const cursor = block.cursor();
+  let records: RecordView[] = [];
+  for (let record = cursor.next(); record !== undefined; record = cursor.next()) {
+    if (records.push(record) < RECORDS_AT_ONCE) continue;
+    yield records;
+    records = [];
+  }
+  if (records.length > 0) yield records;
+}

@@ -1,0 +1,191 @@
+/** Turns records into rows of a table, and first changes the table's schema where the records need it. */
+import { isDeepStrictEqual } from 'node:util';
+import { Misfit, MissingSchema, writerSchema } from '@odradek/sql/tables';
+import type { RecordView } from '@odradek/wire/records';
+import { currentSchema } from '../format/metadata.ts';
+import { type Field } from '../format/schema.ts';
+import type { Mode } from '../table/progress.ts';
+import type { Table } from '../table/table.ts';
+import type { Retyping } from '../upkeep/retype.ts';
+import { Action, type BadRecord, type Batch } from './batch.ts';
+import { columnOf, VALUE } from './names.ts';
+import { type Reading, RecordReader } from './record-reader.ts';
+import {
+  type ColumnSources,
+  type Existing,
+  FIELDS_MAX,
+  type Found,
+  isGuessed,
+  type TopicColumns,
+} from './topic-columns.ts';
+
+export interface DecoderParts {
+  readonly table: Table;
+  readonly mode: Mode;
+  readonly sources: ColumnSources;
+  readonly columns: TopicColumns;
+  readonly mayEvolve: boolean;
+  /** Rewrites the table. `isGuess` says that only a record asks for it. Returns whether it was done. */
+  retype(retyping: Retyping, fields: readonly Field[], isGuess: boolean): Promise<boolean>;
+}
+
+export class Decoder {
+  readonly #parts: DecoderParts;
+  /** The schema ids whose fields and names the table has been fitted to. */
+  readonly #knownIds = new Set<string>();
+  /** Columns that could not be rewritten. Each attempt may read the whole table. */
+  readonly #fixedIds = new Set<number>();
+  #found: Found | undefined;
+  #reader: RecordReader | undefined;
+
+  constructor(parts: DecoderParts) {
+    this.#parts = parts;
+  }
+
+  /** The records are of one partition, and come out in their order. */
+  async *batchesOf(records: readonly RecordView[], partition: number): AsyncGenerator<Batch> {
+    const reading = await this.#fit(records, partition);
+    if (reading.newFields.length === 0 || !this.#parts.mayEvolve) return yield reading;
+    // A reader names a field only once, and does not say in which record.
+    this.#reader = undefined;
+    const [record] = records;
+    if (records.length === 1 && record !== undefined) {
+      const reason = `the table cannot get a column for ${reading.newFields.join(', ')}. It has at most ${FIELDS_MAX} fields, and an object with hundreds of keys must be declared as a MAP or as JSON`;
+      const bad = reading.bad.length > 0 ? reading.bad : [{ record, error: new Misfit(reason) }];
+      return yield { ...reading, bad, actions: reading.actions.fill(Action.skip) };
+    }
+    const half = records.length >> 1;
+    yield* this.batchesOf(records.slice(0, half), partition);
+    yield* this.batchesOf(records.slice(half), partition);
+  }
+
+  /** Each round ends with a change of the schema, or is the last. */
+  async #fit(records: readonly RecordView[], partition: number): Promise<Reading> {
+    if (this.#found === undefined) await this.#evolve(records);
+    const tried = new Set<RecordView>();
+    for (;;) {
+      const reading = await this.#read(records, partition);
+      if (!this.#parts.mayEvolve) return reading;
+      if (await this.#widen(reading.bad, tried)) continue;
+      if (reading.newFields.length === 0) return reading;
+      const bad = new Set(reading.bad.map(({ record }) => record));
+      const good = records.filter((record) => !bad.has(record));
+      if (good.length === 0 || !(await this.#evolve(good, reading.withValues))) return reading;
+    }
+  }
+
+  async #read(records: readonly RecordView[], partition: number): Promise<Reading> {
+    const { table, mode, columns, sources } = this.#parts;
+    for (;;) {
+      const schema = currentSchema(table.metadata);
+      if (this.#reader?.schema['schema-id'] !== schema['schema-id'])
+        this.#reader = new RecordReader({
+          schema,
+          mode,
+          shapes: this.#found as Found,
+          waiting: new Map(columns.waiting),
+        });
+      try {
+        return this.#reader.read(records, partition);
+      } catch (error) {
+        if (!(error instanceof MissingSchema)) throw error;
+        const { reader, id } = error;
+        const found = await writerSchema(sources.registry, id, `${sources.topic}-${reader.part}`);
+        const reason = sources.registry
+          ? 'which the registry does not have'
+          : 'but the sink has no schema.registry.url';
+        reader.addSchema(id, found, reason);
+        if (found === undefined || this.#knownIds.has(`${reader.part} ${id}`)) continue;
+        this.#knownIds.add(`${reader.part} ${id}`);
+        await this.#evolve(records);
+      }
+    }
+  }
+
+  /** Returns whether the records are now read in another way. */
+  async #evolve(records: readonly RecordView[], withValues?: readonly string[]): Promise<boolean> {
+    const { columns, mode, mayEvolve } = this.#parts;
+    const found = await columns.find(records);
+    this.#found = withKnownIds(found, this.#found);
+    this.#reader = undefined;
+    if (!mayEvolve) return false;
+    const waitingBefore = [...columns.waiting.values()].flat().length;
+    const isChanged = await this.#change((existing) =>
+      columns.evolved(existing, found, mode, withValues),
+    );
+    return isChanged || [...columns.waiting.values()].flat().length > waitingBefore;
+  }
+
+  /** Each record is judged alone, so that another bad one does not hide what it needs. */
+  async #widen(bad: readonly BadRecord[], tried: Set<RecordView>): Promise<boolean> {
+    const { columns, mode, table } = this.#parts;
+    for (const { record, error } of bad) {
+      const existing = existingOf(table);
+      const path =
+        error instanceof Misfit && isAboutRange(error)
+          ? this.#columnPathOf(error, existing)
+          : undefined;
+      if (path === undefined || tried.has(record)) continue;
+      const found = await columns.find([record]);
+      const { fields, retyping } = columns.widened(existing, found, mode, path);
+      const promoted = (newest: Existing): readonly Field[] => {
+        const widened = columns.widened(newest, found, mode, path);
+        return widened.retyping === undefined ? widened.fields : newest.fields;
+      };
+      const isWidened =
+        retyping === undefined
+          ? await this.#change(promoted)
+          : await this.#retype(retyping, fields, isGuessed(found, path));
+      if (isWidened) return true;
+      tried.add(record);
+    }
+    return false;
+  }
+
+  async #retype(retyping: Retyping, fields: readonly Field[], isGuess: boolean): Promise<boolean> {
+    if (this.#fixedIds.has(retyping.oldId)) return false;
+    if (await this.#parts.retype(retyping, fields, isGuess)) return true;
+    if (!isGuess) this.#fixedIds.add(retyping.oldId);
+    return false;
+  }
+
+  #columnPathOf({ path }: Misfit, { fields }: Existing): string {
+    if (fields.some(({ name }) => name === VALUE))
+      return VALUE + (/^(\[|$)/.test(path) ? path : `.${path}`);
+    const inRow = this.#parts.mode === 'changes' ? path.replace(/^after\./, '') : path;
+    return inRow.replace(/^[^.[]+/, columnOf);
+  }
+
+  /** Returns whether the schema is another one now, be it by another writer. */
+  async #change(fieldsOf: (existing: Existing) => readonly Field[]): Promise<boolean> {
+    const { table } = this.#parts;
+    const changeOf = () => {
+      const existing = existingOf(table);
+      const fields = fieldsOf(existing);
+      return isDeepStrictEqual(fields, existing.fields)
+        ? undefined
+        : { operation: 'append' as const, fields };
+    };
+    if (changeOf() === undefined) return false;
+    await table.commit(changeOf);
+    return true;
+  }
+}
+
+function existingOf({ metadata }: Table): Existing {
+  return { fields: currentSchema(metadata).fields, lastId: metadata['last-column-id'] };
+}
+
+/** No wider type helps against malformed records, which may be many. */
+function isAboutRange({ reason }: Misfit): boolean {
+  return /out of the range|rounded/.test(reason);
+}
+
+/** Records without a key say nothing about the keys of others. */
+function withKnownIds(found: Found, before: Found | undefined): Found {
+  const partOf = (part: 'key' | 'value') => ({
+    ...found[part],
+    hasSchemaIds: found[part].hasSchemaIds || before?.[part].hasSchemaIds === true,
+  });
+  return { ...found, key: partOf('key'), value: partOf('value') };
+}

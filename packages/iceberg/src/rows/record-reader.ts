@@ -1,0 +1,257 @@
+/** Decodes records into the columns of one schema of the table, with the decoders of SQL. */
+import {
+  type Column,
+  type ColumnData,
+  Misfit,
+  RowBuilder,
+  type ScanColumn,
+  type Shapes,
+  type SqlType,
+  UNCHANGED,
+} from '@odradek/sql/tables';
+import type { RecordView } from '@odradek/wire/records';
+import { childrenOf, type Field, type Schema } from '../format/schema.ts';
+import { type Layout, layoutOfFields } from '../parquet/layout.ts';
+import type { Mode } from '../table/progress.ts';
+import { Action, type BadRecord, type Batch } from './batch.ts';
+import { fieldOf, pathTo, recordColumns, VALUE } from './names.ts';
+import { type Fault, isNullAt, shred } from './shredding.ts';
+import { sqlTypeOf } from './types.ts';
+
+export interface ReaderParts {
+  readonly schema: Schema;
+  readonly mode: Mode;
+  /** Only their hints count, and whether they have schema ids. */
+  readonly shapes: Shapes;
+  /** The fields that have only been null, by the paths of their structs. They are decoded, but not written. */
+  readonly waiting: ReadonlyMap<string, readonly string[]>;
+}
+
+export interface Reading extends Batch {
+  /** Some fields that the records have, and the table has not. */
+  readonly newFields: readonly string[];
+  /** The paths of the waiting fields among them. */
+  readonly withValues: readonly string[];
+}
+
+const placeholder = Buffer.from(UNCHANGED);
+const sources = new Map<string, ScanColumn['source']>([
+  ...Object.entries(recordColumns).map(
+    ([source, name]) => [name, source as keyof typeof recordColumns] as const,
+  ),
+  [VALUE, 'value'],
+]);
+/** By the first letter of a change event's `op`. */
+const eventActions = new Map<number | undefined, number>([
+  ...[...'cur'].map((letter) => [letter.charCodeAt(0), Action.write] as const),
+  ['d'.charCodeAt(0), Action.delete],
+  ['t'.charCodeAt(0), Action.truncate],
+]);
+
+export class RecordReader {
+  readonly schema: Schema;
+  readonly #parts: ReaderParts;
+  readonly #layout: Layout;
+  readonly #builder: RowBuilder;
+  /** The fields of the value, with those that wait at the end. */
+  readonly #valueColumns: readonly Column[];
+  readonly #ownFields: readonly Field[];
+
+  constructor(parts: ReaderParts) {
+    const { schema, mode, shapes } = parts;
+    this.schema = schema;
+    this.#parts = parts;
+    this.#layout = layoutOfFields(schema.fields);
+    this.#ownFields = schema.fields.filter(({ name }) => sources.has(name));
+    const ofValue = this.#columnsOf(
+      schema.fields.filter(({ name }) => !sources.has(name)),
+      '',
+    );
+    this.#valueColumns = ofValue;
+    const row: SqlType = {
+      kind: 'struct',
+      fields: ofValue.map(({ name, type }) => ({ name: fieldOf(name), type })),
+    };
+    const event = [
+      { name: 'op', type: { kind: 'varchar' } },
+      { name: 'after', type: row },
+    ] as const;
+    const own = this.#ownFields.map((field) => ({
+      name: field.name,
+      type: this.#typeOf(field, field.name),
+      source: sources.get(field.name) ?? 'value',
+    }));
+    const typeOf = (name: string) => own.find((column) => column.name === name)?.type;
+    const fields = mode === 'changes' ? event : row.fields;
+    // An event has further fields, and the builder reports those only for a value that it reads whole.
+    const value = typeOf(VALUE) ?? { kind: 'struct', fields: mode === 'changes' ? [] : fields };
+    this.#builder = new RowBuilder({
+      table: {
+        key: partOf(shapes.key, typeOf(recordColumns.key)),
+        value: partOf(shapes.value, value),
+      },
+      columns: [
+        ...own,
+        ...fields.map(({ name, type }) => ({ name, type, source: { field: name } })),
+      ],
+    });
+  }
+
+  /** Throws `MissingSchema`, after which it can be called again. */
+  read(records: readonly RecordView[], partition: number): Reading {
+    const builder = this.#builder;
+    const [decoded, bad]: [RecordView[], BadRecord[]] = [[], []];
+    builder.clear();
+    for (const record of records) {
+      try {
+        builder.append(record, partition);
+        decoded.push(record);
+      } catch (error) {
+        if (!(error instanceof Misfit)) throw error;
+        bad.push({ record, error });
+      }
+    }
+    const taken = builder.take();
+    const own = taken.splice(0, this.#ownFields.length);
+    const isEvent = this.#parts.mode === 'changes';
+    const ofValue = isEvent ? (taken[1]?.children ?? []) : taken;
+    const [ownLeft, valueLeft] = [own.values(), ofValue.values()];
+    const { fields } = this.schema;
+    const columns = fields.map(
+      ({ name }) => (sources.has(name) ? ownLeft : valueLeft).next().value as ColumnData,
+    );
+    const { rows, faults } = shred(
+      { fields, layout: this.#layout },
+      columns,
+      isEvent ? placeholder : undefined,
+    );
+    const actions = new Uint8Array(decoded.length);
+    const actionOf = this.#actionReader(taken);
+    for (let row = 0; row < decoded.length; row++) {
+      const record = decoded[row] as RecordView;
+      const action = actionOf(record, row);
+      const fault = action === Action.write && faults.size > 0 ? faults.get(row) : undefined;
+      const reason = typeof action === 'string' ? action : fault && reasonOf(fault);
+      actions[row] = reason === undefined ? Number(action) : Action.skip;
+      if (reason !== undefined) bad.push({ record, error: new Misfit(reason) });
+    }
+    bad.sort((one, other) => one.record.offset - other.record.offset);
+    const withValues = this.#waitingWithValues(
+      fields.filter(({ name }) => !sources.has(name)),
+      ofValue,
+      '',
+    );
+    const newFields = [...builder.missingFields, ...withValues, ...this.#missingParts(decoded)];
+    return { records, rows, actions, bad, newFields, withValues };
+  }
+
+  /** A text in place of an action says why the record is bad. */
+  #actionReader([op, after]: readonly ColumnData[]): (
+    record: RecordView,
+    row: number,
+  ) => number | string {
+    const { mode } = this.#parts;
+    if (mode === 'append') return () => Action.write;
+    const letters = new Uint8Array((mode === 'changes' && op?.slots) || new ArrayBuffer(0));
+    const hasNoRow = mode === 'changes' && after ? isNullAt(after) : () => false;
+    return (record, row) => {
+      const given = mode === 'latest' ? Action.write : eventActions.get(letters[16 * row + 4]);
+      const action = record.hasValue ? given : Action.delete;
+      if (action === undefined || (action === Action.write && hasNoRow(row)))
+        return 'it is no change event with a row, a delete or a truncation';
+      return record.hasKey || action === Action.truncate
+        ? action
+        : 'it has no key, which a table of the latest rows needs';
+    };
+  }
+
+  /** A table gets its key, and the columns of its value, only when a record has them. */
+  #missingParts(records: readonly RecordView[]): string[] {
+    const has = (name: string): boolean => this.#ownFields.some((field) => field.name === name);
+    const hasValue = has(VALUE) || this.#valueColumns.length > 0;
+    return [
+      ...(!has(recordColumns.key) && records.some((each) => each.hasKey)
+        ? [recordColumns.key]
+        : []),
+      ...(!hasValue && records.some((each) => each.valueEnd - each.valueStart > '{}'.length)
+        ? [VALUE]
+        : []),
+    ];
+  }
+
+  #columnsOf(fields: readonly Field[], parent: string): Column[] {
+    const known = fields.map((field) => ({
+      name: field.name,
+      type: this.#typeOf(field, pathTo(parent, field.name)),
+    }));
+    return [
+      ...known,
+      ...this.#waitingIn(fields, parent).map((name) => ({ name, type: { kind: 'json' } as const })),
+    ];
+  }
+
+  #waitingIn(fields: readonly Field[], parent: string): string[] {
+    const names = this.#parts.waiting.get(parent) ?? [];
+    return names.filter((name) =>
+      fields.every((field) => field.name.toLowerCase() !== name.toLowerCase()),
+    );
+  }
+
+  #typeOf(field: Field, path: string): SqlType {
+    const { type } = field;
+    if (typeof type === 'string') return sqlTypeOf({ ...field, type });
+    if (type.type === 'struct')
+      return { kind: 'struct', fields: this.#columnsOf(type.fields, path) };
+    const [first, second] = childrenOf(type).map((child) => this.#typeOf(child, `${path}[]`)) as [
+      SqlType,
+      SqlType,
+    ];
+    return type.type === 'list'
+      ? { kind: 'list', items: first }
+      : { kind: 'map', keys: first, values: second };
+  }
+
+  #waitingWithValues(
+    fields: readonly Field[],
+    columns: readonly ColumnData[],
+    parent: string,
+  ): string[] {
+    if (this.#parts.waiting.size === 0) return [];
+    const within = ({ type }: Field, data: ColumnData | undefined, path: string): string[] => {
+      if (typeof type === 'string' || data === undefined) return [];
+      if (type.type === 'struct') return this.#waitingWithValues(type.fields, data.children, path);
+      const items = type.type === 'map' ? data.children[0]?.children[1] : data.children[0];
+      return within(childrenOf(type).at(-1) as Field, items, `${path}[]`);
+    };
+    const own = this.#waitingIn(fields, parent).filter((_, index) =>
+      hasValue(columns[fields.length + index]),
+    );
+    return [
+      ...fields.flatMap((field, index) =>
+        within(field, columns[index], pathTo(parent, field.name)),
+      ),
+      ...own.map((name) => pathTo(parent, name)),
+    ];
+  }
+}
+
+/** Neither JSON nor text begins with the byte of a schema id. */
+function partOf(shape: Shapes['key'], type: SqlType = shape.type): Shapes['key'] {
+  return {
+    ...shape,
+    type,
+    hasSchemaIds: shape.hasSchemaIds || type.kind === 'struct' || type.kind === 'varchar',
+  };
+}
+
+function hasValue(data: ColumnData | undefined): boolean {
+  const isNull = data && isNullAt(data);
+  for (let index = 0; index < (data?.count ?? 0); index++) if (!isNull?.(index)) return true;
+  return false;
+}
+
+function reasonOf({ field, kind }: Fault): string {
+  return kind === 'null'
+    ? `${field} is null, and the table requires it`
+    : `an update has left out the value of ${field}. Give the captured table REPLICA IDENTITY FULL, and take a snapshot with odradek connect snapshot`;
+}

@@ -1,0 +1,196 @@
+/** What is known about the columns of a topic, and the schema that a table needs for them. */
+import { type RegistryClient, schemaIdOf } from '@odradek/client/schema-registry';
+import {
+  type Column,
+  changedColumns,
+  type Hints,
+  headersType,
+  type Shapes,
+  shapesOf,
+} from '@odradek/sql/tables';
+import type { RecordView } from '@odradek/wire/records';
+import { allFields, type Field } from '../format/schema.ts';
+import { TableError } from '../format/table-error.ts';
+import type { Mode } from '../table/progress.ts';
+import type { Retyping } from '../upkeep/retype.ts';
+import { Evolution, mergedHints } from './evolution.ts';
+import { columnOf, isRecordColumn, recordColumns, VALUE } from './names.ts';
+
+export interface ColumnSources {
+  readonly topic: string;
+  readonly registry: RegistryClient | undefined;
+  /** The columns of `CREATE TABLE`. */
+  declared(): Promise<readonly Column[]>;
+}
+
+export interface Found extends Shapes {
+  readonly declared: readonly Column[];
+  readonly hasKeys: boolean;
+  readonly hasValues: boolean;
+}
+
+export interface Existing {
+  readonly fields: readonly Field[];
+  readonly lastId: number;
+}
+
+interface Widened {
+  readonly fields: readonly Field[];
+  readonly retyping: Retyping | undefined;
+}
+
+/** At all depths. An object whose keys are data would add fields for ever. */
+export const FIELDS_MAX = 2000;
+const DECLARATION_AGE_MS_MAX = 1000;
+
+const ownColumns: readonly Column[] = [
+  { name: recordColumns.partition, type: { kind: 'integer' } },
+  { name: recordColumns.offset, type: { kind: 'bigint' } },
+  { name: recordColumns.timestamp, type: { kind: 'timestamptz' } },
+  { name: recordColumns.headers, type: headersType },
+];
+
+export class TopicColumns {
+  /** The fields that have only been null, by the paths of their structs. */
+  readonly waiting = new Map<string, string[]>();
+  readonly #sources: ColumnSources;
+  #hints: { readonly key?: Hints; readonly value?: Hints } = {};
+  #declared: { readonly columns: readonly Column[]; readonly readMs: number } | undefined;
+
+  constructor(sources: ColumnSources) {
+    this.#sources = sources;
+  }
+
+  /** The hints are those of all records so far. */
+  async find(records: readonly RecordView[]): Promise<Found> {
+    if (performance.now() - (this.#declared?.readMs ?? -Infinity) > DECLARATION_AGE_MS_MAX)
+      this.#declared = { columns: await this.#sources.declared(), readMs: performance.now() };
+    const declared = this.#declared?.columns ?? [];
+    const { key, value, source } = await shapesOf({ ...this.#sources, columns: declared }, records);
+    const hints = {
+      key: mergedHints(this.#hints.key, key.hints),
+      value: mergedHints(this.#hints.value, value.hints),
+    };
+    this.#hints = hints;
+    return {
+      key: { ...key, hints: hints.key },
+      value: { ...value, hints: hints.value },
+      source,
+      declared,
+      hasKeys: records.some((record) => record.hasKey),
+      hasValues: records.some((record) => record.hasValue),
+    };
+  }
+
+  /** A table of the bytes of such records would be of no use, and could not be changed. */
+  demandSchemas({ source, declared, key, value }: Found, records: readonly RecordView[]): void {
+    for (const part of ['key', 'value'] as const) {
+      const present = records.filter((record) => record[part] !== null);
+      const named = present.filter((record) => schemaIdOf(record, part));
+      const isKnown =
+        part === 'key'
+          ? key.hasSchemaIds || key.type.kind !== 'blob'
+          : source === 'schemas' || value.type.kind !== 'blob';
+      if (
+        isKnown ||
+        2 * named.length <= present.length ||
+        declared.some(({ name }) => name === `_${part}`)
+      )
+        continue;
+      const cause = this.#sources.registry
+        ? 'which the schema registry does not have. Check'
+        : 'but the sink has no schema registry. Set';
+      throw new TableError(
+        `the ${part}s of the topic name schemas, ${cause} schema.registry.url. To keep their bytes instead, declare _${part} as BLOB with CREATE TABLE`,
+      );
+    }
+  }
+
+  /** Adds and renames fields. `withValues` are the paths of waiting fields that got a value. */
+  evolved(
+    existing: Existing,
+    found: Found,
+    mode: Mode,
+    withValues: readonly string[] = [],
+  ): readonly Field[] {
+    const { evolution, fields } = evolve(existing, found, mode, {
+      withValues: new Set(withValues),
+    });
+    const waiting = new Map(this.waiting);
+    for (const [path, names] of evolution.waiting)
+      waiting.set(path, [...new Set([...(waiting.get(path) ?? []), ...names])]);
+    const waitingCount = waiting.values().reduce((sum, names) => sum + names.length, 0);
+    if (allFields(fields).length + waitingCount > FIELDS_MAX) return existing.fields;
+    for (const [path, names] of waiting) this.waiting.set(path, names);
+    return fields;
+  }
+
+  /** Changes only the type at this path, if the records show a wider one. */
+  widened(existing: Existing, found: Found, mode: Mode, path: string): Widened {
+    const { evolution, fields } = evolve(existing, found, mode, {
+      withValues: new Set(),
+      widenedPath: path,
+    });
+    return { fields, retyping: evolution.retyping };
+  }
+}
+
+export function hasChangeEvents({ value }: Shapes): boolean {
+  return changedColumns(value.type) !== undefined;
+}
+
+/** Whether the type at this path comes neither from a schema nor from a declaration. */
+export function isGuessed({ source, declared }: Found, path: string): boolean {
+  const [column = ''] = path.toLowerCase().split(/[.[]/);
+  return (
+    source === 'records' &&
+    declared.every(({ name }) => columnOf(name).toLowerCase() !== column && name !== column)
+  );
+}
+
+function evolve(
+  { fields, lastId }: Existing,
+  found: Found,
+  mode: Mode,
+  rules: { readonly withValues: ReadonlySet<string>; readonly widenedPath?: string },
+) {
+  const evolution = new Evolution({
+    ...rules,
+    lastId,
+    // A whole key or value cannot wait, since it has no struct to be read in.
+    isGuessed: (path) =>
+      path !== VALUE && !path.startsWith(recordColumns.key) && isGuessed(found, path),
+  });
+  const { columns, hints } = valueColumnsOf(fields, found, mode);
+  const key = found.hasKeys ? [{ name: recordColumns.key, type: found.key.type }] : [];
+  const keyHint = { column: recordColumns.key, names: [recordColumns.key], inner: found.key.hints };
+  return {
+    evolution,
+    fields: evolution.fields(fields, [...columns, ...key, ...ownColumns], [...hints, keyHint]),
+  };
+}
+
+/** A table has either the fields of the value or `_value`, for good. */
+function valueColumnsOf(
+  fields: readonly Field[],
+  { value, hasValues }: Found,
+  mode: Mode,
+): { columns: Column[]; hints: Hints } {
+  const { hints = [] } = value;
+  const isEvent = mode === 'changes';
+  const own = value.type.kind === 'struct' ? value.type.fields : undefined;
+  const after = own?.find(({ name }) => name === 'after')?.type;
+  const row = isEvent ? (after?.kind === 'struct' ? after.fields : []) : own;
+  const names = fields.map(({ name }) => name).filter((name) => !isRecordColumn(name));
+  if (!hasValues) return { columns: [], hints: [] };
+  if (names.includes(VALUE) || (row === undefined && names.length === 0))
+    return {
+      columns: [{ name: VALUE, type: value.type }],
+      hints: [{ column: VALUE, names: [VALUE], inner: hints }],
+    };
+  const rowHints = isEvent ? (hints.find(({ column }) => column === 'after')?.inner ?? []) : hints;
+  return {
+    columns: (row ?? []).map(({ name, type }) => ({ name: columnOf(name), type })),
+    hints: rowHints.map((hint) => ({ ...hint, column: columnOf(hint.column) })),
+  };
+}
