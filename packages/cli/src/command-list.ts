@@ -299,6 +299,18 @@ export const commands: CommandList = {
     'Runs a Connect worker for any Kafka cluster',
     async () => (await import('./commands/connect/worker.ts')).connectWorker,
   ],
+  'iceberg add': [
+    'Keeps topics as Iceberg tables',
+    async () => (await import('./commands/iceberg/add.ts')).icebergAdd,
+  ],
+  'iceberg status': [
+    'Shows how far Iceberg tables are behind, and their problems',
+    async () => (await import('./commands/iceberg/status.ts')).icebergStatus,
+  ],
+  'iceberg remove': [
+    'Stops writing the Iceberg table of a topic, and leaves the table',
+    async () => (await import('./commands/iceberg/remove.ts')).icebergRemove,
+  ],
   'streams run': [
     'Runs a streams application in one or more processes',
     async () => (await import('./commands/streams/run.ts')).streamsRun,

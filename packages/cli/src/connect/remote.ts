@@ -1,5 +1,6 @@
 /** For the commands that talk to a worker's REST API. */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import { ClientError } from '@odradek/client';
 import { askWorker } from '@odradek/connect/remote';
 import type { AskWorker } from '@odradek/operations/apply';
@@ -9,6 +10,8 @@ import { connectionOptions } from '../command-line/command.ts';
 import { type ServiceChoice, serviceOf } from '../connecting/service.ts';
 
 const URL_DEFAULT = 'http://localhost:8083';
+const RETRY_MS = 200;
+const RETRIES_MAX = 300;
 
 export const remoteOptions = {
   url: {
@@ -55,6 +58,23 @@ export function remoteWorker(options: WorkerChoice): AskWorker {
           ? `If it has TLS, use --url ${url.replace('http', 'https')}`
           : 'Start one with odradek start, or name one with --url.',
       );
+    }
+  };
+}
+
+/** A change of a connector starts a rebalance. Only the first request fails at once. */
+export function patiently(ask: AskWorker): AskWorker {
+  let retriesLeft = 0;
+  return async <Answer>(line: string, body?: unknown) => {
+    for (;;) {
+      try {
+        const answer = await ask<Answer>(line, body);
+        retriesLeft = RETRIES_MAX;
+        return answer;
+      } catch (error) {
+        if (!(error instanceof WorkerUnavailable) || retriesLeft-- <= 0) throw error;
+        await delay(RETRY_MS);
+      }
     }
   };
 }

@@ -6,7 +6,7 @@ import { connectorPath } from '@odradek/connect/remote';
 import type { ConnectorStatus } from '@odradek/connect/worker';
 import type { AskWorker } from '@odradek/operations/apply';
 import { command } from '../../command-line/command.ts';
-import { remoteOptions, remoteWorker, WorkerUnavailable } from '../../connect/remote.ts';
+import { patiently, remoteOptions, remoteWorker } from '../../connect/remote.ts';
 import { CommandFailure, UsageMistake } from '../../process/failure.ts';
 
 const RETRY_MS = 200;
@@ -89,21 +89,4 @@ async function untilStopped(ask: AskWorker, path: string): Promise<void> {
     await delay(RETRY_MS);
   }
   throw new CommandFailure('the connector has not stopped within a minute', 'Try it again.');
-}
-
-/** Stopping a connector starts a rebalance. Only the first request fails at once. */
-function patiently(ask: AskWorker): AskWorker {
-  let retriesLeft = 0;
-  return async <Answer>(line: string, body?: unknown) => {
-    for (;;) {
-      try {
-        const answer = await ask<Answer>(line, body);
-        retriesLeft = RETRIES_MAX;
-        return answer;
-      } catch (error) {
-        if (!(error instanceof WorkerUnavailable) || retriesLeft-- <= 0) throw error;
-        await delay(RETRY_MS);
-      }
-    }
-  };
 }
