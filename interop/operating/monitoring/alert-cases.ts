@@ -20,6 +20,8 @@ const REPLICAS = 'kafka_server_replicamanager';
 const STREAMS_GROUPS = 'kafka_server_group_coordinator_metrics_streams_group_count';
 const FAILED_LOGINS = 'kafka_server_socket_server_metrics_failed_authentication_total';
 const connectorProblems = (severity: string) => `odradek_connect_problems{severity="${severity}"}`;
+const stalledBy = (code: string) =>
+  `odradek_connect_problems{severity="stalled",connector="c",code="${code}"}`;
 const viewState = (state: string) => `odradek_sql_view_state{state="${state}"}`;
 const rising = `0+1x${MINUTES}`;
 
@@ -54,6 +56,8 @@ const healthy: Series = {
   kafka_log_logmanager_offlinelogdirectorycount: 0,
   kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent: 0.11,
   odradek_committed_records_truncated_total: 1,
+  odradek_iceberg_table_retention_near: 0,
+  odradek_iceberg_table_stalled: 0,
   odradek_link_lag_seconds: 59,
   odradek_link_sync_problems: 0,
   odradek_log_damaged_replicas: 0,
@@ -119,6 +123,11 @@ const faults: Readonly<Record<string, Series>> = {
   ConnectorLostData: { [connectorProblems('data-lost')]: 1 },
   ConnectorDataInDoubt: { [connectorProblems('data-in-doubt')]: 1 },
   ConnectorHasProblems: { [connectorProblems('stalled')]: 1 },
+  TableStalled: { odradek_iceberg_table_stalled: 1, [stalledBy('iceberg.table-behind')]: 1 },
+  TableRetentionNear: {
+    odradek_iceberg_table_retention_near: 1,
+    [stalledBy('iceberg.retention-near')]: 1,
+  },
   ViewFailed: { [viewState('running')]: '_', [viewState('retrying')]: 1 },
   ViewStalled: { [viewState('running')]: '_', [viewState('stalled')]: 1 },
   ViewHasNoWorker: { [viewState('running')]: '_', [viewState('waiting')]: 1 },
@@ -172,6 +181,19 @@ export async function checkAlertRules(score: Score): Promise<void> {
     const paused = { [viewState('running')]: '_', [viewState('paused')]: 1 };
     await expect({ ...stuck, ...paused, kafka_consumergroup_members: 0 }, [], group);
   });
+  await score.check('the group of an Iceberg table raises only the alerts of tables', async () => {
+    const table = { ...healthy, kafka_consumergroup_members: 0 };
+    await expect({ ...table, ...faults['GroupBehind'] }, [], 'connect-c');
+    const waiting = { ...table, ...faults['GroupAbandoned'] };
+    await expect(waiting, [], 'connect-c');
+    const paused = {
+      odradek_iceberg_table_stalled: '0 stale',
+      'kafka_connect_worker_connector_paused_task_count{connector="c"}': 1,
+    };
+    await expect({ ...waiting, ...paused }, ['TableStalled'], 'connect-c');
+    const failing = { ...faults['TableStalled'], [stalledBy('iceberg.table-not-written')]: 1 };
+    await expect({ ...waiting, ...failing }, ['ConnectorHasProblems'], 'connect-c');
+  });
   await score.check('an unknown lag of a link raises an alert', () =>
     expect({ ...healthy, odradek_link_lag_seconds: 'NaN '.repeat(MINUTES + 1).trim() }, [
       'LinkBehind',
@@ -189,6 +211,7 @@ const labelsByPrefix = [
   ['odradek_sharegroup', ',group="g",topic="_schemas",partition="0"'],
   ['kafka_topic', ',topic="_schemas",partition="0"'],
   ['odradek_sql_view_', ',view="v"'],
+  ['odradek_iceberg_', ',connector="c",topic="_schemas",table="t"'],
   ['odradek_link_', ',link="l",topic="t"'],
   [STREAMS_GROUPS, ',state="NotReady"'],
 ] as const;

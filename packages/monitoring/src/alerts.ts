@@ -4,6 +4,7 @@
  */
 import { LINK_LAG_MS_MAX } from '@odradek/operations/links';
 import { VIEW_PREFIX } from '@odradek/operations/topics';
+import { tableProblemCodes } from './doctor/table-check.ts';
 import { type Problem, runbooks } from './runbooks.ts';
 
 interface Alert {
@@ -30,8 +31,16 @@ const restingOffset = `(kafka_consumergroup_current_offset and ${offsetChanges} 
 const ofPartition = (aggregate: string, offset: string): string =>
   `on (job, topic, partition) group_left () ${aggregate} by (job, topic, partition) (kafka_topic_partition_${offset}_offset)`;
 const SHARE_PROGRESS = 'odradek_sharegroup_progress';
-const connectorProblems = (severity: string): string =>
-  `sum by (job, connector, code) (odradek_connect_problems{severity="${severity}"}) > 0`;
+const connectorProblems = (severity: string, more = ''): string =>
+  `sum by (job, connector, code) (odradek_connect_problems{severity="${severity}"${more}}) > 0`;
+/** Tables have alerts of their own for the others. */
+const connectorStalls = connectorProblems('stalled', `,code!~"${tableProblemCodes.join('|')}"`);
+const TABLE = 'odradek_iceberg_table';
+/** Workers may be another job than brokers, so the groups of tables are matched without it. */
+const withGroup = (expr: string): string =>
+  `label_replace(${expr}, "consumergroup", "connect-$1", "connector", "(.+)")`;
+/** A paused task has no gauges, so its tables are known from earlier samples. */
+const pausedTables = `last_over_time(${TABLE}_stalled[7d]) and on (job, connector) kafka_connect_worker_connector_paused_task_count > 0`;
 const CONNECTORS = 'kafka_connect_worker_connector_count';
 const LINK_LAG = 'odradek_link_lag_seconds';
 /** Views have alerts of their own, which know that one is paused. */
@@ -219,9 +228,23 @@ const alerts: readonly Alert[] = [
   },
   {
     problem: 'ConnectorHasProblems',
-    expr: `${connectorProblems('stalled')} unless on (job) (${noController})`,
+    expr: `${connectorStalls} unless on (job) (${noController})`,
     for: '5m',
     summary: 'The connector $connector does not do all of its work: $code',
+  },
+  {
+    problem: 'TableStalled',
+    expr:
+      `count by (job, connector, topic, table) ((${TABLE}_stalled > 0 unless on (job, connector) ${connectorStalls}) ` +
+      `or (${withGroup(pausedTables)} and on (consumergroup, topic) ${standsStill}))`,
+    for: '5m',
+    summary: 'The Iceberg table $table gets no records of $topic',
+  },
+  {
+    problem: 'TableRetentionNear',
+    expr: `max by (job, connector, topic, table) (${TABLE}_retention_near) > 0`,
+    for: '1m',
+    summary: 'Retention will soon delete records of $topic that the Iceberg table $table lacks',
   },
   {
     problem: 'ViewFailed',
@@ -295,7 +318,7 @@ const alerts: readonly Alert[] = [
   {
     problem: 'GroupBehind',
     expr: exceptViews(
-      `max by (job, consumergroup, topic) (${LAG_SECONDS} > 600 and ${offsetChanges} > 0)`,
+      `max by (job, consumergroup, topic) (${LAG_SECONDS} > 600 and ${offsetChanges} > 0) unless on (consumergroup, topic) ${withGroup(`${TABLE}_stalled`)}`,
     ),
     for: '10m',
     summary: 'The group $consumergroup is $value seconds behind in $topic',

@@ -266,6 +266,25 @@ export const runbooks = {
       '`odradek connect status CONNECTOR --url http://WORKER` shows all its problems, with advice. It goes on by itself when their cause is gone.',
     ],
   },
+  TableStalled: {
+    severity: 'warning',
+    meaning:
+      'An Iceberg table has got no records for more than two commit intervals, although its topic has new ones.',
+    steps: [
+      '`odradek iceberg status TOPIC` shows whether its connector is paused, has failed, or cannot reach the store or the catalog. When it runs again, it goes on where the table ends.',
+      'If the table is no longer needed, delete its connector. `odradek iceberg remove TOPIC` does that for one of `iceberg add`.',
+      'If the topic was taken out of a connector, run `odradek groups delete-offsets connect-CONNECTOR --topic TOPIC`.',
+    ],
+  },
+  TableRetentionNear: {
+    severity: 'critical',
+    meaning:
+      'Retention will soon delete records or tombstones that an Iceberg table lacks, or has done so.',
+    steps: [
+      'Keep the records until the table has caught up: `odradek configs alter topic TOPIC --set retention.ms=-1 --set retention.bytes=-1`. For a compacted topic, raise `delete.retention.ms`.',
+      '`odradek iceberg status TOPIC` shows why the table is behind. When it is current, restore the retention.',
+    ],
+  },
   RegistryUnreachable: {
     severity: 'critical',
     meaning:

@@ -236,7 +236,7 @@ groups:
           description: "What a connector has copied may differ from its source."
           runbook: "`odradek connect status CONNECTOR --url http://WORKER` shows what is affected, and how to repair it. Then `odradek connect acknowledge CONNECTOR CODE --url http://WORKER` removes the problem. A restart does not."
       - alert: KafkaConnectorHasProblems
-        expr: "sum by (job, connector, code) (odradek_connect_problems{severity=\"stalled\"}) > 0 unless on (job) (count by (job) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d])) unless on (job) kafka_controller_kafkacontroller_activecontrollercount == 1)"
+        expr: "sum by (job, connector, code) (odradek_connect_problems{severity=\"stalled\",code!~\"iceberg.table-behind|iceberg.retention-near\"}) > 0 unless on (job) (count by (job) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d])) unless on (job) kafka_controller_kafkacontroller_activecontrollercount == 1)"
         for: 5m
         labels:
           severity: warning
@@ -244,6 +244,24 @@ groups:
           summary: "The connector {{ $labels.connector }} does not do all of its work: {{ $labels.code }}"
           description: "A connector runs, but some of its work waits. Nothing is lost while it does."
           runbook: "`odradek connect status CONNECTOR --url http://WORKER` shows all its problems, with advice. It goes on by itself when their cause is gone."
+      - alert: KafkaTableStalled
+        expr: "count by (job, connector, topic, table) ((odradek_iceberg_table_stalled > 0 unless on (job, connector) sum by (job, connector, code) (odradek_connect_problems{severity=\"stalled\",code!~\"iceberg.table-behind|iceberg.retention-near\"}) > 0) or (label_replace(last_over_time(odradek_iceberg_table_stalled[7d]) and on (job, connector) kafka_connect_worker_connector_paused_task_count > 0, \"consumergroup\", \"connect-$1\", \"connector\", \"(.+)\") and on (consumergroup, topic) max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 300 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) == 0 and ignoring (group) kafka_consumergroup_lag > 1)))"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The Iceberg table {{ $labels.table }} gets no records of {{ $labels.topic }}"
+          description: "An Iceberg table has got no records for more than two commit intervals, although its topic has new ones."
+          runbook: "`odradek iceberg status TOPIC` shows whether its connector is paused, has failed, or cannot reach the store or the catalog. When it runs again, it goes on where the table ends. If the table is no longer needed, delete its connector. `odradek iceberg remove TOPIC` does that for one of `iceberg add`. If the topic was taken out of a connector, run `odradek groups delete-offsets connect-CONNECTOR --topic TOPIC`."
+      - alert: KafkaTableRetentionNear
+        expr: "max by (job, connector, topic, table) (odradek_iceberg_table_retention_near) > 0"
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Retention will soon delete records of {{ $labels.topic }} that the Iceberg table {{ $labels.table }} lacks"
+          description: "Retention will soon delete records or tombstones that an Iceberg table lacks, or has done so."
+          runbook: "Keep the records until the table has caught up: `odradek configs alter topic TOPIC --set retention.ms=-1 --set retention.bytes=-1`. For a compacted topic, raise `delete.retention.ms`. `odradek iceberg status TOPIC` shows why the table is behind. When it is current, restore the retention."
       - alert: KafkaViewFailed
         expr: "max by (job, view) (max_over_time(odradek_sql_view_state{state=~\"failed|retrying\"}[2m]))"
         for: 3m
@@ -344,7 +362,7 @@ groups:
           description: "The source of a promoted topic has records that were not copied."
           runbook: "If their number grows, a producer still writes to the source: move it. `odradek links describe LINK --partitions` shows the offsets at which to read them there. The report ends with the link, or with a failback."
       - alert: KafkaGroupBehind
-        expr: "(max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 600 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) > 0)) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~\"_sql-view-.+\"}"
+        expr: "(max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 600 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) > 0) unless on (consumergroup, topic) label_replace(odradek_iceberg_table_stalled, \"consumergroup\", \"connect-$1\", \"connector\", \"(.+)\")) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~\"_sql-view-.+\"}"
         for: 10m
         labels:
           severity: warning

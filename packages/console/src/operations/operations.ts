@@ -10,6 +10,7 @@ import { recordOperations } from './records.ts';
 import { schemaOperations } from './schemas.ts';
 import { securityOperations } from './security.ts';
 import { sqlOperations } from './sql.ts';
+import { tableOperations } from './tables.ts';
 import { topicOperations } from './topics.ts';
 
 export const operations = {
@@ -24,5 +25,6 @@ export const operations = {
   ...schemaOperations,
   ...securityOperations,
   ...sqlOperations,
+  ...tableOperations,
   ...topicOperations,
 };

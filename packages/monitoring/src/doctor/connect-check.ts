@@ -34,13 +34,18 @@ interface JobStatus {
   readonly generation: number;
 }
 
+interface ConnectState {
+  readonly symptoms: Symptoms;
+  /** Of sinks of which no progress is expected. */
+  readonly idleGroups: ReadonlySet<string>;
+  /** All that exist; `undefined` without a status topic. */
+  readonly connectors: ReadonlySet<string> | undefined;
+}
+
 const BYTES_MAX = 64 << 20;
 const TRACE_LENGTH_MAX = 300;
 
-/** `idleGroups` belong to sinks of which no progress is expected. */
-export async function checkConnect(
-  patient: Patient,
-): Promise<{ readonly symptoms: Symptoms; readonly idleGroups: ReadonlySet<string> }> {
+export async function checkConnect(patient: Patient): Promise<ConnectState> {
   const groups = (await patient.groups()).filter(({ protocolType }) => protocolType === 'connect');
   const topics = await statusTopicsOf(patient);
   const running = groups.filter(({ state }) => state !== 'Empty');
@@ -67,7 +72,9 @@ export async function checkConnect(
   const halted = served.filter(({ state }) => state === 'PAUSED' || state === 'STOPPED');
   const unassigned = served.filter(({ state }) => state === 'UNASSIGNED');
   const down = unserved.filter(({ task, state }) => task === undefined && state !== 'STOPPED');
+  const own = [...served, ...unserved].filter(({ task }) => task === undefined);
   return {
+    connectors: topics.length === 0 ? undefined : new Set(own.map(({ connector }) => connector)),
     symptoms: {
       ConnectWorkersDown: down.map(({ connector, worker }) => `${connector}, last on ${worker}`),
       ConnectorFailed: failed.map((job) => affected(job, { code: '', message: job.trace })),

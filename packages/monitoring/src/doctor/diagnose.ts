@@ -14,6 +14,7 @@ import { checkNodes } from './node-check.ts';
 import { describePatient, outcomeOf, type PatientOptions } from './patient.ts';
 import { checkRoom } from './room-check.ts';
 import { checkInternalTopics, checkRegistry, type Registry } from './service-checks.ts';
+import { checkTables, withoutTables } from './table-check.ts';
 import { checkThrottles } from './throttle-check.ts';
 import { checkTier } from './tier-check.ts';
 import { checkTransactions } from './transaction-check.ts';
@@ -58,6 +59,7 @@ const ofVisible: ReadonlySet<string> = new Set([
   'groups',
   'transactions',
   'connectors',
+  'Iceberg tables',
   'views',
 ]);
 
@@ -71,42 +73,7 @@ export async function examine(
   patient: Patient,
   { watchMs = 0, watch = new GroupWatch({ watchMs }), registry, views }: DiagnoseOptions = {},
 ): Promise<{ readonly diagnosis: Diagnosis; readonly symptoms: Symptoms }> {
-  const connect = checkConnect(patient);
-  const idleSinks = connect.then(
-    (found) => found.idleGroups,
-    () => new Set<string>(),
-  );
-  const described = describeViews(patient, views);
-  const workingViews = described.then(workingGroupsOf, () => workingGroupsOf());
-  const groups = checkGroups(patient, watch, idleSinks, workingViews);
-  const gauges = gaugesOf(patient);
-  // A check that does not apply to this cluster has no outcome, and is not listed.
-  const checks: Readonly<Record<string, Promise<Symptoms | undefined>>> = {
-    brokers: checkBrokers(patient),
-    quorum: checkQuorum(patient),
-    replicas: checkReplicas(patient),
-    disks: checkDisks(patient),
-    'room for replicas': checkRoom(patient),
-    groups: groups.then(withoutViews),
-    transactions: checkTransactions(patient),
-    'internal topics': checkInternalTopics(patient),
-    logs: checkDamage(patient),
-    throttles: checkThrottles(patient),
-    nodes: gauges.then((all) => checkNodes(patient, all)),
-    'tiered storage': gauges.then((all) => checkTier(patient, all)),
-    links: checkLinks(patient),
-    connectors: connect.then((found) => found.symptoms),
-    views: described.then(
-      (all) =>
-        all &&
-        checkViews(
-          patient,
-          all,
-          groups.catch(() => ({})),
-        ),
-    ),
-    ...(registry && { 'the schema registry': checkRegistry(registry) }),
-  };
+  const checks = startChecks(patient, watch, { registry, views });
   const outcomes = await Promise.all(Object.values(checks).map((each) => outcomeOf(patient, each)));
   const symptoms: Symptoms = {};
   const checked: string[] = [];
@@ -132,6 +99,59 @@ export async function examine(
   return {
     symptoms,
     diagnosis: { findings: findingsOf(symptoms), checked, notChecked, undecided, remarks },
+  };
+}
+
+/** A check that does not apply to this cluster has no outcome, and is not listed. */
+function startChecks(
+  patient: Patient,
+  watch: GroupWatch,
+  { registry, views }: DiagnoseOptions,
+): Readonly<Record<string, Promise<Symptoms | undefined>>> {
+  const connect = checkConnect(patient);
+  const tables = checkTables(
+    patient,
+    connect.then(
+      (found) => found.connectors,
+      () => undefined,
+    ),
+  );
+  const idleSinks = connect.then(
+    (found) => found.idleGroups,
+    () => new Set<string>(),
+  );
+  const described = describeViews(patient, views);
+  const workingViews = described.then(workingGroupsOf, () => workingGroupsOf());
+  const groups = checkGroups(patient, watch, idleSinks, workingViews);
+  const gauges = gaugesOf(patient);
+  return {
+    brokers: checkBrokers(patient),
+    quorum: checkQuorum(patient),
+    replicas: checkReplicas(patient),
+    disks: checkDisks(patient),
+    'room for replicas': checkRoom(patient),
+    groups: groups.then(withoutViews),
+    transactions: checkTransactions(patient),
+    'internal topics': checkInternalTopics(patient),
+    logs: checkDamage(patient),
+    throttles: checkThrottles(patient),
+    nodes: gauges.then((all) => checkNodes(patient, all)),
+    'tiered storage': gauges.then((all) => checkTier(patient, all)),
+    links: checkLinks(patient),
+    connectors: connect.then(async (found) =>
+      withoutTables(found.symptoms, await tables.catch(() => undefined)),
+    ),
+    'Iceberg tables': tables,
+    views: described.then(
+      (all) =>
+        all &&
+        checkViews(
+          patient,
+          all,
+          groups.catch(() => ({})),
+        ),
+    ),
+    ...(registry && { 'the schema registry': checkRegistry(registry) }),
   };
 }
 

@@ -34,6 +34,7 @@ const causes: readonly Problem[] = [
   'ConnectWorkersDown',
   'ConnectorFailed',
   'ConnectorHasProblems',
+  'TableStalled',
   'ViewHasNoWorker',
   'ViewFailed',
   'ViewStalled',

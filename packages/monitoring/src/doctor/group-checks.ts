@@ -1,6 +1,7 @@
 /** Checks whether groups have missed records, have members, and make progress. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GroupDescription, GroupListing } from '@odradek/client';
+import { tableReportOf } from '@odradek/operations/iceberg';
 import { VIEW_PREFIX } from '@odradek/operations/topics';
 import { BACKUP_GROUP, RESTORE_GROUP } from '@odradek/wire/backup-mark';
 import { some } from '@odradek/world/text';
@@ -68,9 +69,11 @@ async function lookAt(
     offsetsAt(read, LATEST, 'read_committed'),
   ]);
   const shared = new Set(groups.filter(({ type }) => type === 'share').map(({ id }) => id));
-  const own = offsets.filter(({ group }) => !shared.has(group));
+  // Iceberg tables have a check of their own, which knows their commit interval.
+  const ofReaders = offsets.filter(({ metadata }) => tableReportOf(metadata) === undefined);
+  const own = ofReaders.filter(({ group }) => !shared.has(group));
   const empty = new Set(groups.filter(({ state }) => state === 'Empty').map(({ id }) => id));
-  const busy = offsets
+  const busy = ofReaders
     .filter(({ group, lag }) => !idleSinks.has(group) && lag !== 0)
     .filter(({ group, topic }) => !(copies.has(topic) && empty.has(group)));
   const upTo = (offsets: ReadonlyMap<string, number>): Waiting[] =>
@@ -105,7 +108,7 @@ async function lookAt(
       ...remarkOnUnknown(read, ends),
       ...(await remarkOnHeld(patient, described, held)),
       ...(await remarkOnUnread(patient, await unreadOf(patient, own, uncommitted))),
-      ...remarkOnLeft(groups, own, idleSinks),
+      ...remarkOnLeft(groups, offsets, idleSinks),
     ],
   };
 }

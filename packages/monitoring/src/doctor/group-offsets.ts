@@ -17,6 +17,7 @@ export type GroupOffset = TopicPartition & {
   readonly offset: number;
   /** Only for a share group, which may have finished records after that. */
   readonly lag?: number;
+  readonly metadata?: string | null;
 };
 export type Waiting = GroupOffset & { readonly end: number };
 

@@ -42,7 +42,8 @@ export function Group({ name: id }: { name: string }) {
           {id.startsWith('connect-') && (
             <p class="notice warning">
               A sink connector named {id.slice('connect-'.length)} keeps its position here. If it
-              still exists, it writes all messages again when it goes on.
+              still exists, it writes all messages again when it goes on, unless it is an Iceberg
+              sink.
             </p>
           )}
         </Action>

@@ -15,6 +15,7 @@ import { Messages } from '../messages/messages.tsx';
 import { Produce } from '../messages/produce.tsx';
 import { Acls } from '../security.tsx';
 import { Consumers, TopicSchemas } from './relations.tsx';
+import { TopicTables } from './tables.tsx';
 import { MessageCount, Retention } from './topics.tsx';
 
 interface TopicProps {
@@ -43,6 +44,7 @@ export function Topic({ name }: { name: string }) {
                 Status: <Badge text={topic.status} />,
               }}
             />
+            <TopicTables topic={name} />
             <Tabs
               of={{
                 Messages: may(topic, 'read') ? (
