@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { objectStoreContract } from '@odradek/world/contract';
+import { DirectoryStore } from './directory-store.ts';
 import { openObjectStore } from './index.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'odradek-store-'));
@@ -21,6 +22,15 @@ test('an unmounted directory is an error, not an empty store', async () => {
   await assert.rejects(store.get('a/b'), /unmounted/);
   await assert.rejects(store.put('a/c', Buffer.from('2')), /unmounted/);
   await assert.rejects(Array.fromAsync(store.list('a/')), /unmounted/);
+});
+
+test('of writers that race for a key, one creates it', async () => {
+  const writers = [0, 1, 2, 3].map(() => new DirectoryStore('race', join(folder, 'race')));
+  const results = await Promise.all(
+    writers.map((store, index) => store.create('a/b', Buffer.of(index))),
+  );
+  assert.equal(results.filter(Boolean).length, 1);
+  assert.deepEqual(await writers[0]!.get('a/b'), Buffer.of(results.indexOf(true)));
 });
 
 test('a key cannot lead out of the directory', async () => {

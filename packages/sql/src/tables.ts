@@ -12,5 +12,5 @@ export { blocksOf } from './scan/blocks.ts';
 export { headersType, type ScanColumn } from './scan/columns.ts';
 export { MissingSchema } from './scan/part-reader.ts';
 export { extentOf, offsetsAt, type Range } from './scan/ranges.ts';
-export { RowBuilder } from './scan/row-builder.ts';
+export { RowBuilder, unreadFields } from './scan/row-builder.ts';
 export { writerSchema } from './scan/writers.ts';

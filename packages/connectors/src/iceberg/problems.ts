@@ -36,6 +36,15 @@ export const lagUnknown = problemKind({
   advice: 'Check the brokers, and that the sink may read its group.',
 });
 
+export const upkeepFailed = problemKind({
+  code: 'iceberg.upkeep-failed',
+  severity: 'remark',
+  subject,
+  meaning: 'Small files cannot be merged, or old ones deleted. The table still gets its records.',
+  advice:
+    'Check that the sink may list, read and delete in the store. It tries again after ten commits.',
+});
+
 export const tableStalled = problemKind({
   code: 'iceberg.table-behind',
   severity: 'stalled',

@@ -23,6 +23,7 @@ const troubles = {
   waiting: problems.tableWaits,
   rewriting: problems.tableRewritten,
   unwatched: problems.lagUnknown,
+  untidy: problems.upkeepFailed,
 };
 
 export async function runTask(task: Task): Promise<void> {

@@ -92,13 +92,17 @@ export class DirectoryCatalog implements Catalog {
       throw new Error(`${this.#location} has changed many times during a commit`);
     this.#current = { number, bytes, metadata };
     await this.#store.put(HINT, Buffer.from(String(number)));
-    for (const old of this.#numbers.filter((each) => each < number - KEPT_VERSIONS))
-      await this.#store.delete(keyOf(old));
+    // The next commit tries again, and a store that refuses all deletes is reported by the sweep.
+    await this.#removeBefore(number - KEPT_VERSIONS).catch(() => undefined);
     return metadata;
   }
 
   close(): void {
     this.#store.close();
+  }
+
+  async #removeBefore(number: number): Promise<void> {
+    for (const old of this.#numbers) if (old < number) await this.#store.delete(keyOf(old));
   }
 
   async #list(): Promise<number[]> {

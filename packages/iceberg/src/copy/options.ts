@@ -39,8 +39,8 @@ export interface CopyOptions {
 /** What has happened to the data, and stays so. */
 export type Incident = 'records-deleted' | 'rows-in-doubt' | 'table-replaced';
 
-/** Why the table gets no records for now, or why that is not known. */
-export type Trouble = 'failed' | 'waiting' | 'rewriting' | 'unwatched';
+/** What does not work for now. */
+export type Trouble = 'failed' | 'waiting' | 'rewriting' | 'unwatched' | 'untidy';
 
 export interface CopyHost {
   /** Rejects if this task may have been replaced. */

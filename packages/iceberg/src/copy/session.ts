@@ -59,7 +59,11 @@ export class Session {
     this.#options = options;
     this.#parts = parts;
     this.#upkeep = { table, deletes };
-    this.#housekeeping = new Housekeeping(this.#upkeep);
+    this.#housekeeping = new Housekeeping(this.#upkeep, (failure) => {
+      const message =
+        failure && `cannot merge or remove files of the table of ${options.topic}: ${failure}`;
+      if (!options.signal.aborted) options.host.onTrouble('untidy', message);
+    });
     this.#positions = [...positions];
     this.#commitDueMs = performance.now() + options.intervalMs;
     this.#writer =

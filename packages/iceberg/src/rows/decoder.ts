@@ -1,5 +1,6 @@
 /** Turns records into rows of a table, and first changes the table's schema where the records need it. */
 import { isDeepStrictEqual } from 'node:util';
+import { schemaIdOf } from '@odradek/client/schema-registry';
 import { Misfit, MissingSchema, writerSchema } from '@odradek/sql/tables';
 import type { RecordView } from '@odradek/wire/records';
 import { currentSchema } from '../format/metadata.ts';
@@ -8,7 +9,7 @@ import type { Mode } from '../table/progress.ts';
 import type { Table } from '../table/table.ts';
 import type { Retyping } from '../upkeep/retype.ts';
 import { Action, type BadRecord, type Batch } from './batch.ts';
-import { columnOf, VALUE } from './names.ts';
+import { columnOf, isWithin, recordColumns, VALUE } from './names.ts';
 import { type Reading, RecordReader } from './record-reader.ts';
 import {
   type ColumnSources,
@@ -33,8 +34,8 @@ export class Decoder {
   readonly #parts: DecoderParts;
   /** The schema ids whose fields and names the table has been fitted to. */
   readonly #knownIds = new Set<string>();
-  /** Columns that could not be rewritten. Each attempt may read the whole table. */
-  readonly #fixedIds = new Set<number>();
+  /** Each attempt may read the whole table. */
+  readonly #refusedRetypings = new Set<string>();
   #found: Found | undefined;
   #reader: RecordReader | undefined;
 
@@ -45,12 +46,17 @@ export class Decoder {
   /** The records are of one partition, and come out in their order. */
   async *batchesOf(records: readonly RecordView[], partition: number): AsyncGenerator<Batch> {
     const reading = await this.#fit(records, partition);
-    if (reading.newFields.length === 0 || !this.#parts.mayEvolve) return yield reading;
+    const { mayEvolve, mode } = this.#parts;
+    // Without one of its fields, a key would replace the rows of others.
+    const missing = reading.newFields.filter(
+      (path) => mayEvolve || (mode !== 'append' && isWithin(path, recordColumns.key)),
+    );
+    if (missing.length === 0) return yield reading;
     // A reader names a field only once, and does not say in which record.
     this.#reader = undefined;
     const [record] = records;
     if (records.length === 1 && record !== undefined) {
-      const reason = `the table cannot get a column for ${reading.newFields.join(', ')}. It has at most ${FIELDS_MAX} fields, and an object with hundreds of keys must be declared as a MAP or as JSON`;
+      const reason = `the table cannot get a column for ${missing.join(', ')}. It has at most ${FIELDS_MAX} fields, and an object with hundreds of keys must be declared as a MAP or as JSON`;
       const bad = reading.bad.length > 0 ? reading.bad : [{ record, error: new Misfit(reason) }];
       return yield { ...reading, bad, actions: reading.actions.fill(Action.skip) };
     }
@@ -62,7 +68,7 @@ export class Decoder {
   /** Each round ends with a change of the schema, or is the last. */
   async #fit(records: readonly RecordView[], partition: number): Promise<Reading> {
     if (this.#found === undefined) await this.#evolve(records);
-    const tried = new Set<RecordView>();
+    const tried = new Set<string>();
     for (;;) {
       const reading = await this.#read(records, partition);
       if (!this.#parts.mayEvolve) return reading;
@@ -116,44 +122,42 @@ export class Decoder {
     return isChanged || [...columns.waiting.values()].flat().length > waitingBefore;
   }
 
-  /** Each record is judged alone, so that another bad one does not hide what it needs. */
-  async #widen(bad: readonly BadRecord[], tried: Set<RecordView>): Promise<boolean> {
-    const { columns, mode, table } = this.#parts;
+  /** A record without a schema is judged alone, so that another bad one does not hide what it needs. */
+  async #widen(bad: readonly BadRecord[], tried: Set<string>): Promise<boolean> {
     for (const { record, error } of bad) {
-      const existing = existingOf(table);
-      const path =
-        error instanceof Misfit && isAboutRange(error)
-          ? this.#columnPathOf(error, existing)
-          : undefined;
-      if (path === undefined || tried.has(record)) continue;
-      const found = await columns.find([record]);
-      const { fields, retyping } = columns.widened(existing, found, mode, path);
-      const promoted = (newest: Existing): readonly Field[] => {
-        const widened = columns.widened(newest, found, mode, path);
-        return widened.retyping === undefined ? widened.fields : newest.fields;
-      };
-      const isWidened =
-        retyping === undefined
-          ? await this.#change(promoted)
-          : await this.#retype(retyping, fields, isGuessed(found, path));
-      if (isWidened) return true;
-      tried.add(record);
+      if (!(error instanceof Misfit && error.needsWiderType)) continue;
+      const id = schemaIdOf(record, 'value');
+      const attempt = `${id === undefined ? record.offset : `schema ${id}`} ${error.path}`;
+      if (tried.has(attempt)) continue;
+      const found = await this.#parts.columns.find([record]);
+      for (const path of this.#columnPathsOf(error))
+        if (await this.#widenAt(path, found)) return true;
+      tried.add(attempt);
     }
     return false;
   }
 
-  async #retype(retyping: Retyping, fields: readonly Field[], isGuess: boolean): Promise<boolean> {
-    if (this.#fixedIds.has(retyping.oldId)) return false;
+  async #widenAt(path: string, found: Found): Promise<boolean> {
+    const { columns, mode, table } = this.#parts;
+    const { fields, retyping } = columns.widened(existingOf(table), found, mode, path);
+    if (retyping === undefined)
+      return this.#change((newest) => {
+        const widened = columns.widened(newest, found, mode, path);
+        return widened.retyping === undefined ? widened.fields : newest.fields;
+      });
+    const isGuess = isGuessed(found, path);
+    const attempt = `${retyping.oldId} ${isGuess}`;
+    if (this.#refusedRetypings.has(attempt)) return false;
     if (await this.#parts.retype(retyping, fields, isGuess)) return true;
-    if (!isGuess) this.#fixedIds.add(retyping.oldId);
+    this.#refusedRetypings.add(attempt);
     return false;
   }
 
-  #columnPathOf({ path }: Misfit, { fields }: Existing): string {
-    if (fields.some(({ name }) => name === VALUE))
-      return VALUE + (/^(\[|$)/.test(path) ? path : `.${path}`);
+  /** A misfit does not say whether it is in the key or in the value. */
+  #columnPathsOf({ path }: Misfit): string[] {
     const inRow = this.#parts.mode === 'changes' ? path.replace(/^after\./, '') : path;
-    return inRow.replace(/^[^.[]+/, columnOf);
+    const inWhole = /^(\[|$)/.test(path) ? path : `.${path}`;
+    return [inRow.replace(/^[^.[]+/, columnOf), VALUE + inWhole, recordColumns.key + inWhole];
   }
 
   /** Returns whether the schema is another one now, be it by another writer. */
@@ -174,11 +178,6 @@ export class Decoder {
 
 function existingOf({ metadata }: Table): Existing {
   return { fields: currentSchema(metadata).fields, lastId: metadata['last-column-id'] };
-}
-
-/** No wider type helps against malformed records, which may be many. */
-function isAboutRange({ reason }: Misfit): boolean {
-  return /out of the range|rounded/.test(reason);
 }
 
 /** Records without a key say nothing about the keys of others. */

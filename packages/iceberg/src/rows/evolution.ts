@@ -5,7 +5,7 @@
 import { type Column, foldCase, type Hints, type SqlType } from '@odradek/sql/tables';
 import type { Field, Type } from '../format/schema.ts';
 import type { Retyping } from '../upkeep/retype.ts';
-import { pathTo } from './names.ts';
+import { isWithin, pathTo, recordColumns } from './names.ts';
 import { icebergTypeOf, isPrimitive, isPromotion, JSON_DOC } from './types.ts';
 
 export interface EvolutionRules {
@@ -76,6 +76,8 @@ export class Evolution {
       return { ...field, type: this.#nested(type, wanted, hints, path) };
     if (path !== this.#rules.widenedPath || !isPrimitive(wanted)) return field;
     const wider = icebergTypeOf(wanted);
+    // Any other change would give a key another hash than it has in earlier files.
+    if (isWithin(path, recordColumns.key) && wider !== 'long') return field;
     if (isPromotion(type, wider)) return { ...field, type: wider };
     if (wider !== 'double' || (type !== 'int' && type !== 'long')) return field;
     this.retyping = { oldId: id, newId: ++this.#lastId };

@@ -27,6 +27,11 @@ export function isRecordColumn(column: string): boolean {
   return Object.values<string>(recordColumns).includes(column);
 }
 
+/** Whether the path is that of the column, or of something in it. */
+export function isWithin(path: string, column: string): boolean {
+  return path.startsWith(column) && /^($|[.[])/.test(path.slice(column.length));
+}
+
 /** As in a `Misfit`: `lines[].price`. */
 export function pathTo(parent: string, name: string): string {
   return parent === '' ? name : `${parent}.${name}`;

@@ -8,6 +8,7 @@ import {
   type Shapes,
   type SqlType,
   UNCHANGED,
+  unreadFields,
 } from '@odradek/sql/tables';
 import type { RecordView } from '@odradek/wire/records';
 import { childrenOf, type Field, type Schema } from '../format/schema.ts';
@@ -111,6 +112,9 @@ export class RecordReader {
         bad.push({ record, error });
       }
     }
+    const unread = builder.builders
+      .slice(0, this.#ownFields.length)
+      .flatMap((each, index) => unreadFields(`${this.#ownFields[index]?.name}.`, each));
     const taken = builder.take();
     const own = taken.splice(0, this.#ownFields.length);
     const isEvent = this.#parts.mode === 'changes';
@@ -141,7 +145,12 @@ export class RecordReader {
       ofValue,
       '',
     );
-    const newFields = [...builder.missingFields, ...withValues, ...this.#missingParts(decoded)];
+    const newFields = [
+      ...builder.missingFields,
+      ...unread,
+      ...withValues,
+      ...this.#missingParts(decoded),
+    ];
     return { records, rows, actions, bad, newFields, withValues };
   }
 

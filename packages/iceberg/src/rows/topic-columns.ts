@@ -14,7 +14,7 @@ import { TableError } from '../format/table-error.ts';
 import type { Mode } from '../table/progress.ts';
 import type { Retyping } from '../upkeep/retype.ts';
 import { Evolution, mergedHints } from './evolution.ts';
-import { columnOf, isRecordColumn, recordColumns, VALUE } from './names.ts';
+import { columnOf, isRecordColumn, isWithin, recordColumns, VALUE } from './names.ts';
 
 export interface ColumnSources {
   readonly topic: string;
@@ -157,9 +157,9 @@ function evolve(
   const evolution = new Evolution({
     ...rules,
     lastId,
-    // A whole key or value cannot wait, since it has no struct to be read in.
+    // Only among the fields of a value can one be read without being written.
     isGuessed: (path) =>
-      path !== VALUE && !path.startsWith(recordColumns.key) && isGuessed(found, path),
+      !isWithin(path, VALUE) && !isWithin(path, recordColumns.key) && isGuessed(found, path),
   });
   const { columns, hints } = valueColumnsOf(fields, found, mode);
   const key = found.hasKeys ? [{ name: recordColumns.key, type: found.key.type }] : [];

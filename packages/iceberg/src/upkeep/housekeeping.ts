@@ -7,13 +7,19 @@ import { sweep } from './sweep.ts';
 const TURN_MS = 100;
 /** A sweep lists all files of the table. */
 const COMMITS_PER_SWEEP = 50;
+const COMMITS_AFTER_FAILURE = 10;
 
 export class Housekeeping {
   readonly #upkeep: Upkeep;
+  readonly #onOutcome: (failure: string | undefined) => void;
   #steps: AsyncGenerator<void> | undefined;
+  /** Both are sequence numbers. */
   #sweepDueAt = 0;
+  #retryAt = 0;
 
-  constructor(upkeep: Upkeep) {
+  /** `onOutcome` gets the reason of a failure, and nothing after a success. */
+  constructor(upkeep: Upkeep, onOutcome: (failure: string | undefined) => void) {
+    this.#onOutcome = onOutcome;
     this.#upkeep = upkeep;
   }
 
@@ -21,7 +27,7 @@ export class Housekeeping {
     return this.#steps !== undefined;
   }
 
-  /** Call it only when no stored file waits for a commit, apart from its own. */
+  /** Call it right after a commit: no stored file then waits for one, and no earlier commit can still succeed. */
   begin(): void {
     this.#steps ??= this.#round(this.#upkeep.table.nextName);
   }
@@ -37,12 +43,21 @@ export class Housekeeping {
       if ((await this.#steps.next()).done) this.#steps = undefined;
   }
 
+  /** Its failure must not keep records from the table. If it hides a commit, the next one finds that out. */
   async *#round(settled: Omit<OwnName, 'tag'>): AsyncGenerator<void> {
     const { table } = this.#upkeep;
-    yield* mergeFiles(this.#upkeep);
     const sequence = table.metadata['last-sequence-number'];
-    if (sequence < this.#sweepDueAt) return;
-    this.#sweepDueAt = sequence + COMMITS_PER_SWEEP;
-    yield* sweep(table, settled);
+    if (sequence < this.#retryAt) return;
+    try {
+      yield* mergeFiles(this.#upkeep);
+      if (sequence >= this.#sweepDueAt) {
+        yield* sweep(table, settled);
+        this.#sweepDueAt = sequence + COMMITS_PER_SWEEP;
+      }
+      this.#onOutcome(undefined);
+    } catch (error) {
+      this.#retryAt = sequence + COMMITS_AFTER_FAILURE;
+      this.#onOutcome((error as Error).message);
+    }
   }
 }

@@ -97,7 +97,8 @@ export class RowBuilder {
   }
 }
 
-function unreadFields(path: string, builder: Builder): string[] {
+/** Some of the fields that values had, and for which the builder has no place. Each begins with `path`. */
+export function unreadFields(path: string, builder: Builder): string[] {
   const own =
     builder.layout === 'struct' ? [...builder.unreadFields].map((name) => path + name) : [];
   return [...own, ...partsOf(path, builder).flatMap((part) => unreadFields(...part))];

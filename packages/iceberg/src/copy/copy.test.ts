@@ -1,0 +1,267 @@
+import assert from 'node:assert/strict';
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { eventually } from '@odradek/world/testing';
+import { currentSchema, type TableMetadata } from '../format/metadata.ts';
+import { json, testLake } from '../testing/test-lake.ts';
+
+const lake = await testLake();
+after(() => lake.stop());
+
+const ids = (...numbers: number[]) =>
+  numbers.map((id) => ({ timestamp: 1000 * id, value: JSON.stringify({ id }) }));
+const has = (table: string, column: string, values: readonly unknown[]) =>
+  eventually(async () => assert.deepEqual(await lake.column(table, column), values));
+const hasIds = (table: string, ...numbers: number[]) => has(table, 'id', numbers.map(BigInt));
+const says = (troubles: ReadonlyMap<string, string>, text: RegExp, kind = 'failed') =>
+  eventually(() => assert.match(troubles.get(kind) ?? '', text));
+const typesOf = async (name: string) =>
+  Object.fromEntries(
+    currentSchema((await lake.tableOf(name))!.metadata).fields.map((each) => [
+      each.name,
+      each.type,
+    ]),
+  );
+
+/** As another writer would. */
+async function changeMetadata(
+  name: string,
+  change: (metadata: TableMetadata) => object,
+): Promise<void> {
+  const folder = join(lake.folder, 't', name, 'metadata');
+  const version = Number(await readFile(join(folder, 'version-hint.text'), 'utf8'));
+  const { metadata } = (await lake.tableOf(name))!;
+  await writeFile(
+    join(folder, `v${version + 1}.metadata.json`),
+    JSON.stringify({ ...metadata, ...change(metadata) }),
+  );
+}
+
+async function copyOnce(topic: string, ...expected: number[]): Promise<void> {
+  await using _copy = lake.copy(topic);
+  await hasIds(topic, ...expected);
+}
+
+async function recreate(topic: string, records: ReturnType<typeof ids>): Promise<void> {
+  await lake.client.admin().deleteTopics([topic]);
+  await eventually(() => lake.fill(topic, []));
+  await using producer = lake.client.producer();
+  await producer.sendAll(records.map((record) => ({ topic, ...record })));
+}
+
+test('a task that was replaced cannot commit, or take the table back', async () => {
+  await lake.fill('fenced', ids(1));
+  await using old = lake.copy('fenced');
+  await hasIds('fenced', 1);
+  old.state.isOwner = false;
+  {
+    await using _next = lake.copy('fenced', { writer: 'next' });
+    await eventually(async () =>
+      assert.equal((await lake.tableOf('fenced'))?.progress?.writer, 'next'),
+    );
+  }
+  await lake.send('fenced', ids(2));
+  await says(old.troubles, /replaced/);
+  await hasIds('fenced', 1);
+  await copyOnce('fenced', 1, 2);
+});
+
+test('the offsets follow a rollback, and outlive the snapshots that others expire', async () => {
+  await lake.fill('rolled', ids(1));
+  await copyOnce('rolled', 1);
+  const first = (await lake.tableOf('rolled'))!.metadata['current-snapshot-id'];
+  await lake.send('rolled', ids(2));
+  await copyOnce('rolled', 1, 2);
+  await changeMetadata('rolled', () => ({ 'current-snapshot-id': first }));
+  await hasIds('rolled', 1);
+  await copyOnce('rolled', 1, 2);
+  await changeMetadata('rolled', ({ snapshots }) => ({
+    snapshots: [{ ...snapshots!.at(-1), summary: { operation: 'replace' } }],
+  }));
+  await lake.send('rolled', ids(3));
+  await copyOnce('rolled', 1, 2, 3);
+});
+
+test('a table goes on in a copy of its topic, and waits at another topic of that name', async () => {
+  await lake.fill('moved', ids(1, 2));
+  await copyOnce('moved', 1, 2);
+  await recreate('moved', ids(1, 2, 3));
+  await copyOnce('moved', 1, 2, 3);
+  await recreate('moved', ids(1, 2, 7, 8));
+  {
+    await using copy = lake.copy('moved');
+    await says(copy.troubles, /was created again.*iceberg.offset.reset/);
+  }
+  await using copy = lake.copy('moved', { reset: 'by-time' });
+  await hasIds('moved', 1, 2, 3, 7, 8);
+  assert.match(copy.incidents.join(), /^rows-in-doubt/);
+});
+
+test('records that were deleted first, and a table that is gone, are reported', async () => {
+  await lake.fill('lossy', ids(1));
+  {
+    await using _copy = lake.copy('lossy');
+    await eventually(async () =>
+      assert.match(
+        (await lake.client.admin().listGroupOffsets('copy-lossy'))[0]?.metadata ?? '',
+        /uuid/,
+      ),
+    );
+    await hasIds('lossy', 1);
+  }
+  await lake.send('lossy', ids(2, 3, 4));
+  await lake.client.admin().deleteRecords([{ topic: 'lossy', partition: 0, beforeOffset: 3 }]);
+  {
+    await using copy = lake.copy('lossy');
+    await hasIds('lossy', 1, 4);
+    assert.match(copy.incidents.join(), /^records-deleted: the offsets 1 to 2 of lossy-0/);
+  }
+  await rm(join(lake.folder, 't', 'lossy'), { recursive: true });
+  await using copy = lake.copy('lossy');
+  await hasIds('lossy', 4);
+  assert.match(copy.incidents.join(), /^table-replaced/);
+});
+
+test('a field waits for its first value, and integers that get fractions keep their values', async () => {
+  await lake.fill('guessed', json({ price: 1, note: null, _partition: 'x', list: [1] }));
+  await using copy = lake.copy('guessed');
+  await has('guessed', 'price', [1n]);
+  assert.equal((await typesOf('guessed'))['note'], undefined);
+  await lake.send('guessed', json({ price: 'none' }, { price: 2.5, note: 7, list: [0.5] }));
+  await has('guessed', 'price', [1, 2.5]);
+  await has('guessed', 'note', [null, 7n]);
+  await has('guessed', 'list', [[1], [0.5]]);
+  await has('guessed', '_partition_1', ['x', null]);
+  assert.deepEqual(
+    copy.bad.map((text) => text.split(':')[0]),
+    ['1 price'],
+  );
+});
+
+test('a column stays an integer if a value would change as a double', async () => {
+  await lake.fill('exact', [{ value: '{"id":9007199254740993}' }]);
+  await using copy = lake.copy('exact');
+  await has('exact', 'id', [9007199254740993n]);
+  await lake.send('exact', json({ id: 0.5 }, { id: 2 }));
+  await has('exact', 'id', [9007199254740993n, 2n]);
+  assert.equal(copy.bad.length, 1);
+});
+
+test('a field that cannot get a column makes its record a bad one', async () => {
+  await lake.fill('wide', json({ id: 1, tags: { a: 1 } }));
+  await using copy = lake.copy('wide');
+  await hasIds('wide', 1);
+  const tags = Object.fromEntries(Array.from({ length: 300 }, (_, index) => [`k${index}`, 1]));
+  await lake.send(
+    'wide',
+    json({ id: 2 }, { id: 3, tags }, { id: 4, tags: { b: 2 } }, 'text', { id: 5 }),
+  );
+  await hasIds('wide', 1, 2, 4, 5);
+  assert.equal(copy.bad.length, 2);
+  assert.match(copy.bad[0]!, /^2 the table cannot get a column for tags\.k0/);
+});
+
+test("an existing table's columns decide, and declared types apply to a new one", async () => {
+  const fields = [
+    { id: 1, name: 'ID', required: true, type: 'int' },
+    { id: 2, name: 'total', required: false, type: 'decimal(4, 2)' },
+  ];
+  const schema = { type: 'struct', 'schema-id': 0, fields } as const;
+  await lake
+    .catalogOf('given')
+    .create({ schema, spec: { 'spec-id': 0, fields: [] }, properties: {} });
+  await lake.fill('given', json({ id: 1, total: -1.5, more: true }, { total: 1 }));
+  await using copy = lake.copy('given', { mayEvolve: false });
+  await has('given', 'total', [-1.5]);
+  assert.deepEqual(await typesOf('given'), { ID: 'int', total: 'decimal(4, 2)' });
+  assert.deepEqual(copy.bad, ['1 ID is null, and the table requires it']);
+
+  const columns = [{ name: 'total', type: { kind: 'decimal', precision: 12, scale: 2 } }];
+  await lake.fill('_sql-catalog', [
+    {
+      key: JSON.stringify({ type: 'table', name: 'declared' }),
+      value: JSON.stringify({ version: 1, columns }),
+    },
+  ]);
+  await lake.fill('declared', json({ total: 3 }));
+  await using _declared = lake.copy('declared');
+  await has('declared', 'total', [3]);
+  assert.equal((await typesOf('declared'))['total'], 'decimal(12, 2)');
+});
+
+test('no table is made of records whose schemas are unknown', async () => {
+  await lake.fill('framed', [{ value: Buffer.of(0, 0, 0, 0, 1, 2) }]);
+  await using copy = lake.copy('framed');
+  await says(copy.troubles, /the values of the topic name schemas.*schema.registry.url/);
+  assert.equal(await lake.tableOf('framed'), undefined);
+});
+
+test('a key that has moved keeps its newest record, in whichever order they are read', async () => {
+  const record = (key: string, partition: number, id: number, isDelete = false) => ({
+    ...{ key, partition, timestamp: 1000 * id },
+    value: isDelete ? null : JSON.stringify({ id }),
+  });
+  const compact = { 'cleanup.policy': 'compact' };
+  await lake.fill(
+    'keys',
+    [record('a', 1, 5), record('b', 0, 1), record('b', 1, 2, true), record('c', 0, 3)],
+    compact,
+    2,
+  );
+  await using _copy = lake.copy('keys', { intervalMs: 500 });
+  await hasIds('keys', 3, 5);
+  await lake.send('keys', [record('a', 0, 4), record('c', 1, 6)]);
+  await hasIds('keys', 5, 6);
+});
+
+test('the placeholder of a change event is never stored', async () => {
+  const event = (op: string, id: number, text?: string) => ({
+    key: String(id),
+    value: JSON.stringify({
+      op,
+      source: { table: 't' },
+      after: text === undefined ? null : { id, text },
+    }),
+  });
+  await lake.fill('events', [
+    event('r', 1, 'a'),
+    event('c', 2, 'b'),
+    event('u', 1, '__debezium_unavailable_value'),
+    event('d', 2),
+  ]);
+  await using copy = lake.copy('events');
+  await has('events', 'text', ['a']);
+  assert.match(copy.bad.join(), /^2 an update has left out the value of text/);
+});
+
+test('a key that gets another field tells its rows apart', async () => {
+  const keyed = (id: number, payload: Record<string, number>) => {
+    const fields = Object.keys(payload).map((field) => ({ field, type: 'int32', optional: true }));
+    return { ...ids(id)[0]!, key: JSON.stringify({ schema: { type: 'struct', fields }, payload }) };
+  };
+  await lake.fill('grown', [keyed(1, { a: 1 }), keyed(2, { a: 2 })], {
+    'cleanup.policy': 'compact',
+  });
+  await using _copy = lake.copy('grown');
+  await hasIds('grown', 1, 2);
+  await lake.send('grown', [
+    keyed(3, { a: 1, b: 1 }),
+    keyed(4, { a: 1, b: 2 }),
+    keyed(5, { a: 2 }),
+  ]);
+  await hasIds('grown', 1, 3, 4, 5);
+});
+
+test('a store that refuses deletes still gets the records', async () => {
+  await lake.fill('kept', ids(1));
+  await copyOnce('kept', 1);
+  const prefix = (await lake.tableOf('kept'))!.metadata['table-uuid'].slice(-12);
+  await writeFile(join(lake.folder, 't', 'kept', 'data', `odradek-${prefix}-1-99-a.parquet`), '');
+  const openStore: typeof lake.openStore = (...given) =>
+    Object.assign(lake.openStore(...given), { delete: () => Promise.reject(new Error('denied')) });
+  await using copy = lake.copy('kept', { openStore });
+  await says(copy.troubles, /denied/, 'untidy');
+  await lake.send('kept', ids(2));
+  await hasIds('kept', 1, 2);
+});

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { TableMetadata } from '../format/metadata.ts';
+import { expiredSnapshots } from './expiry.ts';
+import { PROGRESS } from './progress.ts';
+
+const DAY_MS = 86_400_000;
+
+/** Snapshot N is from second N, and every tenth is another writer's. */
+function expired(more: Partial<TableMetadata>, nowMs = 200_000) {
+  const snapshots = Array.from({ length: 120 }, (_, index) => ({
+    'snapshot-id': index + 1,
+    'parent-snapshot-id': index,
+    'sequence-number': index + 1,
+    'timestamp-ms': 1000 * (index + 1),
+    'manifest-list': '',
+    summary: (index + 1) % 10 === 0 ? {} : { [PROGRESS]: '' },
+  }));
+  return expiredSnapshots(
+    { snapshots, 'current-snapshot-id': 120, ...more } as TableMetadata,
+    nowMs,
+  );
+}
+
+test("the sink keeps 100 snapshots of its own, and others' for five days", () => {
+  assert.deepEqual(expired({}), [1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  assert.equal(expired({}, 6 * DAY_MS).length, 119);
+});
+
+test('tags, branches and the properties of the table go first', () => {
+  const refs = {
+    audit: { type: 'branch', 'snapshot-id': 3 },
+    release: { type: 'tag', 'snapshot-id': 7 },
+  } as const;
+  assert.deepEqual(expired({ refs }), [4, 5, 6, 8, 9]);
+  const withProperty = (name: string, value: string) => expired({ properties: { [name]: value } });
+  assert.deepEqual(withProperty('history.expire.max-snapshot-age-ms', '197500'), [1, 2]);
+  assert.deepEqual(withProperty('history.expire.min-snapshots-to-keep', '119'), [1]);
+  assert.deepEqual(withProperty('gc.enabled', 'false'), []);
+});

@@ -1,0 +1,115 @@
+/** A node in this process, a directory for tables, and copies whose reports are kept. */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Client, type ProducerRecord } from '@odradek/client';
+import { startServer } from '@odradek/server';
+import { NodeReport } from '@odradek/world/node';
+import { parquetReadObjects } from 'hyparquet';
+import { DirectoryCatalog } from '../catalog/directory-catalog.ts';
+import { storeOpener } from '../catalog/stores.ts';
+import { copyTopic } from '../copy/copy-topic.ts';
+import type { CopyOptions } from '../copy/options.ts';
+import { Content } from '../format/manifests.ts';
+import { unpackers } from '../parquet/compression.ts';
+import { Deletes } from '../table/deletes.ts';
+import { Table } from '../table/table.ts';
+
+type Sent = Omit<ProducerRecord, 'topic'>;
+
+export async function testLake() {
+  const server = await startServer({});
+  const client = new Client({ bootstrapServers: server.bootstrapServers, logLevel: 'error' });
+  const producer = client.producer();
+  const folder = await mkdtemp(join(tmpdir(), 'odradek-iceberg-'));
+  const openStore = storeOpener({ properties: {}, route: {}, checkPath: () => undefined });
+  const catalogOf = (name: string) =>
+    new DirectoryCatalog(folder, { namespace: ['t'], name }, openStore);
+  const tableOf = async (name: string): Promise<Table | undefined> => {
+    const catalog = catalogOf(name);
+    const loaded = await catalog.load();
+    return loaded && new Table(catalog, loaded, openStore);
+  };
+  const send = (topic: string, records: readonly Sent[]) =>
+    producer.sendAll(records.map((record) => ({ topic, ...record })));
+  return {
+    ...{ server, client, folder, openStore, catalogOf, tableOf, send },
+    async fill(topic: string, records: readonly Sent[], configs = {}, partitions = 1) {
+      await client
+        .admin()
+        .createTopics([{ name: topic, partitions, configs: { 'retention.ms': '-1', ...configs } }]);
+      await send(topic, records);
+    },
+    copy: (topic: string, changes: Partial<CopyOptions> = {}) =>
+      startCopy({ topic, client, openStore, openCatalog: () => catalogOf(topic), ...changes }),
+    /** The values of a column, by time and offset. */
+    async column(name: string, column: string): Promise<unknown[]> {
+      const table = await tableOf(name);
+      return table === undefined ? [] : (await rowsOf(table)).map((row) => row[column] ?? null);
+    },
+    async stop() {
+      await client.close();
+      await server.stop();
+      await rm(folder, { recursive: true });
+    },
+  };
+}
+
+function startCopy(
+  given: Pick<CopyOptions, 'topic' | 'client' | 'openStore' | 'openCatalog'> & Partial<CopyOptions>,
+) {
+  const stopping = new AbortController();
+  const troubles = new Map<string, string>();
+  const [incidents, bad]: [string[], string[]] = [[], []];
+  const state = { isOwner: true };
+  const running = copyTopic({
+    name: { namespace: ['t'], name: given.topic },
+    writer: 'test',
+    consumerOptions: { groupId: `copy-${given.topic}` },
+    registry: undefined,
+    ...{ intervalMs: 10, bufferBytes: 1 << 22, mayCreate: true, mayEvolve: true, reset: 'none' },
+    ...{ keepsLatest: undefined, partitionBy: undefined, newProperties: {} },
+    signal: stopping.signal,
+    log: new NodeReport({ level: 'error' }),
+    host: {
+      confirmOwnership: () =>
+        state.isOwner ? Promise.resolve() : Promise.reject(new Error('replaced')),
+      async onRead(_partition, _count, records) {
+        bad.push(...records.map(({ record, error }) => `${record.offset} ${error.message}`));
+        return true;
+      },
+      beforeCommit: async () => undefined,
+      onCommitted: () => undefined,
+      onIncident: (kind, message) => void incidents.push(`${kind}: ${message}`),
+      onTrouble: (kind, message) =>
+        void (message ? troubles.set(kind, message) : troubles.delete(kind)),
+      onCondition: () => undefined,
+    },
+    ...given,
+  });
+  const stop = (): Promise<void> => {
+    stopping.abort();
+    return running;
+  };
+  return { troubles, incidents, bad, state, stop, [Symbol.asyncDispose]: stop };
+}
+
+/** With the library's reader. Columns have the names that they had when a file was written. */
+async function rowsOf(table: Table): Promise<Record<string, unknown>[]> {
+  const base = await table.refresh();
+  const deletes = new Deletes(table);
+  const rows: Record<string, unknown>[] = [];
+  for (const each of base.files.filter(({ content }) => content === Content.data)) {
+    const flags = await deletes.flagsOf(base, each);
+    const { buffer: file } = new Uint8Array(await table.files.read(each.path));
+    const all = await parquetReadObjects({ file, compressors: unpackers });
+    rows.push(...all.filter((_, row) => flags[row] === 0));
+  }
+  const order = (column: string, one: (typeof rows)[number], other: typeof one): number =>
+    Number(one[column]) - Number(other[column]);
+  return rows.sort((one, other) => order('_timestamp', one, other) || order('_offset', one, other));
+}
+
+export function json(...values: unknown[]): Sent[] {
+  return values.map((value) => ({ value: JSON.stringify(value) }));
+}
