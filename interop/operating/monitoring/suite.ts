@@ -36,6 +36,9 @@ const ofIncidents = new Set([
   'odradek_connect_problems',
   'odradek_consumer_missed_offsets',
   'odradek_sharegroup_progress',
+  // The tests of the command `iceberg` scrape these.
+  'odradek_iceberg_table_retention_near',
+  'odradek_iceberg_table_stalled',
   // The tests of cluster links scrape these.
   'odradek_link_failed_partitions',
   'odradek_link_lag_seconds',

@@ -43,6 +43,12 @@ test('a table is added, changed, watched and removed', { timeout: 120_000 }, asy
     assert.match(out, /empty +topics.empty +no-records/);
     assert.equal(status, 0);
   });
+  await eventually(async () => {
+    const metrics = await (await fetch(`${node.urls.get('connect.listener')}/metrics`)).text();
+    const labels = 'connector="iceberg-Shop.orders",topic="Shop.orders",table="topics.shop_orders"';
+    for (const name of ['stalled', 'retention_near'])
+      assert.ok(metrics.includes(`odradek_iceberg_table_${name}{${labels}} 0`), metrics);
+  });
 
   const changed = await iceberg(`add Shop.orders ${to} --interval 2s --set bearer.auth.token=abc`);
   assert.match(changed.out, /^change connector[^]*interval-ms=2000[^]*token=\[hidden\]/);
