@@ -10,6 +10,7 @@ const ofQuery = { topics: 'spark.live-sales', ...sales };
 const ofBatch = { topics: 'spark.batch-sales', ...sales };
 const ofStreams = { topics: 'spark.streams-sales', ...sales };
 const compacted = { 'cleanup.policy': 'compact' };
+const SINK = 'spark-example-table';
 
 /** Otherwise Spark looks for an address of this machine that others can reach. */
 const env = { SPARK_LOCAL_IP: '127.0.0.1' };
@@ -31,6 +32,15 @@ await runExample({
     const [java, ...flags] = [...(await compileJava(run, import.meta.dirname)), ...opens];
     run.start('Spark', env, [java, ...flags, 'StreamingSales']);
     run.start('app.ts');
+    const warehouse = join(run.directory, 'lake');
+    await run.connectors.create(SINK, {
+      'connector.class': 'IcebergSink',
+      topics: 'spark.orders',
+      'iceberg.catalog.warehouse': warehouse,
+      'iceberg.tables': 'shop.orders',
+      // The default of a minute is too long to watch.
+      'iceberg.control.commit.interval-ms': '1000',
+    });
     run.show(run.follow(ofQuery), ({ key, value }) =>
       key?.startsWith('books@') ? `${key}: ${JSON.stringify(value)}` : undefined,
     );
@@ -59,9 +69,15 @@ await runExample({
     const what = `the ${expected.size} sums of the streaming query equal the Streams result`;
     await run.expect(what, () => lastValuesIn(ofQuery), expected);
 
-    run.say('running the batch over the history of spark.orders');
-    await runToEnd(run, java, [...flags, 'BatchSales']);
-    await run.expect('so do those of the batch', () => lastValuesIn(ofBatch), expected);
+    // The sink's group has the offsets that are in the table.
+    await run.caughtUp(`connect-${SINK}`, ['spark.orders']);
+    run.say(`running the batch over the Iceberg table in ${join(warehouse, 'shop/orders')}`);
+    await runToEnd(run, java, [...flags, 'BatchSales', warehouse]);
+    await run.expect(
+      'so do those of the batch over the table',
+      () => lastValuesIn(ofBatch),
+      expected,
+    );
   },
 });
 

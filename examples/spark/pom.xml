@@ -7,7 +7,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <spark.version>4.3.0</spark.version>
+    <spark.version>4.1.4</spark.version>
   </properties>
 
   <dependencies>
@@ -20,6 +20,12 @@
       <groupId>org.apache.spark</groupId>
       <artifactId>spark-sql-kafka-0-10_2.13</artifactId>
       <version>${spark.version}</version>
+    </dependency>
+    <!-- It is built for one version of Spark, which is in its name. -->
+    <dependency>
+      <groupId>org.apache.iceberg</groupId>
+      <artifactId>iceberg-spark-runtime-4.1_2.13</artifactId>
+      <version>1.12.0</version>
     </dependency>
   </dependencies>
 

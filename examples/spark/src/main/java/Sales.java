@@ -4,19 +4,11 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 
-import java.util.Map;
-
-/** What the streaming query and the batch share: Spark, the source and the computation. */
+/** What the streaming query and the batch share: Spark and the computation. */
 class Sales {
   static final String SERVERS = System.getenv().getOrDefault("BOOTSTRAP_SERVERS", "localhost:9092");
 
-  static final Map<String, String> ORDERS = Map.of(
-      "kafka.bootstrap.servers", SERVERS,
-      "kafka.isolation.level", "read_committed",
-      "subscribe", "spark.orders",
-      "startingOffsets", "earliest");
-
-  static SparkSession localSpark() {
+  static SparkSession.Builder localSpark() {
     return SparkSession.builder()
         .appName("sales")
         .master("local[2]")
@@ -26,15 +18,13 @@ class Sales {
         // The default of 200 is for a cluster.
         .config("spark.sql.shuffle.partitions", 2)
         // A streaming query would turn it off, with a warning.
-        .config("spark.sql.adaptive.enabled", false)
-        .getOrCreate();
+        .config("spark.sql.adaptive.enabled", false);
   }
 
-  /** From records of orders to records with the sums of each category and hour. */
-  static Dataset<Row> perHour(Dataset<Row> records) {
-    return records
-        .selectExpr("from_json(string(value), 'category STRING, timeMs LONG, cents LONG') AS order")
-        .selectExpr("order.*", "timestamp_millis(order.timeMs) AS time")
+  /** From orders to records with the sums of each category and hour. */
+  static Dataset<Row> perHour(Dataset<Row> orders) {
+    return orders
+        .withColumn("time", timestamp_millis(col("timeMs")))
         // Lets the streaming query forget old hours. A batch ignores it.
         .withWatermark("time", "1 day")
         .groupBy(col("category"), window(col("time"), "1 hour"))

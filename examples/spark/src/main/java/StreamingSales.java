@@ -4,8 +4,18 @@
  */
 public class StreamingSales {
   public static void main(String[] args) throws Exception {
-    var records = Sales.localSpark().readStream().format("kafka").options(Sales.ORDERS).load();
-    Sales.perHour(records)
+    var orders = Sales.localSpark()
+        .getOrCreate()
+        .readStream()
+        .format("kafka")
+        .option("kafka.bootstrap.servers", Sales.SERVERS)
+        .option("kafka.isolation.level", "read_committed")
+        .option("subscribe", "spark.orders")
+        .option("startingOffsets", "earliest")
+        .load()
+        .selectExpr("from_json(string(value), 'category STRING, timeMs LONG, cents LONG') AS order")
+        .select("order.*");
+    Sales.perHour(orders)
         .writeStream()
         .outputMode("update")
         .format("kafka")
