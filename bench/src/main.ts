@@ -22,6 +22,7 @@ import { cores } from './cores/cores.ts';
 import { gateway } from './gateway/gateway.ts';
 import { groupMembers } from './group-members.ts';
 import { growth } from './growth/growth.ts';
+import { iceberg } from './iceberg/iceberg.ts';
 import { links } from './links.ts';
 import { manyTopics } from './many-topics.ts';
 import type { BenchRun, Section } from './measuring/bench-run.ts';
@@ -60,6 +61,7 @@ const sections: readonly Section[] = [
   clientLoads,
   serdes,
   connectDatabases,
+  iceberg,
   groupMembers,
   shareQueue,
   transactions,
