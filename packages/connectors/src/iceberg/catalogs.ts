@@ -12,7 +12,7 @@ import {
 import { routeOf } from '../http/route.ts';
 import { catalogTypeOf, type IcebergConfig, under } from './settings.ts';
 
-export interface Lake {
+interface Lake {
   readonly openStore: OpenStore;
   openCatalog(name: TableName): Catalog;
 }

@@ -42,7 +42,7 @@ export const icebergSettings = {
     null,
   ),
   'iceberg.catalog.s3.access-key-id': setting.string(
-    "By default the catalog's credentials for the table are used, or else [the worker's](s3.md#credentials).",
+    "By default the catalog's credentials for the table are used, or else [the worker's](../connect/connectors/s3.md#credentials).",
     null,
   ),
   'iceberg.catalog.s3.secret-access-key': setting.password('The secret of that key.', null),

@@ -9,7 +9,7 @@ import { TableError } from '../format/table-error.ts';
 /** `access` gives the catalog's newest settings for the store, since its credentials expire. */
 export type OpenStore = (location: string, access: () => Properties) => ConditionalStore;
 
-export interface StoreSettings {
+interface StoreSettings {
   /** With Iceberg's names, such as `s3.endpoint`. They go before those of the catalog. */
   readonly properties: Properties;
   readonly route: HttpRoute;

@@ -13,7 +13,7 @@ import type { CopyOptions } from './options.ts';
 import { startPositions } from './start-positions.ts';
 import { type TopicState, topicSettingsOf } from './topic.ts';
 
-export interface OpeningParts {
+interface OpeningParts {
   readonly catalog: Catalog;
   readonly columns: TopicColumns;
   readonly topic: TopicState;

@@ -20,7 +20,7 @@ import type { CopyOptions } from './options.ts';
 import type { TableWatch } from './table-watch.ts';
 import type { TopicState } from './topic.ts';
 
-export interface SessionParts {
+interface SessionParts {
   readonly table: Table;
   /** When the table was taken. */
   readonly topic: TopicState;

@@ -16,7 +16,7 @@ import { type PartitionValue, resultTypeOf } from './transforms.ts';
 export const Content = { data: 0, positionDeletes: 1, equalityDeletes: 2 } as const;
 export const Status = { existing: 0, added: 1, deleted: 2 } as const;
 
-export type ByColumn<Value> = readonly { readonly key: number; readonly value: Value }[];
+type ByColumn<Value> = readonly { readonly key: number; readonly value: Value }[];
 
 export interface ContentFile {
   readonly content: number;

@@ -31,7 +31,7 @@ export interface Snapshot {
   readonly 'schema-id'?: number;
 }
 
-export interface Reference {
+interface Reference {
   readonly 'snapshot-id': Long;
   readonly type: 'branch' | 'tag';
 }

@@ -11,7 +11,7 @@ export interface Field {
   readonly doc?: string;
 }
 
-export interface StructType {
+interface StructType {
   readonly type: 'struct';
   readonly fields: readonly Field[];
 }
@@ -63,7 +63,7 @@ export function scalarFields(fields: readonly Field[], prefix = ''): [string, Fi
   });
 }
 
-export interface Decimal {
+interface Decimal {
   readonly precision: number;
   readonly scale: number;
   /** The fewest that hold all of its values. */

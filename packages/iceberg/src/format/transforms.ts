@@ -8,7 +8,7 @@ import type { Type } from './schema.ts';
 export type PartitionValue = null | boolean | Long | string | Uint8Array;
 
 /** Takes a value in Parquet's plain encoding, without the length of a text. */
-export type Transform = (bytes: Buffer, start: number, end: number) => PartitionValue;
+type Transform = (bytes: Buffer, start: number, end: number) => PartitionValue;
 
 const HOUR_MICROS = 3_600_000_000;
 const DAY_MICROS = 24 * HOUR_MICROS;

@@ -15,7 +15,7 @@ const ENTRIES_MAX = 4096;
 const PROBES_MAX = 64;
 
 export function dictionaryOf(leaf: Leaf): Dictionary | undefined {
-  const { values, size, count, column } = leaf;
+  const { values, view, size, count, column } = leaf;
   const entryCountMax = Math.min(ENTRIES_MAX, count >> 1);
   if (column.width !== 0 || size === 0 || entryCountMax === 0) return undefined;
   const mask = (4 << (31 - Math.clz32(entryCountMax))) - 1;
@@ -30,7 +30,7 @@ export function dictionaryOf(leaf: Leaf): Dictionary | undefined {
     let entry = slots[slot] ?? -1;
     for (
       let probe = 0;
-      entry >= 0 && !isRepeat(values, firstPositions[entry] ?? 0, at, end);
+      entry >= 0 && !isRepeat(view, firstPositions[entry] ?? 0, at, end);
       probe++
     ) {
       if (probe === PROBES_MAX) return undefined;
@@ -42,7 +42,7 @@ export function dictionaryOf(leaf: Leaf): Dictionary | undefined {
       entry = firstPositions.push(at) - 1;
       slots[slot] = entry;
       entries.reserve(0, end - at);
-      entries.appendValue(values, at + 4, end);
+      entries.appendValue(view, at + 4, end);
     }
     indexes[valueCount++] = entry;
   }
@@ -50,8 +50,9 @@ export function dictionaryOf(leaf: Leaf): Dictionary | undefined {
 }
 
 /** The lengths are compared too, since they come first. */
-function isRepeat(values: Buffer, earlier: number, start: number, end: number): boolean {
-  for (let at = start, other = earlier; at < end; at++, other++)
-    if (values[at] !== values[other]) return false;
-  return true;
+function isRepeat(view: DataView, earlier: number, start: number, end: number): boolean {
+  const distance = start - earlier;
+  for (let at = start; at < end - 4; at += 4)
+    if (view.getInt32(at, true) !== view.getInt32(at - distance, true)) return false;
+  return view.getInt32(end - 4, true) === view.getInt32(end - 4 - distance, true);
 }

@@ -5,10 +5,10 @@ import { decompressPage, readDataPage, readDataPageV2 } from 'hyparquet/src/data
 import { readPlain } from 'hyparquet/src/plain.js';
 import { unpackers } from './compression.ts';
 import { type LeafColumn, layoutOf } from './layout.ts';
-import { Leaf } from './leaf.ts';
+import { Leaf, viewOf } from './leaf.ts';
 import { Rows } from './rows.ts';
 
-export type ReadRange = (position: number, length: number) => Promise<Uint8Array>;
+type ReadRange = (position: number, length: number) => Promise<Uint8Array>;
 
 type Decoder = Parameters<typeof readDataPage>[2];
 
@@ -68,7 +68,7 @@ function leafOf(bytes: Uint8Array, chunk: ColumnMetaData, column: LeafColumn): L
       ? definitionLevels
       : new Uint8Array(kind.num_values).fill(definitionMax);
     leaf.reserve(kind.num_values, 0);
-    leaf.appendLevels(kind.num_values, definitions, repetitionLevels);
+    leaf.appendLevels(definitions, repetitionLevels);
     const isIndexed = kind.encoding.endsWith('_DICTIONARY');
     appendValues(leaf, isIndexed ? dictionary : dataPage, isIndexed ? dataPage : undefined);
   }
@@ -79,9 +79,8 @@ function appendValues(leaf: Leaf, values: DecodedArray, indexes: DecodedArray | 
   const { width } = leaf.column;
   const { length } = indexes ?? values;
   // Numbers come in typed arrays, whose bytes are the plain encoding.
-  const numbers = ArrayBuffer.isView(values)
-    ? new Uint8Array(values.buffer, values.byteOffset, values.byteLength)
-    : undefined;
+  const numbers = ArrayBuffer.isView(values) ? viewOf(values) : undefined;
+  let page: DataView | undefined;
   for (let index = 0; index < length; index++) {
     const at = indexes === undefined ? index : Number(indexes[index]);
     if (numbers !== undefined) {
@@ -90,14 +89,14 @@ function appendValues(leaf: Leaf, values: DecodedArray, indexes: DecodedArray | 
       continue;
     }
     const value = values[at] as Uint8Array | boolean | number;
-    const bytes = typeof value === 'object' ? value : value ? TRUE : FALSE;
-    leaf.reserve(0, 4 + bytes.length);
-    leaf.appendValue(bytes, 0, bytes.length);
+    if (typeof value !== 'object') {
+      leaf.reserve(0, 1);
+      leaf.values[leaf.size++] = Number(value);
+      continue;
+    }
+    // The texts of a page are views of one buffer.
+    if (page?.buffer !== value.buffer) page = new DataView(value.buffer);
+    leaf.reserve(0, 4 + value.length);
+    leaf.appendValue(page, value.byteOffset, value.byteOffset + value.length);
   }
-}
-
-const [FALSE, TRUE] = [Uint8Array.of(0), Uint8Array.of(1)];
-
-function viewOf({ buffer, byteOffset, byteLength }: Uint8Array): DataView {
-  return new DataView(buffer, byteOffset, byteLength);
 }

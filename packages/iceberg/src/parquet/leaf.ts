@@ -2,14 +2,15 @@
 import type { LeafColumn } from './layout.ts';
 
 /** Where each row begins, and at the end where the last one ends. */
-export interface RowStarts {
+interface RowStarts {
   readonly levels: Uint32Array;
   readonly bytes: Uint32Array;
 }
 
 const EMPTY = Buffer.alloc(0);
-/** Up to this size, a loop copies faster than a call into Node. */
-const LOOP_BYTES = 32;
+const NO_VIEW = viewOf(EMPTY);
+/** Up to this size, a loop copies faster than a call into Node, which needs an object. */
+const LOOP_BYTES = 128;
 
 export class Leaf {
   readonly column: LeafColumn;
@@ -20,10 +21,14 @@ export class Leaf {
   /** Of the values, in bytes. */
   size = 0;
   values: Buffer = EMPTY;
+  /** Of `values`. It reads numbers several times faster than a `Buffer` does. */
+  view: DataView = NO_VIEW;
+  readonly #width: number;
   #starts: RowStarts | undefined;
 
   constructor(column: LeafColumn) {
     this.column = column;
+    this.#width = column.width;
   }
 
   /** Makes room for that many more levels and bytes. */
@@ -33,54 +38,57 @@ export class Leaf {
       this.definitions = grown(this.definitions, this.count, levelCount);
       this.repetitions = grown(this.repetitions, this.count, levelCount);
     }
-    if (this.size + byteCount > this.values.length)
+    if (this.size + byteCount > this.values.length) {
       this.values = grown(this.values, this.size, byteCount);
+      this.view = viewOf(this.values);
+    }
   }
 
   /** After `reserve`. Without repetitions, all are 0. */
-  appendLevels(
-    count: number,
-    definitions: ArrayLike<number>,
-    repetitions?: ArrayLike<number>,
-  ): void {
-    for (let index = 0; index < count; index++) {
-      this.definitions[this.count + index] = definitions[index] ?? 0;
-      this.repetitions[this.count + index] = repetitions?.[index] ?? 0;
-    }
-    this.count += count;
+  appendLevels(definitions: ArrayLike<number>, repetitions: ArrayLike<number> | undefined): void {
+    const end = this.count + definitions.length;
+    this.definitions.set(definitions, this.count);
+    if (repetitions?.length) this.repetitions.set(repetitions, this.count);
+    else this.repetitions.fill(0, this.count, end);
+    this.count = end;
   }
 
   /** After `reserve`. The value gets its length, if the column has no fixed width. */
-  appendValue(bytes: Uint8Array, start: number, end: number): void {
-    if (this.column.width === 0) this.size = this.values.writeUInt32LE(end - start, this.size);
-    this.size = copy(bytes, start, end, this.values, this.size);
+  appendValue(source: DataView, start: number, end: number): void {
+    if (this.#width === 0) {
+      this.view.setUint32(this.size, end - start, true);
+      this.size += 4;
+    }
+    this.#appendBytes(source, start, end);
   }
 
   /** `runs` has pairs of a first row and the row after the last. */
   appendRows(source: Leaf, runs: readonly number[]): void {
     const { levels, bytes } = source.starts;
     for (let index = 0; index < runs.length; index += 2) {
-      const [from, to] = [runs[index] ?? 0, runs[index + 1] ?? 0];
-      const [first, last] = [levels[from] ?? 0, levels[to] ?? 0];
-      const [start, end] = [bytes[from] ?? 0, bytes[to] ?? 0];
-      this.reserve(last - first, end - start);
-      copy(source.repetitions, first, last, this.repetitions, this.count);
-      this.count = copy(source.definitions, first, last, this.definitions, this.count);
-      this.size = copy(source.values, start, end, this.values, this.size);
+      const from = runs[index] ?? 0;
+      const to = runs[index + 1] ?? 0;
+      const first = levels[from] ?? 0;
+      const last = levels[to] ?? 0;
+      this.reserve(last - first, (bytes[to] ?? 0) - (bytes[from] ?? 0));
+      for (let level = first; level < last; level++) {
+        this.repetitions[this.count] = source.repetitions[level] ?? 0;
+        this.definitions[this.count++] = source.definitions[level] ?? 0;
+      }
+      this.#appendBytes(source.view, bytes[from] ?? 0, bytes[to] ?? 0);
     }
   }
 
   appendAll(source: Leaf): void {
-    this.reserve(source.count, source.size);
-    copy(source.repetitions, 0, source.count, this.repetitions, this.count);
-    this.count = copy(source.definitions, 0, source.count, this.definitions, this.count);
-    this.size = copy(source.values, 0, source.size, this.values, this.size);
+    const { count, size, definitions, repetitions } = source;
+    this.reserve(count, size);
+    this.appendLevels(definitions.subarray(0, count), repetitions.subarray(0, count));
+    this.#appendBytes(source.view, 0, size);
   }
 
   /** Where the value that begins at this byte ends. */
   endOf(at: number): number {
-    const { width } = this.column;
-    return at + (width === 0 ? 4 + this.values.readUInt32LE(at) : width);
+    return at + (this.#width === 0 ? 4 + this.view.getInt32(at, true) : this.#width);
   }
 
   get starts(): RowStarts {
@@ -88,7 +96,8 @@ export class Leaf {
     const { definitions, repetitions, count } = this;
     const { definitionMax } = this.column;
     const [levels, bytes] = [new Uint32Array(count + 1), new Uint32Array(count + 1)];
-    let [row, at] = [0, 0];
+    let row = 0;
+    let at = 0;
     for (let level = 0; level < count; level++) {
       if (repetitions[level] === 0) {
         levels[row] = level;
@@ -98,25 +107,32 @@ export class Leaf {
     }
     levels[row] = count;
     bytes[row] = at;
-    return (this.#starts = { levels, bytes });
+    this.#starts = { levels, bytes };
+    return this.#starts;
   }
+
+  #appendBytes(source: DataView, start: number, end: number): void {
+    const { view, size } = this;
+    this.size += end - start;
+    if (end - start > LOOP_BYTES)
+      return this.values.set(
+        new Uint8Array(source.buffer, source.byteOffset + start, end - start),
+        size,
+      );
+    let from = start;
+    let to = size;
+    for (; from + 4 <= end; from += 4, to += 4)
+      view.setInt32(to, source.getInt32(from, true), true);
+    for (; from < end; from++, to++) view.setUint8(to, source.getUint8(from));
+  }
+}
+
+export function viewOf({ buffer, byteOffset, byteLength }: ArrayBufferView): DataView {
+  return new DataView(buffer, byteOffset, byteLength);
 }
 
 function grown(bytes: Uint8Array, usedCount: number, moreCount: number): Buffer {
   const larger = Buffer.allocUnsafe(Math.max(usedCount + moreCount, 2 * usedCount));
   larger.set(bytes.subarray(0, usedCount));
   return larger;
-}
-
-/** Returns the position after the copy. */
-function copy(
-  source: Uint8Array,
-  start: number,
-  end: number,
-  target: Uint8Array,
-  at: number,
-): number {
-  if (end - start > LOOP_BYTES) target.set(source.subarray(start, end), at);
-  else for (let from = start, to = at; from < end; from++, to++) target[to] = source[from] ?? 0;
-  return at + end - start;
 }

@@ -48,6 +48,6 @@ export function runsOf(count: number, isKept: (row: number) => boolean): Runs {
   return runs;
 }
 
-export function rowCountOf(runs: Readonly<Runs>): number {
+function rowCountOf(runs: Readonly<Runs>): number {
   return runs.reduce((sum, row, index) => sum + (index % 2 === 0 ? -row : row), 0);
 }

@@ -1,10 +1,10 @@
 /** The lowest and highest values of a column, by which readers skip files and row groups. */
 import type { Statistics } from 'hyparquet';
 import type { LeafColumn } from './layout.ts';
-import type { Leaf } from './leaf.ts';
+import { type Leaf, viewOf } from './leaf.ts';
 
 /** Compares two plain values of one buffer, by their positions. */
-type Compare = (values: Buffer, one: number, other: number) => number;
+type Compare = (values: DataView, one: number, other: number) => number;
 
 /** Longer bounds are cut, since every manifest carries them. */
 const BOUND_BYTES_MAX = 32;
@@ -35,14 +35,15 @@ export class ColumnStatistics {
     own.valueCount = count;
     for (let level = 0; level < count; level++)
       if (definitions[level] !== column.definitionMax) own.nullCount++;
-    const { values, size } = distinct;
+    const { values, view, size } = distinct;
     const [compare, { isFloat }] = [own.#compare, own];
-    let [lowest, highest] = [-1, -1];
+    let lowest = -1;
+    let highest = -1;
     for (let at = 0; at < size; at = distinct.endOf(at)) {
-      if (isFloat && Number.isNaN(floatAt(column, values, at))) own.nanCount++;
+      if (isFloat && Number.isNaN(floatAt(column, view, at))) own.nanCount++;
       else if (lowest < 0) [lowest, highest] = [at, at];
-      else if (compare(values, at, highest) > 0) highest = at;
-      else if (compare(values, at, lowest) < 0) lowest = at;
+      else if (compare(view, at, highest) > 0) highest = at;
+      else if (compare(view, at, lowest) < 0) lowest = at;
     }
     if (lowest < 0) return own;
     own.#lowest = Buffer.from(values.subarray(lowest, distinct.endOf(lowest)));
@@ -56,7 +57,7 @@ export class ColumnStatistics {
     this.nanCount += other.nanCount;
     const outer = (sign: number, one: Buffer | undefined, two: Buffer | undefined) => {
       if (one === undefined || two === undefined) return one ?? two;
-      return sign * this.#compare(Buffer.concat([one, two]), 0, one.length) > 0 ? one : two;
+      return sign * this.#compare(viewOf(Buffer.concat([one, two])), 0, one.length) > 0 ? one : two;
     };
     this.#lowest = outer(-1, this.#lowest, other.#lowest);
     this.#highest = outer(1, this.#highest, other.#highest);
@@ -86,7 +87,7 @@ export class ColumnStatistics {
       const bytes = bigEndian(column, plain);
       return BigInt.asIntN(8 * bytes.length, BigInt(`0x${bytes.toString('hex')}`));
     }
-    if (this.isFloat) return floatAt(column, plain, 0);
+    if (this.isFloat) return floatAt(column, viewOf(plain), 0);
     if (column.element.type === 'BOOLEAN') return plain[0] === 1;
     if (column.element.type === 'INT32') return plain.readInt32LE();
     if (column.element.type === 'INT64') return plain.readBigInt64LE();
@@ -94,28 +95,29 @@ export class ColumnStatistics {
   }
 }
 
-function floatAt({ width }: LeafColumn, values: Buffer, at: number): number {
-  return width === 4 ? values.readFloatLE(at) : values.readDoubleLE(at);
+function floatAt({ width }: LeafColumn, values: DataView, at: number): number {
+  return width === 4 ? values.getFloat32(at, true) : values.getFloat64(at, true);
 }
 
 function comparisonOf(column: LeafColumn): Compare {
   const { element, width } = column;
   switch (element.type) {
     case 'INT32':
-      return (values, one, other) => values.readInt32LE(one) - values.readInt32LE(other);
+      return (values, one, other) => values.getInt32(one, true) - values.getInt32(other, true);
     case 'INT64':
       return (values, one, other) =>
-        values.readInt32LE(one + 4) - values.readInt32LE(other + 4) ||
-        values.readUInt32LE(one) - values.readUInt32LE(other);
+        values.getInt32(one + 4, true) - values.getInt32(other + 4, true) ||
+        Math.sign(values.getUint32(one, true) - values.getUint32(other, true));
     case 'FLOAT':
     case 'DOUBLE':
-      // The sign tells -0 from 0, and equal infinities give NaN.
+      // The sign bit tells -0 from 0, and equal infinities give NaN.
       return (values, one, other) =>
-        floatAt(column, values, one) - floatAt(column, values, other) ||
-        ((values[other + width - 1] ?? 0) >> 7) - ((values[one + width - 1] ?? 0) >> 7);
+        Math.sign(floatAt(column, values, one) - floatAt(column, values, other)) ||
+        (values.getUint8(other + width - 1) >> 7) - (values.getUint8(one + width - 1) >> 7);
     case 'BYTE_ARRAY':
       return (values, one, other) => {
-        const [size, otherSize] = [values.readUInt32LE(one), values.readUInt32LE(other)];
+        const size = values.getInt32(one, true);
+        const otherSize = values.getInt32(other, true);
         return (
           difference(values, one + 4, other + 4, Math.min(size, otherSize)) || size - otherSize
         );
@@ -123,15 +125,18 @@ function comparisonOf(column: LeafColumn): Compare {
     default: {
       const isSigned = element.converted_type === 'DECIMAL';
       return (values, one, other) =>
-        (isSigned ? values.readInt8(one) - values.readInt8(other) : 0) ||
+        (isSigned ? values.getInt8(one) - values.getInt8(other) : 0) ||
         difference(values, one, other, width);
     }
   }
 }
 
-function difference(values: Buffer, one: number, other: number, size: number): number {
-  for (let index = 0; index < size; index++) {
-    const sign = (values[one + index] ?? 0) - (values[other + index] ?? 0);
+function difference(values: DataView, one: number, other: number, size: number): number {
+  let index = 0;
+  while (index + 4 <= size && values.getInt32(one + index) === values.getInt32(other + index))
+    index += 4;
+  for (; index < size; index++) {
+    const sign = values.getUint8(one + index) - values.getUint8(other + index);
     if (sign !== 0) return sign;
   }
   return 0;

@@ -20,7 +20,7 @@ import {
   type TopicColumns,
 } from './topic-columns.ts';
 
-export interface DecoderParts {
+interface DecoderParts {
   readonly table: Table;
   readonly mode: Mode;
   readonly sources: ColumnSources;

@@ -8,7 +8,7 @@ import type { Retyping } from '../upkeep/retype.ts';
 import { isWithin, pathTo, recordColumns } from './names.ts';
 import { icebergTypeOf, isPrimitive, isPromotion, JSON_DOC } from './types.ts';
 
-export interface EvolutionRules {
+interface EvolutionRules {
   readonly lastId: number;
   /** Whether a type at this path is only a guess from JSON without a schema. */
   isGuessed(path: string): boolean;

@@ -19,7 +19,7 @@ import { fieldOf, pathTo, recordColumns, VALUE } from './names.ts';
 import { type Fault, isNullAt, shred } from './shredding.ts';
 import { sqlTypeOf } from './types.ts';
 
-export interface ReaderParts {
+interface ReaderParts {
   readonly schema: Schema;
   readonly mode: Mode;
   /** Only their hints count, and whether they have schema ids. */

@@ -2,7 +2,7 @@
 import { type ColumnData, INLINE_BYTES_MAX } from '@odradek/sql/tables';
 import { childrenOf, decimalOf, type Field } from '../format/schema.ts';
 import type { Layout } from '../parquet/layout.ts';
-import type { Leaf } from '../parquet/leaf.ts';
+import { type Leaf, viewOf } from '../parquet/leaf.ts';
 import { Rows } from '../parquet/rows.ts';
 
 /** The places of a column at some depth, with the levels that they have reached there. */
@@ -84,6 +84,12 @@ function placesOf(count: number): Places {
 
 function withoutNulls(above: Places, data: ColumnData): Places {
   const isNull = data.validity && isNullAt(data);
+  // All places that have a value have the same level.
+  if (isNull === undefined && !above.indexes.includes(-1))
+    return {
+      ...above,
+      definitions: above.definitions.slice().fill((above.definitions[0] ?? 0) + 1),
+    };
   const indexes = isNull ? above.indexes.slice() : above.indexes;
   const definitions = above.definitions.slice();
   for (let place = 0; place < indexes.length; place++) {
@@ -99,9 +105,9 @@ function withoutNulls(above: Places, data: ColumnData): Places {
 function itemsOf(lists: Places, data: ColumnData, depth: number): Places {
   const words = new Uint32Array(data.slots ?? new ArrayBuffer(0));
   const lengthAt = (index: number): number => (index < 0 ? 0 : (words[4 * index + 2] ?? 0));
-  const items = placesOf(
-    lists.indexes.reduce((sum, index) => sum + Math.max(1, lengthAt(index)), 0),
-  );
+  let count = 0;
+  for (const index of lists.indexes) count += Math.max(1, lengthAt(index));
+  const items = placesOf(count);
   for (let list = 0, place = 0; list < lists.indexes.length; list++) {
     const index = lists.indexes[list] ?? -1;
     const length = lengthAt(index);
@@ -139,14 +145,16 @@ function shredLeaf(
   const heap = Buffer.from(data.heap ?? new ArrayBuffer(0));
   const { width } = leaf.column;
   leaf.reserve(indexes.length, width > 0 ? width * data.count : slots.length + heap.length);
-  leaf.appendLevels(indexes.length, definitions, repetitions);
+  leaf.appendLevels(definitions, repetitions);
   if (width > 0) return appendFixed(leaf, field.type, slots, data.count, indexes);
   const words = new Int32Array(slots.buffer);
-  for (const index of indexes) {
+  const [inline, outside] = [viewOf(slots), viewOf(heap)];
+  for (let place = 0; place < indexes.length; place++) {
+    const index = indexes[place] ?? -1;
     if (index < 0) continue;
     const size = words[4 * index] ?? 0;
     const start = size <= INLINE_BYTES_MAX ? 16 * index + 4 : (words[4 * index + 2] ?? 0);
-    leaf.appendValue(size <= INLINE_BYTES_MAX ? slots : heap, start, start + size);
+    leaf.appendValue(size <= INLINE_BYTES_MAX ? inline : outside, start, start + size);
   }
   const { placeholder } = shredding;
   if (placeholder === undefined || !heap.includes(placeholder)) return;
@@ -167,10 +175,11 @@ function appendFixed(
 ): void {
   const { values, column } = leaf;
   const { width } = column;
+  const view = viewOf(slots);
   const slotWidth = slots.length / count;
   const isBigEndian = column.element.type === 'FIXED_LEN_BYTE_ARRAY';
   if (!isBigEndian && slotWidth === width && indexes.length === count && !indexes.includes(-1))
-    return leaf.appendValue(slots, 0, slots.length);
+    return leaf.appendValue(view, 0, slots.length);
   const flipped = decimalOf(type) === undefined ? 0x80 : 0;
   for (const index of indexes) {
     if (index < 0) continue;
@@ -178,11 +187,7 @@ function appendFixed(
     if (isBigEndian) {
       for (let byte = 0; byte < width; byte++)
         values[leaf.size++] = (slots[start + width - 1 - byte] ?? 0) ^ (byte === 0 ? flipped : 0);
-    } else if (slotWidth === width) leaf.appendValue(slots, start, start + width);
-    else
-      leaf.size = values.writeInt32LE(
-        (((slots[start + 1] ?? 0) << 24) >> 16) | (slots[start] ?? 0),
-        leaf.size,
-      );
+    } else if (slotWidth === width) leaf.appendValue(view, start, start + width);
+    else leaf.size = values.writeInt32LE(view.getInt16(start, true), leaf.size);
   }
 }

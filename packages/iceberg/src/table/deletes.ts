@@ -5,7 +5,7 @@
 import { Content } from '../format/manifests.ts';
 import { integerAt } from '../format/transforms.ts';
 import { layoutOfFields } from '../parquet/layout.ts';
-import type { Leaf } from '../parquet/leaf.ts';
+import { type Leaf, viewOf } from '../parquet/leaf.ts';
 import { Rows } from '../parquet/rows.ts';
 import { type LiveFile, retainKeys } from './contents.ts';
 import type { NewFile } from './snapshot-writer.ts';
@@ -118,9 +118,10 @@ function deleteRows(path: Buffer, positions: readonly number[]): Rows {
   const [paths, numbers] = rows.leaves as [Leaf, Leaf];
   paths.reserve(length, length * (4 + path.length));
   numbers.reserve(length, 8 * length);
-  for (const leaf of rows.leaves) leaf.appendLevels(length, new Uint8Array(length));
+  for (const leaf of rows.leaves) leaf.appendLevels(new Uint8Array(length), undefined);
+  const text = viewOf(path);
   for (const position of positions) {
-    paths.appendValue(path, 0, path.length);
+    paths.appendValue(text, 0, path.length);
     numbers.values.writeUInt32LE(position, numbers.size);
     numbers.size = numbers.values.writeUInt32LE(0, numbers.size + 4);
   }

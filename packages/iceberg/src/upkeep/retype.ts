@@ -69,7 +69,10 @@ function converted(rows: Rows, { oldId, newId }: Retyping): Rows {
     const { width } = old.column;
     const leaf = new Leaf(column);
     leaf.reserve(old.count, (8 * old.size) / width);
-    leaf.appendLevels(old.count, old.definitions, old.repetitions);
+    leaf.appendLevels(
+      old.definitions.subarray(0, old.count),
+      old.repetitions.subarray(0, old.count),
+    );
     for (let at = 0; at < old.size; at += width) {
       const value = integerAt(old.values, at, at + width);
       if (typeof value === 'bigint' && BigInt(Number(value)) !== value) throw new Inexact();

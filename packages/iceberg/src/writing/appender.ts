@@ -106,7 +106,8 @@ function partsOf(
     const { bytes } = leaf.starts;
     const lengthSize = leaf.column.width === 0 ? 4 : 0;
     return (row: number): PartitionValue => {
-      const [start, end] = [bytes[row] ?? 0, bytes[row + 1] ?? 0];
+      const start = bytes[row] ?? 0;
+      const end = bytes[row + 1] ?? 0;
       return start === end ? null : apply(leaf.values, start + lengthSize, end);
     };
   });

@@ -34,7 +34,8 @@ export class Changes {
   }
 
   #slotOf(hashes: Int32Array, at: number): number {
-    const [slots, own] = [this.#slots, this.keys.hashes];
+    const slots = this.#slots;
+    const own = this.keys.hashes;
     const mask = slots.length - 1;
     for (let slot = (hashes[at] ?? 0) & mask; ; slot = (slot + 1) & mask) {
       const start = HASH_WORDS * ((slots[slot] ?? 0) - 1);

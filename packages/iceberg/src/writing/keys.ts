@@ -19,7 +19,7 @@ export interface Keys {
   readonly timesMs: Float64Array;
 }
 
-export interface KeyColumns {
+interface KeyColumns {
   readonly key: number;
   readonly partition: number;
   readonly time: number;
@@ -69,7 +69,8 @@ export function readKeys(rows: Rows, columns: KeyColumns, keys: Keys, first: num
     if (leaf === undefined) continue;
     const { bytes } = leaf.starts;
     for (let row = 0; row < rows.count; row++) {
-      const [start, end] = [bytes[row] ?? 0, bytes[row + 1] ?? 0];
+      const start = bytes[row] ?? 0;
+      const end = bytes[row + 1] ?? 0;
       if (start < end) numbers[first + row] = Number(integerAt(leaf.values, start, end)) / unit;
     }
   }
@@ -81,8 +82,10 @@ function hashLeaf(leaf: Leaf, rowCount: number, hashes: Int32Array): void {
   const { levels, bytes } = leaf.starts;
   const isInt = column.element.type === 'INT32';
   for (let row = 0, at = 0; row < rowCount; row++, at += HASH_WORDS) {
-    const [start, end] = [bytes[row] ?? 0, bytes[row + 1] ?? 0];
-    const [firstLevel, lastLevel] = [levels[row] ?? 0, levels[row + 1] ?? 0];
+    const start = bytes[row] ?? 0;
+    const end = bytes[row + 1] ?? 0;
+    const firstLevel = levels[row] ?? 0;
+    const lastLevel = levels[row + 1] ?? 0;
     if (start === end && lastLevel - firstLevel === 1) continue;
     mix(hashes, at, column.id);
     mix(hashes, at, (end - start) * (isInt ? 2 : 1));

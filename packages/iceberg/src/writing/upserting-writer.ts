@@ -52,7 +52,8 @@ export class UpsertingWriter implements RowWriter {
     for (let row = 0; row < rows.count; row++) {
       const action = actions[row];
       if (action === Action.skip) continue;
-      const [partition, timeMs] = [keys.partitions[row] ?? 0, keys.timesMs[row] ?? 0];
+      const partition = keys.partitions[row] ?? 0;
+      const timeMs = keys.timesMs[row] ?? 0;
       const last = this.#truncation;
       if (last !== undefined && last.partition !== partition && timeMs < last.timeMs) continue;
       if (action === Action.truncate) this.#truncate({ partition, timeMs });

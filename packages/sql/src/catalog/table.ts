@@ -60,7 +60,7 @@ export async function describeTable(
   };
 }
 
-export interface ShapeSources {
+interface ShapeSources {
   readonly registry: RegistryClient | undefined;
   readonly topic: string;
   /** Those of `CREATE TABLE`. */
