@@ -3,6 +3,7 @@ import { commands } from '../../packages/cli/src/command-list.ts';
 
 /** By a command's name, or by its first word. */
 const guides: Readonly<Record<string, string>> = {
+  iceberg: 'iceberg/README.md',
   apply: 'deploy/apply.md',
   backup: 'operate/backup.md',
   'cluster add-voter': 'operate/quorum.md',
