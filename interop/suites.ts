@@ -30,6 +30,7 @@ import { connectPlugins } from './connect/connect-plugins/suite.ts';
 import { connectRest } from './connect/connect-rest/suite.ts';
 import { connectSecure } from './connect/connect-secure/suite.ts';
 import { connectSystems } from './connect/connect-systems/suite.ts';
+import { iceberg } from './connect/iceberg/suite.ts';
 import { mirror } from './connect/mirror/suite.ts';
 import { image } from './distribution/image/suite.ts';
 import { kubernetes } from './distribution/kubernetes/suite.ts';
@@ -84,6 +85,7 @@ export const suites: readonly Suite[] = [
   kubernetes,
   apacheTests,
   image,
+  iceberg,
   webConsole,
   security,
   kerberos,

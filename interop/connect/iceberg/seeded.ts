@@ -1,0 +1,190 @@
+/** Plays the history of one seed into a table in a folder. */
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually } from '@odradek/world/testing';
+import { calls } from './copier.ts';
+import { VERSION_COUNT } from './format.ts';
+import { type Cluster, History, type Plot } from './history.ts';
+import type { Expected, Readers } from './readers.ts';
+import { faultKinds, Stage } from './stage.ts';
+
+export interface Lake {
+  readonly cluster: Cluster;
+  readonly warehouse: string;
+  readonly readers: Readers;
+}
+
+interface Play extends Lake {
+  readonly history: History;
+  readonly stage: Stage;
+}
+
+/** Consecutive seeds take them in turn. */
+const plots: readonly Plot[] = [
+  { format: 'avro', mode: 'append' },
+  { format: 'json', mode: 'latest' },
+  { format: 'avro', mode: 'changes' },
+  { format: 'protobuf', mode: 'append' },
+  { format: 'json', mode: 'append' },
+  { format: 'avro', mode: 'latest' },
+  { format: 'json', mode: 'changes' },
+  { format: 'protobuf', mode: 'latest' },
+];
+const partitionings = [
+  ...['', 'hour(_timestamp)', 'day(at)', 'hour(at)', 'month(at), bucket(id, 2)', 'year(at)'],
+  ...['region', 'truncate(region, 1)', 'bucket(region, 3)', 'count', 'truncate(count, 100)'],
+  ...['bucket(count, 4)', 'bucket(at, 3), _kafka_partition'],
+];
+const avroPartitionings = ['ok', 'bucket(uuid, 3)', 'bucket(blob, 3)', 'bucket(day, 3)'];
+/** The second has the name of a file of another table in the same folder. */
+const strays = [
+  'data/stray.parquet',
+  'data/odradek-000000000000-1-0-a.parquet',
+  'metadata/stray.avro',
+];
+const STEP_COUNT = 32;
+/** Without a stated age, the sink keeps 100 snapshots. */
+const LONG_STEP_COUNT = 100;
+
+export function plotOf(seed: number): Plot {
+  return plots[seed % plots.length] as Plot;
+}
+
+export async function playSeed(
+  lake: Lake,
+  seed: number,
+): Promise<Expected & Pick<Stage, 'hits' | 'upkeep'>> {
+  const [topic, plot] = [`seed_${seed}`, plotOf(seed)];
+  await using history = new History(lake.cluster, topic, plot, seed);
+  const { dice } = history;
+  const isLong = seed % 7 === 3;
+  const terms = [...partitionings, ...(plot.format === 'avro' ? avroPartitionings : [])];
+  const newProperties = {
+    'write.delete.mode': dice.pick(['copy-on-write', 'merge-on-read']),
+    'write.parquet.compression-codec': dice.pick(['zstd', 'gzip', 'snappy', 'uncompressed']),
+    ...(!isLong && {
+      'history.expire.max-snapshot-age-ms': '1',
+      'history.expire.min-snapshots-to-keep': '4',
+    }),
+  };
+  await history.start();
+  await history.send(0);
+  const parts = { ...lake, topic, newProperties, bufferBytes: dice.pick([2 ** 16, 2 ** 22]) };
+  const stage = new Stage(parts, seed, dice.pick([undefined, ...terms]));
+  const play = { ...lake, history, stage };
+  const location = join(lake.warehouse, 'topics', topic);
+  try {
+    await stage.reach(history.ends);
+    for (const stray of strays) writeFileSync(join(location, stray), '');
+    const count = isLong ? LONG_STEP_COUNT : STEP_COUNT;
+    for (let step = 0; step < count; step++) {
+      const version = Math.floor((step * VERSION_COUNT) / count);
+      if (dice.oneIn(count / 2)) await stage.restart(dice.pick(terms));
+      if (dice.oneIn(count)) await history.addPartition();
+      if (seed % 3 === 0 && step % (count / 4) === 5)
+        await writeWithSpark(play, version, Math.floor(seed / 3) + version);
+      else await playStep(play, version, plot.mode === 'changes' && dice.oneIn(12));
+    }
+    await demandTidy(play, location);
+  } finally {
+    await stage.stop();
+  }
+  return {
+    table: { name: topic, location },
+    rows: [...history.rows.values()],
+    hits: stage.hits,
+    upkeep: stage.upkeep,
+    seed,
+  };
+}
+
+async function playStep(
+  { history, stage }: Play,
+  version: number,
+  truncates: boolean,
+): Promise<void> {
+  const { dice } = history;
+  if (dice.oneIn(2))
+    stage.fault = { kind: dice.pick(faultKinds), call: dice.pick(calls), skipped: dice.below(2) };
+  stage.isFlaky = dice.oneIn(10);
+  if (dice.oneIn(6)) await history.send(version, 'abort');
+  await history.send(version, truncates ? 'truncate' : 'commit');
+  if (!dice.oneIn(5)) await stage.reach(history.ends);
+  if (dice.oneIn(8)) await stage.release();
+}
+
+/** Its statements touch only rows that the table has before, so the outcome is the same in either order. */
+async function writeWithSpark(
+  { history, stage, readers }: Play,
+  version: number,
+  turn: number,
+): Promise<void> {
+  const { rows, timeMs, topic } = history;
+  await stage.reach(history.ends);
+  await stage.release();
+  // Spark begins at the hint, which a late call may have set back. The next commit corrects it.
+  stage.fault = undefined;
+  stage.isFlaky = false;
+  await history.send(version);
+  await stage.reach(history.ends);
+  const table = `lake.topics.${topic}`;
+  const statements: string[] = [];
+  if (turn % 2 === 0) {
+    rows.set(`foreign ${turn}`, {
+      _kafka_partition: 'i-1',
+      _offset: `i${turn}`,
+      _timestamp: `z${timeMs}000`,
+    });
+    for (const [name, row] of rows)
+      if (
+        Number(String(row['_offset']).slice(1)) % 3 === 1 &&
+        Number(String(row['_timestamp']).slice(1)) < 1000 * timeMs
+      )
+        rows.delete(name);
+    statements.push(
+      `INSERT INTO ${table} (_kafka_partition, _offset, _timestamp) VALUES (-1, ${turn}, timestamp_millis(${timeMs}))`,
+      `DELETE FROM ${table} WHERE _offset % 3 = 1 AND _timestamp < timestamp_millis(${timeMs})`,
+    );
+  } else
+    statements.push(
+      `CALL lake.system.rewrite_data_files(table => '${table}', options => map('rewrite-all', 'true'))`,
+      turn % 4 === 1 ? `CALL lake.system.rewrite_manifests('${table}')` : `expire ${table}`,
+    );
+  await stage.interrupt(
+    () => readers.Spark.ask({ statements }),
+    () => history.send(version),
+  );
+}
+
+async function demandTidy({ history, stage, readers }: Play, location: string): Promise<void> {
+  stage.fault = undefined;
+  stage.isFlaky = false;
+  await stage.reach(history.ends);
+  await stage.release();
+  const used = await eventually(
+    async () => {
+      await stage.restart();
+      await stage.reach(history.ends);
+      await stage.rest();
+      await stage.stop();
+      const paths = (await readers.pyiceberg.ask({ filesOf: location })) as string[];
+      const known = new Set([...paths, ...strays.map((stray) => join(location, stray))]);
+      const own = readdirSync(location, { recursive: true, encoding: 'utf8' }).filter((path) =>
+        path.includes('/odradek-'),
+      );
+      assert.deepEqual(
+        own.filter((path) => !known.has(join(location, path))),
+        [],
+        'orphans are left',
+      );
+      return [...known];
+    },
+    { timeoutMs: 60_000 },
+  );
+  assert.deepEqual(
+    used.filter((path) => !existsSync(path)),
+    [],
+    'files are gone',
+  );
+}
