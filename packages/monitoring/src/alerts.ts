@@ -2,9 +2,9 @@
  * Prometheus's alert rules. A cluster is a `job`. One cause should raise one alert: replicas that
  * are behind are not reported while a broker is down, nor a group as slow while it is stuck.
  */
+import { tableProblemCodes } from '@odradek/operations/iceberg';
 import { LINK_LAG_MS_MAX } from '@odradek/operations/links';
 import { VIEW_PREFIX } from '@odradek/operations/topics';
-import { tableProblemCodes } from './doctor/table-check.ts';
 import { type Problem, runbooks } from './runbooks.ts';
 
 interface Alert {

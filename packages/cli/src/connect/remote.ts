@@ -26,7 +26,7 @@ export const remoteOptions = {
 export type WorkerChoice = ServiceChoice;
 
 /** The worker does not answer, is starting, or is in a rebalance. */
-export class WorkerUnavailable extends ClientError {
+class WorkerUnavailable extends ClientError {
   constructor(message: string, advice = '') {
     super(message, { advice, isRetriable: true });
   }

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import type { ConnectorConfig } from '@odradek/operations/apply';
 import { keyValues } from '../command-line/arguments.ts';
-import { durationMs } from '../commands/tokens/tokens.ts';
+import { durationMs } from '../command-line/duration.ts';
 import { UsageMistake } from '../process/failure.ts';
 import { type RegistryChoice, registryUrl } from '../schemas/registry.ts';
 import { connectorNameOf } from './sinks.ts';

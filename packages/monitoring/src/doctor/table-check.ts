@@ -1,13 +1,11 @@
 /** Checks Iceberg tables by the reports in their groups, so also while their sinks do not run. */
-import { describeTables, type TableDescription } from '@odradek/operations/iceberg';
+import {
+  describeTables,
+  type TableDescription,
+  tableProblemCodes,
+} from '@odradek/operations/iceberg';
 import { some } from '@odradek/world/text';
 import type { Affected, Patient, Symptoms } from './check.ts';
-
-/** The sink's own problems for what `TableStalled` and `TableRetentionNear` say. */
-export const tableProblemCodes: readonly string[] = [
-  'iceberg.table-behind',
-  'iceberg.retention-near',
-];
 
 /** `connectors` are all that the workers have, if that is known. `undefined` in a cluster without tables. */
 export async function checkTables(

@@ -32,6 +32,12 @@ export interface TableCondition {
   readonly isRetentionNear: boolean;
 }
 
+/** The sink's own problems for what a `TableCondition` says. */
+export const tableProblemCodes: readonly string[] = [
+  'iceberg.table-behind',
+  'iceberg.retention-near',
+];
+
 const PREFIX = 'iceberg:';
 /** For a commit, a restart of the sink, and clocks that differ. */
 const SLACK_MS = 90_000;

@@ -1,10 +1,10 @@
 /** Ends a planned move. */
 import { promoteLink } from '@odradek/operations/links';
 import { command, connectionOptions } from '../../command-line/command.ts';
+import { durationMs } from '../../command-line/duration.ts';
 import { linkNameOf, topicChoiceOf, topicsOption, withCluster } from '../../links/options.ts';
 import { printOpened } from '../../links/show.ts';
 import { CommandFailure } from '../../process/failure.ts';
-import { durationMs } from '../tokens/tokens.ts';
 
 export const linksPromote = command({
   name: 'links promote',

@@ -1,8 +1,9 @@
 /** Creates a delegation token. */
 
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
+import { durationMs } from '../../command-line/duration.ts';
 import { withClient } from '../../connecting/client.ts';
-import { durationMs, showTokens } from './tokens.ts';
+import { showTokens } from './tokens.ts';
 
 export const tokensCreate = command({
   name: 'tokens create',

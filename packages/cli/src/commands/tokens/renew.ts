@@ -1,8 +1,9 @@
 /** Extends the lifetime of a token. */
 
 import { command, connectionOptions } from '../../command-line/command.ts';
+import { durationMs } from '../../command-line/duration.ts';
 import { withClient } from '../../connecting/client.ts';
-import { durationMs, hmacOf, timeText } from './tokens.ts';
+import { hmacOf, timeText } from './tokens.ts';
 
 export const tokensRenew = command({
   name: 'tokens renew',
