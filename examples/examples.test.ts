@@ -1,11 +1,13 @@
 /** Runs each example that needs only Node, as a user does. Each checks its own results. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { globSync, readFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { suite } from 'node:test';
 import { promisify } from 'node:util';
 import { startServer } from '@odradek/server';
+import { Connectors } from './runner/connectors.ts';
 
 const names = [
   'clickstream',
@@ -45,6 +47,20 @@ test('on a given cluster, an example removes its connectors, and refuses to run 
   await example(...args);
   assert.deepEqual(await (await fetch(`${connectUrl}/connectors`)).json(), []);
   await assert.rejects(example(...args), /odradek topics delete .*customer-sync\.contacts/);
+});
+
+test('the runner removes an Iceberg sink, although its offsets cannot be deleted', async (context) => {
+  const warehouse = mkdtempSync(join(tmpdir(), 'odradek-warehouse-'));
+  context.after(() => rmSync(warehouse, { recursive: true }));
+  await using server = await startServer();
+  const connectors = new Connectors(server.connectUrl);
+  await connectors.create('table', {
+    'connector.class': 'IcebergSink',
+    topics: 'orders',
+    'iceberg.catalog.warehouse': warehouse,
+  });
+  await connectors.deleteAll();
+  assert.deepEqual(await (await fetch(`${server.connectUrl}/connectors`)).json(), []);
 });
 
 test('an example imports nothing outside its folder but the packages that it declares', () => {

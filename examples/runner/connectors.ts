@@ -7,7 +7,7 @@ const ATTEMPTS = 100;
 
 export class Connectors {
   readonly #url: string;
-  readonly #names: string[] = [];
+  readonly #created: { readonly name: string; readonly hasOffsets: boolean }[] = [];
 
   constructor(url: string) {
     this.#url = url;
@@ -16,14 +16,15 @@ export class Connectors {
   /** Fails if there is one with this name, which may be the user's. */
   async create(name: string, config: Readonly<Record<string, string>>): Promise<void> {
     await this.#request('POST', '', { name, config });
-    this.#names.push(name);
+    // This sink's offsets are in its table, and Connect refuses to delete them.
+    this.#created.push({ name, hasOffsets: config['connector.class'] !== 'IcebergSink' });
   }
 
   /** With their offsets, at which another run would go on. */
   async deleteAll(): Promise<void> {
-    for (const name of this.#names.splice(0)) {
+    for (const { name, hasOffsets } of this.#created.splice(0)) {
       await this.#request('PUT', `/${name}/stop`);
-      await this.#request('DELETE', `/${name}/offsets`);
+      if (hasOffsets) await this.#request('DELETE', `/${name}/offsets`);
       await this.#request('DELETE', `/${name}`);
     }
   }
