@@ -1,6 +1,6 @@
 /** Avro's object container files: a header with the schema, then blocks of values between sync markers. */
 import { deflateRawSync, inflateRawSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
-import { loadFormat } from '../load-format.ts';
+import { loadFormat } from './load-format.ts';
 
 export class ContainerError extends Error {}
 
