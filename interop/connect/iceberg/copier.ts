@@ -55,7 +55,10 @@ export class Copier {
   /** The table's offsets after its last commit. */
   offsets: readonly number[] = [];
   lastFailure: string | undefined;
-  lastCallMs: number = performance.now();
+  callCount = 0;
+  openCallCount = 0;
+  /** Only a sweep lists the data files. */
+  hasBegunSweep = false;
   #isDead = false;
   readonly #parts: CopierParts;
   readonly #stop = new AbortController();
@@ -121,8 +124,10 @@ export class Copier {
   }
 
   #call<Result>(call: Call, effect: () => Promise<Result>): Promise<Result> {
-    this.lastCallMs = performance.now();
-    return this.#isDead ? Promise.reject(new Injected()) : this.#parts.intercept(call, effect);
+    if (this.#isDead) return Promise.reject(new Injected());
+    this.callCount++;
+    this.openCallCount++;
+    return this.#parts.intercept(call, effect).finally(() => this.openCallCount--);
   }
 
   #wrapped(catalog: Catalog): Catalog {
@@ -143,8 +148,10 @@ export class Copier {
 
   readonly #openStore: OpenStore = (location, access) => {
     const store = directories(location, access);
-    const listed = (prefix: string) =>
-      this.#call('list', () => Array.fromAsync(store.list(prefix)));
+    const listed = (prefix: string) => {
+      this.hasBegunSweep ||= prefix.startsWith('data/');
+      return this.#call('list', () => Array.fromAsync(store.list(prefix)));
+    };
     return {
       url: store.url,
       get: (key, range) => this.#call('get', () => store.get(key, range)),

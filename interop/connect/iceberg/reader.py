@@ -92,7 +92,10 @@ def with_pyiceberg(table, where):
         return load(table).scan().to_arrow()
     tests = {"=": expressions.EqualTo, "<": expressions.LessThan, ">=": expressions.GreaterThanOrEqual}
     column, test = where["column"], tests.get(where["test"])
-    row_filter = test(column, literal(where["value"])) if test else expressions.IsNull(column)
+    row_filter = expressions.IsNull(column)
+    if test:
+        # In a file from before a promotion to long, pyiceberg 0.12 takes "< 2 ** 40" as true, also for a null.
+        row_filter = expressions.And(expressions.NotNull(column), test(column, literal(where["value"])))
     return load(table).scan(row_filter, PLACE).to_arrow()
 
 

@@ -77,7 +77,7 @@ export async function startReaders(warehouse: string): Promise<Readers> {
   };
 }
 
-export class Reader {
+class Reader {
   readonly #child: ChildProcess;
   readonly #lines: AsyncIterator<string, undefined>;
   readonly #logFile = join(temporaryFolder('reader'), 'log');
@@ -144,7 +144,7 @@ export class Reader {
 }
 
 /** pyiceberg 0.12 rebuilds a list of structs without its null mask, so that it reads a null list as an empty one. */
-export function withoutEmptyStructLists(row: Row): Row {
+function withoutEmptyStructLists(row: Row): Row {
   const nulled = (list: Cell = null): Cell =>
     Array.isArray(list) && list.length === 0 ? null : list;
   const pairs = row['lookup'] as readonly (readonly [Cell, Cell])[] | undefined;

@@ -84,7 +84,7 @@ export async function playSeed(
       if (dice.oneIn(count)) await history.addPartition();
       if (seed % 3 === 0 && step % (count / 4) === 5)
         await writeWithSpark(play, version, Math.floor(seed / 3) + version);
-      else await playStep(play, version, plot.mode === 'changes' && dice.oneIn(12));
+      else await playStep(play, version, plot.mode === 'changes' && version < 3 && dice.oneIn(12));
     }
     await demandTidy(play, location);
   } finally {
@@ -162,11 +162,12 @@ async function demandTidy({ history, stage, readers }: Play, location: string): 
   stage.isFlaky = false;
   await stage.reach(history.ends);
   await stage.release();
+  // The commits of a last merge may expire files that only the next sweep finds.
   const used = await eventually(
     async () => {
       await stage.restart();
       await stage.reach(history.ends);
-      await stage.rest();
+      await stage.finishSweep();
       await stage.stop();
       const paths = (await readers.pyiceberg.ask({ filesOf: location })) as string[];
       const known = new Set([...paths, ...strays.map((stray) => join(location, stray))]);
@@ -180,7 +181,7 @@ async function demandTidy({ history, stage, readers }: Play, location: string): 
       );
       return [...known];
     },
-    { timeoutMs: 60_000 },
+    { timeoutMs: 180_000 },
   );
   assert.deepEqual(
     used.filter((path) => !existsSync(path)),

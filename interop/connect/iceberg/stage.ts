@@ -24,7 +24,7 @@ export interface Fault {
 type StageParts = Omit<CopierParts, 'intercept' | 'onWrong' | 'onUpkeep' | 'partitionBy'>;
 
 /** Only makes it likely that a copy has done all that it wants. No check depends on it. */
-const QUIET_MS = 150;
+const QUIET_MS = 50;
 
 export class Stage {
   /** It waits for its call. */
@@ -93,13 +93,19 @@ export class Stage {
   async release(): Promise<void> {
     for (const { copier, release } of this.#hanging.splice(0)) {
       release();
-      await sleep(QUIET_MS / 3);
+      await sleep(QUIET_MS);
       await copier.stop();
     }
   }
 
-  async rest(): Promise<void> {
-    while (performance.now() - this.#copier.lastCallMs < QUIET_MS) await sleep(QUIET_MS / 3);
+  /** Waits until a sweep has begun, and the copy makes no more calls. */
+  async finishSweep(): Promise<void> {
+    const copier = this.#copier;
+    await until('a sweep has ended', async () => {
+      const seenCount = copier.callCount;
+      await sleep(QUIET_MS);
+      return copier.hasBegunSweep && copier.openCallCount === 0 && copier.callCount === seenCount;
+    });
   }
 
   async stop(): Promise<void> {
