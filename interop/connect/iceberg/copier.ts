@@ -27,7 +27,7 @@ export const upkeepKinds = ['merge', 'expiry', 'sweep'] as const;
 export type Upkeep = (typeof upkeepKinds)[number];
 
 /** Stands between the copy and each call. `effect` makes the real call. */
-export type Intercept = <Result>(call: Call, effect: () => Promise<Result>) => Promise<Result>;
+type Intercept = <Result>(call: Call, effect: () => Promise<Result>) => Promise<Result>;
 
 export interface CopierParts
   extends Pick<CopyOptions, 'topic' | 'partitionBy' | 'newProperties' | 'bufferBytes'> {

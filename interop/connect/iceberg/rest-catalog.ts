@@ -11,7 +11,7 @@ import { freePort } from '../../harness/programs/ports.ts';
 import { needed, startProcess } from '../../harness/programs/servers.ts';
 import { jarsOf, javaClasses } from '../../harness/programs/toolchains.ts';
 
-export interface RestCatalog extends AsyncDisposable {
+interface RestCatalog extends AsyncDisposable {
   /** Without a login. */
   readonly url: string;
   readonly guardedUrl: string;

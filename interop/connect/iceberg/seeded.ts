@@ -123,7 +123,7 @@ async function writeWithSpark(
   const { rows, timeMs, topic } = history;
   await stage.reach(history.ends);
   await stage.release();
-  // Spark begins at the hint, which a late call may have set back. The next commit corrects it.
+  // Spark begins at the hint, which is behind after a fault until the next commit.
   stage.fault = undefined;
   stage.isFlaky = false;
   await history.send(version);

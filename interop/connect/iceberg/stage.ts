@@ -14,7 +14,7 @@ export const faultKinds = [
   'late',
 ] as const;
 
-export interface Fault {
+interface Fault {
   readonly kind: (typeof faultKinds)[number];
   readonly call: Call;
   /** So many calls of that kind succeed first. */

@@ -91,7 +91,7 @@ export class DirectoryCatalog implements Catalog {
     if ((await this.#store.get(keyOf(before.number), { position: 0, length: 1 })) === undefined)
       throw new Error(`${this.#location} has changed many times during a commit`);
     this.#current = { number, bytes, metadata };
-    await this.#store.put(HINT, Buffer.from(String(number)));
+    await this.#hint(number);
     // The next commit tries again, and a store that refuses all deletes is reported by the sweep.
     await this.#removeBefore(number - KEPT_VERSIONS).catch(() => undefined);
     return metadata;
@@ -99,6 +99,13 @@ export class DirectoryCatalog implements Catalog {
 
   close(): void {
     this.#store.close();
+  }
+
+  /** Some readers go by the hint alone, and a slow write of it may have replaced a later one. */
+  async #hint(number: number): Promise<void> {
+    await this.#store.put(HINT, Buffer.from(String(number)));
+    const newest = (await this.#list()).at(-1) ?? number;
+    if (newest > number) await this.#hint(newest);
   }
 
   async #removeBefore(number: number): Promise<void> {

@@ -49,11 +49,11 @@ export class Housekeeping {
     const sequence = table.metadata['last-sequence-number'];
     if (sequence < this.#retryAt) return;
     try {
-      yield* mergeFiles(this.#upkeep);
       if (sequence >= this.#sweepDueAt) {
         yield* sweep(table, settled);
         this.#sweepDueAt = sequence + COMMITS_PER_SWEEP;
       }
+      yield* mergeFiles(this.#upkeep);
       this.#onOutcome(undefined);
     } catch (error) {
       this.#retryAt = sequence + COMMITS_AFTER_FAILURE;
