@@ -24,7 +24,7 @@ export const tableRewritten = problemKind({
   code: 'iceberg.rewriting',
   severity: 'stalled',
   subject,
-  meaning: 'A column of integers has got a fraction, and the table is being written again.',
+  meaning: 'A column of numbers needs another type, and the table is being written again.',
   advice: 'New records follow when that is done.',
 });
 

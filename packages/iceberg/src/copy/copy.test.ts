@@ -177,16 +177,20 @@ test("an existing table's columns decide, and declared types apply to a new one"
   assert.deepEqual(await typesOf('given'), { ID: 'int', total: 'decimal(4, 2)' });
   assert.deepEqual(copy.bad, ['1 ID is null, and the table requires it']);
 
-  const columns = [{ name: 'total', type: { kind: 'decimal', precision: 12, scale: 2 } }];
+  const columns = [
+    { name: 'total', type: { kind: 'decimal', precision: 12, scale: 2 } },
+    { name: 'at', type: { kind: 'timestamptz' } },
+  ];
   await lake.fill('_sql-catalog', [
     {
       key: JSON.stringify({ type: 'table', name: 'declared' }),
       value: JSON.stringify({ version: 1, columns }),
     },
   ]);
-  await lake.fill('declared', json({ total: 3 }));
+  await lake.fill('declared', json({ total: 3, at: 1000 }));
   await using _declared = lake.copy('declared');
   await has('declared', 'total', [3]);
+  await has('declared', 'at', [new Date(1000)]);
   assert.equal((await typesOf('declared'))['total'], 'decimal(12, 2)');
 });
 
@@ -264,4 +268,80 @@ test('a store that refuses deletes still gets the records', async () => {
   await says(copy.troubles, /denied/, 'untidy');
   await lake.send('kept', ids(2));
   await hasIds('kept', 1, 2);
+});
+
+test('a column takes a value only with its meaning, or its record is a bad one', async () => {
+  const samples = [
+    7,
+    0.5,
+    true,
+    'text',
+    '007',
+    '1e3',
+    '12',
+    '2026-03-01',
+    '2026-03-01T09:30:00',
+    '2026-03-01T09:30:00Z',
+  ];
+  const firsts = samples.filter((each) => !/^\d+(e3)?$/.test(typeof each === 'string' ? each : ''));
+  const first = Object.fromEntries(firsts.map((value, index) => [`c${index}`, value]));
+  const later = firsts.flatMap((_, index) =>
+    samples.map((value) => ({ column: `c${index}`, value })),
+  );
+  await lake.fill('kinds', json(first));
+  await using copy = lake.copy('kinds');
+  await has('kinds', '_offset', [0n]);
+  await lake.send('kinds', json(...later.map(({ column, value }) => ({ [column]: value })), first));
+  await eventually(async () =>
+    assert.ok((await lake.column('kinds', '_offset')).includes(BigInt(later.length + 1))),
+  );
+  const bad = new Set(copy.bad.map((text) => Number.parseInt(text, 10)));
+  const taken = later.filter(
+    ({ column }, index) => !bad.has(index + 1) && first[column] !== 'text',
+  );
+  assert.deepEqual(
+    taken.map(({ column, value }) => `${first[column]} takes ${value}`),
+    [
+      ...['7 takes 7', '7 takes 0.5', '7 takes 12', '0.5 takes 7', '0.5 takes 0.5', '0.5 takes 12'],
+      ...['true takes true', '2026-03-01 takes 2026-03-01', '2026-03-01T09:30:00 takes 2026-03-01'],
+      '2026-03-01T09:30:00 takes 2026-03-01T09:30:00',
+      '2026-03-01T09:30:00Z takes 2026-03-01T09:30:00Z',
+    ],
+  );
+});
+
+test('a column of numbers follows its schema to text, and to more places', async () => {
+  const record = (zip: unknown, total: string, scale: number) => {
+    const parameters = { scale: String(scale), 'connect.decimal.precision': String(8 + 6 * scale) };
+    const fields = [
+      { field: 'zip', type: typeof zip === 'string' ? 'string' : 'int32' },
+      { field: 'total', type: 'bytes', name: 'org.apache.kafka.connect.data.Decimal', parameters },
+    ];
+    return {
+      value: `{"schema":${JSON.stringify({ type: 'struct', fields })},"payload":{"zip":${JSON.stringify(zip)},"total":${total}}}`,
+    };
+  };
+  await lake.fill('altered', [record(12345, '-1.5', 1)]);
+  await using copy = lake.copy('altered');
+  await has('altered', 'zip', [12345]);
+  await lake.send('altered', [record('01067', '0.25', 2)]);
+  await has('altered', 'zip', ['12345', '01067']);
+  await has('altered', 'total', [-1.5, 0.25]);
+  assert.deepEqual(copy.bad, []);
+});
+
+test('fields that differ only in case keep their columns, in any order and after a restart', async () => {
+  await lake.fill('cases', json({ e: 1, o: { a: 1 } }));
+  for (const [count, value] of [
+    [2, { E: 20, e: 2, o: { A: 20, a: 2 } }],
+    [3, { o: { A: 30 }, E: 30, e: 3 }],
+  ] as const) {
+    await using _copy = lake.copy('cases');
+    await eventually(async () => assert.equal((await lake.column('cases', 'e')).length, count - 1));
+    await lake.send('cases', json(value));
+    await eventually(async () => assert.equal((await lake.column('cases', 'e')).length, count));
+  }
+  await has('cases', 'e', [1n, 2n, 3n]);
+  await has('cases', 'E_1', [null, 20n, 30n]);
+  await has('cases', 'o', [{ a: 1n }, { a: 2n, A_1: 20n }, { a: null, A_1: 30n }]);
 });

@@ -202,13 +202,16 @@ export class Session {
     )?.name;
     await this.#commit();
     this.#housekeeping.cancel();
-    log.info('a column of integers gets fractions, so the table is rewritten', { column });
+    log.info('a column needs another type, so the table is rewritten', {
+      column,
+      type: retyping.type,
+    });
     try {
       return await retype(this.#upkeep, retyping, fields, (doneCount, count) => {
         signal.throwIfAborted();
         host.onTrouble(
           'rewriting',
-          `the column ${column} becomes a double: ${doneCount} of ${count} files are rewritten`,
+          `the column ${column} becomes a ${retyping.type}: ${doneCount} of ${count} files are rewritten`,
         );
       });
     } finally {

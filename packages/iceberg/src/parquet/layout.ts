@@ -99,7 +99,7 @@ function elementsOf({ id, name, required, type }: Field): SchemaElement[] {
   ];
 }
 
-function primitiveOf(type: string, name: string): Primitive {
+export function primitiveOf(type: string, name: string): Primitive {
   const decimal = decimalOf(type);
   if (decimal === undefined) {
     const found = primitives.get(type);

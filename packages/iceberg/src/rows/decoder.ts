@@ -4,12 +4,12 @@ import { schemaIdOf } from '@odradek/client/schema-registry';
 import { Misfit, MissingSchema, writerSchema } from '@odradek/sql/tables';
 import type { RecordView } from '@odradek/wire/records';
 import { currentSchema } from '../format/metadata.ts';
-import { type Field } from '../format/schema.ts';
+import type { Field } from '../format/schema.ts';
 import type { Mode } from '../table/progress.ts';
 import type { Table } from '../table/table.ts';
 import type { Retyping } from '../upkeep/retype.ts';
 import { Action, type BadRecord, type Batch } from './batch.ts';
-import { columnOf, isWithin, recordColumns, VALUE } from './names.ts';
+import { isWithin, recordColumns, VALUE } from './names.ts';
 import { type Reading, RecordReader } from './record-reader.ts';
 import {
   type ColumnSources,
@@ -29,6 +29,9 @@ interface DecoderParts {
   /** Rewrites the table. `isGuess` says that only a record asks for it. Returns whether it was done. */
   retype(retyping: Retyping, fields: readonly Field[], isGuess: boolean): Promise<boolean>;
 }
+
+const TYPE_ADVICE =
+  'If the column should take it, declare its type with CREATE TABLE. Unless it has integers or decimals now, another type needs a new table';
 
 export class Decoder {
   readonly #parts: DecoderParts;
@@ -51,12 +54,14 @@ export class Decoder {
     const missing = reading.newFields.filter(
       (path) => mayEvolve || (mode !== 'append' && isWithin(path, recordColumns.key)),
     );
+    for (const { error } of reading.bad)
+      if (error instanceof Misfit && error.path !== '') error.message += `. ${TYPE_ADVICE}`;
     if (missing.length === 0) return yield reading;
     // A reader names a field only once, and does not say in which record.
     this.#reader = undefined;
     const [record] = records;
     if (records.length === 1 && record !== undefined) {
-      const reason = `the table cannot get a column for ${missing.join(', ')}. It has at most ${FIELDS_MAX} fields, and an object with hundreds of keys must be declared as a MAP or as JSON`;
+      const reason = `the table cannot get a column for ${missing.join(', ')}. It has at most ${FIELDS_MAX} fields, and no object with hundreds of keys. Declare such an object as a MAP or as JSON, and write a new table`;
       const bad = reading.bad.length > 0 ? reading.bad : [{ record, error: new Misfit(reason) }];
       return yield { ...reading, bad, actions: reading.actions.fill(Action.skip) };
     }
@@ -88,7 +93,7 @@ export class Decoder {
         this.#reader = new RecordReader({
           schema,
           mode,
-          shapes: this.#found as Found,
+          found: this.#found as Found,
           waiting: new Map(columns.waiting),
         });
       try {
@@ -125,7 +130,7 @@ export class Decoder {
   /** A record without a schema is judged alone, so that another bad one does not hide what it needs. */
   async #widen(bad: readonly BadRecord[], tried: Set<string>): Promise<boolean> {
     for (const { record, error } of bad) {
-      if (!(error instanceof Misfit && error.needsWiderType)) continue;
+      if (!(error instanceof Misfit)) continue;
       const id = schemaIdOf(record, 'value');
       const attempt = `${id === undefined ? record.offset : `schema ${id}`} ${error.path}`;
       if (tried.has(attempt)) continue;
@@ -146,7 +151,7 @@ export class Decoder {
         return widened.retyping === undefined ? widened.fields : newest.fields;
       });
     const isGuess = isGuessed(found, path);
-    const attempt = `${retyping.oldId} ${isGuess}`;
+    const attempt = `${retyping.oldId} ${retyping.type} ${isGuess}`;
     if (this.#refusedRetypings.has(attempt)) return false;
     if (await this.#parts.retype(retyping, fields, isGuess)) return true;
     this.#refusedRetypings.add(attempt);
@@ -157,7 +162,7 @@ export class Decoder {
   #columnPathsOf({ path }: Misfit): string[] {
     const inRow = this.#parts.mode === 'changes' ? path.replace(/^after\./, '') : path;
     const inWhole = /^(\[|$)/.test(path) ? path : `.${path}`;
-    return [inRow.replace(/^[^.[]+/, columnOf), VALUE + inWhole, recordColumns.key + inWhole];
+    return [inRow, VALUE + inWhole, recordColumns.key + inWhole];
   }
 
   /** Returns whether the schema is another one now, be it by another writer. */

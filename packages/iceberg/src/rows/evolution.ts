@@ -5,8 +5,18 @@
 import { type Column, foldCase, type Hints, type SqlType } from '@odradek/sql/tables';
 import type { Field, Type } from '../format/schema.ts';
 import type { Retyping } from '../upkeep/retype.ts';
-import { isWithin, pathTo, recordColumns } from './names.ts';
-import { icebergTypeOf, isPrimitive, isPromotion, JSON_DOC } from './types.ts';
+import {
+  columnNameFor,
+  commentOf,
+  holdsJson,
+  isRecordColumn,
+  isWithin,
+  pathTo,
+  recordColumns,
+  sourceOf,
+  VALUE,
+} from './names.ts';
+import { icebergTypeOf, isConvertible, isPrimitive, isPromotion } from './types.ts';
 
 interface EvolutionRules {
   readonly lastId: number;
@@ -30,6 +40,20 @@ export class Evolution {
     this.#lastId = rules.lastId;
   }
 
+  /** For the columns of the record itself, such as `_key`. */
+  recordFields(existing: readonly Field[], wanted: readonly Column[], hints: Hints): Field[] {
+    const fields = [...existing];
+    for (const { name, type } of wanted) {
+      const index = fields.findIndex((each) => each.name === name);
+      const field = fields[index];
+      const inner = hints.find(({ column }) => column === name)?.inner;
+      if (field !== undefined) fields[index] = this.#field(field, type, inner, name);
+      else if (!this.#isWidening) fields.push(this.#newField(name, name, type, name));
+    }
+    return fields;
+  }
+
+  /** For the fields of a value, or of a struct at the path `parent`. */
   fields(
     existing: readonly Field[],
     wanted: readonly Column[],
@@ -37,27 +61,38 @@ export class Evolution {
     parent = '',
   ): Field[] {
     const fields = [...existing];
-    const indexOf = (name: string): number =>
-      fields.findIndex((each) => foldCase(each.name) === foldCase(name));
-    const isWanted = (name: string): boolean =>
-      wanted.some((each) => foldCase(each.name) === foldCase(name));
+    const isAtTop = parent === '';
+    const free = new Map(
+      existing
+        .filter(({ name }) => !(isAtTop && isRecordColumn(name)))
+        .map((field) => [sourceOf(field), field]),
+    );
+    const wantedNames = new Set(wanted.map(({ name }) => name));
+    const unwanted = (isIt: (source: string) => boolean): Field | undefined =>
+      free.values().find((field) => !wantedNames.has(sourceOf(field)) && isIt(sourceOf(field)));
     for (const { name, type } of wanted) {
       const hint = hints.find(({ column }) => column === name);
-      const formerNames = hint?.names.slice(1).filter((each) => !isWanted(each)) ?? [];
-      const index = [name, ...formerNames].map(indexOf).find((each) => each >= 0);
-      const field = fields[index ?? -1];
-      if (index !== undefined && field !== undefined) {
-        const newName = index === indexOf(name) || this.#isWidening ? field.name : name;
-        fields[index] = this.#field(
-          { ...field, name: newName },
+      const same = free.get(name) ?? unwanted((source) => foldCase(source) === foldCase(name));
+      const old = same ?? unwanted((source) => hint?.names.includes(source) === true);
+      const column = () =>
+        columnNameFor(
+          name,
+          fields.filter((each) => each !== old),
+          isAtTop,
+        );
+      if (old !== undefined) {
+        free.delete(sourceOf(old));
+        const field = same !== undefined || this.#isWidening ? old : renamed(old, column(), name);
+        fields[fields.indexOf(old)] = this.#field(
+          field,
           type,
           hint?.inner,
-          pathTo(parent, newName),
+          pathTo(parent, field.name),
         );
-      } else if (this.#isWidening || isFormerName(name, hints, indexOf)) continue;
-      else if (this.#mustWait(type, pathTo(parent, name)))
+      } else if (this.#isWidening || isFormerName(name, hints, existing)) continue;
+      else if (column() === name && this.#mustWait(type, pathTo(parent, name)))
         this.waiting.set(parent, [...(this.waiting.get(parent) ?? []), name]);
-      else fields.push(this.#newField(name, type, pathTo(parent, name)));
+      else fields.push(this.#newField(column(), name, type, pathTo(parent, column())));
     }
     return fields;
   }
@@ -67,7 +102,11 @@ export class Evolution {
   }
 
   #mustWait({ kind }: SqlType, path: string): boolean {
-    return kind === 'json' && this.#rules.isGuessed(path) && !this.#rules.withValues.has(path);
+    // Only among the fields of a value can one be read without being written.
+    const canWait = !isWithin(path, VALUE) && !isWithin(path, recordColumns.key);
+    return (
+      kind === 'json' && canWait && this.#rules.isGuessed(path) && !this.#rules.withValues.has(path)
+    );
   }
 
   #field(field: Field, wanted: SqlType, hints: Hints | undefined, path: string): Field {
@@ -79,8 +118,11 @@ export class Evolution {
     // Any other change would give a key another hash than it has in earlier files.
     if (isWithin(path, recordColumns.key) && wider !== 'long') return field;
     if (isPromotion(type, wider)) return { ...field, type: wider };
-    if (wider !== 'double' || (type !== 'int' && type !== 'long')) return field;
-    this.retyping = { oldId: id, newId: ++this.#lastId };
+    // One record without a schema can show that numbers have fractions, but not that they are texts.
+    if (!isConvertible(type, wider) || (this.#rules.isGuessed(path) && wider !== 'double'))
+      return field;
+    if (wanted.kind === 'json') return field;
+    this.retyping = { oldId: id, newId: ++this.#lastId, type: wider };
     return { ...field, id: this.#lastId, type: wider };
   }
 
@@ -103,15 +145,15 @@ export class Evolution {
     return { ...type, 'value-id': value.id, value: value.type };
   }
 
-  #newField(name: string, type: SqlType, path: string): Field {
+  #newField(name: string, source: string, type: SqlType, path: string): Field {
     const id = ++this.#lastId;
-    const isJson = type.kind === 'json' && !this.#rules.isGuessed(path);
+    const isJson = type.kind === 'json' && !(this.#rules.isGuessed(path) && path !== VALUE);
     return {
       id,
       name,
       required: false,
       type: this.#newType(type, path),
-      ...(isJson && { doc: JSON_DOC }),
+      ...commentOf(name, source, isJson),
     };
   }
 
@@ -122,19 +164,18 @@ export class Evolution {
       if (fields.length > 0) return { type: 'struct', fields };
       // A struct needs a field.
       this.waiting.delete(path);
-      return {
-        type: 'struct',
-        fields: type.fields.map((each) =>
-          this.#newField(each.name, each.type, pathTo(path, each.name)),
-        ),
-      };
+      for (const { name, type: own } of type.fields) {
+        const column = columnNameFor(name, fields, false);
+        fields.push(this.#newField(column, name, own, pathTo(path, column)));
+      }
+      return { type: 'struct', fields };
     }
     if (type.kind === 'list') {
-      const { id, type: element } = this.#newField('', type.items, `${path}[]`);
+      const { id, type: element } = this.#newField('', '', type.items, `${path}[]`);
       return { type: 'list', 'element-id': id, 'element-required': false, element };
     }
-    const key = this.#newField('', type.keys, `${path}[]`);
-    const value = this.#newField('', type.values, `${path}[]`);
+    const key = this.#newField('', '', type.keys, `${path}[]`);
+    const value = this.#newField('', '', type.values, `${path}[]`);
     return {
       type: 'map',
       'key-id': key.id,
@@ -146,25 +187,15 @@ export class Evolution {
   }
 }
 
-/** Records of an old schema must not bring back a column that was renamed. */
-function isFormerName(name: string, hints: Hints, indexOf: (name: string) => number): boolean {
-  return hints.some(
-    ({ column, names }) => column !== name && names.includes(name, 1) && indexOf(column) >= 0,
-  );
+function renamed(field: Field, name: string, source: string): Field {
+  const { id, required, type } = field;
+  return { id, name, required, type, ...commentOf(name, source, holdsJson(field)) };
 }
 
-/** What newer schemas say about a column goes first. */
-export function mergedHints(older: Hints = [], newer: Hints = []): Hints {
-  const merged = newer.map((hint) => {
-    const old = older.find(({ column }) => column === hint.column);
-    const names = [...new Set([...hint.names, ...(old?.names ?? [])])];
-    return { ...hint, names, inner: mergedHints(old?.inner, hint.inner) };
-  });
-  return [
-    ...merged,
-    ...older.filter(
-      ({ column }) =>
-        !newer.some(({ names, column: own }) => own === column || names.includes(column)),
-    ),
-  ];
+/** Records of an old schema must not bring back a column that was renamed. */
+function isFormerName(name: string, hints: Hints, fields: readonly Field[]): boolean {
+  return hints.some(
+    ({ column, names }) =>
+      names.includes(name, 1) && fields.some((field) => sourceOf(field) === column),
+  );
 }

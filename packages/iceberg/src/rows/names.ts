@@ -1,4 +1,5 @@
 /** The names of columns. They are those of SQL's tables, except that Iceberg keeps `_partition` for itself. */
+import type { Field } from '../format/schema.ts';
 
 export const recordColumns = {
   key: '_key',
@@ -11,20 +12,52 @@ export const recordColumns = {
 /** The whole value, if it has no fields. */
 export const VALUE = '_value';
 
-/** With the columns that Spark adds to every table, and with any number of endings, so that no two names meet. */
-const reserved =
-  /^_(key|kafka_partition|offset|timestamp|headers|value|partition|file|pos|deleted|spec_id|row_id|last_updated_sequence_number)(_1)*$/i;
+/** Spark adds these to every table. */
+const ofSpark = [
+  '_partition',
+  '_file',
+  '_pos',
+  '_deleted',
+  '_spec_id',
+  '_row_id',
+  '_last_updated_sequence_number',
+];
+const JSON_MARK = 'JSON';
 
-export function columnOf(field: string): string {
-  return reserved.test(field) ? `${field}_1` : field;
-}
-
-export function fieldOf(column: string): string {
-  return reserved.test(column) ? column.replace(/_1$/, '') : column;
-}
-
+/** Whether a column at the top is not that of a field of the value. */
 export function isRecordColumn(column: string): boolean {
-  return Object.values<string>(recordColumns).includes(column);
+  return column === VALUE || Object.values<string>(recordColumns).includes(column);
+}
+
+/** Engines ignore the case of names, so a second spelling gets an ending, as in SQL. */
+export function columnNameFor(field: string, siblings: readonly Field[], isAtTop: boolean): string {
+  const base = field.toWellFormed().replaceAll('\0', '_') || '_';
+  const isTaken = (name: string): boolean =>
+    siblings.some((each) => each.name.toLowerCase() === name) ||
+    (isAtTop && (isRecordColumn(name) || ofSpark.includes(name)));
+  let name = base;
+  for (let ending = 1; isTaken(name.toLowerCase()); ending++) name = `${base}_${ending}`;
+  return name;
+}
+
+/** The comment of a column says what its name and type cannot. */
+export function commentOf(column: string, field: string, isJson: boolean): { doc?: string } {
+  const parts = [
+    ...(isJson ? [JSON_MARK] : []),
+    ...(column === field ? [] : [`field ${JSON.stringify(field)}`]),
+  ];
+  return parts.length === 0 ? {} : { doc: parts.join(', ') };
+}
+
+/** The name in the records. */
+export function sourceOf({ name, doc = '' }: Field): string {
+  const [, quoted] =
+    /^(?:JSON, )?field ("(?:[^"\\\p{Cc}]|\\["\\bfnrt]|\\u[\da-f]{4})*")$/u.exec(doc) ?? [];
+  return quoted === undefined ? name : (JSON.parse(quoted) as string);
+}
+
+export function holdsJson({ doc = '' }: Field): boolean {
+  return doc === JSON_MARK || doc.startsWith(`${JSON_MARK}, field `);
 }
 
 /** Whether the path is that of the column, or of something in it. */

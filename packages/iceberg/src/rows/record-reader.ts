@@ -15,15 +15,17 @@ import { childrenOf, type Field, type Schema } from '../format/schema.ts';
 import { type Layout, layoutOfFields } from '../parquet/layout.ts';
 import type { Mode } from '../table/progress.ts';
 import { Action, type BadRecord, type Batch } from './batch.ts';
-import { fieldOf, pathTo, recordColumns, VALUE } from './names.ts';
+import { hintsFor, hintsWithin } from './field-names.ts';
+import { pathTo, recordColumns, VALUE } from './names.ts';
 import { type Fault, isNullAt, shred } from './shredding.ts';
-import { sqlTypeOf } from './types.ts';
+import { declaredTypesOf, type Found, rowHintsOf } from './topic-columns.ts';
+import { icebergTypeOf, sqlTypeOf } from './types.ts';
 
 interface ReaderParts {
   readonly schema: Schema;
   readonly mode: Mode;
-  /** Only their hints count, and whether they have schema ids. */
-  readonly shapes: Shapes;
+  /** Its types do not count, apart from the declared ones. */
+  readonly found: Found;
   /** The fields that have only been null, by the paths of their structs. They are decoded, but not written. */
   readonly waiting: ReadonlyMap<string, readonly string[]>;
 }
@@ -54,46 +56,51 @@ export class RecordReader {
   readonly #parts: ReaderParts;
   readonly #layout: Layout;
   readonly #builder: RowBuilder;
+  readonly #declared: ReadonlyMap<string, string>;
   /** The fields of the value, with those that wait at the end. */
   readonly #valueColumns: readonly Column[];
   readonly #ownFields: readonly Field[];
 
   constructor(parts: ReaderParts) {
-    const { schema, mode, shapes } = parts;
+    const { schema, mode, found } = parts;
     this.schema = schema;
     this.#parts = parts;
+    this.#declared = declaredTypesOf(found);
     this.#layout = layoutOfFields(schema.fields);
     this.#ownFields = schema.fields.filter(({ name }) => sources.has(name));
-    const ofValue = this.#columnsOf(
-      schema.fields.filter(({ name }) => !sources.has(name)),
-      '',
-    );
-    this.#valueColumns = ofValue;
-    const row: SqlType = {
-      kind: 'struct',
-      fields: ofValue.map(({ name, type }) => ({ name: fieldOf(name), type })),
-    };
+    const valueFields = schema.fields.filter(({ name }) => !sources.has(name));
+    this.#valueColumns = this.#columnsOf(valueFields, '');
+    const row: SqlType = { kind: 'struct', fields: this.#valueColumns };
+    const inner = hintsFor(valueFields, rowHintsOf(found.value, mode));
     const event = [
       { name: 'op', type: { kind: 'varchar' } },
       { name: 'after', type: row },
     ] as const;
-    const own = this.#ownFields.map((field) => ({
-      name: field.name,
-      type: this.#typeOf(field, field.name),
-      source: sources.get(field.name) ?? 'value',
-    }));
-    const typeOf = (name: string) => own.find((column) => column.name === name)?.type;
-    const fields = mode === 'changes' ? event : row.fields;
+    const isEvent = mode === 'changes';
     // An event has further fields, and the builder reports those only for a value that it reads whole.
-    const value = typeOf(VALUE) ?? { kind: 'struct', fields: mode === 'changes' ? [] : fields };
+    const ofFields: Shapes['value'] = isEvent
+      ? {
+          type: { kind: 'struct', fields: [] },
+          hints: [{ column: 'after', names: ['after'], inner }],
+          hasSchemaIds: true,
+        }
+      : { type: row, hints: inner, hasSchemaIds: true };
     this.#builder = new RowBuilder({
       table: {
-        key: partOf(shapes.key, typeOf(recordColumns.key)),
-        value: partOf(shapes.value, value),
+        key: this.#wholeOf(recordColumns.key, found.key) ?? found.key,
+        value: this.#wholeOf(VALUE, found.value) ?? ofFields,
       },
       columns: [
-        ...own,
-        ...fields.map(({ name, type }) => ({ name, type, source: { field: name } })),
+        ...this.#ownFields.map((field) => ({
+          name: field.name,
+          type: this.#typeOf(field, field.name),
+          source: sources.get(field.name) ?? 'value',
+        })),
+        ...(isEvent ? event : row.fields).map(({ name, type }) => ({
+          name,
+          type,
+          source: { field: name },
+        })),
       ],
     });
   }
@@ -188,6 +195,16 @@ export class RecordReader {
     ];
   }
 
+  /** For a key or a value that has one column. */
+  #wholeOf(name: string, found: Shapes['key']): Shapes['key'] | undefined {
+    const field = this.#ownFields.find((each) => each.name === name);
+    if (field === undefined) return undefined;
+    const type = this.#typeOf(field, name);
+    // Neither JSON nor text begins with the byte of a schema id.
+    const hasSchemaIds = found.hasSchemaIds || type.kind === 'struct' || type.kind === 'varchar';
+    return { type, hasSchemaIds, hints: hintsWithin(field.type, found.hints) };
+  }
+
   #columnsOf(fields: readonly Field[], parent: string): Column[] {
     const known = fields.map((field) => ({
       name: field.name,
@@ -208,7 +225,11 @@ export class RecordReader {
 
   #typeOf(field: Field, path: string): SqlType {
     const { type } = field;
-    if (typeof type === 'string') return sqlTypeOf({ ...field, type });
+    if (typeof type === 'string') {
+      const own = sqlTypeOf({ ...field, type });
+      // A type that only earlier records have given to a column says nothing about what later ones mean.
+      return { ...own, isStrict: this.#declared.get(path.toLowerCase()) !== icebergTypeOf(own) };
+    }
     if (type.type === 'struct')
       return { kind: 'struct', fields: this.#columnsOf(type.fields, path) };
     const [first, second] = childrenOf(type).map((child) => this.#typeOf(child, `${path}[]`)) as [
@@ -242,15 +263,6 @@ export class RecordReader {
       ...own.map((name) => pathTo(parent, name)),
     ];
   }
-}
-
-/** Neither JSON nor text begins with the byte of a schema id. */
-function partOf(shape: Shapes['key'], type: SqlType = shape.type): Shapes['key'] {
-  return {
-    ...shape,
-    type,
-    hasSchemaIds: shape.hasSchemaIds || type.kind === 'struct' || type.kind === 'varchar',
-  };
 }
 
 function hasValue(data: ColumnData | undefined): boolean {

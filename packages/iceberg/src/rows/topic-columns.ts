@@ -2,10 +2,12 @@
 import { type RegistryClient, schemaIdOf } from '@odradek/client/schema-registry';
 import {
   type Column,
+  carriesSchema,
   changedColumns,
   type Hints,
   headersType,
   type Shapes,
+  type SqlType,
   shapesOf,
 } from '@odradek/sql/tables';
 import type { RecordView } from '@odradek/wire/records';
@@ -13,8 +15,10 @@ import { allFields, type Field } from '../format/schema.ts';
 import { TableError } from '../format/table-error.ts';
 import type { Mode } from '../table/progress.ts';
 import type { Retyping } from '../upkeep/retype.ts';
-import { Evolution, mergedHints } from './evolution.ts';
-import { columnOf, isRecordColumn, isWithin, recordColumns, VALUE } from './names.ts';
+import { Evolution } from './evolution.ts';
+import { withFieldNames } from './field-names.ts';
+import { isRecordColumn, recordColumns, VALUE } from './names.ts';
+import { icebergTypeOf, isPrimitive } from './types.ts';
 
 export interface ColumnSources {
   readonly topic: string;
@@ -54,7 +58,7 @@ export class TopicColumns {
   /** The fields that have only been null, by the paths of their structs. */
   readonly waiting = new Map<string, string[]>();
   readonly #sources: ColumnSources;
-  #hints: { readonly key?: Hints; readonly value?: Hints } = {};
+  #hints: Partial<Record<'key' | 'value', Hints | undefined>> = {};
   #declared: { readonly columns: readonly Column[]; readonly readMs: number } | undefined;
 
   constructor(sources: ColumnSources) {
@@ -66,16 +70,15 @@ export class TopicColumns {
     if (performance.now() - (this.#declared?.readMs ?? -Infinity) > DECLARATION_AGE_MS_MAX)
       this.#declared = { columns: await this.#sources.declared(), readMs: performance.now() };
     const declared = this.#declared?.columns ?? [];
-    const { key, value, source } = await shapesOf({ ...this.#sources, columns: declared }, records);
-    const hints = {
-      key: mergedHints(this.#hints.key, key.hints),
-      value: mergedHints(this.#hints.value, value.hints),
-    };
-    this.#hints = hints;
+    const shapes = await shapesOf({ ...this.#sources, columns: declared }, records);
+    const key = withFieldNames(shapes.key, this.#hints.key);
+    const value = withFieldNames(shapes.value, this.#hints.value);
+    this.#hints = { key: key.hints, value: value.hints };
+    const first = records.find((record) => record.hasValue)?.value;
     return {
-      key: { ...key, hints: hints.key },
-      value: { ...value, hints: hints.value },
-      source,
+      key,
+      value,
+      source: first && carriesSchema(first) ? 'schemas' : shapes.source,
       declared,
       hasKeys: records.some((record) => record.hasKey),
       hasValues: records.some((record) => record.hasValue),
@@ -142,10 +145,7 @@ export function hasChangeEvents({ value }: Shapes): boolean {
 /** Whether the type at this path comes neither from a schema nor from a declaration. */
 export function isGuessed({ source, declared }: Found, path: string): boolean {
   const [column = ''] = path.toLowerCase().split(/[.[]/);
-  return (
-    source === 'records' &&
-    declared.every(({ name }) => columnOf(name).toLowerCase() !== column && name !== column)
-  );
+  return source === 'records' && declared.every(({ name }) => name.toLowerCase() !== column);
 }
 
 function evolve(
@@ -157,40 +157,45 @@ function evolve(
   const evolution = new Evolution({
     ...rules,
     lastId,
-    // Only among the fields of a value can one be read without being written.
-    isGuessed: (path) =>
-      !isWithin(path, VALUE) && !isWithin(path, recordColumns.key) && isGuessed(found, path),
+    isGuessed: (path) => isGuessed(found, path),
   });
-  const { columns, hints } = valueColumnsOf(fields, found, mode);
-  const key = found.hasKeys ? [{ name: recordColumns.key, type: found.key.type }] : [];
-  const keyHint = { column: recordColumns.key, names: [recordColumns.key], inner: found.key.hints };
-  return {
-    evolution,
-    fields: evolution.fields(fields, [...columns, ...key, ...ownColumns], [...hints, keyHint]),
-  };
+  const { key, value, hasKeys, hasValues } = found;
+  const row = rowOf(value, mode);
+  // A table has either the fields of the value or `_value`, for good.
+  const isWhole =
+    fields.some(({ name }) => name === VALUE) ||
+    (row === undefined && mode !== 'changes' && fields.every(({ name }) => isRecordColumn(name)));
+  const parts = [
+    ...(hasValues && isWhole ? [{ name: VALUE, ...value }] : []),
+    ...(hasKeys ? [{ name: recordColumns.key, ...key }] : []),
+  ];
+  const hints = parts.map(({ name, hints: inner }) => ({ column: name, names: [name], inner }));
+  const withValue =
+    hasValues && !isWhole && row ? evolution.fields(fields, row.fields, row.hints) : fields;
+  return { evolution, fields: evolution.recordFields(withValue, [...parts, ...ownColumns], hints) };
 }
 
-/** A table has either the fields of the value or `_value`, for good. */
-function valueColumnsOf(
-  fields: readonly Field[],
-  { value, hasValues }: Found,
-  mode: Mode,
-): { columns: Column[]; hints: Hints } {
-  const { hints = [] } = value;
-  const isEvent = mode === 'changes';
-  const own = value.type.kind === 'struct' ? value.type.fields : undefined;
-  const after = own?.find(({ name }) => name === 'after')?.type;
-  const row = isEvent ? (after?.kind === 'struct' ? after.fields : []) : own;
-  const names = fields.map(({ name }) => name).filter((name) => !isRecordColumn(name));
-  if (!hasValues) return { columns: [], hints: [] };
-  if (names.includes(VALUE) || (row === undefined && names.length === 0))
-    return {
-      columns: [{ name: VALUE, type: value.type }],
-      hints: [{ column: VALUE, names: [VALUE], inner: hints }],
-    };
-  const rowHints = isEvent ? (hints.find(({ column }) => column === 'after')?.inner ?? []) : hints;
-  return {
-    columns: (row ?? []).map(({ name, type }) => ({ name: columnOf(name), type })),
-    hints: rowHints.map((hint) => ({ ...hint, column: columnOf(hint.column) })),
+function rowOf(value: Shapes['value'], mode: Mode) {
+  const fieldsOf = (type: SqlType | undefined) =>
+    type?.kind === 'struct' ? type.fields : undefined;
+  const own = fieldsOf(value.type);
+  const fields =
+    mode === 'changes' ? fieldsOf(own?.find(({ name }) => name === 'after')?.type) : own;
+  return fields && { fields, hints: rowHintsOf(value, mode) };
+}
+
+export function rowHintsOf({ hints }: Shapes['value'], mode: Mode): Hints | undefined {
+  return mode === 'changes' ? hints?.find(({ column }) => column === 'after')?.inner : hints;
+}
+
+/** The Iceberg types that a declaration gives to primitive fields, by their paths in lower case. */
+export function declaredTypesOf({ declared }: Found): ReadonlyMap<string, string> {
+  const within = (path: string, type: SqlType): [string, string][] => {
+    if (isPrimitive(type))
+      return [[path.toLowerCase().replace(/^after\./, ''), icebergTypeOf(type)]];
+    if (type.kind === 'struct')
+      return type.fields.flatMap((each) => within(`${path}.${each.name}`, each.type));
+    return within(`${path}[]`, type.kind === 'list' ? type.items : type.values);
   };
+  return new Map(declared.flatMap(({ name, type }) => within(name, type)));
 }

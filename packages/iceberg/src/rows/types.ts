@@ -2,11 +2,9 @@
 import type { SqlType } from '@odradek/sql/tables';
 import { decimalOf, type Field } from '../format/schema.ts';
 import { TableError } from '../format/table-error.ts';
+import { holdsJson } from './names.ts';
 
 type Primitive = Exclude<SqlType, { kind: 'list' | 'map' | 'struct' }>;
-
-/** The comment of a text column that holds JSON. */
-export const JSON_DOC = 'JSON';
 
 /** Format 2 has no nanoseconds and no intervals, and Spark reads no table with a `time`. As text they lose nothing. */
 const icebergTypes: Readonly<Record<Exclude<Primitive['kind'], 'decimal'>, string>> = {
@@ -52,11 +50,12 @@ export function icebergTypeOf(type: Primitive): string {
     : icebergTypes[type.kind];
 }
 
-export function sqlTypeOf({ name, type, doc }: Field & { readonly type: string }): Primitive {
+export function sqlTypeOf(field: Field & { readonly type: string }): Primitive {
+  const { name, type } = field;
   const decimal = decimalOf(type);
   if (decimal !== undefined)
     return { kind: 'decimal', precision: decimal.precision, scale: decimal.scale };
-  const kind = type === 'string' && doc === JSON_DOC ? 'json' : sqlKinds.get(type);
+  const kind = type === 'string' && holdsJson(field) ? 'json' : sqlKinds.get(type);
   if (kind !== undefined) return { kind };
   throw new TableError(`the column ${name} has the type ${type}, which cannot be written`);
 }
@@ -66,4 +65,12 @@ export function isPromotion(from: string, to: string): boolean {
   const [narrow, wide] = [decimalOf(from), decimalOf(to)];
   if (narrow && wide) return narrow.scale === wide.scale && narrow.precision < wide.precision;
   return (from === 'int' && to === 'long') || (from === 'float' && to === 'double');
+}
+
+/** Whether the values of a column can be written again as the other type, if each fits. */
+export function isConvertible(from: string, to: string): boolean {
+  const isExact = from === 'int' || from === 'long' || decimalOf(from) !== undefined;
+  return (
+    isExact && from !== to && (to === 'double' || to === 'string' || decimalOf(to) !== undefined)
+  );
 }

@@ -1,19 +1,24 @@
 /**
- * Makes a column of integers one of doubles. JSON has one kind of number, so a sample cannot tell them apart.
- * Iceberg has no such promotion: the column gets a new id, and every data file is written again.
+ * Gives a column of integers or decimals a type that Iceberg has no promotion to. JSON has one kind of number,
+ * and databases change their columns. The column gets a new id, and every data file is written again.
  */
+import { decimalText } from '@odradek/sql/tables';
 import { Content } from '../format/manifests.ts';
-import type { Field } from '../format/schema.ts';
+import { decimalOf, type Field } from '../format/schema.ts';
 import { integerAt } from '../format/transforms.ts';
-import { layoutOf } from '../parquet/layout.ts';
-import { Leaf } from '../parquet/leaf.ts';
+import { layoutOf, primitiveOf } from '../parquet/layout.ts';
+import { Leaf, viewOf } from '../parquet/leaf.ts';
 import { Rows } from '../parquet/rows.ts';
 import { canRewrite, type Rewritten, replacement, rewritten, type Upkeep } from './rewrite.ts';
 
 export interface Retyping {
   readonly oldId: number;
   readonly newId: number;
+  readonly type: string;
 }
+
+/** A double tells all decimals of so many digits apart. */
+const DOUBLE_DIGITS = 15;
 
 class Inexact extends Error {}
 
@@ -52,33 +57,64 @@ export async function retype(
   });
 }
 
-function converted(rows: Rows, { oldId, newId }: Retyping): Rows {
+function converted(rows: Rows, { oldId, newId, type }: Retyping): Rows {
   if (rows.layout.columns.some(({ id, element }) => id < 0 || element.type === 'INT96'))
     throw new Inexact();
   const layout = layoutOf(
     rows.layout.elements.map((element) => {
       const { name, repetition_type = 'OPTIONAL', field_id } = element;
       return field_id === oldId
-        ? { name, repetition_type, field_id: newId, type: 'DOUBLE' }
+        ? { name, repetition_type, field_id: newId, ...primitiveOf(type, name) }
         : element;
     }),
   );
   const leaves = layout.columns.map((column, index) => {
     const old = rows.leaves[index] as Leaf;
     if (column.id !== newId) return old;
-    const { width } = old.column;
     const leaf = new Leaf(column);
-    leaf.reserve(old.count, (8 * old.size) / width);
+    leaf.reserve(old.count, 0);
     leaf.appendLevels(
       old.definitions.subarray(0, old.count),
       old.repetitions.subarray(0, old.count),
     );
-    for (let at = 0; at < old.size; at += width) {
-      const value = integerAt(old.values, at, at + width);
-      if (typeof value === 'bigint' && BigInt(Number(value)) !== value) throw new Inexact();
-      leaf.size = leaf.values.writeDoubleLE(Number(value), leaf.size);
+    for (let at = 0; at < old.size; at = old.endOf(at)) {
+      const bytes = plainOf(unscaledAt(old, at), old.column.element.scale ?? 0, type, column.width);
+      leaf.reserve(0, 4 + bytes.length);
+      leaf.appendValue(viewOf(bytes), 0, bytes.length);
     }
     return leaf;
   });
   return new Rows(layout, leaves, rows.count);
+}
+
+function unscaledAt({ values, column: { width, element } }: Leaf, at: number): bigint {
+  if (element.type === 'INT32' || element.type === 'INT64')
+    return BigInt(integerAt(values, at, at + width));
+  if (width === 0) throw new Inexact();
+  return BigInt.asIntN(8 * width, BigInt(`0x${values.toString('hex', at, at + width)}`));
+}
+
+/** In Parquet's plain encoding of that type. */
+function plainOf(unscaled: bigint, scale: number, type: string, width: number): Uint8Array {
+  if (type === 'string') return Buffer.from(decimalText(unscaled, scale));
+  const decimal = decimalOf(type);
+  if (decimal === undefined) {
+    const value = Number(decimalText(unscaled, scale));
+    const isExact =
+      scale === 0
+        ? BigInt(value) === unscaled
+        : String(unscaled).replace('-', '').length <= DOUBLE_DIGITS;
+    if (!isExact) throw new Inexact();
+    return new Uint8Array(Float64Array.of(value).buffer);
+  }
+  const [shifted, unit] = [unscaled * 10n ** BigInt(decimal.scale), 10n ** BigInt(scale)];
+  const [digits, limit] = [shifted / unit, 10n ** BigInt(decimal.precision)];
+  if (shifted % unit !== 0n || digits >= limit || digits <= -limit) throw new Inexact();
+  const bytes = Buffer.from(
+    BigInt.asUintN(8 * width, digits)
+      .toString(16)
+      .padStart(2 * width, '0'),
+    'hex',
+  );
+  return decimal.precision > 18 ? bytes : bytes.reverse();
 }

@@ -29,7 +29,7 @@ function conditionOf(
 
 test('a table that lacks nothing is current, however old its report is', () => {
   const whole = { start: 0, offset: 5, end: 5 };
-  const emptied = { start: 9, offset: 2, end: 9 };
+  const emptied = { start: 9, offset: 9, end: 9 };
   assert.deepEqual(conditionOf({ progress: 500, kept: 1 }, whole, emptied), {
     state: 'current',
     lagRecords: 0,
@@ -46,10 +46,10 @@ test('a table that is behind is judged by its last progress', () => {
   assert.equal(stateOf(3.6, 3.6), 'stalled');
 });
 
-test('the lag leaves out deleted records, and its time is unknown at first', () => {
+test('the lag counts records that were deleted first, and its time is unknown at first', () => {
   assert.deepEqual(conditionOf({ progress: 0, kept: 1 }, behind, { start: 5, offset: 0, end: 7 }), {
     state: 'catching-up',
-    lagRecords: 12,
+    lagRecords: 17,
     lagMs: undefined,
     isRetentionNear: false,
   });

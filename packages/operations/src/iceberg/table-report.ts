@@ -73,11 +73,9 @@ export function tableConditionOf(
   { partitions, keptMs }: { readonly partitions: readonly PartitionLag[]; readonly keptMs: number },
   nowMs: number,
 ): TableCondition {
-  const behind = partitions.filter(({ start, offset, end }) => Math.max(start, offset) < end);
-  const lagRecords = behind.reduce(
-    (sum, each) => sum + each.end - Math.max(each.start, each.offset),
-    0,
-  );
+  // Records that were deleted count too: a table that lacks them is not current.
+  const behind = partitions.filter(({ offset, end }) => offset < end);
+  const lagRecords = behind.reduce((sum, { offset, end }) => sum + end - offset, 0);
   const ageOf = (timeMs: number): number => Math.max(0, nowMs - timeMs);
   const lagMs = lagRecords === 0 ? 0 : completeMs === undefined ? undefined : ageOf(completeMs);
   const allowedMs = 2 * intervalMs + SLACK_MS;

@@ -33,6 +33,7 @@ export type AppendDecimal = (bytes: Buffer, start: number, end: number, scale: n
 
 /** Longer decimals take more than linear time to print. */
 const DECIMAL_BYTES_MAX = 512;
+const PLAIN_NUMERAL = /^-?(0|[1-9]\d*)(\.\d+)?$/;
 
 export function fromBoolean(target: Builder): (value: boolean) => void {
   if (target.layout === 'fixed' && target.type.kind === 'boolean')
@@ -125,11 +126,11 @@ export function fromDecimal(target: Builder): AppendDecimal {
 
 /** For a count of `1 / perSecond` seconds, or of days for a date. Numeric columns get the count. */
 export function fromTimeCount(target: Builder, kind: TimeKind, perSecond: number): AppendInteger {
-  if (!isText(target) && !isTime(target)) return fromInteger(target);
+  if (!isText(target) && !isTime(target) && !isStrict(target)) return fromInteger(target);
   const append = fromTime(target, kind);
   if (kind === 'date') return (days) => append(Number(days) * DAY_SECONDS, 0);
   const factor = kind === 'time' || target.layout !== 'fixed' ? 0 : perSecondOf(target) / perSecond;
-  const isDirect = factor >= 1 && target.type.kind !== 'time';
+  const isDirect = factor >= 1 && isTime(target) && takesTime(target, kind);
   const unit = BigInt(perSecond);
   return (count) => {
     if (isDirect && target.layout === 'fixed') {
@@ -229,6 +230,7 @@ function parserOf(target: FixedBuilder): (bytes: Buffer, start: number, end: num
   return (bytes, start, end) => {
     if (scanNumeral(bytes, start, end) !== end)
       return parseWord(target, bytes.toString('latin1', start, end));
+    if (isStrict(target) && !PLAIN_NUMERAL.test(bytes.toString('latin1', start, end))) return false;
     appendNumeral(bytes, start, end);
     return true;
   };
@@ -266,10 +268,26 @@ function parseUuid(target: FixedBuilder, bytes: Buffer, start: number, end: numb
   return true;
 }
 
+const timeNames: Readonly<Record<TimeKind, string>> = {
+  time: 'a time of day',
+  date: 'a date',
+  timestamp: 'a time without an offset',
+  timestamptz: 'a time with an offset',
+};
+
+function takesTime(target: FixedBuilder, kind: TimeKind): boolean {
+  const own = target.type.kind;
+  if (!isStrict(target)) return (kind === 'time') === (own === 'time');
+  return kind === own || (kind === 'date' && own === 'timestamp');
+}
+
+function isStrict({ type }: Builder): boolean {
+  return 'isStrict' in type && type.isStrict === true;
+}
+
 function appendTime(target: FixedBuilder, kind: TimeKind, seconds: number, nanos: number): void {
   const { type } = target;
-  if ((kind === 'time') !== (type.kind === 'time'))
-    refuse(kind === 'time' ? 'a time of day' : 'a date', target, timeText(kind, seconds, nanos));
+  if (!takesTime(target, kind)) refuse(timeNames[kind], target, timeText(kind, seconds, nanos));
   if (type.kind === 'date') {
     if (nanos !== 0 || seconds % DAY_SECONDS !== 0)
       throw tooPrecise(type, timeText(kind, seconds, nanos) ?? '');
@@ -298,7 +316,9 @@ function viaText(target: Builder, what: string): (text: string) => void {
 }
 
 /** For the types that store an integer: the power of ten that a plain number is multiplied by. */
-function scaleOf({ type }: Builder): number | undefined {
+function scaleOf(target: Builder): number | undefined {
+  const { type } = target;
+  if (isStrict(target) && isTime(target)) return undefined;
   switch (type.kind) {
     case 'decimal':
       return type.scale;

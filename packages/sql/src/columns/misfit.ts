@@ -11,8 +11,6 @@ export class Misfit extends Error {
   readonly reason: string;
   /** A short quotation of the record. */
   readonly found: string | undefined;
-  /** Whether the value is of the column's kind, and only needs a wider type. */
-  needsWiderType = false;
   /** The type that has too few digits after the point for the value, if that is the reason. */
   tooCoarse: SqlType | undefined;
   /** The type that would hold it, where that depends on the value. */
@@ -44,11 +42,11 @@ export function wrongKind(what: string, type: SqlType, found?: string): Misfit {
 }
 
 export function outOfRange(type: SqlType, found: string): Misfit {
-  return tooNarrow(`the value is out of the range of ${shortText(type)}`, found);
+  return new Misfit(`the value is out of the range of ${shortText(type)}`, found);
 }
 
 export function tooPrecise(type: SqlType, found: string): Misfit {
-  return tooNarrow(`the value would have to be rounded to fit ${shortText(type)}`, found);
+  return new Misfit(`the value would have to be rounded to fit ${shortText(type)}`, found);
 }
 
 export function tooFine(type: SqlType, found: string): Misfit {
@@ -57,10 +55,6 @@ export function tooFine(type: SqlType, found: string): Misfit {
 
 export function quotation(bytes: Buffer, start: number, end: number): string {
   return bytes.toString('utf8', start, Math.min(end, start + 4 * FOUND_LENGTH_MAX));
-}
-
-function tooNarrow(reason: string, found: string): Misfit {
-  return Object.assign(new Misfit(reason, found), { needsWiderType: true });
 }
 
 function shortText(type: SqlType): string {

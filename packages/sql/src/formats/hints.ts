@@ -27,7 +27,7 @@ interface Match {
   readonly rank: number;
 }
 
-const RANK_IGNORING_CASE = 1000;
+export const RANK_IGNORING_CASE = 1000;
 const UNREAD_MAX = 10;
 
 export class FieldMatcher {

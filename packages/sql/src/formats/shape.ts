@@ -78,6 +78,12 @@ function shapeFrom(evidence: Evidence, infer: (payloads: readonly Buffer[]) => D
   );
 }
 
+/** Whether it is JSON in Connect's envelope, with a schema. */
+export function carriesSchema(payload: Buffer): boolean {
+  const envelopes = new Envelopes();
+  return isEnvelope(envelopes, payload) && envelopes.schema !== undefined;
+}
+
 function isEnvelope(envelopes: Envelopes, payload: Buffer): boolean {
   const { length } = payload;
   return envelopes.payloadIfAny(payload, skipStart(payload, 0, length), length) !== undefined;

@@ -28,10 +28,15 @@ export type ScalarKind = (typeof scalarKinds)[number];
 
 export const DECIMAL_DIGITS_MAX = 38;
 
+interface Strictness {
+  /** Its column takes no value whose meaning it would have to guess, such as `"007"` as a number, or a number as a time. */
+  readonly isStrict?: boolean;
+}
+
 /** Every value can be null. */
 export type SqlType =
-  | { readonly kind: ScalarKind }
-  | { readonly kind: 'decimal'; readonly precision: number; readonly scale: number }
+  | ({ readonly kind: ScalarKind } & Strictness)
+  | ({ readonly kind: 'decimal'; readonly precision: number; readonly scale: number } & Strictness)
   | { readonly kind: 'list'; readonly items: SqlType }
   | { readonly kind: 'map'; readonly keys: SqlType; readonly values: SqlType }
   | { readonly kind: 'struct'; readonly fields: readonly Column[] };

@@ -95,7 +95,10 @@ function rowOf(table: TableDescription, workers: Workers): Row {
       kind: 'data',
       text: 'retention will soon delete records that the table lacks, or has done so. Raise it until the table has caught up.',
     });
-  return { ...row, ...(has('iceberg.no-records') && { state: 'no-records' }), problems };
+  // The lag alone tells that only after some commit intervals.
+  const isHalted = workers.type === 'known' && problems.some(({ kind }) => kind === 'halted');
+  const state = isHalted ? 'stalled' : has('iceberg.no-records') ? 'no-records' : row.state;
+  return { ...row, state, problems };
 }
 
 /** Undefined if the connector is gone, or no longer has the topic. */

@@ -13,6 +13,7 @@ interface Key<Column> {
   readonly head: number;
   readonly tail: number;
   readonly middle: readonly number[];
+  readonly name: string | undefined;
   readonly column: Column | undefined;
   readonly rank: number;
   /** The last two keys that followed this one. */
@@ -86,7 +87,7 @@ export class Keys<Column> {
     const middle: number[] = [];
     for (let at = 8; at < size - 8; at += 8) middle.push(words.getFloat64(at, true));
     const rank = match?.rank ?? 0;
-    return { size, head, tail, middle, column, rank, next: undefined, otherNext: undefined };
+    return { size, head, tail, middle, name, column, rank, next: undefined, otherNext: undefined };
   }
 }
 
