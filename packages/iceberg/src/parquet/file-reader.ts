@@ -1,7 +1,13 @@
 /** Reads a Parquet file of any writer into leaves, a row group at a time. */
-import { type ColumnMetaData, type DecodedArray, parquetMetadata } from 'hyparquet';
+import {
+  type ColumnMetaData,
+  type DecodedArray,
+  type PageHeader,
+  parquetMetadata,
+} from 'hyparquet';
 import { parquetHeader } from 'hyparquet/src/column.js';
 import { decompressPage, readDataPage, readDataPageV2 } from 'hyparquet/src/datapage.js';
+import { readRleBitPackedHybrid } from 'hyparquet/src/encoding.js';
 import { readPlain } from 'hyparquet/src/plain.js';
 import { unpackers } from './compression.ts';
 import { type LeafColumn, layoutOf } from './layout.ts';
@@ -61,6 +67,10 @@ function leafOf(bytes: Uint8Array, chunk: ColumnMetaData, column: LeafColumn): L
     }
     const kind = data_page_header ?? data_page_header_v2;
     if (kind === undefined) continue;
+    if (isPlain(header) && type !== 'BOOLEAN') {
+      appendPlainPage(leaf, unpacked(), kind.num_values);
+      continue;
+    }
     const { dataPage, definitionLevels, repetitionLevels } = data_page_header
       ? readDataPage(unpacked(), data_page_header, decoder)
       : readDataPageV2(packed, header, decoder);
@@ -73,6 +83,29 @@ function leafOf(bytes: Uint8Array, chunk: ColumnMetaData, column: LeafColumn): L
     appendValues(leaf, isIndexed ? dictionary : dataPage, isIndexed ? dataPage : undefined);
   }
   return leaf;
+}
+
+function isPlain({ data_page_header: page }: PageHeader): boolean {
+  const levels = [page?.definition_level_encoding, page?.repetition_level_encoding];
+  return page?.encoding === 'PLAIN' && levels.every((encoding) => encoding === 'RLE');
+}
+
+/** Its values are those of a leaf already, and the library would make an object of each. */
+function appendPlainPage(leaf: Leaf, page: Uint8Array, count: number): void {
+  const reader = { view: viewOf(page), offset: 0 };
+  const [repetitions, definitions] = [leaf.column.repetitionMax, leaf.column.definitionMax].map(
+    (max) => {
+      const levels = new Uint8Array(count);
+      if (max > 0) readRleBitPackedHybrid(reader, 32 - Math.clz32(max), levels);
+      return levels;
+    },
+  ) as [Uint8Array, Uint8Array];
+  leaf.reserve(count, page.length - reader.offset);
+  leaf.appendLevels(definitions, repetitions);
+  leaf.values.set(page.subarray(reader.offset), leaf.size);
+  // Some writers pad a page.
+  for (const level of definitions)
+    if (level === leaf.column.definitionMax) leaf.size = leaf.endOf(leaf.size);
 }
 
 function appendValues(leaf: Leaf, values: DecodedArray, indexes: DecodedArray | undefined): void {
