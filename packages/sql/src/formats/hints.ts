@@ -27,7 +27,7 @@ interface Match {
   readonly rank: number;
 }
 
-export const RANK_IGNORING_CASE = 1000;
+const RANK_IGNORING_CASE = 1000;
 const UNREAD_MAX = 10;
 
 export class FieldMatcher {
@@ -65,6 +65,13 @@ export class FieldMatcher {
   /** Notes that a record has this field, and that no column takes it. */
   noteUnread(name: string): void {
     if (this.#unread.size < UNREAD_MAX) this.#unread.add(name);
+  }
+
+  /** For a second field of a record that matches a column. With another name it is another field, and one is unread. */
+  keepsFirst(firstRank: number, second: { rank: number; name: string | undefined }): boolean {
+    const { rank, name = '' } = second;
+    if (rank !== firstRank || rank === RANK_IGNORING_CASE) this.noteUnread(name);
+    return firstRank < rank;
   }
 
   /** For each field of a schema, given by its names, the index of its column. No two have the same. */

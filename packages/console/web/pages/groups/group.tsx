@@ -42,8 +42,7 @@ export function Group({ name: id }: { name: string }) {
           {id.startsWith('connect-') && (
             <p class="notice warning">
               A sink connector named {id.slice('connect-'.length)} keeps its position here. If it
-              still exists, it writes all messages again when it goes on, unless it is an Iceberg
-              sink.
+              still exists, it may write all messages again when it goes on.
             </p>
           )}
         </Action>

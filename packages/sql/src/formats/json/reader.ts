@@ -10,7 +10,7 @@ import type {
 import { fromBoolean, fromNumeral, fromText, isText } from '../../columns/conversions.ts';
 import { Misfit, quotation, wrongKind } from '../../columns/misfit.ts';
 import type { ConnectSchema } from '../connect/schema.ts';
-import { FieldMatcher, type Hints, RANK_IGNORING_CASE } from '../hints.ts';
+import { FieldMatcher, type Hints } from '../hints.ts';
 import { connectScalarReader, pairsReader, rewritingReader } from './connect-reader.ts';
 import { isAt, Keys } from './keys.ts';
 import {
@@ -228,10 +228,7 @@ function structReader(
       at = (at + key.size) | 0;
       if ((bytes[at] ?? 0) <= 0x20) at = skipSpace(bytes, at, end);
       const { column } = key;
-      // Two names of one column are two fields, of which only one is read.
-      if (column?.visit === visit && (column.rank !== key.rank || key.rank === RANK_IGNORING_CASE))
-        matcher.noteUnread(key.name ?? '');
-      if (column === undefined || (column.visit === visit && column.rank < key.rank))
+      if (column === undefined || (column.visit === visit && matcher.keepsFirst(column.rank, key)))
         at = skipField(bytes, words, at, end);
       else {
         if (column.visit === visit) column.builder.truncate(target.count);
