@@ -115,6 +115,8 @@ export const unsupportedSettings = {
     reason: 'the login follows from the other settings',
     unless: ['oauth2', 'basic', 'none'],
   },
+  'basic.auth.credentials.source': { reason: 'use basic.auth.user.info', unless: ['USER_INFO'] },
+  'schema.registry.ssl.truststore.type': { reason: 'convert the file', unless: ['PEM'] },
   'iceberg.catalog.s3.sse.*': 'set the default encryption of the bucket',
   'iceberg.catalog.s3.remote-signing-enabled': {
     reason: 'use vended credentials',

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { eventually } from '@odradek/world/testing';
@@ -8,6 +8,7 @@ import { json, testLake } from '../testing/test-lake.ts';
 
 const lake = await testLake();
 after(() => lake.stop());
+await lake.fill('_sql-catalog', []);
 
 const ids = (...numbers: number[]) =>
   numbers.map((id) => ({ timestamp: 1000 * id, value: JSON.stringify({ id }) }));
@@ -30,12 +31,11 @@ async function changeMetadata(
   change: (metadata: TableMetadata) => object,
 ): Promise<void> {
   const folder = join(lake.folder, 't', name, 'metadata');
-  const version = Number(await readFile(join(folder, 'version-hint.text'), 'utf8'));
+  const numbers = (await readdir(folder)).map((file) => Number(/^v(\d+)\./.exec(file)?.[1] ?? 0));
+  const version = Math.max(...numbers);
   const { metadata } = (await lake.tableOf(name))!;
-  await writeFile(
-    join(folder, `v${version + 1}.metadata.json`),
-    JSON.stringify({ ...metadata, ...change(metadata) }),
-  );
+  await writeFile(join(folder, 'draft'), JSON.stringify({ ...metadata, ...change(metadata) }));
+  await rename(join(folder, 'draft'), join(folder, `v${version + 1}.metadata.json`));
 }
 
 async function copyOnce(topic: string, ...expected: number[]): Promise<void> {
@@ -181,7 +181,7 @@ test("an existing table's columns decide, and declared types apply to a new one"
     { name: 'total', type: { kind: 'decimal', precision: 12, scale: 2 } },
     { name: 'at', type: { kind: 'timestamptz' } },
   ];
-  await lake.fill('_sql-catalog', [
+  await lake.send('_sql-catalog', [
     {
       key: JSON.stringify({ type: 'table', name: 'declared' }),
       value: JSON.stringify({ version: 1, columns }),
@@ -344,4 +344,50 @@ test('fields that differ only in case keep their columns, in any order and after
   await has('cases', 'e', [1n, 2n, 3n]);
   await has('cases', 'E_1', [null, 20n, 30n]);
   await has('cases', 'o', [{ a: 1n }, { a: 2n, A_1: 20n }, { a: null, A_1: 30n }]);
+});
+
+test('a declaration finds its field among those that differ only in case, in any order', async () => {
+  const time = new Date(1000);
+  const records = [
+    { e: 'x', E: 1000 },
+    { E: 1000, e: 'x' },
+  ];
+  for (const [index, record] of records.entries())
+    for (const name of ['E', 'E_1']) {
+      const topic = `pair_${index}_${name.toLowerCase()}`;
+      const columns = [{ name, type: { kind: 'timestamptz' } }];
+      await lake.send('_sql-catalog', [
+        {
+          key: JSON.stringify({ type: 'table', name: topic }),
+          value: JSON.stringify({ version: 1, columns }),
+        },
+      ]);
+      await lake.fill(topic, json(record));
+      await using copy = lake.copy(topic);
+      const [ofText, ofTime] = index === 0 ? ['e', 'E_1'] : ['e_1', 'E'];
+      await has(topic, ofTime!, [time]);
+      await lake.send(topic, json({ more: 1 }));
+      await has(topic, ofTime!, [time, null]);
+      await lake.send(topic, json(...records));
+      await has(topic, ofTime!, [time, null, time, time]);
+      await has(topic, ofText!, ['x', null, 'x', 'x']);
+      const names = Object.keys(await typesOf(topic)).filter((each) => !each.startsWith('_'));
+      assert.deepEqual([names.length, copy.bad], [3, []]);
+    }
+});
+
+test('a table without new records is repaired after a rollback, and a float is widened before it rounds', async () => {
+  const fields = [{ id: 1, name: 'f', required: false, type: 'float' }];
+  const schema = { type: 'struct', 'schema-id': 0, fields } as const;
+  await lake
+    .catalogOf('idle')
+    .create({ schema, spec: { 'spec-id': 0, fields: [] }, properties: {} });
+  await lake.fill('idle', json({ f: 0.5 }));
+  await using _copy = lake.copy('idle');
+  await has('idle', 'f', [0.5]);
+  const first = (await lake.tableOf('idle'))!.metadata['current-snapshot-id'];
+  await lake.send('idle', json({ f: 16777217.5 }));
+  await has('idle', 'f', [0.5, 16777217.5]);
+  await changeMetadata('idle', () => ({ 'current-snapshot-id': first }));
+  await has('idle', 'f', [0.5, 16777217.5]);
 });

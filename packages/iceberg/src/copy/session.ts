@@ -34,6 +34,7 @@ interface SessionParts {
 
 const RECORDS_AT_ONCE = 4096;
 const POLL_MS_MAX = 1000;
+const LOOK_MS_MAX = 60_000;
 /** A stray record must not change the type of a column that has held for this many rows. */
 const GUESSED_ROWS_MAX = 1_000_000;
 
@@ -96,6 +97,7 @@ export class Session {
     await consumer.assign(partitions, { signal });
     for (const [index, each] of partitions.entries())
       consumer.seek(each, this.#positions[index]?.next ?? 0);
+    const lookMs = Math.min(Math.max(this.#options.intervalMs, POLL_MS_MAX), LOOK_MS_MAX);
     this.#housekeeping.begin();
     while (!signal.aborted && !this.#hasTopicChanged && (await this.#readOnce(consumer))) {
       const hasStarted = this.#isStarting && this.#hasReached(this.#parts.topic);
@@ -105,6 +107,8 @@ export class Session {
         this.#parts.onWorking();
       }
       await this.#housekeeping.work();
+      // Without records, nothing else would notice a rollback or a dropped table.
+      if (this.#parts.table.ageMs > lookMs) await this.#parts.table.refresh();
     }
     await this.#commit();
   }

@@ -1,7 +1,7 @@
 /** Reads and writes manifests and their lists. The names of fields are those in the files. */
 import { randomBytes } from 'node:crypto';
 import { type Codec, loadFormat } from '@odradek/schemas';
-import { avroContainers } from '@odradek/schemas/avro-container';
+import { avroContainers, type Containers } from '@odradek/schemas/avro-container';
 import {
   avroName,
   entrySchema,
@@ -65,11 +65,12 @@ export interface SnapshotPlace {
 }
 
 const BLOCK_BYTES_MAX = 1 << 30;
-const [avro, containers] = await Promise.all([loadFormat('AVRO'), avroContainers()]);
+let loading: Promise<Containers> | undefined;
+const containers = (): Promise<Containers> => (loading ??= avroContainers());
 const codecs = new Map<string, Codec>();
 
-export function readList(bytes: Buffer): ManifestFile[] {
-  const container = containers.read(bytes, BLOCK_BYTES_MAX);
+export async function readList(bytes: Buffer): Promise<ManifestFile[]> {
+  const container = (await containers()).read(bytes, BLOCK_BYTES_MAX);
   // Early writers had other names for the counts, and format 1 lacks some fields.
   const schema = container.schema.replaceAll('_data_files_count', '_files_count');
   return Array.from(container.values(schema), (each) => {
@@ -85,7 +86,7 @@ export function readList(bytes: Buffer): ManifestFile[] {
 export function writeList(
   manifests: readonly ManifestFile[],
   { id, sequence, metadata }: SnapshotPlace,
-): Buffer {
+): Promise<Buffer> {
   return write(listSchema, manifests, {
     'snapshot-id': String(id),
     'parent-snapshot-id': String(metadata['current-snapshot-id'] ?? null),
@@ -95,8 +96,8 @@ export function writeList(
 }
 
 /** With what the entries inherit from their manifest filled in. */
-export function readEntries(bytes: Buffer, manifest: ManifestFile): Entry[] {
-  const container = containers.read(bytes, BLOCK_BYTES_MAX);
+export async function readEntries(bytes: Buffer, manifest: ManifestFile): Promise<Entry[]> {
+  const container = (await containers()).read(bytes, BLOCK_BYTES_MAX);
   return Array.from(container.values(withoutLogicalTypes(container.schema)), (each) => {
     const { status, snapshot_id, sequence_number, file_sequence_number, data_file } = each as Entry;
     const inherited = status === Status.added ? manifest.sequence_number : null;
@@ -115,11 +116,11 @@ export function readEntries(bytes: Buffer, manifest: ManifestFile): Entry[] {
 }
 
 /** The entries have one spec, and are all data files or all delete files. */
-export function writeManifest(
+export async function writeManifest(
   entries: readonly Entry[],
   specId: number,
   { metadata, id, sequence }: SnapshotPlace,
-): { readonly bytes: Buffer; describe(path: string): ManifestFile } {
+): Promise<{ readonly bytes: Buffer; describe(path: string): ManifestFile }> {
   const { fields } = specOf(metadata, specId);
   // A column may have been dropped since it was in a spec.
   const sources = allFields(
@@ -135,7 +136,7 @@ export function writeManifest(
     return { ...entry, data_file: { ...entry.data_file, partition: Object.fromEntries(pairs) } };
   });
   const hasData = entries[0]?.data_file.content === Content.data;
-  const bytes = write(entrySchema(columns, names), stored, {
+  const bytes = await write(entrySchema(columns, names), stored, {
     schema: JSON.stringify(schemaWithSources(metadata, specId)),
     'partition-spec': JSON.stringify(fields),
     'partition-spec-id': String(specId),
@@ -211,15 +212,16 @@ function boundOf(type: Type, value: NonNullable<PartitionValue>): Buffer {
   return type === 'int' || type === 'date' ? bytes.subarray(0, 4) : bytes;
 }
 
-function write(
+async function write(
   schema: string,
   values: readonly object[],
   metadata: Record<string, string>,
-): Buffer {
+): Promise<Buffer> {
+  const avro = await loadFormat('AVRO');
   const codec = codecs.get(schema) ?? avro.parse(withoutLogicalTypes(schema)).codec();
   codecs.set(schema, codec);
   const parts = { schema, metadata, compression: 'deflate', sync: randomBytes(16) };
-  return containers.write(
+  return (await containers()).write(
     parts,
     values.map((value) => codec.encode(value)),
   );

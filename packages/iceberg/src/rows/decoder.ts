@@ -61,7 +61,7 @@ export class Decoder {
     this.#reader = undefined;
     const [record] = records;
     if (records.length === 1 && record !== undefined) {
-      const reason = `the table cannot get a column for ${missing.join(', ')}. It has at most ${FIELDS_MAX} fields, and no object with hundreds of keys. Declare such an object as a MAP or as JSON, and write a new table`;
+      const reason = `the table cannot get a column for ${missing.join(', ')}. Declare a field that the record's schema lacks with CREATE TABLE. An object with hundreds of keys, or more than ${FIELDS_MAX} fields in all, needs a new table with that object declared as a MAP or as JSON`;
       const bad = reading.bad.length > 0 ? reading.bad : [{ record, error: new Misfit(reason) }];
       return yield { ...reading, bad, actions: reading.actions.fill(Action.skip) };
     }

@@ -18,7 +18,7 @@ import { Action, type BadRecord, type Batch } from './batch.ts';
 import { hintsFor, hintsWithin } from './field-names.ts';
 import { pathTo, recordColumns, VALUE } from './names.ts';
 import { type Fault, isNullAt, shred } from './shredding.ts';
-import { declaredTypesOf, type Found, rowHintsOf } from './topic-columns.ts';
+import { type Found, rowHintsOf } from './topic-columns.ts';
 import { icebergTypeOf, sqlTypeOf } from './types.ts';
 
 interface ReaderParts {
@@ -56,7 +56,6 @@ export class RecordReader {
   readonly #parts: ReaderParts;
   readonly #layout: Layout;
   readonly #builder: RowBuilder;
-  readonly #declared: ReadonlyMap<string, string>;
   /** The fields of the value, with those that wait at the end. */
   readonly #valueColumns: readonly Column[];
   readonly #ownFields: readonly Field[];
@@ -65,7 +64,6 @@ export class RecordReader {
     const { schema, mode, found } = parts;
     this.schema = schema;
     this.#parts = parts;
-    this.#declared = declaredTypesOf(found);
     this.#layout = layoutOfFields(schema.fields);
     this.#ownFields = schema.fields.filter(({ name }) => sources.has(name));
     const valueFields = schema.fields.filter(({ name }) => !sources.has(name));
@@ -228,7 +226,7 @@ export class RecordReader {
     if (typeof type === 'string') {
       const own = sqlTypeOf({ ...field, type });
       // A type that only earlier records have given to a column says nothing about what later ones mean.
-      return { ...own, isStrict: this.#declared.get(path.toLowerCase()) !== icebergTypeOf(own) };
+      return { ...own, isStrict: !this.#parts.found.declared.has(path, icebergTypeOf(own)) };
     }
     if (type.type === 'struct')
       return { kind: 'struct', fields: this.#columnsOf(type.fields, path) };

@@ -15,10 +15,10 @@ import { allFields, type Field } from '../format/schema.ts';
 import { TableError } from '../format/table-error.ts';
 import type { Mode } from '../table/progress.ts';
 import type { Retyping } from '../upkeep/retype.ts';
+import { Declarations } from './declarations.ts';
 import { Evolution } from './evolution.ts';
 import { withFieldNames } from './field-names.ts';
 import { isRecordColumn, recordColumns, VALUE } from './names.ts';
-import { icebergTypeOf, isPrimitive } from './types.ts';
 
 export interface ColumnSources {
   readonly topic: string;
@@ -28,9 +28,11 @@ export interface ColumnSources {
 }
 
 export interface Found extends Shapes {
-  readonly declared: readonly Column[];
+  readonly declared: Declarations;
   readonly hasKeys: boolean;
   readonly hasValues: boolean;
+  /** Whatever fields are declared. */
+  readonly isValueBinary: boolean;
 }
 
 export interface Existing {
@@ -69,37 +71,36 @@ export class TopicColumns {
   async find(records: readonly RecordView[]): Promise<Found> {
     if (performance.now() - (this.#declared?.readMs ?? -Infinity) > DECLARATION_AGE_MS_MAX)
       this.#declared = { columns: await this.#sources.declared(), readMs: performance.now() };
-    const declared = this.#declared?.columns ?? [];
-    const shapes = await shapesOf({ ...this.#sources, columns: declared }, records);
+    const declared = new Declarations(this.#declared?.columns ?? []);
+    const shapes = await shapesOf({ ...this.#sources, columns: declared.ofParts }, records);
     const key = withFieldNames(shapes.key, this.#hints.key);
     const value = withFieldNames(shapes.value, this.#hints.value);
     this.#hints = { key: key.hints, value: value.hints };
     const first = records.find((record) => record.hasValue)?.value;
     return {
       key,
-      value,
+      value: declared.appliedTo(value),
       source: first && carriesSchema(first) ? 'schemas' : shapes.source,
       declared,
+      isValueBinary: value.type.kind === 'blob',
       hasKeys: records.some((record) => record.hasKey),
       hasValues: records.some((record) => record.hasValue),
     };
   }
 
   /** A table of the bytes of such records would be of no use, and could not be changed. */
-  demandSchemas({ source, declared, key, value }: Found, records: readonly RecordView[]): void {
+  demandSchemas(
+    { source, declared, key, isValueBinary }: Found,
+    records: readonly RecordView[],
+  ): void {
     for (const part of ['key', 'value'] as const) {
       const present = records.filter((record) => record[part] !== null);
       const named = present.filter((record) => schemaIdOf(record, part));
       const isKnown =
         part === 'key'
           ? key.hasSchemaIds || key.type.kind !== 'blob'
-          : source === 'schemas' || value.type.kind !== 'blob';
-      if (
-        isKnown ||
-        2 * named.length <= present.length ||
-        declared.some(({ name }) => name === `_${part}`)
-      )
-        continue;
+          : source === 'schemas' || !isValueBinary;
+      if (isKnown || 2 * named.length <= present.length || declared.has(`_${part}`)) continue;
       const cause = this.#sources.registry
         ? 'which the schema registry does not have. Check'
         : 'but the sink has no schema registry. Set';
@@ -144,8 +145,7 @@ export function hasChangeEvents({ value }: Shapes): boolean {
 
 /** Whether the type at this path comes neither from a schema nor from a declaration. */
 export function isGuessed({ source, declared }: Found, path: string): boolean {
-  const [column = ''] = path.toLowerCase().split(/[.[]/);
-  return source === 'records' && declared.every(({ name }) => name.toLowerCase() !== column);
+  return source === 'records' && !declared.has(path);
 }
 
 function evolve(
@@ -186,16 +186,4 @@ function rowOf(value: Shapes['value'], mode: Mode) {
 
 export function rowHintsOf({ hints }: Shapes['value'], mode: Mode): Hints | undefined {
   return mode === 'changes' ? hints?.find(({ column }) => column === 'after')?.inner : hints;
-}
-
-/** The Iceberg types that a declaration gives to primitive fields, by their paths in lower case. */
-export function declaredTypesOf({ declared }: Found): ReadonlyMap<string, string> {
-  const within = (path: string, type: SqlType): [string, string][] => {
-    if (isPrimitive(type))
-      return [[path.toLowerCase().replace(/^after\./, ''), icebergTypeOf(type)]];
-    if (type.kind === 'struct')
-      return type.fields.flatMap((each) => within(`${path}.${each.name}`, each.type));
-    return within(`${path}[]`, type.kind === 'list' ? type.items : type.values);
-  };
-  return new Map(declared.flatMap(({ name, type }) => within(name, type)));
 }

@@ -39,7 +39,7 @@ export class Contents {
   async manifestsOf(snapshot: Snapshot | undefined): Promise<readonly ManifestFile[]> {
     if (snapshot === undefined) return [];
     const path = snapshot['manifest-list'];
-    const manifests = this.#lists.get(path) ?? readList(await this.#files.read(path));
+    const manifests = this.#lists.get(path) ?? (await readList(await this.#files.read(path)));
     this.#lists.set(path, manifests);
     return manifests;
   }

@@ -56,13 +56,13 @@ export async function writeSnapshot(
     add(specId, { status: Status.added, ...numbers, data_file: file });
   const all: ManifestFile[] = [];
   for (const { specId, entries } of groups.values()) {
-    const { bytes, describe } = writeManifest(entries, specId, parts);
+    const { bytes, describe } = await writeManifest(entries, specId, parts);
     const manifest = describe(await store(bytes));
     contents.rememberManifest(manifest, entries);
     all.push(manifest);
   }
   all.push(...manifests.filter((each) => !replaced.has(each) && fileCountOf(each) !== 0));
-  const list = await store(writeList(all, parts));
+  const list = await store(await writeList(all, parts));
   contents.rememberList(list, all);
   const live = await contents.filesOf(all);
   const fresh = live.filter((each) => each.sequence === sequence);

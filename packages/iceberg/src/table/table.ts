@@ -86,6 +86,11 @@ export class Table {
     return this.#progress;
   }
 
+  /** Since it was last loaded. */
+  get ageMs(): number {
+    return performance.now() - this.#loadedMs;
+  }
+
   /** Of this writer's next file. */
   get nextName(): { readonly epoch: number; readonly number: number } {
     return { epoch: this.#epoch, number: this.#fileCount };
@@ -146,7 +151,7 @@ export class Table {
     content: number,
   ): Promise<NewFile> {
     assert(this.#isTaken, 'only the writer of a table stores files');
-    if (performance.now() - this.#loadedMs > ACCESS_AGE_MS_MAX) await this.refresh();
+    if (this.ageMs > ACCESS_AGE_MS_MAX) await this.refresh();
     const path = await this.#store('parquet', tag, bytes);
     const { specId, partition } = place;
     return { specId, file: { ...facts, content, file_path: path, partition } };

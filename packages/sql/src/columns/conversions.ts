@@ -61,7 +61,7 @@ export function fromNumeral(target: Builder): AppendBytes {
     const single = Math.fround(value);
     if (!Number.isFinite(single) || (single === 0 && value !== 0))
       throw outOfRange(target.type, String(value));
-    const isRounded = numeral.exponent === 0 && single !== value;
+    const isRounded = (numeral.exponent === 0 || isStrict(target)) && single !== value;
     if (isRounded && Number(floatText(single)) !== value)
       throw tooPrecise(target.type, String(value));
     target.appendFloat(single);
