@@ -13,7 +13,7 @@ import {
 } from '../format/metadata.ts';
 import { TableError } from '../format/table-error.ts';
 import type { Catalog, Commit, LoadedTable, NewTable, TableName } from './catalog.ts';
-import type { OpenStore } from './stores.ts';
+import { normalized, type OpenStore } from './stores.ts';
 import { afterCommit, withSchemaAndSpec } from './updates.ts';
 
 interface Version {
@@ -49,7 +49,13 @@ export class DirectoryCatalog implements Catalog {
     if (bytes === undefined) throw new Error(`${where} was removed while it was read`);
     if (this.#current?.number !== number || Buffer.compare(bytes, this.#current.bytes) !== 0)
       this.#current = { number, bytes, metadata: checkedMetadata(jsonIn(bytes), where) };
-    return { metadata: this.#current.metadata, access: {} };
+    const { metadata } = this.#current;
+    // Its files are in the other place, where a sweep would take those of the original for orphans.
+    if (normalized(metadata.location) !== normalized(this.#location))
+      throw new TableError(
+        `${this.#location} is a copy of the table at ${metadata.location}, or was moved from there. Iceberg's paths are absolute: use that place, or write a new table`,
+      );
+    return { metadata, access: {} };
   }
 
   async create({ schema, spec, properties }: NewTable): Promise<void> {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { cp, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { eventually } from '@odradek/world/testing';
@@ -390,4 +390,17 @@ test('a table without new records is repaired after a rollback, and a float is w
   await has('idle', 'f', [0.5, 16777217.5]);
   await changeMetadata('idle', () => ({ 'current-snapshot-id': first }));
   await has('idle', 'f', [0.5, 16777217.5]);
+});
+
+test('a copy of the folder of a table is refused, since its files are those of the original', async () => {
+  await lake.fill('original', ids(1));
+  await copyOnce('original', 1);
+  await cp(join(lake.folder, 't', 'original'), join(lake.folder, 't', 'copied'), {
+    recursive: true,
+  });
+  await lake.send('original', ids(2));
+  await copyOnce('original', 1, 2);
+  await using copy = lake.copy('original', { openCatalog: () => lake.catalogOf('copied') });
+  await says(copy.troubles, /is a copy of the table at/);
+  await hasIds('original', 1, 2);
 });
