@@ -12,7 +12,7 @@ import { takeTable } from './opening.ts';
 import type { CopyOptions } from './options.ts';
 import { Session } from './session.ts';
 import { TableWatch } from './table-watch.ts';
-import { topicSettingsOf, topicStateOf } from './topic.ts';
+import { type TopicState, topicSettingsOf, topicStateOf } from './topic.ts';
 
 /** What outlives a failure. */
 interface Copy {
@@ -20,6 +20,8 @@ interface Copy {
   /** To read them again may take minutes. */
   readonly keys: Map<string, Keys>;
   failureCount: number;
+  /** The first look at the topic, which may not have existed. */
+  start?: { readonly topic: TopicState | undefined };
 }
 
 const RETRY_MS_MAX = 30_000;
@@ -58,6 +60,7 @@ export async function copyTopic(options: CopyOptions): Promise<void> {
 async function copyOnce(options: CopyOptions, copy: Copy): Promise<string | undefined> {
   const { client, topic: name, registry, signal, host } = options;
   const topic = await topicStateOf(options);
+  copy.start ??= { topic };
   if (topic === undefined) return `the topic ${name} does not exist`;
   using resources = new DisposableStack();
   const ended = new AbortController();
@@ -79,6 +82,7 @@ async function copyOnce(options: CopyOptions, copy: Copy): Promise<string | unde
     catalog,
     columns,
     topic,
+    first: copy.start.topic,
     onTable: ({ files }) => resources.defer(() => files.close()),
   });
   if (table === undefined)

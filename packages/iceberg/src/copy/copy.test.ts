@@ -404,3 +404,13 @@ test('a copy of the folder of a table is refused, since its files are those of t
   await says(copy.troubles, /is a copy of the table at/);
   await hasIds('original', 1, 2);
 });
+
+test('a table that begins at the latest offset has the record that it has waited for', async () => {
+  await lake.fill('late', [{ key: 'earlier', timestamp: 1, value: null }]);
+  await using copy = lake.copy('late', {
+    consumerOptions: { groupId: 'late', autoOffsetReset: 'latest' },
+  });
+  await says(copy.troubles, /has a value yet/, 'waiting');
+  await lake.send('late', ids(1));
+  await hasIds('late', 1);
+});

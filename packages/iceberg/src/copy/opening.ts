@@ -17,6 +17,8 @@ interface OpeningParts {
   readonly catalog: Catalog;
   readonly columns: TopicColumns;
   readonly topic: TopicState;
+  /** The topic when the task began, if it existed. */
+  readonly first: TopicState | undefined;
   /** Gets the table before anything can fail, to close it. */
   onTable(table: Table): void;
 }
@@ -49,7 +51,7 @@ export async function takeTable(
   const { progress } = table;
   if (progress !== undefined) demandSameUse(options, progress);
   mode = progress?.mode ?? mode;
-  const positions = await startPositions(options, topic, { progress, mode });
+  const positions = await startPositions(options, topic, { progress, mode, first: parts.first });
   const reached = {
     topic: options.topic,
     topicId: topic.id,

@@ -6,17 +6,26 @@ import type { Mode, Position, Progress } from '../table/progress.ts';
 import type { CopyOptions } from './options.ts';
 import type { TopicState } from './topic.ts';
 
+interface Beginning {
+  readonly progress: Progress | undefined;
+  readonly mode: Mode;
+  /** The topic when the task began. A new table may have waited for records since. */
+  readonly first: TopicState | undefined;
+}
+
 type Verdict = 'same' | 'different' | 'unknown';
 
 export async function startPositions(
   options: CopyOptions,
   topic: TopicState,
-  { progress, mode }: { readonly progress: Progress | undefined; readonly mode: Mode },
+  { progress, mode, first }: Beginning,
 ): Promise<Position[]> {
   const { host, consumerOptions } = options;
   if (progress === undefined) {
     if (consumerOptions.autoOffsetReset === 'latest')
-      return topic.ranges.map(({ end }) => ({ next: end }));
+      return topic.ranges.map(({ partition, start }) => ({
+        next: Math.max(start, first?.id === topic.id ? (first.ranges[partition]?.end ?? 0) : 0),
+      }));
     const cut = topic.ranges.find(({ start }) => start > 0);
     if (cut !== undefined && mode !== 'append')
       host.onIncident(
