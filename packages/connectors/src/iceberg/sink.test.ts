@@ -87,3 +87,23 @@ test("a bad record follows Connect's rules, and the lag is in the metrics", asyn
   const response = await fetch(`${worker.url}/connectors/lake/offsets`, { method: 'DELETE' });
   assert.match(await response.text(), /stores its offsets with its data/);
 });
+
+test('topics are divided among tasks, and a pattern finds those that come later', async () => {
+  await worker.put('listed', { ...base, topics: 'one,two,three', 'tasks.max': '2' });
+  await worker.put('matched', { ...base, 'topics.regex': 'shop-.*' });
+  const topics = ['one', 'two', 'three', 'shop-items'];
+  await client.admin().createTopics(topics.map((name) => ({ name, partitions: 1 })));
+  await using producer = client.producer();
+  await producer.sendAll(topics.map((topic) => ({ topic, value: '{"id":1}' })));
+  const written = async (name: string) =>
+    (await client.admin().listGroupOffsets(`connect-${name}`))
+      .filter(({ offset }) => offset === 1)
+      .map(({ topic }) => topic);
+  await eventually(async () => {
+    assert.deepEqual(
+      [...(await written('listed')).sort(), ...(await written('matched'))],
+      ['one', 'three', 'two', 'shop-items'],
+    );
+    assert.equal(worker.status('listed')?.tasks.length, 2);
+  });
+});
