@@ -1,6 +1,6 @@
 /**
  * A table without a server, laid out as Iceberg's Hadoop catalog does: version N is the file
- * `metadata/vN.metadata.json`, and whoever creates that file has committed.
+ * `metadata/vN.metadata.json`, and to create that file is to commit.
  */
 import { randomUUID } from 'node:crypto';
 import type { ConditionalStore } from '@odradek/world';

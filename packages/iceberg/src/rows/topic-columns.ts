@@ -161,7 +161,7 @@ function evolve(
   });
   const { key, value, hasKeys, hasValues } = found;
   const row = rowOf(value, mode);
-  // A table has either the fields of the value or `_value`, for good.
+  // A table has either the fields of the value or `_value`, and never changes between them.
   const isWhole =
     fields.some(({ name }) => name === VALUE) ||
     (row === undefined && mode !== 'changes' && fields.every(({ name }) => isRecordColumn(name)));
