@@ -1,0 +1,141 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { booleanType, call, column } from '../plan/expression.ts';
+import type { Join, JoinKind } from '../plan/relation.ts';
+import {
+  assertLikeModel,
+  changing,
+  DrivenOperator,
+  expiryBy,
+  growing,
+  integer,
+  text,
+} from '../testing/driven-operator.ts';
+import type { Row } from '../values/value.ts';
+
+/** `ON l.key = r.key AND l.time <= r.time` */
+function joinOf(kind: JoinKind, leftOf = changing, rightOf = leftOf): Join {
+  return {
+    op: 'join',
+    kind,
+    left: leftOf(text, integer),
+    right: rightOf(text, integer),
+    keys: [{ left: 0, right: 0, matchesNull: false }],
+    conditions: [call('<=', booleanType, column(1, integer), column(3, integer))],
+  };
+}
+
+function matches(left: Row, right: Row): boolean {
+  if (left.includes(null) || right.includes(null)) return false;
+  return left[0] === right[0] && Number(left[1]) <= Number(right[1]);
+}
+
+function joined(kind: JoinKind, lefts: Row[], rights: Row[]): Row[] {
+  const isMatched = (left: Row) => rights.some((right) => matches(left, right));
+  const pairs = lefts.flatMap((left) =>
+    rights.filter((right) => matches(left, right)).map((right) => [...left, ...right]),
+  );
+  const leftsAlone = lefts.filter((left) => !isMatched(left));
+  const rightsAlone = rights.filter((right) => !lefts.some((left) => matches(left, right)));
+  const withLefts = [...pairs, ...leftsAlone.map((left) => [...left, null, null])];
+  return {
+    inner: pairs,
+    left: withLefts,
+    full: [...withLefts, ...rightsAlone.map((right) => [null, null, ...right])],
+    semi: lefts.filter(isMatched),
+    anti: leftsAlone,
+    mark: lefts.map((left) => [...left, isMatched(left)]),
+  }[kind];
+}
+
+for (const kind of ['inner', 'left', 'full', 'semi', 'anti', 'mark'] as const)
+  test(`a join of the kind ${kind} has SQL's result, whichever side takes rows back`, () => {
+    for (const leftOf of [growing, changing])
+      for (const rightOf of [growing, changing])
+        assertLikeModel(joinOf(kind, leftOf, rightOf), {
+          randomRow: (dice) => [dice.pick(['a', 'a', 'b', null]), dice.pick([null, 0, 1, 2, 3])],
+          resultOf: (lefts, rights) => joined(kind, lefts, rights),
+          seedCount: 2,
+        });
+  });
+
+test('null matches null only in a key that says so, and each side has its own columns', () => {
+  const operator = new DrivenOperator({
+    ...joinOf('full'),
+    right: changing(booleanType, integer, text),
+    keys: [
+      { left: 0, right: 2, matchesNull: true },
+      { left: 1, right: 1, matchesNull: false },
+    ],
+    conditions: [],
+  });
+  operator.add([null, 1], ['a', null]).addRight([true, 1, null], [true, null, 'a']);
+  operator.assertRows([
+    [null, 1, true, 1, null],
+    ['a', null, null, null, null],
+    [null, null, true, null, 'a'],
+  ]);
+});
+
+test('a row changes only with its first match, and when its last one goes', () => {
+  const operator = new DrivenOperator(joinOf('mark'));
+  operator.add(['a', 1]).settle();
+  assert.deepEqual(operator.addRight(['a', 2]).settle(), [
+    [['a', 1, false], -1],
+    [['a', 1, true], 1],
+  ]);
+  assert.deepEqual(operator.addRight(['a', 3]).send(1, ['a', 2], -1).settle(), []);
+  assert.deepEqual(operator.send(1, ['a', 3], -1).settle(), [
+    [['a', 1, true], -1],
+    [['a', 1, false], 1],
+  ]);
+});
+
+test('a stored row is not written again for a match that cannot change its result', () => {
+  for (const plan of [joinOf('inner'), joinOf('left', changing, growing)]) {
+    const operator = new DrivenOperator(plan);
+    const leftEntries = () => [...operator.stored].filter(([key]) => key.startsWith('\0'));
+    operator.add(['a', 1]).addRight(['a', 2]).settle();
+    const before = leftEntries();
+    operator.addRight(['a', 3]).settle();
+    assert.equal(before.length, 1);
+    assert.deepEqual(leftEntries(), before);
+  }
+});
+
+for (const inputOf of [growing, changing]) {
+  const expiring = (kind: JoinKind, more: Partial<Join> = {}) =>
+    new DrivenOperator({
+      ...joinOf(kind, inputOf),
+      ...{ leftExpiry: expiryBy(1), rightExpiry: expiryBy(1), ...more },
+    });
+
+  test(`rows of a ${inputOf.name} input are forgotten below the bound, and their results stay`, () => {
+    const operator = expiring('left').add(['a', 10], ['b', 10]);
+    operator.settle(10);
+    operator.restart().addRight(['a', 20]).settle(11);
+    // The row that it would match is gone.
+    assert.deepEqual(operator.addRight(['b', 20]).settle(20), []);
+    assert.deepEqual(operator.add(['b', 20]).settle(21), [[['b', 20, 'b', 20], 1]]);
+    operator.assertRows([
+      ['a', 10, 'a', 20],
+      ['b', 10, null, null],
+      ['b', 20, 'b', 20],
+    ]);
+    assert.equal(operator.stored.size, 0);
+  });
+
+  test(`a ${inputOf.name} side without an expiry keeps its rows, while the other forgets in turns`, () => {
+    const operator = expiring('inner', { leftExpiry: undefined }).add(['a', 1]);
+    for (const key of ['x', 'y', 'z']) operator.addRight([key, 1]).settle();
+    assert.ok(operator.settleInTurns(100, 2) > 1);
+    assert.equal(operator.stored.size, 1);
+    assert.deepEqual(operator.addRight(['a', 100]).settle(), [[['a', 1, 'a', 100], 1]]);
+  });
+
+  test(`a row of a ${inputOf.name} input without a time is not stored, since it would never expire`, () => {
+    const operator = expiring('left').add(['a', null]);
+    assert.deepEqual(operator.settle(), [[['a', null, null, null], 1]]);
+    assert.equal(operator.stored.size, 0);
+  });
+}
