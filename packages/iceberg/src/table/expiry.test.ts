@@ -38,3 +38,22 @@ test('tags, branches and the properties of the table go first', () => {
   assert.deepEqual(withProperty('history.expire.min-snapshots-to-keep', '119'), [1]);
   assert.deepEqual(withProperty('gc.enabled', 'false'), []);
 });
+
+test('a snapshot expires when it is older than five days, unless it is the current one', () => {
+  const ofOthers = (nowMs: number) => expired({}, nowMs).filter((id) => Number(id) % 10 === 0);
+  assert.deepEqual(ofOthers(5 * DAY_MS + 20_000), [10]);
+  assert.deepEqual(ofOthers(5 * DAY_MS + 20_001), [10, 20]);
+  const properties = { 'history.expire.min-snapshots-to-keep': '-1', 'gc.enabled': 'true' };
+  assert.equal(expired({ properties }, 6 * DAY_MS).length, 119);
+});
+
+test('the main branch keeps only its newest snapshot, and gc.enabled may have any case', () => {
+  assert.equal(expired({ refs: { main: { type: 'branch', 'snapshot-id': 120 } } }).length, 9);
+  assert.deepEqual(expired({ properties: { 'gc.enabled': 'FALSE' } }), []);
+});
+
+test('a table may have no snapshots, and a snapshot of format 1 no summary', () => {
+  assert.deepEqual(expiredSnapshots({} as TableMetadata, 0), []);
+  const snapshots = [{ 'snapshot-id': 1, 'timestamp-ms': 0, 'manifest-list': '' }];
+  assert.deepEqual(expired({ snapshots }, 6 * DAY_MS), [1]);
+});

@@ -1,0 +1,226 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { Content } from '../format/manifests.ts';
+import { currentSchema, type PartitionField, specOf } from '../format/metadata.ts';
+import type { Field } from '../format/schema.ts';
+import { layoutOfFields } from '../parquet/layout.ts';
+import { idField, listedFile, MemoryLake, reachedBy } from '../testing/memory-lake.ts';
+import { PROGRESS } from './progress.ts';
+import type { Change, Table } from './table.ts';
+
+const append = (): Change => ({ operation: 'append' });
+const layout = layoutOfFields([idField]);
+
+function storeFile(table: Table) {
+  return table.store(table.newFile(layout).finish(), { specId: 3, partition: [7] }, Content.data);
+}
+
+/** Both clocks stand still until the test moves them. */
+function stoppedClock(t: TestContext): { nowMs: number } {
+  const clock = { nowMs: 1_000_000 };
+  t.mock.method(Date, 'now', () => clock.nowMs);
+  t.mock.method(performance, 'now', () => clock.nowMs);
+  return clock;
+}
+
+test('each commit adds a snapshot with the next sequence number, and the progress', async (t) => {
+  const clock = stoppedClock(t);
+  const lake = new MemoryLake({ 'last-sequence-number': 4 });
+  const table = await lake.take();
+  clock.nowMs += 5;
+  const reached = { positions: [{ next: 9 }] };
+  assert.equal(await table.commit(() => ({ operation: 'replace', reached })), true);
+  const [first, second] = lake.commits.map(({ snapshot }) => snapshot);
+  const progress = {
+    ...{ ...reachedBy('sink'), ...reached },
+    ...{ version: 1, epoch: 5, sequence: 6, timeMs: clock.nowMs },
+  };
+  assert.deepEqual([table.progress, lake.open().progress], [progress, progress]);
+  assert.deepEqual(JSON.parse(lake.metadata.properties?.[PROGRESS] ?? ''), progress);
+  assert.equal(table.metadata, lake.metadata);
+  assert.deepEqual([first?.['parent-snapshot-id'], first?.['sequence-number']], [undefined, 5]);
+  const { 'snapshot-id': id, 'manifest-list': list, summary, ...rest } = second!;
+  assert.deepEqual(rest, {
+    'parent-snapshot-id': first?.['snapshot-id'],
+    'sequence-number': 6,
+    'timestamp-ms': clock.nowMs,
+    'schema-id': 0,
+  });
+  assert.equal(summary?.['operation'], 'replace');
+  assert.equal(summary?.['total-data-files'], '0');
+  assert.ok(list.endsWith(`-5-1-${id}.avro`), list);
+});
+
+test('the time of snapshots does not go back with the clock', async (t) => {
+  const { nowMs } = stoppedClock(t);
+  const table = await new MemoryLake({ 'last-updated-ms': nowMs + 1 }).take();
+  assert.equal(table.metadata.snapshots?.[0]?.['timestamp-ms'], nowMs + 1);
+});
+
+test('a commit removes the snapshots that have expired', async (t) => {
+  const clock = stoppedClock(t);
+  const lake = new MemoryLake({ properties: { 'history.expire.max-snapshot-age-ms': '10' } });
+  const table = await lake.take();
+  await table.commit(append);
+  clock.nowMs += 11;
+  await table.commit(append);
+  const sequences = lake.metadata.snapshots?.map((each) => each['sequence-number']);
+  assert.deepEqual(sequences, [2, 3]);
+});
+
+test('without a change nothing is committed', async () => {
+  const lake = new MemoryLake();
+  const table = await lake.take();
+  assert.equal(await table.commit(() => undefined), false);
+  assert.equal(lake.commits.length, 1);
+});
+
+test('after a conflict, the change is prepared again on the new state, 20 times at most', async (t) => {
+  t.mock.method(Math, 'random', () => 0);
+  const lake = new MemoryLake();
+  const table = await lake.take();
+  let seen: (string | undefined)[] = [];
+  const commitWith = (conflictCount: number) => {
+    seen = [];
+    return table.commit(({ metadata }) => {
+      const count = seen.push(metadata.properties?.['other']);
+      if (count <= conflictCount)
+        lake.metadata = { ...metadata, properties: { other: `${count}` } };
+      return append();
+    });
+  };
+  assert.equal(await commitWith(2), true);
+  assert.deepEqual(seen, [undefined, '1', '2']);
+  await assert.rejects(commitWith(20), /changed the table during each of 20 commits/);
+  assert.deepEqual([seen.length, lake.commits.length, table.progress?.sequence], [20, 2, 2]);
+});
+
+test('a writer cannot commit after another has taken the table, and is told which', async () => {
+  const lake = new MemoryLake();
+  const [untaken, first] = [lake.open(), await lake.take('first')];
+  const second = await lake.take('second');
+  for (const table of [untaken, first])
+    await assert.rejects(table.commit(append), /of the connector second, has taken the table/);
+  assert.equal(await second.commit(append), true);
+  assert.equal(second.progress?.epoch, 2);
+});
+
+test('a writer cannot commit after a rollback', async () => {
+  const lake = new MemoryLake();
+  const empty = lake.metadata;
+  const table = await lake.take();
+  const taken = lake.metadata;
+  await table.commit(append);
+  for (lake.metadata of [taken, empty])
+    await assert.rejects(table.commit(append), /the table was rolled back/);
+});
+
+test('a commit whose response was lost is not repeated', async (t) => {
+  const lake = new MemoryLake();
+  const table = await lake.take();
+  const commit = lake.commit.bind(lake);
+  t.mock.method(lake, 'commit', async (...args: Parameters<typeof commit>) => {
+    await commit(...args);
+    throw new Error('timed out');
+  });
+  await assert.rejects(table.commit(append), /timed out/);
+  await assert.rejects(table.commit(append), /succeeded, although the catalog did not confirm it/);
+  assert.equal(lake.commits.length, 2);
+});
+
+test('a writer cannot commit to a table that was replaced or dropped', async (t) => {
+  const lake = new MemoryLake();
+  const table = await lake.take();
+  lake.metadata = { ...lake.metadata, 'table-uuid': 'other' };
+  await assert.rejects(table.commit(append), /dropped or replaced/);
+  t.mock.method(lake, 'load', async () => undefined);
+  await assert.rejects(table.commit(append), /dropped or replaced/);
+});
+
+test('only the writer stores files, which are numbered in its epoch', async () => {
+  const lake = new MemoryLake({ 'last-sequence-number': 6 });
+  await assert.rejects(storeFile(lake.open()), /only the writer of a table stores files/);
+  const table = await lake.take();
+  // The list of its first snapshot has the number 0.
+  assert.deepEqual(table.nextName, { epoch: 7, number: 1 });
+  const { specId, file } = await storeFile(table);
+  assert.match(file.file_path, /^\/lake\/t\/data\/odradek-\w+-7-1-\w+\.parquet$/);
+  assert.deepEqual(
+    [specId, file.partition, file.content, file.file_size_in_bytes],
+    [3, [7], Content.data, lake.objects.get(file.file_path)?.length],
+  );
+  assert.deepEqual(table.nextName, { epoch: 7, number: 2 });
+});
+
+test('credentials that are older than five minutes are renewed before a file is stored', async (t) => {
+  const clock = stoppedClock(t);
+  const lake = new MemoryLake();
+  lake.access = { token: 'old' };
+  assert.deepEqual(lake.open().files.access, { token: 'old' });
+  const table = await lake.take();
+  lake.access = { token: 'new' };
+  clock.nowMs += 300_000;
+  await storeFile(table);
+  assert.deepEqual([table.files.access, table.ageMs], [{ token: 'old' }, 300_000]);
+  clock.nowMs++;
+  await storeFile(table);
+  assert.deepEqual([table.files.access, table.ageMs], [{ token: 'new' }, 0]);
+});
+
+test('the properties of the table choose the codec, and can only lower the size of files', () => {
+  const withProperty = (name: string, value: string) =>
+    new MemoryLake({ properties: { [name]: value } }).open();
+  const sizeWith = (value: string) =>
+    withProperty('write.target-file-size-bytes', value).fileBytesMax;
+  const usual = 128 * 2 ** 20;
+  assert.deepEqual(['1000', '536870912', '0', 'x'].map(sizeWith), [1000, usual, usual, usual]);
+  const plain = new MemoryLake().open();
+  assert.deepEqual([plain.fileBytesMax, plain.newFile(layout).rowCount], [usual, 0]);
+  assert.throws(
+    () => withProperty('write.parquet.compression-codec', 'lzo').newFile(layout),
+    /compression-codec is lzo/,
+  );
+});
+
+test('a file that cannot be read is named, with the cause', async () => {
+  const table = await new MemoryLake().take();
+  await table.commit(() => ({ operation: 'append', added: [listedFile('/lake/t/data/a')] }));
+  const { files } = await table.refresh();
+  await assert.rejects(Array.fromAsync(table.rowsOf(files[0]!)), (error: Error) => {
+    assert.match(error.message, /^cannot read \/lake\/t\/data\/a as Parquet: .*does not exist/);
+    return error.cause instanceof Error;
+  });
+});
+
+test('a new schema gets the next id and keeps the identifier, and an earlier one gets its id again', async () => {
+  const schema = { type: 'struct', 'schema-id': 0, fields: [idField] } as const;
+  const identified = { ...schema, 'identifier-field-ids': [1] };
+  const table = await new MemoryLake({ schemas: [identified] }).take();
+  const evolve = async (...names: string[]) => {
+    const more = names.map((name, index): Field => ({ ...idField, id: 2 + index, name }));
+    const fields = [idField, ...more];
+    await table.commit(() => ({ operation: 'append', fields }));
+    const id = table.metadata.snapshots?.at(-1)?.['schema-id'];
+    assert.deepEqual(currentSchema(table.metadata), { ...identified, 'schema-id': id, fields });
+    return id;
+  };
+  assert.deepEqual(
+    [await evolve('a'), await evolve('a', 'b'), await evolve('a'), await evolve('c')],
+    [1, 2, 1, 3],
+  );
+});
+
+test('a new spec gets the next id, an earlier one its id again, and the current one is not sent', async () => {
+  const lake = new MemoryLake();
+  const table = await lake.take();
+  const partitionBy = async (transform: string) => {
+    const fields: PartitionField[] = [{ 'source-id': 1, 'field-id': 1000, name: 'p', transform }];
+    await table.commit(() => ({ operation: 'append', partitionFields: fields }));
+    assert.deepEqual(specOf(table.metadata).fields, fields);
+    return lake.commits.at(-1)?.spec?.['spec-id'];
+  };
+  const ids = [];
+  for (const transform of ['identity', 'bucket[4]', 'bucket[4]', 'identity', 'bucket[8]'])
+    ids.push(await partitionBy(transform));
+  assert.deepEqual(ids, [1, 2, undefined, 1, 3]);
+});
