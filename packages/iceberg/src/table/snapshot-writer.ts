@@ -29,6 +29,10 @@ interface SnapshotParts extends SnapshotPlace {
 
 const SMALL_FILE_COUNT = 200;
 const SMALL_MANIFESTS_MAX = 4;
+const countNames = ['added', 'existing', 'deleted'].flatMap((status) => [
+  `${status}_files_count`,
+  `${status}_rows_count`,
+]);
 
 export async function writeSnapshot(
   parts: SnapshotParts,
@@ -86,14 +90,18 @@ function manifestsToReplace(
     (each) => `${each.partition_spec_id} ${each.content}`,
   );
   return new Set([
-    ...manifests.filter((each) => touched.has(each.manifest_path)),
+    ...manifests.filter((each) => touched.has(each.manifest_path) || !hasCounts(each)),
     ...small.values().flatMap((group) => (group.length >= SMALL_MANIFESTS_MAX ? group : [])),
   ]);
 }
 
-/** NaN for a manifest of format 1 that does not say. */
+/** A table that was upgraded from format 1 may lack them, and a list of format 2 must have them. */
+function hasCounts(manifest: ManifestFile): boolean {
+  return countNames.every((name) => typeof Reflect.get(manifest, name) === 'number');
+}
+
 function fileCountOf(manifest: ManifestFile): number {
-  return (manifest.added_files_count ?? Number.NaN) + (manifest.existing_files_count ?? Number.NaN);
+  return manifest.added_files_count + manifest.existing_files_count;
 }
 
 /** Spec: Apache Iceberg, "Optional Snapshot Summary Fields". */
