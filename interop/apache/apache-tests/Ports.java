@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * Ports for nodes. A port is unbound until its node starts, and while the node is stopped. So ports
- * are below those that the system and `harness/programs/ports.ts` give out, and come from blocks
- * that one JVM owns by listening on the block's first port.
+ * are below those that the system gives out, and come from blocks that one JVM owns by listening
+ * on the block's first port, as in `packages/world/src/testing/free-ports.ts`.
  */
 final class Ports {
     private static final int LOWEST = 10_000;

@@ -1,32 +1,15 @@
-/**
- * Ports for brokers in tests.
- *
- * They are below the range for outgoing connections, so that a restarted broker finds its port
- * still free.
- */
-import { createServer } from 'node:net';
+/** Ports for servers in suites, which need too many to take a block for each. */
+import { claimPorts } from '@odradek/world/testing/free-ports';
 
-const LOWEST = 20_000;
-const COUNT = 12_000;
-const taken: Set<number> = new Set<number>();
+/** A node also uses the ports after its own, for its controller and for further processes. */
+const STEP = 4;
+const unused: number[] = [];
 
-/** Returns the first of `count` consecutive ports that are free and were not returned before. */
-export async function freePort(count = 1): Promise<number> {
-  for (let attempt = 0; attempt < 1000; attempt++) {
-    const port = LOWEST + Math.floor(Math.random() * COUNT);
-    const ports = Array.from({ length: count }, (_, index) => port + index);
-    // Comparisons mask a broker's ports in its output, where 30000 is also a timeout.
-    if (ports.some((each) => taken.has(each) || each % 1000 === 0)) continue;
-    for (const each of ports) taken.add(each);
-    if ((await Promise.all(ports.map(isFree))).every(Boolean)) return port;
+/** Returns a port that no other caller gets, in any process. The three ports after it are free too. */
+export async function freePort(): Promise<number> {
+  for (;;) {
+    const port = unused.shift();
+    if (port !== undefined) return port;
+    unused.push(...(await claimPorts(STEP)));
   }
-  throw new Error('no free port found');
-}
-
-function isFree(port: number): Promise<boolean> {
-  const { promise, resolve } = Promise.withResolvers<boolean>();
-  const server = createServer();
-  server.once('error', () => resolve(false));
-  server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  return promise;
 }

@@ -1,9 +1,8 @@
 /** Runs the examples of the guide. The suite `packages` checks their types. */
+
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
@@ -12,6 +11,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { startBroker } from '@odradek/broker';
 import { Client } from '@odradek/client';
+import { freePorts } from '@odradek/world/testing/free-ports';
 
 const root = join(import.meta.dirname, '../../..');
 const pages = [
@@ -83,10 +83,7 @@ test('the example of queries answers its URLs', { timeout: 120_000 }, async ({ s
   await using client = new Client({ bootstrapServers: broker.bootstrapServers });
   await client.admin().createTopics([{ name: 'cities' }]);
   await client.producer().send({ topic: 'cities', key: 'ann', value: 'Prague' });
-  const probe = createServer().listen(0, '127.0.0.1');
-  await once(probe, 'listening');
-  const { port } = probe.address() as AddressInfo;
-  await once(probe.close(), 'close');
+  const [port] = await freePorts(1);
 
   const code = blocksOf(page, 'ts').find(isApplication)!.replace('7070', `${port}`);
   await using _ = startApplication(code, broker.bootstrapServers);

@@ -2,6 +2,7 @@
  * Every API in every version, on a whole broker in memory: whatever a request says, there is an
  * answer that its version can express, and no handler fails.
  */
+
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { encodeRequestFrame, type MessageDefinition, UnsupportedField } from '@odradek/wire';
@@ -10,6 +11,7 @@ import { BatchBuilder } from '@odradek/wire/records';
 import { arbitraryMessage } from '@odradek/wire/samples';
 import { MemoryDisk, type ReportFields, type World } from '@odradek/world';
 import { nodeWorld } from '@odradek/world/node';
+import { freePorts } from '@odradek/world/testing/free-ports';
 import fc from 'fast-check';
 import { Broker } from '../broker.ts';
 import { standaloneSettings } from '../config/standalone.ts';
@@ -40,7 +42,7 @@ async function startBroker(lines: Line[]): Promise<Started> {
   const report = { error: note, warn: () => {}, info: note, debug: () => {} };
   const world: World = { ...machine, disk: new MemoryDisk({ nowMs: () => Date.now() }), report };
   const settings = standaloneSettings({ port: 0, controllerPort: 0, dataDirectory: '/data' });
-  const controllerPort = await freePort(machine);
+  const [controllerPort = 0] = await freePorts(1);
   settings.set('listeners', `PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:${controllerPort}`);
   // Clients are asked for metrics only where these can be seen.
   settings.set('metrics.http.listener', 'http://127.0.0.1:0');
@@ -56,12 +58,6 @@ async function startBroker(lines: Line[]): Promise<Started> {
 function sampleOfAll(): string {
   const others = handlers.filter(({ audit }) => audit?.administers !== true);
   return others.map(({ api }) => `${api.name}:1`).join(',');
-}
-
-async function freePort({ network }: World): Promise<number> {
-  const listener = await network.listen({ host: '127.0.0.1', port: 0 }, () => {});
-  await listener.close();
-  return listener.address.port;
 }
 
 /** Sends one frame on a connection of its own; the answer's correlation id, or how it ended. */

@@ -1,8 +1,9 @@
 /** Balances four nodes in this process, one of them empty, and then drains another. */
+
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import test, { after, before, suite } from 'node:test';
 import { Client } from '@odradek/client';
+import { freePorts } from '@odradek/world/testing/free-ports';
 import { startDevelopmentCluster } from '../commands/development-cluster.ts';
 import type { StartedNodes } from '../starting/until-stopped.ts';
 import { run } from '../testing/stage.ts';
@@ -23,17 +24,11 @@ after(async () => {
   await nodes.stop();
 });
 
-/** Tries again if the ports are in use. */
-async function startedSomewhere(attempt = 1): Promise<StartedNodes> {
-  const port = randomInt(20_000, 32_000);
+async function startedSomewhere(): Promise<StartedNodes> {
+  const [port = 0] = await freePorts(1);
   const options = { nodeCount: 4, port, controllerPort: port + 1, dataDirectory: '/data' };
   const report = { level: 'error', format: 'text' } as const;
-  try {
-    return await startDevelopmentCluster(options, new Map(), { inMemory: true, report });
-  } catch (error) {
-    if (attempt === 5) throw error;
-    return startedSomewhere(attempt + 1);
-  }
+  return startDevelopmentCluster(options, new Map(), { inMemory: true, report });
 }
 
 async function out(line: string): Promise<string> {

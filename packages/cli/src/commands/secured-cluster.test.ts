@@ -1,9 +1,10 @@
 /** Three nodes whose listeners all require authentication. */
+
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import test, { suite } from 'node:test';
 import { Client, type ClientOptions } from '@odradek/client';
 import { exampleCertificates } from '@odradek/world/contract';
+import { freePorts } from '@odradek/world/testing/free-ports';
 import type { StartedNodes } from '../starting/until-stopped.ts';
 import { startDevelopmentCluster } from './development-cluster.ts';
 
@@ -23,21 +24,12 @@ const keys: Readonly<Record<string, string>> = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
 };
 
-async function start(
-  settings: Readonly<Record<string, string>>,
-  attempt = 1,
-): Promise<StartedNodes> {
-  const port = randomInt(20_000, 32_000);
+async function start(settings: Readonly<Record<string, string>>): Promise<StartedNodes> {
+  const [port = 0] = await freePorts(1);
   const cluster = { nodeCount: 3, port, controllerPort: port + 1, dataDirectory: '/data' };
   const overrides = new Map(Object.entries({ ...keys, ...settings }));
   const report = { level: 'error', format: 'text' } as const;
-  try {
-    return await startDevelopmentCluster(cluster, overrides, { inMemory: true, report });
-  } catch (error) {
-    // The ports may be in use.
-    if (attempt === 5) throw error;
-    return start(settings, attempt + 1);
-  }
+  return startDevelopmentCluster(cluster, overrides, { inMemory: true, report });
 }
 
 /** Creates a topic with three replicas, and writes and reads records. */

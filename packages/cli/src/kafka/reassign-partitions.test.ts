@@ -1,12 +1,13 @@
 /** Moves partitions between three nodes in this process. */
+
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after, before, suite } from 'node:test';
 import { Client } from '@odradek/client';
 import { eventually } from '@odradek/world/testing';
+import { freePorts } from '@odradek/world/testing/free-ports';
 import { startDevelopmentCluster } from '../commands/development-cluster.ts';
 import type { StartedNodes } from '../starting/until-stopped.ts';
 import { run } from '../testing/stage.ts';
@@ -36,18 +37,12 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** Tries again if the ports are in use. */
-async function startedSomewhere(attempt = 1): Promise<StartedNodes> {
-  const port = randomInt(20_000, 32_000);
+async function startedSomewhere(): Promise<StartedNodes> {
+  const [port = 0] = await freePorts(1);
   controller = `localhost:${port + 1}`;
   const options = { nodeCount: 3, port, controllerPort: port + 1, dataDirectory: '/data' };
   const report = { level: 'error', format: 'text' } as const;
-  try {
-    return await startDevelopmentCluster(options, new Map(), { inMemory: true, report });
-  } catch (error) {
-    if (attempt === 5) throw error;
-    return startedSomewhere(attempt + 1);
-  }
+  return startDevelopmentCluster(options, new Map(), { inMemory: true, report });
 }
 
 const tool = (line: string): ReturnType<typeof run> =>

@@ -2,8 +2,8 @@
  * Two nodes with an authorizer: topics that clients want from a broker are made by the controller in
  * the name of the client, for the broker itself may not make any.
  */
+
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import test from 'node:test';
 import {
   aclOperation,
@@ -13,6 +13,7 @@ import {
 } from '@odradek/machines/cluster';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
+import { freePorts } from '@odradek/world/testing/free-ports';
 import type { Broker } from '../../broker.ts';
 import { standaloneSettings } from '../../config/standalone.ts';
 import { startNode } from '../../main.ts';
@@ -49,17 +50,6 @@ function start(settings: Record<string, string>): Promise<Broker> {
   return startNode({ settings: all, inMemory: true, clusterId: 'AF3x9GqGSpeXkzSxbd7VUw', report });
 }
 
-async function startController(): Promise<{ broker: Broker; port: number }> {
-  for (let attempt = 0; ; attempt++) {
-    const port = randomInt(20_000, 32_000);
-    try {
-      return { broker: await start(controllerSettings(port)), port };
-    } catch (error) {
-      if (attempt === 4) throw error;
-    }
-  }
-}
-
 async function enter(bootstrapServers: string, name: string): Promise<TestClient> {
   const client = await TestClient.connect(bootstrapServers);
   await client.ask(wire.saslHandshake, 1, { mechanism: 'PLAIN' });
@@ -69,7 +59,8 @@ async function enter(bootstrapServers: string, name: string): Promise<TestClient
 }
 
 test('a topic is created with the permissions of the client, not of the broker', async (t) => {
-  const { broker: first, port } = await startController();
+  const [port = 0] = await freePorts(1);
+  const first = await start(controllerSettings(port));
   let second: Broker | undefined;
   t.after(async () => {
     await second?.stop();
