@@ -1,22 +1,24 @@
 /**
- * `npm run interop [-- SUITE… --on apache --only WORD --all --record]`: tests our broker with real
- * clients, tools and other projects' tests. Without names, the default suites run. `--on apache` tests
- * Apache Kafka instead, to check the tests; `--only` selects clients or classes of a suite; `--all`
- * includes long tests; `--record` updates the list of known failures. `--actions N` and `--seed N`
- * are for the suites `operations` and `failover`.
+ * `npm run interop -- SUITE… [--on apache --only WORD --all --record]`: tests our broker with real
+ * clients, tools and other projects' tests. `--on apache` tests Apache Kafka instead, to check the
+ * tests; `--only` selects clients or classes of a suite; `--all` includes long tests; `--record`
+ * updates known failures and recorded answers. `--actions N` and `--seed N` are for suites with
+ * random histories.
  *
  * What this machine cannot run is printed at the end. `ODRADEK_INTEROP=all`, which `.ci/run` sets,
- * makes that a failure, and adds the suites marked `runsInCi` to the default ones.
+ * makes that a failure.
  */
+
 import { parseArgs } from 'node:util';
 import { brokerJava } from './harness/brokers/nodes.ts';
 import { readLater, writeLater } from './harness/later.ts';
-import { inParallel } from './harness/parallel.ts';
+import { stopAll } from './harness/programs/command.ts';
 import { quickJava } from './harness/programs/java.ts';
+import { NotInstalled } from './harness/programs/servers.ts';
 import { goBuild } from './harness/programs/toolchains.ts';
 import { Selection } from './harness/selection.ts';
 import { Score, type Suite, type SuiteOptions } from './harness/suite.ts';
-import { suites } from './suites.ts';
+import { loadSuite, loadSuites, suiteFolders } from './suites.ts';
 
 /** The result of a suite. */
 interface Outcome {
@@ -37,12 +39,14 @@ const { values, positionals } = parseArgs({
     help: { type: 'boolean', default: false },
   },
 });
-if (values.help) {
-  console.log(
-    'npm run interop [-- SUITE… --on apache --only WORD --all --record --actions N --seed N]',
-  );
-  for (const line of suiteLines()) console.log(line);
-  process.exit(0);
+const unknown = positionals.filter((name) => !suiteFolders.has(name));
+if (values.help || positionals.length === 0 || unknown.length > 0) {
+  const print = values.help ? console.log : console.error;
+  if (unknown.length > 0) print(`There is no suite ${unknown.join(', ')}.`);
+  print('npm run interop -- SUITE… [--on apache --only WORD --all --record --actions N --seed N]');
+  for (const { name, proves } of await loadSuites()) print(`  ${name.padEnd(20)} ${proves}`);
+  print('`npm run test-rest -- interop` runs the short cases of all suites.');
+  process.exit(values.help ? 0 : 2);
 }
 
 if (values.on !== 'apache' && values.on !== 'odradek') {
@@ -51,18 +55,11 @@ if (values.on !== 'apache' && values.on !== 'odradek') {
 }
 const options: Omit<SuiteOptions, 'only' | 'words'> = {
   target: values.on,
-  isNamed: positionals.length > 0,
   all: values.all,
   record: values.record,
   actions: wholeNumber('actions'),
   seed: wholeNumber('seed'),
 };
-const unknown = positionals.filter((name) => !suites.some((suite) => suite.name === name));
-if (unknown.length > 0) {
-  console.error(`no suite ${unknown.join(', ')}; there are:`);
-  for (const line of suiteLines()) console.error(line);
-  process.exit(2);
-}
 
 // An S3 connector without keys would otherwise ask the machine's metadata service for some.
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
@@ -71,18 +68,13 @@ goBuild.isQuick = true;
 const later = readLater();
 /** The current failures with their reasons, for `--record`. */
 const failing = new Map(later);
-/** Suites mostly wait, for example for nodes to start, so several run in parallel. */
-const SUITES_AT_ONCE = 4;
 const outcomes = new Map<Suite, Outcome>();
 const mustRunAll = process.env['ODRADEK_INTEROP'] === 'all';
-const chosen = suites.filter(({ name, runsOnlyWhenNamed = false, runsInCi = false }) =>
-  positionals.length > 0
-    ? positionals.includes(name)
-    : !runsOnlyWhenNamed && (mustRunAll || !runsInCi),
-);
-await inParallel(chosen, SUITES_AT_ONCE, async (suite) => {
+for (const name of positionals) {
+  const suite = await loadSuite(name);
   outcomes.set(suite, await runSuite(suite));
-});
+}
+await stopAll();
 if (options.record && options.target === 'odradek') writeLater(failing);
 close();
 
@@ -94,15 +86,11 @@ function wholeNumber(option: 'actions' | 'seed'): number | undefined {
   return process.exit(2);
 }
 
-function suiteLines(): string[] {
-  return suites.map(({ name, proves }) => `  ${name.padEnd(18)} ${proves}`);
-}
-
 async function runSuite(suite: Suite): Promise<Outcome> {
   const startMs = performance.now();
-  // Suites run in parallel, so each line starts with the suite's name.
-  const say = (line: string): void => console.log(`${suite.name.padEnd(15)} ${line}`);
-  say(suite.proves);
+  const seconds = (): number => (performance.now() - startMs) / 1000;
+  const say = (line: string): void => console.log(`${seconds().toFixed(0).padStart(5)} s ${line}`);
+  say(`${suite.name}: ${suite.proves}`);
   // A failure with Apache Kafka is always an error in the check.
   const known = options.target === 'odradek' ? later.get(suite.name) : undefined;
   const score = new Score(say, known);
@@ -116,13 +104,18 @@ async function runSuite(suite: Suite): Promise<Outcome> {
       },
     });
   } catch (error) {
-    score.fail(suite.name, error instanceof Error ? (error.stack ?? error.message) : String(error));
+    if (error instanceof NotInstalled) score.skip(suite.name, error.message);
+    else
+      score.fail(
+        suite.name,
+        error instanceof Error ? (error.stack ?? error.message) : String(error),
+      );
   }
   if (score.passed + score.failed + score.later.size + score.notRun.length === 0) {
     score.fail(suite.name, 'the suite ran no check');
   }
   if (only.isEmpty) failing.set(suite.name, score.reasons);
-  return { score, only, seconds: (performance.now() - startMs) / 1000 };
+  return { score, only, seconds: seconds() };
 }
 
 function unknownParts(): string[] {
@@ -131,27 +124,6 @@ function unknownParts(): string[] {
   return values.only
     .filter((word) => selections.every(({ unused }) => unused.has(word)))
     .map((word) => `--only ${word} selects nothing${parts && `; the parts are: ${parts}`}`);
-}
-
-function printLeftOut(): void {
-  const print = (what: string, some: readonly Suite[]): void => {
-    if (some.length > 0)
-      console.log(`left out, ${what}: ${some.map(({ name }) => name).join(', ')}`);
-  };
-  const others = suites.filter((suite) => !chosen.includes(suite));
-  print(
-    'run by .ci/run or when named',
-    others.filter(({ runsInCi }) => runsInCi),
-  );
-  print(
-    'run by npm run proofs or when named',
-    others.filter(({ runsInCi }) => !runsInCi),
-  );
-  if (options.all) return;
-  print(
-    'the long forms, run by npm run proofs',
-    suites.filter(({ hasLongRun }) => hasLongRun),
-  );
 }
 
 function close(): void {
@@ -166,7 +138,6 @@ function close(): void {
     console.log(`${name.padEnd(18)} ${counts.join(', ')} (${seconds.toFixed(0)} s)`);
   }
   for (const { notRun } of scores) for (const line of notRun) console.log(`not run: ${line}`);
-  if (positionals.length === 0) printLeftOut();
   // Last, since the end of the output is all that some CI systems show.
   for (const [{ name }, { score }] of outcomes) {
     for (const failure of score.failures) console.log(`FAILED: ${name}: ${failure}`);

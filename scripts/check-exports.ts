@@ -6,7 +6,7 @@
  * `node scripts/check-exports.ts packages/log` looks at other parts than those that must be clean.
  */
 import { globSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join, matchesGlob, relative } from 'node:path';
 import { entries } from './entries.ts';
 import { root } from './run.ts';
 
@@ -52,7 +52,8 @@ export function checkExports(parts: readonly string[] = clean): string[] {
   );
   return unusedExports(
     new Map(files.map((file) => [file, readFileSync(join(root, file), 'utf8')])),
-    [...Object.values(entries), ...applications],
+    // `interop/suites.ts` finds the suites by their paths.
+    [...Object.values(entries), ...applications, ...files.filter(isSuite)],
   ).filter((problem) => parts.some((part) => problem.startsWith(`${part}/`)));
 }
 
@@ -92,6 +93,10 @@ export function unusedExports(
 function needsItself(module: Module | undefined, name = ''): boolean {
   const found = module?.text.match(new RegExp(`\\b${name}\\b`, 'g')) ?? [];
   return name !== '' && found.length > 1;
+}
+
+function isSuite(file: string): boolean {
+  return matchesGlob(file, 'interop/*/*/suite.ts');
 }
 
 /** `sim`, `interop` and `bench` are there for nothing else. */

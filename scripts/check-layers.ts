@@ -48,12 +48,12 @@ function specifiersOf(file: string): string[] {
 }
 
 /** Tests may import anything. */
-function isTest(file: string): boolean {
+export function isTest(file: string): boolean {
   return file.endsWith('.test.ts') || file.includes('/testing/');
 }
 
 /** The imported files of this repository. */
-function importsOf(file: string): Import[] {
+export function importsOf(file: string): Import[] {
   const targets = specifiersOf(file).map((specifier) => targetOf(file, specifier));
   return targets.flatMap((to) => (to === undefined ? [] : [{ from: file, to }]));
 }

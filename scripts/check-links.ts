@@ -74,3 +74,9 @@ function headingsOf(file: string): string[] {
 function textOf(file: string): string {
   return readFileSync(join(root, file), 'utf8');
 }
+
+if (import.meta.main) {
+  const problems = checkLinks();
+  for (const problem of problems) console.error(problem);
+  process.exitCode = problems.length > 0 ? 1 : 0;
+}

@@ -23,17 +23,18 @@ const onPath = `${root}node_modules/.bin/node`;
 const forNodes = ['packages/cli/src/main.mjs', 'scripts/bundle.ts'];
 /** These need DuckDB too. Only the root depends on it, so that a node starts without that download. */
 const forSql = ['scripts/sql-engine.ts', 'scripts/archive.ts'];
+const runsTests = ['test', 'test-rest', 'affected', 'proofs'].map((name) => `scripts/${name}.ts`);
 
 refuseUnsupported();
 void setUp(process.argv[2], process.argv.slice(3));
 
 async function setUp(script, args) {
+  // The time of the installation counts against the budget of the tests.
+  if (runsTests.includes(script)) process.env.ODRADEK_STARTED_MS ||= `${Date.now()}`;
   await install(script);
   const node = await workingNode();
   // What starts nodes starts them from a bundle; what only looks at sources need not wait for one.
-  const startsNodes =
-    !script.startsWith('scripts/') ||
-    ['scripts/test.ts', 'scripts/test-rest.ts', 'scripts/proofs.ts'].includes(script);
+  const startsNodes = !script.startsWith('scripts/') || runsTests.includes(script);
   if (startsNodes && currentBundle() === undefined) {
     const { status } = spawnSync(node, ['scripts/bundle.ts'], { cwd: root, stdio: 'inherit' });
     if (status !== 0) fail('the sources could not be bundled; the reason is above.');

@@ -1,33 +1,17 @@
 /**
- * `npm run test-rest`: what `npm test` leaves out. What a machine has no tools for is named at the end;
- * `ODRADEK_INTEROP=all` makes that a failure, and adds the suites with servers.
+ * `npm run test-rest [-- PART… --list --repeat N]`: what `.ci/run` runs after `npm test`. What a
+ * machine has no tools for is named at the end; `ODRADEK_INTEROP=all` makes that a failure.
  */
-import { run, startInIdleTime, step, summarize, testEnvironment } from './run.ts';
-import { QUICK_SEEDS } from './slow-tests.ts';
-import { unit } from './unit.ts';
+import { parseArgs } from 'node:util';
+import { runChosen, sharedOptions } from './tiers/command.ts';
+import { PART_MINUTES_MAX } from './tiers/run-parts.ts';
+import { CI_BUDGET_MINUTES, ciParts, forNewcomers } from './tiers/tiers.ts';
 
-// The other tests often wait for servers, and a simulation has no real timers.
-const simulation = startInIdleTime([
-  ['sim/src/main.ts', '--from', `${QUICK_SEEDS + 1}`, '--to', '48'],
-  ['sim/src/main.ts', '--found'],
-  [
-    'sim/src/main.ts',
-    '--workload',
-    'cluster-links',
-    '--nodes',
-    'any',
-    '--from',
-    '1',
-    '--to',
-    '8',
-    '--once',
-  ],
-  ['sim/year.ts', '--short'],
-]);
-
-// The suites print thousands of lines, and often only the end of a log is kept. So they go first.
-summarize([
-  await step('interop', () => run('node', ['interop/main.ts'], { env: testEnvironment })),
-  await step('slow unit tests', () => unit({ speed: 'slow' })),
-  await step('the rest of the simulation', simulation),
-]);
+const choice = parseArgs({ allowPositionals: true, options: sharedOptions });
+const parts = (await ciParts()).filter(
+  ({ name }) => choice.positionals.length > 0 || !forNewcomers.includes(name),
+);
+process.exitCode = await runChosen(parts, choice, {
+  budgetMinutes: CI_BUDGET_MINUTES,
+  partMinutesMax: PART_MINUTES_MAX,
+});

@@ -2,11 +2,9 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempDisposableSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, matchesGlob } from 'node:path';
+import { join } from 'node:path';
 import test from 'node:test';
 import { root } from './run.ts';
-import { slowTests } from './slow-tests.ts';
-import { testFiles } from './unit.ts';
 
 const failsOnce = `
 import { existsSync, writeFileSync } from 'node:fs';
@@ -39,7 +37,7 @@ function runnerOf(text: string) {
 test('a test that fails once fails the run, although it would pass the next time', () => {
   using runner = runnerOf(failsOnce);
   const first = runner.run();
-  assert.match(first.stderr, /the first attempt/);
+  assert.match(first.stdout, /the first attempt/);
   assert.equal(first.status, 1);
   assert.equal(runner.run().status, 0);
 });
@@ -53,19 +51,11 @@ const failures: Readonly<Record<string, string>> = {
   'a failed hook of a suite': "test.suite('s', () => { test.after(fail); test('t', () => {}); });",
 };
 for (const [name, code] of Object.entries(failures)) {
-  test(`${name} fails the run, and is printed`, () => {
+  test(`${name} fails the run, and is printed at its end`, () => {
     const fail = "function fail() { throw new Error('the reason'); }";
     using runner = runnerOf(`import test from 'node:test';\n${fail}\n${code}`);
-    const { status, stderr } = runner.run();
-    assert.match(stderr, /the reason/);
+    const { status, stdout } = runner.run();
+    assert.match(stdout, /the reason[^]*\nFAILED: unit\/scripts\n0 passed, 1 failed\n$/);
     assert.equal(status, 1);
   });
 }
-
-test('each pattern of slow tests still names a file', () => {
-  const files = testFiles();
-  assert.deepEqual(
-    slowTests.filter((pattern) => !files.some((file) => matchesGlob(file, pattern))),
-    [],
-  );
-});

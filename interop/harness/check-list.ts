@@ -11,13 +11,11 @@ interface Check {
 }
 
 export function checkListSuite(
-  name: string,
-  proves: string,
+  about: Omit<Suite, 'run'>,
   run: () => Promise<readonly Check[]>,
 ): Suite {
   return {
-    name,
-    proves,
+    ...about,
     async run(score) {
       for (const check of await run()) {
         if (check.missing !== undefined) score.skip(check.name, check.missing);

@@ -11,11 +11,17 @@ export interface Suite {
   readonly name: string;
   /** What it means if the suite passes, in one line. */
   readonly proves: string;
-  /** Takes long, so it does not run by default. */
-  readonly runsOnlyWhenNamed?: boolean;
-  /** Runs in `.ci/run`, which installs what it needs, and when it is named. A plain `npm run interop` leaves it out. */
-  readonly runsInCi?: boolean;
-  /** Does more when it is named or with `--all`, as in `npm run proofs`. */
+  /**
+   * The packages and other paths that it tests, for `npm run affected`. What its own files import,
+   * and what `layers.ts` lets these packages import, counts too.
+   */
+  readonly inputs: readonly string[];
+  /**
+   * What `.ci/run` runs, if that is not the whole suite in one process: for each process, the words
+   * of `--only` with commas between them. An empty list leaves the suite to the proofs.
+   */
+  readonly ciParts?: readonly string[];
+  /** Does more with `--all`, as in `npm run proofs`. */
   readonly hasLongRun?: boolean;
   run(score: Score, options: SuiteOptions): Promise<void>;
 }
@@ -27,11 +33,9 @@ export interface SuiteOptions {
   readonly only: Selection;
   /** The words of `--only`, unchecked, to pass on to another program. */
   readonly words: readonly string[];
-  /** Whether the command line names this suite. */
-  readonly isNamed: boolean;
   /** Includes long tests. */
   readonly all: boolean;
-  /** Updates the list of known failures. */
+  /** Updates the list of known failures, and the recorded answers of Apache Kafka. */
   readonly record: boolean;
   /** For suites with random actions: how many, and their seed. */
   readonly actions: number | undefined;

@@ -1,34 +1,29 @@
 /** The table of the interop suites in `interop/README.md`, by the folder that each is in. */
-import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { subjects, suites } from '../../interop/suites.ts';
-import { root } from '../run.ts';
+import type { Suite } from '../../interop/harness/suite.ts';
+import { loadSuites, subjects, suiteFolders } from '../../interop/suites.ts';
 
 const GENERATED = /(<!-- suites: made by `npm run docs` -->\n)[^]*?(<!-- end -->)/;
 
-export function withSuites(page: string): string {
-  const bySubject = Map.groupBy(suites, ({ name }) => subjectOf(name));
+export async function withSuites(page: string): Promise<string> {
+  const bySubject = Map.groupBy(
+    await loadSuites(),
+    ({ name }) => suiteFolders.get(name)?.split('/')[0],
+  );
   const sections = Object.entries(subjects).flatMap(([subject, title]) => [
     `### ${title}: \`${subject}/\``,
     '',
-    '| suite | what a pass means | runs |',
+    '| suite | what a pass means | in `.ci/run` |',
     '|---|---|---|',
     ...(bySubject.get(subject) ?? [])
       .toSorted((a, b) => a.name.localeCompare(b.name, 'en'))
-      .map((suite) => {
-        const when = suite.runsOnlyWhenNamed ? 'when named' : suite.runsInCi ? 'in CI' : 'always';
-        const long = suite.hasLongRun ? ', has a long form' : '';
-        return `| \`${suite.name}\` | ${suite.proves} | ${when}${long} |`;
-      }),
+      .map((suite) => `| \`${suite.name}\` | ${suite.proves} | ${shareOfCi(suite)} |`),
     '',
   ]);
   return page.replace(GENERATED, (_, start, end) => [start, ...sections, end].join('\n'));
 }
 
-function subjectOf(name: string): string {
-  const subject = Object.keys(subjects).find((each) =>
-    existsSync(join(root, 'interop', each, name, 'suite.ts')),
-  );
-  return subject ?? assert.fail(`the suite ${name} is not in interop/SUBJECT/${name}/suite.ts`);
+function shareOfCi({ ciParts, hasLongRun }: Suite): string {
+  if (ciParts === undefined) return hasLongRun ? 'a short form' : 'all';
+  const words = ciParts.flatMap((part) => part.split(','));
+  return words.map((word) => `\`${word}\``).join(', ') || 'nothing';
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { Client } from '@odradek/client';
 import { eventually } from '@odradek/world/testing';
 
-const hosts = [
+export const subnetHosts: readonly string[] = [
   ...['127.0.0.0/8', '127.0.0.1/32', '127.0.0.0/31', '127.0.0.2/31', '127.9.9.9/8', '0.0.0.0/0'],
   ...['127.000.0.01/032', '127.000.0.01/08', '10.0.0.0/8', '::/0', '::1/128', '[2001:db8::]/+32'],
   ...['127.0.0.0/33', '127.0.0.256/8', '127.0/8', '127.0.0.0/', '/8', '127.0.0.0/8/8', 'a/b', ''],
@@ -19,7 +19,7 @@ export async function subnetAnswers(
   await using client = new Client({ bootstrapServers: bootstrap });
   const admin = client.admin();
   const answers = new Map<string, string>();
-  for (const [index, host] of hosts.entries()) {
+  for (const [index, host] of subnetHosts.entries()) {
     const resourceName = `subnet-${index}`;
     const entry = {
       ...({ resourceType: 'topic', resourceName, patternType: 'literal' } as const),

@@ -2,6 +2,7 @@
  * The suite "authorization": users with no, some, prefixed and all permissions call each API. Our
  * node must return the same error codes and authorized operations as Apache Kafka.
  */
+
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { Client } from '@odradek/client';
@@ -19,16 +20,20 @@ import type { NodeKind } from '../../harness/brokers/nodes.ts';
 import { startNode } from '../../harness/brokers/nodes.ts';
 import { createTopics } from '../../harness/brokers/topics.ts';
 import { freePort } from '../../harness/programs/ports.ts';
+import { needed } from '../../harness/programs/servers.ts';
 import { java } from '../../harness/programs/toolchains.ts';
+import { answersOfApache } from '../../harness/recorded.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 import type { Ask } from './ask.ts';
 import { asks, isOnPurpose, missingAsks } from './asks.ts';
 import { preparations } from './preparations.ts';
-import { subnetAnswers } from './subnets.ts';
+import { subnetAnswers, subnetHosts } from './subnets.ts';
 
 export const authorization: Suite = {
   name: 'authorization',
   proves: 'each API allows and refuses the same requests as in Apache Kafka',
+  inputs: ['packages/broker'],
+  hasLongRun: true,
   run: runAuthorization,
 };
 
@@ -38,15 +43,24 @@ type Answers = ReadonlyMap<string, string>;
 
 async function runAuthorization(score: Score, options: SuiteOptions): Promise<void> {
   for (const missing of missingAsks()) score.fail('each API', missing);
-  const jars = await java();
-  if (!jars.ok) return score.skip('authorization', jars.missing);
-  const expected = await answersOf('apache');
+  const expected = await answersOfApache(options, {
+    name: 'authorization',
+    cases: [...[...asks, ...preparations].map(caseOf), users, subnetHosts, answersOf, makeEntries],
+    ask: async () => {
+      needed(await java());
+      return [...(await answersOf('apache'))];
+    },
+  });
   const actual = await answersOf(options.target);
   for (const [name, codes] of expected) {
     const found = actual.get(name) ?? 'no answer';
     if (found === codes || isOnPurpose(name)) score.pass(name);
     else score.fail(name, `expected ${codes}, not ${found}`);
   }
+}
+
+function caseOf({ request, version, body }: Ask): unknown {
+  return [request.name, version, body];
 }
 
 async function answersOf(kind: NodeKind): Promise<Answers> {

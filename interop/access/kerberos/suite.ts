@@ -10,7 +10,7 @@ export const kerberos: Suite = {
   name: 'kerberos',
   proves:
     "Java, librdkafka and Odradek's client log in with Kerberos, also at Apache Kafka and past a ticket's end, and each failure names its cause",
-  runsInCi: true,
+  inputs: ['packages/cli', 'interop/peers'],
   run: (score, { only, target }) =>
     runParts(score, only, {
       clients: inRealm((scene) => otherClients(score, scene, target)),

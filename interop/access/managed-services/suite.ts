@@ -27,7 +27,7 @@ export const managedServices: Suite = {
   name: 'managed-services',
   proves:
     "the manual's files for Amazon MSK, Confluent Cloud and Event Hubs log in at mocks, with Java's tools and with Odradek's",
-  runsInCi: true,
+  inputs: ['packages/client', 'packages/cli/src/profiles', 'docs/client/managed-services.md'],
   run: runServices,
 };
 

@@ -47,6 +47,7 @@ export const security: Suite = {
   name: 'security',
   proves:
     'six other clients can log in with each of their mechanisms, but not with wrong passwords',
+  inputs: ['packages/broker', 'interop/peers'],
   run: runSecurity,
 };
 

@@ -6,8 +6,11 @@
  *
  * Only values that always differ are replaced: addresses, ids, times, sizes on disk.
  */
+
 import { type BrokerNode, type NodeKind, startNode } from '../../harness/brokers/nodes.ts';
+import { singleNodeProperties } from '../../harness/programs/properties.ts';
 import { java } from '../../harness/programs/toolchains.ts';
+import { answersOfApache } from '../../harness/recorded.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 import type { ToolCommand } from '../../harness/tool-command.ts';
 import { outputDifference, runTools } from '../../harness/tool-runner.ts';
@@ -20,13 +23,20 @@ import { checkTopology } from './topology.ts';
 export const adminTools: Suite = {
   name: 'admin-tools',
   proves: 'Apache Kafka’s command line tools print the same for our broker and Apache Kafka',
+  inputs: [
+    'packages/broker',
+    'packages/operations',
+    'packages/cli/src/kafka',
+    'packages/cli/src/apply',
+  ],
+  ciParts: ['tools', 'scripts', 'topology,apply'],
   run: runAdminTools,
 };
 
 async function runAdminTools(score: Score, options: SuiteOptions): Promise<void> {
   const tools = await java();
   if (!tools.ok) return score.skip('admin-tools', tools.missing);
-  if (options.only.has('tools')) await compareTools(score, options, toolCommands);
+  if (options.only.has('tools')) await compareTools(score, options, 'tools');
   if (options.only.has('scripts')) await compareScripts(score, options);
   if (options.only.has('topology')) await checkTopology(score, options);
   if (options.only.has('apply')) await checkApply(score);
@@ -36,10 +46,15 @@ async function runAdminTools(score: Score, options: SuiteOptions): Promise<void>
 async function compareTools(
   score: Score,
   options: SuiteOptions,
-  commands: readonly ToolCommand[],
+  part: 'tools' | 'scripts',
 ): Promise<readonly string[]> {
+  const commands = part === 'tools' ? toolCommands : scriptCommands;
   const [expected, actual] = await Promise.all([
-    outputs('apache', commands),
+    answersOfApache(options, {
+      name: `admin-${part}`,
+      cases: [commands, files, runTools, normalised, singleNodeProperties],
+      ask: () => outputs('apache', commands),
+    }),
     outputs(options.target, commands),
   ]);
   const times = new Map<string, number>();
@@ -54,7 +69,7 @@ async function compareTools(
 }
 
 async function compareScripts(score: Score, options: SuiteOptions): Promise<void> {
-  const expected = await compareTools(score, options, scriptCommands);
+  const expected = await compareTools(score, options, 'scripts');
   const own = await ownOutputs(options.target);
   for (const [number, { tool, args }] of scriptCommands.entries()) {
     const text = withoutErrors(expected[number] ?? '');

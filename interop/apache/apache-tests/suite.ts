@@ -26,6 +26,7 @@ const SHARES_OF_MANY = 12;
 export const apacheTests: Suite = {
   name: 'apache-tests',
   proves: 'Apache Kafka’s own integration tests pass against our broker',
+  inputs: ['packages/broker'],
   hasLongRun: true,
   run: runApacheTests,
 };

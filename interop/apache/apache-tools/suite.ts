@@ -50,6 +50,7 @@ const checks: readonly ToolCheck[] = [
 export const apacheTools: Suite = {
   name: 'apache-tools',
   proves: 'the tools of Apache Kafka’s system tests find no errors, even after kill -9',
+  inputs: ['packages/broker'],
   hasLongRun: true,
   run: runApacheTools,
 };

@@ -15,6 +15,7 @@ import { Tools } from './tools.ts';
 export const clusterTools: Suite = {
   name: 'cluster-tools',
   proves: 'Apache Kafka’s administration tools work with our cluster',
+  inputs: ['packages/broker', 'packages/operations', 'packages/cli/src/commands'],
   async run(score) {
     const found = await Tools.prepare();
     if (!found.ok) return score.skip('cluster-tools', found.missing);

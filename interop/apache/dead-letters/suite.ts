@@ -13,6 +13,7 @@ export const deadLetters: Suite = {
   name: 'dead-letters',
   proves:
     'share groups write the same dead letters as in Apache Kafka, and each kind of node finishes the other’s',
+  inputs: ['packages/broker'],
   run: runDeadLetters,
 };
 

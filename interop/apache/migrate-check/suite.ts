@@ -14,6 +14,7 @@ import type { Score, Suite } from '../../harness/suite.ts';
 export const migrateCheck: Suite = {
   name: 'migrate-check',
   proves: '`migrate check` reads Apache Kafka, and what it lists happens after the migration',
+  inputs: ['packages/broker', 'packages/cli/src/commands'],
   run: runChecks,
 };
 

@@ -46,6 +46,7 @@ export const mixedCluster: Suite = {
   name: 'mixed-cluster',
   // Six nodes, half of them Java, need too much for running in parallel with other suites.
   proves: 'our nodes and Apache Kafka’s form one cluster, and can replace each other',
+  inputs: ['packages/broker', 'interop/peers'],
   hasLongRun: true,
   run: runMixedCluster,
 };

@@ -16,13 +16,14 @@ const OLDER_RELEASE = '7b9a5e5';
 export const mixedRecovery: Suite = {
   name: 'mixed-recovery',
   proves: 'partitions recover as documented with nodes of Apache Kafka or an older release',
+  inputs: ['packages/broker'],
   hasLongRun: true,
   run: runMixedRecovery,
 };
 
-async function runMixedRecovery(score: Score, { only, isNamed }: SuiteOptions): Promise<void> {
+async function runMixedRecovery(score: Score, { only, all }: SuiteOptions): Promise<void> {
   // The older release needs the Git history, which not every checkout has.
-  const others = isNamed ? ['apache', 'older'] : ['apache'];
+  const others = all || !only.isEmpty ? ['apache', 'older'] : ['apache'];
   for (const name of others.filter((each) => only.has(each))) {
     const found = await (name === 'apache' ? java() : olderRelease(OLDER_RELEASE));
     if (!found.ok) {

@@ -19,6 +19,7 @@ export const client: Suite = {
   name: 'client',
   proves:
     'our client and Java’s read what the other writes, share groups, and survive a killed broker',
+  inputs: ['packages/broker', 'packages/client'],
   hasLongRun: true,
   run: runClient,
 };

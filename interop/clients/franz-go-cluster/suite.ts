@@ -1,7 +1,7 @@
 /**
  * The suite "franz-go-cluster": the client's own tests of its package kgo with a cluster of three
  * nodes, while one node after the other is restarted. It takes about ten minutes, so it only runs
- * when named. SASL is tested with a single node.
+ * in the proofs. SASL is tested with a single node.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type NodeCluster, startCluster } from '../../harness/brokers/cluster.ts';
@@ -18,7 +18,8 @@ const LEFT_OUT = 'SCRAM|SASL|TestIssue337|TestIssue434|TestIssue523';
 export const franzGoCluster: Suite = {
   name: 'franz-go-cluster',
   proves: 'franz-go’s own tests pass with three nodes that are restarted repeatedly',
-  runsOnlyWhenNamed: true,
+  inputs: ['packages/broker', 'interop/peers/franz-go'],
+  ciParts: [],
   run: runFranzGoCluster,
 };
 

@@ -25,6 +25,7 @@ const user = { name: 'ann', password: 'secret' };
 export const franzGo: Suite = {
   name: 'franz-go',
   proves: 'franz-go’s own tests pass against our broker',
+  inputs: ['packages/broker', 'interop/peers/franz-go'],
   hasLongRun: true,
   run: runFranzGo,
 };

@@ -23,7 +23,7 @@ export const gateway: Suite = {
   name: 'gateway',
   proves:
     "clients of Confluent's REST Proxy work through a load balancer and with Apache Kafka, Schemathesis finds no fault, and a page shows each record once through kills",
-  runsInCi: true,
+  inputs: ['packages/server'],
   hasLongRun: true,
   async run(score, { only, all }) {
     const python = await pythonWith([join(import.meta.dirname, 'requirements.txt')]);

@@ -48,7 +48,8 @@ const places = [
 export const kafkajsCompat: Suite = {
   name: 'kafkajs-compat',
   proves: "KafkaJS's own tests pass with our client, except for intended differences",
-  runsOnlyWhenNamed: true,
+  inputs: ['packages/broker', 'packages/client'],
+  ciParts: [],
   run: runTests,
 };
 

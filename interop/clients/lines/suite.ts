@@ -45,6 +45,7 @@ const FIRST_PART = 0.37;
 export const lines: Suite = {
   name: 'lines',
   proves: 'six clients transfer a text of 100,000 lines to each other, even across kill -9',
+  inputs: ['packages/broker', 'interop/peers'],
   hasLongRun: true,
   run: runLines,
 };

@@ -1,7 +1,7 @@
 /**
  * The suite "older-kafka": our client with Apache Kafka 2.1, the oldest release that current
  * clients support, and with the last release before 4.0. It also uses Java's current clients. It
- * only runs when named; `--only 2.1` selects one release.
+ * only runs in the proofs; `--only 2.1` selects one release.
  */
 import { startOlderKafka } from '../../harness/brokers/older-kafka.ts';
 import { java } from '../../harness/programs/toolchains.ts';
@@ -15,7 +15,8 @@ const releases = ['2.1', '2.8', '3.9'] as const;
 export const olderKafka: Suite = {
   name: 'older-kafka',
   proves: 'our client and SQL work with Apache Kafka 2.1 and 3.9, and Streams with 2.8 and 3.9',
-  runsOnlyWhenNamed: true,
+  inputs: ['packages/sql'],
+  ciParts: [],
   run: runOlderKafka,
 };
 

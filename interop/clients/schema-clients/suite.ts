@@ -28,7 +28,7 @@ type PlacedCase = Case & { readonly topic: string };
 export const schemaClients: Suite = {
   name: 'schema-clients',
   proves: 'the serializers of other clients use our registry, and exchange records with ours',
-  runsInCi: true,
+  inputs: ['packages/broker', 'packages/schema-registry'],
   async run(score) {
     await using broker = await startBroker();
     const { bootstrapServers } = broker;

@@ -61,6 +61,8 @@ const programs: readonly Program[] = [
 export const smoke: Suite = {
   name: 'smoke',
   proves: 'six other clients work the same with our broker and Apache Kafka',
+  inputs: ['packages/broker', 'interop/peers'],
+  ciParts: ['kafkajs,kafkajs-entry,platformatic', 'confluent-kafka,kafka-python,aiokafka,franz-go'],
   run: runSmoke,
 };
 

@@ -32,7 +32,7 @@ export const sqlClients: Suite = {
   name: 'sql-clients',
   proves:
     'psql, four drivers and Grafana’s statements query topics, with TLS and the rights of a user',
-  runsInCi: true,
+  inputs: ['packages/server', 'interop/peers'],
   async run(score, { only }) {
     const started = await startSqlNode();
     await using node = started.node;

@@ -32,6 +32,7 @@ const COPY_MS_MAX = 120_000;
 export const transactions: Suite = {
   name: 'transactions',
   proves: 'Apache Kafka’s transactional copier copies each record once, even across SIGKILL',
+  inputs: ['packages/broker'],
   async run(score, options) {
     const found = await java();
     if (!found.ok) {

@@ -42,7 +42,13 @@ export const connectDatabases: Suite = {
   name: 'connect-databases',
   proves:
     "the database connectors work with real servers, survive kills, and give Debezium's events",
-  runsInCi: true,
+  inputs: [
+    'packages/connectors',
+    'packages/server/src/standalone',
+    'packages/cli/src/connect',
+    'examples/customer-sync',
+  ],
+  ciParts: ['postgresql', 'mysql', 'mariadb', 'migrations', 'redis,mongodb', 'opensearch'],
   hasLongRun: true,
   async run(score, { only, all }) {
     const isLong = all || !only.isEmpty;

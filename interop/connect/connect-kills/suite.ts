@@ -28,7 +28,12 @@ const properties = {
 export const connectKills: Suite = {
   name: 'connect-kills',
   proves: 'with workers and brokers killed, a source writes each record once and a sink loses none',
-  runsInCi: true,
+  inputs: [
+    'packages/broker',
+    'packages/connect',
+    'packages/server/src/standalone',
+    'interop/peers/connect-workers',
+  ],
   hasLongRun: true,
   run: async (score, { all }) => {
     await using cluster = await startCluster({

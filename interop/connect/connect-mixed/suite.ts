@@ -13,7 +13,7 @@ import { counter } from '../../peers/connect-workers/counter.ts';
 export const connectMixed: Suite = {
   name: 'connect-mixed',
   proves: 'Java workers and ours share configurations, tasks, offsets and session keys',
-  runsInCi: true,
+  inputs: ['packages/connect', 'packages/server/src/standalone', 'interop/peers/connect-workers'],
   run: async (score) => {
     const found = await java();
     if (!found.ok) return score.skip('connect-mixed', found.missing);

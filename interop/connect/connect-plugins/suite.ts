@@ -1,4 +1,5 @@
 /** The suite "connect-plugins": the same records go through our plugins and through Java's. */
+
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,37 +7,28 @@ import { ConfigError, DataError, parseConfig, type Typed } from '@odradek/connec
 import { builtInPlugins } from '@odradek/connect/built-in';
 import { temporaryFolder } from '../../harness/programs/cache.ts';
 import { runOrThrow } from '../../harness/programs/command.ts';
-import { apacheClassPath, classPathOf, quickJava } from '../../harness/programs/java.ts';
+import { classPathOf, quickJava } from '../../harness/programs/java.ts';
+import { needed } from '../../harness/programs/servers.ts';
 import { java, javaClasses } from '../../harness/programs/toolchains.ts';
+import { answersOfApache } from '../../harness/recorded.ts';
 import type { Suite } from '../../harness/suite.ts';
 import { type Case, cases } from './cases.ts';
 
 type Result = readonly (string | null)[];
 
+const program = join(import.meta.dirname, 'Plugins.java');
+
 export const connectPlugins: Suite = {
   name: 'connect-plugins',
   proves: "transforms, predicates and converters give what Java's give",
-  run: async (score) => {
-    const found = await java();
-    if (!found.ok) return score.skip('connect-plugins', found.missing);
-    const jars = await apacheClassPath();
-    const classes = await javaClasses(
-      'connect-plugins',
-      [join(import.meta.dirname, 'Plugins.java')],
-      jars,
-    );
-    if (!classes.ok) return score.skip('connect-plugins', classes.missing);
-    const file = join(temporaryFolder('connect-plugins'), 'cases.json');
-    writeFileSync(file, JSON.stringify(cases));
-    await runOrThrow('java', [
-      ...quickJava(),
-      '-cp',
-      classPathOf(jars, classes.value),
-      'Plugins',
-      file,
-      file,
-    ]);
-    const expected: Result[] = JSON.parse(readFileSync(file, 'utf8'));
+  inputs: ['packages/connect'],
+  hasLongRun: true,
+  run: async (score, options) => {
+    const expected = await answersOfApache(options, {
+      name: 'connect-plugins',
+      cases: [cases, readFileSync(program, 'utf8').replaceAll('\r', '')],
+      ask: resultsOfJava,
+    });
     for (const [name, own] of Map.groupBy(cases.entries(), ([, each]) => each.name)) {
       await score.check(`${name.split('.').at(-1)}: ${own.length} cases`, async () => {
         for (const [index, each] of own) {
@@ -50,6 +42,16 @@ export const connectPlugins: Suite = {
     }
   },
 };
+
+async function resultsOfJava(): Promise<readonly Result[]> {
+  const jars = needed(await java());
+  const classes = needed(await javaClasses('connect-plugins', [program], jars));
+  const file = join(temporaryFolder('connect-plugins'), 'cases.json');
+  writeFileSync(file, JSON.stringify(cases));
+  const args = [...quickJava(), '-cp', classPathOf(jars, classes), 'Plugins', file, file];
+  await runOrThrow('java', args);
+  return JSON.parse(readFileSync(file, 'utf8'));
+}
 
 async function run({ name, config, input }: Case): Promise<Result> {
   const json = await conversion('JsonConverter', { 'replace.null.with.default': 'false' });

@@ -13,7 +13,7 @@ import { type Request, requests } from './requests.ts';
 export const connectRest: Suite = {
   name: 'connect-rest',
   proves: "every route of Connect's REST API answers as Java's worker does",
-  runsInCi: true,
+  inputs: ['packages/connect', 'packages/server/src/standalone'],
   run: async (score) => {
     const found = await java();
     if (!found.ok) return score.skip('connect-rest', found.missing);

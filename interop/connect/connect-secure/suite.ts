@@ -15,7 +15,7 @@ const SECURITY = 'org.apache.kafka.common.security';
 export const connectSecure: Suite = {
   name: 'connect-secure',
   proves: 'workers and mirroring work with TLS, SCRAM, OAuth and client certificates',
-  runsInCi: true,
+  inputs: ['packages/server'],
   run: examine,
 };
 

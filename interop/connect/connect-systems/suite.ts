@@ -11,6 +11,6 @@ const parts = { syslog: checkSyslog, journal: checkJournal, mqtt: checkMqtt, s3:
 export const connectSystems: Suite = {
   name: 'connect-systems',
   proves: 'the connectors for syslog, the journal, MQTT and S3 work with real servers and clients',
-  runsInCi: true,
+  inputs: ['packages/connectors', 'packages/server/src/standalone'],
   run: (score, { only }) => runParts(score, only, parts),
 };

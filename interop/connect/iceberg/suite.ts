@@ -6,7 +6,7 @@ import { eventually } from '@odradek/world/testing';
 import { startNode } from '../../harness/brokers/nodes.ts';
 import { temporaryFolder } from '../../harness/programs/cache.ts';
 import { freePort } from '../../harness/programs/ports.ts';
-import { NotInstalled, runParts } from '../../harness/programs/servers.ts';
+import { runParts } from '../../harness/programs/servers.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 import { type Upkeep, upkeepKinds } from './copier.ts';
 import { startReaders } from './readers.ts';
@@ -22,13 +22,9 @@ export const iceberg: Suite = {
   name: 'iceberg',
   proves:
     'pyiceberg, DuckDB and Spark read the expected rows after kills, failing stores and a second writer, also with a REST catalog and MinIO',
-  runsInCi: true,
+  inputs: ['packages/connectors'],
   hasLongRun: true,
-  run: (score, options) =>
-    run(score, options).catch((error: unknown) => {
-      if (!(error instanceof NotInstalled)) throw error;
-      score.skip('the readers', error.message);
-    }),
+  run,
 };
 
 async function run(score: Score, options: SuiteOptions): Promise<void> {

@@ -34,7 +34,7 @@ export const mirror: Suite = {
   name: 'mirror',
   proves:
     "mirroring works both ways, and Java's MirrorMaker and ours each go on where the other stopped",
-  runsInCi: true,
+  inputs: ['packages/connectors', 'packages/cli/src/commands'],
   run: examine,
 };
 

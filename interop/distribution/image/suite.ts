@@ -13,7 +13,8 @@ export const image: Suite = {
   name: 'image',
   proves:
     'the container image builds, runs without root, and takes the place of other Kafka images',
-  runsInCi: true,
+  inputs: ['packages/cli', 'Dockerfile', '.dockerignore', 'deploy'],
+  ciParts: ['defaults'],
   run(score, { only }) {
     let building: Promise<Image> | undefined;
     const built = (): Promise<Image> => {

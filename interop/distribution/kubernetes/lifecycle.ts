@@ -14,7 +14,9 @@ const apply = {
   resources: { topics: [{ name: TOPIC, partitions: PARTITIONS, replicationFactor: 3 }] },
 };
 
-const steps: Readonly<Record<string, (release: Release) => Promise<void>>> = {
+type Step = (release: Release) => Promise<void>;
+
+const steps: Readonly<Record<string, Step>> = {
   'an upgrade restarts one pod at a time': async (release) => {
     const config = { ...base, 'log.retention.ms': 604_800_001 };
     await release.oneAtATime(() => release.helm('upgrade kafka', { config, apply }));
@@ -130,13 +132,22 @@ const steps: Readonly<Record<string, (release: Release) => Promise<void>>> = {
   },
 };
 
-export async function lifecycle(score: Score, release: Release): Promise<void> {
+/** The beginning of `lifecycle`: an installation and its first upgrade. */
+export function upgrade(score: Score, release: Release): Promise<void> {
+  return installAndChange(score, release, Object.entries(steps).slice(0, 1));
+}
+
+async function installAndChange(
+  score: Score,
+  release: Release,
+  chosen: readonly (readonly [string, Step])[],
+): Promise<void> {
   await release.helm('install kafka --wait --timeout 8m', { config: base, apply });
   assert.match(await release.odradek('cluster status'), /3 voters/);
   score.pass('the chart is installed, and applies its topic');
   using load = await release.startLoad(`kafka.${release.namespace}.svc.cluster.local:9092`);
   await load.advances();
-  for (const [name, step] of Object.entries(steps)) {
+  for (const [name, step] of chosen) {
     // Each step needs the one before it.
     await step(release).catch((cause: unknown) => {
       throw new Error(`${name}: ${String(cause)}`, { cause });
@@ -146,6 +157,10 @@ export async function lifecycle(score: Score, release: Release): Promise<void> {
   }
   await score.check('nothing acknowledged is lost', () => release.checkRecords(load));
   score.say(`${load.acknowledged.length} records were acknowledged`);
+}
+
+export async function lifecycle(score: Score, release: Release): Promise<void> {
+  await installAndChange(score, release, Object.entries(steps));
   await score.check('a new cluster in the same release gets the resources too', async () => {
     // `kubectl scale` has taken the count of replicas from Helm.
     await release.helm('upgrade kafka --force-conflicts', { config: base, apply, stopped: true });

@@ -4,14 +4,15 @@ import { NotInstalled, runParts } from '../../harness/programs/servers.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 import { ControlPlane } from './control-plane.ts';
 import { Kubelet } from './kubelet.ts';
-import { lifecycle } from './lifecycle.ts';
+import { lifecycle, upgrade } from './lifecycle.ts';
 import { Release } from './release.ts';
 import { rendered } from './rendered.ts';
 
 export const kubernetes: Suite = {
   name: 'kubernetes',
   proves: 'the chart installs, updates, grows, shrinks and heals a cluster without losing a record',
-  runsInCi: true,
+  inputs: ['packages/cli', 'deploy'],
+  ciParts: ['values,upgrade'],
   run: runKubernetes,
 };
 
@@ -47,7 +48,7 @@ async function runKubernetes(score: Score, { only, target }: SuiteOptions): Prom
     return score.skip('kubernetes', error.message);
   }
   const kubelet = stack.use(await Kubelet.start(plane));
-  const parts = Object.entries({ values, lifecycle, rendered }).map(([name, part]) => [
+  const parts = Object.entries({ values, upgrade, lifecycle, rendered }).map(([name, part]) => [
     name,
     async () => part(score, await Release.create(plane, kubelet, name)),
   ]);

@@ -52,6 +52,8 @@ export const packages: Suite = {
   name: 'packages',
   proves:
     'a git URL, one tarball, the archive and the separate packages install, and work on Node 20 to 26',
+  inputs: ['packages/cli', 'docs', 'deploy/systemd'],
+  ciParts: ['single,separate'],
   hasLongRun: true,
   run: examine,
 };
@@ -62,8 +64,7 @@ interface Folders {
   readonly everything: string;
 }
 
-async function examine(score: Score, { only, all, isNamed }: SuiteOptions): Promise<void> {
-  const isLong = all || isNamed;
+async function examine(score: Score, { only, all: isLong }: SuiteOptions): Promise<void> {
   const parts = ['sources', 'single', 'separate', 'archive'].filter((part) => only.has(part));
   if (parts.includes('sources')) await tryFromSources(score, { isLong });
   if (parts.includes('single') || parts.includes('separate')) {

@@ -14,7 +14,7 @@ const BUILD_MS_MAX = 900_000;
 export const site: Suite = {
   name: 'site',
   proves: "the manual's site builds without a broken link, and works in Chromium",
-  runsInCi: true,
+  inputs: ['packages/cli', 'site', 'docs', 'examples', 'README.md'],
   async run(score) {
     using folder = mkdtempDisposableSync(join(tmpdir(), 'odradek-site-'));
     const logFile = join(folder.path, 'site.log');

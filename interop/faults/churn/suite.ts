@@ -1,7 +1,7 @@
 /**
  * The suite "churn": one node with all its services and short expiry times, on which groups,
  * producers, topics, schemas, connectors and connections come and go for two hours. It only runs
- * when named; `--only MINUTES` sets the duration, and `--actions N` the lives of each kind in a minute.
+ * in the proofs; `--only MINUTES` sets the duration, and `--actions N` the lives of each kind in a minute.
  */
 import assert from 'node:assert/strict';
 import { appendFileSync, readdirSync, readFileSync, statSync } from 'node:fs';
@@ -60,7 +60,8 @@ export const churn: Suite = {
   name: 'churn',
   proves:
     'in two hours of churn, the memory, descriptors and files of a node and its services level off',
-  runsOnlyWhenNamed: true,
+  inputs: ['packages/server'],
+  ciParts: [],
   run: runChurn,
 };
 

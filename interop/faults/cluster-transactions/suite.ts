@@ -20,6 +20,7 @@ const program = join(import.meta.dirname, '../../peers/confluent-kafka/transacti
 export const clusterTransactions: Suite = {
   name: 'cluster-transactions',
   proves: 'transactions with many batches in flight commit while their coordinator changes',
+  inputs: ['packages/broker'],
   async run(score, options) {
     await using cluster = await startCluster({ kind: options.target });
     for (const client of [javaProducer, librdkafka]) {

@@ -30,6 +30,7 @@ const BYTES_BEFORE_KILL = 1_000_000;
 export const crash: Suite = {
   name: 'crash',
   proves: 'no record is lost or duplicated if the broker is killed while clients send',
+  inputs: ['packages/broker', 'interop/peers'],
   hasLongRun: true,
   run: runCrash,
 };

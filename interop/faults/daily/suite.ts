@@ -4,7 +4,7 @@
  * occasionally. No node may stop by itself, no client may get stuck, and all records committed to a
  * permanent topic must exist once.
  *
- * By default, it runs for half a minute; if named, for two hours or `--only MINUTES`.
+ * By default, it runs for half a minute; with `--all`, for two hours or `--only MINUTES`.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -25,7 +25,7 @@ import {
 } from '../../harness/programs/toolchains.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 
-const MINUTES_NAMED = 120;
+const MINUTES_ALL = 120;
 const MINUTES_USUAL = 0.4;
 const LASTING_TOPIC = 'daily-stays';
 const SHORT_LIVED_TOPICS = ['daily-brief', 'daily-briefer'];
@@ -41,12 +41,13 @@ const START_MS_MAX = 60_000;
 export const daily: Suite = {
   name: 'daily',
   proves: 'four clients keep working while topics are created and deleted and nodes are killed',
+  inputs: ['packages/broker', 'interop/peers'],
   hasLongRun: true,
   run: runDaily,
 };
 
 async function runDaily(score: Score, options: SuiteOptions): Promise<void> {
-  const minutes = options.only.number() ?? (options.isNamed ? MINUTES_NAMED : MINUTES_USUAL);
+  const minutes = options.only.number() ?? (options.all ? MINUTES_ALL : MINUTES_USUAL);
   await using cluster = await startCluster({ kind: options.target });
   for (const topic of topics) await cluster.createTopic(topic, { partitions: PARTITIONS });
   const applications: Application[] = [];

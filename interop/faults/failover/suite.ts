@@ -19,6 +19,7 @@ const EVERY_MS = 10;
 export const failover: Suite = {
   name: 'failover',
   proves: 'three nodes lose and duplicate nothing while nodes are killed and the network fails',
+  inputs: ['packages/broker', 'interop/peers'],
   hasLongRun: true,
   run: runFailover,
 };

@@ -4,7 +4,7 @@
  * record carries a checksum of its own.
  *
  * One of the three nodes reads files and writes them to the socket; the others let the system do it.
- * Twenty seconds are part of every run; named, it runs for ten minutes, or `--only MINUTES`.
+ * Twenty seconds are part of every run; with `--all`, it runs for ten minutes, or `--only MINUTES`.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
@@ -12,7 +12,7 @@ import { Client, type ConsumerOptions } from '@odradek/client';
 import { formatCluster, type NodeCluster } from '../../harness/brokers/cluster.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 
-const MINUTES_NAMED = 10;
+const MINUTES_ALL = 10;
 const MINUTES_USUAL = 1 / 3;
 const TOPICS = ['kept', 'compacted', 'deleted'];
 /** Each node leads one partition of each topic. */
@@ -40,12 +40,13 @@ const PROPERTIES = {
 export const largeReads: Suite = {
   name: 'large-reads',
   proves: 'consumers read every byte as written while logs are truncated, compacted and deleted',
+  inputs: ['packages/broker'],
   hasLongRun: true,
   run: runLargeReads,
 };
 
 async function runLargeReads(score: Score, options: SuiteOptions): Promise<void> {
-  const minutes = options.only.number() ?? (options.isNamed ? MINUTES_NAMED : MINUTES_USUAL);
+  const minutes = options.only.number() ?? (options.all ? MINUTES_ALL : MINUTES_USUAL);
   await using cluster = await formatCluster({ kind: options.target, properties: PROPERTIES });
   cluster.node(3).environment = { NODE_OPTIONS: '--no-experimental-ffi' };
   await cluster.start();

@@ -19,6 +19,7 @@ const ACTIONS_ALL = 200;
 export const operations: Suite = {
   name: 'operations',
   proves: 'nothing acknowledged is lost when disks, nodes and the size of a cluster change',
+  inputs: ['packages/broker', 'packages/operations', 'packages/cli/src/commands', 'interop/peers'],
   hasLongRun: true,
   run: runOperations,
 };

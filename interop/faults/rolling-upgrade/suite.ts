@@ -11,7 +11,7 @@ import { olderRelease } from '../../harness/programs/older-release.ts';
 import type { Score, Suite } from '../../harness/suite.ts';
 import { ASSIGNMENTS, startCheckedLoad, TOPIC } from '../checked-load.ts';
 
-const LAST_RELEASE = 'a665bdf5';
+const LAST_RELEASE = 'e9fffa2b';
 /** About a thousand records a second for each node. */
 const EVERY_MS = 3;
 /** How long each mixture of releases serves the load. */
@@ -20,8 +20,9 @@ const MIXED_MS = 2000;
 export const rollingUpgrade: Suite = {
   name: 'rolling-upgrade',
   proves: 'three nodes of the last release are upgraded under load, and go back, without a loss',
+  inputs: ['packages/broker', 'interop/peers'],
   // The release needs the Git history, which not every checkout has.
-  runsOnlyWhenNamed: true,
+  ciParts: [],
   run: runRollingUpgrade,
 };
 

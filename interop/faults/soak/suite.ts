@@ -1,6 +1,6 @@
 /**
  * The suite "soak": runs our client in one process for an hour, while group members change every
- * ten seconds and the broker is killed every minute. It only runs when named; `--only MINUTES` sets
+ * ten seconds and the broker is killed every minute. It only runs in the proofs; `--only MINUTES` sets
  * the duration, and `--on apache` tests Apache Kafka.
  */
 import { spawn } from 'node:child_process';
@@ -23,7 +23,8 @@ export const soak: Suite = {
   name: 'soak',
   proves:
     'in an hour of rebalances and kills, nothing is lost or duplicated, and memory does not grow',
-  runsOnlyWhenNamed: true,
+  inputs: ['packages/broker'],
+  ciParts: [],
   run: runSoak,
 };
 

@@ -37,6 +37,7 @@ export const compaction: Suite = {
   name: 'compaction',
   proves:
     'Apache Kafka’s tester finds the last value of each key, and Apache Kafka reads compacted logs',
+  inputs: ['packages/broker'],
   hasLongRun: true,
   run: runCompaction,
 };

@@ -4,7 +4,10 @@ import type { Suite } from '../../harness/suite.ts';
 import { runConfigs } from './run.ts';
 
 export const configs: Suite = checkListSuite(
-  'configs',
-  'every setting is defined, read and described as Apache Kafka does',
+  {
+    name: 'configs',
+    proves: 'every setting is defined, read and described as Apache Kafka does',
+    inputs: ['packages/broker'],
+  },
   runConfigs,
 );

@@ -46,6 +46,7 @@ const SEGMENT_BYTES = 1024 * 1024;
 export const dataDirectory: Suite = {
   name: 'data-directory',
   proves: 'Apache Kafka and our broker can each continue with the other’s data directory',
+  inputs: ['packages/broker', 'interop/peers'],
   hasLongRun: true,
   run: runDataDirectory,
 };

@@ -4,7 +4,10 @@ import type { Suite } from '../../harness/suite.ts';
 import { runJavaMessages } from './run.ts';
 
 export const javaMessages: Suite = checkListSuite(
-  'java-messages',
-  'every message in every version goes through Apache Kafka’s own classes and back',
+  {
+    name: 'java-messages',
+    proves: 'every message in every version goes through Apache Kafka’s own classes and back',
+    inputs: ['packages/wire'],
+  },
   runJavaMessages,
 );

@@ -4,7 +4,10 @@ import type { Suite } from '../../harness/suite.ts';
 import { runLogFormat } from './run.ts';
 
 export const logFormat: Suite = checkListSuite(
-  'log-format',
-  'Apache Kafka’s dump tool and its log read our logs without a complaint',
+  {
+    name: 'log-format',
+    proves: 'Apache Kafka’s dump tool and its log read our logs without a complaint',
+    inputs: ['packages/broker'],
+  },
   runLogFormat,
 );

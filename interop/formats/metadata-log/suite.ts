@@ -4,7 +4,10 @@ import type { Suite } from '../../harness/suite.ts';
 import { runMetadataLog } from './run.ts';
 
 export const metadataLog: Suite = checkListSuite(
-  'metadata-log',
-  'Apache Kafka reads and continues our metadata log, and we its',
+  {
+    name: 'metadata-log',
+    proves: 'Apache Kafka reads and continues our metadata log, and we its',
+    inputs: ['packages/broker'],
+  },
   runMetadataLog,
 );

@@ -2,11 +2,17 @@
  * Folders for downloads and builds that are kept between runs: jars, a Python environment, compiled
  * Go programs. And temporary folders.
  */
+import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
+import { NodeDisk } from '@odradek/world/node';
+import { eventually } from '@odradek/world/testing';
 
+/** Starts the line by which a run says that its time includes a download or a build for the cache. */
+export const FILLING = 'filling the cache (once):';
+const LOCK_WAIT_MS_MAX = 3_600_000;
 const home: string = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
 
 /** A folder that is kept after the run. */
@@ -38,21 +44,32 @@ export function fingerprint(...files: readonly string[]): string {
  * Fills `folder` once. The marker file is written last, so a folder from an interrupted run is
  * filled again. Nothing is deleted, because `KAFKA_LIBS` may refer to the user's own folder.
  */
-export function fillOnce(folder: string, fill: () => Promise<void>): Promise<void> {
+export async function fillOnce(folder: string, fill: () => Promise<void>): Promise<void> {
   const mark = join(folder, '.complete');
-  if (existsSync(mark)) return Promise.resolve();
+  if (existsSync(mark)) return;
+  console.error(`${FILLING} ${folder}`);
   // If several suites need the same folder, one fills it and the others wait.
-  const underWay = filling.get(folder);
-  if (underWay !== undefined) return underWay;
-  mkdirSync(folder, { recursive: true });
-  const filled = fill()
-    .then(() => writeFileSync(mark, ''))
-    .finally(() => filling.delete(folder));
-  filling.set(folder, filled);
-  return filled;
+  await exclusively(folder, async () => {
+    if (existsSync(mark)) return;
+    await fill();
+    writeFileSync(mark, '');
+  });
 }
 
-const filling: Map<string, Promise<void>> = new Map<string, Promise<void>>();
+/** Waits until no other process, and no other caller in this one, works with this folder. */
+export async function exclusively(folder: string, work: () => Promise<unknown>): Promise<void> {
+  mkdirSync(folder, { recursive: true });
+  const disk = new NodeDisk();
+  const lock = await eventually(
+    () => disk.lock(join(folder, '.lock')) ?? assert.fail(`another process still holds ${folder}`),
+    { timeoutMs: LOCK_WAIT_MS_MAX, pauseMs: 200 },
+  );
+  try {
+    await work();
+  } finally {
+    lock.release();
+  }
+}
 
 /** A new folder, which is deleted at the end of the process unless `KEEP_INTEROP` is set. */
 export function temporaryFolder(name: string): string {

@@ -153,6 +153,17 @@ export function killGroup(child: ChildProcess, signal: NodeJS.Signals): void {
   }
 }
 
+/** Kills what still runs. Only a child that was waited for counts in this process's processor time. */
+export async function stopAll(): Promise<void> {
+  await Promise.all(
+    Array.from(running, (child) => {
+      child.ref();
+      killGroup(child, 'SIGKILL');
+      return ended(child);
+    }),
+  );
+}
+
 /** Resolves with the exit status, also if the child has already ended. */
 export function ended(child: ChildProcess): Promise<number> {
   if (child.exitCode !== null) return Promise.resolve(child.exitCode);

@@ -3,7 +3,14 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { APACHE_VERSION, apacheLibsFolder, cacheFolder, fillOnce, fingerprint } from './cache.ts';
+import {
+  APACHE_VERSION,
+  apacheLibsFolder,
+  cacheFolder,
+  exclusively,
+  fillOnce,
+  fingerprint,
+} from './cache.ts';
 import { archiveClasses, archiveFlags } from './class-archive.ts';
 import { type CommandResult, runOrThrow } from './command.ts';
 import { type TurnOptions, takeTurn } from './java-session.ts';
@@ -48,18 +55,15 @@ export function classPathOf(jars: string, ...others: readonly string[]): string 
   return [jars, ...others].join(delimiter);
 }
 
-/** Maven does not lock its local repository, so only one runs at a time. */
-let lastMaven: Promise<unknown> = Promise.resolve();
-
 /** Lets Maven copy all dependencies of a pom to a folder. */
 export async function copyDependencies(pomFile: string, folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true });
   const args = ['-q', '-B', '-f', pomFile, 'dependency:copy-dependencies'];
-  const copied = lastMaven.then(() =>
-    runOrThrow('mvn', [...args, `-DoutputDirectory=${folder}`], { timeoutMs: 600_000 }),
+  const env = { MAVEN_OPTS: `${process.env['MAVEN_OPTS'] ?? ''} ${shortLived.join(' ')}` };
+  // Maven does not lock its local repository, so only one runs at a time.
+  await exclusively(cacheFolder('maven'), () =>
+    runOrThrow('mvn', [...args, `-DoutputDirectory=${folder}`], { env, timeoutMs: 600_000 }),
   );
-  lastMaven = copied.catch(() => undefined);
-  await copied;
 }
 
 /** The arguments for a separate JVM, for programs that are killed or run in the background. */

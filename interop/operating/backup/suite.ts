@@ -24,7 +24,7 @@ export const backup: Suite = {
   name: 'backup',
   proves:
     "after a backup under transactions and a restore, Java's clients go on from their offsets",
-  runsInCi: true,
+  inputs: ['packages/broker', 'packages/operations', 'packages/cli/src/backup'],
   run: (score, { only }) => runParts(score, only, { transactions: destroyAndRestore }),
 };
 

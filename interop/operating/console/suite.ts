@@ -5,7 +5,7 @@ import type { Suite } from '../../harness/suite.ts';
 export const webConsole: Suite = {
   name: 'console',
   proves: 'the web console works in Chromium, and Axe finds nothing serious in it',
-  runsInCi: true,
+  inputs: ['packages/server', 'packages/cli/src/demo'],
   async run(score, { target, only }) {
     if (missingChromium !== undefined) return score.skip('console', missingChromium);
     const { checkShop } = await import('./shop.ts');

@@ -13,7 +13,8 @@ import { java } from '../../harness/programs/toolchains.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 import { batchesOf, consume, odradek, produce, startCopier } from './site.ts';
 
-const LAST_RELEASE = 'a665bdf5';
+/** The last one that does not know links. */
+const OLDER_RELEASE = 'a665bdf5';
 const RECORD_COUNT = 20_000;
 const WAIT = { timeoutMs: 120_000, pauseMs: 200 };
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
@@ -26,11 +27,12 @@ export const links: Suite = {
   name: 'links',
   proves:
     'cluster links copy the same bytes from Kafka 4.4, 2.1 and Odradek, and Java’s transactions go on in the copy',
-  runsInCi: true,
+  inputs: ['packages/broker', 'packages/operations', 'packages/cli/src/links'],
+  ciParts: ['4.4'],
   run: examine,
 };
 
-async function examine(score: Score, { only }: SuiteOptions): Promise<void> {
+async function examine(score: Score, { only, all }: SuiteOptions): Promise<void> {
   const found = await java();
   if (!found.ok) return score.skip('links', found.missing);
   for (const name of ['4.4', '2.1', 'odradek'] as const) {
@@ -50,8 +52,10 @@ async function examine(score: Score, { only }: SuiteOptions): Promise<void> {
     await fill(source, name);
     await check('batches are the same, byte for byte', () => copy(source, moved, standby, name));
     await check('after a promotion, nothing is lost or read twice', () => promote(source, moved));
-    if (name === '4.4')
-      await check(`Kafka and release ${LAST_RELEASE} open the promoted copy`, () => goBack(moved));
+    if (name === '4.4') {
+      const who = all ? `Kafka and release ${OLDER_RELEASE} open` : 'Kafka opens';
+      await check(`${who} the promoted copy`, () => goBack(moved, { toOlderRelease: all }));
+    }
     await check('after a kill, all that was copied is there, and nothing aborted', () =>
       failOver(source, standby),
     );
@@ -116,7 +120,10 @@ async function promote(source: BrokerNode, moved: BrokerNode): Promise<void> {
 }
 
 /** The link itself is still in the metadata. */
-async function goBack(moved: BrokerNode): Promise<void> {
+async function goBack(
+  moved: BrokerNode,
+  { toOlderRelease }: { toOlderRelease: boolean },
+): Promise<void> {
   const topics = ['out', 'compacted'];
   const read = (node: BrokerNode) => Array.fromAsync(topics, (topic) => consume(node, topic));
   const expected = await read(moved);
@@ -135,7 +142,8 @@ async function goBack(moved: BrokerNode): Promise<void> {
   cpSync(moved.dataDirectory, join(folder, 'data'), { recursive: true });
   await using apache = await startNode({ kind: 'apache', folder, ports: moved });
   await carryOn(apache);
-  moved.scripts = needed(await olderRelease(LAST_RELEASE));
+  if (!toOlderRelease) return;
+  moved.scripts = needed(await olderRelease(OLDER_RELEASE));
   await moved.start();
   await carryOn(moved);
 }

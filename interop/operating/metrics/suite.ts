@@ -20,6 +20,7 @@ const reader = join(import.meta.dirname, 'read.py');
 export const metrics: Suite = {
   name: 'metrics',
   proves: 'Prometheus and Kafka dashboards can read a node’s metrics',
+  inputs: ['packages/broker'],
   run: runMetrics,
 };
 

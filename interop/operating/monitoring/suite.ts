@@ -25,7 +25,7 @@ export const monitoring: Suite = {
   name: 'monitoring',
   proves:
     'dashboards have data, and the doctor and a real Prometheus name the cause of each incident',
-  runsInCi: true,
+  inputs: ['packages/cli', 'monitoring'],
   hasLongRun: true,
   run: runMonitoring,
 };
@@ -48,7 +48,7 @@ const ofIncidents = new Set([
 ]);
 const eventually = (check: () => Promise<void>) => repeat(check, { pauseMs: 1000 });
 
-async function runMonitoring(score: Score, { words, isNamed, all }: SuiteOptions): Promise<void> {
+async function runMonitoring(score: Score, { words, all }: SuiteOptions): Promise<void> {
   if ((await run('sh', ['-c', 'command -v promtool'])).stdout === '')
     return score.skip('monitoring', 'prometheus');
   await checkAlertRules(score);
@@ -67,7 +67,7 @@ async function runMonitoring(score: Score, { words, isNamed, all }: SuiteOptions
     checkRemoteLag(prometheus, client),
   );
   await score.check('healthy traffic raises nothing', () => scene.expectWell());
-  const wanted = words.length > 0 ? words : isNamed || all ? [''] : shortRun;
+  const wanted = words.length > 0 ? words : all ? [''] : shortRun;
   const incidents = { ...applicationIncidents, ...tierIncidents, ...nodeIncidents };
   for (const [name, incident] of Object.entries(incidents)) {
     if (!wanted.some((word) => name.includes(word))) continue;

@@ -20,7 +20,8 @@ const SAME = "offsets, records and errors are Apache Kafka's";
 export const tieredStorage: Suite = {
   name: 'tiered-storage',
   proves: 'a tiered topic behaves as at Apache Kafka, in a directory, on MinIO and on Azurite',
-  runsInCi: true,
+  inputs: ['packages/broker'],
+  ciParts: ['minio'],
   run: (score, { only }) =>
     runParts(score, only, {
       directory: inDirectory,

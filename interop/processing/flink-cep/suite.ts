@@ -4,7 +4,10 @@ import type { Suite } from '../../harness/suite.ts';
 import { runFlinkCep } from './run.ts';
 
 export const flinkCep: Suite = checkListSuite(
-  'flink-cep',
-  'random patterns over random events have the same matches and timeouts as in Flink CEP',
+  {
+    name: 'flink-cep',
+    proves: 'random patterns over random events have the same matches and timeouts as in Flink CEP',
+    inputs: ['packages/streams'],
+  },
   () => runFlinkCep(),
 );

@@ -15,7 +15,7 @@ const RECORD_COUNT = 20_000;
 export const sqlSources: Suite = {
   name: 'sql-sources',
   proves: 'SQL reads Apache Kafka, and from the tier only what a query needs',
-  runsInCi: true,
+  inputs: ['packages/broker', 'packages/sql'],
   async run(score) {
     await score.check('a time range reads only its part of the tier', queryTier);
     const found = await java();

@@ -38,7 +38,8 @@ const formats = { json: undefined, avro, protobuf };
 export const sqlTpch: Suite = {
   name: 'sql-tpch',
   proves: 'TPC-H’s 22 queries over topics in JSON, Avro and Protobuf give the published answers',
-  runsInCi: true,
+  inputs: ['packages/sql'],
+  ciParts: ['avro'],
   hasLongRun: true,
   async run(score, { only, all }) {
     const chosen = Object.entries(formats).filter(([name]) => only.has(name));

@@ -4,7 +4,10 @@ import type { Suite } from '../../harness/suite.ts';
 import { runStreamsEquivalence } from './run.ts';
 
 export const streamsEquivalence: Suite = checkListSuite(
-  'streams-equivalence',
-  'topologies of Kafka Streams write here what they write in Java, record for record',
+  {
+    name: 'streams-equivalence',
+    proves: 'topologies of Kafka Streams write here what they write in Java, record for record',
+    inputs: ['packages/streams'],
+  },
   () => runStreamsEquivalence(),
 );

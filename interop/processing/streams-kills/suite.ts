@@ -47,7 +47,7 @@ const FREEZE_MS = 8000;
 export const streamsKills: Suite = {
   name: 'streams-kills',
   proves: '@odradek/streams has exact results while its instances are killed, with state on disk',
-  runsInCi: true,
+  inputs: ['packages/broker', 'packages/streams'],
   hasLongRun: true,
   async run(score, { target, all, only }) {
     const properties = { ...quickGroups, 'offsets.topic.num.partitions': `${OFFSET_PARTITIONS}` };

@@ -67,6 +67,7 @@ const properties = {
 export const streams: Suite = {
   name: 'streams',
   proves: 'Kafka Streams counts each word once with both protocols, even across kill -9',
+  inputs: ['packages/broker', 'packages/streams', 'interop/peers/java-streams'],
   hasLongRun: true,
   run: runStreams,
 };

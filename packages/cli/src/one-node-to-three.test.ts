@@ -1,4 +1,5 @@
 /** Grows and shrinks clusters of real processes, with the commands of the manual. */
+// Runs in a process of its own, since it waits for real nodes for minutes.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';

@@ -1,4 +1,5 @@
 /** Recovers a cluster of real processes with the commands of the manual. */
+// Runs in a process of its own, since it waits for real nodes for minutes.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

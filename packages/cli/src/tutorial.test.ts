@@ -1,4 +1,5 @@
 /** Follows the tutorial with real processes, and compiles the programs that it saves. */
+// Runs in a process of its own, as a part of `npm test`.
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';

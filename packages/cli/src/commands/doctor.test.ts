@@ -1,3 +1,4 @@
+// Runs in a process of its own, since the profiler blocks one with much compiled code for seconds.
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

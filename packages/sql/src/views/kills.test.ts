@@ -2,6 +2,7 @@
  * Random views on a real node equal their queries, although their workers are killed, stopped and added.
  * `ODRADEK_VIEW_ROUNDS` asks for more rounds.
  */
+// Runs in a process of its own, since it counts and kills the children of its process.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,0 +1,49 @@
+/** The runs of the simulation: a few fixed seeds for each change, and many others as proofs. */
+import type { Part } from './part.ts';
+
+const PROOF_SEED_COUNT = 1000;
+
+const inClusters = (workload: string): string[] => ['--nodes', 'any', '--workload', workload];
+
+const proofFlags: Readonly<Record<string, readonly string[]>> = {
+  node: [],
+  clusters: ['--nodes', 'any', '--fault-ms', '5000'],
+  connect: inClusters('connect-workers'),
+  registry: inClusters('schema-registries'),
+  streams: inClusters('streams-versions'),
+  operations: inClusters('operations'),
+  compacted: inClusters('compacted-operations'),
+  'two-disks': inClusters('two-disk-operations'),
+  tiered: inClusters('tiered-operations'),
+  backup: inClusters('backup-restore'),
+  links: inClusters('cluster-links'),
+  'sized-disks': ['--workload', 'sized-disks'],
+};
+
+export const simulationParts: readonly Part[] = [
+  simulation('first-seeds', seeds(1, 4)),
+  simulation('further-seeds', seeds(5, 48)),
+  simulation('past-failures', ['--found']),
+  simulation('first-links', [...inClusters('cluster-links'), ...seeds(1, 8), '--once']),
+  year('twelve-days', ['--short']),
+];
+
+export function simulationProofs(seed: number): Part[] {
+  const many = [...seeds(seed, seed + PROOF_SEED_COUNT - 1), '--once', '--no-shrink'];
+  return [
+    ...Object.entries(proofFlags).map(([name, flags]) => simulation(name, [...many, ...flags])),
+    year('year', ['--seed', `${seed}`]),
+  ];
+}
+
+function seeds(from: number, to: number): string[] {
+  return ['--from', `${from}`, '--to', `${to}`];
+}
+
+function simulation(name: string, flags: readonly string[]): Part {
+  return { name: `sim/${name}`, args: ['sim/src/main.ts', ...flags], inputs: ['sim'] };
+}
+
+function year(name: string, flags: readonly string[]): Part {
+  return { name: `sim/${name}`, args: ['sim/year.ts', ...flags], inputs: ['sim'] };
+}
