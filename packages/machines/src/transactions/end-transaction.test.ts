@@ -115,6 +115,19 @@ suite('a transaction of version 2', () => {
     }
   });
 
+  test('with the epoch that only fences cannot commit, but can abort', () => {
+    const { trial } = inPhase('Ongoing', 2);
+    const beyond = trial.useEpoch(PRODUCER_EPOCH_MAX);
+    assert.equal(trial.end(beyond, 'commit').errorCode, errorCode.UNKNOWN_SERVER_ERROR);
+    assert.equal(trial.transaction.phase, 'Ongoing');
+    const reply = trial.end(beyond, 'abort');
+    assert.deepEqual([reply.errorCode, reply.producerId, reply.producerEpoch], [NONE, 8, 0]);
+    assert.equal(trial.transaction.producerEpoch, PRODUCER_EPOCH_MAX);
+    const idle = inPhase('Empty', 2).trial;
+    const withoutTransaction = idle.end(idle.useEpoch(PRODUCER_EPOCH_MAX), 'commit');
+    assert.equal(withoutTransaction.errorCode, INVALID_TXN_STATE);
+  });
+
   test('a stranger, a fenced producer and one from the future end nothing', () => {
     const { trial, before } = inPhase('Ongoing', 2);
     const error = (producer: Partial<TrialProducer>) =>

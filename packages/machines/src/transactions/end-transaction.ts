@@ -148,6 +148,10 @@ function endWithNewEpoch(
   const isOver = known.phase === 'CompleteCommit' || known.phase === 'CompleteAbort';
   if (isOver && isAgain) return doneBefore(known, outcome);
   if (!isCurrent) return refused(errorCode.PRODUCER_FENCED);
+  // As in Kafka: no epoch is left for the markers of a commit. An abort gives the producer a new id.
+  if (outcome === 'commit' && known.phase === 'Ongoing' && producerEpoch === PRODUCER_EPOCH_MAX) {
+    return refused(errorCode.UNKNOWN_SERVER_ERROR);
+  }
   // A client that does not know the coordinator's state may abort a transaction that never began.
   if (known.phase === 'Ongoing' || outcome === 'abort') return prepare(known, command, nowMs);
   return refused(errorCode.INVALID_TXN_STATE);

@@ -147,7 +147,7 @@ export function prepared(present: Transaction, ending: Ending, nowMs: number): T
   const { producerEpoch } = present;
   const raises = clientVersion >= 2;
   // With the last epoch an abort is still possible, so that the id can be used again.
-  const isLast = producerEpoch === PRODUCER_EPOCH_MAX && outcome === 'abort';
+  const isLast = producerEpoch === PRODUCER_EPOCH_MAX;
   return step(present, {
     phase: outcome === 'commit' ? 'PrepareCommit' : 'PrepareAbort',
     producerEpoch: raises && !isLast ? producerEpoch + 1 : producerEpoch,
