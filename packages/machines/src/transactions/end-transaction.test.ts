@@ -115,6 +115,22 @@ suite('a transaction of version 2', () => {
     }
   });
 
+  test('tells the new id only to the producer that had the old one', () => {
+    const { trial } = inPhase('Ongoing', 2);
+    const last = trial.useEpoch(PRODUCER_EPOCH_MAX - 1);
+    trial.end(last, 'commit');
+    trial.complete();
+    const stranger = trial.end({ ...last, producerId: 99 }, 'commit');
+    assert.equal(stranger.errorCode, errorCode.INVALID_PRODUCER_ID_MAPPING);
+  });
+
+  test('writes nothing for a request that comes again', () => {
+    const { trial, before } = inPhase('CompleteCommit', 2);
+    const entryCount = trial.log.length;
+    assert.equal(trial.end(before, 'commit').errorCode, NONE);
+    assert.equal(trial.log.length, entryCount);
+  });
+
   test('with the epoch that only fences cannot commit, but can abort', () => {
     const { trial } = inPhase('Ongoing', 2);
     const beyond = trial.useEpoch(PRODUCER_EPOCH_MAX);
@@ -181,6 +197,17 @@ suite('a transaction of version 1', () => {
   });
 });
 
+test('a transaction keeps the time of its start when it ends', () => {
+  for (const version of [0, 2] as const) {
+    const { trial, before } = inPhase('Ongoing', version);
+    const startMs = trial.nowMs;
+    trial.nowMs += 1000;
+    trial.end(before, 'commit', version);
+    assert.equal(trial.transaction.startMs, startMs);
+    assert.equal(trial.transaction.updatedMs, trial.nowMs);
+  }
+});
+
 suite('a transaction that is open for too long', () => {
   test('is aborted with an epoch that fences its producer', () => {
     for (const version of [0, 2] as const) {
@@ -215,9 +242,32 @@ suite('a transaction that is open for too long', () => {
     assert.equal(trial.timeOut().endsTransaction, false);
     assert.equal(trial.transaction.phase, 'PrepareCommit');
   });
+
+  test('is left alone when its transactional id has another producer id, or is deleted', () => {
+    const { trial } = inPhase('Ongoing', 2);
+    const timedOut = { type: 'abortTimedOut', serverVersion: 2, freshProducerId: -1 } as const;
+    for (const other of [
+      { transactionalId: ID, producerId: 6 },
+      { transactionalId: 'deleted', producerId: 7 },
+    ]) {
+      assert.equal(trial.run({ ...timedOut, ...other }).errorCode, CONCURRENT_TRANSACTIONS);
+      assert.equal(trial.transaction.phase, 'Ongoing');
+    }
+  });
 });
 
 suite('completion', () => {
+  test('uses up the epochs of a producer id if a partition has seen higher ones', () => {
+    for (const isOutdated of [false, true]) {
+      const { trial, before } = inPhase('PrepareAbort', 2);
+      trial.run({ type: 'complete', transactionalId: ID, ...next(before), isOutdated });
+      assert.equal(trial.transaction.phase, 'CompleteAbort');
+      assert.equal(trial.transaction.producerEpoch, isOutdated ? PRODUCER_EPOCH_MAX - 1 : 1);
+      const { producerId, producerEpoch } = trial.init();
+      assert.deepEqual([producerId, producerEpoch], isOutdated ? [8, 0] : [7, 2]);
+    }
+  });
+
   test('counts only for the very end that was prepared', () => {
     const { trial, before } = inPhase('PrepareCommit', 2);
     const late = { type: 'complete', transactionalId: ID, ...before } as const;

@@ -73,7 +73,7 @@ export function complete(
   const { transactionalId, producerId, producerEpoch } = command;
   const known = state.transactions.get(transactionalId);
   const isSame = known?.producerId === producerId && known.producerEpoch === producerEpoch;
-  if (known === undefined || !isSame || !isPrepared(known)) {
+  if (!isSame || !isPrepared(known)) {
     return refused(errorCode.INVALID_TXN_STATE);
   }
   const value = completed(known, nowMs);
@@ -123,8 +123,13 @@ function preparedWithSameEpoch(
   outcome: TransactionOutcome,
   nowMs: number,
 ): Transaction {
-  const ending = { outcome, clientVersion: 0, nextProducerId: NO_PRODUCER_ID, isEmpty: false };
-  return prepared(known, { ...ending, clientVersion: 0 }, nowMs);
+  const ending = {
+    outcome,
+    clientVersion: 0,
+    nextProducerId: NO_PRODUCER_ID,
+    isEmpty: false,
+  } as const;
+  return prepared(known, ending, nowMs);
 }
 
 function endWithNewEpoch(

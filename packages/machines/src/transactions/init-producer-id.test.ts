@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { errorCode } from '@odradek/wire/errors';
+import { transactionsMachine } from './machine.ts';
 import { ID, Trial } from './testing/trial.ts';
 import { PRODUCER_EPOCH_MAX } from './transaction.ts';
 
@@ -80,6 +81,26 @@ suite('a producer that begins', () => {
     }
   });
 
+  test('decides nothing until it has the new producer id that the abort needs', () => {
+    const trial = new Trial();
+    trial.add(trial.init());
+    trial.useEpoch(PRODUCER_EPOCH_MAX - 1);
+    const command = {
+      type: 'initProducerId',
+      transactionalId: ID,
+      timeoutMs: 1000,
+      expected: undefined,
+      serverVersion: 2,
+      freshProducerId: -1,
+    } as const;
+    const { entries, reply } = transactionsMachine.decide(trial.state, command, trial.nowMs);
+    assert.deepEqual(entries, []);
+    assert.deepEqual(
+      [reply.errorCode, reply.needsProducerId, reply.endsTransaction],
+      [0, true, false],
+    );
+  });
+
   test('gets another producer id when the epochs are used up', () => {
     const trial = new Trial();
     trial.init();
@@ -132,6 +153,8 @@ suite('a producer that continues', () => {
     assert.deepEqual(who(trial.init({ expected: last })), [8, 0], 'asked again');
     const stale = { producerId: 7, producerEpoch: 5 };
     assert.equal(trial.init({ expected: stale }).errorCode, errorCode.PRODUCER_FENCED);
+    const stranger = { ...last, producerId: 99 };
+    assert.equal(trial.init({ expected: stranger }).errorCode, errorCode.PRODUCER_FENCED);
   });
 
   test('with an epoch that is not the used-up one gets the error that Kafka gives', () => {

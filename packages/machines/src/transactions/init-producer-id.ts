@@ -48,8 +48,7 @@ export function initProducerId(
  * with its next producer id.
  */
 function isKnownProducer(known: Transaction, expected: InitProducerId['expected']): boolean {
-  if (expected === undefined || known.producerEpoch === NO_PRODUCER_EPOCH) return true;
-  if (expected.producerId === known.producerId) return true;
+  if (expected === undefined || expected.producerId === known.producerId) return true;
   const isBefore = expected.producerId === known.previousProducerId;
   return isBefore && isEpochExhausted(expected.producerEpoch);
 }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { errorCode } from '@odradek/wire/errors';
+import { transactionsMachine } from './machine.ts';
 import {
   expiredIds,
   isPhaseName,
@@ -35,6 +36,21 @@ suite('partitions of a transaction', () => {
     const entries = trial.log.length;
     assert.equal(trial.add(producer, { u: [3], t: [1] }), 0);
     assert.equal(trial.log.length, entries, 'nothing to remember');
+  });
+
+  test('are added if only one of them is new, or only their topic', () => {
+    const trial = new Trial();
+    const producer = trial.init();
+    trial.add(producer, { t: [0] });
+    trial.add(producer, { t: [0, 1] });
+    trial.add(producer, { u: [0] });
+    assert.deepEqual(Object.fromEntries(trial.transaction.partitions), { t: [0, 1], u: [0] });
+  });
+
+  test('begin it even if there are none', () => {
+    const trial = new Trial();
+    assert.equal(trial.add(trial.init(), {}), 0);
+    assert.equal(trial.transaction.phase, 'Ongoing');
   });
 
   test('can be added to no other transaction, nor to one that is being ended', () => {
@@ -104,20 +120,39 @@ suite('what time does', () => {
     trial.reload();
     assert.deepEqual([...trial.state.transactions.keys()], [ID]);
   });
+
+  test('an id is not forgotten early, nor while its markers are written', () => {
+    const trial = new Trial();
+    const producer = trial.init();
+    assert.deepEqual(expiredIds(trial.state, 1000, trial.nowMs + 999), []);
+    trial.add(producer);
+    trial.end(producer, 'commit');
+    assert.deepEqual(expiredIds(trial.state, 1000, trial.nowMs + 1000), []);
+    trial.complete();
+    assert.deepEqual(expiredIds(trial.state, 1000, trial.nowMs + 1000), [ID]);
+  });
+
+  test('the machine aborts nothing by itself: that is a command of the coordinator', () => {
+    const trial = new Trial();
+    trial.add(trial.init({ timeoutMs: 1000 }));
+    assert.equal(transactionsMachine.nextDeadlineMs(trial.state), undefined);
+    assert.deepEqual(transactionsMachine.expire(trial.state, trial.nowMs + 10_000), []);
+  });
 });
 
 suite('listing', () => {
+  const all: TransactionFilter = {
+    phases: new Set(),
+    producerIds: new Set(),
+    durationMs: -1,
+    matchesId: undefined,
+  };
+
   test('is by state, producer, age and name', () => {
     const trial = new Trial();
     trial.add(trial.init());
     trial.nowMs += 500;
     trial.init({ id: 'orders' });
-    const all: TransactionFilter = {
-      phases: new Set(),
-      producerIds: new Set(),
-      durationMs: -1,
-      matchesId: undefined,
-    };
     const ids = (filter: Partial<TransactionFilter>) =>
       listTransactions(trial.state, { ...all, ...filter }, trial.nowMs).map(
         ({ transactionalId, producerId, phase }) => `${transactionalId} ${producerId} ${phase}`,
@@ -131,8 +166,16 @@ suite('listing', () => {
     assert.deepEqual(ids({ matchesId: (id) => id === 'orders' }), ['orders 8 Empty']);
   });
 
+  test('takes a duration of 0 for a filter, and -1 for none, even if the clock has gone back', () => {
+    const trial = new Trial();
+    trial.add(trial.init());
+    assert.deepEqual(listTransactions(trial.state, { ...all, durationMs: 0 }, trial.nowMs), []);
+    assert.equal(listTransactions(trial.state, all, trial.nowMs - 5).length, 1);
+  });
+
   test('knows the names of states, also of those that pass', () => {
     assert(['Empty', 'Ongoing', 'PrepareAbort', 'Dead', 'PrepareEpochFence'].every(isPhaseName));
+    assert(['PrepareCommit', 'CompleteCommit', 'CompleteAbort'].every(isPhaseName));
     assert(!isPhaseName('empty'));
   });
 });

@@ -31,3 +31,10 @@ test('a new producer never gets the last epoch', () => {
     /can be fenced/,
   );
 });
+
+test('only a transaction of version 2 moves to the next producer id that its entry names', () => {
+  for (const clientVersion of [0, 1, 2] as const) {
+    const committing = prepared(open, { ...commit, clientVersion, nextProducerId: 8 }, 0);
+    assert.equal(completed(committing, 0).producerId, clientVersion === 2 ? 8 : 7);
+  }
+});
