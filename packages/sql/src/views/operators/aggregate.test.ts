@@ -3,6 +3,7 @@ import test from 'node:test';
 import type { SqlType } from '../../model/types.ts';
 import { booleanType, type SortKey } from '../plan/expression.ts';
 import type { Aggregate, AggregateCall, Relation } from '../plan/relation.ts';
+import { decodeRow } from '../state/row-format.ts';
 import {
   assertLikeModel,
   changing,
@@ -30,8 +31,8 @@ function grouping(input: Relation, calls: AggregateCall[], keyCount = 1): Aggreg
   return { op: 'aggregate', input, keyCount, calls };
 }
 
-function by(index: number, nulls: 'nulls first' | 'nulls last' = 'nulls last'): SortKey[] {
-  return [{ index, isDescending: false, hasNullsFirst: nulls === 'nulls first' }];
+function by(index: number, how?: 'descending' | 'nulls first'): SortKey[] {
+  return [{ index, isDescending: how === 'descending', hasNullsFirst: how === 'nulls first' }];
 }
 
 const count = callOf('count_star', []);
@@ -55,6 +56,7 @@ const meanings: [AggregateCall, (rows: Row[]) => Value | undefined][] = [
   [callOf('arg_min', [X, Y]), (rows) => sortedBy(complete(rows), Y)[0]?.[X]],
   [callOf('first', [X], { order: by(Y) }), (rows) => sortedBy(rows, Y)[0]?.[X]],
   [callOf('first', [X], { order: by(X) }), (rows) => sortedBy(rows, X)[0]?.[X]],
+  [callOf('first', [X], { order: by(X, 'descending') }), (rows) => present(rows, X).sort().at(-1)],
   [
     callOf('first', [X], { order: by(X, 'nulls first') }),
     (rows) => (rows.some((row) => row[X] === null) ? null : sortedBy(rows, X)[0]?.[X]),
@@ -94,6 +96,7 @@ test('a group is emitted once for each flush, and only if its result has changed
     [['a', 2], -1],
     [['a', 1], 1],
   ]);
+  assert.deepEqual(operator.add(['b', 1]).settle(), [[['b', 1], 1]]);
 });
 
 test('without keys there is always one row, from the task that owns the empty key', () => {
@@ -108,11 +111,40 @@ test('without keys there is always one row, from the task that owns the empty ke
   assert.deepEqual(new DrivenOperator(plan, { ownsEmptyKey: false }).settle(), []);
 });
 
+test('the extremes of no rows are null, also after a restart', () => {
+  for (const inputOf of [growing, changing]) {
+    const plan = grouping(inputOf(integer), [callOf('min', [0]), callOf('max', [0])], 0);
+    const operator = new DrivenOperator(plan);
+    assert.deepEqual(operator.settle(), [[[null, null], 1]]);
+    operator.restart().add([5]).settle();
+    operator.assertRows([[5, 5]]);
+  }
+});
+
 test('NaN is above all numbers, and equal to itself', () => {
   const calls = [callOf('max', [0], { type: double }), callOf('min', [0], { type: double })];
   const operator = new DrivenOperator(grouping(growing(double), calls, 0));
   assert.deepEqual(operator.add([1], [Number.NaN], [2]).settle(), [[[Number.NaN, 1], 1]]);
   assert.deepEqual(operator.add([3]).settle(), []);
+});
+
+test('a minimum does not change for a value that compares as equal', () => {
+  const calls = [callOf('min', [0], { type: double })];
+  const operator = new DrivenOperator(grouping(growing(double), calls, 0));
+  assert.deepEqual(operator.add([0], [-0]).settle(), [[[0], 1]]);
+});
+
+test('an extreme is stored as its value if that alone gives its order, and else with a key', () => {
+  const stateOf = (call: AggregateCall) => {
+    const operator = new DrivenOperator(grouping(growing(text, integer, integer), [call]));
+    operator.add(['a', 7, 0]).settle();
+    const [, , states] = decodeRow([...operator.stored.values()].join()) as Row[];
+    return states?.[0];
+  };
+  assert.equal(stateOf(callOf('min', [X])), 7);
+  assert.deepEqual(stateOf(callOf('arg_min', [X, Y])), ['\x80\x81\x07', 7]);
+  const order = [...by(X), ...by(Y)];
+  assert.deepEqual(stateOf(callOf('first', [X], { order })), ['\x81\x07\x80', 7]);
 });
 
 test('DISTINCT takes back the value that it passed on, not one that only compares as equal', () => {
@@ -146,6 +178,13 @@ test('a group whose result fails is reported, and has no row until it can be com
   assert.deepEqual(operator.add(['a', 100]).settle(), [[['a', 100], -1]]);
   assert.equal(operator.rejections.length, 1);
   assert.deepEqual(operator.add(['a', -80]).settle(), [[['a', 120], 1]]);
+});
+
+test('a restart does not report a failed result again', () => {
+  const operator = new DrivenOperator(grouping(changing(text, integer), [tinySum], 0));
+  operator.add(['a', 200]).settle();
+  operator.restart().settle();
+  assert.equal(operator.rejections.length, 1);
 });
 
 /** The window is the second key, so that the order of the keys is not that of the times. */

@@ -6,6 +6,7 @@ import {
   changing,
   DrivenOperator,
   integer,
+  readCountOf,
   text,
   watermark,
 } from '../testing/driven-operator.ts';
@@ -22,29 +23,37 @@ function asofOf(kind: AsofJoin['kind'], comparison: Inequality): AsofJoin {
   };
 }
 
+/** Of right rows with the same time, SQL allows any. A view has the last by the other columns here. */
 function nearest(left: Row, rights: Row[], comparison: Inequality): Row | undefined {
   const distance = (right: Row) => Number(left[1]) - Number(right[1]);
   const holds = (by: number) => ({ '<': by < 0, '<=': by <= 0, '>': by > 0, '>=': by >= 0 });
   return rights
     .filter((right) => !left.includes(null) && !right.includes(null) && left[0] === right[0])
     .filter((right) => holds(distance(right))[comparison])
-    .sort((a, b) => Math.abs(distance(a)) - Math.abs(distance(b)))[0];
+    .sort(
+      (a, b) => Math.abs(distance(a)) - Math.abs(distance(b)) || Number(b[2]) - Number(a[2]),
+    )[0];
 }
 
 for (const comparison of ['>=', '>', '<=', '<'] as const)
   test(`each left row meets the nearest right row with ${comparison}, in whichever order they come`, () => {
+    const input = changing(text, integer, integer);
     for (const kind of ['inner', 'left'] as const)
-      assertLikeModel(asofOf(kind, comparison), {
-        randomRow: (dice) => [
-          dice.pick(['a', 'a', 'a', 'a', 'b', null]),
-          dice.pick([null, 0, 1, 2, 3, 4]),
-        ],
-        resultOf: (lefts, rights) =>
-          lefts.flatMap((left) => {
-            const right = nearest(left, rights, comparison);
-            return right || kind === 'left' ? [[...left, ...(right ?? [null, null])]] : [];
-          }),
-      });
+      assertLikeModel(
+        { ...asofOf(kind, comparison), left: input, right: input },
+        {
+          randomRow: (dice) => [
+            dice.pick(['a', 'a', 'a', 'a', 'b', null]),
+            dice.pick([null, 0, 1, 2, 3, 4]),
+            dice.below(3),
+          ],
+          resultOf: (lefts, rights) =>
+            lefts.flatMap((left) => {
+              const right = nearest(left, rights, comparison);
+              return right || kind === 'left' ? [[...left, ...(right ?? [null, null, null])]] : [];
+            }),
+        },
+      );
   });
 
 test('a right row corrects only the left rows that it is the nearest for', () => {
@@ -54,6 +63,24 @@ test('a right row corrects only the left rows that it is the nearest for', () =>
     [['a', 15, 'a', 0], -1],
     [['a', 15, 'a', 10], 1],
   ]);
+});
+
+test('with >, that includes a left row at the very time of the next right row', () => {
+  const operator = new DrivenOperator({
+    ...asofOf('inner', '>'),
+    left: changing(text, integer, text),
+  });
+  operator.addRight(['a', 20]).add(['a', 20, 'left']);
+  assert.deepEqual(operator.addRight(['a', 10]).settle(), [[['a', 20, 'left', 'a', 10], 1]]);
+});
+
+test('a right row does not read the left rows before it, or those after the next right row', (t) => {
+  const readCountWith = (...times: number[]) => {
+    const operator = new DrivenOperator(asofOf('inner', '>='));
+    operator.addRight(['a', 20]).add(...times.map((time) => ['a', time]));
+    return readCountOf(t, () => operator.addRight(['a', 10]));
+  };
+  assert.equal(readCountWith(1, 2, 15, 21, 22), readCountWith(15));
 });
 
 test('a row with a null in its key or its time is not stored', () => {

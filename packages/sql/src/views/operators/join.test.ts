@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { booleanType, call, column } from '../plan/expression.ts';
 import type { Join, JoinKind } from '../plan/relation.ts';
+import { valueKey } from '../state/key-format.ts';
+import { decodeRow, encodeRow } from '../state/row-format.ts';
 import {
   assertLikeModel,
   changing,
@@ -91,16 +93,30 @@ test('a row changes only with its first match, and when its last one goes', () =
   ]);
 });
 
-test('a stored row is not written again for a match that cannot change its result', () => {
-  for (const plan of [joinOf('inner'), joinOf('left', changing, growing)]) {
-    const operator = new DrivenOperator(plan);
-    const leftEntries = () => [...operator.stored].filter(([key]) => key.startsWith('\0'));
+test('nothing is stored again for a row that cannot change the result of a kept one', () => {
+  for (const kind of ['inner', 'left'] as const) {
+    const operator = new DrivenOperator({ ...joinOf(kind, growing), leftExpiry: expiryBy(1) });
+    // The left side has the first three tables.
+    const leftEntries = () => [...operator.stored].filter(([key]) => key < '\x03');
     operator.add(['a', 1]).addRight(['a', 2]).settle();
     const before = leftEntries();
-    operator.addRight(['a', 3]).settle();
-    assert.equal(before.length, 1);
+    operator.addRight(['a', 3], ['a', 0]).settle();
+    assert.equal(before.length, 2);
     assert.deepEqual(leftEntries(), before);
   }
+});
+
+test('a row is stored under its key, with its weight, and its matches if they decide its result', () => {
+  const operator = new DrivenOperator(joinOf('left'));
+  operator.send(0, ['a', 1], 2).send(1, ['a', 2], 3).settle();
+  const key = valueKey('a', text);
+  assert.deepEqual(
+    Array.from(operator.stored, ([place, value]) => [place, decodeRow(value)]).sort(),
+    [
+      [`\x00${key}${encodeRow(['a', 1])}`, [key.length, 2, 3]],
+      [`\x02${key}${encodeRow(['a', 2])}`, [key.length, 3, 0]],
+    ],
+  );
 });
 
 for (const inputOf of [growing, changing]) {

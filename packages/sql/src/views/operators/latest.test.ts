@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { UNCHANGED } from '../../formats/change-events.ts';
 import { booleanType } from '../plan/expression.ts';
+import { encodeRow } from '../state/row-format.ts';
 import { DrivenOperator, growing, integer, text } from '../testing/driven-operator.ts';
 import type { Row, Value } from '../values/value.ts';
 
@@ -139,4 +140,13 @@ test('only the latest truncation counts', () => {
   operator.add(event(null, [0, 1, 2], 't'), event(null, [0, 3, 4], 't')).assertRows([]);
   operator.add(event(null, [1, 0, 0], 't')).assertRows([]);
   assert.deepEqual(operator.rejections, []);
+});
+
+test('a key is stored with its last records, of which a tombstone keeps only its place', () => {
+  const [created, truncation] = [event('a', [0, 1, 1], 'c'), event(null, [0, 0, 0], 't')];
+  const operator = ofEvents().add(truncation, created, event('a', [1, 0, 2], 'u').with(4, false));
+  assert.deepEqual(Object.fromEntries(operator.stored), {
+    '\0t': encodeRow(truncation),
+    '\0ra': encodeRow([created, ['a', 1, 0, 2, false]]),
+  });
 });

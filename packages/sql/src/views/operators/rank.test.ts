@@ -8,6 +8,7 @@ import {
   expiryBy,
   growing,
   integer,
+  readCountOf,
   text,
 } from '../testing/driven-operator.ts';
 import type { Row } from '../values/value.ts';
@@ -105,4 +106,27 @@ test('a limit of zero has no rows', () => {
     const operator = new DrivenOperator(rankOf(inputOf, { limit: 0 }));
     assert.deepEqual(operator.add(['a', 1, 0]).settle(), []);
   }
+});
+
+test('copies of a row take one place of dense_rank(), so that a later row still fits', () => {
+  const operator = new DrivenOperator(rankOf(growing, { function: 'dense_rank' }));
+  assert.deepEqual(operator.send(0, ['a', 1, 0], 2).add(['a', 2, 0]).settle(), [
+    [['a', 1, 0, 1], 2],
+    [['a', 2, 0, 2], 1],
+  ]);
+});
+
+test('a duplicate of the first row changes nothing', () => {
+  const operator = new DrivenOperator(rankOf(growing, { limit: 1 }));
+  operator.add(['a', 1, 0]).settle();
+  assert.deepEqual(operator.add(['a', 1, 0]).settle(), []);
+});
+
+test('row_number() reads no row beyond its limit', (t) => {
+  const readCountWith = (...scores: number[]) => {
+    const operator = new DrivenOperator(rankOf(changing));
+    operator.add(...scores.map((score) => ['a', score, 0])).settle();
+    return readCountOf(t, () => operator.add(['a', 9, 0]));
+  };
+  assert.equal(readCountWith(1, 2, 3), readCountWith(1, 2));
 });

@@ -7,6 +7,7 @@ import {
   DrivenOperator,
   growing,
   integer,
+  readCountOf,
   text,
   watermark,
 } from '../testing/driven-operator.ts';
@@ -87,3 +88,12 @@ for (const inputOf of [growing, changing]) {
     operator.assertRows(rows.map((row) => [...row, [0, 129]]));
   });
 }
+
+test('a new row reads no other session, nor the rows of its own if that is emitted only at its end', (t) => {
+  const readCountWith = (...rows: Row[]) => {
+    const operator = new DrivenOperator(sessionsOf(changing, { bound: watermark, isFinal: true }));
+    operator.add(['a', 0, 10], ['a', 10, 20], ...rows).settle();
+    return readCountOf(t, () => operator.add(['a', 5, 10]).settle());
+  };
+  assert.equal(readCountWith(['a', 1, 9], ['a', 30, 40], ['a', 50, 60]), readCountWith());
+});

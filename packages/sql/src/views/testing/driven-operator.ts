@@ -1,5 +1,6 @@
 /** One operator in memory, without a planner or a topic, and what it has emitted and stored. */
 import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
 import { MemoryByteStores } from '@odradek/streams/operators';
 import type { SqlType } from '../../model/types.ts';
 import type { Takes } from '../operators/aggregate.ts';
@@ -16,7 +17,7 @@ import {
   type Values,
 } from '../plan/relation.ts';
 import { encodeRow } from '../state/row-format.ts';
-import { Tables } from '../state/tables.ts';
+import { Table, Tables } from '../state/tables.ts';
 import type { Row } from '../values/value.ts';
 import { Dice } from './dice.ts';
 
@@ -146,6 +147,14 @@ export function contextOn(stored = new Map<string, string>()): Context {
     openTable: () => tables.open(tableCount++),
     reject: assert.fail,
   };
+}
+
+/** How often the action reads an entry of any table. */
+export function readCountOf(t: TestContext, action: () => unknown): number {
+  const { mock } = t.mock.method(Table.prototype, 'get');
+  action();
+  mock.restore();
+  return mock.callCount();
 }
 
 interface Model {
