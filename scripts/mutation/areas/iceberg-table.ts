@@ -3,5 +3,5 @@ import type { Area } from '../area.ts';
 
 export const area: Area = {
   folder: 'packages/iceberg/src/table',
-  tests: ['packages/iceberg/src/table/**/*.test.ts', 'packages/iceberg/src/copy/copy.test.ts'],
+  tests: ['packages/iceberg/src/table/**/*.test.ts'],
 };

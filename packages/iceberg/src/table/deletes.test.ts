@@ -4,6 +4,7 @@ import { parquetMetadata, parquetReadObjects } from 'hyparquet';
 import { parquetWriteBuffer } from 'hyparquet-writer';
 import { Content } from '../format/manifests.ts';
 import { unpackers } from '../parquet/compression.ts';
+import { Rows } from '../parquet/rows.ts';
 import { listedFile, MemoryLake } from '../testing/memory-lake.ts';
 import { Deletes } from './deletes.ts';
 import type { NewFile } from './snapshot-writer.ts';
@@ -115,6 +116,18 @@ test("a row is deleted by our file or another writer's, each of which names its 
   assert.deepEqual(await deletedIn(deletes, base, 'c'), []);
   // Ours is known since it was stored, and the other is read once.
   assert.deepEqual(lake.readPaths, [foreign.file.file_path]);
+});
+
+test('the deleted rows that another writer has put beside the positions are not decoded', async (t) => {
+  const { lake, deletes, commit } = await takenTable();
+  const base = await commit(listedFile('a'), foreignDeletes(lake, [['a', 0]]));
+  const { mock } = t.mock.method(Rows.prototype, 'leafOf');
+  assert.deepEqual(await deletedIn(deletes, base, 'a'), [0]);
+  const { leaves } = mock.calls[0]?.this as Rows;
+  assert.deepEqual(
+    leaves.map(({ column }) => column.id),
+    [PATH_ID, POSITION_ID],
+  );
 });
 
 test('a delete applies to data files of its own commit, but not of a later one', async () => {

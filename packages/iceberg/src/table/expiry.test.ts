@@ -57,3 +57,14 @@ test('a table may have no snapshots, and a snapshot of format 1 no summary', () 
   const snapshots = [{ 'snapshot-id': 1, 'timestamp-ms': 0, 'manifest-list': '' }];
   assert.deepEqual(expired({ snapshots }, 6 * DAY_MS), [1]);
 });
+
+test('the oldest snapshots of the sink go, in whichever order a catalog lists them', () => {
+  const snapshots = Array.from({ length: 101 }, (_, index) => ({
+    'snapshot-id': 1 + ((index * 37) % 101),
+    'sequence-number': 1 + ((index * 37) % 101),
+    'timestamp-ms': 0,
+    'manifest-list': '',
+    summary: { [PROGRESS]: '' },
+  }));
+  assert.deepEqual(expired({ snapshots }), [1, 2]);
+});

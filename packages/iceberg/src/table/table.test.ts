@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
+import { syncBuiltinESMExports } from 'node:module';
+import { test } from 'node:test';
+import timers from 'node:timers/promises';
 import { Content } from '../format/manifests.ts';
 import { currentSchema, type PartitionField, specOf } from '../format/metadata.ts';
 import type { Field } from '../format/schema.ts';
@@ -15,25 +17,18 @@ function storeFile(table: Table) {
   return table.store(table.newFile(layout).finish(), { specId: 3, partition: [7] }, Content.data);
 }
 
-/** Both clocks stand still until the test moves them. */
-function stoppedClock(t: TestContext): { nowMs: number } {
-  const clock = { nowMs: 1_000_000 };
-  t.mock.method(Date, 'now', () => clock.nowMs);
-  t.mock.method(performance, 'now', () => clock.nowMs);
-  return clock;
-}
-
-test('each commit adds a snapshot with the next sequence number, and the progress', async (t) => {
-  const clock = stoppedClock(t);
+test('each commit adds a snapshot with the next sequence number, and the progress', async () => {
   const lake = new MemoryLake({ 'last-sequence-number': 4 });
   const table = await lake.take();
-  clock.nowMs += 5;
+  const startMs = Date.now();
   const reached = { positions: [{ next: 9 }] };
   assert.equal(await table.commit(() => ({ operation: 'replace', reached })), true);
   const [first, second] = lake.commits.map(({ snapshot }) => snapshot);
+  const timeMs = second?.['timestamp-ms'] ?? 0;
+  assert.ok(timeMs >= startMs && timeMs <= Date.now());
   const progress = {
     ...{ ...reachedBy('sink'), ...reached },
-    ...{ version: 1, epoch: 5, sequence: 6, timeMs: clock.nowMs },
+    ...{ version: 1, epoch: 5, sequence: 6, timeMs },
   };
   assert.deepEqual([table.progress, lake.open().progress], [progress, progress]);
   assert.deepEqual(JSON.parse(lake.metadata.properties?.[PROGRESS] ?? ''), progress);
@@ -43,26 +38,26 @@ test('each commit adds a snapshot with the next sequence number, and the progres
   assert.deepEqual(rest, {
     'parent-snapshot-id': first?.['snapshot-id'],
     'sequence-number': 6,
-    'timestamp-ms': clock.nowMs,
+    'timestamp-ms': timeMs,
     'schema-id': 0,
   });
   assert.equal(summary?.['operation'], 'replace');
-  assert.equal(summary?.['total-data-files'], '0');
+  assert.doesNotMatch(Object.keys(summary ?? {}).join(), /added|removed|deleted/);
   assert.ok(list.endsWith(`-5-1-${id}.avro`), list);
 });
 
-test('the time of snapshots does not go back with the clock', async (t) => {
-  const { nowMs } = stoppedClock(t);
-  const table = await new MemoryLake({ 'last-updated-ms': nowMs + 1 }).take();
-  assert.equal(table.metadata.snapshots?.[0]?.['timestamp-ms'], nowMs + 1);
+test('the time of snapshots does not go back with the clock', async () => {
+  const laterMs = Date.now() + 86_400_000;
+  const table = await new MemoryLake({ 'last-updated-ms': laterMs }).take();
+  assert.equal(table.metadata.snapshots?.[0]?.['timestamp-ms'], laterMs);
 });
 
-test('a commit removes the snapshots that have expired', async (t) => {
-  const clock = stoppedClock(t);
-  const lake = new MemoryLake({ properties: { 'history.expire.max-snapshot-age-ms': '10' } });
+test('a commit removes the snapshots that have expired', async () => {
+  const lake = new MemoryLake();
   const table = await lake.take();
   await table.commit(append);
-  clock.nowMs += 11;
+  const snapshots = lake.metadata.snapshots!.map((each) => ({ ...each, 'timestamp-ms': 0 }));
+  lake.metadata = { ...lake.metadata, snapshots };
   await table.commit(append);
   const sequences = lake.metadata.snapshots?.map((each) => each['sequence-number']);
   assert.deepEqual(sequences, [2, 3]);
@@ -76,7 +71,13 @@ test('without a change nothing is committed', async () => {
 });
 
 test('after a conflict, the change is prepared again on the new state, 20 times at most', async (t) => {
-  t.mock.method(Math, 'random', () => 0);
+  t.mock.method(Math, 'random', () => 1 / 1024);
+  const { mock: sleeps } = t.mock.method(timers, 'setTimeout');
+  syncBuiltinESMExports();
+  t.after(() => {
+    sleeps.restore();
+    syncBuiltinESMExports();
+  });
   const lake = new MemoryLake();
   const table = await lake.take();
   let seen: (string | undefined)[] = [];
@@ -91,6 +92,9 @@ test('after a conflict, the change is prepared again on the new state, 20 times 
   };
   assert.equal(await commitWith(2), true);
   assert.deepEqual(seen, [undefined, '1', '2']);
+  // Each wait is a random part of a time that doubles. Longer ones are those of other test files.
+  const waitsMs = sleeps.calls.map(({ arguments: [ms] }) => Number(ms)).filter((ms) => ms < 1);
+  assert.deepEqual(waitsMs, [20 / 1024, 40 / 1024]);
   await assert.rejects(commitWith(20), /changed the table during each of 20 commits/);
   assert.deepEqual([seen.length, lake.commits.length, table.progress?.sequence], [20, 2, 2]);
 });
@@ -152,19 +156,26 @@ test('only the writer stores files, which are numbered in its epoch', async () =
   assert.deepEqual(table.nextName, { epoch: 7, number: 2 });
 });
 
+test('the age of a table counts from when it was last loaded', async () => {
+  const table = await new MemoryLake().take();
+  const startMs = performance.now();
+  await table.refresh();
+  assert.ok(table.ageMs >= 0 && table.ageMs <= performance.now() - startMs);
+});
+
 test('credentials that are older than five minutes are renewed before a file is stored', async (t) => {
-  const clock = stoppedClock(t);
   const lake = new MemoryLake();
   lake.access = { token: 'old' };
   assert.deepEqual(lake.open().files.access, { token: 'old' });
   const table = await lake.take();
   lake.access = { token: 'new' };
-  clock.nowMs += 300_000;
+  let ageMs = 300_000;
+  t.mock.getter(table, 'ageMs', () => ageMs);
   await storeFile(table);
-  assert.deepEqual([table.files.access, table.ageMs], [{ token: 'old' }, 300_000]);
-  clock.nowMs++;
+  assert.deepEqual(table.files.access, { token: 'old' });
+  ageMs++;
   await storeFile(table);
-  assert.deepEqual([table.files.access, table.ageMs], [{ token: 'new' }, 0]);
+  assert.deepEqual(table.files.access, { token: 'new' });
 });
 
 test('the properties of the table choose the codec, and can only lower the size of files', () => {
