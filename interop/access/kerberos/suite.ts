@@ -11,6 +11,7 @@ export const kerberos: Suite = {
   proves:
     "Java, librdkafka and Odradek's client log in with Kerberos, also at Apache Kafka and past a ticket's end, and each failure names its cause",
   inputs: ['packages/cli', 'interop/peers'],
+  ciParts: ['clients'],
   run: (score, { only, target }) =>
     runParts(score, only, {
       clients: inRealm((scene) => otherClients(score, scene, target)),

@@ -48,6 +48,7 @@ export const security: Suite = {
   proves:
     'six other clients can log in with each of their mechanisms, but not with wrong passwords',
   inputs: ['packages/broker', 'interop/peers'],
+  ciParts: ['java,confluent-kafka'],
   run: runSecurity,
 };
 

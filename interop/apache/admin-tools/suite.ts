@@ -29,7 +29,7 @@ export const adminTools: Suite = {
     'packages/cli/src/kafka',
     'packages/cli/src/apply',
   ],
-  ciParts: ['tools', 'scripts', 'topology,apply'],
+  ciParts: ['tools', 'scripts'],
   run: runAdminTools,
 };
 
@@ -138,5 +138,7 @@ function normalised(text: string, node: BrokerNode): string {
       .replace(/^(\d+ +\tUUID\t)\d+ *\t/gm, '$1NUMBER\t')
       // Producer ids depend on the order of requests.
       .replace(/^\d+ +(?=\t\d+ +\t-?\d+ +\t-?\d+ +\tTIME)/gm, 'PRODUCER ')
+      // A tool's list of its options does not depend on the broker.
+      .replace(/^Option +Description *\n[^]*?(?=\n\[sta)/m, 'OPTIONS')
   );
 }

@@ -51,6 +51,7 @@ export const apacheTools: Suite = {
   name: 'apache-tools',
   proves: 'the tools of Apache Kafka’s system tests find no errors, even after kill -9',
   inputs: ['packages/broker'],
+  ciParts: [],
   hasLongRun: true,
   run: runApacheTools,
 };

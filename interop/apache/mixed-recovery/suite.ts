@@ -17,6 +17,7 @@ export const mixedRecovery: Suite = {
   name: 'mixed-recovery',
   proves: 'partitions recover as documented with nodes of Apache Kafka or an older release',
   inputs: ['packages/broker'],
+  ciParts: [],
   hasLongRun: true,
   run: runMixedRecovery,
 };

@@ -26,6 +26,7 @@ export const franzGo: Suite = {
   name: 'franz-go',
   proves: 'franz-go’s own tests pass against our broker',
   inputs: ['packages/broker', 'interop/peers/franz-go'],
+  ciParts: [],
   hasLongRun: true,
   run: runFranzGo,
 };

@@ -24,6 +24,7 @@ export const gateway: Suite = {
   proves:
     "clients of Confluent's REST Proxy work through a load balancer and with Apache Kafka, Schemathesis finds no fault, and a page shows each record once through kills",
   inputs: ['packages/server'],
+  ciParts: ['cluster'],
   hasLongRun: true,
   async run(score, { only, all }) {
     const python = await pythonWith([join(import.meta.dirname, 'requirements.txt')]);

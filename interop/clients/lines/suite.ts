@@ -46,6 +46,7 @@ export const lines: Suite = {
   name: 'lines',
   proves: 'six clients transfer a text of 100,000 lines to each other, even across kill -9',
   inputs: ['packages/broker', 'interop/peers'],
+  ciParts: [],
   hasLongRun: true,
   run: runLines,
 };

@@ -17,7 +17,7 @@ import { captureOf, fields, openSource } from './examples.ts';
 import { oddTable } from './odd-types.ts';
 import type { SqlKind, SqlServer } from './sql-servers.ts';
 
-const captureChecks: Checks<SqlServer> = {
+export const captureChecks: Checks<SqlServer> = {
   async 'odd types are the same in the snapshot and in the log'(server) {
     const { create, insert } = oddTable(server.kind, 'odd');
     await server.sql(create + insert(1));

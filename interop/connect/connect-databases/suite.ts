@@ -3,7 +3,7 @@
 import { checkExample } from '../../harness/programs/example.ts';
 import { runParts } from '../../harness/programs/servers.ts';
 import type { Score, Suite } from '../../harness/suite.ts';
-import { captureChecksOf } from './capture.ts';
+import { captureChecks, captureChecksOf } from './capture.ts';
 import { checkFailover } from './capture-mysql.ts';
 import { checkSqlContracts } from './contract-sql.ts';
 import { checkCopiedHistories, checkMigrations } from './copied-histories.ts';
@@ -25,6 +25,7 @@ const shortParts = {
   postgresql: (score: Score) => checkSql('postgresql', score),
   'postgresql-18': checkPostgres18,
   mariadb: (score: Score) => checkSql('mariadb', score),
+  'mariadb-basics': checkMariadbBasics,
   mysql: (score: Score) => checkSql('mysql', score),
   migrations: checkMigrations,
   redis: checkRedis,
@@ -48,7 +49,7 @@ export const connectDatabases: Suite = {
     'packages/cli/src/connect',
     'examples/customer-sync',
   ],
-  ciParts: ['postgresql', 'mysql', 'mariadb', 'migrations', 'redis,mongodb', 'opensearch'],
+  ciParts: ['postgresql', 'mysql', 'mariadb-basics', 'redis,mongodb', 'opensearch'],
   hasLongRun: true,
   async run(score, { only, all }) {
     const isLong = all || !only.isEmpty;
@@ -84,6 +85,14 @@ async function checkPostgres18(score: Score): Promise<void> {
   await using server = await startPostgres18();
   for (const [name, check] of Object.entries({ ...captureChecksOf(server.kind), ...jdbcChecks }))
     await score.check(`postgresql-18: ${name}`, () => check(server));
+}
+
+/** MariaDB shares most of its code and checks with MySQL. */
+async function checkMariadbBasics(score: Score): Promise<void> {
+  await using server = await startSqlServer('mariadb');
+  for (const [name, check] of Object.entries(captureChecks))
+    await score.check(`mariadb: ${name}`, () => check(server));
+  await checkSqlContracts(score, server);
 }
 
 async function checkKills(score: Score): Promise<void> {

@@ -34,6 +34,7 @@ export const connectKills: Suite = {
     'packages/server/src/standalone',
     'interop/peers/connect-workers',
   ],
+  ciParts: [],
   hasLongRun: true,
   run: async (score, { all }) => {
     await using cluster = await startCluster({

@@ -16,6 +16,7 @@ export const connectSecure: Suite = {
   name: 'connect-secure',
   proves: 'workers and mirroring work with TLS, SCRAM, OAuth and client certificates',
   inputs: ['packages/server'],
+  ciParts: [],
   run: examine,
 };
 

@@ -21,6 +21,7 @@ export const clusterTransactions: Suite = {
   name: 'cluster-transactions',
   proves: 'transactions with many batches in flight commit while their coordinator changes',
   inputs: ['packages/broker'],
+  ciParts: [],
   async run(score, options) {
     await using cluster = await startCluster({ kind: options.target });
     for (const client of [javaProducer, librdkafka]) {

@@ -31,6 +31,7 @@ export const crash: Suite = {
   name: 'crash',
   proves: 'no record is lost or duplicated if the broker is killed while clients send',
   inputs: ['packages/broker', 'interop/peers'],
+  ciParts: ['franz-go,confluent-kafka'],
   hasLongRun: true,
   run: runCrash,
 };

@@ -42,6 +42,7 @@ export const daily: Suite = {
   name: 'daily',
   proves: 'four clients keep working while topics are created and deleted and nodes are killed',
   inputs: ['packages/broker', 'interop/peers'],
+  ciParts: [],
   hasLongRun: true,
   run: runDaily,
 };

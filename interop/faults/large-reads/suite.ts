@@ -41,6 +41,7 @@ export const largeReads: Suite = {
   name: 'large-reads',
   proves: 'consumers read every byte as written while logs are truncated, compacted and deleted',
   inputs: ['packages/broker'],
+  ciParts: [],
   hasLongRun: true,
   run: runLargeReads,
 };

@@ -20,6 +20,7 @@ export const operations: Suite = {
   name: 'operations',
   proves: 'nothing acknowledged is lost when disks, nodes and the size of a cluster change',
   inputs: ['packages/broker', 'packages/operations', 'packages/cli/src/commands', 'interop/peers'],
+  ciParts: [],
   hasLongRun: true,
   run: runOperations,
 };

@@ -48,6 +48,7 @@ export const streamsKills: Suite = {
   name: 'streams-kills',
   proves: '@odradek/streams has exact results while its instances are killed, with state on disk',
   inputs: ['packages/broker', 'packages/streams'],
+  ciParts: [],
   hasLongRun: true,
   async run(score, { target, all, only }) {
     const properties = { ...quickGroups, 'offsets.topic.num.partitions': `${OFFSET_PARTITIONS}` };
