@@ -1,13 +1,19 @@
 /**
  * `node interop/released-data/record.ts COMMIT` builds a release from the Git history, lets it write
- * the data that `released-data.test.ts` expects, and stores that in `vectors/released`.
+ * the data that the tests in this folder expect, and stores that in `vectors/released`.
  */
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '@odradek/world/testing';
 import { olderRelease } from '../harness/programs/older-release.ts';
-import { FIRST_RELEASE, Site } from './site.ts';
+import { recordGateway } from './gateway.ts';
+import { recordIceberg } from './iceberg.ts';
+import { recordLinks } from './links.ts';
+import { startPlatform } from './platform.ts';
+import { has } from './releases.ts';
+import { Site } from './site.ts';
+import { recordViews } from './view-recording.ts';
 
 const EARLIEST_LOCAL = -4;
 
@@ -15,12 +21,16 @@ const [release = assert.fail('name the commit of a release')] = process.argv.sli
 const bin = await olderRelease(release);
 if (!bin.ok) assert.fail(bin.missing);
 await using site = new Site(release);
-await site.start(bin.value);
+await using _bucket = await startPlatform(site, release, bin.value);
 await fillBroker();
-if (release !== FIRST_RELEASE) await fillPlatform(bin.value);
-if (site.hasTier) await fillTierAndBackUp(bin.value);
+if (has(release, 'platform')) await fillPlatform(bin.value);
+if (has(release, 'tier')) await fillTierAndBackUp(bin.value);
+if (has(release, 'links')) await recordLinks(site, release, bin.value);
+if (has(release, 'iceberg')) await recordIceberg(site);
+if (has(release, 'gateway')) await recordGateway(site);
 await site.stop();
 site.save();
+if (has(release, 'views')) await recordViews(release, bin.value);
 
 async function fillBroker(): Promise<void> {
   const { client } = site;

@@ -8,24 +8,29 @@ import { Client } from '@odradek/client';
 import { eventually } from '@odradek/world/testing';
 import { scripts } from '../harness/brokers/nodes.ts';
 import { runOrThrow } from '../harness/programs/command.ts';
-import { FIRST_RELEASE, PLATFORM_RELEASE, Site, TIER_RELEASE } from './site.ts';
+import { checkCursor, checkEventId, checkReceipts } from './gateway.ts';
+import { checkProblem, checkTables } from './iceberg.ts';
+import { checkLinks, NOWHERE } from './links.ts';
+import { startPlatform } from './platform.ts';
+import { has, RELEASES } from './releases.ts';
+import { Site } from './site.ts';
 
 const HISTORY = ['1914=Odradek', '1917=Odradek', '1919=Odradek'];
 
-for (const release of [FIRST_RELEASE, PLATFORM_RELEASE, TIER_RELEASE]) {
+for (const release of RELEASES) {
   test(`the data of release ${release}`, async (t) => {
     await using site = new Site(release);
     site.load();
-    await site.start();
+    await using _bucket = await startPlatform(site, release);
     await t.test('records, settings and offsets', () => checkBroker(site));
-    if (site.hasTier) {
+    if (has(release, 'tier')) {
       await t.test('records in the tier', async () =>
         assert.deepEqual(await site.records('history'), HISTORY),
       );
       await t.test('a backup', () => checkBackup(site));
       await t.test('the manifest of Streams', () => checkManifest(site));
     }
-    if (release !== FIRST_RELEASE) {
+    if (has(release, 'platform')) {
       await t.test('the folder of a second process', async () =>
         assert.deepEqual(await site.records('second-process'), ['on=1001']),
       );
@@ -33,9 +38,24 @@ for (const release of [FIRST_RELEASE, PLATFORM_RELEASE, TIER_RELEASE]) {
       await t.test('connectors and their offsets', () => checkConnect(site));
       await t.test('stores and partial matches of Streams', () => checkStreams(site));
     }
-    await t.test('nothing was found damaged or set aside', () =>
-      assert.doesNotMatch(site.log('node'), /ERROR|damage|stray|set aside/),
-    );
+    if (has(release, 'links'))
+      await t.test('a copying and a promoted link', () => checkLinks(site, release));
+    if (has(release, 'iceberg')) {
+      await t.test('an Iceberg table of each kind', () => checkTables(site));
+      await t.test('a problem of a connector', () => checkProblem(site));
+    }
+    if (has(release, 'gateway')) {
+      await t.test('a cursor of the gateway', () => checkCursor(site));
+      await t.test('an event id of the gateway', () => checkEventId(site));
+      await t.test('a queue of the gateway, and its receipts', () => checkReceipts(site));
+    }
+    await t.test('nothing was found damaged or set aside', () => {
+      const lines = site
+        .log('node')
+        .split('\n')
+        .filter((line) => !line.includes(NOWHERE));
+      assert.doesNotMatch(lines.join('\n'), /ERROR|damage|stray|set aside/);
+    });
   });
 }
 

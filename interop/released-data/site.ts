@@ -1,6 +1,6 @@
 /** A node of any release, with all its files in one folder, which is also its working directory. */
 import type { ChildProcess } from 'node:child_process';
-import { globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { Client } from '@odradek/client';
@@ -9,65 +9,75 @@ import { scripts } from '../harness/brokers/nodes.ts';
 import { temporaryFolder } from '../harness/programs/cache.ts';
 import { ended, killGroup, runOrThrow, startInBackground } from '../harness/programs/command.ts';
 import { freePort } from '../harness/programs/ports.ts';
-import { propertiesText, singleNodeProperties } from '../harness/programs/properties.ts';
-import { directoryTier } from '../operating/tiered-storage/stores.ts';
+import {
+  type Properties,
+  propertiesText,
+  singleNodeProperties,
+} from '../harness/programs/properties.ts';
 
-/** The first release had only the broker, in one process. */
-export const FIRST_RELEASE = 'ffe6ecd';
-export const PLATFORM_RELEASE = '7b9a5e5';
-/** It added the tier, backups and the manifest of Streams. */
-export const TIER_RELEASE = 'a665bdf5';
+const LISTENERS = {
+  registry: 'schema.registry.listener',
+  connect: 'connect.listener',
+  gateway: 'gateway.listener',
+  sql: 'sql.listener',
+} as const;
+
+type Service = keyof typeof LISTENERS;
+
+export interface StartOptions {
+  /** The scripts of a release. By default today's. */
+  readonly bin?: string | undefined;
+  readonly services?: readonly Service[];
+  readonly properties?: Properties;
+}
 
 /** The stored data must not expire, however late it is opened. */
 const FOREVER = { 'log.retention.ms': -1, 'offsets.retention.minutes': 2_000_000_000 };
-const KEPT = ['data/**', 'state/**', 'tier/**', 'backups/**', '*.txt'];
+const FOLDERS = ['data', 'data-sql-views', 'state', 'tier', 'backups', 'lake'];
+const KEPT = [...FOLDERS.map((folder) => `${folder}/**`), '*.txt'];
+const POLL_MS = 50;
 
 export class Site {
   readonly folder: string = temporaryFolder('released');
-  readonly #release: string;
+  readonly #name: string;
   readonly #children: ChildProcess[] = [];
   #client: Client | undefined;
-  #bootstrap = '';
+  bootstrap = '';
+  /** The URL of each service that runs. */
   registry = '';
   connect = '';
+  gateway = '';
+  sql = '';
 
-  /** `release` is the one that writes the data, whichever runs on it. */
-  constructor(release: string) {
-    this.#release = release;
-  }
-
-  get hasTier(): boolean {
-    return ![FIRST_RELEASE, PLATFORM_RELEASE].includes(this.#release);
+  /** `name` is that of its recording, and begins with the release that writes the data. */
+  constructor(name: string) {
+    this.#name = name;
   }
 
   get client(): Client {
-    this.#client ??= new Client({ bootstrapServers: this.#bootstrap, logLevel: 'error' });
+    this.#client ??= new Client({ bootstrapServers: this.bootstrap, logLevel: 'error' });
     return this.#client;
   }
 
-  async start(bin: string = scripts): Promise<void> {
+  /** Each start has new ports and an empty log. */
+  async start({ bin = scripts, services = [], properties }: StartOptions = {}): Promise<void> {
     const place = {
       port: await freePort(2),
       controllerPort: await freePort(),
       dataDirectory: 'data',
     };
-    this.#bootstrap = `127.0.0.1:${place.port}`;
-    this.registry = `http://127.0.0.1:${await freePort()}`;
-    this.connect = `http://127.0.0.1:${await freePort()}`;
-    const platform = {
-      'num.processes': 2,
-      'schema.registry.listener': this.registry,
-      'connect.listener': this.connect,
-    };
-    const properties = singleNodeProperties(place, {
+    this.bootstrap = `127.0.0.1:${place.port}`;
+    for (const service of services) this[service] = `http://127.0.0.1:${await freePort()}`;
+    const all = singleNodeProperties(place, {
       ...FOREVER,
       'offsets.topic.num.partitions': 2,
       'transaction.state.log.num.partitions': 2,
       'share.coordinator.state.topic.num.partitions': 2,
-      ...(this.#release === FIRST_RELEASE ? {} : platform),
-      ...(this.hasTier ? await directoryTier('odradek', join(this.folder, 'tier')) : {}),
+      ...Object.fromEntries(services.map((service) => [LISTENERS[service], this[service]])),
+      ...properties,
     });
-    writeFileSync(join(this.folder, 'node.properties'), propertiesText(properties));
+    writeFileSync(join(this.folder, 'node.properties'), propertiesText(all));
+    writeFileSync(join(this.folder, 'node.log'), '');
     this.#run(bin, 'node', ['start', 'node.properties']);
     await until('the node has started', () => this.log('node').includes('Server started'));
   }
@@ -79,7 +89,7 @@ export class Site {
 
   /** What a new version of the application would do with the stored state. */
   async checkApplication(file: string): Promise<string> {
-    const options = { cwd: this.folder, env: { BOOTSTRAP_SERVERS: this.#bootstrap } };
+    const options = { cwd: this.folder, env: { BOOTSTRAP_SERVERS: this.bootstrap } };
     return (await runOrThrow(join(scripts, 'odradek'), ['streams', 'check', file], options)).stdout;
   }
 
@@ -89,15 +99,28 @@ export class Site {
 
   /** Runs `odradek`, by default today's, and returns the lines that it prints. */
   async odradek(command: string, bin: string = scripts): Promise<string[]> {
-    const args = [...command.split(' '), '--bootstrap-server', this.#bootstrap];
+    const args = [...command.split(' '), '--bootstrap-server', this.bootstrap];
     const { stdout } = await runOrThrow(join(bin, 'odradek'), args, { cwd: this.folder });
     return stdout.split('\n').filter((line) => line !== '');
   }
 
-  /** The committed records of a topic as `key=value`. */
-  records(topic: string): Promise<string[]> {
-    const options = '--from-beginning --until-end --isolation read_committed --format %k=%s\\n';
-    return this.odradek(`consume ${topic} ${options}`);
+  /** The committed records of a topic with one partition, as `key=value`. */
+  async records(topic: string): Promise<string[]> {
+    const partition = { topic, partition: 0 };
+    await using consumer = this.client.consumer({
+      isolation: 'read_committed',
+      autoOffsetReset: 'earliest',
+      fetchWaitMsMax: POLL_MS,
+    });
+    await consumer.assign([partition]);
+    const [end] = await consumer.endOffsets([partition]);
+    const lines: string[] = [];
+    await until(`${topic} is read`, async () => {
+      for (const block of await consumer.poll({ timeoutMs: POLL_MS }))
+        for (const { key, value } of block) lines.push(`${key}=${value}`);
+      return (consumer.position(partition) ?? -1) >= (end?.offset ?? 0);
+    });
+    return lines;
   }
 
   async request(url: string, body?: unknown): Promise<unknown> {
@@ -113,6 +136,7 @@ export class Site {
   /** Stops the application and then the node, both cleanly. */
   async stop(): Promise<void> {
     await this.#client?.close();
+    this.#client = undefined;
     for (const child of this.#children.splice(0).toReversed()) {
       child.kill('SIGTERM');
       await ended(child);
@@ -127,7 +151,15 @@ export class Site {
     );
     const files = paths.sort().filter((path) => statSync(join(this.folder, path)).isFile());
     const entries = files.map((path) => [path, readFileSync(join(this.folder, path), 'base64')]);
-    writeFileSync(this.#archive, gzipSync(JSON.stringify(Object.fromEntries(entries))));
+    writeFileSync(
+      this.#archive,
+      gzipSync(JSON.stringify(Object.fromEntries(entries)), { level: 9 }),
+    );
+  }
+
+  /** Makes its files those of another site, which has stopped. */
+  copyFrom(other: Site): void {
+    cpSync(other.folder, this.folder, { recursive: true });
   }
 
   load(): void {
@@ -146,12 +178,12 @@ export class Site {
   }
 
   get #archive(): string {
-    return join(import.meta.dirname, `../../vectors/released/${this.#release}.json.gz`);
+    return join(import.meta.dirname, `../../vectors/released/${this.#name}.json.gz`);
   }
 
   #run(bin: string, name: string, args: readonly string[]): void {
     const logFile = join(this.folder, `${name}.log`);
-    const env = { BOOTSTRAP_SERVERS: this.#bootstrap };
+    const env = { BOOTSTRAP_SERVERS: this.bootstrap };
     this.#children.push(
       startInBackground(join(bin, 'odradek'), args, { logFile, env, cwd: this.folder }),
     );

@@ -5,15 +5,12 @@ import { join } from 'node:path';
 import { Client, type ProducerRecord } from '@odradek/client';
 import { startServer } from '@odradek/server';
 import { NodeReport } from '@odradek/world/node';
-import { parquetReadObjects } from 'hyparquet';
 import { DirectoryCatalog } from '../catalog/directory-catalog.ts';
 import { storeOpener } from '../catalog/stores.ts';
 import { copyTopic } from '../copy/copy-topic.ts';
 import type { CopyOptions } from '../copy/options.ts';
-import { Content } from '../format/manifests.ts';
-import { unpackers } from '../parquet/compression.ts';
-import { Deletes } from '../table/deletes.ts';
 import { Table } from '../table/table.ts';
+import { rowsOf } from './table-rows.ts';
 
 type Sent = Omit<ProducerRecord, 'topic'>;
 
@@ -92,22 +89,6 @@ function startCopy(
     return running;
   };
   return { troubles, incidents, bad, state, stop, [Symbol.asyncDispose]: stop };
-}
-
-/** With the library's reader. Columns have the names that they had when a file was written. */
-async function rowsOf(table: Table): Promise<Record<string, unknown>[]> {
-  const base = await table.refresh();
-  const deletes = new Deletes(table);
-  const rows: Record<string, unknown>[] = [];
-  for (const each of base.files.filter(({ content }) => content === Content.data)) {
-    const flags = await deletes.flagsOf(base, each);
-    const { buffer: file } = new Uint8Array(await table.files.read(each.path));
-    const all = await parquetReadObjects({ file, compressors: unpackers });
-    rows.push(...all.filter((_, row) => flags[row] === 0));
-  }
-  const order = (column: string, one: (typeof rows)[number], other: typeof one): number =>
-    Number(one[column]) - Number(other[column]);
-  return rows.sort((one, other) => order('_timestamp', one, other) || order('_offset', one, other));
 }
 
 export function json(...values: unknown[]): Sent[] {

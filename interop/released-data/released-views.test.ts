@@ -1,0 +1,91 @@
+/** The views that a release was running (`view-recording.ts`) go on with the right rows. */
+import assert from 'node:assert/strict';
+import { globSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import type { SqlClient } from '@odradek/sql';
+import { type Plan, parseStored } from '../../packages/sql/src/views/plan/plan.ts';
+import { type Relation, relationsIn } from '../../packages/sql/src/views/plan/relation.ts';
+import { has, RELEASES } from './releases.ts';
+import type { Site } from './site.ts';
+import { statementOf, viewCases } from './view-cases.ts';
+import { furtherInput, send } from './view-inputs.ts';
+import { assertRows, startSql, untilSettled, viewSiteOf } from './view-recording.ts';
+
+/** A new operator does not compile without an entry. Once it is released, it needs a view in `view-cases.ts`. */
+const operators: Readonly<Record<Relation['op'], 'released' | 'not released'>> = {
+  scan: 'released',
+  values: 'released',
+  project: 'released',
+  filter: 'released',
+  unnest: 'released',
+  union: 'released',
+  latest: 'released',
+  aggregate: 'released',
+  join: 'released',
+  asof: 'released',
+  rank: 'released',
+  session: 'released',
+  close: 'released',
+};
+
+const STATE_FOLDER = 'data-sql-views';
+
+for (const release of RELEASES.filter((each) => has(each, 'views'))) {
+  test(`the views of release ${release}`, async (t) => {
+    await using site = viewSiteOf(release);
+    site.load();
+    // Time has passed since the recording. A worker that found no further input would close all windows at once.
+    const sql = await startSql(site, { worker: 'disabled' });
+    await send(site.client, furtherInput);
+    await t.test('their plans have every operator and source', () => checkPlans(site));
+    await t.test('the catalog has their statements', () => checkStatements(sql));
+    await site.stop();
+
+    await using withoutState = viewSiteOf(release);
+    withoutState.copyFrom(site);
+    rmSync(join(withoutState.folder, STATE_FOLDER), { recursive: true });
+    await t.test('they go on from their local state', async () => {
+      assert.notDeepEqual(
+        globSync('*/_sql-view-*/*/*', { cwd: join(site.folder, STATE_FOLDER) }),
+        [],
+      );
+      await checkResumed(site);
+    });
+    await t.test('they go on from their changelogs alone', () => checkResumed(withoutState));
+  });
+}
+
+async function checkPlans(site: Site): Promise<void> {
+  const values = (await site.records('_sql-catalog')).map((line) =>
+    JSON.parse(line.slice(line.indexOf('}=') + 2)),
+  );
+  const plans = values.flatMap(({ current }) =>
+    current ? (parseStored(current.plan) as Plan) : [],
+  );
+  const found = new Set(plans.flatMap(({ relation }) => relationsIn(relation).map(({ op }) => op)));
+  const released = Object.entries(operators).flatMap(([op, is]) => (is === 'released' ? op : []));
+  assert.deepEqual([...found].sort(), released.sort());
+}
+
+async function checkStatements(sql: SqlClient): Promise<void> {
+  const statements = (await sql.views()).map(({ statement }) => statement);
+  assert.deepEqual(statements.sort(), viewCases.map(statementOf).sort());
+}
+
+async function checkResumed(site: Site): Promise<void> {
+  const sql = await startSql(site, { worker: 'enabled' });
+  await untilSettled(sql, '18:00');
+  await assertRows(sql, 'final');
+  for (const { name, counts } of await sql.views()) {
+    const { hasGrace } = viewCases.find((each) => each.name === name) ?? assert.fail();
+    assert.deepEqual([counts?.lateCount, counts?.badCount], [hasGrace ? 1 : 0, 0], name);
+  }
+  // Without the stored declaration, the amounts of this JSON would be floating-point numbers.
+  assert.deepEqual(await sql.query('SELECT typeof(max(amount)) AS type FROM orders'), [
+    { type: 'DECIMAL(8,2)' },
+  ]);
+  // A store that could not be opened would be restored, with a warning.
+  assert.doesNotMatch(site.log('node'), /ERROR|deleting a store|damaged/);
+  await site.stop();
+}
