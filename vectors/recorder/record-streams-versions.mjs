@@ -1,5 +1,7 @@
 // Records what a release of Streams stores of seeded topologies, and which seeded changes it refuses.
 // node vectors/recorder/record-streams-versions.mjs CHECKOUT [CHANGES] | gzip -9n > vectors/released/COMMIT-streams.json.gz
+// The checkout needs all its workspaces installed, as by `npm ci`, since this runs the simulation.
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { randomTopology, randomVersions } from '../../packages/streams/src/testing/random-versions.ts';
 
@@ -10,9 +12,11 @@ const files = [
   'runtime/subtopologies',
   'runtime/versions/manifest',
   'runtime/versions/changes',
+  // Only release 0.3.0 has this one.
   'runtime/versions/unlogged-stores',
-].map((file) => import(join(resolve(checkout), 'packages/streams/src', `${file}.ts`)));
-const release = Object.assign({}, ...(await Promise.all(files)));
+].map((file) => join(resolve(checkout), 'packages/streams/src', `${file}.ts`));
+const modules = await Promise.all(files.filter((file) => existsSync(file)).map((file) => import(file)));
+const release = Object.assign({}, ...modules);
 
 const manifests = [];
 for (let seed = 0; seed < 70; seed++) {
@@ -31,10 +35,12 @@ for (let seed = 0; seed < 70; seed++) {
 }
 
 const refusals = Array.from({ length: Number(changeCount) }, (_, seed) => {
-  const { before, next, facts } = randomVersions(release, seed);
-  return release
-    .changesBetween(before, next, facts)
-    .filter(({ isRefused }) => isRefused)
-    .map(({ name, outcome }) => [name, outcome]);
+  const versions = randomVersions(release, seed);
+  // Release 0.3.0 took the three parts one by one.
+  const changes =
+    release.changesBetween.length === 3
+      ? release.changesBetween(versions.before, versions.next, versions.facts)
+      : release.changesBetween(versions, { acceptedLosses: [], onDeletedChangelog: 'fail' });
+  return changes.filter(({ isRefused }) => isRefused).map(({ name, outcome }) => [name, outcome]);
 });
 console.log(JSON.stringify({ manifests, refusals }));

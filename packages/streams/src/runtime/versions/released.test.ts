@@ -1,4 +1,4 @@
-/** Against what release 0.3.0 has stored and decided: see `vectors/README.md`. */
+/** Against what the releases 0.3.0 and 0.4.0 have stored and decided: see `vectors/README.md`. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,8 +22,9 @@ interface Recording {
 
 const VERSION_TOPIC = 'app-odradek-version-changelog';
 const library = { ...streams, ...subtopologies, ...manifests, ...testing };
-const path = join(import.meta.dirname, '../../../../../vectors/released/a665bdf5-streams.json.gz');
-const recording: Recording = JSON.parse(gunzipSync(readFileSync(path)).toString());
+const recording = recordingOf('a665bdf5');
+/** The first release that stores the typed form, in the field `format2`. */
+const typed = recordingOf('e9fffa2b');
 const cases = recording.refusals.map((refused, seed) => ({
   seed,
   refused,
@@ -31,15 +32,23 @@ const cases = recording.refusals.map((refused, seed) => ({
 }));
 const strict = { acceptedLosses: [], onDeletedChangelog: 'fail' } as const;
 
+function recordingOf(commit: string): Recording {
+  const path = join(
+    import.meta.dirname,
+    `../../../../../vectors/released/${commit}-streams.json.gz`,
+  );
+  return JSON.parse(gunzipSync(readFileSync(path)).toString());
+}
+
 const asJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 const withoutFormat2 = (text: string): string =>
   JSON.stringify({ ...JSON.parse(text), format2: undefined });
 
-test('a manifest of 0.3.0 is read as the data that its topology gives now', () => {
+test('a manifest of either release is read as the data that its topology gives now', () => {
   const shapeOf = ({ name, kind, topics, origin }: manifests.StoreEntry) =>
     asJson({ name, kind, topics, origin });
-  assert.ok(recording.manifests.length > 50);
-  for (const { seed, text } of recording.manifests) {
+  assert.ok(recording.manifests.length > 50 && typed.manifests.length > 50);
+  for (const { seed, text } of [...recording.manifests, ...typed.manifests]) {
     const now = manifests.manifestOf(
       subtopologies.subtopologiesOf(randomTopology(library, seed), 'app'),
       [],
@@ -52,7 +61,16 @@ test('a manifest of 0.3.0 is read as the data that its topology gives now', () =
   }
 });
 
-test('it is written again with the same text for 0.3.0, and the same data for later releases', () => {
+test('the typed form of 0.4.0 is read whole, and written again with the same text', () => {
+  for (const { seed, text } of typed.manifests) {
+    const stored = decodeManifest(text) ?? assert.fail(`seed ${seed}`);
+    const { stores, unlogged } = stored.manifest;
+    assert.deepEqual(asJson({ stores, unlogged }), JSON.parse(text).format2, `seed ${seed}`);
+    assert.equal(encodeManifest(stored), text, `seed ${seed}`);
+  }
+});
+
+test('a manifest of 0.3.0 is written again with the same text for 0.3.0, and the same data for later releases', () => {
   for (const { text } of recording.manifests) {
     const stored = decodeManifest(text);
     assert.ok(stored);
@@ -84,10 +102,13 @@ for (const { seed, text } of recording.manifests.slice(0, 14)) {
       await admin.createTopics([{ name: 'third' }, { name: 'fourth' }]);
       const [topology, options] = [randomTopology(library, seed), { stateDir: '/state' }];
       await app.runThrough(topology, options);
-      const released = withoutFormat2((await app.read(VERSION_TOPIC)).replace('manifest=', ''));
+      const written = (await app.read(VERSION_TOPIC)).replace('manifest=', '');
+      const released = withoutFormat2(written);
       const withoutIds = (json: string) =>
         json.replaceAll(/("(?:\w+Id|app-[^"]+)":)"[^"]*"/g, '$1""');
       assert.equal(withoutIds(released), withoutIds(text));
+      const ofTyped = typed.manifests.find((each) => each.seed === seed) ?? assert.fail();
+      assert.equal(withoutIds(written), withoutIds(ofTyped.text));
       await using producer = app.client.producer();
       await producer.send({ topic: VERSION_TOPIC, key: 'manifest', value: released });
       const stored = await app.read(VERSION_TOPIC);
@@ -100,12 +121,13 @@ for (const { seed, text } of recording.manifests.slice(0, 14)) {
     }));
 }
 
-test('the rules refuse the same stores and topics as 0.3.0', () => {
+test('the rules refuse the same stores and topics as both releases', () => {
   for (const { seed, refused, versions } of cases) {
     const names = changesBetween(versions, strict).flatMap(({ name, isRefused }) =>
       isRefused ? name : [],
     );
-    assert.deepEqual(names.sort(), refused.map(([name]) => name).sort(), `seed ${seed}`);
+    for (const recorded of [refused, typed.refusals[seed]])
+      assert.deepEqual(names.sort(), recorded?.map(([name]) => name).sort(), `seed ${seed}`);
   }
 });
 
