@@ -123,7 +123,7 @@ test('the deleted rows that another writer has put beside the positions are not 
   const base = await commit(listedFile('a'), foreignDeletes(lake, [['a', 0]]));
   const { mock } = t.mock.method(Rows.prototype, 'leafOf');
   assert.deepEqual(await deletedIn(deletes, base, 'a'), [0]);
-  const { leaves } = mock.calls[0]?.this as Rows;
+  const { leaves } = mock.calls[0]!.this as Rows;
   assert.deepEqual(
     leaves.map(({ column }) => column.id),
     [PATH_ID, POSITION_ID],

@@ -239,7 +239,7 @@ test('only aggregates that need no table can be combined before they are sent', 
   assert.equal(can(growing, callOf('sum', [X], { isDistinct: true })), false);
   assert.equal(can(growing, callOf('list', [X], { order: by(X) })), false);
   const plan = grouping(changing(...types), [callOf('max', [X])]);
-  assert.throws(() => new Dataflow(contextOn()).combine(plan, assert.fail), /has no table/);
+  assert.throws(() => new Dataflow(contextOn()).combine(plan, () => undefined), /has no table/);
 });
 
 /** Returns the rows that were sent. */

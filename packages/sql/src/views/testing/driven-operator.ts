@@ -1,6 +1,7 @@
 /** One operator in memory, without a planner or a topic, and what it has emitted and stored. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
 import { MemoryByteStores } from '@odradek/streams/operators';
 import type { SqlType } from '../../model/types.ts';
 import type { Takes } from '../operators/aggregate.ts';
@@ -108,9 +109,11 @@ export class DrivenOperator {
   }
 
   /** The sum of all changes must be these rows, in any order. */
-  assertRows(expected: readonly Row[], message?: string): void {
+  assertRows(expected: readonly Row[], about = 'the result'): void {
     const rows = [...this.#result.values()].flatMap(([row, count]) => copiesOf(row, count));
-    assert.deepEqual(sorted(rows), sorted(expected), message);
+    const [found, wanted] = [sorted(rows), sorted(expected)];
+    if (!isDeepStrictEqual(found, wanted))
+      assert.fail(`${about} has ${JSON.stringify(found)} instead of ${JSON.stringify(wanted)}`);
   }
 
   entryCountOf(table: number): number {
@@ -179,7 +182,10 @@ export function assertLikeModel(relation: Driven, model: Model): void {
     const compare = (): void => {
       operator.settle();
       const rows = inputs.map((changes) => changes.flatMap((each) => copiesOf(...each)));
-      operator.assertRows(model.resultOf(...rows), `seed ${seed}, of ${JSON.stringify(rows)}`);
+      operator.assertRows(
+        model.resultOf(...rows),
+        `the result of seed ${seed}, for ${JSON.stringify(rows)},`,
+      );
     };
     for (let step = 0; step < STEP_COUNT; step++) {
       const input = dice.below(inputs.length);
