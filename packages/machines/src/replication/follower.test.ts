@@ -28,6 +28,7 @@ suite('where a diverging log is cut', () => {
   test('is where an earlier epoch ended, when the leader names one that is not here', () => {
     const log = logOf([0, 5], [2, 5]);
     assert.equal(truncationFor({ epoch: 1, endOffset: 9 }, log), 5);
+    assert.equal(truncationFor({ epoch: 1, endOffset: 3 }, log), 5, 'the next fetch tells more');
   });
 
   test('is what the leader says, when nothing that old is known here', () => {

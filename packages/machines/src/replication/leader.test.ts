@@ -3,54 +3,7 @@ import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { errorCode } from '@odradek/wire/errors';
 import { PartitionLeader } from './leader.ts';
-
-class TestLeader {
-  readonly epochs = new Map([
-    [2, 20],
-    [3, 30],
-  ]);
-  readonly shuttingDown = new Set<number>();
-  readonly rules = { lagTimeMaxMs: 100, minInSyncReplicas: 1 };
-  readonly leader: PartitionLeader;
-  nowMs = 1000;
-  endOffset = 0;
-
-  constructor(isr: readonly number[] = [1, 2, 3], highWatermark = 0) {
-    this.leader = new PartitionLeader(
-      { id: 1, brokerEpoch: () => 10, highWatermark },
-      {
-        epochOf: (id) => this.epochs.get(id) ?? -1,
-        isShuttingDown: (id) => this.shuttingDown.has(id),
-      },
-      this.rules,
-    );
-    this.endOffset = highWatermark;
-    this.update(isr, 0, 0);
-  }
-
-  update(isr: readonly number[], leaderEpoch: number, partitionEpoch: number): boolean {
-    const { endOffset, nowMs } = this;
-    const partition = { replicas: [1, 2, 3], isr, leaderEpoch, partitionEpoch };
-    return this.leader.update(partition, { endOffset, nowMs });
-  }
-
-  fetch(id: number, fetchOffset: number, brokerEpoch = this.epochs.get(id) ?? -1): number {
-    const { endOffset: leaderEndOffset, nowMs } = this;
-    const logStartOffset = 0;
-    return this.leader.fetched(id, {
-      fetchOffset,
-      logStartOffset,
-      brokerEpoch,
-      leaderEndOffset,
-      nowMs,
-    });
-  }
-
-  advance(): number {
-    this.leader.advance(this.endOffset, this.nowMs);
-    return this.leader.highWatermark;
-  }
-}
+import { TestLeader } from './testing/test-leader.ts';
 
 suite('the high watermark', () => {
   test('is what all in-sync replicas have, and never goes back', () => {
@@ -131,9 +84,149 @@ suite('the high watermark', () => {
     tested.leader.accepted(leave, { isr: [1, 2], leaderEpoch: 0, partitionEpoch: 2 });
     assert.equal(tested.advance(), 5);
   });
+
+  test('says whether it has moved', () => {
+    const { leader, rules } = new TestLeader([1]);
+    assert.equal(leader.advance(5, 0), true);
+    assert.equal(leader.advance(5, 0), false);
+    rules.minInSyncReplicas = 2;
+    assert.equal(leader.advance(6, 0), false);
+  });
+
+  test('does not wait for one that the controller has removed, or has refused to add', () => {
+    const tested = new TestLeader();
+    tested.fetch(2, 0);
+    tested.fetch(3, 0);
+    tested.endOffset = 5;
+    tested.fetch(2, 5);
+    tested.update([1, 2], 0, 1);
+    assert.equal(tested.advance(), 5);
+    tested.fetch(3, 1);
+    tested.endOffset = 6;
+    tested.fetch(2, 6);
+    assert.equal(tested.advance(), 6, 'it has not caught up since');
+
+    tested.fetch(3, 6);
+    const join = tested.leader.proposeExpansion(3)!;
+    tested.nowMs += 101;
+    tested.endOffset = 8;
+    tested.fetch(2, 8);
+    assert.equal(tested.advance(), 6);
+    tested.leader.refused(join, errorCode.INELIGIBLE_REPLICA);
+    assert.equal(tested.advance(), 8);
+  });
+
+  test('fails an assertion rather than pass a replica that may become the leader', () => {
+    for (const isr of [[1, 2], [1]]) {
+      const tested = new TestLeader(isr);
+      tested.fetch(2, 0);
+      tested.leader.proposeExpansion(2);
+      tested.leader.follower(2)!.isCounted = false;
+      assert.throws(() => tested.leader.advance(5, tested.nowMs + 101), /≥ high watermark/);
+    }
+  });
+});
+
+suite('new metadata', () => {
+  const endOffsets = ({ leader }: TestLeader) => leader.followers.map(({ endOffset }) => endOffset);
+
+  test('of the same leader epoch keeps what is known of the followers', () => {
+    const tested = new TestLeader([1, 2]);
+    tested.endOffset = 5;
+    tested.fetch(2, 5);
+    tested.fetch(3, 4);
+    assert.equal(tested.update([1, 2], 0, 1), true);
+    assert.deepEqual(endOffsets(tested), [5, 4]);
+    assert.equal(tested.leader.epochStart, 0);
+  });
+
+  test('of a new leader epoch forgets it, and gives those in sync the usual time to fetch', () => {
+    const tested = new TestLeader();
+    const { leader } = tested;
+    tested.endOffset = 5;
+    tested.fetch(2, 5);
+    tested.nowMs = 2000;
+    assert.equal(tested.update([1, 2, 3], 4, 7), true);
+    assert.deepEqual([leader.leaderEpoch, leader.partitionEpoch, leader.epochStart], [4, 7, 5]);
+    assert.deepEqual(endOffsets(tested), [-1, -1]);
+    assert.equal(leader.proposeShrink(5, 2100), undefined);
+    assert.deepEqual(leader.proposeShrink(5, 2101)?.changed, [2, 3]);
+  });
+
+  test('counts with a new leader epoch, unless its partition epoch is older', () => {
+    const tested = new TestLeader();
+    tested.update([1, 2, 3], 0, 5);
+    assert.equal(tested.update([1], 1, 4), false);
+    assert.deepEqual(tested.leader.inSync, [1, 2, 3]);
+    assert.equal(tested.update([1], 1, 5), true);
+    assert.deepEqual(tested.leader.inSync, [1]);
+  });
+
+  test('is needed before anything is committed', () => {
+    const leader = new PartitionLeader(
+      { id: 1, brokerEpoch: () => 10, highWatermark: 0 },
+      { epochOf: () => 0, isShuttingDown: () => false },
+      { lagTimeMaxMs: 100, minInSyncReplicas: 1 },
+    );
+    assert.deepEqual([leader.inSync, leader.followers], [[], []]);
+    assert.equal(leader.advance(5, 0), false);
+  });
+
+  test('is what a leader starts from: epoch 0 begins at the end of its log', () => {
+    assert.equal(new TestLeader([1], 10).leader.epochStart, 10);
+  });
+});
+
+suite('too few replicas in sync', () => {
+  test('make a partition under-replicated, and below the minimum refuse acks=all', () => {
+    const states = [[1], [1, 2], [1, 2, 3]].map((isr) => {
+      const { leader, rules } = new TestLeader(isr);
+      rules.minInSyncReplicas = 2;
+      return [leader.isUnderReplicated, leader.lacksInSync, leader.lacksInSyncAfterAppend];
+    });
+    assert.deepEqual(states, [
+      [true, true, true],
+      [true, false, false],
+      [false, false, false],
+    ]);
+  });
+
+  test('do not fail an appended write if the high watermark has waited for one that joins', () => {
+    const tested = new TestLeader([1]);
+    tested.rules.minInSyncReplicas = 2;
+    tested.fetch(2, 0);
+    tested.leader.proposeExpansion(2);
+    assert.equal(tested.leader.lacksInSync, true);
+    assert.equal(tested.leader.lacksInSyncAfterAppend, false);
+  });
+
+  test('are not made up for by one that leaves', () => {
+    const { leader, rules } = new TestLeader([1, 2]);
+    rules.minInSyncReplicas = 3;
+    assert.deepEqual(leader.proposeShrink(5, 2000)?.changed, [2]);
+    assert.equal(leader.lacksInSyncAfterAppend, true);
+  });
 });
 
 suite('who is in sync', () => {
+  test('may be a broker that sends no epoch, if it is registered and not fenced', () => {
+    const tested = new TestLeader([1]);
+    assert.equal(tested.fetch(2, 0, -1), errorCode.NONE);
+    tested.epochs.delete(2);
+    assert.equal(tested.leader.proposeExpansion(2), undefined);
+    tested.epochs.set(2, 0);
+    const member = tested.leader.proposeExpansion(2)?.newIsr.at(-1);
+    assert.deepEqual(member, { brokerId: 2, brokerEpoch: -1 });
+  });
+
+  test('is nobody who has not fetched, or is no replica', () => {
+    const tested = new TestLeader([1]);
+    assert.equal(tested.leader.proposeExpansion(2), undefined);
+    assert.equal(tested.leader.proposeExpansion(4), undefined);
+    tested.update([1, 4], 0, 1);
+    assert.deepEqual(tested.leader.proposeShrink(0, tested.nowMs)?.changed, [4]);
+  });
+
   test('is who has what is committed, and what this term began with', () => {
     const tested = new TestLeader([1], 10);
     tested.fetch(2, 9);
@@ -209,6 +302,43 @@ suite('a proposal', () => {
     return { tested, proposal };
   }
 
+  test('names those who stay, with the broker epochs that they have fetched with', () => {
+    const shrinking = new TestLeader();
+    shrinking.fetch(2, 0);
+    assert.deepEqual(shrinking.leader.proposeShrink(0, 2000)?.newIsr, [
+      { brokerId: 1, brokerEpoch: 10 },
+      { brokerId: 2, brokerEpoch: 20 },
+    ]);
+    const growing = new TestLeader([1, 3, 4]);
+    growing.fetch(2, 0);
+    const epochs = growing.leader.proposeExpansion(2)?.newIsr.map((each) => each.brokerEpoch);
+    assert.deepEqual(epochs, [10, -1, -1, 20]);
+  });
+
+  test('is accepted with the present partition epoch, but not with an older one', () => {
+    const tested = new TestLeader([1]);
+    tested.update([1], 0, 5);
+    tested.fetch(2, 0);
+    const proposal = tested.leader.proposeExpansion(2)!;
+    const change = { isr: [1, 2], leaderEpoch: 0 };
+    assert.equal(tested.leader.accepted(proposal, { ...change, partitionEpoch: 4 }), false);
+    assert.equal(tested.leader.accepted(proposal, { ...change, partitionEpoch: 5 }), true);
+  });
+
+  test('is not ended by the response to an earlier one', () => {
+    const { tested, proposal: earlier } = proposed();
+    const { leader } = tested;
+    tested.update([1], 0, 1);
+    const proposal = leader.proposeExpansion(2)!;
+    assert.equal(
+      leader.accepted(earlier, { isr: [1, 2], leaderEpoch: 0, partitionEpoch: 1 }),
+      false,
+    );
+    assert.equal(leader.refused(earlier, errorCode.INELIGIBLE_REPLICA), false);
+    assert.equal(leader.refused(earlier, errorCode.NOT_CONTROLLER), false);
+    assert.equal(leader.awaits(proposal), true);
+  });
+
   test('that was not made is forgotten when the controller says so, and only then', () => {
     for (const code of [errorCode.INELIGIBLE_REPLICA, errorCode.OPERATION_NOT_ATTEMPTED]) {
       const { tested, proposal } = proposed();
@@ -257,6 +387,16 @@ test('the low watermark is that of the replicas whose brokers are there', () => 
   tested.epochs.delete(3);
   assert.equal(tested.leader.lowWatermark(5), 0);
   tested.epochs.delete(2);
+  assert.equal(tested.leader.lowWatermark(5), 5);
+});
+
+test('the low watermark counts a broker of epoch 0, and is never above the leader’s start', () => {
+  const tested = new TestLeader();
+  tested.epochs.delete(3);
+  tested.epochs.set(2, 0);
+  const fetch = { fetchOffset: 9, logStartOffset: 7, brokerEpoch: 0, leaderEndOffset: 9, nowMs: 0 };
+  tested.leader.fetched(2, fetch);
+  assert.equal(tested.leader.lowWatermark(9), 7);
   assert.equal(tested.leader.lowWatermark(5), 5);
 });
 

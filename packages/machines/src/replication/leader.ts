@@ -356,7 +356,7 @@ export class PartitionLeader {
 
   #mayJoin({ id, brokerEpoch }: FollowerState): boolean {
     const current = this.#brokers.epochOf(id);
-    if (current < 0 || brokerEpoch === undefined || this.#brokers.isShuttingDown(id)) return false;
+    if (current < 0 || this.#brokers.isShuttingDown(id)) return false;
     return brokerEpoch === -1 || brokerEpoch === current;
   }
 }

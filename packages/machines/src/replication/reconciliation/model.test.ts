@@ -67,4 +67,5 @@ test("a follower ends with its leader's records, and loses none that may be ackn
   );
   const missed = NOTES.filter((note) => !notes.has(note) && !UNLIKELY.has(note));
   assert.deepEqual(missed, [], 'the model reaches every rule');
+  assert.deepEqual(notes.difference(new Set(NOTES)), new Set(), 'every rule is listed');
 });
