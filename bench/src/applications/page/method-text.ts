@@ -4,7 +4,7 @@ import { type ApplicationLoad, applicationLoads } from '../loads.ts';
 import { QUIET_CORES, RATE_FACTOR, roundSeconds, SECONDS } from '../method.ts';
 import type { StoredPart, StoredRun, StoredStep } from '../stored-run.ts';
 import { type Column, table, whole } from './cells.ts';
-import { KIND_NAMES, stepsOf } from './figures.ts';
+import { stepsOf } from './figures.ts';
 
 const COMMAND = '`npm run bench -- applications --store`';
 const CONDITIONS = {
@@ -14,6 +14,7 @@ const CONDITIONS = {
   'new connections':
     'each record has a new producer; latency is from its creation until the acknowledgement',
 } as const;
+const MEASUREMENTS = { fixed: 'fixed rates', sustained: 'highest rates', counts: 'work' } as const;
 
 export function introduction(run: StoredRun): string[] {
   const [first] = run;
@@ -21,6 +22,7 @@ export function introduction(run: StoredRun): string[] {
   const what =
     'Real clients send keyed JSON events of about 500 bytes while consumer groups read them.';
   const apache = distinct(run.map(({ apacheVersion }) => apacheVersion));
+  const hosts = new Set(run.map(hostOf));
   const origin = isUniform(run)
     ? [
         `${what} All figures are from ${run.length === 1 ? 'one run' : `one run, in ${run.length} parts,`} of`,
@@ -29,8 +31,8 @@ export function introduction(run: StoredRun): string[] {
       ]
     : [
         `${what} The figures are from ${COMMAND},`,
-        `beside Apache Kafka ${apache}, in [parts](#parts-of-the-run) that differ in date, host or commit.`,
-        'Brokers and clients share one machine, so tail latencies are noisy.',
+        `beside Apache Kafka ${apache}. [Hosts and commits](#hosts-and-commits) says where each is from.`,
+        `Brokers and clients share ${hosts.size === 1 ? hostOf(first) : 'one machine'}, so tail latencies are noisy.`,
       ];
   return [
     ...origin,
@@ -64,7 +66,7 @@ export function methodSection(run: StoredRun): string[] {
     ...(stepsOf(run, { kind: 'floor' }).length > 0 ? floor : []),
     '',
     ...loadsTable(run, divisor),
-    ...(isUniform(run) ? [] : ['', '### Parts of the run', '', ...partsTable(run)]),
+    ...(isUniform(run) ? [] : ['', '### Hosts and commits', '', ...originsTable(run)]),
   ];
 }
 
@@ -110,7 +112,11 @@ function loadsTable(run: StoredRun, divisor: number): string[] {
   return table(columns, measured);
 }
 
-function partsTable(run: StoredRun): string[] {
+/** Parts of the same origin share a row, since it does not matter to a reader how a run was divided. */
+function originsTable(run: StoredRun): string[] {
+  const origins = [...Map.groupBy(run, originOf).values()].flatMap((parts) =>
+    parts.slice(0, 1).map((first) => ({ ...first, steps: parts.flatMap(({ steps }) => steps) })),
+  );
   const listed = (title: string, name: (step: StoredStep) => string): Column<StoredPart> => ({
     title,
     isText: true,
@@ -121,17 +127,21 @@ function partsTable(run: StoredRun): string[] {
     { title: 'commit', isText: true, cell: ({ commit }) => `\`${commit}\`` },
     { title: 'host', isText: true, cell: hostOf },
     { title: 'Node', isText: true, cell: ({ node }) => node.slice(1) },
-    listed('servers', ({ kind }) => KIND_NAMES[kind]),
-    listed('setups', ({ client, size, measurement }) => `${client} ${size} ${measurement}`),
+    listed(
+      'figures',
+      ({ size, measurement }) => `${MEASUREMENTS[measurement]} on ${size.replace('-', ' ')}`,
+    ),
     listed('loads', ({ load }) => load),
   ];
-  return table(columns, run);
+  return table(columns, origins);
 }
 
 function isUniform(run: StoredRun): boolean {
-  const originOf = (part: StoredPart): string =>
-    [dateOf(part), hostOf(part), part.commit, part.node].join();
   return new Set(run.map(originOf)).size === 1;
+}
+
+function originOf(part: StoredPart): string {
+  return [dateOf(part), hostOf(part), part.commit, part.node].join();
 }
 
 function dateOf({ at }: StoredPart): string {

@@ -69,14 +69,15 @@ test('the floor and the counts appear where they are stored', () => {
   assert.match(page, /^\| keyed \| franz-go, three nodes \| Odradek \| 0\.26 \|$/m);
 });
 
-test('the page lists the parts only if their origins differ', () => {
+test('the page lists the origins of its parts only if they differ, and each of them once', () => {
   const withCommit = (commit: string): string =>
     pageOf([
       { ...older, steps: pair('keyed') },
       { ...newer, commit, steps: pair('synced') },
+      { ...newer, commit, steps: pair('retention') },
     ]);
-  assert.match(withCommit('aaa'), /one run, in 2 parts/);
-  assert.doesNotMatch(withCommit('aaa'), /Parts of the run/);
-  assert.match(withCommit('bbb'), /^\| 2026-01-01 \| `bbb` \|.*\| synced \|$/m);
+  assert.match(withCommit('aaa'), /one run, in 3 parts/);
+  assert.doesNotMatch(withCommit('aaa'), /Hosts and commits/);
+  assert.match(withCommit('bbb'), /^\| 2026-01-01 \| `bbb` \|.*\| synced, retention \|$/m);
   assert.match(withCommit('bbb'), /except at `aaa`, where they ran one after the other/);
 });
