@@ -3,14 +3,13 @@ import assert from 'node:assert/strict';
 import { globSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import type { SqlClient } from '@odradek/sql';
 import { type Plan, parseStored } from '../../packages/sql/src/views/plan/plan.ts';
 import { type Relation, relationsIn } from '../../packages/sql/src/views/plan/relation.ts';
 import { has, RELEASES } from './releases.ts';
 import type { Site } from './site.ts';
 import { statementOf, viewCases } from './view-cases.ts';
 import { furtherInput, send } from './view-inputs.ts';
-import { assertRows, startSql, untilSettled, viewSiteOf } from './view-recording.ts';
+import { untilRows, startSql, untilSettled, viewSiteOf } from './view-recording.ts';
 
 /** A new operator does not compile without an entry. Once it is released, it needs a view in `view-cases.ts`. */
 const operators: Readonly<Record<Relation['op'], 'released' | 'not released'>> = {
@@ -35,11 +34,11 @@ for (const release of RELEASES.filter((each) => has(each, 'views'))) {
   test(`the views of release ${release}`, async (t) => {
     await using site = viewSiteOf(release);
     site.load();
-    // Time has passed since the recording. A worker that found no further input would close all windows at once.
-    const sql = await startSql(site, { worker: 'disabled' });
+    // Time has passed since the recording. A worker that found no further input would close all windows
+    // at once, so that input is written while the node has no SQL service.
+    await site.start();
     await send(site.client, furtherInput);
     await t.test('their plans have every operator and source', () => checkPlans(site));
-    await t.test('the catalog has their statements', () => checkStatements(sql));
     await site.stop();
 
     await using withoutState = viewSiteOf(release);
@@ -68,18 +67,14 @@ async function checkPlans(site: Site): Promise<void> {
   assert.deepEqual([...found].sort(), released.sort());
 }
 
-async function checkStatements(sql: SqlClient): Promise<void> {
-  const statements = (await sql.views()).map(({ statement }) => statement);
-  assert.deepEqual(statements.sort(), viewCases.map(statementOf).sort());
-}
-
 async function checkResumed(site: Site): Promise<void> {
   const sql = await startSql(site, { worker: 'enabled' });
   await untilSettled(sql, '18:00');
-  await assertRows(sql, 'final');
-  for (const { name, counts } of await sql.views()) {
-    const { hasGrace } = viewCases.find((each) => each.name === name) ?? assert.fail();
-    assert.deepEqual([counts?.lateCount, counts?.badCount], [hasGrace ? 1 : 0, 0], name);
+  await untilRows(sql, 'final');
+  for (const { name, statement, counts } of await sql.views()) {
+    const view = viewCases.find((each) => each.name === name) ?? assert.fail();
+    assert.equal(statement, statementOf(view));
+    assert.deepEqual([counts?.lateCount, counts?.badCount], [view.hasGrace ? 1 : 0, 0], name);
   }
   // Without the stored declaration, the amounts of this JSON would be floating-point numbers.
   assert.deepEqual(await sql.query('SELECT typeof(max(amount)) AS type FROM orders'), [

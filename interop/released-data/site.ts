@@ -24,7 +24,7 @@ const LISTENERS = {
 
 type Service = keyof typeof LISTENERS;
 
-export interface StartOptions {
+interface StartOptions {
   /** The scripts of a release. By default today's. */
   readonly bin?: string | undefined;
   readonly services?: readonly Service[];

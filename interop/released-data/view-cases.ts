@@ -4,7 +4,7 @@
  */
 import { INSTALMENT_COUNT } from './view-inputs.ts';
 
-export interface ViewCase {
+interface ViewCase {
   readonly name: string;
   readonly kind: 'MATERIALIZED VIEW' | 'STREAM';
   readonly hasGrace?: true;

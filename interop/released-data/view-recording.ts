@@ -17,7 +17,7 @@ export async function recordViews(release: string, bin: string): Promise<void> {
   for (const statement of [...DECLARATIONS, ...viewCases.map(statementOf)])
     await sql.query(statement);
   await untilSettled(sql, '11:00');
-  await eventually(() => assertRows(sql, 'recorded'), patience);
+  await untilRows(sql, 'recorded');
   await site.stop();
 
   // Members that are still in their groups would keep each test waiting for the session timeout.
@@ -61,8 +61,13 @@ export async function untilSettled(sql: SqlClient, time: string): Promise<void> 
   assert.deepEqual(errors, []);
 }
 
+/** The lags of a view's stages are not read at one instant, so a view that seems settled may still change. */
+export function untilRows(sql: SqlClient, when: 'recorded' | 'final'): Promise<void> {
+  return eventually(() => assertRows(sql, when), patience);
+}
+
 /** Without the columns that tell of a stream's records, such as `_offset`. */
-export async function assertRows(sql: SqlClient, when: 'recorded' | 'final'): Promise<void> {
+async function assertRows(sql: SqlClient, when: 'recorded' | 'final'): Promise<void> {
   const actual: Record<string, string[]> = {};
   for (const { name } of viewCases) {
     const rows = await sql.query(`SELECT COLUMNS('^[^_]') FROM ${name}`);
