@@ -62,7 +62,7 @@ export class Site {
   /** Each start has new ports and an empty log. */
   async start({ bin = scripts, services = [], properties }: StartOptions = {}): Promise<void> {
     const place = {
-      port: await freePort(2),
+      port: await freePort(),
       controllerPort: await freePort(),
       dataDirectory: 'data',
     };
