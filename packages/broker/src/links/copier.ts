@@ -24,6 +24,8 @@ const RETRY_MS = 100;
 const RETRY_MS_MAX = 2000;
 /** A source broker that is cut off from its cluster goes on answering as the leader, without records. */
 const LOOK_MS = 5000;
+/** An end offset does not identify records: a failback replaces them, and may reach the same end again. */
+const COMPARISON_AGE_MS_MAX = 20_000;
 const ALIGNMENTS_AT_ONCE = 8;
 
 export class Copier {
@@ -33,6 +35,7 @@ export class Copier {
   readonly #fetchers = new Map<number, SourceFetcher>();
   readonly #alignments = new Limiter(() => ALIGNMENTS_AT_ONCE);
   readonly #copiedBack = new WeakSet<PartitionCopy>();
+  readonly #comparedMs = new WeakMap<PartitionCopy, number>();
   #isLooking = false;
   #lookedAtAllMs = 0;
   #reportedProblem: string | undefined;
@@ -204,11 +207,11 @@ export class Copier {
       try {
         const end = ends[index];
         if (typeof end !== 'number') throw end;
-        const isNew =
-          copy.link.state === 'stopped' && end > copy.copiedOffset && end !== copy.sourceEndOffset;
-        const mayBeOwn = isNew && !this.#copiedBack.has(copy) && this.#isWanted(copy);
-        if (mayBeOwn && (await isCopiedBack(this.#context, copy.replica, place, copy.copiedOffset)))
-          this.#copiedBack.add(copy);
+        if (this.#isComparisonDue(copy, end)) {
+          if (await isCopiedBack(this.#context, copy.replica, place, copy.copiedOffset))
+            this.#copiedBack.add(copy);
+          this.#comparedMs.set(copy, this.#nowMs());
+        }
         copy.succeeded();
         copy.sawSourceEnd(this.#copiedBack.has(copy) ? copy.copiedOffset : end, this.#nowMs());
         copy.phase = { type: 'waiting', dueMs: this.#nowMs() + LOOK_MS };
@@ -216,6 +219,14 @@ export class Copier {
         this.#retry(copy, error);
       }
     }
+  }
+
+  /** Whether to find out if the source's records after the promotion are a copy of this log. */
+  #isComparisonDue(copy: PartitionCopy, end: number): boolean {
+    if (copy.link.state !== 'stopped' || end <= copy.copiedOffset) return false;
+    if (this.#copiedBack.has(copy) || !this.#isWanted(copy)) return false;
+    const ageMs = this.#nowMs() - (this.#comparedMs.get(copy) ?? -Infinity);
+    return end !== copy.sourceEndOffset || ageMs >= COMPARISON_AGE_MS_MAX;
   }
 
   #retry(copy: PartitionCopy, error: unknown): void {

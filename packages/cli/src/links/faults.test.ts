@@ -257,6 +257,8 @@ test('a failback copies only what is new, also into a tiered topic', async () =>
   await east.write('a', 'diverged'.repeat(150), 'too'.repeat(400), 'and this'.repeat(150));
   await west.write('a', 'new');
   await untilTiered(west);
+  // After the failback, the old source ends at this offset again, but with the records of the copy.
+  await west.untilLinkHas('a', { sourceEndOffset: 23, lag: 3 });
 
   assert.match(await east.fail(`links fail-back back --from ${west.address}`), /^a +0 +20 +23 /m);
   await east.succeed('links recover back --discard');
