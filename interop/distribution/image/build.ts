@@ -2,15 +2,24 @@
  * Builds the Dockerfile with buildah. No registry is needed: the image of the build stage is a
  * minimal Debian with this machine's Node and npm.
  */
-import { chmodSync, existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
+import assert from 'node:assert/strict';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  writeFileSync,
+} from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { cacheFolder, fillOnce, temporaryFolder } from '../../harness/programs/cache.ts';
 import { runOrThrow } from '../../harness/programs/command.ts';
-import { installed } from '../../harness/programs/servers.ts';
+import { installed, NotInstalled } from '../../harness/programs/servers.ts';
 import { INSTALL_TIMEOUT_MS } from '../../harness/programs/toolchains.ts';
 
 export const checkout: string = join(import.meta.dirname, '../../..');
+const PACKING = 'npm run pack && ';
 const AUTHORITIES = '/etc/ssl/certs/ca-certificates.crt';
 /** A build has three installations, and compiles all packages while other suites use the processors. */
 const BUILD_TIMEOUT_MS = 4 * INSTALL_TIMEOUT_MS;
@@ -31,7 +40,13 @@ export interface Image {
 
 type Buildah = (...args: string[]) => Promise<string>;
 
-export async function buildImage(): Promise<Image> {
+/** What `npm run pack` leaves in the build stage: folders of this machine, by their paths in the checkout. */
+type Packed = Readonly<Record<'dist' | 'node_modules/node', string>>;
+
+/** With `packed`, the build does not install and compile again. */
+export async function buildImage(packed?: Packed): Promise<Image> {
+  if (process.getuid?.() !== 0) throw new NotInstalled('root, to build an image');
+  for (const tool of ['buildah', 'bwrap', 'mmdebstrap']) installed(tool);
   const folder = temporaryFolder('image');
   const env = { CONTAINERS_STORAGE_CONF: join(folder, 'storage.conf') };
   // vfs needs no mounts, so it works in any container.
@@ -51,6 +66,7 @@ export async function buildImage(): Promise<Image> {
       '--format=docker',
       '--tag=localhost/odradek',
     ],
+    ...(packed === undefined ? [] : withoutPacking(folder, packed)),
     ...['--build-arg=BUILD_IMAGE=localhost/base', `--volume=${cache}:/root/.npm`, checkout],
   );
   const { Docker } = JSON.parse(await buildah('inspect', '--type=image', 'localhost/odradek'));
@@ -63,6 +79,18 @@ export async function buildImage(): Promise<Image> {
   chmodSync(root, 0o755);
   const size = await runOrThrow('du', ['--summarize', '--bytes', root]);
   return { root, sizeBytes: Number.parseInt(size.stdout, 10), config: Docker.config };
+}
+
+/** The options of buildah for a Dockerfile that finds the results of `npm run pack` in place. */
+function withoutPacking(folder: string, packed: Packed): string[] {
+  const text = readFileSync(join(checkout, 'Dockerfile'), 'utf8');
+  assert.ok(text.includes(PACKING), `the Dockerfile no longer has "${PACKING}"`);
+  const file = join(folder, 'Dockerfile');
+  writeFileSync(file, text.replace(PACKING, ''));
+  const volumes = Object.entries(packed).map(
+    ([path, from]) => `--volume=${from}:/source/${path}:ro`,
+  );
+  return [`--file=${file}`, ...volumes];
 }
 
 async function commitBase(buildah: Buildah, name: string): Promise<void> {

@@ -1,8 +1,9 @@
 /**
  * The suite "image": builds the Dockerfile with buildah, and runs the result with bubblewrap. It needs
- * root, `mmdebstrap`, Debian's packages and npm's registry.
+ * root, `mmdebstrap`, Debian's packages and npm's registry. Its short case is in the suite "packages", which has
+ * packed already.
  */
-import { installed, NotInstalled, runParts } from '../../harness/programs/servers.ts';
+import { runParts } from '../../harness/programs/servers.ts';
 import type { Suite } from '../../harness/suite.ts';
 import { buildImage, type Image } from './build.ts';
 import { checkComposeFiles } from './compose-files.ts';
@@ -14,12 +15,10 @@ export const image: Suite = {
   proves:
     'the container image builds, runs without root, and takes the place of other Kafka images',
   inputs: ['packages/cli', 'Dockerfile', '.dockerignore', 'deploy'],
-  ciParts: ['defaults'],
+  ciParts: [],
   run(score, { only }) {
     let building: Promise<Image> | undefined;
     const built = (): Promise<Image> => {
-      if (process.getuid?.() !== 0) throw new NotInstalled('root, to build an image');
-      for (const tool of ['buildah', 'bwrap', 'mmdebstrap']) installed(tool);
       building ??= buildImage();
       return building;
     };

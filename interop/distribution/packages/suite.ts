@@ -4,8 +4,10 @@
  * examples of guides and READMEs, and `round-trip.cjs`.
  *
  * The examples are compiled with TypeScript first, with the declarations of all packages. The other
- * ways to install are in `single-package.ts`, `from-sources.ts` and `archive.ts`.
+ * ways to install are in `single-package.ts`, `from-sources.ts` and `archive.ts`. The part `image`
+ * builds the container image from the same packages.
  */
+
 import assert from 'node:assert/strict';
 import { copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
@@ -15,7 +17,10 @@ import { listens } from '../../harness/brokers/nodes.ts';
 import { temporaryFolder } from '../../harness/programs/cache.ts';
 import { killGroup, runOrThrow, startInBackground } from '../../harness/programs/command.ts';
 import { freePort } from '../../harness/programs/ports.ts';
+import { runParts } from '../../harness/programs/servers.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
+import { buildImage } from '../image/build.ts';
+import { checkOwnDefaults } from '../image/own-defaults.ts';
 import { tryArchive } from './archive.ts';
 import { tryBundling } from './bundling.ts';
 import { tryFromSources } from './from-sources.ts';
@@ -52,8 +57,8 @@ export const packages: Suite = {
   name: 'packages',
   proves:
     'a git URL, one tarball, the archive and the separate packages install, and work on Node 20 to 26',
-  inputs: ['packages/cli', 'docs', 'deploy/systemd'],
-  ciParts: ['single,separate'],
+  inputs: ['packages/cli', 'docs', 'deploy', 'Dockerfile', '.dockerignore'],
+  ciParts: ['single,image'],
   hasLongRun: true,
   run: examine,
 };
@@ -65,9 +70,11 @@ interface Folders {
 }
 
 async function examine(score: Score, { only, all: isLong }: SuiteOptions): Promise<void> {
-  const parts = ['sources', 'single', 'separate', 'archive'].filter((part) => only.has(part));
+  const parts = ['sources', 'single', 'separate', 'image', 'archive'].filter((part) =>
+    only.has(part),
+  );
   if (parts.includes('sources')) await tryFromSources(score, { isLong });
-  if (parts.includes('single') || parts.includes('separate')) {
+  if (parts.some((part) => ['single', 'separate', 'image'].includes(part))) {
     // Also makes the separate packages in `dist/`.
     const packed = temporaryFolder('tarball');
     await runOrThrow('npm', ['pack', '--loglevel=error', `--pack-destination=${packed}`], {
@@ -77,8 +84,15 @@ async function examine(score: Score, { only, all: isLong }: SuiteOptions): Promi
     const [tarball = ''] = globSync(join(packed, '*.tgz'));
     if (parts.includes('single')) await trySinglePackage(score, tarball, { isLong });
     if (parts.includes('separate')) await trySeparatePackages(score, { isLong });
+    await runParts(score, only, { image: tryImage });
   }
   if (parts.includes('archive')) await tryArchive(score);
+}
+
+async function tryImage(score: Score): Promise<void> {
+  const node = await packageOf('node', process.versions.node);
+  const image = await buildImage({ dist: join(root, 'dist'), 'node_modules/node': node });
+  await checkOwnDefaults(score, image);
 }
 
 async function trySeparatePackages(score: Score, { isLong }: { isLong: boolean }): Promise<void> {

@@ -15,6 +15,7 @@ export const site: Suite = {
   name: 'site',
   proves: "the manual's site builds without a broken link, and works in Chromium",
   inputs: ['packages/cli', 'site', 'docs', 'examples', 'README.md'],
+  ciParts: [],
   async run(score) {
     using folder = mkdtempDisposableSync(join(tmpdir(), 'odradek-site-'));
     const logFile = join(folder.path, 'site.log');
