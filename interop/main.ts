@@ -45,7 +45,7 @@ if (values.help || positionals.length === 0 || unknown.length > 0) {
   if (unknown.length > 0) print(`There is no suite ${unknown.join(', ')}.`);
   print('npm run interop -- SUITE… [--on apache --only WORD --all --record --actions N --seed N]');
   for (const { name, proves } of await loadSuites()) print(`  ${name.padEnd(20)} ${proves}`);
-  print('`npm run test-rest -- interop` runs the short cases of all suites.');
+  print('`npm run test-rest -- suite` runs the short cases of all suites.');
   process.exit(values.help ? 0 : 2);
 }
 

@@ -3,7 +3,7 @@
  * a commit can affect, by default those that are not committed. It is for work in progress.
  */
 import { parseArgs } from 'node:util';
-import { affectedBy } from './tiers/affected.ts';
+import { affectedParts } from './tiers/affected.ts';
 import { choose, runChosen, sharedOptions } from './tiers/command.ts';
 import { PART_MINUTES_MAX } from './tiers/run-parts.ts';
 import { ciParts } from './tiers/tiers.ts';
@@ -16,7 +16,7 @@ const { values, positionals } = parseArgs({
 const changed = changedSince(values.since);
 const all = await ciParts();
 const wanted = choose(all, positionals);
-const { parts: affected, unknown } = affectedBy(changed, all);
+const { parts: affected, unknown } = affectedParts(all)(changed);
 const parts = affected.filter((part) => wanted.includes(part));
 console.log(
   `${changed.length} files differ from ${values.since}. They can affect ${parts.length} of ${wanted.length} parts.`,

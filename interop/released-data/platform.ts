@@ -13,7 +13,10 @@ export async function startPlatform(
   release: string,
   bin?: string,
 ): Promise<AsyncDisposable | undefined> {
-  if (!has(release, 'platform')) return void (await site.start({ bin }));
+  if (!has(release, 'platform')) {
+    await site.start({ bin });
+    return undefined;
+  }
   const bucket = has(release, 'iceberg') ? await serveBucket(join(site.folder, 'lake')) : undefined;
   await site.start({
     bin,

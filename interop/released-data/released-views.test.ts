@@ -9,7 +9,7 @@ import { has, RELEASES } from './releases.ts';
 import type { Site } from './site.ts';
 import { statementOf, viewCases } from './view-cases.ts';
 import { furtherInput, send } from './view-inputs.ts';
-import { untilRows, startSql, untilSettled, viewSiteOf } from './view-recording.ts';
+import { startSql, untilRows, untilSettled, viewSiteOf } from './view-recording.ts';
 
 /** A new operator does not compile without an entry. Once it is released, it needs a view in `view-cases.ts`. */
 const operators: Readonly<Record<Relation['op'], 'released' | 'not released'>> = {

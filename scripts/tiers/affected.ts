@@ -20,14 +20,27 @@ interface Reach {
   readonly packages: Set<string>;
 }
 
+interface Source {
+  readonly imports: readonly string[];
+  readonly folders: readonly string[];
+  readonly runsCommand: boolean;
+}
+
 /** Tests read these folders, and run this command, without an import that shows it. */
 const READ_FOLDERS = /\b(docs|examples|vectors|deploy|monitoring)(?=\/)|\bREADME\.md/g;
 const RUNS_COMMAND = /\bmain\.mjs|\/bin\b/;
 
-export function affectedBy(changed: readonly string[], parts: readonly Part[]): Affected {
+/** Reads the inputs of all parts once. The function that it returns takes the changed files. */
+export function affectedParts(parts: readonly Part[]): (changed: readonly string[]) => Affected {
   const named = new Map<Part, Reach>();
+  const sources = new Map<string, Source>();
+  const sourceOf = (file: string): Source => {
+    const source = sources.get(file) ?? readSource(file);
+    sources.set(file, source);
+    return source;
+  };
   for (const part of parts) {
-    if (part.inputs !== 'everything') named.set(part, reachOf(part.inputs));
+    if (part.inputs !== 'everything') named.set(part, reachOf(part.inputs, sourceOf));
   }
   const isKnown = (file: string): boolean => {
     // The static checks read all pages. The scripts build and run every part.
@@ -35,13 +48,15 @@ export function affectedBy(changed: readonly string[], parts: readonly Part[]): 
     if (file.startsWith('scripts/') && !isTest(file)) return false;
     return named.values().some((reach) => reaches(reach, file));
   };
-  const unknown = changed.filter((file) => !isKnown(file));
-  if (unknown.length > 0) return { parts, unknown };
-  const isAffected = (part: Part): boolean => {
-    const reach = named.get(part);
-    return changed.some((file) => reach === undefined || reaches(reach, file));
+  return (changed) => {
+    const unknown = changed.filter((file) => !isKnown(file));
+    if (unknown.length > 0) return { parts, unknown };
+    const isAffected = (part: Part): boolean => {
+      const reach = named.get(part);
+      return changed.some((file) => reach === undefined || reaches(reach, file));
+    };
+    return { parts: parts.filter(isAffected), unknown };
   };
-  return { parts: parts.filter(isAffected), unknown };
 }
 
 function reaches({ paths, packages }: Reach, file: string): boolean {
@@ -49,7 +64,7 @@ function reaches({ paths, packages }: Reach, file: string): boolean {
   return paths.values().some((path) => file === path || file.startsWith(`${path}/`));
 }
 
-function reachOf(inputs: readonly string[]): Reach {
+function reachOf(inputs: readonly string[], sourceOf: (file: string) => Source): Reach {
   const reach: Reach = { paths: new Set(), packages: new Set() };
   // Every suite starts its nodes with the command, and names the packages that it tests instead.
   const isUnit = inputs.every(isTest);
@@ -59,10 +74,10 @@ function reachOf(inputs: readonly string[]): Reach {
     if ((own !== undefined && !isTest(file)) || reach.paths.has(file)) return;
     reach.paths.add(file);
     if (!file.endsWith('.ts')) return;
-    const text = readFileSync(join(root, file), 'utf8');
-    for (const [folder] of text.matchAll(READ_FOLDERS)) reach.paths.add(folder);
-    if (isUnit && RUNS_COMMAND.test(text)) addPackage(reach.packages, 'packages/cli');
-    for (const { to } of importsOf(file)) if (exists(to)) follow(to);
+    const { imports, folders, runsCommand } = sourceOf(file);
+    for (const folder of folders) reach.paths.add(folder);
+    if (isUnit && runsCommand) addPackage(reach.packages, 'packages/cli');
+    imports.forEach(follow);
   };
   for (const input of inputs) {
     if (packageOf(input) === input) addPackage(reach.packages, input);
@@ -70,6 +85,17 @@ function reachOf(inputs: readonly string[]): Reach {
     if (packageOf(input) !== input) reach.paths.add(input);
   }
   return reach;
+}
+
+function readSource(file: string): Source {
+  const text = readFileSync(join(root, file), 'utf8');
+  return {
+    imports: importsOf(file)
+      .map(({ to }) => to)
+      .filter(exists),
+    folders: text.match(READ_FOLDERS) ?? [],
+    runsCommand: RUNS_COMMAND.test(text),
+  };
 }
 
 /** Adds a package, and all that `layers.ts` lets its folders import. */

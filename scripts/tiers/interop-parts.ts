@@ -22,7 +22,7 @@ export function interopProofs(suite: Suite): Part[] {
 
 function partOf({ name, inputs }: Suite, suffix: string, flags: readonly string[]): Part {
   return {
-    name: `interop/${name}${suffix}`,
+    name: `suite/${name}${suffix}`,
     args: ['interop/main.ts', name, ...flags],
     inputs: ['interop/main.ts', `interop/${suiteFolders.get(name)}`, ...inputs],
   };

@@ -1,7 +1,7 @@
 /** The unit in which checks are chosen, scheduled and timed. */
 
 export interface Part {
-  /** Such as `check/lint`, `unit/packages/log` or `interop/smoke:kafkajs`. */
+  /** Such as `check/lint`, `unit/packages/log` or `suite/smoke:kafkajs`. */
   readonly name: string;
   /** The arguments of Node. */
   readonly args: readonly string[];

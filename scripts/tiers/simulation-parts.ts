@@ -22,16 +22,20 @@ const proofFlags: Readonly<Record<string, readonly string[]>> = {
 
 export const simulationParts: readonly Part[] = [
   simulation('first-seeds', seeds(1, 4)),
-  simulation('further-seeds', seeds(5, 48)),
+  // Together with the first ones, a seed for each workload.
+  simulation('further-seeds', [...seeds(5, 17), '--once']),
   simulation('past-failures', ['--found']),
-  simulation('first-links', [...inClusters('cluster-links'), ...seeds(1, 8), '--once']),
-  year('twelve-days', ['--short']),
+  simulation('first-links', [...inClusters('cluster-links'), ...seeds(1, 2), '--once']),
 ];
 
 export function simulationProofs(seed: number): Part[] {
   const many = [...seeds(seed, seed + PROOF_SEED_COUNT - 1), '--once', '--no-shrink'];
   return [
+    // Each of these seeds runs twice, and both runs must be the same.
+    simulation('fixed-seeds', seeds(1, 48)),
+    simulation('fixed-links', [...inClusters('cluster-links'), ...seeds(1, 8)]),
     ...Object.entries(proofFlags).map(([name, flags]) => simulation(name, [...many, ...flags])),
+    year('twelve-days', ['--short']),
     year('year', ['--seed', `${seed}`]),
   ];
 }
@@ -41,9 +45,9 @@ function seeds(from: number, to: number): string[] {
 }
 
 function simulation(name: string, flags: readonly string[]): Part {
-  return { name: `sim/${name}`, args: ['sim/src/main.ts', ...flags], inputs: ['sim'] };
+  return { name: `simulation/${name}`, args: ['sim/src/main.ts', ...flags], inputs: ['sim'] };
 }
 
 function year(name: string, flags: readonly string[]): Part {
-  return { name: `sim/${name}`, args: ['sim/year.ts', ...flags], inputs: ['sim'] };
+  return { name: `simulation/${name}`, args: ['sim/year.ts', ...flags], inputs: ['sim'] };
 }

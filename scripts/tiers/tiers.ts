@@ -23,8 +23,8 @@ export const forNewcomers: readonly string[] = [
   'unit/packages/machines',
   'unit/packages/raft',
   'unit/packages/wire',
-  'sim/first-seeds',
-  'interop/smoke:kafkajs,kafkajs-entry,platformatic',
+  'simulation/first-seeds',
+  'suite/smoke:kafkajs,kafkajs-entry,platformatic',
 ];
 
 /** Loads only the one suite that it needs. */

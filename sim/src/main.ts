@@ -24,7 +24,7 @@ import { furtherWorkloads, workloads } from './workloads/all.ts';
 
 const { argv, execArgv, execPath, permission } = globalThis.process;
 
-/** The seeds that every change has to pass, in addition to past failures (`found.ts`). */
+/** The seeds of a run without options, in addition to past failures (`found.ts`). */
 const FIXED = { from: 1, to: 48 };
 /** And one seed for each workload with three nodes. */
 const FIXED_CLUSTERS: readonly FurtherRun[] = [...workloads, ...furtherWorkloads].map(

@@ -16,6 +16,7 @@ export const clusterTools: Suite = {
   name: 'cluster-tools',
   proves: 'Apache Kafka’s administration tools work with our cluster',
   inputs: ['packages/broker', 'packages/operations', 'packages/cli/src/commands'],
+  ciParts: [],
   async run(score) {
     const found = await Tools.prepare();
     if (!found.ok) return score.skip('cluster-tools', found.missing);

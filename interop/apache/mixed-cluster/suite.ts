@@ -47,6 +47,7 @@ export const mixedCluster: Suite = {
   // Six nodes, half of them Java, need too much for running in parallel with other suites.
   proves: 'our nodes and Apache Kafka’s form one cluster, and can replace each other',
   inputs: ['packages/broker', 'interop/peers'],
+  ciParts: ['controller is odradek: the log'],
   hasLongRun: true,
   run: runMixedCluster,
 };

@@ -20,6 +20,7 @@ export const client: Suite = {
   proves:
     'our client and Java’s read what the other writes, share groups, and survive a killed broker',
   inputs: ['packages/broker', 'packages/client'],
+  ciParts: ['lz4,consumer: a group,our transactions,share group of ours'],
   hasLongRun: true,
   run: runClient,
 };

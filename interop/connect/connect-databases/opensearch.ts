@@ -89,7 +89,7 @@ export async function checkOpensearch(score: Score): Promise<void> {
 async function followGuide(searchPort: number, cwd: string): Promise<void> {
   await using postgres = await startSqlServer('postgresql');
   const connectPort = await freePort();
-  await using _node = await startNode({
+  await using node = await startNode({
     kind: 'odradek',
     properties: { 'connect.listener': `http://127.0.0.1:${connectPort}` },
   });
@@ -108,7 +108,9 @@ async function followGuide(searchPort: number, cwd: string): Promise<void> {
       const { stdout } = await runOrThrow('sh', ['-ec', block('sh', 1)]);
       assert.deepEqual(stdout.match(/\w+ tea/g)?.sort(), names);
     });
-  await eventually(() => fetch(`http://127.0.0.1:${connectPort}`));
+  await eventually(() => fetch(`http://127.0.0.1:${connectPort}`)).catch(({ cause }: Error) =>
+    assert.fail(`Connect does not answer on port ${connectPort}: ${cause}\n${node.logTail()}`),
+  );
   await postgres.sql(block('sql', 0));
   writeFileSync(join(cwd, 'capture.json'), block('json', 0));
   writeFileSync(join(cwd, 'index.json'), block('json', 1));

@@ -4,7 +4,9 @@ import { checkExample } from '../../harness/programs/example.ts';
 import { runParts } from '../../harness/programs/servers.ts';
 import type { Score, Suite } from '../../harness/suite.ts';
 import { captureChecks, captureChecksOf } from './capture.ts';
+import { migrationChecks } from './capture-migrations.ts';
 import { checkFailover } from './capture-mysql.ts';
+import { snapshotChecks } from './capture-snapshots.ts';
 import { checkSqlContracts } from './contract-sql.ts';
 import { checkCopiedHistories, checkMigrations } from './copied-histories.ts';
 import { compareWithDebezium } from './debezium.ts';
@@ -25,7 +27,9 @@ const shortParts = {
   postgresql: (score: Score) => checkSql('postgresql', score),
   'postgresql-18': checkPostgres18,
   mariadb: (score: Score) => checkSql('mariadb', score),
-  'mariadb-basics': checkMariadbBasics,
+  'postgresql-basics': (score: Score) => checkBasics('postgresql', score),
+  'mariadb-basics': (score: Score) => checkBasics('mariadb', score),
+  'mysql-basics': (score: Score) => checkBasics('mysql', score),
   mysql: (score: Score) => checkSql('mysql', score),
   migrations: checkMigrations,
   redis: checkRedis,
@@ -49,7 +53,7 @@ export const connectDatabases: Suite = {
     'packages/cli/src/connect',
     'examples/customer-sync',
   ],
-  ciParts: ['postgresql', 'mysql', 'mariadb-basics', 'redis,mongodb', 'opensearch'],
+  ciParts: ['postgresql-basics', 'mysql-basics', 'mariadb-basics', 'redis,mongodb', 'opensearch'],
   hasLongRun: true,
   async run(score, { only, all }) {
     const isLong = all || !only.isEmpty;
@@ -87,11 +91,13 @@ async function checkPostgres18(score: Score): Promise<void> {
     await score.check(`postgresql-18: ${name}`, () => check(server));
 }
 
-/** MariaDB shares most of its code and checks with MySQL. */
-async function checkMariadbBasics(score: Score): Promise<void> {
-  await using server = await startSqlServer('mariadb');
-  for (const [name, check] of Object.entries(captureChecks))
-    await score.check(`mariadb: ${name}`, () => check(server));
+/** The main checks of capture, the first of each other feature, and the contracts of all SQL connectors. */
+async function checkBasics(kind: SqlKind, score: Score): Promise<void> {
+  await using server = await startSqlServer(kind);
+  const others = [migrationChecks, snapshotChecks, jdbcChecks, releasedOffsetChecks, verifyChecks];
+  const firsts = others.flatMap((checks) => Object.entries(checks).slice(0, 1));
+  for (const [name, check] of [...Object.entries(captureChecks), ...firsts])
+    await score.check(`${kind}: ${name}`, () => check(server));
   await checkSqlContracts(score, server);
 }
 

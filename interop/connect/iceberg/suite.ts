@@ -23,6 +23,7 @@ export const iceberg: Suite = {
   proves:
     'pyiceberg, DuckDB and Spark read the expected rows after kills, failing stores and a second writer, also with a REST catalog and MinIO',
   inputs: ['packages/connectors'],
+  ciParts: ['worker'],
   hasLongRun: true,
   run,
 };

@@ -8,6 +8,7 @@ export const logFormat: Suite = checkListSuite(
     name: 'log-format',
     proves: 'Apache Kafka’s dump tool and its log read our logs without a complaint',
     inputs: ['packages/broker'],
+    ciParts: [],
   },
   runLogFormat,
 );

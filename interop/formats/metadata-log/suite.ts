@@ -8,6 +8,7 @@ export const metadataLog: Suite = checkListSuite(
     name: 'metadata-log',
     proves: 'Apache Kafka reads and continues our metadata log, and we its',
     inputs: ['packages/broker'],
+    ciParts: [],
   },
   runMetadataLog,
 );

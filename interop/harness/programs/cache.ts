@@ -10,8 +10,8 @@ import { join } from 'node:path';
 import { NodeDisk } from '@odradek/world/node';
 import { eventually } from '@odradek/world/testing';
 
-/** Starts the line by which a run says that its time includes a download or a build for the cache. */
-export const FILLING = 'filling the cache (once):';
+/** `scripts/tiers` knows by this line that the time of a run includes a download or a build. */
+const FILLING = 'filling the cache (once):';
 const LOCK_WAIT_MS_MAX = 3_600_000;
 const home: string = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
 

@@ -6,6 +6,7 @@ export const webConsole: Suite = {
   name: 'console',
   proves: 'the web console works in Chromium, and Axe finds nothing serious in it',
   inputs: ['packages/server', 'packages/cli/src/demo'],
+  ciParts: ['views,tasks,sql'],
   async run(score, { target, only }) {
     if (missingChromium !== undefined) return score.skip('console', missingChromium);
     const { checkShop } = await import('./shop.ts');

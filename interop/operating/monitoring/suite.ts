@@ -26,6 +26,7 @@ export const monitoring: Suite = {
   proves:
     'dashboards have data, and the doctor and a real Prometheus name the cause of each incident',
   inputs: ['packages/cli', 'monitoring'],
+  ciParts: ['a connector has failed'],
   hasLongRun: true,
   run: runMonitoring,
 };

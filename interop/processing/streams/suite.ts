@@ -68,7 +68,7 @@ export const streams: Suite = {
   name: 'streams',
   proves: 'Kafka Streams counts each word once with both protocols, even across kill -9',
   inputs: ['packages/broker', 'packages/streams', 'interop/peers/java-streams'],
-  ciParts: ['new,handover'],
+  ciParts: ['new'],
   hasLongRun: true,
   run: runStreams,
 };

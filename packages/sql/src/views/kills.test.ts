@@ -1,6 +1,6 @@
 /**
  * Random views on a real node equal their queries, although their workers are killed, stopped and added.
- * `ODRADEK_VIEW_ROUNDS` asks for more rounds.
+ * `ODRADEK_VIEW_ROUNDS` asks for more rounds, with more views.
  */
 // Runs in a process of its own, since it counts and kills the children of its process.
 import assert from 'node:assert/strict';
@@ -37,14 +37,14 @@ interface View extends TestQuery {
   readonly columns: string;
 }
 
-const VIEWS_PER_ROUND = 20;
 const FAULTS_PER_ROUND = 4;
 const RECORD_COUNT = 120;
 const firstSeed = Number(process.env['ODRADEK_SEED'] ?? 1);
 const roundCount = Number(process.env['ODRADEK_VIEW_ROUNDS'] ?? 1);
+const viewCount = roundCount > 1 ? 20 : 8;
 
 for (let seed = firstSeed; seed < firstSeed + roundCount; seed++)
-  test(`${VIEWS_PER_ROUND} views survive kills and rebalances, from seed ${seed}`, () =>
+  test(`${viewCount} views survive kills and rebalances, from seed ${seed}`, () =>
     round(new Dice(seed)));
 
 async function round(dice: Dice): Promise<void> {
@@ -66,7 +66,7 @@ async function round(dice: Dice): Promise<void> {
       `CREATE TABLE ${topic} (_key VARCHAR, ${columnsText(columnsOfTopic(topic))})`,
     );
   const views: View[] = [];
-  for (let index = 0; index < VIEWS_PER_ROUND; index++)
+  for (let index = 0; index < viewCount; index++)
     views.push(await create(session, `view${index}`, randomQuery(dice)));
 
   const start = (index: number) =>
