@@ -23,6 +23,8 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
     (await import('./docs/streams-rules.ts')).streamsRulesPage(),
   'interop/README.md': async () =>
     (await import('./docs/suites.ts')).withSuites(current('interop/README.md') ?? ''),
+  'CONTRIBUTING.md': async () =>
+    (await import('./docs/tiers.ts')).withTiers(current('CONTRIBUTING.md') ?? ''),
   'docs/reference/command-line.md': async () =>
     (await import('./docs/commands.ts')).withCommands(
       current('docs/reference/command-line.md') ?? '',
