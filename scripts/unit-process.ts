@@ -7,6 +7,7 @@
  * Within a test, use `t.test()` and `t.after()`.
  */
 import hooks from 'node:async_hooks';
+import { flushCompileCache } from 'node:module';
 // oxlint-disable-next-line import/no-unassigned-import -- it configures fast-check
 import './property-seed.ts';
 
@@ -28,6 +29,8 @@ for (const event of ['uncaughtException', 'unhandledRejection']) {
 // A run that ends without its summary has failed too.
 process.exitCode = 1;
 run({ files: process.argv.slice(2), isolation: 'none' })
+  // All files are loaded by then. Node would write the cache only at the end, too late for child processes.
+  .once('test:pass', () => flushCompileCache())
   .on('test:summary', ({ success }) => {
     process.exitCode = success ? 0 : 1;
   })

@@ -1,5 +1,7 @@
 /** A thread of an engine that fetches and decodes records, while the main thread hands them to DuckDB. */
+
 import { writeSync } from 'node:fs';
+import { flushCompileCache } from 'node:module';
 import { parentPort } from 'node:worker_threads';
 import { buffersOf } from '../columns/builder.ts';
 import { failureOf } from '../model/failure.ts';
@@ -16,6 +18,8 @@ if (parentPort !== null) {
     process.kill(process.pid, 'SIGKILL');
   });
   parentPort.on('message', (task: ScanTask) => void serve(task)).postMessage('ready');
+  // Its engine is ended by a signal, and Node would write no compile cache then.
+  flushCompileCache();
 }
 
 async function serve(task: ScanTask): Promise<void> {

@@ -1,5 +1,7 @@
 /** The process that the service starts for an engine. The service ends it by closing its channel, or kills it. */
+
 import { rmSync, writeFileSync } from 'node:fs';
+import { flushCompileCache } from 'node:module';
 import { constants, getPriority, setPriority } from 'node:os';
 import type { FromEngine, ToEngine } from '../engine/messages.ts';
 
@@ -26,6 +28,8 @@ async function serve(): Promise<void> {
     void engine.run(message);
   });
   send({ type: 'ready' });
+  // Where a compile cache is in use, Node writes it only at an orderly exit, which an engine never has.
+  flushCompileCache();
 }
 
 /** When cores or memory are scarce, the broker's clients come before a query. */
