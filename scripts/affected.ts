@@ -2,17 +2,13 @@
  * `npm run affected [-- PART… --since COMMIT --list]`: the parts of `.ci/run` that the changes since
  * a commit can affect, by default those that are not committed. It is for work in progress.
  */
-import { parseArgs } from 'node:util';
 import { affectedParts } from './tiers/affected.ts';
-import { choose, runChosen, sharedOptions } from './tiers/command.ts';
+import { choose, parseChoice, runChosen } from './tiers/command.ts';
 import { PART_MINUTES_MAX } from './tiers/run-parts.ts';
 import { ciParts } from './tiers/tiers.ts';
 import { changedSince } from './tiers/working-tree.ts';
 
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: { ...sharedOptions, since: { type: 'string', default: 'HEAD' } },
-});
+const { values, positionals } = parseChoice({ since: { type: 'string', default: 'HEAD' } });
 const changed = changedSince(values.since);
 const all = await ciParts();
 const wanted = choose(all, positionals);

@@ -5,20 +5,15 @@
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
-import { choose, runChosen, sharedOptions, wholeNumber } from './tiers/command.ts';
+import { choose, parseChoice, runChosen, wholeNumber } from './tiers/command.ts';
 import { resultsFolder } from './tiers/run-parts.ts';
 import { FIRST_PROOF_SEED, proofParts } from './tiers/tiers.ts';
 import { sourcesDigest } from './tiers/working-tree.ts';
 
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: {
-    ...sharedOptions,
-    seed: { type: 'string', default: `${FIRST_PROOF_SEED}` },
-    minutes: { type: 'string' },
-    resume: { type: 'boolean', default: false },
-  },
+const { values, positionals } = parseChoice({
+  seed: { type: 'string', default: `${FIRST_PROOF_SEED}` },
+  minutes: { type: 'string' },
+  resume: { type: 'boolean', default: false },
 });
 const seed = wholeNumber('seed', values.seed);
 const startMinutesMax =

@@ -2,13 +2,12 @@
  * Unit and property tests of all packages: `npm run unit`, or with parts of paths,
  * `npm run unit -- packages/log producer`.
  */
-import { parseArgs } from 'node:util';
 import { seed } from './property-seed.ts';
-import { refuse, runChosen, sharedOptions } from './tiers/command.ts';
+import { parseChoice, refuse, runChosen } from './tiers/command.ts';
 import { PART_MINUTES_MAX } from './tiers/run-parts.ts';
 import { testFiles, unitParts } from './tiers/unit-parts.ts';
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: sharedOptions });
+const { values, positionals } = parseChoice({});
 const files = testFiles().filter(
   (file) => positionals.length === 0 || positionals.some((pattern) => file.includes(pattern)),
 );

@@ -45,7 +45,7 @@ function rowOf(command: string, has: string, parts: readonly Part[], budget: str
   const figures = readFigures(storedFiguresFile);
   const measured = parts.flatMap(({ name }) => figures.get(name) ?? []);
   const minutes = measured.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0) / 60;
-  const share = measured.length === parts.length ? '' : ` for ${measured.length} parts`;
-  const cpu = measured.length === 0 ? 'not measured' : `${minutes.toFixed(0)} minutes${share}`;
+  const cpu =
+    measured.length === parts.length ? `${minutes.toFixed(0)} minutes` : 'not all measured';
   return `| \`${command}\` | ${has} | ${parts.length} | ${cpu} | ${budget} |`;
 }

@@ -1,11 +1,11 @@
 /** The command line that the commands of all tiers share: words choose parts. */
+import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
 import { readFigures, storedFiguresFile } from './figures.ts';
 import { isChosenBy, type Part } from './part.ts';
 import { longestFirst } from './queue.ts';
 import { lineOf, type RunOptions, runParts } from './run-parts.ts';
 
-/** For `parseArgs`. */
-export const sharedOptions = {
+const sharedOptions = {
   list: { type: 'boolean', default: false },
   repeat: { type: 'string', default: '1' },
 } as const;
@@ -13,6 +13,18 @@ export const sharedOptions = {
 interface Choice {
   readonly positionals: readonly string[];
   readonly values: { readonly list: boolean; readonly repeat: string };
+}
+
+/** Reads the command line, with the shared options and these further ones. */
+export function parseChoice<const Further extends ParseArgsOptionsConfig>(further: Further) {
+  const options = { ...sharedOptions, ...further };
+  try {
+    return parseArgs({ allowPositionals: true, options });
+  } catch (error) {
+    const names = Object.keys(options).map((name) => `--${name}`);
+    const reason = error instanceof Error ? error.message.split('. ')[0] : error;
+    return refuse(`${reason}. The options are ${names.join(', ')}; CONTRIBUTING.md explains them.`);
+  }
 }
 
 /** Runs or lists the chosen parts, and returns the exit code. */

@@ -35,7 +35,8 @@ export async function runParts(parts: readonly Part[], options: RunOptions = {})
   const outcomes = new Map<Part, Outcome>();
   let isInterrupted = false;
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
-    process.on(signal, () => {
+    // The harness of the suites, which was loaded to list them, would exit at once.
+    process.removeAllListeners(signal).on(signal, () => {
       isInterrupted = true;
       stopAllParts();
     });

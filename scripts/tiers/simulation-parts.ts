@@ -24,15 +24,15 @@ export const simulationParts: readonly Part[] = [
   simulation('first-seeds', seeds(1, 4)),
   // Together with the first ones, a seed for each workload.
   simulation('further-seeds', [...seeds(5, 17), '--once']),
-  simulation('past-failures', ['--found']),
+  simulation('past-failures', ['--found', '--once']),
   simulation('first-links', [...inClusters('cluster-links'), ...seeds(1, 2), '--once']),
 ];
 
 export function simulationProofs(seed: number): Part[] {
   const many = [...seeds(seed, seed + PROOF_SEED_COUNT - 1), '--once', '--no-shrink'];
   return [
-    // Each of these seeds runs twice, and both runs must be the same.
-    simulation('fixed-seeds', seeds(1, 48)),
+    // The 48 fixed seeds and the past failures run twice, and both runs must be the same.
+    simulation('fixed-seeds', []),
     simulation('fixed-links', [...inClusters('cluster-links'), ...seeds(1, 8)]),
     ...Object.entries(proofFlags).map(([name, flags]) => simulation(name, [...many, ...flags])),
     year('twelve-days', ['--short']),

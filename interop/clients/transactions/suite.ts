@@ -33,6 +33,7 @@ export const transactions: Suite = {
   name: 'transactions',
   proves: 'Apache Kafka’s transactional copier copies each record once, even across SIGKILL',
   inputs: ['packages/broker'],
+  ciParts: [],
   async run(score, options) {
     const found = await java();
     if (!found.ok) {

@@ -14,6 +14,7 @@ export const connectRest: Suite = {
   name: 'connect-rest',
   proves: "every route of Connect's REST API answers as Java's worker does",
   inputs: ['packages/connect', 'packages/server/src/standalone'],
+  ciParts: [],
   run: async (score) => {
     const found = await java();
     if (!found.ok) return score.skip('connect-rest', found.missing);

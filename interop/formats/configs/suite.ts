@@ -8,6 +8,7 @@ export const configs: Suite = checkListSuite(
     name: 'configs',
     proves: 'every setting is defined, read and described as Apache Kafka does',
     inputs: ['packages/broker'],
+    ciParts: [],
   },
   runConfigs,
 );

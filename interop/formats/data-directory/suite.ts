@@ -47,6 +47,7 @@ export const dataDirectory: Suite = {
   name: 'data-directory',
   proves: 'Apache Kafka and our broker can each continue with the other’s data directory',
   inputs: ['packages/broker', 'interop/peers'],
+  ciParts: [],
   hasLongRun: true,
   run: runDataDirectory,
 };
