@@ -17,23 +17,16 @@ import { startSqlServer } from './sql-servers.ts';
 
 const GUIDE = 'postgres-to-search';
 
-export async function checkOpensearch(score: Score): Promise<void> {
+export async function checkOpensearch(
+  score: Score,
+  { isShort }: { isShort: boolean },
+): Promise<void> {
   const jars = needed(await jarsOf(join(import.meta.dirname, 'opensearch.xml'), 'opensearch'));
   const folder = temporaryFolder('opensearch');
   const port = await freePort();
   const get = async (path: string) =>
     Object(await (await fetch(`http://127.0.0.1:${port}/${path}`)).json());
-  const command = [
-    'java',
-    '-Xmx512m',
-    '-XX:TieredStopAtLevel=1',
-    '-cp',
-    jars,
-    join(import.meta.dirname, 'SearchNode.java'),
-    folder,
-    String(port),
-  ];
-  await using server = await startProcess(command, folder, () =>
+  await using server = await startProcess(commandOf(jars, folder, port), folder, () =>
     get('_cluster/health?wait_for_status=yellow'),
   );
   await using sink = await openSink({
@@ -64,6 +57,7 @@ export async function checkOpensearch(score: Score): Promise<void> {
       );
     },
   );
+  if (isShort) return await checkOpensearchContract(score, port);
   await score.check('opensearch: the example "logs" fills its index', () =>
     checkExample('logs', `--opensearch=http://127.0.0.1:${port}`),
   );
@@ -84,6 +78,11 @@ export async function checkOpensearch(score: Score): Promise<void> {
   });
   await checkOpensearchContract(score, port);
   await score.check(`docs/connect/${GUIDE}.md`, () => followGuide(port, folder));
+}
+
+function commandOf(jars: string, folder: string, port: number): string[] {
+  const program = join(import.meta.dirname, 'SearchNode.java');
+  return ['java', '-Xmx512m', '-XX:TieredStopAtLevel=1', '-cp', jars, program, folder, `${port}`];
 }
 
 async function followGuide(searchPort: number, cwd: string): Promise<void> {

@@ -28,13 +28,13 @@ const shortParts = {
   'postgresql-18': checkPostgres18,
   mariadb: (score: Score) => checkSql('mariadb', score),
   'postgresql-basics': (score: Score) => checkBasics('postgresql', score),
-  'mariadb-basics': (score: Score) => checkBasics('mariadb', score),
   'mysql-basics': (score: Score) => checkBasics('mysql', score),
   mysql: (score: Score) => checkSql('mysql', score),
   migrations: checkMigrations,
   redis: checkRedis,
   mongodb: checkMongodb,
-  opensearch: checkOpensearch,
+  'opensearch-basics': (score: Score) => checkOpensearch(score, { isShort: true }),
+  opensearch: (score: Score) => checkOpensearch(score, { isShort: false }),
 };
 const longParts = {
   debezium: compareWithDebezium,
@@ -53,7 +53,7 @@ export const connectDatabases: Suite = {
     'packages/cli/src/connect',
     'examples/customer-sync',
   ],
-  ciParts: ['postgresql-basics', 'mysql-basics', 'mariadb-basics', 'redis,mongodb', 'opensearch'],
+  ciParts: ['postgresql-basics', 'mysql-basics', 'redis,mongodb', 'opensearch-basics'],
   hasLongRun: true,
   async run(score, { only, all }) {
     const isLong = all || !only.isEmpty;

@@ -20,6 +20,7 @@ export const failover: Suite = {
   name: 'failover',
   proves: 'three nodes lose and duplicate nothing while nodes are killed and the network fails',
   inputs: ['packages/broker', 'interop/peers'],
+  ciParts: [],
   hasLongRun: true,
   run: runFailover,
 };

@@ -4,7 +4,7 @@
  * record carries a checksum of its own.
  *
  * One of the three nodes reads files and writes them to the socket; the others let the system do it.
- * Twenty seconds are part of every run; with `--all`, it runs for ten minutes, or `--only MINUTES`.
+ * It runs for twenty seconds; with `--all`, for ten minutes, or `--only MINUTES`.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';

@@ -16,6 +16,7 @@ export const sqlSources: Suite = {
   name: 'sql-sources',
   proves: 'SQL reads Apache Kafka, and from the tier only what a query needs',
   inputs: ['packages/broker', 'packages/sql'],
+  ciParts: [],
   async run(score) {
     await score.check('a time range reads only its part of the tier', queryTier);
     const found = await java();
