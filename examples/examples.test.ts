@@ -1,4 +1,5 @@
-/** Runs each example that needs only Node, as a user does. Each checks its own results. */
+/** Runs the examples that need only Node, as a user does. Each checks its own results. */
+
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -7,12 +8,12 @@ import { join } from 'node:path';
 import test, { suite } from 'node:test';
 import { promisify } from 'node:util';
 import { startServer } from '@odradek/server';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import { Connectors } from './runner/connectors.ts';
 
-const names = [
+// The test on a given cluster runs `customer-sync`, and the one in SQL runs `clickstream`.
+const further = [
   'clickstream',
-  'fraud',
-  'payments',
   'market-risk',
   'orders',
   'customer-sync',
@@ -20,6 +21,7 @@ const names = [
   'patients',
   'logs',
 ];
+const names = ['fraud', 'payments', ...(isLongRun ? further : [])];
 
 const example = (...args: string[]) =>
   promisify(execFile)(process.execPath, [join(import.meta.dirname, 'runner/main.ts'), ...args]);

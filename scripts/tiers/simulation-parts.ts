@@ -22,8 +22,7 @@ const proofFlags: Readonly<Record<string, readonly string[]>> = {
 
 export const simulationParts: readonly Part[] = [
   simulation('first-seeds', seeds(1, 4)),
-  // Together with the first ones, a seed for each workload.
-  simulation('further-seeds', [...seeds(5, 17), '--once']),
+  // With a seed for each workload.
   simulation('past-failures', ['--found', '--once']),
   simulation('first-links', [...inClusters('cluster-links'), ...seeds(1, 2), '--once']),
 ];

@@ -29,5 +29,7 @@ const checks: Readonly<Record<string, readonly string[]>> = {
 export const staticParts: readonly Part[] = Object.entries(checks).map(([name, args]) => ({
   name: `check/${name}`,
   args,
+  // The linter has no flag for this: it starts a checker for each thread of Go.
+  env: name === 'lint' ? { GOMAXPROCS: '1' } : {},
   inputs: 'everything',
 }));

@@ -43,7 +43,7 @@ export async function proofParts(seed: number): Promise<Part[]> {
   const proof = (name: string, args: readonly string[], env = {}): Part => ({
     name,
     args,
-    env: { ODRADEK_SEED: `${seed}`, ...env },
+    env: { ODRADEK_SEED: `${seed}`, ODRADEK_LONG: '1', ...env },
     inputs: 'everything',
   });
   const units = unitParts();

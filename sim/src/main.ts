@@ -45,6 +45,15 @@ const FIXED_SIZED: readonly FurtherRun[] = [1, 2, 3, 4, 5, 6].map((seed) => ({
   shape: { nodeCount: 3 },
 }));
 
+/** With at most `seedCount` seeds of each workload. */
+function fixedRuns(seedCount: number | undefined): FurtherRun[] {
+  return [
+    ...FIXED_CLUSTERS,
+    ...FIXED_TIERED.slice(0, seedCount),
+    ...FIXED_SIZED.slice(0, seedCount),
+  ];
+}
+
 /** All but `workloads` only run by name, so that each seed keeps its workload. */
 const NAMED: readonly AnyWorkload[] = [
   ...workloads,
@@ -135,7 +144,7 @@ function optionsFrom(args: readonly string[]): ExplorerOptions {
     from,
     to,
     workloads: known,
-    further: isFixed ? [...FIXED_CLUSTERS, ...FIXED_TIERED, ...FIXED_SIZED] : [],
+    further: isFixed ? fixedRuns(values.found ? 1 : undefined) : [],
     cases,
     shapeOf: (seed) => ({ ...shapeOf(seed), ...chosen }),
     once: values.once || values.marks,

@@ -77,28 +77,35 @@ export async function startReaders(warehouse: string): Promise<Readers> {
   };
 }
 
+/** Its process starts with the first request. */
 class Reader {
-  readonly #child: ChildProcess;
-  readonly #lines: AsyncIterator<string, undefined>;
+  readonly #command: readonly string[];
   readonly #logFile = join(temporaryFolder('reader'), 'log');
   readonly #comparable: (row: Row) => Row;
+  #started: { child: ChildProcess; lines: AsyncIterator<string, undefined> } | undefined;
   #last: Promise<unknown> = Promise.resolve();
 
   /** `comparable` removes from both sides a difference that this reader cannot show. */
-  constructor([program = '', ...args]: readonly string[], comparable = (row: Row): Row => row) {
+  constructor(command: readonly string[], comparable = (row: Row): Row => row) {
+    this.#command = command;
     this.#comparable = comparable;
-    this.#child = startDialogue(program, args, this.#logFile);
-    assert.ok(this.#child.stdout);
+  }
+
+  #start() {
+    const [program = '', ...args] = this.#command;
+    const child = startDialogue(program, args, this.#logFile);
+    assert.ok(child.stdout);
     // That it has ended shows in the missing answer.
-    this.#child.stdin?.on('error', () => undefined);
-    this.#lines = createInterface(this.#child.stdout)[Symbol.asyncIterator]();
+    child.stdin?.on('error', () => undefined);
+    return { child, lines: createInterface(child.stdout)[Symbol.asyncIterator]() };
   }
 
   ask(request: object): Promise<unknown> {
     const answer = this.#last.then(async () => {
-      using _limit = setTimeout(() => killGroup(this.#child, 'SIGKILL'), ANSWER_MS_MAX);
-      this.#child.stdin?.write(`${JSON.stringify(request)}\n`);
-      const { value } = await this.#lines.next();
+      const { child, lines } = (this.#started ??= this.#start());
+      using _limit = setTimeout(() => killGroup(child, 'SIGKILL'), ANSWER_MS_MAX);
+      child.stdin?.write(`${JSON.stringify(request)}\n`);
+      const { value } = await lines.next();
       if (value === undefined)
         throw new Error(
           `the reader has ended: ${readFileSync(this.#logFile, 'utf8').slice(-1500)}`,
@@ -138,8 +145,10 @@ class Reader {
   }
 
   async stop(): Promise<void> {
-    killGroup(this.#child, 'SIGKILL');
-    await ended(this.#child);
+    if (this.#started === undefined) return;
+    const { child } = this.#started;
+    killGroup(child, 'SIGKILL');
+    await ended(child);
   }
 }
 

@@ -42,7 +42,7 @@ async function run(score: Score, options: SuiteOptions): Promise<void> {
   await eventually(() => registry.subjects());
   const lake = { warehouse, readers, cluster: { bootstrap, client, registry, registryUrl } };
   await runParts(score, options.only, {
-    worker: () => checkWorker(score, lake),
+    worker: () => checkWorker(score, lake, { isLong: options.all }),
     histories: () => checkHistories(score, lake, options),
   });
 }

@@ -11,7 +11,11 @@ import type { Lake } from './seeded.ts';
 
 const KEPT_SNAPSHOTS = 3;
 
-export async function checkWorker(score: Score, { cluster, readers }: Lake): Promise<void> {
+export async function checkWorker(
+  score: Score,
+  { cluster, readers }: Lake,
+  { isLong }: { readonly isLong: boolean },
+): Promise<void> {
   await using catalog = await startRestCatalog();
   await using minio = await startMinio();
   await using worker = await startDatabaseWorker('odradek', cluster.bootstrap);
@@ -63,7 +67,8 @@ export async function checkWorker(score: Score, { cluster, readers }: Lake): Pro
     const expected = { rows: [...byName.values()], seed: 1 };
     const inBucket = { name, location: `s3://history/lake/topics/${name}`, s3 };
     await Promise.all([
-      ...(['pyiceberg', 'DuckDB', 'Spark'] as const).map((reader) =>
+      // Spark needs more processor time than all the rest of this part.
+      ...(['pyiceberg', 'DuckDB', ...(isLong ? (['Spark'] as const) : [])] as const).map((reader) =>
         score.check(`REST catalog: ${reader} reads ${name}`, () =>
           readers[reader].compare({ ...expected, table: { name, catalog: catalog.url } }),
         ),

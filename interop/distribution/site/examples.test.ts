@@ -32,7 +32,9 @@ function save(name: string, file: string, code: string): void {
 test('the examples of the API reference compile', async () => {
   const config = { extends: join(root, 'tsconfig.json'), include: [...byName.keys()] };
   writeFileSync(join(folder.path, 'tsconfig.json'), JSON.stringify(config));
-  await runOrThrow(join(root, 'node_modules/.bin/tsc'), ['-p', folder.path]);
+  // Each further checker would repeat the work on the packages' sources.
+  const flags = ['--checkers', '1', '--declaration', 'false'];
+  await runOrThrow(join(root, 'node_modules/.bin/tsc'), ['-p', folder.path, ...flags]);
 });
 
 test('each example uses what it is shown for', () => {

@@ -14,6 +14,7 @@ import type { Score } from '../../harness/suite.ts';
 type Series = Readonly<Record<string, number | string>>;
 
 const MINUTES = 20;
+const SHORT_RUN_STEP = 5;
 const DAY_SECONDS = 86_400;
 const CONTROLLER = 'kafka_controller_kafkacontroller';
 const REPLICAS = 'kafka_server_replicamanager';
@@ -152,7 +153,10 @@ const faults: Readonly<Record<string, Series>> = {
   BackupOverdue: { odradek_backup_age_seconds: 2 * DAY_SECONDS + 1 },
 };
 
-export async function checkAlertRules(score: Score): Promise<void> {
+export async function checkAlertRules(
+  score: Score,
+  { isLong }: { isLong: boolean },
+): Promise<void> {
   const cwd = temporaryFolder('alerts');
   const rules = monitoringFiles().get('alerts.yml') ?? '';
   writeFileSync(join(cwd, 'alerts.yml'), rules);
@@ -199,7 +203,9 @@ export async function checkAlertRules(score: Score): Promise<void> {
       'LinkBehind',
     ]),
   );
-  for (const [problem, fault] of Object.entries(faults)) {
+  // Each case evaluates all rules for twenty minutes, which takes most of a second.
+  const cases = Object.entries(faults).filter((_, index) => isLong || index % SHORT_RUN_STEP === 0);
+  for (const [problem, fault] of cases) {
     await score.check(`its series raise ${problem} and no other alert`, () =>
       expect({ ...healthy, ...fault }, [problem]),
     );

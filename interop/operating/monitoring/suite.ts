@@ -52,7 +52,7 @@ const eventually = (check: () => Promise<void>) => repeat(check, { pauseMs: 1000
 async function runMonitoring(score: Score, { words, all }: SuiteOptions): Promise<void> {
   if ((await run('sh', ['-c', 'command -v promtool'])).stdout === '')
     return score.skip('monitoring', 'prometheus');
-  await checkAlertRules(score);
+  await checkAlertRules(score, { isLong: all });
   await withView((prometheus) => checkQueries(score, prometheus, [], 'views'));
   if (process.getuid?.() !== 0) return score.skip('monitoring', 'root, to mount small disks');
   await using scene = await Scene.start();

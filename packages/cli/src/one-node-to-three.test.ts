@@ -1,10 +1,12 @@
 /** Grows and shrinks clusters of real processes, with the commands of the manual. */
 // Runs in a process of its own, since it waits for real nodes for minutes.
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 import { Client } from '@odradek/client';
 import { askWorker } from '@odradek/connect/remote';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import { ManualPage } from './testing/manual-page.ts';
 
 const PAGE = 'one-node-to-three.md';
@@ -46,29 +48,30 @@ test(
   },
 );
 
-test(
-  'a first node with an empty disk stops, and status and doctor name what is lost',
-  slow,
-  async () => {
-    await using page = await ManualPage.open(PAGE);
-    await page.runThrough('The node that you have');
-    await page.run('bin/odradek topics create single');
-    await page.runThrough('Stop node 1');
-    assert.doesNotMatch(await page.run('cat 2.log'), /Connect worker starts/);
-    for (const before of ['rm -r data', 'rm -r data; export CLUSTER_ID=$id', 'true']) {
-      await page.run(before);
-      assert.match(await refused(page, 'start'), /founded a new cluster, but node [23] knows it/);
-    }
-    const at = '--bootstrap-server localhost:9094';
-    assert.match(
-      await refused(page, `cluster status ${at}`),
-      /voter 1 has not fetched[^]*with offline replicas[^]*not running: 1\.\n`odradek cluster recover`/,
-    );
-    assert.match(
-      await refused(page, `doctor --watch 0 ${at}`),
-      /single-0 \(brokers not running: 1\)[^]*voter 1 has not fetched/,
-    );
-    await page.run(`bin/odradek topics delete single ${at}
+if (isLongRun)
+  test(
+    'a first node with an empty disk stops, and status and doctor name what is lost',
+    slow,
+    async () => {
+      await using page = await ManualPage.open(PAGE);
+      await page.runThrough('The node that you have');
+      await page.run('bin/odradek topics create single');
+      await page.runThrough('Stop node 1');
+      assert.doesNotMatch(await page.run('cat 2.log'), /Connect worker starts/);
+      for (const before of ['rm -r data', 'rm -r data; export CLUSTER_ID=$id', 'true']) {
+        await page.run(before);
+        assert.match(await refused(page, 'start'), /founded a new cluster, but node [23] knows it/);
+      }
+      const at = '--bootstrap-server localhost:9094';
+      assert.match(
+        await refused(page, `cluster status ${at}`),
+        /voter 1 has not fetched[^]*with offline replicas[^]*not running: 1\.\n`odradek cluster recover`/,
+      );
+      assert.match(
+        await refused(page, `doctor --watch 0 ${at}`),
+        /single-0 \(brokers not running: 1\)[^]*voter 1 has not fetched/,
+      );
+      await page.run(`bin/odradek topics delete single ${at}
     bin/odradek topics alter orders --replication-factor 2 ${at}
     bin/odradek cluster drain --broker 1 ${at}
     rm -r data
@@ -77,26 +80,27 @@ test(
     until bin/odradek cluster status ${at} | grep 'voter 1 is back with another disk'; do sleep 1; done
     kill -KILL $node3
     until bin/odradek cluster status ${at} | grep 'majority of the voters is down'; do sleep 1; done`);
-    const diagnosis = await refused(page, `doctor --watch 0 ${at}`);
-    assert.match(diagnosis, /majority of the voters is down[^]*Could not check brokers/);
-    assert.doesNotMatch(diagnosis, /Nothing is wrong/);
-  },
-);
+      const diagnosis = await refused(page, `doctor --watch 0 ${at}`);
+      assert.match(diagnosis, /majority of the voters is down[^]*Could not check brokers/);
+      assert.doesNotMatch(diagnosis, /Nothing is wrong/);
+    },
+  );
 
-test('a node goes back to one process after all services were used', slow, async () => {
-  await using page = await ManualPage.open(PAGE);
-  const start = (count: number) =>
-    page.run(`
+if (isLongRun)
+  test('a node goes back to one process after all services were used', slow, async () => {
+    await using page = await ManualPage.open(PAGE);
+    const start = (count: number) =>
+      page.run(`
     bin/odradek start --processes ${count} --override metrics.http.listener= > ${count}.log 2>&1 & node=$!
     until grep -qs 'Server started' ${count}.log; do kill -0 $node; sleep 1; done`);
-  await start(2);
-  await createConnector(page);
-  await useServices(page, 1);
-  await page.run('bin/odradek cluster drain --broker 1001; kill $node; wait $node');
-  await start(1);
-  await useServices(page, 2);
-  assert.match(await page.run('bin/odradek cluster status'), /brokers: 1 of 1 running/);
-});
+    await start(2);
+    await createConnector(page);
+    await useServices(page, 1);
+    await page.run('bin/odradek cluster drain --broker 1001; kill $node; wait $node');
+    await start(1);
+    await useServices(page, 2);
+    assert.match(await page.run('bin/odradek cluster status'), /brokers: 1 of 1 running/);
+  });
 
 /** The output of a command that must fail. */
 function refused(page: ManualPage, line: string): Promise<string> {

@@ -1,4 +1,5 @@
 /** Connect, Streams and views across a link, as docs/operate/lose-a-site.md has it. */
+
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,6 +9,7 @@ import { serdes } from '@odradek/client';
 import { SqlClient } from '@odradek/sql';
 import { KafkaStreams, StreamsBuilder } from '@odradek/streams';
 import { eventually } from '@odradek/world/testing';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import { patience, Site } from '../testing/site.ts';
 
 const texts = { key: serdes.string, value: serdes.string };
@@ -55,7 +57,7 @@ async function connect(
   return text === '' ? undefined : JSON.parse(text);
 }
 
-for (const ending of ['promote', 'fail-over']) {
+for (const ending of isLongRun ? ['promote', 'fail-over'] : ['fail-over']) {
   test(`connectors, a Streams application and a view go on after links ${ending}`, async () => {
     using folder = mkdtempDisposableSync(join(tmpdir(), 'odradek-link-'));
     const path = (name: string): string => join(folder.path, name);

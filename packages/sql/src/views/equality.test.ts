@@ -1,6 +1,8 @@
 /** A view equals its query, run once by DuckDB over the same records. `ODRADEK_VIEW_CASES` asks for more cases. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import { SqlError } from '../model/sql-error.ts';
 import { testCluster } from '../testing/test-cluster.ts';
 import { cellWriter } from './expressions/cells.ts';
@@ -15,7 +17,8 @@ import { randomRecords, type TestRecord, TIME_INDEX } from './testing/random-rec
 import { SimulatedView } from './testing/simulated-view.ts';
 
 const firstSeed = Number(process.env['ODRADEK_SEED'] ?? 1);
-const caseCount = Number(process.env['ODRADEK_VIEW_CASES'] ?? 200);
+const SHORT_CASE_COUNT = 80;
+const caseCount = Number(process.env['ODRADEK_VIEW_CASES'] ?? (isLongRun ? 200 : SHORT_CASE_COUNT));
 
 test(`${caseCount} random views equal their queries`, async (t) => {
   const cluster = await testCluster();
@@ -35,7 +38,7 @@ test(`${caseCount} random views equal their queries`, async (t) => {
   }
   t.diagnostic(JSON.stringify(counts));
   // The cases must not become trivial unnoticed.
-  if (caseCount >= 200)
+  if (caseCount >= SHORT_CASE_COUNT)
     for (const [kind, count] of Object.entries(counts)) assert.ok(count > caseCount / 25, kind);
 });
 

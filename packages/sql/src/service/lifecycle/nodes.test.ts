@@ -1,4 +1,5 @@
 /** Nodes run views without a request: after another has created one, has stopped, or after their own restart. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -12,6 +13,7 @@ import { NodeReport } from '@odradek/world/node';
 import { sendHttp } from '@odradek/world/node/http';
 import { eventually } from '@odradek/world/testing';
 import { freePorts } from '@odradek/world/testing/free-ports';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import { SqlClient } from '../../client/sql-client.ts';
 import type { ViewStatus } from '../../model/view-status.ts';
 import { resultOf, testLimits } from '../../testing/test-cluster.ts';
@@ -58,49 +60,51 @@ function processesOf(script: string): number[] {
     .map(([pid]) => Number(pid));
 }
 
-test('a node runs its views after a crash of their processes, and after its restart', async () => {
-  const [port = 0, registryPort] = await freePorts(2);
-  const settings = {
-    ...quickGroups,
-    'schema.registry.listener': `http://127.0.0.1:${registryPort}`,
-  };
-  const start = () => startServer({ port, settings, dataDirectory: join(folder, 'single') });
-  await using stack = new AsyncDisposableStack();
-  let node = await start();
-  stack.defer(() => node.stop());
-  const client = stack.use(
-    new Client({ bootstrapServers: node.bootstrapServers, logLevel: 'error' }),
-  );
-  await client.admin().createTopics([{ name: 'events', partitions: 2 }]);
-  await sendEachKey(client);
-  await new SqlClient({ url: node.sqlUrl })
-    .run(CREATE)
-    .then(({ batches }) => Array.fromAsync(batches));
-  const observer = await observerOf(stack, node.bootstrapServers, node.registryUrl);
-  await untilRows(observer, 'FROM counts ORDER BY k', countsOf(1));
-  assert.ok(existsSync(join(folder, 'single-sql-views')));
-
-  for (const [index, script] of ['view-process', 'sql-process'].entries()) {
-    const [pid, ...others] = processesOf(script);
-    assert.ok(pid !== undefined && others.length === 0);
-    process.kill(pid, 'SIGKILL');
+// `kills.test.ts` kills workers for each change.
+if (isLongRun)
+  test('a node runs its views after a crash of their processes, and after its restart', async () => {
+    const [port = 0, registryPort] = await freePorts(2);
+    const settings = {
+      ...quickGroups,
+      'schema.registry.listener': `http://127.0.0.1:${registryPort}`,
+    };
+    const start = () => startServer({ port, settings, dataDirectory: join(folder, 'single') });
+    await using stack = new AsyncDisposableStack();
+    let node = await start();
+    stack.defer(() => node.stop());
+    const client = stack.use(
+      new Client({ bootstrapServers: node.bootstrapServers, logLevel: 'error' }),
+    );
+    await client.admin().createTopics([{ name: 'events', partitions: 2 }]);
     await sendEachKey(client);
-    await eventually(() => assert.ok(processesOf(script).some((each) => each !== pid)));
-    await sendEachKey(client);
-    await untilRows(observer, 'FROM counts ORDER BY k', countsOf(3 + 2 * index));
-  }
+    await new SqlClient({ url: node.sqlUrl })
+      .run(CREATE)
+      .then(({ batches }) => Array.fromAsync(batches));
+    const observer = await observerOf(stack, node.bootstrapServers, node.registryUrl);
+    await untilRows(observer, 'FROM counts ORDER BY k', countsOf(1));
+    assert.ok(existsSync(join(folder, 'single-sql-views')));
 
-  await node.stop();
-  node = await start();
-  await sendEachKey(client);
-  await untilRows(observer, 'FROM counts ORDER BY k', countsOf(6));
-  await resultOf(observer, 'DROP MATERIALIZED VIEW counts');
-  await eventually(async () => {
-    assert.deepEqual(processesOf('view-process'), []);
-    const [cluster] = await client.admin().describeConfigs([{ type: 'broker', name: '' }]);
-    assert.ok(!cluster?.entries.some(({ name }) => name === 'sql.has.views'));
+    for (const [index, script] of ['view-process', 'sql-process'].entries()) {
+      const [pid, ...others] = processesOf(script);
+      assert.ok(pid !== undefined && others.length === 0);
+      process.kill(pid, 'SIGKILL');
+      await sendEachKey(client);
+      await eventually(() => assert.ok(processesOf(script).some((each) => each !== pid)));
+      await sendEachKey(client);
+      await untilRows(observer, 'FROM counts ORDER BY k', countsOf(3 + 2 * index));
+    }
+
+    await node.stop();
+    node = await start();
+    await sendEachKey(client);
+    await untilRows(observer, 'FROM counts ORDER BY k', countsOf(6));
+    await resultOf(observer, 'DROP MATERIALIZED VIEW counts');
+    await eventually(async () => {
+      assert.deepEqual(processesOf('view-process'), []);
+      const [cluster] = await client.admin().describeConfigs([{ type: 'broker', name: '' }]);
+      assert.ok(!cluster?.entries.some(({ name }) => name === 'sql.has.views'));
+    });
   });
-});
 
 test('three nodes share a view, answer lookups for each other, and take over', async () => {
   const ports = await freePorts(6);
