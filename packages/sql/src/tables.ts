@@ -1,18 +1,41 @@
-/** `@odradek/sql/tables`: the columns of a topic, and their values. It does not load the engine. */
+/** `@odradek/sql/tables`: the released names of what is now in `@odradek/records`. */
+import { blocksOf as fetchBlocks, ScanError } from '@odradek/records';
+import { sqlErrorOf } from './model/failure.ts';
 
-export { declaredColumnsOf } from './catalog/declarations.ts';
-export { sampleOf } from './catalog/sample.ts';
-export { type Shapes, shapesOf } from './catalog/table.ts';
-export { type ColumnData, INLINE_BYTES_MAX } from './columns/column-data.ts';
-export { Misfit } from './columns/misfit.ts';
-export { decimalText } from './columns/numerals.ts';
-export { changedColumns, UNCHANGED } from './formats/change-events.ts';
-export { foldCase, type Hints } from './formats/hints.ts';
-export { carriesSchema } from './formats/shape.ts';
-export type { Column, SqlType } from './model/types.ts';
-export { blocksOf } from './scan/blocks.ts';
-export { headersType, type ScanColumn } from './scan/columns.ts';
-export { MissingSchema } from './scan/part-reader.ts';
-export { extentOf, offsetsAt, type Range } from './scan/ranges.ts';
-export { RowBuilder, unreadFields } from './scan/row-builder.ts';
-export { writerSchema } from './scan/writers.ts';
+export {
+  type Column,
+  type ColumnData,
+  carriesSchema,
+  changedColumns,
+  decimalText,
+  declaredColumnsOf,
+  extentOf,
+  foldCase,
+  type Hints,
+  headersType,
+  INLINE_BYTES_MAX,
+  Misfit,
+  MissingSchema,
+  offsetsAt,
+  type Range,
+  RowBuilder,
+  type ScanColumn,
+  type Shapes,
+  type SqlType,
+  sampleOf,
+  shapesOf,
+  UNCHANGED,
+  unreadFields,
+  writerSchema,
+} from '@odradek/records';
+
+/** It fails with a `SqlError`, as it was released. */
+export async function* blocksOf(
+  ...given: Parameters<typeof fetchBlocks>
+): ReturnType<typeof fetchBlocks> {
+  try {
+    yield* fetchBlocks(...given);
+  } catch (error) {
+    throw error instanceof ScanError ? sqlErrorOf(error) : error;
+  }
+}

@@ -2,7 +2,7 @@
  * Keeps one topic as a table. There is one way to recover from anything: drop all that is not committed,
  * take the table again, and go on at its offsets.
  */
-import { declaredColumnsOf } from '@odradek/sql/tables';
+import { declaredColumnsOf } from '@odradek/records';
 import { exponentialMs } from '@odradek/world';
 import { pause } from '@odradek/world/node';
 import { fullName } from '../catalog/catalog.ts';

@@ -1,5 +1,5 @@
 /** Finds or creates the table of a topic, and takes it. */
-import { sampleOf } from '@odradek/sql/tables';
+import { sampleOf } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
 import type { Catalog, NewTable } from '../catalog/catalog.ts';
 import { currentSchema, NO_PARTITION_ID } from '../format/metadata.ts';

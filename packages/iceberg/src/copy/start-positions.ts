@@ -1,6 +1,6 @@
 /** Where a copy goes on. The table's offsets count only in the log that they were taken from, or in a copy of it. */
 import { SpecialTime } from '@odradek/client';
-import { blocksOf, offsetsAt } from '@odradek/sql/tables';
+import { blocksOf, offsetsAt } from '@odradek/records';
 import { TableError } from '../format/table-error.ts';
 import type { Mode, Position, Progress } from '../table/progress.ts';
 import type { CopyOptions } from './options.ts';

@@ -1,6 +1,6 @@
 /** What a copy asks the cluster about its topic. */
 import { isBrokerError, SpecialTime } from '@odradek/client';
-import { offsetsAt, type Range } from '@odradek/sql/tables';
+import { offsetsAt, type Range } from '@odradek/records';
 import type { CopyOptions } from './options.ts';
 
 export interface TopicState {

@@ -9,7 +9,7 @@ import {
   type Hints,
   type Shapes,
   type SqlType,
-} from '@odradek/sql/tables';
+} from '@odradek/records';
 import { recordColumns, VALUE } from './names.ts';
 import { icebergTypeOf, isPrimitive } from './types.ts';
 

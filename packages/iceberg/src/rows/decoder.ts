@@ -1,7 +1,7 @@
 /** Turns records into rows of a table, and first changes the table's schema where the records need it. */
 import { isDeepStrictEqual } from 'node:util';
 import { schemaIdOf } from '@odradek/client/schema-registry';
-import { Misfit, MissingSchema, writerSchema } from '@odradek/sql/tables';
+import { Misfit, MissingSchema, writerSchema } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
 import { currentSchema } from '../format/metadata.ts';
 import type { Field } from '../format/schema.ts';

@@ -2,7 +2,7 @@
  * Fits a table's schema to the columns that SQL finds for some records. It adds and renames fields. A column
  * keeps its type until a value does not fit it.
  */
-import { type Column, foldCase, type Hints, type SqlType } from '@odradek/sql/tables';
+import { type Column, foldCase, type Hints, type SqlType } from '@odradek/records';
 import type { Field, Type } from '../format/schema.ts';
 import type { Retyping } from '../upkeep/retype.ts';
 import {

@@ -2,7 +2,7 @@
  * Which field of a record goes into which column. SQL numbers the spellings of a name in the order of its
  * sample, which changes. So here a field is known by its own name, and a column remembers its field.
  */
-import { foldCase, type Hints, type Shapes, type SqlType } from '@odradek/sql/tables';
+import { foldCase, type Hints, type Shapes, type SqlType } from '@odradek/records';
 import { childrenOf, type Field, type Type } from '../format/schema.ts';
 import { sourceOf } from './names.ts';
 

@@ -9,7 +9,7 @@ import {
   type SqlType,
   UNCHANGED,
   unreadFields,
-} from '@odradek/sql/tables';
+} from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
 import { childrenOf, type Field, type Schema } from '../format/schema.ts';
 import { type Layout, layoutOfFields } from '../parquet/layout.ts';

@@ -1,5 +1,5 @@
 /** From the columns that SQL's decoders fill to Parquet's leaves, one column at a time. */
-import { type ColumnData, INLINE_BYTES_MAX } from '@odradek/sql/tables';
+import { type ColumnData, INLINE_BYTES_MAX } from '@odradek/records';
 import { childrenOf, decimalOf, type Field } from '../format/schema.ts';
 import type { Layout } from '../parquet/layout.ts';
 import { type Leaf, viewOf } from '../parquet/leaf.ts';

@@ -9,7 +9,7 @@ import {
   type Shapes,
   type SqlType,
   shapesOf,
-} from '@odradek/sql/tables';
+} from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
 import { allFields, type Field } from '../format/schema.ts';
 import { TableError } from '../format/table-error.ts';

@@ -1,5 +1,5 @@
 /** Between the types of SQL and those of Iceberg's format 2. */
-import type { SqlType } from '@odradek/sql/tables';
+import type { SqlType } from '@odradek/records';
 import { decimalOf, type Field } from '../format/schema.ts';
 import { TableError } from '../format/table-error.ts';
 import { holdsJson } from './names.ts';

@@ -2,7 +2,7 @@
  * Gives a column of integers or decimals a type that Iceberg has no promotion to. JSON has one kind of number,
  * and databases change their columns. The column gets a new id, and every data file is written again.
  */
-import { decimalText } from '@odradek/sql/tables';
+import { decimalText } from '@odradek/records';
 import { Content } from '../format/manifests.ts';
 import { decimalOf, type Field } from '../format/schema.ts';
 import { integerAt } from '../format/transforms.ts';

@@ -1,5 +1,5 @@
 /** A new version of a view keeps the sampled types that the old one reads. A stray record must not change its plan. */
-import type { Shape } from '../formats/shape.ts';
+import type { Shape } from '@odradek/records';
 import type { Input } from '../views/plan/plan.ts';
 
 export function withFormerTypes(

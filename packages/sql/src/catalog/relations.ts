@@ -1,9 +1,14 @@
 /** The three ways to read a topic, each as a query over its scan: all records, the latest rows, and raw bytes. */
 
-import { changedColumns, UNCHANGED } from '../formats/change-events.ts';
+import {
+  changedColumns,
+  type ScanColumn,
+  scanColumns,
+  UNCHANGED,
+  unusedName,
+} from '@odradek/records';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { type Column, quotedName, quotedText, type SqlType } from '../model/types.ts';
-import { type ScanColumn, scanColumns, unusedName } from '../scan/columns.ts';
 import type { Table } from '../scan/table.ts';
 import { type Expression, masked, maskedHeaders } from './masks.ts';
 

@@ -7,6 +7,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Admin, Client, isBrokerError, type NodeClientOptions } from '@odradek/client';
 import { CompactedTopic } from '@odradek/client/compacted-topic';
+import { CATALOG_TOPIC, storedKey, storedTable } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
 import { exponentialMs, Limiter, type Report } from '@odradek/world';
 import { NodeClock, pause } from '@odradek/world/node';
@@ -14,7 +15,6 @@ import * as z from 'zod/mini';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { Column } from '../model/types.ts';
 import type { ViewKind } from '../model/view-status.ts';
-import { CATALOG_TOPIC, storedKey, storedTable } from './declarations.ts';
 import { type StoredView, storedView } from './stored-view.ts';
 
 /** The engine has checked that the user may make it. The service stores it. */

@@ -1,6 +1,7 @@
 /** A view in the catalog. All that workers and statements must agree on is in this one value. */
+
+import { sqlColumns } from '@odradek/records/type-schema';
 import * as z from 'zod/mini';
-import { sqlColumns } from '../model/type-schema.ts';
 import type { Column } from '../model/types.ts';
 import type { WrittenView } from '../scan/table.ts';
 import { PLAN_VERSION, type Plan, parseStored } from '../views/plan/plan.ts';

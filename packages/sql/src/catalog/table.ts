@@ -1,18 +1,13 @@
 /** What a topic is as a table: its columns, from a declaration, its schemas or its records. */
 import type { Client, TopicDescription } from '@odradek/client';
 import type { RegistryClient } from '@odradek/client/schema-registry';
+import { extentOf, type PartShape, sampleOf, shapesOf, withOtherNames } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
-import { withOtherNames } from '../formats/hints.ts';
-import { type Evidence, keyShape, type Shape, valueShape } from '../formats/shape.ts';
 import type { Column } from '../model/types.ts';
-import { extentOf } from '../scan/ranges.ts';
-import type { PartShape, Table } from '../scan/table.ts';
+import type { Table } from '../scan/table.ts';
 import type { Input } from '../views/plan/plan.ts';
-import { declaredValueType } from './declared-columns.ts';
-import { evidenceOf } from './evidence.ts';
 import { withFormerTypes } from './former-types.ts';
 import { maskedFieldsOf } from './masks.ts';
-import { sampleOf } from './sample.ts';
 import type { ViewShape } from './stored-view.ts';
 
 export interface TableSources {
@@ -43,7 +38,15 @@ export async function describeTable(
   const { records, hasAppendTimes } = await sampleOf(client, topic, extent.ranges);
   const columns = declared.get(topic) ?? [];
   const former = formerInputs?.find((input) => input.topic === topic);
-  const { key, value, source } = await shapesOf({ registry, topic, columns, former }, records);
+  const { key, value, source } = await shapesOf(
+    {
+      registry,
+      topic,
+      columns,
+      adjustSampled: (found, part) => withFormerTypes(found, part, former),
+    },
+    records,
+  );
   const hints = [...(key.hints ?? []), ...(value.hints ?? [])];
   return {
     topic,
@@ -57,39 +60,6 @@ export async function describeTable(
     ],
     extent,
     hasAppendTimes,
-  };
-}
-
-interface ShapeSources {
-  readonly registry: RegistryClient | undefined;
-  readonly topic: string;
-  /** Those of `CREATE TABLE`. */
-  readonly columns: readonly Column[];
-  readonly former?: Input | undefined;
-}
-
-export type Shapes = Pick<Table, 'key' | 'value' | 'source'>;
-
-/** The types of keys and values, as far as these records and their schemas show them. */
-export async function shapesOf(
-  { registry, topic, columns, former }: ShapeSources,
-  records: readonly RecordView[],
-): Promise<Shapes> {
-  const [keys, values] = await Promise.all([
-    evidenceOf(registry, { topic, part: 'key' }, records),
-    evidenceOf(registry, { topic, part: 'value' }, records),
-  ]);
-  const foundKey = withFormerTypes(keyShape(keys), 'key', hasSchemas(keys) ? undefined : former);
-  const foundValue = withFormerTypes(
-    valueShape(values),
-    'value',
-    hasSchemas(values) ? undefined : former,
-  );
-  const keyType = columns.find(({ name }) => name === '_key')?.type ?? foundKey.type;
-  return {
-    key: partShape({ ...foundKey, type: keyType }, keys),
-    value: partShape({ ...foundValue, type: declaredValueType(foundValue, columns) }, values),
-    source: hasSchemas(values) ? 'schemas' : 'records',
   };
 }
 
@@ -108,15 +78,6 @@ function viewParts({ kind, columns, key, isKeyUnique }: ViewShape) {
     hasAppendTimes: false,
     view: { kind, key, isKeyUnique },
   } as const;
-}
-
-function partShape(shape: Shape, evidence: Evidence): PartShape {
-  // No JSON begins with the byte of an id, so a topic may change from JSON to a schema at any time.
-  return { ...shape, hasSchemaIds: shape.type.kind === 'struct' || hasSchemas(evidence) };
-}
-
-function hasSchemas({ versions, samples }: Evidence): boolean {
-  return versions.length > 0 || samples.some(({ writer }) => writer !== undefined);
 }
 
 /** That topic can have any name. */

@@ -2,6 +2,8 @@
  * Defines in DuckDB the tables that one query names. Each topic begins as an empty table, for which
  * DuckDB can show its plan. The views that users see lie on top of that.
  */
+
+import { foldCase, scanColumns } from '@odradek/records';
 import { Limiter } from '@odradek/world';
 import {
   AS_OF,
@@ -17,12 +19,10 @@ import {
 } from '../catalog/relations.ts';
 import { describeTable, type TableSources } from '../catalog/table.ts';
 import { findTopic, readableTopics } from '../catalog/topics.ts';
-import { foldCase } from '../formats/hints.ts';
 import type { Description } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { type Column, columnsText, quotedName, type SqlType } from '../model/types.ts';
 import { installCatalog, isSystemTable, rewriteForEngine } from '../postgres/catalog/index.ts';
-import { scanColumns } from '../scan/columns.ts';
 import type { Table } from '../scan/table.ts';
 import type { Database } from './database.ts';
 import { checkReferences, checkTimeless, type Defined, lastName } from './guard.ts';

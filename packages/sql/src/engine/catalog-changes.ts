@@ -1,11 +1,10 @@
 /** Checks `CREATE TABLE` and `DROP TABLE`. Columns change what everybody reads, so they count as settings of the topic. */
 import type { Admin, TopicDescription } from '@odradek/client';
+import { declaredRow, foldCase } from '@odradek/records';
 import { nearestName } from '@odradek/world/text';
-import { declaredRow } from '../catalog/declared-columns.ts';
 import type { CatalogChange } from '../catalog/stored-catalog.ts';
 import { describeTable, type TableSources } from '../catalog/table.ts';
 import { allows, findTopic } from '../catalog/topics.ts';
-import { foldCase } from '../formats/hints.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { Column } from '../model/types.ts';
 import type { Table } from '../scan/table.ts';

@@ -2,7 +2,7 @@
  * What a query may name. DuckDB's own settings keep it from files and from the network. This keeps
  * it from DuckDB's view of itself, and from the scans that lie beneath the masks.
  */
-import { foldCase } from '../formats/hints.ts';
+import { foldCase } from '@odradek/records';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { isSystemFunction } from '../postgres/catalog/index.ts';
 import { type Path, type References } from './references.ts';

@@ -1,11 +1,11 @@
 /** Answers the reads of a materialized view from the state of its workers, if they only need a few keys. */
 import { DuckDBTableFunction } from '@duckdb/node-api';
 import duckdb from '@duckdb/node-bindings';
+import { builderOf } from '@odradek/records';
 import { fieldColumns } from '../catalog/relations.ts';
-import { builderOf } from '../columns/builder.ts';
-import { duckTypeOf, fillVector } from '../columns/fill-vector.ts';
 import type { Column } from '../model/types.ts';
 import { plannedReads } from '../scan/bounds.ts';
+import { duckTypeOf, fillVector } from '../scan/fill-vector.ts';
 import { valueWriter } from '../views/records/fill-builder.ts';
 import type { Row } from '../views/values/value.ts';
 import { type BoundTopic, ROWS_SUFFIX } from './binder.ts';

@@ -1,12 +1,13 @@
 /** Replaces the empty tables of a bound query by scans of the records that it needs, and reports on them. */
+
 import type { Admin } from '@odradek/client';
+import { offsetCount, scanColumns } from '@odradek/records';
 import { presentQuery } from '../catalog/relations.ts';
 import type { Progress, Summary } from '../model/session.ts';
 import type { SqlError } from '../model/sql-error.ts';
 import { quotedName } from '../model/types.ts';
 import { type PlannedRead, plannedReads, widest } from '../scan/bounds.ts';
-import { scanColumns } from '../scan/columns.ts';
-import { narrowed, offsetCount } from '../scan/ranges.ts';
+import { narrowed } from '../scan/narrowing.ts';
 import type { Readers } from '../scan/readers.ts';
 import { TopicSource } from '../scan/topic-source.ts';
 import { type BoundQuery, type BoundTopic, ROWS_SUFFIX, SCHEMA } from './binder.ts';

@@ -1,6 +1,7 @@
 /** Parses a query with DuckDB, and lists all that it names. Nothing is bound or run before that list was checked. */
+
+import { foldCase } from '@odradek/records';
 import * as z from 'zod/mini';
-import { foldCase } from '../formats/hints.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { SUPPORTED } from './commands.ts';
 import type { Database } from './database.ts';

@@ -1,7 +1,8 @@
 /** The bodies of requests. A misspelled field is refused, since it could change the answer. */
+
+import { sqlType } from '@odradek/records/type-schema';
 import * as z from 'zod/mini';
 import { LOOK_UP_KEYS_MAX } from '../model/limits.ts';
-import { sqlType } from '../model/type-schema.ts';
 
 const text = z.nullable(z.string());
 const parameter = z.union(

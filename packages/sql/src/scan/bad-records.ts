@@ -1,5 +1,5 @@
 /** What a query says about a record that does not fit its columns. */
-import type { Misfit } from '../columns/misfit.ts';
+import type { Misfit } from '@odradek/records';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { Table } from './table.ts';
 

@@ -1,16 +1,19 @@
 /** Fetches one thread's share of a scan, and decodes it into chunks of columns. */
 import type { RecordBlock } from '@odradek/client';
 import type { RegistryClient } from '@odradek/client/schema-registry';
+import {
+  blocksOf,
+  Misfit,
+  MissingSchema,
+  offsetCount,
+  type Range,
+  RowBuilder,
+} from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
-import { Misfit } from '../columns/misfit.ts';
 import { clientOf, registryOf } from '../model/access.ts';
 import type { SqlError } from '../model/sql-error.ts';
 import { badRecordError, badRecordText } from './bad-records.ts';
-import { blocksOf } from './blocks.ts';
 import type { Chunk, ScanRequest } from './messages.ts';
-import { MissingSchema } from './part-reader.ts';
-import { offsetCount, type Range } from './ranges.ts';
-import { RowBuilder } from './row-builder.ts';
 
 /** Why the decoding of a block was interrupted. */
 type Pause =

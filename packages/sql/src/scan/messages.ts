@@ -1,11 +1,9 @@
 /** What the engine's main thread and its reader threads tell each other. */
 import type { MessagePort } from 'node:worker_threads';
-import type { ColumnData } from '../columns/builder.ts';
+import type { ColumnData, Range, ScanColumn } from '@odradek/records';
 import type { Access } from '../model/access.ts';
 import type { Failure } from '../model/sql-error.ts';
 import type { Interval } from './bounds.ts';
-import type { ScanColumn } from './columns.ts';
-import type { Range } from './ranges.ts';
 import type { Table } from './table.ts';
 
 export interface ScanRequest {

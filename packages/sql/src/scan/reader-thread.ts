@@ -3,7 +3,7 @@
 import { writeSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { parentPort } from 'node:worker_threads';
-import { buffersOf } from '../columns/builder.ts';
+import { buffersOf } from '@odradek/records';
 import { failureOf } from '../model/failure.ts';
 import { ChunkReader } from './chunks.ts';
 import { Counter, type ScanMessage, type ScanTask } from './messages.ts';

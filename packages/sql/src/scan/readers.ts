@@ -8,6 +8,7 @@ import {
   receiveMessageOnPort,
   Worker,
 } from 'node:worker_threads';
+import { offsetCount, type Range } from '@odradek/records';
 import { errorOf } from '../model/failure.ts';
 import {
   type Chunk,
@@ -16,7 +17,6 @@ import {
   type ScanRequest,
   type ScanTask,
 } from './messages.ts';
-import { offsetCount, type Range } from './ranges.ts';
 
 const THREADS_MAX = Math.min(availableParallelism(), 4);
 /** Fewer are read in the time that a thread takes to connect. */

@@ -1,14 +1,8 @@
 /** A topic as one query sees it. */
-import type { Shape } from '../formats/shape.ts';
-import type { Extent } from './ranges.ts';
+import type { Extent, Shapes } from '@odradek/records';
 
-export interface Table {
+export interface Table extends Shapes {
   readonly topic: string;
-  readonly key: PartShape;
-  /** The fields of a struct are columns. Any other type is the column `_value`. */
-  readonly value: PartShape;
-  /** Of the columns that are not declared. */
-  readonly source: 'schemas' | 'records';
   readonly declaredColumns: readonly string[];
   readonly maskedFields: readonly string[];
   /** At the start of the query. */
@@ -23,9 +17,4 @@ export interface WrittenView {
   /** The names of the columns in the keys of its records. */
   readonly key: readonly string[];
   readonly isKeyUnique: boolean;
-}
-
-export interface PartShape extends Shape {
-  /** Whether bytes that begin like a schema id have one. */
-  readonly hasSchemaIds: boolean;
 }

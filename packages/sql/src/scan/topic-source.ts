@@ -1,12 +1,11 @@
 /** Offers the records of one topic to DuckDB as a table function, and counts what was read. */
 import { type DuckDBDataChunk, DuckDBTableFunction } from '@duckdb/node-api';
 import duckdb from '@duckdb/node-bindings';
-import { duckTypeOf, fillVector } from '../columns/fill-vector.ts';
+import { offsetCount, scanColumns } from '@odradek/records';
 import { sqlErrorOf } from '../model/failure.ts';
 import type { SqlError } from '../model/sql-error.ts';
-import { scanColumns } from './columns.ts';
+import { duckTypeOf, fillVector } from './fill-vector.ts';
 import type { ScanRequest } from './messages.ts';
-import { offsetCount } from './ranges.ts';
 import type { Readers, Scan } from './readers.ts';
 
 /** A query that reads a topic in two places counts its records twice. */

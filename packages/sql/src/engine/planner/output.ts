@@ -1,5 +1,5 @@
 /** Decides on the key of a view's records, and on what is left to its output. */
-import { foldCase } from '../../formats/hints.ts';
+import { foldCase } from '@odradek/records';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import type { Column } from '../../model/types.ts';
 import type { Output, PlanOptions } from '../../views/plan/plan.ts';

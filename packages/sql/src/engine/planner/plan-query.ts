@@ -1,8 +1,8 @@
 /** Plans a continuous query. DuckDB has bound it; all that follows is ours. */
 
+import { scanColumns } from '@odradek/records';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { typeText } from '../../model/types.ts';
-import { scanColumns } from '../../scan/columns.ts';
 import { type Input, PLAN_VERSION, type Plan, type PlanOptions } from '../../views/plan/plan.ts';
 import { at, type Relation, relationsIn, typesOf } from '../../views/plan/relation.ts';
 import type { BoundQuery } from '../binder.ts';

@@ -1,6 +1,7 @@
 /** The relations for the empty tables that the binder has defined. */
+
+import { scanColumns } from '@odradek/records';
 import { capturedRow, keptColumns } from '../../catalog/relations.ts';
-import { scanColumns } from '../../scan/columns.ts';
 import type { Table } from '../../scan/table.ts';
 import { bytesOf } from '../../views/expressions/text/utf8.ts';
 import { call, column, constant } from '../../views/plan/expression.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { extentOf } from '../../scan/ranges.ts';
+import { extentOf } from '@odradek/records';
 import { jsonRecords, testCluster } from '../../testing/test-cluster.ts';
 import { Feed } from './feed.ts';
 

@@ -1,8 +1,8 @@
 /** `SUBSCRIBE`: the present rows of a query, then one empty batch, and then each change. */
 import type { Client, RecordBlock } from '@odradek/client';
 import type { RegistryClient } from '@odradek/client/schema-registry';
+import { Misfit } from '@odradek/records';
 import { assert } from '@odradek/world/assert';
-import { Misfit } from '../../columns/misfit.ts';
 import type { Cell } from '../../model/types.ts';
 import { badRecordError, badRecordText } from '../../scan/bad-records.ts';
 import type { Table } from '../../scan/table.ts';

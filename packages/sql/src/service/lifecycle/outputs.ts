@@ -7,10 +7,10 @@ import {
   type TopicDescription,
 } from '@odradek/client';
 import { type RegistryClient, RegistryError } from '@odradek/client/schema-registry';
+import { offsetsAt } from '@odradek/records';
 import { pause } from '@odradek/world/node';
 import { allows, topicNamed } from '../../catalog/topics.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
-import { offsetsAt } from '../../scan/ranges.ts';
 import type { Plan } from '../../views/plan/plan.ts';
 import type { SchemaIds } from '../../views/records/output-encoder.ts';
 import { outputSchemas } from '../../views/records/output-schemas.ts';

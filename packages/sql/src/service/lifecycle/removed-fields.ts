@@ -1,9 +1,8 @@
 /** Finds the fields that a view uses and that the newest schemas of its inputs lack. New records have null for them. */
 import { type RegistryClient, RegistryError } from '@odradek/client/schema-registry';
+import { foldCase, type Hints, type Shape, valueShape } from '@odradek/records';
 import { some } from '@odradek/world/text';
 import { planOf, type ViewVersion } from '../../catalog/stored-view.ts';
-import { foldCase, type Hints } from '../../formats/hints.ts';
-import { type Shape, valueShape } from '../../formats/shape.ts';
 import type { Plan } from '../../views/plan/plan.ts';
 import { usedFieldsOf } from '../../views/plan/used-fields.ts';
 

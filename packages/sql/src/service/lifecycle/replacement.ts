@@ -1,5 +1,6 @@
 /** Decides what `CREATE OR REPLACE` does to a view. It changes nothing itself, so `EXPLAIN` can tell the same. */
 import { isDeepStrictEqual } from 'node:util';
+import { foldCase } from '@odradek/records';
 import {
   nextOf,
   planOf,
@@ -7,7 +8,6 @@ import {
   type ViewVersion,
   versionsOf,
 } from '../../catalog/stored-view.ts';
-import { foldCase } from '../../formats/hints.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { type Column, quotedName, typeText } from '../../model/types.ts';
 import { hasSameState, hasState } from '../../views/plan/explain.ts';

@@ -5,9 +5,9 @@ import {
   type TopicDescription,
   type TopicPartition,
 } from '@odradek/client';
+import { offsetsAt } from '@odradek/records';
 import type { Problem, StoredView, ViewVersion } from '../../catalog/stored-view.ts';
 import { topicNamed } from '../../catalog/topics.ts';
-import { offsetsAt } from '../../scan/ranges.ts';
 import { missingRight } from '../lifecycle/owner-rights.ts';
 import type { OwnParts } from '../lifecycle/parts.ts';
 

@@ -1,5 +1,5 @@
 /** Tells the failures that would come again with the same record from those that may pass. */
-import { Misfit } from '../../columns/misfit.ts';
+import { Misfit } from '@odradek/records';
 import { SqlError, type SqlState, sqlStates } from '../../model/sql-error.ts';
 import { EvaluationError } from '../../views/values/value.ts';
 import type { Finding } from './checks.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { UNCHANGED } from '../../formats/change-events.ts';
+import { UNCHANGED } from '@odradek/records';
 import { booleanType } from '../plan/expression.ts';
 import { encodeRow } from '../state/row-format.ts';
 import { DrivenOperator, growing, integer, text } from '../testing/driven-operator.ts';

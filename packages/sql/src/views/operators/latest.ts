@@ -1,5 +1,5 @@
 /** `latest()`, by the rules of `latestQuery`: in a partition the last offset wins, and among partitions the later time. */
-import { UNCHANGED } from '../../formats/change-events.ts';
+import { UNCHANGED } from '@odradek/records';
 import { type Latest, latestColumns } from '../plan/relation.ts';
 import { decodeRow, encodeRow } from '../state/row-format.ts';
 import type { Table } from '../state/tables.ts';

@@ -1,7 +1,7 @@
 /** All that a view needs to run. It is stored with the view, so no later DuckDB can change what it computes. */
+
+import type { PartShape, ScanColumn } from '@odradek/records';
 import type { Column } from '../../model/types.ts';
-import type { ScanColumn } from '../../scan/columns.ts';
-import type { PartShape } from '../../scan/table.ts';
 import type { Expression } from './expression.ts';
 import type { Relation } from './relation.ts';
 

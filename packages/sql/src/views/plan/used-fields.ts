@@ -1,5 +1,5 @@
 /** The fields of its inputs' values that a plan uses. Of a struct such as `after`, that is often only a part. */
-import { foldCase } from '../../formats/hints.ts';
+import { foldCase } from '@odradek/records';
 import type { SqlType } from '../../model/types.ts';
 import { textOf } from '../expressions/text/utf8.ts';
 import type { Expression } from './expression.ts';

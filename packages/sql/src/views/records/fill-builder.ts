@@ -1,6 +1,6 @@
 /** From the values that views compute with to the columns that DuckDB reads. */
 import { Buffer } from 'node:buffer';
-import type { Builder, FixedBuilder } from '../../columns/builder.ts';
+import type { Builder, FixedBuilder } from '@odradek/records';
 import type { Int, Row, Value } from '../values/value.ts';
 
 type Write = (value: Value) => void;

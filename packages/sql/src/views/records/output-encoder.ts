@@ -1,14 +1,9 @@
 /** Writes the rows of a view as keys and values with the schemas of `outputSchemas`. */
 import { Buffer } from 'node:buffer';
+import { avroDecoder, builderOf, durationText, ID_BYTES, isJson, Misfit } from '@odradek/records';
 import { parseAvro } from '@odradek/schemas';
 import { assert } from '@odradek/world/assert';
-import { builderOf } from '../../columns/builder.ts';
-import { durationText } from '../../columns/iso-times.ts';
-import { Misfit } from '../../columns/misfit.ts';
-import { avroDecoder } from '../../formats/avro/reader.ts';
-import { isJson } from '../../formats/json/scanner.ts';
 import { type Column, DECIMAL_DIGITS_MAX, quotedName, type SqlType } from '../../model/types.ts';
-import { ID_BYTES } from '../../scan/writers.ts';
 import type { Output } from '../plan/plan.ts';
 import { eachOf } from '../values/unrolled.ts';
 import { EvaluationError, type Int, type Row, type Value } from '../values/value.ts';

@@ -2,8 +2,7 @@
  * The Avro schemas of a view's topic. Every field is optional, and a nested record is named after
  * its path, so that a version with more or fewer columns is compatible.
  */
-import { JSON_TEXT } from '../../formats/connect/logical-types.ts';
-import { foldCase } from '../../formats/hints.ts';
+import { foldCase, JSON_TEXT } from '@odradek/records';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import {
   type Column,

@@ -1,5 +1,5 @@
 /** From the columns that decoders fill to the values that views compute with. */
-import type { Builder, FixedBuilder, ListBuilder } from '../../columns/builder.ts';
+import type { Builder, FixedBuilder, ListBuilder } from '@odradek/records';
 import { rowOf } from '../values/unrolled.ts';
 import { blankRow, intOf, type Value } from '../values/value.ts';
 

@@ -1,8 +1,7 @@
 /** Turns the records of an input into rows, with the decoders of one-off queries, so that both see the same values. */
 import type { RegistryClient } from '@odradek/client/schema-registry';
+import { MissingSchema, RowBuilder } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
-import { MissingSchema } from '../../scan/part-reader.ts';
-import { RowBuilder } from '../../scan/row-builder.ts';
 import type { Input } from '../plan/plan.ts';
 import { rowOf } from '../values/unrolled.ts';
 import type { Row } from '../values/value.ts';

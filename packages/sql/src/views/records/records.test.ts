@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type RegistryClient, RegistryError } from '@odradek/client/schema-registry';
+import { builderOf, Misfit, scanColumns } from '@odradek/records';
+import { read, schemaOf, shapeOf, struct } from '@odradek/records/testing';
 import { type ParsedSchema } from '@odradek/schemas';
 import { RecordView } from '@odradek/wire/records';
 import fc from 'fast-check';
-import { builderOf } from '../../columns/builder.ts';
-import { Misfit } from '../../columns/misfit.ts';
-import { select } from '../../columns/testing/in-duckdb.ts';
-import { read, schemaOf, shapeOf, struct } from '../../formats/testing/decoding.ts';
 import {
   type Column,
   type ScalarKind,
@@ -15,7 +13,7 @@ import {
   scalarKinds,
   typeText,
 } from '../../model/types.ts';
-import { scanColumns } from '../../scan/columns.ts';
+import { select } from '../../testing/in-duckdb.ts';
 import type { Input, Output } from '../plan/plan.ts';
 import { EvaluationError, intOf, type Row, type Value } from '../values/value.ts';
 import { valueWriter } from './fill-builder.ts';

@@ -1,7 +1,7 @@
 /** How far a view has come, from its committed offsets alone. So any process can ask, and the answer is the same. */
 import { type Admin, isBrokerError, SpecialTime } from '@odradek/client';
+import { offsetsAt } from '@odradek/records';
 import { decodeOffsetMetadata } from '@odradek/streams/operators';
-import { offsetsAt } from '../../scan/ranges.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Mark } from './marks.ts';
 import { hasWatermark, layoutOf, nameOf, type Stage } from './stages.ts';

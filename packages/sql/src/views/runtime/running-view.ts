@@ -1,11 +1,11 @@
 /** One process's share of a view: an instance of its Streams application, and what that cannot do by itself. */
 import { Client, clientOptionNames, type NodeClientOptions } from '@odradek/client';
 import type { RegistryClient } from '@odradek/client/schema-registry';
+import { Misfit } from '@odradek/records';
 import { type Endpoint, KafkaStreams, type NodeStreamsOptions } from '@odradek/streams';
 import type { RecordView } from '@odradek/wire/records';
 import type { Report } from '@odradek/world';
 import { pause } from '@odradek/world/node';
-import { Misfit } from '../../columns/misfit.ts';
 import { SqlError } from '../../model/sql-error.ts';
 import type { Input, Plan } from '../plan/plan.ts';
 import { OutputEncoder, type SchemaIds } from '../records/output-encoder.ts';

@@ -1,7 +1,7 @@
 /** One partition of one stage at work. It is deterministic, and knows neither a broker nor Streams. */
 import type { Buffer } from 'node:buffer';
+import { Misfit } from '@odradek/records';
 import { assert } from '@odradek/world/assert';
-import { Misfit } from '../../columns/misfit.ts';
 import { Dataflow } from '../operators/dataflow.ts';
 import type { Context, Emit } from '../operators/operator.ts';
 import type { Plan } from '../plan/plan.ts';

@@ -1,8 +1,8 @@
 /** Reads the keys of a view's topic for the tasks that take it over. */
 import { Buffer } from 'node:buffer';
 import type { Client } from '@odradek/client';
+import { blocksOf } from '@odradek/records';
 import { pause } from '@odradek/world/node';
-import { blocksOf } from '../../scan/blocks.ts';
 import type { FoundKey, Handover } from './handover.ts';
 import { extentsOf } from './progress.ts';
 

@@ -1,6 +1,7 @@
 /** A view as a Streams topology: each stage is a source, one operator, its store, and its sinks. */
 import type { Buffer } from 'node:buffer';
 import { serdes } from '@odradek/client';
+import type { Misfit } from '@odradek/records';
 import { type Store, Topology } from '@odradek/streams';
 import {
   bufferOf,
@@ -11,7 +12,6 @@ import {
   StoreDefinition,
 } from '@odradek/streams/operators';
 import type { RecordView } from '@odradek/wire/records';
-import type { Misfit } from '../../columns/misfit.ts';
 import type { Input } from '../plan/plan.ts';
 import { Tables } from '../state/tables.ts';
 import type { Row } from '../values/value.ts';

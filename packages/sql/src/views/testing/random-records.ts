@@ -1,5 +1,5 @@
 /** Records with nulls, deletes, disorder and edge values, for four topics that have the same columns. */
-import { UNCHANGED } from '../../formats/change-events.ts';
+import { UNCHANGED } from '@odradek/records';
 import { jsonTextOf } from '../../model/cell-json.ts';
 import type { Column, SqlType } from '../../model/types.ts';
 import { cellWriter } from '../expressions/cells.ts';

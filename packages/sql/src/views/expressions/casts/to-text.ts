@@ -1,5 +1,5 @@
 /** Casts to `VARCHAR`, which exist for all types. */
-import { decimalText } from '../../../columns/numerals.ts';
+import { decimalText } from '@odradek/records';
 import type { SqlType } from '../../../model/types.ts';
 import { at } from '../../plan/relation.ts';
 import type { Int, Row, Value } from '../../values/value.ts';

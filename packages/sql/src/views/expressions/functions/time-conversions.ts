@@ -1,5 +1,5 @@
 /** Between times and numbers, and between time zones. */
-import { daysOf } from '../../../columns/iso-times.ts';
+import { daysOf } from '@odradek/records';
 import type { Int } from '../../values/value.ts';
 import { type Functions, type Overload, plain, prepared, strict, typeAt } from '../definition.ts';
 import { fail, unsupported } from '../errors.ts';

@@ -1,5 +1,5 @@
 /** Reads times in a format. */
-import { daysOf } from '../../../columns/iso-times.ts';
+import { daysOf } from '@odradek/records';
 import type { Int } from '../../values/value.ts';
 import { constantAt, type Functions, type Overload, strict } from '../definition.ts';
 import { fail, refusal, unsupported } from '../errors.ts';

@@ -1,5 +1,5 @@
 /** Days and microseconds since 1970 in the proleptic Gregorian calendar, with DuckDB's limits. */
-import { daysOf } from '../../../columns/iso-times.ts';
+import { daysOf } from '@odradek/records';
 import type { Int } from '../../values/value.ts';
 import { fail } from '../errors.ts';
 import { add, divideDown, modulo, multiply } from '../integers.ts';

@@ -1,5 +1,5 @@
 /** Reads times and intervals as DuckDB's casts do. The result is `undefined` where those fail. */
-import { daysOf } from '../../../columns/iso-times.ts';
+import { daysOf } from '@odradek/records';
 import { SqlError } from '../../../model/sql-error.ts';
 import { type Int, intOf } from '../../values/value.ts';
 import { unsupported } from '../errors.ts';

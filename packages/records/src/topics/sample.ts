@@ -1,8 +1,7 @@
 /** Reads a few of the oldest and newest records of a topic, to learn what they look like. */
 import { type Client, SpecialTime, UnsupportedError } from '@odradek/client';
 import type { RecordView } from '@odradek/wire/records';
-import { SqlError, sqlStates } from '../model/sql-error.ts';
-import { blocksOf } from '../scan/blocks.ts';
+import { blocksOf, ScanError } from '../scan/blocks.ts';
 import { offsetsAt, type Range } from '../scan/ranges.ts';
 
 interface Sample {
@@ -91,7 +90,7 @@ async function read(
     }
   } catch (error) {
     // The query may not need what retention has just deleted.
-    if (!(error instanceof SqlError && error.code === sqlStates.recordsDeleted)) throw error;
+    if (!(error instanceof ScanError && error.reason === 'deleted')) throw error;
     hasAppendTimes = false;
   }
   return { records, hasAppendTimes };

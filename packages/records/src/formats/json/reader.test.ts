@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { isUtf8 } from 'node:buffer';
 import { test } from 'node:test';
+import { query, select } from '@odradek/sql/testing/in-duckdb';
 import fc from 'fast-check';
-import { query, select } from '../../columns/testing/in-duckdb.ts';
 import { type SqlType, typeText } from '../../model/types.ts';
 import { valueShape } from '../shape.ts';
 import {

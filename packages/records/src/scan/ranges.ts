@@ -1,6 +1,5 @@
-/** The offsets that a query reads: those between a topic's ends, narrowed by the query's conditions. */
+/** The offsets between the ends of a topic. */
 import { type Admin, SpecialTime, type TopicDescription } from '@odradek/client';
-import type { Bounds } from './bounds.ts';
 
 export interface Range {
   readonly partition: number;
@@ -15,9 +14,6 @@ export interface Extent {
   /** The number of offsets from the first open transaction on. */
   readonly heldBackCount: number;
 }
-
-/** The clock of a new leader may be behind that of the last one by this much. */
-const CLOCK_SKEW_MS = 60_000;
 
 export async function extentOf(admin: Admin, topic: TopicDescription): Promise<Extent> {
   const at = (timestamp: number, isolation?: 'read_uncommitted') =>
@@ -35,31 +31,6 @@ export async function extentOf(admin: Admin, topic: TopicDescription): Promise<E
     end: Math.max(end, written.get(partition) ?? end),
   }));
   return { ranges, heldBackCount: offsetCount(heldBack) };
-}
-
-/**
- * A record may follow one with a later time, if producers set the times. So an upper bound on the
- * time only ends a range if the broker sets them.
- */
-export async function narrowed(
-  admin: Admin,
-  table: { readonly topic: string; readonly extent: Extent; readonly hasAppendTimes: boolean },
-  { partitions, offsets, times }: Bounds,
-): Promise<Range[]> {
-  const chosen = table.extent.ranges.filter(({ partition }) => partitions(partition));
-  const at = (timestamp: number) => offsetsAt(admin, table.topic, chosen, timestamp);
-  const hasEnd = table.hasAppendTimes && times.max >= 0 && times.max < Number.MAX_SAFE_INTEGER;
-  const [starts, ends] = await Promise.all([
-    times.min > 0 ? at(Math.min(times.min, Number.MAX_SAFE_INTEGER)) : undefined,
-    hasEnd ? at(times.max + CLOCK_SKEW_MS) : undefined,
-  ]);
-  return chosen
-    .map(({ partition, start, end }) => ({
-      partition,
-      start: Math.max(start, offsets.min, starts ? (starts.get(partition) ?? end) : start),
-      end: Math.min(end, offsets.max + 1, ends?.get(partition) ?? end),
-    }))
-    .filter(({ start, end }) => start < end);
 }
 
 export function offsetCount(ranges: readonly Pick<Range, 'start' | 'end'>[]): number {

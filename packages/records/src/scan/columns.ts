@@ -1,7 +1,7 @@
 /** The columns that a scan of a topic can deliver. The tables that users see are views of them. */
 
 import type { Column, SqlType } from '../model/types.ts';
-import type { Table } from './table.ts';
+import type { Shapes } from './shapes.ts';
 
 export interface ScanColumn extends Column {
   readonly source: RecordSource | { readonly field: string };
@@ -32,7 +32,7 @@ export const headersType = {
 } as const satisfies SqlType;
 
 /** Where a query uses no column, DuckDB asks for the first, so that one needs no decoding. */
-export function scanColumns({ key, value }: Pick<Table, 'key' | 'value'>): ScanColumn[] {
+export function scanColumns({ key, value }: Pick<Shapes, 'key' | 'value'>): ScanColumn[] {
   const columns: ScanColumn[] = [
     { name: '_partition', type: { kind: 'integer' }, source: 'partition' },
     { name: '_offset', type: { kind: 'bigint' }, source: 'offset' },

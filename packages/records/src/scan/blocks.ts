@@ -1,13 +1,23 @@
 /** Fetches ranges of a topic, and ends when all of them were read. */
 import { type Client, isBrokerError, type RecordBlock } from '@odradek/client';
 import { some } from '@odradek/world/text';
-import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { Range } from './ranges.ts';
 
 interface FetchedBlock {
   /** It may go on after the range. */
   readonly block: RecordBlock;
   readonly range: Range;
+}
+
+/** The records of a range cannot be read. */
+export class ScanError extends Error {
+  override readonly name = 'ScanError';
+  readonly reason: 'deleted' | 'stalled';
+
+  constructor(reason: ScanError['reason'], message: string) {
+    super(message);
+    this.reason = reason;
+  }
 }
 
 /** A range may end with offsets that give no block, such as the marker of a transaction. */
@@ -58,17 +68,15 @@ export async function* blocksOf(
   }
 }
 
-function deleted(topic: string): SqlError {
-  return new SqlError(
-    sqlStates.recordsDeleted,
-    `Records of ${topic} were deleted before the query had read them, usually by retention. Run it again, or leave out the oldest records with a condition on _timestamp.`,
-  );
+function deleted(topic: string): ScanError {
+  const message = `Records of ${topic} were deleted before they were read, usually by retention.`;
+  return new ScanError('deleted', message);
 }
 
-function stalled(topic: string, partitions: readonly number[]): SqlError {
+function stalled(topic: string, partitions: readonly number[]): ScanError {
   const names = some(partitions.map((partition) => `${topic}-${partition}`));
-  return new SqlError(
-    sqlStates.connectionFailure,
+  return new ScanError(
+    'stalled',
     `No record of ${names} could be fetched for ${STALL_MS_MAX / 1000} seconds. odradek doctor shows whether a leader or the tier is unavailable.`,
   );
 }

@@ -5,7 +5,7 @@ import type { RecordView } from '@odradek/wire/records';
 import { type Builder, builderOf } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
 import { type Decode, decoderOf } from '../formats/decoder.ts';
-import type { PartShape } from './table.ts';
+import type { PartShape } from './shapes.ts';
 import {
   ID_BYTES,
   idHeaderOf,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { select } from '@odradek/sql/testing/in-duckdb';
 import fc from 'fast-check';
 import { buffersOf, builderOf } from './builder.ts';
-import { select } from './testing/in-duckdb.ts';
 
 test('chunks keep their values across growth, nulls, truncation and transfer', async () => {
   const builder = builderOf({ kind: 'list', items: { kind: 'varchar' } });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { query, select } from '@odradek/sql/testing/in-duckdb';
 import fc from 'fast-check';
 import { type SqlType, typeText } from '../model/types.ts';
 import { builderOf } from './builder.ts';
 import { fromText } from './conversions.ts';
 import { Misfit } from './misfit.ts';
-import { query, select } from './testing/in-duckdb.ts';
 
 /** How DuckDB prints what each text became; `null` for a misfit. */
 async function converted(type: SqlType, texts: readonly string[]): Promise<unknown[]> {

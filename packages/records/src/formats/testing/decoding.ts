@@ -1,10 +1,10 @@
 /** What the tests of all formats do with records. */
 import assert from 'node:assert/strict';
 import { loadFormat, type ParsedSchema, type SchemaType } from '@odradek/schemas';
+import { select } from '@odradek/sql/testing/in-duckdb';
 import fc from 'fast-check';
 import { type Builder, builderOf, type ColumnData } from '../../columns/builder.ts';
 import { Misfit } from '../../columns/misfit.ts';
-import { select } from '../../columns/testing/in-duckdb.ts';
 import type { SqlType } from '../../model/types.ts';
 import { decoderOf } from '../decoder.ts';
 import { type Sample, type Shape, valueShape } from '../shape.ts';

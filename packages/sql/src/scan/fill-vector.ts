@@ -1,9 +1,9 @@
 /** Hands the values of builders to DuckDB, with a few native calls for each column. */
 import * as api from '@duckdb/node-api';
 import duckdb from '@duckdb/node-bindings';
+import { type ColumnData, INLINE_BYTES_MAX } from '@odradek/records';
 import { assert } from '@odradek/world/assert';
 import type { ScalarKind, SqlType } from '../model/types.ts';
-import { type ColumnData, INLINE_BYTES_MAX } from './column-data.ts';
 
 const WORD = 2 ** 32;
 

@@ -1,9 +1,9 @@
 /** Shows the values of a builder to a real DuckDB, through a table function. */
 import { DuckDBInstance, DuckDBTableFunction, type Json } from '@duckdb/node-api';
 import duckdb from '@duckdb/node-bindings';
-import type { SqlType } from '../../model/types.ts';
-import type { Builder, ColumnData } from '../builder.ts';
-import { duckTypeOf, fillVector } from '../fill-vector.ts';
+import type { Builder, ColumnData } from '@odradek/records';
+import type { SqlType } from '../model/types.ts';
+import { duckTypeOf, fillVector } from '../scan/fill-vector.ts';
 
 const connection = await (await DuckDBInstance.create(':memory:', { threads: '1' })).connect();
 await connection.run("SET TimeZone = 'UTC'");

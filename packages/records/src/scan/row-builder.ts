@@ -5,9 +5,9 @@ import { type Builder, builderOf, type ColumnData } from '../columns/builder.ts'
 import { Misfit } from '../columns/misfit.ts';
 import { headersType, type RecordSource, type ScanColumn } from './columns.ts';
 import { PartReader } from './part-reader.ts';
-import type { Table } from './table.ts';
+import type { Shapes } from './shapes.ts';
 
-type Shapes = Pick<Table, 'key' | 'value'>;
+type Parts = Pick<Shapes, 'key' | 'value'>;
 
 interface Filler {
   readonly builder: Builder;
@@ -27,7 +27,7 @@ export class RowBuilder {
   readonly #wholeValues: (readonly [string, Builder])[] = [];
   #byteCount = 0;
 
-  constructor({ table, columns }: { table: Shapes; columns: readonly ScanColumn[] }) {
+  constructor({ table, columns }: { table: Parts; columns: readonly ScanColumn[] }) {
     this.#columns = columns;
     this.#fillers = columns.flatMap(({ source }) =>
       typeof source === 'string' ? fillerOf(source, table) : [],
@@ -113,7 +113,7 @@ function partsOf(path: string, builder: Builder): (readonly [string, Builder])[]
   ]);
 }
 
-function fillerOf(source: RecordSource, table: Shapes): Filler {
+function fillerOf(source: RecordSource, table: Parts): Filler {
   switch (source) {
     case 'partition': {
       const builder = builderOf({ kind: 'integer' });

@@ -1,0 +1,15 @@
+/** What the keys and values of a topic are, as one reader sees them. */
+import type { Shape } from '../formats/shape.ts';
+
+export interface Shapes {
+  readonly key: PartShape;
+  /** The fields of a struct are columns. Any other type is the column `_value`. */
+  readonly value: PartShape;
+  /** Of the columns that are not declared. */
+  readonly source: 'schemas' | 'records';
+}
+
+export interface PartShape extends Shape {
+  /** Whether bytes that begin like a schema id have one. */
+  readonly hasSchemaIds: boolean;
+}
