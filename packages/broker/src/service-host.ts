@@ -123,6 +123,11 @@ export class ServiceHost {
       : undefined;
   }
 
+  /** The claim by which the listener names the user of a token; `undefined` if it takes no tokens. */
+  get subjectClaim(): string | undefined {
+    return this.#parts.security.subjectClaimOf(this.listener.name);
+  }
+
   /** The listener's current keys. Throws `ConfigError` if it has none. */
   readonly tls = (): ServerTls => {
     const { name } = this.listener;

@@ -146,6 +146,11 @@ export class Security {
     this.#followers.push(follow);
   }
 
+  /** `undefined` if the listener takes no tokens. */
+  subjectClaimOf(listener: string): string | undefined {
+    return this.#mechanisms.get(listener)?.get('OAUTHBEARER')?.subjectClaim;
+  }
+
   /** Who a client of the listener would be with this login and this verified certificate. */
   async identify(
     listener: string,

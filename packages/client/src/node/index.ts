@@ -10,6 +10,13 @@
  * ```
  */
 export * from '../index.ts';
+export { type ClaimedUser, claimedUser } from './claimed-user.ts';
 // Replaces the export of the same name that needs a `World`.
 export { Client, type NodeClientOptions } from './client.ts';
+export {
+  type AcceptedLogin,
+  ClusterLogins,
+  type ClusterLoginsOptions,
+  TooManyLoginsError,
+} from './cluster-logins.ts';
 export { logIn } from './log-in.ts';

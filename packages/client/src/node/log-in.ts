@@ -4,7 +4,9 @@ import { AuthenticationError } from '../errors/errors.ts';
 import type { SaslSettings } from '../security/options.ts';
 import { Client, type NodeClientOptions } from './client.ts';
 
-type Login = { readonly username: string; readonly password: string } | { readonly token: string };
+export type Login =
+  | { readonly username: string; readonly password: string }
+  | { readonly token: string };
 
 const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const;
 

@@ -35,6 +35,7 @@ export const loginRoutes = [
       const { token, name, lifetimeMs } = await oidcOf(parts).finish(
         cookieOf(incoming, 'state'),
         body.search,
+        parts.options.subjectClaim,
       );
       const id = await parts.sessions
         .signIn({ type: 'token', token }, name, lifetimeMs)

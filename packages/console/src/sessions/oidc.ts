@@ -1,4 +1,5 @@
 /** Gets a user's access token from an OpenID Connect provider: authorization code flow with PKCE. */
+import { claimedUser } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
 import { LRUCache } from 'lru-cache';
 import * as openid from 'openid-client';
@@ -42,7 +43,7 @@ export class Oidc {
   }
 
   /** `state` comes from a cookie, which ties the provider's answer to the browser that began. */
-  async finish(state: string, search: string) {
+  async finish(state: string, search: string, subjectClaim: string | undefined) {
     const attempt = this.#attempts.get(state);
     if (attempt === undefined) throw new HttpError(400, 'This sign-in has expired. Try again.');
     this.#attempts.delete(state);
@@ -52,9 +53,11 @@ export class Oidc {
       .authorizationCodeGrant(await this.#provider.get(), url, checks)
       .catch(fail);
     const claims = tokens.claims();
+    const token = tokens.access_token;
+    const { name } = claimedUser({ token }, subjectClaim);
     return {
-      token: tokens.access_token,
-      name: String(claims?.['preferred_username'] ?? claims?.sub ?? 'user'),
+      token,
+      name: String(claims?.['preferred_username'] ?? name ?? claims?.sub ?? 'user'),
       lifetimeMs: tokens.expires_in && tokens.expires_in * 1000,
     };
   }

@@ -7,6 +7,8 @@ export interface ConsoleOptions {
   readonly client: NodeClientOptions;
   /** The SASL mechanisms with which users sign in. Without it, everybody is let in. */
   readonly loginMechanisms?: readonly string[] | undefined;
+  /** The claim by which the brokers name the user of a token; `sub` by default. */
+  readonly subjectClaim?: string | undefined;
   readonly oidc?: OidcOptions | undefined;
   readonly isReadOnly?: boolean | undefined;
   /** Each is `FIELD`, `TOPIC:FIELD` or `PREFIX*:FIELD`. */

@@ -23,7 +23,7 @@ import { askViewsOf } from './views.ts';
 type TopicFigures = Omit<Awaited<ReturnType<typeof measureTopics>>, 'partitions'>;
 type GroupFigures = Awaited<ReturnType<typeof measureGroups>>;
 
-interface User {
+export interface User {
   readonly name: string;
   readonly login: Login;
   readonly sasl: SaslSettings;

@@ -1,16 +1,19 @@
 /** Signs users in by connecting to the cluster with their credentials. */
 import { randomBytes } from 'node:crypto';
-import { AuthenticationError, logIn } from '@odradek/client';
+import {
+  AuthenticationError,
+  ClientError,
+  ClusterLogins,
+  TooManyLoginsError,
+} from '@odradek/client';
 import { HttpError, type Login } from '@odradek/rest';
 import { LRUCache } from 'lru-cache';
-import { LoginCheck } from './login-check.ts';
 import { Pace } from './pace.ts';
-import { type Common, clientOptionsOf, Session } from './session.ts';
+import { type Common, clientOptionsOf, Session, type User } from './session.ts';
 
 interface SignedIn {
   readonly user: string;
   readonly session: Session;
-  readonly check: LoginCheck;
 }
 
 const SESSIONS_MAX = 200;
@@ -20,11 +23,14 @@ const LOGINS_PER_SECOND = 50;
 const USER_LOGINS_PER_SECOND = 5;
 const USER_REQUESTS_PER_SECOND = 40;
 const PACED_NAMES_MAX = 1000;
+/** A request waits no longer to learn whether its session's credentials still hold. */
+const CHECK_MS_MAX = 2000;
 
 export class Sessions {
   readonly #common: Common;
   /** For everybody, if the console needs no login. */
   readonly #shared: Session | undefined;
+  readonly #cluster: ClusterLogins;
   readonly #logins = new Pace(LOGINS_PER_SECOND);
   readonly #loginsByName = pacesByName(USER_LOGINS_PER_SECOND);
   readonly #requestsByName = pacesByName(USER_REQUESTS_PER_SECOND);
@@ -36,8 +42,14 @@ export class Sessions {
   });
 
   constructor(common: Common) {
+    const { options } = common;
     this.#common = common;
-    this.#shared = common.options.loginMechanisms === undefined ? new Session(common) : undefined;
+    this.#shared = options.loginMechanisms === undefined ? new Session(common) : undefined;
+    this.#cluster = new ClusterLogins({
+      client: clientOptionsOf(options),
+      mechanisms: options.loginMechanisms ?? [],
+      subjectClaim: options.subjectClaim,
+    });
   }
 
   get signedInCount(): number {
@@ -47,7 +59,8 @@ export class Sessions {
   /** Ends the session if the cluster no longer accepts its credentials. */
   async find(id: string): Promise<Session | undefined> {
     if (this.#shared !== undefined) return this.#shared;
-    if ((await this.#byId.get(id)?.check.holds()) === false) this.signOut(id);
+    const user = this.#byId.get(id)?.session.user;
+    if (user !== undefined && !(await this.#holds(user))) this.signOut(id);
     return this.#byId.get(id)?.session;
   }
 
@@ -65,19 +78,16 @@ export class Sessions {
   async signIn(login: Login, name: string, lifetimeMs = LIFETIME_MS_MAX): Promise<string> {
     await this.#loginsByName.memo(name).take();
     await this.#logins.take();
-    const { options } = this.#common;
-    const mechanisms = options.loginMechanisms ?? [];
-    const sasl = await logIn(clientOptionsOf(options), login, mechanisms).catch(
-      (error: unknown) => {
-        if (!(error instanceof AuthenticationError)) throw error;
-        throw new HttpError(502, `The console ${error.message}. ${error.advice}`);
-      },
-    );
-    if (sasl !== undefined) {
-      const session = new Session(this.#common, { name, login, sasl });
-      const check = new LoginCheck(clientOptionsOf(options, sasl));
+    const accepted = await this.#cluster.check(login, { isFresh: true }).catch((error: unknown) => {
+      if (error instanceof TooManyLoginsError)
+        throw new HttpError(429, `${error.message}. ${error.advice}`);
+      if (!(error instanceof AuthenticationError)) throw error;
+      throw new HttpError(502, `The console ${error.message}. ${error.advice}`);
+    });
+    if (accepted !== undefined) {
+      const session = new Session(this.#common, { name, login, sasl: accepted.sasl });
       try {
-        return this.#add({ user: name, session, check }, lifetimeMs);
+        return this.#add({ user: name, session }, lifetimeMs);
       } catch (error) {
         await session.close();
         throw error;
@@ -94,6 +104,14 @@ export class Sessions {
   async close(): Promise<void> {
     this.#byId.clear();
     await this.#shared?.close();
+  }
+
+  /** A cluster that cannot be reached signs nobody out. */
+  #holds({ login, sasl }: User): Promise<boolean> {
+    return this.#cluster.holds(login, sasl, CHECK_MS_MAX).catch((error: unknown) => {
+      if (!(error instanceof ClientError)) throw error;
+      return !(error instanceof AuthenticationError);
+    });
   }
 
   #add(signedIn: SignedIn, lifetimeMs: number): string {

@@ -1,10 +1,8 @@
 /** Checks logins at the cluster, and keeps a session for each user. */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
-import { logIn } from '@odradek/client';
+import { ClusterLogins } from '@odradek/client';
 import { type Caller, HttpError, type Identity, type Login } from '@odradek/rest';
-import { LRUCache } from 'lru-cache';
-import * as z from 'zod/mini';
 import { codes, httpErrorOf } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { GatewayOptions } from '../base/options.ts';
@@ -15,20 +13,22 @@ export interface User extends Identity, Credentials {
   readonly key: string;
 }
 
-const CHECK_MS = 10_000;
 const IDLE_MS = 60_000;
 const anonymous: User = { principal: 'User:ANONYMOUS', key: '', login: undefined, sasl: undefined };
 
 export class Sessions {
   readonly #options: GatewayOptions;
   readonly #sessions = new Map<string, Session>();
-  readonly #checks = new LRUCache<string, Promise<User | undefined>>({
-    max: 10 * limits.sessions,
-    ttl: CHECK_MS,
-  });
+  readonly #logins: ClusterLogins;
 
   constructor(options: GatewayOptions) {
+    const { loginMechanisms: mechanisms, subjectClaim } = options;
     this.#options = options;
+    this.#logins = new ClusterLogins({
+      client: clientOptionsOf(options),
+      mechanisms,
+      subjectClaim,
+    });
   }
 
   get size(): number {
@@ -40,9 +40,17 @@ export class Sessions {
     if (this.#options.loginMechanisms === undefined) return anonymous;
     if (login === undefined) return undefined;
     const key = hash('sha256', JSON.stringify(login));
-    const check = this.#checks.get(key) ?? this.#check(key, login);
-    const user = await check;
-    return (user?.expiresAtMs ?? Infinity) > Date.now() ? user : undefined;
+    const accepted = await this.#logins.check(login).catch((error: unknown) => {
+      const { message } = httpErrorOf(error);
+      throw new HttpError(codes.unavailable, `The credentials cannot be checked: ${message}`);
+    });
+    if (accepted === undefined) {
+      this.#revoke(key);
+      return undefined;
+    }
+    const { principal = 'a token', holder = key, expiresAtMs, sasl } = accepted;
+    const user = { principal, key: holder, expiresAtMs, login, sasl };
+    return expiryOf(user) > Date.now() ? user : undefined;
   }
 
   userOf({ identity }: Caller): User {
@@ -61,12 +69,15 @@ export class Sessions {
   /** To be called about once a second. */
   sweep(): void {
     for (const [key, session] of this.#sessions) {
-      const { login } = session.credentials;
+      const { login, sasl } = session.credentials;
       if (session.holdCount === 0) {
         if (performance.now() - session.usedMs > IDLE_MS) this.#close(key);
-      } else if (login?.type === 'password' && !this.#checks.has(key)) {
-        // A broker keeps the connections of a deleted user, and a stream sends no further request.
-        void this.#check(key, login).catch(() => undefined);
+      } else if (login?.type === 'password' && sasl !== undefined) {
+        // A stream sends no further request, so nothing else would check its password.
+        this.#logins.holds(login, sasl).then(
+          (holds) => holds || this.#revoke(key),
+          () => undefined,
+        );
       }
     }
   }
@@ -76,34 +87,8 @@ export class Sessions {
     this.#sessions.clear();
   }
 
-  #check(key: string, login: Login): Promise<User | undefined> {
-    const options = this.#options;
-    const check = logIn(clientOptionsOf(options), login, options.loginMechanisms).then(
-      (sasl) => {
-        if (sasl !== undefined) return { key, login, sasl, ...this.#identityOf(login) };
-        this.#close(key, new HttpError(codes.unauthorized, 'The password is no longer valid.'));
-        // A user who is created a moment later need not wait.
-        this.#checks.delete(key);
-        return undefined;
-      },
-      (error: unknown) => {
-        this.#checks.delete(key);
-        const { message } = httpErrorOf(error);
-        throw new HttpError(codes.unavailable, `The credentials cannot be checked: ${message}`);
-      },
-    );
-    this.#checks.set(key, check);
-    return check;
-  }
-
-  /** The cluster has verified the token, so its claims can be trusted. */
-  #identityOf(login: Login): Identity & { readonly key?: string } {
-    if (login.type === 'password') return { principal: `User:${login.username}` };
-    const claims = claimsOf(login.token);
-    const { iss, sub, exp, [this.#options.subjectClaim ?? 'sub']: name } = claims;
-    const expiresAtMs = typeof exp === 'number' ? exp * 1000 : undefined;
-    if (typeof name !== 'string') return { principal: 'a token', expiresAtMs };
-    return { principal: `User:${name}`, expiresAtMs, key: JSON.stringify([iss, sub, name]) };
+  #revoke(key: string): void {
+    this.#close(key, new HttpError(codes.unauthorized, 'The password is no longer valid.'));
   }
 
   #open(user: User): Session {
@@ -131,14 +116,4 @@ export class Sessions {
 
 function expiryOf({ expiresAtMs = Infinity }: Credentials & Partial<Identity>): number {
   return expiresAtMs;
-}
-
-/** None for a token that is no JWT. */
-function claimsOf(token: string): Record<string, unknown> {
-  try {
-    const payload = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString();
-    return z.record(z.string(), z.unknown()).parse(JSON.parse(payload));
-  } catch {
-    return {};
-  }
 }

@@ -28,7 +28,6 @@ export function nodeGateway(host: ServiceHost, signal: AbortSignal): SocketServi
           const { addressOf, ...access } = userAccessOf(host, urls);
           return {
             ...access,
-            subjectClaim: settings.getFor(host.listener.name, 'sasl.oauthbearer.sub.claim.name'),
             registry: addressOf('schema.registry.listener'),
             sql: addressOf('sql.listener'),
             origins,

@@ -41,13 +41,13 @@ export function nodeSql(
         ...place,
         report: host.report,
         options() {
-          const { client, loginMechanisms, addressOf } = userAccessOf(host, urls);
+          const { client, addressOf, ...access } = userAccessOf(host, urls);
           return {
             ...own,
+            ...access,
             views,
             client: host.clientOptions,
             userClient: client,
-            loginMechanisms,
             registry: addressOf('schema.registry.listener'),
           };
         },

@@ -9,6 +9,7 @@ export function userAccessOf(host: ServiceHost, urls: ServicePlace['urls']) {
   return {
     client: { bootstrapServers: host.listenerAddress, tls },
     loginMechanisms: host.saslMechanisms,
+    subjectClaim: host.subjectClaim,
     addressOf(setting: ServiceListener) {
       const url = urls.get(setting);
       return url === undefined

@@ -5,11 +5,12 @@
  */
 import { Authorizer, storedAcls } from '@odradek/broker/security';
 import {
+  type AcceptedLogin,
   AuthenticationError,
   aclCreation,
   Client,
+  ClusterLogins,
   isBrokerError,
-  logIn,
   type NodeClientOptions,
 } from '@odradek/client';
 import {
@@ -39,6 +40,7 @@ export class ClusterAccess implements AccessControl {
   readonly #options: ClusterAccessOptions;
   readonly #report: Report;
   readonly #client: Client;
+  readonly #logins: ClusterLogins;
   /** `undefined` if the cluster has no authorizer. */
   #authorizer: Authorizer | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -59,11 +61,16 @@ export class ClusterAccess implements AccessControl {
     this.#options = options;
     this.#report = report;
     this.#client = new Client(options.client);
+    this.#logins = new ClusterLogins(options);
   }
 
   async authenticate({ login, clientAddress }: Credentials): Promise<Identity | undefined> {
     if (login === undefined) return undefined;
-    if (await this.#accepts(login)) return this.#identityOf(login);
+    const accepted = await this.#check(login);
+    if (accepted !== undefined) {
+      const { principal, expiresAtMs } = accepted;
+      return principal === undefined ? undefined : { principal, expiresAtMs };
+    }
     const claimed = login.type === 'password' ? login.username : undefined;
     this.#report.info('audit: a login failed', { clientAddress, claimed });
     return undefined;
@@ -86,9 +93,10 @@ export class ClusterAccess implements AccessControl {
     return this.stop();
   }
 
-  async #accepts(login: Login): Promise<boolean> {
+  async #check(login: Login): Promise<AcceptedLogin | undefined> {
     try {
-      return (await logIn(this.#options.client, login)) !== undefined;
+      // The router remembers a login too, and both times together would delay a revocation.
+      return await this.#logins.check(login, { isFresh: true });
     } catch (error) {
       const reason =
         error instanceof AuthenticationError
@@ -96,19 +104,6 @@ export class ClusterAccess implements AccessControl {
           : 'the cluster does not answer';
       throw new HttpError(503, `The credentials cannot be checked: ${reason}.`);
     }
-  }
-
-  /** The cluster has verified the token, so its claims can be trusted. */
-  #identityOf(login: Login): Identity | undefined {
-    if (login.type === 'password') return { principal: `User:${login.username}` };
-    const payload = Buffer.from(login.token.split('.')[1] ?? '', 'base64url').toString();
-    const claims: Record<string, unknown> = payload.startsWith('{') ? JSON.parse(payload) : {};
-    const { [this.#options.subjectClaim]: name, exp } = claims;
-    if (typeof name !== 'string') return undefined;
-    return {
-      principal: `User:${name}`,
-      expiresAtMs: typeof exp === 'number' ? exp * 1000 : undefined,
-    };
   }
 
   async #readAcls(): Promise<void> {

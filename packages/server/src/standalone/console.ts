@@ -23,7 +23,8 @@ export async function startStandaloneConsole(
   const hasOidc = config['console.oidc.issuer.url'] !== '';
   const method = config['authentication.method'] ?? (hasOidc ? 'BASIC' : null);
   const loginMechanisms = loginMechanismsOf(method, cluster.client);
-  const options = { ...cluster, ...consoleOptionsOf(config), loginMechanisms };
+  const subjectClaim = config['sasl.oauthbearer.sub.claim.name'];
+  const options = { ...cluster, ...consoleOptionsOf(config), loginMechanisms, subjectClaim };
   const report = new NodeReport({ level: 'info' });
   const { tls, ...address } = listenerOf(config, properties);
   const listener = await HttpListener.open({

@@ -6,14 +6,13 @@ import { ConfigError } from '@odradek/world';
 import { NodeReport } from '@odradek/world/node';
 import { type Properties, parseConfig, setting } from '@odradek/world/settings';
 import { checkExposure, checkedSecret, gatewaySettings } from '../services/gateway-settings.ts';
-import { accessSettings, listenerOf, listenerSettings, renewed } from './security.ts';
+import { listenerOf, listenerSettings, renewed } from './security.ts';
 import { loginMechanismsOf, loginSettings, refuseUnknownSettings } from './user-logins.ts';
 
 export const standaloneGatewaySettings = {
   ...listenerSettings('http://localhost:8082'),
   ...gatewaySettings,
   ...loginSettings,
-  'sasl.oauthbearer.sub.claim.name': accessSettings['sasl.oauthbearer.sub.claim.name'],
   'basic.auth.user.info': setting.password(
     "USER:PASSWORD for a schema registry that has other users than the cluster. Without it, the registry gets each caller's login.",
     null,

@@ -34,7 +34,8 @@ export async function startStandaloneSql(
   refuseUnknownSettings(standaloneSqlSettings, properties);
   const config = parseConfig(standaloneSqlSettings, properties);
   const loginMechanisms = loginMechanismsOf(config['authentication.method'], cluster.client);
-  const options = { ...cluster, ...sqlOptionsOf(config), loginMechanisms };
+  const subjectClaim = config['sasl.oauthbearer.sub.claim.name'];
+  const options = { ...cluster, ...sqlOptionsOf(config), loginMechanisms, subjectClaim };
   const report = new NodeReport({ level: 'info' });
   const audit = ({ topics, ...event }: AuditEvent): void =>
     report.info('audit', { ...event, topics: topics.join() });

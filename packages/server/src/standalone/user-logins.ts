@@ -1,13 +1,15 @@
-/** What the console and the SQL service have in common by themselves: they act as their users. */
+/** What the console, the gateway and the SQL service have in common by themselves: they act as their users. */
 import type { NodeClientOptions } from '@odradek/client';
 import { ConfigError } from '@odradek/world';
 import { type Properties, setting, unknownSettings } from '@odradek/world/settings';
+import { accessSettings } from './security.ts';
 
 export const loginSettings = {
   'authentication.method': setting.oneOf('NONE', 'BASIC')(
     'Whether visitors sign in. By default they do if the connection settings have SASL.',
     null,
   ),
+  'sasl.oauthbearer.sub.claim.name': accessSettings['sasl.oauthbearer.sub.claim.name'],
 };
 
 const mechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'OAUTHBEARER'];

@@ -1,31 +1,42 @@
 /** Checks logins by connecting to the cluster with them, and finds how a user's queries reach it. */
-import { hash } from 'node:crypto';
-import { AuthenticationError, Client, logIn, type NodeClientOptions } from '@odradek/client';
+import {
+  AuthenticationError,
+  Client,
+  ClusterLogins,
+  claimedUser,
+  type NodeClientOptions,
+  type SaslSettings,
+  TooManyLoginsError,
+} from '@odradek/client';
 import type { Login } from '@odradek/rest';
-import { LRUCache } from 'lru-cache';
-import * as z from 'zod/mini';
 import { type Access, clientOptionsOf, type PlainSasl } from '../model/access.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { SqlOptions } from './options.ts';
 
-/** Each statement logs in again, so this only saves the search for the mechanism. */
-const CACHE_MS = 10_000;
-const CACHED_MAX = 1000;
-const CHECKS_MAX = 32;
-
 export class Logins {
   readonly #options: SqlOptions;
-  readonly #accepted = new LRUCache<string, Promise<PlainSasl>>({ max: CACHED_MAX, ttl: CACHE_MS });
-  #checkCount = 0;
+  readonly #cluster: ClusterLogins;
 
   constructor(options: SqlOptions) {
     this.#options = options;
+    this.#cluster = new ClusterLogins({
+      client: clientOptionsOf(this.#access(undefined, undefined)),
+      mechanisms: options.loginMechanisms ?? [],
+      subjectClaim: options.subjectClaim,
+    });
+  }
+
+  /** The name that the brokers give the user, for the audit log, `current_user` and the owner of a view. */
+  userOf(login: Login | undefined): string {
+    if (login === undefined) return 'ANONYMOUS';
+    return claimedUser(login, this.#options.subjectClaim).name ?? 'a token';
   }
 
   /** Without a login, that of the connection settings. It is asked for each statement, since keys and tokens are renewed. */
   async accessOf(login: Login | undefined): Promise<Access> {
     const { client, userClient = client } = this.#options;
-    return this.#access(login, await (login ? this.#checked(login) : plainSaslOf(userClient)));
+    const options = login ? { ...userClient, sasl: await this.#checked(login) } : userClient;
+    return this.#access(login, await plainSaslOf(options));
   }
 
   #access(login: Login | undefined, sasl: PlainSasl | undefined): Access {
@@ -38,44 +49,17 @@ export class Logins {
     };
   }
 
-  #checked(login: Login): Promise<PlainSasl> {
-    const key = hash('sha256', JSON.stringify(login));
-    const known = this.#accepted.get(key);
-    if (known !== undefined) return known;
-    if (this.#checkCount >= CHECKS_MAX)
-      throw new SqlError(sqlStates.tooBusy, 'Too many logins are being checked. Try again.');
-    this.#checkCount++;
-    const checking = this.#logIn(login).finally(() => this.#checkCount--);
-    checking.catch(() => this.#accepted.delete(key));
-    this.#accepted.set(key, checking);
-    return checking;
-  }
-
-  async #logIn(login: Login): Promise<PlainSasl> {
-    const options = clientOptionsOf(this.#access(login, undefined));
-    const mechanisms = this.#options.loginMechanisms ?? [];
-    const sasl = await logIn(options, login, mechanisms).catch((error: unknown) => {
+  async #checked(login: Login): Promise<SaslSettings> {
+    const accepted = await this.#cluster.check(login).catch((error: unknown) => {
+      if (error instanceof TooManyLoginsError)
+        throw new SqlError(sqlStates.tooBusy, `${error.message}. ${error.advice}`);
       if (!(error instanceof AuthenticationError)) throw error;
       const message = `The SQL service ${error.message}. ${error.advice}`;
       throw new SqlError(sqlStates.connectionFailure, message);
     });
-    const accepted = sasl && (await plainSaslOf({ ...options, sasl }));
-    if (accepted !== undefined) return accepted;
+    if (accepted !== undefined) return accepted.sasl;
     const what = login.type === 'token' ? 'token' : 'user name and password';
     throw new SqlError(sqlStates.invalidLogin, `The cluster does not accept this ${what}.`);
-  }
-}
-
-/** For the audit log and `current_user`. The cluster decides on rights by itself. */
-export function userOf(login: Login | undefined): string {
-  if (login?.type !== 'token') return login?.username ?? 'ANONYMOUS';
-  try {
-    const claims: unknown = JSON.parse(
-      Buffer.from(login.token.split('.')[1] ?? '', 'base64url').toString(),
-    );
-    return z.object({ sub: z.string() }).parse(claims).sub;
-  } catch {
-    return 'a token';
   }
 }
 

@@ -9,6 +9,8 @@ export interface SqlOptions {
   readonly userClient?: NodeClientOptions | undefined;
   /** The SASL mechanisms with which users log in. Without it, everybody is let in. */
   readonly loginMechanisms?: readonly string[] | undefined;
+  /** The claim by which the brokers name the user of a token; `sub` by default. */
+  readonly subjectClaim?: string | undefined;
   readonly registry?: { readonly url: string; readonly tls?: TlsSettings | undefined } | undefined;
   /** Each is `FIELD`, `TOPIC:FIELD` or `PREFIX*:FIELD`. */
   readonly maskedFields?: readonly string[] | undefined;

@@ -22,7 +22,7 @@ import type {
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { ViewStatus } from '../model/view-status.ts';
 import { EnginePool } from './engine-pool.ts';
-import { Logins, userOf } from './logins.ts';
+import { Logins } from './logins.ts';
 import type { AuditEvent, SqlOptions } from './options.ts';
 import { Slots } from './slots.ts';
 import { type Request, type ServiceParts, Statement } from './statement.ts';
@@ -87,7 +87,7 @@ export class SqlService implements Sessions {
       const error = sqlErrorOf(thrown);
       const outcome = error.code === sqlStates.invalidLogin ? 'denied' : 'failed';
       this.#parts.audit({
-        user: userOf(login),
+        user: this.#parts.logins.userOf(login),
         address,
         statement: undefined,
         topics: [],
@@ -111,7 +111,7 @@ class UserSession implements Session {
   readonly #visitor: Visitor;
 
   constructor(parts: ServiceParts, visitor: Visitor) {
-    this.user = userOf(visitor.login);
+    this.user = parts.logins.userOf(visitor.login);
     this.#parts = parts;
     this.#visitor = visitor;
   }

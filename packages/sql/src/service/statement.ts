@@ -16,7 +16,7 @@ import { SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
 import type { EnginePool } from './engine-pool.ts';
 import { installEngine } from './installation.ts';
 import type { ViewResult } from './lifecycle/statements.ts';
-import { type Logins, userOf } from './logins.ts';
+import type { Logins } from './logins.ts';
 import type { AuditEvent, SqlOptions } from './options.ts';
 import type { Slots } from './slots.ts';
 import type { SubscriptionSlots } from './subscription-slots.ts';
@@ -55,7 +55,7 @@ export class Statement {
   constructor(parts: ServiceParts, request: Request) {
     this.#parts = parts;
     this.#request = request;
-    this.#user = userOf(request.visitor.login);
+    this.#user = parts.logins.userOf(request.visitor.login);
   }
 
   async *outputs(): AsyncGenerator<Output, Summary> {

@@ -160,15 +160,17 @@ function oauthOf({ world, settings, fetchText, readFile, keep }: MechanismParts)
     fetchText: (address) => fetchText(address, undefined, loginTls(address, options, readFile)),
   });
   keep(keys);
-  return oauthBearer(
+  const subjectClaim = now.get('sasl.oauthbearer.sub.claim.name');
+  const mechanism = oauthBearer(
     signedTokens(world, keys.keyOf, {
       ...expectedClaims(now, world.report),
       clockSkewSeconds: now.get('sasl.oauthbearer.clock.skew.seconds'),
-      subjectClaim: now.get('sasl.oauthbearer.sub.claim.name'),
+      subjectClaim,
       scopeClaim: now.get('sasl.oauthbearer.scope.claim.name'),
       requiredScopes: [...scopesOf(options.get('requiredScope'))],
     }),
   );
+  return { ...mechanism, subjectClaim };
 }
 
 function unsecuredOf(
@@ -192,5 +194,7 @@ function unsecuredOf(
     'unsigned OAuth tokens are accepted, as in Kafka: set sasl.oauthbearer.jwks.endpoint.url',
     { listener: settings.listener },
   );
-  return oauthBearer(unsecuredTokens(() => world.clock.nowMs(), unsecuredRules(options)));
+  const rules = unsecuredRules(options);
+  const mechanism = oauthBearer(unsecuredTokens(() => world.clock.nowMs(), rules));
+  return { ...mechanism, subjectClaim: rules.principalClaim };
 }

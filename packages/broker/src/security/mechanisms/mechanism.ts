@@ -6,6 +6,8 @@
  */
 export interface Mechanism {
   readonly name: string;
+  /** The claim that names the user, if the mechanism takes tokens. */
+  readonly subjectClaim?: string;
   begin(): Exchange;
   /** Rejects if no client could log in, for a cause that only a trial shows. */
   check?(): Promise<void>;
