@@ -42,6 +42,20 @@ const point = pointType((text) => {
   return { x: wkb.readDoubleLE(5), y: wkb.readDoubleLE(13), wkb, srid };
 });
 
+const wrappingInt64: ColumnType = {
+  schema: int64,
+  parse: (text) => asInt64(BigInt.asIntN(64, BigInt(text))),
+};
+
+const unsignedAsInt64: ColumnType = {
+  ...wrappingInt64,
+  // The length spares most values a second parse. It does not decide alone, because ZEROFILL pads.
+  lossIn: (text) =>
+    text.length >= 19 && BigInt(text) >= 2n ** 63n
+      ? 'values from 2^63 on, which are negative in events. To keep them, set bigint.unsigned.handling.mode=precise and take a snapshot'
+      : undefined,
+};
+
 export function eventsOf(
   { db, table, columns, key }: MysqlTable,
   config: MysqlConfig,
@@ -72,9 +86,10 @@ function typeOf(column: MysqlColumn, config: MysqlConfig): ColumnType {
     case 'int':
       return isUnsigned ? plainTypes.int64 : plainTypes.int32;
     case 'bigint':
-      return isUnsigned && config['bigint.unsigned.handling.mode'] === 'precise'
+      if (!isUnsigned) return wrappingInt64;
+      return config['bigint.unsigned.handling.mode'] === 'precise'
         ? { schema: schemas.decimal(0), parse: Decimal.parse }
-        : { schema: int64, parse: (text) => asInt64(BigInt.asIntN(64, BigInt(text))) };
+        : unsignedAsInt64;
     case 'float':
       return { schema: schemas.float32, parse: shortestFloat };
     case 'double':
