@@ -7,6 +7,7 @@ export {
   DataError,
   PermanentError,
   RetriableError,
+  SchemaRefusedError,
   TooLargeError,
 } from './data/errors.ts';
 export { fromJson, parseJson, toJsonText } from './data/json.ts';

@@ -18,3 +18,14 @@ export class RetriableError extends Error {
 
 /** A record that is larger than its topic or the producer allows. */
 export class TooLargeError extends DataError {}
+
+/** A converter can write no record with this schema, so skipping would lose all of them. */
+export class SchemaRefusedError extends DataError {
+  /** What has happened, as a clause and without the advice. */
+  readonly reason: string;
+
+  constructor(reason: string, advice: string) {
+    super(`${reason}. ${advice}`);
+    this.reason = reason;
+  }
+}

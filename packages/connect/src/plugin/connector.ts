@@ -1,6 +1,7 @@
 /** Connectors. A source is an async generator of batches; a sink gets batches, one at a time. */
 import type { TopicPartition } from '@odradek/client';
 import type { Report } from '@odradek/world';
+import type { SchemaRefusedError } from '../data/errors.ts';
 import type { Position, SinkRecord, SourceRecord } from '../data/record.ts';
 import type { Description } from './description.ts';
 import type { Problem, ProblemReporter } from './problem.ts';
@@ -74,6 +75,14 @@ export interface SourceTask<Config> extends ConnectorContext<Config> {
    * tells the sender, and the task goes on without the record.
    */
   onRefused(listener: (record: SourceRecord, error: unknown) => boolean): void;
+  /**
+   * Called with a record whose schema a converter refuses, and the later ones of its batch and topic. If
+   * the listener returns true, the source makes up for them, and the task goes on without them. What the
+   * listener gives to `advance` is stored together with the batch's offsets. Only on a worker.
+   */
+  onSchemaRefused?(
+    listener: (records: readonly SourceRecord[], error: SchemaRefusedError) => boolean,
+  ): void;
   /** Called before this run's first record for a topic, if that has had records before. Only on a worker. */
   onUsedTopic?(listener: (topic: string, first: SourceRecord) => void): void;
   /** Called when an offset is stored, so that the other system may forget what is before it. */

@@ -1,7 +1,13 @@
 /** Takes records through their stages, and retries, skips or fails as `errors.*` says. KIP-298. */
 import { type CommonConfig, commonSettings } from '../config/connector-settings.ts';
 import { messageOf } from '../config/properties.ts';
-import { ConfigError, DataError, PermanentError, RetriableError } from '../data/errors.ts';
+import {
+  ConfigError,
+  DataError,
+  PermanentError,
+  RetriableError,
+  SchemaRefusedError,
+} from '../data/errors.ts';
 import { parseConfig } from '../plugin/settings.ts';
 import { retrying, skipping } from './problem-kinds.ts';
 import { SKIPPED_IN_A_ROW_MAX, SkippedTopics } from './skipped-topics.ts';
@@ -11,7 +17,7 @@ import type { TaskParts } from './task.ts';
 export const FIRST_RETRY_MS = 300;
 const SKIPPED_ADVICE = 'errors.log.enable=true logs each';
 
-/** Calls `skipOrThrow`, with what it knows about the record. */
+/** Calls `skipOrThrow`, with what it knows about the record. One that it drops itself is not lost. */
 type OnBadRecord<Own> = (item: Own, stage: StageName, error: unknown) => void;
 
 export class Pipeline<Own extends Item> {
@@ -67,6 +73,9 @@ export class Pipeline<Own extends Item> {
       context.log.error('bad record', { stage: setting, error: messageOf(error), record: shown });
     }
     if (!this.isTolerant) {
+      // The record is not to blame, and errors.tolerance would lose all that have its schema.
+      if (error instanceof SchemaRefusedError)
+        throw new DataError(`${setting} failed: ${error.message}`);
       throw new DataError(
         `${setting} failed: ${messageOf(error).replace(/\.$/, '')}. The record is at ${record}. To skip such records, set errors.tolerance=all.`,
         { cause: error },
@@ -125,7 +134,7 @@ export class Pipeline<Own extends Item> {
           );
         } else {
           this.#onBadRecord(item, stage, error);
-          this.topics.onSkipped(item.firstTopic, stage);
+          if (!item.isDropped) this.topics.onSkipped(item.firstTopic, stage);
           item.isDropped = true;
         }
       }

@@ -7,9 +7,11 @@ import { Client } from '@odradek/client';
 import { eventually } from '@odradek/world/testing';
 import { type RunningWorker, startWorker } from '../entries/worker.ts';
 import {
+  converter,
   PermanentError,
   type Plugin,
   RetriableError,
+  SchemaRefusedError,
   type SinkWriter,
   schemas,
   sinkConnector,
@@ -195,6 +197,59 @@ test('a source shows its own problems, and may refuse a record to its sender', a
   assert.equal((await firstRecords(client, 'sent', 1))[0]?.value, 'small');
   await shows(worker, 'sent', 'RUNNING', /^no table matches \[plugin.problem]$/);
   assert.deepEqual(refused, ['large']);
+});
+
+const refusing = converter({
+  ...description,
+  name: 'Refusing',
+  create: () => ({
+    encode(value) {
+      if (value === 'new') throw new SchemaRefusedError('the schema is refused', 'Allow it.');
+      return String(value);
+    },
+    decode: () => ({ value: null }),
+  }),
+});
+
+test('a source may take back a refused schema, with the rest of its topic in the batch', async () => {
+  const taken = new Set<string>();
+  const source = sourceConnector({
+    ...description,
+    name: 'Source',
+    async *read(task) {
+      task.onSchemaRefused?.(
+        (records) => taken.add(records.map(({ value }) => value).join()).size > 0,
+      );
+      const [own, other] = [{ topic: 'retyped' }, { topic: 'untouched', value: 'goes on' }];
+      yield [{ ...own, value: 'old' }, { ...own, value: 'new' }, other, { ...own, value: 'later' }];
+      // As many as would count as a topic that loses its records.
+      for (const _ of numbered(100)) yield [{ ...own, value: 'new' }];
+      task.setProblem('end', 'all are read');
+      yield [{ ...other, value: 'to the end' }];
+    },
+  });
+  await using worker = await start([source, refusing], { 'value.converter': 'Refusing' });
+  await worker.put('retyped', { 'connector.class': 'Source' });
+  const valuesOf = async (topic: string, count: number) =>
+    (await firstRecords(client, topic, count)).map(({ value }) => value);
+  assert.deepEqual(await valuesOf('untouched', 2), ['goes on', 'to the end']);
+  await shows(worker, 'retyped', 'RUNNING', /^all are read \[plugin.problem]$/);
+  await client.producer().send({ topic: 'retyped', value: 'end' });
+  assert.deepEqual(await valuesOf('retyped', 2), ['old', 'end']);
+  assert.deepEqual([...taken], ['new,later', 'new']);
+});
+
+test('a refused schema fails any other source, without the offer to skip its records', async () => {
+  const source = sourceConnector({
+    ...description,
+    name: 'Source',
+    async *read() {
+      yield [{ topic: 'refused', value: 'new' }];
+    },
+  });
+  await using worker = await start([source, refusing], { 'value.converter': 'Refusing' });
+  await worker.put('refused', { 'connector.class': 'Source' });
+  await shows(worker, 'refused', 'FAILED', /converter failed: the schema is refused. Allow it.\n/);
 });
 
 test('a topic whose records are skipped is in the status, although those of another pass', async () => {

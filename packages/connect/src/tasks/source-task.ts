@@ -10,7 +10,7 @@ import {
   UsageError,
 } from '@odradek/client';
 import { sourceSettings } from '../config/connector-settings.ts';
-import { DataError } from '../data/errors.ts';
+import { DataError, SchemaRefusedError } from '../data/errors.ts';
 import type { Position, SourceRecord } from '../data/record.ts';
 import type { SourceConnector, SourceTransaction } from '../plugin/connector.ts';
 import { Positions } from '../plugin/positions.ts';
@@ -35,6 +35,8 @@ interface SourceParts extends TaskParts {
 
 /** What becomes of the records whose offsets are committed. */
 type Outcome = 'keep' | 'drop';
+
+type SchemaListener = (records: readonly SourceRecord[], error: SchemaRefusedError) => boolean;
 
 const rawConverters = Object.fromEntries(
   ['key', 'value', 'header'].map((part) => [`${part}.converter`, 'ByteArrayConverter']),
@@ -100,6 +102,8 @@ class SourceLoop {
   readonly #onWritten: ((record: SourceRecord, offset: number | undefined) => void)[] = [];
   readonly #onCommitted: ((partition: Position, offset: Position) => void)[] = [];
   readonly #onRefused: ((record: SourceRecord, error: unknown) => boolean)[] = [];
+  /** Unlike `#onRefused`, these need no result of each send. */
+  readonly #onSchemaRefused: SchemaListener[] = [];
   readonly #onUsedTopic: ((topic: string, first: SourceRecord) => void)[] = [];
   /** The offsets of all that the producer has got. */
   readonly #sent = new Positions();
@@ -107,6 +111,8 @@ class SourceLoop {
   readonly #advanced = new Positions();
   /** Tell the source of its written records, when their transaction is committed. */
   readonly #announcements: ((outcome: Outcome) => void)[] = [];
+  /** The batch that is in the pipeline. */
+  #converting: readonly Outgoing[] = [];
   #acknowledged: Promise<void> | undefined;
   #hasUnsentBatch = false;
   #isInTransaction = false;
@@ -176,6 +182,7 @@ class SourceLoop {
       isTrial: false,
       reject: (origin, error) => this.#pipeline.skipOrThrow(origin, reading, error),
       onRefused: (listener) => void this.#onRefused.push(listener),
+      onSchemaRefused: (listener) => void this.#onSchemaRefused.push(listener),
       onUsedTopic: (listener) => void this.#onUsedTopic.push(listener),
       offsetOf: (partition) => offsets.get(partition),
       storedOffsets: () => offsets.list(),
@@ -198,7 +205,9 @@ class SourceLoop {
     this.#countAdvances();
     this.#hasUnsentBatch = true;
     const items = batch.map((record) => new Outgoing(record));
+    this.#converting = items;
     await this.#pipeline.run(items);
+    this.#converting = [];
     await this.#prepareTopics(items);
     const kept = items.filter((item) => !item.isDropped);
     await this.#keys.choose(kept);
@@ -298,7 +307,22 @@ class SourceLoop {
     this.#skip(item, producing, withSizeAdvice(error, item.topic));
   }
 
-  readonly #skip = ({ source, topic }: Outgoing, stage: StageName, error: unknown): void => {
+  /** Returns whether the source makes up for the item. The later ones of its topic must not overtake it. */
+  #handBack(item: Outgoing, error: SchemaRefusedError): boolean {
+    if (this.#onSchemaRefused.length === 0) return false;
+    const items = this.#converting
+      .slice(this.#converting.indexOf(item))
+      .filter(({ firstTopic }) => firstTopic === item.firstTopic);
+    const records = items.map(({ source }) => source);
+    if (!this.#onSchemaRefused.some((listener) => listener(records, error))) return false;
+    for (const each of items) each.isDropped = true;
+    this.#parts.counters.errors++;
+    return true;
+  }
+
+  readonly #skip = (item: Outgoing, stage: StageName, error: unknown): void => {
+    if (error instanceof SchemaRefusedError && this.#handBack(item, error)) return;
+    const { source, topic } = item;
     const place = { ...source.sourcePartition, ...source.sourceOffset };
     const origin = Object.keys(place).length > 0 ? place : { topic: source.topic };
     if (this.#onRefused.some((listener) => listener(source, error))) {

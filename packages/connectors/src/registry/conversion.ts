@@ -7,6 +7,7 @@ import {
   isNull,
   RetriableError,
   type Schema,
+  SchemaRefusedError,
   schemas,
   type Typed,
 } from '@odradek/connect';
@@ -19,6 +20,8 @@ type Reader = ReturnType<Mapping['reader']>;
 
 const ID_BYTES = 5;
 const READERS_MAX = 1000;
+/** A registry lists each difference, and may add whole schemas. The first difference is enough to act on. */
+const DETAILS_LENGTH_MAX = 240;
 
 export function registryConversion(
   mapping: Mapping & { readonly schemaType: SchemaType },
@@ -145,12 +148,19 @@ function withConnectErrors<Result>(work: () => Result | Promise<Result>): Result
 /** A registry that is down or refuses our login says nothing about the record. */
 function rethrow(error: unknown): never {
   if (!(error instanceof Error)) throw error;
+  if (error instanceof RegistryError && error.status === 409) throw refusalOf(error);
   const isOfRegistry =
     error instanceof RegistryError &&
     (error.isRetriable || error.status === 401 || error.status === 403);
-  const advice =
-    error instanceof RegistryError && error.status === 409
-      ? 'the registry refuses a new schema, so all records with it will fail. If its readers can take it, set the compatibility of the subject to NONE, and restart the task. '
-      : '';
-  throw new (isOfRegistry ? RetriableError : DataError)(advice + error.message, { cause: error });
+  throw new (isOfRegistry ? RetriableError : DataError)(error.message, { cause: error });
+}
+
+function refusalOf({ message }: RegistryError): SchemaRefusedError {
+  const [, subject, details = message] = /subject "(.+?)".*?details: (.*)/s.exec(message) ?? [];
+  const shown =
+    details.length > DETAILS_LENGTH_MAX ? `${details.slice(0, DETAILS_LENGTH_MAX)}…` : details;
+  return new SchemaRefusedError(
+    `the registry refuses a new schema${subject === undefined ? '' : ` for the subject ${subject}`} (${shown})`,
+    'If its readers can take it, set the compatibility of the subject to NONE, and restart the task.',
+  );
 }

@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { startBroker } from '@odradek/broker';
 import { RegistryClient, RegistrySerde } from '@odradek/client/schema-registry';
-import { DataError, Decimal, parseConfig, schemas, toJsonText } from '@odradek/connect';
+import {
+  DataError,
+  Decimal,
+  parseConfig,
+  SchemaRefusedError,
+  schemas,
+  toJsonText,
+} from '@odradek/connect';
 import { startRegistry } from '@odradek/schema-registry/server';
 import { order } from '../testing/examples.ts';
 import { registryConverters } from './converters.ts';
@@ -123,6 +130,21 @@ test('a schema that the registry refuses comes with the way out', async () => {
   await assert.rejects(
     async () => conversions.AVRO.encode(true, schemas.boolean, 'changed'),
     /set the compatibility of the subject to NONE/,
+  );
+});
+
+test('a refusal names its subject, and stays short however many fields differ', async () => {
+  const names = [...'abcdefghijklmnop'];
+  const each = <Value>(one: Value) => Object.fromEntries(names.map((name) => [name, one]));
+  await conversions.AVRO.encode(each('a'), schemas.struct(each(schemas.string), 'Wide'), 'wide');
+  const changed = schemas.struct(each(schemas.boolean), 'Wide');
+  await assert.rejects(
+    async () => conversions.AVRO.encode(each(true), changed, 'wide'),
+    (error) => {
+      assert.ok(error instanceof SchemaRefusedError);
+      assert.match(error.reason, /^the registry refuses .* subject wide-value \(.{241}\)$/);
+      return true;
+    },
   );
 });
 
