@@ -17,6 +17,7 @@ import { survivesKills } from './kills.ts';
 import { checkMongodb } from './mongodb.ts';
 import { checkOpensearch } from './opensearch.ts';
 import { checkRedis } from './redis.ts';
+import { checkRefusedSchemas } from './refused-schemas.ts';
 import { releasedOffsetChecks } from './released-offsets.ts';
 import { renameChecks } from './renames.ts';
 import { signalTopicChecks } from './signal-topic.ts';
@@ -31,6 +32,7 @@ const shortParts = {
   'mysql-basics': (score: Score) => checkBasics('mysql', score),
   mysql: (score: Score) => checkSql('mysql', score),
   migrations: checkMigrations,
+  'refused-schemas': checkRefusedSchemas,
   redis: checkRedis,
   mongodb: checkMongodb,
   'opensearch-basics': (score: Score) => checkOpensearch(score, { isShort: true }),

@@ -6,6 +6,7 @@ import { reportLosses } from './losses.ts';
 import { reportPlaceholdersOf } from './placeholder.ts';
 import { surplusRows } from './problems.ts';
 import { reportSurplus, type SnapshotRequest } from './remedies.ts';
+import type { SetAsideTables } from './set-aside.ts';
 import type { Change, Row, TableEvents } from './table-events.ts';
 import type { TableStates } from './table-states.ts';
 import type { Transactions } from './transactions.ts';
@@ -16,6 +17,7 @@ interface FeedParts {
   readonly publishesSignals: boolean;
   onSignal(row: Row): void;
   readonly hidden?: HiddenColumns;
+  readonly setAside?: SetAsideTables;
   readonly states?: TableStates;
   waitMsMax(): number;
   snapshotOf?(table: string): SnapshotRequest | undefined;
@@ -57,10 +59,11 @@ export class Feed {
       events.states = this.#parts.states;
     }
     const records = events.changed(change, source);
+    const { setAside, transactions } = this.#parts;
+    if (records.length > 0 && setAside?.has(table)) return setAside.leaveOut(table, records);
     reportLosses(this.#task, events);
     if (events.takeFirstPlaceholder()) reportPlaceholdersOf(this.#task, table);
     if (change.op === 't') this.#noteTruncated(table, { isSent: records.length > 0 });
-    const { transactions } = this.#parts;
     for (const record of records) {
       if (transactions === undefined || record.value === null) this.#records.push(record);
       else this.#records.push(...transactions.add(record, table, transactionId()));

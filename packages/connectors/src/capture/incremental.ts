@@ -18,6 +18,7 @@ import {
 } from './problems.ts';
 import { reportSurplus, type SnapshotRequest } from './remedies.ts';
 import type { Scope } from './scope.ts';
+import type { SetAsideTables } from './set-aside.ts';
 
 const BUSY_RETRY_MS = 50;
 const BUSY_REPORT_MS = 30_000;
@@ -31,12 +32,19 @@ interface Request extends SnapshotRequest {
   range?: KeyRange | undefined;
 }
 
+export interface SnapshotParts {
+  readonly scope: Scope;
+  readonly hidden: HiddenColumns;
+  readonly setAside: SetAsideTables;
+}
+
 export class IncrementalSnapshots {
   #isPaused = false;
   readonly #task: CaptureTask;
   readonly #log: ChangeLog;
   readonly #scope: Scope;
   readonly #hidden: HiddenColumns;
+  readonly #setAside: SetAsideTables;
   /** At most one for each table and condition. */
   #requests: Request[];
   /** Changes from before a request must not follow its rows: DDL may have changed those without events. */
@@ -47,14 +55,14 @@ export class IncrementalSnapshots {
   constructor(
     task: CaptureTask,
     log: ChangeLog,
-    scope: Scope,
-    hidden: HiddenColumns,
+    { scope, hidden, setAside }: SnapshotParts,
     { pending, paused }: Position,
   ) {
     this.#task = task;
     this.#log = log;
     this.#scope = scope;
     this.#hidden = hidden;
+    this.#setAside = setAside;
     this.#requests = typeof pending === 'string' ? JSON.parse(pending) : [];
     this.isPaused = paused === true;
   }
@@ -81,7 +89,11 @@ export class IncrementalSnapshots {
   /** The time until the next chunk is due. */
   get waitMs(): number {
     if (this.#requests.length === 0 || this.isPaused) return Number.POSITIVE_INFINITY;
-    return Math.max(0, this.#notBefore - Date.now());
+    const dueAt = this.#requests.reduce(
+      (first, { table }) => Math.min(first, this.#setAside.retryAt(table)),
+      Number.POSITIVE_INFINITY,
+    );
+    return Math.max(0, Math.max(dueAt, this.#notBefore) - Date.now());
   }
 
   captured(matches: (table: string) => boolean): readonly string[] {
@@ -111,7 +123,9 @@ export class IncrementalSnapshots {
     }
   }
 
-  cancel(matches: (table: string) => boolean): void {
+  /** A table that is set aside keeps its requests, since only a snapshot brings it back. */
+  cancel(isNamed: (table: string) => boolean): void {
+    const matches = (table: string): boolean => isNamed(table) && !this.#setAside.has(table);
     for (const { table } of this.#requests)
       if (matches(table)) this.#task.setProblem(snapshotWaits(table), undefined);
     this.#requests = this.#requests.filter(({ table }) => !matches(table));
@@ -121,8 +135,11 @@ export class IncrementalSnapshots {
 
   /** The records of the next chunk. `state` is right for the end of each batch. */
   async *step(): AsyncGenerator<SourceRecord[]> {
-    const [request] = this.#requests;
+    const now = Date.now();
+    const request = this.#requests.find(({ table }) => this.#setAside.retryAt(table) <= now);
     if (request === undefined) return;
+    // It passes the tables that are set aside, and stays in front until it is complete.
+    this.#requests.unshift(...this.#requests.splice(this.#requests.indexOf(request), 1));
     try {
       yield* this.#read(request);
     } catch (error) {
@@ -148,6 +165,7 @@ export class IncrementalSnapshots {
       if (request.isAsked === true) this.#task.setProblem(signalFailed(), message);
       else this.#task.log.info(message);
       this.#requests.shift();
+      this.#setAside.abandon(request.table);
       yield [];
       return;
     }
@@ -173,7 +191,8 @@ export class IncrementalSnapshots {
     this.#task.setProblem(waits, undefined);
     const source = { ...chunk.source, snapshot: 'incremental' };
     chunk.events.states = this.#log.states;
-    let records = request.range === undefined ? this.#begin(request, chunk) : [];
+    const isStart = request.range === undefined;
+    let records = isStart ? this.#begin(request, chunk) : [];
     for await (const { rows } of chunk.batches) {
       // Within the loop, so that an error ends the transaction of the batches.
       this.#hidden.checkSnapshot(chunk.events, table.oid, request.isRenamed === true);
@@ -182,11 +201,18 @@ export class IncrementalSnapshots {
       reportLosses(this.#task, chunk.events);
     }
     request.range = chunk.rest;
-    if (chunk.rest === undefined) {
-      this.#requests.shift();
-      this.#task.log.info('the snapshot of a table is complete', { table: table.name });
-    }
+    if (chunk.rest === undefined) this.#requests.shift();
     yield records;
+    this.#conclude(request, { isStart });
+  }
+
+  /** After a chunk was yielded, it is known whether the converter has taken it. */
+  #conclude(request: Request, { isStart }: { readonly isStart: boolean }): void {
+    const { table, condition, range } = request;
+    if (this.#setAside.isNewlyRefused(table)) return this.add(request);
+    // This snapshot has all that was left out so far, so later changes can follow it.
+    if (isStart && condition === undefined) this.#setAside.release(table);
+    if (range === undefined) this.#task.log.info('the snapshot of a table is complete', { table });
   }
 
   /** Returns the truncate event, if there is one. */

@@ -8,6 +8,7 @@ import { reportLosses } from './losses.ts';
 import { snapshotNeeded } from './problems.ts';
 import { reportLostChanges, watchUsedTopics } from './remedies.ts';
 import { Scope } from './scope.ts';
+import { SetAsideTables } from './set-aside.ts';
 import { stream } from './streaming.ts';
 
 export async function* capture(
@@ -15,7 +16,18 @@ export async function* capture(
   log: ChangeLog,
 ): AsyncGenerator<readonly SourceRecord[]> {
   const sourcePartition = { server: task.config['topic.prefix'] };
-  for await (const { records, offset } of phases(task, log, await task.offsetOf(sourcePartition))) {
+  const stored = await task.offsetOf(sourcePartition);
+  const scope = new Scope(task, log);
+  let reached: Position = {};
+  const setAside = new SetAsideTables(task, stored, {
+    states: log.states,
+    scope,
+    onChange: () => task.advance(sourcePartition, { ...reached, ...setAside.state }),
+  });
+  for await (const batch of phases(task, log, { scope, setAside }, stored)) {
+    reached = batch.offset;
+    const { records } = batch;
+    const offset = { ...reached, ...setAside.state };
     const last = records.pop();
     if (last === undefined) task.advance(sourcePartition, offset);
     else records.push({ ...last, sourcePartition, sourceOffset: offset });
@@ -26,10 +38,10 @@ export async function* capture(
 async function* phases(
   task: CaptureTask,
   log: ChangeLog,
+  { scope, setAside }: { readonly scope: Scope; readonly setAside: SetAsideTables },
   stored: Position | undefined,
 ): AsyncGenerator<Batch> {
   const mode = task.config['snapshot.mode'];
-  const scope = new Scope(task, log);
   // Debezium leaves `snapshot` in the offset until the first change.
   const isComplete =
     stored !== undefined && (!stored['snapshot'] || stored['snapshot_completed'] === true);
@@ -77,7 +89,7 @@ async function* phases(
   const state = isDue ? answered : (stored ?? {});
   if (isDue)
     yield* eachUnlessSilent(task, snapshot(task, log, { ...from, ...state }, { id, hidden }));
-  yield* stream(task, log, { scope, hidden }, { from, state });
+  yield* stream(task, log, { scope, hidden, setAside }, { from, state });
 }
 
 /** Reads the tables that no attempt with this id has read. Keeps one batch back, to mark the last rows. */

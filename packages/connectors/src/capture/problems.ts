@@ -21,6 +21,16 @@ export const snapshotNeeded = problemKind({
   advice: 'Run odradek connect snapshot for the table.',
 });
 
+export const tableSetAside = problemKind({
+  code: 'capture.table-set-aside',
+  severity: 'data-in-doubt',
+  subject: 'table',
+  meaning:
+    'The schema registry refuses the schema of a table. Its changes are left out while the other tables go on, and a snapshot makes up for them once the registry takes the schema.',
+  advice:
+    'If its readers can take the new schema, set the compatibility of the subject to NONE; otherwise undo the change. The table then catches up by itself.',
+});
+
 export const repeatedRows = problemKind({
   code: 'capture.repeated-rows',
   severity: 'data-in-doubt',

@@ -122,6 +122,15 @@ export function wantsRows({ config }: Pick<CaptureTask, 'config'>): boolean {
   return !['no_data', 'never', 'schema_only'].includes(config['snapshot.mode']);
 }
 
+/** Whether a snapshot can stand in for changes that were left out. Without a key, it doubles rows. */
+export function mendsBySnapshot(
+  task: CaptureTask,
+  { hasKey }: { readonly hasKey: boolean },
+): boolean {
+  const followsLog = task.config['snapshot.mode'] !== 'initial_only';
+  return hasKey && followsLog && wantsRows(task) && !isOutbox(task);
+}
+
 export function reportSurplus(
   task: Pick<CaptureTask, 'setProblem'>,
   table: string,

@@ -106,7 +106,7 @@ export class Scope {
     for (const table of observation.absent) states.update(table, { presence: 'absent' });
     const revision = this.#revision + 1;
     const all = [...changes].flatMap(([table, own]) => {
-      const hasKey = this.#hasKey(table);
+      const hasKey = this.hasKey(table);
       const requests = own.flatMap((each) => remedyFor(this.#task, { table, hasKey }, each) ?? []);
       if (requests.length > 0) states.update(table, { owed: { revision, requests } });
       return requests;
@@ -114,6 +114,11 @@ export class Scope {
     if (all.length > 0) this.#revision = revision;
     await this.#conclude(observation);
     return all;
+  }
+
+  hasKey(table: string): boolean {
+    const isChosen = this.#task.config['message.key.columns'].some((each) => each.table(table));
+    return isChosen || this.#log.states.get(table)?.model?.key.length !== 0;
   }
 
   #changesOf(table: CapturedTable, model: TableModel, now: Observation): readonly TableChange[] {
@@ -164,11 +169,6 @@ export class Scope {
     const { ever = '' } = this.#stored;
     const isKnown = this.#log.states.get(table) !== undefined;
     return isKnown || String(ever).includes(shortHash(table, TABLE_HASH_CHARS));
-  }
-
-  #hasKey(table: string): boolean {
-    const isChosen = this.#task.config['message.key.columns'].some((each) => each.table(table));
-    return isChosen || this.#log.states.get(table)?.model?.key.length !== 0;
   }
 
   #partition(part: 'scope' | 'request'): Position {

@@ -6,10 +6,8 @@ import type { Batch, CaptureTask, ChangeLog } from './change-log.ts';
 import { Feed } from './feed.ts';
 import { tableFilterOf } from './filters.ts';
 import { Heartbeats } from './heartbeats.ts';
-import type { HiddenColumns } from './hidden-columns.ts';
-import { IncrementalSnapshots } from './incremental.ts';
+import { IncrementalSnapshots, type SnapshotParts } from './incremental.ts';
 import { snapshotNeeded } from './problems.ts';
-import type { Scope } from './scope.ts';
 import { SignalTopic } from './signal-topic.ts';
 import { obeySignal } from './signals.ts';
 import type { Row } from './table-events.ts';
@@ -23,11 +21,12 @@ const SURVEY_PAUSE_FACTOR = 20;
 export async function* stream(
   task: CaptureTask,
   log: ChangeLog,
-  { scope, hidden }: { readonly scope: Scope; readonly hidden: HiddenColumns },
+  parts: SnapshotParts,
   { from, state }: { readonly from: Position; readonly state: Position },
 ): AsyncGenerator<Batch> {
   const { config } = task;
-  const snapshots = new IncrementalSnapshots(task, log, scope, hidden, state);
+  const { scope, hidden, setAside } = parts;
+  const snapshots = new IncrementalSnapshots(task, log, parts, state);
   const heartbeats = new Heartbeats(task, log);
   const transactions = config['provide.transaction.metadata']
     ? new Transactions(config, state)
@@ -38,10 +37,10 @@ export async function* stream(
     channels.includes('kafka') && !task.isTrial ? new SignalTopic(task) : undefined;
   let surveyAt = 0;
   const feed = new Feed(task, {
+    ...parts,
     transactions,
     publishesSignals: listsSignalTable(task, log),
     onSignal: (row) => channels.includes('source') && signals.push(row),
-    hidden,
     states: log.states,
     snapshotOf: (table) => snapshots.pendingFor(table),
     waitMsMax: () =>
@@ -81,6 +80,7 @@ export async function* stream(
     if (batch.records.length > 0 || !isDeepStrictEqual(batch.offset, latest)) yield batch;
     latest = batch.offset;
     topic?.confirm();
+    for (const table of setAside.takeRefused()) snapshots.add({ table });
     if (snapshots.waitMs > 0) continue;
     for await (const records of eachUnlessSilent(task, snapshots.step())) {
       latest = offsetAt(position);

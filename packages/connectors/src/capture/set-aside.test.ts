@@ -1,0 +1,231 @@
+/** A whole capture, between a model of a database and one of a worker. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import {
+  type Position,
+  type Properties,
+  SchemaRefusedError,
+  type SourceRecord,
+  type Struct,
+  schemas,
+} from '@odradek/connect';
+import { problemRecorder } from '@odradek/connect/testing';
+import fc from 'fast-check';
+import { plainTypes } from '../sql/columns.ts';
+import type { CaptureTask, ChangeLog, ChunkRequest } from './change-log.ts';
+import type { Feed } from './feed.ts';
+import { capture } from './phases.ts';
+import { captureSettings, resolved } from './settings.ts';
+import { type Change, TableEvents } from './table-events.ts';
+import { TableStates } from './table-states.ts';
+
+const LONGEST_PAUSE_MS = 600_000;
+const SET_ASIDE = 'capture.table-set-aside db.a';
+const columns = ['id', 'n'].map((name) => ({ name, optional: true, ...plainTypes.string }));
+
+/** Only the schema of `db.a` changes. Its version is in the `source` of its events. */
+class Database {
+  readonly rows = { 'db.a': new Map([['0', '']]), 'db.b': new Map([['0', '']]) };
+  readonly log: { table: string; change: Change; version: number }[] = [];
+  listed: readonly Table[] = ['db.a', 'db.b'];
+  key = ['id'];
+  version = 0;
+  /** The position of the last reader. */
+  readCount = 0;
+
+  write(table: Table, id: string, n: string | undefined): void {
+    if (n === undefined) this.rows[table].delete(id);
+    else this.rows[table].set(id, n);
+    const change: Change =
+      n === undefined ? { op: 'd', before: [id] } : { op: 'u', after: [id, n] };
+    this.log.push({ table, change, version: this.version });
+  }
+
+  open(task: CaptureTask): ChangeLog {
+    const eventsOf = (name: string) =>
+      new TableEvents({ name, columns, key: this.key }, task.config, schemas.struct({}));
+    const read = (table: string, rows: string[][]) => ({
+      events: eventsOf(table),
+      source: { version: this.version },
+      batches: [{ rows }],
+    });
+    const modelOf = (id: string) => [id, { id, columns: [], key: this.key }] as const;
+    const log = {
+      spaceKind: 'schema',
+      states: new TableStates(task),
+      resume: async ({ at }: Position) => ({ from: { at } }),
+      begin: async () => ({ at: this.log.length }),
+      snapshot: () => this.listed.map((table) => read(table, [...this.rows[table]])),
+      refresh: async () => undefined,
+      tables: async () => this.listed.map((name) => ({ space: 'db', name })),
+      observe: async () => ({ models: new Map(this.listed.map(modelOf)), absent: [] }),
+      markEnd: async () => () => this.readCount === this.log.length,
+      changes: (from: Position, feed: Feed) => this.#changes(from, feed, eventsOf),
+      chunk: async ({ table: { name }, range }: ChunkRequest) => {
+        const left = [...this.rows[name as Table]].filter(([id]) => id > (range?.after[0] ?? ''));
+        const rows = left.toSorted(([one], [other]) => one.localeCompare(other)).slice(0, 2);
+        return { ...read(name, rows), rest: rows[1] && { after: rows[1] } };
+      },
+    };
+    return log as unknown as ChangeLog;
+  }
+
+  /** A new `turn` makes the capture yield also when nothing has changed. */
+  async *#changes({ at }: Position, feed: Feed, eventsOf: (table: string) => TableEvents) {
+    this.readCount = Number(at);
+    for (let turn = 0; ; turn++) {
+      const next = this.log.slice(this.readCount, this.readCount + 3);
+      for (const { table, change, version } of next)
+        feed.change(eventsOf(table), change, { version }, String);
+      this.readCount += next.length;
+      yield { at: this.readCount, turn };
+    }
+  }
+}
+
+type Table = 'db.a' | 'db.b';
+
+class Worker {
+  readonly copies = { 'db.a': new Map<unknown, unknown>(), 'db.b': new Map<unknown, unknown>() };
+  readonly problems = new Map<string, string>();
+  readonly accepted = new Set([0]);
+  readonly #stored = new Map<string, Position>();
+  readonly #reached = new Map<string, Position>();
+  readonly #database: Database;
+  readonly #properties: Properties;
+  #batches: AsyncGenerator<readonly SourceRecord[]>;
+  #onRefused: (records: readonly SourceRecord[], error: SchemaRefusedError) => boolean = () =>
+    false;
+
+  constructor(database: Database, more: Properties = {}) {
+    this.#database = database;
+    this.#properties = {
+      'database.hostname': 'db',
+      'database.user': '',
+      'topic.prefix': 's',
+      ...more,
+    };
+    this.#batches = this.#start();
+  }
+
+  async poll(count: number): Promise<void> {
+    for (let left = count; left > 0; left--) this.#take((await this.#batches.next()).value);
+  }
+
+  /** A commit that is `torn` stores only the main offset. */
+  async restart(commit: 'whole' | 'torn' | 'none'): Promise<void> {
+    await this.#batches.return(undefined);
+    for (const [partition, offset] of this.#reached)
+      if (commit === 'whole' || (commit === 'torn' && !partition.includes('"part"')))
+        this.#stored.set(partition, offset);
+    this.#reached.clear();
+    this.#batches = this.#start();
+  }
+
+  #start(): AsyncGenerator<readonly SourceRecord[]> {
+    const known: Partial<CaptureTask> = {
+      ...resolved(captureSettings, this.#properties),
+      ...problemRecorder(this.problems),
+      signal: new AbortController().signal,
+      offsetOf: async (partition) => this.#stored.get(JSON.stringify(partition)),
+      storedOffsets: async () =>
+        [...this.#stored].map(([key, offset]) => ({ partition: JSON.parse(key), offset })),
+      advance: (partition, offset) => void this.#reached.set(JSON.stringify(partition), offset),
+      onSchemaRefused: (listener) => void (this.#onRefused = listener),
+    };
+    const task = { ...known, log: { info: () => undefined } } as unknown as CaptureTask;
+    return capture(task, this.#database.open(task));
+  }
+
+  #take(batch: readonly SourceRecord[]): void {
+    const { sourcePartition, sourceOffset } = batch.at(-1) ?? {};
+    if (sourceOffset) this.#reached.set(JSON.stringify(sourcePartition), sourceOffset);
+    const own = batch.filter(({ topic }) => topic === 's.db.a');
+    const first = own.findIndex(
+      ({ value }) => value !== null && !this.accepted.has(Object(value).source.version),
+    );
+    const refused = first < 0 ? [] : own.slice(first);
+    const error = new SchemaRefusedError('it does not fit', 'Allow it.');
+    if (refused.length > 0 && !this.#onRefused(refused, error)) throw error;
+    for (const { topic, key, value } of batch.filter((each) => !refused.includes(each))) {
+      const copy = this.copies[topic.slice('s.'.length) as Table];
+      const after: Struct | null | undefined = Object(value).after;
+      if (after) copy.set(after['id'], after['n']);
+      else copy.delete(Object(key).id);
+    }
+  }
+}
+
+const step = fc.record({
+  kind: fc.constantFrom(...(['write', 'write', 'delete', 'retype', 'accept', 'wait'] as const)),
+  table: fc.constantFrom<Table>('db.a', 'db.a', 'db.b'),
+  id: fc.constantFrom(...'012345'),
+  polls: fc.nat(3),
+  restart: fc.option(fc.constantFrom(...(['whole', 'torn', 'none'] as const)), { freq: 2 }),
+});
+
+test('a refused table stops no other, and ends up right or named, whenever the restarts are', async (t) => {
+  t.mock.timers.enable({ apis: ['Date'] });
+  const history = fc.asyncProperty(
+    fc.array(step, { minLength: 10, maxLength: 30 }),
+    async (steps) => {
+      const database = new Database();
+      const worker = new Worker(database);
+      const settle = async (): Promise<void> => {
+        await worker.poll(15);
+        t.mock.timers.tick(LONGEST_PAUSE_MS);
+        await worker.poll(15);
+      };
+      await worker.poll(5);
+      await worker.restart('whole');
+      for (const [at, { kind, table, id, polls, restart }] of steps.entries()) {
+        if (kind === 'retype') database.version++;
+        else if (kind === 'accept') worker.accepted.add(database.version);
+        else if (kind === 'wait') t.mock.timers.tick(LONGEST_PAUSE_MS);
+        else database.write(table, id, kind === 'write' ? String(at) : undefined);
+        await worker.poll(polls);
+        if (restart !== null && at % 3 === 0) await worker.restart(restart);
+      }
+      const isComplete = () =>
+        [...database.rows['db.a']].every(([id, n]) => worker.copies['db.a'].get(id) === n);
+      await settle();
+      assert.deepEqual(worker.copies['db.b'], database.rows['db.b']);
+      assert.ok(isComplete() || worker.problems.has(SET_ASIDE));
+      worker.accepted.add(database.version);
+      await settle();
+      assert.ok(isComplete());
+      const isNamed = worker.problems.delete('capture.surplus-rows db.a');
+      assert.ok(isNamed || worker.copies['db.a'].size === database.rows['db.a'].size);
+      assert.deepEqual([...worker.problems], []);
+    },
+  );
+  await fc.assert(history, { seed: 1, numRuns: 150 });
+});
+
+async function refusedIn(database: Database, more: Properties = {}): Promise<Worker> {
+  const worker = new Worker(database, more);
+  await worker.poll(5);
+  database.version++;
+  database.write('db.a', '1', 'new');
+  await worker.poll(2);
+  return worker;
+}
+
+test('a table is set aside only if a snapshot can stand in for its changes', async () => {
+  const { problems } = await refusedIn(new Database());
+  assert.deepEqual([...problems.keys()], [SET_ASIDE]);
+  assert.match(problems.get(SET_ASIDE) ?? '', /db.a are left out, because it does not fit.*NONE/);
+  const keyless = Object.assign(new Database(), { key: [] });
+  await assert.rejects(refusedIn(keyless), SchemaRefusedError);
+  for (const more of [{ 'snapshot.mode': 'no_data' }, { 'transforms.route.type': 'EventRouter' }])
+    await assert.rejects(refusedIn(new Database(), more), SchemaRefusedError);
+});
+
+test('a table that leaves the lists while it is set aside needs a snapshot', async () => {
+  const database = new Database();
+  const worker = await refusedIn(database);
+  database.listed = ['db.b'];
+  await worker.restart('whole');
+  await worker.poll(5);
+  assert.deepEqual([...worker.problems.keys()], ['capture.snapshot-needed db.a']);
+});
