@@ -1,5 +1,13 @@
 /** `@odradek/records`: what the bytes of a record mean, for every service that reads them. */
 
+export { changesOf, draftOfType, typeChangeOf } from './changes/comparison.ts';
+export {
+  type ColumnPath,
+  columnPathOf,
+  MissingField,
+  missingAmong,
+  type NeededFields,
+} from './changes/following.ts';
 export {
   type Builder,
   buffersOf,
@@ -15,11 +23,18 @@ export { avroDecoder } from './formats/avro/reader.ts';
 export { changedColumns, UNCHANGED } from './formats/change-events.ts';
 export { JSON_TEXT } from './formats/connect/logical-types.ts';
 export { foldCase, type Hints, withOtherNames } from './formats/hints.ts';
+export { fromJsonText } from './formats/json/reader.ts';
 export { isJson } from './formats/json/scanner.ts';
 export { carriesSchema, type Shape, valueShape } from './formats/shape.ts';
 export type { Column, SqlType } from './model/types.ts';
 export { blocksOf, ScanError } from './scan/blocks.ts';
-export { headersType, type ScanColumn, scanColumns, unusedName } from './scan/columns.ts';
+export {
+  headersType,
+  keyColumnOf,
+  type ScanColumn,
+  scanColumns,
+  unusedName,
+} from './scan/columns.ts';
 export { MissingSchema } from './scan/part-reader.ts';
 export { type Extent, extentOf, offsetCount, offsetsAt, type Range } from './scan/ranges.ts';
 export { RowBuilder, unreadFields } from './scan/row-builder.ts';

@@ -1,4 +1,5 @@
 /** The transform TimestampConverter. */
+import { eventTimeTypes, unitNanosOf } from '@odradek/records/time-types';
 import { DateFormat } from '../data/date-format.ts';
 import { ConfigError } from '../data/errors.ts';
 import { bySchema, DAY_MS, type Schema, schemas } from '../data/schema.ts';
@@ -22,15 +23,9 @@ const nanosIn = {
 
 /** The numbers of change events have their unit in the name of their schema. */
 const nanosByName = new Map<string | undefined, bigint>(
-  Object.entries({
-    Date: BigInt(DAY_MS) * nanosIn.milliseconds,
-    Time: nanosIn.milliseconds,
-    Timestamp: nanosIn.milliseconds,
-    MicroTime: nanosIn.microseconds,
-    MicroTimestamp: nanosIn.microseconds,
-    NanoTime: nanosIn.nanoseconds,
-    NanoTimestamp: nanosIn.nanoseconds,
-  }).map(([name, nanos]) => [`io.debezium.time.${name}`, nanos]),
+  [...eventTimeTypes].flatMap(([name, type]) =>
+    type.of === 'duration' ? [] : [[name, unitNanosOf(type)] as const],
+  ),
 );
 
 const settings = {

@@ -1,9 +1,9 @@
 /** What a change event of PostgreSQL has for a long value that an update has left alone. */
+
 import type { SinkTask } from '@odradek/connect';
+import { UNCHANGED } from '@odradek/records/change-events';
 import type { CaptureTask } from './change-log.ts';
 import { placeholderSent, placeholderWritten } from './problems.ts';
-
-export const UNCHANGED = '__debezium_unavailable_value';
 
 /** The source cannot know its readers, so this covers every sink and consumer. */
 export function reportPlaceholdersOf(

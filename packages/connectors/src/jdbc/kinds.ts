@@ -1,5 +1,12 @@
 /** The kinds of Connect's schemas, which decide what column a sink creates, and what fits into one. */
+
 import { Decimal, type Schema, type SchemaType, schemas } from '@odradek/connect';
+import {
+  connectTimeTypes,
+  eventTimeTypes,
+  type TimeType,
+  unitNanosOf,
+} from '@odradek/records/time-types';
 
 export type Kind =
   | Exclude<SchemaType, 'array' | 'map' | 'struct'>
@@ -45,17 +52,25 @@ export const debezium = {
   json: 'io.debezium.data.Json',
 } as const;
 
-/** With the nanoseconds in one unit. */
+/** A `Date` counts milliseconds. */
+const DATE_UNIT_NANOS = 1_000_000n;
+
+type Time = readonly [name: string, readonly [Kind, bigint]];
+
+/** With the nanoseconds in one unit. Their databases have at most microseconds, so times with nanoseconds stay integers. */
 export const times: ReadonlyMap<string | undefined, readonly [Kind, bigint]> = new Map([
-  [schemas.date.name, ['date', 1_000_000n]],
-  [schemas.time.name, ['time', 1_000_000n]],
-  [schemas.timestamp.name, ['timestamp', 1_000_000n]],
-  ['io.debezium.time.Date', ['date', 86_400_000_000_000n]],
-  ['io.debezium.time.Time', ['time', 1_000_000n]],
-  ['io.debezium.time.MicroTime', ['time', 1000n]],
-  ['io.debezium.time.Timestamp', ['timestamp', 1_000_000n]],
-  ['io.debezium.time.MicroTimestamp', ['timestamp', 1000n]],
+  ...Array.from(
+    connectTimeTypes,
+    ([name, { of }]): Time => [name, [timeKindOf(of), DATE_UNIT_NANOS]],
+  ),
+  ...[...eventTimeTypes]
+    .filter(([, { of, perSecond }]) => of !== 'duration' && perSecond < 1e9)
+    .map(([name, type]): Time => [name, [timeKindOf(type.of), unitNanosOf(type)]]),
 ]);
+
+function timeKindOf(of: TimeType['of']): Kind {
+  return of === 'date' || of === 'time' ? of : 'timestamp';
+}
 
 const exactKinds: ReadonlyMap<string | undefined, ExactKind> = new Map([
   [debezium.zonedTimestamp, 'instant'],

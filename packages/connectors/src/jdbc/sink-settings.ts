@@ -1,4 +1,5 @@
 import { type ConfigOf, type Properties, type SinkRecord, setting } from '@odradek/connect';
+import { UNCHANGED } from '@odradek/records/change-events';
 import { attemptSettings } from '../tasks/attempts.ts';
 import { connectionSettings } from './connection.ts';
 import { Placeholder } from './placeholders.ts';
@@ -30,7 +31,7 @@ export const sinkSettings = {
   'auto.evolve': setting.boolean('Whether missing columns are added.', false),
   'unavailable.value.placeholder': setting.parsed((text) => new Placeholder(text))(
     'What a change event has for a long value that is unchanged. Upserts and updates leave such a column alone.',
-    '__debezium_unavailable_value',
+    UNCHANGED,
   ),
   'batch.size': setting.positive('The most records in one transaction.', 3000),
   ...attemptSettings,

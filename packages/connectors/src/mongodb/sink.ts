@@ -9,8 +9,8 @@ import {
   sinkConnector,
   wrongType,
 } from '@odradek/connect';
+import { UNCHANGED } from '@odradek/records/change-events';
 import type { AnyBulkWriteOperation, Document } from 'mongodb';
-import { UNCHANGED } from '../capture/placeholder.ts';
 import { convertEach, originId } from '../tasks/each-record.ts';
 import { type Bson, checkMongo, mongoUri, openMongo } from './connection.ts';
 import { toBson } from './to-bson.ts';

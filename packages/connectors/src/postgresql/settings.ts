@@ -1,4 +1,5 @@
 import { ConfigError, type ConfigOf, setting } from '@odradek/connect';
+import { UNCHANGED } from '@odradek/records/change-events';
 import type { CapturedTable } from '../capture/change-log.ts';
 import { isIncluded, namePatterns } from '../capture/filters.ts';
 import { type CaptureConfig, captureSettings } from '../capture/settings.ts';
@@ -53,7 +54,7 @@ export const postgresSettings = {
   ),
   'unavailable.value.placeholder': setting.string(
     'Stands for an unchanged TOAST value.',
-    '__debezium_unavailable_value',
+    UNCHANGED,
   ),
   'unavailable.value.warning': setting.boolean(
     'Whether the status names the tables whose events have the placeholder.',

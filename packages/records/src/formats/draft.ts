@@ -1,5 +1,7 @@
 /** A type while evidence for it is collected, and the rules by which two of them become one. */
+
 import { type Column, DECIMAL_DIGITS_MAX, type ScalarKind, type SqlType } from '../model/types.ts';
+import { isCapturedRow, matchFields } from './field-identity.ts';
 import { type FieldDefault, type FieldHint, foldCase, type Hints } from './hints.ts';
 
 export type Scalar = Exclude<SqlType, { kind: 'list' | 'map' | 'struct' }>;
@@ -7,12 +9,13 @@ export type Scalar = Exclude<SqlType, { kind: 'list' | 'map' | 'struct' }>;
 export type Draft =
   /** Only null was seen. */
   | { readonly kind: 'unknown' }
-  | Scalar
+  /** A time with `counted` is written as that integer, and its schema only annotates it. */
+  | (Scalar & { readonly counted?: 'integer' | 'bigint' })
   | { readonly kind: 'list'; readonly items: Draft }
   | { readonly kind: 'map'; readonly keys: Draft; readonly values: Draft }
   | StructDraft;
 
-interface StructDraft {
+export interface StructDraft {
   readonly kind: 'struct';
   /** That of the record or message. Objects of JSON have none. */
   readonly name?: string;
@@ -26,12 +29,26 @@ export interface DraftField {
   /** Protobuf's, by which a field is known again after it was renamed. */
   readonly number?: number;
   readonly default?: FieldDefault | undefined;
+  /** Set if the newest of the merged schemas lacks it. */
+  readonly isGone?: boolean;
+  /** From the oldest of the merged schemas that has it. */
+  readonly first?: { readonly name: string; readonly default: FieldDefault | undefined };
+}
+
+/** What a reader that outlives its sample needs to follow later schemas. Views store it. */
+export interface KnownSchemas {
+  readonly newest: Draft;
+  /** How many were seen. Those with the same fields have one fingerprint. */
+  readonly count: number;
+  readonly fingerprints: readonly string[];
 }
 
 export interface Shape {
   readonly type: SqlType;
   /** For `decoderOf`. */
   readonly hints?: Hints | undefined;
+  /** Missing if only records without a schema have given the type. */
+  readonly schemas?: KnownSchemas | undefined;
 }
 
 export const unknown: Draft = { kind: 'unknown' };
@@ -60,10 +77,10 @@ export class Walk {
 }
 
 /** The narrowest type that holds the values of both. */
-function merged(older: Draft, newer: Draft): Draft {
+function merged(older: Draft, newer: Draft, isRow = false): Draft {
   if (older.kind === 'unknown') return newer;
   if (newer.kind === 'unknown') return older;
-  if (older.kind === 'struct' && newer.kind === 'struct') return mergedStructs(older, newer);
+  if (older.kind === 'struct' && newer.kind === 'struct') return mergedStructs(older, newer, isRow);
   if (older.kind === 'list' && newer.kind === 'list')
     return { kind: 'list', items: merged(older.items, newer.items) };
   if (older.kind === 'map' && newer.kind === 'map') {
@@ -72,6 +89,9 @@ function merged(older: Draft, newer: Draft): Draft {
     return { kind: 'map', keys: keys.kind === 'json' ? { kind: 'varchar' } : keys, values };
   }
   if (!isScalar(older) || !isScalar(newer)) return json;
+  // The integers of a schema without the annotation have no unit, so they cannot become times.
+  if (older.counted && isInteger(newer)) return merged({ kind: older.counted }, newer);
+  if (newer.counted && isInteger(older)) return merged(older, { kind: newer.counted });
   // Every scalar has a text, in which `7` and `"7"` are equal. Bytes need not be text.
   const isText = [older, newer].every(({ kind }) => kind !== 'json' && kind !== 'blob');
   return widened(older, newer) ?? widened(newer, older) ?? (isText ? { kind: 'varchar' } : json);
@@ -112,8 +132,10 @@ export function shapeOf(draft: Draft): Shape {
     }
     case 'struct':
       return draft.fields.length === 0 ? shapeOf(json) : structShape(draft);
-    default:
-      return { type: { ...draft } };
+    default: {
+      const { counted: _, ...type } = draft;
+      return { type };
+    }
   }
 }
 
@@ -140,30 +162,54 @@ function structShape(draft: StructDraft): Shape {
   return { type: { kind: 'struct', fields }, hints: hints.length > 0 ? hints : undefined };
 }
 
-function mergedStructs(older: StructDraft, newer: StructDraft): Draft {
+function mergedStructs(older: StructDraft, newer: StructDraft, isRow: boolean): Draft {
   const isSameRecord = older.name !== undefined && older.name === newer.name;
-  const left = new Map(newer.fields.map((field) => [field.names[0], field]));
-  const byName = older.fields.map(({ names }) => {
-    const field = left.get(names[0]);
-    left.delete(names[0]);
-    return field;
-  });
-  const mayRename = older.name !== undefined && newer.name !== undefined;
+  const matches = matchFields(older, newer, isRow);
   const fields = older.fields.map((old, index): DraftField => {
-    const isRenamed = (field: DraftField): boolean =>
-      field.names.some((name) => old.names.includes(name)) ||
-      (isSameRecord && old.number !== undefined && old.number === field.number);
-    const field = byName[index] ?? (mayRename ? left.values().find(isRenamed) : undefined);
+    const [field, first] = [matches[index], firstOf(old)];
     // A field that was removed is null in later records, whatever its default was.
-    if (field === undefined) return isSameRecord ? { ...old, default: undefined } : old;
-    left.delete(field.names[0]);
+    if (field === undefined)
+      return { ...old, first, isGone: true, ...(isSameRecord && { default: undefined }) };
     const names = [...new Set([...field.names, ...old.names])] as [string, ...string[]];
-    return { ...old, ...field, names, type: merged(old.type, field.type) };
+    const type = merged(old.type, field.type, isCapturedRow(older, old));
+    return { ...old, ...field, names, type, first, isGone: false };
   });
-  return { ...older, ...newer, fields: [...fields, ...left.values()] };
+  const added = newer.fields.filter((field) => !matches.includes(field));
+  return { ...older, ...newer, fields: [...fields, ...added] };
 }
 
-function isScalar(draft: Draft): draft is Scalar {
+export function firstOf(field: DraftField): NonNullable<DraftField['first']> {
+  return field.first ?? { name: field.names[0], default: field.default };
+}
+
+/** For keys, whose bytes must mean the same after a later schema has changed a default. */
+export function withFirstDefaults(draft: Draft): Draft {
+  if (draft.kind !== 'struct') return draft;
+  const fields = draft.fields.map((field) => ({
+    ...field,
+    default: firstOf(field).default,
+    type: withFirstDefaults(field.type),
+  }));
+  return { ...draft, fields };
+}
+
+/** Gives text to the fields that have only been null in a sample, since most conditions on them are for text. */
+export function withUntypedFields(draft: Draft): Draft {
+  const inner = (type: Draft): Draft =>
+    type.kind === 'unknown' ? { kind: 'varchar', isUntyped: true } : withUntypedFields(type);
+  if (draft.kind === 'list') return { ...draft, items: inner(draft.items) };
+  if (draft.kind === 'map') return { ...draft, values: inner(draft.values) };
+  if (draft.kind !== 'struct') return draft;
+  return { ...draft, fields: draft.fields.map((field) => ({ ...field, type: inner(field.type) })) };
+}
+
+function isInteger({ kind }: Draft): boolean {
+  return kind === 'integer' || kind === 'bigint';
+}
+
+function isScalar(
+  draft: Draft,
+): draft is Exclude<Draft, { kind: 'unknown' | 'list' | 'map' | 'struct' }> {
   return !['unknown', 'list', 'map', 'struct'].includes(draft.kind);
 }
 

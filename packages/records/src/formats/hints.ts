@@ -19,6 +19,8 @@ export interface FieldHint {
 export interface FieldDefault {
   readonly recordName: string;
   readonly json: string;
+  /** Set if a record can also have null for the field. */
+  readonly isNullable?: boolean;
 }
 
 interface Match {

@@ -1,24 +1,27 @@
 /** The type of a topic's keys or values, from its schemas and from samples of its records. */
-import { isUtf8 } from 'node:buffer';
-import type {
-  ParsedAvroSchema,
-  ParsedJsonSchema,
-  ParsedProtobufSchema,
-  ParsedSchema,
-} from '@odradek/schemas';
+
+import type { ParsedSchema } from '@odradek/schemas';
 import { builderOf } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
+import { integerKeyOf, isText } from '../model/plain-bytes.ts';
 import { DECIMAL_DIGITS_MAX, type ScalarKind, type SqlType } from '../model/types.ts';
-import { avroDraft } from './avro/draft.ts';
 import { type ConnectSchema, connectDraft } from './connect/schema.ts';
 import { type Decode, decoderOf } from './decoder.ts';
-import { type Draft, extended, mergedAll, type Shape, shapeOf, unknown } from './draft.ts';
+import {
+  type Draft,
+  extended,
+  mergedAll,
+  type Shape,
+  shapeOf,
+  unknown,
+  withFirstDefaults,
+  withUntypedFields,
+} from './draft.ts';
 import { Envelopes } from './json/envelope.ts';
 import { inferredDraft, isObject, outlinesOf } from './json/inference.ts';
 import { skipStart } from './json/scanner.ts';
-import { jsonSchemaDraft } from './json/schema-draft.ts';
-import { protobufDraft } from './protobuf/draft.ts';
 import { messageAt, messageIndexesOf } from './protobuf/messages.ts';
+import { draftsOf, fingerprintOf } from './schema-drafts.ts';
 
 export type { Shape } from './draft.ts';
 export type { Hints } from './hints.ts';
@@ -27,12 +30,16 @@ export interface Evidence {
   /** Those of the subject, the oldest first. */
   readonly versions: readonly ParsedSchema[];
   readonly samples: readonly Sample[];
+  /** Set if the samples may be numbers, or else have the schema of another topic. */
+  readonly isUnsure?: boolean;
 }
 
 export interface Sample {
   readonly writer: ParsedSchema | undefined;
   /** What follows the schema id. */
   readonly payload: Buffer;
+  /** Only the time tells which of two schemas in envelopes is the newer. */
+  readonly timeMs?: number;
 }
 
 /** The share of samples that must agree, so that the others count as bad records. */
@@ -43,27 +50,32 @@ export function valueShape(evidence: Evidence): Shape {
 }
 
 export function keyShape(evidence: Evidence): Shape {
-  return shapeFrom(evidence, plainKeys);
+  return shapeFrom(evidence, plainKeys, withFirstDefaults);
 }
 
-function shapeFrom(evidence: Evidence, infer: (payloads: readonly Buffer[]) => Draft): Shape {
+function shapeFrom(
+  evidence: Evidence,
+  infer: (payloads: readonly Buffer[]) => Draft,
+  adjust = (declared: Draft): Draft => declared,
+): Shape {
+  if (evidence.isUnsure) return { type: { kind: 'blob' } };
   const { samples } = evidence;
-  const envelopes = new Envelopes();
-  const carried = new Set<ConnectSchema>();
-  const bare = samples.filter(({ writer, payload }) => {
-    if (writer !== undefined) return false;
-    const schema = isEnvelope(envelopes, payload) ? envelopes.schema : undefined;
-    if (schema !== undefined) carried.add(schema);
-    return schema === undefined;
-  });
-  const plain = bare.length === 0 ? unknown : infer(bare.map(({ payload }) => payload));
-  const drafts = [schemaDraft(evidence) ?? [], Array.from(carried, connectDraft)].flat();
-  if (drafts.length === 0)
+  const { carried, bare } = sortedOut(samples);
+  const plain =
+    bare.length === 0 ? unknown : withUntypedFields(infer(bare.map(({ payload }) => payload)));
+  const drafts = [...schemaDrafts(evidence), ...carried.map(connectDraft)];
+  const newest = drafts.at(-1);
+  if (newest === undefined)
     return refined(shapeOf(samples.length === 0 ? { kind: 'varchar' } : plain), samples);
-  const declared = mergedAll(drafts);
+  const declared = adjust(mergedAll(drafts));
   // A subject does not make records fit it, and a few records without a schema do not change it.
   const isRecord = plain.kind === 'struct' && declared.kind === 'struct';
   if (!isRecord && bare.length > samples.length / 2) return refined(shapeOf(plain), samples);
+  const schemas = {
+    newest,
+    count: drafts.length,
+    fingerprints: [...new Set(drafts.map(fingerprintOf))],
+  };
   const withoutSchema = new Set(bare);
   const added = isRecord ? extended(declared, plain) : declared;
   const addedNames =
@@ -71,11 +83,28 @@ function shapeFrom(evidence: Evidence, infer: (payloads: readonly Buffer[]) => D
       ? added.fields.slice(declared.fields.length).map(({ names }) => names[0])
       : [];
   return refined(
-    shapeOf(added),
+    { ...shapeOf(added), schemas },
     samples,
     (sample, { path }) =>
       !withoutSchema.has(sample) || addedNames.includes(path.split(/[.[]/)[0] ?? ''),
   );
+}
+
+/** The schemas in envelopes, the oldest first, and the samples that have no schema at all. */
+function sortedOut(samples: readonly Sample[]): { carried: ConnectSchema[]; bare: Sample[] } {
+  const envelopes = new Envelopes();
+  const lastTimes = new Map<ConnectSchema, number>();
+  const bare = samples.filter(({ writer, payload, timeMs = 0 }) => {
+    if (writer !== undefined) return false;
+    const schema = isEnvelope(envelopes, payload) ? envelopes.schema : undefined;
+    if (schema !== undefined)
+      lastTimes.set(schema, Math.max(timeMs, lastTimes.get(schema) ?? timeMs));
+    return schema === undefined;
+  });
+  const carried = [...lastTimes]
+    .sort(([, one], [, other]) => one - other)
+    .map(([schema]) => schema);
+  return { carried, bare };
 }
 
 /** Whether it is JSON in Connect's envelope, with a schema. */
@@ -89,30 +118,20 @@ function isEnvelope(envelopes: Envelopes, payload: Buffer): boolean {
   return envelopes.payloadIfAny(payload, skipStart(payload, 0, length), length) !== undefined;
 }
 
-function schemaDraft({ versions, samples }: Evidence): Draft | undefined {
+/** The oldest first. */
+function schemaDrafts({ versions, samples }: Evidence): Draft[] {
   const texts = new Set(versions.map(({ text }) => text));
   const writers = new Set(samples.flatMap(({ writer }) => writer ?? []));
   const schemas = [...[...writers].filter(({ text }) => !texts.has(text)), ...versions];
-  if (schemas.length === 0) return undefined;
+  if (schemas.length === 0) return [];
   const messages = messageNames(samples);
-  const draft = mergedAll(schemas.flatMap((schema) => draftsOf(schema, messages)));
+  const drafts = schemas.flatMap((schema) => draftsOf(schema, messages));
+  const draft = mergedAll(drafts);
   if (draft.kind !== 'unknown' && (draft.kind !== 'struct' || draft.fields.length > 0))
-    return draft;
+    return drafts;
   // A JSON schema may say nothing about the fields.
   const open = samples.filter(({ writer }) => writer?.type === 'JSON');
-  return inferredDraft(outlinesOf(open.map(({ payload }) => payload)));
-}
-
-function draftsOf(schema: ParsedSchema, messages: ReadonlySet<string>): Draft[] {
-  if (schema.type === 'AVRO') return [avroDraft((schema as ParsedAvroSchema).avroTree())];
-  if (schema.type === 'JSON') return [jsonSchemaDraft((schema as ParsedJsonSchema).jsonTree())];
-  const names = schema.recordNames();
-  const used = names.filter((name) => messages.has(name));
-  return (used.length > 0 ? used : names.slice(0, 1)).map((name) =>
-    protobufDraft(messageAt(schema, `.${name}`).type, (field) =>
-      (schema as ParsedProtobufSchema).fieldParameters(field.parent.typeName, field.name),
-    ),
-  );
+  return [withUntypedFields(inferredDraft(outlinesOf(open.map(({ payload }) => payload))))];
 }
 
 /** A Protobuf file has several messages, and only records say which of them a topic has. */
@@ -150,19 +169,15 @@ function plainKeys(payloads: readonly Buffer[]): Draft {
   const wrapped = payloads.filter((payload) => isEnvelope(envelopes, payload));
   if (wrapped.length > payloads.length / 2) return inferredDraft(outlinesOf(wrapped));
   if (payloads.every(isText)) return { kind: 'varchar' };
-  if (payloads.every(({ length }) => length === 4)) return { kind: 'integer' };
-  return { kind: payloads.every(({ length }) => length === 8) ? 'bigint' : 'blob' };
+  const sizes = new Set(payloads.map(({ length }) => length));
+  // Some integers are text by chance, and some look like doubles.
+  if (sizes.size > 1 || payloads.every((key) => integerKeyOf(key) === undefined))
+    return { kind: 'blob' };
+  return { kind: sizes.has(4) ? 'integer' : 'bigint' };
 }
 
 function textOrBytes(payloads: readonly Buffer[]): Draft {
   return { kind: payloads.filter(isText).length >= MOST * payloads.length ? 'varchar' : 'blob' };
-}
-
-/** Of the control characters, text has only white space and the escape that colours logs. */
-function isText(payload: Buffer): boolean {
-  const isControl = (byte: number): boolean =>
-    byte < 0x09 || (byte > 0x0d && byte < 0x20 && byte !== 0x1b);
-  return !payload.some(isControl) && isUtf8(payload);
 }
 
 const finer: Partial<Record<SqlType['kind'], ScalarKind>> = {

@@ -31,6 +31,8 @@ export const DECIMAL_DIGITS_MAX = 38;
 interface Strictness {
   /** Its column takes no value whose meaning it would have to guess, such as `"007"` as a number, or a number as a time. */
   readonly isStrict?: boolean;
+  /** Its field has only been null, so it is text for want of a type. If it is strict too, it takes only text. */
+  readonly isUntyped?: boolean;
 }
 
 /** Every value can be null. */

@@ -7,7 +7,7 @@ export interface ScanColumn extends Column {
   readonly source: RecordSource | { readonly field: string };
 }
 
-/** `identity` is the key as bytes, where every record must have one. */
+/** An identity is the bytes that tell a key from others. For `identity`, every record must have a key. */
 export type RecordSource =
   | 'partition'
   | 'offset'
@@ -18,6 +18,7 @@ export type RecordSource =
   | 'key bytes'
   | 'value bytes'
   | 'identity'
+  | 'identity or null'
   | 'has value';
 
 export const headersType = {
@@ -44,11 +45,22 @@ export function scanColumns({ key, value }: Pick<Shapes, 'key' | 'value'>): Scan
     { name: '_identity', type: { kind: 'blob' }, source: 'identity' },
     { name: '_has_value', type: { kind: 'boolean' }, source: 'has value' },
   ];
+  if (key.isComparedByValues)
+    columns.push({
+      name: keyColumnOf({ key }),
+      type: { kind: 'blob' },
+      source: 'identity or null',
+    });
   if (value.type.kind !== 'struct')
     return [...columns, { name: '_value', type: value.type, source: 'value' }];
   for (const { name, type } of value.type.fields)
     columns.push({ name: unusedName(name, columns), type, source: { field: name } });
   return columns;
+}
+
+/** The column that is equal for equal keys, and null for a record without one. */
+export function keyColumnOf({ key }: Pick<Shapes, 'key'>): string {
+  return key.isComparedByValues ? '_identity_or_null' : '_key_bytes';
 }
 
 /** A field may have the name of one of the record's own columns. */

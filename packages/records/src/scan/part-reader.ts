@@ -1,10 +1,13 @@
 /** Decodes the keys or the values of a topic into one builder, each with the schema that it names. */
+
 import { type RegistryClient, schemaIdOf } from '@odradek/client/schema-registry';
 import type { ParsedSchema } from '@odradek/schemas';
 import type { RecordView } from '@odradek/wire/records';
+import { type FieldWatch, followerOf } from '../changes/following.ts';
 import { type Builder, builderOf } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
-import { type Decode, decoderOf } from '../formats/decoder.ts';
+import { checked, type Decode, decoderOf, type Follow } from '../formats/decoder.ts';
+import { draftsOf } from '../formats/schema-drafts.ts';
 import type { PartShape } from './shapes.ts';
 import {
   ID_BYTES,
@@ -27,12 +30,8 @@ export class MissingSchema extends Error {
   }
 
   /** After this, the record can be appended again. Rejects if the registry fails. */
-  async load(registry: RegistryClient | undefined, topic: string): Promise<void> {
-    const { reader, id } = this;
-    const reason = registry
-      ? 'which the registry does not have'
-      : 'but the SQL service has no schema registry';
-    reader.addSchema(id, await writerSchema(registry, id, `${topic}-${reader.part}`), reason);
+  load(registry: RegistryClient | undefined, topic: string): Promise<void> {
+    return this.reader.load(registry, topic, this.id);
   }
 }
 
@@ -46,15 +45,18 @@ export class PartReader {
   readonly builder: Builder;
   readonly #shape: PartShape;
   readonly #idHeader: Buffer;
-  readonly #plain: Decode;
+  readonly #follow: Follow | undefined;
+  /** For a record that names no schema. */
+  protected plain: Decode;
   readonly #decoders = new Map<SchemaId, Decode>();
 
-  constructor(part: RecordPart, shape: PartShape) {
+  constructor(part: RecordPart, shape: PartShape, needed?: FieldWatch) {
     this.part = part;
     this.builder = builderOf(shape.type);
     this.#shape = shape;
     this.#idHeader = Buffer.from(idHeaderOf(part));
-    this.#plain = decoderOf(undefined, this.builder, shape.hints);
+    this.#follow = followerOf(shape, needed);
+    this.plain = decoderOf(undefined, this.builder, shape.hints, this.#follow);
   }
 
   /** Appends one value. Throws `Misfit` or `MissingSchema`. */
@@ -65,7 +67,7 @@ export class PartReader {
     const end = isKey ? record.keyEnd : record.valueEnd;
     if (end < start) return this.builder.appendNull();
     if (this.#shape.hasSchemaIds) this.#appendById(record, start, end);
-    else this.#plain(bytes, start, end);
+    else this.plain(bytes, start, end);
   }
 
   /** `schema` is `undefined` if it cannot be had, and `reason` says why. */
@@ -74,7 +76,26 @@ export class PartReader {
     const refuse = (): never => {
       throw new Misfit(`it names the schema ${id}, ${reason}`);
     };
-    this.#decoders.set(id, schema ? decoderOf(schema, this.builder, this.#shape.hints) : refuse);
+    this.#decoders.set(id, schema ? this.decoderOf(schema) : refuse);
+  }
+
+  /** Rejects if the registry fails. */
+  async load(registry: RegistryClient | undefined, topic: string, id: SchemaId): Promise<void> {
+    const reason = registry
+      ? 'which the registry does not have'
+      : 'but the SQL service has no schema registry';
+    this.addSchema(id, await writerSchema(registry, id, `${topic}-${this.part}`), reason);
+  }
+
+  protected decoderOf(schema: ParsedSchema): Decode {
+    const { hints, schemas } = this.#shape;
+    const message = schemas?.newest.kind === 'struct' ? schemas.newest.name : undefined;
+    const [draft] = this.#follow ? draftsOf(schema, new Set([message ?? ''])) : [];
+    const followed = draft && this.#follow?.(draft);
+    return checked(
+      decoderOf(schema, this.builder, followed ? followed.hints : hints),
+      followed?.check,
+    );
   }
 
   #appendById(record: RecordView, start: number, end: number): void {
@@ -85,7 +106,7 @@ export class PartReader {
       return this.#decoderFor(bytes.readInt32BE(start + 1))(bytes, start + ID_BYTES, end);
     // Only these two rarer forms cost objects.
     const id = hasIdHeader || mark === GUID_MARK ? schemaIdOf(record, this.part) : undefined;
-    if (id === undefined) this.#plain(bytes, start, end);
+    if (id === undefined) this.plain(bytes, start, end);
     else this.#decoderFor(id)(bytes, start + payloadStart(record, this.part), end);
   }
 

@@ -1,13 +1,26 @@
 /** Turns records into the columns that a scan was asked for, and decodes nothing else. */
+
 import type { RecordView } from '@odradek/wire/records';
 import { assert } from '@odradek/world/assert';
+import type { FieldWatch } from '../changes/following.ts';
 import { type Builder, builderOf, type ColumnData } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
 import { headersType, type RecordSource, type ScanColumn } from './columns.ts';
+import { IdentityReader } from './identity-reader.ts';
 import { PartReader } from './part-reader.ts';
 import type { Shapes } from './shapes.ts';
+import type { RecordPart } from './writers.ts';
 
 type Parts = Pick<Shapes, 'key' | 'value'>;
+
+type Needed = Partial<Record<RecordPart, FieldWatch>>;
+
+interface Wanted {
+  readonly table: Parts;
+  readonly columns: readonly ScanColumn[];
+  /** Without it, a field that a record's schema lacks is null. */
+  readonly needed?: Needed | undefined;
+}
 
 interface Filler {
   readonly builder: Builder;
@@ -27,17 +40,21 @@ export class RowBuilder {
   readonly #wholeValues: (readonly [string, Builder])[] = [];
   #byteCount = 0;
 
-  constructor({ table, columns }: { table: Parts; columns: readonly ScanColumn[] }) {
+  constructor({ table, columns, needed = {} }: Wanted) {
     this.#columns = columns;
     this.#fillers = columns.flatMap(({ source }) =>
-      typeof source === 'string' ? fillerOf(source, table) : [],
+      typeof source === 'string' ? fillerOf(source, table, needed) : [],
     );
     const fields = columns.flatMap(({ source, type }) =>
       typeof source === 'object' ? { name: source.field, type } : [],
     );
     if (fields.length === 0) return;
     const { type } = table.value;
-    const filler = new PartReader('value', { ...table.value, type: { kind: 'struct', fields } });
+    const filler = new PartReader(
+      'value',
+      { ...table.value, type: { kind: 'struct', fields } },
+      needed.value,
+    );
     const hasAllFields = type.kind === 'struct' && type.fields.length === fields.length;
     this.#fillers.push(filler);
     this.#wholeValues = hasAllFields ? [['', filler.builder]] : partsOf('', filler.builder);
@@ -113,7 +130,7 @@ function partsOf(path: string, builder: Builder): (readonly [string, Builder])[]
   ]);
 }
 
-function fillerOf(source: RecordSource, table: Parts): Filler {
+function fillerOf(source: RecordSource, table: Parts, needed: Needed): Filler {
   switch (source) {
     case 'partition': {
       const builder = builderOf({ kind: 'integer' });
@@ -139,13 +156,17 @@ function fillerOf(source: RecordSource, table: Parts): Filler {
       return headers();
     case 'key':
     case 'value':
-      return new PartReader(source, table[source]);
+      return new PartReader(source, table[source], needed[source]);
     case 'key bytes':
       return new PartReader('key', asBytes);
     case 'value bytes':
       return new PartReader('value', asBytes);
     case 'identity':
-      return withKey(new PartReader('key', asBytes));
+      return withKey(fillerOf('identity or null', table, needed));
+    case 'identity or null':
+      return table.key.isComparedByValues
+        ? new IdentityReader(table.key)
+        : new PartReader('key', asBytes);
   }
 }
 

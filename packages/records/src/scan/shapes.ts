@@ -12,4 +12,6 @@ export interface Shapes {
 export interface PartShape extends Shape {
   /** Whether bytes that begin like a schema id have one. */
   readonly hasSchemaIds: boolean;
+  /** Set for keys that are the same if their values are. Otherwise their bytes must be the same. */
+  readonly isComparedByValues?: boolean | undefined;
 }

@@ -1,13 +1,17 @@
 /** The schema with which a key or value was written. Spec: Confluent's wire format. */
+
 import { type RegistryClient, RegistryError, schemaIdOf } from '@odradek/client/schema-registry';
 import type { ParsedSchema } from '@odradek/schemas';
 import type { RecordView } from '@odradek/wire/records';
+import { Limiter } from '@odradek/world';
 
 export type RecordPart = 'key' | 'value';
 export type SchemaId = number | string;
 
 export const ID_BYTES = 5;
 const GUID_BYTES = 17;
+/** To the registry, at one time. */
+export const REQUESTS_MAX = 8;
 
 /** `undefined` if the registry does not know the id, or there is no registry. */
 export async function writerSchema(
@@ -37,4 +41,20 @@ export function payloadStart(record: RecordView, part: RecordPart): number {
   );
   if (id === undefined || isInHeader) return 0;
   return typeof id === 'number' ? ID_BYTES : GUID_BYTES;
+}
+
+/** Deleted versions too, since their records stay in the topic. */
+export async function versionsOf(
+  registry: RegistryClient,
+  subject: string,
+): Promise<ParsedSchema[]> {
+  const limiter = new Limiter(() => REQUESTS_MAX);
+  const deleted = true;
+  const numbers = await registry.versions(subject, { deleted }).catch((error: unknown) => {
+    if (error instanceof RegistryError && error.status === 404 && !error.isRetriable) return [];
+    throw error;
+  });
+  const parse = async (version: number) =>
+    registry.parse(await registry.version(subject, version, { deleted }), { subject });
+  return Promise.all(numbers.map((version) => limiter.run(() => parse(version))));
 }

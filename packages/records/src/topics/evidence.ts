@@ -1,14 +1,22 @@
 /** Finds the schemas of a topic's keys or values: those of its subject, and those that its records name. */
-import { type RegistryClient, RegistryError, schemaIdOf } from '@odradek/client/schema-registry';
+
+import { type RegistryClient, schemaIdOf } from '@odradek/client/schema-registry';
 import type { ParsedSchema } from '@odradek/schemas';
 import type { RecordView } from '@odradek/wire/records';
 import { Limiter } from '@odradek/world';
+import { SchemaDetector } from '../detection/schema-detector.ts';
 import type { Evidence } from '../formats/shape.ts';
-import { payloadStart, type RecordPart, writerSchema } from '../scan/writers.ts';
+import { LONG_BYTES } from '../model/plain-bytes.ts';
+import {
+  payloadStart,
+  REQUESTS_MAX,
+  type RecordPart,
+  versionsOf,
+  writerSchema,
+} from '../scan/writers.ts';
 
 /** Binary data can look like any number of ids. */
 const IDS_MAX = 100;
-const REQUESTS_MAX = 8;
 
 /** A topic of plain JSON needs no registry, so it is only asked if a record seems to name a schema, or there is none. */
 export async function evidenceOf(
@@ -31,30 +39,27 @@ export async function evidenceOf(
     const writer = writers.get(schemaIdOf(record, part));
     const payload = bytes.subarray(payloadStart(record, part));
     const fits = writer !== undefined && writer.checkPayload(payload) === undefined;
-    return [fits ? { writer, payload } : { writer: undefined, payload: bytes }];
+    const timeMs = record.timestamp;
+    return [fits ? { writer, payload, timeMs } : { writer: undefined, payload: bytes, timeMs }];
   });
-  // A number as Java writes it begins like an id, and by chance goes on like a record of that schema.
-  const unexplained = samples.filter(({ writer, payload }) => !writer && payload[0] === 0).length;
-  const explained = samples.filter(({ writer }) => writer !== undefined).length;
   const hasSubject = registry !== undefined && (records.length === 0 || named.length > 0);
-  const versions = hasSubject ? await versionsOf(registry, subject, limiter) : [];
-  if (versions.length > 0 || explained >= unexplained) return { versions, samples };
-  const plain = records.flatMap((record) => record[part] ?? []);
-  return { versions, samples: plain.map((payload) => ({ writer: undefined, payload })) };
-}
+  const versions = hasSubject ? await versionsOf(registry, subject) : [];
+  const explained = samples.filter(({ writer }) => writer !== undefined).length;
+  if (versions.length > 0 || explained === 0) return { versions, samples };
 
-/** Deleted versions too, since their records stay in the topic. */
-async function versionsOf(
-  registry: RegistryClient,
-  subject: string,
-  limiter: Limiter,
-): Promise<ParsedSchema[]> {
-  const deleted = true;
-  const numbers = await registry.versions(subject, { deleted }).catch((error: unknown) => {
-    if (error instanceof RegistryError && error.status === 404 && !error.isRetriable) return [];
-    throw error;
-  });
-  const parse = async (version: number) =>
-    registry.parse(await registry.version(subject, version, { deleted }), { subject });
-  return Promise.all(numbers.map((version) => limiter.run(() => parse(version))));
+  // A number as Java writes it begins like an id, and by chance goes on like a record of that schema.
+  const present = records.filter((record) => record[part] !== null);
+  const plain = present.map((record) => ({ writer: undefined, payload: record[part] as Buffer }));
+  if (plain.some(({ payload }) => payload.length !== LONG_BYTES)) {
+    const unexplained = samples.filter(({ writer, payload }) => !writer && payload[0] === 0).length;
+    return { versions, samples: explained >= unexplained ? samples : plain };
+  }
+  const detector = new SchemaDetector(registry, topic, part);
+  let isUnsure = true;
+  for (const record of present) {
+    const detected = await detector.detect(record);
+    if (typeof detected === 'object') return { versions, samples };
+    isUnsure &&= detected === 'unsure';
+  }
+  return { versions, samples: plain, isUnsure };
 }

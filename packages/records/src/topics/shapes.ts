@@ -26,13 +26,13 @@ export async function shapesOf(
     evidenceOf(registry, { topic, part: 'key' }, records),
     evidenceOf(registry, { topic, part: 'value' }, records),
   ]);
-  const foundKey = hasSchemas(keys) ? keyShape(keys) : adjustSampled(keyShape(keys), 'key');
-  const foundValue = hasSchemas(values)
-    ? valueShape(values)
-    : adjustSampled(valueShape(values), 'value');
+  const adjusted = (found: Shape, part: RecordPart): Shape =>
+    found.schemas === undefined ? adjustSampled(found, part) : found;
+  const foundKey = adjusted(keyShape(keys), 'key');
+  const foundValue = adjusted(valueShape(values), 'value');
   const keyType = columns.find(({ name }) => name === '_key')?.type ?? foundKey.type;
   return {
-    key: partShape({ ...foundKey, type: keyType }, keys),
+    key: { ...partShape({ ...foundKey, type: keyType }, keys), isComparedByValues: true },
     value: partShape({ ...foundValue, type: declaredValueType(foundValue, columns) }, values),
     source: hasSchemas(values) ? 'schemas' : 'records',
   };

@@ -4,14 +4,20 @@ import { Misfit } from '../../columns/misfit.ts';
 import { Cursor } from '../cursor.ts';
 import { type Draft, type DraftField, json, mergedAll, unknown, Walk } from '../draft.ts';
 import { branchName, readAsJson, recordsOf } from './reader.ts';
-import { connectTypeOf, isScalar, scalarType } from './scalars.ts';
+import {
+  connectTypeOf,
+  isAnnotatedInteger,
+  isScalar,
+  type ScalarSchema,
+  scalarType,
+} from './scalars.ts';
 
 export function avroDraft(tree: AvroTree): Draft {
   const walk = new Walk();
   const draftOf = (schema: AvroSchema): Draft => {
     const named = connectTypeOf(schema);
     if (named !== undefined) return named.type;
-    if (isScalar(schema)) return schema.type === 'null' ? unknown : scalarType(schema);
+    if (isScalar(schema)) return scalarDraft(schema);
     if (schema.type === 'union') return unionDraft(schema, draftOf);
     return walk.into(schema, schema.type === 'record' ? schema.fields.length : 1, () => {
       if (schema.type === 'array') return { kind: 'list', items: draftOf(schema.items) };
@@ -22,13 +28,32 @@ export function avroDraft(tree: AvroTree): Draft {
         return {
           names: [field.name, ...field.aliases],
           type: draftOf(field.schema),
-          default: text === undefined ? undefined : { recordName: schema.name, json: text },
+          default:
+            text === undefined
+              ? undefined
+              : {
+                  recordName: schema.name,
+                  json: text,
+                  ...(isNullable(field.schema) && { isNullable: true }),
+                },
         };
       });
       return { kind: 'struct', name: schema.name, fields };
     });
   };
   return draftOf(tree.root);
+}
+
+function scalarDraft(schema: ScalarSchema): Draft {
+  if (schema.type === 'null') return unknown;
+  const type = scalarType(schema);
+  return isAnnotatedInteger(schema)
+    ? { ...type, counted: schema.type === 'int' ? 'integer' : 'bigint' }
+    : type;
+}
+
+function isNullable(schema: AvroSchema): boolean {
+  return schema.type === 'union' && schema.branches.some(({ type }) => type === 'null');
 }
 
 function unionDraft(schema: UnionSchema, draftOf: (schema: AvroSchema) => Draft): Draft {

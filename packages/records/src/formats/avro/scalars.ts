@@ -1,4 +1,5 @@
 /** The Avro types that contain no others: their columns, and how they are read. */
+
 import { Buffer } from 'node:buffer';
 import type {
   AvroSchema,
@@ -7,6 +8,7 @@ import type {
   PrimitiveSchema,
   RecordSchema,
 } from '@odradek/schemas';
+import { assert } from '@odradek/world/assert';
 import type { Builder } from '../../columns/builder.ts';
 import {
   type AppendBytes,
@@ -22,8 +24,8 @@ import {
   fromTimeCount,
   fromUuid,
 } from '../../columns/conversions.ts';
-import type { TimeKind } from '../../columns/iso-times.ts';
-import { DECIMAL_DIGITS_MAX, type ScalarKind } from '../../model/types.ts';
+import { avroTimeTypes, type TimeType } from '../../model/time-types.ts';
+import { DECIMAL_DIGITS_MAX } from '../../model/types.ts';
 import {
   CONNECT_DECIMAL,
   decimalType,
@@ -38,19 +40,7 @@ import type { Scalar } from '../draft.ts';
 
 export type Read = (cursor: Cursor) => void;
 
-type ScalarSchema = PrimitiveSchema | EnumSchema | FixedSchema;
-
-const times: Readonly<Record<string, [column: ScalarKind, TimeKind, perSecond: number]>> = {
-  date: ['date', 'date', 1],
-  'time-millis': ['time', 'time', 1e3],
-  'time-micros': ['time', 'time', 1e6],
-  'timestamp-millis': ['timestamptz', 'timestamptz', 1e3],
-  'timestamp-micros': ['timestamptz', 'timestamptz', 1e6],
-  'timestamp-nanos': ['timestamptz_ns', 'timestamptz', 1e9],
-  'local-timestamp-millis': ['timestamp', 'timestamp', 1e3],
-  'local-timestamp-micros': ['timestamp', 'timestamp', 1e6],
-  'local-timestamp-nanos': ['timestamp_ns', 'timestamp', 1e9],
-};
+export type ScalarSchema = PrimitiveSchema | EnumSchema | FixedSchema;
 
 const kinds = {
   null: 'json',
@@ -101,6 +91,12 @@ export function scalarRecordReader(schema: RecordSchema, target: Builder): Read 
   };
 }
 
+/** A time of Connect is not one: it comes from a column whose type has changed, and its values with it. */
+export function isAnnotatedInteger(schema: ScalarSchema): boolean {
+  if (schema.type !== 'int' && schema.type !== 'long') return false;
+  return schema.connectName === undefined && avroTimeTypes.has(schema.logicalType?.name);
+}
+
 export function scalarType(schema: ScalarSchema): Scalar {
   const logical = schema.type === 'enum' ? undefined : schema.logicalType;
   if (logical?.name === 'decimal') {
@@ -110,7 +106,7 @@ export function scalarType(schema: ScalarSchema): Scalar {
     return decimalType(isUnstated ? DECIMAL_DIGITS_MAX : precision, scale);
   }
   const name = logical?.name ?? schema.type;
-  return { kind: times[name]?.[0] ?? kinds[name as keyof typeof kinds] };
+  return { kind: avroTimeTypes.get(name)?.kind ?? kinds[name as keyof typeof kinds] };
 }
 
 export function scalarReader(schema: ScalarSchema, target: Builder): Read {
@@ -124,8 +120,10 @@ export function scalarReader(schema: ScalarSchema, target: Builder): Read {
     }
     case 'int':
     case 'long': {
-      const time = times[schema.logicalType?.name ?? ''];
-      const plain = time ? timeAppender(target, time[1], time[2]) : fromInteger(target);
+      const time = avroTimeTypes.get(schema.logicalType?.name);
+      const isInteger = target.type.kind === 'integer' || target.type.kind === 'bigint';
+      const keepsCount = isInteger && isAnnotatedInteger(schema);
+      const plain = time && !keepsCount ? timeAppender(target, time) : fromInteger(target);
       const append = named?.form === 'count' ? fromCount(target, named) : plain;
       if (schema.type === 'int') return (cursor) => append(cursor.zigzag32());
       return (cursor) => append(cursor.zigzag64());
@@ -157,7 +155,8 @@ export function scalarReader(schema: ScalarSchema, target: Builder): Read {
 }
 
 /** The largest count and its negative stand for infinity, as in DuckDB and so in the topics of views. */
-function timeAppender(target: Builder, kind: TimeKind, perSecond: number): AppendInteger {
+function timeAppender(target: Builder, { of: kind, perSecond }: TimeType): AppendInteger {
+  assert(kind !== 'duration', "Avro's durations are no integers");
   const append = fromTimeCount(target, kind, perSecond);
   const appendInfinity = kind === 'time' ? undefined : fromInfinity(target);
   if (appendInfinity === undefined) return append;

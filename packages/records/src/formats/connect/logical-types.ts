@@ -1,4 +1,5 @@
 /** What the logical types of Kafka Connect and of Debezium's events mean, whichever format names them. */
+
 import type { Builder } from '../../columns/builder.ts';
 import {
   type AppendBytes,
@@ -12,8 +13,8 @@ import {
   fromTimeCount,
   isText,
 } from '../../columns/conversions.ts';
-import type { TimeKind } from '../../columns/iso-times.ts';
 import { Misfit, quotation } from '../../columns/misfit.ts';
+import { connectTimeTypes, eventTimeTypes, type TimeType } from '../../model/time-types.ts';
 import { DECIMAL_DIGITS_MAX, type ScalarKind } from '../../model/types.ts';
 import type { Scalar } from '../draft.ts';
 import { isJson } from '../json/scanner.ts';
@@ -30,7 +31,7 @@ export type LogicalType =
 interface CountType {
   readonly form: 'count';
   readonly type: Scalar;
-  readonly of: TimeKind | 'duration';
+  readonly of: TimeType['of'];
   readonly perSecond: number;
 }
 
@@ -43,7 +44,7 @@ export const JSON_TEXT = 'odradek.sql.Json';
 const VARIABLE_SCALE_MIN = 9;
 const VARIABLE_SCALE_MAX = 20;
 
-const count = (kind: ScalarKind, of: CountType['of'], perSecond: number): LogicalType => ({
+const count = ({ kind, of, perSecond }: TimeType): LogicalType => ({
   form: 'count',
   type: { kind },
   of,
@@ -53,18 +54,7 @@ const text = (kind: ScalarKind): LogicalType => ({ form: 'text', type: { kind } 
 
 /** `io.debezium.data.Json` stays text, since it may hold the placeholder for an unavailable value. */
 const logicalTypes = new Map<unknown, LogicalType>([
-  ['org.apache.kafka.connect.data.Date', count('date', 'date', 1)],
-  ['org.apache.kafka.connect.data.Time', count('time', 'time', 1e3)],
-  ['org.apache.kafka.connect.data.Timestamp', count('timestamptz', 'timestamptz', 1e3)],
-  ['io.debezium.time.Date', count('date', 'date', 1)],
-  ['io.debezium.time.Time', count('time', 'time', 1e3)],
-  ['io.debezium.time.MicroTime', count('time', 'time', 1e6)],
-  ['io.debezium.time.NanoTime', count('time', 'time', 1e9)],
-  ['io.debezium.time.Timestamp', count('timestamp', 'timestamp', 1e3)],
-  ['io.debezium.time.MicroTimestamp', count('timestamp', 'timestamp', 1e6)],
-  ['io.debezium.time.NanoTimestamp', count('timestamp_ns', 'timestamp', 1e9)],
-  ['io.debezium.time.MicroDuration', count('interval', 'duration', 1e6)],
-  ['io.debezium.time.NanoDuration', count('interval', 'duration', 1e9)],
+  ...[...connectTimeTypes, ...eventTimeTypes].map(([name, type]) => [name, count(type)] as const),
   ['io.debezium.time.ZonedTimestamp', text('timestamptz')],
   ['io.debezium.time.Interval', text('interval')],
   ['io.debezium.data.Uuid', text('uuid')],

@@ -51,6 +51,7 @@ export function jsonReader(target: Builder, hints?: Hints, schema?: ConnectSchem
     default:
       if (schema !== undefined && isText(target))
         return rewritingReader(target, schema, (each, inner) => jsonReader(each, undefined, inner));
+      if (target.type.isUntyped && target.type.isStrict) return untypedReader(target);
       return target.layout === 'bytes' && target.type.kind === 'json'
         ? verbatimReader(target)
         : scalarReader(target);
@@ -99,6 +100,18 @@ function scalarReader(target: Builder): ReadJson {
     const next = skipWord(bytes, at, end);
     appendBoolean(byte === LETTER_T);
     return next;
+  };
+}
+
+function untypedReader(target: Builder): ReadJson {
+  const read = scalarReader(target);
+  return (bytes, at, end) => {
+    if (bytes[at] === QUOTE || bytes[at] === LETTER_N) return read(bytes, at, end);
+    const found = quotation(bytes, at, Math.min(skipValue(bytes, at, end, 0), end));
+    throw new Misfit(
+      'the field had only been null and was taken for text, but now has another type',
+      found,
+    );
   };
 }
 

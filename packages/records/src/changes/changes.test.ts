@@ -1,0 +1,145 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import fc from 'fast-check';
+import { builderOf } from '../columns/builder.ts';
+import type { Draft } from '../formats/draft.ts';
+import { draftsOf } from '../formats/schema-drafts.ts';
+import { schemaOf, shapeOf } from '../formats/testing/decoding.ts';
+import { typeText } from '../model/types.ts';
+import { changesOf } from './comparison.ts';
+import { identityDecoder, plainIdentityDecoder } from './key-identity.ts';
+
+const avro = (...fields: object[]) => schemaOf('AVRO', { type: 'record', name: 'Row', fields });
+const summaryOf = (older: Draft, newer: Draft): string[] =>
+  changesOf(older, newer).map(
+    (change) =>
+      `${change.type} ${change.path.join('.')}${'name' in change ? ` to ${change.name}` : ''}`,
+  );
+
+/** A change event with these columns, each as `name` or `name:integer`. */
+function eventOf(columns: string): Draft {
+  const fields = columns.split(' ').map((column) => {
+    const [name = '', kind = 'varchar'] = column.split(':');
+    return { names: [name] as const, type: { kind: kind as 'varchar' | 'integer' } };
+  });
+  return {
+    kind: 'struct',
+    fields: [
+      { names: ['op'], type: { kind: 'varchar' } },
+      { names: ['after'], type: { kind: 'struct', fields } },
+    ],
+  };
+}
+
+test('a change of schema is one of a few kinds for each field', async () => {
+  const versions = [
+    await avro(
+      ...['same', 'old', 'wider', 'text', 'flag', 'gone'].map((name) => ({ name, type: 'int' })),
+    ),
+    await avro(
+      { name: 'same', type: 'int', doc: 'explained' },
+      { name: 'new', type: 'int', aliases: ['old'] },
+      { name: 'wider', type: 'long' },
+      { name: 'text', type: 'string' },
+      { name: 'flag', type: 'boolean' },
+      { name: 'added', type: 'int' },
+    ),
+  ];
+  const [older, newer] = versions.flatMap((version) => draftsOf(version, new Set()));
+  assert.deepEqual(summaryOf(older!, newer!), [
+    'rename old to new',
+    'widen wider',
+    'rewrite text',
+    'refuse flag',
+    'remove gone',
+    'add added',
+  ]);
+});
+
+test('a captured column is renamed only if its place and type leave no doubt', () => {
+  for (const [columns, ...expected] of [
+    ['id area note', 'rename after.region to area'],
+    ['key area note', 'rename after.id to key', 'rename after.region to area'],
+    ['id area note:integer', 'rename after.region to area', 'refuse after.note'],
+    ['id note area', 'remove after.region', 'add after.area'],
+    ['id area:integer note', 'remove after.region', 'add after.area'],
+    ['id region remark', 'remove after.note', 'add after.remark'],
+  ] as const)
+    assert.deepEqual(summaryOf(eventOf('id region note'), eventOf(columns)), expected);
+});
+
+test('an integer that is annotated as a time stays an integer', async () => {
+  const time = { type: 'long', logicalType: 'timestamp-millis' };
+  const versions = [
+    await avro({ name: 'at', type: 'long' }),
+    await avro({ name: 'at', type: time }),
+  ];
+  for (const order of [versions, versions.toReversed()])
+    assert.equal(typeText(shapeOf(...order).type), 'STRUCT("at" BIGINT)');
+});
+
+test('keys of any versions are the same exactly if their values are', async () => {
+  const tenant = { name: 'tenant', type: ['string', 'null'], default: 'eu' };
+  const versions = [
+    await avro({ name: 'id', type: 'int' }, { name: 'part', type: 'string' }),
+    await avro({ name: 'part', type: 'string' }, { name: 'id', type: 'long' }, tenant),
+    await avro(
+      { name: 'number', type: 'long', aliases: ['id'] },
+      { name: 'part', type: 'string' },
+      { ...tenant, default: 'us' },
+    ),
+    await avro({ name: 'number', type: 'long' }, { name: 'part', type: 'string' }),
+  ];
+  const target = builderOf({ kind: 'blob' });
+  // A reader that began early knows only the versions up to its writer.
+  const decoders = versions.map((writer, index) =>
+    [versions, versions.slice(0, index + 1)].map((known) => identityDecoder(writer, known, target)),
+  );
+  const keys = fc.record({
+    version: fc.nat(3),
+    knowledge: fc.nat(1),
+    id: fc.constantFrom(-1, 0, 1, 10, 2 ** 31 - 1),
+    part: fc.constantFrom('', '0', 'eu', '\0'),
+    tenant: fc.constantFrom('eu', 'us', '', null),
+  });
+  fc.assert(
+    fc.property(fc.array(keys, { minLength: 40, maxLength: 60 }), (all) => {
+      const pairs = all.map(({ version, knowledge, id, part, tenant }) => {
+        const { fields } = JSON.parse(versions[version]!.text) as { fields: { name: string }[] };
+        const given: Record<string, unknown> = { id, number: id, part, tenant };
+        const bytes = versions[version]!.codec().encode(
+          Object.fromEntries(fields.map(({ name }) => [name, given[name]])),
+        );
+        decoders[version]![knowledge]!(bytes, 0, bytes.length);
+        return [
+          JSON.stringify([id, part, fields.length === 3 ? tenant : 'eu']),
+          target.keyAt(target.count - 1),
+        ];
+      });
+      const countOf = (of: (pair: string[]) => unknown) => new Set(pairs.map(of)).size;
+      assert.deepEqual(
+        [countOf(([key]) => key), countOf(([, identity]) => identity)],
+        [countOf(String), countOf(String)],
+      );
+    }),
+  );
+});
+
+test('a key in an envelope is the same with a wider type, and one without a schema is its bytes', () => {
+  const target = builderOf({ kind: 'blob' });
+  const decode = plainIdentityDecoder(target);
+  const identityOf = (text: string): string => {
+    decode(Buffer.from(text), 0, Buffer.byteLength(text));
+    return target.keyAt(target.count - 1);
+  };
+  const envelope = (type: string, id: number) =>
+    identityOf(
+      JSON.stringify({
+        schema: { type: 'struct', fields: [{ field: 'id', type }] },
+        payload: { id },
+      }),
+    );
+  assert.equal(envelope('int32', 7), envelope('int64', 7));
+  assert.notEqual(envelope('int32', 7), envelope('int32', 8));
+  assert.equal(identityOf('{"id": 7}'), '{"id": 7}');
+});

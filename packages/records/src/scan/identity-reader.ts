@@ -1,0 +1,45 @@
+/** Gives each key the bytes by which it is told from others. */
+import type { RegistryClient } from '@odradek/client/schema-registry';
+import type { ParsedSchema } from '@odradek/schemas';
+import type { RecordView } from '@odradek/wire/records';
+import { identityDecoder, plainIdentityDecoder } from '../changes/key-identity.ts';
+import type { BytesBuilder } from '../columns/builder.ts';
+import { Misfit } from '../columns/misfit.ts';
+import type { Decode } from '../formats/decoder.ts';
+import { PartReader } from './part-reader.ts';
+import type { PartShape } from './shapes.ts';
+import { type SchemaId, versionsOf } from './writers.ts';
+
+/** A key that cannot be decoded is known by its bytes, so it is never a bad record. */
+export class IdentityReader extends PartReader {
+  declare readonly builder: BytesBuilder;
+  #versions: readonly ParsedSchema[] = [];
+
+  constructor({ type, hasSchemaIds }: PartShape) {
+    // No text begins with the byte of an id, so a topic may change from text to a schema at any time.
+    super('key', { type: { kind: 'blob' }, hasSchemaIds: hasSchemaIds || type.kind === 'varchar' });
+    this.plain = plainIdentityDecoder(this.builder);
+  }
+
+  override append(record: RecordView): void {
+    try {
+      super.append(record);
+    } catch (error) {
+      if (!(error instanceof Misfit)) throw error;
+      this.builder.appendBytes(record.bytes, record.keyStart, record.keyEnd);
+    }
+  }
+
+  override async load(
+    registry: RegistryClient | undefined,
+    topic: string,
+    id: SchemaId,
+  ): Promise<void> {
+    if (registry !== undefined) this.#versions = await versionsOf(registry, `${topic}-key`);
+    await super.load(registry, topic, id);
+  }
+
+  protected override decoderOf(schema: ParsedSchema): Decode {
+    return identityDecoder(schema, this.#versions, this.builder);
+  }
+}
