@@ -2,6 +2,7 @@
 
 import {
   changedColumns,
+  keyColumnOf,
   type ScanColumn,
   scanColumns,
   UNCHANGED,
@@ -98,11 +99,12 @@ function lastOfEachKey(records: string, key: string): string {
 /** The event that truncates a table has no key, so this cannot use `_identity`. */
 function latestChanges(table: Table, records: string, row: readonly Column[]): string {
   const { topic } = table;
-  const values = row.map((column, index) => `${knownValue(column)} AS "row ${index}"`);
+  const key = keyColumnOf(table);
+  const values = row.map((column, index) => `${knownValue(column, key)} AS "row ${index}"`);
   const columns = capturedColumns(table, row, (value, column) =>
     unlessLeftOut(value, column, topic),
   );
-  const latest = lastOfEachKey(`SELECT *, ${values.join(', ')} ${records}`, '_key_bytes');
+  const latest = lastOfEachKey(`SELECT *, ${values.join(', ')} ${records}`, key);
   const place = '(_timestamp, _offset)';
   const truncated = `max(${place}) FILTER (record.op = 't') OVER ()`;
   const noKey = quotedText(
@@ -110,7 +112,7 @@ function latestChanges(table: Table, records: string, row: readonly Column[]): s
   );
   return `SELECT ${selectList(outputs(table, columns))} FROM (${latest}) AS record QUALIFY CASE
     WHEN record.op = 't' OR NOT _has_value THEN false
-    WHEN _key_bytes IS NULL THEN error(concat(${noKey}, _partition, ', offset ', _offset))
+    WHEN ${key} IS NULL THEN error(concat(${noKey}, _partition, ', offset ', _offset))
     ELSE record.op <> 'd' AND coalesce(${place} > ${truncated}, true) END`;
 }
 
@@ -129,13 +131,13 @@ function capturedColumns(
 }
 
 /** Where an event has left out a value, that of the last event which has it. */
-function knownValue({ name, type }: Column): string {
+function knownValue({ name, type }: Column, key: string): string {
   const value = `record.after[${quotedText(name)}]`;
   const isLeftOut = leftOutTest(value, type);
   if (isLeftOut === undefined) return value;
   // In a list, so that a null is not ignored too.
   const earlier = `first_value(CASE WHEN ${isLeftOut} THEN NULL ELSE [${value}] END IGNORE NULLS) OVER (
-    PARTITION BY _partition, _key_bytes ORDER BY _offset DESC ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING)`;
+    PARTITION BY _partition, ${key} ORDER BY _offset DESC ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING)`;
   return `coalesce(${earlier}, [${value}])[1]`;
 }
 

@@ -1,10 +1,10 @@
 /** A view in the catalog. All that workers and statements must agree on is in this one value. */
 
-import { sqlColumns } from '@odradek/records/type-schema';
+import { sqlColumns, sqlType } from '@odradek/records/type-schema';
 import * as z from 'zod/mini';
 import type { Column } from '../model/types.ts';
 import type { WrittenView } from '../scan/table.ts';
-import { PLAN_VERSION, type Plan, parseStored } from '../views/plan/plan.ts';
+import { PLAN_VERSIONS, type Plan, parseStored } from '../views/plan/plan.ts';
 
 export const VIEW_FORMAT = 1;
 /** Of the groups, internal topics and transactional ids of views. Brokers guard these names. */
@@ -34,10 +34,18 @@ const version = z.object({
   isKeyUnique: z.boolean(),
   /** A topic with the same name and another id has other records. */
   inputs: z.array(z.object({ topic: z.string(), id: z.string() })),
-  /** For each input with a subject, the used fields that its newest schema lacked from the start. */
+  /** Only versions of 0.4.0 have it: for each input with a subject, the used fields that its newest schema lacked from the start. */
   absentFields: z.optional(z.array(z.object({ topic: z.string(), fields: z.array(z.string()) }))),
+  /** For each input, by partition, the offset at which its state began. Without it, that is 0. */
+  firstOffsets: z.optional(z.array(z.object({ topic: z.string(), offsets: z.array(z.number()) }))),
   badRecords: z.enum(['fail', 'skip']),
-  schemaIds: z.object({ key: z.optional(z.number()), value: z.number() }),
+  schemaIds: z.object({
+    key: z.optional(z.number()),
+    value: z.number(),
+    narrowerKeys: z.optional(
+      z.readonly(z.array(z.object({ id: z.number(), types: z.readonly(z.array(sqlType)) }))),
+    ),
+  }),
   applicationId: z.string(),
   revision: z.number(),
   owner: z.string(),
@@ -114,7 +122,7 @@ export const UNKNOWN_PLAN =
 /** `undefined` for a plan of another version. */
 export function planOf({ plan }: ViewVersion): Plan | undefined {
   const parsed = parseStored(plan) as { readonly version?: unknown } | null;
-  return parsed?.version === PLAN_VERSION ? (parsed as Plan) : undefined;
+  return PLAN_VERSIONS.includes(parsed?.version) ? (parsed as Plan) : undefined;
 }
 
 export function nextOf({ phase }: StoredView): ViewVersion | undefined {

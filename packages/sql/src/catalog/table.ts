@@ -5,8 +5,8 @@ import { extentOf, type PartShape, sampleOf, shapesOf, withOtherNames } from '@o
 import type { RecordView } from '@odradek/wire/records';
 import type { Column } from '../model/types.ts';
 import type { Table } from '../scan/table.ts';
-import type { Input } from '../views/plan/plan.ts';
-import { withFormerTypes } from './former-types.ts';
+import type { Plan } from '../views/plan/plan.ts';
+import { withFormerIdentity, withFormerTypes } from './former-types.ts';
 import { maskedFieldsOf } from './masks.ts';
 import type { ViewShape } from './stored-view.ts';
 
@@ -18,7 +18,7 @@ export interface TableSources {
   readonly views: ReadonlyMap<string, ViewShape>;
   readonly maskRules: readonly string[];
   /** Of the view that a statement replaces. */
-  readonly formerInputs?: readonly Input[] | undefined;
+  readonly formerPlan?: Plan | undefined;
 }
 
 /** The fields of Connect's config topic that hold passwords, and the key with which workers sign requests. */
@@ -27,7 +27,7 @@ const connectSecrets = ['properties', 'key'];
 const noKey: PartShape = { type: { kind: 'blob' }, hasSchemaIds: false };
 
 export async function describeTable(
-  { client, registry, declared, views, maskRules, formerInputs }: TableSources,
+  { client, registry, declared, views, maskRules, formerPlan }: TableSources,
   description: TopicDescription,
 ): Promise<Table> {
   const topic = description.name;
@@ -37,20 +37,19 @@ export async function describeTable(
     return { ...viewParts(view), topic, extent, maskedFields: maskedFieldsOf(topic, maskRules) };
   const { records, hasAppendTimes } = await sampleOf(client, topic, extent.ranges);
   const columns = declared.get(topic) ?? [];
-  const former = formerInputs?.find((input) => input.topic === topic);
   const { key, value, source } = await shapesOf(
     {
       registry,
       topic,
       columns,
-      adjustSampled: (found, part) => withFormerTypes(found, part, former),
+      adjustSampled: (found, part) => withFormerTypes(found, { topic, part }, formerPlan),
     },
     records,
   );
   const hints = [...(key.hints ?? []), ...(value.hints ?? [])];
   return {
     topic,
-    key,
+    key: withFormerIdentity(key, topic, formerPlan),
     value,
     source,
     declaredColumns: columns.map(({ name }) => name),

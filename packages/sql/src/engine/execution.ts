@@ -39,9 +39,9 @@ export class Execution {
   readonly #warnings: string[] = [];
 
   constructor(task: Task, parts: Parts) {
-    const { access, declared, views, maskRules, formerInputs } = task;
+    const { access, declared, views, maskRules, formerPlan } = task;
     const registry = registryOf(access);
-    const sources = { client: parts.client, registry, declared, views, maskRules, formerInputs };
+    const sources = { client: parts.client, registry, declared, views, maskRules, formerPlan };
     this.#sources = sources;
     this.#task = task;
     this.#parts = parts;

@@ -21,7 +21,7 @@ export interface Task {
   readonly declared: ReadonlyMap<string, readonly Column[]>;
   readonly views: ReadonlyMap<string, ViewShape>;
   /** Of the view that the statement replaces. */
-  readonly formerInputs: Plan['inputs'] | undefined;
+  readonly formerPlan: Plan | undefined;
   readonly maskRules: readonly string[];
   readonly limits: Limits;
   /** For this task alone. It exists, and is the only place where DuckDB may write. */
@@ -34,6 +34,8 @@ export type LookUp = (view: string, keys: readonly Row[]) => Promise<readonly Ro
 /** What the service needs to store a view. */
 export interface PlannedView {
   readonly plan: Plan;
+  /** The inputs of which retention has deleted records. */
+  readonly cutTopics: readonly string[];
   readonly warnings: readonly string[];
 }
 

@@ -1,7 +1,9 @@
 /** Reads the statements about materialized views and streams. */
+
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { tokensOf } from '../model/statements.ts';
 import type { TokenReader } from '../model/token-reader.ts';
+import { quotedText } from '../model/types.ts';
 import type { ViewKind } from '../model/view-status.ts';
 import { Text } from './text.ts';
 
@@ -22,6 +24,10 @@ export interface ViewCreation extends NamedView {
   readonly type: 'create view' | 'explain create view';
   readonly ifExists: 'fail' | 'keep' | 'replace';
   readonly options: ViewOptions;
+  /** In place of that of the session. */
+  readonly timeZone: string | undefined;
+  /** The topics that it may be built again from, although retention has deleted records of them. */
+  readonly incompleteInputs: readonly string[];
   readonly query: Text;
   /** All that follows the name. */
   readonly definition: string;
@@ -33,9 +39,23 @@ interface ViewOptions {
   readonly key: readonly string[];
   readonly badRecords: 'fail' | 'skip';
   readonly emitsOnClose: boolean;
+  /** `undefined` by default, so that the options of earlier releases have the same JSON. */
+  readonly missingFields: readonly string[] | undefined;
 }
 
-type Given = Partial<Omit<ViewOptions, 'emitsOnClose'>>;
+type Given = Partial<
+  Omit<ViewOptions, 'emitsOnClose'> & Pick<ViewCreation, 'timeZone' | 'incompleteInputs'>
+>;
+
+const optionNames = [
+  'grace',
+  'partitions',
+  'key',
+  'bad_records',
+  'missing_fields',
+  'incomplete_inputs',
+  'time_zone',
+] as const;
 
 const PARTITIONS_MAX = 1000;
 const unitsMs: Readonly<Record<string, number>> = {
@@ -116,8 +136,17 @@ function readCreation(words: TokenReader, statement: string) {
     key: given.key ?? [],
     badRecords: given.badRecords ?? 'fail',
     emitsOnClose: emit === 'emit on window close',
+    missingFields: given.missingFields,
   };
-  return { name, definition, options, query: Text.of(statement, start, end) };
+  const { timeZone, incompleteInputs = [] } = given;
+  return {
+    name,
+    definition,
+    options,
+    timeZone,
+    incompleteInputs,
+    query: Text.of(statement, start, end),
+  };
 }
 
 function readOptions(words: TokenReader): Given {
@@ -125,8 +154,7 @@ function readOptions(words: TokenReader): Given {
   do {
     const { position } = words;
     const name =
-      words.take('grace', 'partitions', 'key', 'bad_records') ??
-      words.fail('the option grace, partitions, key or bad_records');
+      words.take(...optionNames) ?? words.fail(`one of the options ${optionNames.join(', ')}`);
     words.expect('=');
     const refuse = (needed: string): never => {
       throw new SqlError(
@@ -143,7 +171,7 @@ function readOptions(words: TokenReader): Given {
 }
 
 function optionOf(
-  name: 'grace' | 'partitions' | 'key' | 'bad_records',
+  name: (typeof optionNames)[number],
   value: string,
   refuse: (needed: string) => never,
 ): Given {
@@ -155,14 +183,41 @@ function optionOf(
         ? { partitionCount: Number(value) }
         : refuse(`be a number from 1 to ${PARTITIONS_MAX}`);
     case 'key': {
-      const key = value.split(',').map((column) => column.trim().replace(/^"(.*)"$/, '$1'));
+      const key = namesIn(value);
       return key.includes('') ? refuse("name columns, as in 'country, day'") : { key };
     }
     case 'bad_records':
       return value === 'fail' || value === 'skip'
         ? { badRecords: value }
         : refuse("be 'fail' or 'skip'");
+    case 'missing_fields':
+      return { missingFields: namesIn(value) };
+    case 'incomplete_inputs':
+      return { incompleteInputs: namesIn(value) };
+    case 'time_zone':
+      return { timeZone: value };
   }
+}
+
+function namesIn(list: string): string[] {
+  return list.split(',').map((name) => name.trim().replace(/^"(.*)"$/, '$1'));
+}
+
+/** A stored statement with the time zone among its options, so that it gives the same view in any session. */
+export function withTimeZone(statement: string, timeZone: string): string {
+  const tokens = tokensOf(statement);
+  const isWord = (index: number, word: string): boolean =>
+    tokens[index]?.text.toLowerCase() === word;
+  const query = tokens.findIndex((_, index) => isWord(index, 'as'));
+  if (tokens.slice(0, query).some((_, index) => isWord(index, 'time_zone'))) return statement;
+  const option = `time_zone = ${quotedText(timeZone)}`;
+  const hasOptions = isWord(query - 1, ')');
+  const at = tokens[hasOptions ? query - 1 : query]?.start ?? 0;
+  return (
+    statement.slice(0, at) +
+    (hasOptions ? `, ${option}` : `WITH (${option}) `) +
+    statement.slice(at)
+  );
 }
 
 /** Months are left out, since their lengths differ. */

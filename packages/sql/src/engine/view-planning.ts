@@ -5,7 +5,7 @@ import type { Database } from './database.ts';
 import type { PlannedView, Task } from './messages.ts';
 import { planQuery } from './planner/plan-query.ts';
 import type { ViewCreation } from './view-commands.ts';
-import { warningsAboutInput } from './warnings.ts';
+import { findingsAboutInput } from './warnings.ts';
 
 interface Parts {
   readonly database: Database;
@@ -24,8 +24,12 @@ export async function planView(
   const partitionCount = options.partitionCount ?? views.get(name)?.partitionCount;
   const planOptions = { kind, emitsOnClose, graceMs, partitionCount, key, timeZone };
   const plan = await planQuery(database, query, planOptions);
-  const warnings = await Promise.all(
-    query.topics.map((topic) => warningsAboutInput(client.admin(), topic)),
+  const findings = await Promise.all(
+    query.topics.map((topic) => findingsAboutInput(client.admin(), topic)),
   );
-  return { plan, warnings: warnings.flat() };
+  return {
+    plan: { ...plan, missingFields: options.missingFields },
+    cutTopics: findings.flatMap(({ topic, isCut }) => (isCut ? topic : [])),
+    warnings: findings.flatMap(({ warnings }) => warnings),
+  };
 }

@@ -43,20 +43,21 @@ export async function warningsAbout(
 }
 
 /** What a new view cannot see of a topic. */
-export async function warningsAboutInput(
+export async function findingsAboutInput(
   admin: Admin,
   { table: { topic, extent }, latest }: BoundTopic,
-): Promise<string[]> {
+): Promise<{ topic: string; isCut: boolean; warnings: string[] }> {
   const deletedCount = extent.ranges.reduce((sum, { start }) => sum + start, 0);
   const policy = (await cleanupPolicyOf(admin, topic)) ?? 'delete';
-  return [
-    deletedCount > 0 &&
-      policy.includes('delete') &&
+  const isCut = deletedCount > 0 && policy.includes('delete');
+  const warnings = [
+    isCut &&
       `Retention has deleted the first ${counted(deletedCount, 'offset')} of ${topic}, so the view begins without their records.`,
     latest.size === 0 &&
       policy.includes('compact') &&
       `${topic} is compacted, so the view begins without the records that later ones have replaced. latest(${quotedName(topic)}) does not depend on those.`,
   ].filter((warning) => warning !== false);
+  return { topic, isCut, warnings };
 }
 
 /** `undefined` if the user may not see it: the right to read a topic does not include its settings. */

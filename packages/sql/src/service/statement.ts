@@ -202,11 +202,12 @@ export class Statement {
       ),
     ]);
     const command = commandOf(statement);
-    const former =
-      command.type === 'view' && 'query' in command.view ? views.get(command.view.name) : undefined;
+    const creation = command.type === 'view' && 'query' in command.view ? command.view : undefined;
+    const former = creation && views.get(creation.name);
     const task: Task = {
-      formerInputs: former && planOf(former.current)?.inputs,
-      ...{ goal, statement, parameters, timeZone, badRecords, access, declared },
+      formerPlan: former && planOf(former.current),
+      timeZone: creation?.timeZone ?? timeZone,
+      ...{ goal, statement, parameters, badRecords, access, declared },
       views: new Map(Array.from(views, ([name, view]) => [name, shapeOfView(view, views)])),
       user: this.#user,
       maskRules: [...(options.maskedFields ?? []), ...(this.#request.maskedFields ?? [])],

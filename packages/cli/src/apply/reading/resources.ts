@@ -145,7 +145,15 @@ export function readSchemas(document: Fields): Schema[] {
 
 export function readViews(document: Fields): View[] {
   return document.list('views', 'a view', ['name', 'kind', 'options', 'query']).map((fields) => {
-    const options = fields.mapping('options', ['grace', 'partitions', 'key', 'bad_records']);
+    const options = fields.mapping('options', [
+      'grace',
+      'partitions',
+      'key',
+      'bad_records',
+      'missing_fields',
+      'incomplete_inputs',
+      'time_zone',
+    ]);
     fields.require('query');
     return {
       name: fields.requiredText('name'),

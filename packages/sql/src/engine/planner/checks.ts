@@ -48,7 +48,7 @@ function compile(plan: Plan): void {
   const context: Context = {
     timeZone: plan.timeZone,
     ownsEmptyKey: false,
-    openTable: () => tables.open(tableCount++),
+    openTable: (name) => tables.open(tableCount++, name),
     reject: () => undefined,
   };
   const dataflow = new Dataflow(context);

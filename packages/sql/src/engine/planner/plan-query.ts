@@ -81,7 +81,9 @@ function inputsOf(relation: Relation, { topics }: BoundQuery): Input[] {
     const own = scans.filter((scan) => scan.topic === topic);
     const used = new Set(own.flatMap(({ columns }) => columns.map(({ name }) => name)));
     const columns = scanColumns(table).filter(({ name }) => used.has(name));
-    const partitionCount = extent.ranges.length;
-    return own.length === 0 ? [] : { topic, partitionCount, key, value, columns, time: undefined };
+    const { ranges } = extent;
+    return own.length === 0
+      ? []
+      : { topic, partitionCount: ranges.length, ranges, key, value, columns, time: undefined };
   });
 }

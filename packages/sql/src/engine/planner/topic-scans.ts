@@ -1,6 +1,6 @@
 /** The relations for the empty tables that the binder has defined. */
 
-import { scanColumns } from '@odradek/records';
+import { keyColumnOf, scanColumns } from '@odradek/records';
 import { capturedRow, keptColumns } from '../../catalog/relations.ts';
 import type { Table } from '../../scan/table.ts';
 import { bytesOf } from '../../views/expressions/text/utf8.ts';
@@ -37,7 +37,7 @@ function latestOf(table: Table, builder: Builder): Relation {
   );
   const start = latestColumns.length;
   const input = builder.project(scan, [
-    ...latestColumns.map(columnOf),
+    ...latestColumns.with(0, keyColumnOf(table)).map(columnOf),
     ...columnsOf(scan),
     ...values,
   ]);
@@ -56,7 +56,7 @@ function latestOf(table: Table, builder: Builder): Relation {
   );
 }
 
-/** Keys are told apart by their bytes, and only text has no two encodings. */
+/** `_key` may lack fields that later keys have, so only text is known to be unique. */
 function keyColumnsOf({ view, key }: Table): readonly string[] | undefined {
   if (view !== undefined) return view.isKeyUnique ? view.key : undefined;
   const isText = key.type.kind === 'varchar' || key.type.kind === 'blob';

@@ -31,11 +31,11 @@ import {
 } from './outputs.ts';
 import { missingRight } from './owner-rights.ts';
 import type { Actor, OwnParts } from './parts.ts';
-import { NewestSchemas } from './removed-fields.ts';
 import {
   changesNothing,
   checkReaders,
   type Draft,
+  narrowerKeysOf,
   type Replacement,
   replaced,
   replacementOf,
@@ -49,6 +49,8 @@ interface Prepared extends PlannedView {
   readonly name: string;
   readonly registry: RegistryClient;
   readonly draft: Draft;
+  /** Those that the statement does not accept as incomplete. */
+  readonly cutTopics: readonly string[];
   readonly old: { readonly view: StoredView; readonly replacement: Replacement } | undefined;
   /** With the ids of those that exist. */
   readonly topic: WantedTopic & { readonly id: string | undefined };
@@ -127,25 +129,51 @@ export class Creation {
       if (ifExists === 'fail') throw viewExists(name);
       await demand(admin, name, 'write', 'replace this view');
     }
-    const { plan, warnings } = await this.#planned();
+    const planned = await this.#plannedFor(view);
+    if (planned === undefined) return undefined;
+    const { plan, warnings } = planned;
+    const cutTopics = planned.cutTopics.filter(
+      (topic) => !this.#command.incompleteInputs.includes(topic),
+    );
     outputSchemas(name, plan.output);
     const draft = await this.#draft(name, plan);
     checkOthers(contents, name, draft, plan);
-    const old = view && { view, replacement: replacementOf(view, draft, plan) };
+    const old = view && { view, replacement: replacementOf(view, draft, plan, cutTopics) };
     const topics = await this.#topics(name, view, plan, registry);
     await this.#checkOwner(name, draft);
     const all = [...planWarnings(plan), ...warnings];
-    return { name, registry, plan, warnings: all, draft, old, ...topics };
+    return { name, registry, plan, warnings: all, draft, cutTopics, old, ...topics };
+  }
+
+  /**
+   * `undefined` if the view runs with this very statement, which names a field that has been renamed
+   * since. A file of statements must stay applicable.
+   */
+  async #plannedFor(view: StoredView | undefined): Promise<PlannedView | undefined> {
+    try {
+      return await this.#planned();
+    } catch (error) {
+      const isUnknown = error instanceof SqlError && error.code === sqlStates.unknownColumn;
+      const isRunning = view?.current.problem === undefined && view?.phase.type === 'steady';
+      if (isUnknown && isRunning && view.current.statement === this.#statementFor(view.name))
+        return undefined;
+      throw error;
+    }
+  }
+
+  #statementFor(name: string): string {
+    const { kind, definition } = this.#command;
+    return `CREATE ${kindWords[kind]} ${quotedName(name)} ${definition}`;
   }
 
   async #draft(name: string, plan: Plan): Promise<Draft> {
-    const { kind, definition, query, options } = this.#command;
-    const { admin, registry, user, principal } = this.#actor;
+    const { kind, query, options } = this.#command;
+    const { admin, user, principal } = this.#actor;
     const { columns, key, numbersCopies } = plan.output;
     const topics = plan.inputs.map(({ topic }) => topic).sort();
     const described = topics.length === 0 ? [] : await admin.describeTopics(topics);
     return {
-      statement: `CREATE ${kindWords[kind]} ${quotedName(name)} ${definition}`,
+      statement: this.#statementFor(name),
       source: JSON.stringify([query.value, options, plan.timeZone]),
       plan: storedText(plan),
       columns: [...columns],
@@ -155,7 +183,10 @@ export class Creation {
         topic,
         id: described.find((each) => each.name === topic)?.id ?? '',
       })),
-      absentFields: await new NewestSchemas(registry).absentFields(plan, topics),
+      firstOffsets: plan.inputs.map(({ topic, ranges = [] }) => ({
+        topic,
+        offsets: ranges.map(({ start }) => start),
+      })),
       badRecords: options.badRecords,
       owner: user,
       principal,
@@ -188,8 +219,9 @@ export class Creation {
 
   /** Resolves with what has become of the old version, if there is one. */
   async #store(prepared: Prepared): Promise<Replacement | undefined> {
-    const { name, registry, plan, draft, old } = prepared;
-    const schemaIds = await registerSchemas(registry, name, plan);
+    const { name, registry, plan, draft, cutTopics, old } = prepared;
+    const registered = await registerSchemas(registry, name, plan);
+    const schemaIds = { ...registered, narrowerKeys: old && narrowerKeysOf(old.view, plan) };
     const topicId = await this.#ensureTopic(prepared.topic);
     const rejectedTopicId = prepared.rejected
       ? await this.#ensureTopic(prepared.rejected)
@@ -215,7 +247,7 @@ export class Creation {
           sqlStates.duplicateTable,
           `Another statement has replaced ${name} in the meantime. SHOW CREATE tells what it is now.`,
         );
-      replacement = replacementOf(now, draft, plan);
+      replacement = replacementOf(now, draft, plan, cutTopics);
       return replaced({ ...now, rejectedTopicId }, replacement, version);
     });
     return replacement;

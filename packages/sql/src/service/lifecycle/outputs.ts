@@ -80,7 +80,9 @@ export async function registerSchemas(
     } catch (error) {
       if (!(error instanceof RegistryError) || error.isRetriable) throw error;
       const isDenied = error.status === 401 || error.status === 403;
-      const advice = isDenied ? '' : ' If an earlier topic has left that subject, delete it.';
+      const advice = isDenied
+        ? ''
+        : ' If an earlier topic has left that subject, delete it. If its readers can take the change, set its compatibility to NONE.';
       throw new SqlError(
         isDenied ? sqlStates.notPermitted : sqlStates.invalidStatement,
         `The schema registry has refused the schema for ${subject}: ${error.message}.${advice}`,

@@ -1,9 +1,11 @@
-/** Finds the fields that a view uses and that the newest schemas of its inputs lack. New records have null for them. */
+/** The warnings for a view that 0.4.0 has planned. Its plan does not know the schemas of its inputs, so its workers notice no change. */
+
 import { type RegistryClient, RegistryError } from '@odradek/client/schema-registry';
 import { foldCase, type Hints, type Shape, valueShape } from '@odradek/records';
 import { some } from '@odradek/world/text';
 import { planOf, type ViewVersion } from '../../catalog/stored-view.ts';
 import type { Plan } from '../../views/plan/plan.ts';
+import { relationsIn } from '../../views/plan/relation.ts';
 import { usedFieldsOf } from '../../views/plan/used-fields.ts';
 
 type AbsentFields = NonNullable<ViewVersion['absentFields']>;
@@ -11,14 +13,17 @@ type AbsentFields = NonNullable<ViewVersion['absentFields']>;
 /** Asks the registry once for each topic. */
 export class NewestSchemas {
   readonly #registry: RegistryClient | undefined;
+  readonly #views: ReadonlyMap<string, unknown>;
   readonly #shapes = new Map<string, Promise<Shape | undefined>>();
 
-  constructor(registry: RegistryClient | undefined) {
+  /** The keys of `views` keep their bytes through all versions. */
+  constructor(registry: RegistryClient | undefined, views: ReadonlyMap<string, unknown>) {
+    this.#views = views;
     this.#registry = registry;
   }
 
   /** For each of these inputs that has a subject. */
-  async absentFields(plan: Plan, topics: readonly string[]): Promise<AbsentFields> {
+  async #absentFields(plan: Plan, topics: readonly string[]): Promise<AbsentFields> {
     const used = usedFieldsOf(plan);
     const absent: AbsentFields = [];
     for (const { topic, value } of plan.inputs) {
@@ -37,7 +42,7 @@ export class NewestSchemas {
     const [plan, before = []] = [planOf(version), version.absentFields];
     const now =
       plan &&
-      (await this.absentFields(
+      (await this.#absentFields(
         plan,
         before.map(({ topic }) => topic),
       ));
@@ -47,8 +52,31 @@ export class NewestSchemas {
         .filter((field) => !known?.includes(field))
         .map((field) => `${field} of ${topic}`);
     });
-    if (removed.length === 0) return undefined;
+    if (removed.length === 0) return plan && this.#warningAboutKeys(plan);
     return `It uses fields that the newest schemas lack, and gets null for them: ${some(removed)}. Change its query with CREATE OR REPLACE.`;
+  }
+
+  async #warningAboutKeys({ inputs, relation }: Plan): Promise<string | undefined> {
+    if (!relationsIn(relation).some(({ op }) => op === 'latest')) return undefined;
+    for (const { topic, key, columns } of inputs) {
+      const isByBytes =
+        key.hasSchemaIds &&
+        !key.isComparedByValues &&
+        !this.#views.has(topic) &&
+        columns.some(({ source }) => source === 'key bytes');
+      if (!isByBytes || (await this.#keyVersionCount(topic)) < 2) continue;
+      return `It tells the keys of ${topic} apart by their bytes, and their schema has several versions, so a key may count twice. Run its statement again with OR REPLACE.`;
+    }
+    return undefined;
+  }
+
+  async #keyVersionCount(topic: string): Promise<number> {
+    try {
+      return (await this.#registry?.versions(`${topic}-key`))?.length ?? 0;
+    } catch (error) {
+      if (error instanceof RegistryError && error.status === 404) return 0;
+      throw error;
+    }
   }
 
   #shapeOf(topic: string): Promise<Shape | undefined> {

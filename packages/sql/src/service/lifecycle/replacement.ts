@@ -1,6 +1,7 @@
 /** Decides what `CREATE OR REPLACE` does to a view. It changes nothing itself, so `EXPLAIN` can tell the same. */
+
 import { isDeepStrictEqual } from 'node:util';
-import { foldCase } from '@odradek/records';
+import { changesOf, draftOfType, foldCase, typeChangeOf } from '@odradek/records';
 import {
   nextOf,
   planOf,
@@ -9,10 +10,14 @@ import {
   versionsOf,
 } from '../../catalog/stored-view.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
-import { type Column, quotedName, typeText } from '../../model/types.ts';
-import { hasSameState, hasState } from '../../views/plan/explain.ts';
+import { type Column, columnsText, quotedName, type SqlType, typeText } from '../../model/types.ts';
+import { hasState } from '../../views/plan/explain.ts';
 import { type Plan, storedText } from '../../views/plan/plan.ts';
+import { hasSameState } from '../../views/plan/same-state.ts';
 import { usedFieldsOf } from '../../views/plan/used-fields.ts';
+import type { NarrowerKey } from '../../views/records/output-encoder.ts';
+import { keyColumns } from '../../views/records/output-schemas.ts';
+import { checkNeededFields, checkRebuild } from './input-changes.ts';
 
 export type Replacement = 'unchanged' | 'outdated' | 'called off' | 'keeps state' | 'rebuilds';
 
@@ -30,25 +35,42 @@ export const replacementTexts: Readonly<Record<Replacement, string>> = {
 export type Draft = Omit<ViewVersion, 'applicationId' | 'revision' | 'schemaIds'>;
 
 /** Throws a `SqlError` if the view cannot be replaced so. */
-export function replacementOf(view: StoredView, draft: Draft, plan: Plan): Replacement {
+export function replacementOf(
+  view: StoredView,
+  draft: Draft,
+  plan: Plan,
+  cutTopics: readonly string[],
+): Replacement {
   const hasSameStatement = (version: ViewVersion) =>
     version.source === draft.source &&
     isDeepStrictEqual(version.inputs, draft.inputs) &&
     canGoOn(version);
   const isSame = (version: ViewVersion) => {
     const old = hasSameStatement(version) ? planOf(version) : undefined;
-    return old !== undefined && storedText(usedFieldsOf(old)) === storedText(usedFieldsOf(plan));
+    return old !== undefined && readingOf(old) === readingOf(plan);
   };
   const newest = nextOf(view) ?? view.current;
   if (isSame(newest)) return 'unchanged';
   if (isSame(view.current)) return 'called off';
   try {
-    return changeOf(view, draft, plan);
+    const change = changeOf(view, draft, plan);
+    if (change === 'rebuilds') checkRebuild(view, plan, cutTopics);
+    return change;
   } catch (error) {
     // A file of statements must stay applicable while the schemas of the inputs evolve.
-    if (error instanceof SqlError && hasSameStatement(newest)) return 'outdated';
+    // The owner of a view that has failed needs to know why it stays so.
+    const hasFailed = view.current.problem?.type === 'failed';
+    if (error instanceof SqlError && hasSameStatement(newest) && !hasFailed) return 'outdated';
     throw error;
   }
+}
+
+/** What the plan takes from its inputs, and how it tells their keys apart. */
+function readingOf(plan: Plan): string {
+  const ofRecords = plan.inputs.map(({ columns }) =>
+    columns.filter(({ source }) => typeof source === 'string'),
+  );
+  return storedText([usedFieldsOf(plan), ofRecords]);
 }
 
 export function changesNothing(replacement: Replacement): boolean {
@@ -58,11 +80,13 @@ export function changesNothing(replacement: Replacement): boolean {
 function changeOf(view: StoredView, draft: Draft, plan: Plan): Replacement {
   checkTopic(view, plan);
   const old = planOf(view.current);
+  if (old !== undefined) checkNeededFields(old, plan);
   const hasNewTopic = view.current.inputs.some(({ topic, id }) =>
     draft.inputs.some((input) => input.topic === topic && input.id !== id),
   );
   if (old !== undefined && canGoOn(view.current) && !hasNewTopic) {
-    if (hasSameState(old, plan)) return 'keeps state';
+    if (hasSameState(old, plan, { hasSkipped: view.current.badRecords === 'skip' }))
+      return 'keeps state';
     if (view.kind === 'stream' && !hasState(old) && !hasState(plan)) return 'keeps state';
   }
   if (view.kind === 'table') return 'rebuilds';
@@ -88,20 +112,27 @@ export function replaced(
     ...(abandoned === view.current.applicationId ? [] : [abandoned]),
   ];
   if (replacement === 'called off') return { ...view, retired, phase: { type: 'steady' } };
-  const added = next.columns.filter(
-    ({ name }) => columnNamed(view.knownColumns, name) === undefined,
+  const gone = view.knownColumns.filter(
+    ({ name }) => columnNamed(next.columns, name) === undefined,
   );
-  const { applicationId, revision, acceptedGaps, groupOffsets } = view.current;
+  const { applicationId, revision, acceptedGaps, groupOffsets, firstOffsets } = view.current;
   return {
     ...view,
     retired,
-    knownColumns: [...view.knownColumns, ...added],
+    knownColumns: [...next.columns, ...gone],
     phase:
       replacement === 'rebuilds'
         ? { type: 'building', next: { ...next, revision: revision + 1 } }
         : {
             type: 'switching',
-            next: { ...next, applicationId, acceptedGaps, groupOffsets, revision: revision + 1 },
+            next: {
+              ...next,
+              applicationId,
+              acceptedGaps,
+              groupOffsets,
+              firstOffsets,
+              revision: revision + 1,
+            },
           },
   };
 }
@@ -124,16 +155,47 @@ function checkTopic({ name, knownColumns, partitionCount }: StoredView, plan: Pl
       sqlStates.notSupported,
       `The topic ${name} has ${partitionCount} partitions, which a new version cannot change. Leave that option out, or drop the view first.`,
     );
+  const keyNames = keyColumns(plan.output)?.map((column) => column.name);
   for (const column of plan.output.columns) {
-    const [before, after] = [columnNamed(knownColumns, column.name) ?? column, column].map(
-      ({ type }) => typeText(type),
-    );
-    if (before !== after)
+    const before = columnNamed(knownColumns, column.name)?.type ?? column.type;
+    if (!(keyNames?.includes(column.name) ? keepsBytes : takesOldValues)(before, column.type))
       throw new SqlError(
         sqlStates.invalidStatement,
-        `The column ${quotedName(column.name)} is ${before} in the records of ${name}, and would become ${after}. Cast it, give it another name, or drop the view first.`,
+        `The column ${quotedName(column.name)} is ${typeText(before)} in the records of ${name}, and would become ${typeText(column.type)}. Cast it, give it another name, or drop the view first.`,
       );
   }
+}
+
+/** Readers of the topic may get wider numbers and further fields, but no text for a number. */
+function takesOldValues(before: SqlType, after: SqlType): boolean {
+  return changesOf(draftOfType(before), draftOfType(after)).every(
+    (change) =>
+      change.type !== 'refuse' && (change.type !== 'rewrite' || change.to.kind !== 'varchar'),
+  );
+}
+
+/** A key with other bytes would be in another partition, where its readers cannot order it after the old one. */
+function keepsBytes(before: SqlType, after: SqlType): boolean {
+  return (
+    typeText(before) === typeText(after) ||
+    (typeChangeOf(before, after) === 'widen' && before.kind !== 'float')
+  );
+}
+
+/** The key schemas that the new plan still writes, because its key has the same columns with wider types. */
+export function narrowerKeysOf({ current }: StoredView, plan: Plan): NarrowerKey[] | undefined {
+  const old = planOf(current);
+  const { key: id, narrowerKeys = [] } = current.schemaIds;
+  const [before, after] = [old && keyColumns(old.output), keyColumns(plan.output)];
+  const namesOf = (columns: readonly Column[]) => columns.map(({ name }) => name);
+  if (id === undefined || !before || !after || !isDeepStrictEqual(namesOf(before), namesOf(after)))
+    return undefined;
+  const isWider = columnsText(before) !== columnsText(after);
+  const all = [
+    ...narrowerKeys,
+    ...(isWider ? [{ id, types: before.map(({ type }) => type) }] : []),
+  ];
+  return all.length === 0 ? undefined : all;
 }
 
 function columnNamed(columns: readonly Column[], name: string): Column | undefined {

@@ -180,7 +180,7 @@ test('a statement that cannot work is refused, and leaves nothing', async () => 
     [`${view} WITH (grace = '1 month') AS FROM orders`, /grace must be a duration/],
     [`${view} WITH (partitions = 0) AS FROM orders`, /from 1 to 1000/],
     [`${view} WITH (key = 'a', key = 'b') AS FROM orders`, /only once/],
-    [`${view} WITH (size = 1) AS FROM orders`, /expected the option grace/],
+    [`${view} WITH (size = 1) AS FROM orders`, /expected one of the options grace/],
     ['DROP STREAM refused', /refused does not exist/],
     ['ALTER STREAM refused PAUSE', /refused does not exist/],
   ] as const)
@@ -401,15 +401,28 @@ test('a view follows the fields that it uses through the versions of a schema', 
   assert.match(await create('prices', 'sum(after.price) AS total'), /has this query/);
 
   await register({ price: 'long' });
-  assert.match(await create('prices', 'sum(after.price) AS total'), /state is not kept/);
-  assert.match(
-    await create('highest', 'max(after.price) AS price'),
-    /^Nothing changes. Its inputs/,
+  assert.match(await create('prices', 'sum(after.price) AS total'), /state is kept/);
+  assert.match(await create('highest', 'max(after.price) AS price'), /state is kept/);
+  await assert.rejects(
+    create('highest', 'max(after.price)::VARCHAR AS price'),
+    /would become VARCHAR/,
   );
 
+  // A plan of 0.4.0 knows no schemas, so only a warning can tell of a lost field.
+  await edit('highest', (view) => {
+    const plan = JSON.stringify(JSON.parse(view.current.plan), (key, value) =>
+      key === 'schemas' ? undefined : value,
+    );
+    return {
+      ...view,
+      current: { ...view.current, plan, absentFields: [{ topic: 'evolving', fields: [] }] },
+    };
+  });
   await register({ cost: 'long' });
-  assert.match((await warningOf('highest')) ?? '', /after.price of evolving/);
-  await create('highest', 'max(coalesce(after.cost, after.price))::INTEGER AS price');
+  await eventually(async () =>
+    assert.match((await warningOf('highest')) ?? '', /after.price of evolving/),
+  );
+  await create('highest', 'max(coalesce(after.cost, after.price)) AS price');
   await eventually(async () => assert.equal(await warningOf('highest'), undefined), {
     timeoutMs: 60_000,
   });

@@ -1,11 +1,19 @@
 /** Runs the statements about views in the service. Only the planning of a query needs an engine. */
-import { nextOf, planOf, type StoredView, UNKNOWN_PLAN } from '../../catalog/stored-view.ts';
+
+import {
+  nextOf,
+  planOf,
+  type StoredView,
+  UNKNOWN_PLAN,
+  type ViewVersion,
+} from '../../catalog/stored-view.ts';
 import type { Output, PlannedView } from '../../engine/messages.ts';
-import type { ViewCommand } from '../../engine/view-commands.ts';
+import { type ViewCommand, withTimeZone } from '../../engine/view-commands.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import type { Cell, Column } from '../../model/types.ts';
 import { kindWords, type ViewStatus } from '../../model/view-status.ts';
 import { planLines, planWarnings } from '../../views/plan/explain.ts';
+import { storedText } from '../../views/plan/plan.ts';
 import { dropView, pauseView, resumeView } from './changes.ts';
 import { Creation } from './creation.ts';
 import { type Actor, type OwnParts, ownRegistryOf } from './parts.ts';
@@ -72,7 +80,15 @@ export async function runViewCommand(
   }
   await demand(admin, view.name, 'read', 'see this view');
   if (command.type === 'explain view') return { rows: linesOf(view).map((line) => [line]) };
-  return { rows: [[(nextOf(view) ?? view.current).statement]] };
+  return { rows: [[statementOf(nextOf(view) ?? view.current)]] };
+}
+
+/** Only a plan with instants depends on its time zone. */
+function statementOf(version: ViewVersion): string {
+  const plan = planOf(version);
+  if (plan === undefined) return version.statement;
+  const hasInstants = storedText([plan.relation, plan.output]).includes('"kind":"timestamptz');
+  return hasInstants ? withTimeZone(version.statement, plan.timeZone) : version.statement;
 }
 
 function linesOf({ current }: StoredView): string[] {

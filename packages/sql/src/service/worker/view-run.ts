@@ -171,7 +171,7 @@ export class ViewRun {
         topic: name,
         inputIds: new Map(version.inputs.map(({ topic, id }) => [topic, id])),
         rejectedTopic: rejectedTopicOf(name),
-        schemaIds: { key: schemaIds.key, value: schemaIds.value },
+        schemaIds: { ...schemaIds, key: schemaIds.key },
         revision: isBuilding ? undefined : revision,
       },
       {

@@ -28,7 +28,7 @@ type Keyed = readonly [order: string, value: Value];
 interface AccumulatorParts {
   readonly types: readonly SqlType[];
   readonly isAppendOnly: boolean;
-  openTable(): Table;
+  openTable(name: string): Table;
 }
 
 /** For each row, they must be added to in this order. */
@@ -44,9 +44,11 @@ export function accumulatorsOf(
     const inner = kept.type === 'running' ? running(kept) : collecting(kept, parts);
     if (!call.isDistinct) return filtered(call, inner);
     const format = new KeyFormat(call.arguments, parts.types);
-    if (!parts.isAppendOnly) return filtered(call, distinct(format, inner, parts.openTable()));
+    if (!parts.isAppendOnly)
+      return filtered(call, distinct(format, inner, parts.openTable('distinct values')));
     let seen = seenByArguments.get(`${call.arguments}`);
-    if (seen === undefined || seen.isFull) seen = new SeenValues(format, parts.openTable());
+    if (seen === undefined || seen.isFull)
+      seen = new SeenValues(format, parts.openTable('seen values'));
     seenByArguments.set(`${call.arguments}`, seen);
     return whenNew(seen.watch(call.filter), inner);
   });
@@ -93,7 +95,7 @@ function extreme({ order, result }: Extreme, parts: AccumulatorParts): Accumulat
   const [first] = order;
   const format = new KeyFormat(order, parts.types);
   if (!parts.isAppendOnly) {
-    const bag = new Bag(parts.openTable());
+    const bag = new Bag(parts.openTable('ordered values'));
     return inBag(bag, format, result, (group) => {
       const key = bag.table.first(group, group + AFTER);
       return key === undefined ? null : (bag.entryAt(key).row[0] ?? null);
@@ -126,7 +128,7 @@ function plainExtreme(index: number, isDescending: boolean): Accumulator {
 }
 
 function collecting(kept: Collecting, parts: AccumulatorParts): Accumulator {
-  const bag = new Bag(parts.openTable());
+  const bag = new Bag(parts.openTable('collected values'));
   return inBag(bag, new KeyFormat(kept.order, parts.types), kept.argument, (group) => {
     const values: Value[] = [];
     for (const { row, weight } of bag.entries(group, group + AFTER))

@@ -43,9 +43,9 @@ export class AggregateOperator implements Operator {
       [...new Set([...time, ...types.slice(0, keyCount).keys()])],
       types,
     );
-    this.#groups = context.openTable();
-    const openTable = (): Table => {
-      const table = context.openTable();
+    this.#groups = context.openTable('groups');
+    const openTable = (name: string): Table => {
+      const table = context.openTable(name);
       this.#entryTables.push(table);
       return table;
     };

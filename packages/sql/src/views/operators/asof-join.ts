@@ -32,8 +32,8 @@ export class AsofJoinOperator implements Operator {
     const sideOf = (side: 'left' | 'right'): Side => ({
       keyOf: joinKeyOf(plan, side),
       order: new KeyFormat([{ index: order[side], ...direction }], typesOf(plan[side])),
-      rows: new Bag(context.openTable()),
-      timers: new Timers(context.openTable(), 'lazy'),
+      rows: new Bag(context.openTable(`${side} rows`)),
+      timers: new Timers(context.openTable(`${side} timers`), 'lazy'),
     });
     const time = column(order.left, at(typesOf(plan.left), order.left));
     this.#plan = plan;

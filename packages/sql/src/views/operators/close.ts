@@ -5,7 +5,7 @@ import { type Context, Deadlines, type Emit, type Operator } from './operator.ts
 
 export function closeOperator({ expiry }: Close, context: Context, emit: Emit): Operator {
   const deadlines = new Deadlines(expiry, context);
-  const rows = new Bag(context.openTable());
+  const rows = new Bag(context.openTable('waiting rows'));
   const release = (key: string): boolean => {
     const { row, weight } = rows.entryAt(key);
     emit(row, weight);

@@ -101,8 +101,8 @@ function sideOf(
   emitAlone: Side['emitAlone'],
 ): Side {
   const expiry = side === 'left' ? plan.leftExpiry : plan.rightExpiry;
-  const table = context.openTable();
-  const timers = new Timers(context.openTable(), 'lazy');
+  const table = context.openTable(`${side} rows`);
+  const timers = new Timers(context.openTable(`${side} timers`), 'lazy');
   const onStored = (key: string, time: string) => expiry && timers.add(time, key);
   const isBundled = isAppendOnly(plan[side]);
   return {
@@ -111,7 +111,7 @@ function sideOf(
     isAppendOnly: isBundled,
     keyOf: joinKeyOf(plan, side),
     rows: isBundled
-      ? new BundledRows(table, context.openTable(), onStored)
+      ? new BundledRows(table, context.openTable(`${side} bundles`), onStored)
       : singleRows(table, onStored),
     deadlines: expiry && new Deadlines(expiry, context),
   };

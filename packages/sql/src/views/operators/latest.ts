@@ -29,7 +29,7 @@ export class LatestOperator implements Operator {
     this.#plan = plan;
     this.#context = context;
     this.#emit = emit;
-    this.#table = context.openTable();
+    this.#table = context.openTable('latest rows');
     const stored = this.#table.get(TRUNCATION);
     this.#truncation = stored === undefined ? undefined : decodeRow(stored);
   }

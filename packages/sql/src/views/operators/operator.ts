@@ -25,8 +25,8 @@ export interface Context {
   readonly timeZone: string;
   /** Whether this task has the rows whose key has no columns. */
   readonly ownsEmptyKey: boolean;
-  /** Each call opens the next table, so the order of the calls is part of the stored format. */
-  openTable(): Table;
+  /** Each call opens the next table, so their order is a stored format. `plans.expected.txt` has it, by these names. */
+  openTable(name: string): Table;
   /** Throws, unless bad rows are skipped. */
   reject(message: string): void;
 }

@@ -33,7 +33,7 @@ export function rankOperator(plan: Rank, context: Context, emit: Emit): Operator
   // With the time first, the partitions are in the order in which they expire.
   const time = expiry?.time.op === 'column' ? [expiry.time.index] : [];
   const partition = new KeyFormat([...new Set([...time, ...plan.partition])], types);
-  const table = context.openTable();
+  const table = context.openTable('ranked rows');
   const parts = { plan, table, partition, compare: rowComparatorOf(plan.order, types), emit };
   const deadlines = expiry && new Deadlines(expiry, context);
   return {

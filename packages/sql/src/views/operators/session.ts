@@ -44,9 +44,12 @@ export class SessionOperator implements Operator {
     this.#partition = new KeyFormat(partition, types);
     this.#timeKey = (value) => valueKey(value, time.type);
     this.#isBundled = isAppendOnly(input);
-    this.#rows = new Bag(context.openTable());
-    this.#spans = context.openTable();
-    this.#timers = new Timers(context.openTable(), plan.isFinal ? 'exact' : 'lazy');
+    this.#rows = new Bag(context.openTable('rows of sessions'));
+    this.#spans = context.openTable('sessions');
+    this.#timers = new Timers(
+      context.openTable('timers of sessions'),
+      plan.isFinal ? 'exact' : 'lazy',
+    );
     this.#deadlines = bound && new Deadlines({ time, bound }, context);
   }
 

@@ -4,7 +4,7 @@ import { typeText } from '../../model/types.ts';
 import { aggregateFunctionOf } from '../aggregates/functions.ts';
 import { cellWriter } from '../expressions/cells.ts';
 import { type Call, type Constant, columnsIn, type Expression } from './expression.ts';
-import { type Plan, storedText } from './plan.ts';
+import type { Plan } from './plan.ts';
 import { isAppendOnly, keepsState } from './properties.ts';
 import {
   type Aggregate,
@@ -81,20 +81,6 @@ export function planWarnings(plan: Plan): string[] {
 
 export function hasState({ relation, output }: Plan): boolean {
   return output.kind === 'table' || relationsIn(relation).some(keepsState);
-}
-
-/** Whether `b` can go on with the state and the offsets of `a`. */
-export function hasSameState(a: Plan, b: Plan): boolean {
-  const stateOf = ({ version, timeZone, partitionCount, inputs, relation, output }: Plan) =>
-    storedText([
-      ...[version, timeZone, partitionCount, relation, output.kind],
-      inputs.map(({ topic, columns, time }) => [topic, columns, time]),
-      output.kind === 'table' && [
-        output.numbersCopies,
-        output.key.map((index) => output.values[index]),
-      ],
-    ]);
-  return stateOf(a) === stateOf(b);
 }
 
 export function describe(relation: Relation): string {

@@ -1,19 +1,23 @@
 /** All that a view needs to run. It is stored with the view, so no later DuckDB can change what it computes. */
 
-import type { PartShape, ScanColumn } from '@odradek/records';
+import type { PartShape, Range, ScanColumn } from '@odradek/records';
 import type { Column } from '../../model/types.ts';
 import type { Expression } from './expression.ts';
 import type { Relation } from './relation.ts';
 
-export const PLAN_VERSION = 1;
+/** Version 2 has the same state. A service that knows only version 1 would not follow schemas, or compare keys by values. */
+export const PLAN_VERSION = 2;
+export const PLAN_VERSIONS: readonly unknown[] = [1, PLAN_VERSION];
 
 export interface Plan {
-  readonly version: typeof PLAN_VERSION;
+  readonly version: 1 | typeof PLAN_VERSION;
   readonly timeZone: string;
   /** Of its internal topics. */
   readonly partitionCount: number;
   /** Without it no record is late, and nothing is forgotten. */
   readonly graceMs: number | undefined;
+  /** The fields that its inputs may lose. The loss of any other that it uses stops the view. */
+  readonly missingFields?: readonly string[] | undefined;
   readonly inputs: readonly Input[];
   readonly relation: Relation;
   /** What becomes of the rows of `relation`. It needs no state, so a new version may differ here and keep the rest. */
@@ -24,6 +28,8 @@ export interface Input {
   readonly topic: string;
   /** When the view was planned. */
   readonly partitionCount: number;
+  /** The offsets that it had then, by partition. Plans of 0.4.0 lack them. */
+  readonly ranges?: readonly Range[] | undefined;
   readonly key: PartShape;
   readonly value: PartShape;
   /** Only those that the plan uses. */

@@ -79,6 +79,7 @@ export interface Latest {
   readonly changes?: { readonly operation: number; readonly values: readonly number[] } | undefined;
 }
 
+/** The first stands for the column of `keyColumnOf`. */
 export const latestColumns = ['_key_bytes', '_partition', '_offset', '_timestamp', '_has_value'];
 
 /** The first `keyCount` columns of its input are the key. It has those, and then a column for each call. */

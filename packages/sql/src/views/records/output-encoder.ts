@@ -14,6 +14,14 @@ import { valueReader } from './read-builder.ts';
 export interface SchemaIds {
   readonly key: number | undefined;
   readonly value: number;
+  /** The oldest first. A key keeps the first schema that holds it, and so its bytes and its partition. */
+  readonly narrowerKeys?: readonly NarrowerKey[] | undefined;
+}
+
+/** The key schema of an earlier version, whose columns differ only in how many digits they allow. */
+export interface NarrowerKey {
+  readonly id: number;
+  readonly types: readonly SqlType[];
 }
 
 type Write = (writer: AvroWriter, value: Value) => void;
@@ -22,6 +30,12 @@ type Write = (writer: AvroWriter, value: Value) => void;
 const NULL_BRANCH = 0;
 const VALUE_BRANCH = 2;
 const HUGEINT_LIMIT = 10n ** BigInt(DECIMAL_DIGITS_MAX);
+const NO_KEYS: readonly NarrowerKey[] = [];
+const integerLimits: Partial<Record<SqlType['kind'], number>> = {
+  tinyint: 2 ** 7,
+  smallint: 2 ** 15,
+  integer: 2 ** 31,
+};
 
 export class OutputEncoder {
   readonly #output: Output;
@@ -44,7 +58,7 @@ export class OutputEncoder {
   key(key: Row, copy: number): Buffer | null {
     if (this.#ids.key === undefined) return null;
     const writer = this.#writer;
-    writer.open(this.#ids.key);
+    writer.open(this.#narrowerIdOf(key) ?? this.#ids.key);
     this.#writeKey(writer, key);
     if (this.#output.numbersCopies) {
       writer.byte(VALUE_BRANCH);
@@ -63,7 +77,9 @@ export class OutputEncoder {
 
   /** `undefined` for bytes of another schema. */
   readKey(bytes: Buffer): { key: Row; copy: number } | undefined {
-    if (bytes.length < ID_BYTES || bytes[0] !== 0 || bytes.readInt32BE(1) !== this.#ids.key)
+    if (bytes.length < ID_BYTES || bytes[0] !== 0) return undefined;
+    const id = bytes.readInt32BE(1);
+    if (id !== this.#ids.key && !this.#ids.narrowerKeys?.some((each) => each.id === id))
       return undefined;
     this.#decodeKey ??= keyDecoder(this.#output);
     try {
@@ -75,6 +91,23 @@ export class OutputEncoder {
       throw error;
     }
   }
+
+  #narrowerIdOf(key: Row): number | undefined {
+    for (const { id, types } of this.#ids.narrowerKeys ?? NO_KEYS) {
+      let index = 0;
+      while (index < types.length && holds(types[index] as SqlType, key[index] ?? null)) index++;
+      if (index === types.length) return id;
+    }
+    return undefined;
+  }
+}
+
+/** For a value of this type or of a wider one. */
+function holds(type: SqlType, value: Value): boolean {
+  if (typeof value !== 'number' && typeof value !== 'bigint') return true;
+  if (type.kind === 'decimal') return String(value < 0 ? -value : value).length <= type.precision;
+  const limit = integerLimits[type.kind];
+  return limit === undefined || (value >= -limit && value < limit);
 }
 
 function keyDecoder(output: Output): (bytes: Buffer) => Row {

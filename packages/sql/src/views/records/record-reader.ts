@@ -1,10 +1,13 @@
 /** Turns the records of an input into rows, with the decoders of one-off queries, so that both see the same values. */
+
 import type { RegistryClient } from '@odradek/client/schema-registry';
 import { MissingSchema, RowBuilder } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
+import type { SqlType } from '../../model/types.ts';
 import type { Input } from '../plan/plan.ts';
 import { rowOf } from '../values/unrolled.ts';
 import type { Row } from '../values/value.ts';
+import type { Needed } from './needed-fields.ts';
 import { valueReader } from './read-builder.ts';
 
 export class RecordReader {
@@ -13,11 +16,24 @@ export class RecordReader {
   /** Holds no more than the last record. */
   readonly #rows: RowBuilder;
   readonly #rowAt: (index: number) => Row;
+  #isRecordNew = false;
+  /** By partition, where the records begin that came after the plan. */
+  readonly #ends: readonly number[];
 
-  constructor(input: Input, registry: RegistryClient | undefined) {
+  /** A record whose schema has lost one of the `needed` fields throws a `MissingField`. */
+  constructor(input: Input, registry: RegistryClient | undefined, needed?: Needed) {
     this.#topic = input.topic;
     this.#registry = registry;
-    this.#rows = new RowBuilder({ table: input, columns: input.columns });
+    this.#ends = input.ranges?.map(({ end }) => end) ?? [];
+    const isRecordNew = (): boolean => this.#isRecordNew;
+    this.#rows = new RowBuilder({
+      table: input,
+      columns: input.columns.map((column) => ({ ...column, type: withStrictText(column.type) })),
+      needed: needed && {
+        key: { ...needed.key, isRecordNew },
+        value: { ...needed.value, isRecordNew },
+      },
+    });
     this.#rowAt = rowOf(this.#rows.builders.map(valueReader));
   }
 
@@ -28,6 +44,7 @@ export class RecordReader {
    */
   read(record: RecordView, partition: number): Row | Promise<Row> {
     this.#rows.clear();
+    this.#isRecordNew = record.offset >= (this.#ends[partition] ?? 0);
     try {
       this.#rows.append(record, partition);
     } catch (error) {
@@ -41,4 +58,15 @@ export class RecordReader {
     await missing.load(this.#registry, this.#topic);
     return this.read(record, partition);
   }
+}
+
+/** A query that runs once would by then give another type to a field that has only been null, and other results. */
+function withStrictText(type: SqlType): SqlType {
+  if (type.kind === 'list') return { ...type, items: withStrictText(type.items) };
+  if (type.kind === 'map') return { ...type, values: withStrictText(type.values) };
+  if (type.kind !== 'struct') return type.isUntyped ? { ...type, isStrict: true } : type;
+  return {
+    ...type,
+    fields: type.fields.map((field) => ({ ...field, type: withStrictText(field.type) })),
+  };
 }

@@ -28,7 +28,7 @@ export class LocalView {
     const context: Context = {
       timeZone: plan.timeZone,
       ownsEmptyKey: true,
-      openTable: () => tables.open(tableCount++),
+      openTable: (name) => tables.open(tableCount++, name),
       reject: (message) => {
         if (parts.badRecords === 'skip') parts.onRejected('bad', message);
         else throw badRecordError({ reason: 'bad', message, ...this.#place });

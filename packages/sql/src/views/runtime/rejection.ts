@@ -20,6 +20,6 @@ export function badRecordError({ message, topic, partition, offset }: Rejection)
       : `The record of ${topic} at partition ${partition}, offset ${offset} cannot be used`;
   return new SqlError(
     sqlStates.badRecord,
-    `${what}: ${message.replace(/\.$/, '')}. CREATE OR REPLACE can change the query, or leave such records out if it has WITH (bad_records = skip).`,
+    `${what}: ${message.replace(/\.$/, '')}. CREATE OR REPLACE takes the types that the topic has by now, or that CREATE TABLE declares. It can also change the query, or leave such records out if it has WITH (bad_records = skip).`,
   );
 }

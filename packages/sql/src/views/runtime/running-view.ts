@@ -1,13 +1,15 @@
 /** One process's share of a view: an instance of its Streams application, and what that cannot do by itself. */
+
 import { Client, clientOptionNames, type NodeClientOptions } from '@odradek/client';
 import type { RegistryClient } from '@odradek/client/schema-registry';
-import { Misfit } from '@odradek/records';
+import { Misfit, MissingField } from '@odradek/records';
 import { type Endpoint, KafkaStreams, type NodeStreamsOptions } from '@odradek/streams';
 import type { RecordView } from '@odradek/wire/records';
 import type { Report } from '@odradek/world';
 import { pause } from '@odradek/world/node';
-import { SqlError } from '../../model/sql-error.ts';
+import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import type { Input, Plan } from '../plan/plan.ts';
+import { missingFieldAdvice, neededFieldsOf } from '../records/needed-fields.ts';
 import { OutputEncoder, type SchemaIds } from '../records/output-encoder.ts';
 import { RecordReader } from '../records/record-reader.ts';
 import type { Row } from '../values/value.ts';
@@ -159,13 +161,19 @@ export class RunningView {
   }
 
   #readerOf(input: Input): (record: RecordView, partition: number) => unknown {
-    const reader = new RecordReader(input, this.#parts.registry);
+    const reader = new RecordReader(
+      input,
+      this.#parts.registry,
+      neededFieldsOf(this.#job.plan, input),
+    );
     const read = (record: RecordView, partition: number) => {
       try {
         const row = reader.read(record, partition);
-        return row instanceof Promise ? row.catch(misfitOf) : row;
+        return row instanceof Promise
+          ? row.catch((error: unknown) => misfitOf(error, this.#job.plan, input))
+          : row;
       } catch (error) {
-        return misfitOf(error);
+        return misfitOf(error, this.#job.plan, input);
       }
     };
     return (record, partition) => {
@@ -239,7 +247,13 @@ export class RunningView {
   }
 }
 
-function misfitOf(error: unknown): Misfit {
+/** A missing field stops the view even if it skips bad records, since it would skip all that follow. */
+function misfitOf(error: unknown, plan: Plan, { topic }: Input): Misfit {
+  if (error instanceof MissingField)
+    throw new SqlError(
+      sqlStates.badRecord,
+      `A record of ${topic} cannot be used: ${error.reason}. ${missingFieldAdvice(plan, error.field)}`,
+    );
   if (error instanceof Misfit) return error;
   throw error;
 }

@@ -85,10 +85,11 @@ export class StageTask {
     const context: Context = {
       timeZone: plan.timeZone,
       ownsEmptyKey: parts.partition === new KeyFormat([], []).partitionOf([], plan.partitionCount),
-      openTable: () => tables.open(tableCount++),
+      openTable: (name) => tables.open(tableCount++, name),
       reject: (message) => this.#reject('bad', message),
     };
-    if (stage.input === undefined) this.#senders = new SenderClocks(stage, context.openTable());
+    if (stage.input === undefined)
+      this.#senders = new SenderClocks(stage, context.openTable('watermarks of senders'));
     if (stage.input?.time !== undefined) {
       this.#clock = new PartitionClock(plan, stage.input.time);
       this.#clock.timeMs = marks.get('time') ?? -Infinity;

@@ -48,7 +48,7 @@ export class TableOutput implements Operator {
     this.#keyOf = picker(tableKeyOf(plan));
     this.#holds = testOf(plan.output.conditions, context);
     this.#values = valuesOf(plan.output.values, context);
-    this.#table = context.openTable();
+    this.#table = context.openTable('output rows');
   }
 
   flush(): void {

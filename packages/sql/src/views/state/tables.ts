@@ -10,6 +10,8 @@ export const TABLES_MAX = 256;
 export class Tables {
   /** Of all keys and values. Whoever restores the tables sets it. */
   byteCount = 0;
+  /** By their numbers. */
+  readonly names: string[] = [];
   readonly #stores: ByteStores;
   readonly #log: Log;
 
@@ -18,7 +20,8 @@ export class Tables {
     this.#log = log;
   }
 
-  open(number: number): Table {
+  open(number: number, name: string): Table {
+    this.names[number] = name;
     const prefix = String.fromCharCode(number);
     return new Table(this.#storeOf(number), (key, value, growth) => {
       this.byteCount += growth;

@@ -147,7 +147,7 @@ export function contextOn(stored = new Map<string, string>()): Context {
   return {
     timeZone: 'UTC',
     ownsEmptyKey: true,
-    openTable: () => tables.open(tableCount++),
+    openTable: (name) => tables.open(tableCount++, name),
     reject: assert.fail,
   };
 }
