@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { eventually } from '@odradek/world/testing';
 import { currentSchema, type TableMetadata } from '../format/metadata.ts';
+import { type Field, scalarFields } from '../format/schema.ts';
 import { json, testLake } from '../testing/test-lake.ts';
 
 const lake = await testLake();
@@ -413,4 +414,54 @@ test('a table that begins at the latest offset has the record that it has waited
   await says(copy.troubles, /has a value yet/, 'waiting');
   await lake.send('late', ids(1));
   await hasIds('late', 1);
+});
+
+test('a column that another engine has renamed, commented or dropped stays so', async () => {
+  const row = (id: number) => ({
+    timestamp: id,
+    value: JSON.stringify({ id, note: `n${id}`, mail: 'm', to: { city: 'c', street: 's' } }),
+  });
+  await lake.fill('co-owned', [row(1)]);
+  await copyOnce('co-owned', 1);
+  await changeMetadata('co-owned', (metadata) => {
+    const edited = (fields: readonly Field[]): Field[] =>
+      fields.flatMap((field) => {
+        if (field.name === 'mail' || field.name === 'street') return [];
+        if (field.name === 'note') return { ...field, name: 'remark', doc: 'by hand' };
+        const { type } = field;
+        return typeof type === 'object' && type.type === 'struct'
+          ? { ...field, type: { ...type, fields: edited(type.fields) } }
+          : field;
+      });
+    const schema = {
+      type: 'struct',
+      'schema-id': 9,
+      fields: edited(currentSchema(metadata).fields),
+    };
+    return { schemas: [schema], 'current-schema-id': 9 };
+  });
+  await lake.send('co-owned', [row(2), { timestamp: 3, value: '{"id":3,"note":"n3","added":1}' }]);
+  await copyOnce('co-owned', 1, 2, 3);
+  const { fields } = currentSchema((await lake.tableOf('co-owned'))!.metadata);
+  assert.deepEqual(
+    scalarFields(fields)
+      .map(([path]) => path)
+      .filter((path) => !path.startsWith('_')),
+    ['id', 'remark', 'to.city', 'added'],
+  );
+  assert.equal(fields.find(({ name }) => name === 'remark')?.doc, 'by hand');
+  assert.deepEqual((await lake.column('co-owned', 'remark')).slice(1), ['n2', 'n3']);
+});
+
+test('a record that does not fit is no bad one if a later record replaces it', async () => {
+  const row = (key: string, id: unknown) => ({ key, value: JSON.stringify({ id }) });
+  await lake.fill('replaced', [row('a', 1)], { 'cleanup.policy': 'compact' });
+  await copyOnce('replaced', 1);
+  await lake.send('replaced', [row('a', true), row('b', true), row('a', 2)]);
+  await using copy = lake.copy('replaced');
+  await hasIds('replaced', 2);
+  assert.deepEqual(
+    copy.bad.map((line) => line.split(' ')[0]),
+    ['2'],
+  );
 });

@@ -1,10 +1,13 @@
 /** Reads the topic into a table that this task has taken, until the task ends or anything fails. */
+
 import { type Consumer, isBrokerError, type RecordBlock } from '@odradek/client';
+import { Misfit } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
 import { assert } from '@odradek/world/assert';
 import { Content } from '../format/manifests.ts';
 import { currentSchema } from '../format/metadata.ts';
 import { allFields, type Field } from '../format/schema.ts';
+import type { BadRecord } from '../rows/batch.ts';
 import { Decoder } from '../rows/decoder.ts';
 import type { ColumnSources, TopicColumns } from '../rows/topic-columns.ts';
 import { Deletes } from '../table/deletes.ts';
@@ -17,6 +20,7 @@ import type { Keys } from '../writing/keys.ts';
 import { AppendingWriter, type RowWriter } from '../writing/row-writer.ts';
 import { UpsertingWriter } from '../writing/upserting-writer.ts';
 import type { CopyOptions } from './options.ts';
+import { ReplacedRecords } from './replaced-records.ts';
 import type { TableWatch } from './table-watch.ts';
 import type { TopicState } from './topic.ts';
 
@@ -45,6 +49,8 @@ export class Session {
   readonly #housekeeping: Housekeeping;
   readonly #writer: RowWriter;
   readonly #decoder: Decoder;
+  /** Only for a table of the latest rows. */
+  readonly #replaced: ReplacedRecords | undefined;
   /** After the records that the writer has. */
   readonly #positions: Position[];
   #recordCount = 0;
@@ -71,6 +77,7 @@ export class Session {
       mode === 'append'
         ? new AppendingWriter(table, options.bufferBytes)
         : new UpsertingWriter(table, deletes, options.bufferBytes, keys);
+    this.#replaced = mode === 'append' ? undefined : new ReplacedRecords(options);
     this.#decoder = new Decoder({
       ...parts,
       mode,
@@ -162,15 +169,26 @@ export class Session {
       throw new Error(`${block.topic}-${partition} has lost records that were read already`);
     for (const records of recordsOf(block))
       for await (const batch of this.#decoder.batchesOf(records, partition)) {
-        if (!(await this.#options.host.onRead(block, batch.records.length, batch.bad)))
-          return false;
+        const bad = await this.#withoutReplaced(batch.bad, partition);
+        if (!(await this.#options.host.onRead(block, batch.records.length, bad))) return false;
         await this.#writer.add(batch);
         const { offset, timestamp } = batch.records.at(-1) as RecordView;
         this.#positions[partition] = { next: offset + 1, last: [offset, timestamp] };
-        this.#recordCount += batch.records.length - batch.bad.length;
+        this.#recordCount += batch.records.length - bad.length;
+        this.#replaced?.onRead(partition, offset + 1);
         if (this.#writer.isFull) await this.#commit();
       }
     return true;
+  }
+
+  /** A record that is malformed as a whole is reported in any case. */
+  async #withoutReplaced(bad: readonly BadRecord[], partition: number): Promise<BadRecord[]> {
+    const left: BadRecord[] = [];
+    for (const each of bad) {
+      const hasOtherType = each.error instanceof Misfit && each.error.path !== '';
+      if (!hasOtherType || !(await this.#replaced?.has(each.record, partition))) left.push(each);
+    }
+    return left;
   }
 
   async #commit(): Promise<void> {

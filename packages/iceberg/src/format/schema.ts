@@ -9,6 +9,8 @@ export interface Field {
   readonly required: boolean;
   readonly type: Type;
   readonly doc?: string;
+  /** Only in memory, from the table's properties. */
+  readonly origin?: { readonly source: string; readonly isJson: boolean };
 }
 
 interface StructType {

@@ -1,6 +1,8 @@
 /** Consecutive records of one partition, as rows of the table. */
+
 import type { RecordView } from '@odradek/wire/records';
 import type { Rows } from '../parquet/rows.ts';
+import type { KeyDefaults } from './key-defaults.ts';
 
 export const Action = { write: 0, delete: 1, truncate: 2, skip: 3 } as const;
 
@@ -17,4 +19,5 @@ export interface Batch {
   readonly actions: Uint8Array;
   /** They have no row, or one that is skipped. */
   readonly bad: readonly BadRecord[];
+  readonly keyDefaults: KeyDefaults;
 }

@@ -3,13 +3,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { schemaIdOf } from '@odradek/client/schema-registry';
 import { Misfit, MissingSchema, writerSchema } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
-import { currentSchema } from '../format/metadata.ts';
+import { currentSchema, type TableMetadata } from '../format/metadata.ts';
 import type { Field } from '../format/schema.ts';
+import { droppedFields, schemaWithOrigins } from '../table/origins.ts';
 import type { Mode } from '../table/progress.ts';
 import type { Table } from '../table/table.ts';
 import type { Retyping } from '../upkeep/retype.ts';
 import { Action, type BadRecord, type Batch } from './batch.ts';
-import { isWithin, recordColumns, VALUE } from './names.ts';
+import { isRecordColumn, isWithin, pathTo, recordColumns, VALUE } from './names.ts';
 import { type Reading, RecordReader } from './record-reader.ts';
 import {
   type ColumnSources,
@@ -91,7 +92,8 @@ export class Decoder {
       const schema = currentSchema(table.metadata);
       if (this.#reader?.schema['schema-id'] !== schema['schema-id'])
         this.#reader = new RecordReader({
-          schema,
+          schema: schemaWithOrigins(table.metadata),
+          dropped: droppedOfValue(table.metadata),
           mode,
           found: this.#found as Found,
           waiting: new Map(columns.waiting),
@@ -182,7 +184,20 @@ export class Decoder {
 }
 
 function existingOf({ metadata }: Table): Existing {
-  return { fields: currentSchema(metadata).fields, lastId: metadata['last-column-id'] };
+  const { fields } = schemaWithOrigins(metadata);
+  return { fields, lastId: metadata['last-column-id'], dropped: droppedOfValue(metadata) };
+}
+
+/** The columns of the record itself come back, since keys and offsets depend on them. */
+function droppedOfValue(metadata: TableMetadata): Map<string, string[]> {
+  const isOfValue = (parent: string, name: string): boolean =>
+    !isRecordColumn(pathTo(parent, name).split(/[.[]/)[0] ?? '');
+  return new Map(
+    Array.from(droppedFields(metadata), ([parent, names]) => [
+      parent,
+      names.filter((name) => isOfValue(parent, name)),
+    ]),
+  );
 }
 
 /** Records without a key say nothing about the keys of others. */

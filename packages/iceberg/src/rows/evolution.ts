@@ -2,24 +2,18 @@
  * Fits a table's schema to the columns that SQL finds for some records. It adds and renames fields. A column
  * keeps its type until a value does not fit it.
  */
-import { type Column, foldCase, type Hints, type SqlType } from '@odradek/records';
+
+import { type Column, foldCase, type Hints, type SqlType, typeChangeOf } from '@odradek/records';
+import { commentOf, holdsJson, sourceOf } from '../format/origin.ts';
 import type { Field, Type } from '../format/schema.ts';
 import type { Retyping } from '../upkeep/retype.ts';
-import {
-  columnNameFor,
-  commentOf,
-  holdsJson,
-  isRecordColumn,
-  isWithin,
-  pathTo,
-  recordColumns,
-  sourceOf,
-  VALUE,
-} from './names.ts';
-import { icebergTypeOf, isConvertible, isPrimitive, isPromotion } from './types.ts';
+import { columnNameFor, isRecordColumn, isWithin, pathTo, recordColumns, VALUE } from './names.ts';
+import { icebergTypeOf, isPrimitive, sqlTypeOf } from './types.ts';
 
 interface EvolutionRules {
   readonly lastId: number;
+  /** The fields whose columns another engine has dropped, by the paths of their structs. */
+  readonly dropped: ReadonlyMap<string, readonly string[]>;
   /** Whether a type at this path is only a guess from JSON without a schema. */
   isGuessed(path: string): boolean;
   /** Such fields wait for their first value, unless that has come. */
@@ -90,6 +84,7 @@ export class Evolution {
           pathTo(parent, field.name),
         );
       } else if (this.#isWidening || isFormerName(name, hints, existing)) continue;
+      else if (this.#rules.dropped.get(parent)?.includes(name)) continue;
       else if (column() === name && this.#mustWait(type, pathTo(parent, name)))
         this.waiting.set(parent, [...(this.waiting.get(parent) ?? []), name]);
       else fields.push(this.#newField(column(), name, type, pathTo(parent, column())));
@@ -101,12 +96,11 @@ export class Evolution {
     return this.#rules.widenedPath !== undefined;
   }
 
-  #mustWait({ kind }: SqlType, path: string): boolean {
+  #mustWait(type: SqlType, path: string): boolean {
     // Only among the fields of a value can one be read without being written.
     const canWait = !isWithin(path, VALUE) && !isWithin(path, recordColumns.key);
-    return (
-      kind === 'json' && canWait && this.#rules.isGuessed(path) && !this.#rules.withValues.has(path)
-    );
+    const isOpen = type.kind === 'json' || ('isUntyped' in type && type.isUntyped === true);
+    return isOpen && canWait && this.#rules.isGuessed(path) && !this.#rules.withValues.has(path);
   }
 
   #field(field: Field, wanted: SqlType, hints: Hints | undefined, path: string): Field {
@@ -117,10 +111,13 @@ export class Evolution {
     const wider = icebergTypeOf(wanted);
     // Any other change would give a key another hash than it has in earlier files.
     if (isWithin(path, recordColumns.key) && wider !== 'long') return field;
-    if (isPromotion(type, wider)) return { ...field, type: wider };
+    const change = typeChangeOf(
+      sqlTypeOf({ ...field, type }),
+      sqlTypeOf({ ...field, type: wider }),
+    );
+    if (change === 'widen') return { ...field, type: wider };
     // One record without a schema can show that numbers have fractions, but not that they are texts.
-    if (!isConvertible(type, wider) || (this.#rules.isGuessed(path) && wider !== 'double'))
-      return field;
+    if (change !== 'rewrite' || (this.#rules.isGuessed(path) && wider !== 'double')) return field;
     if (wanted.kind === 'json') return field;
     this.retyping = { oldId: id, newId: ++this.#lastId, type: wider };
     return { ...field, id: this.#lastId, type: wider };

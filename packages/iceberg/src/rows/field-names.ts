@@ -3,8 +3,8 @@
  * sample, which changes. So here a field is known by its own name, and a column remembers its field.
  */
 import { foldCase, type Hints, type Shapes, type SqlType } from '@odradek/records';
+import { sourceOf } from '../format/origin.ts';
 import { childrenOf, type Field, type Type } from '../format/schema.ts';
-import { sourceOf } from './names.ts';
 
 type Shape = Shapes['key'];
 

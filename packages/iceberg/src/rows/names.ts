@@ -22,7 +22,6 @@ const ofSpark = [
   '_row_id',
   '_last_updated_sequence_number',
 ];
-const JSON_MARK = 'JSON';
 
 /** Whether a column at the top is not that of a field of the value. */
 export function isRecordColumn(column: string): boolean {
@@ -38,26 +37,6 @@ export function columnNameFor(field: string, siblings: readonly Field[], isAtTop
   let name = base;
   for (let ending = 1; isTaken(name.toLowerCase()); ending++) name = `${base}_${ending}`;
   return name;
-}
-
-/** The comment of a column says what its name and type cannot. */
-export function commentOf(column: string, field: string, isJson: boolean): { doc?: string } {
-  const parts = [
-    ...(isJson ? [JSON_MARK] : []),
-    ...(column === field ? [] : [`field ${JSON.stringify(field)}`]),
-  ];
-  return parts.length === 0 ? {} : { doc: parts.join(', ') };
-}
-
-/** The name in the records. */
-export function sourceOf({ name, doc = '' }: Field): string {
-  const [, quoted] =
-    /^(?:JSON, )?field ("(?:[^"\\\p{Cc}]|\\["\\bfnrt]|\\u[\da-f]{4})*")$/u.exec(doc) ?? [];
-  return quoted === undefined ? name : (JSON.parse(quoted) as string);
-}
-
-export function holdsJson({ doc = '' }: Field): boolean {
-  return doc === JSON_MARK || doc.startsWith(`${JSON_MARK}, field `);
 }
 
 /** Whether the path is that of the column, or of something in it. */

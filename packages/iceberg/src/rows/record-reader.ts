@@ -1,4 +1,5 @@
 /** Decodes records into the columns of one schema of the table, with the decoders of SQL. */
+
 import {
   type Column,
   type ColumnData,
@@ -11,11 +12,13 @@ import {
   unreadFields,
 } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
+import { sourceOf } from '../format/origin.ts';
 import { childrenOf, type Field, type Schema } from '../format/schema.ts';
 import { type Layout, layoutOfFields } from '../parquet/layout.ts';
 import type { Mode } from '../table/progress.ts';
 import { Action, type BadRecord, type Batch } from './batch.ts';
 import { hintsFor, hintsWithin } from './field-names.ts';
+import { type KeyDefaults, keyDefaultsOf } from './key-defaults.ts';
 import { pathTo, recordColumns, VALUE } from './names.ts';
 import { type Fault, isNullAt, shred } from './shredding.ts';
 import { type Found, rowHintsOf } from './topic-columns.ts';
@@ -28,6 +31,8 @@ interface ReaderParts {
   readonly found: Found;
   /** The fields that have only been null, by the paths of their structs. They are decoded, but not written. */
   readonly waiting: ReadonlyMap<string, readonly string[]>;
+  /** The same for those whose columns were dropped, which get no column whatever their values. */
+  readonly dropped: ReadonlyMap<string, readonly string[]>;
 }
 
 export interface Reading extends Batch {
@@ -59,6 +64,7 @@ export class RecordReader {
   /** The fields of the value, with those that wait at the end. */
   readonly #valueColumns: readonly Column[];
   readonly #ownFields: readonly Field[];
+  readonly #keyDefaults: KeyDefaults;
 
   constructor(parts: ReaderParts) {
     const { schema, mode, found } = parts;
@@ -83,9 +89,15 @@ export class RecordReader {
           hasSchemaIds: true,
         }
       : { type: row, hints: inner, hasSchemaIds: true };
+    const key = this.#wholeOf(recordColumns.key, found.key);
+    const keyField = this.#ownFields.find(({ name }) => name === recordColumns.key);
+    this.#keyDefaults =
+      key && keyField && mode !== 'append'
+        ? keyDefaultsOf(keyField, key.type, key.hints)
+        : new Map();
     this.#builder = new RowBuilder({
       table: {
-        key: this.#wholeOf(recordColumns.key, found.key) ?? found.key,
+        key: key ?? found.key,
         value: this.#wholeOf(VALUE, found.value) ?? ofFields,
       },
       columns: [
@@ -156,7 +168,7 @@ export class RecordReader {
       ...withValues,
       ...this.#missingParts(decoded),
     ];
-    return { records, rows, actions, bad, newFields, withValues };
+    return { records, rows, actions, bad, keyDefaults: this.#keyDefaults, newFields, withValues };
   }
 
   /** A text in place of an action says why the record is bad. */
@@ -215,9 +227,13 @@ export class RecordReader {
   }
 
   #waitingIn(fields: readonly Field[], parent: string): string[] {
-    const names = this.#parts.waiting.get(parent) ?? [];
-    return names.filter((name) =>
-      fields.every((field) => field.name.toLowerCase() !== name.toLowerCase()),
+    const { waiting, dropped } = this.#parts;
+    const names = new Set([...(waiting.get(parent) ?? []), ...(dropped.get(parent) ?? [])]);
+    return [...names].filter((name) =>
+      fields.every(
+        (field) =>
+          ![field.name, sourceOf(field)].some((each) => each.toLowerCase() === name.toLowerCase()),
+      ),
     );
   }
 
@@ -251,8 +267,10 @@ export class RecordReader {
       const items = type.type === 'map' ? data.children[0]?.children[1] : data.children[0];
       return within(childrenOf(type).at(-1) as Field, items, `${path}[]`);
     };
-    const own = this.#waitingIn(fields, parent).filter((_, index) =>
-      hasValue(columns[fields.length + index]),
+    const own = this.#waitingIn(fields, parent).filter(
+      (name, index) =>
+        !this.#parts.dropped.get(parent)?.includes(name) &&
+        hasValue(columns[fields.length + index]),
     );
     return [
       ...fields.flatMap((field, index) =>

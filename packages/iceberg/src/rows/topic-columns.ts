@@ -1,4 +1,5 @@
 /** What is known about the columns of a topic, and the schema that a table needs for them. */
+
 import { type RegistryClient, schemaIdOf } from '@odradek/client/schema-registry';
 import {
   type Column,
@@ -18,6 +19,7 @@ import type { Retyping } from '../upkeep/retype.ts';
 import { Declarations } from './declarations.ts';
 import { Evolution } from './evolution.ts';
 import { withFieldNames } from './field-names.ts';
+import { demandComparableKeys } from './key-defaults.ts';
 import { isRecordColumn, recordColumns, VALUE } from './names.ts';
 
 export interface ColumnSources {
@@ -38,6 +40,8 @@ export interface Found extends Shapes {
 export interface Existing {
   readonly fields: readonly Field[];
   readonly lastId: number;
+  /** The fields whose columns another engine has dropped, by the paths of their structs. */
+  readonly dropped?: ReadonlyMap<string, readonly string[]>;
 }
 
 interface Widened {
@@ -120,6 +124,7 @@ export class TopicColumns {
     const { evolution, fields } = evolve(existing, found, mode, {
       withValues: new Set(withValues),
     });
+    if (mode !== 'append') demandComparableKeys(existing.fields, fields, found.key.hints);
     const waiting = new Map(this.waiting);
     for (const [path, names] of evolution.waiting)
       waiting.set(path, [...new Set([...(waiting.get(path) ?? []), ...names])]);
@@ -149,7 +154,7 @@ export function isGuessed({ source, declared }: Found, path: string): boolean {
 }
 
 function evolve(
-  { fields, lastId }: Existing,
+  { fields, lastId, dropped = new Map() }: Existing,
   found: Found,
   mode: Mode,
   rules: { readonly withValues: ReadonlySet<string>; readonly widenedPath?: string },
@@ -157,6 +162,7 @@ function evolve(
   const evolution = new Evolution({
     ...rules,
     lastId,
+    dropped,
     isGuessed: (path) => isGuessed(found, path),
   });
   const { key, value, hasKeys, hasValues } = found;

@@ -1,8 +1,8 @@
 /** Between the types of SQL and those of Iceberg's format 2. */
 import type { SqlType } from '@odradek/records';
+import { holdsJson } from '../format/origin.ts';
 import { decimalOf, type Field } from '../format/schema.ts';
 import { TableError } from '../format/table-error.ts';
-import { holdsJson } from './names.ts';
 
 type Primitive = Exclude<SqlType, { kind: 'list' | 'map' | 'struct' }>;
 
@@ -58,19 +58,4 @@ export function sqlTypeOf(field: Field & { readonly type: string }): Primitive {
   const kind = type === 'string' && holdsJson(field) ? 'json' : sqlKinds.get(type);
   if (kind !== undefined) return { kind };
   throw new TableError(`the column ${name} has the type ${type}, which cannot be written`);
-}
-
-/** Whether Iceberg lets a column go from the one type to the other without new files. */
-export function isPromotion(from: string, to: string): boolean {
-  const [narrow, wide] = [decimalOf(from), decimalOf(to)];
-  if (narrow && wide) return narrow.scale === wide.scale && narrow.precision < wide.precision;
-  return (from === 'int' && to === 'long') || (from === 'float' && to === 'double');
-}
-
-/** Whether the values of a column can be written again as the other type, if each fits. */
-export function isConvertible(from: string, to: string): boolean {
-  const isExact = from === 'int' || from === 'long' || decimalOf(from) !== undefined;
-  return (
-    isExact && from !== to && (to === 'double' || to === 'string' || decimalOf(to) !== undefined)
-  );
 }

@@ -3,6 +3,7 @@
  * demands that the progress is still the one that this writer stored last. After any failure, the
  * caller drops this object and takes the table again, which also voids a commit that is still under way.
  */
+
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
@@ -29,6 +30,7 @@ import type { Rows } from '../parquet/rows.ts';
 import { Contents, type LiveFile } from './contents.ts';
 import { expiredSnapshots } from './expiry.ts';
 import { Files } from './files.ts';
+import { ORIGINS, originsText, schemaWithOrigins, withoutOrigins } from './origins.ts';
 import { PROGRESS, type Progress, progressOf, type Reached } from './progress.ts';
 import { type NewFile, writeSnapshot } from './snapshot-writer.ts';
 
@@ -186,7 +188,10 @@ export class Table {
     const timeMs = Math.max(Date.now(), base.metadata['last-updated-ms']);
     const reached = { ...this.#progress, ...change.reached } as Reached;
     const progress: Progress = { ...reached, version: 1, epoch: this.#epoch, sequence, timeMs };
-    const forms = formsOf(base.metadata, change);
+    const forms = formsOf(base.metadata, {
+      ...change,
+      fields: change.fields && withoutOrigins(change.fields),
+    });
     const metadata = withSchemaAndSpec(base.metadata, forms);
     const { list, summary } = await writeSnapshot({
       ...{
@@ -211,7 +216,13 @@ export class Table {
       summary: { operation, ...summary, ...properties },
     };
     const expired = expiredSnapshots(metadata, timeMs);
-    return { commit: { ...forms, snapshot, expired, properties }, progress };
+    const fields =
+      change.fields ?? (this.#isTaken ? undefined : schemaWithOrigins(metadata).fields);
+    const origins = fields && { [ORIGINS]: originsText(base.metadata, fields) };
+    return {
+      commit: { ...forms, snapshot, expired, properties: { ...properties, ...origins } },
+      progress,
+    };
   }
 
   #changeText(found: Progress | undefined): string {

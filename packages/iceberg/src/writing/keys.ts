@@ -1,4 +1,5 @@
 /** Rows are known by a hash of their key. It has 128 bits, so that no two keys ever share one. */
+
 import { getRandomValues } from 'node:crypto';
 import { avalanche, rotate, wordAt } from '../format/murmur.ts';
 import type { Field } from '../format/schema.ts';
@@ -7,6 +8,7 @@ import { integerAt } from '../format/transforms.ts';
 import type { LeafColumn } from '../parquet/layout.ts';
 import type { Leaf } from '../parquet/leaf.ts';
 import type { Rows } from '../parquet/rows.ts';
+import type { KeyDefaults } from '../rows/key-defaults.ts';
 import { recordColumns } from '../rows/names.ts';
 
 export const HASH_WORDS = 4;
@@ -17,6 +19,8 @@ export interface Keys {
   /** Of the topic. -1 in a row of another writer that does not say, like its time. */
   readonly partitions: Int32Array;
   readonly timesMs: Float64Array;
+  /** Those with which the hashes were made. */
+  readonly defaults: KeyDefaults;
 }
 
 interface KeyColumns {
@@ -45,8 +49,9 @@ export function isAmong(columns: KeyColumns, { topId }: LeafColumn): boolean {
   return topId === columns.key || topId === columns.partition || topId === columns.time;
 }
 
-export function emptyKeys(count: number): Keys {
+export function emptyKeys(count: number, defaults: KeyDefaults = new Map()): Keys {
   return {
+    defaults,
     hashes: new Int32Array(HASH_WORDS * count),
     partitions: new Int32Array(count).fill(-1),
     timesMs: new Float64Array(count).fill(-1),
@@ -59,7 +64,7 @@ export function readKeys(rows: Rows, columns: KeyColumns, keys: Keys, first: num
   for (let at = 0; at < hashes.length; at++) hashes[at] = seeds[at % HASH_WORDS] ?? 0;
   const parts = rows.leaves.filter(({ column }) => column.topId === columns.key);
   for (const leaf of parts.sort((one, other) => one.column.id - other.column.id))
-    hashLeaf(leaf, rows.count, hashes);
+    hashLeaf(leaf, rows.count, hashes, keys.defaults.get(leaf.column.id));
   for (let at = 0; at < hashes.length; at++) hashes[at] = avalanche(hashes[at] ?? 0);
   for (const [id, numbers, unit] of [
     [columns.partition, keys.partitions, 1],
@@ -76,8 +81,13 @@ export function readKeys(rows: Rows, columns: KeyColumns, keys: Keys, first: num
   }
 }
 
-/** A null adds nothing and an `int` counts as a `long`, so a key keeps its hash when the schema evolves. */
-function hashLeaf(leaf: Leaf, rowCount: number, hashes: Int32Array): void {
+/** A null or a default adds nothing, and an `int` counts as a `long`, so a key keeps its hash when the schema evolves. */
+function hashLeaf(
+  leaf: Leaf,
+  rowCount: number,
+  hashes: Int32Array,
+  fallback: Buffer | undefined,
+): void {
   const { column, values, definitions, repetitions } = leaf;
   const { levels, bytes } = leaf.starts;
   const isInt = column.element.type === 'INT32';
@@ -87,6 +97,7 @@ function hashLeaf(leaf: Leaf, rowCount: number, hashes: Int32Array): void {
     const firstLevel = levels[row] ?? 0;
     const lastLevel = levels[row + 1] ?? 0;
     if (start === end && lastLevel - firstLevel === 1) continue;
+    if (fallback !== undefined && isDefault(leaf, start, end, fallback)) continue;
     mix(hashes, at, column.id);
     mix(hashes, at, (end - start) * (isInt ? 2 : 1));
     for (let position = start; position < end; position += 4) {
@@ -101,6 +112,17 @@ function hashLeaf(leaf: Leaf, rowCount: number, hashes: Int32Array): void {
         2 * (repetitions[level] ?? 0) + Number(definitions[level] === column.definitionMax),
       );
   }
+}
+
+/** An older file may have an `int` where the default is a `long`. */
+function isDefault(
+  { column, values }: Leaf,
+  start: number,
+  end: number,
+  fallback: Buffer,
+): boolean {
+  if (column.element.type !== 'INT32') return fallback.compare(values, start, end) === 0;
+  return Number(integerAt(values, start, end)) === Number(integerAt(fallback, 0, fallback.length));
 }
 
 /** The step of MurmurHash3, with other constants for each word of the hash. */

@@ -2,10 +2,12 @@
  * Keeps the latest row of each key. A commit looks up the changed keys in all data files, whose keys are kept
  * in memory. These follow from the files alone, so merges and other writers need no bookkeeping.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { Content } from '../format/manifests.ts';
 import { currentSchema } from '../format/metadata.ts';
 import { type Rows, runsOf } from '../parquet/rows.ts';
 import { Action, type Batch } from '../rows/batch.ts';
+import type { KeyDefaults } from '../rows/key-defaults.ts';
 import { type LiveFile, retainKeys } from '../table/contents.ts';
 import type { Deletes } from '../table/deletes.ts';
 import type { Reached, Truncation } from '../table/progress.ts';
@@ -31,6 +33,8 @@ export class UpsertingWriter implements RowWriter {
   #byteCount = 0;
   #changes = new Changes();
   #truncation: Truncation | undefined;
+  /** A field gets its default with its column, so the hashes of the waiting changes stay right. */
+  #keyDefaults: KeyDefaults = new Map();
 
   /** `keys` may come from an earlier writer. */
   constructor(table: Table, deletes: Deletes, bufferBytes: number, keys: Map<string, Keys>) {
@@ -45,9 +49,10 @@ export class UpsertingWriter implements RowWriter {
     return this.#byteCount >= this.#bufferBytes;
   }
 
-  add({ rows, actions }: Batch): void {
+  add({ rows, actions, keyDefaults }: Batch): void {
     if (actions.every((action) => action === Action.skip)) return;
-    const keys = emptyKeys(rows.count);
+    this.#keyDefaults = keyDefaults;
+    const keys = emptyKeys(rows.count, keyDefaults);
     readKeys(rows, keyColumnsOf(currentSchema(this.#table.metadata).fields), keys, 0);
     for (let row = 0; row < rows.count; row++) {
       const action = actions[row];
@@ -157,9 +162,9 @@ export class UpsertingWriter implements RowWriter {
 
   async #keysOf(file: LiveFile): Promise<Keys> {
     const known = this.#keys.get(file.path);
-    if (known !== undefined) return known;
+    if (known !== undefined && isDeepStrictEqual(known.defaults, this.#keyDefaults)) return known;
     const columns = keyColumnsOf(currentSchema(this.#table.metadata).fields);
-    const keys = emptyKeys(file.rowCount);
+    const keys = emptyKeys(file.rowCount, this.#keyDefaults);
     let first = 0;
     for await (const rows of this.#table.rowsOf(file, (column) => isAmong(columns, column))) {
       if (rows.layout.columns.some(({ id }) => id < 0))
