@@ -1,11 +1,13 @@
 /**
  * Records as lines of JSON, for `consume --json` and `produce --json`. Bytes that are not valid
- * UTF-8 are written as Base64, in an object.
+ * UTF-8 are written as Base64, in an object. For a key that is one of Java's numbers, that also has the number.
  */
+
 import type { ConsumerRecord, ProducerRecord } from '@odradek/client';
+import { integerKeyOf } from '@odradek/records/plain-bytes';
 import { UsageMistake } from '../process/failure.ts';
 
-type Bytes = string | null | { readonly base64: string };
+type Bytes = string | null | { readonly base64: string; readonly integer?: string };
 
 export function jsonOf(record: ConsumerRecord): string {
   const { topic, partition, offset, timestamp, key, value } = record;
@@ -15,10 +17,18 @@ export function jsonOf(record: ConsumerRecord): string {
     partition,
     offset,
     timestamp,
-    key: bytesOut(key),
+    key: keyOut(key),
     value: bytesOut(value),
     headers,
   });
+}
+
+/** The digits are text, since readers of JSON round a large number. */
+function keyOut(key: Buffer | null): Bytes {
+  const integer = key === null ? undefined : integerKeyOf(key);
+  return key === null || integer === undefined
+    ? bytesOut(key)
+    : { base64: key.toString('base64'), integer: String(integer) };
 }
 
 function bytesOut(bytes: Uint8Array | null): Bytes {
@@ -81,6 +91,11 @@ function bytesIn(name: string, value: unknown): Buffer | string | null {
   if (typeof value === 'string') return value;
   if (typeof value === 'object' && 'base64' in value && typeof value.base64 === 'string') {
     const bytes = Buffer.from(value.base64, 'base64');
+    if ('integer' in value && String(value.integer) !== String(integerKeyOf(bytes)))
+      throw wrong(
+        name,
+        'written from its "base64", which has another "integer": remove that, or change both',
+      );
     if (bytes.toString('base64') === value.base64) return bytes;
   }
   throw wrong(name, 'a string, null, or {"base64":"…"}');

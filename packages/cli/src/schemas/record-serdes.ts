@@ -1,4 +1,5 @@
 /** Converts keys and values between JSON and their schemas, for `produce` and `consume`. */
+
 import {
   ClientError,
   type ConsumerRecord,
@@ -6,7 +7,9 @@ import {
   DeserializationError,
   type ProducerRecord,
 } from '@odradek/client';
-import { RegistryError, RegistrySerde, schemaIdOf } from '@odradek/client/schema-registry';
+import type { RegistryClient } from '@odradek/client/schema-registry';
+import { RegistryError, RegistrySerde } from '@odradek/client/schema-registry';
+import { SchemaDetector } from '@odradek/records/detection';
 import { parseJsonExactly, stringifyExactly } from '@odradek/schemas';
 import type { ParsedOptions } from '../command-line/arguments.ts';
 import type { Context } from '../process/context.ts';
@@ -67,11 +70,7 @@ export async function recordDecoder(
     if (serde !== undefined) return (record) => decode(serde, record, part);
     if (!guessed.includes(part) || registryUrl(choice) === undefined)
       return (record) => record[part];
-    return guessing(
-      new RegistrySerde(sources.registry, { json: true, exact: true, validate: false }),
-      part,
-      context,
-    );
+    return guessing(sources.registry, part, context);
   };
   const [keyOf, valueOf] = [await decoderOf('key'), await decoderOf('value')];
   return async (record) => {
@@ -130,13 +129,26 @@ async function decode(
   }
 }
 
-function guessing(serde: RegistrySerde, part: Part, context: Context): Decode {
+function guessing(registry: RegistryClient, part: Part, context: Context): Decode {
+  const serde = new RegistrySerde(registry, { json: true, exact: true, validate: false });
+  const detectors = new Map<string, SchemaDetector>();
   const unknownIds = new Set<number | string>();
   let hasGivenUp = false;
   let hasWarned = false;
   return async (record) => {
-    const id = schemaIdOf(record, part);
-    if (!id || hasGivenUp || unknownIds.has(id)) return record[part];
+    if (hasGivenUp) return record[part];
+    const detector =
+      detectors.get(record.topic) ?? new SchemaDetector(registry, record.topic, part);
+    detectors.set(record.topic, detector);
+    const detected = await Promise.resolve(detector.detect(record)).catch((error: unknown) => {
+      hasGivenUp = true;
+      context.printError(
+        `the schema registry cannot be read, so records are printed as they are: ${String(error)}`,
+      );
+      return 'unsure' as const;
+    });
+    if (typeof detected === 'string' || unknownIds.has(detected.schemaId)) return record[part];
+    const id = detected.schemaId;
     return decode(serde, record, part).catch(({ message, cause }: DeserializationError) => {
       if (cause instanceof RegistryError)
         hasGivenUp = !cause.isMissing || unknownIds.add(id).size >= UNKNOWN_IDS_MAX;

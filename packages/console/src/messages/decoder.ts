@@ -1,11 +1,14 @@
 /** Turns keys and values into text: by their schema if they name one, or else by a guess. */
+
 import { isUtf8 } from 'node:buffer';
 import {
   type RegistryClient,
   RegistryError,
   RegistrySerde,
-  schemaIdOf,
+  type schemaIdOf,
 } from '@odradek/client/schema-registry';
+import { type Detected, SchemaDetector } from '@odradek/records/detection';
+import { isEverydayDouble } from '@odradek/records/plain-bytes';
 import { stringifyExactly } from '@odradek/schemas';
 
 export const formats = ['auto', 'text', 'integer', 'float', 'hex'] as const;
@@ -19,6 +22,7 @@ export interface Decoded {
 }
 
 type Part = 'key' | 'value';
+type Stored = Parameters<typeof schemaIdOf>[0];
 
 /** Other binary data can look like an id. After this many unknown ones, no more are looked up. */
 const UNKNOWN_IDS_MAX = 20;
@@ -36,23 +40,44 @@ export class Decoder {
   readonly #where: { readonly topic: string; readonly part: Part };
   readonly #format: Format;
   readonly #unknownIds = new Set<number | string>();
+  readonly #detector: SchemaDetector;
   #serde: RegistrySerde | undefined;
 
   constructor(registry: RegistryClient | undefined, topic: string, part: Part, format: Format) {
     this.#where = { topic, part };
     this.#format = format;
+    this.#detector = new SchemaDetector(registry, topic, part);
     this.#serde =
       registry && new RegistrySerde(registry, { json: true, exact: true, validate: false });
   }
 
   /** Only returns a promise while a schema is fetched. */
-  decode(record: Parameters<typeof schemaIdOf>[0]): Decoded | null | Promise<Decoded> {
-    const { part } = this.#where;
-    const bytes = record[part];
+  decode(record: Stored): Decoded | null | Promise<Decoded> {
+    const bytes = record[this.#where.part];
     if (bytes === null) return null;
-    const schemaId = this.#format === 'auto' && schemaIdOf(record, part);
-    if (!schemaId) return decodeBytes(bytes, this.#format);
+    if (this.#format !== 'auto' || this.outage) return decodeBytes(bytes, this.#format);
+    const detected = this.#detector.detect(record);
+    if (!(detected instanceof Promise)) return this.#decodeAs(detected, record, bytes);
+    return detected.then(
+      (found) => this.#decodeAs(found, record, bytes),
+      (error: unknown) => {
+        this.#noteOutage(error instanceof Error ? error.message : String(error));
+        return { format: 'hex', text: bytes.toString('hex') };
+      },
+    );
+  }
 
+  #noteOutage(reason: string): void {
+    this.outage = `The ${this.#where.part}s that have a schema were not decoded, so their fields were not searched: ${reason}`;
+  }
+
+  #decodeAs(detected: Detected, record: Stored, bytes: Buffer): Decoded | Promise<Decoded> {
+    const { part } = this.#where;
+    // Without a registry, the page says which guess it shows, and offers the others.
+    if (detected === 'plain' || (detected === 'unsure' && this.#serde === undefined))
+      return decodeBytes(bytes);
+    if (detected === 'unsure') return decodeBytes(bytes, 'hex');
+    const { schemaId } = detected;
     const guess = (reason: string): Decoded => {
       const guessed = decodeBytes(bytes);
       if (guessed.format === 'hex' && this.outage === undefined)
@@ -60,7 +85,7 @@ export class Decoder {
       return guessed;
     };
     if (this.#serde === undefined) return guess('this console has no schema registry.');
-    if (this.outage || this.#unknownIds.has(schemaId) || this.#unknownIds.size >= UNKNOWN_IDS_MAX)
+    if (this.#unknownIds.has(schemaId) || this.#unknownIds.size >= UNKNOWN_IDS_MAX)
       return guess('the registry does not know it.');
 
     const show = (value: unknown): Decoded => ({
@@ -74,7 +99,7 @@ export class Decoder {
         error instanceof RegistryError &&
         (error.isRetriable || [401, 403].includes(error.status))
       )
-        this.outage = `The ${part}s that have a schema were not decoded, so their fields were not searched: ${reason}`;
+        this.#noteOutage(reason);
       else if (error instanceof RegistryError) this.#unknownIds.add(schemaId);
       // Other errors can quote the record, which may have masked fields.
       return guess(error instanceof RegistryError ? reason : 'they cannot be read with it.');
@@ -98,9 +123,7 @@ export function decodeBytes(bytes: Buffer, format: Format = 'auto'): Decoded {
   if (format !== 'hex' && (bytes.length === 4 || bytes.length === 8)) {
     const isLong = bytes.length === 8;
     const float = isLong ? bytes.readDoubleBE() : bytes.readFloatBE();
-    // As integers, the bits of everyday doubles are beyond 10^18.
-    const isEveryday = isLong && Math.abs(float) > 1e-9 && Math.abs(float) < 1e15;
-    if (format === 'float' || (format === 'auto' && isEveryday))
+    if (format === 'float' || (format === 'auto' && isEverydayDouble(bytes)))
       return { format: 'float', text: Object.is(float, -0) ? '-0.0' : String(float) };
     return {
       format: 'integer',

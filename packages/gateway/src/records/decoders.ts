@@ -1,4 +1,5 @@
 /** From the bytes of a record to its JSON. */
+
 import { isUtf8 } from 'node:buffer';
 import {
   asError,
@@ -6,14 +7,12 @@ import {
   type RecordPart,
   type TopicPartition,
 } from '@odradek/client';
-import {
-  type RegistryClient,
-  RegistryError,
-  RegistrySerde,
-  schemaIdOf,
-} from '@odradek/client/schema-registry';
+import { type RegistryClient, RegistryError, RegistrySerde } from '@odradek/client/schema-registry';
+import { type Detected, SchemaDetector } from '@odradek/records/detection';
+import { integerKeyOf } from '@odradek/records/plain-bytes';
 import { HttpError } from '@odradek/rest';
 import { stringifyExactly } from '@odradek/schemas';
+import { LRUCache } from 'lru-cache';
 import * as z from 'zod/mini';
 import { codes, httpErrorOf } from '../base/errors.ts';
 import { compactJson } from './json-reader.ts';
@@ -48,11 +47,18 @@ export const recordSchema = z.object({
   value_base64: z.optional(z.string()),
 });
 
+const DETECTORS_MAX = 1000;
+
 export class Decoders {
+  readonly #registry: RegistryClient | undefined;
+  readonly #detectors = new LRUCache<string, Record<RecordPart['part'], SchemaDetector>>({
+    max: DETECTORS_MAX,
+  });
   readonly #serdes: Readonly<Record<'auto' | 'standard', RegistrySerde>> | undefined;
 
   constructor(registry: RegistryClient | undefined) {
     const options = { json: true, exact: true, validate: false };
+    this.#registry = registry;
     this.#serdes = registry && {
       auto: new RegistrySerde(registry, options),
       standard: new RegistrySerde(registry, { ...options, standardJson: true }),
@@ -78,11 +84,41 @@ export class Decoders {
       case 'string':
         return textOf(bytes, where);
       case 'auto':
-      case 'standard':
-        return schemaIdOf(record, where.part) === undefined
-          ? guessed(bytes, where)
-          : this.#withSchema(record, bytes, where, format);
+      case 'standard': {
+        const detected = this.#detectorOf(where).detect(record);
+        if (!(detected instanceof Promise))
+          return this.#asDetected(detected, record, where, format);
+        return detected.then(
+          (found) => this.#asDetected(found, record, where, format),
+          (error: unknown) => Promise.reject(httpErrorOf(error)),
+        );
+      }
     }
+  }
+
+  #detectorOf({ topic, part }: RecordPart): SchemaDetector {
+    let detectors = this.#detectors.get(topic);
+    if (detectors === undefined) {
+      const of = (each: RecordPart['part']) => new SchemaDetector(this.#registry, topic, each);
+      this.#detectors.set(topic, (detectors = { key: of('key'), value: of('value') }));
+    }
+    return detectors[part];
+  }
+
+  #asDetected(
+    detected: Detected,
+    record: Stored,
+    where: RecordPart,
+    format: 'auto' | 'standard',
+  ): Part | Promise<Part> {
+    const bytes = record[where.part];
+    if (bytes === null) return 'null';
+    if (detected === 'plain') return guessed(bytes, where);
+    if (detected !== 'unsure') return this.#withSchema(record, bytes, where, format);
+    return unreadable(
+      where,
+      'its 8 bytes may be a number, or have a schema that is not known to be of this topic',
+    );
   }
 
   #withSchema(
@@ -143,6 +179,8 @@ export function keyTextOf(json: Part): string | undefined {
 }
 
 function guessed(bytes: Buffer, where: RecordPart): Part {
+  const integer = where.part === 'key' ? integerKeyOf(bytes) : undefined;
+  if (integer !== undefined) return String(integer);
   // Ids such as 007 and 123 should have one type.
   const mayBeJson = where.part === 'value' || '{["'.includes(String.fromCharCode(bytes[0] ?? 0));
   return (mayBeJson ? compactJson(bytes) : undefined) ?? textOf(bytes, where);

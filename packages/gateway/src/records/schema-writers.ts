@@ -16,6 +16,8 @@ interface SchemaChoice extends RecordPart {
   readonly schema?: string | undefined;
   readonly id?: number | undefined;
   readonly version?: number | undefined;
+  /** In place of the JSON encoding of Avro's specification. */
+  readonly isPlainJson?: boolean | undefined;
   readonly subject?: string | undefined;
   readonly strategy?: 'TOPIC_NAME' | 'RECORD_NAME' | 'TOPIC_RECORD_NAME' | undefined;
 }
@@ -70,7 +72,7 @@ export class SchemaWriters {
         codes.invalidSchema,
         `The schema ${id} has the type ${type}, but the request has the format ${choice.type}.`,
       );
-    const options = { subject, json: true, exact: true, standardJson: true };
+    const options = { subject, json: true, exact: true, standardJson: choice.isPlainJson !== true };
     const write = await loadWriteOf(registry, options, choice, id);
     const encode = async (json: Buffer, what: string): Promise<Buffer> => {
       try {

@@ -17,6 +17,8 @@ type SchemaIds = Readonly<Record<'key' | 'value', number | null>>;
 
 const parts = ['key', 'value'] as const;
 const noSchemas: SchemaIds = { key: null, value: null };
+type Part = (typeof parts)[number];
+
 const nullableNumber = z.nullable(z.int());
 
 const definition = {
@@ -64,17 +66,31 @@ async function produce(
   const format = formatOf(incoming.headers['content-type']);
   const request = readProduceRequest(bytes, topic);
   const { records } = request;
-  if (ticket !== undefined) checkTicket(context, format, request);
+  const isPlain = isPlainJson(incoming.headers['content-type']);
+  const withSchemas = parts.filter((part) =>
+    isPlain ? namesSchema(request, part) : format in schemaTypes,
+  );
+  if (ticket !== undefined) checkTicket(context, format, request, withSchemas);
   if (partition !== undefined) for (const record of records) record.partition ??= partition;
-  if (isPlainJson(incoming.headers['content-type']))
+  if (isPlain && !withSchemas.includes('key'))
     for (const record of records) record.key &&= unquoted(record.key);
-  const ids = format === 'json' ? noSchemas : await encode(context, topic, format, request);
+  const ids = await encode(
+    context,
+    topic,
+    format,
+    request,
+    format === 'json' ? withSchemas : parts,
+  );
   return replyOf(await writeRecords(context, records), ids);
 }
 
 /** What a page or a device sends. Its keys lose their quotes, to equal those that other producers write. */
 function isPlainJson(contentType = ''): boolean {
   return contentType.startsWith('application/json');
+}
+
+function namesSchema({ schemas }: ProduceRequest, part: Part): boolean {
+  return (schemas[`${part}_schema`] ?? schemas[`${part}_schema_id`] ?? undefined) !== undefined;
 }
 
 function formatOf(contentType: string | undefined): V2Format {
@@ -86,10 +102,17 @@ function formatOf(contentType: string | undefined): V2Format {
   );
 }
 
-function checkTicket({ ticket }: Context, format: V2Format, { records }: ProduceRequest): void {
+function checkTicket(
+  { ticket }: Context,
+  format: V2Format,
+  { records }: ProduceRequest,
+  withSchemas: readonly Part[],
+): void {
   // A schema in the request would be registered with the issuer's rights.
   if (format in schemaTypes)
     throw new HttpError(codes.forbidden, `A ticket does not allow the format ${format}.`);
+  if (withSchemas.length > 0)
+    throw new HttpError(codes.forbidden, 'A ticket does not allow schemas.');
   if (ticket?.keys === undefined) return;
   const keys = records.map(({ key }) => key && keyTextOf(key.toString()));
   if (format === 'binary' || !keys.every((key) => typeof key === 'string'))
@@ -104,11 +127,12 @@ function checkTicket({ ticket }: Context, format: V2Format, { records }: Produce
 async function encode(
   { session }: Context,
   topic: string,
-  format: Exclude<V2Format, 'json'>,
+  format: V2Format,
   { records, schemas }: ProduceRequest,
+  encoded: readonly Part[],
 ): Promise<SchemaIds> {
   const ids = { ...noSchemas };
-  for (const part of parts) {
+  for (const part of encoded) {
     let bytesOf: (json: Buffer, what: string) => Buffer | Promise<Buffer>;
     if (format === 'binary' || format === 'text')
       bytesOf = format === 'binary' ? fromBase64 : fromString;
@@ -117,8 +141,9 @@ async function encode(
       const id = schemas[`${part}_schema_id`] ?? undefined;
       if ((schema ?? id) === undefined) bytesOf = () => refuseWithoutSchema(part);
       else {
-        const type = schemaTypes[format];
-        const writer = await session.schemas.of({ topic, part, type, schema, id });
+        // Plain JSON is the form that cursors and events have, so what they give can be written back.
+        const form = format === 'json' ? { isPlainJson: true } : { type: schemaTypes[format] };
+        const writer = await session.schemas.of({ topic, part, ...form, schema, id });
         ids[part] = writer.id;
         bytesOf = writer.encode;
       }

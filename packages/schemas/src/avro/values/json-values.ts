@@ -46,9 +46,15 @@ export function toJson(schema: AvroSchema, value: unknown, style: JsonStyle): un
   const scalar = isStandard(style) ? (conversionOf(schema)?.toRaw(value) ?? value) : value;
   if (scalar instanceof Date)
     return schema.type === 'int' ? scalar.toISOString().split('T')[0] : scalar.toISOString();
-  if (scalar instanceof Uint8Array) return asBuffer(scalar).toString('latin1');
+  if (scalar instanceof Uint8Array) return bytesText(schema, scalar);
   if (typeof scalar === 'bigint') return rawInteger(scalar);
   return typeof scalar === 'number' && !Number.isFinite(scalar) ? String(scalar) : scalar;
+}
+
+function bytesText(schema: AvroSchema, bytes: Uint8Array): string {
+  const text = asBuffer(bytes).toString('latin1');
+  // A leading zero byte changes no amount, and tells the bytes from digits.
+  return schema.type === 'bytes' && isDecimal(schema) && numeral.test(text) ? `\0${text}` : text;
 }
 
 /** A fresh copy of a field's default. */
@@ -179,15 +185,34 @@ export class JsonReader {
       if (isNumber) return conversion.fromRaw(json);
       throw mismatch('a number, or a date such as "2026-12-01" or "2026-12-01T09:30:00Z"', json);
     }
-    if (conversion !== undefined && this.#isPlain)
+    if (conversion !== undefined && (this.#isPlain || (isNumber && isStandard(this.#style))))
       return isNumber ? withoutExponent(rawText(given) ?? String(json)) : json;
     if ((schema.type !== 'bytes' && schema.type !== 'fixed') || typeof json !== 'string')
       return json;
+    return this.#bytes(schema, json);
+  }
+
+  #bytes(schema: AvroSchema, json: string): unknown {
     if (/[\u0100-\uffff]/.test(json))
       throw new ValueError('bytes are written as characters from U+0000 to U+00FF');
+    if (isStandard(this.#style) && isDecimal(schema)) refuseNumeral(json);
     const bytes = Buffer.from(json, 'latin1');
-    return conversion?.fromRaw(bytes) ?? bytes;
+    return conversionOf(schema)?.fromRaw(bytes) ?? bytes;
   }
+}
+
+/** How people write an amount, with or without separators. */
+const numeral = /^ *[+-]?[.,]?\d[\d.,]*(?:[eE][+-]?\d+)? *$/;
+
+function isDecimal(schema: AvroSchema): boolean {
+  return 'logicalType' in schema && schema.logicalType?.name === 'decimal';
+}
+
+function refuseNumeral(text: string): void {
+  if (numeral.test(text))
+    throw new ValueError(
+      `in Avro's JSON encoding, a string has the bytes of a decimal, so ${JSON.stringify(text)} would be another amount. Send the amount as a number, without quotes. If these are its bytes, put \\u0000 before them`,
+    );
 }
 
 function isStandard(style: JsonStyle | 'default'): boolean {
