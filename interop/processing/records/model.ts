@@ -1,0 +1,189 @@
+/** A seeded history of a table's schemas and rows, and what each reader must make of it. It uses nothing of the product. */
+import { Dice } from '../../connect/iceberg/dice.ts';
+
+export const formats = ['avro', 'protobuf', 'captured as JSON', 'captured as Avro'] as const;
+type Format = (typeof formats)[number];
+
+/** As text. Integers have their digits. */
+export type Value = string | null;
+
+export interface Field {
+  /** The same through renames. It is also Protobuf's number. */
+  readonly id: number;
+  /** The present one first. */
+  readonly names: readonly [string, ...string[]];
+  readonly type: 'int' | 'long' | 'text' | 'decimal';
+  /** What a record that lacks the field has. */
+  readonly fallback: Value;
+}
+
+export interface Version {
+  readonly fields: readonly Field[];
+  readonly key: {
+    readonly type: 'int' | 'long';
+    readonly hasTenant: boolean;
+    readonly note: string;
+  };
+}
+
+export type Change =
+  | { readonly type: 'add' | 'remove' | 'widen'; readonly field: Field }
+  | { readonly type: 'rename'; readonly field: Field; readonly name: string }
+  | { readonly type: 'comment on key' | 'widen key' | 'add tenant' };
+
+export interface Write {
+  readonly version: Version;
+  readonly id: number;
+  /** `undefined` is the tenant of all keys that name none. */
+  readonly tenant: string | undefined;
+  /** By the ids of the fields. A deletion has none. */
+  readonly values: ReadonlyMap<number, Value> | undefined;
+}
+
+export const [REF, AMOUNT, LABEL] = [1, 2, 3];
+/** As a Java long, each begins like a schema id from 1 on, and goes on like a record of a key. */
+const LOOKS_LIKE_ID = 0x1_80_80_01;
+const WRITES_PER_STEP = 12;
+
+export class History {
+  readonly format: Format;
+  readonly keyKind: 'schema' | 'text' | 'long';
+  readonly versions: Version[];
+  readonly writes: Write[] = [];
+  readonly #dice: Dice;
+  #fieldCount = 0;
+
+  constructor(seed: number) {
+    this.#dice = new Dice(seed);
+    this.format = formats[seed % formats.length] ?? 'avro';
+    this.keyKind = this.isCaptured
+      ? 'schema'
+      : this.#dice.pick(['schema', 'schema', 'schema', 'text', 'long']);
+    const types = ['text', 'int', 'text', this.format === 'protobuf' ? 'int' : 'decimal'] as const;
+    const fields = ['ref', 'amount', 'label', 'price'].map((name, at) =>
+      this.#newField(name, types[at] ?? 'text', null),
+    );
+    this.versions = [{ fields, key: { type: 'int', hasTenant: false, note: '' } }];
+  }
+
+  get isCaptured(): boolean {
+    return this.format.startsWith('captured');
+  }
+
+  get newest(): Version {
+    return this.versions.at(-1) as Version;
+  }
+
+  /** The last write of each key that has not deleted it. */
+  get rows(): Write[] {
+    const last = new Map(this.writes.map((write) => [refOf(write), write]));
+    return [...last.values()].filter(({ values }) => values !== undefined);
+  }
+
+  /** As the last version that had it. */
+  field(id: number): Field {
+    return this.versions
+      .flatMap(({ fields }) => fields)
+      .findLast((each) => each.id === id) as Field;
+  }
+
+  isPresent(id: number): boolean {
+    return this.newest.fields.some((field) => field.id === id);
+  }
+
+  /** What a reader shows for a field of that row. */
+  valueOf({ values }: Write, id: number): Value {
+    if (values?.has(id)) return values.get(id) ?? null;
+    return this.isPresent(id) ? this.field(id).fallback : null;
+  }
+
+  /** Adds a version. */
+  change(): Change {
+    const { fields, key } = this.newest;
+    const change = this.#dice.pick(this.#possibleChanges());
+    const each = (edit: (field: Field) => Field | []): Field[] =>
+      fields.flatMap((field) =>
+        'field' in change && field.id === change.field.id ? edit(field) : field,
+      );
+    const versions: Record<Change['type'], () => Partial<Version>> = {
+      add: () => ({ fields: [...fields, ...('field' in change ? [change.field] : [])] }),
+      remove: () => ({ fields: each(() => []) }),
+      widen: () => ({ fields: each((field) => ({ ...field, type: 'long' })) }),
+      rename: () => ({
+        fields: each((field) => ({
+          ...field,
+          names: ['name' in change ? change.name : '', ...field.names],
+        })),
+      }),
+      'comment on key': () => ({ key: { ...key, note: `version ${this.versions.length}` } }),
+      'widen key': () => ({ key: { ...key, type: 'long' } }),
+      'add tenant': () => ({ key: { ...key, hasTenant: true } }),
+    };
+    this.versions.push({ fields, key, ...versions[change.type]() });
+    return change;
+  }
+
+  /** The first is by the newest version, and is no deletion. Older producers go on, except in a database. */
+  write(): Write[] {
+    const dice = this.#dice;
+    const writes = Array.from({ length: WRITES_PER_STEP }, (_, index): Write => {
+      const version =
+        index > 0 && !this.isCaptured && dice.oneIn(3) ? dice.pick(this.versions) : this.newest;
+      const id =
+        this.keyKind === 'long' ? dice.below(3) * LOOKS_LIKE_ID + dice.below(2) : dice.below(6);
+      const tenant = version.key.hasTenant && dice.oneIn(3) ? 'us' : undefined;
+      const place = { version, id, tenant };
+      if (index > 0 && dice.oneIn(5)) return { ...place, values: undefined };
+      const values = version.fields.map(
+        (field) => [field.id, field.id === REF ? refOf(place) : this.#value(field)] as const,
+      );
+      return { ...place, values: new Map(values) };
+    });
+    this.writes.push(...writes);
+    return writes;
+  }
+
+  #possibleChanges(): Change[] {
+    const { fields, key } = this.newest;
+    const step = this.versions.length;
+    const fallback = this.format === 'avro' && this.#dice.oneIn(2) ? 'none' : null;
+    const used = fields.filter(({ id }) => id === AMOUNT || id === LABEL);
+    const hasKeySchema = this.keyKind === 'schema';
+    return [
+      { type: 'add', field: this.#newField(`extra${step}`, 'text', fallback) },
+      ...used.map(
+        (field) => ({ type: 'rename', field, name: `${field.names.at(-1)}${step}` }) as const,
+      ),
+      ...used
+        .flatMap((field) => ({ type: field.type === 'int' ? 'widen' : 'remove', field }) as const)
+        .filter(({ field }) => field.type !== 'long'),
+      ...(hasKeySchema && key.type === 'int' ? [{ type: 'widen key' } as const] : []),
+      ...(hasKeySchema && this.format === 'avro' ? [{ type: 'comment on key' } as const] : []),
+      ...(hasKeySchema && !this.isCaptured && !key.hasTenant
+        ? [{ type: 'add tenant' } as const]
+        : []),
+    ];
+  }
+
+  #newField(name: string, type: Field['type'], fallback: Value): Field {
+    const zero = type === 'text' ? '' : '0';
+    return {
+      id: ++this.#fieldCount,
+      names: [name],
+      type,
+      fallback: this.format === 'protobuf' ? zero : fallback,
+    };
+  }
+
+  #value({ type }: Field): Value {
+    const dice = this.#dice;
+    if (type === 'text') return dice.pick(['north', 'Zürich', "it's", '東京', '007']);
+    // As bytes, the last two are the characters "7" and "12".
+    if (type === 'decimal') return dice.pick(['12.50', '-3.07', '0.55', '125.94']);
+    return String(type === 'long' && dice.oneIn(2) ? 3e9 + dice.below(3) : dice.below(4));
+  }
+}
+
+export function refOf({ id, tenant }: Pick<Write, 'id' | 'tenant'>): string {
+  return `row ${id} of ${tenant ?? 'home'}`;
+}
