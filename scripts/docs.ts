@@ -29,6 +29,8 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
     (await import('./docs/commands.ts')).withCommands(
       current('docs/reference/command-line.md') ?? '',
     ),
+  'docs/reference/record-types.md': async () =>
+    (await import('./docs/record-types.ts')).recordTypesPage(),
   'docs/reference/kips.md': async () => (await import('./docs/kips.ts')).kipsPage(),
   'docs/internals/layers.md': async () => (await import('./docs/layers.ts')).layersPage(),
   'docs/reference/metrics.md': async () => (await import('./docs/metrics.ts')).metricsPage(),
