@@ -18,8 +18,12 @@ export function badRecordError({ message, topic, partition, offset }: Rejection)
     topic === undefined
       ? 'A row cannot be computed'
       : `The record of ${topic} at partition ${partition}, offset ${offset} cannot be used`;
+  const advice =
+    topic === undefined
+      ? 'CREATE OR REPLACE can'
+      : 'CREATE OR REPLACE takes the types that the topic has by now, or that CREATE TABLE declares. It can also';
   return new SqlError(
     sqlStates.badRecord,
-    `${what}: ${message.replace(/\.$/, '')}. CREATE OR REPLACE takes the types that the topic has by now, or that CREATE TABLE declares. It can also change the query, or leave such records out if it has WITH (bad_records = skip).`,
+    `${what}: ${message.replace(/\.$/, '')}. ${advice} change the query, or leave such records out if it has WITH (bad_records = skip).`,
   );
 }

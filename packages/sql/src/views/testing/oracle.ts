@@ -116,7 +116,7 @@ function insertion(table: string, topic: TopicName, records: readonly TestRecord
   );
   return `INSERT INTO ${table} BY NAME
     SELECT _partition, _offset, make_timestamptz(ms * 1000) AS _timestamp, key AS _key, encode(key::VARCHAR) AS _key_bytes,
-      _key_bytes AS _identity, value IS NOT NULL AS _has_value, unnest(value::JSON::STRUCT(${columnsText(columnsOfTopic(topic))}))
+      _key_bytes AS _identity, _key_bytes AS _identity_or_null, value IS NOT NULL AS _has_value, unnest(value::JSON::STRUCT(${columnsText(columnsOfTopic(topic))}))
     FROM (VALUES ${rows.join()}) AS record(_partition, _offset, ms, key, value)`;
 }
 

@@ -179,7 +179,7 @@ function rowOf(record: TestRecord, input: Input | undefined): Row {
     _offset: offset,
     _timestamp: timestampMs * 1000,
     _key: key,
-    _key_bytes: key,
+    _identity_or_null: key,
     _has_value: value !== null,
   };
   return (input?.columns ?? []).map(({ name }) =>
