@@ -220,7 +220,7 @@ test('a source may take back a refused schema, with the rest of its topic in the
       task.onSchemaRefused?.(
         (records) => taken.add(records.map(({ value }) => value).join()).size > 0,
       );
-      const [own, other] = [{ topic: 'retyped' }, { topic: 'untouched', value: 'goes on' }];
+      const [own, other] = [{ topic: 'taken-back' }, { topic: 'untouched', value: 'goes on' }];
       yield [{ ...own, value: 'old' }, { ...own, value: 'new' }, other, { ...own, value: 'later' }];
       // As many as would count as a topic that loses its records.
       for (const _ of numbered(100)) yield [{ ...own, value: 'new' }];
@@ -229,13 +229,13 @@ test('a source may take back a refused schema, with the rest of its topic in the
     },
   });
   await using worker = await start([source, refusing], { 'value.converter': 'Refusing' });
-  await worker.put('retyped', { 'connector.class': 'Source' });
+  await worker.put('taken-back', { 'connector.class': 'Source' });
   const valuesOf = async (topic: string, count: number) =>
     (await firstRecords(client, topic, count)).map(({ value }) => value);
   assert.deepEqual(await valuesOf('untouched', 2), ['goes on', 'to the end']);
-  await shows(worker, 'retyped', 'RUNNING', /^all are read \[plugin.problem]$/);
-  await client.producer().send({ topic: 'retyped', value: 'end' });
-  assert.deepEqual(await valuesOf('retyped', 2), ['old', 'end']);
+  await shows(worker, 'taken-back', 'RUNNING', /^all are read \[plugin.problem]$/);
+  await client.producer().send({ topic: 'taken-back', value: 'end' });
+  assert.deepEqual(await valuesOf('taken-back', 2), ['old', 'end']);
   assert.deepEqual([...taken], ['new,later', 'new']);
 });
 

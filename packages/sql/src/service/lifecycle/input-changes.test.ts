@@ -1,6 +1,6 @@
 /** What views do when their inputs change. The suite `records` has the seeded histories. */
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
+import { after, suite, test } from 'node:test';
 import { RegistryClient } from '@odradek/client/schema-registry';
 import { eventually } from '@odradek/world/testing';
 import { jsonRecords, resultOf, rowsOf, testCluster } from '../../testing/test-cluster.ts';
@@ -11,7 +11,6 @@ const session = await cluster.sessionWith();
 const admin = cluster.client.admin();
 const producer = cluster.client.producer();
 const registry = new RegistryClient({ url: cluster.server.registryUrl });
-after(() => cluster.stop());
 
 const run = async (statement: string) => (await resultOf(session, statement)).warnings.join();
 const untilFailed = (name: string, cause: RegExp) =>
@@ -34,104 +33,112 @@ async function sendAvro(
   await producer.send({ topic, value: bytes });
 }
 
-test('a view keeps its history and the bytes of its keys through a wider type, and stops for a lost field', async () => {
-  await admin.createTopics([{ name: 'sales', partitions: 1 }]);
-  await sendAvro('sales', { id: 'int', n: 'int' }, { id: 1, n: 2 });
-  const query = 'SELECT id, sum(n) AS n FROM sales GROUP BY id';
-  await run(`CREATE MATERIALIZED VIEW sold AS ${query}`);
-  await untilRows(session, 'FROM sold', [[1, '2']]);
-  await admin.deleteRecords([{ topic: 'sales', partition: 0, beforeOffset: 1 }]);
+suite('views whose inputs change', () => {
+  // Its worker must have ended before other tests count the processes of workers.
+  after(() => cluster.stop());
 
-  await sendAvro('sales', { id: 'long', n: 'int' }, { id: 3e9, n: 5 });
-  await sendAvro('sales', { id: 'long', n: 'int' }, { id: 1, n: 1 });
-  await untilFailed('sold', /CREATE OR REPLACE takes the types/);
-  assert.match(
-    await run(`CREATE OR REPLACE MATERIALIZED VIEW sold AS ${query}`),
-    /^The state is kept/,
-  );
-  await untilRows(session, 'FROM sold ORDER BY id', [
-    ['1', '3'],
-    ['3000000000', '5'],
-  ]);
-  const keys = 'SELECT count(DISTINCT _key), count(*) FILTER (_value IS NULL) FROM raw(sold)';
-  assert.deepEqual(await rowsOf(session, keys), [['2', '0']]);
+  test('a view keeps its history and the bytes of its keys through a wider type, and stops for a lost field', async () => {
+    await admin.createTopics([{ name: 'sales', partitions: 1 }]);
+    await sendAvro('sales', { id: 'int', n: 'int' }, { id: 1, n: 2 });
+    const query = 'SELECT id, sum(n) AS n FROM sales GROUP BY id';
+    await run(`CREATE MATERIALIZED VIEW sold AS ${query}`);
+    await untilRows(session, 'FROM sold', [[1, '2']]);
+    await admin.deleteRecords([{ topic: 'sales', partition: 0, beforeOffset: 1 }]);
 
-  await sendAvro('sales', { id: 'long' }, { id: 1 });
-  await untilFailed('sold', /no longer has the field n\..*missing_fields = 'n'/);
-  await assert.rejects(
-    run(`CREATE OR REPLACE MATERIALIZED VIEW sold AS ${query} HAVING id > 0`),
-    /no longer has the field n,/,
-  );
-  await run(`CREATE OR REPLACE MATERIALIZED VIEW sold WITH (missing_fields = 'n') AS ${query}`);
-  await sendAvro('sales', { id: 'long' }, { id: 7 });
-  await untilRows(session, 'FROM sold WHERE id < 9 ORDER BY id', [
-    ['1', '3'],
-    ['7', null],
-  ]);
-});
-
-test('a rebuild from an input that has lost counted records needs its name', async () => {
-  await cluster.fill('visits', jsonRecords({ page: 'a' }, { page: 'b' }));
-  await run('CREATE MATERIALIZED VIEW pages AS SELECT count(*) AS n FROM visits');
-  await untilRows(session, 'FROM pages', [['2']]);
-  await admin.deleteRecords([{ topic: 'visits', partition: 0, beforeOffset: 1 }]);
-  const kept =
-    "CREATE OR REPLACE MATERIALIZED VIEW pages WITH (bad_records = 'skip') AS SELECT count(*) AS n FROM visits";
-  assert.match(await run(kept), /^The state is kept/);
-  const replace = (options: string) =>
-    run(
-      `CREATE OR REPLACE MATERIALIZED VIEW pages ${options} AS SELECT count(page) AS n FROM visits`,
-    );
-  await assert.rejects(replace(''), /WITH \(incomplete_inputs = 'visits'\)/);
-  await assert.rejects(replace("WITH (incomplete_inputs = 'other')"), /incomplete_inputs/);
-  await replace("WITH (incomplete_inputs = 'visits')");
-  await untilRows(session, 'FROM pages', [['1']]);
-});
-
-test('a field that has only been null is text, until a record has another type', async () => {
-  await cluster.fill('orders', jsonRecords({ coupon: null, rebate: null }));
-  const statement =
-    "MATERIALIZED VIEW saved AS SELECT count(*) FILTER (coupon LIKE 'SAVE%') AS n, max(rebate)::DOUBLE AS most FROM orders";
-  await run(`CREATE ${statement}`);
-  const send = (value: object) => producer.send({ topic: 'orders', value: JSON.stringify(value) });
-  await send({ coupon: 'SAVE10' });
-  await untilRows(session, 'FROM saved', [['1', null]]);
-  await send({ rebate: 9 });
-  await send({ rebate: 10 });
-  await untilFailed('saved', /rebate: the field had only been null/);
-  await run(`CREATE OR REPLACE ${statement}`);
-  await untilRows(session, 'FROM saved', [['1', 10]]);
-});
-
-test('SHOW CREATE has the time zone of a view that depends on one', async () => {
-  await cluster.fill('days', jsonRecords({ sold: '2026-03-02T02:00:00Z' }));
-  for (const [name, options] of [
-    ['daily', ''],
-    ['keyed', "WITH (key = 'day')"],
-  ]) {
-    const statement = `CREATE MATERIALIZED VIEW ${name} ${options} AS SELECT DISTINCT sold::DATE AS day FROM days`;
-    await resultOf(session, statement, { timeZone: 'America/New_York' });
-    const shown = String((await rowsOf(session, `SHOW CREATE MATERIALIZED VIEW ${name}`))[0]?.[0]);
+    await sendAvro('sales', { id: 'long', n: 'int' }, { id: 3e9, n: 5 });
+    await sendAvro('sales', { id: 'long', n: 'int' }, { id: 1, n: 1 });
+    await untilFailed('sold', /CREATE OR REPLACE takes the types/);
     assert.match(
-      await run(shown.replace('CREATE', 'CREATE OR REPLACE')),
-      /has this query and these options already/,
+      await run(`CREATE OR REPLACE MATERIALIZED VIEW sold AS ${query}`),
+      /^The state is kept/,
     );
-    await run(shown.replace(`"${name}"`, `${name}_copy`));
-    await untilRows(session, `FROM ${name}_copy`, [['2026-03-01']]);
-  }
-});
+    await untilRows(session, 'FROM sold ORDER BY id', [
+      ['1', '3'],
+      ['3000000000', '5'],
+    ]);
+    const keys = 'SELECT count(DISTINCT _key), count(*) FILTER (_value IS NULL) FROM raw(sold)';
+    assert.deepEqual(await rowsOf(session, keys), [['2', '0']]);
 
-test('a view follows a rename, and its statement can still be run', async () => {
-  await admin.createTopics([{ name: 'renamed', partitions: 1 }]);
-  await sendAvro('renamed', { old: 'int' }, { old: 1 });
-  const statementWith = (sum: string) =>
-    `CREATE OR REPLACE MATERIALIZED VIEW total AS SELECT sum(${sum}) AS n FROM renamed`;
-  await run(statementWith('old'));
-  await sendAvro('renamed', { fresh: 'int' }, { fresh: 2 }, ['old']);
-  await untilRows(session, 'FROM total', [['3']]);
-  assert.match(await run(statementWith('old')), /^Nothing changes/);
-  assert.match(await run(statementWith('fresh')), /^The state is kept/);
-  await run(statementWith('try_cast(fresh AS TINYINT)'));
-  await untilState(session, 'total', 'running');
-  assert.match(await run(statementWith('try_cast(fresh AS SMALLINT)')), /^The state is not kept/);
+    await sendAvro('sales', { id: 'long' }, { id: 1 });
+    await untilFailed('sold', /no longer has the field n\..*missing_fields = 'n'/);
+    await assert.rejects(
+      run(`CREATE OR REPLACE MATERIALIZED VIEW sold AS ${query} HAVING id > 0`),
+      /no longer has the field n,/,
+    );
+    await run(`CREATE OR REPLACE MATERIALIZED VIEW sold WITH (missing_fields = 'n') AS ${query}`);
+    await sendAvro('sales', { id: 'long' }, { id: 7 });
+    await untilRows(session, 'FROM sold WHERE id < 9 ORDER BY id', [
+      ['1', '3'],
+      ['7', null],
+    ]);
+  });
+
+  test('a rebuild from an input that has lost counted records needs its name', async () => {
+    await cluster.fill('visits', jsonRecords({ page: 'a' }, { page: 'b' }));
+    await run('CREATE MATERIALIZED VIEW pages AS SELECT count(*) AS n FROM visits');
+    await untilRows(session, 'FROM pages', [['2']]);
+    await admin.deleteRecords([{ topic: 'visits', partition: 0, beforeOffset: 1 }]);
+    const kept =
+      "CREATE OR REPLACE MATERIALIZED VIEW pages WITH (bad_records = 'skip') AS SELECT count(*) AS n FROM visits";
+    assert.match(await run(kept), /^The state is kept/);
+    const replace = (options: string) =>
+      run(
+        `CREATE OR REPLACE MATERIALIZED VIEW pages ${options} AS SELECT count(page) AS n FROM visits`,
+      );
+    await assert.rejects(replace(''), /WITH \(incomplete_inputs = 'visits'\)/);
+    await assert.rejects(replace("WITH (incomplete_inputs = 'other')"), /incomplete_inputs/);
+    await replace("WITH (incomplete_inputs = 'visits')");
+    await untilRows(session, 'FROM pages', [['1']]);
+  });
+
+  test('a field that has only been null is text, until a record has another type', async () => {
+    await cluster.fill('orders', jsonRecords({ coupon: null, rebate: null }));
+    const statement =
+      "MATERIALIZED VIEW saved AS SELECT count(*) FILTER (coupon LIKE 'SAVE%') AS n, max(rebate)::DOUBLE AS most FROM orders";
+    await run(`CREATE ${statement}`);
+    const send = (value: object) =>
+      producer.send({ topic: 'orders', value: JSON.stringify(value) });
+    await send({ coupon: 'SAVE10' });
+    await untilRows(session, 'FROM saved', [['1', null]]);
+    await send({ rebate: 9 });
+    await send({ rebate: 10 });
+    await untilFailed('saved', /rebate: the field had only been null/);
+    await run(`CREATE OR REPLACE ${statement}`);
+    await untilRows(session, 'FROM saved', [['1', 10]]);
+  });
+
+  test('SHOW CREATE has the time zone of a view that depends on one', async () => {
+    await cluster.fill('days', jsonRecords({ sold: '2026-03-02T02:00:00Z' }));
+    for (const [name, options] of [
+      ['daily', ''],
+      ['keyed', "WITH (key = 'day')"],
+    ]) {
+      const statement = `CREATE MATERIALIZED VIEW ${name} ${options} AS SELECT DISTINCT sold::DATE AS day FROM days`;
+      await resultOf(session, statement, { timeZone: 'America/New_York' });
+      const shown = String(
+        (await rowsOf(session, `SHOW CREATE MATERIALIZED VIEW ${name}`))[0]?.[0],
+      );
+      assert.match(
+        await run(shown.replace('CREATE', 'CREATE OR REPLACE')),
+        /has this query and these options already/,
+      );
+      await run(shown.replace(`"${name}"`, `${name}_copy`));
+      await untilRows(session, `FROM ${name}_copy`, [['2026-03-01']]);
+    }
+  });
+
+  test('a view follows a rename, and its statement can still be run', async () => {
+    await admin.createTopics([{ name: 'renamed', partitions: 1 }]);
+    await sendAvro('renamed', { old: 'int' }, { old: 1 });
+    const statementWith = (sum: string) =>
+      `CREATE OR REPLACE MATERIALIZED VIEW total AS SELECT sum(${sum}) AS n FROM renamed`;
+    await run(statementWith('old'));
+    await sendAvro('renamed', { fresh: 'int' }, { fresh: 2 }, ['old']);
+    await untilRows(session, 'FROM total', [['3']]);
+    assert.match(await run(statementWith('old')), /^Nothing changes/);
+    assert.match(await run(statementWith('fresh')), /^The state is kept/);
+    await run(statementWith('try_cast(fresh AS TINYINT)'));
+    await untilState(session, 'total', 'running');
+    assert.match(await run(statementWith('try_cast(fresh AS SMALLINT)')), /^The state is not kept/);
+  });
 });
