@@ -161,8 +161,8 @@ export class Trial {
   async #carryOutRemedy(error: string): Promise<void> {
     const { history } = this;
     const isLost = !history.isPresent(LABEL);
-    if (/no longer has the field (after\.)?label.*missing_fields/.test(error))
-      assert.ok(isLost, error);
+    // If a captured table has renamed one column and dropped the next, the view may name either.
+    if (/no longer has the field.*missing_fields/.test(error)) assert.ok(isLost, error);
     else
       assert.ok(
         /out of the range of INTEGER.*CREATE OR REPLACE takes the types/.test(error) &&

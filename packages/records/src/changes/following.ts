@@ -65,9 +65,13 @@ export function missingAmong(
     one
       .slice(0, other.length)
       .every((name, index) => foldCase(name) === foldCase(other[index] ?? ''));
-  return changesOf(schemas.newest, writer)
-    .filter(({ type }) => type === 'remove')
-    .map(({ path }) => columnPathOf(path, hints))
+  const changes = changesOf(schemas.newest, writer);
+  const columnsOf = (wanted: 'add' | 'remove'): string[][] =>
+    changes.filter(({ type }) => type === wanted).map(({ path }) => columnPathOf(path, hints));
+  // The hints may know of a rename from schemas in between, which these two alone do not show.
+  const added = new Set(columnsOf('add').map(String));
+  return columnsOf('remove')
+    .filter((gone) => !added.has(String(gone)))
     .filter((gone) => paths.some((path) => overlaps(path, gone)))
     .map((gone) => gone.join('.'))
     .filter((gone) => !excused.some((each) => foldCase(each) === foldCase(gone)));
