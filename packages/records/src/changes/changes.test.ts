@@ -143,3 +143,16 @@ test('a key in an envelope is the same with a wider type, and one without a sche
   assert.notEqual(envelope('int32', 7), envelope('int32', 8));
   assert.equal(identityOf('{"id": 7}'), '{"id": 7}');
 });
+
+test('keys of different records are different, unless they are versions of one subject', async () => {
+  const fields = [{ name: 'id', type: 'int' }];
+  const writers = await Promise.all(
+    ['Order', 'Customer'].map((name) => schemaOf('AVRO', { type: 'record', name, fields })),
+  );
+  const countWith = (versions: typeof writers): number => {
+    const target = builderOf({ kind: 'blob' });
+    for (const writer of writers) identityDecoder(writer, versions, target)(Buffer.of(2), 0, 1);
+    return new Set([target.keyAt(0), target.keyAt(1)]).size;
+  };
+  assert.deepEqual([countWith([]), countWith(writers)], [2, 1]);
+});

@@ -41,7 +41,15 @@ export function identityDecoder(
   if (writer.type === 'JSON') return jsonIdentity(target);
   const decoderFor = (message: string): Decode => {
     const drafts = [...versions, writer].flatMap((each) => draftsOf(each, new Set([message])));
-    return draftIdentity(writer, mergedAll(drafts), target);
+    const merged = mergedAll(drafts);
+    // With a subject for each record name, a topic has several kinds of keys, which may have the same fields.
+    const isVersion = versions.some(({ text }) => text === writer.text);
+    return draftIdentity(
+      writer,
+      merged,
+      target,
+      !isVersion && merged.kind === 'struct' ? merged.name : '',
+    );
   };
   if (writer.type === 'AVRO') return decoderFor('');
   const decoders = new Map<string, Decode>();
@@ -77,6 +85,7 @@ function draftIdentity(
   writer: ParsedSchema | undefined,
   merged: Draft,
   target: BytesBuilder,
+  recordName = '',
 ): Decode {
   const draft = withFirstDefaults(merged);
   const { type, hints } = shapeOf(draft);
@@ -87,6 +96,7 @@ function draftIdentity(
     builder.truncate(0);
     decode(bytes, start, end);
     output.size = 0;
+    output.text(recordName);
     write();
     target.appendBytes(output.bytes, 0, output.size);
   };
