@@ -588,7 +588,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     class: 'outside',
   },
   'packages/iceberg': {
-    purpose: 'Keeps a topic as an Iceberg table: its files, its catalogs, commits and upkeep.',
+    purpose: 'Keeps a topic as an Iceberg table: its files, its catalogs, commits and maintenance.',
     imports: packages(
       'client/src/node',
       'client/src/schema-registry',

@@ -17,7 +17,7 @@ interface Scan {
   readonly offsets: Map<string, number>;
 }
 
-/** About 200 MB. Records beyond them are not looked at. */
+/** Bounds the memory of a scan. A record that is replaced only beyond them counts as bad. */
 const KEYS_MAX = 2_000_000;
 const FETCH_BYTES = 1024 * 1024;
 const key = { type: { kind: 'blob' }, hasSchemaIds: true, isComparedByValues: true } as const;
