@@ -8,6 +8,7 @@ export {
   missingAmong,
   type NeededFields,
 } from './changes/following.ts';
+export { KeyKinds } from './changes/key-kinds.ts';
 export {
   type Builder,
   buffersOf,
@@ -20,8 +21,9 @@ export { daysOf, durationText } from './columns/iso-times.ts';
 export { Misfit } from './columns/misfit.ts';
 export { decimalText } from './columns/numerals.ts';
 export { avroDecoder } from './formats/avro/reader.ts';
-export { changedColumns, UNCHANGED } from './formats/change-events.ts';
+export { changedColumns, declaredPlaceholderOf, UNCHANGED } from './formats/change-events.ts';
 export { JSON_TEXT } from './formats/connect/logical-types.ts';
+export type { Draft } from './formats/draft.ts';
 export { foldCase, type Hints, withOtherNames } from './formats/hints.ts';
 export { fromJsonText } from './formats/json/reader.ts';
 export { isJson } from './formats/json/scanner.ts';

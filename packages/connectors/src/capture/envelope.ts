@@ -1,5 +1,6 @@
 /** The parts of Debezium's change events that do not depend on the table. */
 import { DataError, Decimal, type Schema, schemas } from '@odradek/connect';
+import { PLACEHOLDER_PARAMETER, UNCHANGED } from '@odradek/records/change-events';
 import { FULL_IDENTITY } from '../sql/replica-identity.ts';
 import { enumType } from './types.ts';
 
@@ -14,7 +15,13 @@ const snapshotMarks = [
   'incremental',
 ];
 
-export function envelopeSchema(name: string, row: Schema, source: Schema): Schema {
+/** Readers learn from it of another placeholder than the usual one. */
+export function envelopeSchema(
+  name: string,
+  row: Schema,
+  source: Schema,
+  placeholder = UNCHANGED,
+): Schema {
   const block = struct(
     { id: string, total_order: int64, data_collection_order: int64 },
     'event.block',
@@ -24,7 +31,10 @@ export function envelopeSchema(name: string, row: Schema, source: Schema): Schem
     after: row,
     source,
     transaction: optional({ ...block, version: 1 }),
-    op: string,
+    op:
+      placeholder === UNCHANGED
+        ? string
+        : { ...string, parameters: { [PLACEHOLDER_PARAMETER]: placeholder } },
     ts_ms: optional(int64),
     ts_us: optional(int64),
     ts_ns: optional(int64),

@@ -333,7 +333,12 @@ export class TableEvents {
     const row = schemas.optional(structOf(columns, `${name}.Value`));
     return {
       key: structOf(this.#keyColumns, `${name}.Key`),
-      value: envelopeSchema(name, row, this.#sourceSchema),
+      value: envelopeSchema(
+        name,
+        row,
+        this.#sourceSchema,
+        this.#config['unavailable.value.placeholder'],
+      ),
     };
   }
 }

@@ -1,5 +1,7 @@
 /** From Connect to proto3. Fields are numbered by their order, and values are in Protobuf's JSON form. */
+
 import { asBuffer, DataError, Decimal, type Field, type Schema, schemas } from '@odradek/connect';
+import { PLACEHOLDER_PARAMETER } from '@odradek/records/change-events';
 import {
   type Convert,
   demandDistinctNames,
@@ -117,11 +119,14 @@ function messageOf(
       single({ name: field.name, schema }),
     );
     const scale = (field.schema.items ?? field.schema.values ?? field.schema).parameters?.['scale'];
-    if (scale !== undefined) files.add('confluent/meta');
+    const placeholder = field.schema.parameters?.[PLACEHOLDER_PARAMETER];
+    const [key, value] =
+      scale === undefined ? [PLACEHOLDER_PARAMETER, placeholder] : ['scale', `${Number(scale)}`];
+    if (value !== undefined) files.add('confluent/meta');
     const option =
-      scale === undefined
+      value === undefined
         ? ''
-        : ` [(confluent.field_meta) = { params: [{ key: "scale", value: "${Number(scale)}" }] }]`;
+        : ` [(confluent.field_meta) = { params: [{ key: "${key}", value: ${JSON.stringify(value)} }] }]`;
     lines.push(`${type} ${legalFieldName(field.name)} = ${index + 1}${option};`);
     return { name: legalFieldName(field.name), from: field.name, convert: orNull(convert) };
   });

@@ -465,3 +465,34 @@ test('a record that does not fit is no bad one if a later record replaces it', a
     ['2'],
   );
 });
+
+test('keys of several tables in one topic put the latest rows in doubt', async () => {
+  const keyed = (id: number, name: string) => {
+    const schema = { type: 'struct', name, fields: [{ field: 'id', type: 'int32' }] };
+    return { ...ids(id)[0]!, key: JSON.stringify({ schema, payload: { id } }) };
+  };
+  await lake.fill('routed', [keyed(1, 'eu.orders.Key')], { 'cleanup.policy': 'compact' });
+  await using copy = lake.copy('routed');
+  await hasIds('routed', 1);
+  assert.equal(copy.incidents.length, 0);
+  await lake.send('routed', [keyed(2, 'us.orders.Key')]);
+  await hasIds('routed', 1, 2);
+  assert.match(copy.incidents.join(), /^rows-in-doubt: .*eu.orders.Key.*us.orders.Key/);
+});
+
+test('a damaged list of the fields of the columns stops the copy, until it is removed', async () => {
+  await lake.fill('damaged', ids(1));
+  await copyOnce('damaged', 1);
+  const setFields = (text: string | undefined) =>
+    changeMetadata('damaged', ({ properties }) => ({
+      properties: { ...properties, 'odradek.fields': text },
+    }));
+  await setFields('[[1,');
+  await lake.send('damaged', ids(2));
+  {
+    await using copy = lake.copy('damaged');
+    await says(copy.troubles, /odradek.fields is damaged/);
+  }
+  await setFields(undefined);
+  await copyOnce('damaged', 1, 2);
+});

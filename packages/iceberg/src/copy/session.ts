@@ -4,6 +4,7 @@ import { type Consumer, isBrokerError, type RecordBlock } from '@odradek/client'
 import { Misfit } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
 import { assert } from '@odradek/world/assert';
+import { some } from '@odradek/world/text';
 import { Content } from '../format/manifests.ts';
 import { currentSchema } from '../format/metadata.ts';
 import { allFields, type Field } from '../format/schema.ts';
@@ -83,6 +84,11 @@ export class Session {
       mode,
       mayEvolve: options.mayEvolve,
       retype: (...given) => this.#retype(...given),
+      onMixedKeys: (names) =>
+        options.host.onIncident(
+          'rows-in-doubt',
+          `the keys of ${options.topic} have the schemas ${some(names)}, and those with equal values replace each other's rows. Unless the values are unique among all of them, give each its own topic or add a field to the key`,
+        ),
     });
   }
 

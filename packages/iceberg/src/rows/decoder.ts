@@ -1,7 +1,7 @@
 /** Turns records into rows of a table, and first changes the table's schema where the records need it. */
 import { isDeepStrictEqual } from 'node:util';
 import { schemaIdOf } from '@odradek/client/schema-registry';
-import { Misfit, MissingSchema, writerSchema } from '@odradek/records';
+import { KeyKinds, Misfit, MissingSchema, writerSchema } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
 import { currentSchema, type TableMetadata } from '../format/metadata.ts';
 import type { Field } from '../format/schema.ts';
@@ -29,6 +29,8 @@ interface DecoderParts {
   readonly mayEvolve: boolean;
   /** Rewrites the table. `isGuess` says that only a record asks for it. Returns whether it was done. */
   retype(retyping: Retyping, fields: readonly Field[], isGuess: boolean): Promise<boolean>;
+  /** Only the fields of a key are stored, so keys of these schemas can replace each other's rows. */
+  onMixedKeys(names: readonly string[]): void;
 }
 
 const TYPE_ADVICE =
@@ -40,17 +42,21 @@ export class Decoder {
   readonly #knownIds = new Set<string>();
   /** Each attempt may read the whole table. */
   readonly #refusedRetypings = new Set<string>();
+  readonly #keyKinds: KeyKinds;
   #found: Found | undefined;
   #reader: RecordReader | undefined;
 
   constructor(parts: DecoderParts) {
     this.#parts = parts;
+    this.#keyKinds = new KeyKinds(parts.sources.registry, parts.sources.topic);
   }
 
   /** The records are of one partition, and come out in their order. */
   async *batchesOf(records: readonly RecordView[], partition: number): AsyncGenerator<Batch> {
     const reading = await this.#fit(records, partition);
     const { mayEvolve, mode } = this.#parts;
+    const mixed = mode === 'append' ? undefined : await this.#keyKinds.newlyMixed();
+    if (mixed !== undefined) this.#parts.onMixedKeys(mixed);
     // Without one of its fields, a key would replace the rows of others.
     const missing = reading.newFields.filter(
       (path) => mayEvolve || (mode !== 'append' && isWithin(path, recordColumns.key)),
@@ -96,6 +102,7 @@ export class Decoder {
           dropped: droppedOfValue(table.metadata),
           mode,
           found: this.#found as Found,
+          keyKinds: this.#keyKinds,
           waiting: new Map(columns.waiting),
         });
       try {

@@ -67,7 +67,11 @@ export class Evolution {
     for (const { name, type } of wanted) {
       const hint = hints.find(({ column }) => column === name);
       const same = free.get(name) ?? unwanted((source) => foldCase(source) === foldCase(name));
-      const old = same ?? unwanted((source) => hint?.names.includes(source) === true);
+      const old =
+        same ??
+        unwanted((source) => hint?.names.includes(source) === true) ??
+        // Another field of the message may have taken its former name.
+        hint?.numbered?.names.map((former) => free.get(former)).find(Boolean);
       const column = () =>
         columnNameFor(
           name,
@@ -191,6 +195,7 @@ function renamed(field: Field, name: string, source: string): Field {
 
 /** Records of an old schema must not bring back a column that was renamed. */
 function isFormerName(name: string, hints: Hints, fields: readonly Field[]): boolean {
+  if (hints.some(({ column, numbered }) => column === name && numbered)) return false;
   return hints.some(
     ({ column, names }) =>
       names.includes(name, 1) && fields.some((field) => sourceOf(field) === column),

@@ -19,7 +19,7 @@ export function keyDefaultsOf(key: Field, type: SqlType, hints: Hints | undefine
   const builder = builderOf(type);
   fromJsonText(builder, hints)(defaultsJson(hints));
   const fields = [key];
-  const { rows } = shred({ fields, layout: layoutOfFields(fields) }, [builder.take()], undefined);
+  const { rows } = shred({ fields, layout: layoutOfFields(fields) }, [builder.take()], []);
   const leaves = rows.leaves.filter(({ size, column }) => size > 0 && column.repetitionMax === 0);
   return new Map(
     leaves.map(({ column, values, size }) => [column.id, Buffer.from(values.subarray(0, size))]),

@@ -3,6 +3,8 @@
 import {
   type Column,
   type ColumnData,
+  declaredPlaceholderOf,
+  type KeyKinds,
   Misfit,
   RowBuilder,
   type ScanColumn,
@@ -29,6 +31,7 @@ interface ReaderParts {
   readonly mode: Mode;
   /** Its types do not count, apart from the declared ones. */
   readonly found: Found;
+  readonly keyKinds: KeyKinds;
   /** The fields that have only been null, by the paths of their structs. They are decoded, but not written. */
   readonly waiting: ReadonlyMap<string, readonly string[]>;
   /** The same for those whose columns were dropped, which get no column whatever their values. */
@@ -42,7 +45,6 @@ export interface Reading extends Batch {
   readonly withValues: readonly string[];
 }
 
-const placeholder = Buffer.from(UNCHANGED);
 const sources = new Map<string, ScanColumn['source']>([
   ...Object.entries(recordColumns).map(
     ([source, name]) => [name, source as keyof typeof recordColumns] as const,
@@ -65,6 +67,8 @@ export class RecordReader {
   readonly #valueColumns: readonly Column[];
   readonly #ownFields: readonly Field[];
   readonly #keyDefaults: KeyDefaults;
+  /** The usual one, and those that the schemas of the records so far declare. */
+  readonly #placeholders = new Map([[UNCHANGED, Buffer.from(UNCHANGED)]]);
 
   constructor(parts: ReaderParts) {
     const { schema, mode, found } = parts;
@@ -96,6 +100,13 @@ export class RecordReader {
         ? keyDefaultsOf(keyField, key.type, key.hints)
         : new Map();
     this.#builder = new RowBuilder({
+      onSchema: {
+        key: (writer) => parts.keyKinds.add(writer),
+        value: (writer) => {
+          const text = declaredPlaceholderOf(writer);
+          if (text !== undefined) this.#placeholders.set(text, Buffer.from(text));
+        },
+      },
       table: {
         key: key ?? found.key,
         value: this.#wholeOf(VALUE, found.value) ?? ofFields,
@@ -144,7 +155,7 @@ export class RecordReader {
     const { rows, faults } = shred(
       { fields, layout: this.#layout },
       columns,
-      isEvent ? placeholder : undefined,
+      isEvent ? [...this.#placeholders.values()] : [],
     );
     const actions = new Uint8Array(decoded.length);
     const actionOf = this.#actionReader(taken);

@@ -16,7 +16,7 @@ interface Places {
 interface Shredding {
   readonly leaves: Iterator<Leaf, undefined>;
   /** A text that stands for a missing value. */
-  readonly placeholder: Buffer | undefined;
+  readonly placeholders: readonly Buffer[];
   readonly faults: Map<number, Fault>;
 }
 
@@ -29,11 +29,11 @@ export interface Fault {
 export function shred(
   { fields, layout }: { readonly fields: readonly Field[]; readonly layout: Layout },
   columns: readonly ColumnData[],
-  placeholder: Buffer | undefined,
+  placeholders: readonly Buffer[],
 ): { readonly rows: Rows; readonly faults: ReadonlyMap<number, Fault> } {
   const count = columns[0]?.count ?? 0;
   const rows = new Rows(layout, undefined, count);
-  const shredding: Shredding = { leaves: rows.leaves.values(), placeholder, faults: new Map() };
+  const shredding: Shredding = { leaves: rows.leaves.values(), placeholders, faults: new Map() };
   const places = placesOf(count);
   for (let row = 0; row < count; row++) places.indexes[row] = row;
   for (const [index, field] of fields.entries())
@@ -156,13 +156,19 @@ function shredLeaf(
     const start = size <= INLINE_BYTES_MAX ? 16 * index + 4 : (words[4 * index + 2] ?? 0);
     leaf.appendValue(size <= INLINE_BYTES_MAX ? inline : outside, start, start + size);
   }
-  const { placeholder } = shredding;
-  if (placeholder === undefined || !heap.includes(placeholder)) return;
-  const isPlaceholder = (index: number): boolean => {
-    const [size = 0, , start = 0] = words.subarray(4 * index);
-    return size === placeholder.length && placeholder.equals(heap.subarray(start, start + size));
-  };
-  addFaults(shredding, places, isPlaceholder, { field: field.name, kind: 'placeholder' });
+  for (const placeholder of shredding.placeholders) {
+    const isInline = placeholder.length <= INLINE_BYTES_MAX;
+    const bytes = isInline ? Buffer.from(words.buffer, words.byteOffset, words.byteLength) : heap;
+    if (!bytes.includes(placeholder)) continue;
+    const isPlaceholder = (index: number): boolean => {
+      const start = isInline ? 16 * index + 4 : (words[4 * index + 2] ?? 0);
+      return (
+        words[4 * index] === placeholder.length &&
+        placeholder.compare(bytes, start, start + placeholder.length) === 0
+      );
+    };
+    addFaults(shredding, places, isPlaceholder, { field: field.name, kind: 'placeholder' });
+  }
 }
 
 /** In memory all numbers have their lowest byte first, and a UUID has its highest bit flipped. */

@@ -6,6 +6,7 @@ import * as z from 'zod/mini';
 import { currentSchema, type TableMetadata } from '../format/metadata.ts';
 import { holdsJson, sourceOf } from '../format/origin.ts';
 import { childrenOf, type Field, type Schema, type Type } from '../format/schema.ts';
+import { TableError } from '../format/table-error.ts';
 
 /** Among the table's properties. It also has the columns that were dropped. */
 export const ORIGINS = 'odradek.fields';
@@ -54,12 +55,13 @@ export function droppedFields(metadata: TableMetadata): Map<string, string[]> {
   return new Map(dropped.filter(([, names]) => names.length > 0));
 }
 
-/** A property that somebody has damaged is written again from the names and comments. */
 function entriesOf({ properties }: TableMetadata): Entry[] {
   try {
     return stored.parse(JSON.parse(properties?.[ORIGINS] ?? '[]'));
   } catch {
-    return [];
+    throw new TableError(
+      `the table's property ${ORIGINS} is damaged, so it is unknown which field each column has. Set it to its value in an earlier metadata file. If no other engine has renamed or dropped a column, you can remove it instead`,
+    );
   }
 }
 

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { builderOf } from '../columns/builder.ts';
 import type { Draft } from '../formats/draft.ts';
 import { draftsOf } from '../formats/schema-drafts.ts';
-import { schemaOf, shapeOf } from '../formats/testing/decoding.ts';
+import { read, schemaOf, shapeOf } from '../formats/testing/decoding.ts';
 import { typeText } from '../model/types.ts';
 import { changesOf } from './comparison.ts';
 import { identityDecoder, plainIdentityDecoder } from './key-identity.ts';
@@ -155,4 +155,81 @@ test('keys of different records are different, unless they are versions of one s
     return new Set([target.keyAt(0), target.keyAt(1)]).size;
   };
   assert.deepEqual([countWith([]), countWith(writers)], [2, 1]);
+});
+
+test('keys of different captured tables are different, also in one subject', async () => {
+  const tables = ['shop.eu.orders.Key', 'shop.us.orders.Key'];
+  const schemas = {
+    AVRO: (name: string) => ({
+      type: 'record',
+      name,
+      'connect.name': name,
+      fields: [{ name: 'id', type: 'int' }],
+    }),
+    JSON: (title: string) => ({
+      type: 'object',
+      title,
+      properties: { id: { type: 'integer', 'connect.index': 0 } },
+    }),
+    PROTOBUF: (name: string) =>
+      `syntax = "proto3"; package ${name.slice(0, -4)}; message Key { int32 id = 1; }`,
+  };
+  const payloads = {
+    AVRO: Buffer.of(2),
+    JSON: Buffer.from('{"id":1}'),
+    PROTOBUF: Buffer.of(0, 8, 1),
+  };
+  for (const type of ['AVRO', 'JSON', 'PROTOBUF'] as const) {
+    const versions = await Promise.all(tables.map((name) => schemaOf(type, schemas[type](name))));
+    const target = builderOf({ kind: 'blob' });
+    for (const writer of versions)
+      identityDecoder(writer, versions, target)(payloads[type], 0, payloads[type].length);
+    assert.notEqual(target.keyAt(0), target.keyAt(1), type);
+  }
+  const target = builderOf({ kind: 'blob' });
+  for (const name of tables) {
+    const schema = { type: 'struct', name, fields: [{ field: 'id', type: 'int32' }] };
+    const bytes = Buffer.from(JSON.stringify({ schema, payload: { id: 1 } }));
+    plainIdentityDecoder(target)(bytes, 0, bytes.length);
+  }
+  assert.notEqual(target.keyAt(0), target.keyAt(1), 'envelopes');
+});
+
+test('a column of MySQL in the place of another is a new one', () => {
+  const source: Draft = {
+    kind: 'struct',
+    fields: [{ names: ['server_id'], type: { kind: 'bigint' } }],
+  };
+  const [older, newer] = ['id region note', 'id area note'].map(eventOf).map((event): Draft => {
+    assert.ok(event.kind === 'struct');
+    return { ...event, fields: [...event.fields, { names: ['source'], type: source }] };
+  });
+  assert.deepEqual(summaryOf(older!, newer!), ['remove after.region', 'add after.area']);
+});
+
+test('a field of Protobuf is known by its number, unless the numbers are only places', async () => {
+  // Each field of the first version has its own name as its value.
+  for (const [message, versions, expected] of [
+    ['Row', ['a c', 'b c a'], "{'b': a, 'c': c, 'a': ''}"],
+    ['Row', ['a', 'b', 'b a'], "{'b': a, 'a': ''}"],
+    ['Row', ['a', 'b', 'b a', 'b c'], "{'b': a, 'c': ''}"],
+    ['Row', ['a b c', 'a c'], "{'a': a, 'b': b, 'c': c}"],
+    ['Row', ['a c', 'b a c'], "{'a': a, 'c': c, 'b': ''}"],
+    ['Value', ['a b', 'a', 'a c'], "{'a': a, 'b': b, 'c': ''}"],
+  ] as const) {
+    const schemas = await Promise.all(
+      versions.map((names) => {
+        const fields = names.split(' ').map((name, index) => `string ${name} = ${index + 1};`);
+        return schemaOf(
+          'PROTOBUF',
+          `syntax = "proto3"; package shop; message ${message} { ${fields.join(' ')} }`,
+        );
+      }),
+    );
+    const fields = versions[0]
+      .split(' ')
+      .flatMap((name, index) => [8 * index + 10, 1, name.charCodeAt(0)]);
+    const sample = { writer: schemas[0], payload: Buffer.of(0, ...fields) };
+    assert.deepEqual(await read(shapeOf(...schemas), [sample]), [expected], versions.join(' / '));
+  }
 });

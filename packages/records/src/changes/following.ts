@@ -1,6 +1,7 @@
 /** Reads records whose schema came after the columns were found: it follows renames, and notices fields that went away. */
 
 import { Misfit } from '../columns/misfit.ts';
+import { declaredPlaceholderOf } from '../formats/change-events.ts';
 import type { Follow } from '../formats/decoder.ts';
 import type { Draft, KnownSchemas, Shape } from '../formats/draft.ts';
 import { isChangeEvent } from '../formats/field-identity.ts';
@@ -38,19 +39,24 @@ export function followerOf(
   needed: FieldWatch | undefined,
 ): Follow | undefined {
   if (schemas === undefined) return undefined;
-  const { newest, fingerprints } = schemas;
+  const { newest, fingerprints, placeholders = [] } = schemas;
   // An old producer may go on with its schema. A captured table has only one at a time.
   const isCaptured = newest.kind === 'struct' && isChangeEvent(newest);
   return (writer) => {
     const isKnown = fingerprints.includes(fingerprintOf(writer));
     const [gone] =
       needed && (isCaptured || !isKnown) ? missingAmong(needed, { schemas, hints }, writer) : [];
+    const placeholder = declaredPlaceholderOf(writer);
+    const hasNewPlaceholder =
+      needed && placeholder !== undefined && !placeholders.includes(placeholder);
     const check = (): void => {
+      if (hasNewPlaceholder)
+        throw new Misfit(`its source has the new placeholder ${placeholder} for large values`);
       if (gone !== undefined && needed?.isRecordNew()) throw new MissingField(gone);
     };
     return {
       hints: isKnown ? hints : hintsFor(writer, newest, hints),
-      check: gone === undefined ? undefined : check,
+      check: gone !== undefined || hasNewPlaceholder ? check : undefined,
     };
   };
 }

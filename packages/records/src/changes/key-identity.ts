@@ -32,26 +32,31 @@ const FIRST_MESSAGE: readonly number[] = [0];
 
 const output = new KeyWriter();
 
+/**
+ * Keys of different kinds are different, whatever their values. A topic has several with a subject for each record name, or if
+ * several captured tables are routed to it. `versions` are those of the subject.
+ */
+export function kindOfKey(writer: Draft, versions: readonly Draft[]): string {
+  if (writer.kind !== 'struct') return '';
+  const isVersion = versions.some((each) => each.kind === 'struct' && each.name === writer.name);
+  return writer.connectName ?? (isVersion ? '' : (writer.name ?? ''));
+}
+
 /** For what follows the id of `writer`. `versions` are those of the subject, the oldest first. */
 export function identityDecoder(
   writer: ParsedSchema,
   versions: readonly ParsedSchema[],
   target: BytesBuilder,
 ): Decode {
-  if (writer.type === 'JSON') return jsonIdentity(target);
   const decoderFor = (message: string): Decode => {
-    const drafts = [...versions, writer].flatMap((each) => draftsOf(each, new Set([message])));
-    const merged = mergedAll(drafts);
-    // With a subject for each record name, a topic has several kinds of keys, which may have the same fields.
-    const isVersion = versions.some(({ text }) => text === writer.text);
-    return draftIdentity(
-      writer,
-      merged,
-      target,
-      !isVersion && merged.kind === 'struct' ? merged.name : '',
-    );
+    const draftsIn = (schema: ParsedSchema) => draftsOf(schema, new Set([message]));
+    const [drafts, own] = [versions.flatMap(draftsIn), mergedAll(draftsIn(writer))];
+    const kind = kindOfKey(own, drafts);
+    if (writer.type === 'JSON') return jsonIdentity(target, kind);
+    const ofKind = drafts.filter((each) => kindOfKey(each, drafts) === kind);
+    return draftIdentity(writer, mergedAll([...ofKind, own]), target, kind);
   };
-  if (writer.type === 'AVRO') return decoderFor('');
+  if (writer.type !== 'PROTOBUF') return decoderFor('');
   const decoders = new Map<string, Decode>();
   return (bytes, start, end) => {
     const indexes =
@@ -75,8 +80,13 @@ export function plainIdentityDecoder(target: BytesBuilder): Decode {
       envelopes.payloadIfAny(bytes, start, end) === undefined ? undefined : envelopes.schema;
     if (schema === undefined) return target.appendBytes(bytes, start, end);
     let decode = decoders.get(schema);
-    if (decode === undefined)
-      decoders.set(schema, (decode = draftIdentity(undefined, connectDraft(schema), target)));
+    if (decode === undefined) {
+      const draft = connectDraft(schema);
+      decoders.set(
+        schema,
+        (decode = draftIdentity(undefined, draft, target, kindOfKey(draft, []))),
+      );
+    }
     decode(bytes, start, end);
   };
 }
@@ -85,8 +95,9 @@ function draftIdentity(
   writer: ParsedSchema | undefined,
   merged: Draft,
   target: BytesBuilder,
-  recordName = '',
+  kind: string,
 ): Decode {
+  const prefix = Buffer.from(kind).toString('latin1');
   const draft = withFirstDefaults(merged);
   const { type, hints } = shapeOf(draft);
   const builder = builderOf(comparableType(type));
@@ -96,7 +107,7 @@ function draftIdentity(
     builder.truncate(0);
     decode(bytes, start, end);
     output.size = 0;
-    output.text(recordName);
+    output.text(prefix);
     write();
     target.appendBytes(output.bytes, 0, output.size);
   };
@@ -157,7 +168,7 @@ function fieldsWriter(draft: Draft, { children }: StructBuilder): Write {
 }
 
 /** A JSON schema need not name all properties, so the key itself says which it has. */
-function jsonIdentity(target: BytesBuilder): Decode {
+function jsonIdentity(target: BytesBuilder, kind: string): Decode {
   const sorted = (value: unknown): unknown => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
     const members = Object.entries(value).filter(([, each]) => each !== null);
@@ -167,7 +178,7 @@ function jsonIdentity(target: BytesBuilder): Decode {
   return (bytes, start, end) => {
     try {
       target.appendString(
-        stringifyExactly(sorted(parseJsonExactly(bytes.toString('utf8', start, end)))),
+        kind + stringifyExactly(sorted(parseJsonExactly(bytes.toString('utf8', start, end)))),
       );
     } catch (error) {
       throw error instanceof SyntaxError ? new Misfit('the key is not valid JSON') : error;

@@ -26,6 +26,9 @@ export class SchemaDetector {
   readonly #topic: string;
   readonly #part: Part;
   readonly #standings = new Map<number, Standing>();
+  readonly #idHeader: string;
+  /** Most records have the schema of the one before. */
+  #last: { readonly schemaId: number | string } = { schemaId: 0 };
   #hasNumbers = false;
   #clearedMs = performance.now();
 
@@ -33,6 +36,7 @@ export class SchemaDetector {
     this.#registry = registry;
     this.#topic = topic;
     this.#part = part;
+    this.#idHeader = `__${part}_schema_id`;
   }
 
   /** Only returns a promise while it asks the registry. That rejects if the registry fails. */
@@ -40,15 +44,24 @@ export class SchemaDetector {
     const bytes = record[this.#part];
     const schemaId = schemaIdOf(record, this.#part);
     if (bytes === null || schemaId === undefined) return 'plain';
-    if (typeof schemaId === 'string') return { schemaId };
-    const isInHeader = record.headers.some(({ key }) => key === `__${this.#part}_schema_id`);
-    if (isInHeader) return { schemaId };
+    if (typeof schemaId === 'string' || this.#hasIdHeader(record)) return this.#named(schemaId);
     if (bytes.length === LONG_BYTES) return this.#detectLong(schemaId, bytes);
     if (schemaId <= 0) return 'plain';
     // No number has this size, so the topic does use the id.
     if (this.#standings.has(schemaId) || this.#standings.size < IDS_MAX)
       this.#standings.set(schemaId, 'own');
-    return { schemaId };
+    return this.#named(schemaId);
+  }
+
+  #named(schemaId: number | string): Detected {
+    if (this.#last.schemaId !== schemaId) this.#last = { schemaId };
+    return this.#last;
+  }
+
+  #hasIdHeader({ headers }: Stored): boolean {
+    for (let index = 0; index < headers.length; index++)
+      if (headers[index]?.key === this.#idHeader) return true;
+    return false;
   }
 
   #detectLong(schemaId: number, bytes: Buffer): Detected | Promise<Detected> {
@@ -69,7 +82,7 @@ export class SchemaDetector {
   }
 
   #judge(standing: Standing, schemaId: number, bytes: Buffer): Detected {
-    if (standing === 'own') return { schemaId };
+    if (standing === 'own') return this.#named(schemaId);
     this.#hasNumbers ||= standing === 'unknown' || !standing.fits(bytes.subarray(1 + INT_BYTES));
     return this.#hasNumbers ? 'plain' : 'unsure';
   }

@@ -10,15 +10,22 @@ export type Draft =
   /** Only null was seen. */
   | { readonly kind: 'unknown' }
   /** A time with `counted` is written as that integer, and its schema only annotates it. */
-  | (Scalar & { readonly counted?: 'integer' | 'bigint' })
+  | (Scalar & { readonly counted?: 'integer' | 'bigint' } & DeclaredPlaceholder)
   | { readonly kind: 'list'; readonly items: Draft }
   | { readonly kind: 'map'; readonly keys: Draft; readonly values: Draft }
   | StructDraft;
+
+interface DeclaredPlaceholder {
+  /** Only on the `op` of a change event whose source has another placeholder than the usual one. */
+  readonly placeholder?: string;
+}
 
 export interface StructDraft {
   readonly kind: 'struct';
   /** That of the record or message. Objects of JSON have none. */
   readonly name?: string;
+  /** The name that Kafka Connect has given to a whole key or value. A captured table has its own. */
+  readonly connectName?: string;
   readonly fields: readonly DraftField[];
 }
 
@@ -41,6 +48,8 @@ export interface KnownSchemas {
   /** How many were seen. Those with the same fields have one fingerprint. */
   readonly count: number;
   readonly fingerprints: readonly string[];
+  /** What they declare in place of the usual placeholder of a large value. */
+  readonly placeholders?: readonly string[];
 }
 
 export interface Shape {
@@ -49,6 +58,12 @@ export interface Shape {
   readonly hints?: Hints | undefined;
   /** Missing if only records without a schema have given the type. */
   readonly schemas?: KnownSchemas | undefined;
+}
+
+export function withConnectName(draft: Draft, connectName: unknown): Draft {
+  return draft.kind === 'struct' && typeof connectName === 'string'
+    ? { ...draft, connectName }
+    : draft;
 }
 
 export const unknown: Draft = { kind: 'unknown' };
@@ -133,7 +148,7 @@ export function shapeOf(draft: Draft): Shape {
     case 'struct':
       return draft.fields.length === 0 ? shapeOf(json) : structShape(draft);
     default: {
-      const { counted: _, ...type } = draft;
+      const { counted: _, placeholder: __, ...type } = draft;
       return { type };
     }
   }
@@ -142,6 +157,8 @@ export function shapeOf(draft: Draft): Shape {
 function structShape(draft: StructDraft): Shape {
   const written = new Set(draft.fields.map(({ names }) => foldCase(names[0])));
   const present = new Set(draft.fields.map(({ names }) => names[0]));
+  const allNames = draft.fields.flatMap(({ names }) => names);
+  const hasReusedName = new Set(allNames).size < allNames.length;
   const taken = new Set<string>();
   const fields: Column[] = [];
   const hints: FieldHint[] = [];
@@ -156,8 +173,10 @@ function structShape(draft: StructDraft): Shape {
     const { type, hints: inner } = shapeOf(field.type);
     fields.push({ name: column, type });
     const names = [name, ...former.filter((each) => !present.has(each))];
-    if (column !== name || names.length > 1 || field.default || inner)
-      hints.push({ column, names, default: field.default, inner });
+    const { number } = field;
+    const numbered = hasReusedName && number !== undefined && { number, names: field.names };
+    if (column !== name || names.length > 1 || field.default || inner || numbered)
+      hints.push({ column, names, default: field.default, inner, ...(numbered && { numbered }) });
   }
   return { type: { kind: 'struct', fields }, hints: hints.length > 0 ? hints : undefined };
 }

@@ -1,13 +1,22 @@
 /** Which field of a newer schema is which of an older one. */
-import type { DraftField, StructDraft } from './draft.ts';
+import type { Draft, DraftField, StructDraft } from './draft.ts';
 
 /** Whether the struct is a change event, whose fields `before` and `after` are rows of a captured table. */
 export function isChangeEvent({ fields }: StructDraft): boolean {
   return ['op', 'after'].every((name) => fields.some(({ names }) => names[0] === name));
 }
 
+/** Whether the field is a row of a table whose new columns come last. MySQL, whose events name their server, can put one anywhere. */
 export function isCapturedRow(parent: StructDraft, { names: [name] }: DraftField): boolean {
-  return (name === 'before' || name === 'after') && isChangeEvent(parent);
+  const source = fieldTypeOf(parent, 'source');
+  const isOfMysql = source !== undefined && fieldTypeOf(source, 'server_id') !== undefined;
+  return (name === 'before' || name === 'after') && isChangeEvent(parent) && !isOfMysql;
+}
+
+export function fieldTypeOf(draft: Draft, name: string): Draft | undefined {
+  return draft.kind === 'struct'
+    ? draft.fields.find(({ names }) => names[0] === name)?.type
+    : undefined;
 }
 
 /** For each field of `older`, the one that it has become, if any. */
@@ -21,15 +30,33 @@ export function matchFields(
     if (field !== undefined) left.delete(field.names[0]);
     return field;
   };
-  const byName = older.fields.map(({ names }) => take(left.get(names[0])));
   const hasNames = older.name !== undefined && newer.name !== undefined;
+  // A number counts before a name, which another field may have taken.
+  const hasNumbers = older.name === newer.name && !isRenumbered(older, newer);
+  const byNumber = older.fields.map(({ number }) =>
+    hasNumbers && number !== undefined
+      ? take(left.values().find((field) => field.number === number))
+      : undefined,
+  );
+  const byName = older.fields.map(
+    ({ names }, index) => byNumber[index] ?? take(left.get(names[0])),
+  );
   const matches = older.fields.map((old, index) => {
-    const isRenamed = ({ names, number }: DraftField): boolean =>
-      names.some((name) => old.names.includes(name)) ||
-      (older.name === newer.name && old.number !== undefined && old.number === number);
+    const isRenamed = ({ names }: DraftField): boolean =>
+      names.some((name) => old.names.includes(name));
     return byName[index] ?? (hasNames ? take(left.values().find(isRenamed)) : undefined);
   });
   return isRow ? withRenamedColumns(older, newer, matches) : matches;
+}
+
+/** Whether a field has got the number of another, as in a message that is generated from a table. */
+function isRenumbered(older: StructDraft, newer: StructDraft): boolean {
+  const numbers = new Map(older.fields.map(({ names, number }) => [names[0], number]));
+  const used = new Set(numbers.values());
+  return newer.fields.some(
+    ({ names: [name], number }) =>
+      numbers.has(name) && numbers.get(name) !== number && used.has(number),
+  );
 }
 
 /**

@@ -13,6 +13,8 @@ export interface FieldHint {
   readonly names: readonly string[];
   readonly default?: FieldDefault | undefined;
   readonly inner?: Hints | undefined;
+  /** Set if a name has stood for several fields of a Protobuf message. `names` are all that this one had. */
+  readonly numbered?: { readonly number: number; readonly names: readonly string[] } | undefined;
 }
 
 /** The value in records that were written before their type had the field. */
@@ -39,9 +41,11 @@ export class FieldMatcher {
   readonly #exact = new Map<string, Match | undefined>();
   readonly #folded = new Map<string, Match>();
   readonly #unread: Set<string>;
+  readonly #numbered: Hints;
 
   constructor({ type, unreadFields }: StructBuilder, hints: Hints = []) {
     this.#unread = unreadFields;
+    this.#numbered = hints.filter(({ numbered }) => numbered);
     // A declared column may have another case, or a former name.
     const byName = new Map([
       ...hints.flatMap((hint) =>
@@ -76,14 +80,25 @@ export class FieldMatcher {
     return firstRank < rank;
   }
 
-  /** For each field of a schema, given by its names, the index of its column. No two have the same. */
-  assign(fields: readonly (readonly string[])[]): (number | undefined)[] {
-    const candidates = fields.flatMap((names, field) =>
-      names.flatMap((name, order) => {
-        const match = order > 0 && this.#exact.has(names[0] ?? '') ? undefined : this.match(name);
+  /** For each field of a schema, given by its names and Protobuf's number, the index of its column. No two have the same. */
+  assign(
+    fields: readonly (readonly string[])[],
+    numbers: readonly number[] = [],
+  ): (number | undefined)[] {
+    const candidates = fields.flatMap((names, field) => {
+      const [present = ''] = names;
+      const hint = this.#numbered.find(
+        ({ numbered }) => numbered?.number === numbers[field] && numbered?.names.includes(present),
+      );
+      if (hint !== undefined)
+        return this.hints.includes(hint)
+          ? { field, order: 0, index: this.hints.indexOf(hint), rank: -1 }
+          : [];
+      return names.flatMap((name, order) => {
+        const match = order > 0 && this.#exact.has(present) ? undefined : this.match(name);
         return match === undefined ? [] : { field, order, ...match };
-      }),
-    );
+      });
+    });
     candidates.sort((one, other) => one.order - other.order || one.rank - other.rank);
     const indexes: (number | undefined)[] = fields.map(() => undefined);
     const taken = new Set<number>();

@@ -5,6 +5,7 @@ import { builderOf } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
 import { integerKeyOf, isText } from '../model/plain-bytes.ts';
 import { DECIMAL_DIGITS_MAX, type ScalarKind, type SqlType } from '../model/types.ts';
+import { declaredPlaceholderOf } from './change-events.ts';
 import { type ConnectSchema, connectDraft } from './connect/schema.ts';
 import { type Decode, decoderOf } from './decoder.ts';
 import {
@@ -71,10 +72,12 @@ function shapeFrom(
   // A subject does not make records fit it, and a few records without a schema do not change it.
   const isRecord = plain.kind === 'struct' && declared.kind === 'struct';
   if (!isRecord && bare.length > samples.length / 2) return refined(shapeOf(plain), samples);
+  const placeholders = [...new Set(drafts.flatMap((draft) => declaredPlaceholderOf(draft) ?? []))];
   const schemas = {
     newest,
     count: drafts.length,
     fingerprints: [...new Set(drafts.map(fingerprintOf))],
+    ...(placeholders.length > 0 && { placeholders }),
   };
   const withoutSchema = new Set(bare);
   const added = isRecord ? extended(declared, plain) : declared;

@@ -6,18 +6,20 @@ import { identityDecoder, plainIdentityDecoder } from '../changes/key-identity.t
 import type { BytesBuilder } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
 import type { Decode } from '../formats/decoder.ts';
-import { PartReader } from './part-reader.ts';
+import { PartReader, UnknownSchema } from './part-reader.ts';
 import type { PartShape } from './shapes.ts';
 import { type SchemaId, versionsOf } from './writers.ts';
 
-/** A key that cannot be decoded is known by its bytes, so it is never a bad record. */
+/** A key that can never be decoded is known by its bytes. One whose schema is missing is a bad record, since the schema may come back. */
 export class IdentityReader extends PartReader {
   declare readonly builder: BytesBuilder;
+  readonly #hasSchemas: boolean;
   #versions: readonly ParsedSchema[] = [];
 
-  constructor({ type, hasSchemaIds }: PartShape) {
+  constructor({ type, hasSchemaIds, schemas }: PartShape) {
     // No text begins with the byte of an id, so a topic may change from text to a schema at any time.
     super('key', { type: { kind: 'blob' }, hasSchemaIds: hasSchemaIds || type.kind === 'varchar' });
+    this.#hasSchemas = schemas !== undefined;
     this.plain = plainIdentityDecoder(this.builder);
   }
 
@@ -25,7 +27,8 @@ export class IdentityReader extends PartReader {
     try {
       super.append(record);
     } catch (error) {
-      if (!(error instanceof Misfit)) throw error;
+      if (!(error instanceof Misfit) || (this.#hasSchemas && error instanceof UnknownSchema))
+        throw error;
       this.builder.appendBytes(record.bytes, record.keyStart, record.keyEnd);
     }
   }

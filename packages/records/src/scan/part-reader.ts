@@ -7,6 +7,7 @@ import { type FieldWatch, followerOf } from '../changes/following.ts';
 import { type Builder, builderOf } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
 import { checked, type Decode, decoderOf, type Follow } from '../formats/decoder.ts';
+import type { Draft } from '../formats/draft.ts';
 import { draftsOf } from '../formats/schema-drafts.ts';
 import type { PartShape } from './shapes.ts';
 import {
@@ -35,6 +36,9 @@ export class MissingSchema extends Error {
   }
 }
 
+/** The registry was asked, and has not given it. */
+export class UnknownSchema extends Misfit {}
+
 /** Bad records can name any number of ids. */
 const DECODERS_MAX = 10_000;
 /** An id begins with 0, and a GUID with this. */
@@ -50,12 +54,24 @@ export class PartReader {
   protected plain: Decode;
   readonly #decoders = new Map<SchemaId, Decode>();
 
-  constructor(part: RecordPart, shape: PartShape, needed?: FieldWatch) {
+  constructor(
+    part: RecordPart,
+    shape: PartShape,
+    needed?: FieldWatch,
+    onSchema?: (writer: Draft) => void,
+  ) {
     this.part = part;
     this.builder = builderOf(shape.type);
     this.#shape = shape;
     this.#idHeader = Buffer.from(idHeaderOf(part));
-    this.#follow = followerOf(shape, needed);
+    const follow = followerOf(shape, needed);
+    this.#follow =
+      onSchema === undefined
+        ? follow
+        : (writer) => {
+            onSchema(writer);
+            return follow?.(writer) ?? { hints: shape.hints, check: undefined };
+          };
     this.plain = decoderOf(undefined, this.builder, shape.hints, this.#follow);
   }
 
@@ -74,7 +90,7 @@ export class PartReader {
   addSchema(id: SchemaId, schema: ParsedSchema | undefined, reason: string): void {
     if (this.#decoders.size >= DECODERS_MAX) this.#decoders.clear();
     const refuse = (): never => {
-      throw new Misfit(`it names the schema ${id}, ${reason}`);
+      throw new UnknownSchema(`it names the schema ${id}, ${reason}`);
     };
     this.#decoders.set(id, schema ? this.decoderOf(schema) : refuse);
   }

@@ -5,6 +5,7 @@ import { assert } from '@odradek/world/assert';
 import type { FieldWatch } from '../changes/following.ts';
 import { type Builder, builderOf, type ColumnData } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
+import type { Draft } from '../formats/draft.ts';
 import { headersType, type RecordSource, type ScanColumn } from './columns.ts';
 import { IdentityReader } from './identity-reader.ts';
 import { PartReader } from './part-reader.ts';
@@ -20,6 +21,8 @@ interface Wanted {
   readonly columns: readonly ScanColumn[];
   /** Without it, a field that a record's schema lacks is null. */
   readonly needed?: Needed | undefined;
+  /** Called before the first record of each schema is decoded. */
+  readonly onSchema?: Partial<Record<RecordPart, (writer: Draft) => void>>;
 }
 
 interface Filler {
@@ -40,10 +43,10 @@ export class RowBuilder {
   readonly #wholeValues: (readonly [string, Builder])[] = [];
   #byteCount = 0;
 
-  constructor({ table, columns, needed = {} }: Wanted) {
+  constructor({ table, columns, needed = {}, onSchema = {} }: Wanted) {
     this.#columns = columns;
     this.#fillers = columns.flatMap(({ source }) =>
-      typeof source === 'string' ? fillerOf(source, table, needed) : [],
+      typeof source === 'string' ? fillerOf(source, table, needed, onSchema) : [],
     );
     const fields = columns.flatMap(({ source, type }) =>
       typeof source === 'object' ? { name: source.field, type } : [],
@@ -54,6 +57,7 @@ export class RowBuilder {
       'value',
       { ...table.value, type: { kind: 'struct', fields } },
       needed.value,
+      onSchema.value,
     );
     const hasAllFields = type.kind === 'struct' && type.fields.length === fields.length;
     this.#fillers.push(filler);
@@ -130,7 +134,12 @@ function partsOf(path: string, builder: Builder): (readonly [string, Builder])[]
   ]);
 }
 
-function fillerOf(source: RecordSource, table: Parts, needed: Needed): Filler {
+function fillerOf(
+  source: RecordSource,
+  table: Parts,
+  needed: Needed,
+  onSchema: Wanted['onSchema'] = {},
+): Filler {
   switch (source) {
     case 'partition': {
       const builder = builderOf({ kind: 'integer' });
@@ -156,7 +165,7 @@ function fillerOf(source: RecordSource, table: Parts, needed: Needed): Filler {
       return headers();
     case 'key':
     case 'value':
-      return new PartReader(source, table[source], needed[source]);
+      return new PartReader(source, table[source], needed[source], onSchema[source]);
     case 'key bytes':
       return new PartReader('key', asBytes);
     case 'value bytes':

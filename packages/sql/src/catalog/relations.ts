@@ -100,9 +100,12 @@ function lastOfEachKey(records: string, key: string): string {
 function latestChanges(table: Table, records: string, row: readonly Column[]): string {
   const { topic } = table;
   const key = keyColumnOf(table);
-  const values = row.map((column, index) => `${knownValue(column, key)} AS "row ${index}"`);
+  const placeholders = [UNCHANGED, ...(table.value.schemas?.placeholders ?? [])];
+  const values = row.map(
+    (column, index) => `${knownValue(column, key, placeholders)} AS "row ${index}"`,
+  );
   const columns = capturedColumns(table, row, (value, column) =>
-    unlessLeftOut(value, column, topic),
+    unlessLeftOut(value, column, topic, placeholders),
   );
   const latest = lastOfEachKey(`SELECT *, ${values.join(', ')} ${records}`, key);
   const place = '(_timestamp, _offset)';
@@ -131,9 +134,9 @@ function capturedColumns(
 }
 
 /** Where an event has left out a value, that of the last event which has it. */
-function knownValue({ name, type }: Column, key: string): string {
+function knownValue({ name, type }: Column, key: string, placeholders: readonly string[]): string {
   const value = `record.after[${quotedText(name)}]`;
-  const isLeftOut = leftOutTest(value, type);
+  const isLeftOut = leftOutTest(value, type, placeholders);
   if (isLeftOut === undefined) return value;
   // In a list, so that a null is not ignored too.
   const earlier = `first_value(CASE WHEN ${isLeftOut} THEN NULL ELSE [${value}] END IGNORE NULLS) OVER (
@@ -142,8 +145,13 @@ function knownValue({ name, type }: Column, key: string): string {
 }
 
 /** The placeholder is never a value. */
-function unlessLeftOut(value: string, { name, type }: Column, topic: string): string {
-  const isLeftOut = leftOutTest(value, type);
+function unlessLeftOut(
+  value: string,
+  { name, type }: Column,
+  topic: string,
+  placeholders: readonly string[],
+): string {
+  const isLeftOut = leftOutTest(value, type, placeholders);
   if (isLeftOut === undefined) return value;
   const problem = `The value of ${name} is not in ${topic}: an update has left it out, and no earlier event has it. The row is at partition `;
   const advice = `. Leave out that column, or give the table REPLICA IDENTITY FULL and take a snapshot with odradek connect snapshot.`;
@@ -152,10 +160,17 @@ function unlessLeftOut(value: string, { name, type }: Column, topic: string): st
 }
 
 /** `undefined` for a type whose values are never large. A container holds the placeholder as an item. */
-function leftOutTest(value: string, { kind }: SqlType): string | undefined {
-  if (kind === 'varchar' || kind === 'blob') return `${value} = '${UNCHANGED}'`;
+function leftOutTest(
+  value: string,
+  { kind }: SqlType,
+  placeholders: readonly string[],
+): string | undefined {
+  const anyOf = (test: (text: string) => string) =>
+    placeholders.map(quotedText).map(test).join(' OR ');
+  if (kind === 'varchar') return anyOf((text) => `${value} = ${text}`);
+  if (kind === 'blob') return anyOf((text) => `${value} = encode(${text})`);
   const isContainer = kind === 'list' || kind === 'map' || kind === 'json';
-  return isContainer ? `contains(${value}::VARCHAR, '${UNCHANGED}')` : undefined;
+  return isContainer ? anyOf((text) => `contains(${value}::VARCHAR, ${text})`) : undefined;
 }
 
 function valueColumns(table: Table): Output[] {

@@ -1,8 +1,17 @@
 /** The columns of an Avro schema. */
 import type { AvroSchema, AvroTree, RecordField, UnionSchema } from '@odradek/schemas';
 import { Misfit } from '../../columns/misfit.ts';
+import { placeholderDraft } from '../change-events.ts';
 import { Cursor } from '../cursor.ts';
-import { type Draft, type DraftField, json, mergedAll, unknown, Walk } from '../draft.ts';
+import {
+  type Draft,
+  type DraftField,
+  json,
+  mergedAll,
+  unknown,
+  Walk,
+  withConnectName,
+} from '../draft.ts';
 import { branchName, readAsJson, recordsOf } from './reader.ts';
 import {
   connectTypeOf,
@@ -41,11 +50,14 @@ export function avroDraft(tree: AvroTree): Draft {
       return { kind: 'struct', name: schema.name, fields };
     });
   };
-  return draftOf(tree.root);
+  const { root } = tree;
+  return withConnectName(draftOf(root), root.type === 'record' && root.connectName);
 }
 
 function scalarDraft(schema: ScalarSchema): Draft {
   if (schema.type === 'null') return unknown;
+  const declared = schema.type === 'string' && placeholderDraft(schema.connectParameters);
+  if (declared) return declared;
   const type = scalarType(schema);
   return isAnnotatedInteger(schema)
     ? { ...type, counted: schema.type === 'int' ? 'integer' : 'bigint' }

@@ -8,6 +8,7 @@ import { startRegistry } from '@odradek/schema-registry/server';
 import { loadFormat, type SchemaType } from '@odradek/schemas';
 import fc from 'fast-check';
 import { type SqlType, typeText } from '../../model/types.ts';
+import { PLACEHOLDER_PARAMETER } from '../change-events.ts';
 import { keyShape, type Sample, valueShape } from '../shape.ts';
 import {
   assertProjections,
@@ -222,4 +223,22 @@ test('damaged envelopes are bad records, and leave no trace', async () => {
   await assertSurvives({ type: { kind: 'json' } }, samples);
   const mostlyGood = [...samples, ...samples.map(() => good)];
   await assertSurvives(valueShape({ versions: [], samples: mostlyGood }), samples);
+});
+
+test('the placeholder that a source declares comes through each converter', async () => {
+  const placeholder = 'left "out"';
+  const op = { ...schemas.string, parameters: { [PLACEHOLDER_PARAMETER]: placeholder } };
+  const schema = schemas.struct(
+    { op, after: schemas.struct({ id: schemas.int32 }) },
+    'shop.Envelope',
+  );
+  const Protobuf = await writerOf('.ProtobufConverter', registry, 'PROTOBUF');
+  for (const [name, write] of Object.entries({ ...writers, Protobuf })) {
+    const shape = valueShape({
+      versions: [],
+      samples: [await write({ op: 'u', after: { id: 1 } }, schema)],
+    });
+    assert.deepEqual(shape.schemas?.placeholders, [placeholder], name);
+    assert.equal(typeText(shape.type).split(',')[0], 'STRUCT("op" VARCHAR', name);
+  }
 });

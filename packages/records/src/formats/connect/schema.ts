@@ -1,7 +1,8 @@
 /** A schema of Kafka Connect, which says what the JSON of its converters means. */
 import type { JsonSchemaNode } from '@odradek/schemas';
 import type { ScalarKind } from '../../model/types.ts';
-import { type Draft, json, type Scalar, Walk } from '../draft.ts';
+import { placeholderDraft } from '../change-events.ts';
+import { type Draft, json, type Scalar, Walk, withConnectName } from '../draft.ts';
 import { type LogicalType, logicalTypeOf } from './logical-types.ts';
 
 /** A part that is `undefined` is JSON that means what it says. */
@@ -10,7 +11,11 @@ export type ConnectSchema =
   | { readonly form: 'plain' | 'bytes'; readonly type: Scalar }
   | { readonly form: 'array'; readonly items: ConnectSchema | undefined }
   | MapSchema
-  | { readonly form: 'struct'; readonly fields: ReadonlyMap<string, ConnectSchema | undefined> };
+  | {
+      readonly form: 'struct';
+      readonly name?: unknown;
+      readonly fields: ReadonlyMap<string, ConnectSchema | undefined>;
+    };
 
 /** It is written as an object if its keys are text, and otherwise as an array of pairs. */
 interface MapSchema {
@@ -47,10 +52,14 @@ export function envelopeSchema(written: unknown, depth = 0): ConnectSchema | und
     return { form: 'map', keys: inner(own['keys']), values: inner(own['values']) };
   if (type === 'struct' && Array.isArray(fields)) {
     const nameOf = (field: unknown): string => String((Object(field) as { field?: unknown }).field);
-    return { form: 'struct', fields: new Map(fields.map((each) => [nameOf(each), inner(each)])) };
+    return {
+      form: 'struct',
+      name: own['name'],
+      fields: new Map(fields.map((each) => [nameOf(each), inner(each)])),
+    };
   }
   const kind = kinds.get(type);
-  return kind && { form: 'plain', type: { kind } };
+  return kind && { form: 'plain', type: placeholderDraft(own['parameters']) ?? { kind } };
 }
 
 /** The scalar that Connect's converter has declared with this part of a JSON schema, if any. */
@@ -110,5 +119,5 @@ export function connectDraft(root: ConnectSchema): Draft {
       };
     });
   };
-  return draftOf(root);
+  return withConnectName(draftOf(root), root.form === 'struct' && root.name);
 }

@@ -1,8 +1,9 @@
 /** The columns of a JSON schema. */
 import type { JsonSchemaNode as Node } from '@odradek/schemas';
 import type { ScalarKind } from '../../model/types.ts';
+import { placeholderDraft } from '../change-events.ts';
 import { declaredScalar } from '../connect/schema.ts';
-import { type Draft, json, mergedAll, unknown, Walk } from '../draft.ts';
+import { type Draft, json, mergedAll, unknown, Walk, withConnectName } from '../draft.ts';
 
 /** `time` is left out, since it has an offset. */
 const formats = new Map<unknown, ScalarKind>([
@@ -52,7 +53,12 @@ export function jsonSchemaDraft(root: Node): Draft {
       })),
     };
   };
-  return draftOf(root);
+  const isOfConnect = root.properties?.values().some((each) => 'connect.index' in keywordsOf(each));
+  return withConnectName(draftOf(root), isOfConnect && keywordsOf(root)['title']);
+}
+
+function keywordsOf({ json: keywords }: Node): Readonly<Record<string, unknown>> {
+  return typeof keywords === 'boolean' ? {} : keywords;
 }
 
 function typesOf(node: Node): readonly string[] {
@@ -67,7 +73,7 @@ function typesOf(node: Node): readonly string[] {
 }
 
 function scalarDraft(type: string, node: Node): Draft {
-  const keywords = typeof node.json === 'boolean' ? {} : node.json;
+  const keywords = keywordsOf(node);
   switch (type) {
     case 'null':
       return unknown;
@@ -78,7 +84,11 @@ function scalarDraft(type: string, node: Node): Draft {
     case 'number':
       return { kind: 'double' };
     case 'string':
-      return { kind: formats.get(keywords['format']) ?? 'varchar' };
+      return (
+        placeholderDraft(keywords['connect.parameters']) ?? {
+          kind: formats.get(keywords['format']) ?? 'varchar',
+        }
+      );
     default:
       return json;
   }

@@ -2,7 +2,8 @@
 import { type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf';
 import { FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt';
 import { DECIMAL_DIGITS_MAX } from '../../model/types.ts';
-import { type Draft, type DraftField, json, Walk } from '../draft.ts';
+import { placeholderDraft } from '../change-events.ts';
+import { type Draft, type DraftField, json, Walk, withConnectName } from '../draft.ts';
 import { scalars } from './scalars.ts';
 import { CONFLUENT_DECIMAL, isDynamic, isWrapper, wellKnown } from './well-known.ts';
 
@@ -11,6 +12,7 @@ type FieldParameters = (field: DescField) => Readonly<Record<string, string>>;
 
 export function protobufDraft(root: DescMessage, parametersOf: FieldParameters): Draft {
   const walk = new Walk();
+  const hasOwnNumbers = !isOfConnect(root);
   const messageDraft = (message: DescMessage): Draft => {
     const known = wellKnown.get(message.typeName);
     if (known !== undefined) return known.type;
@@ -23,6 +25,8 @@ export function protobufDraft(root: DescMessage, parametersOf: FieldParameters):
     }));
   };
   const valueDraft = (field: DescField): Draft => {
+    const declared = field.name === 'op' && placeholderDraft(parametersOf(field));
+    if (declared) return declared;
     if (field.message === undefined)
       return { kind: field.scalar === undefined ? 'varchar' : scalars[field.scalar].kind };
     const isDecimal = field.message.typeName === CONFLUENT_DECIMAL;
@@ -39,12 +43,22 @@ export function protobufDraft(root: DescMessage, parametersOf: FieldParameters):
     const { name, jsonName } = field;
     return {
       names: jsonName === name ? [name] : [name, jsonName],
-      number: field.number,
+      ...(hasOwnNumbers && { number: field.number }),
       type,
       default: fallback,
     };
   };
-  return messageDraft(root);
+  // Protobuf has no mark of Connect, whose sources name a key by its table and this suffix.
+  return withConnectName(messageDraft(root), root.typeName.endsWith('.Key') && root.typeName);
+}
+
+/** Connect's converter numbers the fields by their places, so a new column can get the number of a dropped one. */
+function isOfConnect({ typeName, fields }: DescMessage): boolean {
+  const isChangeEvent = ['op', 'after'].every((name) =>
+    fields.some((field) => field.name === name),
+  );
+  const isInOrder = fields.every(({ number }, index) => number === index + 1);
+  return isInOrder && (isChangeEvent || /\.Value$|^ConnectDefault\d+$/.test(typeName));
 }
 
 function decimalOf(parameters: Readonly<Record<string, string>>): Draft | undefined {

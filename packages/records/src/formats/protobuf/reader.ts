@@ -84,7 +84,10 @@ function messageReader(message: Message, target: Builder, hints: Hints | undefin
 function structReader(message: Message, target: StructBuilder, hints: Hints | undefined): Read {
   const { fields, typeName } = message.type;
   const matcher = new FieldMatcher(target, hints);
-  const indexes = matcher.assign(fields.map(({ name }) => [name]));
+  const indexes = matcher.assign(
+    fields.map(({ name }) => [name]),
+    fields.map(({ number }) => number),
+  );
   const read = fieldsReader(
     fields.map((field, position) => {
       const index = indexes[position] ?? -1;

@@ -156,7 +156,8 @@ class Parser {
         return {
           type,
           logicalType: logicalTypeOf(type, json),
-          ...(typeof json['connect.name'] === 'string' && { connectName: json['connect.name'] }),
+          ...connectNameOf(json),
+          ...('connect.parameters' in json && { connectParameters: json['connect.parameters'] }),
         };
       }
     }
@@ -164,7 +165,12 @@ class Parser {
 
   #record(json: JsonObject, place: Place): RecordSchema {
     const fields: RecordField[] = [];
-    const record: RecordSchema = { type: 'record', ...nameOf(json, place), fields };
+    const record: RecordSchema = {
+      type: 'record',
+      ...nameOf(json, place),
+      ...connectNameOf(json),
+      fields,
+    };
     // Before its fields, which may contain it.
     this.#declare(record, place);
     this.#declarations.set(record, json);
@@ -277,4 +283,8 @@ function listOf(json: JsonObject, key: string, { path }: Place): readonly unknow
   const list = json[key];
   if (Array.isArray(list)) return list;
   throw new SchemaError(`${path}/${key}`, list === undefined ? 'is missing' : 'must be a list');
+}
+
+function connectNameOf({ 'connect.name': name }: JsonObject): { connectName?: string } {
+  return typeof name === 'string' ? { connectName: name } : {};
 }

@@ -48,6 +48,8 @@ export interface PrimitiveSchema {
   readonly type: PrimitiveType;
   /** `connect.name`, in which Kafka Connect's converters name their logical types. */
   readonly connectName?: string;
+  /** `connect.parameters`, as it is written. */
+  readonly connectParameters?: unknown;
   readonly logicalType?: LogicalType | undefined;
 }
 
@@ -60,6 +62,8 @@ interface Name {
 
 export interface RecordSchema extends Name {
   readonly type: 'record';
+  /** `connect.name`, if Kafka Connect has named it. */
+  readonly connectName?: string;
   readonly fields: readonly RecordField[];
 }
 

@@ -115,6 +115,7 @@ export class Pruning {
       input,
       uniqueKey: uniqueKey?.every(isKept) ? uniqueKey.map(placeOf) : undefined,
       changes: changes && {
+        ...changes,
         operation: placeOf(changes.operation),
         values: changes.values.filter(isKept).map(placeOf),
       },

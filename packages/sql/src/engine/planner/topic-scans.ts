@@ -48,6 +48,7 @@ function latestOf(table: Table, builder: Builder): Relation {
     changes: captured && {
       operation: start + indexOf('op'),
       values: values.map((_, index) => start + scan.columns.length + index),
+      placeholders: table.value.schemas?.placeholders,
     },
   };
   return builder.pick(

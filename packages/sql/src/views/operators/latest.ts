@@ -1,5 +1,6 @@
 /** `latest()`, by the rules of `latestQuery`: in a partition the last offset wins, and among partitions the later time. */
 import { UNCHANGED } from '@odradek/records';
+import { bytesOf } from '../expressions/text/utf8.ts';
 import { type Latest, latestColumns } from '../plan/relation.ts';
 import { decodeRow, encodeRow } from '../state/row-format.ts';
 import type { Table } from '../state/tables.ts';
@@ -23,12 +24,17 @@ export class LatestOperator implements Operator {
   readonly #emit: Emit;
   /** For each key, its last record in each partition. Of one that deletes it, only the place is kept. */
   readonly #table: Table;
+  /** Each as a text, and as JSON. */
+  readonly #placeholders: readonly string[];
   #truncation: Row | undefined;
 
   constructor(plan: Latest, context: Context, emit: Emit) {
     this.#plan = plan;
     this.#context = context;
     this.#emit = emit;
+    this.#placeholders = [UNCHANGED, ...(plan.changes?.placeholders ?? [])]
+      .flatMap((text) => [text, JSON.stringify(text)])
+      .map(bytesOf);
     this.#table = context.openTable('latest rows');
     const stored = this.#table.get(TRUNCATION);
     this.#truncation = stored === undefined ? undefined : decodeRow(stored);
@@ -56,7 +62,8 @@ export class LatestOperator implements Operator {
     const operation = changes && record[changes.operation];
     if (record[HAS_VALUE] === false || operation === 'd' || operation === null)
       return deletionAt(record);
-    const leftOut = changes?.values.filter((index) => isLeftOut(record[index] ?? null)) ?? [];
+    const leftOut =
+      changes?.values.filter((index) => isLeftOut(record[index] ?? null, this.#placeholders)) ?? [];
     if (leftOut.length === 0) return record;
     if (previous?.[HAS_VALUE] === true)
       return record.map((value, index) =>
@@ -113,7 +120,11 @@ function isLater(a: Row, b: Row, tieBreaker: number): boolean {
   return time === other ? Number(a[tieBreaker]) > Number(b[tieBreaker]) : time > other;
 }
 
-function isLeftOut(value: Value): boolean {
-  if (typeof value === 'string') return value === UNCHANGED || value === `"${UNCHANGED}"`;
-  return typeof value === 'object' && value !== null && value.some(isLeftOut);
+function isLeftOut(value: Value, placeholders: readonly string[]): boolean {
+  if (typeof value === 'string') return placeholders.includes(value);
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    value.some((item) => isLeftOut(item, placeholders))
+  );
 }

@@ -76,7 +76,14 @@ export interface Latest {
   /** Columns that stand for the key, if the rows have them. */
   readonly uniqueKey?: readonly number[] | undefined;
   /** For change events: the column of the operation, and those in which a large value may be left out. */
-  readonly changes?: { readonly operation: number; readonly values: readonly number[] } | undefined;
+  readonly changes?:
+    | {
+        readonly operation: number;
+        readonly values: readonly number[];
+        /** Besides the usual one. */
+        readonly placeholders?: readonly string[] | undefined;
+      }
+    | undefined;
 }
 
 /** The first stands for the column of `keyColumnOf`. */

@@ -1,5 +1,5 @@
 /** Whether a new plan can go on with the state of an old one, although fields have other names or wider types by now. */
-import { columnPathOf, foldCase } from '@odradek/records';
+import { changesOf, columnPathOf, foldCase } from '@odradek/records';
 import type { SqlType } from '../../model/types.ts';
 import { bytesOf, textOf } from '../expressions/text/utf8.ts';
 import type { Expression } from './expression.ts';
@@ -36,12 +36,19 @@ export function hasSameState(
 function renamesOf(old: Plan, next: Plan): Renames | undefined {
   const renames = new Map<string, string>();
   for (const { topic, path } of usedFieldsOf(old)) {
-    const present = columnPathOf(
-      path,
-      next.inputs.find((input) => input.topic === topic)?.value.hints,
+    const [before, now] = [old, next].map(
+      ({ inputs }) => inputs.find((input) => input.topic === topic)?.value,
     );
+    const present = columnPathOf(path, now?.hints);
+    // These count first, since another field may have taken a former name.
+    const changes =
+      before?.schemas && now?.schemas ? changesOf(before.schemas.newest, now.schemas.newest) : [];
     for (const [index, name] of path.entries()) {
-      const renamed = foldCase(present[index] ?? name);
+      const place = String(path.slice(0, index + 1));
+      const change = changes.find(
+        (each) => each.type === 'rename' && foldCase(String(each.path)) === place,
+      );
+      const renamed = foldCase(change?.type === 'rename' ? change.name : (present[index] ?? name));
       if ((renames.get(name) ?? renamed) !== renamed) return undefined;
       renames.set(name, renamed);
     }
@@ -83,11 +90,14 @@ function normalized(part: unknown, rules: Rules): unknown {
   if (typeof part !== 'object' || part === null) return part;
   const own: object = 'op' in part ? normalizedCall(part as Expression, rules) : part;
   if ('kind' in own && !('op' in own)) return normalizedType(own as SqlType, rules);
-  const entries = Object.entries(own).map(([key, value]) => {
-    const isField =
-      typeof value === 'string' && (key === 'field' || (key === 'name' && !('arguments' in own)));
-    return [key, isField ? rules.nameOf(value) : normalized(value, rules)];
-  });
+  // A plan takes no record with a placeholder that it does not know, so its state has none.
+  const entries = Object.entries(own)
+    .filter(([key]) => key !== 'placeholders')
+    .map(([key, value]) => {
+      const isField =
+        typeof value === 'string' && (key === 'field' || (key === 'name' && !('arguments' in own)));
+      return [key, isField ? rules.nameOf(value) : normalized(value, rules)];
+    });
   return Object.fromEntries(entries);
 }
 
