@@ -1,7 +1,13 @@
 /** Plays a history in a table of PostgreSQL. */
 import { type Change, type Field, type History, type Value, type Write } from './model.ts';
 
-const types = { int: 'integer', long: 'bigint', text: 'text', decimal: 'numeric(12, 2)' };
+const types = {
+  int: 'integer',
+  long: 'bigint',
+  text: 'text',
+  decimal: 'numeric(12, 2)',
+  time: 'timestamp(6)',
+};
 
 const columnOf = ({ names, type }: Field): string => `${names[0]} ${types[type]}`;
 const literalOf = (value: Value): string =>

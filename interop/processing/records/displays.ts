@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { scripts } from '../../harness/brokers/nodes.ts';
 import { runOrThrow } from '../../harness/programs/command.ts';
-import type { History, Write } from './model.ts';
+import { canonical, type History, type Write } from './model.ts';
 import { ask, type Platform } from './platform.ts';
 import type { Trial } from './trial.ts';
 
@@ -43,7 +43,7 @@ function compareRecord(
   const row = shown.value;
   // Protobuf's JSON may leave out a zero.
   const found =
-    row && version.fields.map(({ names, fallback }) => String(row[names[0]] ?? fallback));
+    row && version.fields.map((field) => canonical(field, row[field.names[0]] ?? field.fallback));
   assert.deepEqual(found, values ? [...values.values()] : null, way);
   if (keyKind === 'text') assert.equal(shown.key, `key ${id}`, way);
   else if (keyKind === 'schema')

@@ -1,10 +1,16 @@
 /** A seeded history of a table's schemas and rows, and what each reader must make of it. It uses nothing of the product. */
 import { Dice } from '../../connect/iceberg/dice.ts';
 
-export const formats = ['avro', 'protobuf', 'captured as JSON', 'captured as Avro'] as const;
+export const formats = [
+  'avro',
+  'protobuf',
+  'captured as JSON',
+  'captured as Avro',
+  'json schema',
+] as const;
 type Format = (typeof formats)[number];
 
-/** As text. Integers have their digits. */
+/** As text. Integers have their digits, and times are in UTC, with six digits and no zone. */
 export type Value = string | null;
 
 export interface Field {
@@ -12,7 +18,7 @@ export interface Field {
   readonly id: number;
   /** The present one first. */
   readonly names: readonly [string, ...string[]];
-  readonly type: 'int' | 'long' | 'text' | 'decimal';
+  readonly type: 'int' | 'long' | 'text' | 'decimal' | 'time';
   /** What a record that lacks the field has. */
   readonly fallback: Value;
 }
@@ -59,11 +65,16 @@ export class History {
     this.keyKind = this.isCaptured
       ? 'schema'
       : this.#dice.pick(['schema', 'schema', 'schema', 'text', 'long']);
-    const types = ['text', 'int', 'text', this.format === 'protobuf' ? 'int' : 'decimal'] as const;
-    const fields = ['ref', 'amount', 'label', 'price'].map((name, at) =>
+    const isJson = this.format === 'json schema';
+    // Neither of these has decimals, and all integers of JSON are long.
+    const price = this.format === 'protobuf' ? 'int' : isJson ? 'text' : 'decimal';
+    const types = ['text', isJson ? 'long' : 'int', 'text', price, 'time'] as const;
+    const fields = ['ref', 'amount', 'label', 'price', 'placed'].map((name, at) =>
       this.#newField(name, types[at] ?? 'text', null),
     );
-    this.versions = [{ fields, key: { type: 'int', hasTenant: false, note: '' } }];
+    this.versions = [
+      { fields, key: { type: isJson ? 'long' : 'int', hasTenant: false, note: '' } },
+    ];
   }
 
   get isCaptured(): boolean {
@@ -149,16 +160,24 @@ export class History {
     const fallback = this.format === 'avro' && this.#dice.oneIn(2) ? 'none' : null;
     const used = fields.filter(({ id }) => id === AMOUNT || id === LABEL);
     const hasKeySchema = this.keyKind === 'schema';
+    // Only Protobuf can tell a new field from the one that had its name before.
+    const [unusedName] = used
+      .flatMap(({ names }) => names.slice(1))
+      .filter((name) => !fields.some(({ names }) => names[0] === name));
+    const name = (this.format === 'protobuf' && unusedName) || `extra${step}`;
+    const renamed = this.format === 'json schema' ? [] : used;
     return [
-      { type: 'add', field: this.#newField(`extra${step}`, 'text', fallback) },
-      ...used.map(
+      { type: 'add', field: this.#newField(name, 'text', fallback) },
+      ...renamed.map(
         (field) => ({ type: 'rename', field, name: `${field.names.at(-1)}${step}` }) as const,
       ),
       ...used
         .flatMap((field) => ({ type: field.type === 'int' ? 'widen' : 'remove', field }) as const)
         .filter(({ field }) => field.type !== 'long'),
       ...(hasKeySchema && key.type === 'int' ? [{ type: 'widen key' } as const] : []),
-      ...(hasKeySchema && this.format === 'avro' ? [{ type: 'comment on key' } as const] : []),
+      ...(hasKeySchema && ['avro', 'json schema'].includes(this.format)
+        ? [{ type: 'comment on key' } as const]
+        : []),
       ...(hasKeySchema && !this.isCaptured && !key.hasTenant
         ? [{ type: 'add tenant' } as const]
         : []),
@@ -171,13 +190,19 @@ export class History {
       id: ++this.#fieldCount,
       names: [name],
       type,
-      fallback: this.format === 'protobuf' ? zero : fallback,
+      fallback: this.format === 'protobuf' && type !== 'time' ? zero : fallback,
     };
   }
 
   #value({ type }: Field): Value {
     const dice = this.#dice;
     if (type === 'text') return dice.pick(['north', 'Zürich', "it's", '東京', '007']);
+    if (type === 'time')
+      return dice.pick([
+        '2026-03-01T09:30:00.123456',
+        '1969-12-31T23:59:59.999999',
+        '2040-02-29T00:00:00.000001',
+      ]);
     // As bytes, the last two are the characters "7" and "12".
     if (type === 'decimal') return dice.pick(['12.50', '-3.07', '0.55', '125.94']);
     return String(type === 'long' && dice.oneIn(2) ? 3e9 + dice.below(3) : dice.below(4));
@@ -186,4 +211,19 @@ export class History {
 
 export function refOf({ id, tenant }: Pick<Write, 'id' | 'tenant'>): string {
   return `row ${id} of ${tenant ?? 'home'}`;
+}
+
+export function microsOf(time: string): number {
+  return 1000 * Date.parse(`${time.slice(0, 19)}Z`) + Number(time.slice(20));
+}
+
+/** From what a reader shows for a field to the model's text. A time may be ISO text in UTC, or its microseconds. */
+export function canonical({ type }: Field, shown: unknown): Value {
+  if (shown === null || shown === undefined) return null;
+  const text = String(shown);
+  if (type !== 'time') return text;
+  if (!/^-?\d+$/.test(text)) return text.replace(' ', 'T').replace(/(Z|\+00(:00)?)$/, '');
+  const seconds = Math.floor(Number(text) / 1e6);
+  const fraction = String(Number(text) - 1e6 * seconds).padStart(6, '0');
+  return `${new Date(1000 * seconds).toISOString().slice(0, 19)}.${fraction}`;
 }

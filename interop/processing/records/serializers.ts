@@ -1,8 +1,15 @@
-/** Writes a history in Confluent's wire format, with the libraries avsc and protobufjs. */
-import assert from 'node:assert/strict';
+/** Writes a history in Confluent's wire format, with the libraries avsc and protobufjs, or as JSON. */
 import avro from 'avsc';
 import protobuf from 'protobufjs';
-import type { Field, History, Value, Version, Write } from './model.ts';
+import {
+  type Field,
+  type History,
+  microsOf,
+  type Value,
+  type Version,
+  type Write,
+} from './model.ts';
+import { ask } from './platform.ts';
 
 const HOME = 'eu';
 const avroTypes = {
@@ -10,17 +17,38 @@ const avroTypes = {
   long: 'long',
   text: 'string',
   decimal: { type: 'bytes', logicalType: 'decimal', precision: 12, scale: 2 },
+  time: { type: 'long', logicalType: 'timestamp-micros' },
 };
-const protobufTypes = { int: 'int32', long: 'int64', text: 'string', decimal: 'string' };
+const protobufTypes = {
+  int: 'int32',
+  long: 'int64',
+  text: 'string',
+  decimal: 'string',
+  time: 'google.protobuf.Timestamp',
+};
+const jsonTypes = {
+  int: { type: 'integer' },
+  long: { type: 'integer' },
+  text: { type: 'string' },
+  decimal: { type: 'number' },
+  time: { type: 'string', format: 'date-time' },
+};
+const schemaTypes: Readonly<Record<string, string>> = {
+  avro: 'AVRO',
+  protobuf: 'PROTOBUF',
+  'json schema': 'JSON',
+};
 
 export class Serializers {
   readonly #history: History;
-  readonly #subjectsUrl: string;
+  readonly #registryUrl: string;
+  readonly #topic: string;
   readonly #ids = new Map<string, number>();
 
   constructor(history: History, registryUrl: string, topic: string) {
     this.#history = history;
-    this.#subjectsUrl = `${registryUrl}/subjects/${topic}`;
+    this.#registryUrl = registryUrl;
+    this.#topic = topic;
   }
 
   async key(write: Write): Promise<Buffer> {
@@ -28,6 +56,11 @@ export class Serializers {
     if (keyKind === 'text') return Buffer.from(`key ${write.id}`);
     if (keyKind === 'long') return Buffer.from(write.id.toString(16).padStart(16, '0'), 'hex');
     const { type, hasTenant, note } = write.version.key;
+    if (format === 'json schema') {
+      const properties = { id: jsonTypes.long, ...(hasTenant && { tenant: jsonTypes.text }) };
+      const schema = JSON.stringify({ type: 'object', description: note, properties });
+      return this.#encode('key', schema, { tenant: write.tenant, id: write.id });
+    }
     const key = {
       id: write.id,
       ...(hasTenant && { tenant: write.tenant ?? (format === 'avro' ? HOME : '') }),
@@ -49,7 +82,7 @@ export class Serializers {
     if (values === undefined) return null;
     const row = version.fields.map((field) => [
       field.names[0],
-      nativeOf(field, values.get(field.id) ?? null),
+      nativeOf(this.#history, field, values.get(field.id) ?? null),
     ]);
     return this.#encode('value', this.valueSchema(version), Object.fromEntries(row));
   }
@@ -59,7 +92,13 @@ export class Serializers {
       const lines = fields.map(
         ({ id, names, type }) => `${protobufTypes[type]} ${names[0]} = ${id};`,
       );
-      return `syntax = "proto3"; message Row { ${lines.join(' ')} }`;
+      return `syntax = "proto3"; import "google/protobuf/timestamp.proto"; message Row { ${lines.join(' ')} }`;
+    }
+    if (this.#history.format === 'json schema') {
+      const properties = Object.fromEntries(
+        fields.map(({ names, type }) => [names[0], jsonTypes[type]]),
+      );
+      return JSON.stringify({ type: 'object', properties });
     }
     const own = fields.map(({ names: [name, ...aliases], type, fallback }) => ({
       ...{ name, aliases, default: fallback },
@@ -69,30 +108,44 @@ export class Serializers {
   }
 
   async #encode(part: 'key' | 'value', schema: string, value: object): Promise<Buffer> {
-    const isAvro = this.#history.format === 'avro';
-    const prefix = Buffer.alloc(isAvro ? 5 : 6);
-    prefix.writeInt32BE(this.#ids.get(schema) ?? (await this.#register(part, schema, isAvro)), 1);
-    if (isAvro)
+    const { format } = this.#history;
+    const prefix = Buffer.alloc(format === 'protobuf' ? 6 : 5);
+    prefix.writeInt32BE(this.#ids.get(schema) ?? (await this.#register(part, schema)), 1);
+    if (format === 'json schema')
+      return Buffer.concat([prefix, Buffer.from(JSON.stringify(value))]);
+    if (format === 'avro')
       return Buffer.concat([prefix, avro.Type.forSchema(JSON.parse(schema)).toBuffer(value)]);
-    const type = protobuf.parse(schema, { keepCase: true }).root.lookupType('Row');
+    const root = protobuf.Root.fromJSON(
+      protobuf.common.get('google/protobuf/timestamp.proto') ?? {},
+    );
+    const type = protobuf.parse(schema, root, { keepCase: true }).root.lookupType('Row');
     return Buffer.concat([prefix, type.encode(type.fromObject(value)).finish()]);
   }
 
-  async #register(part: string, schema: string, isAvro: boolean): Promise<number> {
-    const response = await fetch(`${this.#subjectsUrl}-${part}/versions`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ schema, schemaType: isAvro ? 'AVRO' : 'PROTOBUF' }),
-    });
-    const answer = (await response.json()) as { id: number };
-    assert.ok(response.ok, JSON.stringify(answer));
+  async #register(part: string, schema: string): Promise<number> {
+    const { format } = this.#history;
+    // No level of compatibility lets a JSON schema both gain and lose properties.
+    if (format === 'json schema')
+      await ask(
+        `${this.#registryUrl}/config/${this.#topic}-${part}`,
+        { compatibility: 'NONE' },
+        'PUT',
+      );
+    const url = `${this.#registryUrl}/subjects/${this.#topic}-${part}/versions`;
+    const answer: { id: number } = JSON.parse(
+      await ask(url, { schema, schemaType: schemaTypes[format] }),
+    );
     this.#ids.set(schema, answer.id);
     return answer.id;
   }
 }
 
-function nativeOf({ type }: Field, value: Value): unknown {
+function nativeOf({ format }: History, { type }: Field, value: Value): unknown {
   if (value === null || type === 'text') return value;
+  if (type === 'time') {
+    if (format !== 'protobuf') return format === 'avro' ? microsOf(value) : `${value}Z`;
+    return { seconds: Math.floor(microsOf(value) / 1e6), nanos: 1000 * Number(value.slice(20)) };
+  }
   if (type !== 'decimal') return Number(value);
   const cents = Number(value.replace('.', ''));
   const bytes = Buffer.alloc(Math.abs(cents) < 128 ? 1 : 2);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { eventually } from '@odradek/world/testing';
 import { creationOf, migrationOf, statementOf } from './database.ts';
-import { AMOUNT, History, LABEL, REF, refOf, type Value } from './model.ts';
+import { AMOUNT, canonical, History, LABEL, REF, refOf, type Value } from './model.ts';
 import { ask, type Platform } from './platform.ts';
 import { Serializers } from './serializers.ts';
 
@@ -121,18 +121,21 @@ export class Trial {
     return sorted(history.rows.map((row) => ids.map((id) => history.valueOf(row, id))));
   }
 
-  async #rowsOf(query: string): Promise<Value[][]> {
+  /** `ids` are those of the fields in the first columns. */
+  async #rowsOf(query: string, ids: readonly number[]): Promise<Value[][]> {
     const rows = await this.#platform.sql.query(query);
+    const fieldAt = (index: number) => this.history.field(ids[index] ?? REF);
     return sorted(
-      rows.map((row) => Object.values(row).map((value) => (value === null ? null : String(value)))),
+      rows.map((row) => Object.values(row).map((value, index) => canonical(fieldAt(index), value))),
     );
   }
 
   async #compareLatest(): Promise<void> {
     const { fields } = this.history.newest;
     const query = `SELECT ${fields.map(({ names }) => names[0]).join()} FROM latest("${this.topic}")`;
-    const expected = this.#expected(fields.map(({ id }) => id));
-    const compare = async () => assert.deepEqual(await this.#rowsOf(query), expected, 'latest()');
+    const ids = fields.map(({ id }) => id);
+    const compare = async () =>
+      assert.deepEqual(await this.#rowsOf(query, ids), this.#expected(ids), 'latest()');
     await (this.history.isCaptured ? eventually(compare, patience) : compare());
   }
 
@@ -144,8 +147,12 @@ export class Trial {
     assert.equal(status?.state, 'running', status?.error ?? 'the view runs');
     // A database does not say for which rows it has sent the loss of a column.
     const hasLabel = !history.isCaptured || history.isPresent(LABEL);
-    const rows = await this.#rowsOf(`SELECT ref, a, ${hasLabel ? 'b,' : ''} copies FROM ${name}`);
-    const expected = this.#expected([REF, AMOUNT, ...(hasLabel ? [LABEL] : [])]);
+    const ids = [REF, AMOUNT, ...(hasLabel ? [LABEL] : [])];
+    const rows = await this.#rowsOf(
+      `SELECT ref, a, ${hasLabel ? 'b,' : ''} copies FROM ${name}`,
+      ids,
+    );
+    const expected = this.#expected(ids);
     assert.deepEqual(
       rows,
       expected.map((row) => [...row, '1']),
@@ -187,10 +194,11 @@ export class Trial {
     const { fields } = history.newest;
     const byRef = new Map(history.rows.map((row) => [refOf(row), row]));
     const rows = found.map((row) =>
-      fields.map(({ id, names, fallback }) => {
+      fields.map((field) => {
+        const { id, names, fallback } = field;
         // A row that was stored before its table had the column has null, and not the default.
         const isAbsent = byRef.get(row['ref']?.slice(1) ?? '')?.values?.has(id) === false;
-        return row[names[0]]?.slice(1) ?? (isAbsent ? fallback : null);
+        return canonical(field, row[names[0]]?.slice(1)) ?? (isAbsent ? fallback : null);
       }),
     );
     assert.deepEqual(sorted(rows), this.#expected(fields.map(({ id }) => id)), 'the Iceberg table');
