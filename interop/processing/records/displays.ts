@@ -3,27 +3,33 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { scripts } from '../../harness/brokers/nodes.ts';
 import { runOrThrow } from '../../harness/programs/command.ts';
-import { canonical, type History, type Write } from './model.ts';
+import { canonical, type History, refOf, type Write } from './model.ts';
 import { ask, type Platform } from './platform.ts';
 import type { Trial } from './trial.ts';
 
 /** `key` is `undefined` where a service gives only its bytes. */
 interface Shown {
   readonly timestamp: number;
+  readonly partition?: number;
   readonly key?: unknown;
   readonly value: Record<string, unknown> | null;
 }
 
 export async function compareDisplays(platform: Platform, trial: Trial): Promise<void> {
   const { history, topic } = trial;
-  const fromGateway = await readByCursor(platform, topic, history.writes.length);
+  const count = history.isCaptured ? await recordCountOf(platform, topic) : history.writes.length;
+  const fromGateway = await readByCursor(platform, topic, count);
   const ways = {
     'the gateway': fromGateway,
     'the console': await readInConsole(platform, topic),
-    'the command line': await consume(platform, trial),
+    'the command line': await consume(platform, trial, fromGateway),
   };
   for (const [way, records] of Object.entries(ways)) {
-    assert.equal(records.length, history.writes.length, way);
+    if (history.isCaptured) {
+      compareEvents(history, inOrder(records), way);
+      continue;
+    }
+    assert.equal(records.length, count, way);
     for (const [index, shown] of inOrder(records).entries())
       compareRecord(history, history.writes[index] as Write, shown, way);
   }
@@ -50,6 +56,37 @@ function compareRecord(
     assert.equal(Number((shown.key as { id?: unknown }).id ?? 0), id, way);
   // Only a number that begins like the id of a schema may be in doubt.
   else if (shown.key !== undefined || id < 2 ** 24) assert.equal(Number(shown.key), id, way);
+}
+
+async function recordCountOf({ client }: Platform, topic: string): Promise<number> {
+  await using consumer = client.consumer({ isolation: 'read_committed' });
+  const partitions = [0, 1].map((partition) => ({ topic, partition }));
+  const ends = await consumer.endOffsets(partitions);
+  return ends.reduce((sum, { offset }) => sum + offset, 0);
+}
+
+/** The last event of each row must have its values, under the names that its columns had then. */
+function compareEvents(history: History, events: readonly Shown[], way: string): void {
+  type Event = { readonly after?: Record<string, unknown> | null } | null;
+  const afters = events.flatMap(
+    ({ value }) => ((value?.['payload'] ?? value) as Event)?.after ?? [],
+  );
+  for (const row of history.rows) {
+    const after = afters.findLast(({ ref }) => ref === refOf(row)) ?? {};
+    for (const field of history.newest.fields) {
+      let shown = after[field.names.find((name) => name in after) ?? ''];
+      // JSON is shown as it is stored, and Connect's has the bytes of a decimal.
+      if (field.type === 'decimal' && history.format === 'captured as JSON') {
+        const bytes = Buffer.from(String(shown), 'base64');
+        shown = (bytes.readIntBE(0, bytes.length) / 100).toFixed(2);
+      }
+      assert.equal(
+        canonical(field, shown),
+        history.valueOf(row, field.id),
+        `${way}: ${field.names[0]}`,
+      );
+    }
+  }
 }
 
 async function readByCursor(
@@ -83,7 +120,7 @@ async function readInConsole({ urls }: Platform, topic: string): Promise<Shown[]
     .flatMap((line) => JSON.parse(line).messages ?? []);
   const shown = (content: Content) => {
     if (content === null || content.format === 'hex') return content && undefined;
-    return content.format === 'schema' ? JSON.parse(content.text) : content.text;
+    return ['schema', 'json'].includes(content.format) ? JSON.parse(content.text) : content.text;
   };
   return messages.map(({ timestamp, key, value }) => ({
     timestamp,
@@ -92,8 +129,12 @@ async function readInConsole({ urls }: Platform, topic: string): Promise<Shown[]
   }));
 }
 
-/** With `--json` it gives exact bytes and times, and otherwise it decodes what has a schema. Each partition is in order in both. */
-async function consume({ node, urls }: Platform, { topic, history }: Trial): Promise<Shown[]> {
+/** It decodes what has a schema, and with `--json` it gives the other keys. `listed` has the times of each partition's records. */
+async function consume(
+  { node, urls }: Platform,
+  { topic, history }: Trial,
+  listed: readonly Shown[],
+): Promise<Shown[]> {
   const linesOf = async (...flags: string[]): Promise<string[]> => {
     const { stdout } = await runOrThrow(join(scripts, 'odradek'), [
       ...['consume', topic, '--from-beginning', '--until-end', ...flags],
@@ -103,15 +144,22 @@ async function consume({ node, urls }: Platform, { topic, history }: Trial): Pro
   };
   const hasKeySchema = history.keyKind === 'schema';
   const shown: Shown[] = [];
-  for (const partition of ['0', '1']) {
-    const exact = await linesOf('--partition', partition, '--json');
-    const decoded = await linesOf('--partition', partition, ...(hasKeySchema ? ['--keys'] : []));
-    for (const [index, line] of exact.entries()) {
-      const { timestamp, key } = JSON.parse(line);
-      const parts = (decoded[index] ?? '').split('\t').map((part) => JSON.parse(part));
+  for (const partition of [0, 1]) {
+    const times = listed
+      .filter((each) => each.partition === partition)
+      .map(({ timestamp }) => timestamp);
+    const exact = hasKeySchema ? [] : await linesOf('--partition', `${partition}`, '--json');
+    const decoded = await linesOf(
+      '--partition',
+      `${partition}`,
+      ...(hasKeySchema ? ['--keys'] : []),
+    );
+    for (const [index, line] of decoded.entries()) {
+      const parts = line.split('\t').map((part) => JSON.parse(part));
+      const { key = parts[0] } = JSON.parse(exact[index] ?? '{}');
       shown.push({
-        timestamp,
-        key: hasKeySchema ? parts[0] : (key.integer ?? key),
+        timestamp: times[index] ?? Infinity,
+        key: key?.integer ?? key,
         value: parts.at(-1),
       });
     }

@@ -64,9 +64,7 @@ async function playTogether(
     if (count === 2) await platform.node.restart().then(() => untilServing(platform));
     await each((trial) => trial.compare());
   }
-  await each(async (trial) =>
-    trial.history.isCaptured ? undefined : compareDisplays(platform, trial),
-  );
+  await each((trial) => compareDisplays(platform, trial));
   // Also after a failure, since the later seeds need the slots.
   await Promise.all(
     trials.map((trial) =>

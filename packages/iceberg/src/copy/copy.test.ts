@@ -466,6 +466,23 @@ test('a record that does not fit is no bad one if a later record replaces it', a
   );
 });
 
+test('a placeholder that the source declares is no value, however short it is', async () => {
+  const op = { field: 'op', type: 'string', parameters: { 'unavailable.value.placeholder': '?' } };
+  const row = { type: 'struct', fields: [{ field: 'text', type: 'string' }] };
+  const schema = {
+    type: 'struct',
+    fields: [op, { field: 'before', ...row }, { field: 'after', ...row }],
+  };
+  const event = (text: string) => ({
+    key: '1',
+    value: JSON.stringify({ schema, payload: { op: 'u', after: { text } } }),
+  });
+  await lake.fill('unchanged', [event('why?'), event('?')]);
+  await using copy = lake.copy('unchanged');
+  await has('unchanged', 'text', ['why?']);
+  assert.match(copy.bad.join(), /^1 an update has left out the value of text/);
+});
+
 test('keys of several tables in one topic put the latest rows in doubt', async () => {
   const keyed = (id: number, name: string) => {
     const schema = { type: 'struct', name, fields: [{ field: 'id', type: 'int32' }] };

@@ -309,3 +309,22 @@ test('a result is written as Parquet with exact sums', async () => {
   const read = await parquetReadObjects({ file: Uint8Array.from(file).buffer });
   assert.deepEqual(read, [{ n: 3n, s: 3 }]);
 });
+
+test('a key whose schema is missing is a bad record, and no other key', async () => {
+  const registry = new RegistryClient({ url: cluster.server.registryUrl });
+  const schema = JSON.stringify({
+    type: 'record',
+    name: 'Key',
+    fields: [{ name: 'id', type: 'int' }],
+  });
+  const { id } = await registry.register('stock-key', { schema });
+  const keys = [Buffer.of(0, 0, 0, 0, id, 2), Buffer.of(0, 0, 0, 9, 9, 2)];
+  await cluster.fill(
+    'stock',
+    keys.map((key) => ({ key, value: '{"n":1}' })),
+  );
+  await assert.rejects(
+    rows('SELECT n FROM latest(stock)'),
+    /offset 1: it names the schema 2313, which the registry does not have/,
+  );
+});

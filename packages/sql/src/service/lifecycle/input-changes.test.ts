@@ -107,6 +107,30 @@ suite('views whose inputs change', () => {
     await untilRows(session, 'FROM saved', [['1', 10]]);
   });
 
+  test('queries and views know the placeholder that a source declares', async () => {
+    const event = (bio: string, placeholder: string) => {
+      const op = {
+        field: 'op',
+        type: 'string',
+        parameters: { 'unavailable.value.placeholder': placeholder },
+      };
+      const row = { type: 'struct', fields: [{ field: 'bio', type: 'string' }] };
+      const fields = [op, { field: 'before', ...row }, { field: 'after', ...row }];
+      const payload = { op: 'u', before: null, after: { bio } };
+      return { key: '1', value: JSON.stringify({ schema: { type: 'struct', fields }, payload }) };
+    };
+    await cluster.fill('people', [event('long', 'größer'), event('größer', 'größer')]);
+    const statement = 'MATERIALIZED VIEW bios AS SELECT bio FROM latest(people)';
+    await run(`CREATE ${statement}`);
+    await untilRows(session, 'FROM bios', [['long']]);
+    await producer.send({ topic: 'people', ...event("'", "'") });
+    assert.deepEqual(await rowsOf(session, 'SELECT bio FROM latest(people)'), [['long']]);
+    await untilFailed('bios', /new placeholder/);
+    assert.match(await run(`CREATE OR REPLACE ${statement}`), /^The state is kept/);
+    await producer.send({ topic: 'people', ...event('other', "'"), key: '2' });
+    await untilRows(session, 'FROM bios ORDER BY bio', [['long'], ['other']]);
+  });
+
   test('SHOW CREATE has the time zone of a view that depends on one', async () => {
     await cluster.fill('days', jsonRecords({ sold: '2026-03-02T02:00:00Z' }));
     for (const [name, options] of [

@@ -70,7 +70,8 @@ function readingOf(plan: Plan): string {
   const ofRecords = plan.inputs.map(({ columns }) =>
     columns.filter(({ source }) => typeof source === 'string'),
   );
-  return storedText([usedFieldsOf(plan), ofRecords]);
+  const placeholders = plan.inputs.map(({ value }) => value.schemas?.placeholders);
+  return storedText([usedFieldsOf(plan), ofRecords, placeholders]);
 }
 
 export function changesNothing(replacement: Replacement): boolean {
