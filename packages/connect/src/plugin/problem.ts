@@ -1,26 +1,7 @@
 /** The kinds of problems that a running connector reports. Alerts, tools and the manual know them by their codes. */
+import type { ProblemDefinition, Severity } from '@odradek/world/problems';
 
-export const severities = ['data-lost', 'data-in-doubt', 'stalled', 'remark'] as const;
-
-/**
- * - `data-lost`: records or values have not arrived, and will not.
- * - `data-in-doubt`: the copy may differ from its source.
- * - `stalled`: some work waits, and nothing is lost while it does.
- * - `remark`: the work goes on, but probably not as the user has meant it.
- */
-export type Severity = (typeof severities)[number];
-
-export interface ProblemDefinition {
-  /** Such as `jdbc.table-set-aside`. Users' alerts contain it, so it never changes. */
-  readonly code: string;
-  readonly severity: Severity;
-  /** What the subjects are, such as `table`, if a task can have several of these problems. */
-  readonly subject?: string;
-  /** A sentence for the reference page. */
-  readonly meaning: string;
-  /** What to do about it. The status shows this after the message. */
-  readonly advice: string;
-}
+export { type ProblemDefinition, type Severity, severities } from '@odradek/world/problems';
 
 export interface Problem {
   readonly definition: ProblemDefinition;
