@@ -1,4 +1,5 @@
 /** What a check of the doctor gets, and what it returns. */
+
 import type {
   Admin,
   BrokerDescription,
@@ -9,6 +10,7 @@ import type {
   TopicPartition,
 } from '@odradek/client';
 import type { HealthGauge } from '@odradek/wire';
+import { withCode } from '@odradek/world/problems';
 import type { Problem } from '../runbooks.ts';
 
 export interface Patient {
@@ -35,6 +37,10 @@ export interface Patient {
 export interface Affected {
   readonly text: string;
   readonly names: Readonly<Record<string, string | number>>;
+  /** Of the problem, as its status has it. */
+  readonly code?: string | undefined;
+  /** What to do about that code. It comes before the steps of the runbook. */
+  readonly advice?: string | undefined;
 }
 
 /** What is affected by each problem, such as `orders-3`. Empty lists are left out later. */
@@ -44,7 +50,7 @@ export type Symptoms = Partial<Record<Problem, readonly (string | Affected)[]>> 
 };
 
 export function textOf(affected: string | Affected): string {
-  return typeof affected === 'string' ? affected : affected.text;
+  return typeof affected === 'string' ? affected : withCode(affected.text, affected.code);
 }
 
 export function respondingIds({ brokers, silent }: Patient): number[] {

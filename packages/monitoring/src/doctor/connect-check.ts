@@ -208,7 +208,8 @@ function affected(
 ): Affected {
   const [cause = ''] = message.slice(0, TRACE_LENGTH_MAX).split('\n');
   return {
-    text: `${connector}${task === undefined ? '' : `, task ${task}`} on ${worker}: ${cause}${code && ` [${code}]`}`,
+    text: `${connector}${task === undefined ? '' : `, task ${task}`} on ${worker}: ${cause}`,
+    code: code === '' ? undefined : code,
     names: { CONNECTOR: connector, WORKER: worker, CODE: code },
   };
 }

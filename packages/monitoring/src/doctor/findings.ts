@@ -8,6 +8,8 @@ export interface Finding extends Runbook {
   /** The first of them, such as `broker 2` or `orders-3`. The steps are for the very first. */
   readonly affected: readonly string[];
   readonly affectedCount: number;
+  /** The problem codes of all that are affected, if their statuses have any. */
+  readonly codes?: readonly string[];
 }
 
 const LISTED_MAX = 10;
@@ -52,6 +54,9 @@ export function findingsOf(symptoms: Symptoms): Finding[] {
     const advice = stepsFor(first, steps);
     if (listed.some((each) => stepsFor(each, steps).join() !== advice.join()))
       advice.push('These commands are for the first line. Adapt them for the others.');
+    const codes = new Set(
+      all.flatMap((each) => (typeof each === 'string' ? [] : (each.code ?? []))),
+    );
     return {
       problem,
       severity,
@@ -59,14 +64,16 @@ export function findingsOf(symptoms: Symptoms): Finding[] {
       steps: advice,
       affected: listed.map(textOf),
       affectedCount: all.length,
+      ...(codes.size > 0 && { codes: [...codes] }),
     };
   });
   return findings.sort((a, b) => a.severity.localeCompare(b.severity));
 }
 
 function stepsFor(affected: Affected | string, steps: readonly string[]): string[] {
-  const names = typeof affected === 'string' ? {} : affected.names;
-  return steps.map((step) => step.replaceAll(/`[^`]+`/g, (code) => filledIn(code, names)));
+  const { names = {}, advice }: Partial<Affected> = typeof affected === 'string' ? {} : affected;
+  const filled = steps.map((step) => step.replaceAll(/`[^`]+`/g, (code) => filledIn(code, names)));
+  return advice ? [advice, ...filled] : filled;
 }
 
 function filledIn(command: string, names: Affected['names']): string {
