@@ -55,7 +55,12 @@ class TieredStage {
   async problems(id: number = this.stage.leader ?? -1): Promise<string> {
     const gauges = (await this.client.admin().describeGauges(id)) ?? [];
     const found = gauges.filter(({ name }) => /remote_storage_(failing|un)/.test(name));
-    return found.map(({ name, subject }) => `${name} ${subject}`).join('\n');
+    return found
+      .map(
+        ({ name, subject, code, records }) =>
+          `${name} ${subject} ${code} ${JSON.stringify(records)}`,
+      )
+      .join('\n');
   }
 
   untilProblems(pattern: RegExp, id?: number): Promise<void> {

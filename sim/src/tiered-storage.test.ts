@@ -249,7 +249,9 @@ tieredScenario(
         'a fetch fails',
         async () => (await fetchFirst(stage))[0]?.errorCode === errorCode.CORRUPT_MESSAGE,
       );
-      await tier.untilProblems(/unreadable t-0/);
+      await tier.untilProblems(
+        /unreadable t-0.* tier\.(records-missing|segment-unreadable) {"topic":"t","partition":0,"fromOffset":0,"toOffset":[1-9]/,
+      );
       assert.equal(tier.replica().logStartOffset, 0);
       for (const [key, bytes] of before) objects.set(key, bytes);
       await tier.untilProblems(NONE);
@@ -281,7 +283,7 @@ tieredScenario(
     await stage.stop([3]);
     await stage.start([3]);
     await tier.fill(20, [1, 2]);
-    await tier.untilProblems(/unshared .* broker 3/);
+    await tier.untilProblems(/unshared .* broker 3 tier.store-not-shared/);
     assert.equal(tier.replica(3).log.logStartOffset, 0);
   },
 );
@@ -407,7 +409,9 @@ tieredScenario(
     for (const id of ALL) stage.liveDisk(id).remove(path);
     await stage.start(ALL);
     await tier.fill();
-    await tier.untilProblems(/t-0 starts at offset \d+, but no deletion after 0 is known/);
+    await tier.untilProblems(
+      /t-0 starts at offset \d+, but no deletion after 0 is known.* tier.start-unexplained undefined/,
+    );
     await stage.stop(ALL);
     for (const id of ALL) stage.liveDisk(id).replaceFile(path, new Uint8Array());
     await stage.start(ALL);

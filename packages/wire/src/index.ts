@@ -64,6 +64,7 @@ export {
   skipResponseHeader,
 } from './headers.ts';
 export {
+  type GaugedRecords,
   type HealthGauge,
   hasHealthGauges,
   healthGaugesIn,

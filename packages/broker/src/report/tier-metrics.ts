@@ -4,13 +4,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { counter, gauge } from '../metrics/families.ts';
 import type { MetricFamily } from '../metrics/registry.ts';
 import type { ReplicaSet } from '../replicas/replica-set.ts';
-
-const kinds = ['failing', 'unreadable', 'unshared'] as const;
-
-export interface TierProblem {
-  readonly kind: (typeof kinds)[number];
-  readonly reason: string;
-}
+import { kindOf, type TierProblem, tierProblemKinds } from './tier-problems.ts';
 
 /** Of a partition that this broker leads. NaN is unknown. */
 export interface RemoteFigures {
@@ -72,11 +66,11 @@ export function tierMetrics(sources: TierSources): MetricFamily[] {
     help: string,
   ) => counter(`${PREFIX}${task}${what}_total`, help, () => tier?.counts[task][what] ?? 0);
   return [
-    ...kinds.map((kind) =>
+    ...tierProblemKinds.map((kind) =>
       gauge(
         `odradek_remote_storage_${kind}`,
         helps[kind],
-        () => problemsOf(sources).filter((each) => each.kind === kind).length,
+        () => problemsOf(sources).filter((each) => kindOf(each) === kind).length,
       ),
     ),
     gauge(
@@ -118,12 +112,16 @@ export function tierGauges(
 ): HealthGauge[] {
   const { tier } = sources;
   const problems = problemsOf(sources);
-  const gauges: HealthGauge[] = kinds.flatMap((kind) => {
-    const all = problems.filter((problem) => problem.kind === kind);
+  const gauges: HealthGauge[] = tierProblemKinds.flatMap((kind) => {
+    const all = problems.filter((problem) => kindOf(problem) === kind);
     const name = `odradek_remote_storage_${kind}`;
-    return all
-      .slice(0, PROBLEMS_NAMED_MAX)
-      .map(({ reason }) => ({ name, subject: reason, value: all.length }));
+    return all.slice(0, PROBLEMS_NAMED_MAX).map(({ reason, code, records }) => ({
+      name,
+      subject: reason,
+      value: all.length,
+      code,
+      records,
+    }));
   });
   if (tier === undefined) return gauges;
   gauges.push({
@@ -147,7 +145,7 @@ function problemsOf({ tier, config, replicas }: TierSources): readonly TierProbl
   if (tiered === undefined) return [];
   return [
     {
-      kind: 'unshared',
+      code: 'tier.store-not-set',
       reason: `the topic ${tiered.topic} is tiered, but remote.log.storage.url is not set`,
     },
   ];

@@ -85,13 +85,18 @@ export class Downloads {
         throw error;
       counts.fetch.errors++;
       this.#failed = download;
-      if (error.code === UNREADABLE) suspects.add(segment.id);
-      const place = `${name}, offsets ${segment.startOffset} to ${segment.endOffset - 1}`;
-      problems.set(
-        this,
-        error.code === UNREADABLE ? 'unreadable' : 'failing',
-        `${place}: ${error.message}`,
-      );
+      const { startOffset: fromOffset, endOffset: toOffset } = segment;
+      const reason = `${name}, offsets ${fromOffset} to ${toOffset - 1}: ${error.message}`;
+      if (error.code === UNREADABLE) {
+        suspects.add(segment.id);
+        const { topic, partition } = replica;
+        problems.set(this, 'tier.segment-unreadable', reason, {
+          topic,
+          partition,
+          fromOffset,
+          toOffset,
+        });
+      } else problems.set(this, 'tier.store-failed', reason);
       throw error;
     }
   }

@@ -79,7 +79,7 @@ export class Expiry {
     if (!isUnexplained || isFull) return problems.clear(this);
     problems.set(
       this,
-      'unreadable',
+      'tier.start-unexplained',
       `${name} starts at offset ${logStartOffset}, but no deletion after ${intended} is known, so those objects are kept: ` +
         'see "A log that starts too late" in docs/operate/tiered-storage.md',
     );

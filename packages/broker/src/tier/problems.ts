@@ -1,10 +1,10 @@
 /** What is wrong with tiered storage now, for the log, the metrics and the doctor. */
 import type { World } from '@odradek/world';
-import type { TierProblem } from '../report/tier-metrics.ts';
+import { kindOf, type TierProblem, type TierProblemKind } from '../report/tier-problems.ts';
 
 /** An outage hits every partition, again and again. */
 const LOG_EVERY_MS = 60_000;
-const messages: Readonly<Record<TierProblem['kind'], string>> = {
+const messages: Readonly<Record<TierProblemKind, string>> = {
   failing: 'tiered storage fails, and is retried; local segments are kept meanwhile',
   unreadable: 'records are missing or damaged in remote storage',
   unshared: 'brokers do not share one remote store',
@@ -25,13 +25,20 @@ export class Problems {
   }
 
   /** Replaces the earlier problem of `owner`. */
-  set(owner: object, kind: TierProblem['kind'], reason: string): void {
+  set(
+    owner: object,
+    code: TierProblem['code'],
+    reason: string,
+    records?: TierProblem['records'],
+  ): void {
     if (this.#isStopped) return;
-    this.#current.set(owner, { kind, reason });
+    const problem = { code, reason, records };
+    const kind = kindOf(problem);
+    this.#current.set(owner, problem);
     const nowMs = this.#world.clock.monotonicMs();
     if (nowMs - (this.#loggedMs.get(kind) ?? -Infinity) < LOG_EVERY_MS) return;
     this.#loggedMs.set(kind, nowMs);
-    this.#world.report.error(messages[kind], { reason, advice: 'run odradek doctor' });
+    this.#world.report.error(messages[kind], { reason, code, advice: 'run odradek doctor' });
   }
 
   clear(owner: object): void {

@@ -208,7 +208,7 @@ export class RemoteReader implements RemoteRecords {
       (error: unknown) => {
         if (!(error instanceof StoreError)) throw error;
         if (!(error instanceof Superseded) && !replica.closed)
-          problems.set(catalog, 'failing', `${catalog.name}: ${error.message}`);
+          problems.set(catalog, 'tier.store-failed', `${catalog.name}: ${error.message}`);
         finish(errorCode.KAFKA_STORAGE_ERROR);
       },
     );

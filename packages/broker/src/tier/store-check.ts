@@ -52,6 +52,11 @@ export class StoreCheck {
       nowMs - sinceMs > ABSENT_MS_MAX ? id : [],
     );
     if (late.length === 0) problems.clear(this);
-    else problems.set(this, 'unshared', `${store.url} has nothing from broker ${late.join(', ')}`);
+    else
+      problems.set(
+        this,
+        'tier.store-not-shared',
+        `${store.url} has nothing from broker ${late.join(', ')}`,
+      );
   }
 }

@@ -8,7 +8,8 @@ import { Limiter, type ObjectStore, observedStore, StoreError } from '@odradek/w
 import { every, type Job } from '../jobs/every.ts';
 import type { Replica } from '../replicas/replica.ts';
 import { Throttle } from '../replicas/throttle.ts';
-import type { RemoteFigures, TierProblem, TierStatus } from '../report/tier-metrics.ts';
+import type { RemoteFigures, TierStatus } from '../report/tier-metrics.ts';
+import type { TierProblem } from '../report/tier-problems.ts';
 import type { TierContext, TierParts } from './context.ts';
 import { DeletedTopics } from './deleted-topics.ts';
 import { Journal } from './journal.ts';
@@ -126,7 +127,7 @@ export class Tier implements TierStatus, Job {
     if (silentMs > SILENCE_MS_MAX)
       problems.set(
         check,
-        'failing',
+        'tier.store-silent',
         `${store.url} has not responded for ${Math.round(silentMs / 1000)} s`,
       );
     this.#reportHanging();
@@ -158,7 +159,7 @@ export class Tier implements TierStatus, Job {
     else
       problems.set(
         this.#requests,
-        'failing',
+        'tier.store-silent',
         `${store.url} has not responded to a request for ${Math.round(waitedMs / 1000)} s`,
       );
   }
@@ -217,7 +218,7 @@ export class Tier implements TierStatus, Job {
       problems.clear(owner);
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
-      problems.set(owner, 'failing', error.message);
+      problems.set(owner, 'tier.store-failed', error.message);
     } finally {
       this.#running.delete(owner);
     }

@@ -105,7 +105,11 @@ export class TieredReplica {
     if (!(error instanceof StoreError || error instanceof DiskError)) throw error;
     if (error instanceof Superseded || this.#replica.closed) return;
     this.#context.world.mark?.('tier: step failed');
-    this.#context.problems.set(this.#catalog, 'failing', `${this.#catalog.name}: ${error.message}`);
+    this.#context.problems.set(
+      this.#catalog,
+      'tier.store-failed',
+      `${this.#catalog.name}: ${error.message}`,
+    );
   }
 
   async #checkedContents(): Promise<Contents> {
@@ -117,8 +121,15 @@ export class TieredReplica {
       known !== undefined && known.listedMs > sinceMs && catalog.gapIn(known) === undefined;
     const contents = isGood ? known : await catalog.reload();
     const gap = catalog.gapIn(contents);
+    const { topic, partition } = this.#replica;
     if (gap === undefined) problems.clear(this);
-    else problems.set(this, 'unreadable', `${catalog.name}: ${catalog.missing(gap).message}`);
+    else
+      problems.set(
+        this,
+        'tier.records-missing',
+        `${catalog.name}: ${catalog.missing(gap).message}`,
+        { topic, partition, ...gap },
+      );
     return contents;
   }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Patient } from './check.ts';
+import { type BrokerGauge, type Patient, textOf } from './check.ts';
 import { findingsOf } from './findings.ts';
 import { checkTier } from './tier-check.ts';
 
@@ -19,20 +19,41 @@ test('a failing store is named with the time that the fullest disk has left', as
       { broker: 1, name: 'odradek_remote_storage_failing', subject: 'refused', value: 1 },
       { broker: 1, name: 'odradek_remote_storage_input_bytes_per_second', subject: '', value },
     ]);
-    assert.deepEqual(symptoms?.RemoteStorageFails, [`broker 1: refused (${outlook})`]);
+    assert.deepEqual(symptoms?.RemoteStorageFails?.map(textOf), [`broker 1: refused (${outlook})`]);
   }
 });
 
-test('the advice deletes up to the last unreadable offset, and nothing if none is named', async () => {
-  for (const [subject, argument] of [
-    ['eu-1.pay-2, offsets 10 to 19: a/b is missing in file:///tier', 'eu-1.pay:2:20'],
-    ['pay-0: a/ of file:///tier lacks offsets 0 to 99', 'pay:0:100'],
-    ['pay-0: a/ of file:///tier lacks offset 7', 'pay:0:8'],
-    ['pay-0 starts at offset 50, but no deletion after 0 is known', 'TOPIC:PARTITION:OFFSET'],
-  ] as const) {
-    const gauge = { broker: 1, name: 'odradek_remote_storage_unreadable', subject, value: 1 };
-    const [finding] = findingsOf((await checkTier({} as Patient, [gauge]))!);
-    assert.equal(/`odradek delete-records (.+?)`/.exec(finding!.steps.join())?.[1], argument);
+const records = { topic: 'eu-1.pay', partition: 2, fromOffset: 10, toOffset: 20 };
+
+async function findingFor(problem: Pick<BrokerGauge, 'subject' | 'code' | 'records'>) {
+  const gauge = { broker: 1, name: 'odradek_remote_storage_unreadable', value: 1, ...problem };
+  const [finding] = findingsOf((await checkTier({} as Patient, [gauge]))!);
+  const deleted = /`odradek delete-records (.+?)`/.exec(finding!.steps.join())?.[1];
+  return { ...finding!, deleted };
+}
+
+test('the advice deletes up to the last unreadable offset, whatever the wording of the message', async () => {
+  for (const code of ['tier.records-missing', 'tier.segment-unreadable']) {
+    const first = await findingFor({
+      code,
+      records,
+      subject: 'eu-1.pay-2, offsets 10 to 19: a/b is missing',
+    });
+    assert.equal(first.deleted, 'eu-1.pay:2:20');
+    assert.deepEqual(first.codes, [code]);
+    for (const subject of ['ten records are gone', 'other-0: a/ lacks offsets 0 to 99']) {
+      const { steps, affected } = await findingFor({ code, records, subject });
+      assert.deepEqual(steps, first.steps);
+      assert.deepEqual(affected, [`broker 1: ${subject} [${code}]`]);
+    }
+  }
+});
+
+test('a problem without a code, or with another one, is a finding that names no records to delete', async () => {
+  const subject = 'pay-0: a/ of file:///tier lacks offsets 0 to 99';
+  for (const rest of [{}, { code: 'tier.start-unexplained' }, { code: 'tier.later', records }]) {
+    const { problem, deleted } = await findingFor({ subject, ...rest });
+    assert.deepEqual([problem, deleted], ['RemoteRecordsUnreadable', 'TOPIC:PARTITION:OFFSET']);
   }
 });
 

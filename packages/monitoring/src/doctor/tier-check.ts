@@ -2,6 +2,10 @@
 import type { Affected, BrokerGauge, Patient, Symptoms } from './check.ts';
 
 const PREFIX = 'odradek_remote_storage_';
+const lossCodes: ReadonlySet<string | undefined> = new Set([
+  'tier.records-missing',
+  'tier.segment-unreadable',
+]);
 const units = [
   ['days', 86_400],
   ['hours', 3600],
@@ -15,7 +19,6 @@ export async function checkTier(
 ): Promise<Symptoms | undefined> {
   if (!gauges.some(({ name }) => name.startsWith(PREFIX))) return undefined;
   const named = (kind: string) => gauges.filter(({ name }) => name === PREFIX + kind);
-  const text = ({ broker, subject }: BrokerGauge): string => `broker ${broker}: ${subject}`;
   // The failures of one broker mostly have one cause.
   const failing = new Map(
     named('failing')
@@ -45,21 +48,18 @@ export async function checkTier(
   return {
     RemoteStorageFails: [...failing.values()]
       .toReversed()
-      .map((each) => `${text(each)} (${outlookOf(each.broker)})`),
-    RemoteRecordsUnreadable: lost.map((each) => ({
-      text: text(each),
-      names: namesIn(each.subject),
-    })),
-    RemoteStoreNotShared: [...unshared, ...elsewhere].map(text),
+      .map((each) => affected(each, ` (${outlookOf(each.broker)})`)),
+    RemoteRecordsUnreadable: lost.map((each) => ({ ...affected(each), names: namesOf(each) })),
+    RemoteStoreNotShared: [...unshared, ...elsewhere].map((each) => affected(each)),
   };
 }
 
-/** Only a reason that names lost offsets gets a command that deletes records. */
-function namesIn(reason: string): Affected['names'] {
-  const [, topic, partition, last] =
-    /^([\w.-]+)-(\d+), offsets \d+ to (\d+): /.exec(reason) ??
-    /^([\w.-]+)-(\d+): .* lacks (?:offset|offsets \d+ to) (\d+)$/.exec(reason) ??
-    [];
-  if (topic === undefined) return {};
-  return { TOPIC: topic, PARTITION: Number(partition), OFFSET: Number(last) + 1 };
+function affected({ broker, subject, code }: BrokerGauge, outlook = ''): Affected {
+  return { text: `broker ${broker}: ${subject}${outlook}`, names: {}, code };
+}
+
+/** The command that deletes records is filled in only for a code that is known to mean their loss. */
+function namesOf({ code, records }: BrokerGauge): Affected['names'] {
+  if (records === undefined || !lossCodes.has(code)) return {};
+  return { TOPIC: records.topic, PARTITION: records.partition, OFFSET: records.toOffset };
 }

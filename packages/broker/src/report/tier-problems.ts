@@ -1,0 +1,76 @@
+/** The problems of tiered storage, and the metric that counts each. */
+import type { GaugedRecords } from '@odradek/wire';
+import { problemCatalog } from '@odradek/world/problems';
+
+export const tierProblems = problemCatalog({
+  'tier.store-failed': {
+    severity: 'stalled',
+    meaning: 'A request to the remote store has failed, or so has the local disk during an upload.',
+    advice:
+      'The broker tries again, and keeps its local segments meanwhile. Check the store, its credentials and the free disk space.',
+  },
+  'tier.store-silent': {
+    severity: 'stalled',
+    meaning: 'The remote store does not respond to a request.',
+    advice:
+      'Check the store, and the network or mount that leads to it. The broker keeps its local segments meanwhile.',
+  },
+  'tier.records-missing': {
+    severity: 'data-lost',
+    meaning: 'The remote store has no segment for some offsets of a partition.',
+    advice:
+      'If remote.log.storage.url or a mount has changed, change it back. Otherwise restore the objects, or give the records up with odradek delete-records.',
+    details: ['topic', 'partition', 'fromOffset', 'toOffset'],
+  },
+  'tier.segment-unreadable': {
+    severity: 'data-lost',
+    meaning: 'An object of a remote segment is missing or damaged.',
+    advice: 'Restore the object, or give the records up with odradek delete-records.',
+    details: ['topic', 'partition', 'fromOffset', 'toOffset'],
+  },
+  'tier.start-unexplained': {
+    severity: 'data-in-doubt',
+    meaning:
+      'A log starts later than any known deletion explains, so its earlier objects are kept.',
+    advice: 'See "A log that starts too late" in docs/operate/tiered-storage.md.',
+  },
+  'tier.store-not-shared': {
+    severity: 'data-in-doubt',
+    meaning:
+      "A broker's store has nothing from another broker, so they probably use different stores.",
+    advice:
+      'Give all nodes the same remote.log.storage.url. A directory must be one shared file system.',
+  },
+  'tier.store-not-set': {
+    severity: 'stalled',
+    meaning: 'A broker has a replica of a tiered topic, but no remote store.',
+    advice: 'Set remote.log.storage.url as on the other nodes.',
+  },
+});
+
+type TierProblemCode = keyof typeof tierProblems;
+
+export const tierProblemKinds = ['failing', 'unreadable', 'unshared'] as const;
+export type TierProblemKind = (typeof tierProblemKinds)[number];
+
+export interface TierProblem {
+  readonly code: TierProblemCode;
+  readonly reason: string;
+  /** Only if they are known to be unreadable, since the doctor proposes to delete them. */
+  readonly records?: GaugedRecords | undefined;
+}
+
+const kinds: Readonly<Record<TierProblemCode, TierProblemKind>> = {
+  'tier.store-failed': 'failing',
+  'tier.store-silent': 'failing',
+  'tier.records-missing': 'unreadable',
+  'tier.segment-unreadable': 'unreadable',
+  'tier.start-unexplained': 'unreadable',
+  'tier.store-not-shared': 'unshared',
+  'tier.store-not-set': 'unshared',
+};
+
+/** The metric `odradek_remote_storage_KIND` counts the problem. */
+export function kindOf({ code }: TierProblem): TierProblemKind {
+  return kinds[code];
+}
