@@ -13,10 +13,11 @@ import {
 } from './comparison.ts';
 import type { CopyContext } from './context.ts';
 import { wholeBatches } from './copied-batches.ts';
+import type { CopyProblem } from './copy-problem.ts';
 
 type Alignment = { readonly sourceEndOffset: number } & (
   | { readonly type: 'aligned'; readonly offset: number }
-  | { readonly type: 'diverged'; readonly offset: number; readonly reason: string }
+  | { readonly type: 'diverged'; readonly offset: number; readonly problem: CopyProblem }
 );
 
 const READ_BYTES = 256 * 1024;
@@ -34,10 +35,16 @@ export async function align(
   const sourceEndOffset = source.endOffset;
   const offset = await divergedOffsetOf(comparison);
   if (offset !== undefined) {
-    const reason = isCopy
-      ? `the source has lost or replaced the records from offset ${offset} on`
-      : `the records from offset ${offset} on were written here, and are not known to be at the source`;
-    return { type: 'diverged', offset, reason, sourceEndOffset };
+    const problem: CopyProblem = isCopy
+      ? {
+          code: 'link.source-lost-records',
+          message: `the source has lost or replaced the records from offset ${offset} on`,
+        }
+      : {
+          code: 'link.local-records',
+          message: `the records from offset ${offset} on were written here, and are not known to be at the source`,
+        };
+    return { type: 'diverged', offset, problem, sourceEndOffset };
   }
   const isDeleted = source.startOffset > own.endOffset;
   if (
@@ -45,9 +52,12 @@ export async function align(
     mayLackTombstones(replica, context) &&
     (await hasGapsFrom(source, own.endOffset))
   ) {
-    const reason =
-      'the copy is older than delete.retention.ms, so it may have keys that the source has deleted';
-    return { type: 'diverged', offset: 0, reason, sourceEndOffset };
+    const problem: CopyProblem = {
+      code: 'link.tombstones-missed',
+      message:
+        'the copy is older than delete.retention.ms, so it may have keys that the source has deleted',
+    };
+    return { type: 'diverged', offset: 0, problem, sourceEndOffset };
   }
   if (isDeleted && own.endOffset > 0) {
     const { topic: name, topicId, partition } = replica;

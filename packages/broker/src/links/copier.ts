@@ -2,6 +2,7 @@
  * Copies the partitions of one link that this broker leads. It finds their leaders at the source, and hands
  * them to fetchers. Of paused and stopped partitions, it only watches the source's end.
  */
+
 import {
   BrokerError,
   ClientError,
@@ -16,6 +17,7 @@ import type { Replica } from '../replicas/replica.ts';
 import { align, isCopiedBack, mayLackTombstones } from './alignment.ts';
 import type { CopyContext } from './context.ts';
 import { DamagedBatch } from './copied-batches.ts';
+import { type CopyProblem, problemOf } from './copy-problem.ts';
 import { PartitionCopy } from './partition-copy.ts';
 import { type FetcherOwner, SourceFetcher } from './source-fetcher.ts';
 import { Throttle } from './throttle.ts';
@@ -145,9 +147,16 @@ export class Copier {
       // A broker that has just started may not know a topic yet.
       if (!isBrokerError(found, 'UNKNOWN_TOPIC_OR_PARTITION') || copy.failures < 5)
         this.#retry(copy, found);
-      else this.#fail(copy, 'the topic was deleted at the source');
+      else
+        this.#fail(copy, {
+          code: 'link.source-topic-deleted',
+          message: 'the topic was deleted at the source',
+        });
     } else if (!isSameTopic(link.sourceTopicId, found[0]?.topicId))
-      this.#fail(copy, 'the topic was recreated at the source, or the source is another cluster');
+      this.#fail(copy, {
+        code: 'link.source-topic-recreated',
+        message: 'the topic was recreated at the source, or the source is another cluster',
+      });
     else if (place === undefined)
       this.#retry(copy, new ClientError('the source has no such partition'));
     else if (place.leader < 0)
@@ -190,7 +199,7 @@ export class Copier {
         if (!this.#isWanted(copy)) return;
         const found = await align(this.#context, copy.replica, place);
         if (!this.#isWanted(copy)) return;
-        if (found.type === 'diverged') this.#fail(copy, found.reason, found.offset);
+        if (found.type === 'diverged') this.#fail(copy, found.problem, found.offset);
         else this.#fetch(copy, { place, offset: found.offset, awaitedCrc: undefined });
         copy.sawSourceEnd(found.sourceEndOffset, this.#nowMs());
       })
@@ -244,30 +253,28 @@ export class Copier {
       type: 'waiting',
       dueMs: this.#nowMs() + exponentialMs(copy.failures++, RETRY_MS, longestMs),
     };
-    copy.retried(error instanceof Error ? error.message : String(error));
+    copy.retried(problemOf(error));
     // A leader election at the source is over by then.
     if (copy.failures === 5) this.#report(copy, 'a link cannot copy, and keeps trying');
   }
 
-  #fail(copy: PartitionCopy, problem: string, divergedOffset?: number): void {
-    const isNew = copy.problem !== problem;
+  #fail(copy: PartitionCopy, problem: CopyProblem, divergedOffset?: number): void {
+    const isNew = copy.problem?.message !== problem.message;
     copy.phase = { type: 'failed', dueMs: this.#nowMs() + LOOK_MS, divergedOffset };
     copy.problem = problem;
     if (isNew) this.#report(copy, 'a link has stopped copying; see odradek links describe');
   }
 
   /** Once for all partitions with the same problem. */
-  #report(
-    { replica: { topic, partition }, problem = '', link }: PartitionCopy,
-    message: string,
-  ): void {
-    if (problem === this.#reportedProblem || link.state !== 'mirroring') return;
-    this.#reportedProblem = problem;
+  #report({ replica: { topic, partition }, problem, link }: PartitionCopy, message: string): void {
+    if (problem?.message === this.#reportedProblem || link.state !== 'mirroring') return;
+    this.#reportedProblem = problem?.message;
     this.#context.world.report.warn(message, {
       link: link.link,
       topic,
       partition,
-      reason: problem,
+      reason: problem?.message,
+      code: problem?.code,
     });
   }
 

@@ -8,7 +8,7 @@ import {
   linkSettingsOf,
   topicsOfLink,
 } from '@odradek/machines/cluster';
-import type { LedCopy, SyncReport } from '@odradek/wire/links';
+import type { CopyProblemCode, LedCopy, SyncReport } from '@odradek/wire/links';
 import type { Timer } from '@odradek/world';
 import type { Replica } from '../replicas/replica.ts';
 import type { RunningLinks } from '../report/link-host.ts';
@@ -164,6 +164,7 @@ function unworked(
     leaderEpoch,
     state: isStopped ? 'STOPPED' : 'FAILED',
     problem,
+    problemCode: 'link.settings-unusable' satisfies CopyProblemCode,
     copiedOffset,
     ...unknown,
   };

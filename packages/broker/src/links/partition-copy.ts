@@ -4,6 +4,7 @@ import type { PartitionLink } from '@odradek/machines/cluster';
 import type { CopyState, LedCopy } from '@odradek/wire/links';
 import { startOfEpoch } from '../replicas/linked-replicas.ts';
 import type { Replica } from '../replicas/replica.ts';
+import type { CopyProblem } from './copy-problem.ts';
 
 type Phase =
   /** Its leader at the source is looked up at `dueMs`. Paused and stopped partitions stay in this phase. */
@@ -36,7 +37,7 @@ export class PartitionCopy {
   readonly link: PartitionLink;
   readonly leaderEpoch: number;
   /** Why it is not copied. It stays during the next attempt, so that the status does not flicker. */
-  problem: string | undefined;
+  problem: CopyProblem | undefined;
   /** Attempts in a row that have failed. */
   failures = 0;
   sourceStartOffset = 0;
@@ -100,7 +101,7 @@ export class PartitionCopy {
   }
 
   /** What has made it fail matters more than why it cannot be checked again. */
-  retried(problem: string): void {
+  retried(problem: CopyProblem): void {
     if (this.#failed === undefined) this.problem = problem;
   }
 
@@ -128,7 +129,8 @@ export class PartitionCopy {
       partition: replica.partition,
       leaderEpoch: this.leaderEpoch,
       state: this.#state,
-      problem: this.problem ?? null,
+      problem: this.problem?.message ?? null,
+      problemCode: this.problem?.code ?? null,
       copiedOffset,
       sourceEndOffset: end?.offset ?? -1,
       sourceAgeMs: end === undefined ? -1 : Math.round(nowMs - end.atMs),

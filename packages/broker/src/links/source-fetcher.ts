@@ -16,6 +16,7 @@ import { batchBaseOffset, batchCrc, batchLastOffset, batchSize } from '@odradek/
 import type { Replica } from '../replicas/replica.ts';
 import type { CopyContext } from './context.ts';
 import { continuing, inPlaceOfDeleted, wholeBatches } from './copied-batches.ts';
+import { AppendRefused } from './copy-problem.ts';
 import type { Fetching, PartitionCopy } from './partition-copy.ts';
 import type { Throttle } from './throttle.ts';
 
@@ -183,7 +184,11 @@ export class SourceFetcher {
         this.#held.delete(member);
         this.#session.add(member);
       } else if (nowMs - sinceMs < HELD_MS_MAX) isAnySoon = true;
-      else copy.problem = 'its replicas in this cluster have not taken the last records';
+      else
+        copy.problem = {
+          code: 'link.cannot-append',
+          message: 'its replicas in this cluster have not taken the last records',
+        };
     }
     return isAnySoon;
   }
@@ -201,14 +206,14 @@ function isCurrent(member: Fetching): boolean {
 
 function checkWritable(replica: Replica, bytes: number): void {
   const about = 'appending in this cluster';
-  if (replica.lacksInSync) throw new BrokerError(errorCode.NOT_ENOUGH_REPLICAS, about);
+  if (replica.lacksInSync) throw new AppendRefused(errorCode.NOT_ENOUGH_REPLICAS, about);
   if (!replica.takesSpace(bytes))
-    throw new BrokerError(errorCode.KAFKA_STORAGE_ERROR, about, 'The disk is full.');
+    throw new AppendRefused(errorCode.KAFKA_STORAGE_ERROR, about, 'The disk is full.');
 }
 
 function append(replica: Replica, batches: Buffer): void {
   if (batches.length === 0) return;
   const { errorCode: code, errorMessage } = replica.appendCopies(batches);
   if (code !== errorCode.NONE)
-    throw new BrokerError(code, "appending the source's records", errorMessage);
+    throw new AppendRefused(code, "appending the source's records", errorMessage);
 }

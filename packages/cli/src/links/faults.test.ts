@@ -124,7 +124,10 @@ test('a source that has lost its tail is noticed, also when it has grown again',
   await west.succeed('links resume l');
   await west.untilLinkHas('a', { state: 'FAILED', divergedOffset: 2 });
   await west.untilMetric('failed_partitions', '1');
-  assert.match(await west.fail('doctor'), /lost or replaced the records from offset 2/);
+  assert.match(
+    await west.fail('doctor'),
+    /lost or replaced the records from offset 2.*\[link.source-lost-records]/s,
+  );
   assert.match(await west.fail('links recover l'), /nothing was changed/);
   assert.deepEqual(await west.read('a'), ['0:x', '1:y', '2:lost', '3:gone']);
   await west.admin.alterGroupOffsets('g', [{ topic: 'a', partition: 0, offset: 4 }]);
@@ -167,13 +170,21 @@ test('a topic that is deleted or recreated at the source keeps its copy', async 
   await west.linkTo(east);
   await west.untilEqualTo(east, 'a');
   await east.admin.deleteTopics(['a']);
-  await west.untilLinkHas('a', { state: 'FAILED', problem: 'the topic was deleted at the source' });
+  await west.untilLinkHas('a', {
+    state: 'FAILED',
+    problem: 'the topic was deleted at the source',
+    problemCode: 'link.source-topic-deleted',
+  });
   await east.admin.createTopics([
     { name: 'a', partitions: 2, configs: { 'retention.ms': '86400000' } },
   ]);
   await east.write('a', 'new', 'newer');
   await eventually(
-    async () => assert.match(await west.fail('links describe l'), /recreated at the source/),
+    async () =>
+      assert.match(
+        await west.fail('links describe l'),
+        /recreated at the source.*\[link.source-topic-recreated]/s,
+      ),
     patience,
   );
   assert.deepEqual(await west.read('a'), ['0:x']);

@@ -1,6 +1,7 @@
 /** Cluster links as tables and sentences. */
 import type { LinkedPartitionStatus, LinkStatus } from '@odradek/client';
 import { type OpenedPartition, summaryOfLink, troublesOfLink } from '@odradek/operations/links';
+import { withCode } from '@odradek/world/problems';
 import { some } from '@odradek/world/text';
 import type { Context } from '../process/context.ts';
 import { tableOf } from '../process/output.ts';
@@ -31,7 +32,7 @@ export function partitionsTable({ topics }: LinkStatus): string {
       each.copiedOffset,
       each.sourceEndOffset,
       ...lagCells([each]),
-      each.problem ?? '',
+      withCode(each.problem ?? '', each.problemCode),
     ]);
   return tableOf(['TOPIC', 'PARTITION', 'COPIED TO', 'SOURCE END', ...lagTitles, 'PROBLEM'], rows);
 }
@@ -39,8 +40,8 @@ export function partitionsTable({ topics }: LinkStatus): string {
 /** Returns whether there are any. */
 export function printTroubles(context: Context, status: LinkStatus): boolean {
   const troubles = troublesOfLink(status);
-  for (const { message, advice } of troubles)
-    context.printError(`\nproblem: ${message}\n  ${advice}`);
+  for (const { message, code, advice } of troubles)
+    context.printError(`\nproblem: ${withCode(message, code)}\n  ${advice}`);
   return troubles.length > 0;
 }
 

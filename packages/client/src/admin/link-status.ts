@@ -34,6 +34,8 @@ export interface LinkedPartitionStatus {
   /** `UNKNOWN` without a word from the present leader. */
   readonly state: CopyState | 'UNKNOWN';
   readonly problem: string | undefined;
+  /** Such as `link.source-topic-deleted`. A leader of release 0.4.0 reports its problem without one. */
+  readonly problemCode?: string | undefined;
   /** The leader epoch in which the link has started or stopped. */
   readonly sinceEpoch: number;
   /** Records below are copied and committed. */
@@ -100,6 +102,7 @@ function topicStatusOf(
             copy === undefined
               ? 'its leader in this cluster has not reported'
               : (copy.problem ?? undefined),
+          problemCode: copy === undefined ? 'link.leader-silent' : (copy.problemCode ?? undefined),
           sinceEpoch,
           copiedOffset: known(copy?.copiedOffset),
           sourceEndOffset: known(copy?.sourceEndOffset),

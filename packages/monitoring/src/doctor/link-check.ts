@@ -14,7 +14,11 @@ export async function checkLinks({
     links.flatMap((link) =>
       troublesOfLink(link)
         .filter(({ kind }) => kind === wanted)
-        .map(({ message }) => ({ text: `${link.name}: ${message}`, names: { LINK: link.name } })),
+        .map(({ message, code }) => ({
+          text: `${link.name}: ${message}`,
+          code,
+          names: { LINK: link.name },
+        })),
     );
   return {
     LinkFailed: ofKind('failed'),

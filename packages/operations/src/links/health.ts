@@ -1,7 +1,9 @@
 /** What a link's status comes to, for the command line, the doctor and the console. */
 import type { LinkedPartitionStatus, LinkStatus } from '@odradek/client/any-world';
+import { definitionIn, type ProblemDefinition, type Severity } from '@odradek/world/problems';
 import { some } from '@odradek/world/text';
 import { keyOf } from '../partition-key.ts';
+import { linkProblems } from './problems.ts';
 
 export interface LinkSummary {
   /** The worst of the partitions' states; `EMPTY` without any. */
@@ -13,9 +15,14 @@ export interface LinkSummary {
 
 export interface LinkTrouble {
   readonly kind: 'failed' | 'lagging' | 'missed' | 'sync' | 'left-behind';
+  /** Such as `link.source-topic-deleted`. */
+  readonly code: string;
+  readonly severity: Severity;
   readonly message: string;
   readonly advice: string;
 }
+
+type Found = Pick<LinkTrouble, 'kind' | 'message'> & { readonly problem: ProblemDefinition };
 
 /** The same as in the alert. Elections and restarts at the source take less. */
 export const LINK_LAG_MS_MAX = 60_000;
@@ -30,6 +37,12 @@ const worstFirst = [
   'MIRRORING',
   'STOPPED',
 ] as const;
+
+const obstacles = {
+  'link.topic-is-original': 'this cluster still takes writes for them',
+  'link.topic-is-wider': 'they have more partitions here',
+  'link.topic-exists': 'this cluster has its own',
+} as const;
 
 export function summaryOf(partitions: readonly LinkedPartitionStatus[]): LinkSummary {
   const states = new Set(partitions.map(({ state }) => state));
@@ -61,106 +74,113 @@ export function troublesOf(status: LinkStatus): LinkTrouble[] {
   const leftBehind = promoted.flatMap((each) =>
     (each.lag ?? 0) > 0 ? `${each.lag} in ${keyOf(each)}` : [],
   );
-  const troubles = [...failures(name, copied), ...lags(copied), ...syncTroubles(status)];
+  const found = [...failures(copied), ...lags(copied), ...syncTroubles(status)];
   if (missed.length > 0)
-    troubles.push({
+    found.push({
       kind: 'missed',
+      problem: linkProblems['link.records-missed'],
       message: `the source has deleted offsets before they were copied: ${some(missed)}`,
-      advice: `Raise the retention at the source, or the link's throttle. odradek links recover ${name} clears this.`,
     });
   if (leftBehind.length > 0)
-    troubles.push({
+    found.push({
       kind: 'left-behind',
+      problem: linkProblems['link.records-left-behind'],
       message: `the source has offsets that were not copied before the promotion: ${some(leftBehind)}`,
-      advice:
-        'Move the producers that still write there. odradek links describe --partitions shows from where to read those records at the source.',
     });
-  return troubles;
+  return found.map(({ kind, message, problem: { code, severity, advice } }) => ({
+    ...{ kind, code, severity, message },
+    advice: advice.replaceAll('LINK', () => name),
+  }));
 }
 
-function failures(link: string, partitions: readonly LinkedPartitionStatus[]): LinkTrouble[] {
+function failures(partitions: readonly LinkedPartitionStatus[]): Found[] {
   const failed = partitions.filter(({ state }) => state === 'FAILED');
   const diverged = failed.filter(({ divergedOffset }) => divergedOffset !== undefined);
-  const others = Map.groupBy(
-    failed.filter((each) => each.divergedOffset === undefined),
-    ({ problem }) => problem,
-  );
-  const troubles = Array.from(
-    others,
-    ([problem, those]): LinkTrouble => ({
-      kind: 'failed',
-      message: `${some(those.map(keyOf))} cannot be copied: ${problem}`,
-      advice: `To keep the copy and write to it, run odradek links fail-over ${link} --topics TOPIC. To copy the source's topic instead, run odradek links fail-back ${link} --topics TOPIC after that, or delete the one here.`,
-    }),
-  );
-  const [first] = diverged;
-  if (first !== undefined)
-    troubles.push({
-      kind: 'failed',
-      message: `the copy differs from the source in ${some(diverged.map(keyOf))}; in ${keyOf(first)}, ${first.problem}`,
-      advice: `odradek links recover ${link} shows the records that differ, and sets them aside with --discard.`,
-    });
-  return troubles;
+  const others = failed.filter(({ divergedOffset }) => divergedOffset === undefined);
+  // Each needs somebody to act, so no message stands for another.
+  const alike = [...Map.groupBy(others, ({ problem }) => problem).values()];
+  return [
+    ...alike
+      .flatMap((all) => byProblem(all, reportedBy))
+      .map(
+        ({ problem, those, cause }): Found => ({
+          kind: 'failed',
+          problem,
+          message: `${some(those.map(keyOf))} cannot be copied: ${cause}`,
+        }),
+      ),
+    ...byProblem(diverged, reportedBy).map(
+      ({ problem, those, first }): Found => ({
+        kind: 'failed',
+        // The offset tells what helps, also without a code.
+        problem: { ...problem, advice: linkProblems['link.source-lost-records'].advice },
+        message: `the copy differs from the source in ${some(those.map(keyOf))}; in ${keyOf(first)}, ${first.problem}`,
+      }),
+    ),
+  ];
 }
 
-function lags(partitions: readonly LinkedPartitionStatus[]): LinkTrouble[] {
+function lags(partitions: readonly LinkedPartitionStatus[]): Found[] {
   const late = partitions.filter(
     ({ state, lagMs }) =>
       state !== 'FAILED' &&
       (lagMs === undefined ? state !== 'LOG_ALIGNMENT' : lagMs > LINK_LAG_MS_MAX),
   );
-  return Array.from(
-    Map.groupBy(late, ({ state, problem }) =>
-      state === 'PAUSED' ? 'it is paused' : (problem?.replace(/\S+-\d+/g, 'a partition') ?? ''),
-    ),
-    ([cause, those]) => {
-      const { lagMs } = summaryOf(those);
-      const behind =
-        lagMs === undefined
-          ? 'may be behind by any time'
-          : `is ${Math.round(lagMs / 1000)} s behind`;
-      const topics = some([...new Set(those.map(({ topic }) => topic))]);
-      return {
-        kind: 'lagging',
-        message: `the copy of ${topics} ${behind}${cause === '' ? '' : `: ${cause}`}`,
-        advice:
-          'A failover now would lose what came since. Check the source, the network and the throttle; a new link needs time for its first copy.',
-      };
-    },
-  );
+  return byProblem(late, causeOfLag).map(({ problem, those, first, cause }) => {
+    const { lagMs } = summaryOf(those);
+    const behind =
+      lagMs === undefined ? 'may be behind by any time' : `is ${Math.round(lagMs / 1000)} s behind`;
+    const topics = some([...new Set(those.map(({ topic }) => topic))]);
+    const why = first.state === 'PAUSED' ? 'it is paused' : cause;
+    return {
+      kind: 'lagging',
+      problem,
+      message: `the copy of ${topics} ${behind}${why === undefined ? '' : `: ${why}`}`,
+    };
+  });
 }
 
-function syncTroubles({ name, sync, topics }: LinkStatus): LinkTrouble[] {
+function causeOfLag(partition: LinkedPartitionStatus): ProblemDefinition {
+  if (partition.state === 'PAUSED') return linkProblems['link.paused'];
+  return partition.problem === undefined ? linkProblems['link.behind'] : reportedBy(partition);
+}
+
+function reportedBy({ problemCode }: LinkedPartitionStatus): ProblemDefinition {
+  return definitionIn(linkProblems, problemCode) ?? linkProblems['link.unclassified'];
+}
+
+/** The `cause` is the message of the first partition, and says so if others have another. */
+function byProblem(
+  partitions: readonly LinkedPartitionStatus[],
+  problemOf: (partition: LinkedPartitionStatus) => ProblemDefinition,
+) {
+  return [...Map.groupBy(partitions, problemOf)].flatMap(([problem, those]) => {
+    const [first] = those;
+    if (first === undefined) return [];
+    const isShared = those.every((each) => each.problem === first.problem);
+    const cause = isShared ? first.problem : `in ${keyOf(first)}, ${first.problem}`;
+    return { problem, those, first, cause };
+  });
+}
+
+function syncTroubles({ sync, topics }: LinkStatus): Found[] {
   // The source of a link that has done its work may be gone.
   if (topics.length > 0 && topics.every(({ state }) => state === 'stopped')) return [];
-  const advice = `The link tries again. odradek links alter ${name} changes its settings.`;
-  const troubles = (sync?.problems ?? []).map(
-    (message): LinkTrouble => ({ kind: 'sync', message, advice }),
+  const found = (sync?.problems ?? []).map(
+    (message): Found => ({ kind: 'sync', problem: linkProblems['link.sync-incomplete'], message }),
   );
   const occupied = sync?.existing.filter(({ wasPromoted }) => !wasPromoted) ?? [];
-  for (const [kind, those] of Map.groupBy(occupied, kindOf)) {
-    const [why, todo] = (
-      {
-        original: [
-          'this cluster still takes writes for them',
-          `Run odradek links fail-back ${name}.`,
-        ],
-        wider: [
-          'they have more partitions here',
-          'Add them to topics.exclude, or delete them here.',
-        ],
-        own: [
-          'this cluster has its own',
-          `Add them to topics.exclude, or delete them here. If they began as the same topic, run odradek links fail-back ${name} --topics TOPIC.`,
-        ],
-      } as const
-    )[kind];
-    const message = `these topics are not copied, since ${why}: ${some(those.map((each) => each.name))}`;
-    troubles.push({ kind: 'sync', message, advice: todo });
+  for (const [code, those] of Map.groupBy(occupied, obstacleOf)) {
+    const message = `these topics are not copied, since ${obstacles[code]}: ${some(those.map((each) => each.name))}`;
+    found.push({ kind: 'sync', problem: linkProblems[code], message });
   }
-  return troubles;
+  return found;
 }
 
-function kindOf(topic: { readonly isOriginal: boolean; readonly hasMorePartitions: boolean }) {
-  return topic.isOriginal ? 'original' : topic.hasMorePartitions ? 'wider' : 'own';
+function obstacleOf(topic: {
+  readonly isOriginal: boolean;
+  readonly hasMorePartitions: boolean;
+}): keyof typeof obstacles {
+  if (topic.isOriginal) return 'link.topic-is-original';
+  return topic.hasMorePartitions ? 'link.topic-is-wider' : 'link.topic-exists';
 }

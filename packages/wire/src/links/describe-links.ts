@@ -31,6 +31,19 @@ export const copyStates = [
 ] as const;
 export type CopyState = (typeof copyStates)[number];
 
+/** What a leader reports as the cause of a `problem`. `@odradek/operations/links` has their meanings. */
+export type CopyProblemCode =
+  | 'link.source-topic-deleted'
+  | 'link.source-topic-recreated'
+  | 'link.source-lost-records'
+  | 'link.local-records'
+  | 'link.tombstones-missed'
+  | 'link.settings-unusable'
+  | 'link.access-denied'
+  | 'link.copy-interrupted'
+  | 'link.damaged-batch'
+  | 'link.cannot-append';
+
 const request = message(
   'DescribeLinksRequest',
   { apiKey: 1001, type: 'request', versions: '0', flexible: '0+', listeners: ['broker'] },
@@ -67,6 +80,8 @@ const led = array({
   openTransactions: int32(),
   /** Records from here on are not known to be the source's. */
   divergedOffset: int64(),
+  /** Release 0.4.0 sends none. */
+  problemCode: nullable(string(), { default: null, tag: 0 }),
 });
 
 const sync = struct({
@@ -116,5 +131,7 @@ const response = message(
 export const describeLinks = api(request, response);
 export type DescribeLinksResponse = Decoded<typeof response>;
 export type BrokerLinkView = DescribeLinksResponse['links'][number];
-export type LedCopy = Omit<BrokerLinkView['led'][number], 'unknownTags'>;
+export type LedCopy = Omit<BrokerLinkView['led'][number], 'unknownTags' | 'problemCode'> & {
+  readonly problemCode?: string | null;
+};
 export type SyncReport = Omit<NonNullable<BrokerLinkView['sync']>, 'unknownTags'>;

@@ -21,9 +21,9 @@ export function Links() {
       <Loaded answer={useQuery('links', paging())}>
         {({ troubles, topics }) => (
           <>
-            {troubles.map(({ link, message, advice }) => (
+            {troubles.map(({ link, code, message, advice }) => (
               <p class="notice warning">
-                Link {link}: {message}. {advice}
+                Link {link}: {message}. {advice} <code>{code}</code>
               </p>
             ))}
             <Table
