@@ -12,4 +12,10 @@ export type { Parameter, Progress, Result, StatementOptions, Summary } from './m
 export { SqlError, type SqlState, sqlStates } from './model/sql-error.ts';
 export { isSubscription, statementsOf, tokensOf } from './model/statements.ts';
 export { type Cell, type Column, quotedName, type SqlType, typeText } from './model/types.ts';
-export type { ViewCounts, ViewKind, ViewState, ViewStatus } from './model/view-status.ts';
+export type {
+  ViewCounts,
+  ViewKind,
+  ViewProblem,
+  ViewState,
+  ViewStatus,
+} from './model/view-status.ts';

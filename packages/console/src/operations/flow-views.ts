@@ -1,5 +1,7 @@
 /** The views on the map. Each takes the place of its group and its internal topics. */
+
 import { SqlError, type ViewStatus } from '@odradek/sql';
+import { withCode } from '@odradek/world/problems';
 import type { Session } from '../sessions/session.ts';
 import { askViewsOf } from '../sessions/views.ts';
 
@@ -39,7 +41,10 @@ export function inFlowOrder<Topic extends { readonly name: string }>(
   return ordered;
 }
 
-function boxOf({ name, kind, state, error, warning, counts, inputs }: ViewStatus) {
+function boxOf(view: ViewStatus) {
+  const { name, kind, state, counts, inputs } = view;
+  const message = view.error ?? view.warning;
+  const error = message && withCode(message, (view.problem ?? view.warningProblem)?.code);
   const text = state.charAt(0).toUpperCase() + state.slice(1);
-  return { name, kind, state: text, error: error ?? warning, counts, topics: inputs };
+  return { name, kind, state: text, error, counts, topics: inputs };
 }

@@ -57,3 +57,25 @@ test('views are not checked if the SQL service does not answer', async () => {
   const { notChecked } = await diagnose(admin, { views: () => Promise.reject(new Error('down')) });
   assert.deepEqual(notChecked, [{ check: 'views', reason: 'down' }]);
 });
+
+async function findingFor(status: Pick<View, 'error' | 'problem'>) {
+  const view: View = { name: 'totals', kind: 'table', group, state: 'failed', ...status };
+  const { findings } = await diagnose(admin, { views: async () => [view], watchMs: 1 });
+  assert.deepEqual(
+    findings.map(({ problem }) => problem),
+    ['ViewFailed'],
+  );
+  return findings[0]!;
+}
+
+test('the advice for a failed view follows its code, and not the wording of its error', async () => {
+  const problem = { code: 'view.field-missing', advice: 'Name it in missing_fields.' };
+  const first = await findingFor({ problem, error: 'its schema no longer has the field n' });
+  assert.deepEqual([first.codes, first.steps[0]], [[problem.code], problem.advice]);
+  const reworded = await findingFor({ problem, error: 'n is gone' });
+  assert.deepEqual(reworded.steps, first.steps);
+  assert.deepEqual(reworded.affected, ['totals (failed): n is gone [view.field-missing]']);
+
+  const ofOldService = await findingFor({ error: 'its schema no longer has the field n' });
+  assert.deepEqual([ofOldService.codes, ofOldService.steps], [undefined, first.steps.slice(1)]);
+});

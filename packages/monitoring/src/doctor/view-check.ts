@@ -19,10 +19,18 @@ export interface View {
   readonly kind: 'table' | 'stream';
   readonly state: string;
   readonly error?: string | undefined;
+  /** A service of release 0.4.0 has no codes, so only the state decides what is a finding. */
+  readonly problem?: Problem | undefined;
   readonly warning?: string | undefined;
+  readonly warningProblem?: Problem | undefined;
   readonly counts?: { readonly lateCount: number; readonly badCount: number } | undefined;
   readonly rejectedTopic?: string | undefined;
   readonly group: string;
+}
+
+interface Problem {
+  readonly code: string;
+  readonly advice: string;
 }
 
 export type AskViews = (signal: AbortSignal) => Promise<readonly View[]>;
@@ -72,24 +80,30 @@ export async function checkViews(
   const lately = await lossyLately(patient, lossy);
   const { GroupStuck = [], GroupBehind = [], GroupHasNoOffset = [] } = await ofGroups;
   const slow = [...GroupStuck, ...GroupBehind, ...GroupHasNoOffset];
-  const behind = views.filter(isWorking).flatMap((view) => {
+  const behind = views.filter(isWorking).flatMap((view): string | Affected | [] => {
     const first = slow.find((each) => groupOf(each) === view.group);
     if (first !== undefined) return textOf(first).replace(view.group, view.name);
-    return view.state === 'replacing' && view.error !== undefined ? withError(view).text : [];
+    return view.state === 'replacing' && view.error !== undefined ? withError(view) : [];
   });
   const troubled = inState('running').filter(({ error }) => error !== undefined);
   return {
     ViewFailed: inState('failed', 'retrying').map(withError),
     ViewStalled: inState('stalled').map(withError),
-    ViewHasNoWorker: inState('waiting').map(({ name }) => name),
+    ViewHasNoWorker: inState('waiting').map(({ name, problem }) => ({
+      text: name,
+      names: {},
+      code: problem?.code,
+    })),
     ViewsUnknown: inState('unknown').map(withError),
     ViewBehind: behind,
     ViewLeavesOutRecords: lately.map(({ name, counts, rejectedTopic }) => ({
       text: `${name}: ${counts?.lateCount} late and ${counts?.badCount} bad records so far`,
       names: { QUERY: `FROM "${rejectedTopic}"` },
     })),
-    ViewMissesFields: views.flatMap(({ name, warning }) =>
-      warning === undefined ? [] : `${name}: ${warning}`,
+    ViewMissesFields: views.flatMap(({ name, warning, warningProblem: problem }) =>
+      warning === undefined
+        ? []
+        : { text: `${name}: ${warning}`, names: {}, code: problem?.code, advice: problem?.advice },
     ),
     remarks: [
       ...remarkOn('These views are paused, and their lag is not checked', inState('paused')),
@@ -123,12 +137,14 @@ async function lossyLately(patient: Patient, lossy: readonly View[]): Promise<Vi
   );
 }
 
-function withError({ name, kind, state, error = '' }: View): Affected {
+function withError({ name, kind, state, error = '', problem }: View): Affected {
   const [cause] = error.slice(0, ERROR_LENGTH_MAX).split('\n');
   const words = kind === 'table' ? 'MATERIALIZED VIEW' : 'STREAM';
   return {
     text: `${name} (${state}): ${cause}`,
     names: { STATEMENT: `ALTER ${words} "${name}" RESUME` },
+    code: problem?.code,
+    advice: problem?.advice,
   };
 }
 

@@ -107,4 +107,12 @@ export interface Summary {
   readonly skippedCount: number;
   /** For the user, such as where the first skipped record is. */
   readonly warnings: readonly string[];
+  /** Only for `EXPLAIN CREATE` of a view or a stream. */
+  readonly viewChange?: ViewChange;
+}
+
+/** What the statement would do, for programs. The rows say it in words. */
+export interface ViewChange {
+  readonly type: 'none' | 'create' | 'replace';
+  readonly warnings: readonly string[];
 }

@@ -1,4 +1,5 @@
 /** What `GET /views` and `SHOW VIEWS` tell of a view. It survives `JSON.stringify`, which leaves out what is unknown. */
+import type { Severity } from '@odradek/world/problems';
 
 /** A `table` is a materialized view. */
 export type ViewKind = 'table' | 'stream';
@@ -35,8 +36,12 @@ export interface ViewStatus {
   readonly state: ViewState;
   /** A view that runs may have one too: that of a single worker, or of its replacement. */
   readonly error?: string | undefined;
+  /** What the `error` is. A service of release 0.4.0 has only the text. */
+  readonly problem?: ViewProblem | undefined;
   /** What may make its rows other than expected, although it works. */
   readonly warning?: string | undefined;
+  /** The same for the `warning`. */
+  readonly warningProblem?: ViewProblem | undefined;
   readonly counts?: ViewCounts | undefined;
   /** The version that is to take over. */
   readonly replacement?:
@@ -50,6 +55,15 @@ export interface ViewStatus {
   /** The `host:port` of each worker that has it. */
   readonly workers: readonly string[];
   readonly statement: string;
+}
+
+export interface ViewProblem {
+  /** Such as `view.field-missing`. */
+  readonly code: string;
+  readonly severity: Severity;
+  readonly advice: string;
+  /** Such as `{ topic: 'orders', field: 'price' }`. The list of problems names them for each code. */
+  readonly details: Readonly<Record<string, string | number>>;
 }
 
 /** As of the last commit. */

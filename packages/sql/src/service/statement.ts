@@ -258,11 +258,17 @@ export class Statement {
 
 async function* outputsOf(
   head: Output,
-  { rows = [], warnings = [] }: ViewResult,
+  { rows = [], warnings = [], viewChange }: ViewResult,
 ): AsyncGenerator<Output, Summary> {
   yield head;
   if (rows.length > 0) yield { type: 'rows', rows };
-  return { rowCount: rows.length, recordCount: 0, skippedCount: 0, warnings };
+  return {
+    rowCount: rows.length,
+    recordCount: 0,
+    skippedCount: 0,
+    warnings,
+    ...(viewChange && { viewChange }),
+  };
 }
 
 function checkText(statement: string): void {

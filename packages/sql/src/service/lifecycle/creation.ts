@@ -2,6 +2,7 @@
  * `CREATE MATERIALIZED VIEW` and `CREATE STREAM`. The schemas come first, then the topics, and the catalog last, so
  * a statement that is interrupted leaves no view, and can be repeated.
  */
+
 import { randomBytes } from 'node:crypto';
 import type { RegistryClient } from '@odradek/client/schema-registry';
 import type { CatalogContents } from '../../catalog/stored-catalog.ts';
@@ -14,6 +15,7 @@ import {
 } from '../../catalog/stored-view.ts';
 import type { PlannedView } from '../../engine/messages.ts';
 import type { ViewCreation } from '../../engine/view-commands.ts';
+import type { ViewChange } from '../../model/session.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { quotedName } from '../../model/types.ts';
 import { kindWords } from '../../model/view-status.ts';
@@ -78,15 +80,19 @@ export class Creation {
     this.#planned = planned;
   }
 
-  async explain(): Promise<string[]> {
+  async explain(): Promise<{ lines: string[]; change: ViewChange }> {
     const prepared = await this.#prepare();
-    if (prepared === undefined) return [this.#keptText];
+    if (prepared === undefined)
+      return { lines: [this.#keptText], change: { type: 'none', warnings: [] } };
     const { plan, warnings, old } = prepared;
-    return [
+    const lines = [
       ...(old ? [replacementTexts[old.replacement]] : []),
       ...planLines(plan),
       ...warnings.map((warning) => `Warning: ${warning}`),
     ];
+    const type =
+      old === undefined ? 'create' : changesNothing(old.replacement) ? 'none' : 'replace';
+    return { lines, change: { type, warnings } };
   }
 
   /** Resolves with the warnings. */

@@ -156,10 +156,18 @@ suite('views whose inputs change', () => {
     await sendAvro('renamed', { old: 'int' }, { old: 1 });
     const statementWith = (sum: string) =>
       `CREATE OR REPLACE MATERIALIZED VIEW total AS SELECT sum(${sum}) AS n FROM renamed`;
+    const changeBy = async (sum: string) => {
+      const { batches } = await session.run(`EXPLAIN ${statementWith(sum)}`);
+      for (let next = await batches.next(); ; next = await batches.next())
+        if (next.done) return next.value.viewChange?.type;
+    };
+    assert.equal(await changeBy('old'), 'create');
     await run(statementWith('old'));
+    assert.equal(await changeBy('old'), 'none');
     await sendAvro('renamed', { fresh: 'int' }, { fresh: 2 }, ['old']);
     await untilRows(session, 'FROM total', [['3']]);
     assert.match(await run(statementWith('old')), /^Nothing changes/);
+    assert.deepEqual([await changeBy('old'), await changeBy('fresh')], ['none', 'replace']);
     assert.match(await run(statementWith('fresh')), /^The state is kept/);
     await run(statementWith('try_cast(fresh AS TINYINT)'));
     await untilState(session, 'total', 'running');

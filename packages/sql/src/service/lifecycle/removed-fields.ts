@@ -4,11 +4,14 @@ import { type RegistryClient, RegistryError } from '@odradek/client/schema-regis
 import { foldCase, type Hints, type Shape, valueShape } from '@odradek/records';
 import { some } from '@odradek/world/text';
 import { planOf, type ViewVersion } from '../../catalog/stored-view.ts';
+import type { KnownCause } from '../../model/view-problems.ts';
 import type { Plan } from '../../views/plan/plan.ts';
 import { relationsIn } from '../../views/plan/relation.ts';
 import { usedFieldsOf } from '../../views/plan/used-fields.ts';
 
 type AbsentFields = NonNullable<ViewVersion['absentFields']>;
+
+export type Warning = KnownCause & { readonly message: string };
 
 /** Asks the registry once for each topic. */
 export class NewestSchemas {
@@ -38,7 +41,7 @@ export class NewestSchemas {
   }
 
   /** A field that was gone when the view was created is read on purpose, for the older records. */
-  async warningFor(version: ViewVersion): Promise<string | undefined> {
+  async warningFor(version: ViewVersion): Promise<Warning | undefined> {
     const [plan, before = []] = [planOf(version), version.absentFields];
     const now =
       plan &&
@@ -53,10 +56,13 @@ export class NewestSchemas {
         .map((field) => `${field} of ${topic}`);
     });
     if (removed.length === 0) return plan && this.#warningAboutKeys(plan);
-    return `It uses fields that the newest schemas lack, and gets null for them: ${some(removed)}. Change its query with CREATE OR REPLACE.`;
+    return {
+      code: 'view.reads-null',
+      message: `It uses fields that the newest schemas lack, and gets null for them: ${some(removed)}. Change its query with CREATE OR REPLACE.`,
+    };
   }
 
-  async #warningAboutKeys({ inputs, relation }: Plan): Promise<string | undefined> {
+  async #warningAboutKeys({ inputs, relation }: Plan): Promise<Warning | undefined> {
     if (!relationsIn(relation).some(({ op }) => op === 'latest')) return undefined;
     for (const { topic, key, columns } of inputs) {
       const isByBytes =
@@ -65,7 +71,11 @@ export class NewestSchemas {
         !this.#views.has(topic) &&
         columns.some(({ source }) => source === 'key bytes');
       if (!isByBytes || (await this.#keyVersionCount(topic)) < 2) continue;
-      return `It tells the keys of ${topic} apart by their bytes, and their schema has several versions, so a key may count twice. Run its statement again with OR REPLACE.`;
+      return {
+        code: 'view.keys-by-bytes',
+        details: { topic },
+        message: `It tells the keys of ${topic} apart by their bytes, and their schema has several versions, so a key may count twice. Run its statement again with OR REPLACE.`,
+      };
     }
     return undefined;
   }

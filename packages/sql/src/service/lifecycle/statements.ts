@@ -9,6 +9,7 @@ import {
 } from '../../catalog/stored-view.ts';
 import type { Output, PlannedView } from '../../engine/messages.ts';
 import { type ViewCommand, withTimeZone } from '../../engine/view-commands.ts';
+import type { ViewChange } from '../../model/session.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import type { Cell, Column } from '../../model/types.ts';
 import { kindWords, type ViewStatus } from '../../model/view-status.ts';
@@ -23,6 +24,7 @@ import { demand, findView, unknownView } from './user-rights.ts';
 export interface ViewResult {
   readonly rows?: readonly (readonly Cell[])[];
   readonly warnings?: readonly string[];
+  readonly viewChange?: ViewChange;
 }
 
 const columnsOf = (kind: 'varchar' | 'bigint', ...names: string[]): Column[] =>
@@ -30,7 +32,7 @@ const columnsOf = (kind: 'varchar' | 'bigint', ...names: string[]): Column[] =>
 const statusColumns = [
   ...columnsOf('varchar', 'name', 'kind', 'owner', 'state'),
   ...columnsOf('bigint', 'lag', 'state_bytes', 'late_records', 'bad_records', 'replacement_lag'),
-  ...columnsOf('varchar', 'error'),
+  ...columnsOf('varchar', 'error', 'code'),
 ];
 const verbs = { 'create view': 'CREATE', 'alter view': 'ALTER', 'drop view': 'DROP' } as const;
 
@@ -65,7 +67,8 @@ export async function runViewCommand(
   if ('query' in command) {
     const creation = new Creation(command, parts, actor, planned);
     if (command.type === 'create view') return { warnings: await creation.run() };
-    return { rows: (await creation.explain()).map((line) => [line]) };
+    const { lines, change } = await creation.explain();
+    return { rows: lines.map((line) => [line]), viewChange: change };
   }
   const contents = await parts.catalog.contents();
   const view = await findView(admin, contents, command);
@@ -105,7 +108,9 @@ function rowOf({
   counts,
   replacement,
   error,
+  problem,
   warning,
+  warningProblem,
 }: ViewStatus): Cell[] {
   const numbers = (['lag', 'stateBytes', 'lateCount', 'badCount'] as const).map((each) =>
     counts === undefined ? null : String(counts[each]),
@@ -118,5 +123,6 @@ function rowOf({
     ...numbers,
     replacement?.lag?.toString() ?? null,
     error ?? warning ?? null,
+    (problem ?? warningProblem)?.code ?? null,
   ];
 }

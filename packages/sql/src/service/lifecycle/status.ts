@@ -12,13 +12,19 @@ import {
   type ViewVersion,
 } from '../../catalog/stored-view.ts';
 import { sqlErrorOf } from '../../model/failure.ts';
-import type { ViewStatus } from '../../model/view-status.ts';
+import { type Cause, viewProblemOf } from '../../model/view-problems.ts';
+import type { ViewState, ViewStatus } from '../../model/view-status.ts';
 import { readProgress, type ViewProgress } from '../../views/runtime/progress.ts';
 import { endpointsIn, hasWorker } from './members.ts';
-import { NewestSchemas } from './removed-fields.ts';
+import { NewestSchemas, type Warning } from './removed-fields.ts';
 import { visibleNames } from './user-rights.ts';
 
-type Health = Pick<ViewStatus, 'state' | 'error'>;
+type Fault = Cause & { readonly message: string };
+
+interface Health {
+  readonly state: ViewState;
+  readonly fault?: Fault | undefined;
+}
 
 const ASKED_AT_ONCE = 8;
 /** So long after a view was created or resumed, its workers may still be starting. */
@@ -42,6 +48,7 @@ export async function viewStatuses(
     return {
       ...{ name, topic: name, kind: unreadableViews.get(name) ?? 'table' },
       ...{ state: 'failed', error: unreadableView(name).message },
+      problem: viewProblemOf({ code: 'view.later-release' }),
       ...{ owner: '', inputs: [], group: '', workers: [], statement: '' },
     };
   };
@@ -56,7 +63,7 @@ async function statusOf(
   const { admin } = catalog;
   const { name, kind, current, rejectedTopicId } = view;
   const next = nextOf(view);
-  const [groups, own, ofNext, warning] = await Promise.allSettled([
+  const [groups, own, ofNext, checked] = await Promise.allSettled([
     admin.describeGroups([current.applicationId], { skipMissing: true }),
     progressOf(admin, current),
     next && progressOf(admin, next),
@@ -65,18 +72,21 @@ async function statusOf(
   const group = valueOf(groups)?.[0];
   const progress = valueOf(own);
   const unanswered = [groups, own].find((each) => each.status === 'rejected');
-  const { state, error } =
+  const { state, fault = faultOfReplacement(next) }: Health =
     storedHealth(view) ??
     (unanswered
-      ? { state: 'unknown', error: sqlErrorOf(unanswered.reason).message }
+      ? {
+          state: 'unknown',
+          fault: { code: 'view.state-unknown', message: sqlErrorOf(unanswered.reason).message },
+        }
       : liveHealth(view, group, progress, catalog.changedMsOf(name) ?? 0));
+  const warning = warningOf(checked);
   return {
     ...{ name, kind, owner: current.owner, state },
-    error: error ?? (next?.problem && `Its replacement: ${next.problem.message}`),
-    warning:
-      warning.status === 'fulfilled'
-        ? warning.value
-        : `The schemas of its inputs cannot be checked: ${sqlErrorOf(warning.reason).message}`,
+    error: fault?.message,
+    problem: fault && viewProblemOf(fault),
+    warning: warning?.message,
+    warningProblem: warning && viewProblemOf(warning),
     counts: progress && countsOf(progress),
     replacement: next && { statement: next.statement, lag: valueOf(ofNext)?.lag },
     inputs: current.inputs.map(({ topic }) => topic),
@@ -88,12 +98,24 @@ async function statusOf(
   };
 }
 
+function faultOfReplacement(next: ViewVersion | undefined): Fault | undefined {
+  return next?.problem && { ...next.problem, message: `Its replacement: ${next.problem.message}` };
+}
+
+function warningOf(checked: PromiseSettledResult<Warning | undefined>): Warning | undefined {
+  if (checked.status === 'fulfilled') return checked.value;
+  return {
+    code: 'view.schemas-unchecked',
+    message: `The schemas of its inputs cannot be checked: ${sqlErrorOf(checked.reason).message}`,
+  };
+}
+
 /** What the catalog alone decides. */
 function storedHealth({ phase, isPaused, current }: StoredView): Health | undefined {
   if (phase.type === 'dropping') return { state: 'dropping' };
-  if (planOf(current) === undefined) return { state: 'failed', error: UNKNOWN_PLAN };
-  if (current.problem?.type === 'failed')
-    return { state: 'failed', error: current.problem.message };
+  if (planOf(current) === undefined)
+    return { state: 'failed', fault: { code: 'view.later-release', message: UNKNOWN_PLAN } };
+  if (current.problem?.type === 'failed') return { state: 'failed', fault: current.problem };
   if (isPaused) return { state: 'paused' };
   return phase.type === 'switching' ? { state: 'replacing' } : undefined;
 }
@@ -107,14 +129,14 @@ function liveHealth(
   const isEmpty = group === undefined || group.members.length === 0;
   const isStable = !isEmpty && group.state.toLowerCase() === 'stable';
   const isMember = problem !== undefined && hasWorker(group, problem.worker);
-  if (problem?.type === 'stalled' && isMember) return { state: 'stalled', error: problem.message };
-  const error = problem?.type === 'retrying' ? problem.message : undefined;
-  if (error !== undefined && (isMember || !isStable)) return { state: 'retrying', error };
+  if (problem?.type === 'stalled' && isMember) return { state: 'stalled', fault: problem };
+  const fault = problem?.type === 'retrying' ? problem : undefined;
+  if (fault !== undefined && (isMember || !isStable)) return { state: 'retrying', fault };
   if (isEmpty && Date.now() - changedMs > START_MS_MAX)
-    return { state: 'waiting', error: NO_WORKER };
+    return { state: 'waiting', fault: { code: 'view.no-worker', message: NO_WORKER } };
   if (!isStable) return { state: 'starting' };
   const isRewriting = kind === 'table' && (progress?.revision ?? 0) < revision;
-  return { state: phase.type === 'building' || isRewriting ? 'replacing' : 'running', error };
+  return { state: phase.type === 'building' || isRewriting ? 'replacing' : 'running', fault };
 }
 
 async function progressOf(admin: Admin, version: ViewVersion): Promise<ViewProgress | undefined> {

@@ -8,10 +8,11 @@ import {
 import { offsetsAt } from '@odradek/records';
 import type { Problem, StoredView, ViewVersion } from '../../catalog/stored-view.ts';
 import { topicNamed } from '../../catalog/topics.ts';
+import type { KnownCause } from '../../model/view-problems.ts';
 import { missingRight } from '../lifecycle/owner-rights.ts';
 import type { OwnParts } from '../lifecycle/parts.ts';
 
-export type Finding = Pick<Problem, 'type' | 'message' | 'gaps'>;
+export type Finding = Pick<Problem, 'type' | 'message' | 'gaps'> & KnownCause;
 
 export interface Position extends TopicPartition {
   readonly offset: number;
@@ -32,16 +33,14 @@ export async function checkView(
       ? 'Once it exists, CREATE OR REPLACE builds the view again.'
       : DROP_STREAM;
   // First, since after a restore all topics are new, and only this advice helps.
-  const own = await checkTopic(
-    admin,
-    view.name,
-    view.topicId,
-    'Drop the view, and create it again.',
-  );
+  const own = await checkTopic(admin, view.name, view.topicId, {
+    code: 'view.output-deleted',
+    advice: 'Drop the view, and create it again.',
+  });
   if ('message' in own) return own;
   const inputs: TopicDescription[] = [];
   for (const { topic, id } of version.inputs) {
-    const found = await checkTopic(admin, topic, id, advice);
+    const found = await checkTopic(admin, topic, id, { code: 'view.input-deleted', advice });
     if ('message' in found) return found;
     inputs.push(found);
   }
@@ -49,6 +48,7 @@ export async function checkView(
   if (right === undefined) return checkPositions(admin, inputs, version, positions);
   return {
     type: 'retrying',
+    code: 'view.owner-denied',
     message: `Its owner ${version.principal} no longer has ${right}. It goes on when an ACL allows that again.`,
   };
 }
@@ -57,6 +57,7 @@ export function lostOffsets({ kind }: StoredView): Finding {
   const advice = kind === 'table' ? 'CREATE OR REPLACE builds the view again.' : DROP_STREAM;
   return {
     type: 'failed',
+    code: 'view.offsets-lost',
     message: `The offsets of its group are gone, as happens after offsets.retention.minutes without a worker. ${advice}`,
   };
 }
@@ -65,17 +66,20 @@ async function checkTopic(
   admin: Admin,
   name: string,
   id: string,
-  advice: string,
+  { code, advice }: Pick<Finding, 'code'> & { readonly advice: string },
 ): Promise<TopicDescription | Finding> {
   const topic = await topicNamed(admin, name);
+  const details = { topic: name };
   if (topic === 'hidden')
     return {
       type: 'retrying',
+      code: 'view.topic-denied',
+      details,
       message: `The user of the SQL service may not use the topic ${name}. It needs an ACL for that.`,
     };
   if (topic !== 'missing' && topic.id === id) return topic;
   const what = topic === 'missing' ? 'deleted' : 'deleted and created again';
-  return { type: 'failed', message: `The topic ${name} was ${what}. ${advice}` };
+  return { type: 'failed', code, details, message: `The topic ${name} was ${what}. ${advice}` };
 }
 
 async function checkPositions(
@@ -98,9 +102,12 @@ async function checkPositions(
   }
   const [first] = gaps;
   if (first === undefined) return undefined;
+  const { topic, partition, offset: fromOffset, start: toOffset } = first;
   return {
     type: 'failed',
-    message: `Records of ${first.topic} were deleted before the view had read them: offsets ${first.offset} to ${first.start - 1} of partition ${first.partition}. RESUME goes on without them.`,
+    code: 'view.records-deleted',
+    details: { topic, partition, fromOffset, toOffset },
+    message: `Records of ${topic} were deleted before the view had read them: offsets ${fromOffset} to ${toOffset - 1} of partition ${partition}. RESUME goes on without them.`,
     gaps: Object.fromEntries(gaps.map(({ name, start }) => [name, start])),
   };
 }

@@ -1,6 +1,7 @@
 /** Tells the failures that would come again with the same record from those that may pass. */
 import { Misfit } from '@odradek/records';
 import { SqlError, type SqlState, sqlStates } from '../../model/sql-error.ts';
+import { type KnownCause, ViewFailure } from '../../model/view-problems.ts';
 import { EvaluationError } from '../../views/values/value.ts';
 import type { Finding } from './checks.ts';
 
@@ -17,7 +18,13 @@ export function findingOf(error: unknown): Finding {
   return {
     type: isLasting(error) ? 'failed' : 'retrying',
     message: message.slice(0, MESSAGE_LENGTH_MAX),
+    ...causeOf(error),
   };
+}
+
+function causeOf(error: unknown): KnownCause {
+  if (error instanceof ViewFailure) return error.problem;
+  return { code: isLasting(error) ? 'view.failed' : 'view.interrupted' };
 }
 
 function isLasting(error: unknown): boolean {

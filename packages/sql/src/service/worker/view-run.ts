@@ -103,7 +103,11 @@ export class ViewRun {
       const finding = await this.#runOnce(stopped).catch(findingOf);
       if (finding === undefined || signal.aborted) continue;
       const { name: view } = this.assignment;
-      this.#parts.report.warn('a view has failed', { view, reason: finding.message });
+      this.#parts.report.warn('a view has failed', {
+        view,
+        reason: finding.message,
+        code: finding.code,
+      });
       await Promise.race([this.#tell(finding), stopped]);
       await pause(exponentialMs(this.#failureCount++, RETRY_MS, RETRY_MS_MAX), signal);
     }
@@ -200,6 +204,7 @@ export class ViewRun {
       if (streams.stall !== undefined)
         await this.#tell({
           type: 'stalled',
+          code: 'view.worker-stalled',
           message: `A worker is stalled: ${streams.stall.message}.`,
         });
       else if (healthyTicks >= HEALTHY_TICKS) await this.#tell(undefined);

@@ -7,7 +7,8 @@ import { type Endpoint, KafkaStreams, type NodeStreamsOptions } from '@odradek/s
 import type { RecordView } from '@odradek/wire/records';
 import type { Report } from '@odradek/world';
 import { pause } from '@odradek/world/node';
-import { SqlError, sqlStates } from '../../model/sql-error.ts';
+import { SqlError } from '../../model/sql-error.ts';
+import { ViewFailure } from '../../model/view-problems.ts';
 import type { Input, Plan } from '../plan/plan.ts';
 import { missingFieldAdvice, neededFieldsOf } from '../records/needed-fields.ts';
 import { OutputEncoder, type SchemaIds } from '../records/output-encoder.ts';
@@ -250,8 +251,8 @@ export class RunningView {
 /** A missing field stops the view even if it skips bad records, since it would skip all that follow. */
 function misfitOf(error: unknown, plan: Plan, { topic }: Input): Misfit {
   if (error instanceof MissingField)
-    throw new SqlError(
-      sqlStates.badRecord,
+    throw new ViewFailure(
+      { code: 'view.field-missing', details: { topic, field: error.field } },
       `A record of ${topic} cannot be used: ${error.reason}. ${missingFieldAdvice(plan, error.field)}`,
     );
   if (error instanceof Misfit) return error;

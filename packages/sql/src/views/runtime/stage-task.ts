@@ -124,7 +124,7 @@ export class StageTask {
     this.#offset = offset;
     this.#isInRecord = true;
     this.#rowCount++;
-    if (row instanceof Misfit) this.#reject('bad', row.message);
+    if (row instanceof Misfit) this.#reject('bad', row.message, row.path);
     else {
       const lateness = this.#clock?.take(row, this.#nowMs);
       if (lateness !== undefined) this.#reject('late', lateness);
@@ -205,12 +205,13 @@ export class StageTask {
     return outbox;
   }
 
-  #reject(reason: Rejection['reason'], message: string): void {
+  #reject(reason: Rejection['reason'], message: string, column?: string): void {
     const { stage, partition, marks } = this.#parts;
     const topic = this.#isInRecord ? stage.input?.topic : undefined;
     const place = topic === undefined ? {} : { topic, partition, offset: this.#offset };
     const rejection = { reason, message, ...place };
-    if (reason === 'bad' && this.#view.badRecords === 'fail') throw badRecordError(rejection);
+    if (reason === 'bad' && this.#view.badRecords === 'fail')
+      throw badRecordError(rejection, column);
     marks.set(reason, (marks.get(reason) ?? 0) + 1);
     this.#parts.reject(rejection);
   }
