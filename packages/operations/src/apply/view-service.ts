@@ -7,11 +7,28 @@ export interface ExistingView {
   readonly kind: ViewResource['kind'];
   readonly state: string;
   readonly error?: string | undefined;
+  readonly problem?: { readonly code: string } | undefined;
   readonly inputs: readonly string[];
   readonly rejectedTopic?: string | undefined;
   readonly statement: string;
   readonly replacement?: { readonly statement: string } | undefined;
 }
+
+/** What `EXPLAIN` tells of a statement. Its `type` is `none` if it changes nothing. */
+export interface ViewChange {
+  readonly type: string;
+  readonly warnings: readonly string[];
+}
+
+export interface Answer {
+  /** The first column. */
+  readonly lines: readonly string[];
+  readonly change: ViewChange | undefined;
+}
+
+type Rows = readonly (readonly unknown[])[];
+/** What the batches return at their end. */
+type Summary = { readonly viewChange?: ViewChange };
 
 /** A `SqlClient` of `@odradek/sql` is one. Its errors have an SQLSTATE as their `code`. */
 export interface ViewService {
@@ -19,7 +36,7 @@ export interface ViewService {
   run(
     statement: string,
     options: { readonly signal: AbortSignal; readonly onWarning: (message: string) => void },
-  ): Promise<{ readonly batches: AsyncIterable<readonly (readonly unknown[])[]> }>;
+  ): Promise<{ readonly batches: AsyncIterable<Rows> }>;
 }
 
 /** No connection, too busy, and shutting down. */
@@ -32,17 +49,16 @@ export function listViews(
   return service.views(signal).catch(asClientError);
 }
 
-/** Resolves with the first column. The warnings are left out, since the plan has them from `EXPLAIN`. */
-export async function runStatement(
+/** The warnings are left out, since the plan has them from `EXPLAIN`. */
+export function runStatement(
   service: ViewService,
   statement: string,
   signal: AbortSignal,
-): Promise<string[]> {
-  const batches = await service
+): Promise<Answer> {
+  return service
     .run(statement, { signal, onWarning: () => undefined })
-    .then((result) => Array.fromAsync(result.batches))
+    .then(({ batches }) => answerOf(batches[Symbol.asyncIterator]()))
     .catch(asClientError);
-  return batches.flat().map(([first]) => String(first));
 }
 
 export function sqlStateOf(error: unknown): string | undefined {
@@ -55,4 +71,12 @@ function asClientError(error: unknown): never {
   const state = sqlStateOf(error);
   if (state === undefined || !(error instanceof Error)) throw error;
   throw new ClientError(error.message, { cause: error, isRetriable: temporaryStates.has(state) });
+}
+
+async function answerOf(batches: AsyncIterator<Rows, Summary | undefined>): Promise<Answer> {
+  const lines: string[] = [];
+  let next = await batches.next();
+  for (; !next.done; next = await batches.next())
+    lines.push(...next.value.map(([first]) => String(first)));
+  return { lines, change: next.value?.viewChange };
 }

@@ -4,6 +4,7 @@ import { isTemporary } from '../context/waiting.ts';
 import { hasViews } from '../topics/views.ts';
 import type { Planning } from './plan.ts';
 import type { Resources, ViewResource as View } from './resources.ts';
+import { changeOf } from './view-change.ts';
 import { inOrder, namesIn, topicsOfView } from './view-order.ts';
 import {
   type ExistingView,
@@ -19,9 +20,6 @@ interface FoundViews {
 }
 
 const kindWords = { table: 'materialized view', stream: 'stream' } as const;
-/** With these, `EXPLAIN CREATE OR REPLACE` begins a line. */
-const UNCHANGED = 'Nothing changes';
-const WARNING = 'Warning: ';
 /** Wrong syntax and wrong options stay so, whatever becomes of the inputs. */
 const lastingStates: ReadonlySet<string | undefined> = new Set(['42601', '22023']);
 
@@ -76,18 +74,17 @@ async function planView(
   const statement = `CREATE OR REPLACE ${nameText(view)} ${definitionOf(view)}`;
   const names = new Set(namesIn(view.query));
   const awaited = [...plan.changedTopics].find((topic) => names.has(topic.toLowerCase()));
-  const lines = await runStatement(service, `EXPLAIN ${statement}`, signal).catch(
+  const answer = await runStatement(service, `EXPLAIN ${statement}`, signal).catch(
     (error: unknown) => {
       if (awaited === undefined || isTemporary(error) || lastingStates.has(sqlStateOf(error)))
         throw error;
       return undefined;
     },
   );
-  if (before !== undefined && lines?.[0]?.startsWith(UNCHANGED) === true) {
+  const change = answer && changeOf(answer);
+  if (before !== undefined && change?.type === 'none') {
     if (before.state === 'paused' || before.error !== undefined)
-      plan.notes.push(
-        `keep ${subject} (${before.state})${before.error ? `: ${before.error}` : ''}`,
-      );
+      plan.notes.push(`keep ${subject} (${before.state})${errorText(before)}`);
     return;
   }
   const unchecked = `it is only checked after the change of ${awaited}${before ? ', and may lose its state' : ''}`;
@@ -95,10 +92,10 @@ async function planView(
   plan.changes.push({
     title: `${before === undefined ? 'create' : 'replace'} ${subject}`,
     details:
-      before === undefined ? [] : [...differenceOf(before, view), ...(lines?.slice(0, 1) ?? [])],
-    warnings: lines?.flatMap((line) =>
-      line.startsWith(WARNING) ? line.slice(WARNING.length) : [],
-    ) ?? [unchecked],
+      before === undefined
+        ? []
+        : [...differenceOf(before, view), ...(answer?.lines.slice(0, 1) ?? [])],
+    warnings: change?.warnings ?? [unchecked],
     isRepeatable: true,
     run: () => runStatement(service, statement, signal),
   });
@@ -136,6 +133,11 @@ function planDrops(
     });
   };
   for (const view of doomed) add(view);
+}
+
+function errorText({ error, problem }: ExistingView): string {
+  if (!error) return '';
+  return problem === undefined ? `: ${error}` : `: ${error} [${problem.code}]`;
 }
 
 function nameText({ kind, name }: Pick<View, 'kind' | 'name'>): string {
