@@ -6,4 +6,5 @@ export { RestCatalog } from './catalog/rest-catalog.ts';
 export type { RestLogin } from './catalog/rest-client.ts';
 export { type OpenStore, storeOpener } from './catalog/stores.ts';
 export { copyTopic } from './copy/copy-topic.ts';
-export type { CopyHost, CopyOptions, Incident, Trouble } from './copy/options.ts';
+export type { CopyHost, CopyOptions, FailureCause, Incident, Trouble } from './copy/options.ts';
+export { type TableProblemCode, tableProblems } from './format/problems.ts';

@@ -7,7 +7,8 @@ export const tableFailed = problemKind({
   code: 'iceberg.table-not-written',
   severity: 'stalled',
   subject,
-  meaning: 'A table cannot be opened or written. The other tables of the task go on.',
+  meaning:
+    'A table cannot be opened or written. The other tables of the task go on. If the cause is known, a second problem has its code.',
   advice: 'The sink keeps trying, and goes on at the offsets in the table.',
 });
 

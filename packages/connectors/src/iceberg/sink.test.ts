@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -106,4 +106,23 @@ test('topics are divided among tasks, and a pattern finds those that come later'
     );
     assert.equal(worker.status('listed')?.tasks.length, 2);
   });
+});
+
+test('a table that is not written has the code of the cause beside the general one, until it works', async () => {
+  await worker.put('held', { ...base, topics: 'held' });
+  const metadata = join(folder, 'topics', 'held', 'metadata');
+  const foreign = join(metadata, '00001-a.metadata.json');
+  await mkdir(metadata, { recursive: true });
+  await writeFile(foreign, '{}');
+  await client.admin().createTopics([{ name: 'held', partitions: 1 }]);
+  await using producer = client.producer();
+  await producer.send({ topic: 'held', value: '{"id":1}' });
+  const hasCodes = (...codes: string[]) =>
+    eventually(() => {
+      const { problems = [] } = worker.status('held')?.tasks[0] ?? {};
+      assert.deepEqual(problems.map(({ code }) => code).sort(), codes);
+    });
+  await hasCodes('iceberg.needs-change', 'iceberg.table-not-written');
+  await rm(foreign);
+  await hasCodes();
 });

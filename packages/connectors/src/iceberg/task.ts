@@ -1,6 +1,12 @@
 /** One task of the Iceberg sink: a copy for each of its topics, and what the worker is told about them. */
 import { type BlockSinkTask, type Gauge, parseConfig } from '@odradek/connect';
-import { type CopyHost, copyTopic, fullName } from '@odradek/iceberg';
+import {
+  type CopyHost,
+  copyTopic,
+  type FailureCause,
+  fullName,
+  tableProblems,
+} from '@odradek/iceberg';
 import type { TableCondition } from '@odradek/operations/iceberg';
 import { pause } from '@odradek/world/node';
 import { clientOf } from '../registry/conversion.ts';
@@ -94,6 +100,14 @@ interface HostParts {
 }
 
 function hostOf(task: Task, { topic, table, failure, setGauges }: HostParts): CopyHost {
+  let lastCode: FailureCause['code'] | undefined;
+  const setCause = (cause: FailureCause | undefined): void => {
+    if (lastCode !== undefined && lastCode !== cause?.code)
+      task.setProblem({ definition: tableProblems[lastCode], subject: topic }, undefined);
+    if (cause !== undefined)
+      task.setProblem({ definition: tableProblems[cause.code], subject: topic }, cause.message);
+    lastCode = cause?.code;
+  };
   return {
     confirmOwnership: task.confirmOwnership,
     onRead: (partition, count, bad) =>
@@ -107,7 +121,10 @@ function hostOf(task: Task, { topic, table, failure, setGauges }: HostParts): Co
     beforeCommit: task.saveProblems,
     onCommitted: task.onStored,
     onIncident: (kind, message) => task.setProblem(incidents[kind](topic), message),
-    onTrouble: (kind, message) => task.setProblem(troubles[kind](topic), message),
+    onTrouble(kind, message, cause) {
+      task.setProblem(troubles[kind](topic), message);
+      if (kind === 'failed') setCause(cause);
+    },
     onCondition(condition) {
       setGauges(gaugesOf(condition, { topic, table }));
       const behind = `the table ${table} lacks records of ${topic}`;

@@ -11,7 +11,7 @@ import {
   parseJson,
   type TableMetadata,
 } from '../format/metadata.ts';
-import { TableError } from '../format/table-error.ts';
+import { TableError, TableFailure } from '../format/table-error.ts';
 import type { Catalog, Commit, LoadedTable, NewTable, TableName } from './catalog.ts';
 import { normalized, type OpenStore } from './stores.ts';
 import { afterCommit, withSchemaAndSpec } from './updates.ts';
@@ -46,7 +46,8 @@ export class DirectoryCatalog implements Catalog {
     if (number === undefined) return undefined;
     const where = `${this.#location}/${keyOf(number)}`;
     const bytes = await this.#store.get(keyOf(number));
-    if (bytes === undefined) throw new Error(`${where} was removed while it was read`);
+    if (bytes === undefined)
+      throw new TableFailure('iceberg.commit-conflict', `${where} was removed while it was read`);
     if (this.#current?.number !== number || Buffer.compare(bytes, this.#current.bytes) !== 0)
       this.#current = { number, bytes, metadata: checkedMetadata(jsonIn(bytes), where) };
     const { metadata } = this.#current;
@@ -95,7 +96,10 @@ export class DirectoryCatalog implements Catalog {
     // A writer that stood still for long may have created a version again that was removed as old.
     // Versions are removed in order, so its base is then gone too.
     if ((await this.#store.get(keyOf(before.number), { position: 0, length: 1 })) === undefined)
-      throw new Error(`${this.#location} has changed many times during a commit`);
+      throw new TableFailure(
+        'iceberg.commit-conflict',
+        `${this.#location} has changed many times during a commit`,
+      );
     this.#current = { number, bytes, metadata };
     await this.#hint(number);
     // The next commit tries again, and a store that refuses all deletes is reported by the sweep.

@@ -1,4 +1,5 @@
 /** Requests to a catalog server, with its login. Spec: Apache Iceberg's REST catalog API. */
+
 import {
   type HttpResponse,
   type HttpRoute,
@@ -8,6 +9,8 @@ import {
 import type { HttpLogin } from '@odradek/world/text';
 import * as z from 'zod/mini';
 import { jsonText, type Properties, parseJson } from '../format/metadata.ts';
+import type { TableProblemCode } from '../format/problems.ts';
+import { TableFailure } from '../format/table-error.ts';
 
 export type RestLogin =
   | { readonly kind: 'none' }
@@ -61,7 +64,10 @@ export class RestClient {
     const { json } = await this.#ask('GET', `${this.#base}/config${query}`, undefined, []);
     const { data } = serverConfig.safeParse(json);
     if (data === undefined)
-      throw new Error(`${this.#base} does not respond like Iceberg's REST catalog`);
+      throw new TableFailure(
+        'iceberg.catalog-refused',
+        `${this.#base} does not respond like Iceberg's REST catalog`,
+      );
     return (this.#config = { ...data.defaults, ...data.overrides });
   }
 
@@ -97,7 +103,7 @@ export class RestClient {
     const advice = UNAUTHORIZED.includes(status)
       ? '. Check the login: iceberg.catalog.credential or iceberg.catalog.token'
       : '';
-    throw new Error(`${refusalText(method, url, response)}${advice}`);
+    throw new TableFailure(codeOf(status), `${refusalText(method, url, response)}${advice}`);
   }
 
   async #login(): Promise<HttpLogin | undefined> {
@@ -110,12 +116,18 @@ export class RestClient {
       headers: { 'content-type': 'application/x-www-form-urlencoded' },
       body: String(new URLSearchParams({ grant_type: 'client_credentials', ...login.form })),
     });
+    // OAuth refuses a wrong client or scope with 400.
     if (response.status >= 300)
-      throw new Error(
+      throw new TableFailure(
+        response.status === 400 ? 'iceberg.catalog-denied' : codeOf(response.status),
         `${refusalText('POST', url, response)}. Check iceberg.catalog.credential and iceberg.catalog.scope`,
       );
     const { data } = issuedToken.safeParse(jsonIn(response));
-    if (data === undefined) throw new Error(`the response of ${url} has no access_token`);
+    if (data === undefined)
+      throw new TableFailure(
+        'iceberg.catalog-refused',
+        `the response of ${url} has no access_token`,
+      );
     const lifeMs = 1000 * (data.expires_in ?? Number.POSITIVE_INFINITY);
     this.#token = {
       token: data.access_token,
@@ -145,9 +157,20 @@ export class RestClient {
       });
     } catch (error) {
       if (!(error instanceof NoResponseError)) throw error;
-      throw new Error(`${method} ${url} failed: ${error.message}`, { cause: error });
+      throw new TableFailure(
+        'iceberg.catalog-unavailable',
+        `${method} ${url} failed: ${error.message}`,
+        { cause: error },
+      );
     }
   }
+}
+
+function codeOf(status: number): TableProblemCode {
+  if (UNAUTHORIZED.includes(status) || status === 403) return 'iceberg.catalog-denied';
+  return status >= 500 || status === 429
+    ? 'iceberg.catalog-unavailable'
+    : 'iceberg.catalog-refused';
 }
 
 function jsonIn({ body }: HttpResponse): unknown {

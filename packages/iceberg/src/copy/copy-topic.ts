@@ -8,6 +8,7 @@ import { pause } from '@odradek/world/node';
 import { fullName } from '../catalog/catalog.ts';
 import { TopicColumns } from '../rows/topic-columns.ts';
 import type { Keys } from '../writing/keys.ts';
+import { causeOf } from './failure-cause.ts';
 import { takeTable } from './opening.ts';
 import type { CopyOptions } from './options.ts';
 import { Session } from './session.ts';
@@ -43,9 +44,11 @@ export async function copyTopic(options: CopyOptions): Promise<void> {
     } catch (error) {
       if (signal.aborted) break;
       host.onTrouble('waiting', undefined);
+      const [code, { message }] = [causeOf(error), error as Error];
       host.onTrouble(
         'failed',
-        `the table ${fullName(options.name)} cannot be written: ${(error as Error).message}`,
+        `the table ${fullName(options.name)} cannot be written: ${message}`,
+        code && { code, message },
       );
       await pause(
         exponentialMs(copy.failureCount++, Math.min(WAIT_MS, intervalMs), RETRY_MS_MAX),

@@ -64,6 +64,7 @@ test('a task that was replaced cannot commit, or take the table back', async () 
   }
   await lake.send('fenced', ids(2));
   await says(old.troubles, /replaced/);
+  assert.deepEqual([...old.causes], ['iceberg.fenced']);
   await hasIds('fenced', 1);
   await copyOnce('fenced', 1, 2);
 });
@@ -384,13 +385,14 @@ test('a table without new records is repaired after a rollback, and a float is w
     .catalogOf('idle')
     .create({ schema, spec: { 'spec-id': 0, fields: [] }, properties: {} });
   await lake.fill('idle', json({ f: 0.5 }));
-  await using _copy = lake.copy('idle');
+  await using copy = lake.copy('idle');
   await has('idle', 'f', [0.5]);
   const first = (await lake.tableOf('idle'))!.metadata['current-snapshot-id'];
   await lake.send('idle', json({ f: 16777217.5 }));
   await has('idle', 'f', [0.5, 16777217.5]);
   await changeMetadata('idle', () => ({ 'current-snapshot-id': first }));
   await has('idle', 'f', [0.5, 16777217.5]);
+  assert.ok(copy.causes.has('iceberg.rolled-back'));
 });
 
 test('a copy of the folder of a table is refused, since its files are those of the original', async () => {

@@ -4,7 +4,7 @@ import type { RecordView } from '@odradek/wire/records';
 import type { Catalog, NewTable } from '../catalog/catalog.ts';
 import { currentSchema, NO_PARTITION_ID } from '../format/metadata.ts';
 import { partitionFieldsOf } from '../format/partition-spec.ts';
-import { TableError } from '../format/table-error.ts';
+import { TableError, TableFailure } from '../format/table-error.ts';
 import { recordColumns } from '../rows/names.ts';
 import { type Found, hasChangeEvents, type TopicColumns } from '../rows/topic-columns.ts';
 import { type Mode, type Progress, progressOf } from '../table/progress.ts';
@@ -45,7 +45,10 @@ export async function takeTable(
   }
   loaded = await catalog.load();
   if (loaded === undefined)
-    throw new Error('the catalog does not have the table that it has just created');
+    throw new TableFailure(
+      'iceberg.table-gone',
+      'the catalog does not have the table that it has just created',
+    );
   const table = new Table(catalog, loaded, options.openStore);
   parts.onTable(table);
   const { progress } = table;

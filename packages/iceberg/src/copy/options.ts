@@ -7,6 +7,7 @@ import type { Catalog, TableName } from '../catalog/catalog.ts';
 import type { OpenStore } from '../catalog/stores.ts';
 import type { Properties } from '../format/metadata.ts';
 import type { PartitionTerm } from '../format/partition-terms.ts';
+import type { TableProblemCode } from '../format/problems.ts';
 import type { BadRecord } from '../rows/batch.ts';
 
 export interface CopyOptions {
@@ -42,6 +43,12 @@ export type Incident = 'records-deleted' | 'rows-in-doubt' | 'table-replaced';
 /** What does not work for now. */
 export type Trouble = 'failed' | 'waiting' | 'rewriting' | 'unwatched' | 'untidy';
 
+export interface FailureCause {
+  /** A key of `tableProblems`. */
+  readonly code: TableProblemCode;
+  readonly message: string;
+}
+
 export interface CopyHost {
   /** Rejects if this task may have been replaced. */
   confirmOwnership(): Promise<void>;
@@ -50,8 +57,8 @@ export interface CopyHost {
   beforeCommit(): Promise<void>;
   onCommitted(recordCount: number): void;
   onIncident(kind: Incident, message: string): void;
-  /** Without a message, the trouble has ended. */
-  onTrouble(kind: Trouble, message: string | undefined): void;
+  /** Without a message, the trouble has ended. A failure has a `cause` if that is known. */
+  onTrouble(kind: Trouble, message: string | undefined, cause?: FailureCause): void;
   /** Undefined while it is unknown. */
   onCondition(condition: TableCondition | undefined): void;
 }

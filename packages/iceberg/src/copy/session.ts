@@ -8,6 +8,7 @@ import { some } from '@odradek/world/text';
 import { Content } from '../format/manifests.ts';
 import { currentSchema } from '../format/metadata.ts';
 import { allFields, type Field } from '../format/schema.ts';
+import { TableFailure } from '../format/table-error.ts';
 import type { BadRecord } from '../rows/batch.ts';
 import { Decoder } from '../rows/decoder.ts';
 import type { ColumnSources, TopicColumns } from '../rows/topic-columns.ts';
@@ -172,7 +173,10 @@ export class Session {
     const { partition, topicId = this.#parts.topic.id } = block;
     if (topicId !== this.#parts.topic.id) return false;
     if (block.offset < (this.#positions[partition]?.next ?? 0))
-      throw new Error(`${block.topic}-${partition} has lost records that were read already`);
+      throw new TableFailure(
+        'iceberg.topic-changed',
+        `${block.topic}-${partition} has lost records that were read already`,
+      );
     for (const records of recordsOf(block))
       for await (const batch of this.#decoder.batchesOf(records, partition)) {
         const bad = await this.#withoutReplaced(batch.bad, partition);

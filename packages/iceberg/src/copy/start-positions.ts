@@ -74,6 +74,7 @@ async function validPositions(
   if (reset === 'none')
     throw new TableError(
       `${cause}, so the table's offsets do not apply. Write to a new table, or set iceberg.offset.reset: by-time adds the records that are later than the table's last, and earliest adds all`,
+      'iceberg.topic-changed',
     );
   const isCopy = isSameTopic || verdicts.includes('same');
   const questions = topic.ranges.map(({ partition }) => ({

@@ -1,6 +1,8 @@
 /** What a copy asks the cluster about its topic. */
+
 import { isBrokerError, SpecialTime } from '@odradek/client';
 import { offsetsAt, type Range } from '@odradek/records';
+import { TableFailure } from '../format/table-error.ts';
 import type { CopyOptions } from './options.ts';
 
 export interface TopicState {
@@ -31,7 +33,10 @@ export async function topicStateOf({
   const ranges = description.partitions.map((_, partition) => {
     const [start, end] = [starts.get(partition), ends.get(partition)];
     if (start === undefined || end === undefined)
-      throw new Error(`${topic}-${partition} has no offsets now`);
+      throw new TableFailure(
+        'iceberg.topic-unavailable',
+        `${topic}-${partition} has no offsets now`,
+      );
     return { partition, start, end };
   });
   return { id: description.id, timeMs, ranges };

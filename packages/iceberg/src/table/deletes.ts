@@ -2,7 +2,9 @@
  * Deleted rows, by their positions: the only kind of delete that every reader knows. Each data file has at
  * most one delete file of ours, which the next delete replaces.
  */
+
 import { Content } from '../format/manifests.ts';
+import { TableFailure } from '../format/table-error.ts';
 import { integerAt } from '../format/transforms.ts';
 import { layoutOfFields } from '../parquet/layout.ts';
 import { type Leaf, viewOf } from '../parquet/leaf.ts';
@@ -99,7 +101,10 @@ export class Deletes {
     )) {
       const [paths, positions] = [rows.leafOf(PATH_ID), rows.leafOf(POSITION_ID)];
       if (paths === undefined || positions === undefined)
-        throw new Error(`${file.path} lacks the columns of a delete file`);
+        throw new TableFailure(
+          'iceberg.file-unreadable',
+          `${file.path} lacks the columns of a delete file`,
+        );
       for (let row = 0, at = 0; row < rows.count; row++, at = paths.endOf(at)) {
         const path = paths.values.toString('utf8', at + 4, paths.endOf(at));
         const own = byPath.get(path) ?? [];

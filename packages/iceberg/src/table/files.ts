@@ -1,7 +1,9 @@
 /** The files of one table, by their locations. The names of those that we write say who wrote them. */
+
 import type { ByteRange, ObjectStore } from '@odradek/world';
 import { normalized, type OpenStore } from '../catalog/stores.ts';
 import type { Properties, TableMetadata } from '../format/metadata.ts';
+import { TableFailure } from '../format/table-error.ts';
 
 export interface OwnName {
   readonly epoch: number;
@@ -28,7 +30,11 @@ export class Files {
   async read(path: string, range?: ByteRange): Promise<Buffer> {
     const [store, key] = this.#placeOf(path);
     const bytes = await store.get(key, range);
-    if (bytes === undefined) throw new Error(`the table refers to ${path}, which does not exist`);
+    if (bytes === undefined)
+      throw new TableFailure(
+        'iceberg.file-unreadable',
+        `the table refers to ${path}, which does not exist`,
+      );
     return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 

@@ -50,6 +50,7 @@ export function progressOf(metadata: TableMetadata): Progress | undefined {
   if (progress.sequence > (currentSnapshot(metadata)?.['sequence-number'] ?? 0))
     throw new TableError(
       `the table was rolled back to a snapshot whose offsets are unknown. Roll it to a snapshot of the sink; or remove the table's property ${PROGRESS} to add the whole topic again`,
+      'iceberg.rolled-back',
     );
   return progress;
 }

@@ -21,6 +21,7 @@ import {
   type TableMetadata,
 } from '../format/metadata.ts';
 import type { Field } from '../format/schema.ts';
+import { TableFailure } from '../format/table-error.ts';
 import type { PartitionValue } from '../format/transforms.ts';
 import { compressionOf } from '../parquet/compression.ts';
 import { rowGroupsOf } from '../parquet/file-reader.ts';
@@ -123,7 +124,10 @@ export class Table {
         return true;
       }
       if (attempt === ATTEMPTS_MAX)
-        throw new Error(`other writers have changed the table during each of ${attempt} commits`);
+        throw new TableFailure(
+          'iceberg.commit-conflict',
+          `other writers have changed the table during each of ${attempt} commits`,
+        );
       await sleep(Math.random() * exponentialMs(attempt, 10, 1000));
     }
   }
@@ -131,11 +135,10 @@ export class Table {
   async refresh(): Promise<Base> {
     const loaded = await this.#catalog.load();
     if (loaded?.metadata['table-uuid'] !== this.metadata['table-uuid'])
-      throw new Error('the table was dropped or replaced');
+      throw new TableFailure('iceberg.table-gone', 'the table was dropped or replaced');
     const { metadata, access } = loaded;
     const progress = progressOf(metadata);
-    if (progress?.sequence !== this.#progress?.sequence)
-      throw new Error(this.#changeText(progress));
+    if (progress?.sequence !== this.#progress?.sequence) throw this.#failureFor(progress);
     [this.metadata, this.files.access, this.#loadedMs] = [metadata, access, performance.now()];
     const manifests = await this.contents.manifestsOf(currentSnapshot(metadata));
     return { metadata, manifests, files: await this.contents.filesOf(manifests) };
@@ -170,9 +173,13 @@ export class Table {
         isWanted,
       );
     } catch (error) {
-      throw new Error(`cannot read ${path} as Parquet: ${(error as Error).message}`, {
-        cause: error,
-      });
+      throw new TableFailure(
+        'iceberg.file-unreadable',
+        `cannot read ${path} as Parquet: ${(error as Error).message}`,
+        {
+          cause: error,
+        },
+      );
     }
   }
 
@@ -225,12 +232,18 @@ export class Table {
     };
   }
 
-  #changeText(found: Progress | undefined): string {
+  #failureFor(found: Progress | undefined): TableFailure {
     if (found === undefined || found.sequence < (this.#progress?.sequence ?? 0))
-      return 'the table was rolled back';
+      return new TableFailure('iceberg.rolled-back', 'the table was rolled back');
     return found.epoch > this.#epoch
-      ? `another task, of the connector ${found.writer}, has taken the table`
-      : 'a commit has succeeded, although the catalog did not confirm it';
+      ? new TableFailure(
+          'iceberg.fenced',
+          `another task, of the connector ${found.writer}, has taken the table`,
+        )
+      : new TableFailure(
+          'iceberg.commit-unconfirmed',
+          'a commit has succeeded, although the catalog did not confirm it',
+        );
   }
 }
 

@@ -57,6 +57,7 @@ function startCopy(
 ) {
   const stopping = new AbortController();
   const troubles = new Map<string, string>();
+  const causes = new Set<string>();
   const [incidents, bad]: [string[], string[]] = [[], []];
   const state = { isOwner: true };
   const running = copyTopic({
@@ -78,8 +79,11 @@ function startCopy(
       beforeCommit: async () => undefined,
       onCommitted: () => undefined,
       onIncident: (kind, message) => void incidents.push(`${kind}: ${message}`),
-      onTrouble: (kind, message) =>
-        void (message ? troubles.set(kind, message) : troubles.delete(kind)),
+      onTrouble(kind, message, cause) {
+        if (message) troubles.set(kind, message);
+        else troubles.delete(kind);
+        if (cause) causes.add(cause.code);
+      },
       onCondition: () => undefined,
     },
     ...given,
@@ -88,7 +92,7 @@ function startCopy(
     stopping.abort();
     return running;
   };
-  return { troubles, incidents, bad, state, stop, [Symbol.asyncDispose]: stop };
+  return { troubles, causes, incidents, bad, state, stop, [Symbol.asyncDispose]: stop };
 }
 
 export function json(...values: unknown[]): Sent[] {
