@@ -51,7 +51,8 @@ export function remoteWorker(options: WorkerChoice): AskWorker {
         const isTemporary = isStarting || [409, 502, 503, 504].includes(error.status);
         throw isTemporary ? new WorkerUnavailable(error.message) : new ClientError(error.message);
       }
-      const mayHaveTls = url.startsWith('http:') && /hang up|ECONNRESET/.test(String(error));
+      const isReset = error instanceof Error && 'code' in error && error.code === 'ECONNRESET';
+      const mayHaveTls = url.startsWith('http:') && isReset;
       throw new WorkerUnavailable(
         `no Connect worker answers at ${url}: ${error}`,
         mayHaveTls

@@ -104,7 +104,7 @@ export const groupOperations = {
       const { admin } = session;
       const lags = await lagRows(admin, await describe(admin, id), await session.topics.get());
       const before = new Map(lags.map((each) => [keyOf(each), each.committed]));
-      const { offsets, warnings } = await planReset(
+      const { offsets, warnings, pastEnd } = await planReset(
         admin,
         id,
         await existingPartitions(admin, topics),
@@ -112,9 +112,11 @@ export const groupOperations = {
       );
       return {
         // The wording is that of Kafka's tool, which is wrong for a time after the last message.
-        warnings: warnings.map((text) =>
-          text.replace('is empty', 'has no message from that time on'),
-        ),
+        warnings:
+          pastEnd?.map(
+            ({ topic, partition }) =>
+              `Partition ${partition} from topic ${topic} has no message from that time on. Falling back to latest known offset.`,
+          ) ?? warnings,
         offsets: offsets.map((each) => ({ ...each, before: before.get(keyOf(each)) ?? null })),
       };
     },

@@ -3,7 +3,7 @@
 import { type Admin, ClientError, type TopicPartition } from '@odradek/client';
 import { minInSyncOf } from '@odradek/operations/topics';
 import { type Affected, nameOf, type Patient, respondingIds, type Symptoms } from './check.ts';
-import { absentVoters, awaitedVoters, stoppedBrokersOf } from './health.ts';
+import { absentVoters, awaitedControllers, stoppedBrokersOf } from './health.ts';
 
 /** The largest batch that a topic takes by default. */
 const BATCH_BYTES = 1024 * 1024;
@@ -135,9 +135,9 @@ export async function checkQuorum(patient: Patient): Promise<Symptoms> {
   );
   return {
     VoterAbsent: Array.from(absent, ([id, text]) => ({ text, names: { ID: id } })),
-    ControllerNotVoting: (await awaitedVoters(patient, quorum)).map((text) => ({
+    ControllerNotVoting: (await awaitedControllers(patient, quorum)).map(({ id, text }) => ({
       text,
-      names: { ID: /\d+/.exec(text)?.[0] ?? 'ID' },
+      names: { ID: id },
     })),
     ControllerBehind: behind.map(({ id }) => `controller ${id}`),
   };

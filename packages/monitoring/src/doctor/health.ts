@@ -54,14 +54,22 @@ export function absentVoters({
   return absent;
 }
 
+/** `awaitedControllers`, each as a sentence. */
+export async function awaitedVoters(
+  patient: Patient,
+  quorum: QuorumDescription,
+): Promise<string[]> {
+  return (await awaitedControllers(patient, quorum)).map(({ text }) => text);
+}
+
 /**
- * The running controllers that should be voters and are not, each as a sentence. A controller with a
+ * The running controllers that should be voters and are not. A controller with a
  * new disk is one of them from the removal of its old voter until it is added again.
  */
-export async function awaitedVoters(
+export async function awaitedControllers(
   { admin, how, brokers, silent, fencedIds }: Patient,
   { voters, observers }: QuorumDescription,
-): Promise<string[]> {
+): Promise<{ id: number; text: string }[]> {
   const voting = new Set(voters.map(({ id }) => id));
   const running = new Set(brokers.map(({ id }) => id));
   const described = await admin.describeConfigs(
@@ -78,9 +86,10 @@ export async function awaitedVoters(
       )
       .map(({ name }) => Number(name));
   const automatic = brokersWith(AUTO_JOIN, 'true');
-  const joining = automatic.map(
-    (id) => `controller ${id} has ${AUTO_JOIN}=true, but is not a voter yet`,
-  );
+  const joining = automatic.map((id) => ({
+    id,
+    text: `controller ${id} has ${AUTO_JOIN}=true, but is not a voter yet`,
+  }));
   // Any other controller may be a spare, unless the quorum would survive one more failure with it.
   if (voters.length % 2 === 1) return joining;
   const nowMs = Math.max(...voters.map(({ lastFetchMs }) => lastFetchMs));
@@ -94,10 +103,10 @@ export async function awaitedVoters(
     .difference(new Set(automatic));
   return [
     ...joining,
-    ...Array.from(
-      controllers,
-      (id) => `controller ${id} follows the quorum, but is not one of its ${voters.length} voters`,
-    ),
+    ...Array.from(controllers, (id) => ({
+      id,
+      text: `controller ${id} follows the quorum, but is not one of its ${voters.length} voters`,
+    })),
   ];
 }
 

@@ -21,6 +21,8 @@ export interface ResetPlan {
   readonly offsets: readonly PlannedOffset[];
   /** Messages about adjusted offsets. */
   readonly warnings: readonly string[];
+  /** Only for a time: the partitions without a record from then on. All warnings are about these. */
+  readonly pastEnd?: readonly TopicPartition[];
 }
 
 /** Why no plan is possible. */
@@ -124,6 +126,7 @@ async function atTime(
       ({ topic, partition }) =>
         `Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.`,
     ),
+    pastEnd: none.map(({ topic, partition }) => ({ topic, partition })),
   };
 }
 
