@@ -17,16 +17,19 @@ test('each problem has a code of its own, and advice', () => {
   }
 });
 
-test('our own plugins report only problems that the reference has', () => {
-  const paths = globSync('packages/{connect,connectors}/src/**/*.ts', { cwd: root });
+test('our own parts report only problems that the reference has', () => {
+  const paths = globSync('packages/*/src/**/*.ts', { cwd: root });
   const sources = paths
     .filter((path) => !path.endsWith('.test.ts'))
     .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
-  const withKeys = sources.filter(({ text }) => /setProblem(\?\.)?\(\s*['"`]/.test(text));
+  const withKeys = sources.filter(({ text }) => /\bsetProblem(\?\.)?\(\s*['"`]/.test(text));
   assert.deepEqual(
     withKeys.map(({ path }) => path),
     [],
   );
   const defined = sources.flatMap(({ text }) => text.match(/= problemKind\(/g) ?? []);
-  assert.equal(definitions.length, defined.length);
+  const listed = sources
+    .filter(({ text }) => text.includes('= problemCatalog('))
+    .flatMap(({ text }) => text.match(/^ {2}'[a-z]+\.[a-z-]+': {$/gm) ?? []);
+  assert.equal(definitions.length, defined.length + listed.length);
 });
