@@ -67,10 +67,11 @@ async function recordCountOf({ client }: Platform, topic: string): Promise<numbe
 
 /** The last event of each row must have its values, under the names that its columns had then. */
 function compareEvents(history: History, events: readonly Shown[], way: string): void {
-  type Event = { readonly after?: Record<string, unknown> | null } | null;
-  const afters = events.flatMap(
-    ({ value }) => ((value?.['payload'] ?? value) as Event)?.after ?? [],
-  );
+  type Row = Record<string, unknown>;
+  const afters = events.flatMap(({ value }) => {
+    const event = (value?.['payload'] ?? value) as { after: Row | null } | null;
+    return event?.after ? [event.after] : [];
+  });
   for (const row of history.rows) {
     const after = afters.findLast(({ ref }) => ref === refOf(row)) ?? {};
     for (const field of history.newest.fields) {
@@ -120,7 +121,9 @@ async function readInConsole({ urls }: Platform, topic: string): Promise<Shown[]
     .flatMap((line) => JSON.parse(line).messages ?? []);
   const shown = (content: Content) => {
     if (content === null || content.format === 'hex') return content && undefined;
-    return ['schema', 'json'].includes(content.format) ? JSON.parse(content.text) : content.text;
+    return content.format === 'schema' || content.text.startsWith('{')
+      ? JSON.parse(content.text)
+      : content.text;
   };
   return messages.map(({ timestamp, key, value }) => ({
     timestamp,

@@ -1,6 +1,7 @@
 /** One seed: its topic, the view and the Iceberg table that follow it, and the comparison of their rows with the model. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import type { ViewStatus } from '@odradek/sql';
 import { eventually } from '@odradek/world/testing';
 import { creationOf, migrationOf, statementOf } from './database.ts';
 import { AMOUNT, canonical, History, LABEL, REF, refOf, type Value } from './model.ts';
@@ -18,6 +19,8 @@ export class Trial {
   readonly events: string[] = [];
   readonly #platform: Platform;
   readonly #name: string;
+  /** That of the view, without its options. */
+  #statement = '';
   #timeMs = Date.now() - 60_000;
 
   constructor(platform: Platform, seed: number) {
@@ -36,7 +39,7 @@ export class Trial {
     await this.#write();
     if (this.history.isCaptured) await this.#startCapture();
     await this.#compareLatest();
-    await this.#run(this.#viewStatement());
+    await this.#run((this.#statement = this.#viewStatement()));
     await ask(
       `${urls.connect}/connectors/table-${this.#name}/config`,
       {
@@ -123,7 +126,8 @@ export class Trial {
 
   /** `ids` are those of the fields in the first columns. */
   async #rowsOf(query: string, ids: readonly number[]): Promise<Value[][]> {
-    const rows = await this.#platform.sql.query(query);
+    // A view warns if it has just failed, which its status then says.
+    const rows = await this.#platform.sql.query(query, [], { onWarning: () => undefined });
     const fieldAt = (index: number) => this.history.field(ids[index] ?? REF);
     return sorted(
       rows.map((row) => Object.values(row).map((value, index) => canonical(fieldAt(index), value))),
@@ -143,7 +147,7 @@ export class Trial {
     const { history } = this;
     const name = `view_${this.#name}`;
     const status = (await this.#platform.sql.views()).find((view) => view.name === name);
-    if (status?.state === 'failed') await this.#carryOutRemedy(status.error ?? '');
+    if (status?.state === 'failed') await this.#carryOutRemedy(status);
     assert.equal(status?.state, 'running', status?.error ?? 'the view runs');
     // A database does not say for which rows it has sent the loss of a column.
     const hasLabel = !history.isCaptured || history.isPresent(LABEL);
@@ -165,17 +169,21 @@ export class Trial {
   }
 
   /** Only a refusal that the history explains has one. Neither may cost the view its state. */
-  async #carryOutRemedy(error: string): Promise<void> {
+  async #carryOutRemedy({ error = '', problem }: ViewStatus): Promise<void> {
     const { history } = this;
     const isLost = !history.isPresent(LABEL);
     // If a captured table has renamed one column and dropped the next, the view may name either.
-    if (/no longer has the field.*missing_fields/.test(error)) assert.ok(isLost, error);
-    else
+    if (problem?.code === 'view.field-missing') assert.ok(isLost, error);
+    else {
       assert.ok(
-        /out of the range of INTEGER.*CREATE OR REPLACE takes the types/.test(error) &&
-          history.field(AMOUNT).type === 'long',
+        problem?.code === 'view.value-misfit' && history.field(AMOUNT).type === 'long',
         error,
       );
+      const isOutdated =
+        this.#statement !== this.#viewStatement() ||
+        (isLost && !this.events.includes('missing_fields'));
+      assert.ok(isOutdated, 'a view whose statement still holds takes a wider type by itself');
+    }
     const lost = history
       .field(LABEL)
       .names.map((name) => (history.isCaptured ? `after.${name}` : name));
@@ -183,6 +191,7 @@ export class Trial {
     const [plan] = await this.#platform.sql.query(`EXPLAIN ${statement}`);
     assert.match(String(plan?.['QUERY PLAN']), /^The state is kept/);
     await this.#run(statement);
+    this.#statement = this.#viewStatement();
     this.events.push(isLost ? 'missing_fields' : 'wider type');
   }
 

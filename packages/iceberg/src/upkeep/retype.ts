@@ -2,9 +2,11 @@
  * Gives a column of integers or decimals a type that Iceberg has no promotion to. JSON has one kind of number,
  * and databases change their columns. The column gets a new id, and every data file is written again.
  */
+
 import { decimalText } from '@odradek/records';
 import { Content } from '../format/manifests.ts';
 import { decimalOf, type Field } from '../format/schema.ts';
+import { TableFailure } from '../format/table-error.ts';
 import { integerAt } from '../format/transforms.ts';
 import { layoutOf, primitiveOf } from '../parquet/layout.ts';
 import { Leaf, viewOf } from '../parquet/leaf.ts';
@@ -52,7 +54,10 @@ export async function retype(
     const count = newest.files.filter(({ content }) => content === Content.data).length;
     const isSameSchema = newest.metadata['current-schema-id'] === before['current-schema-id'];
     if (change === undefined || count !== sources.length || !isSameSchema)
-      throw new Error('another writer has changed the table while a column got a new type');
+      throw new TableFailure(
+        'iceberg.commit-conflict',
+        'another writer has changed the table while a column got a new type',
+      );
     return { ...change, fields };
   });
 }

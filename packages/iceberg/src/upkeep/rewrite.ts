@@ -1,5 +1,7 @@
 /** Replaces data files by new ones with the same rows. It yields often, so that records need not wait for it. */
+
 import { Content } from '../format/manifests.ts';
+import { TableFailure } from '../format/table-error.ts';
 import type { FileWriter } from '../parquet/file-writer.ts';
 import { type Rows, runsOf } from '../parquet/rows.ts';
 import type { LiveFile } from '../table/contents.ts';
@@ -45,7 +47,10 @@ export async function* rewritten(
       yield;
     }
     if (first !== source.rowCount)
-      throw new Error(`${source.path} has ${first} rows, but the table says ${source.rowCount}`);
+      throw new TableFailure(
+        'iceberg.file-unreadable',
+        `${source.path} has ${first} rows, but the table says ${source.rowCount}`,
+      );
   }
   const [place] = sources;
   const result =

@@ -2,9 +2,11 @@
  * Keeps the latest row of each key. A commit looks up the changed keys in all data files, whose keys are kept
  * in memory. These follow from the files alone, so merges and other writers need no bookkeeping.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { Content } from '../format/manifests.ts';
 import { currentSchema } from '../format/metadata.ts';
+import { TableFailure } from '../format/table-error.ts';
 import { type Rows, runsOf } from '../parquet/rows.ts';
 import { Action, type Batch } from '../rows/batch.ts';
 import type { KeyDefaults } from '../rows/key-defaults.ts';
@@ -168,7 +170,10 @@ export class UpsertingWriter implements RowWriter {
     let first = 0;
     for await (const rows of this.#table.rowsOf(file, (column) => isAmong(columns, column))) {
       if (rows.layout.columns.some(({ id }) => id < 0))
-        throw new Error(`${file.path} has no field ids, so its keys cannot be found. Rewrite it`);
+        throw new TableFailure(
+          'iceberg.needs-change',
+          `${file.path} has no field ids, so its keys cannot be found. Rewrite it`,
+        );
       readKeys(rows, columns, keys, first);
       first += rows.count;
     }

@@ -16,6 +16,9 @@ const problem = z.object({
   /** All workers stop a version that has `failed`. The other two concern the worker that tells them. */
   type: z.enum(['failed', 'retrying', 'stalled']),
   message: z.string(),
+  /** A key of `viewProblems`, or one of a later release. Release 0.4.0 stores neither of these two. */
+  code: z.optional(z.string()),
+  details: z.optional(z.record(z.string(), z.union([z.string(), z.number()]))),
   worker: z.string(),
   atMs: z.number(),
   /** The offsets up to which records were deleted unread, by `topic-partition`. */

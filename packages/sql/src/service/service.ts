@@ -27,6 +27,7 @@ import type { AuditEvent, SqlOptions } from './options.ts';
 import { Slots } from './slots.ts';
 import { type Request, type ServiceParts, Statement } from './statement.ts';
 import { SubscriptionSlots } from './subscription-slots.ts';
+import { Widening } from './widening.ts';
 import { WorkerChild } from './worker/worker-child.ts';
 
 interface Listeners {
@@ -54,8 +55,13 @@ export class SqlService implements Sessions {
       slots: new Slots({ total, perUser: this.needsLogin ? Math.max(1, total - 1) : total }),
       subscriptions: new SubscriptionSlots(options.limits.subscriptionsMax),
       engines: new EnginePool(report),
-      worker: new WorkerChild({ ...own, onViews }),
+      worker: new WorkerChild({
+        ...own,
+        onViews,
+        onCatalogChange: () => widening.onCatalogChange(),
+      }),
     };
+    const widening = new Widening(this.#parts);
   }
 
   get runsViews(): boolean {

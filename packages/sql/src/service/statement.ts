@@ -5,16 +5,17 @@ import { join } from 'node:path';
 import type { Report } from '@odradek/world';
 import { assert } from '@odradek/world/assert';
 import type { CatalogChange, StoredCatalog } from '../catalog/stored-catalog.ts';
-import { planOf, type StoredView, shapeOfView } from '../catalog/stored-view.ts';
+import { planOf, type StoredView, shapeOfView, type ViewVersion } from '../catalog/stored-view.ts';
 import { commandOf } from '../engine/commands.ts';
 import type { Output, Task } from '../engine/messages.ts';
 import type { ViewCommand } from '../engine/view-commands.ts';
-import { clientOf, registryOf } from '../model/access.ts';
+import { type Access, clientOf, registryOf } from '../model/access.ts';
 import { sqlErrorOf } from '../model/failure.ts';
 import type { StatementOptions, Summary, Visitor } from '../model/session.ts';
 import { SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
 import type { EnginePool } from './engine-pool.ts';
 import { installEngine } from './installation.ts';
+import { ownAccessOf } from './lifecycle/parts.ts';
 import type { ViewResult } from './lifecycle/statements.ts';
 import type { Logins } from './logins.ts';
 import type { AuditEvent, SqlOptions } from './options.ts';
@@ -37,6 +38,8 @@ export interface ServiceParts {
 
 export interface Request extends StatementOptions, Pick<Task, 'goal' | 'statement'> {
   readonly visitor: Visitor;
+  /** Set if the service itself replaces this version, for its owner. */
+  readonly widened?: ViewVersion;
 }
 
 const STATEMENT_LENGTH_MAX = 1024 * 1024;
@@ -55,7 +58,7 @@ export class Statement {
   constructor(parts: ServiceParts, request: Request) {
     this.#parts = parts;
     this.#request = request;
-    this.#user = parts.logins.userOf(request.visitor.login);
+    this.#user = request.widened?.owner ?? parts.logins.userOf(request.visitor.login);
   }
 
   async *outputs(): AsyncGenerator<Output, Summary> {
@@ -129,19 +132,21 @@ export class Statement {
   /** Once it has begun to change a view, it is not canceled. */
   async #aboutViews(command: ViewCommand): Promise<AsyncGenerator<Output, Summary>> {
     const { headOf, isChange, runViewCommand } = await import('./lifecycle/statements.ts');
-    const { goal, visitor, parameters = [] } = this.#request;
-    const { options, logins } = this.#parts;
+    const { goal, visitor, parameters = [], widened } = this.#request;
+    const { options } = this.#parts;
     if ('name' in command) this.#topics.add(command.name);
     if (goal === 'description') return outputsOf(headOf(command), {});
     if (isChange(command)) this.#checkWritable();
     if (parameters.length > 0)
       throw new SqlError(sqlStates.invalidParameter, 'This statement takes no parameters.');
-    const access = await logins.accessOf(visitor.login);
+    const access = await this.#access();
     await using client = clientOf(access);
     const isService = visitor.login === undefined && options.userClient === undefined;
+    const principal = isService ? undefined : `User:${this.#user}`;
     const actor = {
       user: this.#user,
-      principal: isService ? undefined : `User:${this.#user}`,
+      principal: widened ? widened.principal : principal,
+      widened,
       admin: client.admin(),
       registry: registryOf(access),
     };
@@ -151,6 +156,11 @@ export class Statement {
       return planned;
     });
     return outputsOf(headOf(command), result);
+  }
+
+  #access(): Promise<Access> {
+    const { widened, visitor } = this.#request;
+    return widened ? ownAccessOf(this.#parts) : this.#parts.logins.accessOf(visitor.login);
   }
 
   async #apply(change: CatalogChange): Promise<void> {
@@ -185,17 +195,16 @@ export class Statement {
   }
 
   async #task(): Promise<{ task: Task; views: ReadonlyMap<string, StoredView> }> {
-    const { options, logins, catalog, report } = this.#parts;
+    const { options, catalog, report } = this.#parts;
     const {
       goal,
       statement,
-      visitor,
       parameters = [],
       timeZone = 'UTC',
       badRecords = 'fail',
     } = this.#request;
     const [access, { tables: declared, views }] = await Promise.all([
-      logins.accessOf(visitor.login),
+      this.#access(),
       catalog.contents(),
       installEngine(report, (activity) =>
         this.#request.onProgress?.({ readCount: 0, totalCount: 0, activity }),
@@ -238,7 +247,7 @@ export class Statement {
 
   /** A description that succeeds has shown no record, and is followed by its statement. */
   #audit(result: Summary | SqlError, rowCount: number): void {
-    const { goal, statement, visitor } = this.#request;
+    const { goal, statement, visitor, widened } = this.#request;
     const isFailure = result instanceof SqlError;
     if (goal === 'description' && !isFailure) return;
     // With logins, a topic that the ACLs hide looks like one that does not exist.
@@ -248,7 +257,7 @@ export class Statement {
     this.#parts.audit({
       user: this.#user,
       address: visitor.address,
-      statement,
+      statement: widened ? `/* by the SQL service */ ${statement}` : statement,
       topics: [...this.#topics],
       outcome: isFailure ? (isDenied ? 'denied' : 'failed') : 'done',
       rowCount: isFailure ? rowCount : result.rowCount,

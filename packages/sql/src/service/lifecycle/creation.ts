@@ -35,6 +35,7 @@ import { missingRight } from './owner-rights.ts';
 import type { Actor, OwnParts } from './parts.ts';
 import {
   changesNothing,
+  checkOnlyWider,
   checkReaders,
   type Draft,
   narrowerKeysOf,
@@ -145,6 +146,7 @@ export class Creation {
     const draft = await this.#draft(name, plan);
     checkOthers(contents, name, draft, plan);
     const old = view && { view, replacement: replacementOf(view, draft, plan, cutTopics) };
+    if (this.#actor.widened) checkOnlyWider(this.#actor.widened, old, plan);
     const topics = await this.#topics(name, view, plan, registry);
     await this.#checkOwner(name, draft);
     const all = [...planWarnings(plan), ...warnings];

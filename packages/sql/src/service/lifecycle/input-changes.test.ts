@@ -18,6 +18,7 @@ const untilFailed = (name: string, cause: RegExp) =>
     const view = (await session.views()).find((each) => each.name === name);
     assert.equal(view?.state, 'failed');
     assert.match(view.error ?? '', cause);
+    return [view.problem?.code, view.problem?.details];
   });
 
 async function sendAvro(
@@ -47,11 +48,6 @@ suite('views whose inputs change', () => {
 
     await sendAvro('sales', { id: 'long', n: 'int' }, { id: 3e9, n: 5 });
     await sendAvro('sales', { id: 'long', n: 'int' }, { id: 1, n: 1 });
-    await untilFailed('sold', /CREATE OR REPLACE takes the types/);
-    assert.match(
-      await run(`CREATE OR REPLACE MATERIALIZED VIEW sold AS ${query}`),
-      /^The state is kept/,
-    );
     await untilRows(session, 'FROM sold ORDER BY id', [
       ['1', '3'],
       ['3000000000', '5'],
@@ -60,7 +56,10 @@ suite('views whose inputs change', () => {
     assert.deepEqual(await rowsOf(session, keys), [['2', '0']]);
 
     await sendAvro('sales', { id: 'long' }, { id: 1 });
-    await untilFailed('sold', /no longer has the field n\..*missing_fields = 'n'/);
+    const lost = await untilFailed('sold', /no longer has the field n\..*missing_fields = 'n'/);
+    assert.deepEqual(lost, ['view.field-missing', { topic: 'sales', field: 'n' }]);
+    const shown = (await rowsOf(session, 'SHOW VIEWS')).find(([name]) => name === 'sold');
+    assert.equal(shown?.at(-1), 'view.field-missing');
     await assert.rejects(
       run(`CREATE OR REPLACE MATERIALIZED VIEW sold AS ${query} HAVING id > 0`),
       /no longer has the field n,/,
@@ -71,6 +70,28 @@ suite('views whose inputs change', () => {
       ['1', '3'],
       ['7', null],
     ]);
+  });
+
+  test('a view that would change in more than its types waits for its owner', async () => {
+    await admin.createTopics([{ name: 'parcels', partitions: 1 }]);
+    await sendAvro('parcels', { id: 'int' }, { id: 1 });
+    const statement = "STREAM all_parcels AS SELECT COLUMNS('^(id|owner)$') FROM parcels";
+    await run(`CREATE ${statement}`);
+    await untilRows(session, 'SELECT id FROM all_parcels', [[1]]);
+    await registry.request('PUT', '/config/parcels-value', { compatibility: 'NONE' });
+    await sendAvro('parcels', { id: 'long', owner: 'string' }, { id: 3e9, owner: 'secret' });
+    await eventually(() => {
+      const attempt = cluster.audited.find((each) =>
+        /by the SQL service.*all_parcels/.test(each.statement ?? ''),
+      );
+      assert.equal(attempt?.outcome, 'failed');
+    });
+    assert.deepEqual(await untilFailed('all_parcels', /CREATE OR REPLACE takes the types/), [
+      'view.value-misfit',
+      { topic: 'parcels', partition: 0, offset: 1, column: 'id' },
+    ]);
+    await run(`CREATE OR REPLACE ${statement}`);
+    await untilRows(session, 'SELECT id FROM all_parcels ORDER BY id', [['1'], ['3000000000']]);
   });
 
   test('a rebuild from an input that has lost counted records needs its name', async () => {

@@ -3,6 +3,9 @@ import type { Admin } from '@odradek/client';
 import { RegistryClient } from '@odradek/client/schema-registry';
 import type { Report } from '@odradek/world';
 import type { StoredCatalog } from '../../catalog/stored-catalog.ts';
+import type { ViewVersion } from '../../catalog/stored-view.ts';
+import type { Access } from '../../model/access.ts';
+import { plainSaslOf } from '../logins.ts';
 import type { SqlOptions } from '../options.ts';
 
 /** What both a service and its worker have. */
@@ -17,6 +20,8 @@ export interface Actor {
   readonly user: string;
   /** `undefined` if the user has the identity of the service. */
   readonly principal: string | undefined;
+  /** Set if the service acts for the owner of this version. Then only its types may become wider. */
+  readonly widened?: ViewVersion | undefined;
   readonly admin: Admin;
   readonly registry: RegistryClient | undefined;
 }
@@ -24,6 +29,14 @@ export interface Actor {
 export function ownRegistryOf({ options, stopping }: OwnParts): RegistryClient | undefined {
   const { registry } = options;
   return registry && new RegistryClient({ ...registry, auth: loginOf(options), signal: stopping });
+}
+
+export async function ownAccessOf({ options }: OwnParts): Promise<Access> {
+  const { sasl: _, ...client } = options.client;
+  const login = loginOf(options);
+  const auth = typeof login?.token === 'function' ? { token: await login.token() } : login;
+  const registry = options.registry && { ...options.registry, auth };
+  return { client, sasl: await plainSaslOf(options.client), registry };
 }
 
 /** A registry that takes the logins of users also takes that of the service. */

@@ -7,13 +7,14 @@ import {
   planOf,
   type StoredView,
   type ViewVersion,
+  versionIdOf,
   versionsOf,
 } from '../../catalog/stored-view.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { type Column, columnsText, quotedName, type SqlType, typeText } from '../../model/types.ts';
 import { hasState } from '../../views/plan/explain.ts';
 import { type Plan, storedText } from '../../views/plan/plan.ts';
-import { hasSameState } from '../../views/plan/same-state.ts';
+import { hasSameState, isOnlyWider } from '../../views/plan/same-state.ts';
 import { usedFieldsOf } from '../../views/plan/used-fields.ts';
 import type { NarrowerKey } from '../../views/records/output-encoder.ts';
 import { keyColumns } from '../../views/records/output-schemas.ts';
@@ -136,6 +137,22 @@ export function replaced(
             },
           },
   };
+}
+
+/** What nobody has asked for must not change the view's columns, masks or history, or undo another statement. */
+export function checkOnlyWider(
+  failed: ViewVersion,
+  old: { readonly view: StoredView; readonly replacement: Replacement } | undefined,
+  plan: Plan,
+): void {
+  const before = planOf(failed);
+  const isAsItWas =
+    old?.view.phase.type === 'steady' && versionIdOf(old.view.current) === versionIdOf(failed);
+  if (isAsItWas && old.replacement === 'keeps state' && before && isOnlyWider(before, plan)) return;
+  throw new SqlError(
+    sqlStates.notSupported,
+    'The types of its inputs are not wider, or something else would change as well.',
+  );
 }
 
 /** A reader would go on with nulls in a column that is gone. */

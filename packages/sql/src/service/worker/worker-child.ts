@@ -15,6 +15,8 @@ import type { WorkerMessages } from './view-process.ts';
 interface Parts extends OwnParts {
   /** Called once the catalog is read, and when the answer changes. */
   onViews(hasViews: boolean): void;
+  /** Only called in a service that runs views. */
+  onCatalogChange(): void;
 }
 
 /** For committing, saving the stores and leaving the groups. */
@@ -97,6 +99,7 @@ export class WorkerChild {
 
   #adjust(): void {
     const { views, unreadableViews } = this.#parts.catalog.known;
+    if (this.isEnabled && !this.#parts.stopping.aborted) this.#parts.onCatalogChange();
     const hasViews = views.size + unreadableViews.size > 0;
     if (hasViews === this.#hasViews || this.#parts.stopping.aborted) return;
     this.#hasViews = hasViews;

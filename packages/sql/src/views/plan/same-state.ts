@@ -32,6 +32,13 @@ export function hasSameState(
   );
 }
 
+/** Whether both plans have the same state and the same results, but for the width of their types. */
+export function isOnlyWider(old: Plan, next: Plan): boolean {
+  const rules = { nameOf: foldCase, isWidthFree: true, hasFields: true };
+  const [before, after] = [old, next].map(({ output }) => storedText(normalized(output, rules)));
+  return before === after && hasSameState(old, next, { hasSkipped: false });
+}
+
 /** `undefined` if one name stands for a field that is renamed, and for one that is not. */
 function renamesOf(old: Plan, next: Plan): Renames | undefined {
   const renames = new Map<string, string>();
