@@ -92,8 +92,10 @@ export class RunningTask {
 
   /** Whether records wait to be processed, here or on the broker. */
   get hasBacklog(): boolean {
+    const { consumer } = this.#parts;
+    // A timer may ask during a rebalance, when the consumer has lost a partition and the task has not ended yet.
     return this.inputs.some(
-      (input) => !input.isEmpty || (this.#parts.consumer.lag(input) ?? 0) > 0,
+      (input) => !input.isEmpty || !consumer.isAssigned(input) || (consumer.lag(input) ?? 0) > 0,
     );
   }
 
