@@ -8,6 +8,7 @@ export {
   missingAmong,
   type NeededFields,
 } from './changes/following.ts';
+export { TOMBSTONES_KEPT_MS, tombstoneLifeMsOf } from './changes/key-forms.ts';
 export { KeyKinds } from './changes/key-kinds.ts';
 export {
   type Builder,

@@ -1,5 +1,5 @@
 /** Finds or creates the table of a topic, and takes it. */
-import { sampleOf } from '@odradek/records';
+import { sampleOf, tombstoneLifeMsOf } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
 import type { Catalog, NewTable } from '../catalog/catalog.ts';
 import { currentSchema, NO_PARTITION_ID } from '../format/metadata.ts';
@@ -38,8 +38,9 @@ export async function takeTable(
   if (mode === undefined) {
     const { records } = await sampleOf(options.client, options.topic, topic.ranges);
     if (!records.some((record) => record.hasValue)) return undefined;
-    const found = await columns.find(records);
+    const found = await columns.find(records, { isSampleOfTopic: true });
     mode = await modeOf(options, found);
+    if (mode !== 'append' && found.mayOutliveTombstones) await noteRevivedRows(options, records);
     if (loaded === undefined)
       await catalog.create(newTable(options, columns, { found, mode, records }));
   }
@@ -86,6 +87,16 @@ async function modeOf(options: CopyOptions, found: Found): Promise<Mode> {
       `the sink may not see whether ${options.topic} is compacted. Grant DescribeConfigs, or set iceberg.tables.upsert-mode-enabled`,
     );
   return policy?.includes('compact') ? 'latest' : 'append';
+}
+
+async function noteRevivedRows(options: CopyOptions, sample: readonly RecordView[]): Promise<void> {
+  const settings = await topicSettingsOf(options);
+  const lifeMs = settings && tombstoneLifeMsOf(settings);
+  if (lifeMs !== undefined && sample.some(({ timestamp }) => timestamp < Date.now() - lifeMs))
+    options.host.onIncident(
+      'rows-in-doubt',
+      `the keys of ${options.topic} were written with several schemas, which compaction takes for different keys, so the table may begin with rows whose tombstones have expired`,
+    );
 }
 
 function newTable(

@@ -70,8 +70,8 @@ export class Evolution {
       const old =
         same ??
         unwanted((source) => hint?.names.includes(source) === true) ??
-        // Another field of the message may have taken its former name.
-        hint?.numbered?.names.map((former) => free.get(former)).find(Boolean);
+        // Another field may have taken its former name.
+        hint?.known?.names.map((former) => free.get(former)).find(Boolean);
       const column = () =>
         columnNameFor(
           name,
@@ -87,7 +87,7 @@ export class Evolution {
           hint?.inner,
           pathTo(parent, field.name),
         );
-      } else if (this.#isWidening || isFormerName(name, hints, existing)) continue;
+      } else if (this.#isWidening || isFormerName(name, hints, existing, wantedNames)) continue;
       else if (this.#rules.dropped.get(parent)?.includes(name)) continue;
       else if (column() === name && this.#mustWait(type, pathTo(parent, name)))
         this.waiting.set(parent, [...(this.waiting.get(parent) ?? []), name]);
@@ -193,11 +193,17 @@ function renamed(field: Field, name: string, source: string): Field {
   return { id, name, required, type, ...commentOf(name, source, holdsJson(field)) };
 }
 
-/** Records of an old schema must not bring back a column that was renamed. */
-function isFormerName(name: string, hints: Hints, fields: readonly Field[]): boolean {
-  if (hints.some(({ column, numbered }) => column === name && numbered)) return false;
+/** Records of an old schema must not bring back a column that was renamed. Beside the present name, the former one is a new field. */
+function isFormerName(
+  name: string,
+  hints: Hints,
+  fields: readonly Field[],
+  wanted: ReadonlySet<string>,
+): boolean {
   return hints.some(
     ({ column, names }) =>
-      names.includes(name, 1) && fields.some((field) => sourceOf(field) === column),
+      names.includes(name, 1) &&
+      !wanted.has(column) &&
+      fields.some((field) => sourceOf(field) === column),
   );
 }

@@ -72,11 +72,14 @@ export class TopicColumns {
   }
 
   /** The hints are those of all records so far. */
-  async find(records: readonly RecordView[]): Promise<Found> {
+  async find(records: readonly RecordView[], { isSampleOfTopic = false } = {}): Promise<Found> {
     if (performance.now() - (this.#declared?.readMs ?? -Infinity) > DECLARATION_AGE_MS_MAX)
       this.#declared = { columns: await this.#sources.declared(), readMs: performance.now() };
     const declared = new Declarations(this.#declared?.columns ?? []);
-    const shapes = await shapesOf({ ...this.#sources, columns: declared.ofParts }, records);
+    const shapes = await shapesOf(
+      { ...this.#sources, columns: declared.ofParts, isSampleOfTopic },
+      records,
+    );
     const key = withFieldNames(shapes.key, this.#hints.key);
     const value = withFieldNames(shapes.value, this.#hints.value);
     this.#hints = { key: key.hints, value: value.hints };
@@ -85,6 +88,7 @@ export class TopicColumns {
       key,
       value: declared.appliedTo(value),
       source: first && carriesSchema(first) ? 'schemas' : shapes.source,
+      mayOutliveTombstones: shapes.mayOutliveTombstones,
       declared,
       isValueBinary: value.type.kind === 'blob',
       hasKeys: records.some((record) => record.hasKey),

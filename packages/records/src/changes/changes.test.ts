@@ -233,3 +233,50 @@ test('a field of Protobuf is known by its number, unless the numbers are only pl
     assert.deepEqual(await read(shapeOf(...schemas), [sample]), [expected], versions.join(' / '));
   }
 });
+
+test('an old record keeps its meaning when a later version changes a default, or reuses a name', async () => {
+  const price = { name: 'price', type: 'int' };
+  const net = { name: 'net', type: 'int', aliases: ['price'] };
+  const currency = (fallback: string) => ({ name: 'currency', type: 'string', default: fallback });
+  for (const [later, expected] of [
+    [
+      [
+        [price, currency('EUR')],
+        [price, currency('USD')],
+      ],
+      "{'price': 1, 'currency': EUR}",
+    ],
+    [
+      [
+        [net],
+        [
+          { ...net, aliases: [] },
+          { ...price, default: 0 },
+        ],
+      ],
+      "{'net': 1, 'price': 0}",
+    ],
+    [[[net, { ...price, default: 0 }]], "{'net': 1, 'price': 0}"],
+  ] as const) {
+    const versions = await Promise.all([[price], ...later].map((fields) => avro(...fields)));
+    const sample = { writer: versions[0], payload: Buffer.of(2) };
+    assert.deepEqual(await read(shapeOf(...versions), [sample]), [expected]);
+  }
+});
+
+test('a key is the same after a value of its enum was renamed', async () => {
+  const versions = await Promise.all(
+    ['EU', 'EUROPE'].map((name) =>
+      schemaOf(
+        'PROTOBUF',
+        `syntax = "proto3"; message Place { Region region = 1; enum Region { NONE = 0; ${name} = 1; } }`,
+      ),
+    ),
+  );
+  const samples = versions.map((writer) => ({ writer, payload: Buffer.of(0, 8, 1) }));
+  const target = builderOf({ kind: 'blob' });
+  for (const { writer, payload } of samples)
+    identityDecoder(writer, versions, target)(payload, 0, payload.length);
+  assert.equal(target.keyAt(0), target.keyAt(1));
+  assert.deepEqual(await read(shapeOf(...versions), samples, 'v.region'), ['EU', 'EUROPE']);
+});

@@ -13,7 +13,14 @@ import {
 import { Misfit } from '../columns/misfit.ts';
 import { connectDraft } from '../formats/connect/schema.ts';
 import { type Decode, decoderOf } from '../formats/decoder.ts';
-import { type Draft, firstOf, mergedAll, shapeOf, withFirstDefaults } from '../formats/draft.ts';
+import {
+  type Draft,
+  firstOf,
+  mergedAll,
+  shapeOf,
+  withFirstDefaults,
+  withFirstSymbols,
+} from '../formats/draft.ts';
 import { Envelopes } from '../formats/json/envelope.ts';
 import { fromJsonText } from '../formats/json/reader.ts';
 import { messageAt, messageIndexesOf } from '../formats/protobuf/messages.ts';
@@ -98,7 +105,7 @@ function draftIdentity(
   kind: string,
 ): Decode {
   const prefix = Buffer.from(kind).toString('latin1');
-  const draft = withFirstDefaults(merged);
+  const draft = withFirstSymbols(withFirstDefaults(merged));
   const { type, hints } = shapeOf(draft);
   const builder = builderOf(comparableType(type));
   const decode = decoderOf(writer, builder, hints);

@@ -2,7 +2,7 @@
 
 import { type Column, DECIMAL_DIGITS_MAX, type ScalarKind, type SqlType } from '../model/types.ts';
 import { isCapturedRow, matchFields } from './field-identity.ts';
-import { type FieldDefault, type FieldHint, foldCase, type Hints } from './hints.ts';
+import { type FieldDefault, type FieldHint, foldCase, type Hints, type Symbols } from './hints.ts';
 
 export type Scalar = Exclude<SqlType, { kind: 'list' | 'map' | 'struct' }>;
 
@@ -36,6 +36,10 @@ export interface DraftField {
   /** Protobuf's, by which a field is known again after it was renamed. */
   readonly number?: number;
   readonly default?: FieldDefault | undefined;
+  /** The numbers and names of a Protobuf enum. */
+  readonly symbols?: Symbols;
+  /** Those that count in place of a writer's own. */
+  readonly keptSymbols?: Symbols | undefined;
   /** Set if the newest of the merged schemas lacks it. */
   readonly isGone?: boolean;
   /** From the oldest of the merged schemas that has it. */
@@ -173,10 +177,14 @@ function structShape(draft: StructDraft): Shape {
     const { type, hints: inner } = shapeOf(field.type);
     fields.push({ name: column, type });
     const names = [name, ...former.filter((each) => !present.has(each))];
-    const { number } = field;
-    const numbered = hasReusedName && number !== undefined && { number, names: field.names };
-    if (column !== name || names.length > 1 || field.default || inner || numbered)
-      hints.push({ column, names, default: field.default, inner, ...(numbered && { numbered }) });
+    const { number, keptSymbols: symbols } = field;
+    const isTold = hasReusedName && (number !== undefined || !field.isGone);
+    const rare = {
+      ...(isTold && { known: { number, names: field.names } }),
+      ...(symbols && { symbols }),
+    };
+    if (column !== name || names.length > 1 || field.default || inner || isTold || symbols)
+      hints.push({ column, names, default: field.default, inner, ...rare });
   }
   return { type: { kind: 'struct', fields }, hints: hints.length > 0 ? hints : undefined };
 }
@@ -191,7 +199,18 @@ function mergedStructs(older: StructDraft, newer: StructDraft, isRow: boolean): 
       return { ...old, first, isGone: true, ...(isSameRecord && { default: undefined }) };
     const names = [...new Set([...field.names, ...old.names])] as [string, ...string[]];
     const type = merged(old.type, field.type, isCapturedRow(older, old));
-    return { ...old, ...field, names, type, first, isGone: false };
+    // What an old record means must not change with a later default.
+    const fallback = isSameRecord && !old.isGone ? old.default : field.default;
+    return {
+      ...old,
+      ...field,
+      names,
+      type,
+      first,
+      default: fallback,
+      isGone: false,
+      ...(field.symbols && { symbols: { ...field.symbols, ...old.symbols } }),
+    };
   });
   const added = newer.fields.filter((field) => !matches.includes(field));
   return { ...older, ...newer, fields: [...fields, ...added] };
@@ -201,7 +220,7 @@ export function firstOf(field: DraftField): NonNullable<DraftField['first']> {
   return field.first ?? { name: field.names[0], default: field.default };
 }
 
-/** For keys, whose bytes must mean the same after a later schema has changed a default. */
+/** For keys, whose bytes must mean the same after a later schema has removed a field. */
 export function withFirstDefaults(draft: Draft): Draft {
   if (draft.kind !== 'struct') return draft;
   const fields = draft.fields.map((field) => ({
@@ -210,6 +229,33 @@ export function withFirstDefaults(draft: Draft): Draft {
     type: withFirstDefaults(field.type),
   }));
   return { ...draft, fields };
+}
+
+/** For the identity of keys, which must not change when the value of an enum is renamed. */
+export function withFirstSymbols(draft: Draft): Draft {
+  if (draft.kind !== 'struct') return draft;
+  const fields = draft.fields.map((field) => ({
+    ...field,
+    keptSymbols: field.symbols,
+    type: withFirstSymbols(field.type),
+  }));
+  return { ...draft, fields };
+}
+
+/** The fields of `writer`, with the former names that the merged schemas up to it know. */
+export function withFormerNames(writer: Draft, known: Draft): Draft {
+  if (writer.kind === 'list' && known.kind === 'list')
+    return { ...writer, items: withFormerNames(writer.items, known.items) };
+  if (writer.kind === 'map' && known.kind === 'map')
+    return { ...writer, values: withFormerNames(writer.values, known.values) };
+  if (writer.kind !== 'struct' || known.kind !== 'struct') return writer;
+  const fields = writer.fields.map((field) => {
+    const same = known.fields.find(({ names, isGone }) => !isGone && names[0] === field.names[0]);
+    return same
+      ? { ...field, names: same.names, type: withFormerNames(field.type, same.type) }
+      : field;
+  });
+  return { ...writer, fields };
 }
 
 /** Gives text to the fields that have only been null in a sample, since most conditions on them are for text. */

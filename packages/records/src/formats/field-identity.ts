@@ -31,16 +31,20 @@ export function matchFields(
     return field;
   };
   const hasNames = older.name !== undefined && newer.name !== undefined;
-  // A number counts before a name, which another field may have taken.
+  // A number or an alias counts before a name, which another field may have taken.
+  const marked = newer.fields.filter(
+    ({ number, names }) => number !== undefined || names.length > 1,
+  );
   const hasNumbers = older.name === newer.name && !isRenumbered(older, newer);
-  const byNumber = older.fields.map(({ number }) =>
-    hasNumbers && number !== undefined
-      ? take(left.values().find((field) => field.number === number))
-      : undefined,
-  );
-  const byName = older.fields.map(
-    ({ names }, index) => byNumber[index] ?? take(left.get(names[0])),
-  );
+  const oldNames = new Set(older.fields.map(({ names }) => names[0]));
+  const byMark = older.fields.map(({ number, names: [name] }) => {
+    const isIt = (field: DraftField): boolean =>
+      number === undefined
+        ? hasNames && field.names.includes(name, 1) && !oldNames.has(field.names[0])
+        : hasNumbers && field.number === number;
+    return take(marked.find((field) => isIt(field) && left.has(field.names[0])));
+  });
+  const byName = older.fields.map(({ names }, index) => byMark[index] ?? take(left.get(names[0])));
   const matches = older.fields.map((old, index) => {
     const isRenamed = ({ names }: DraftField): boolean =>
       names.some((name) => old.names.includes(name));

@@ -13,9 +13,14 @@ export interface FieldHint {
   readonly names: readonly string[];
   readonly default?: FieldDefault | undefined;
   readonly inner?: Hints | undefined;
-  /** Set if a name has stood for several fields of a Protobuf message. `names` are all that this one had. */
-  readonly numbered?: { readonly number: number; readonly names: readonly string[] } | undefined;
+  /** Set if a name has stood for several fields of the record: all names that this one had, and its number in Protobuf. */
+  readonly known?: { readonly number?: number | undefined; readonly names: readonly string[] };
+  /** For an enum of Protobuf, the names that count in place of a writer's own. */
+  readonly symbols?: Symbols;
 }
+
+/** By number. */
+export type Symbols = Readonly<Record<number, string>>;
 
 /** The value in records that were written before their type had the field. */
 export interface FieldDefault {
@@ -41,11 +46,11 @@ export class FieldMatcher {
   readonly #exact = new Map<string, Match | undefined>();
   readonly #folded = new Map<string, Match>();
   readonly #unread: Set<string>;
-  readonly #numbered: Hints;
+  readonly #withReusedNames: Hints;
 
   constructor({ type, unreadFields }: StructBuilder, hints: Hints = []) {
     this.#unread = unreadFields;
-    this.#numbered = hints.filter(({ numbered }) => numbered);
+    this.#withReusedNames = hints.filter(({ known }) => known);
     // A declared column may have another case, or a former name.
     const byName = new Map([
       ...hints.flatMap((hint) =>
@@ -87,8 +92,15 @@ export class FieldMatcher {
   ): (number | undefined)[] {
     const candidates = fields.flatMap((names, field) => {
       const [present = ''] = names;
-      const hint = this.#numbered.find(
-        ({ numbered }) => numbered?.number === numbers[field] && numbered?.names.includes(present),
+      // Without numbers, a name is a field's former one if the schema has no other name of that field.
+      const hint = this.#withReusedNames.find(
+        ({ known: { number, names: all } = { names: [] } }) => {
+          if (number !== undefined) return number === numbers[field] && all.includes(present);
+          return (
+            all.includes(present, 1) &&
+            fields.every(([name = '']) => name === present || !all.includes(name))
+          );
+        },
       );
       if (hint !== undefined)
         return this.hints.includes(hint)

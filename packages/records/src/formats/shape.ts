@@ -31,6 +31,8 @@ export interface Evidence {
   /** Those of the subject, the oldest first. */
   readonly versions: readonly ParsedSchema[];
   readonly samples: readonly Sample[];
+  /** The schema that holds now, if that is an earlier version, as after a change that was undone. */
+  readonly present?: ParsedSchema | undefined;
   /** Set if the samples may be numbers, or else have the schema of another topic. */
   readonly isUnsure?: boolean;
 }
@@ -122,10 +124,11 @@ function isEnvelope(envelopes: Envelopes, payload: Buffer): boolean {
 }
 
 /** The oldest first. */
-function schemaDrafts({ versions, samples }: Evidence): Draft[] {
+function schemaDrafts({ versions, samples, present }: Evidence): Draft[] {
   const texts = new Set(versions.map(({ text }) => text));
   const writers = new Set(samples.flatMap(({ writer }) => writer ?? []));
   const schemas = [...[...writers].filter(({ text }) => !texts.has(text)), ...versions];
+  if (present !== undefined) schemas.push(present);
   if (schemas.length === 0) return [];
   const messages = messageNames(samples);
   const drafts = schemas.flatMap((schema) => draftsOf(schema, messages));

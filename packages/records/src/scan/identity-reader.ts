@@ -1,5 +1,4 @@
 /** Gives each key the bytes by which it is told from others. */
-import type { RegistryClient } from '@odradek/client/schema-registry';
 import type { ParsedSchema } from '@odradek/schemas';
 import type { RecordView } from '@odradek/wire/records';
 import { identityDecoder, plainIdentityDecoder } from '../changes/key-identity.ts';
@@ -8,17 +7,16 @@ import { Misfit } from '../columns/misfit.ts';
 import type { Decode } from '../formats/decoder.ts';
 import { PartReader, UnknownSchema } from './part-reader.ts';
 import type { PartShape } from './shapes.ts';
-import { type SchemaId, versionsOf } from './writers.ts';
 
 /** A key that can never be decoded is known by its bytes. One whose schema is missing is a bad record, since the schema may come back. */
 export class IdentityReader extends PartReader {
   declare readonly builder: BytesBuilder;
   readonly #hasSchemas: boolean;
-  #versions: readonly ParsedSchema[] = [];
 
   constructor({ type, hasSchemaIds, schemas }: PartShape) {
     // No text begins with the byte of an id, so a topic may change from text to a schema at any time.
     super('key', { type: { kind: 'blob' }, hasSchemaIds: hasSchemaIds || type.kind === 'varchar' });
+    this.needsVersions = true;
     this.#hasSchemas = schemas !== undefined;
     this.plain = plainIdentityDecoder(this.builder);
   }
@@ -33,16 +31,7 @@ export class IdentityReader extends PartReader {
     }
   }
 
-  override async load(
-    registry: RegistryClient | undefined,
-    topic: string,
-    id: SchemaId,
-  ): Promise<void> {
-    if (registry !== undefined) this.#versions = await versionsOf(registry, `${topic}-key`);
-    await super.load(registry, topic, id);
-  }
-
   protected override decoderOf(schema: ParsedSchema): Decode {
-    return identityDecoder(schema, this.#versions, this.builder);
+    return identityDecoder(schema, this.versions, this.builder);
   }
 }

@@ -7,7 +7,7 @@ import { type FieldWatch, followerOf } from '../changes/following.ts';
 import { type Builder, builderOf } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
 import { checked, type Decode, decoderOf, type Follow } from '../formats/decoder.ts';
-import type { Draft } from '../formats/draft.ts';
+import { type Draft, mergedAll, withFormerNames } from '../formats/draft.ts';
 import { draftsOf } from '../formats/schema-drafts.ts';
 import type { PartShape } from './shapes.ts';
 import {
@@ -16,6 +16,7 @@ import {
   payloadStart,
   type RecordPart,
   type SchemaId,
+  versionsOf,
   writerSchema,
 } from './writers.ts';
 
@@ -52,6 +53,9 @@ export class PartReader {
   readonly #follow: Follow | undefined;
   /** For a record that names no schema. */
   protected plain: Decode;
+  /** Those of the subject, the oldest first. They are loaded with each schema, if they are needed. */
+  protected versions: readonly ParsedSchema[] = [];
+  protected needsVersions: boolean;
   readonly #decoders = new Map<SchemaId, Decode>();
 
   constructor(
@@ -64,6 +68,7 @@ export class PartReader {
     this.builder = builderOf(shape.type);
     this.#shape = shape;
     this.#idHeader = Buffer.from(idHeaderOf(part));
+    this.needsVersions = needed !== undefined && shape.schemas !== undefined;
     const follow = followerOf(shape, needed);
     this.#follow =
       onSchema === undefined
@@ -100,14 +105,24 @@ export class PartReader {
     const reason = registry
       ? 'which the registry does not have'
       : 'but the SQL service has no schema registry';
-    this.addSchema(id, await writerSchema(registry, id, `${topic}-${this.part}`), reason);
+    const subject = `${topic}-${this.part}`;
+    if (registry !== undefined && this.needsVersions)
+      this.versions = await versionsOf(registry, subject);
+    this.addSchema(id, await writerSchema(registry, id, subject), reason);
   }
 
   protected decoderOf(schema: ParsedSchema): Decode {
     const { hints, schemas } = this.#shape;
     const message = schemas?.newest.kind === 'struct' ? schemas.newest.name : undefined;
-    const [draft] = this.#follow ? draftsOf(schema, new Set([message ?? ''])) : [];
-    const followed = draft && this.#follow?.(draft);
+    const draftsIn = (each: ParsedSchema) => draftsOf(each, new Set([message ?? '']));
+    const [draft] = this.#follow ? draftsIn(schema) : [];
+    // Only a version in between may have the alias that tells of a rename.
+    const earlier = this.versions.slice(
+      0,
+      this.versions.findIndex(({ text }) => text === schema.text) + 1,
+    );
+    const followed =
+      draft && this.#follow?.(withFormerNames(draft, mergedAll(earlier.flatMap(draftsIn))));
     return checked(
       decoderOf(schema, this.builder, followed ? followed.hints : hints),
       followed?.check,

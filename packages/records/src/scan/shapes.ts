@@ -5,6 +5,8 @@ export interface Shapes {
   readonly key: PartShape;
   /** The fields of a struct are columns. Any other type is the column `_value`. */
   readonly value: PartShape;
+  /** Set if records may outlive their tombstones, since compaction takes two forms of a key for two keys. */
+  readonly mayOutliveTombstones?: boolean | undefined;
   /** Of the columns that are not declared. */
   readonly source: 'schemas' | 'records';
 }

@@ -37,11 +37,12 @@ export async function describeTable(
     return { ...viewParts(view), topic, extent, maskedFields: maskedFieldsOf(topic, maskRules) };
   const { records, hasAppendTimes } = await sampleOf(client, topic, extent.ranges);
   const columns = declared.get(topic) ?? [];
-  const { key, value, source } = await shapesOf(
+  const { key, value, source, mayOutliveTombstones } = await shapesOf(
     {
       registry,
       topic,
       columns,
+      isSampleOfTopic: true,
       adjustSampled: (found, part) => withFormerTypes(found, { topic, part }, formerPlan),
     },
     records,
@@ -52,6 +53,7 @@ export async function describeTable(
     key: withFormerIdentity(key, topic, formerPlan),
     value,
     source,
+    mayOutliveTombstones,
     declaredColumns: columns.map(({ name }) => name),
     maskedFields: [
       ...withOtherNames(maskedFieldsOf(topic, maskRules), hints),

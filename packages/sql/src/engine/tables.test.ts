@@ -328,3 +328,48 @@ test('a key whose schema is missing is a bad record, and no other key', async ()
     /offset 1: it names the schema 2313, which the registry does not have/,
   );
 });
+
+test('latest() warns if compaction can bring a deleted row back', async () => {
+  const keyed = (type: string, id: number, value: string | null) => {
+    const schema = { type: 'struct', fields: [{ field: 'id', type }] };
+    return { key: JSON.stringify({ schema, payload: { id } }), value };
+  };
+  const warningsOf = async (topic: string, id: number, configs = {}) => {
+    const records = [keyed('int32', 1, '{"n":1}'), keyed('int64', id, null)];
+    await cluster.fill(topic, records, 1, { 'cleanup.policy': 'compact', ...configs });
+    return (await resultOf(session, `SELECT n FROM latest(${topic})`)).warnings.join();
+  };
+  const [, kept] =
+    /comes back.*delete.retention.ms=(\d+)/.exec(await warningsOf('revived', 1)) ?? [];
+  assert.ok(kept);
+  assert.equal(await warningsOf('kept_for_long', 1, { 'delete.retention.ms': kept }), '');
+  assert.equal(await warningsOf('other_keys', 3e9), '');
+});
+
+test('a captured column has its first name again when its rename is undone', async () => {
+  const registry = new RegistryClient({ url: cluster.server.registryUrl });
+  const records = [];
+  for (const name of ['a', 'c', 'a']) {
+    const row = {
+      type: 'record',
+      name: 'Value',
+      fields: [name, 'z'].map((each) => ({ name: each, type: 'int', default: 0 })),
+    };
+    const fields = [
+      { name: 'after', type: row },
+      { name: 'source', type: 'int' },
+      { name: 'op', type: 'string' },
+    ];
+    const { id } = await registry.register('undone-value', {
+      schema: JSON.stringify({ type: 'record', name: 'Envelope', fields }),
+    });
+    const index: number = records.length;
+    records.push({
+      key: `${index}`,
+      timestamp: 1000 + index,
+      value: Buffer.of(0, 0, 0, 0, id, 2 * index, 0, 0, 2, 0x63),
+    });
+  }
+  await cluster.fill('undone', records);
+  assert.deepEqual(await rows('SELECT a FROM latest(undone) ORDER BY a'), [[0], [1], [2]]);
+});

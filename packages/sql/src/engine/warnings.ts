@@ -1,9 +1,12 @@
 /** The reasons why a result may lack something that its user expects. */
 import { type Admin, ClientError } from '@odradek/client';
+import { TOMBSTONES_KEPT_MS, tombstoneLifeMsOf } from '@odradek/records';
 import { some } from '@odradek/world/text';
 import { quotedName } from '../model/types.ts';
 import type { TopicSource } from '../scan/topic-source.ts';
 import type { BoundTopic } from './binder.ts';
+
+type Settings = ReadonlyMap<string, string | null>;
 
 const counted = (count: number, noun: string) =>
   `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
@@ -23,7 +26,8 @@ export async function warningsAbout(
         .some((name) => declaredColumns.includes(name)),
   );
   const deletedCount = extent.ranges.reduce((sum, { start }) => sum + start, 0);
-  const policy = latest.size > 0 ? await cleanupPolicyOf(admin, topic) : '';
+  const settings = latest.size > 0 ? await settingsOf(admin, topic) : undefined;
+  const policy = latest.size > 0 ? settings?.get('cleanup.policy') : '';
   return [
     skippedCount > 0 &&
       `Skipped ${counted(skippedCount, 'record')} of ${topic} that did not fit the columns. The first is at ${firstSkipped}`,
@@ -39,16 +43,19 @@ export async function warningsAbout(
     latest.has('as of') &&
       policy?.includes('compact') === true &&
       `${topic} is compacted, so a row that was changed after the given time may be missing.`,
+    warningAboutKeys({ table, latest }, settings),
   ].filter((warning) => warning !== false);
 }
 
 /** What a new view cannot see of a topic. */
 export async function findingsAboutInput(
   admin: Admin,
-  { table: { topic, extent }, latest }: BoundTopic,
+  { table, latest }: BoundTopic,
 ): Promise<{ topic: string; isCut: boolean; warnings: string[] }> {
+  const { topic, extent } = table;
   const deletedCount = extent.ranges.reduce((sum, { start }) => sum + start, 0);
-  const policy = (await cleanupPolicyOf(admin, topic)) ?? 'delete';
+  const settings = await settingsOf(admin, topic);
+  const policy = settings?.get('cleanup.policy') ?? 'delete';
   const isCut = deletedCount > 0 && policy.includes('delete');
   const warnings = [
     isCut &&
@@ -56,15 +63,29 @@ export async function findingsAboutInput(
     latest.size === 0 &&
       policy.includes('compact') &&
       `${topic} is compacted, so the view begins without the records that later ones have replaced. latest(${quotedName(topic)}) does not depend on those.`,
+    warningAboutKeys({ table, latest }, settings),
   ].filter((warning) => warning !== false);
   return { topic, isCut, warnings };
 }
 
+function warningAboutKeys(
+  { table, latest }: Pick<BoundTopic, 'table' | 'latest'>,
+  settings: Settings | undefined,
+): string | false {
+  const mayLoseTombstones = settings === undefined || tombstoneLifeMsOf(settings) !== undefined;
+  return (
+    latest.size > 0 &&
+    table.mayOutliveTombstones === true &&
+    mayLoseTombstones &&
+    `The keys of ${table.topic} were written with several schemas, which compaction takes for different keys. So a deleted row comes back to latest() when its tombstone expires. To keep tombstones, give the topic delete.retention.ms=${TOMBSTONES_KEPT_MS}. Rows that have come back need another delete.`
+  );
+}
+
 /** `undefined` if the user may not see it: the right to read a topic does not include its settings. */
-async function cleanupPolicyOf(admin: Admin, name: string): Promise<string | undefined> {
+async function settingsOf(admin: Admin, name: string): Promise<Settings | undefined> {
   try {
     const [settings] = await admin.describeConfigs([{ type: 'topic', name }]);
-    return settings?.entries.find((entry) => entry.name === 'cleanup.policy')?.value ?? undefined;
+    return settings && new Map(settings.entries.map((entry) => [entry.name, entry.value]));
   } catch (error) {
     if (error instanceof ClientError) return undefined;
     throw error;

@@ -4,7 +4,7 @@ import { FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt';
 import { DECIMAL_DIGITS_MAX } from '../../model/types.ts';
 import { placeholderDraft } from '../change-events.ts';
 import { type Draft, type DraftField, json, Walk, withConnectName } from '../draft.ts';
-import { scalars } from './scalars.ts';
+import { scalars, symbolsOf } from './scalars.ts';
 import { CONFLUENT_DECIMAL, isDynamic, isWrapper, wellKnown } from './well-known.ts';
 
 /** The parameters in the option `confluent.field_meta` of a field. */
@@ -46,6 +46,7 @@ export function protobufDraft(root: DescMessage, parametersOf: FieldParameters):
       ...(hasOwnNumbers && { number: field.number }),
       type,
       default: fallback,
+      ...(field.enum && { symbols: symbolsOf(field.enum) }),
     };
   };
   // Protobuf has no mark of Connect, whose sources name a key by its table and this suffix.

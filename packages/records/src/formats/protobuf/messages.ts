@@ -1,4 +1,5 @@
 /** Finds the message of a record in its schema. */
+
 import type { DescMessage, JsonValue } from '@bufbuild/protobuf';
 import {
   decodeMessageIndexes,
@@ -8,8 +9,11 @@ import {
   ValueError,
 } from '@odradek/schemas';
 import { Misfit } from '../../columns/misfit.ts';
+import type { Symbols } from '../hints.ts';
 
 export interface Message {
+  /** For the field whose reader is being made, if it is an enum. */
+  readonly symbols?: Symbols | undefined;
   readonly type: DescMessage;
   readonly schema: ParsedProtobufSchema;
 }

@@ -91,7 +91,13 @@ function structReader(message: Message, target: StructBuilder, hints: Hints | un
   const read = fieldsReader(
     fields.map((field, position) => {
       const index = indexes[position] ?? -1;
-      const made = fieldOf(message, field, target.children[index], matcher.hints[index]?.inner);
+      const hint = matcher.hints[index];
+      const made = fieldOf(
+        { ...message, symbols: hint?.symbols },
+        field,
+        target.children[index],
+        hint?.inner,
+      );
       made.name = target.type.fields[index]?.name ?? field.name;
       return made;
     }),
@@ -296,7 +302,7 @@ function valueReader(
   target: Builder,
   hints: Hints | undefined,
 ): Read {
-  if (field.enum !== undefined) return enumReader(field.enum, target);
+  if (field.enum !== undefined) return enumReader(field.enum, target, parent.symbols);
   if (field.message === undefined) return scalarReader(field.scalar ?? ScalarType.BYTES, target);
   const read = messageReader({ ...parent, type: field.message as DescMessage }, target, hints);
   if (wireTypeOf(field) === SIZED) {

@@ -1,4 +1,5 @@
 /** Protobuf's scalars and enums: their columns, and how they are read. */
+
 import { Buffer } from 'node:buffer';
 import { type DescEnum, ScalarType } from '@bufbuild/protobuf';
 import type { Builder } from '../../columns/builder.ts';
@@ -11,6 +12,7 @@ import {
 } from '../../columns/conversions.ts';
 import type { ScalarKind } from '../../model/types.ts';
 import type { Cursor } from '../cursor.ts';
+import type { Symbols } from '../hints.ts';
 
 export type Read = (cursor: Cursor) => void;
 
@@ -64,12 +66,17 @@ export function scalarReader(type: ScalarType, target: Builder): Read {
 }
 
 /** Numeric columns get the number. So do text columns, if the enum has no name for it. */
-export function enumReader({ values }: DescEnum, target: Builder): Read {
+/** Of several names for a number, the first counts. */
+export function symbolsOf({ values }: DescEnum): Symbols {
+  return Object.fromEntries(values.toReversed().map(({ number, name }) => [number, name]));
+}
+
+export function enumReader(type: DescEnum, target: Builder, kept: Symbols | undefined): Read {
   const appendNumber = fromInteger(target);
   if (target.layout !== 'bytes') return (cursor) => appendNumber(readInt32(cursor));
   const appendName = fromText(target);
-  // Of several names for a number, the first counts.
-  const names = new Map(values.toReversed().map((each) => [each.number, Buffer.from(each.name)]));
+  const symbols = Object.entries({ ...symbolsOf(type), ...kept });
+  const names = new Map(symbols.map(([number, name]) => [Number(number), Buffer.from(name)]));
   return (cursor) => {
     const number = readInt32(cursor);
     const name = names.get(number);

@@ -26,12 +26,13 @@ async function sendAvro(
   types: Record<string, string>,
   value: object,
   aliases: string[] = [],
+  key: Buffer | null = null,
 ) {
   const fields = Object.entries(types).map(([name, type]) => ({ name, type, aliases }));
   const definition = { schema: JSON.stringify({ type: 'record', name: 'Row', fields }) };
   const { id } = await registry.register(`${topic}-value`, definition);
   const bytes = (await registry.parse(definition)).codec().encode(value, Buffer.of(0, 0, 0, 0, id));
-  await producer.send({ topic, value: bytes });
+  await producer.send({ topic, key, value: bytes });
 }
 
 suite('views whose inputs change', () => {
@@ -150,6 +151,20 @@ suite('views whose inputs change', () => {
     assert.match(await run(`CREATE OR REPLACE ${statement}`), /^The state is kept/);
     await producer.send({ topic: 'people', ...event('other', "'"), key: '2' });
     await untilRows(session, 'FROM bios ORDER BY bio', [['long'], ['other']]);
+  });
+
+  test('a view follows a rename whose alias only a version in between has, and keys that get a schema', async () => {
+    await admin.createTopics([{ name: 'twice', partitions: 1 }]);
+    await sendAvro('twice', { a: 'int' }, { a: 1 });
+    await run('CREATE STREAM of_twice AS SELECT a, _key AS name FROM twice');
+    await sendAvro('twice', { b: 'int' }, { b: 2 }, ['a']);
+    const { id } = await registry.register('twice-key', { schema: '"string"' });
+    await sendAvro('twice', { c: 'int' }, { c: 3 }, ['b'], Buffer.of(0, 0, 0, 0, id, 2, 0x6b));
+    await untilRows(session, 'SELECT a, name FROM of_twice ORDER BY a', [
+      [1, null],
+      [2, null],
+      [3, 'k'],
+    ]);
   });
 
   test('SHOW CREATE has the time zone of a view that depends on one', async () => {
