@@ -31,6 +31,8 @@ export interface TableColumn {
   readonly generated?: 'computed' | 'identity' | undefined;
   /** It may take null for the current time, as `TIMESTAMP NOT NULL` of MariaDB does. */
   readonly fillsNull?: boolean;
+  /** It is part of the primary key. */
+  readonly isPrimary: boolean;
   readonly allowsNull: boolean;
   /** It allows no null, and the database has no value for it. */
   readonly isRequired: boolean;

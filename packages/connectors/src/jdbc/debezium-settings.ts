@@ -32,6 +32,7 @@ export const debeziumSettings = {
     false,
   ),
   'use.time.zone': timeZoneSetting,
+  'order.table': sinkSettings['order.table'],
   'unavailable.value.placeholder': sinkSettings['unavailable.value.placeholder'],
   'batch.size': setting.positive('The most records in one transaction.', 500),
   'flush.max.retries': setting.int(

@@ -65,7 +65,8 @@ export const debeziumJdbcSink = sinkConnector({
         [format]: `${unknown} is not known: use \${topic}, or \${source.FIELD} with table, schema, db, name or connector`,
       };
     const config = commonConfig(own);
-    const faults = validateSink(config) ?? (await checkConnection(config, 'write', signal));
+    const faults =
+      validateSink(config, properties) ?? (await checkConnection(config, 'write', signal));
     return Object.fromEntries(Object.entries(faults).map((fault) => fault.map(withOwnNames)));
   },
 
@@ -139,7 +140,9 @@ export class Rows {
     const table = this.#tableOf(record, value.source);
     if (!this.#topics.has(record.topic)) this.#noteSpace(record.topic, table, value.source);
     if (this.#task.config['insert.mode'] === 'insert') this.#noteAppended(record, table, value);
-    if (value.op === 'd') return this.#ifEnabled('delete', { ...record, table, value: null });
+    const changedMs = Number(value.source['ts_ms'] ?? record.timestamp);
+    if (value.op === 'd')
+      return this.#ifEnabled('delete', { ...record, table, changedMs, value: null });
     if (value.op === 't')
       return this.#ifEnabled('truncate', {
         ...record,
@@ -149,7 +152,6 @@ export class Rows {
     if (!isStruct(value['after'])) throw new DataError(`the event of type ${value.op} has no row`);
     const schema = valueSchema && rowSchemaOf(valueSchema);
     const isWhole = value.op === 'r';
-    const changedMs = Number(value.source['ts_ms'] ?? record.timestamp);
     return {
       ...record,
       table,

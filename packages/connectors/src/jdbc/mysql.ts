@@ -241,19 +241,20 @@ function onDuplicateKey({ mode, keys, others }: Write): string {
 
 async function describe(sql: MysqlConnection, table: TableName): Promise<Table | undefined> {
   const rows = await sql.query<[string, string, string, string, ...(string | null)[]]>(
-    `SELECT column_name, data_type, column_type, extra, collation_name, is_nullable, column_default,
+    `SELECT column_name, data_type, column_type, extra, collation_name, is_nullable, column_default, column_key,
        (SELECT table_comment FROM information_schema.tables WHERE table_schema = ? AND table_name = ?)
      FROM information_schema.columns WHERE table_schema = ? AND table_name = ?`,
     [...table, ...table],
   );
   const columns = rows.map(
-    ([name, typeName, whole, extra, collation, nullable, given]): TableColumn => ({
+    ([name, typeName, whole, extra, collation, nullable, given, key]): TableColumn => ({
       name,
       typeName,
       type: parseType(whole),
       declaration: collation === null ? whole : `${whole} COLLATE ${collation}`,
       fillsNull: typeName === 'timestamp' && nullable === 'NO',
       generated: /(VIRTUAL|STORED) GENERATED/.test(extra) ? 'computed' : undefined,
+      isPrimary: key === 'PRI',
       allowsNull: nullable !== 'NO',
       isRequired: nullable === 'NO' && given === null && !/GENERATED|auto_increment/.test(extra),
       // MariaDB has the word for none.

@@ -32,12 +32,15 @@ export async function openSink(
   await session.use(async () => undefined);
   const replacesByKey =
     config['pk.mode'].startsWith('record') && config['insert.mode'] !== 'insert';
+  const reliesOnOrder =
+    replacesByKey && config['pk.mode'] === 'record_key' && config['order.table'] === '';
   return {
     recordsMax: config['batch.size'],
     isKeyedByOffset: config['pk.mode'] === 'kafka',
     replacesByKey,
     destination: `${addressOf(config)} (${tableFormat})`,
-    noteTopic(topic, { wasRead }) {
+    noteTopic(topic, { wasRead, partitionCount }) {
+      if (reliesOnOrder) history.movedKeys.notePartitions(topic, partitionCount);
       history.fieldLists.noteTopic(topic);
       if (wasRead && replacesByKey) history.resumed.add(topic);
     },

@@ -185,19 +185,21 @@ async function describe(sql: PostgresConnection, table: TableName): Promise<Tabl
        attname, format_type(coalesce(nullif(typbasetype, 0), atttypid), -1),
        greatest(atttypmod, typtypmod), attidentity, coalesce(to_jsonb(a) ->> 'attgenerated', ''),
        attnotnull, atthasdef, typdefault IS NULL,
-       EXISTS (SELECT FROM pg_collation c WHERE c.oid = attcollation AND to_jsonb(c) ->> 'collisdeterministic' = 'false')
+       EXISTS (SELECT FROM pg_collation c WHERE c.oid = attcollation AND to_jsonb(c) ->> 'collisdeterministic' = 'false'),
+       EXISTS (SELECT FROM pg_constraint WHERE conrelid = attrelid AND contype = 'p' AND attnum = ANY (conkey))
      FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid
      WHERE attrelid = to_regclass($1) AND attnum > 0`,
     [table.map(doubleQuoted).join('.')],
   );
   const columns = rows.map(([, , name, typeName, modifier, ...facts]): TableColumn => {
-    const [identity, computed, notNull, given, isPlain, isLoose] = facts;
+    const [identity, computed, notNull, given, isPlain, isLoose, isPrimary] = facts;
     return {
       name,
       typeName,
       type: parseType(typeName, Number(modifier)),
       mergesText: isLoose === 't' || /\bcitext$/.test(typeName),
       generated: computed === '' ? (identity === 'a' ? 'identity' : undefined) : 'computed',
+      isPrimary: isPrimary === 't',
       allowsNull: notNull !== 't',
       isRequired: notNull === 't' && given !== 't' && isPlain === 't' && identity === '',
       hasDefault: given === 't',

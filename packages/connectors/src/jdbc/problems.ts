@@ -84,6 +84,34 @@ export const rowsCollide = problemKind({
   advice: 'Give them different keys or separate copies, and then take a snapshot of the source.',
 });
 
+export const keysOutOfOrder = problemKind({
+  code: 'jdbc.keys-out-of-order',
+  severity: 'data-in-doubt',
+  subject: 'topic',
+  meaning:
+    'The schema of the keys has changed in a topic with several partitions. That moves keys to other partitions, and those have no order among each other.',
+  advice:
+    'Set order.table and tasks.max=1, and reset the offsets of this connector. Neither is needed if the sink had written all records with the former schema before the first with the new one, and never reads them again.',
+});
+
+export const fieldSplit = problemKind({
+  code: 'jdbc.field-split',
+  severity: 'data-in-doubt',
+  subject: 'column',
+  meaning: 'A table has a column for each name of a renamed field.',
+  advice:
+    'Drop the column with the newer name, and reset the offsets of this connector. If the topic no longer has those records, copy the values into one column instead, and drop the other.',
+});
+
+export const versionsUnread = problemKind({
+  code: 'jdbc.versions-unread',
+  severity: 'remark',
+  subject: 'subject',
+  meaning:
+    'The registry refuses the versions of a subject, so the sink may take a renamed field for a new one, and does not know the defaults of newer fields.',
+  advice: "Let the converter's user read the subject, and restart the task.",
+});
+
 export const recordsSkipped = problemKind({
   code: 'jdbc.records-skipped',
   severity: 'data-lost',

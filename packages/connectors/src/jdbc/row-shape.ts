@@ -9,6 +9,7 @@ import {
   schemas,
   wrongType,
 } from '@odradek/connect';
+import type { FieldHistory } from '@odradek/records/field-history';
 import { FORMER_KEY_ADVICE, type TableName, type Write } from './database.ts';
 import { NO_FIELDS } from './placeholders.ts';
 import type { SinkConfig } from './sink-settings.ts';
@@ -16,6 +17,10 @@ import type { SinkConfig } from './sink-settings.ts';
 export interface RowField {
   readonly name: string;
   readonly schema: Schema | undefined;
+  /** If its schema is from a registry. */
+  readonly history?: FieldHistory;
+  /** Set if `name` is a former one, which its column still has. */
+  readonly newName?: string | undefined;
   read(record: SinkRecord): unknown;
 }
 
@@ -58,12 +63,9 @@ export function shapeOf(record: RowRecord, config: SinkConfig): RowShape {
     );
   }
   const keys = keysOf(record, config);
-  const { 'fields.whitelist': wanted, 'insert.mode': mode } = config;
+  const mode = config['insert.mode'];
   const all = fieldsOf(record, 'value').filter(
-    ({ name }) =>
-      (wanted.length === 0 || wanted.includes(name)) &&
-      config.asDebezium?.isWanted(record, name) !== false &&
-      keys.every((key) => key.name !== name),
+    ({ name }) => isWanted(name, record, config) && keys.every((key) => key.name !== name),
   );
   if (all.length === 0 && (keys.length === 0 || mode === 'update'))
     throw new DataError('the record has no field to write');
@@ -74,6 +76,15 @@ export function shapeOf(record: RowRecord, config: SinkConfig): RowShape {
   // An insert would fail for a required column before it finds the row.
   const others = all.filter(({ name }) => !unchanged.includes(name));
   return { mode: 'update', table, keys, others, unchanged };
+}
+
+/** Whether the field lists let this field of the value through. */
+export function isWanted(name: string, record: SinkRecord, config: SinkConfig): boolean {
+  const wanted = config['fields.whitelist'];
+  return (
+    (wanted.length === 0 || wanted.includes(name)) &&
+    config.asDebezium?.isWanted(record, name) !== false
+  );
 }
 
 /** The fields of the record's key that the table's key leaves out, if it has only fields of that key. */

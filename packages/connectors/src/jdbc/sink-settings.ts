@@ -29,6 +29,10 @@ export const sinkSettings = {
   'delete.enabled': setting.boolean('Whether a tombstone deletes its row.', false),
   'auto.create': setting.boolean('Whether a missing table is created.', false),
   'auto.evolve': setting.boolean('Whether missing columns are added.', false),
+  'order.table': setting.string(
+    'A table that the sink creates for the time of each key, so that the newest record wins also across partitions.',
+    '',
+  ),
   'unavailable.value.placeholder': setting.parsed((text) => new Placeholder(text))(
     'What a change event has for a long value that is unchanged. Upserts and updates leave such a column alone.',
     UNCHANGED,
@@ -46,7 +50,7 @@ export type SinkConfig = ConfigOf<typeof sinkSettings> & {
   };
 };
 
-export function validateSink(config: SinkConfig): Properties | undefined {
+export function validateSink(config: SinkConfig, properties: Properties): Properties | undefined {
   const mode = config['pk.mode'];
   if (config['delete.enabled'] && mode !== 'record_key')
     return { 'pk.mode': 'delete.enabled needs pk.mode=record_key' };
@@ -54,5 +58,10 @@ export function validateSink(config: SinkConfig): Properties | undefined {
     return { 'pk.mode': `insert.mode=${config['insert.mode']} needs a key: set pk.mode` };
   if (mode === 'kafka' && ![0, 3].includes(config['pk.fields'].length))
     return { 'pk.fields': 'pk.mode=kafka needs three pk.fields: for topic, partition and offset' };
+  if (config['order.table'] === '') return undefined;
+  if (mode !== 'record_key' || config['insert.mode'] !== 'upsert')
+    return { 'order.table': 'order.table needs insert.mode=upsert and pk.mode=record_key' };
+  if (Number(properties['tasks.max'] ?? 1) > 1)
+    return { 'order.table': 'order.table needs tasks.max=1' };
   return undefined;
 }

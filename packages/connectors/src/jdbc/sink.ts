@@ -14,7 +14,7 @@ export const jdbcSink = sinkConnector({
     'table.name.normalize': { reason: 'use the transform RegexRouter', unless: ['false'] },
   },
   otherSettings: otherConnectionSettings,
-  validate: (config, { signal }) =>
-    validateSink(config) ?? checkConnection(config, 'write', signal),
+  validate: (config, { signal, properties }) =>
+    validateSink(config, properties) ?? checkConnection(config, 'write', signal),
   open: (task) => openSink(task),
 });

@@ -141,15 +141,16 @@ function describe(
   const [schema = '', name = ''] = ['main', ...table].slice(-2);
   const columns = texts(
     `SELECT name, type, hidden > 1, "notnull" AND dflt_value IS NULL AND NOT pk AND NOT hidden,
-       upper(dflt_value) <> 'NULL', "notnull" FROM pragma_table_xinfo(?2, ?1)`,
+       upper(dflt_value) <> 'NULL', "notnull", pk FROM pragma_table_xinfo(?2, ?1)`,
     schema,
     name,
   ).map(
-    ([name = '', typeName = '', isComputed, isRequired, hasDefault, notNull]): TableColumn => ({
+    ([name = '', typeName = '', isComputed, isRequired, hasDefault, notNull, pk]): TableColumn => ({
       name,
       typeName,
       type: parseType(typeName),
       generated: isComputed === '1' ? 'computed' : undefined,
+      isPrimary: pk !== '0',
       allowsNull: notNull === '0',
       isRequired: isRequired === '1',
       hasDefault: hasDefault === '1',

@@ -55,8 +55,15 @@ export class TableDesign {
 
   /** The column allows null, which the older rows have unless there is a default. */
   addition({ schema, ...field }: RowField): string {
-    const added = { ...field, schema: schema && withoutStandIn(schema) };
+    // Connect's schemas lack the zeros of Protobuf.
+    const own = schema && { ...schema, default: schema.default ?? field.history?.absent };
+    const added = { ...field, schema: own && withoutStandIn(own) };
     return `ADD COLUMN ${this.#definition(added, { isKey: false })}`;
+  }
+
+  renaming(column: string, name: string): string {
+    checkName(name);
+    return `RENAME COLUMN ${this.#database.quote(column)} TO ${this.#quoted(name)}`;
   }
 
   /** Undefined if the column holds all that its field may have. It never loses a value by the change. */

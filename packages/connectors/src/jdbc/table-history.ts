@@ -2,6 +2,8 @@
 import type { SinkTask } from '@odradek/connect';
 import type { TableColumn } from './database.ts';
 import { FieldLists } from './field-lists.ts';
+import { FieldVersions } from './field-versions.ts';
+import { MovedKeys } from './moved-keys.ts';
 import { OlderRows } from './older-rows.ts';
 import { columnNotFilled, rowsCollide, rowsMissing, valuesChanged } from './problems.ts';
 import { type RowRecord, type RowShape, spelledTableOf, unusedKeyFields } from './row-shape.ts';
@@ -19,6 +21,8 @@ export class TableHistory {
   /** The topics that are copied by key, and of which an earlier task has had records. */
   readonly resumed = new Set<string>();
   readonly fieldLists: FieldLists;
+  readonly fieldVersions: FieldVersions;
+  readonly movedKeys: MovedKeys;
   readonly #ids = new Map<string, string>();
   readonly #spellings = new Map<string, string>();
   /** For each topic and table, the columns that its records have had, with the time of the newest. */
@@ -28,11 +32,14 @@ export class TableHistory {
   constructor(task: SinkTask<SinkConfig>) {
     this.task = task;
     this.fieldLists = new FieldLists(task);
+    this.fieldVersions = new FieldVersions(task);
+    this.movedKeys = new MovedKeys(task);
     this.olderRows = new OlderRows(task);
   }
 
   noteShape(shape: RowShape, sample: RowRecord): void {
     const { config } = this.task;
+    this.movedKeys.note(sample);
     const name = shape.table.join('.');
     const spelling = spelledTableOf(sample, config).join('.');
     const first = this.#spellings.get(name) ?? spelling;

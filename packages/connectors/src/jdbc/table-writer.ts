@@ -5,9 +5,11 @@ import { type Batch, isLasting } from './batch.ts';
 import { type Database, OWN_TABLE_COMMENT, type Write } from './database.ts';
 import { fitCheckOf } from './fit.ts';
 import type { MissingRows } from './missing-rows.ts';
+import { OrderTable } from './order-table.ts';
 import { recordsSkipped } from './problems.ts';
 import {
   haveSameShape,
+  type RowField,
   type RowRecord,
   type RowShape,
   shapeOf,
@@ -27,6 +29,7 @@ interface Entry {
 
 interface Step {
   readonly target: Omit<Write, 'rows'>;
+  readonly keyFields: readonly RowField[];
   /** Fields with a placeholder. */
   readonly unchanged: readonly string[];
   /** Required columns that the schema of the records lacks. */
@@ -46,6 +49,7 @@ export class TableWriter implements Disposable {
   readonly #tables: Tables;
   readonly #history: TableHistory;
   readonly #missing: MissingRows | undefined;
+  readonly #order: OrderTable | undefined;
 
   constructor(database: Database, history: TableHistory, missing: MissingRows | undefined) {
     this.database = database;
@@ -53,17 +57,16 @@ export class TableWriter implements Disposable {
     this.#history = history;
     this.#config = history.task.config;
     this.#tables = new Tables(database, this.#config, history);
+    const name = this.#config['order.table'];
+    this.#order = name === '' ? undefined : new OrderTable(database, name);
   }
 
   /** After an error, the writer has to be disposed of, which rolls the transaction back. */
   async write(records: readonly RowRecord[], batch: Batch): Promise<void> {
     const { database } = this;
-    const steps: Step[] = [];
     // Tables are changed first, because that would commit a transaction of MySQL.
-    for (const run of runsOf(records, this.#config)) {
-      const step = await this.#prepare(run, batch);
-      if (step !== undefined && step.entries.length > 0) steps.push(step);
-    }
+    const all = await this.#stepsOf(runsOf(records, this.#config), batch);
+    const steps = (await this.#order?.withoutOvertaken(all)) ?? all;
     const needsTransaction = steps.length > 1 || database.writesAtomically !== true;
     try {
       if (needsTransaction) await database.run('BEGIN');
@@ -82,6 +85,17 @@ export class TableWriter implements Disposable {
     this.database[Symbol.dispose]();
   }
 
+  /** Starts again after a column was renamed, which happens once for each new name. */
+  async #stepsOf(runs: readonly Records[], batch: Batch): Promise<Step[]> {
+    const { renameCount } = this.#tables;
+    const steps: Step[] = [];
+    for (const run of runs) {
+      const step = await this.#prepare(run, batch);
+      if (step !== undefined && step.entries.length > 0) steps.push(step);
+    }
+    return this.#tables.renameCount === renameCount ? steps : this.#stepsOf(runs, batch);
+  }
+
   async #prepare(all: readonly RowRecord[], batch: Batch): Promise<Step | undefined> {
     const run = batch.isWhole ? all : all.filter((record) => batch.has(record));
     if (!hasAny(run)) return undefined;
@@ -89,10 +103,11 @@ export class TableWriter implements Disposable {
     const table = tableOf(sample, this.#config).join('.');
     try {
       this.#history.fieldLists.note(sample);
-      const shape = shapeOf(sample, this.#config);
-      this.#history.noteShape(shape, sample);
-      const layout = await this.#tables.layoutFor(shape, run);
-      if (layout === undefined) return undefined;
+      const given = shapeOf(sample, this.#config);
+      this.#history.noteShape(given, sample);
+      const layout = await this.#tables.layoutFor(given, run);
+      if (layout === undefined) return await this.#noteDeletes(given, run);
+      const { shape } = layout;
       const { mode, unchanged } = shape;
       const written = layout.placed.filter(
         ({ column: { generated }, isKey }) =>
@@ -104,6 +119,7 @@ export class TableWriter implements Disposable {
       const unfilled = hasWholeRows(shape, run) ? layout.unfilled : [];
       return {
         target: { mode, table: shape.table, keys, others, isCounted: mode === 'update' },
+        keyFields: shape.keys,
         unchanged,
         lacking: unfilled.filter(({ isRequired }) => isRequired).map(({ name }) => name),
         entries: batch.convert(run, table, (record) => ({
@@ -122,6 +138,15 @@ export class TableWriter implements Disposable {
         );
       return undefined;
     }
+  }
+
+  /** Their table does not exist yet, but an older record that comes later must not add their rows. */
+  async #noteDeletes(shape: RowShape, run: Records): Promise<undefined> {
+    if (this.#order === undefined) return;
+    const none = { isOwn: false, columns: [] };
+    const { keys: keyFields } = await this.#history.fieldVersions.fitted(shape, run[0], none);
+    const entries = run.map((record) => ({ record }));
+    await this.#order.withoutOvertaken([{ target: shape, keyFields, entries }]);
   }
 
   #cellOf({ field, column, isKey }: Placed, shape: RowShape): (record: SinkRecord) => unknown {

@@ -17,6 +17,8 @@ import type { Records, TableHistory } from './table-history.ts';
 const COLUMNS_AGE_MS_MAX = 1000;
 
 interface Layout {
+  /** The one that was asked for, as it fits the table. */
+  readonly shape: RowShape;
   /** Each field with its column, keys first. */
   readonly placed: readonly Placed[];
   /** The columns that the records have no field for. */
@@ -27,6 +29,11 @@ interface Known extends Table {
   readonly loadedMs: number;
   /** Policies and foreign keys are checked as often as columns are loaded. */
   readonly checkedModes: Set<string>;
+}
+
+interface Fitted {
+  readonly known: Known;
+  readonly shape: RowShape;
 }
 
 /** In each form that a name can have in a statement. */
@@ -44,6 +51,8 @@ export class Tables {
   readonly #known = new Map<string, Known>();
   /** Tables with the keys for which an index was looked for. */
   readonly #checkedKeys = new Set<string>();
+  /** Each is made once, since two topics of one table may disagree about which name is the newer. */
+  readonly #renames = new Set<string>();
 
   constructor(database: Database, config: SinkConfig, history: TableHistory) {
     this.#history = history;
@@ -52,24 +61,23 @@ export class Tables {
     this.#design = new TableDesign(database, config);
   }
 
+  /** A renamed column makes the earlier layouts of its table wrong. */
+  get renameCount(): number {
+    return this.#renames.size;
+  }
+
   /** Undefined if there is no table to delete from. Throws `DataError`, or `PermanentError` if no later record would fit either. */
-  async layoutFor(shape: RowShape, records: Records): Promise<Layout | undefined> {
-    const table = this.#quoted(shape);
-    const lackingIn = ({ columns }: Table): RowField[] =>
-      [...shape.keys, ...shape.others].filter(({ name }) => !findColumn(columns, name));
-    let known = this.#known.get(table);
-    if (
-      known === undefined ||
-      performance.now() - known.loadedMs > COLUMNS_AGE_MS_MAX ||
-      lackingIn(known).length > 0
-    )
-      known = await this.#load(shape);
-    if (known === undefined && shape.mode === 'delete') return undefined;
-    known ??= await this.#create(shape, records);
-    this.#history.noteFound(table, shape, known.id);
-    const added = lackingIn(known);
+  async layoutFor(given: RowShape, records: Records): Promise<Layout | undefined> {
+    const table = this.#quoted(given);
+    const found = await this.#find(given, records);
+    if (found === undefined) return undefined;
+    this.#history.noteFound(table, given, found.known.id);
+    const follows = found.known.isOwn && this.#config['auto.evolve'];
+    const renamed = follows ? await this.#rename(found, given, records) : found;
+    const { shape } = renamed;
+    let { known } = renamed;
+    const added = lackingIn(renamed);
     known = await this.#alter(known, shape, this.#additions(table, added, shape));
-    const follows = known.isOwn && this.#config['auto.evolve'];
     if (follows) known = await this.#follow(known, shape, records);
     const layout = layoutOf(table, known, shape);
     const { olderRows } = this.#history;
@@ -83,6 +91,35 @@ export class Tables {
     if (shape.mode === 'upsert') await this.#checkKeys(shape, layout.placed);
     await this.#checkRules(known, shape);
     return layout;
+  }
+
+  async #find(given: RowShape, records: Records): Promise<Fitted | undefined> {
+    const cached = this.#known.get(this.#quoted(given));
+    if (cached !== undefined && performance.now() - cached.loadedMs <= COLUMNS_AGE_MS_MAX) {
+      const fitted = await this.#fit(cached, given, records);
+      if (lackingIn(fitted).length === 0) return fitted;
+    }
+    const known = await this.#load(given);
+    if (known === undefined && given.mode === 'delete') return undefined;
+    return this.#fit(known ?? (await this.#create(given, records)), given, records);
+  }
+
+  async #fit(known: Known, given: RowShape, [sample]: Records): Promise<Fitted> {
+    return { known, shape: await this.#history.fieldVersions.fitted(given, sample, known) };
+  }
+
+  async #rename(fitted: Fitted, given: RowShape, records: Records): Promise<Fitted> {
+    const { known, shape } = fitted;
+    const table = this.#quoted(shape);
+    const clauses = [...shape.keys, ...shape.others]
+      .flatMap(({ name, newName }) =>
+        newName === undefined ? [] : this.#design.renaming(name, newName),
+      )
+      .filter((clause) => !this.#renames.has(table + clause));
+    if (clauses.length === 0) return fitted;
+    const renamed = await this.#alter(known, shape, clauses);
+    for (const clause of clauses) this.#renames.add(table + clause);
+    return this.#fit(renamed, given, records);
   }
 
   async #load(shape: RowShape): Promise<Known | undefined> {
@@ -124,10 +161,9 @@ export class Tables {
   #additions(table: string, missing: readonly RowField[], { keys }: RowShape): string[] {
     if (missing.length === 0) return [];
     const lack = `the table ${table} has no column ${missing.map(({ name }) => name).join(', ')}`;
-    if (missing.some((field) => keys.includes(field)))
-      throw new PermanentError(
-        `${lack}, which is part of the key: empty the table, add it, and change the primary key`,
-      );
+    const ofKey = missing.filter((field) => keys.includes(field));
+    if (ofKey.length > 0)
+      throw new PermanentError(`${lack}, which is part of the key: ${keyAdviceFor(ofKey)}`);
     if (!this.#config['auto.evolve'])
       throw new DataError(`${lack}: add it, or set ${this.#settingFor('auto.evolve')}`);
     return missing.map((field) => this.#design.addition(field));
@@ -206,7 +242,19 @@ export function hasWholeRows({ mode }: RowShape, [first]: Records): boolean {
   return (mode === 'insert' || mode === 'upsert') && first.valueSchema !== undefined;
 }
 
-function layoutOf(table: string, { columns }: Table, { keys, others }: RowShape): Layout {
+function lackingIn({ known, shape }: Fitted): RowField[] {
+  return [...shape.keys, ...shape.others].filter(({ name }) => !findColumn(known.columns, name));
+}
+
+/** The rows can stay if the older keys have a default for each new field. */
+function keyAdviceFor(added: readonly RowField[]): string {
+  const defaults = added.map(({ history }) => history?.absent ?? null);
+  if (defaults.includes(null)) return 'empty the table, add it, and change the primary key';
+  return `add it with the value ${defaults.map((each) => JSON.stringify(each)).join(', ')} in all rows, and in the same statement make it part of the primary key`;
+}
+
+function layoutOf(table: string, { columns }: Table, shape: RowShape): Layout {
+  const { keys, others } = shape;
   const fields = new Map<TableColumn, RowField>();
   const placed = [...keys, ...others].map((field, index) => {
     const column = findColumn(columns, field.name);
@@ -219,5 +267,5 @@ function layoutOf(table: string, { columns }: Table, { keys, others }: RowShape)
     fields.set(column, field);
     return { field, column, isKey: index < keys.length };
   });
-  return { placed, unfilled: columns.filter((column) => !fields.has(column)) };
+  return { shape, placed, unfilled: columns.filter((column) => !fields.has(column)) };
 }

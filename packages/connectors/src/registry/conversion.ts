@@ -12,6 +12,7 @@ import {
   type Typed,
 } from '@odradek/connect';
 import { decodeMessageIndexes, type SchemaType } from '@odradek/schemas';
+import { noteOrigin, type SchemaOrigin } from './histories.ts';
 import { demandFit } from './latest-version.ts';
 import type { Mapping } from './mapping.ts';
 import type { RegistryConfig } from './settings.ts';
@@ -45,7 +46,11 @@ export function registryConversion(
   });
   // Confluent's converter writes decimals as Base64 where its own schema says "number".
   const reading = new RegistrySerde(registry, { json, validate: false });
-  const readerOf = readersOf(mapping, registry, part);
+  const readerOf = readersOf(mapping, {
+    registry,
+    part,
+    strategy: config[`${part}.subject.name.strategy`],
+  });
 
   function typed(value: unknown, bytes: Buffer): Typed | Promise<Typed> {
     const reader = readerOf(bytes);
@@ -92,8 +97,7 @@ export function registryConversion(
 /** Finds the reader for the schema that a record names. */
 function readersOf(
   mapping: Mapping & { readonly schemaType: SchemaType },
-  registry: RegistryClient,
-  part: 'key' | 'value',
+  { registry, part, strategy }: Omit<SchemaOrigin, 'parsed'>,
 ): (bytes: Buffer) => Reader | Promise<Reader> {
   const { schemaType } = mapping;
   const readers = new Map<string, Reader>();
@@ -108,8 +112,12 @@ function readersOf(
         throw new DataError(
           `the ${part} is in ${parsed.type}, but the converter reads ${schemaType}`,
         );
+      // Records that have waited for the same schema must share its object.
+      const meanwhile = readers.get(key);
+      if (meanwhile !== undefined) return meanwhile;
       if (readers.size === READERS_MAX) readers.clear();
       const reader = mapping.reader(parsed, message?.indexes);
+      noteOrigin(reader.schema, { registry, parsed, part, strategy });
       readers.set(key, reader);
       return reader;
     });

@@ -1,0 +1,151 @@
+import assert from 'node:assert/strict';
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import test, { type TestContext } from 'node:test';
+import { startBroker } from '@odradek/broker';
+import { RegistryClient, RegistrySerde } from '@odradek/client/schema-registry';
+import { type Properties, parseConfig } from '@odradek/connect';
+import { testSink } from '@odradek/connect/testing';
+import { startRegistry } from '@odradek/schema-registry/server';
+import { registryConverters } from '../registry/converters.ts';
+import { jdbcSink } from './sink.ts';
+
+const stack = new AsyncDisposableStack();
+test.after(() => stack.disposeAsync());
+const { bootstrapServers } = stack.use(await startBroker());
+const { url } = stack.use(await startRegistry({ bootstrapServers }));
+const registry = new RegistryClient({ url });
+
+const avro = (...fields: object[]) => JSON.stringify({ type: 'record', name: 'Row', fields });
+const proto = (fields: string) => `syntax = "proto3"; message Row { ${fields} }`;
+const id = { name: 'id', type: 'int' };
+const first = avro({ name: 'a', type: 'int' });
+const renamed = avro({ name: 'b', type: 'int', aliases: ['a'] });
+
+async function setUp(t: TestContext, more: Properties = {}, sql = '') {
+  const topic = crypto.randomUUID();
+  const folder = mkdtempDisposableSync(join(tmpdir(), 'sqlite-'));
+  const path = join(folder.path, 'copy.db');
+  const file = new DatabaseSync(path);
+  file.exec(sql);
+  const sink = await testSink(jdbcSink, {
+    ...{ 'connection.url': `jdbc:sqlite:${path}`, topics: topic, 'table.name.format': 't' },
+    ...{ 'insert.mode': 'upsert', 'pk.mode': 'record_key', 'delete.enabled': 'true' },
+    ...{ 'auto.create': 'true', 'auto.evolve': 'true', ...more },
+  });
+  t.after(async () => {
+    await sink[Symbol.asyncDispose]();
+    file.close();
+    folder.remove();
+  });
+  const converted = async (part: 'key' | 'value', schema: string, content: object) => {
+    const schemaType = schema.startsWith('{') ? 'AVRO' : 'PROTOBUF';
+    const { create, settings } = registryConverters[schemaType === 'AVRO' ? 0 : 2]!;
+    const conversion = await create(parseConfig(settings, { 'schema.registry.url': url }), part);
+    const serde = new RegistrySerde(registry, { schemaType, schema, json: true });
+    return conversion.decode(await serde.serialize(content, { topic, part }), topic);
+  };
+  const record = async (key: object, value?: [string, object], keyText = avro(id)) => {
+    const { value: ownKey, schema: keySchema } = await converted('key', keyText, key);
+    const row = value && (await converted('value', ...value));
+    return { topic, key: ownKey, keySchema, value: row?.value ?? null, valueSchema: row?.schema };
+  };
+  const rows = () =>
+    file
+      .prepare('SELECT * FROM t ORDER BY id')
+      .all()
+      .map((row) => ({ ...row }));
+  return { sink, record, rows, run: (text: string) => file.exec(text) };
+}
+
+for (const [format, older, newer] of [
+  ['an alias of Avro', first, renamed],
+  ['a number of Protobuf', proto('int32 a = 1;'), proto('int32 b = 1;')],
+] as const)
+  test(`${format} renames a column, which older producers go on filling after a restart`, async (t) => {
+    const { sink, record, rows } = await setUp(t);
+    await sink.write([
+      await record({ id: 1 }, [older, { a: 1 }]),
+      await record({ id: 2 }, [newer, { b: 2 }]),
+    ]);
+    await sink.restart();
+    await sink.write([await record({ id: 3 }, [older, { a: 3 }])]);
+    assert.deepEqual(
+      rows(),
+      [1, 2, 3].map((n) => ({ id: n, b: n })),
+    );
+  });
+
+test("a user's table keeps the name of its column", async (t) => {
+  const { sink, record, rows } = await setUp(t, {}, 'CREATE TABLE t (id int PRIMARY KEY, a int)');
+  await sink.write([await record({ id: 1 }, [renamed, { b: 2 }])]);
+  assert.deepEqual(rows(), [{ id: 1, a: 2 }]);
+});
+
+test('a table with a column for each name goes on as it did, and is reported', async (t) => {
+  const table = 'CREATE TABLE t (id int PRIMARY KEY, a int, b int)';
+  const { sink, record, rows } = await setUp(t, {}, table);
+  await sink.write([await record({ id: 1 }, [renamed, { b: 2 }])]);
+  assert.deepEqual(rows(), [{ id: 1, a: null, b: 2 }]);
+  assert.match([...sink.problems].join(), /field-split.*a and b of t are one field/);
+});
+
+test('older rows and the upserts of older producers have the default of a new field', async (t) => {
+  const { sink, record, rows } = await setUp(t);
+  const older = proto('int32 a = 1;');
+  const newer = proto('int32 a = 1; string b = 2; optional int32 c = 3;');
+  await sink.write([
+    await record({ id: 1 }, [older, { a: 1 }]),
+    await record({ id: 2 }, [newer, { a: 2, b: 'x', c: 2 }]),
+    await record({ id: 2 }, [older, { a: 3 }]),
+  ]);
+  assert.deepEqual(rows(), [
+    { id: 1, a: 1, b: '', c: null },
+    { id: 2, a: 3, b: '', c: null },
+  ]);
+  assert.deepEqual([...sink.problems], []);
+});
+
+test('a key without a newer field updates and deletes only the row with its default', async (t) => {
+  const { sink, record, rows, run } = await setUp(t);
+  const wider = avro(id, { name: 'tenant', type: 'string', default: 'eu' });
+  await sink.write([await record({ id: 1 }, [first, { a: 1 }])]);
+  const other = await record({ id: 1, tenant: 'us' }, [first, { a: 2 }], wider);
+  await assert.rejects(sink.write([other]), /no column tenant.* add it with the value "eu"/);
+  run('DROP TABLE t; CREATE TABLE t (id int, tenant text, a int, PRIMARY KEY (id, tenant))');
+  await sink.write([other, await record({ id: 1 }, [first, { a: 3 }])]);
+  assert.deepEqual(rows(), [
+    { id: 1, tenant: 'eu', a: 3 },
+    { id: 1, tenant: 'us', a: 2 },
+  ]);
+  await sink.write([await record({ id: 1 })]);
+  assert.deepEqual(rows(), [{ id: 1, tenant: 'us', a: 2 }]);
+});
+
+test('with order.table, a late record of another partition neither replaces a row nor brings it back', async (t) => {
+  const { sink, record, rows } = await setUp(t, { 'order.table': 'times' });
+  const wider = avro({ name: 'id', type: 'long' });
+  await record({ id: 1 });
+  const newer = [
+    await record({ id: 1 }, [first, { a: 2 }], wider),
+    await record({ id: 2 }, undefined, wider),
+  ];
+  await sink.write(newer.map((each) => ({ ...each, partition: 1, timestamp: 20 })));
+  await sink.restart();
+  const older = await Promise.all([1, 2, 3].map((n) => record({ id: n }, [first, { a: 1 }])));
+  await sink.write(older.map((each) => ({ ...each, partition: 0, timestamp: 10 })));
+  await sink.write([{ ...(await record({ id: 3 }, [first, { a: 3 }])), timestamp: 5 }]);
+  assert.deepEqual(rows(), [
+    { id: 1, a: 2 },
+    { id: 3, a: 3 },
+  ]);
+});
+
+test('with order.table, a delete counts although its table does not exist yet', async (t) => {
+  const { sink, record, rows } = await setUp(t, { 'order.table': 'times' });
+  await sink.write([{ ...(await record({ id: 1 })), partition: 1, timestamp: 20 }]);
+  await sink.write([{ ...(await record({ id: 1 }, [first, { a: 1 }])), timestamp: 10 }]);
+  assert.deepEqual(rows(), []);
+});

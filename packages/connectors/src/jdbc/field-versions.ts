@@ -1,0 +1,131 @@
+/**
+ * Fits the records of each version of a registry's schema to one table. A renamed field keeps its column,
+ * and a field that an older version lacks has its default.
+ */
+import type { Schema, SinkTask } from '@odradek/connect';
+import type { FieldHistory } from '@odradek/records/field-history';
+import { historiesOf, isRegistered } from '../registry/histories.ts';
+import { findColumn, type Table, type TableColumn } from './database.ts';
+import { fieldSplit, versionsUnread } from './problems.ts';
+import { isWanted, type RowField, type RowRecord, type RowShape } from './row-shape.ts';
+import type { SinkConfig } from './sink-settings.ts';
+
+type Histories = readonly FieldHistory[];
+
+interface Subject {
+  readonly histories: Histories;
+  /** The schemas that were met before the registry was asked. */
+  readonly schemas: WeakSet<Schema>;
+  /** The table's at that time. Other ones may be from a version that only another task has met. */
+  readonly columns: string;
+}
+
+export class FieldVersions {
+  readonly #task: SinkTask<SinkConfig>;
+  /** By table, topic, part and the name of the record. */
+  readonly #subjects = new Map<string, Subject>();
+  readonly #split = new Set<string>();
+
+  constructor(task: SinkTask<SinkConfig>) {
+    this.#task = task;
+  }
+
+  /** The fields of the result have the names of their columns, if they have any. */
+  async fitted(shape: RowShape, sample: RowRecord, table: Table): Promise<RowShape> {
+    if (sample.truncates !== undefined) return shape;
+    const { config } = this.#task;
+    const hasKeyFields = config['pk.mode'] === 'record_key';
+    const ofValue = await this.#historiesOf('value', shape, sample, table);
+    const ofKey = hasKeyFields ? await this.#historiesOf('key', shape, sample, table) : [];
+    if (ofKey.length === 0 && ofValue.length === 0) return shape;
+    const keys = shape.keys.map((field) =>
+      this.#inItsColumn(
+        field,
+        config['pk.mode'] === 'record_value' ? ofValue : ofKey,
+        shape,
+        table,
+      ),
+    );
+    const others = shape.others.map((field) => this.#inItsColumn(field, ofValue, shape, table));
+    const isFree = (column: TableColumn): boolean =>
+      column.generated === undefined &&
+      [...keys, ...others].every(({ name }) => findColumn(table.columns, name) !== column);
+    if (config['pk.fields'].length === 0)
+      for (const [column, history] of absentFrom(sample.keySchema, ofKey, table))
+        if (column.isPrimary && history.absent !== null && isFree(column))
+          keys.push(constantField(column, history));
+    // An insert gets the defaults of the table, and an update may be meant to leave columns alone.
+    if (shape.mode === 'upsert')
+      for (const [column, history] of absentFrom(sample.valueSchema, ofValue, table))
+        if (isFree(column) && history.names.every((name) => isWanted(name, sample, config)))
+          others.push(constantField(column, history));
+    return { ...shape, keys, others };
+  }
+
+  async #historiesOf(
+    part: 'key' | 'value',
+    shape: RowShape,
+    { origin: { topic }, keySchema, valueSchema }: RowRecord,
+    table: Table,
+  ): Promise<Histories> {
+    const schema = part === 'key' ? keySchema : valueSchema;
+    if (schema === undefined || !isRegistered(schema)) return [];
+    const place = `${shape.table.join('.')} ${topic} ${part} ${schema.name}`;
+    const known = this.#subjects.get(place);
+    const columns = table.columns.map(({ name }) => name).join();
+    if (known?.columns === columns && known.schemas.has(schema)) return known.histories;
+    const histories = await historiesOf(schema, topic, (subject, { message }) =>
+      this.#task.setProblem(
+        versionsUnread(subject),
+        `the versions of ${subject} cannot be read: ${message}`,
+      ),
+    );
+    const schemas = (known?.schemas ?? new WeakSet()).add(schema);
+    this.#subjects.set(place, { histories, schemas, columns });
+    return histories;
+  }
+
+  #inItsColumn(field: RowField, histories: Histories, shape: RowShape, table: Table): RowField {
+    const history = histories.find(({ names }) => names.includes(field.name));
+    if (history === undefined) return field;
+    // The value may have taken the former name of a field of the key.
+    const isOfAnother = (name: string): boolean =>
+      [...shape.keys, ...shape.others].some((each) => each !== field && each.name === name);
+    const names = [field.name, ...history.names.filter((name) => !isOfAnother(name))];
+    const [column, second] = new Set(
+      names.flatMap((name) => findColumn(table.columns, name) ?? []),
+    );
+    if (column === undefined) return { ...field, history };
+    if (second !== undefined) this.#noteSplit(shape, [column.name, second.name].sort());
+    const isOutdated = field.name === history.names[0] && !findColumn([column], field.name);
+    return { ...field, history, name: column.name, newName: isOutdated ? field.name : undefined };
+  }
+
+  /** Once for each pair, so that the next batch does not undo an acknowledgement. */
+  #noteSplit(shape: RowShape, columns: readonly string[]): void {
+    const table = shape.table.join('.');
+    const message = `the columns ${columns.join(' and ')} of ${table} are one field that was renamed, and each has only some of its values`;
+    if (this.#split.has(message)) return;
+    this.#split.add(message);
+    this.#task.setProblem(fieldSplit(`${table}.${columns[0]}`), message);
+  }
+}
+
+/** The fields of the newest version that `schema` lacks, if the table has a column that takes their defaults. */
+function* absentFrom(
+  schema: Schema | undefined,
+  histories: Histories,
+  { columns }: Table,
+): Generator<[TableColumn, FieldHistory]> {
+  for (const history of histories) {
+    const { names, isGone, absent } = history;
+    if (isGone || absent === undefined) continue;
+    if (schema?.fields?.some(({ name }) => names.includes(name)) !== false) continue;
+    const column = names.map((name) => findColumn(columns, name)).find(Boolean);
+    if (column !== undefined && (absent !== null || column.allowsNull)) yield [column, history];
+  }
+}
+
+function constantField({ name }: TableColumn, history: FieldHistory): RowField {
+  return { name, history, schema: undefined, read: () => history.absent };
+}

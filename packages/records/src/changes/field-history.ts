@@ -1,0 +1,56 @@
+/** `@odradek/records/field-history`: what the versions of a subject say about the fields of a record, for a destination that has only names. */
+import type { ParsedSchema } from '@odradek/schemas';
+import { type DraftField, firstOf, mergedAll, withFirstDefaults } from '../formats/draft.ts';
+import { draftsOf } from '../formats/schema-drafts.ts';
+
+export { versionsOf } from '../scan/writers.ts';
+
+export interface FieldHistory {
+  /** The newest first, and without those that another field has taken over. */
+  readonly names: readonly [string, ...string[]];
+  readonly firstName: string;
+  /** Whether the newest version lacks it. */
+  readonly isGone: boolean;
+  /** Its value in a record that lacks it. Undefined for a default that JSON does not have exactly. */
+  readonly absent: string | number | boolean | null | undefined;
+}
+
+const plainKinds = ['varchar', 'boolean', 'tinyint', 'smallint', 'integer', 'bigint', 'ubigint'];
+const floatKinds = ['float', 'double'];
+
+/** `versions` has the oldest first, and counts only if `writer` is among them. `message` chooses one of a Protobuf file. */
+export function fieldHistoriesOf(
+  writer: ParsedSchema,
+  versions: readonly ParsedSchema[],
+  { part, message }: { readonly part: 'key' | 'value'; readonly message: string },
+): FieldHistory[] {
+  const messages = new Set([message]);
+  const [own] = draftsOf(writer, messages);
+  if (own?.kind !== 'struct') return [];
+  const isVersion = versions.some(({ text }) => text === writer.text);
+  const drafts = isVersion ? versions.flatMap((each) => draftsOf(each, messages)) : [own];
+  const merged = mergedAll(
+    drafts.filter((each) => each.kind === 'struct' && each.name === own.name),
+  );
+  const draft = part === 'key' ? withFirstDefaults(merged) : merged;
+  const fields = draft.kind === 'struct' ? draft.fields : [];
+  const present = new Set(fields.map(({ names }) => names[0]));
+  return fields.map((field) => {
+    const [name, ...former] = field.names;
+    return {
+      names: [name, ...former.filter((each) => !present.has(each))],
+      firstName: firstOf(field).name,
+      isGone: field.isGone === true,
+      absent: absentOf(field),
+    };
+  });
+}
+
+function absentOf({ type, default: fallback }: DraftField): FieldHistory['absent'] {
+  if (fallback === undefined) return null;
+  const value: unknown = JSON.parse(fallback.json);
+  if (typeof value === 'number' && floatKinds.includes(type.kind)) return value;
+  if (!plainKinds.includes(type.kind)) return undefined;
+  if (typeof value === 'number') return Number.isSafeInteger(value) ? value : undefined;
+  return typeof value === 'string' || typeof value === 'boolean' ? value : undefined;
+}
