@@ -1,5 +1,5 @@
 /**
- * As much of S3 as the Iceberg sink needs, for one bucket in a folder. Iceberg's paths are absolute, so a table
+ * As much of S3 as the Iceberg and S3 sinks need, for one bucket in a folder. Iceberg's paths are absolute, so a table
  * in a directory could only be opened where it was recorded. One in `s3://lake` can be served from anywhere.
  */
 import { once } from 'node:events';

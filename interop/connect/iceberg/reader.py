@@ -132,7 +132,17 @@ def with_duckdb(table, where):
     return database.execute(f"{query} ?", [literal(where["value"])]).to_arrow_table()
 
 
+def parquet_rows(folder):
+    """Each file with its own schema, in the order of their names."""
+    from pyarrow import parquet
+
+    tables = (parquet.ParquetFile(path).read(use_threads=False) for path in sorted(pathlib.Path(folder).rglob("*.parquet")))
+    return [cell(row, pa.struct(rows.schema)) for rows in tables for row in rows.to_pylist()]
+
+
 def answer(request):
+    if "parquetIn" in request:
+        return parquet_rows(request["parquetIn"])
     if "filesOf" in request:
         return files_of(request["filesOf"])
     read = with_pyiceberg if sys.argv[1] == "pyiceberg" else with_duckdb

@@ -8,6 +8,7 @@ import { type Readers, startReaders } from '../../connect/iceberg/readers.ts';
 import { type BrokerNode, startNode } from '../../harness/brokers/nodes.ts';
 import { temporaryFolder } from '../../harness/programs/cache.ts';
 import { freePort } from '../../harness/programs/ports.ts';
+import { serveBucket } from '../../released-data/bucket.ts';
 
 const services = ['schema.registry', 'sql', 'gateway', 'connect', 'console'] as const;
 
@@ -20,11 +21,14 @@ export interface Platform {
   readonly database: SqlServer;
   readonly warehouse: string;
   readonly readers: Readers;
+  readonly bucket: { readonly url: string; readonly folder: string };
 }
 
 export async function startPlatform(stack: AsyncDisposableStack): Promise<Platform> {
   const warehouse = temporaryFolder('warehouse');
   const readers = stack.use(await startReaders(warehouse));
+  const folder = temporaryFolder('bucket');
+  const bucket = { url: stack.use(await serveBucket(folder)).url, folder };
   const database = stack.use(await startSqlServer('postgresql'));
   const urls = {} as Record<(typeof services)[number], string>;
   for (const service of services) urls[service] = `http://127.0.0.1:${await freePort()}`;
@@ -44,6 +48,7 @@ export async function startPlatform(stack: AsyncDisposableStack): Promise<Platfo
     database,
     warehouse,
     readers,
+    bucket,
   };
   await untilServing(platform);
   return platform;

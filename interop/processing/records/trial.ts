@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import type { ViewStatus } from '@odradek/sql';
 import { eventually } from '@odradek/world/testing';
 import { creationOf, migrationOf, statementOf } from './database.ts';
+import { JdbcCopy } from './jdbc-copy.ts';
 import { AMOUNT, canonical, History, LABEL, REF, refOf, type Value } from './model.ts';
 import { ask, type Platform } from './platform.ts';
+import { S3Copy } from './s3-copy.ts';
 import { Serializers } from './serializers.ts';
 
 /** Each attempt is a query. */
@@ -21,6 +23,7 @@ export class Trial {
   readonly #name: string;
   /** That of the view, without its options. */
   #statement = '';
+  readonly #copies: readonly (JdbcCopy | S3Copy)[];
   #timeMs = Date.now() - 60_000;
 
   constructor(platform: Platform, seed: number) {
@@ -29,6 +32,10 @@ export class Trial {
     this.#name = `seed${seed}`;
     this.topic = this.history.isCaptured ? `${this.#name}.public.${this.#name}` : this.#name;
     this.serializers = new Serializers(this.history, platform.urls['schema.registry'], this.topic);
+    this.#copies = [
+      new JdbcCopy(platform, this.history, this.topic, this.#name, this.events),
+      new S3Copy(platform, this.history, this.topic, this.#name),
+    ];
   }
 
   async begin(): Promise<void> {
@@ -40,6 +47,7 @@ export class Trial {
     if (this.history.isCaptured) await this.#startCapture();
     await this.#compareLatest();
     await this.#run((this.#statement = this.#viewStatement()));
+    for (const copy of this.#copies) await copy.begin();
     await ask(
       `${urls.connect}/connectors/table-${this.#name}/config`,
       {
@@ -65,11 +73,13 @@ export class Trial {
     await this.#compareLatest();
     await eventually(() => this.#compareView(), patience);
     await eventually(() => this.#compareTable(), patience);
+    for (const copy of this.#copies) await copy.compare();
   }
 
   async end(): Promise<void> {
     const { urls, sql, database } = this.#platform;
     await ask(`${urls.connect}/connectors/table-${this.#name}`, undefined, 'DELETE');
+    for (const copy of this.#copies) await copy.end();
     await sql.query(`DROP MATERIALIZED VIEW view_${this.#name}`);
     if (!this.history.isCaptured) return;
     await ask(`${urls.connect}/connectors/${this.#name}`, undefined, 'DELETE');
