@@ -58,6 +58,7 @@ export async function recordTypesPage(): Promise<string> {
 
 Each row is a type of Avro, of Connect or of change events, written as Avro. A destination without such a type gets the exact integer or text.
 The column for JDBC is that of Confluent's class; Debezium's also knows zones, durations and UUIDs.
+It is what the sink creates: [an existing integer column](../connect/connectors/jdbc.md#types) gets the integer. [The S3 sink](../connect/connectors/s3.md#types) says why some times are integers in Parquet.
 [Types](../sql/types.md) has the other types and formats, and [the JDBC sinks' types](../connect/connectors/jdbc-types.md) the columns of each database.
 
 | type | SQL and views | Iceberg | JDBC sink | Parquet of the S3 sink | gateway, console, command line |
@@ -76,7 +77,7 @@ function rowOf(name: string, parsed: ParsedSchema, value: unknown): string {
   const { type } = valueShape({ versions: [parsed], samples: [] });
   const { schema } = avroReader(parsed.text);
   if (!isPrimitive(type) || schema === undefined) throw new Error(`${name} is not a single value`);
-  const [element] = columnOf(name, schema).elements;
+  const [element] = columnOf(name, schema, 'LOGICAL').elements;
   const codec = parsed.codec();
   const json = JSON.stringify(codec.toJson(codec.decode(codec.encode(value))));
   const cells = [

@@ -62,6 +62,41 @@ export const evolutionChecks: Checks<SqlServer> = {
     assert.deepEqual([...sink.problems], []);
   },
 
+  async 'times that are integers get columns for times, and an existing integer column gets the integer'(
+    server,
+  ) {
+    await using sink = await openSink({ ...jdbcOf(server, 'sink'), topics: 'counted,integers' });
+    const micros = { ...int64, logicalType: 'timestamp-micros' };
+    const nanos = { ...int64, name: 'io.debezium.time.NanoTimestamp' };
+    const count = 1_772_357_400_123_456n;
+    const timed = (topic: string, schema: Schema, rest = 0n) =>
+      recordOf(topic, [int32, 1], { a: [schema, count], b: [nanos, count * 1000n + rest] });
+    await sink.write([
+      recordOf('integers', [int32, 1], { a: [{ ...int64, default: 5 }, 0], b: [int64, 0] }),
+      timed('integers', optional({ ...micros, default: 5 }), 1n),
+      timed('counted', micros),
+    ]);
+    assert.deepEqual(await server.sql('SELECT a, b FROM integers'), [[`${count}`, `${count}001`]]);
+    const time = '2026-03-01 09:30:00.123456';
+    assert.deepEqual(await server.sql('SELECT a, b FROM counted'), [[time, time]]);
+    assert.deepEqual([...sink.problems], []);
+    await sink.write([timed('counted', micros, 1n)]);
+    assert.match([...sink.problems].join(), /counted\.b .* rounds fractions of seconds/);
+  },
+
+  async 'with order.table, the newest record of a key wins across partitions'(server) {
+    await using sink = await openSink({
+      ...jdbcOf(server, 'sink'),
+      topics: 'moved',
+      'order.table': 'moved_order',
+    });
+    const newer = { ...recordOf('moved', [int64, 1], { n: [int32, 2] }, 2), partition: 1 };
+    await sink.write([newer]);
+    await sink.restart();
+    await sink.write([1, 2].map((id) => recordOf('moved', [int32, id], { n: [int32, 1] }, 1)));
+    assert.deepEqual(await server.sql('SELECT n FROM moved ORDER BY id'), [['2'], ['1']]);
+  },
+
   async 'older records do not make the nulls of a dropped column a problem'(server) {
     await using sink = await openSink({ ...jdbcOf(server, 'sink'), topics: 'retired' });
     // In one batch, because the first search for nulls follows that at once.

@@ -4,8 +4,8 @@
  */
 import { DataError, Decimal, type Schema } from '@odradek/connect';
 import type { TableColumn } from './database.ts';
-import { type FieldKind, fieldKindOf, fieldKindOfValue } from './kinds.ts';
-import { type ColumnKind, type SqlType, scaleOf } from './sql-type.ts';
+import { type FieldKind, fieldKindOf, fieldKindOfValue, isAlsoInteger } from './kinds.ts';
+import { type ColumnKind, isForTimes, type SqlType, scaleOf } from './sql-type.ts';
 import * as tests from './value-tests.ts';
 
 interface Use {
@@ -189,7 +189,10 @@ export function fitCheckOf(
     return item && ofItems(item);
   }
   const pair = { ...use, schema, type };
-  if (schema !== undefined) return checkOf(fieldKindOf(schema), pair, column);
+  if (schema !== undefined) {
+    const isTime = isAlsoInteger(schema) && isForTimes(type);
+    return checkOf(isTime ? 'event time' : fieldKindOf(schema), pair, column);
+  }
   const checks = new Map<FieldKind, FitCheck | undefined>();
   return (bound, read) => {
     const kind = fieldKindOfValue(read);

@@ -1,10 +1,10 @@
 /** The kinds of Connect's schemas, which decide what column a sink creates, and what fits into one. */
 
-import { Decimal, type Schema, type SchemaType, schemas } from '@odradek/connect';
+import { bySchema, Decimal, type Schema, type SchemaType, schemas } from '@odradek/connect';
 import {
   connectTimeTypes,
+  countedTimeOf,
   eventTimeTypes,
-  type TimeType,
   unitNanosOf,
 } from '@odradek/records/time-types';
 
@@ -52,26 +52,6 @@ export const debezium = {
   json: 'io.debezium.data.Json',
 } as const;
 
-/** A `Date` counts milliseconds. */
-const DATE_UNIT_NANOS = 1_000_000n;
-
-type Time = readonly [name: string, readonly [Kind, bigint]];
-
-/** With the nanoseconds in one unit. Their databases have at most microseconds, so times with nanoseconds stay integers. */
-export const times: ReadonlyMap<string | undefined, readonly [Kind, bigint]> = new Map([
-  ...Array.from(
-    connectTimeTypes,
-    ([name, { of }]): Time => [name, [timeKindOf(of), DATE_UNIT_NANOS]],
-  ),
-  ...[...eventTimeTypes]
-    .filter(([, { of, perSecond }]) => of !== 'duration' && perSecond < 1e9)
-    .map(([name, type]): Time => [name, [timeKindOf(type.of), unitNanosOf(type)]]),
-]);
-
-function timeKindOf(of: TimeType['of']): Kind {
-  return of === 'date' || of === 'time' ? of : 'timestamp';
-}
-
 const exactKinds: ReadonlyMap<string | undefined, ExactKind> = new Map([
   [debezium.zonedTimestamp, 'instant'],
   ['io.debezium.time.ZonedTime', 'zoned time'],
@@ -92,15 +72,52 @@ const fieldKindsByType: Readonly<Record<SchemaType, FieldKind>> = {
   ...({ bytes: 'bytes', array: 'array', map: 'struct', struct: 'struct' } as const),
 };
 
-export function kindOf({ type, name }: Schema): Kind {
+/** A `Date` counts milliseconds. */
+const DATE_UNIT_NANOS = 1_000_000n;
+
+interface Time {
+  readonly kind: 'date' | 'time' | 'timestamp';
+  readonly unitNanos: bigint;
+  /** Otherwise it is the reading of some local clock, which no zone changes. */
+  readonly isInstant: boolean;
+}
+
+/** Undefined unless the schema is of a date, a time of day or a timestamp that is a `Date` or an integer. */
+export const timeOf = (schema: Schema | undefined): Time | undefined =>
+  (schema && timeOrNullOf(schema)) ?? undefined;
+
+const timeOrNullOf = bySchema((schema): Time | null => {
+  const ofDates = connectTimeTypes.get(schema.name ?? '');
+  const type = ofDates ?? countedTimeOf(schema);
+  if (type === undefined || type.of === 'duration') return null;
+  return {
+    kind: type.of === 'timestamptz' ? 'timestamp' : type.of,
+    unitNanos: ofDates === undefined ? unitNanosOf(type) : DATE_UNIT_NANOS,
+    isInstant: type.of === 'timestamptz',
+  };
+});
+
+/** Whether a column that is not for times gets its integer without a warning, as in the tables that 0.4.0 has created. */
+export function isAlsoInteger(schema: Schema): boolean {
+  return timeOf(schema) !== undefined && (isOfAvro(schema) || hasNanos(schema));
+}
+
+/** No database but SQLite stores them in a time. */
+export function hasNanos(schema: Schema): boolean {
+  return timeOf(schema)?.unitNanos === 1n;
+}
+
+export function kindOf(schema: Schema): Kind {
+  const { type, name } = schema;
   if (name === schemas.decimal(0).name || name === debezium.variableScale) return 'decimal';
   if (type === 'array' || type === 'map' || type === 'struct') return 'json';
-  return times.get(name)?.[0] ?? type;
+  return timeOf(schema)?.kind ?? type;
 }
 
 export function fieldKindOf(schema: Schema): FieldKind {
   const { type, name } = schema;
-  if (times.has(name)) return name?.startsWith('io.debezium.') === true ? 'event time' : 'time';
+  if (timeOf(schema) !== undefined && !isAlsoInteger(schema))
+    return connectTimeTypes.has(name ?? '') ? 'time' : 'event time';
   if (name === debezium.duration) return 'interval';
   if (kindOf(schema) === 'decimal') return 'decimal';
   const exact = exactKindOf(schema);
@@ -122,8 +139,13 @@ export function fieldKindOfValue(value: unknown): FieldKind {
 
 /** Whether the items of this array are in a form that means nothing without their schema. */
 export function hasEncodedItems(schema: Schema | undefined): boolean {
-  const name = schema?.items?.name ?? '';
-  return name === debezium.variableScale || (times.has(name) && name.startsWith('io.debezium.'));
+  const items = schema?.items;
+  if (items === undefined) return false;
+  return items.name === debezium.variableScale || fieldKindOf(items) === 'event time';
+}
+
+function isOfAvro({ name, logicalType }: Schema): boolean {
+  return logicalType !== undefined && !eventTimeTypes.has(name ?? '');
 }
 
 export function exactKindOf({ name }: Schema): ExactKind | undefined {
@@ -132,6 +154,7 @@ export function exactKindOf({ name }: Schema): ExactKind | undefined {
 
 /** Change events give 1970 or zeros as the default of a column whose own is an expression, such as `now()`. */
 export function hasStandInDefault(schema: Schema): boolean {
+  if (isOfAvro(schema)) return false;
   const kind = exactKindOf(schema) ?? kindOf(schema);
   if (kind === 'date' || kind === 'timestamp') return Number(schema.default) === 0;
   const isText = kind === 'instant' || kind === 'uuid';

@@ -37,6 +37,10 @@ export function scaleOf(type: SqlType): number | undefined {
   return type.kind === 'decimal' || type.kind === 'money' ? type.scale : undefined;
 }
 
+export function isForTimes({ kind }: SqlType): boolean {
+  return kind === 'date' || kind === 'time' || kind === 'timestamp';
+}
+
 /** Whether `wanted` holds more values than `present`, and all of those. No type is wider than itself, so changes end. */
 export function isWider(wanted: SqlType, present: SqlType): boolean {
   switch (present.kind) {

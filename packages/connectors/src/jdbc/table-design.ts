@@ -1,10 +1,10 @@
 /** The statements that create a table for records, add columns to it, and let it follow their schema. */
 import { DataError, isNull, type Schema } from '@odradek/connect';
 import type { Database, TableColumn } from './database.ts';
-import { fieldKindOf, hasStandInDefault, kindOf } from './kinds.ts';
+import { fieldKindOf, hasNanos, hasStandInDefault, kindOf } from './kinds.ts';
 import { folded, type RowField, type RowShape } from './row-shape.ts';
 import type { SinkConfig } from './sink-settings.ts';
-import { isWider } from './sql-type.ts';
+import { isWider, type SqlType } from './sql-type.ts';
 import { binderOf } from './values.ts';
 
 /** MySQL's limit. The others need no scale. */
@@ -81,7 +81,9 @@ export class TableDesign {
       column,
       declaration: widens ? declaration : undefined,
       allowsNull,
-      default: column.hasDefault ? this.#default(withoutStandIn(schema), declaration) : undefined,
+      default: column.hasDefault
+        ? this.#default(withoutStandIn(schema), widens ? wanted : column.type)
+        : undefined,
     });
   }
 
@@ -98,7 +100,7 @@ export class TableDesign {
       );
     checkName(name);
     const declaration = this.#declaration(schema, use);
-    const literal = this.#default(schema, declaration);
+    const literal = this.#default(schema, this.#database.parseType(declaration));
     return `${this.#quoted(name)} ${declaration}${literal === undefined ? '' : ` DEFAULT ${literal}`}`;
   }
 
@@ -106,12 +108,13 @@ export class TableDesign {
     const given = Number(schema.parameters?.['scale'] ?? SCALE_MAX);
     const scale = Math.max(0, Math.min(SCALE_MAX, given));
     const exact = this.#config.asDebezium && this.#database.exactTypeOf(schema);
-    return exact ?? this.#database.typeOf(kindOf(schema), { isKey, scale });
+    // Rounded keys would be those of other rows.
+    const kind = isKey && hasNanos(schema) ? 'int64' : kindOf(schema);
+    return exact ?? this.#database.typeOf(kind, { isKey, scale });
   }
 
-  #default(schema: Schema, declaration: string): string | undefined {
+  #default(schema: Schema, type: SqlType): string | undefined {
     if (isNull(schema.default)) return undefined;
-    const type = this.#database.parseType(declaration);
     const bind = binderOf(schema, { type }, this.#config['db.timezone']);
     return this.#database.literal(bind(schema.default));
   }

@@ -13,8 +13,8 @@ import {
 } from '@odradek/connect';
 import { withoutTrailingZeros } from '../capture/types.ts';
 import { isoText, microsOf, microsOfTime } from '../sql/time.ts';
-import { debezium, hasEncodedItems, type Kind, times } from './kinds.ts';
-import { type SqlType, scaleOf } from './sql-type.ts';
+import { debezium, hasEncodedItems, type Kind, timeOf } from './kinds.ts';
+import { isForTimes, type SqlType, scaleOf } from './sql-type.ts';
 import type { TimeZone } from './time-zone.ts';
 
 /** Beyond the range of `Date`, a time stands for infinity. */
@@ -78,9 +78,8 @@ function ofColumnType(
 
 function ofValueType(schema: Schema | undefined, column: Target, zone: TimeZone): Binder {
   const { type } = column;
-  const [kind, unitNanos = 1n] = times.get(schema?.name) ?? [];
-  const takesTimes =
-    type.kind === 'date' || 'hasZone' in type || (kind === 'time' && type.kind === 'interval');
+  const { kind, unitNanos = 1n, isInstant = false } = timeOf(schema) ?? {};
+  const takesTimes = isForTimes(type) || (kind === 'time' && type.kind === 'interval');
   const isLocal = type.kind === 'timestamp' && !type.hasZone;
   const isShifted = !zone.isUtc && isLocal && (kind ?? 'timestamp') === 'timestamp';
   // PostgreSQL would drop the offset of a text. SQLite keeps the text.
@@ -95,6 +94,13 @@ function ofValueType(schema: Schema | undefined, column: Target, zone: TimeZone)
     throw new DataError(
       `the local time ${text} occurs twice when the clocks go back, so this key would be that of another row: store ${column.name} in UTC`,
     );
+  };
+  const countText = (nanos: bigint): string => {
+    const rest = unitNanos === 1n ? ((nanos % 1000n) + 1000n) % 1000n : 0n;
+    const micros = (rest === 0n ? nanos : nanos - rest) / 1000n;
+    const text = isShifted && isInstant ? localText(micros) : timeText(micros, kind);
+    // With all digits, so that a column which rounds them is reported.
+    return rest === 0n ? text : text + String(rest).padStart(3, '0');
   };
   return (value) => {
     if (typeof value === 'string') {
@@ -113,7 +119,7 @@ function ofValueType(schema: Schema | undefined, column: Target, zone: TimeZone)
     }
     if (typeof value === 'number' || typeof value === 'bigint') {
       if (!takesTimes || kind === undefined) return Object.is(value, -0) ? '-0' : value;
-      return timeText((BigInt(value) * unitNanos) / 1000n, kind);
+      return countText(BigInt(value) * unitNanos);
     }
     if (typeof value === 'boolean') return value;
     if (value instanceof Uint8Array) return asBuffer(value);

@@ -1,5 +1,6 @@
 /** From Avro to Connect. */
 import { asBuffer, Decimal, isNull, type Schema, type Struct, schemas } from '@odradek/connect';
+import { avroTimeTypes } from '@odradek/records/time-types';
 import { type AvroSchema, AvroUnion, parseAvroDocument, type UnionSchema } from '@odradek/schemas';
 import { NAMESPACE } from './avro-writer.ts';
 import {
@@ -116,8 +117,10 @@ function logicalReader(avro: AvroSchema): Reader | undefined {
     return { schema: schemas.time, convert: (ms) => new Date(Number(ms)) };
   if (logical?.name === 'date') return { schema: schemas.date, convert: same };
   if (logical?.name === 'uuid') return { schema: schemas.string, convert: same };
-  return logical?.name === 'timestamp-millis'
-    ? { schema: schemas.timestamp, convert: same }
+  if (logical?.name === 'timestamp-millis') return { schema: schemas.timestamp, convert: same };
+  // Connect has no type for the others, so their values stay integers.
+  return avroTimeTypes.has(logical?.name)
+    ? { schema: { ...schemas.int64, logicalType: logical?.name }, convert: same }
     : undefined;
 }
 

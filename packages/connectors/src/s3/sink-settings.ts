@@ -19,6 +19,10 @@ export const sinkSettings = {
   ),
   'avro.codec': setting.oneOf('null', 'deflate', 'zstandard')('For Avro.', 'null'),
   'parquet.codec': setting.oneOf('none', 'snappy', 'gzip', 'zstd')('For Parquet.', 'snappy'),
+  'parquet.time.format': setting.oneOf('LOGICAL', 'INTEGER')(
+    'For Parquet: whether the dates and timestamps that Connect has no type for are marked as such.',
+    'LOGICAL',
+  ),
   'flush.size': setting.positive(
     'The records of a partition are uploaded when there are this many.',
   ),

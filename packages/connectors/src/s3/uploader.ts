@@ -164,7 +164,12 @@ export class Uploader implements SinkWriter {
       prefix,
       key: keyAt(prefix, origin.offset) + extension,
       firstTimestamp: String(timestamp),
-      writer: this.#format.create(valueSchema, compression, config['json.decimal.format']),
+      writer: this.#format.create(
+        valueSchema,
+        compression,
+        config['json.decimal.format'],
+        config['parquet.time.format'],
+      ),
     };
   }
 

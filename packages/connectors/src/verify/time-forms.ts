@@ -1,7 +1,7 @@
 /** The forms of dates, times and intervals, to the microsecond. */
 import type { Schema } from '@odradek/connect';
 import { withoutTrailingZeros } from '../capture/types.ts';
-import { debezium, times } from '../jdbc/kinds.ts';
+import { debezium, timeOf } from '../jdbc/kinds.ts';
 import type { TimeZone } from '../jdbc/time-zone.ts';
 import { parseInterval } from '../postgresql/literals.ts';
 import { DAY_MS, isoText, microsOf, microsOfTime } from '../sql/time.ts';
@@ -20,7 +20,7 @@ export function timestampForm(zone: TimeZone | undefined): Form {
   return {
     ofCell: ofText,
     ofValue(value, schema) {
-      const isDate = times.get(schema?.name)?.[0] === 'date';
+      const isDate = timeOf(schema)?.kind === 'date';
       if (value instanceof Date)
         return (isDate ? timestampText : ofInstant)(BigInt(+value) * 1000n);
       if (typeof value === 'string')
@@ -28,7 +28,8 @@ export function timestampForm(zone: TimeZone | undefined): Form {
           ? ofInstant(microsOf(value))
           : ofText(value);
       const micros = microsOfCount(value, schema);
-      return micros === undefined ? undefined : timestampText(micros);
+      if (micros === undefined) return undefined;
+      return timeOf(schema)?.isInstant === true ? ofInstant(micros) : timestampText(micros);
     },
   };
 }
@@ -45,13 +46,13 @@ export const durationForm: Form = {
   ofCell: durationText,
   ofValue(value, schema) {
     if (typeof value === 'string') return durationText(value);
-    if (times.get(schema?.name)?.[0] === 'time') return `0 0 ${timeForm.ofValue(value, schema)}`;
+    if (timeOf(schema)?.kind === 'time') return `0 0 ${timeForm.ofValue(value, schema)}`;
     return schema?.name === debezium.duration ? `0 0 ${value}` : undefined;
   },
 };
 
 function microsOfCount(value: unknown, schema: Schema | undefined): bigint | undefined {
-  const unitNanos = times.get(schema?.name)?.[1];
+  const unitNanos = timeOf(schema)?.unitNanos;
   if (unitNanos === undefined || (typeof value !== 'number' && typeof value !== 'bigint'))
     return undefined;
   return (BigInt(value) * unitNanos) / 1000n;

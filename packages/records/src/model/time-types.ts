@@ -53,6 +53,16 @@ export const eventTimeTypes: ReadonlyMap<string, TimeType> = new Map([
   [`${EVENTS}NanoDuration`, count('interval', 'duration', 1e9)],
 ]);
 
+/** For a schema of Connect whose values are integers in a worker. */
+export function countedTimeOf(schema: {
+  readonly type: string;
+  readonly name?: string | undefined;
+  readonly logicalType?: string | undefined;
+}): TimeType | undefined {
+  const ofAvro = schema.type === 'int64' ? avroTimeTypes.get(schema.logicalType) : undefined;
+  return eventTimeTypes.get(schema.name ?? '') ?? ofAvro;
+}
+
 /** The nanoseconds in one of its units. */
 export function unitNanosOf({ of, perSecond }: TimeType): bigint {
   return of === 'date' ? DAY_NANOS : BigInt(1e9 / perSecond);

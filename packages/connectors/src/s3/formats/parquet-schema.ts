@@ -1,5 +1,6 @@
 /** From Connect to Parquet: the elements of the schema, depth first, and values as the library takes them. */
 import { DataError, Decimal, type Schema, schemas } from '@odradek/connect';
+import { countedTimeOf } from '@odradek/records/time-types';
 import type { SchemaElement } from 'hyparquet';
 import {
   type Convert,
@@ -11,13 +12,17 @@ import {
   same,
   when,
 } from '../../registry/mapping.ts';
+import type { TimeFormat } from './format.ts';
+
+/** `isCounted` marks a date or time that is an integer in the records. */
+type Element = SchemaElement & { readonly isCounted?: boolean };
 
 interface Column {
-  readonly elements: SchemaElement[];
+  readonly elements: Element[];
   readonly convert: Convert;
 }
 
-type Type = Omit<SchemaElement, 'name'>;
+type Type = Omit<Element, 'name'>;
 
 /** The most that Arrow reads, and the most that nearly all readers do. */
 const PRECISION_MAX = 76;
@@ -35,8 +40,8 @@ const scalars = {
   bytes: { type: 'BYTE_ARRAY' },
 } satisfies Record<string, Type>;
 
-export function columnOf(name: string, schema: Schema): Column {
-  const column = (type: Type, convert: Convert, ...children: SchemaElement[]): Column => ({
+export function columnOf(name: string, schema: Schema, times: TimeFormat): Column {
+  const column = (type: Type, convert: Convert, ...children: Element[]): Column => ({
     elements: [
       { name, ...type, repetition_type: schema.optional === true ? 'OPTIONAL' : 'REQUIRED' },
       ...children,
@@ -57,7 +62,7 @@ export function columnOf(name: string, schema: Schema): Column {
     case 'struct': {
       const fields = (schema.fields ?? []).map((field) => ({
         name: field.name,
-        ...columnOf(field.name, field.schema),
+        ...columnOf(field.name, field.schema, times),
       }));
       if (fields.length === 0) throw new DataError(`${name}: Parquet has no struct without fields`);
       return column(
@@ -67,7 +72,7 @@ export function columnOf(name: string, schema: Schema): Column {
       );
     }
     case 'array': {
-      const items = columnOf('element', partOf(schema, 'items'));
+      const items = columnOf('element', partOf(schema, 'items'), times);
       return column(
         { converted_type: 'LIST', num_children: 1 },
         eachItem(items.convert),
@@ -76,8 +81,8 @@ export function columnOf(name: string, schema: Schema): Column {
       );
     }
     case 'map': {
-      const keys = columnOf('key', { ...partOf(schema, 'keys'), optional: false });
-      const values = columnOf('value', partOf(schema, 'values'));
+      const keys = columnOf('key', { ...partOf(schema, 'keys'), optional: false }, times);
+      const values = columnOf('value', partOf(schema, 'values'), times);
       const convert: Convert = (map) => new Map(entriesOf(map, keys.convert, values.convert));
       return column(
         { converted_type: 'MAP', num_children: 1 },
@@ -94,10 +99,24 @@ export function columnOf(name: string, schema: Schema): Column {
       });
     default:
       return column(
-        scalars[schema.type],
+        { ...scalars[schema.type], ...(times === 'LOGICAL' && timeAnnotationOf(schema)) },
         schema.type.startsWith('int') ? integerOf(name, Number(schema.type.slice(3))) : same,
       );
   }
+}
+
+/** The stored integer stays the same. Times of day and nanoseconds get none, since Spark would refuse the file. */
+function timeAnnotationOf(schema: Schema): Type | undefined {
+  const { of, perSecond } = countedTimeOf(schema) ?? {};
+  if (of === 'date' && schema.type === 'int32') return { converted_type: 'DATE', isCounted: true };
+  const isTimestamp = (of === 'timestamp' || of === 'timestamptz') && schema.type === 'int64';
+  if (!isTimestamp || perSecond === 1e9) return undefined;
+  const unit = perSecond === 1e3 ? 'MILLIS' : 'MICROS';
+  return {
+    converted_type: `TIMESTAMP_${unit}`,
+    logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: of === 'timestamptz', unit },
+    isCounted: true,
+  };
 }
 
 function integerOf(name: string, bits: number): Convert {

@@ -25,7 +25,7 @@ import {
   orNull,
   same,
 } from '../../registry/mapping.ts';
-import { OBJECT_BYTES_MAX, type ObjectFormat } from './format.ts';
+import { OBJECT_BYTES_MAX, type ObjectFormat, type TimeFormat } from './format.ts';
 import { columnOf } from './parquet-schema.ts';
 
 const limit = { maxOutputLength: OBJECT_BYTES_MAX };
@@ -37,15 +37,24 @@ const unpackers = {
   GZIP: (bytes: Uint8Array) => new Uint8Array(gunzipSync(bytes, limit)),
   ZSTD: (bytes: Uint8Array) => new Uint8Array(zstdDecompressSync(bytes, limit)),
 };
-const rootOf = bySchema((schema) => columnOf('root', { ...schema, optional: false }));
+/** The key in a file's metadata for the indexes of the schema's elements that are read back as integers. */
+const COUNTED_TIMES = 'odradek.counted.times';
+
+const rootsOf = (times: TimeFormat) =>
+  bySchema((schema) => columnOf('root', { ...schema, optional: false }, times));
+const roots = { LOGICAL: rootsOf('LOGICAL'), INTEGER: rootsOf('INTEGER') };
 
 export const parquet: ObjectFormat = {
-  create(schema, compression) {
+  create(schema, compression, _decimals, times = 'LOGICAL') {
     if (schema?.fields === undefined)
       throw new DataError(
         'Parquet needs a struct with a schema: use JsonFormat, or a converter that has schemas',
       );
-    const { elements, convert } = rootOf(schema);
+    const { elements, convert } = roots[times](schema);
+    const counted = elements.flatMap(({ isCounted }, index) => (isCounted === true ? index : []));
+    const metadata = counted.length > 0 && {
+      kvMetadata: [{ key: COUNTED_TIMES, value: counted.join() }],
+    };
     const columnData = schema.fields.map(({ name }) => ({ name, data: [] as unknown[] }));
     const codec = (
       compression === 'none' ? 'UNCOMPRESSED' : compression.toUpperCase()
@@ -60,7 +69,13 @@ export const parquet: ObjectFormat = {
       },
       finish: async () =>
         Buffer.from(
-          parquetWriteBuffer({ columnData, schema: elements, codec, compressors: packers }),
+          parquetWriteBuffer({
+            columnData,
+            schema: elements,
+            codec,
+            compressors: packers,
+            ...metadata,
+          }),
         ),
     };
   },
@@ -71,10 +86,12 @@ export const parquet: ObjectFormat = {
 async function* rowsOf(file: ArrayBuffer): AsyncGenerator {
   const stored = parquetMetadata(file);
   const convert = readerOf(parquetSchema(stored));
-  // The library would round decimals to doubles, so it is not told of them.
-  const schema = stored.schema.map((element) => {
+  const counted = stored.key_value_metadata?.find(({ key }) => key === COUNTED_TIMES)?.value;
+  const integers = new Set(counted?.split(',').map(Number));
+  // The library would round decimals to doubles and times to milliseconds, so it is not told of them.
+  const schema = stored.schema.map((element, index) => {
     const { converted_type: converted, logical_type: _, ...plain } = element;
-    return converted === 'DECIMAL' ? plain : element;
+    return converted === 'DECIMAL' || integers.has(index) ? plain : element;
   });
   let rowStart = 0;
   for (const group of stored.row_groups) {
