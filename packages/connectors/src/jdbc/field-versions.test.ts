@@ -10,6 +10,7 @@ import { type Properties, parseConfig } from '@odradek/connect';
 import { testSink } from '@odradek/connect/testing';
 import { startRegistry } from '@odradek/schema-registry/server';
 import { registryConverters } from '../registry/converters.ts';
+import { mockServer } from '../testing/mock-server.ts';
 import { jdbcSink } from './sink.ts';
 
 const stack = new AsyncDisposableStack();
@@ -90,6 +91,22 @@ test('a table with a column for each name goes on as it did, and is reported', a
   await sink.write([await record({ id: 1 }, [renamed, { b: 2 }])]);
   assert.deepEqual(rows(), [{ id: 1, a: null, b: 2 }]);
   assert.match([...sink.problems].join(), /field-split.*a and b of t are one field/);
+});
+
+test('a registry that refuses the versions is reported, and aliases still count', async (t) => {
+  const { sink, record, rows } = await setUp(t, {}, 'CREATE TABLE t (id int PRIMARY KEY, a int)');
+  const refusing = await mockServer(t, (request) =>
+    request.url?.startsWith('/schemas/ids/')
+      ? [200, JSON.stringify({ schema: renamed })]
+      : [403, '{"error_code": 40301, "message": "denied"}'],
+  );
+  const { create, settings } = registryConverters[0]!;
+  const config = parseConfig(settings, { 'schema.registry.url': refusing });
+  const bytes = Buffer.from([0, 0, 0, 0, 1, 4]);
+  const { value, schema } = await (await create(config, 'value')).decode(bytes, 't');
+  await sink.write([{ ...(await record({ id: 1 })), value, valueSchema: schema }]);
+  assert.deepEqual(rows(), [{ id: 1, a: 2 }]);
+  assert.match([...sink.problems].join(), /versions-unread.*denied/);
 });
 
 test('older rows and the upserts of older producers have the default of a new field', async (t) => {
