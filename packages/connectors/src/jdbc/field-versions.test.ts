@@ -11,6 +11,7 @@ import { testSink } from '@odradek/connect/testing';
 import { startRegistry } from '@odradek/schema-registry/server';
 import { registryConverters } from '../registry/converters.ts';
 import { mockServer } from '../testing/mock-server.ts';
+import { OWN_TABLE_COMMENT } from './database.ts';
 import { jdbcSink } from './sink.ts';
 
 const stack = new AsyncDisposableStack();
@@ -122,6 +123,15 @@ test('older rows and the upserts of older producers have the default of a new fi
     { id: 1, a: 1, b: '', c: null },
     { id: 2, a: 3, b: '', c: null },
   ]);
+  assert.deepEqual([...sink.problems], []);
+});
+
+test('the nulls of a removed field are no problem, although an older producer still has it', async (t) => {
+  const table = `CREATE TABLE t (/* ${OWN_TABLE_COMMENT} */ id int PRIMARY KEY, a int, b int)`;
+  const { sink, record } = await setUp(t, {}, table);
+  const older = await record({ id: 1 }, [proto('int32 a = 1; int32 b = 2;'), { a: 1, b: 1 }]);
+  const newer = await record({ id: 2 }, [proto('int32 a = 1;'), { a: 2 }]);
+  await sink.write([newer, older].map((each, timestamp) => ({ ...each, timestamp })));
   assert.deepEqual([...sink.problems], []);
 });
 

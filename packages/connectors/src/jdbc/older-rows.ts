@@ -43,6 +43,7 @@ export class OlderRows {
     for (const { field, column } of placed) {
       const { schema } = field;
       if (schema === undefined || !column.allowsNull || column.hasDefault) continue;
+      if (field.history?.isGone === true) continue;
       if (schema.optional === true && !hasStandInDefault(schema)) continue;
       columns.set(column.name, before?.columns.get(column.name) ?? suspects.includes(field));
     }
