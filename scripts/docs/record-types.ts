@@ -8,7 +8,7 @@ import {
 } from '@odradek/records/time-types';
 import { typeText } from '@odradek/records/types';
 import { loadFormat, type ParsedSchema } from '@odradek/schemas';
-import { kindOf } from '../../packages/connectors/src/jdbc/kinds.ts';
+import { hasNanos, kindOf } from '../../packages/connectors/src/jdbc/kinds.ts';
 import { avroReader } from '../../packages/connectors/src/registry/avro-reader.ts';
 import { columnOf } from '../../packages/connectors/src/s3/formats/parquet-schema.ts';
 import { icebergTypeOf, isPrimitive } from '../../packages/iceberg/src/rows/types.ts';
@@ -84,7 +84,7 @@ function rowOf(name: string, parsed: ParsedSchema, value: unknown): string {
     name,
     typeText(type),
     icebergTypeOf(type),
-    kindOf(schema),
+    hasNanos(schema) ? 'int64' : kindOf(schema),
     element?.converted_type ?? element?.type,
     json,
   ];

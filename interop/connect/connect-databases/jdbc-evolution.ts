@@ -78,10 +78,8 @@ export const evolutionChecks: Checks<SqlServer> = {
     ]);
     assert.deepEqual(await server.sql('SELECT a, b FROM integers'), [[`${count}`, `${count}001`]]);
     const time = '2026-03-01 09:30:00.123456';
-    assert.deepEqual(await server.sql('SELECT a, b FROM counted'), [[time, time]]);
+    assert.deepEqual(await server.sql('SELECT a, b FROM counted'), [[time, `${count}000`]]);
     assert.deepEqual([...sink.problems], []);
-    await sink.write([timed('counted', micros, 1n)]);
-    assert.match([...sink.problems].join(), /counted\.b .* rounds fractions of seconds/);
   },
 
   async 'with order.table, the newest record of a key wins across partitions'(server) {

@@ -6,7 +6,7 @@ import { ask, type Platform } from './platform.ts';
 import { convertersOf, inAnyOrder, type Properties, problemsOf } from './sinks.ts';
 
 const patience = { pauseMs: 500 };
-const ISO_TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.?(\d*)$/;
+const ISO_TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.?(\d*)Z?$/;
 
 export class JdbcCopy {
   readonly #platform: Platform;

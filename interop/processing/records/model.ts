@@ -21,10 +21,14 @@ export interface Field {
   readonly type: 'int' | 'long' | 'text' | 'decimal' | 'time';
   /** What a record that lacks the field has. */
   readonly fallback: Value;
+  /** The default of a later version, which no reader must give to old records. */
+  readonly laterDefault?: string;
 }
 
 export interface Version {
   readonly fields: readonly Field[];
+  /** That of the field which this version has renamed. Later versions have no alias for it. */
+  readonly renamedId?: number;
   readonly key: {
     readonly type: 'int' | 'long';
     readonly hasTenant: boolean;
@@ -33,7 +37,7 @@ export interface Version {
 }
 
 export type Change =
-  | { readonly type: 'add' | 'remove' | 'widen'; readonly field: Field }
+  | { readonly type: 'add' | 'remove' | 'widen' | 'change default'; readonly field: Field }
   | { readonly type: 'rename'; readonly field: Field; readonly name: string }
   | { readonly type: 'comment on key' | 'widen key' | 'add tenant' };
 
@@ -120,7 +124,9 @@ export class History {
       add: () => ({ fields: [...fields, ...('field' in change ? [change.field] : [])] }),
       remove: () => ({ fields: each(() => []) }),
       widen: () => ({ fields: each((field) => ({ ...field, type: 'long' })) }),
+      'change default': () => ({ fields: each((field) => ({ ...field, laterDefault: 'later' })) }),
       rename: () => ({
+        renamedId: 'field' in change ? change.field.id : 0,
         fields: each((field) => ({
           ...field,
           names: ['name' in change ? change.name : '', ...field.names],
@@ -160,14 +166,17 @@ export class History {
     const fallback = this.format === 'avro' && this.#dice.oneIn(2) ? 'none' : null;
     const used = fields.filter(({ id }) => id === AMOUNT || id === LABEL);
     const hasKeySchema = this.keyKind === 'schema';
-    // Only Protobuf can tell a new field from the one that had its name before.
+    // A database may reuse a name too, but its snapshot then replaces all old records.
     const [unusedName] = used
       .flatMap(({ names }) => names.slice(1))
       .filter((name) => !fields.some(({ names }) => names[0] === name));
-    const name = (this.format === 'protobuf' && unusedName) || `extra${step}`;
+    const name = (!this.isCaptured && unusedName) || `extra${step}`;
     const renamed = this.format === 'json schema' ? [] : used;
     return [
       { type: 'add', field: this.#newField(name, 'text', fallback) },
+      ...fields
+        .filter((field) => field.fallback === 'none' && !field.laterDefault)
+        .map((field) => ({ type: 'change default', field }) as const),
       ...renamed.map(
         (field) => ({ type: 'rename', field, name: `${field.names.at(-1)}${step}` }) as const,
       ),

@@ -103,7 +103,8 @@ export class S3Copy {
 /** A cell with `t` or `z` has the microseconds of a time. */
 function valueOf(cell: string | undefined): Value {
   if (cell === undefined) return null;
-  if (!/^[tz]/.test(cell)) return cell.slice(1);
+  // A time of JSON stays its text.
+  if (!/^[tz]/.test(cell)) return cell.slice(1).replace(/(?<=\.\d{6})Z$/, '');
   const micros = BigInt(cell.slice(1));
   const fraction = ((micros % 1_000_000n) + 1_000_000n) % 1_000_000n;
   const seconds = new Date(Number((micros - fraction) / 1000n)).toISOString().slice(0, -5);

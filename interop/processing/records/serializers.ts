@@ -87,7 +87,7 @@ export class Serializers {
     return this.#encode('value', this.valueSchema(version), Object.fromEntries(row));
   }
 
-  valueSchema({ fields }: Version): string {
+  valueSchema({ fields, renamedId }: Version): string {
     if (this.#history.format === 'protobuf') {
       const lines = fields.map(
         ({ id, names, type }) => `${protobufTypes[type]} ${names[0]} = ${id};`,
@@ -100,8 +100,10 @@ export class Serializers {
       );
       return JSON.stringify({ type: 'object', properties });
     }
-    const own = fields.map(({ names: [name, ...aliases], type, fallback }) => ({
-      ...{ name, aliases, default: fallback },
+    const own = fields.map(({ id, names, type, fallback, laterDefault }) => ({
+      name: names[0],
+      aliases: id === renamedId ? names.slice(1, 2) : [],
+      default: laterDefault ?? fallback,
       type: fallback === null ? ['null', avroTypes[type]] : avroTypes[type],
     }));
     return JSON.stringify({ type: 'record', name: 'Row', fields: own });

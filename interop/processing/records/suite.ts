@@ -15,7 +15,7 @@ const CHANGE_COUNT = 3;
 export const records: Suite = {
   name: 'records',
   proves:
-    'SQL, views, Iceberg, the gateway, the console and the command line agree with a model, through seeded changes of schemas and a restart',
+    'SQL, views, Iceberg, the JDBC and S3 sinks, the gateway, the console and the command line agree with a model, through seeded changes of schemas and a restart',
   inputs: ['packages/cli'],
   hasLongRun: true,
   run: (score, options) =>

@@ -9,7 +9,6 @@ export {
   type NeededFields,
 } from './changes/following.ts';
 export { TOMBSTONES_KEPT_MS, tombstoneLifeMsOf } from './changes/key-forms.ts';
-export { KeyKinds } from './changes/key-kinds.ts';
 export {
   type Builder,
   buffersOf,
@@ -45,5 +44,6 @@ export type { PartShape, Shapes } from './scan/shapes.ts';
 export { ID_BYTES, writerSchema } from './scan/writers.ts';
 export { CATALOG_TOPIC, declaredColumnsOf, storedKey, storedTable } from './topics/declarations.ts';
 export { declaredRow } from './topics/declared-columns.ts';
+export { KeyKinds } from './topics/key-kinds.ts';
 export { sampleOf } from './topics/sample.ts';
 export { shapesOf } from './topics/shapes.ts';

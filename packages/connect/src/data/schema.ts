@@ -30,7 +30,7 @@ export interface Schema {
   readonly doc?: string | undefined;
   readonly parameters?: Readonly<Record<string, string>> | undefined;
   readonly default?: unknown;
-  /** Avro's name for an int64 that counts a time, such as `timestamp-micros`. Converters do not write it. */
+  /** What the format calls a time that Connect has no exact type for, such as `timestamp-micros`. Converters do not write it. */
   readonly logicalType?: string | undefined;
   /** Of a struct. */
   readonly fields?: readonly Field[] | undefined;

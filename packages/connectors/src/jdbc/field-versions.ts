@@ -13,10 +13,9 @@ import type { SinkConfig } from './sink-settings.ts';
 type Histories = readonly FieldHistory[];
 
 interface Subject {
-  readonly histories: Histories;
-  /** The schemas that were met before the registry was asked. */
-  readonly schemas: WeakSet<Schema>;
-  /** The table's at that time. Other ones may be from a version that only another task has met. */
+  /** By the schema of the writer. */
+  readonly histories: WeakMap<Schema, Histories>;
+  /** The table's when the registry was asked. Other ones may be from a version that only another task has met. */
   readonly columns: string;
 }
 
@@ -24,6 +23,7 @@ export class FieldVersions {
   readonly #task: SinkTask<SinkConfig>;
   /** By table, topic, part and the name of the record. */
   readonly #subjects = new Map<string, Subject>();
+  readonly #met = new WeakSet<Schema>();
   readonly #split = new Set<string>();
 
   constructor(task: SinkTask<SinkConfig>) {
@@ -51,12 +51,12 @@ export class FieldVersions {
       column.generated === undefined &&
       [...keys, ...others].every(({ name }) => findColumn(table.columns, name) !== column);
     if (config['pk.fields'].length === 0)
-      for (const [column, history] of absentFrom(sample.keySchema, ofKey, table))
+      for (const [column, history] of absentFrom(ofKey, table))
         if (column.isPrimary && history.absent !== null && isFree(column))
           keys.push(constantField(column, history));
     // An insert gets the defaults of the table, and an update may be meant to leave columns alone.
     if (shape.mode === 'upsert')
-      for (const [column, history] of absentFrom(sample.valueSchema, ofValue, table))
+      for (const [column, history] of absentFrom(ofValue, table))
         if (isFree(column) && history.names.every((name) => isWanted(name, sample, config)))
           others.push(constantField(column, history));
     return { ...shape, keys, others };
@@ -73,29 +73,38 @@ export class FieldVersions {
     const place = `${shape.table.join('.')} ${topic} ${part} ${schema.name}`;
     const known = this.#subjects.get(place);
     const columns = table.columns.map(({ name }) => name).join();
-    if (known?.columns === columns && known.schemas.has(schema)) return known.histories;
+    const stored = known?.columns === columns ? known.histories.get(schema) : undefined;
+    if (stored !== undefined) return stored;
     const histories = await historiesOf(schema, topic, (subject, { message }) =>
       this.#task.setProblem(
         versionsUnread(subject),
         `the versions of ${subject} cannot be read: ${message}`,
       ),
     );
-    const schemas = (known?.schemas ?? new WeakSet()).add(schema);
-    this.#subjects.set(place, { histories, schemas, columns });
+    // A new schema may be a new version, which the histories of the other writers lack.
+    const isNew = !this.#met.has(schema);
+    this.#met.add(schema);
+    const kept =
+      known?.columns === columns && !isNew ? known.histories : new WeakMap<Schema, Histories>();
+    this.#subjects.set(place, { histories: kept.set(schema, histories), columns });
     return histories;
   }
 
   #inItsColumn(field: RowField, histories: Histories, shape: RowShape, table: Table): RowField {
-    const history = histories.find(({ names }) => names.includes(field.name));
+    const history = histories.find(({ writtenName }) => writtenName === field.name);
     if (history === undefined) return field;
     // The value may have taken the former name of a field of the key.
     const isOfAnother = (name: string): boolean =>
       [...shape.keys, ...shape.others].some((each) => each !== field && each.name === name);
-    const names = [field.name, ...history.names.filter((name) => !isOfAnother(name))];
-    const [column, second] = new Set(
-      names.flatMap((name) => findColumn(table.columns, name) ?? []),
+    const own = history.takenNames.includes(field.name) ? [] : [field.name];
+    const columnsOf = (names: readonly string[]) =>
+      names.flatMap((name) => findColumn(table.columns, name) ?? []);
+    // Until its column is renamed, that may have a name which a newer field has taken.
+    const [former] = history.isGone ? [] : columnsOf(history.takenNames);
+    const [column = former, second] = new Set(
+      columnsOf([...own, ...history.names.filter((name) => !isOfAnother(name))]),
     );
-    if (column === undefined) return { ...field, history };
+    if (column === undefined) return { ...field, history, name: own[0] ?? history.names[0] };
     if (second !== undefined) this.#noteSplit(shape, [column.name, second.name].sort());
     const isOutdated = field.name === history.names[0] && !findColumn([column], field.name);
     return { ...field, history, name: column.name, newName: isOutdated ? field.name : undefined };
@@ -111,16 +120,14 @@ export class FieldVersions {
   }
 }
 
-/** The fields of the newest version that `schema` lacks, if the table has a column that takes their defaults. */
+/** The fields of the newest version that the writer's schema lacks, if the table has a column that takes their defaults. */
 function* absentFrom(
-  schema: Schema | undefined,
   histories: Histories,
   { columns }: Table,
 ): Generator<[TableColumn, FieldHistory]> {
   for (const history of histories) {
-    const { names, isGone, absent } = history;
-    if (isGone || absent === undefined) continue;
-    if (schema?.fields?.some(({ name }) => names.includes(name)) !== false) continue;
+    const { names, writtenName, isGone, absent } = history;
+    if (isGone || absent === undefined || writtenName !== undefined) continue;
     const column = names.map((name) => findColumn(columns, name)).find(Boolean);
     if (column !== undefined && (absent !== null || column.allowsNull)) yield [column, history];
   }

@@ -2,6 +2,7 @@
 
 import { bySchema, Decimal, type Schema, type SchemaType, schemas } from '@odradek/connect';
 import {
+  avroTimeTypes,
   connectTimeTypes,
   countedTimeOf,
   eventTimeTypes,
@@ -145,7 +146,7 @@ export function hasEncodedItems(schema: Schema | undefined): boolean {
 }
 
 function isOfAvro({ name, logicalType }: Schema): boolean {
-  return logicalType !== undefined && !eventTimeTypes.has(name ?? '');
+  return avroTimeTypes.has(logicalType) && !eventTimeTypes.has(name ?? '');
 }
 
 export function exactKindOf({ name }: Schema): ExactKind | undefined {

@@ -108,8 +108,8 @@ export class TableDesign {
     const given = Number(schema.parameters?.['scale'] ?? SCALE_MAX);
     const scale = Math.max(0, Math.min(SCALE_MAX, given));
     const exact = this.#config.asDebezium && this.#database.exactTypeOf(schema);
-    // Rounded keys would be those of other rows.
-    const kind = isKey && hasNanos(schema) ? 'int64' : kindOf(schema);
+    // A column for times would round them.
+    const kind = hasNanos(schema) ? 'int64' : kindOf(schema);
     return exact ?? this.#database.typeOf(kind, { isKey, scale });
   }
 

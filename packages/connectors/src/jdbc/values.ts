@@ -12,6 +12,7 @@ import {
   toJsonText,
 } from '@odradek/connect';
 import { withoutTrailingZeros } from '../capture/types.ts';
+import { PreciseDate } from '../registry/precise-date.ts';
 import { isoText, microsOf, microsOfTime } from '../sql/time.ts';
 import { debezium, hasEncodedItems, type Kind, timeOf } from './kinds.ts';
 import { isForTimes, type SqlType, scaleOf } from './sql-type.ts';
@@ -96,7 +97,7 @@ function ofValueType(schema: Schema | undefined, column: Target, zone: TimeZone)
     );
   };
   const countText = (nanos: bigint): string => {
-    const rest = unitNanos === 1n ? ((nanos % 1000n) + 1000n) % 1000n : 0n;
+    const rest = ((nanos % 1000n) + 1000n) % 1000n;
     const micros = (rest === 0n ? nanos : nanos - rest) / 1000n;
     const text = isShifted && isInstant ? localText(micros) : timeText(micros, kind);
     // With all digits, so that a column which rounds them is reported.
@@ -126,6 +127,9 @@ function ofValueType(schema: Schema | undefined, column: Target, zone: TimeZone)
     if (value instanceof Decimal) return decimalText(value, scale);
     if (value instanceof Date) {
       if (Number.isNaN(value.getTime())) throw new DataError('a date is out of range');
+      // A key with further digits would miss the row that 0.4.0 has written.
+      if (value instanceof PreciseDate && isInstant && column.isKey !== true)
+        return countText(PreciseDate.nanosOf(value));
       const micros = BigInt(value.getTime()) * 1000n;
       return isShifted ? localText(micros) : timeText(micros, kind);
     }

@@ -27,6 +27,7 @@ import {
   type Reader,
   structReader,
 } from './mapping.ts';
+import { preciseTimestamp, timestampOf } from './precise-date.ts';
 import { protobufWriter } from './protobuf-writer.ts';
 
 export const protobuf: Mapping = {
@@ -60,7 +61,7 @@ const at = (json: unknown, name: string): number => Number(valueAt(json, `/${nam
 const temporal = new Map<string, Reader>([
   [
     'google.protobuf.Timestamp',
-    { schema: schemas.timestamp, convert: (json) => new Date(String(json)) },
+    { schema: preciseTimestamp, convert: (json) => timestampOf(String(json)) },
   ],
   [
     'google.type.Date',

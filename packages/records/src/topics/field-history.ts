@@ -8,7 +8,10 @@ export { versionsOf } from '../scan/writers.ts';
 export interface FieldHistory {
   /** The newest first, and without those that another field has taken over. */
   readonly names: readonly [string, ...string[]];
+  readonly takenNames: readonly string[];
   readonly firstName: string;
+  /** Its name in the writer's schema, if that has it. */
+  readonly writtenName: string | undefined;
   /** Whether the newest version lacks it. */
   readonly isGone: boolean;
   /** Its value in a record that lacks it. Undefined for a default that JSON does not have exactly. */
@@ -27,18 +30,27 @@ export function fieldHistoriesOf(
   const messages = new Set([message]);
   const [own] = draftsOf(writer, messages);
   if (own?.kind !== 'struct') return [];
-  const isVersion = versions.some(({ text }) => text === writer.text);
-  const drafts = isVersion ? versions.flatMap((each) => draftsOf(each, messages)) : [own];
-  const merged = mergedAll(
-    drafts.filter((each) => each.kind === 'struct' && each.name === own.name),
-  );
+  const position = versions.findIndex(({ text }) => text === writer.text);
+  const mergedOf = (schemas: readonly ParsedSchema[]) =>
+    mergedAll(
+      schemas
+        .flatMap((each) => draftsOf(each, messages))
+        .filter((each) => each.kind === 'struct' && each.name === own.name),
+    );
+  const merged = position < 0 ? own : mergedOf(versions);
+  // Later versions add their fields at the end, so a field has the same place in both.
+  const atWriter = position < 0 ? own : mergedOf(versions.slice(0, position + 1));
+  const written = atWriter.kind === 'struct' ? atWriter.fields : [];
   const draft = part === 'key' ? withFirstDefaults(merged) : merged;
   const fields = draft.kind === 'struct' ? draft.fields : [];
   const present = new Set(fields.map(({ names }) => names[0]));
-  return fields.map((field) => {
+  return fields.map((field, index) => {
+    const then = written[index];
     const [name, ...former] = field.names;
     return {
       names: [name, ...former.filter((each) => !present.has(each))],
+      takenNames: former.filter((each) => present.has(each)),
+      writtenName: then?.isGone ? undefined : then?.names[0],
       firstName: firstOf(field).name,
       isGone: field.isGone === true,
       absent: absentOf(field),

@@ -29,7 +29,7 @@ export class NodeRegistry implements Service, SchemaSource {
     return this.#registry?.revision ?? 0;
   }
 
-  /** Lets the SQL service of this node read schemas and finish a drop, where the node's identity has no login. */
+  /** Lets the SQL service of this node read schemas, widen a view and finish a drop, where the node's identity has no login. */
   readonly serviceToken = (): string =>
     (this.#serviceToken ??= `${crypto.randomUUID()}${crypto.randomUUID()}`);
 
@@ -67,7 +67,7 @@ export class NodeRegistry implements Service, SchemaSource {
       },
       allows: (sender, permission) =>
         sender.principal === SQL_SERVICE
-          ? ['Describe', 'Delete'].includes(permission.operation)
+          ? ['Describe', 'Write', 'Delete'].includes(permission.operation)
           : sender.principal === LINK_SERVICE || host.allows(sender, permission),
       audit: (request) => host.audit(request),
     };

@@ -12,6 +12,7 @@ import {
   same,
   when,
 } from '../../registry/mapping.ts';
+import { PreciseDate, preciseTimestamp } from '../../registry/precise-date.ts';
 import type { TimeFormat } from './format.ts';
 
 /** `isCounted` marks a date or time that is an integer in the records. */
@@ -55,6 +56,8 @@ export function columnOf(name: string, schema: Schema, times: TimeFormat): Colum
     return column({ type: 'INT32', converted_type: 'TIME_MILLIS' }, (time) =>
       integerOf(name, 32)(Number(time)),
     );
+  if (schema.logicalType === preciseTimestamp.logicalType && times === 'LOGICAL')
+    return column({ type: 'INT64', converted_type: 'TIMESTAMP_MICROS' }, when(Date, microsOf));
   if (schema.name === schemas.timestamp.name)
     return column({ type: 'INT64', converted_type: 'TIMESTAMP_MILLIS' }, same);
   if (schema.name === schemas.decimal(0).name) return column(...decimalOf(name, schema));
@@ -117,6 +120,11 @@ function timeAnnotationOf(schema: Schema): Type | undefined {
     logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: of === 'timestamptz', unit },
     isCounted: true,
   };
+}
+
+function microsOf(date: Date): bigint {
+  const nanos = PreciseDate.nanosOf(date);
+  return nanos / 1000n - (nanos % 1000n < 0n ? 1n : 0n);
 }
 
 function integerOf(name: string, bits: number): Convert {

@@ -1,9 +1,9 @@
 /** Notices that a topic has several kinds of keys, for a reader that can compare only their fields. */
 import type { RegistryClient } from '@odradek/client/schema-registry';
+import { kindOfKey } from '../changes/key-identity.ts';
 import type { Draft } from '../formats/draft.ts';
 import { draftsOf } from '../formats/schema-drafts.ts';
 import { versionsOf } from '../scan/writers.ts';
-import { kindOfKey } from './key-identity.ts';
 
 const NAMES_MAX = 100;
 

@@ -1,0 +1,29 @@
+/** Protobuf's timestamps have nanoseconds, and Connect's only milliseconds. A sink that can store more finds the rest here. */
+import { type Schema, schemas } from '@odradek/connect';
+
+export const preciseTimestamp: Schema = {
+  ...schemas.timestamp,
+  logicalType: 'google.protobuf.Timestamp',
+};
+
+const MILLIS_END = '0000-00-00T00:00:00.000'.length;
+
+/** From RFC 3339 in UTC. */
+export function timestampOf(text: string): Date {
+  return text.length > MILLIS_END + 1 ? new PreciseDate(text) : new Date(text);
+}
+
+export class PreciseDate extends Date {
+  /** After its last whole millisecond. */
+  readonly #nanos: number;
+
+  constructor(text: string) {
+    super(text);
+    const digits = text.slice(MILLIS_END, -1);
+    this.#nanos = Number(digits.padEnd(6, '0'));
+  }
+
+  static nanosOf(date: Date): bigint {
+    return BigInt(date.getTime()) * 1_000_000n + BigInt(#nanos in date ? date.#nanos : 0);
+  }
+}
