@@ -36,6 +36,7 @@ test('what a snapshot mends leaves no problem, and the rest is in the status', (
   assert.equal(answerTo(filled, { 'column.exclude.list': 'public.t.n' }), '');
   assert.equal(answerTo({ type: 'listed' }, { 'snapshot.mode': 'no_data' }), '');
   assert.equal(answerTo({ type: 'rebuilt' }), 'snapshot');
+  assert.equal(answerTo({ type: 'key-converted' }), 'capture.surplus-rows');
   assert.equal(answerTo({ type: 'replaced' }), 'snapshot, capture.surplus-rows');
   assert.equal(
     answerTo({ type: 'replaced' }, { 'skipped.operations': 'none' }),
@@ -46,6 +47,7 @@ test('what a snapshot mends leaves no problem, and the rest is in the status', (
 test('an outbox is not published again, and a table that took its place is in the status', () => {
   const outbox = { 'transforms.route.type': 'io.debezium.transforms.outbox.EventRouter' };
   assert.equal(answerTo(filled, outbox), '');
+  assert.equal(answerTo({ type: 'key-converted' }, outbox), '');
   assert.equal(answerTo({ type: 'rebuilt' }, outbox), '');
   assert.equal(answerTo({ type: 'replaced' }, outbox), 'snapshot, capture.outbox-gap');
 });

@@ -99,6 +99,8 @@ function effectOf(table: string, change: TableChange): Effect {
       return { cause: `${table} has got a key`, missing: {} };
     case 'key-changed':
       return { cause: `the key of ${table} has other columns`, missing: {}, surplus: 'some' };
+    case 'key-converted':
+      return { cause: `the keys of ${table} have other names or types`, surplus: 'some' };
     case 'rows-added':
       return { cause: `${change.cause} (${table})`, missing: { condition: change.condition } };
     case 'rows-removed':

@@ -11,6 +11,7 @@ import {
 import { type Cell, type Column, parseCell, structOf } from '../sql/columns.ts';
 import { envelopeSchema, hasPlaceholder, holdsText, placeholderOf, zeroOf } from './envelope.ts';
 import { anyOf, isIncluded } from './filters.ts';
+import { KeySchemas } from './key-schemas.ts';
 import { lossOf, type ValueLoss } from './losses.ts';
 import { masked } from './masks.ts';
 import { fieldsAfter, mayBeRequired } from './sent-fields.ts';
@@ -75,7 +76,7 @@ export class TableEvents {
   #watchedColumns: readonly Placed[];
   readonly #valueLosses: ValueLoss[] = [];
   #placeholders: 'none' | 'new' | 'taken' = 'none';
-  #schemas: { readonly key: Schema | undefined; readonly value: Schema } | undefined;
+  #schemas: { readonly keys: KeySchemas; readonly value: Schema } | undefined;
 
   constructor({ name, columns, key, names }: Table, config: CaptureConfig, sourceSchema: Schema) {
     this.#config = config;
@@ -122,6 +123,11 @@ export class TableEvents {
 
   get hasKey(): boolean {
     return this.#keyColumns.length > 0;
+  }
+
+  /** With the present types of the columns. An event may have an earlier one. */
+  get keySchema(): Schema {
+    return structOf(this.#keyColumns, `${this.#schemaName()}.Key`);
   }
 
   /** What the first key has lost that lost anything, once. */
@@ -259,7 +265,8 @@ export class TableEvents {
       ts_ns: BigInt(now) * 1_000_000n,
     };
     this.#schemas ??= this.#describe();
-    const keySchema = key === null ? undefined : this.#schemas.key;
+    const keySchema = key === null ? undefined : this.#schemas.keys.schemaOf(key);
+    if (op === 't') this.#schemas.keys.noteTruncated();
     return { topic: this.#topic, key, keySchema, value, valueSchema: this.#schemas.value };
   }
 
@@ -320,9 +327,13 @@ export class TableEvents {
     );
   }
 
-  #describe(): { key: Schema; value: Schema } {
+  #schemaName(): string {
     const forAvro = this.#config['schema.name.adjustment.mode'] === 'avro';
-    const name = forAvro ? this.#topic.replaceAll(/-|(?<=^|\.)(?=\d)/g, '_') : this.#topic;
+    return forAvro ? this.#topic.replaceAll(/-|(?<=^|\.)(?=\d)/g, '_') : this.#topic;
+  }
+
+  #describe(): { keys: KeySchemas; value: Schema } {
+    const name = this.#schemaName();
     const sent = this.states?.get(this.table)?.fields;
     const columns = this.#valueColumns.map((column) => {
       // A default in the key's schema would change the bytes of keys, and thus their partitions.
@@ -332,7 +343,7 @@ export class TableEvents {
     this.states?.update(this.table, { fields: fieldsAfter(sent, columns) });
     const row = schemas.optional(structOf(columns, `${name}.Value`));
     return {
-      key: structOf(this.#keyColumns, `${name}.Key`),
+      keys: new KeySchemas(this.table, this.keySchema, this.states),
       value: envelopeSchema(
         name,
         row,

@@ -62,6 +62,8 @@ export type TableChange =
   /** Another table has the name now. A rebuilt one has got its rows from the former. */
   | { readonly type: 'replaced' | 'rebuilt' }
   | { readonly type: 'key-added' | 'key-changed' }
+  /** Keys were sent in a form that no earlier schema has, so the same rows have other bytes. */
+  | { readonly type: 'key-converted' }
   | { readonly type: 'rows-added'; readonly cause: string; readonly condition?: string | undefined }
   | { readonly type: 'rows-removed'; readonly cause: string };
 

@@ -5,6 +5,7 @@
 import { ConfigError, type Position } from '@odradek/connect';
 import type { CaptureTask } from './change-log.ts';
 import type { HiddenState } from './hidden-columns.ts';
+import type { SentKeys } from './key-schemas.ts';
 import type { SnapshotRequest } from './remedies.ts';
 import type { SentFields } from './sent-fields.ts';
 import type { TableChange, TableModel } from './table-model.ts';
@@ -23,6 +24,7 @@ export interface TableState {
   /** The id of the last snapshot of all tables that has read this one to its end. */
   readonly readIn?: string | undefined;
   readonly fields?: SentFields;
+  readonly keys?: SentKeys;
   readonly hidden?: HiddenState | undefined;
   /** What the user may not select: a database, a table, and columns. */
   readonly denied?: readonly [db: string, table: string, selected: string] | undefined;
