@@ -39,6 +39,8 @@ export interface ChangeLog {
   readonly represented?: readonly string[];
   /** What the catalog says about these tables. */
   observe(): Promise<Observation>;
+  /** One of them as it is now. */
+  describe(table: CapturedTable): Promise<TableEvents | undefined>;
   /** What to do about an entry of `table.include.list` that matches none of them. */
   adviceFor(entry: Matcher): Promise<string>;
   /** Puts the changes into the feed, and yields the offset after them, also when there were none. */

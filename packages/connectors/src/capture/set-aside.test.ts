@@ -12,7 +12,7 @@ import {
 import { problemRecorder } from '@odradek/connect/testing';
 import fc from 'fast-check';
 import { plainTypes } from '../sql/columns.ts';
-import type { CaptureTask, ChangeLog, ChunkRequest } from './change-log.ts';
+import type { CapturedTable, CaptureTask, ChangeLog, ChunkRequest } from './change-log.ts';
 import type { Feed } from './feed.ts';
 import { capture } from './phases.ts';
 import { captureSettings, resolved } from './settings.ts';
@@ -59,6 +59,7 @@ class Database {
       refresh: async () => undefined,
       tables: async () => this.listed.map((name) => ({ space: 'db', name })),
       observe: async () => ({ models: new Map(this.listed.map(modelOf)), absent: [] }),
+      describe: async ({ name }: CapturedTable) => eventsOf(name),
       markEnd: async () => () => this.readCount === this.log.length,
       changes: (from: Position, feed: Feed) => this.#changes(from, feed, eventsOf),
       chunk: async ({ table: { name }, range }: ChunkRequest) => {

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Position } from '@odradek/connect';
 import { eachUnlessSilent, unlessSilent } from '../tasks/silence.ts';
 import type { Batch, CaptureTask, ChangeLog } from './change-log.ts';
+import { adoptEarlierKeys } from './earlier-keys.ts';
 import { Feed } from './feed.ts';
 import { tableFilterOf } from './filters.ts';
 import { Heartbeats } from './heartbeats.ts';
@@ -60,6 +61,7 @@ export async function* stream(
   reportHandover(task, state);
   for (const request of scope.unanswered(state)) snapshots.add(request);
   await survey();
+  await adoptEarlierKeys(task, log, scope);
 
   const offsetAt = (position: Position): Position => ({
     ...position,

@@ -193,6 +193,10 @@ export class MysqlLog implements ChangeLog {
     return this.#watch.observe(this.#tables);
   }
 
+  async describe({ space, table }: CapturedTable): Promise<TableEvents> {
+    return eventsOf(await describeTable(this.#sql, space, table, this.#server), this.#task.config);
+  }
+
   async adviceFor(entry: Matcher): Promise<string> {
     if (this.misnamed.some(entry))
       return 'it is named like a helper table of an online schema change. To capture it, write its whole name into table.include.list';

@@ -4,6 +4,7 @@
  */
 import { ConfigError, type Position, type SourceTask, type Struct } from '@odradek/connect';
 import type {
+  CapturedTable,
   ChangeLog,
   Chunk,
   ChunkRequest,
@@ -14,7 +15,7 @@ import { sourceFields } from '../capture/envelope.ts';
 import type { Feed } from '../capture/feed.ts';
 import type { Matcher } from '../capture/filters.ts';
 import { snapshotNeeded } from '../capture/problems.ts';
-import type { Change } from '../capture/table-events.ts';
+import type { Change, TableEvents } from '../capture/table-events.ts';
 import { TableStates } from '../capture/table-states.ts';
 import { unlessSilent } from '../tasks/silence.ts';
 import { Catalog, type Described } from './catalog.ts';
@@ -173,6 +174,11 @@ export class PostgresLog implements ChangeLog {
 
   observe(): Promise<Observation> {
     return this.#watch.observe(this.#tables);
+  }
+
+  async describe({ name }: CapturedTable): Promise<TableEvents | undefined> {
+    const table = this.#tables.find((each) => each.name === name);
+    return table && (await this.#catalog.describe(await this.#catalog.relationOf(table))).events;
   }
 
   adviceFor(entry: Matcher): Promise<string> {
