@@ -7,9 +7,9 @@ export const surplusRows = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    'Rows have left a table without delete events, so copies may still have them. A truncate event of the table ends this problem.',
+    'Rows have left a table, or have got other keys, without delete events. So its topic and its copies may still have them. A truncate event of the table ends this problem.',
   advice:
-    'Delete the rows that odradek connect verify names, or empty the copies and run odradek connect snapshot for the table. Then acknowledge this problem.',
+    "For a JDBC sink, delete the rows that odradek connect verify names. For other readers, stop the connector, delete the table's topic and create it again, resume the connector, run odradek connect snapshot for the table, and build views, Iceberg tables and other copies again. Then acknowledge this problem.",
 });
 
 export const snapshotNeeded = problemKind({
