@@ -13,6 +13,8 @@ import { compareWithDebezium } from './debezium.ts';
 import { checkHistories } from './histories.ts';
 import { jdbcChecks } from './jdbc.ts';
 import { keyChecks } from './jdbc-keys.ts';
+import { checkKeyMigrations } from './key-migrations.ts';
+import { keyTypeChecks } from './key-types.ts';
 import { survivesKills } from './kills.ts';
 import { checkMongodb } from './mongodb.ts';
 import { checkOpensearch } from './opensearch.ts';
@@ -33,6 +35,7 @@ const shortParts = {
   mysql: (score: Score) => checkSql('mysql', score),
   migrations: checkMigrations,
   'refused-schemas': checkRefusedSchemas,
+  'key-migrations': checkKeyMigrations,
   redis: checkRedis,
   mongodb: checkMongodb,
   'opensearch-basics': (score: Score) => checkOpensearch(score, { isShort: true }),
@@ -70,6 +73,7 @@ async function checkSql(kind: SqlKind, score: Score): Promise<void> {
     ...captureChecksOf(kind),
     ...jdbcChecks,
     ...keyChecks,
+    ...keyTypeChecks,
     ...releasedOffsetChecks,
     ...renameChecks,
     ...signalTopicChecks,
@@ -96,7 +100,14 @@ async function checkPostgres18(score: Score): Promise<void> {
 /** The main checks of capture, the first of each other feature, and the contracts of all SQL connectors. */
 async function checkBasics(kind: SqlKind, score: Score): Promise<void> {
   await using server = await startSqlServer(kind);
-  const others = [migrationChecks, snapshotChecks, jdbcChecks, releasedOffsetChecks, verifyChecks];
+  const others = [
+    migrationChecks,
+    keyTypeChecks,
+    snapshotChecks,
+    jdbcChecks,
+    releasedOffsetChecks,
+    verifyChecks,
+  ];
   const firsts = others.flatMap((checks) => Object.entries(checks).slice(0, 1));
   for (const [name, check] of [...Object.entries(captureChecks), ...firsts])
     await score.check(`${kind}: ${name}`, () => check(server));
