@@ -408,7 +408,8 @@ export const publicationChecks: Checks<SqlServer> = {
     await restart(server, source, { 'message.key.columns': 'public.halves:code' });
     await server.sql("UPDATE halves SET code = 'c' WHERE id = 1");
     assert.deepEqual(await next(source, 3), ['d a', 'tombstone a', 'c 1 c ']);
-    assert.deepEqual([...source.problems], []);
+    await showsProblem(source, /the keys of public.halves have other names or types/);
+    assert.deepEqual([...source.problems.keys()], ['capture.surplus-rows public.halves']);
     await server.sql("UPDATE halves SET id = 13, code = 'd', body = '' WHERE id = 12");
     assert.deepEqual(await next(source, 1), ['u 13 d ']);
     await showsProblem(source, /public.halves lacks the old key.*each of its partitions/);
