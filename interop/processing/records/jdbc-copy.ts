@@ -38,6 +38,8 @@ export class JdbcCopy {
 
   compare(): Promise<void> {
     return eventually(async () => {
+      const { format, newest } = this.#history;
+      if (format === 'json schema' && newest.key.hasTenant) return this.#demandRefusal();
       await this.#carryOutRemedies();
       await this.#compareRows();
     }, patience);
@@ -72,6 +74,12 @@ export class JdbcCopy {
       'delete.enabled': 'true',
       'errors.retry.delay.max.ms': '500',
     };
+  }
+
+  /** Keys of JSON may lack the new field and have no default for it, which no primary key can hold. */
+  async #demandRefusal(): Promise<void> {
+    const messages = (await problemsOf(this.#url)).map(({ message }) => message);
+    assert.match(messages.join(), /no column tenant, .* All keys must then have a value for it/);
   }
 
   /** Only a problem that the history explains has a remedy. Any other must end by itself. */

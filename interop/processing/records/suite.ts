@@ -8,7 +8,7 @@ import { type Platform, startPlatform, untilServing } from './platform.ts';
 import { Trial } from './trial.ts';
 
 const LONG_SEED_COUNT = 500;
-/** They share a restart of the node. PostgreSQL has ten replication slots. */
+/** They share a restart of the node. More would cost more each, since idle views and connectors take processor time. */
 const SEEDS_AT_ONCE = 16;
 const CHANGE_COUNT = 3;
 

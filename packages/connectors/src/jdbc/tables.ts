@@ -249,7 +249,8 @@ function lackingIn({ known, shape }: Fitted): RowField[] {
 /** The rows can stay if the older keys have a default for each new field. */
 function keyAdviceFor(added: readonly RowField[]): string {
   const defaults = added.map(({ history }) => history?.absent ?? null);
-  if (defaults.includes(null)) return 'empty the table, add it, and change the primary key';
+  if (defaults.includes(null))
+    return 'empty the table, add it, and change the primary key. All keys must then have a value for it';
   return `add it with the value ${defaults.map((each) => JSON.stringify(each)).join(', ')} in all rows, and in the same statement make it part of the primary key`;
 }
 
