@@ -103,6 +103,14 @@ function ofValueType(schema: Schema | undefined, column: Target, zone: TimeZone)
     // With all digits, so that a column which rounds them is reported.
     return rest === 0n ? text : text + String(rest).padStart(3, '0');
   };
+  const dateText = (date: Date): string => {
+    if (Number.isNaN(date.getTime())) throw new DataError('a date is out of range');
+    // A key with further digits would miss the row that 0.4.0 has written.
+    if (date instanceof PreciseDate && isInstant && column.isKey !== true)
+      return countText(PreciseDate.nanosOf(date));
+    const micros = BigInt(date.getTime()) * 1000n;
+    return isShifted ? localText(micros) : timeText(micros, kind);
+  };
   return (value) => {
     if (typeof value === 'string') {
       if (!takesTimes) return value;
@@ -125,14 +133,7 @@ function ofValueType(schema: Schema | undefined, column: Target, zone: TimeZone)
     if (typeof value === 'boolean') return value;
     if (value instanceof Uint8Array) return asBuffer(value);
     if (value instanceof Decimal) return decimalText(value, scale);
-    if (value instanceof Date) {
-      if (Number.isNaN(value.getTime())) throw new DataError('a date is out of range');
-      // A key with further digits would miss the row that 0.4.0 has written.
-      if (value instanceof PreciseDate && isInstant && column.isKey !== true)
-        return countText(PreciseDate.nanosOf(value));
-      const micros = BigInt(value.getTime()) * 1000n;
-      return isShifted ? localText(micros) : timeText(micros, kind);
-    }
+    if (value instanceof Date) return dateText(value);
     if (
       schema?.name === debezium.variableScale &&
       isStruct(value) &&

@@ -178,12 +178,12 @@ function structShape(draft: StructDraft): Shape {
     fields.push({ name: column, type });
     const names = [name, ...former.filter((each) => !present.has(each))];
     const { number, keptSymbols: symbols } = field;
-    const isTold = hasReusedName && (number !== undefined || !field.isGone);
+    const isAmbiguous = hasReusedName && (number !== undefined || !field.isGone);
     const rare = {
-      ...(isTold && { known: { number, names: field.names } }),
+      ...(isAmbiguous && { known: { number, names: field.names } }),
       ...(symbols && { symbols }),
     };
-    if (column !== name || names.length > 1 || field.default || inner || isTold || symbols)
+    if (column !== name || names.length > 1 || field.default || inner || isAmbiguous || symbols)
       hints.push({ column, names, default: field.default, inner, ...rare });
   }
   return { type: { kind: 'struct', fields }, hints: hints.length > 0 ? hints : undefined };

@@ -95,6 +95,10 @@ export class StoredCatalog {
   }
 
   /** With the service's own identity. */
+  get client(): Client {
+    return this.#client;
+  }
+
   get admin(): Admin {
     return this.#client.admin();
   }

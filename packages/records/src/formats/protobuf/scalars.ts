@@ -65,12 +65,12 @@ export function scalarReader(type: ScalarType, target: Builder): Read {
   }
 }
 
-/** Numeric columns get the number. So do text columns, if the enum has no name for it. */
 /** Of several names for a number, the first counts. */
 export function symbolsOf({ values }: DescEnum): Symbols {
   return Object.fromEntries(values.toReversed().map(({ number, name }) => [number, name]));
 }
 
+/** Numeric columns get the number. So do text columns, if the enum has no name for it. `kept` replaces its names. */
 export function enumReader(type: DescEnum, target: Builder, kept: Symbols | undefined): Read {
   const appendNumber = fromInteger(target);
   if (target.layout !== 'bytes') return (cursor) => appendNumber(readInt32(cursor));

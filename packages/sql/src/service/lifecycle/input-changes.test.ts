@@ -5,6 +5,7 @@ import { RegistryClient } from '@odradek/client/schema-registry';
 import { eventually } from '@odradek/world/testing';
 import { jsonRecords, resultOf, rowsOf, testCluster } from '../../testing/test-cluster.ts';
 import { quickGroups, untilRows, untilState } from '../../testing/views.ts';
+import { NewestSchemas } from './removed-fields.ts';
 
 const cluster = await testCluster(quickGroups);
 const session = await cluster.sessionWith();
@@ -165,6 +166,41 @@ suite('views whose inputs change', () => {
       [2, null],
       [3, 'k'],
     ]);
+  });
+
+  test('a plan of 0.4.0 is warned of a lost field and a second key in envelopes', async () => {
+    const envelope = (type: string, payload: object) => {
+      const fields = Object.keys(payload).map((field) => ({ field, type }));
+      return JSON.stringify({ schema: { type: 'struct', fields }, payload });
+    };
+    const record = (type: string, value: object) => ({
+      key: envelope(type, { id: 1 }),
+      value: envelope('int32', value),
+    });
+    await cluster.fill('wrapped', [record('int32', { n: 1 })]);
+    await run('CREATE MATERIALIZED VIEW unwrapped AS SELECT n FROM latest(wrapped)');
+    const stored = await rowsOf(
+      session,
+      `SELECT decode(_value) FROM raw("_sql-catalog") WHERE decode(_key) LIKE '%unwrapped%' LIMIT 1`,
+    );
+    const { current } = JSON.parse(String(stored[0]?.[0]));
+    const plan = current.plan
+      .replace('"version":2', '"version":1')
+      .replaceAll('"isComparedByValues":true', '"isComparedByValues":false')
+      .replaceAll('"source":"identity"', '"source":"key bytes"')
+      .replaceAll('"source":"identity or null"', '"source":"key bytes"');
+    const codeNow = async () =>
+      (
+        await new NewestSchemas(registry, cluster.client, new Map()).warningFor({
+          ...current,
+          plan,
+        })
+      )?.code;
+    assert.equal(await codeNow(), undefined);
+    await producer.send({ topic: 'wrapped', ...record('int64', { n: 2 }) });
+    assert.equal(await codeNow(), 'view.keys-by-bytes');
+    await producer.send({ topic: 'wrapped', ...record('int64', { m: 2 }) });
+    assert.equal(await codeNow(), 'view.reads-null');
   });
 
   test('SHOW CREATE has the time zone of a view that depends on one', async () => {

@@ -1,5 +1,6 @@
 /** The warnings for a view that 0.4.0 has planned. Its plan does not know the schemas of its inputs, so its workers notice no change. */
 
+import type { Client } from '@odradek/client';
 import { type RegistryClient, RegistryError } from '@odradek/client/schema-registry';
 import { foldCase, type Hints, type Shape, valueShape } from '@odradek/records';
 import { some } from '@odradek/world/text';
@@ -8,29 +9,39 @@ import type { KnownCause } from '../../model/view-problems.ts';
 import type { Plan } from '../../views/plan/plan.ts';
 import { relationsIn } from '../../views/plan/relation.ts';
 import { usedFieldsOf } from '../../views/plan/used-fields.ts';
+import { type Envelopes, envelopesOf } from './envelopes.ts';
 
 type AbsentFields = NonNullable<ViewVersion['absentFields']>;
 
 export type Warning = KnownCause & { readonly message: string };
 
-/** Asks the registry once for each topic. */
+/** Looks at each topic once. */
 export class NewestSchemas {
   readonly #registry: RegistryClient | undefined;
+  readonly #client: Client;
   readonly #views: ReadonlyMap<string, unknown>;
   readonly #shapes = new Map<string, Promise<Shape | undefined>>();
+  readonly #envelopes = new Map<string, Promise<Envelopes | undefined>>();
 
   /** The keys of `views` keep their bytes through all versions. */
-  constructor(registry: RegistryClient | undefined, views: ReadonlyMap<string, unknown>) {
+  constructor(
+    registry: RegistryClient | undefined,
+    client: Client,
+    views: ReadonlyMap<string, unknown>,
+  ) {
     this.#views = views;
+    this.#client = client;
     this.#registry = registry;
   }
 
-  /** For each of these inputs that has a subject. */
+  /** For each input that has schemas. `topics` are those with a subject. */
   async #absentFields(plan: Plan, topics: readonly string[]): Promise<AbsentFields> {
     const used = usedFieldsOf(plan);
     const absent: AbsentFields = [];
     for (const { topic, value } of plan.inputs) {
-      const shape = topics.includes(topic) ? await this.#shapeOf(topic) : undefined;
+      const shape = topics.includes(topic)
+        ? await this.#shapeOf(topic)
+        : (await this.#envelopesOf(plan, topic))?.value;
       if (shape === undefined) continue;
       const own = used.filter(
         (each) => each.topic === topic && !has(shape, each.path, value.hints),
@@ -62,15 +73,17 @@ export class NewestSchemas {
     };
   }
 
-  async #warningAboutKeys({ inputs, relation }: Plan): Promise<Warning | undefined> {
+  async #warningAboutKeys(plan: Plan): Promise<Warning | undefined> {
+    const { inputs, relation } = plan;
     if (!relationsIn(relation).some(({ op }) => op === 'latest')) return undefined;
     for (const { topic, key, columns } of inputs) {
       const isByBytes =
-        key.hasSchemaIds &&
         !key.isComparedByValues &&
         !this.#views.has(topic) &&
         columns.some(({ source }) => source === 'key bytes');
-      if (!isByBytes || (await this.#keyVersionCount(topic)) < 2) continue;
+      if (!isByBytes) continue;
+      const hasVersions = key.hasSchemaIds && (await this.#keyVersionCount(topic)) > 1;
+      if (!hasVersions && !(await this.#envelopesOf(plan, topic))?.hasKeyInSeveralForms) continue;
       return {
         code: 'view.keys-by-bytes',
         details: { topic },
@@ -87,6 +100,13 @@ export class NewestSchemas {
       if (error instanceof RegistryError && error.status === 404) return 0;
       throw error;
     }
+  }
+
+  async #envelopesOf({ version }: Plan, topic: string): Promise<Envelopes | undefined> {
+    if (version > 1 || this.#registry === undefined || this.#views.has(topic)) return undefined;
+    const found = this.#envelopes.get(topic) ?? envelopesOf(this.#client, topic);
+    this.#envelopes.set(topic, found);
+    return found;
   }
 
   #shapeOf(topic: string): Promise<Shape | undefined> {

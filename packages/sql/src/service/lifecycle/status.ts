@@ -41,7 +41,7 @@ export async function viewStatuses(
   const { views, unreadableViews } = await catalog.contents();
   const names = await visibleNames(userAdmin, [...views.keys(), ...unreadableViews.keys()]);
   const limiter = new Limiter(() => ASKED_AT_ONCE);
-  const schemas = new NewestSchemas(registry, views);
+  const schemas = new NewestSchemas(registry, catalog.client, views);
   const statusNamed = async (name: string): Promise<ViewStatus> => {
     const view = views.get(name);
     if (view !== undefined) return limiter.run(() => statusOf(catalog, view, schemas));
