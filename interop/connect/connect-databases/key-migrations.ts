@@ -102,7 +102,10 @@ async function followsAdvice(scene: Scene): Promise<void> {
   await hasRows(latest, 'a,b,c,c,new');
   const [problem] = await problemsOf(scene, 'renamed_key');
   assert.equal(problem?.code, 'capture.surplus-rows');
-  assert.match(problem.advice, /stop the connector, delete the table's topic and create it again/);
+  assert.match(
+    problem.advice,
+    /stop the connector and the topic's sinks, delete the table's topic and create it again/,
+  );
 
   const connector = '/connectors/renamed_key';
   const hasTasks = (count: number) =>

@@ -95,7 +95,7 @@ export class JdbcCopy {
   async #orderByTime(advice: string): Promise<void> {
     if (this.#remedies.includes('order.table')) return;
     const keys = new Set(this.#history.versions.map(({ key }) => JSON.stringify(key)));
-    assert.ok(keys.size > 1, 'keys of one schema are in order');
+    assert.ok(keys.size > 1 && !this.#history.isCaptured, 'these keys are in order');
     assert.match(advice, /Set order\.table.* reset the offsets/);
     await ask(`${this.#url}/stop`, undefined, 'PUT');
     const config = { ...this.#config(), 'order.table': `order_of_${this.#table}` };

@@ -141,8 +141,15 @@ export class Rows {
     if (!this.#topics.has(record.topic)) this.#noteSpace(record.topic, table, value.source);
     if (this.#task.config['insert.mode'] === 'insert') this.#noteAppended(record, table, value);
     const changedMs = Number(value.source['ts_ms'] ?? record.timestamp);
+    const keepsPartition = value.source['version'] === 'odradek';
     if (value.op === 'd')
-      return this.#ifEnabled('delete', { ...record, table, changedMs, value: null });
+      return this.#ifEnabled('delete', {
+        ...record,
+        table,
+        changedMs,
+        keepsPartition,
+        value: null,
+      });
     if (value.op === 't')
       return this.#ifEnabled('truncate', {
         ...record,
@@ -157,6 +164,7 @@ export class Rows {
       table,
       isWhole,
       changedMs,
+      keepsPartition,
       value: value['after'],
       valueSchema: schema ?? undefined,
     };

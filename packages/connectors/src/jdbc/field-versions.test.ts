@@ -176,3 +176,38 @@ test('with order.table, a delete counts although its table does not exist yet', 
   await sink.write([{ ...(await record({ id: 1 }, [first, { a: 1 }])), timestamp: 10 }]);
   assert.deepEqual(rows(), []);
 });
+
+test('a field that only the value renames gets a column, which a replay fills', async (t) => {
+  const { sink, record, rows, run } = await setUp(t);
+  const older = await record({ id: 9 }, [proto('int32 id = 1; int32 x = 2;'), { id: 1, x: 1 }]);
+  await sink.write([older]);
+  const newer = await record({ id: 2 }, [proto('int32 vid = 1; int32 x = 2;'), { vid: 2, x: 2 }]);
+  await sink.write([newer]);
+  assert.match([...sink.problems].join(), /field-split.*id and vid/);
+  run('ALTER TABLE t DROP vid');
+  await sink.restart();
+  await sink.write([older, newer]);
+  assert.deepEqual(rows(), [
+    { id: 2, x: 2, vid: 2 },
+    { id: 9, x: 1, vid: 1 },
+  ]);
+});
+
+test('a field that only the key renames keeps its column', async (t) => {
+  const { sink, record, rows } = await setUp(t);
+  const value = proto('int32 id = 1; int32 x = 2;');
+  await sink.write([await record({ id: 1 }, [value, { id: 1, x: 1 }], proto('int32 id = 1;'))]);
+  await sink.write([await record({ vid: 1 }, [value, { id: 1, x: 2 }], proto('int32 vid = 1;'))]);
+  assert.deepEqual(rows(), [{ id: 1, x: 2 }]);
+  assert.deepEqual([...sink.problems], []);
+});
+
+test('a timestamp that loses digits in JSON is reported', async (t) => {
+  const { sink, record } = await setUp(t);
+  const schema =
+    'syntax = "proto3"; import "google/protobuf/timestamp.proto"; message Row { repeated google.protobuf.Timestamp at = 1; }';
+  await sink.write([await record({ id: 1 }, [schema, { at: ['2026-03-01T09:30:00.123Z'] }])]);
+  assert.equal([...sink.problems].length, 0);
+  await sink.write([await record({ id: 1 }, [schema, { at: ['2026-03-01T09:30:00.123456Z'] }])]);
+  assert.match([...sink.problems].join(), /only the milliseconds/);
+});

@@ -2,7 +2,7 @@
  * Fits the records of each version of a registry's schema to one table. A renamed field keeps its column,
  * and a field that an older version lacks has its default.
  */
-import type { Schema, SinkTask } from '@odradek/connect';
+import { fieldOf, isStruct, type Schema, type SinkTask } from '@odradek/connect';
 import type { FieldHistory } from '@odradek/records/field-history';
 import { historiesOf, isRegistered } from '../registry/histories.ts';
 import { findColumn, type Table, type TableColumn } from './database.ts';
@@ -26,8 +26,12 @@ export class FieldVersions {
   readonly #met = new WeakSet<Schema>();
   readonly #split = new Set<string>();
 
-  constructor(task: SinkTask<SinkConfig>) {
+  readonly #resumed: ReadonlySet<string>;
+
+  /** `resumed` are the topics of which an earlier run has written records. */
+  constructor(task: SinkTask<SinkConfig>, resumed: ReadonlySet<string>) {
     this.#task = task;
+    this.#resumed = resumed;
   }
 
   /** The fields of the result have the names of their columns, if they have any. */
@@ -46,7 +50,9 @@ export class FieldVersions {
         table,
       ),
     );
-    const others = shape.others.map((field) => this.#inItsColumn(field, ofValue, shape, table));
+    const others = [...shape.others, ...this.#behindKeys(shape, sample, ofValue, table)]
+      .map((field) => this.#inItsColumn(field, ofValue, shape, table))
+      .filter(({ name }) => keys.every((key) => key.name !== name));
     const isFree = (column: TableColumn): boolean =>
       column.generated === undefined &&
       [...keys, ...others].every(({ name }) => findColumn(table.columns, name) !== column);
@@ -90,23 +96,56 @@ export class FieldVersions {
     return histories;
   }
 
+  /**
+   * A field of the value is left out if the key has one of its name. Once only the value's is renamed, it needs
+   * a column, which the rows so far have no values for.
+   */
+  #behindKeys(
+    shape: RowShape,
+    sample: RowRecord,
+    histories: Histories,
+    { columns }: Table,
+  ): RowField[] {
+    const { config } = this.#task;
+    if (config['pk.mode'] !== 'record_key' || shape.mode === 'delete') return [];
+    const isOfKey = (name: string): boolean => shape.keys.some((key) => key.name === name);
+    return histories.flatMap(({ names: [present, ...former], writtenName, isGone }) => {
+      const keyName = former.find(isOfKey);
+      if (keyName === undefined || isGone || isOfKey(present) || !isWanted(present, sample, config))
+        return [];
+      const hasRows = writtenName === present || this.#resumed.has(sample.origin.topic);
+      if (hasRows && !findColumn(columns, present)) this.#noteSplit(shape, [keyName, present]);
+      const schema = sample.valueSchema?.fields?.find(({ name }) => name === keyName)?.schema;
+      if (writtenName !== keyName) return [];
+      return {
+        name: keyName,
+        schema,
+        read: ({ value }) => (isStruct(value) ? fieldOf(value, keyName) : null),
+      };
+    });
+  }
+
   #inItsColumn(field: RowField, histories: Histories, shape: RowShape, table: Table): RowField {
     const history = histories.find(({ writtenName }) => writtenName === field.name);
     if (history === undefined) return field;
-    // The value may have taken the former name of a field of the key.
+    // The key and the value may have a name in common, or may have had one. The primary key keeps it.
     const isOfAnother = (name: string): boolean =>
       [...shape.keys, ...shape.others].some((each) => each !== field && each.name === name);
-    const own = history.takenNames.includes(field.name) ? [] : [field.name];
+    const isOwn = (name: string): boolean =>
+      !isOfAnother(name) ||
+      (shape.keys.includes(field) && findColumn(table.columns, name)?.isPrimary === true);
+    const own = history.takenNames.includes(field.name) || !isOwn(field.name) ? [] : [field.name];
     const columnsOf = (names: readonly string[]) =>
       names.flatMap((name) => findColumn(table.columns, name) ?? []);
     // Until its column is renamed, that may have a name which a newer field has taken.
     const [former] = history.isGone ? [] : columnsOf(history.takenNames);
-    const [column = former, second] = new Set(
-      columnsOf([...own, ...history.names.filter((name) => !isOfAnother(name))]),
-    );
+    const [column = former, second] = new Set(columnsOf([...own, ...history.names.filter(isOwn)]));
     if (column === undefined) return { ...field, history, name: own[0] ?? history.names[0] };
     if (second !== undefined) this.#noteSplit(shape, [column.name, second.name].sort());
-    const isOutdated = field.name === history.names[0] && !findColumn([column], field.name);
+    const isOutdated =
+      field.name === history.names[0] &&
+      !findColumn([column], field.name) &&
+      !isOfAnother(column.name);
     return { ...field, history, name: column.name, newName: isOutdated ? field.name : undefined };
   }
 

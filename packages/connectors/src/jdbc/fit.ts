@@ -3,6 +3,7 @@
  * rules. Where none applies, the database stores a value exactly, or refuses it itself.
  */
 import { DataError, Decimal, type Schema } from '@odradek/connect';
+import { hasFinerTime, hasNestedTimestamps } from '../registry/precise-date.ts';
 import type { TableColumn } from './database.ts';
 import { type FieldKind, fieldKindOf, fieldKindOfValue, isAlsoInteger } from './kinds.ts';
 import { type ColumnKind, isForTimes, type SqlType, scaleOf } from './sql-type.ts';
@@ -199,6 +200,13 @@ export function fitCheckOf(
     if (!checks.has(kind)) checks.set(kind, checkOf(kind, pair, column));
     return checks.get(kind)?.(bound, read);
   };
+}
+
+/** For every database, since it is the sink that writes the JSON. */
+export function jsonCheckOf(schema: Schema | undefined, { kind }: SqlType): FitCheck | undefined {
+  if (schema === undefined || kind === 'array' || !hasNestedTimestamps(schema)) return undefined;
+  return (_bound, read) =>
+    hasFinerTime(read) ? 'has only the milliseconds of the timestamps in its JSON' : undefined;
 }
 
 function checkOf(

@@ -91,7 +91,7 @@ export const keysOutOfOrder = problemKind({
   meaning:
     'The schema of the keys has changed in a topic with several partitions. That moves keys to other partitions, and those have no order among each other.',
   advice:
-    'Set order.table and tasks.max=1, and reset the offsets of this connector. Neither is needed if the sink had written all records with the former schema before the first with the new one, and never reads them again.',
+    'Set order.table and tasks.max=1, reset the offsets of this connector, and acknowledge this problem. Only the last is needed if the sink had written all records with the former schema before the first with the new one, and never reads them again.',
 });
 
 export const fieldSplit = problemKind({

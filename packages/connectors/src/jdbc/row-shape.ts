@@ -29,6 +29,8 @@ export type RowRecord = SinkRecord & {
   readonly table?: TableName;
   /** When the source has made the change. Unlike the record's timestamp, it stays when an event is sent again. */
   readonly changedMs?: number | undefined;
+  /** Set if its source keeps a key in its partition when the key's schema changes. */
+  readonly keepsPartition?: boolean;
   /** Set for a row of a snapshot: text in it that equals the placeholder is real. */
   readonly isWhole?: boolean;
   /** With the key column and its value, if only the rows of one of several merged tables go. */

@@ -32,7 +32,7 @@ export class TableHistory {
   constructor(task: SinkTask<SinkConfig>) {
     this.task = task;
     this.fieldLists = new FieldLists(task);
-    this.fieldVersions = new FieldVersions(task);
+    this.fieldVersions = new FieldVersions(task, this.resumed);
     this.movedKeys = new MovedKeys(task);
     this.olderRows = new OlderRows(task);
   }

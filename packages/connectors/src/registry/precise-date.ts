@@ -27,3 +27,17 @@ export class PreciseDate extends Date {
     return BigInt(date.getTime()) * 1_000_000n + BigInt(#nanos in date ? date.#nanos : 0);
   }
 }
+
+export function hasNestedTimestamps({ fields = [], items, values }: Schema): boolean {
+  return [...fields.map(({ schema }) => schema), items, values].some(
+    (inner) =>
+      inner && (inner.logicalType === preciseTimestamp.logicalType || hasNestedTimestamps(inner)),
+  );
+}
+
+/** Whether a timestamp anywhere in the value has more than milliseconds. */
+export function hasFinerTime(value: unknown): boolean {
+  if (value instanceof Date) return value instanceof PreciseDate;
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return false;
+  return (value instanceof Map ? [...value.values()] : Object.values(value)).some(hasFinerTime);
+}
