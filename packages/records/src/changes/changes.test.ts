@@ -7,6 +7,7 @@ import { draftsOf } from '../formats/schema-drafts.ts';
 import { read, schemaOf, shapeOf } from '../formats/testing/decoding.ts';
 import { typeText } from '../model/types.ts';
 import { changesOf } from './comparison.ts';
+import { asSeenFrom } from './following.ts';
 import { identityDecoder, plainIdentityDecoder } from './key-identity.ts';
 
 const avro = (...fields: object[]) => schemaOf('AVRO', { type: 'record', name: 'Row', fields });
@@ -279,4 +280,21 @@ test('a key is the same after a value of its enum was renamed', async () => {
     identityDecoder(writer, versions, target)(payload, 0, payload.length);
   assert.equal(target.keyAt(0), target.keyAt(1));
   assert.deepEqual(await read(shapeOf(...versions), samples, 'v.region'), ['EU', 'EUROPE']);
+});
+
+test('a field that is renamed and then dropped is lost, although a new one has its first name', async () => {
+  const [a, z] = ['a', 'z'].map((name) => ({ name, type: 'int' })) as [object, object];
+  const b = { name: 'b', type: 'int', aliases: ['a'] };
+  const versions = await Promise.all(
+    [
+      [a, z],
+      [b, z],
+      [{ ...b, aliases: [] }, z, a],
+      [z, a],
+    ].map((fields) => avro(...fields)),
+  );
+  const drafts = versions.flatMap((version) => draftsOf(version, new Set()));
+  const seenFrom = (index: number) =>
+    summaryOf(drafts[index]!, asSeenFrom(drafts[index]!, drafts, drafts[3]!));
+  assert.deepEqual([seenFrom(0), seenFrom(2)], [['remove a'], ['remove b']]);
 });

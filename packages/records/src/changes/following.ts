@@ -3,7 +3,13 @@
 import { Misfit } from '../columns/misfit.ts';
 import { declaredPlaceholderOf } from '../formats/change-events.ts';
 import type { Follow } from '../formats/decoder.ts';
-import type { Draft, KnownSchemas, Shape } from '../formats/draft.ts';
+import {
+  type Draft,
+  type KnownSchemas,
+  mergedAll,
+  type Shape,
+  withFormerNames,
+} from '../formats/draft.ts';
 import { isChangeEvent } from '../formats/field-identity.ts';
 import { type FieldHint, foldCase, type Hints } from '../formats/hints.ts';
 import { fingerprintOf } from '../formats/schema-drafts.ts';
@@ -59,6 +65,12 @@ export function followerOf(
       check: gone !== undefined || hasNewPlaceholder ? check : undefined,
     };
   };
+}
+
+/** Only the versions between the known schema and `writer` may tell of a rename. `versions` end with the writer's. */
+export function asSeenFrom(known: Draft, versions: readonly Draft[], writer: Draft): Draft {
+  const start = versions.map(fingerprintOf).lastIndexOf(fingerprintOf(known));
+  return start < 0 ? writer : withFormerNames(writer, mergedAll(versions.slice(start)));
 }
 
 /** The fields of the newest known schema that `writer` lacks, and that are in, or have, one of the paths. Each is its path with dots. */

@@ -242,14 +242,20 @@ export function withFirstSymbols(draft: Draft): Draft {
   return { ...draft, fields };
 }
 
-/** The fields of `writer`, with the former names that the merged schemas up to it know. */
+/**
+ * The fields of `writer` for a reader of an earlier schema. `known` has merged all from that one to `writer`, and
+ * gives the former names. A new field is left out if it has the name by which the reader knows another.
+ */
 export function withFormerNames(writer: Draft, known: Draft): Draft {
   if (writer.kind === 'list' && known.kind === 'list')
     return { ...writer, items: withFormerNames(writer.items, known.items) };
   if (writer.kind === 'map' && known.kind === 'map')
     return { ...writer, values: withFormerNames(writer.values, known.values) };
   if (writer.kind !== 'struct' || known.kind !== 'struct') return writer;
-  const fields = writer.fields.map((field) => {
+  const isTaken = (name: string): boolean =>
+    known.fields.some(({ first, names }) => first?.name === name && names[0] !== name);
+  const fields = writer.fields.flatMap((field) => {
+    if (isTaken(field.names[0])) return [];
     const same = known.fields.find(({ names, isGone }) => !isGone && names[0] === field.names[0]);
     return same
       ? { ...field, names: same.names, type: withFormerNames(field.type, same.type) }

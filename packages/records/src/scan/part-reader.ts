@@ -3,11 +3,11 @@
 import { type RegistryClient, schemaIdOf } from '@odradek/client/schema-registry';
 import type { ParsedSchema } from '@odradek/schemas';
 import type { RecordView } from '@odradek/wire/records';
-import { type FieldWatch, followerOf } from '../changes/following.ts';
+import { asSeenFrom, type FieldWatch, followerOf } from '../changes/following.ts';
 import { type Builder, builderOf } from '../columns/builder.ts';
 import { Misfit } from '../columns/misfit.ts';
 import { checked, type Decode, decoderOf, type Follow } from '../formats/decoder.ts';
-import { type Draft, mergedAll, withFormerNames } from '../formats/draft.ts';
+import type { Draft } from '../formats/draft.ts';
 import { draftsOf } from '../formats/schema-drafts.ts';
 import type { PartShape } from './shapes.ts';
 import {
@@ -116,13 +116,10 @@ export class PartReader {
     const message = schemas?.newest.kind === 'struct' ? schemas.newest.name : undefined;
     const draftsIn = (each: ParsedSchema) => draftsOf(each, new Set([message ?? '']));
     const [draft] = this.#follow ? draftsIn(schema) : [];
-    // Only a version in between may have the alias that tells of a rename.
-    const earlier = this.versions.slice(
-      0,
-      this.versions.findIndex(({ text }) => text === schema.text) + 1,
-    );
+    const end = this.versions.findIndex(({ text }) => text === schema.text) + 1;
+    const upToWriter = this.versions.slice(0, end).flatMap(draftsIn);
     const followed =
-      draft && this.#follow?.(withFormerNames(draft, mergedAll(earlier.flatMap(draftsIn))));
+      draft && this.#follow?.(schemas ? asSeenFrom(schemas.newest, upToWriter, draft) : draft);
     return checked(
       decoderOf(schema, this.builder, followed ? followed.hints : hints),
       followed?.check,
