@@ -1,5 +1,6 @@
 /** The Parquet objects that the S3 sink writes for a history, as pyarrow reads them. */
 import assert from 'node:assert/strict';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { eventually } from '@odradek/world/testing';
 import type { History, Value } from './model.ts';
@@ -22,11 +23,13 @@ export class S3Copy {
   readonly #history: History;
   readonly #topic: string;
   readonly #url: string;
+  readonly #folder: string;
 
   constructor(platform: Platform, history: History, topic: string, name: string) {
     this.#platform = platform;
     this.#history = history;
     this.#topic = topic;
+    this.#folder = join(platform.bucket.folder, 'topics', topic);
     this.#url = `${platform.urls.connect}/connectors/s3-${name}`;
   }
 
@@ -48,11 +51,10 @@ export class S3Copy {
   }
 
   compare(): Promise<void> {
-    const { readers, bucket } = this.#platform;
-    const parquetIn = join(bucket.folder, 'topics', this.#topic);
+    const { readers } = this.#platform;
     return eventually(async () => {
       assert.deepEqual(await problemsOf(this.#url), []);
-      const rows = await readers.pyiceberg.ask({ parquetIn });
+      const rows = await readers.pyiceberg.ask({ parquetIn: this.#folder });
       if (this.#history.isCaptured) this.#compareEvents(rows as ChangeEvent[]);
       else this.#compareRecords(rows as Row[]);
     }, patience);
@@ -60,6 +62,8 @@ export class S3Copy {
 
   async end(): Promise<void> {
     await ask(this.#url, undefined, 'DELETE');
+    // The bucket's server reads all folders for each listing, which hundreds of seeds would make too slow.
+    await rm(this.#folder, { recursive: true, force: true });
   }
 
   /** Each value is there once, with the fields and names of the version that has written it. */
