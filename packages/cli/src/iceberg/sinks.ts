@@ -5,6 +5,8 @@ import type { AskWorker, ConnectorConfig } from '@odradek/operations/apply';
 import { connectionOptions } from '../command-line/command.ts';
 import { remoteOptions } from '../connect/remote.ts';
 
+const NOT_WRITTEN = 'iceberg.table-not-written';
+
 export interface Sink {
   readonly config: ConnectorConfig;
   /** Missing for a moment after its creation. */
@@ -64,6 +66,8 @@ export function problemsOf({ config, status }: Sink, topic: string): SinkProblem
     ...jobs
       .flatMap(({ problems = [] }) => problems)
       .filter(({ code, subject }) => !isOfOther(code, subject))
+      // It names the table, so it comes before the problem of its cause.
+      .sort((one, other) => Number(other.code === NOT_WRITTEN) - Number(one.code === NOT_WRITTEN))
       .map((problem): SinkProblem => {
         const { severity, code } = problem;
         const kind = severity === 'stalled' ? 'halted' : severity === 'remark' ? 'remark' : 'data';
