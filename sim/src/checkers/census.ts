@@ -7,6 +7,8 @@ import { HeapGraph, type Reference } from '../../heap/heap-graph.ts';
 const collections: ReadonlySet<string> = new Set(['Map', 'Set', 'Array']);
 /** These take the name of what holds them. */
 const unnamed = /^(Map|Set|Array|Buffer|ArrayBuffer|\w+\d+Array|system \/ .*|\(.*\)|)$/;
+/** The stack and V8's compiler may hold a collection for a moment. That neither keeps it nor names it. */
+const passingRoots: ReadonlySet<string> = new Set(['(Stack roots)', '(Handle scope)']);
 /** What V8 may give an array of a few elements. */
 const SPARE_ROOM = 32;
 /** Enough to recognise a plain object. */
@@ -31,8 +33,9 @@ export async function takeCensus(opaque: readonly string[]): Promise<Map<string,
     else if (type === 'object' && collections.has(name))
       add(`entries of ${holder}`, sizeOf(heap, name, references));
     else if (name === 'system / JSArrayBufferData') add('bytes of buffers', heap.bytesOf(object));
+    const isPassing = type === 'synthetic' && passingRoots.has(name);
     for (const { type: how, name: field, to } of references) {
-      if (holders.has(to)) continue;
+      if (holders.has(to) || (isPassing && collections.has(heap.nameOf(to)))) continue;
       if (how === 'context') holders.set(to, `the variable ${field}`);
       else if (label !== undefined && how === 'property') holders.set(to, `${label}.${field}`);
       else holders.set(to, holder);

@@ -64,7 +64,10 @@ const program = `
       node.serve(id);
       note(id);
     }
-    plateau.add(part, await takeCensus(['Plateau']));
+    // The stack refers to the set meanwhile, as a compiler thread may at any time.
+    let census;
+    kept.forEach(() => (census ??= takeCensus(['Plateau'])));
+    plateau.add(part, await census);
   }
   console.log(JSON.stringify(plateau.growing().map((line) => line.replace(/: .*/, ''))));
 `;
