@@ -1,21 +1,14 @@
 /** The problems that alerts and the doctor report: what each means, and what to do about it. */
-export interface Runbook {
-  readonly severity: 'critical' | 'warning';
-  readonly meaning: string;
-  /** Commands and settings are in backticks. The doctor fills in the words in capitals there. */
-  readonly steps: readonly string[];
-}
+import type { Runbook } from './runbook.ts';
+import { serviceRunbooks } from './service-runbooks.ts';
+
+export type { Runbook };
 
 /** The doctor cannot know the record: a consumer stops in all its partitions, and after its last commit. */
 const SKIPPING =
   "If it fails on one record, fix the application. To skip the record, stop it, take the record's place from its error, and run " +
   '`odradek groups reset-offsets GROUP --topic TOPIC:PARTITION --to-offset NEXT` with the offset after it. ' +
   'That also skips what lies between the last commit and the record. `--execute` applies it.';
-
-const DATA_PROBLEM_STEPS = [
-  '`odradek connect status CONNECTOR --url http://WORKER` shows what is affected, and how to repair it.',
-  'Then `odradek connect acknowledge CONNECTOR CODE --url http://WORKER` removes the problem. A restart does not.',
-];
 
 export const runbooks = {
   BrokerDown: {
@@ -233,64 +226,6 @@ export const runbooks = {
       'If the group is not needed, delete it with `odradek groups delete GROUP`.',
     ],
   },
-  ConnectWorkersDown: {
-    severity: 'critical',
-    meaning: 'Connectors do not run, because no worker of their group does.',
-    steps: [
-      "Start the workers. For the worker of a node, see that node's log, and its `connect.listener`.",
-      'If those workers were removed permanently, delete their status topic.',
-    ],
-  },
-  ConnectorFailed: {
-    severity: 'critical',
-    meaning: 'A connector or one of its tasks has failed, and copies nothing.',
-    steps: [
-      '`odradek connect status CONNECTOR --url http://WORKER` shows the whole cause. For a worker with TLS, write `https`.',
-      'Remove the cause, and run `odradek connect restart CONNECTOR --url http://WORKER`.',
-    ],
-  },
-  ConnectorLostData: {
-    severity: 'critical',
-    meaning: 'Records or values have not arrived through a connector, and will not by themselves.',
-    steps: DATA_PROBLEM_STEPS,
-  },
-  ConnectorDataInDoubt: {
-    severity: 'warning',
-    meaning: 'What a connector has copied may differ from its source.',
-    steps: DATA_PROBLEM_STEPS,
-  },
-  ConnectorHasProblems: {
-    severity: 'warning',
-    meaning: 'A connector runs, but some of its work waits. Nothing is lost while it does.',
-    steps: [
-      '`odradek connect status CONNECTOR --url http://WORKER` shows all its problems, with advice. It goes on by itself when their cause is gone.',
-    ],
-  },
-  TableStalled: {
-    severity: 'warning',
-    meaning:
-      'An Iceberg table has got no records for more than two commit intervals, although its topic has new ones.',
-    steps: [
-      '`odradek iceberg status TOPIC` shows whether its connector is paused, has failed, or cannot reach the store or the catalog. When it runs again, it goes on where the table ends.',
-      'If the table is no longer needed, delete its connector. `odradek iceberg remove TOPIC` does that for one of `iceberg add`.',
-      'If the topic was taken out of a connector, run `odradek groups delete-offsets connect-CONNECTOR --topic TOPIC`.',
-    ],
-  },
-  TableRetentionNear: {
-    severity: 'critical',
-    meaning:
-      'Retention will soon delete records or tombstones that an Iceberg table lacks, or has done so.',
-    steps: [
-      'Keep the records until the table has caught up: `odradek configs alter topic TOPIC --set retention.ms=-1 --set retention.bytes=-1`. For a compacted topic, raise `delete.retention.ms`.',
-      '`odradek iceberg status TOPIC` shows why the table is behind. When it is current, restore the retention.',
-    ],
-  },
-  RegistryUnreachable: {
-    severity: 'critical',
-    meaning:
-      'The schema registry does not respond. Clients can use only the schemas that they have loaded.',
-    steps: ['Check its address, and read its log. It needs the topic `_schemas`.'],
-  },
   StreamsNotReady: {
     severity: 'warning',
     meaning:
@@ -369,63 +304,6 @@ export const runbooks = {
     steps: [
       'If a partition has no leader or too few in-sync replicas, fix that first.',
       'After a restore, that broker may log `a transaction marker was refused`: the partition knows a higher coordinator epoch. Each restart of the coordinating broker raises the epoch, so repeat that until the transaction ends.',
-    ],
-  },
-  ViewFailed: {
-    severity: 'critical',
-    meaning: 'A materialized view or stream has failed. Its topic is out of date.',
-    steps: [
-      '`odradek sql "SHOW VIEWS"` has the whole error. Correct its cause. A view that is `retrying` then goes on by itself.',
-      'For one that has `failed`, resume it with `odradek sql STATEMENT`. The statement is `ALTER MATERIALIZED VIEW` or `ALTER STREAM`, its name, and `RESUME`. It goes on where it stopped.',
-      "If it cannot get past a record, change its query with `CREATE OR REPLACE`, or give it the option `bad_records = 'skip'`.",
-    ],
-  },
-  ViewStalled: {
-    severity: 'critical',
-    meaning: 'A worker has a view, but cannot work on it. Its topic is out of date.',
-    steps: [
-      '`odradek sql "SHOW VIEWS"` tells what it waits for, such as the schema registry or a partition. It goes on by itself when that is back.',
-    ],
-  },
-  ViewHasNoWorker: {
-    severity: 'critical',
-    meaning: 'No worker runs a view. Its topic is out of date.',
-    steps: [
-      'At least one node or `odradek sql-server` must run with `sql.views.worker.enable=true` and a schema registry.',
-      'If one does, look in its log for `the SQL worker`.',
-    ],
-  },
-  ViewsUnknown: {
-    severity: 'warning',
-    meaning: 'The cluster has views, but no SQL service tells how they are. They may not run.',
-    steps: [
-      'Run `odradek sql "SHOW VIEWS"`, and look in the logs of the nodes for `the SQL service`.',
-      'If only `odradek sql-server` runs views, have Prometheus scrape its port in the job of this cluster.',
-    ],
-  },
-  ViewBehind: {
-    severity: 'warning',
-    meaning: 'A view does not keep up with its inputs, or its replacement cannot take over.',
-    steps: [
-      '`odradek sql "SHOW VIEWS"` has its lag and any error. A new view first reads all old records: if its lag falls, wait.',
-      'If the lag does not move, look for an open transaction in its inputs, and at the log of its workers.',
-      'If it grows, add workers, up to the number of its partitions, or make its query cheaper.',
-    ],
-  },
-  ViewLeavesOutRecords: {
-    severity: 'warning',
-    meaning: 'A view has lately left out late or bad records, so its results lack them.',
-    steps: [
-      'The topic with its name and `-rejected` tells which, and why: `odradek sql QUERY`, with a query such as `FROM "name-rejected"`.',
-      'For late records, replace the view with a longer `grace`. For bad ones, correct their producer or the query.',
-    ],
-  },
-  ViewMissesFields: {
-    severity: 'warning',
-    meaning:
-      'A view may get null for a field that was removed or renamed in the schema of an input.',
-    steps: [
-      'Replace the view with a query that uses the present fields. Older records have only the former name, so a renamed field needs `coalesce(new, old)`.',
     ],
   },
   LinkFailed: {
@@ -550,6 +428,7 @@ export const runbooks = {
       'If the restore has stopped, repeat its command, and it continues. To give it up, delete these topics.',
     ],
   },
+  ...serviceRunbooks,
 } as const satisfies Record<string, Runbook>;
 
 export type Problem = keyof typeof runbooks;
