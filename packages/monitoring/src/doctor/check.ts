@@ -10,11 +10,13 @@ import type {
   TopicPartition,
 } from '@odradek/client';
 import type { HealthGauge } from '@odradek/wire';
+import type { Clock } from '@odradek/world';
 import { withCode } from '@odradek/world/problems';
 import type { Problem } from '../runbooks.ts';
 
 export interface Patient {
   readonly admin: Admin;
+  readonly clock: Clock;
   /** For each call of `admin`. With a silent broker or without a quorum, the signal aborts soon. */
   readonly how: { readonly signal: AbortSignal | undefined; readonly timeoutMs: number };
   readonly clusterId: string;

@@ -1,5 +1,4 @@
 /** Checks whether groups have missed records, have members, and make progress. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { GroupDescription, GroupListing } from '@odradek/client';
 import { tableReportOf } from '@odradek/operations/iceberg';
 import { VIEW_PREFIX } from '@odradek/operations/topics';
@@ -45,7 +44,7 @@ export async function checkGroups(
   };
   const symptoms = await look(await patient.groups());
   if (watch.watchMs === 0 || watch.undecided.length === 0) return symptoms;
-  await sleep(watch.watchMs, undefined, { signal: patient.how.signal });
+  await patient.clock.sleep(watch.watchMs, patient.how.signal);
   return look(await patient.admin.listGroups(patient.how));
 }
 

@@ -1,5 +1,4 @@
 /** Tells which groups do not get on with the records that wait for them. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { GroupDescription, TopicPartition } from '@odradek/client';
 import { type Affected, LATEST, nameOf, offsetsAt, type Patient, type Symptoms } from './check.ts';
 import { affected, agesOf, limitedTo, type Waiting } from './group-offsets.ts';
@@ -35,7 +34,7 @@ export async function checkProgress(
   );
   const idle = [...positions.groups.values()].filter(isNotReady).map(({ id }) => lookAtTasks(id));
   const looks = [...watched, ...unstarted, ...idle];
-  const verdicts = watch.judge(looks);
+  const verdicts = watch.judge(looks, patient.clock.monotonicMs());
   const verdictOf = new Map(looks.map((look, index) => [look, verdicts[index]]));
   const isStuck = (look: Look): boolean => verdictOf.get(look) === 'stuck';
   const isShared = ({ group }: Waiting): boolean => positions.groups.get(group)?.type === 'share';
@@ -130,11 +129,13 @@ async function activeOf(
   waiting: readonly Waiting[],
 ): Promise<ReadonlySet<string>> {
   const isKnown = waiting.every((each) => activity.knows(nameOf(each)));
-  const active = activity.note(new Map(waiting.map((each) => [nameOf(each), each.end])));
+  const ends = new Map(waiting.map((each) => [nameOf(each), each.end]));
+  const active = activity.note(ends, patient.clock.monotonicMs());
   // In a cluster that is not whole, all checks together have about that time.
   if (isKnown || patient.quorum === undefined || patient.silent.size > 0) return active;
-  await sleep(SECOND_LOOK_MS, undefined, { signal: patient.how.signal });
-  return activity.note(await offsetsAt(limitedTo(patient, waiting), LATEST, 'read_committed'));
+  await patient.clock.sleep(SECOND_LOOK_MS, patient.how.signal);
+  const later = await offsetsAt(limitedTo(patient, waiting), LATEST, 'read_committed');
+  return activity.note(later, patient.clock.monotonicMs());
 }
 
 /** Flink keeps a transaction open for minutes, so this is a finding only after five of them. */

@@ -10,6 +10,8 @@ import {
   TimeoutError,
   UnsupportedError,
 } from '@odradek/client';
+import type { Clock } from '@odradek/world';
+import { NodeClock } from '@odradek/world/node';
 import type { Patient } from './check.ts';
 import { quorumIfLed } from './health.ts';
 
@@ -17,6 +19,8 @@ export interface PatientOptions {
   readonly signal?: AbortSignal | undefined;
   /** The time against which the ages of records, transactions and certificates are judged; now by default. */
   readonly nowMs?: number | undefined;
+  /** This machine's by default. */
+  readonly clock?: Clock | undefined;
 }
 
 const TIMEOUT_MS = 5000;
@@ -27,14 +31,12 @@ const PROBE_MS = 2200;
 const DEGRADED_MS = 1200;
 
 /** Rejects if no broker answers. */
-export async function describePatient(
-  admin: Admin,
-  { signal, nowMs = Date.now() }: PatientOptions,
-): Promise<Patient> {
+export async function describePatient(admin: Admin, options: PatientOptions): Promise<Patient> {
+  const { signal, clock = new NodeClock(), nowMs = clock.nowMs() } = options;
   const { clusterId, brokers: all } = await describeBrokers(admin, { signal });
   const brokers = all.filter(({ isFenced }) => !isFenced);
   const [silent, quorum] = await Promise.all([
-    silentBrokers(admin, brokers, signal),
+    silentBrokers(admin, brokers, options),
     // It waits for a leader, and would hold up other requests in their lane.
     quorumIfLed(admin, { signal, timeoutMs: PROBE_MS, lane: 'doctor' }).catch(ifClientError),
   ]);
@@ -44,12 +46,13 @@ export async function describePatient(
     quorum === undefined ? 'the quorum has no leader' : `broker ${first} does not respond`;
   const isWhole = quorum !== undefined && first === undefined;
   const how = {
-    signal: isWhole ? signal : deadline(signal, DEGRADED_MS, cause),
+    signal: isWhole ? signal : deadline(options, DEGRADED_MS, cause),
     timeoutMs: TIMEOUT_MS,
   };
   let groups: Promise<readonly GroupListing[]> | undefined;
   return {
     admin,
+    clock,
     how,
     nowMs,
     clusterId,
@@ -99,10 +102,10 @@ export async function describeBrokers(
 async function silentBrokers(
   admin: Admin,
   brokers: readonly BrokerDescription[],
-  parent: AbortSignal | undefined,
+  options: PatientOptions,
 ): Promise<ReadonlyMap<number, string>> {
   // The timeout does not cover connecting.
-  const signal = deadline(parent, PROBE_MS + 100, `no response within ${PROBE_MS} ms`);
+  const signal = deadline(options, PROBE_MS + 100, `no response within ${PROBE_MS} ms`);
   const found = await Promise.all(
     brokers.map(async ({ id, host, port }) => {
       const how = { signal, timeoutMs: PROBE_MS };
@@ -133,9 +136,16 @@ async function isAnother(admin: Admin, id: number, how: Patient['how']): Promise
   return isBrokerError(answer, 'INVALID_REQUEST');
 }
 
-function deadline(parent: AbortSignal | undefined, ms: number, message: string): AbortSignal {
+function deadline(
+  { signal: parent, clock }: PatientOptions,
+  ms: number,
+  message: string,
+): AbortSignal {
   const controller = new AbortController();
-  setTimeout(() => controller.abort(new ClientError(message)), ms).unref();
+  const abort = (): void => controller.abort(new ClientError(message));
+  // This timer must not keep a command running, as one of `NodeClock` would.
+  if (clock === undefined) setTimeout(abort, ms).unref();
+  else clock.after(ms, abort);
   const signal = AbortSignal.any([controller.signal, ...(parent ? [parent] : [])]);
   setMaxListeners(0, signal);
   return signal;

@@ -3,7 +3,6 @@
  *
  * Spec: KIP-73.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Affected, type Patient, SECOND_LOOK_MS, type Symptoms, textOf } from './check.ts';
 
 const rates = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];
@@ -15,7 +14,7 @@ export async function checkThrottles(patient: Patient): Promise<Symptoms> {
   const first = await idleThrottles(patient);
   if (first.length === 0) return {};
   // Tools set a throttle just before a reassignment, and remove it just after.
-  await sleep(SECOND_LOOK_MS, undefined, { signal: patient.how.signal });
+  await patient.clock.sleep(SECOND_LOOK_MS, patient.how.signal);
   const second = new Set((await idleThrottles(patient)).map(textOf));
   return { ThrottleLeftOver: first.filter(({ text }) => second.has(text)) };
 }

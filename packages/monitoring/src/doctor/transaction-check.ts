@@ -3,7 +3,6 @@
  *
  * Spec: KIP-664.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientError, isBrokerError, type TopicPartition } from '@odradek/client';
 import {
   type Affected,
@@ -70,19 +69,19 @@ async function longTransactions(
 async function checkEnding(patient: Patient): Promise<Symptoms> {
   const first = await overdueEndings(patient);
   if (first.length === 0) return {};
-  await sleep(SECOND_LOOK_MS, undefined, { signal: patient.how.signal });
+  await patient.clock.sleep(SECOND_LOOK_MS, patient.how.signal);
   const second = new Set(await overdueEndings(patient));
   return { TransactionDoesNotEnd: first.filter((each) => second.has(each)) };
 }
 
-async function overdueEndings({ admin, how }: Patient): Promise<readonly string[]> {
+async function overdueEndings({ admin, how, clock }: Patient): Promise<readonly string[]> {
   const overdue: string[] = [];
   const listed = await admin.listTransactions({ ...how, states: endingStates });
   await forEach(listed, async ({ transactionalId: id }) => {
     const found = await admin.describeTransaction(id, how);
     if (found === undefined || !endingStates.includes(found.state)) return;
     const { state, coordinatorId, startMs, timeoutMs } = found;
-    if (Date.now() - startMs < timeoutMs) return;
+    if (clock.nowMs() - startMs < timeoutMs) return;
     const since = new Date(startMs).toISOString();
     overdue.push(`${id}, begun at ${since}, is in ${state} on broker ${coordinatorId}`);
   });
@@ -94,7 +93,7 @@ async function checkHanging(patient: Patient, open: readonly OpenTransaction[]):
   let suspects = await withoutCoordinator(patient, open);
   if (suspects.length === 0) return {};
   // A coordinator that is moving to another broker may be in no broker's list.
-  await sleep(SECOND_LOOK_MS, undefined, { signal: patient.how.signal });
+  await patient.clock.sleep(SECOND_LOOK_MS, patient.how.signal);
   suspects = await withoutCoordinator(patient, suspects);
   if (suspects.length > 0) await checkCoordinatorsVisible(patient);
   return {

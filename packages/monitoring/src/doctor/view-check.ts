@@ -1,5 +1,4 @@
 /** Checks materialized views and streams. Only an SQL service can tell their states. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientError } from '@odradek/client';
 import { hasViews, VIEW_PREFIX } from '@odradek/operations/topics';
 import { some } from '@odradek/world/text';
@@ -58,7 +57,7 @@ export async function describeViews(
     );
   let views = await look();
   for (let count = 1; count < WAITING_LOOKS_MAX && views.some(isWaiting); count++) {
-    await sleep(SECOND_LOOK_MS, undefined, { signal: how.signal });
+    await patient.clock.sleep(SECOND_LOOK_MS, how.signal);
     views = await look();
   }
   return views;
