@@ -703,6 +703,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'broker',
         'broker/src/tier',
         'client',
+        'monitoring',
         'operations',
         'streams',
         'connect',

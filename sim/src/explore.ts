@@ -9,11 +9,12 @@ import type { Probes } from './cluster/probes.ts';
 import { Trace } from './engine/trace.ts';
 import { type Plan, printedFault } from './faults/faults.ts';
 import { OperationsTrial, type OperationsWorkload } from './operations/trial.ts';
+import { SickNodeTrial, type SickNodeWorkload } from './sickness/trial.ts';
 import { SizedDisksTrial, type SizedDisksWorkload } from './sized-disks/trial.ts';
 import { Trial } from './trial.ts';
 import type { Workload } from './workloads/workload.ts';
 
-export type AnyWorkload = Workload | OperationsWorkload | SizedDisksWorkload;
+export type AnyWorkload = Workload | OperationsWorkload | SizedDisksWorkload | SickNodeWorkload;
 
 export interface Outcome {
   readonly seed: number;
@@ -46,12 +47,7 @@ export interface FoundCase extends TrialRun {
 export async function runTrial({ write, ...run }: TrialRun): Promise<Outcome> {
   const trace = new Trace(write === undefined ? {} : { write });
   const { seed, workload } = run;
-  const trial =
-    'begin' in workload
-      ? new Trial({ ...run, workload, trace })
-      : 'actionTypes' in workload
-        ? new OperationsTrial({ ...run, workload, trace })
-        : new SizedDisksTrial({ ...run, trace });
+  const trial = trialOf(run, trace);
   let failure: Error | undefined;
   try {
     await trial.run();
@@ -68,6 +64,14 @@ export async function runTrial({ write, ...run }: TrialRun): Promise<Outcome> {
     marks: trace.marks,
     failure,
   };
+}
+
+function trialOf(run: TrialRun, trace: Trace): Pick<Trial, 'plan' | 'probes' | 'run'> {
+  const { workload } = run;
+  if ('begin' in workload) return new Trial({ ...run, workload, trace });
+  if ('actionTypes' in workload) return new OperationsTrial({ ...run, workload, trace });
+  if (workload.name === 'sick-node') return new SickNodeTrial({ ...run, trace });
+  return new SizedDisksTrial({ ...run, trace });
 }
 
 /** Runs a seed twice. */

@@ -19,6 +19,7 @@ import {
   twoDiskOperations,
 } from './operations/trial.ts';
 import { drawnShape, type Shape } from './shapes.ts';
+import { sickNode } from './sickness/trial.ts';
 import { sizedDisks } from './sized-disks/trial.ts';
 import { furtherWorkloads, workloads } from './workloads/all.ts';
 
@@ -63,6 +64,7 @@ const NAMED: readonly AnyWorkload[] = [
   twoDiskOperations,
   tieredOperations,
   sizedDisks,
+  sickNode,
 ];
 
 const USAGE = `npm run sim [-- OPTIONS]

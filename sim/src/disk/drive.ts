@@ -72,6 +72,9 @@ export class Drive {
   /** If set, small transfers take time as well. */
   slow: DiskDelay | undefined;
 
+  /** How much longer a write or a sync takes now. A synchronous one blocks its process. */
+  waitMs: ((call: 'write' | 'sync') => number) | undefined;
+
   constructor(options: DriveOptions) {
     this.random = options.random;
     this.#image = options.image ?? new DiskImage();

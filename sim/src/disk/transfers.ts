@@ -66,11 +66,11 @@ export class Transfers {
     const write: WriteUnderWay = { path, content, chunks, position };
     this.#underWay.add(write);
     this.#drive.image.opened(content.number);
-    return this.#later(delay, 'disk write', () => {
+    return this.#later(delay, 'write', () => {
       this.#underWay.delete(write);
       this.#drive.image.closed(content.number);
       // The data is copied only now, so changes in the meantime would be written.
-      this.writeNow(path, content, chunks, position);
+      this.#store(write);
     });
   }
 
@@ -80,6 +80,11 @@ export class Transfers {
     chunks: readonly Uint8Array[],
     position: number,
   ): void {
+    this.#block('write');
+    this.#store({ path, content, chunks, position });
+  }
+
+  #store({ path, content, chunks, position }: WriteUnderWay): void {
     const bytes = joined(chunks);
     const grownBytes = position + bytes.byteLength - content.current.size;
     const missing = bytes.byteLength === 0 ? 0 : grownBytes - this.#drive.space(path).usableBytes;
@@ -93,7 +98,7 @@ export class Transfers {
   read(content: FileContent, target: Uint8Array, position: number): number | Promise<number> {
     const delay = this.#delayOf(target.byteLength);
     if (delay === undefined) return content.current.read(target, position);
-    return this.#later(delay, 'disk read', () => content.current.read(target, position));
+    return this.#later(delay, 'read', () => content.current.read(target, position));
   }
 
   /** Now and then nothing, as where the system has not got the bytes in memory. */
@@ -108,7 +113,7 @@ export class Transfers {
   syncDirectory(path: string): Promise<void> {
     const done = (): void => this.#drive.apply({ type: 'syncDirectory', path });
     if (this.#process === undefined) return Promise.resolve(done());
-    return this.#later(this.#drive.slow ?? USUAL_SYNC, 'disk sync', done);
+    return this.#later(this.#drive.slow ?? USUAL_SYNC, 'sync', done);
   }
 
   sync(content: FileContent): Promise<void> {
@@ -116,10 +121,11 @@ export class Transfers {
     const { changes } = content;
     const done = (): void => this.#drive.apply({ type: 'sync', file: content.number, changes });
     if (this.#process === undefined) return Promise.resolve(done());
-    return this.#later(this.#drive.slow ?? USUAL_SYNC, 'disk sync', done);
+    return this.#later(this.#drive.slow ?? USUAL_SYNC, 'sync', done);
   }
 
   syncNow(content: FileContent): void {
+    this.#block('sync');
     this.#drive.apply({ type: 'sync', file: content.number, changes: content.changes });
   }
 
@@ -137,10 +143,20 @@ export class Transfers {
     return this.#drive.slow ?? (bytes > AT_ONCE_BYTES_MAX ? USUAL : undefined);
   }
 
-  #later<Result>(delay: DiskDelay, what: string, task: () => Result): Promise<Result> {
+  #block(call: 'write' | 'sync'): void {
+    const waitMs = this.#drive.waitMs?.(call) ?? 0;
+    if (waitMs > 0) this.#process?.block(waitMs);
+  }
+
+  #later<Result>(
+    delay: DiskDelay,
+    call: 'read' | 'write' | 'sync',
+    task: () => Result,
+  ): Promise<Result> {
     return new Promise((resolve, reject) => {
       const delayMs = this.#drive.random.between(delay.msMin, delay.msMax);
-      this.#process?.after(delayMs, what, () => {
+      const waitMs = call === 'read' ? 0 : (this.#drive.waitMs?.(call) ?? 0);
+      this.#process?.after(delayMs + waitMs, `disk ${call}`, () => {
         try {
           resolve(task());
         } catch (error) {

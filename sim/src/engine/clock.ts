@@ -48,7 +48,8 @@ export class SimulatedClock implements Clock {
   after(delayMs: number, task: () => void): Timer {
     const trueMs = Math.max(0, delayMs) / (1 + this.#skew.drift);
     const lateMs = this.#random.between(LATE_MS_MIN, LATE_MS_MAX);
-    return this.#process.after(trueMs + lateMs, 'timer', task);
+    const blockedMs = this.#process.nowMs - this.#process.scheduler.nowMs;
+    return this.#process.after(blockedMs + trueMs + lateMs, 'timer', task);
   }
 
   atEndOfTurn(task: () => void): void {
@@ -66,6 +67,6 @@ export class SimulatedClock implements Clock {
   }
 
   #passedMs(): number {
-    return this.#process.scheduler.nowMs * (1 + this.#skew.drift);
+    return this.#process.nowMs * (1 + this.#skew.drift);
   }
 }

@@ -11,6 +11,7 @@ export class SimulatedProcess {
   readonly scheduler: Scheduler;
   #state: 'running' | 'paused' | 'dead' = 'running';
   #delayed: (() => void)[] = [];
+  #blockedUntilMs = 0;
   readonly #onDeath: (() => void)[] = [];
 
   constructor(name: string, scheduler: Scheduler) {
@@ -24,6 +25,21 @@ export class SimulatedProcess {
 
   get isPaused(): boolean {
     return this.#state === 'paused';
+  }
+
+  /** The simulated time, which for a blocked process is the end of its call. */
+  get nowMs(): number {
+    return Math.max(this.scheduler.nowMs, this.#blockedUntilMs);
+  }
+
+  /** A synchronous call takes this long. The running event ends, and the next ones wait. */
+  block(ms: number): void {
+    const untilMs = this.nowMs + ms;
+    this.#blockedUntilMs = untilMs;
+    this.pause();
+    this.scheduler.after(untilMs - this.scheduler.nowMs, this.name, '', () => {
+      if (this.#blockedUntilMs === untilMs) this.resume();
+    });
   }
 
   /** Calls `task` as an event of this process, if it is alive, and after any pause. */

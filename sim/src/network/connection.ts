@@ -68,7 +68,8 @@ export class SimulatedConnection implements Connection {
     this.#fabric = socket.fabric;
     this.#process = socket.process;
     this.#queuedBytesMax = socket.queuedBytesMax;
-    this.#lane = new Lane(socket.fabric, socket.host, remote.host, () => this.fail('ETIMEDOUT'));
+    const giveUp = (): void => this.fail('ETIMEDOUT');
+    this.#lane = new Lane(socket.fabric, socket.host, remote.host, giveUp, remote.local.port);
     const wider = socket.fabric.random.integer(WINDOW_BYTES_MAX - WINDOW_BYTES_MIN);
     this.#windowBytes = WINDOW_BYTES_MIN + wider;
     this.#segmentBytes = drawSegmentBytes(socket.fabric.random);

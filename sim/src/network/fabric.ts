@@ -13,6 +13,8 @@ export interface LinkSpeed {
   readonly latencyMsMin: number;
   readonly latencyMsMax: number;
   readonly bytesPerMs: number;
+  /** The share of packets that are lost, and that TCP sends again. */
+  readonly lossShare?: number;
 }
 
 interface FabricOptions {
@@ -22,11 +24,14 @@ interface FabricOptions {
 }
 
 /** Machines in the same data center. */
-const USUAL: LinkSpeed = { latencyMsMin: 0.05, latencyMsMax: 0.5, bytesPerMs: 125_000 };
+export const USUAL: LinkSpeed = { latencyMsMin: 0.05, latencyMsMax: 0.5, bytesPerMs: 125_000 };
 const LOOPBACK: LinkSpeed = { latencyMsMin: 0.01, latencyMsMax: 0.05, bytesPerMs: 1_000_000 };
 
 /** Linux gives up after 15 retransmissions, which take about this long. */
 const GIVE_UP_MS = 924_600;
+
+/** Linux's shortest time until a retransmission. It doubles with each one. */
+const RETRANSMIT_MS = 200;
 
 interface Hold {
   readonly lane: Lane;
@@ -79,6 +84,11 @@ export class Fabric {
     this.#cuts.add(linkOf(from, to));
   }
 
+  /** Like `cut`, but only for packets to this port, as a firewall's rule is. */
+  cutPort(from: string, to: string, port: number): void {
+    this.#cuts.add(linkOf(from, `${to}:${port}`));
+  }
+
   /** Cuts a host off from all others, in both directions. */
   isolate(host: string): void {
     for (const other of this.#hosts) {
@@ -112,14 +122,18 @@ export class Fabric {
     }
   }
 
-  isUp(from: string, to: string): boolean {
-    return this.isOn(from) && this.isOn(to) && !this.#cuts.has(linkOf(from, to));
+  isUp(from: string, to: string, port?: number): boolean {
+    if (!this.isOn(from) || !this.isOn(to)) return false;
+    if (this.#cuts.size === 0) return true;
+    return !this.#cuts.has(linkOf(from, to)) && !this.#cuts.has(linkOf(from, `${to}:${port}`));
   }
 
   latencyMs(from: string, to: string, byteCount: number): number {
     const usual = from === to ? LOOPBACK : this.#speed;
     const speed = this.#speeds.get(linkOf(from, to)) ?? usual;
-    const latencyMs = this.random.between(speed.latencyMsMin, speed.latencyMsMax);
+    let latencyMs = this.random.between(speed.latencyMsMin, speed.latencyMsMax);
+    if (speed.lossShare !== undefined)
+      for (let ms = RETRANSMIT_MS; this.random.chance(speed.lossShare); ms *= 2) latencyMs += ms;
     return latencyMs + byteCount / speed.bytesPerMs;
   }
 
@@ -136,7 +150,7 @@ export class Fabric {
     const held = this.#held;
     this.#held = [];
     for (const hold of held) {
-      if (!this.isUp(hold.lane.from, hold.lane.to)) {
+      if (!this.isUp(hold.lane.from, hold.lane.to, hold.lane.port)) {
         this.#held.push(hold);
         continue;
       }

@@ -15,6 +15,8 @@ const RETRY_MS_MAX = 2000;
 export class Lane {
   readonly from: string;
   readonly to: string;
+  /** The port that its packets go to. */
+  readonly port: number | undefined;
   readonly #fabric: Fabric;
   readonly #packets: Packet[] = [];
   /** Packets that are due, but whose link is cut. */
@@ -23,7 +25,8 @@ export class Lane {
   /** Called when data could not be delivered for as long as TCP retries. */
   readonly #onTimeout: () => void;
 
-  constructor(fabric: Fabric, from: string, to: string, onTimeout: () => void) {
+  constructor(fabric: Fabric, from: string, to: string, onTimeout: () => void, port?: number) {
+    this.port = port;
     this.#fabric = fabric;
     this.from = from;
     this.to = to;
@@ -58,7 +61,8 @@ export class Lane {
     const { scheduler } = this.#fabric;
     const name = `${this.from}→${this.to}`;
     scheduler.after(delayMs, name, '', () => {
-      if (this.#heldCount > 0 || !this.#fabric.isUp(this.from, this.to)) return this.#hold();
+      if (this.#heldCount > 0 || !this.#fabric.isUp(this.from, this.to, this.port))
+        return this.#hold();
       const packet = this.#packets.shift();
       if (packet === undefined) return;
       scheduler.trace.add(scheduler.nowMs, name, packet.what);

@@ -127,7 +127,7 @@ export class SimulatedNetwork implements Network {
       reject(networkError(code, 'connect', address));
     };
     const timeout = this.#process.after(timeoutMs, 'connect timeout', () => fail('ETIMEDOUT'));
-    const there = new Lane(this.#fabric, this.#host, host, () => undefined);
+    const there = new Lane(this.#fabric, this.#host, host, () => undefined, address.port);
     const back = new Lane(this.#fabric, host, this.#host, () => undefined);
     there.send(0, `connect ${address.port}`, () => {
       const listener = this.#fabric.listeners.get(keyOf(host, address.port));
