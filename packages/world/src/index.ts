@@ -1,5 +1,6 @@
 export type { AbortSignalLike, Clock, Timer } from './clock.ts';
 export { ConfigError } from './config-error.ts';
+export { DESCRIPTORS_ADVICE, type Descriptors, descriptorReserve } from './descriptors.ts';
 export type {
   DirectoryEntry,
   Disk,
@@ -54,6 +55,7 @@ export { place } from './place.ts';
 export type { KeyQuestion, Pool } from './pool.ts';
 export type { Random } from './random.ts';
 export { renewKeys } from './renew-keys.ts';
+export { RepeatedWarnings } from './repeated-warnings.ts';
 export type { Report, ReportFields } from './report.ts';
 export type {
   ClientTls,

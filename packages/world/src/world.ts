@@ -5,6 +5,7 @@
  * seed). Every package above takes a `World`; none names a socket, a file or a timer of Node.
  */
 import type { Clock } from './clock.ts';
+import type { Descriptors } from './descriptors.ts';
 import type { Disk } from './disk.ts';
 import type { Kerberos } from './kerberos.ts';
 import type { Mark } from './marks.ts';
@@ -20,6 +21,8 @@ export interface World {
   readonly random: Random;
   readonly pool: Pool;
   readonly report: Report;
+  /** Without it, a node keeps none in reserve. */
+  readonly descriptors?: Descriptors;
   /** Loads it on first use. The simulator has none. */
   readonly kerberos?: () => Promise<Kerberos>;
   /** Counts a rare branch. Only the simulator has it. */

@@ -6,6 +6,7 @@
  * it is used by tests directly: then calls take no time, and a crash of the drive invalidates it.
  */
 import {
+  type Descriptors,
   type DirectoryEntry,
   type Disk,
   DiskError,
@@ -25,17 +26,23 @@ export interface SimulatedDiskOptions {
   readonly drive: Drive;
   readonly process?: SimulatedProcess;
   readonly nowMs?: () => number;
+  readonly descriptors?: Descriptors;
 }
+
+/** The calls that take a descriptor, if only for a moment. */
+const OPENING: ReadonlySet<DiskCallType> = new Set(['open', 'list', 'read', 'syncDirectory']);
 
 export class SimulatedDisk implements Disk {
   readonly drive: Drive;
   readonly #nowMs: () => number;
   readonly #transfers: Transfers;
+  readonly #descriptors: Descriptors | undefined;
 
   constructor(options: SimulatedDiskOptions) {
     const { drive, process, nowMs = (): number => 0 } = options;
     this.drive = drive;
     this.#nowMs = nowMs;
+    this.#descriptors = options.descriptors;
     this.#transfers = new Transfers({ drive, nowMs, process });
     process?.onDeath(() => {
       for (const [path, holder] of drive.locks) if (holder === this) drive.locks.delete(path);
@@ -219,5 +226,7 @@ export class SimulatedDisk implements Disk {
 
   #enter(type: DiskCallType, path: string): void {
     this.#transfers.enter(type, path, type);
+    if (OPENING.has(type) && this.#descriptors?.free() === 0)
+      throw new DiskError('EMFILE', path, type);
   }
 }

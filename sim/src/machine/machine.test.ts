@@ -116,3 +116,23 @@ test('a task that waits for nothing is an error', async () => {
     /its own/,
   );
 });
+
+test('at its limit of descriptors, a process cannot open, connect or accept', async () => {
+  const simulation = new Simulation({ seed: 1 });
+  const machine = simulation.machine('one');
+  const { disk, network, descriptors } = machine.boot();
+  const other = simulation.machine('other').boot();
+  await simulation.play(async () => {
+    machine.descriptorsMax = 2;
+    const address = { host: 'one', port: 1 };
+    await network.listen(address, () => assert.fail('accepted'));
+    const file = disk.open('/file', { create: true });
+    assert.throws(() => disk.open('/file', {}), { code: 'EMFILE' });
+    assert.throws(() => disk.list('/'), { code: 'EMFILE' });
+    await assert.rejects(network.connect({ host: 'other', port: 1 }), { code: 'EMFILE' });
+    const connection = await other.network.connect(address);
+    await new Promise((onClose) => connection.start({ onData() {}, onDrain() {}, onClose }));
+    file.close();
+    assert.equal(descriptors.free(), 1);
+  });
+});

@@ -13,6 +13,7 @@ import type { SimulatedRandom } from '../engine/random.ts';
 import { SimulatedReport } from '../engine/report.ts';
 import type { Fabric } from '../network/fabric.ts';
 import { SimulatedNetwork } from '../network/network.ts';
+import { SimulatedDescriptors } from './descriptors.ts';
 
 interface SimulatedMachineOptions {
   /** Also its address. */
@@ -28,12 +29,15 @@ export interface SimulatedWorld extends World {
   readonly process: SimulatedProcess;
   readonly disk: SimulatedDisk;
   readonly report: SimulatedReport;
+  readonly descriptors: SimulatedDescriptors;
 }
 
 export class SimulatedMachine {
   readonly name: string;
   readonly skew: Skew;
   readonly drive: Drive;
+  /** The limit of open files, connections and listeners. Lowering it closes none, as with `prlimit`. */
+  descriptorsMax = Infinity;
   readonly #fabric: Fabric;
   readonly #random: SimulatedRandom;
   #process: SimulatedProcess | undefined;
@@ -72,11 +76,24 @@ export class SimulatedMachine {
     this.#process = process;
     const random = this.#random.fork(`boot ${this.#bootCount}`);
     const clock = new SimulatedClock(process, this.skew, random.fork('clock'));
+    const descriptors: SimulatedDescriptors = new SimulatedDescriptors({
+      max: () => this.descriptorsMax,
+      count: () => this.drive.image.openCount + network.descriptorCount,
+    });
+    const nowMs = (): number => clock.nowMs();
+    const disk = new SimulatedDisk({ drive: this.drive, process, nowMs, descriptors });
+    const network = new SimulatedNetwork({
+      fabric: this.#fabric,
+      host: this.name,
+      process,
+      descriptors,
+    });
     return {
       process,
       clock,
-      disk: new SimulatedDisk({ drive: this.drive, process, nowMs: () => clock.nowMs() }),
-      network: new SimulatedNetwork({ fabric: this.#fabric, host: this.name, process }),
+      disk,
+      network,
+      descriptors,
       random: random.fork('random'),
       pool: new ImmediatePool(),
       report: new SimulatedReport(process),

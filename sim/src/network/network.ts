@@ -6,6 +6,7 @@ import {
   type Address,
   type Connection,
   type ConnectOptions,
+  type Descriptors,
   type ListenAddress,
   type Listener,
   type Network,
@@ -23,6 +24,7 @@ interface SimulatedNetworkOptions {
   readonly host: string;
   readonly process: SimulatedProcess;
   readonly queuedBytesMax?: number;
+  readonly descriptors?: Descriptors;
 }
 
 const BACKLOG = 511;
@@ -40,18 +42,21 @@ export class SimulatedNetwork implements Network {
   readonly #host: string;
   readonly #process: SimulatedProcess;
   readonly #queuedBytesMax: number;
+  readonly #descriptors: Descriptors | undefined;
 
   constructor(options: SimulatedNetworkOptions) {
     this.#fabric = options.fabric;
     this.#host = options.host;
     this.#process = options.process;
     this.#queuedBytesMax = options.queuedBytesMax ?? QUEUED_BYTES_MAX;
+    this.#descriptors = options.descriptors;
     this.#fabric.addHost(options.host);
     options.process.onDeath(() => this.#abandon());
   }
 
   listen(asked: ListenAddress, accept: (connection: Connection) => void): Promise<Listener> {
     return this.#settled(0, 'listen', () => {
+      if (this.lacksDescriptors) throw networkError('EMFILE', 'listen', asked);
       const isMine = [this.#host, ...LOOPBACK_NAMES, ...ANY_NAMES].includes(asked.host);
       if (!isMine) throw networkError('EADDRNOTAVAIL', 'listen', asked);
       if (!isPort(asked.port)) throw networkError('EINVAL', 'listen', asked);
@@ -69,9 +74,10 @@ export class SimulatedNetwork implements Network {
 
   connect(address: Address, options: ConnectOptions = {}): Promise<Connection> {
     const host = LOOPBACK_NAMES.includes(address.host) ? this.#host : address.host;
-    if (!isPort(address.port)) {
+    if (!isPort(address.port) || this.lacksDescriptors) {
+      const code = isPort(address.port) ? 'EMFILE' : 'EINVAL';
       return this.#settled(0, 'connect', () => {
-        throw networkError('EINVAL', 'connect', address);
+        throw networkError(code, 'connect', address);
       });
     }
     if (!this.#fabric.hasHost(host)) {
@@ -95,6 +101,20 @@ export class SimulatedNetwork implements Network {
 
   get process(): SimulatedProcess {
     return this.#process;
+  }
+
+  get lacksDescriptors(): boolean {
+    return this.#descriptors?.free() === 0;
+  }
+
+  /** Connections in a backlog have no descriptor yet. */
+  get descriptorCount(): number {
+    let count = 0;
+    for (const connection of this.#fabric.connections)
+      if (connection.belongsTo(this.#process)) count += 1;
+    for (const listener of this.#fabric.listeners.values())
+      if (listener.network === this) count += 1 - listener.waitingCount;
+    return count;
   }
 
   forget(listener: SimulatedListener): void {
@@ -227,6 +247,10 @@ export class SimulatedListener implements Listener {
     this.#tls = tls;
   }
 
+  get waitingCount(): number {
+    return this.#waitingCount;
+  }
+
   get isFull(): boolean {
     return this.#waitingCount >= this.#backlog;
   }
@@ -235,8 +259,10 @@ export class SimulatedListener implements Listener {
   offer(connection: SimulatedConnection): void {
     this.#waitingCount += 1;
     this.network.process.after(0, 'accept', () => {
+      // Node closes what it cannot accept, and tells nobody.
+      const isRefused = this.#isClosed || this.network.lacksDescriptors;
       this.#waitingCount -= 1;
-      if (this.#isClosed) connection.destroy();
+      if (isRefused) connection.destroy();
       else this.#accept(connection);
     });
   }

@@ -1,4 +1,5 @@
 export { NodeClock, pause, withTimeout } from './clock.ts';
+export { NodeDescriptors } from './descriptors.ts';
 export { NodeDisk } from './disk.ts';
 export { fetchText } from './fetch-text.ts';
 export { NodeNetwork, type NodeNetworkOptions } from './network.ts';

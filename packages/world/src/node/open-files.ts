@@ -4,6 +4,7 @@
  */
 import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import type { Report } from '../report.ts';
+import { isOutOfDescriptors } from './descriptors.ts';
 
 const LOOK_MS = 1000;
 
@@ -46,7 +47,6 @@ function hasRoom(): boolean {
     closeSync(openSync(process.execPath, 'r'));
     return true;
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? error.code : undefined;
-    return code !== 'EMFILE' && code !== 'ENFILE';
+    return !isOutOfDescriptors(error);
   }
 }

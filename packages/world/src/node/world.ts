@@ -1,6 +1,7 @@
 /** This machine as a `World`. The only place where a process should put its parts together. */
 import type { World } from '../world.ts';
 import { NodeClock } from './clock.ts';
+import { NodeDescriptors } from './descriptors.ts';
 import { NodeDisk } from './disk.ts';
 import { NodeNetwork } from './network.ts';
 import { NodePool } from './pool.ts';
@@ -22,6 +23,7 @@ export function nodeWorld(options: NodeWorldOptions = {}): World {
     random: new NodeRandom(),
     pool: new NodePool(),
     report,
+    descriptors: new NodeDescriptors(),
     kerberos: async () => (await import('./kerberos/index.ts')).systemKerberos,
   };
 }
