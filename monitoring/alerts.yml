@@ -389,14 +389,14 @@ groups:
           description: "A node's thread is busy more than nine tenths of the time, so requests wait."
           runbook: "Use more cores with `odradek start --processes auto`, or add brokers. Have producers send larger batches (`linger.ms`). `odradek debug bundle` shows where the time goes."
       - alert: KafkaTooManyOpenFiles
-        expr: "process_open_fds / process_max_fds > 0.9 and on (job, instance) kafka_brokers"
+        expr: "process_open_fds / (process_max_fds - odradek_reserved_fds or process_max_fds) > 0.9 and on (job, instance) kafka_brokers"
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is running out of open files"
-          description: "A node is near its limit of open files. At the limit, new connections fail."
-          runbook: "Raise the limit (`ulimit -n`, `LimitNOFILE`), and look for clients that never close their connections."
+          description: "A node is near its limit of open files. It keeps the last ones for its logs and for other nodes, and turns clients away."
+          runbook: "Raise the limit (`ulimit -n`, `LimitNOFILE`), and look for clients that never close their connections. `max.connections.per.ip` limits the connections of each address, and can be set while the node runs."
       - alert: KafkaCertificateExpires
         expr: "odradek_tls_certificate_expiry_seconds - time() < 14 * 86400"
         for: 0m

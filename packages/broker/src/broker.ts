@@ -13,7 +13,7 @@ import { removeExpiredTokens } from './jobs/expired-tokens.ts';
 import { startHousekeeping } from './jobs/housekeeping.ts';
 import { recordInSyncTimes } from './jobs/in-sync-times.ts';
 import { forgetResetWhenVerified, skipUsedProducerIds } from './jobs/metadata-reset.ts';
-import { addressText } from './listeners.ts';
+import { addressText, type Listeners } from './listeners.ts';
 import type { Balancer } from './metadata/balance/balancer.ts';
 import { forgetProcesses } from './metadata/left-brokers.ts';
 import type { Metadata } from './metadata/metadata.ts';
@@ -32,6 +32,7 @@ export interface BrokerInsides {
   readonly metadata: Metadata;
   readonly replicas: ReplicaSet;
   readonly balancer: Balancer;
+  readonly listeners: Listeners;
   readonly metrics: MetricRegistry;
   readonly report: Report;
 }
@@ -79,8 +80,8 @@ export class Broker {
 
   /** For who looks on without asking: what holds for all nodes can only be seen from inside. */
   get insides(): BrokerInsides {
-    const { world, metadata, replicas, balancer, metrics } = this.#parts;
-    return { metadata, replicas, balancer, metrics, report: world.report };
+    const { world, metadata, replicas, balancer, listeners, metrics } = this.#parts;
+    return { metadata, replicas, balancer, listeners, metrics, report: world.report };
   }
 
   get nodeId(): number {

@@ -13,6 +13,7 @@ import { ServedApis } from './api/served-apis.ts';
 import type { Endpoint } from './config/listeners.ts';
 import type { NodeConfig } from './config/node-config.ts';
 import type { AcceptDelay } from './net/accept-queue.ts';
+import { DescriptorReserve } from './net/descriptor-reserve.ts';
 import { ClientListener, type ListenerLimits } from './net/listener.ts';
 import { RequestMemory } from './net/request-memory.ts';
 import type { Turn } from './net/turn.ts';
@@ -42,6 +43,7 @@ export class Listeners {
   readonly ofBrokers: readonly ClientListener[];
   /** For the nodes of the quorum, and what brokers ask of it. */
   readonly ofControllers: readonly ClientListener[];
+  readonly reserve: DescriptorReserve;
   readonly #config: NodeConfig;
   readonly #connectionRates: ConnectionRates;
   readonly #addressLimits: AddressLimits;
@@ -53,6 +55,7 @@ export class Listeners {
     this.#connectionRates = parts.connectionRates;
     this.#addressLimits = new AddressLimits(world, config, parts.lookUp);
     this.#hostName = parts.hostName;
+    this.reserve = new DescriptorReserve(world);
     const broker: BrokerParts = {
       ...parts.broker,
       answerForwarded: (asked) => forControllers.answerForwarded(asked),
@@ -75,10 +78,16 @@ export class Listeners {
         delay: (address: string) => this.#connectionDelay(name, address),
         ...parts.secured.get(name),
       };
-      return new ClientListener(world, options, { ...shared, processor });
+      const reserve = isController.has(name) ? undefined : this.reserve;
+      return new ClientListener(world, options, { ...shared, processor, reserve });
     });
     this.ofBrokers = this.all.filter(({ name }) => !isController.has(name));
     this.ofControllers = this.all.filter(({ name }) => isController.has(name));
+  }
+
+  /** Whether a new client would be turned away, because the remaining descriptors are reserved. */
+  get lacksDescriptors(): boolean {
+    return this.reserve.isReached;
   }
 
   /** What clients are told: a free port has become a real one, all interfaces this machine. */

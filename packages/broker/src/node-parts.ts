@@ -278,6 +278,7 @@ export class NodeParts {
       compactions: this.compactions,
       requests: this.requests,
       listeners: this.listeners.all,
+      reserve: this.listeners.reserve,
       processUsage: this.#options.processUsage,
     });
     this.metrics.addAll(families);

@@ -337,7 +337,7 @@ const alerts: readonly Alert[] = [
   },
   {
     problem: 'TooManyOpenFiles',
-    expr: 'process_open_fds / process_max_fds > 0.9 and on (job, instance) kafka_brokers',
+    expr: 'process_open_fds / (process_max_fds - odradek_reserved_fds or process_max_fds) > 0.9 and on (job, instance) kafka_brokers',
     for: '5m',
     summary: '$instance is running out of open files',
   },

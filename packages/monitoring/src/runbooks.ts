@@ -356,9 +356,11 @@ export const runbooks = {
   },
   TooManyOpenFiles: {
     severity: 'warning',
-    meaning: 'A node is near its limit of open files. At the limit, new connections fail.',
+    meaning:
+      'A node is near its limit of open files. It keeps the last ones for its logs and for other nodes, and turns clients away.',
     steps: [
       'Raise the limit (`ulimit -n`, `LimitNOFILE`), and look for clients that never close their connections.',
+      '`max.connections.per.ip` limits the connections of each address, and can be set while the node runs.',
     ],
   },
   CertificateExpires: {

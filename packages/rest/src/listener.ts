@@ -4,7 +4,13 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import type { Address } from '@odradek/world';
+import {
+  type Address,
+  DESCRIPTORS_ADVICE,
+  descriptorReserve,
+  RepeatedWarnings,
+} from '@odradek/world';
+import { NodeClock, NodeDescriptors } from '@odradek/world/node';
 import type { HttpServerOptions } from './http-server.ts';
 
 export type { HttpService } from './http-server.ts';
@@ -30,6 +36,8 @@ export interface SocketListenerOptions extends Omit<HttpListenerOptions, 'load'>
 type Options = HttpListenerOptions | SocketListenerOptions;
 
 const CONNECTIONS_MAX = 4096;
+
+const descriptors = new NodeDescriptors();
 
 export class HttpListener {
   readonly port: number;
@@ -57,7 +65,14 @@ export class HttpListener {
     this.url = `${tls === undefined ? 'http' : 'https'}://${name}:${this.port}`;
     const warn = (error: unknown): void =>
       report.warn('cannot accept a connection', { url: this.url, error: String(error) });
+    const warnings = new RepeatedWarnings(new NodeClock(), report);
     listener.on('error', warn).on('connection', (socket) => {
+      // The process may be a node, whose logs need the rest.
+      if (descriptors.free() < descriptorReserve(descriptors.max())) {
+        socket.destroy();
+        const fields = { url: this.url, limit: descriptors.max(), advice: DESCRIPTORS_ADVICE };
+        return warnings.warn('too many open files: clients are turned away', fields);
+      }
       this.#accept(socket).catch((error: unknown) => {
         socket.destroy();
         warn(error);

@@ -87,6 +87,7 @@ export class ClientConnection {
   #writable = true;
   #paused = false;
   #beginning = false;
+  #onFirstFrame: ((connection: ClientConnection, frame: Buffer) => void) | undefined;
   /** Set while the client is over a quota: no request begins before that time. */
   #throttle: Timer | undefined;
   #throttledUntilMs = 0;
@@ -102,6 +103,8 @@ export class ClientConnection {
       memory: RequestMemory;
       authenticationTurns: AuthenticationTurns;
       clock: Clock;
+      /** May close the connection. */
+      onFirstFrame?: (connection: ClientConnection, frame: Buffer) => void;
       onClosed: (connection: ClientConnection, reason: string | undefined) => void;
     },
   ) {
@@ -117,6 +120,7 @@ export class ClientConnection {
     this.#authenticationTurns = parts.authenticationTurns;
     this.#clock = parts.clock;
     this.#onClosed = parts.onClosed;
+    this.#onFirstFrame = parts.onFirstFrame;
     this.lastActiveMs = parts.clock.monotonicMs();
     this.metadataMs = this.lastActiveMs;
     this.#frameBytesMax = options.frameBytesMax;
@@ -250,6 +254,10 @@ export class ClientConnection {
   }
 
   readonly #onFrame = (frame: Buffer, pooled: boolean): void => {
+    if (this.#onFirstFrame !== undefined && !this.closed) {
+      this.#onFirstFrame(this, frame);
+      this.#onFirstFrame = undefined;
+    }
     if (this.closed) return;
     this.#memory.hold(frame.length, this);
     this.#turn.count(frame.length);

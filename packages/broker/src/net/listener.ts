@@ -14,6 +14,7 @@ import { type AcceptDelay, AcceptQueue } from './accept-queue.ts';
 import { AuthenticationTurns } from './authentication-turns.ts';
 import type { BufferPool } from './buffer-pool.ts';
 import { ClientConnection, type RequestProcessor } from './connection.ts';
+import type { DescriptorReserve } from './descriptor-reserve.ts';
 import type { Gate } from './gate.ts';
 import type { RequestMemory } from './request-memory.ts';
 import type { Turn } from './turn.ts';
@@ -43,6 +44,8 @@ interface ListenerParts {
   readonly turn: Turn;
   readonly pool: BufferPool;
   readonly memory: RequestMemory;
+  /** Absent where only nodes connect. */
+  readonly reserve: DescriptorReserve | undefined;
 }
 
 const IDLE_CHECK_MS_MAX = 30_000;
@@ -91,9 +94,11 @@ export class ClientListener {
 
   async start(): Promise<void> {
     const { address, backlog, tls } = this.#options;
-    this.#socket = await this.#world.network.listen({ ...address, backlog, tls }, (connection) =>
-      this.#queue.add(connection),
-    );
+    this.#socket = await this.#world.network.listen({ ...address, backlog, tls }, (connection) => {
+      // In the queue it would hold a descriptor of the reserve, out of its sight.
+      if (this.#parts.reserve?.isReached === true) this.#accept(connection);
+      else this.#queue.add(connection);
+    });
     this.#scheduleIdleCheck();
   }
 
@@ -113,6 +118,7 @@ export class ClientListener {
   async stopAccepting(): Promise<void> {
     this.#idleTimer?.cancel();
     this.#queue.stop();
+    this.#parts.reserve?.stop();
     await this.#socket?.close();
   }
 
@@ -148,10 +154,12 @@ export class ClientListener {
         ...this.#parts,
         authenticationTurns: this.#authenticationTurns,
         clock: this.#world.clock,
+        onFirstFrame: (sender, frame) => this.#parts.reserve?.identify(sender, frame),
         onClosed: (closed, reason) => this.#closed(closed, reason),
       },
     );
     this.#connections.add(connection);
+    this.#parts.reserve?.add(connection);
     if (this.#open) connection.start();
   }
 
@@ -163,6 +171,7 @@ export class ClientListener {
 
   #closed(connection: ClientConnection, reason: string | undefined): void {
     this.#connections.delete(connection);
+    this.#parts.reserve?.forget(connection);
     const host = connection.clientAddress;
     const left = (this.#perAddress.get(host) ?? 1) - 1;
     if (left > 0) this.#perAddress.set(host, left);
@@ -185,6 +194,7 @@ export class ClientListener {
       for (const connection of this.#connections) {
         if (connection.idle && connection.lastActiveMs < before) connection.refuse();
       }
+      this.#parts.reserve?.watch();
       this.#scheduleIdleCheck();
     });
   }

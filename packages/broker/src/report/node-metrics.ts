@@ -6,7 +6,9 @@ import type { GroupCoordinator } from '../coordination/group-coordinator.ts';
 import type { Compactions } from '../jobs/compaction.ts';
 import type { Balancer } from '../metadata/balance/balancer.ts';
 import type { Metadata } from '../metadata/metadata.ts';
+import { counter, gauge } from '../metrics/families.ts';
 import { type MetricFamily, MetricRegistry, type Sample } from '../metrics/registry.ts';
+import type { DescriptorReserve } from '../net/descriptor-reserve.ts';
 import type { ClientListener } from '../net/listener.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { ClientQuotas } from '../quotas/client-quotas.ts';
@@ -40,6 +42,7 @@ interface NodeMetricParts {
   readonly compactions: Compactions;
   readonly requests: RequestMetrics;
   readonly listeners: readonly ClientListener[];
+  readonly reserve: DescriptorReserve;
   readonly processUsage: (() => ProcessUsage) | undefined;
 }
 
@@ -73,6 +76,16 @@ export function* nodeMetrics(parts: NodeMetricParts): Generator<MetricFamily> {
   yield* requests.families(() => world.clock.monotonicMs());
   yield* quotaMetrics(parts.quotas, () => world.clock.monotonicMs());
   yield* listenerMetrics(listeners);
+  yield gauge(
+    'odradek_reserved_fds',
+    'The part of `process_max_fds` that clients cannot take.',
+    () => parts.reserve.size,
+  );
+  yield counter(
+    'odradek_connections_turned_away_total',
+    'Connections that were closed to keep open files in reserve.',
+    () => parts.reserve.turnedAwayCount,
+  );
   if (processUsage !== undefined) yield* processMetrics(processUsage);
   yield {
     name: 'odradek_append_lingering',

@@ -39,9 +39,10 @@ export function checkNodes({ nowMs }: Patient, gauges: readonly BrokerGauge[]): 
       return { text, names: { TOPIC: topic } };
     }),
     TooManyOpenFiles: named('process_open_fds')
-      .filter(
-        ({ value, broker }) => value / valueOf('process_max_fds', broker) > OPEN_FILES_SHARE_MAX,
-      )
+      .filter(({ value, broker }) => {
+        const reserved = valueOf('odradek_reserved_fds', broker) || 0;
+        return value / (valueOf('process_max_fds', broker) - reserved) > OPEN_FILES_SHARE_MAX;
+      })
       .map(
         ({ value, broker }) =>
           `broker ${broker} (${value} of ${valueOf('process_max_fds', broker)})`,
