@@ -100,6 +100,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'config',
         'contracts',
         'coordination',
+        'health',
         'integrity',
         'jobs',
         'main.ts',
@@ -193,6 +194,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       ...broker(
         'config',
         'coordination',
+        'health',
         'integrity',
         'jobs',
         'metadata',
@@ -293,6 +295,11 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: [...broker('config', 'metadata', 'replicas'), ...packages('log', 'world')],
     class: 'deterministic',
   },
+  'packages/broker/src/health': {
+    purpose: 'Measures this broker and its links to others, and acts when one of them is sick.',
+    imports: [...broker('metadata', 'peers', 'replicas'), ...packages('machines', 'wire', 'world')],
+    class: 'deterministic',
+  },
   'packages/broker/src/integrity': {
     purpose: 'Looks for damage in logs, and repairs it from other replicas.',
     imports: [
@@ -325,6 +332,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'config',
         'contracts',
         'coordination',
+        'health',
         'hosting',
         'metadata',
         'metrics',

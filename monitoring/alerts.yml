@@ -10,6 +10,15 @@ groups:
           summary: "{{ $value }} brokers of {{ $labels.job }} are down"
           description: "A broker has lost its session with the controller, or was unregistered while it had replicas. The partitions that it has, if any, have one replica less."
           runbook: "Read the end of its log, and start it again. It catches up by itself. If it runs, check that it reaches the controllers, and that its machine is not overloaded. If it will not come back, `odradek cluster drain --broker ID` copies its replicas to other brokers, and `odradek cluster unregister ID` then removes it. If no other broker can take them, add one first."
+      - alert: KafkaBrokerSick
+        expr: "max by (job, broker, cause) (odradek_broker_sick) > 0"
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Broker {{ $labels.broker }} of {{ $labels.job }} is sick: {{ $labels.cause }}"
+          description: "A broker runs, but its network, disk, processor, clock or open files are at fault. Where they can, other brokers lead its partitions and acknowledge writes without it."
+          runbook: "`odradek doctor` says what to check for each cause. A restart seldom helps. The broker comes back by itself once it has been well for 20 seconds, or longer after a relapse. If its machine must be replaced, `odradek cluster drain --broker ID` copies its replicas to other brokers."
       - alert: KafkaBrokerUnreachable
         expr: "up == 0 and on (job, instance) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d]) or last_over_time(kafka_brokers[1d])) unless on (job) max by (job) (kafka_controller_kafkacontroller_fencedbrokercount and on (job, instance) kafka_controller_kafkacontroller_activecontrollercount == 1) > 0"
         for: 2m
@@ -56,7 +65,7 @@ groups:
           description: "Partitions have fewer replicas in sync than `min.insync.replicas`. Producers with `acks=all` are refused."
           runbook: "Bring the missing brokers back, or free their disks if those are full. To write meanwhile, with less safety, lower the topic's `min.insync.replicas`."
       - alert: KafkaReplicasBehind
-        expr: "sum by (job) (kafka_server_replicamanager_underreplicatedpartitions) > 0 unless on (job) (max by (job) (kafka_controller_kafkacontroller_fencedbrokercount and on (job, instance) kafka_controller_kafkacontroller_activecontrollercount == 1) > 0 or kafka_log_logmanager_offlinelogdirectorycount > 0 or odradek_log_directory_usable_bytes / odradek_log_directory_total_bytes < 0.1)"
+        expr: "sum by (job) (kafka_server_replicamanager_underreplicatedpartitions) > 0 unless on (job) (max by (job) (kafka_controller_kafkacontroller_fencedbrokercount and on (job, instance) kafka_controller_kafkacontroller_activecontrollercount == 1) > 0 or max by (job, broker, cause) (odradek_broker_sick) > 0 or kafka_log_logmanager_offlinelogdirectorycount > 0 or odradek_log_directory_usable_bytes / odradek_log_directory_total_bytes < 0.1)"
         for: 10m
         labels:
           severity: warning

@@ -1,7 +1,6 @@
 /** `docs/reference/apis.md`: which APIs are served, in which versions, and whom they ask for permission. */
 import { handlers } from '@odradek/broker/handlers';
-import { apis, type VersionRange } from '@odradek/wire';
-import { linkApis } from '@odradek/wire/links';
+import { apis, ownApis, type VersionRange } from '@odradek/wire';
 import { pageOf } from './page.ts';
 
 const API_VERSIONS_KEY = 18;
@@ -30,12 +29,10 @@ export function apisPage(): string {
     '|--:|---|---|---|---|',
     ...rows,
     '',
-    "[Cluster links](../operate/links.md) have requests of their own, which only Odradek's client is told of:",
+    "[Cluster links](../operate/links.md) and the [health checks between brokers](../operate/sick-brokers.md) have requests of their own, which only Odradek's client is told of:",
     '',
     '| key | API | permissions that it asks for |',
     '|--:|---|---|',
-    ...linkApis.map(
-      ({ key, name }) => `| ${key} | ${name} | ${permissions.get(key)?.join(', ')} |`,
-    ),
+    ...ownApis.map(({ key, name }) => `| ${key} | ${name} | ${permissions.get(key)?.join(', ')} |`),
   );
 }

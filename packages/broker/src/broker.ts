@@ -182,6 +182,7 @@ export class Broker {
       this.#assertWanted();
       this.#jobs = [forgetResetWhenVerified(parts)];
     }
+    parts.health.start();
     parts.groups.start();
     parts.shares.start();
     parts.transactions.transactions.start();
@@ -232,6 +233,7 @@ export class Broker {
     const parts = this.#parts;
     this.#isReady = false;
     for (const job of this.#jobs) job.stop();
+    parts.health.stop();
     parts.tier?.stop();
     parts.links.stop();
     parts.security.stop();
@@ -280,7 +282,8 @@ export class Broker {
 
   get #status(): NodeStatus {
     const failure = this.#failure?.message;
-    return { failure, notReady: this.#isReady ? undefined : 'not serving clients' };
+    const notReady = this.#isReady ? this.#parts.health.notReady : 'not serving clients';
+    return { failure, notReady };
   }
 
   #failed(failure: Error): void {

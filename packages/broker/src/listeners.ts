@@ -112,6 +112,11 @@ export class Listeners {
     });
   }
 
+  /** A client whose connection is closed asks another broker for the metadata. */
+  closeWaitingConnections(): void {
+    for (const listener of this.ofBrokers) listener.closeWaitingConnections();
+  }
+
   /** Asked for each connection: most of these may change while the node runs. */
   #limits(listener: string): ListenerLimits {
     const { values } = this.#config;

@@ -13,7 +13,7 @@ import { ConfigError } from './config/config-error.ts';
 import { NUM_PROCESSES } from './config/processes.ts';
 import { standaloneWith } from './config/standalone.ts';
 import type { BrokerOptions } from './node-parts.ts';
-import { processUsage } from './process/process-usage.ts';
+import { cpuMs, processUsage } from './process/process-usage.ts';
 import { checkRuntime } from './process/runtime.ts';
 import { foundsCluster, type NewCluster } from './storage/founding.ts';
 import type { MakeTier } from './tier/tier.ts';
@@ -146,6 +146,7 @@ async function startUnlessAborted(broker: Broker, signal = new AbortController()
 /** What a node is given of this machine beside its world. */
 const ofMachine = {
   processUsage,
+  cpuMs,
   profile,
   readFile: (path: string) => readBytesIfThere(path, (message) => new ConfigError(message)),
   fetchText,

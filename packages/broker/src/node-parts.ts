@@ -14,6 +14,8 @@ import { Contracts } from './contracts/contracts.ts';
 import type { SchemaSource } from './contracts/schema-source.ts';
 import { GroupCoordinator } from './coordination/group-coordinator.ts';
 import { makeTransactions, type TransactionParts } from './coordination/transactions.ts';
+import { AgreedClock } from './health/agreed-clock.ts';
+import { BrokerHealth } from './health/broker-health.ts';
 import { BackgroundCheck } from './integrity/background-check.ts';
 import { Repairs } from './integrity/repairs.ts';
 import { Cleanup } from './jobs/cleanup.ts';
@@ -33,6 +35,7 @@ import type { LookUp } from './quotas/address-limits.ts';
 import { ClientQuotas } from './quotas/client-quotas.ts';
 import { ConnectionRates } from './quotas/connection-rates.ts';
 import { ReplicaSet } from './replicas/replica-set.ts';
+import { healthMetrics } from './report/health-metrics.ts';
 import { integrityMetrics } from './report/integrity-metrics.ts';
 import { LinkHost } from './report/link-host.ts';
 import { linkMetrics } from './report/link-metrics.ts';
@@ -55,6 +58,8 @@ export interface BrokerOptions extends NewCluster {
   readonly hostName: string;
   /** What the machine knows of the process, for metrics. */
   readonly processUsage?: () => ProcessUsage;
+  /** The processor time that the process has used. It tells a busy node from a starved one. */
+  readonly cpuMs?: () => number;
   /** Watches the process for a while, for `odradek debug bundle`. */
   readonly profile?: (durationMs: number) => Promise<object>;
   /** Files that settings name; those of the node's disk unless told otherwise. */
@@ -75,6 +80,7 @@ export interface BrokerOptions extends NewCluster {
 
 /** What a node has before it is made. */
 interface Opened {
+  readonly clock: AgreedClock;
   readonly makeTier: ((parts: NodeParts) => Tier) | undefined;
   readonly storage: Storage;
   readonly security: Security;
@@ -100,6 +106,7 @@ export class NodeParts {
   readonly #room: ClusterRoom;
   readonly balancer: Balancer;
   readonly membership: Membership;
+  readonly health: BrokerHealth;
   readonly forwarding: Forwarding;
   readonly replicas: ReplicaSet;
   readonly groups: GroupCoordinator;
@@ -125,7 +132,8 @@ export class NodeParts {
     options: BrokerOptions,
   ): Promise<NodeParts> {
     const config = new NodeConfig(settings, world.report);
-    const heard: World = { ...world, report: levelled(world.report, config.logLevels) };
+    const clock = new AgreedClock(world.clock);
+    const heard: World = { ...world, clock, report: levelled(world.report, config.logLevels) };
     const security = new Security(heard, {
       config,
       readFile: options.readFile ?? ((path) => world.disk.readFile(path)),
@@ -137,7 +145,7 @@ export class NodeParts {
     const makeTier = await loadTier(config, options);
     const auditFile = openAuditFile(heard.disk, config.static, auditedApis);
     const storage = await openStorage(heard, config.static, options);
-    const opened = { storage, security, authorizer, auditFile, secured, makeTier };
+    const opened = { clock, storage, security, authorizer, auditFile, secured, makeTier };
     return new NodeParts(heard, config, opened, options);
   }
 
@@ -160,6 +168,7 @@ export class NodeParts {
     this.metadata = new Metadata(world, config, storage, this.peers);
     const ofController = { config, peers: this.peers, metadata: this.metadata };
     this.watch = new BrokerWatch(world, ofController);
+    this.metadata.isAvoided = (id) => this.watch.isAvoided(id);
     this.elections = new PeriodicElections(world, ofController);
     this.#room = new ClusterRoom(world, ofController);
     this.metadata.lacksRoom = (id) => this.#room.lacksRoom(id);
@@ -177,7 +186,15 @@ export class NodeParts {
     this.replicas.diskFailures.onDirectoryFailed = (directoryId) =>
       this.membership.directoryFailed(directoryId);
     const { membership, replicas } = this;
-    this.cleanup = new Cleanup(world, { ...parts, membership, replicas });
+    this.health = new BrokerHealth(world, {
+      ...parts,
+      clock: opened.clock,
+      membership,
+      replicas,
+      listeners: () => this.listeners,
+      cpuMs: options.cpuMs,
+    });
+    this.cleanup = new Cleanup(world, { ...parts, membership, replicas, health: this.health });
     this.compactions = new Compactions(world, config, this, options.compactInThread);
     this.backgroundCheck = new BackgroundCheck(world, config, this.replicas);
     this.repairs = new Repairs(world, parts);
@@ -238,6 +255,7 @@ export class NodeParts {
         config: this.config,
         metadata: this.metadata,
         watch: this.watch,
+        health: this.health,
         room: this.#room,
         forwarding: this.forwarding,
         peers: this.peers,
@@ -283,6 +301,7 @@ export class NodeParts {
     });
     this.metrics.addAll(families);
     this.metrics.addAll(integrityMetrics(this.backgroundCheck, this.repairs));
+    this.metrics.addAll(healthMetrics(this.health));
     this.metrics.addAll(tierMetrics(this));
     this.metrics.addAll(linkMetrics(this));
     this.metrics.addAll(this.forwarding.metrics.families());
@@ -302,6 +321,6 @@ async function loadTier(
   if (openTier === undefined)
     throw new ConfigError('remote.log.storage.url needs the option openTier.');
   const makeTier = await openTier(url);
-  return ({ world, metadata, membership, replicas, peers, storage: { clusterId } }) =>
-    makeTier({ world, config, metadata, membership, replicas, peers, clusterId });
+  return ({ world, metadata, membership, health, replicas, peers, storage: { clusterId } }) =>
+    makeTier({ world, config, metadata, membership, health, replicas, peers, clusterId });
 }

@@ -68,3 +68,4 @@ export { countToDelete, type RetainedSegment } from './retention.ts';
 export { expireSetAside, listSetAside } from './set-aside.ts';
 export { keepStartSpace } from './start-space.ts';
 export type { AbortedTransaction } from './transaction-index.ts';
+export { WriteTimes } from './write-times.ts';

@@ -1,9 +1,11 @@
 /** The options, arguments and answers of a log. */
+
 import type { DiskFile } from '@odradek/world';
 import type { LogConfig } from './config.ts';
 import type { LogError } from './errors.ts';
 import type { AppendOrigin, ProducerRules, VerificationGuard } from './producers.ts';
 import type { Segment } from './segment.ts';
+import type { WriteTimes } from './write-times.ts';
 
 export interface LogOptions {
   /** The partition's own directory, such as `data/orders-0`. It is created when it is missing. */
@@ -33,6 +35,7 @@ export interface LogOptions {
   readonly mustBeWhole?: boolean;
   /** Read at each use, since settings may change. */
   readonly producerRules?: ProducerRules;
+  readonly writeTimes?: WriteTimes;
 }
 
 export const defaultProducerRules: ProducerRules = {

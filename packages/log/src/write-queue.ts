@@ -7,6 +7,7 @@
  */
 import { type Clock, DiskError, type DiskFile, type Timer, troubleOf } from '@odradek/world';
 import { assert } from '@odradek/world/assert';
+import type { WriteTimes } from './write-times.ts';
 
 /** A file to write to. `file` is read when the write begins, and may open it. */
 export interface WriteTarget {
@@ -66,6 +67,7 @@ export class WriteQueue {
   #tryNow: (() => void) | undefined;
   /** Makes the names of new files durable: without them synced bytes are lost. */
   syncNames: (() => Promise<void>) | undefined;
+  times: WriteTimes | undefined;
   onWritten: (() => void) | undefined;
   /** Called for each write that has ended, while its buffers are still valid. */
   onRun: ((run: Readonly<Run>) => void) | undefined;
@@ -108,7 +110,9 @@ export class WriteQueue {
       this.#first = run.next;
       if (run === this.#last) this.#last = undefined;
       try {
+        const startMs = this.times?.nowMs() ?? 0;
         const result = this.#write(run);
+        this.times?.add(startMs, run.bytes, result);
         if (result === undefined) {
           this.#finish(run);
           advanced = true;

@@ -22,6 +22,7 @@ const ofActiveController = (name: string): string =>
 const diskAlmostFull =
   'odradek_log_directory_usable_bytes / odradek_log_directory_total_bytes < 0.1';
 const brokerDown = `${ofActiveController('fencedbrokercount')} > 0`;
+const brokerSick = 'max by (job, broker, cause) (odradek_broker_sick) > 0';
 const noController = `count by (job) (last_over_time(${CONTROLLER}_activecontrollercount[1d])) unless on (job) ${CONTROLLER}_activecontrollercount == 1`;
 const offsetChanges = 'ignoring (group) changes(kafka_consumergroup_current_offset[5m])';
 const LAG_SECONDS = 'kafka_consumergroup_group_lag_seconds';
@@ -65,6 +66,12 @@ const alerts: readonly Alert[] = [
     summary: '$value brokers of $job are down',
   },
   {
+    problem: 'BrokerSick',
+    expr: brokerSick,
+    for: '1m',
+    summary: 'Broker $broker of $job is sick: $cause',
+  },
+  {
     // Without a quorum, only this names the nodes.
     problem: 'BrokerUnreachable',
     expr: `up == 0 and on (job, instance) (last_over_time(${CONTROLLER}_activecontrollercount[1d]) or last_over_time(kafka_brokers[1d])) unless on (job) ${brokerDown}`,
@@ -97,7 +104,7 @@ const alerts: readonly Alert[] = [
   },
   {
     problem: 'ReplicasBehind',
-    expr: `sum by (job) (${REPLICAS}_underreplicatedpartitions) > 0 unless on (job) (${brokerDown} or kafka_log_logmanager_offlinelogdirectorycount > 0 or ${diskAlmostFull})`,
+    expr: `sum by (job) (${REPLICAS}_underreplicatedpartitions) > 0 unless on (job) (${brokerDown} or ${brokerSick} or kafka_log_logmanager_offlinelogdirectorycount > 0 or ${diskAlmostFull})`,
     for: '10m',
     summary: '$value partitions of $job have replicas out of sync',
   },

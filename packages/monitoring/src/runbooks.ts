@@ -21,6 +21,16 @@ export const runbooks = {
       'If it will not come back, `odradek cluster drain --broker ID` copies its replicas to other brokers, and `odradek cluster unregister ID` then removes it. If no other broker can take them, add one first.',
     ],
   },
+  BrokerSick: {
+    severity: 'critical',
+    meaning:
+      'A broker runs, but its network, disk, processor, clock or open files are at fault. Where they can, other brokers lead its partitions and acknowledge writes without it.',
+    steps: [
+      '`odradek doctor` says what to check for each cause. A restart seldom helps.',
+      'The broker comes back by itself once it has been well for 20 seconds, or longer after a relapse.',
+      'If its machine must be replaced, `odradek cluster drain --broker ID` copies its replicas to other brokers.',
+    ],
+  },
   BrokerUnreachable: {
     severity: 'critical',
     meaning:

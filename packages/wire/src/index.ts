@@ -3,7 +3,7 @@
  * have a face of their own (`@odradek/wire/definitions`), and so have record batches
  * (`@odradek/wire/records`).
  */
-export { apiOf, apis } from './apis.ts';
+export { apiOf, apis, ownApis } from './apis.ts';
 export {
   backupTags,
   hasBackupTag,
@@ -11,6 +11,7 @@ export {
   scramKeysIn,
   scramKeysTags,
 } from './backup-tags.ts';
+export { type CheckHealthRequest, type CheckHealthResponse, checkHealth } from './check-health.ts';
 export { type Api, api } from './codec/api.ts';
 export { decode, decodeFrom, encode, encodeChunks, encodeInto } from './codec/codec.ts';
 export { complete, defaultValue } from './codec/defaults.ts';

@@ -20,6 +20,7 @@ const causes: Readonly<Record<Sickness, readonly string[]>> = {
   'hanging disk': [SILENT],
   'hanging syncs': ['slow-disk', SILENT],
   'starved processor': ['slow-processor', SILENT],
+  'no descriptors': ['no-descriptors'],
   'wrong clock': ['wrong-clock'],
   'jumping clock': ['wrong-clock'],
 };
@@ -40,7 +41,8 @@ export class Naming {
 
   /** As `odradek doctor` does, with new connections. */
   async findings(): Promise<readonly Finding[]> {
-    const client = new Client(this.#world, { bootstrapServers: this.#cluster.bootstrapServers });
+    const { bootstrapServers } = this.#cluster;
+    const client = new Client(this.#world, { bootstrapServers, clientId: 'odradek-cli' });
     try {
       return (await diagnose(client.admin(), { clock: this.#world.clock })).findings;
     } finally {
@@ -88,7 +90,7 @@ export function printedFindings(findings: readonly Finding[]): string {
 }
 
 function namedIn({ problem, affected }: Finding): Named[] {
-  if (problem !== SILENT && `${problem}` !== 'BrokerSick') return [];
+  if (problem !== SILENT && problem !== 'BrokerSick') return [];
   return affected.map((text) => ({
     broker: Number(/^broker (\d+)/.exec(text)?.[1]),
     cause: /\[([a-z-]+)\]/.exec(text)?.[1] ?? problem,

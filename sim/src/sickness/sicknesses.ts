@@ -13,6 +13,7 @@ export const SICKNESSES = [
   'hanging disk',
   'hanging syncs',
   'starved processor',
+  'no descriptors',
   'wrong clock',
   'jumping clock',
 ] as const;
@@ -35,6 +36,7 @@ export interface Course {
   readonly isHarmless?: boolean;
 }
 
+const DESCRIPTORS_MAX = 200;
 const HOUR_MS = 3_600_000;
 const WRONG_CLOCKS_MS = [-2 * HOUR_MS, 2 * HOUR_MS, 192 * HOUR_MS, -8760 * HOUR_MS];
 
@@ -50,6 +52,7 @@ export function afflict(sickness: Sickness, affliction: Affliction): Course {
     fabric.healAll();
     drive.waitMs = undefined;
     skew.offsetMs = offsetMs;
+    node.machine.descriptorsMax = Infinity;
   });
   switch (sickness) {
     case 'cut link':
@@ -71,6 +74,8 @@ export function afflict(sickness: Sickness, affliction: Affliction): Course {
       return { detail: 'writes still reach the page cache' };
     case 'starved processor':
       return starve(affliction, leftMs);
+    case 'no descriptors':
+      return leakConnections(affliction);
     case 'wrong clock':
       skew.offsetMs = random.oneOf(WRONG_CLOCKS_MS) ?? 0;
       return { detail: `${skew.offsetMs / HOUR_MS} hours` };
@@ -123,6 +128,24 @@ function cutPort({ cluster, node, random }: Affliction): Course {
   // Only the active controller is connected to, and only the others connect.
   const isController = node.insides?.metadata.isActiveController === true;
   return { detail, isHarmless: port === CONTROLLER_PORT && (isIncoming || isController) };
+}
+
+/** A client opens connections and never closes them. */
+function leakConnections({ cluster, node, forMs }: Affliction): Course {
+  const { network, clock, process } = cluster.client('leak');
+  const ignore = (): void => undefined;
+  const leak = (): void => {
+    const connecting = network.connect({ host: node.name, port: CLIENT_PORT });
+    connecting.then(
+      (each) => each.start({ onData: ignore, onDrain: ignore, onClose: ignore }),
+      ignore,
+    );
+  };
+  node.machine.descriptorsMax = DESCRIPTORS_MAX;
+  for (let count = 0; count < DESCRIPTORS_MAX; count++) leak();
+  for (let afterMs = 0; afterMs < forMs; afterMs += 200) clock.after(afterMs, leak);
+  clock.after(forMs, () => process.die());
+  return { detail: `a limit of ${DESCRIPTORS_MAX}` };
 }
 
 /** The system runs the process only for a moment now and then. */

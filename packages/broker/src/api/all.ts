@@ -10,6 +10,7 @@ export { alterUserScramCredentials } from './cluster/alter-user-scram-credential
 export { assignReplicasToDirs } from './cluster/assign-replicas-to-dirs.ts';
 export { brokerHeartbeat } from './cluster/broker-heartbeat.ts';
 export { brokerRegistration } from './cluster/broker-registration.ts';
+export { checkHealth } from './cluster/check-health.ts';
 export { controllerRegistration } from './cluster/controller-registration.ts';
 export { createPartitions } from './cluster/create-partitions.ts';
 export { createTopics } from './cluster/create-topics.ts';

@@ -9,6 +9,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { Contracts } from '../contracts/contracts.ts';
 import type { GroupCoordinator } from '../coordination/group-coordinator.ts';
 import type { TransactionParts } from '../coordination/transactions.ts';
+import type { BrokerHealth } from '../health/broker-health.ts';
 import type { ClusterRoom } from '../metadata/balance/cluster-room.ts';
 import type { BrokerWatch } from '../metadata/broker-watch.ts';
 import type { Metadata } from '../metadata/metadata.ts';
@@ -33,6 +34,8 @@ export interface BrokerParts extends TransactionParts {
   readonly metadata: Metadata;
   /** Watches the brokers while this node is the active controller. */
   readonly watch: BrokerWatch;
+  /** Whether this broker is sick or cut off. */
+  readonly health: BrokerHealth;
   /** The brokers' disks, as the active controller knows them. */
   readonly room: ClusterRoom;
   /** Forwards requests to the active controller while that is another node. */

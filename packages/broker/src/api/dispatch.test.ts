@@ -21,6 +21,7 @@ function refusalOf(error: Error): string {
   });
   const broker = {
     world: { clock: { monotonicMs: () => 0 }, report: { error: () => undefined } },
+    health: { standing: 'member' },
     forwarding: { takes: () => false },
     quotas: { request: { isOn: false } },
   } as unknown as BrokerParts;

@@ -26,6 +26,7 @@ import { type EnvelopeAnswer, envelopeAnswer } from './forwarding/envelope-answe
 import { ForwardedReply, type ForwardedRequest } from './forwarding/forwarded-request.ts';
 import { ForwardedAnswer } from './forwarding/forwarding.ts';
 import type { Result } from './handler.ts';
+import { isAnsweredWhenReplaced, REPLACED } from './replaced-broker.ts';
 import { Request } from './request.ts';
 import type { ServedApis } from './served-apis.ts';
 import { unsupportedVersionFrame } from './unsupported-version.ts';
@@ -55,6 +56,10 @@ export class Dispatcher implements RequestProcessor {
     const handler = this.#apis.find(apiKey, apiVersion);
     if (handler === undefined) {
       this.#refuseVersion(frame, answer);
+      return;
+    }
+    if (this.#broker.health.standing === 'replaced' && this.#turnsAway(apiKey, connection)) {
+      answer.refuse(REPLACED);
       return;
     }
     let head: RequestHead;
@@ -96,6 +101,13 @@ export class Dispatcher implements RequestProcessor {
       };
       this.process(frame, origin, new ForwardedReply(frame, done));
     });
+  }
+
+  /** The quorum must go on, since the metadata comes through it. */
+  #turnsAway(apiKey: number, { listenerName, isForwarded }: Origin): boolean {
+    const { controllerListenerNames } = this.#broker.config.static;
+    if (isForwarded === true || controllerListenerNames.includes(listenerName)) return false;
+    return !isAnsweredWhenReplaced(apiKey);
   }
 
   /** Checks permissions if there is an authorizer, and calls the handler. */

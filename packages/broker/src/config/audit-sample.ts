@@ -2,8 +2,7 @@
  * Parses `audit.log.sample`: `Produce:100,Fetch:1000` writes one of 100 or 1000 requests of the API. The
  * audit log (`audit/`) uses it.
  */
-import { apis } from '@odradek/wire';
-import { linkApis } from '@odradek/wire/links';
+import { apis, ownApis } from '@odradek/wire';
 import type { Validator } from '@odradek/world/settings/validators';
 import { ConfigError } from './config-error.ts';
 import { readPairs } from './listeners.ts';
@@ -14,7 +13,7 @@ const SETTING_NAME = 'audit.log.sample';
 export function parseAuditSample(text: string): ReadonlyMap<number, number> {
   const oneOf = new Map<number, number>();
   for (const [name, count] of readPairs(SETTING_NAME, text)) {
-    const key = [...apis, ...linkApis].find((api) => api.name === name)?.key;
+    const key = [...apis, ...ownApis].find((api) => api.name === name)?.key;
     if (key === undefined) throw invalid(text, `there is no API ${name}`);
     if (!/^[1-9][0-9]{0,8}$/.test(count)) {
       throw invalid(text, `one of how many, a whole number from 1 on, follows ${name}:`);

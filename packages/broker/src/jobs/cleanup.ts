@@ -10,6 +10,7 @@ import type { ReplicaSet } from '../replicas/replica-set.ts';
 
 interface CleanupParts extends PeerCleanupParts {
   readonly membership: { readonly hasCurrentMetadata: boolean };
+  readonly health: { readonly isClockTrusted: boolean };
   readonly replicas: Pick<ReplicaSet, 'diskFailures'>;
 }
 
@@ -77,13 +78,14 @@ export class Cleanup {
   }
 
   #isPaused(): boolean {
-    const isPaused = !this.#parts.membership.hasCurrentMetadata;
+    const { membership, health } = this.#parts;
+    const isPaused = !membership.hasCurrentMetadata || !health.isClockTrusted;
     const { report } = this.#world;
     if (isPaused && !this.#wasPaused) {
-      report.warn(
-        'retention and compaction wait for steady contact with the controller, since the settings ' +
-          'of topics may have changed; the logs grow meanwhile',
-      );
+      const awaited = membership.hasCurrentMetadata
+        ? 'most brokers to agree on the time of day'
+        : 'steady contact with the controller, since the settings of topics may have changed';
+      report.warn(`retention and compaction wait for ${awaited}; the logs grow meanwhile`);
     } else if (this.#wasPaused && !isPaused) report.info('retention and compaction go on');
     this.#wasPaused = isPaused;
     return isPaused;

@@ -24,8 +24,10 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { Peers } from '../peers/peers.ts';
 import { type BrokerControlState, BrokerSessions, type Heartbeat } from './broker-sessions.ts';
 import { CommitSlots } from './commit-slots.ts';
+import { HealthWatch, type SentSymptom } from './health-watch.ts';
 import { LeaderRecovery, type ReportedLogEnd } from './leader-recovery.ts';
 import { LiveSuccessors } from './live-successors.ts';
+import type { SickBroker } from './sick-brokers.ts';
 
 /** The connection on which a broker sends heartbeats. */
 export interface HeartbeatConnection {
@@ -39,6 +41,7 @@ export interface BrokerHeartbeat extends Heartbeat {
   readonly cordonedLogDirs: readonly string[] | null;
   /** Missing or `null` from Apache Kafka and older releases. */
   readonly logEnds?: readonly ReportedLogEnd[] | null;
+  readonly symptoms?: readonly SentSymptom[] | null;
 }
 
 export interface HeartbeatReply {
@@ -46,6 +49,7 @@ export interface HeartbeatReply {
   readonly isCaughtUp: boolean;
   readonly isFenced: boolean;
   readonly shouldShutDown: boolean;
+  readonly sickBrokers?: readonly SickBroker[] | null;
 }
 
 type Registration = Omit<RegisterBroker, 'nextOffset' | 'previousSessionValid'>;
@@ -61,7 +65,10 @@ export interface ControlledCluster {
   /** The offset of the next entry. */
   readonly endOffset: number;
   readonly isActiveController: boolean;
+  readonly isAvoided?: (brokerId: number) => boolean;
   onController(listener: () => void): () => void;
+  /** Lets another voter become the active controller, if there is one. */
+  resign?(): void;
   /** Rejects if this node is no longer the active controller. */
   submit<Type extends ClusterCommandType>(
     command: ClusterCommandOf<Type>,
@@ -103,6 +110,7 @@ export class BrokerWatch {
   readonly #successors: LiveSuccessors;
   #timer: Timer | undefined;
   #isActive = false;
+  #health: HealthWatch | undefined;
   readonly #fencings = new CommitSlots(COMMIT_SLOTS);
   /** Registrations, and the steps that heartbeats ask for. Like a fencing, each visits all partitions. */
   readonly #brokerChanges = new CommitSlots(COMMIT_SLOTS);
@@ -131,6 +139,11 @@ export class BrokerWatch {
   stop(): void {
     this.#stopListening();
     this.#deactivate();
+  }
+
+  /** Whether the broker is sick, and the cluster works around it. */
+  isAvoided(brokerId: number): boolean {
+    return this.#health?.isAvoided(brokerId) === true;
   }
 
   async register(registration: Registration): Promise<RegisterBrokerReply> {
@@ -223,6 +236,7 @@ export class BrokerWatch {
     }
     this.#sessions.heartbeat(brokerId, brokerEpoch, this.#world.clock.monotonicMs());
     if (connection !== undefined) this.#watchConnection(connection, broker);
+    this.#health?.heard(brokerId, heartbeat.symptoms ?? []);
     const next = this.#nextState(heartbeat, broker);
     const changes = [this.#step(next, broker), this.#directories(heartbeat, broker)];
     this.recovery.reported(heartbeat);
@@ -239,6 +253,7 @@ export class BrokerWatch {
       isCaughtUp: heartbeat.currentMetadataOffset >= brokerEpoch,
       isFenced: next === 'fenced' || next === 'stopped',
       shouldShutDown: next === 'stopped',
+      sickBrokers: this.#health?.verdicts ?? null,
     };
   }
 
@@ -313,6 +328,7 @@ export class BrokerWatch {
     this.#isActive = true;
     this.#activeSinceMs = this.#world.clock.monotonicMs();
     const { metadata } = this.#parts;
+    this.#health = new HealthWatch(this.#world, metadata);
     const brokers = [...metadata.state.brokers.values()];
     this.#sessions.start(brokers, this.#activeSinceMs);
     this.recovery.check();
@@ -326,6 +342,8 @@ export class BrokerWatch {
     this.#isActive = false;
     this.#timer?.cancel();
     this.#timer = undefined;
+    this.#health?.stop();
+    this.#health = undefined;
     this.#sessions.stop();
     this.#connections.clear();
     this.recovery.reset();

@@ -15,10 +15,10 @@ const nothing: ReadonlyMap<string, string> = new Map();
 export function clusterRules(
   config: NodeConfig,
   random: Random,
-  disks: Pick<ClusterRules, 'lacksRoom' | 'ignoresCase'> = {},
+  observed: Pick<ClusterRules, 'lacksRoom' | 'isAvoided' | 'ignoresCase'> = {},
 ): ClusterRules {
   return {
-    ...disks,
+    ...observed,
     nodeId: config.nodeId,
     get defaultPartitions() {
       return config.get('num.partitions');

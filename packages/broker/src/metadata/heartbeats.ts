@@ -10,6 +10,7 @@
  */
 import { type ServedVersions } from '@odradek/client/connection';
 import type { EndPoint } from '@odradek/machines/cluster';
+import type { Symptom } from '@odradek/machines/health';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode, errorName } from '@odradek/wire/errors';
 import type { Timer, World } from '@odradek/world';
@@ -20,6 +21,7 @@ import type { BrokerWatch, HeartbeatReply } from './broker-watch.ts';
 import { ControllerContact } from './controller-contact.ts';
 import type { ReportedLogEnd } from './leader-recovery.ts';
 import { type NodeIdentity, RegistrationRefused } from './registration.ts';
+import { SickBrokers } from './sick-brokers.ts';
 
 /** What the broker's replicas have to tell the controller. */
 export interface LogClaims {
@@ -95,6 +97,9 @@ export class Heartbeats {
   #shutdownReplies = 0;
   #lastError: number = errorCode.NONE;
   readonly contact: ControllerContact;
+  readonly sickBrokers: SickBrokers;
+  /** For the next heartbeats. */
+  symptoms: readonly Symptom[] = [];
   /** Called once, if this broker cannot remain in the cluster. */
   onFailure: ((error: Error) => void) | undefined;
   /** Called when the controller has another registration for this broker, or none. */
@@ -106,6 +111,7 @@ export class Heartbeats {
     this.#world = world;
     this.#parts = parts;
     this.contact = new ControllerContact(world.clock, parts.config);
+    this.sickBrokers = new SickBrokers(world.clock);
     this.incarnationId = world.random.uuid();
     this.#controller = new ActiveController(world, parts.peers, parts.where, 'heartbeat');
     // Prevents unhandled rejections, since some of these may have no listener.
@@ -293,6 +299,7 @@ export class Heartbeats {
     }
     this.#lastError = errorCode.NONE;
     if (!reply.isFenced) this.contact.confirmed(sentMs);
+    this.sickBrokers.heard(reply.sickBrokers);
     for (const directory of told) this.#failedDirectories.get(directory)?.cancel();
     return this.#handleReply(reply);
   }
@@ -309,6 +316,7 @@ export class Heartbeats {
       offlineLogDirs,
       cordonedLogDirs: isTold ? node.cordonedLogDirs : null,
       logEnds: this.#parts.claims?.logEnds() ?? [],
+      symptoms: this.symptoms.length > 0 ? this.symptoms : null,
     };
     if (watch !== undefined && where.isActiveController) return watch.heartbeat(beat, undefined);
     const body = (version: number) => ({

@@ -6,12 +6,14 @@
 import type { ServedVersions } from '@odradek/client/connection';
 import type { Immutable } from '@odradek/machines';
 import { type Broker, type EndPoint, metadataVersion, since } from '@odradek/machines/cluster';
+import type { Symptom } from '@odradek/machines/health';
 import type { World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { BrokerWatch } from './broker-watch.ts';
 import { Heartbeats, type LogClaims } from './heartbeats.ts';
 import type { Metadata } from './metadata.ts';
+import type { SickBrokers } from './sick-brokers.ts';
 
 interface MembershipParts {
   readonly config: NodeConfig;
@@ -84,6 +86,17 @@ export class Membership {
   get hasCurrentMetadata(): boolean {
     const { isAlone, isActiveController } = this.#parts.metadata;
     return (isAlone && isActiveController) || this.#heartbeats.contact.isSteady;
+  }
+
+  get sickBrokers(): SickBrokers {
+    return this.#heartbeats.sickBrokers;
+  }
+
+  /** The next heartbeats carry them; with `isUrgent`, one is sent at once. */
+  reportSymptoms(symptoms: readonly Symptom[], { isUrgent }: { readonly isUrgent: boolean }): void {
+    this.#heartbeats.symptoms = symptoms;
+    // The only voter's broker sends no heartbeats by itself.
+    if (isUrgent || this.#parts.metadata.isAlone) this.#heartbeats.sendNow();
   }
 
   /** Registers the broker with its endpoints. Resolves when the broker has read its registration. */

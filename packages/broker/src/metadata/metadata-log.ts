@@ -64,7 +64,8 @@ export class MetadataLog {
   /** Changes whenever records are removed from the end, so that others can get their offsets. */
   truncationCount = 0;
   #isFlushQueued = false;
-  #isSyncing = false;
+  /** The start of the sync that is under way. */
+  #syncStartMs: number | undefined;
   #failed = false;
 
   /** Called when everything below `endOffset` is durable. */
@@ -146,6 +147,12 @@ export class MetadataLog {
   /** Records below this offset survive a power failure. */
   get durableEndOffset(): number {
     return this.#log.recoveryPoint;
+  }
+
+  /** For how long a sync has been under way; 0 if none is. */
+  get syncingMs(): number {
+    const startMs = this.#syncStartMs;
+    return startMs === undefined ? 0 : this.#world.clock.monotonicMs() - startMs;
   }
 
   /** The end offset of `epoch`, or of the newest epoch before it. */
@@ -276,8 +283,7 @@ export class MetadataLog {
 
   #flush(): void {
     this.#isFlushQueued = false;
-    if (this.#isSyncing || this.#failed) return;
-    this.#isSyncing = true;
+    if (this.#syncStartMs !== undefined || this.#failed) return;
     void this.#sync();
   }
 
@@ -285,6 +291,7 @@ export class MetadataLog {
   async #sync(): Promise<void> {
     try {
       while (!this.#failed && this.#log.recoveryPoint < this.#log.endOffset) {
+        this.#syncStartMs = this.#world.clock.monotonicMs();
         this.#log.flushWrites();
         await this.#log.sync();
         if (!this.#failed) this.#synced.raiseTo(this.#log.recoveryPoint);
@@ -294,7 +301,7 @@ export class MetadataLog {
       if (error instanceof AssertionError) throw error;
       this.#fail(error);
     } finally {
-      this.#isSyncing = false;
+      this.#syncStartMs = undefined;
     }
   }
 

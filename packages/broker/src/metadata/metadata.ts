@@ -68,6 +68,8 @@ export class Metadata {
   brokerEpoch = -1;
   /** Names the brokers that new partitions should avoid. */
   lacksRoom: (brokerId: number) => boolean = () => false;
+  /** Names the sick brokers, which should not lead. */
+  isAvoided: (brokerId: number) => boolean = () => false;
   #failure: MachineLogFailure | undefined;
   /** Called once, when the metadata can no longer be changed and the node must stop. */
   onFailure: ((failure: MachineLogFailure) => void) | undefined;
@@ -97,6 +99,7 @@ export class Metadata {
       machine: new ClusterMachine(
         clusterRules(config, world.random, {
           lacksRoom: (id) => this.lacksRoom(id),
+          isAvoided: (id) => this.isAvoided(id),
           ignoresCase: () =>
             [storage.metadataDirectory, ...storage.directories].some(
               ({ logs }) => logs.ignoresCase,
@@ -181,6 +184,11 @@ export class Metadata {
   onController(listener: () => void): () => void {
     this.#controllerListeners.add(listener);
     return () => this.#controllerListeners.delete(listener);
+  }
+
+  /** Lets another voter become the active controller, if there is one. */
+  resign(): void {
+    if (!this.isAlone) this.#quorum.resign(this.#quorum.epoch);
   }
 
   /** Handles the requests between the nodes of the quorum. */

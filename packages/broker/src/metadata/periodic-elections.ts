@@ -82,7 +82,7 @@ export class PeriodicElections {
     const { state } = this.#metadata;
     const mayBeUnclean = (topic: string): boolean => this.#mayBeUnclean(topic);
     const partitions =
-      election === 'preferred' ? misplaced(state) : leaderless(state, mayBeUnclean);
+      election === 'preferred' ? misplaced(this.#metadata) : leaderless(state, mayBeUnclean);
     let isMore = partitions.length === ELECTIONS_MAX;
     if (partitions.length > 0) {
       try {
@@ -104,11 +104,11 @@ export class PeriodicElections {
 }
 
 /** Partitions whose first replica is in sync but is not the leader. */
-function misplaced(state: State): TopicPartition[] {
+function misplaced({ state, isAvoided }: ControlledCluster): TopicPartition[] {
   return some(
     state,
     ({ replicas: [first = NO_LEADER], isr, leader }) =>
-      leader !== first && isr.includes(first) && isActive(state, first),
+      leader !== first && isr.includes(first) && isActive(state, first) && !isAvoided?.(first),
   );
 }
 

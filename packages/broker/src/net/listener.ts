@@ -127,6 +127,11 @@ export class ClientListener {
     for (const connection of this.#connections) connection.refuse();
   }
 
+  /** Closes those with a request that is not answered yet. */
+  closeWaitingConnections(): void {
+    for (const connection of this.#connections) if (!connection.idle) connection.refuse();
+  }
+
   #accept(socket: Connection): void {
     const limits = this.#options.limits();
     const host = socket.remote.host;

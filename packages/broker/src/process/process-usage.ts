@@ -32,6 +32,11 @@ export function processUsage(): ProcessUsage {
   };
 }
 
+export function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
 function threadCount(): number | undefined {
   try {
     return Number(/^Threads:\s*(\d+)/m.exec(readFileSync('/proc/self/status', 'latin1'))?.[1]);

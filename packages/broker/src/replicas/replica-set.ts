@@ -5,7 +5,12 @@
  * `replica-assignments.ts` opens and removes them, `roles.ts` makes them leaders and followers, and
  * `jobs/` cleans and checkpoints their logs.
  */
-import type { LogDirectory, OpenLogOptions, ProducerRules } from '@odradek/log';
+import {
+  type LogDirectory,
+  type OpenLogOptions,
+  type ProducerRules,
+  WriteTimes,
+} from '@odradek/log';
 import { METADATA_TOPIC, metadataVersion, since } from '@odradek/machines/cluster';
 import { errorCode } from '@odradek/wire/errors';
 import { DiskError, type World } from '@odradek/world';
@@ -68,6 +73,7 @@ export class ReplicaSet {
   readonly lostLeaders: LostLeaders;
   readonly fullReplicas: FullReplicas;
   readonly refusedBatches: RefusedBatches;
+  readonly writeTimes: WriteTimes;
   /** Requests that wait for followers. */
   readonly expirations: Expirations;
   /** What followers may fetch in a given time. */
@@ -125,6 +131,7 @@ export class ReplicaSet {
     this.lostLeaders = new LostLeaders(world.clock);
     this.fullReplicas = new FullReplicas(world, parts.metadata);
     this.refusedBatches = new RefusedBatches(world.clock);
+    this.writeTimes = new WriteTimes(world.clock);
     this.roles = new Roles(world, {
       config,
       metadata: parts.metadata,
@@ -182,7 +189,8 @@ export class ReplicaSet {
   /** The options with which the log of a partition is opened, in any directory. */
   logOptions({ topic, topicId, partition }: ReplicaIdentity): OpenLogOptions {
     const config = this.#parts.config.logConfig(topic);
-    return { topic, topicId, partition, config, producerRules: this.#producerRules };
+    const { writeTimes } = this;
+    return { topic, topicId, partition, config, producerRules: this.#producerRules, writeTimes };
   }
 
   /** The replica's log is in another directory from now on. */

@@ -55,6 +55,7 @@ export class Roles {
   /** Leaders that have followers. */
   readonly #leading = new Set<Replica>();
   #timer: Timer | undefined;
+  #avoided: ReadonlySet<number> = new Set();
 
   constructor(world: World, parts: RolesParts) {
     this.#world = world;
@@ -71,6 +72,7 @@ export class Roles {
         return broker === undefined || broker.fenced ? -1 : broker.epoch;
       },
       isShuttingDown: (id) => metadata.state.brokers.get(id)?.inControlledShutdown ?? false,
+      isAvoided: (id) => this.#avoided.has(id),
     };
   }
 
@@ -119,6 +121,13 @@ export class Roles {
     for (const replica of this.#leading) {
       if (topic === undefined || replica.topic === topic) replica.leadership?.onChanged?.();
     }
+  }
+
+  /** The leaders here drop these sick followers, as far as `min.insync.replicas` allows. */
+  avoid(brokerIds: ReadonlySet<number>): void {
+    this.#avoided = brokerIds;
+    if (brokerIds.size === 0) return;
+    for (const replica of this.#leading) replica.leadership?.shrink(replica.log.writtenEndOffset);
   }
 
   /** No topic of this name is left. */

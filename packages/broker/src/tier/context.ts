@@ -18,6 +18,7 @@ export interface TierParts {
   readonly config: NodeConfig;
   readonly metadata: Metadata;
   readonly membership: { readonly hasCurrentMetadata: boolean };
+  readonly health: { readonly isClockTrusted: boolean };
   readonly replicas: ReplicaSet;
   readonly peers: Peers;
   readonly store: ObjectStore;

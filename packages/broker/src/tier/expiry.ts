@@ -102,9 +102,10 @@ export class Expiry {
   }
 
   #dueTest(): (segment: RemoteSegment) => boolean {
-    const { config, membership } = this.#context;
+    const { config, membership, health } = this.#context;
     const { topic, log, leaderEpoch, isLeader, closed } = this.#catalog.replica;
-    if (!isLeader || closed || !membership.hasCurrentMetadata) return () => false;
+    const mayDelete = membership.hasCurrentMetadata && health.isClockTrusted;
+    if (!isLeader || closed || !mayDelete) return () => false;
     const start = this.#startOffset;
     const isAll = config.topic(topic).isRemoteDeleted && start >= log.logStartOffset;
     return ({ endOffset, uploaderEpoch }) =>

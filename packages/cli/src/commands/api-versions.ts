@@ -1,6 +1,5 @@
 /** Lists the API versions that a broker supports. */
-import { apis } from '@odradek/wire';
-import { linkApis } from '@odradek/wire/links';
+import { apis, ownApis } from '@odradek/wire';
 import { wholeNumber } from '../command-line/arguments.ts';
 import { command, connectionOptions, outputOptions } from '../command-line/command.ts';
 import { withClient } from '../connecting/client.ts';
@@ -21,7 +20,7 @@ export const apiVersions = command({
     );
     const named = ranges.map((range) => ({
       ...range,
-      name: [...apis, ...linkApis].find(({ key }) => key === range.key)?.name,
+      name: [...apis, ...ownApis].find(({ key }) => key === range.key)?.name,
     }));
     show(context, options.json, named, {
       titles: ['KEY', 'API', 'LOWEST', 'HIGHEST'],

@@ -1,7 +1,6 @@
 /** `kafka-broker-api-versions.sh`. */
 import type { Admin, ApiRange } from '@odradek/client';
-import { apis } from '@odradek/wire';
-import { linkApis } from '@odradek/wire/links';
+import { apis, ownApis } from '@odradek/wire';
 import { withClient } from '../connecting/client.ts';
 import type { Context } from '../process/context.ts';
 import { javaMessage } from './java-errors.ts';
@@ -32,7 +31,7 @@ export async function printApiVersions(admin: Admin, context: Context): Promise<
 function rangesText(ranges: readonly ApiRange[]): string {
   const lines = new Map(ranges.map((range) => [range.key, rangeText(range)]));
   // A broker shows these only to our client.
-  for (const { key } of linkApis) lines.delete(key);
+  for (const { key } of ownApis) lines.delete(key);
   for (const { key, name, listeners } of apis) {
     if (listeners.includes('broker') && !lines.has(key)) {
       lines.set(key, `${name}(${key}): UNSUPPORTED`);

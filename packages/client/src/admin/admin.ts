@@ -238,9 +238,12 @@ export class Admin {
     return ofCluster.describeLogDirectories(this.#cluster, brokers, options);
   }
 
-  /** Metrics of a broker's health, and the remote sizes of `partitions`. Only Odradek reports them. */
+  /**
+   * Metrics of a broker's health, and the remote sizes of `partitions`. Only Odradek reports them. With its
+   * description, a broker may be fenced, and is asked only once.
+   */
   describeGauges(
-    broker: number,
+    broker: number | ofCluster.BrokerDescription,
     options: ofCluster.DescribeLogDirectoriesOptions = {},
   ): ReturnType<typeof ofCluster.describeGauges> {
     return ofCluster.describeGauges(this.#cluster, broker, options);

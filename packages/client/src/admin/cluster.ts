@@ -210,20 +210,24 @@ export async function describeLogDirectories(
 
 export async function describeGauges(
   cluster: Cluster,
-  broker: number,
+  broker: number | BrokerDescription,
   options: DescribeLogDirectoriesOptions,
 ): Promise<readonly HealthGauge[] | undefined> {
-  const about = `describing the health of broker ${broker}`;
+  const about = `describing the health of broker ${typeof broker === 'number' ? broker : broker.id}`;
   // Older versions have no tagged fields.
   const body = (version: number) => ({
     topics: partitionsByTopic(options.partitions ?? []),
     unknownTags: version >= 2 ? healthGaugesTags([]) : [],
   });
-  return cluster.retry(about, options, async (attempt) => {
-    const response = await cluster.node(broker, wire.describeLogDirs, body, attempt);
+  const gaugesIn = (response: wire.DescribeLogDirsResponse): readonly HealthGauge[] | undefined => {
     checkCode(response.errorCode, about);
     return healthGaugesIn(response.unknownTags);
-  });
+  };
+  if (typeof broker !== 'number')
+    return gaugesIn(await cluster.at(broker, wire.describeLogDirs, body, options));
+  return cluster.retry(about, options, async (attempt) =>
+    gaugesIn(await cluster.node(broker, wire.describeLogDirs, body, attempt)),
+  );
 }
 
 export async function describeProducers(

@@ -100,6 +100,16 @@ export class Cluster {
     return this.#askOn(connection, call, body, options);
   }
 
+  /** For a broker that the metadata does not name, such as a fenced one. */
+  async at<Request extends MessageDefinition, Response extends MessageDefinition>(
+    address: Address,
+    call: Call<Request, Response>,
+    body: BodyOf<Request>,
+    options: AskOptions = {},
+  ): Promise<Decoded<Response>> {
+    return this.#askOn(await this.#connection(address, options), call, body, options);
+  }
+
   async connectionTo(nodeId: number, options: AskOptions = {}): Promise<BrokerConnection> {
     const { topology } = this.metadata;
     if (!topology.brokers.has(nodeId)) await this.metadata.refresh();

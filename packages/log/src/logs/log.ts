@@ -91,6 +91,7 @@ export class Log {
     this.#isAsLeft = options.cleanShutdown && !loaded.namesDiffer;
     this.#endAsLeft = loaded.endOffset;
     this.#queue = new WriteQueue(loaded.endOffset, options.config.flushMessages, world.clock);
+    this.#queue.times = options.writeTimes;
     this.#queue.onShortage = ({ message }) => {
       const { topic, partition } = options;
       const fields = { topic, partition, reason: message };

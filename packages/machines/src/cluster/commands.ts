@@ -34,6 +34,7 @@ interface ClusterCommands {
     command: AlterPartitions;
     reply: Outcome & { readonly partitions: readonly AlteredPartition[] };
   };
+  avoidLeaders: { command: object; reply: Outcome };
   electLeaders: {
     command: ElectLeaders;
     reply: { readonly partitions: readonly (Outcome & TopicPartition)[] };

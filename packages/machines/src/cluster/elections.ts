@@ -83,6 +83,23 @@ export function leaderUpdates(
   return entries;
 }
 
+/** Gives the partitions of avoided brokers another leader from the ISR, which stays as it is. */
+export function avoidLeaders(state: State, rules: ClusterRules): Decision<ClusterEntry, Outcome> {
+  const acceptable = (id: number): boolean => isActive(state, id) && rules.isAvoided?.(id) !== true;
+  const entries: ClusterEntry[] = [];
+  for (const topic of state.topics.values()) {
+    for (const [partitionId, partition] of topic.partitions.entries()) {
+      if (rules.isAvoided?.(partition.leader) !== true) continue;
+      const around = surroundings(state, rules, topic, partition, acceptable);
+      if (!partition.isr.some(around.isAcceptableLeader)) continue;
+      const target = { topicId: topic.id, partitionId, election: 'online' } as const;
+      const entry = changePartition(partition, target, around);
+      if (entry !== undefined) entries.push(entry);
+    }
+  }
+  return { entries, reply: success };
+}
+
 /** One partition's change with the brokers as they are now. */
 export function partitionUpdate(
   state: State,
@@ -155,8 +172,10 @@ function electLeader(
     );
   }
   const target = { topicId: topic.id, partitionId: asked.partition, election };
+  const isAvoided =
+    election === 'preferred' && rules.isAvoided?.(partition.replicas[0] ?? NO_LEADER);
   return (
-    partitionUpdate(state, rules, topic, partition, target) ??
+    (isAvoided === true ? undefined : partitionUpdate(state, rules, topic, partition, target)) ??
     (election === 'preferred'
       ? refusal(errorCode.PREFERRED_LEADER_NOT_AVAILABLE, 'The preferred leader was not available.')
       : refusal(

@@ -38,7 +38,7 @@ import {
   createDelegationToken,
   removeExpiredTokens,
 } from './delegation-tokens.ts';
-import { electLeaders } from './elections.ts';
+import { avoidLeaders, electLeaders } from './elections.ts';
 import type { ClusterEntry } from './entries.ts';
 import { applyFeatureLevel, updateFeatures } from './features.ts';
 import { alterPartitions, assignReplicasToDirectories } from './in-sync-changes.ts';
@@ -88,6 +88,7 @@ const deciders: Deciders = {
   createPartitions,
   alterPartitions,
   electLeaders,
+  avoidLeaders,
   alterReassignments,
   assignReplicasToDirectories,
   alterConfigs: (state, _rules, command) => alterConfigs(state, command),

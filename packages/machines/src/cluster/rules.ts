@@ -17,6 +17,8 @@ export interface ClusterRules {
   readonly spreadsOverHosts: boolean;
   /** Whether the disks of a broker were almost full when they were last measured. */
   readonly lacksRoom?: (brokerId: number) => boolean;
+  /** Whether a broker is sick, and should lead nothing that another one can lead. */
+  readonly isAvoided?: (brokerId: number) => boolean;
   /** Whether a file system of the node that decides takes `Orders-0` for `orders-0`. */
   readonly ignoresCase?: () => boolean;
   /** From the node's properties file, for topics without dynamic configuration. */

@@ -19,6 +19,8 @@ export interface FollowerBrokers {
   epochOf(brokerId: number): number;
   /** Whether it is shutting down: it may stay in sync, but not rejoin. */
   isShuttingDown(brokerId: number): boolean;
+  /** Whether it is sick: it is in sync only as long as [min.insync.replicas] needs it. */
+  isAvoided?(brokerId: number): boolean;
 }
 
 /** Read at each use: settings may change. */
@@ -231,7 +233,7 @@ export class PartitionLeader {
     return this.#propose('expand', [id], [...this.#inSync, id]);
   }
 
-  /** The proposal to remove followers that have been behind for too long. */
+  /** The proposal to remove followers that have been behind for too long, or a sick one. */
   proposeShrink(endOffset: number, nowMs: number): InSyncProposal | undefined {
     if (this.#pending !== undefined) return undefined;
     const late = this.#inSync.filter((id) => {
@@ -239,9 +241,10 @@ export class PartitionLeader {
       const follower = this.follower(id);
       return !(follower?.isCaughtUp(endOffset, nowMs, this.#rules.lagTimeMaxMs) ?? false);
     });
-    if (late.length === 0) return undefined;
-    const stay = this.#inSync.filter((id) => !late.includes(id));
-    return this.#propose('shrink', late, stay);
+    const leaving = late.length > 0 ? late : this.#dispensableSick();
+    if (leaving.length === 0) return undefined;
+    const stay = this.#inSync.filter((id) => !leaving.includes(id));
+    return this.#propose('shrink', leaving, stay);
   }
 
   /** The controller has accepted the change. False when newer metadata has already come. */
@@ -349,6 +352,12 @@ export class PartitionLeader {
     return this.#pending;
   }
 
+  #dispensableSick(): number[] {
+    return this.#inSync
+      .filter((id) => id !== this.#self.id && this.#brokers.isAvoided?.(id) === true)
+      .slice(0, Math.max(0, this.#inSync.length - this.minInSync));
+  }
+
   #isAboutToJoin(follower: FollowerState, endOffset: number, nowMs: number): boolean {
     const { lagTimeMaxMs } = this.#rules;
     return follower.isCaughtUp(endOffset, nowMs, lagTimeMaxMs) && this.#mayJoin(follower);
@@ -357,6 +366,7 @@ export class PartitionLeader {
   #mayJoin({ id, brokerEpoch }: FollowerState): boolean {
     const current = this.#brokers.epochOf(id);
     if (current < 0 || this.#brokers.isShuttingDown(id)) return false;
+    if (this.#brokers.isAvoided?.(id) === true && !this.lacksInSync) return false;
     return brokerEpoch === -1 || brokerEpoch === current;
   }
 }

@@ -24,6 +24,7 @@ export interface Patient {
   readonly brokers: readonly BrokerDescription[];
   /** Those of them that do not respond, each with a sentence that says why. */
   readonly silent: ReadonlyMap<number, string>;
+  readonly fenced: readonly BrokerDescription[];
   readonly fencedIds: readonly number[];
   /** `undefined` if no leader responds. */
   readonly quorum: QuorumDescription | ClientError | undefined;

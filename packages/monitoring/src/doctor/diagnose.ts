@@ -14,6 +14,7 @@ import { checkNodes } from './node-check.ts';
 import { describePatient, outcomeOf, type PatientOptions } from './patient.ts';
 import { checkRoom } from './room-check.ts';
 import { checkInternalTopics, checkRegistry, type Registry } from './service-checks.ts';
+import { checkSickness, withoutSick } from './sickness-check.ts';
 import { checkTables, withoutTables } from './table-check.ts';
 import { checkThrottles } from './throttle-check.ts';
 import { checkTier } from './tier-check.ts';
@@ -125,7 +126,7 @@ function startChecks(
   const groups = checkGroups(patient, watch, idleSinks, workingViews);
   const gauges = gaugesOf(patient);
   return {
-    brokers: checkBrokers(patient),
+    brokers: checkAllBrokers(patient),
     quorum: checkQuorum(patient),
     replicas: checkReplicas(patient),
     disks: checkDisks(patient),
@@ -153,6 +154,11 @@ function startChecks(
     ),
     ...(registry && { 'the schema registry': checkRegistry(registry) }),
   };
+}
+
+async function checkAllBrokers(patient: Patient): Promise<Symptoms> {
+  const [stopped, sick] = await Promise.all([checkBrokers(patient), checkSickness(patient)]);
+  return { ...withoutSick(stopped, sick), ...sick };
 }
 
 /** What a check that has not failed leaves out. */

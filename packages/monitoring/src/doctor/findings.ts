@@ -19,6 +19,7 @@ const causes: readonly Problem[] = [
   'MajorityLost',
   'DiskFailed',
   'DiskAlmostFull',
+  'BrokerSick',
   'BrokerDown',
   'BrokerUnreachable',
   'NoRoomForReplicas',

@@ -35,6 +35,7 @@ export async function describePatient(admin: Admin, options: PatientOptions): Pr
   const { signal, clock = new NodeClock(), nowMs = clock.nowMs() } = options;
   const { clusterId, brokers: all } = await describeBrokers(admin, { signal });
   const brokers = all.filter(({ isFenced }) => !isFenced);
+  const fenced = all.filter(({ isFenced }) => isFenced);
   const [silent, quorum] = await Promise.all([
     silentBrokers(admin, brokers, options),
     // It waits for a leader, and would hold up other requests in their lane.
@@ -59,7 +60,8 @@ export async function describePatient(admin: Admin, options: PatientOptions): Pr
     brokers,
     silent,
     quorum,
-    fencedIds: all.filter(({ isFenced }) => isFenced).map(({ id }) => id),
+    fenced,
+    fencedIds: fenced.map(({ id }) => id),
     partitions: topics.flatMap(({ name, id, partitions }) =>
       partitions.map((each) => ({ ...each, topic: name, topicId: id })),
     ),

@@ -8,11 +8,13 @@ import {
   array,
   bool,
   type Decoded,
+  float64,
   int16,
   int32,
   int64,
   message,
   nullable,
+  string,
   uuid,
 } from '../codec/schema.ts';
 
@@ -41,6 +43,11 @@ const request = message(
       }),
       { default: null, tag: 7700 },
     ),
+    // Odradek's own: what the broker finds wrong with itself and with its links to others.
+    symptoms: nullable(array({ cause: string(), peerId: int32(), level: float64() }), {
+      default: null,
+      tag: 7701,
+    }),
   },
 );
 export type BrokerHeartbeatRequest = Decoded<typeof request>;
@@ -54,6 +61,11 @@ const response = message(
     isCaughtUp: bool(),
     isFenced: bool({ default: true }),
     shouldShutDown: bool(),
+    // Odradek's own. `null` if the controller does not judge the health of brokers, or not yet.
+    sickBrokers: nullable(
+      array({ brokerId: int32(), cause: string(), peerId: int32(), isAvoided: bool() }),
+      { default: null, tag: 7700 },
+    ),
   },
 );
 

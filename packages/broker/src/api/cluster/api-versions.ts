@@ -6,9 +6,10 @@
  * Since: 3 flexible, client software, features (KIP-511, KIP-584) · 4 features from level 0 ·
  *   5 the cluster and the broker that the client expects (KIP-1242).
  */
+
+import { ownApis } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
-import { linkApis } from '@odradek/wire/links';
 import { featuresKnown } from '../../metadata/cluster-rules.ts';
 import { finalizedFeatures } from '../../metadata/finalized-features.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
@@ -19,7 +20,7 @@ const softwareName = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 const OWN_CLIENT = 'odradek';
 
 /** Other clients see exactly Kafka's APIs. */
-const isKafkas = ({ apiKey }: ServedRange): boolean => !linkApis.some(({ key }) => key === apiKey);
+const isKafkas = ({ apiKey }: ServedRange): boolean => !ownApis.some(({ key }) => key === apiKey);
 
 /** `served` is called late, because the list also contains this handler. */
 export function apiVersions(served: () => readonly ServedRange[]): ApiHandler {

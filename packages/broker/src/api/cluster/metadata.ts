@@ -27,6 +27,7 @@ import {
 } from '../authorized-operations.ts';
 import { type BrokerParts } from '../broker-parts.ts';
 import { handler } from '../handler.ts';
+import { REPLACED } from '../replaced-broker.ts';
 import { whenLed, whenLossIsNoticed } from '../when-led.ts';
 import { createElsewhere, topicForAutoCreation } from './auto-creation.ts';
 import { checkMetadata } from './metadata-access.ts';
@@ -52,6 +53,10 @@ export const metadata = handler(wire.metadata, {
   permissions: ['Describe Topic', 'Create Topic', 'Describe Cluster', 'Create Cluster'],
   check: checkMetadata,
   handle: (request, context, broker) => {
+    if (broker.health.standing === 'replaced') {
+      context.whenSent = () => context.refuse(REPLACED);
+      return shown(request, viewOf(request, context, broker), undefined);
+    }
     const creation = creationFor(request, context, broker);
     if (creation !== undefined) {
       return creation.then((made) => shown(request, viewOf(request, context, broker), made));
@@ -149,7 +154,9 @@ function answer(
   topics: readonly ShownTopic[],
 ): Response {
   const { metadata: cluster } = view.broker;
-  const living = [...cluster.state.brokers.values()].filter(({ fenced }) => !fenced);
+  const living = [...cluster.state.brokers.values()].filter(
+    ({ id, fenced }) => !fenced && !isReplaced(view, id),
+  );
   return {
     brokers: living.flatMap((broker) => {
       const endPoint = endPointOf(broker, view.listener);
@@ -164,6 +171,11 @@ function answer(
       ? CLUSTER_OPERATIONS
       : OPERATIONS_NOT_ASKED,
   };
+}
+
+/** Whether it is this broker, and others have taken over its partitions. */
+function isReplaced({ broker: { health, metadata: cluster } }: View, id: number): boolean {
+  return health.standing === 'replaced' && id === cluster.nodeId;
 }
 
 /**
@@ -254,15 +266,17 @@ function showPartition(
 ): ShownPartition {
   const { state } = view.broker.metadata;
   const { replicas, isr } = partition;
-  const leaderId = visibleLeader(state, partition, view.listener);
+  const isLost = isReplaced(view, partition.leader);
+  const leaderId = isLost ? -1 : visibleLeader(state, partition, view.listener);
   const visible = (ids: readonly number[]): readonly number[] =>
     view.hidesOffline ? visibleReplicas(state, ids, view.listener) : ids;
   const replicaNodes = visible(replicas);
   const isrNodes = visible(isr);
   const isIncomplete = replicaNodes.length < replicas.length || isrNodes.length < isr.length;
-  const noLeaderError = state.brokers.has(partition.leader)
-    ? view.noListenerError
-    : errorCode.LEADER_NOT_AVAILABLE;
+  const noLeaderError =
+    state.brokers.has(partition.leader) && !isLost
+      ? view.noListenerError
+      : errorCode.LEADER_NOT_AVAILABLE;
   const leaderError = isIncomplete ? errorCode.REPLICA_NOT_AVAILABLE : errorCode.NONE;
   return {
     errorCode: leaderId === -1 ? noLeaderError : leaderError,

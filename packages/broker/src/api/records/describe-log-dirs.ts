@@ -23,6 +23,7 @@ import { handler } from '../handler.ts';
 const healthGauges = new Set([
   'odradek_backup_age_seconds',
   'odradek_backup_max_age_seconds',
+  'odradek_broker_sick',
   'odradek_committed_records_truncated_total',
   'odradek_consumer_missed_offsets',
   'odradek_log_directory_set_aside_bytes',

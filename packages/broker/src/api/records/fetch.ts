@@ -105,7 +105,9 @@ class Reading {
     this.#waitMsMax = request.maxWaitMs;
     this.#bytesMin = request.minBytes;
     const followerId = Math.max(request.replicaId, request.replicaState.replicaId);
-    const mayReadFollowers = followerId < 0 && context.apiVersion >= FOLLOWERS_SINCE;
+    // A consumer that was sent to the follower in its rack returns to the leader.
+    const isBehind = request.rackId !== '' && broker.health.areFollowersBehind;
+    const mayReadFollowers = followerId < 0 && context.apiVersion >= FOLLOWERS_SINCE && !isBehind;
     this.#reader = { followerId, mayReadFollowers };
     const isStable = request.isolationLevel === READ_COMMITTED;
     this.#isDebugging = request.replicaState.replicaId === DEBUGGING_REPLICA;

@@ -17,6 +17,7 @@ import type { Replica } from '../../replicas/replica.ts';
 import type { RequestContext } from '../../requests/request-context.ts';
 import type { BrokerParts } from '../broker-parts.ts';
 import type { Draft } from '../draft.ts';
+import { REPLACED } from '../replaced-broker.ts';
 import { findReplica } from './find-replica.ts';
 import { LeaderHints } from './leader-hints.ts';
 import {
@@ -227,7 +228,16 @@ export class Production implements BatchAppender {
     if (replica.internal && !this.#mayWriteInternal(replica)) {
       return errorCode.INVALID_TOPIC_EXCEPTION;
     }
-    return 0;
+    if (this.#broker.health.standing === 'member' || replica.leadership === undefined) return 0;
+    // Another broker probably leads by now, and this log will be truncated.
+    this.#sendAway();
+    return errorCode.NOT_LEADER_OR_FOLLOWER;
+  }
+
+  /** Otherwise the client would ask this broker for the metadata again. */
+  #sendAway(): void {
+    const context = this.#context;
+    context.whenSent = () => context.refuse(REPLACED);
   }
 
   /** Any client can use that id, so it must not give access to the audit topic. */

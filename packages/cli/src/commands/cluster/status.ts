@@ -139,6 +139,7 @@ async function statusOf(admin: Admin, options: DiagnoseOptions): Promise<Cluster
   const problems = [
     fenced,
     unreachable,
+    affectedBy('BrokerSick'),
     quorum.absent,
     quorum.awaited,
     failed,

@@ -1,0 +1,133 @@
+/**
+ * Judges the health of brokers on the active controller, from the symptoms in their heartbeats, and
+ * moves the leaders of sick ones (decision 64). Leaders drop sick followers by themselves.
+ */
+import { isActive } from '@odradek/machines/cluster';
+import {
+  type BrokerView,
+  causeInWords,
+  holdsBackReplication,
+  isCause,
+  NO_PEER,
+  type Symptom,
+  type Verdict,
+  Verdicts,
+} from '@odradek/machines/health';
+import type { Timer, World } from '@odradek/world';
+import type { ControlledCluster } from './broker-watch.ts';
+
+/** As it is sent. */
+export type SentSymptom = Omit<Symptom, 'cause'> & { readonly cause: string };
+
+interface Report {
+  readonly atMs: number;
+  readonly symptoms: readonly Symptom[];
+}
+
+const JUDGE_EVERY_MS = 250;
+/** Until then brokers keep the verdicts of the last controller. */
+const FIRST_VERDICTS_MS = 5000;
+/** A sick controller first moves its leaders and tells the brokers, which is faster than an election. */
+const RESIGN_AFTER_MS = 1500;
+
+/** Lives as long as this node is the active controller. */
+export class HealthWatch {
+  readonly #world: World;
+  readonly #metadata: ControlledCluster;
+  readonly #judge: Verdicts;
+  readonly #startMs: number;
+  readonly #reports = new Map<number, Report>();
+  #verdicts: readonly Verdict[] = [];
+  #timer: Timer | undefined;
+  #sickSinceMs: number | undefined;
+  /** No avoided broker could give up a partition at this metadata offset. */
+  #movedAtOffset: number | undefined;
+
+  constructor(world: World, metadata: ControlledCluster) {
+    this.#world = world;
+    this.#metadata = metadata;
+    this.#judge = new Verdicts(metadata.nodeId);
+    this.#startMs = world.clock.monotonicMs();
+  }
+
+  /** `null` while it is too early to call all brokers healthy. */
+  get verdicts(): readonly Verdict[] | null {
+    const isEarly = this.#world.clock.monotonicMs() - this.#startMs < FIRST_VERDICTS_MS;
+    return isEarly && this.#verdicts.length === 0 ? null : this.#verdicts;
+  }
+
+  isAvoided(id: number): boolean {
+    return this.#verdicts.some(({ brokerId, isAvoided }) => brokerId === id && isAvoided);
+  }
+
+  heard(brokerId: number, sent: readonly SentSymptom[]): void {
+    const { clock } = this.#world;
+    const symptoms = sent.filter((each): each is Symptom => isCause(each.cause));
+    this.#reports.set(brokerId, { atMs: clock.monotonicMs(), symptoms });
+    if (symptoms.some(({ level }) => level >= 1))
+      this.#timer ??= clock.after(0, () => this.#judgeAll());
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  #judgeAll(): void {
+    const { clock } = this.#world;
+    const nowMs = clock.monotonicMs();
+    const before = this.#verdicts;
+    this.#verdicts = this.#judge.judge(this.#views(nowMs), nowMs);
+    this.#timer = this.#judge.hasCases
+      ? clock.after(JUDGE_EVERY_MS, () => this.#judgeAll())
+      : undefined;
+    this.#logChanges(before);
+    this.#moveLeaders();
+    this.#resignIfSick(nowMs);
+  }
+
+  #views(nowMs: number): BrokerView[] {
+    const { state } = this.#metadata;
+    return Array.from(state.brokers.keys(), (id) => {
+      const { atMs = Number.NEGATIVE_INFINITY, symptoms = [] } = this.#reports.get(id) ?? {};
+      return { id, isActive: isActive(state, id), heardMs: nowMs - atMs, symptoms };
+    });
+  }
+
+  #logChanges(before: readonly Verdict[]): void {
+    const { report } = this.#world;
+    for (const { brokerId: broker, cause, peerId, isAvoided } of this.#verdicts) {
+      const known = before.find(({ brokerId }) => brokerId === broker);
+      if (known?.cause === cause && known.isAvoided === isAvoided) continue;
+      this.#movedAtOffset = undefined;
+      report.warn(`a broker is sick: it ${causeInWords(cause)}`, {
+        broker,
+        cause,
+        ...(peerId !== NO_PEER && { onlyToBroker: peerId }),
+        action: isAvoided
+          ? 'other brokers take over its partitions'
+          : 'none, since too few brokers are healthy',
+      });
+    }
+    for (const { brokerId: broker } of before) {
+      if (!this.#verdicts.some(({ brokerId }) => brokerId === broker))
+        report.info('a broker does not count as sick any more', { broker });
+    }
+  }
+
+  #moveLeaders(): void {
+    const metadata = this.#metadata;
+    if (this.#movedAtOffset === metadata.endOffset) return;
+    if (!this.#verdicts.some(({ isAvoided }) => isAvoided)) return;
+    // It only fails if another node has become the active controller, which then judges by itself.
+    metadata.submit({ type: 'avoidLeaders' }).catch(() => undefined);
+    this.#movedAtOffset = metadata.endOffset;
+  }
+
+  #resignIfSick(nowMs: number): void {
+    const { nodeId } = this.#metadata;
+    const own = this.#verdicts.find(({ brokerId }) => brokerId === nodeId);
+    const isSick = own?.isAvoided === true && holdsBackReplication(own.cause);
+    this.#sickSinceMs = isSick ? (this.#sickSinceMs ?? nowMs) : undefined;
+    if (nowMs - (this.#sickSinceMs ?? nowMs) >= RESIGN_AFTER_MS) this.#metadata.resign?.();
+  }
+}

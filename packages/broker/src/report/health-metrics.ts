@@ -1,0 +1,24 @@
+/** The sick brokers of the cluster, as this broker knows them. */
+import { NO_PEER } from '@odradek/machines/health';
+import type { BrokerHealth } from '../health/broker-health.ts';
+import type { MetricFamily } from '../metrics/registry.ts';
+
+export function healthMetrics(health: BrokerHealth): MetricFamily[] {
+  return [
+    {
+      name: 'odradek_broker_sick',
+      type: 'gauge',
+      help: 'Is 1 for each broker that runs but is sick. `peer` is set if only the link to that broker is bad, and `avoided` says whether the cluster works around it.',
+      samples: () =>
+        health.verdicts.map(({ brokerId, cause, peerId, isAvoided }) => ({
+          value: 1,
+          labels: {
+            broker: `${brokerId}`,
+            cause,
+            peer: peerId === NO_PEER ? '' : `${peerId}`,
+            avoided: `${isAvoided}`,
+          },
+        })),
+    },
+  ];
+}

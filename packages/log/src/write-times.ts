@@ -1,0 +1,47 @@
+/** How long the writes of logs take, which acknowledgements wait for. One is shared by all logs of a node. */
+import type { Clock } from '@odradek/world';
+
+export class WriteTimes {
+  /** Of the writes that have ended. */
+  count = 0;
+  totalMs = 0;
+  totalBytes = 0;
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  /** The start of each write that has not ended, oldest first. A log has at most one. */
+  readonly #underWay = new Map<Promise<void>, number>();
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock;
+  }
+
+  /** The age of the oldest write that has not ended; 0 if there is none. */
+  get waitingMs(): number {
+    const [startMs] = this.#underWay.values();
+    return startMs === undefined ? 0 : this.nowMs() - startMs;
+  }
+
+  nowMs(): number {
+    return this.#clock.monotonicMs();
+  }
+
+  /** `written` is what the write has returned. */
+  add(startMs: number, bytes: number, written: void | Promise<void>): void {
+    if (written === undefined) this.#ended(startMs, bytes);
+    else this.#await(startMs, bytes, written);
+  }
+
+  #await(startMs: number, bytes: number, written: Promise<void>): void {
+    this.#underWay.set(written, startMs);
+    const ended = (): void => {
+      this.#underWay.delete(written);
+      this.#ended(startMs, bytes);
+    };
+    written.then(ended, ended);
+  }
+
+  #ended(startMs: number, bytes: number): void {
+    this.count++;
+    this.totalMs += this.nowMs() - startMs;
+    this.totalBytes += bytes;
+  }
+}

@@ -1,0 +1,14 @@
+/** `@odradek/machines/health`: what nodes measure of each other, and which of them is sick. */
+export { AgreedTime } from './agreed-time.ts';
+export { LinkRecord } from './link-record.ts';
+export { LoadRecord, type LoadTotals } from './load-record.ts';
+export { type BrokerView, type Suspect, suspectsAmong } from './suspects.ts';
+export {
+  type Cause,
+  causeInWords,
+  holdsBackReplication,
+  isCause,
+  NO_PEER,
+  type Symptom,
+} from './symptoms.ts';
+export { type Verdict, Verdicts } from './verdicts.ts';

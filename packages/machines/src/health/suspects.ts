@@ -1,0 +1,114 @@
+/** Which brokers the symptoms of a cluster point to, at one moment. */
+import { SILENT_MS } from './link-record.ts';
+import { type Cause, holdsBackReplication, median, NO_PEER, type Symptom } from './symptoms.ts';
+
+/** A broker, as the active controller knows it. */
+export interface BrokerView {
+  readonly id: number;
+  /** Neither fenced nor shutting down. */
+  readonly isActive: boolean;
+  /** The age of its last heartbeat. */
+  readonly heardMs: number;
+  /** From that heartbeat. Apache Kafka and older releases have none. */
+  readonly symptoms: readonly Symptom[];
+}
+
+export interface Suspect {
+  readonly brokerId: number;
+  readonly cause: Cause;
+  /** If only the link to this broker is bad, the fault may lie at either end. Otherwise `NO_PEER`. */
+  readonly peerId: number;
+}
+
+interface Preferences {
+  /** Of the two ends of a link, one that is sick already stays so. */
+  readonly isSick: (brokerId: number) => boolean;
+  readonly controllerId: number;
+}
+
+interface BadLink {
+  readonly ends: readonly [number, number];
+  readonly cause: Cause;
+}
+
+/** A starved broker may be silent for longer than its session. */
+const OWN_SYMPTOMS_MS_MAX = 10_000;
+const LINK_SYMPTOMS_MS_MAX = 3000;
+/** A slow broker is sick only if it is this much slower than the others. */
+const STANDS_OUT_FACTOR = 4;
+
+export function suspectsAmong(all: readonly BrokerView[], preferences: Preferences): Suspect[] {
+  const brokers = all.filter(({ heardMs }) => heardMs <= OWN_SYMPTOMS_MS_MAX);
+  const suspects = slowBrokers(brokers);
+  const isSuspect = (id: number): boolean => suspects.some(({ brokerId }) => brokerId === id);
+  let links = badLinks(brokers);
+  for (;;) {
+    links = links.filter(({ ends }) => !ends.some(isSuspect));
+    const common = commonEnd(links, preferences);
+    if (common === undefined) break;
+    suspects.push(common);
+  }
+  for (const { id, symptoms } of brokers) {
+    const other = symptoms.find(({ cause }) => !holdsBackReplication(cause));
+    if (other !== undefined && !isSuspect(id))
+      suspects.push({ brokerId: id, cause: other.cause, peerId: NO_PEER });
+  }
+  return suspects;
+}
+
+function slowBrokers(brokers: readonly BrokerView[]): Suspect[] {
+  const slownessOf = ({ symptoms }: BrokerView): Symptom | undefined =>
+    symptoms.find(({ cause }) => cause === 'slow-disk' || cause === 'slow-processor');
+  return brokers.flatMap((broker) => {
+    const slowness = slownessOf(broker);
+    if (slowness === undefined || slowness.level < 1) return [];
+    const others = brokers.filter((other) => other !== broker);
+    const usual = median(others.map((other) => slownessOf(other)?.level ?? 0));
+    if (others.length === 0 || slowness.level < STANDS_OUT_FACTOR * usual) return [];
+    return [{ brokerId: broker.id, cause: slowness.cause, peerId: NO_PEER }];
+  });
+}
+
+/** A broker that has died or frozen is left to its session: a link only counts if both ends are alive. */
+function badLinks(brokers: readonly BrokerView[]): BadLink[] {
+  const alive = brokers.filter(
+    ({ isActive, heardMs }) => isActive && heardMs <= LINK_SYMPTOMS_MS_MAX,
+  );
+  return alive.flatMap((observer) =>
+    observer.symptoms.flatMap(({ cause, peerId, level }): BadLink[] => {
+      const peer = alive.find(({ id }) => id === peerId);
+      if (peer === undefined) return [];
+      const silentMs = observer.heardMs + level * SILENT_MS;
+      const wasAliveMeanwhile = peer.heardMs < silentMs - SILENT_MS / 2;
+      if (cause === 'no-connection' && !wasAliveMeanwhile) return [];
+      return [{ ends: [observer.id, peerId], cause }];
+    }),
+  );
+}
+
+/** The broker with bad links to the most others. */
+function commonEnd(
+  links: readonly BadLink[],
+  { isSick, controllerId }: Preferences,
+): Suspect | undefined {
+  const [first] = [...new Set(links.flatMap(({ ends }) => ends))]
+    .map((id) => {
+      const own = links.filter(({ ends }) => ends.includes(id));
+      const peers = new Set(own.flatMap(({ ends }) => ends).filter((end) => end !== id));
+      return { id, own, peers: [...peers] };
+    })
+    .sort(
+      (a, b) =>
+        b.peers.length - a.peers.length ||
+        Number(isSick(b.id)) - Number(isSick(a.id)) ||
+        Number(a.id === controllerId) - Number(b.id === controllerId) ||
+        b.id - a.id,
+    );
+  if (first === undefined) return undefined;
+  const isCut = first.own.some(({ cause }) => cause === 'no-connection');
+  return {
+    brokerId: first.id,
+    cause: isCut ? 'no-connection' : 'slow-network',
+    peerId: first.peers.length === 1 ? (first.peers[0] ?? NO_PEER) : NO_PEER,
+  };
+}
