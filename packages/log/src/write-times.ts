@@ -4,14 +4,17 @@ import type { Clock } from '@odradek/world';
 export class WriteTimes {
   /** Of the writes that have ended. */
   count = 0;
+  slowCount = 0;
   totalMs = 0;
   totalBytes = 0;
   readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #slowMs: number;
   /** The start of each write that has not ended, oldest first. A log has at most one. */
   readonly #underWay = new Map<Promise<void>, number>();
 
-  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+  constructor(clock: Pick<Clock, 'monotonicMs'>, slowMs: number) {
     this.#clock = clock;
+    this.#slowMs = slowMs;
   }
 
   /** The age of the oldest write that has not ended; 0 if there is none. */
@@ -41,7 +44,9 @@ export class WriteTimes {
 
   #ended(startMs: number, bytes: number): void {
     this.count++;
-    this.totalMs += this.nowMs() - startMs;
+    const tookMs = this.nowMs() - startMs;
+    if (tookMs >= this.#slowMs) this.slowCount++;
+    this.totalMs += tookMs;
     this.totalBytes += bytes;
   }
 }

@@ -3,7 +3,7 @@
  * seconds, all partitions must be served at their usual latency, and the node must be named. After
  * its cure it must come back by itself. With the fault `load`, nothing may move or be raised.
  */
-import { Client } from '@odradek/client/any-world';
+import { type Admin, Client } from '@odradek/client/any-world';
 import { Agreement } from '../checkers/agreement.ts';
 import { checkCopies } from '../checkers/copies.ts';
 import { Violation } from '../checkers/violation.ts';
@@ -107,12 +107,12 @@ export class SickNodeTrial {
       assignments: ASSIGNMENTS,
       configs,
     }));
-    await client.admin().createTopics(topics);
-    await client.close();
+    const admin = client.admin();
+    await admin.createTopics(topics);
     this.#applications[0].start();
     await site.sleep(this.#random.between(2000, 4000));
     if (this.#fault === 'load') await this.#playLoad();
-    else await this.#playSickness(this.#fault);
+    else await this.#playSickness(this.#fault, admin);
     for (const application of this.#applications) application.stopSending();
     await site.until('all records are acknowledged and consumed', () => this.#missingRecord());
     await site.until('a cured node comes back by itself', () => this.#remainingTrouble());
@@ -123,7 +123,7 @@ export class SickNodeTrial {
     checkCopies(cluster.brokers, this.probes);
   }
 
-  async #playSickness(sickness: Sickness): Promise<void> {
+  async #playSickness(sickness: Sickness, admin: Admin): Promise<void> {
     const site = this.#site;
     const { cluster } = site;
     const random = this.#random;
@@ -133,6 +133,9 @@ export class SickNodeTrial {
     const fromMs = site.nowMs + SERVED_AFTER_MS;
     const course = afflict(sickness, { cluster, node, random, forMs });
     site.note(`${sickness} of ${node.name}: ${course.detail}; the controller is ${controller}`);
+    // Only a change of the metadata is synced at once. It may time out.
+    const changes = [{ name: 'retention.ms', value: '3500000', operation: 'set' }] as const;
+    admin.alterConfigs([{ type: 'topic', name: 'orders', changes }]).catch(() => undefined);
     await site.sleep(SERVED_AFTER_MS);
     this.#applications[1].start();
     await site.sleep(WATCHED_MS);

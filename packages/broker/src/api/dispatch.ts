@@ -22,11 +22,11 @@ import { type RequestMetrics, SLOW_MS } from '../report/request-metrics.ts';
 import type { Origin, Reply } from '../requests/origin.ts';
 import { accessOf } from './access/access.ts';
 import type { BrokerParts } from './broker-parts.ts';
+import { CUT_OFF, isAnsweredWhenReplaced } from './cut-off.ts';
 import { type EnvelopeAnswer, envelopeAnswer } from './forwarding/envelope-answer.ts';
 import { ForwardedReply, type ForwardedRequest } from './forwarding/forwarded-request.ts';
 import { ForwardedAnswer } from './forwarding/forwarding.ts';
 import type { Result } from './handler.ts';
-import { isAnsweredWhenReplaced, REPLACED } from './replaced-broker.ts';
 import { Request } from './request.ts';
 import type { ServedApis } from './served-apis.ts';
 import { unsupportedVersionFrame } from './unsupported-version.ts';
@@ -59,7 +59,7 @@ export class Dispatcher implements RequestProcessor {
       return;
     }
     if (this.#broker.health.standing === 'replaced' && this.#turnsAway(apiKey, connection)) {
-      answer.refuse(REPLACED);
+      answer.refuse(CUT_OFF);
       return;
     }
     let head: RequestHead;

@@ -158,13 +158,14 @@ export class BrokerHealth {
 
   #measureLoad(): void {
     const { clock, metadata, replicas, cpuMs } = this.#parts;
-    const { count, totalMs, totalBytes, waitingMs } = replicas.writeTimes;
+    const { count, slowCount, totalMs, totalBytes, waitingMs } = replicas.writeTimes;
     const { syncingMs } = metadata.quorum.stored.log;
     this.#load.add({
       atMs: clock.monotonicMs(),
       stalledMs: this.#stalls.longMs,
       cpuMs: cpuMs?.() ?? 0,
       writeCount: count,
+      slowWriteCount: slowCount,
       writeMs: totalMs,
       writtenBytes: totalBytes,
       waitingMs: Math.max(waitingMs, syncingMs >= HANGING_MS ? syncingMs : 0),

@@ -12,6 +12,7 @@ import {
   WriteTimes,
 } from '@odradek/log';
 import { METADATA_TOPIC, metadataVersion, since } from '@odradek/machines/cluster';
+import { SLOW_WRITE_MS } from '@odradek/machines/health';
 import { errorCode } from '@odradek/wire/errors';
 import { DiskError, type World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
@@ -131,7 +132,7 @@ export class ReplicaSet {
     this.lostLeaders = new LostLeaders(world.clock);
     this.fullReplicas = new FullReplicas(world, parts.metadata);
     this.refusedBatches = new RefusedBatches(world.clock);
-    this.writeTimes = new WriteTimes(world.clock);
+    this.writeTimes = new WriteTimes(world.clock, SLOW_WRITE_MS);
     this.roles = new Roles(world, {
       config,
       metadata: parts.metadata,

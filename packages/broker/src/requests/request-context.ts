@@ -49,6 +49,8 @@ export interface ConnectionState {
   clientSoftwareVersion: string;
   /** Monotonic time of the last Metadata request, or of the opening. */
   metadataMs?: number;
+  /** It has asked for a leader or a coordinator while this broker was cut off (`api/cut-off.ts`). */
+  hasAskedCutOff?: boolean;
   /** The connection is closed: requests that wait give up. */
   readonly closed: boolean;
   /** Called when the connection is closed. Set by share sessions, which end then. */

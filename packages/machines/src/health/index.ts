@@ -1,7 +1,7 @@
 /** `@odradek/machines/health`: what nodes measure of each other, and which of them is sick. */
 export { AgreedTime } from './agreed-time.ts';
 export { LinkRecord } from './link-record.ts';
-export { LoadRecord, type LoadTotals } from './load-record.ts';
+export { LoadRecord, type LoadTotals, SLOW_WRITE_MS } from './load-record.ts';
 export { type BrokerView, type Suspect, suspectsAmong } from './suspects.ts';
 export {
   type Cause,

@@ -12,6 +12,7 @@ export interface LoadTotals {
   readonly cpuMs: number;
   /** Of the writes to logs that have ended. */
   readonly writeCount: number;
+  readonly slowWriteCount: number;
   readonly writeMs: number;
   readonly writtenBytes: number;
   /** The age of the oldest write or sync that has not ended. */
@@ -22,6 +23,7 @@ interface Period {
   readonly endMs: number;
   /** Undefined without writes. */
   readonly meanWriteMs: number | undefined;
+  readonly slowWriteCount: number;
   readonly writingShare: number;
   readonly stalledShare: number;
   readonly cpuShare: number;
@@ -31,7 +33,9 @@ interface Period {
 const WINDOW_MS = 5000;
 /** One long pause must not decide, also if the window has nothing else. */
 const PERIODS_MIN = 3;
-const SLOW_WRITE_MS = 100;
+export const SLOW_WRITE_MS = 100;
+/** With this many slow writes, a period lasts so long that there is no time to wait for further ones. */
+const DECISIVE_WRITES_MIN = 3;
 const STALLED_SHARE_MAX = 0.5;
 /** A process that gets this share of a core is not starved. */
 const BUSY_CPU_SHARE = 0.2;
@@ -62,7 +66,10 @@ export class LoadRecord {
   symptom(): Symptom | undefined {
     if (this.isMovingMuchData) return undefined;
     const writes = this.#periods.flatMap(({ meanWriteMs }) => meanWriteMs ?? []);
-    const disk = writes.length < PERIODS_MIN ? 0 : median(writes) / SLOW_WRITE_MS;
+    const last = this.#periods.at(-1);
+    const lastMs =
+      (last?.slowWriteCount ?? 0) >= DECISIVE_WRITES_MIN ? (last?.meanWriteMs ?? 0) : 0;
+    const disk = Math.max(lastMs, writes.length < PERIODS_MIN ? 0 : median(writes)) / SLOW_WRITE_MS;
     const stalledShare = this.#median('stalledShare');
     const isBusy = this.#median('cpuShare') >= BUSY_CPU_SHARE;
     const level = Math.max(disk, isBusy ? 0 : stalledShare / STALLED_SHARE_MAX);
@@ -89,6 +96,7 @@ function periodOf(from: LoadTotals, to: LoadTotals): Period {
   return {
     endMs: to.atMs,
     meanWriteMs: isWaiting ? Math.max(endedMs, waitingMs) : count === 0 ? undefined : endedMs,
+    slowWriteCount: to.slowWriteCount - from.slowWriteCount,
     writingShare: perMs('writeMs'),
     stalledShare: perMs('stalledMs'),
     cpuShare: perMs('cpuMs'),

@@ -1,6 +1,13 @@
 /** Which brokers the symptoms of a cluster point to, at one moment. */
 import { SILENT_MS } from './link-record.ts';
-import { type Cause, holdsBackReplication, median, NO_PEER, type Symptom } from './symptoms.ts';
+import {
+  type Cause,
+  holdsBackReplication,
+  isOwnSlowness,
+  median,
+  NO_PEER,
+  type Symptom,
+} from './symptoms.ts';
 
 /** A broker, as the active controller knows it. */
 export interface BrokerView {
@@ -33,7 +40,8 @@ interface BadLink {
 
 /** A starved broker may be silent for longer than its session. */
 const OWN_SYMPTOMS_MS_MAX = 10_000;
-const LINK_SYMPTOMS_MS_MAX = 3000;
+/** Heartbeats may come over the slow link itself. */
+const LINK_SYMPTOMS_MS_MAX = 6000;
 /** A slow broker is sick only if it is this much slower than the others. */
 const STANDS_OUT_FACTOR = 4;
 
@@ -58,7 +66,7 @@ export function suspectsAmong(all: readonly BrokerView[], preferences: Preferenc
 
 function slowBrokers(brokers: readonly BrokerView[]): Suspect[] {
   const slownessOf = ({ symptoms }: BrokerView): Symptom | undefined =>
-    symptoms.find(({ cause }) => cause === 'slow-disk' || cause === 'slow-processor');
+    symptoms.find(({ cause }) => isOwnSlowness(cause));
   return brokers.flatMap((broker) => {
     const slowness = slownessOf(broker);
     if (slowness === undefined || slowness.level < 1) return [];

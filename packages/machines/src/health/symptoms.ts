@@ -32,6 +32,14 @@ export function causeInWords(cause: Cause): string {
   return causes[cause];
 }
 
+export function isOwnSlowness(cause: Cause): boolean {
+  return cause === 'slow-disk' || cause === 'slow-processor';
+}
+
+export function isOfLink(cause: Cause): boolean {
+  return cause === 'no-connection' || cause === 'slow-network';
+}
+
 /** With the other causes a broker still copies its leaders in time, and its copies are worth keeping in sync. */
 export function holdsBackReplication(cause: Cause): boolean {
   return cause !== 'wrong-clock' && cause !== 'no-descriptors';

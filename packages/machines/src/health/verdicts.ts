@@ -3,7 +3,7 @@
  * counts, and a broker must be well for a while before it counts as cured.
  */
 import { type BrokerView, type Suspect, suspectsAmong } from './suspects.ts';
-import { NO_PEER } from './symptoms.ts';
+import { isOfLink, isOwnSlowness, NO_PEER } from './symptoms.ts';
 
 export interface Verdict extends Suspect {
   /** False if half of the brokers or more are sick: the rest could not do their work. */
@@ -65,7 +65,9 @@ export class Verdicts {
     const { brokerId, peerId } = suspect;
     const known = this.#sick.get(brokerId);
     if (known !== undefined) {
-      known.suspect = suspect;
+      // To the others, a broker that stands still for seconds looks like a bad link.
+      const isEffect = isOwnSlowness(known.suspect.cause) && isOfLink(suspect.cause);
+      if (!isEffect) known.suspect = suspect;
       known.lastSuspectedMs = nowMs;
       return;
     }

@@ -26,8 +26,8 @@ import {
   TOPIC_OPERATIONS,
 } from '../authorized-operations.ts';
 import { type BrokerParts } from '../broker-parts.ts';
+import { closeAfterAnswer, closeIfAskedAgain } from '../cut-off.ts';
 import { handler } from '../handler.ts';
-import { REPLACED } from '../replaced-broker.ts';
 import { whenLed, whenLossIsNoticed } from '../when-led.ts';
 import { createElsewhere, topicForAutoCreation } from './auto-creation.ts';
 import { checkMetadata } from './metadata-access.ts';
@@ -54,9 +54,10 @@ export const metadata = handler(wire.metadata, {
   check: checkMetadata,
   handle: (request, context, broker) => {
     if (broker.health.standing === 'replaced') {
-      context.whenSent = () => context.refuse(REPLACED);
+      closeAfterAnswer(context);
       return shown(request, viewOf(request, context, broker), undefined);
     }
+    if (broker.health.standing === 'isolated' && request.topics?.length) closeIfAskedAgain(context);
     const creation = creationFor(request, context, broker);
     if (creation !== undefined) {
       return creation.then((made) => shown(request, viewOf(request, context, broker), made));

@@ -13,6 +13,7 @@ import { type RequestContext } from '../../requests/request-context.ts';
 import { type AccessTo } from '../access/access.ts';
 import { clusterRefused, split, whenAnswered } from '../access/refusals.ts';
 import { type BrokerParts } from '../broker-parts.ts';
+import { closeIfAskedAgain } from '../cut-off.ts';
 import { handler } from '../handler.ts';
 
 const GROUP = 0;
@@ -52,7 +53,10 @@ export const findCoordinator = handler(wire.findCoordinator, {
       coordinators: [...(answer.coordinators ?? []), ...shown],
     }));
   },
-  handle: (request, context, broker) => find(request, context, broker),
+  handle: (request, context, broker) => {
+    if (broker.health.standing === 'isolated') closeIfAskedAgain(context);
+    return find(request, context, broker);
+  },
 });
 
 async function find(

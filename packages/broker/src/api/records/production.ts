@@ -16,8 +16,8 @@ import { Later } from '../../hosting/later.ts';
 import type { Replica } from '../../replicas/replica.ts';
 import type { RequestContext } from '../../requests/request-context.ts';
 import type { BrokerParts } from '../broker-parts.ts';
+import { closeAfterAnswer } from '../cut-off.ts';
 import type { Draft } from '../draft.ts';
-import { REPLACED } from '../replaced-broker.ts';
 import { findReplica } from './find-replica.ts';
 import { LeaderHints } from './leader-hints.ts';
 import {
@@ -230,14 +230,8 @@ export class Production implements BatchAppender {
     }
     if (this.#broker.health.standing === 'member' || replica.leadership === undefined) return 0;
     // Another broker probably leads by now, and this log will be truncated.
-    this.#sendAway();
+    closeAfterAnswer(this.#context);
     return errorCode.NOT_LEADER_OR_FOLLOWER;
-  }
-
-  /** Otherwise the client would ask this broker for the metadata again. */
-  #sendAway(): void {
-    const context = this.#context;
-    context.whenSent = () => context.refuse(REPLACED);
   }
 
   /** Any client can use that id, so it must not give access to the audit topic. */
