@@ -9,6 +9,8 @@ import type { Course, Sickness } from './sicknesses.ts';
 
 /** A node that answers nobody cannot be told from a dead one. */
 const SILENT = 'BrokerDown';
+/** A process that stands still for most of the time cannot tell why. */
+const OF_STANDSTILL = [SILENT, 'no-connection'];
 const OF_NETWORK = ['no-connection', 'no-controller', 'slow-network', SILENT];
 
 const causes: Readonly<Record<Sickness, readonly string[]>> = {
@@ -16,10 +18,10 @@ const causes: Readonly<Record<Sickness, readonly string[]>> = {
   'cut port': ['no-connection', 'no-controller'],
   'lossy link': OF_NETWORK,
   'slow link': OF_NETWORK,
-  'slow disk': ['slow-disk', SILENT],
+  'slow disk': ['slow-disk', ...OF_STANDSTILL],
   'hanging disk': [SILENT],
   'hanging syncs': ['slow-disk', SILENT],
-  'starved processor': ['slow-processor', SILENT],
+  'starved processor': ['slow-processor', ...OF_STANDSTILL],
   'no descriptors': ['no-descriptors'],
   'wrong clock': ['wrong-clock'],
   'jumping clock': ['wrong-clock'],

@@ -57,10 +57,9 @@ export class Stalls {
     const nowMs = this.#clock.monotonicMs();
     const lateMs = nowMs - this.#dueMs;
     if (lateMs >= LATE_MS_MIN) this.#totalMs += lateMs;
-    if (lateMs >= LONG_MS) {
-      this.longMs += lateMs;
-      this.#closeUntilMs = nowMs + CLOSE_FOR_MS;
-    }
+    if (lateMs >= LONG_MS) this.longMs += lateMs;
+    // The slow timer sees only the end of a stall.
+    if (lateMs >= LONG_MS / 3) this.#closeUntilMs = nowMs + CLOSE_FOR_MS;
     this.start();
   }
 }

@@ -27,7 +27,7 @@ import { CommitSlots } from './commit-slots.ts';
 import { HealthWatch, type SentSymptom } from './health-watch.ts';
 import { LeaderRecovery, type ReportedLogEnd } from './leader-recovery.ts';
 import { LiveSuccessors } from './live-successors.ts';
-import type { SickBroker } from './sick-brokers.ts';
+import { nullIfEmpty, type SickBroker } from './sick-brokers.ts';
 
 /** The connection on which a broker sends heartbeats. */
 export interface HeartbeatConnection {
@@ -42,6 +42,7 @@ export interface BrokerHeartbeat extends Heartbeat {
   /** Missing or `null` from Apache Kafka and older releases. */
   readonly logEnds?: readonly ReportedLogEnd[] | null;
   readonly symptoms?: readonly SentSymptom[] | null;
+  readonly sickBrokers?: readonly SickBroker[] | null;
 }
 
 export interface HeartbeatReply {
@@ -236,7 +237,7 @@ export class BrokerWatch {
     }
     this.#sessions.heartbeat(brokerId, brokerEpoch, this.#world.clock.monotonicMs());
     if (connection !== undefined) this.#watchConnection(connection, broker);
-    this.#health?.heard(brokerId, heartbeat.symptoms ?? []);
+    this.#health?.heard(heartbeat);
     const next = this.#nextState(heartbeat, broker);
     const changes = [this.#step(next, broker), this.#directories(heartbeat, broker)];
     this.recovery.reported(heartbeat);
@@ -253,13 +254,15 @@ export class BrokerWatch {
       isCaughtUp: heartbeat.currentMetadataOffset >= brokerEpoch,
       isFenced: next === 'fenced' || next === 'stopped',
       shouldShutDown: next === 'stopped',
-      sickBrokers: this.#health?.verdicts ?? null,
+      sickBrokers: nullIfEmpty(this.#health?.verdicts ?? []),
     };
   }
 
   #nextState(heartbeat: BrokerHeartbeat, broker: Immutable<Broker>): BrokerControlState {
     if (this.#successors.areMissing(heartbeat, broker)) return 'unfenced';
     const next = this.#sessions.nextState(heartbeat, broker, () => this.#leads(broker.id));
+    // Leaders would take it into their in-sync sets before their next heartbeat tells them.
+    if (next === 'unfenced' && broker.fenced && this.#health?.isNews(broker.id)) return 'fenced';
     if (!this.#brokerChanges.isFull || stepTo(next, broker) === undefined) return next;
     // A later heartbeat takes the step, so that this one is answered in time.
     if (broker.fenced) return 'fenced';

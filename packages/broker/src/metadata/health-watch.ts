@@ -7,14 +7,14 @@ import {
   type BrokerView,
   causeInWords,
   holdsBackReplication,
-  isCause,
   NO_PEER,
   type Symptom,
   type Verdict,
   Verdicts,
+  withKnownCauses,
 } from '@odradek/machines/health';
 import type { Timer, World } from '@odradek/world';
-import type { ControlledCluster } from './broker-watch.ts';
+import type { BrokerHeartbeat, ControlledCluster } from './broker-watch.ts';
 
 /** As it is sent. */
 export type SentSymptom = Omit<Symptom, 'cause'> & { readonly cause: string };
@@ -25,8 +25,9 @@ interface Report {
 }
 
 const JUDGE_EVERY_MS = 250;
-/** Until then brokers keep the verdicts of the last controller. */
-const FIRST_VERDICTS_MS = 5000;
+const INHERIT_MS = 3000;
+/** Two heartbeats of the other brokers. */
+const NEWS_MS = 1000;
 /** A sick controller first moves its leaders and tells the brokers, which is faster than an election. */
 const RESIGN_AFTER_MS = 1500;
 
@@ -37,6 +38,7 @@ export class HealthWatch {
   readonly #judge: Verdicts;
   readonly #startMs: number;
   readonly #reports = new Map<number, Report>();
+  readonly #judgedMs = new Map<number, number>();
   #verdicts: readonly Verdict[] = [];
   #timer: Timer | undefined;
   #sickSinceMs: number | undefined;
@@ -50,22 +52,29 @@ export class HealthWatch {
     this.#startMs = world.clock.monotonicMs();
   }
 
-  /** `null` while it is too early to call all brokers healthy. */
-  get verdicts(): readonly Verdict[] | null {
-    const isEarly = this.#world.clock.monotonicMs() - this.#startMs < FIRST_VERDICTS_MS;
-    return isEarly && this.#verdicts.length === 0 ? null : this.#verdicts;
+  get verdicts(): readonly Verdict[] {
+    return this.#verdicts;
+  }
+
+  /** Whether the broker was found sick so recently that others may not know yet. */
+  isNews(brokerId: number): boolean {
+    const judgedMs = this.#judgedMs.get(brokerId) ?? Number.NEGATIVE_INFINITY;
+    return this.#world.clock.monotonicMs() - judgedMs < NEWS_MS;
   }
 
   isAvoided(id: number): boolean {
     return this.#verdicts.some(({ brokerId, isAvoided }) => brokerId === id && isAvoided);
   }
 
-  heard(brokerId: number, sent: readonly SentSymptom[]): void {
-    const { clock } = this.#world;
-    const symptoms = sent.filter((each): each is Symptom => isCause(each.cause));
-    this.#reports.set(brokerId, { atMs: clock.monotonicMs(), symptoms });
-    if (symptoms.some(({ level }) => level >= 1))
-      this.#timer ??= clock.after(0, () => this.#judgeAll());
+  heard({ brokerId, symptoms: sent, sickBrokers }: BrokerHeartbeat): void {
+    const nowMs = this.#world.clock.monotonicMs();
+    // Verdicts are not in the metadata. A broker that is heard much later may have outdated ones.
+    const isFirst = !this.#reports.has(brokerId) && nowMs - this.#startMs < INHERIT_MS;
+    if (isFirst) this.#judge.inherit(withKnownCauses(sickBrokers ?? []), nowMs);
+    const symptoms = withKnownCauses(sent ?? []);
+    this.#reports.set(brokerId, { atMs: nowMs, symptoms });
+    if ((isFirst && this.#judge.hasCases) || symptoms.some(({ level }) => level >= 1))
+      this.#judgeAll();
   }
 
   stop(): void {
@@ -77,10 +86,11 @@ export class HealthWatch {
     const nowMs = clock.monotonicMs();
     const before = this.#verdicts;
     this.#verdicts = this.#judge.judge(this.#views(nowMs), nowMs);
+    this.#timer?.cancel();
     this.#timer = this.#judge.hasCases
       ? clock.after(JUDGE_EVERY_MS, () => this.#judgeAll())
       : undefined;
-    this.#logChanges(before);
+    this.#noteChanges(before, nowMs);
     this.#moveLeaders();
     this.#resignIfSick(nowMs);
   }
@@ -93,11 +103,12 @@ export class HealthWatch {
     });
   }
 
-  #logChanges(before: readonly Verdict[]): void {
+  #noteChanges(before: readonly Verdict[], nowMs: number): void {
     const { report } = this.#world;
     for (const { brokerId: broker, cause, peerId, isAvoided } of this.#verdicts) {
       const known = before.find(({ brokerId }) => brokerId === broker);
       if (known?.cause === cause && known.isAvoided === isAvoided) continue;
+      if (known === undefined) this.#judgedMs.set(broker, nowMs);
       this.#movedAtOffset = undefined;
       report.warn(`a broker is sick: it ${causeInWords(cause)}`, {
         broker,

@@ -21,7 +21,7 @@ import type { BrokerWatch, HeartbeatReply } from './broker-watch.ts';
 import { ControllerContact } from './controller-contact.ts';
 import type { ReportedLogEnd } from './leader-recovery.ts';
 import { type NodeIdentity, RegistrationRefused } from './registration.ts';
-import { SickBrokers } from './sick-brokers.ts';
+import { nullIfEmpty, SickBrokers } from './sick-brokers.ts';
 
 /** What the broker's replicas have to tell the controller. */
 export interface LogClaims {
@@ -299,7 +299,7 @@ export class Heartbeats {
     }
     this.#lastError = errorCode.NONE;
     if (!reply.isFenced) this.contact.confirmed(sentMs);
-    this.sickBrokers.heard(reply.sickBrokers);
+    this.sickBrokers.heard(reply.sickBrokers ?? []);
     for (const directory of told) this.#failedDirectories.get(directory)?.cancel();
     return this.#handleReply(reply);
   }
@@ -316,7 +316,8 @@ export class Heartbeats {
       offlineLogDirs,
       cordonedLogDirs: isTold ? node.cordonedLogDirs : null,
       logEnds: this.#parts.claims?.logEnds() ?? [],
-      symptoms: this.symptoms.length > 0 ? this.symptoms : null,
+      symptoms: nullIfEmpty(this.symptoms),
+      sickBrokers: nullIfEmpty(this.sickBrokers.verdicts),
     };
     if (watch !== undefined && where.isActiveController) return watch.heartbeat(beat, undefined);
     const body = (version: number) => ({

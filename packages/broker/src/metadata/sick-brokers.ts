@@ -1,12 +1,9 @@
 /** The controller's verdicts, as a broker learns them from the responses to its heartbeats. */
-import { isCause, type Verdict } from '@odradek/machines/health';
+import { type Verdict, withKnownCauses } from '@odradek/machines/health';
 import type { Clock } from '@odradek/world';
 
 /** As it is sent. */
 export type SickBroker = Omit<Verdict, 'cause'> & { readonly cause: string };
-
-/** A new controller needs this long to judge. One of Apache Kafka or an older release never does. */
-const KEPT_MS = 8000;
 
 export class SickBrokers {
   verdicts: readonly Verdict[] = [];
@@ -14,19 +11,22 @@ export class SickBrokers {
   heardMs: number;
   onChange: (() => void) | undefined;
   readonly #clock: Clock;
-  #judgedMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock) {
     this.#clock = clock;
     this.heardMs = clock.monotonicMs();
   }
 
-  heard(sick: readonly SickBroker[] | null | undefined): void {
+  /** A controller of Apache Kafka or an older release names none, so nobody stays avoided under it. */
+  heard(sick: readonly SickBroker[]): void {
     this.heardMs = this.#clock.monotonicMs();
-    if (sick) this.#judgedMs = this.heardMs;
-    else if (this.heardMs - this.#judgedMs < KEPT_MS) return;
-    if (this.verdicts.length === 0 && !sick?.length) return;
-    this.verdicts = (sick ?? []).filter((each): each is Verdict => isCause(each.cause));
+    if (this.verdicts.length === 0 && sick.length === 0) return;
+    this.verdicts = withKnownCauses(sick);
     this.onChange?.();
   }
+}
+
+/** A healthy cluster's heartbeats have none of our own fields. */
+export function nullIfEmpty<Item>(items: readonly Item[]): readonly Item[] | null {
+  return items.length > 0 ? items : null;
 }

@@ -10,5 +10,6 @@ export {
   isCause,
   NO_PEER,
   type Symptom,
+  withKnownCauses,
 } from './symptoms.ts';
 export { type Verdict, Verdicts } from './verdicts.ts';

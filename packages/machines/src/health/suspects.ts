@@ -28,8 +28,8 @@ export interface Suspect {
 }
 
 interface Preferences {
-  /** Of the two ends of a link, one that is sick already stays so. */
-  readonly isSick: (brokerId: number) => boolean;
+  /** Of the two ends of a link, one that is sick or fenced already is taken for the cause. */
+  readonly isOut: (brokerId: number) => boolean;
   readonly controllerId: number;
 }
 
@@ -79,16 +79,15 @@ function slowBrokers(brokers: readonly BrokerView[]): Suspect[] {
 
 /** A broker that has died or frozen is left to its session: a link only counts if both ends are alive. */
 function badLinks(brokers: readonly BrokerView[]): BadLink[] {
-  const alive = brokers.filter(
-    ({ isActive, heardMs }) => isActive && heardMs <= LINK_SYMPTOMS_MS_MAX,
-  );
+  const alive = brokers.filter(({ heardMs }) => heardMs <= LINK_SYMPTOMS_MS_MAX);
   return alive.flatMap((observer) =>
     observer.symptoms.flatMap(({ cause, peerId, level }): BadLink[] => {
       const peer = alive.find(({ id }) => id === peerId);
-      if (peer === undefined) return [];
+      if (peer?.isActive !== true) return [];
       const silentMs = observer.heardMs + level * SILENT_MS;
-      const wasAliveMeanwhile = peer.heardMs < silentMs - SILENT_MS / 2;
-      if (cause === 'no-connection' && !wasAliveMeanwhile) return [];
+      // The silence that a fenced broker reports is that of the outage which has just ended.
+      const wereBothAlive = observer.isActive && peer.heardMs < silentMs - SILENT_MS / 2;
+      if (cause === 'no-connection' && !wereBothAlive) return [];
       return [{ ends: [observer.id, peerId], cause }];
     }),
   );
@@ -97,7 +96,7 @@ function badLinks(brokers: readonly BrokerView[]): BadLink[] {
 /** The broker with bad links to the most others. */
 function commonEnd(
   links: readonly BadLink[],
-  { isSick, controllerId }: Preferences,
+  { isOut, controllerId }: Preferences,
 ): Suspect | undefined {
   const [first] = [...new Set(links.flatMap(({ ends }) => ends))]
     .map((id) => {
@@ -108,7 +107,7 @@ function commonEnd(
     .sort(
       (a, b) =>
         b.peers.length - a.peers.length ||
-        Number(isSick(b.id)) - Number(isSick(a.id)) ||
+        Number(isOut(b.id)) - Number(isOut(a.id)) ||
         Number(a.id === controllerId) - Number(b.id === controllerId) ||
         b.id - a.id,
     );

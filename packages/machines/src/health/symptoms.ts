@@ -1,7 +1,7 @@
 /** The ways in which a running broker can be sick. The names are in messages, metrics and logs. */
 
 const causes = {
-  'no-connection': 'has no working connection to other brokers',
+  'no-connection': 'does not exchange requests with other brokers',
   'no-controller': 'runs, but has lost its contact with the controller',
   'no-descriptors': 'has no free file descriptors for new clients',
   'slow-disk': 'has a slow or hanging disk',
@@ -23,7 +23,13 @@ export interface Symptom {
   readonly level: number;
 }
 
-/** A later release may name further causes. */
+/** A later release may send further causes. */
+export function withKnownCauses<Sent extends { readonly cause: string }>(
+  all: readonly Sent[],
+): (Sent & { readonly cause: Cause })[] {
+  return all.filter((each): each is Sent & { readonly cause: Cause } => isCause(each.cause));
+}
+
 export function isCause(text: string): text is Cause {
   return Object.hasOwn(causes, text);
 }

@@ -39,30 +39,45 @@ export class Verdicts {
     return this.#sick.size > 0 || this.#suspectedSinceMs.size > 0;
   }
 
+  /** Takes over the verdicts of the last controller. Without new symptoms they end as any other. */
+  inherit(verdicts: readonly Verdict[], nowMs: number): void {
+    for (const { isAvoided: _, ...suspect } of verdicts) {
+      if (!this.#sick.has(suspect.brokerId))
+        this.#sick.set(suspect.brokerId, { suspect, lastSuspectedMs: nowMs, cureMs: CURE_MS });
+    }
+  }
+
   judge(brokers: readonly BrokerView[], nowMs: number): Verdict[] {
     const isSick = (id: number): boolean => this.#sick.has(id);
-    const suspects = suspectsAmong(brokers, { isSick, controllerId: this.#controllerId });
+    const isActive = (id: number): boolean =>
+      brokers.some((each) => each.id === id && each.isActive);
+    const isOut = (id: number): boolean => isSick(id) || !isActive(id);
+    const suspects = suspectsAmong(brokers, { isOut, controllerId: this.#controllerId });
     const suspected = new Set(suspects.map(({ brokerId }) => brokerId));
     for (const id of this.#suspectedSinceMs.keys())
       if (!suspected.has(id)) this.#suspectedSinceMs.delete(id);
-    for (const suspect of suspects) this.#suspect(suspect, nowMs);
+    for (const suspect of suspects) {
+      const confirmMs = suspect.peerId === NO_PEER ? CONFIRM_MS : CONFIRM_LINK_MS;
+      // Nothing has to move for a fenced broker, and it should not come back for a moment.
+      this.#suspect(suspect, isActive(suspect.brokerId) ? confirmMs : 0, nowMs);
+    }
 
     const isMinority = (): boolean => {
-      const counted = brokers.filter(({ id, isActive }) => isActive || isSick(id));
+      const counted = brokers.filter(({ id }) => isActive(id) || isSick(id));
       return this.#sick.size < counted.length / 2;
     };
     for (const [id, found] of this.#sick) {
       if (suspected.has(id)) continue;
       // One that has no symptoms any more makes way at once if the cluster needs it.
-      const isNeeded = !isMinority() && brokers.some((each) => each.id === id && each.isActive);
+      const isNeeded = !isMinority() && isActive(id);
       if (isNeeded || nowMs - found.lastSuspectedMs >= found.cureMs) this.#cure(id, found);
     }
     const isAvoided = isMinority();
     return Array.from(this.#sick.values(), ({ suspect }) => ({ ...suspect, isAvoided }));
   }
 
-  #suspect(suspect: Suspect, nowMs: number): void {
-    const { brokerId, peerId } = suspect;
+  #suspect(suspect: Suspect, confirmMs: number, nowMs: number): void {
+    const { brokerId } = suspect;
     const known = this.#sick.get(brokerId);
     if (known !== undefined) {
       // To the others, a broker that stands still for seconds looks like a bad link.
@@ -73,7 +88,7 @@ export class Verdicts {
     }
     const sinceMs = this.#suspectedSinceMs.get(brokerId) ?? nowMs;
     this.#suspectedSinceMs.set(brokerId, sinceMs);
-    if (nowMs - sinceMs < (peerId === NO_PEER ? CONFIRM_MS : CONFIRM_LINK_MS)) return;
+    if (nowMs - sinceMs < confirmMs) return;
     const before = this.#cured.get(brokerId);
     const isRelapse = before !== undefined && nowMs - before.lastSuspectedMs < 2 * CURE_MS_MAX;
     const cureMs = isRelapse ? Math.min(2 * before.cureMs, CURE_MS_MAX) : CURE_MS;

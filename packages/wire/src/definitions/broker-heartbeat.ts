@@ -18,6 +18,8 @@ import {
   uuid,
 } from '../codec/schema.ts';
 
+const sickBroker = { brokerId: int32(), cause: string(), peerId: int32(), isAvoided: bool() };
+
 const request = message(
   'BrokerHeartbeatRequest',
   { apiKey: 63, type: 'request', versions: '0-2', flexible: '0+', listeners: ['controller'] },
@@ -48,6 +50,8 @@ const request = message(
       default: null,
       tag: 7701,
     }),
+    // Odradek's own: those of the last response, from which a new controller goes on.
+    sickBrokers: nullable(array(sickBroker), { default: null, tag: 7702 }),
   },
 );
 export type BrokerHeartbeatRequest = Decoded<typeof request>;
@@ -61,11 +65,8 @@ const response = message(
     isCaughtUp: bool(),
     isFenced: bool({ default: true }),
     shouldShutDown: bool(),
-    // Odradek's own. `null` if the controller does not judge the health of brokers, or not yet.
-    sickBrokers: nullable(
-      array({ brokerId: int32(), cause: string(), peerId: int32(), isAvoided: bool() }),
-      { default: null, tag: 7700 },
-    ),
+    // Odradek's own: the brokers that run, but are sick.
+    sickBrokers: nullable(array(sickBroker), { default: null, tag: 7700 }),
   },
 );
 
