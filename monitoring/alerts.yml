@@ -2,7 +2,7 @@ groups:
   - name: odradek
     rules:
       - alert: KafkaBrokerDown
-        expr: "max by (job) (kafka_controller_kafkacontroller_fencedbrokercount and on (job, instance) kafka_controller_kafkacontroller_activecontrollercount == 1) > 0"
+        expr: "max by (job) (kafka_controller_kafkacontroller_fencedbrokercount and on (job, instance) kafka_controller_kafkacontroller_activecontrollercount == 1) > 0 unless on (job) odradek_broker_sick{cause=\"no-controller\"}"
         for: 1m
         labels:
           severity: critical

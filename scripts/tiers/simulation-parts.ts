@@ -18,6 +18,7 @@ const proofFlags: Readonly<Record<string, readonly string[]>> = {
   backup: inClusters('backup-restore'),
   links: inClusters('cluster-links'),
   'sized-disks': ['--workload', 'sized-disks'],
+  'sick-node': ['--workload', 'sick-node'],
 };
 
 export const simulationParts: readonly Part[] = [
@@ -25,6 +26,7 @@ export const simulationParts: readonly Part[] = [
   // With a seed for each workload.
   simulation('past-failures', ['--found', '--once']),
   simulation('first-links', [...inClusters('cluster-links'), ...seeds(1, 2), '--once']),
+  simulation('first-sicknesses', ['--workload', 'sick-node', ...seeds(1, 12), '--once']),
 ];
 
 export function simulationProofs(seed: number): Part[] {

@@ -88,6 +88,11 @@ const faults: Readonly<Record<string, Series>> = {
     odradek_quorum_absent_voters: 1,
     [`${REPLICAS}_underreplicatedpartitions`]: 1,
   },
+  BrokerSick: {
+    'odradek_broker_sick{broker="2",cause="no-controller"}': 1,
+    [`${CONTROLLER}_fencedbrokercount`]: 1,
+    [`${REPLICAS}_underreplicatedpartitions`]: 1,
+  },
   BrokerUnreachable: { up: 0 },
   NoController: { [`${CONTROLLER}_activecontrollercount`]: 0 },
   VoterAbsent: { odradek_quorum_absent_voters: 1 },

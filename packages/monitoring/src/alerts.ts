@@ -61,7 +61,7 @@ const viewLeavesOut = (what: string): string =>
 const alerts: readonly Alert[] = [
   {
     problem: 'BrokerDown',
-    expr: brokerDown,
+    expr: `${brokerDown} unless on (job) odradek_broker_sick{cause="no-controller"}`,
     for: '1m',
     summary: '$value brokers of $job are down',
   },
