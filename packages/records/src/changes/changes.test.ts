@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { builderOf } from '../columns/builder.ts';
-import type { Draft } from '../formats/draft.ts';
+import { type Draft, mergedAll, type StructDraft } from '../formats/draft.ts';
 import { draftsOf } from '../formats/schema-drafts.ts';
 import { read, schemaOf, shapeOf } from '../formats/testing/decoding.ts';
 import { typeText } from '../model/types.ts';
@@ -297,4 +297,27 @@ test('a field that is renamed and then dropped is lost, although a new one has i
   const seenFrom = (index: number) =>
     summaryOf(drafts[index]!, asSeenFrom(drafts[index]!, drafts, drafts[3]!));
   assert.deepEqual([seenFrom(0), seenFrom(2)], [['remove a'], ['remove b']]);
+});
+
+test('a number of Protobuf that was out of use, or has other bytes, belongs to a new field', async () => {
+  const draftsWith = async (...versions: string[]): Promise<Draft[]> => {
+    const texts = versions.map((more) => `syntax = "proto3"; message Row { int32 a = 1; ${more} }`);
+    const schemas = await Promise.all(texts.map((text) => schemaOf('PROTOBUF', text)));
+    return schemas.flatMap((schema) => draftsOf(schema, new Set()));
+  };
+  const [b, c] = ['int32 b = 2;', 'int32 c = 2;'];
+  for (const [versions, columns, changes] of [
+    [[b, c], 'a,c', 'rename b to c'],
+    [[b, 'int64 c = 2;'], 'a,c', 'rename b to c,widen b'],
+    [[b, '', b], 'a,b', ''],
+    [[b, '', c], 'a,b,c', 'remove b,add c'],
+    [[b, '', c, b], 'a,b,c', ''],
+    [[b, 'string c = 2;'], 'a,b,c', 'remove b,add c'],
+  ] as const) {
+    const drafts = await draftsWith(...versions);
+    const { fields } = mergedAll(drafts) as StructDraft;
+    assert.equal(String(fields.map(({ names }) => names[0])), columns);
+    const seen = asSeenFrom(drafts[0]!, drafts, drafts.at(-1)!);
+    assert.equal(String(summaryOf(drafts[0]!, seen)), changes);
+  }
 });

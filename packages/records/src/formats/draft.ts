@@ -257,9 +257,12 @@ export function withFormerNames(writer: Draft, known: Draft): Draft {
   const fields = writer.fields.flatMap((field) => {
     if (isTaken(field.names[0])) return [];
     const same = known.fields.find(({ names, isGone }) => !isGone && names[0] === field.names[0]);
-    return same
-      ? { ...field, names: same.names, type: withFormerNames(field.type, same.type) }
-      : field;
+    if (same === undefined) return field;
+    // The reader may know the number as that of a field which has gone since.
+    const { number, ...unnumbered } = field;
+    const isReused = known.fields.some((each) => each.isGone && each.number === number);
+    const type = withFormerNames(field.type, same.type);
+    return { ...(isReused ? unnumbered : field), names: same.names, type };
   });
   return { ...writer, fields };
 }

@@ -1,6 +1,8 @@
 /** Which field of a newer schema is which of an older one. */
 import type { Draft, DraftField, StructDraft } from './draft.ts';
 
+const numericKinds = ['boolean', 'integer', 'bigint', 'ubigint', 'hugeint', 'float', 'double'];
+
 /** Whether the struct is a change event, whose fields `before` and `after` are rows of a captured table. */
 export function isChangeEvent({ fields }: StructDraft): boolean {
   return ['op', 'after'].every((name) => fields.some(({ names }) => names[0] === name));
@@ -37,11 +39,12 @@ export function matchFields(
   );
   const hasNumbers = older.name === newer.name && !isRenumbered(older, newer);
   const oldNames = new Set(older.fields.map(({ names }) => names[0]));
-  const byMark = older.fields.map(({ number, names: [name] }) => {
+  const byMark = older.fields.map((old) => {
+    const [number, name] = [old.number, old.names[0]];
     const isIt = (field: DraftField): boolean =>
       number === undefined
         ? hasNames && field.names.includes(name, 1) && !oldNames.has(field.names[0])
-        : hasNumbers && field.number === number;
+        : hasNumbers && field.number === number && !isNumberReused(older, old, field);
     return take(marked.find((field) => isIt(field) && left.has(field.names[0])));
   });
   const byName = older.fields.map(({ names }, index) => byMark[index] ?? take(left.get(names[0])));
@@ -51,6 +54,22 @@ export function matchFields(
     return byName[index] ?? (hasNames ? take(left.values().find(isRenamed)) : undefined);
   });
   return isRow ? withRenamedColumns(older, newer, matches) : matches;
+}
+
+/**
+ * For two fields with one number. Another name is a rename, unless a version in between has lacked the
+ * number, the name is that of an earlier field with it, or one field cannot read the other's bytes.
+ */
+function isNumberReused({ fields }: StructDraft, old: DraftField, field: DraftField): boolean {
+  const hasName = ({ names }: DraftField): boolean => names.includes(field.names[0]);
+  if (hasName(old)) return false;
+  const isEarlier = fields.some((each) => each.number === field.number && hasName(each));
+  return old.isGone === true || isEarlier || isNumeric(old) !== isNumeric(field);
+}
+
+function isNumeric({ type, symbols }: DraftField): boolean {
+  const { kind } = type.kind === 'list' ? type.items : type;
+  return symbols !== undefined || numericKinds.includes(kind);
 }
 
 /** Whether a field has got the number of another, as in a message that is generated from a table. */
