@@ -8,6 +8,7 @@ export {
   missingAmong,
   type NeededFields,
 } from './changes/following.ts';
+export type { KeyEnum } from './changes/key-enums.ts';
 export { TOMBSTONES_KEPT_MS, tombstoneLifeMsOf } from './changes/key-forms.ts';
 export {
   type Builder,

@@ -90,6 +90,11 @@ export class Session {
           'rows-in-doubt',
           `the keys of ${options.topic} have the schemas ${some(names)}, and those with equal values replace each other's rows. Unless the values are unique among all of them, give each its own topic or add a field to the key`,
         ),
+      onAmbiguousEnum: (field, name) =>
+        options.host.onIncident(
+          'rows-in-doubt',
+          `${name} has stood for several numbers of the enum in the field ${field} of the keys of ${options.topic}. The table compares names, so keys may have two rows or share one. To compare numbers, declare _key with CREATE TABLE, with that field as INTEGER, and write to a new table`,
+        ),
     });
   }
 

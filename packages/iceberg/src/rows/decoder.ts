@@ -10,6 +10,7 @@ import type { Mode } from '../table/progress.ts';
 import type { Table } from '../table/table.ts';
 import type { Retyping } from '../upkeep/retype.ts';
 import { Action, type BadRecord, type Batch } from './batch.ts';
+import { textFieldAt } from './key-synonyms.ts';
 import { isRecordColumn, isWithin, pathTo, recordColumns, VALUE } from './names.ts';
 import { type Reading, RecordReader } from './record-reader.ts';
 import {
@@ -31,6 +32,8 @@ interface DecoderParts {
   retype(retyping: Retyping, fields: readonly Field[], isGuess: boolean): Promise<boolean>;
   /** Only the fields of a key are stored, so keys of these schemas can replace each other's rows. */
   onMixedKeys(names: readonly string[]): void;
+  /** This name has stood for several values of the enum in that field of the keys. */
+  onAmbiguousEnum(field: string, name: string): void;
 }
 
 const TYPE_ADVICE =
@@ -43,6 +46,7 @@ export class Decoder {
   /** Each attempt may read the whole table. */
   readonly #refusedRetypings = new Set<string>();
   readonly #keyKinds: KeyKinds;
+  readonly #ambiguousIds = new Set<number>();
   #found: Found | undefined;
   #reader: RecordReader | undefined;
 
@@ -57,6 +61,7 @@ export class Decoder {
     const { mayEvolve, mode } = this.#parts;
     const mixed = mode === 'append' ? undefined : await this.#keyKinds.newlyMixed();
     if (mixed !== undefined) this.#parts.onMixedKeys(mixed);
+    if (mode !== 'append') this.#reportAmbiguousEnums();
     // Without one of its fields, a key would replace the rows of others.
     const missing = reading.newFields.filter(
       (path) => mayEvolve || (mode !== 'append' && isWithin(path, recordColumns.key)),
@@ -75,6 +80,18 @@ export class Decoder {
     const half = records.length >> 1;
     yield* this.batchesOf(records.slice(0, half), partition);
     yield* this.batchesOf(records.slice(half), partition);
+  }
+
+  /** Once for each column. */
+  #reportAmbiguousEnums(): void {
+    for (const { path, ambiguousName } of this.#found?.keyEnums ?? []) {
+      if (ambiguousName === undefined) continue;
+      const key = this.#reader?.schema.fields.find(({ name }) => name === recordColumns.key);
+      const field = textFieldAt(key, path);
+      if (field === undefined || this.#ambiguousIds.has(field.id)) continue;
+      this.#ambiguousIds.add(field.id);
+      this.#parts.onAmbiguousEnum(field.name, ambiguousName);
+    }
   }
 
   /** Each round ends with a change of the schema, or is the last. */
@@ -213,5 +230,6 @@ function withKnownIds(found: Found, before: Found | undefined): Found {
     ...found[part],
     hasSchemaIds: found[part].hasSchemaIds || before?.[part].hasSchemaIds === true,
   });
-  return { ...found, key: partOf('key'), value: partOf('value') };
+  const keyEnums = found.key.schemas === undefined ? before?.keyEnums : found.keyEnums;
+  return { ...found, key: partOf('key'), value: partOf('value'), keyEnums };
 }

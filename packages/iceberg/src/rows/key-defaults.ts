@@ -17,7 +17,7 @@ export type KeyDefaults = ReadonlyMap<number, Buffer>;
 export function keyDefaultsOf(key: Field, type: SqlType, hints: Hints | undefined): KeyDefaults {
   if (type.kind !== 'struct') return new Map();
   const builder = builderOf(type);
-  fromJsonText(builder, hints)(defaultsJson(hints));
+  fromJsonText(builder, hints)(defaultsJson(type, hints));
   const fields = [key];
   const { rows } = shred({ fields, layout: layoutOfFields(fields) }, [builder.take()], []);
   const leaves = rows.leaves.filter(({ size, column }) => size > 0 && column.repetitionMax === 0);
@@ -53,10 +53,15 @@ export function demandComparableKeys(
     );
 }
 
-function defaultsJson(hints: Hints = []): string {
-  const members = hints.flatMap(({ names, default: given, inner }) => {
-    const json =
-      given === undefined || given.isNullable ? inner && defaultsJson(inner) : given.json;
+function defaultsJson(parent: SqlType | undefined, hints: Hints = []): string {
+  const fields = parent?.kind === 'struct' ? parent.fields : [];
+  const members = hints.flatMap(({ column, names, default: given, inner }) => {
+    const type = fields.find(({ name }) => name === column)?.type;
+    let json =
+      given === undefined || given.isNullable ? inner && defaultsJson(type, inner) : given.json;
+    // A column that is declared as an integer has the numbers of a Protobuf enum, whose default is 0.
+    if ((type?.kind === 'integer' || type?.kind === 'bigint') && /^"[a-z_]/i.test(json ?? ''))
+      json = '0';
     return json === undefined ? [] : `${JSON.stringify(names[0])}:${json}`;
   });
   return `{${members.join()}}`;

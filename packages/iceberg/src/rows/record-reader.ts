@@ -18,9 +18,10 @@ import { sourceOf } from '../format/origin.ts';
 import { childrenOf, type Field, type Schema } from '../format/schema.ts';
 import { type Layout, layoutOfFields } from '../parquet/layout.ts';
 import type { Mode } from '../table/progress.ts';
-import { Action, type BadRecord, type Batch } from './batch.ts';
+import { Action, type BadRecord, type Batch, type KeyRules, noKeyRules } from './batch.ts';
 import { hintsFor, hintsWithin } from './field-names.ts';
-import { type KeyDefaults, keyDefaultsOf } from './key-defaults.ts';
+import { keyDefaultsOf } from './key-defaults.ts';
+import { keySynonymsOf } from './key-synonyms.ts';
 import { pathTo, recordColumns, VALUE } from './names.ts';
 import { type Fault, isNullAt, shred } from './shredding.ts';
 import { type Found, rowHintsOf } from './topic-columns.ts';
@@ -66,7 +67,7 @@ export class RecordReader {
   /** The fields of the value, with those that wait at the end. */
   readonly #valueColumns: readonly Column[];
   readonly #ownFields: readonly Field[];
-  readonly #keyDefaults: KeyDefaults;
+  readonly #keyRules: KeyRules;
   /** The usual one, and those that the schemas of the records so far declare. */
   readonly #placeholders = new Map([[UNCHANGED, Buffer.from(UNCHANGED)]]);
 
@@ -95,10 +96,13 @@ export class RecordReader {
       : { type: row, hints: inner, hasSchemaIds: true };
     const key = this.#wholeOf(recordColumns.key, found.key);
     const keyField = this.#ownFields.find(({ name }) => name === recordColumns.key);
-    this.#keyDefaults =
+    this.#keyRules =
       key && keyField && mode !== 'append'
-        ? keyDefaultsOf(keyField, key.type, key.hints)
-        : new Map();
+        ? {
+            defaults: keyDefaultsOf(keyField, key.type, key.hints),
+            synonyms: keySynonymsOf(keyField, found.keyEnums),
+          }
+        : noKeyRules;
     this.#builder = new RowBuilder({
       onSchema: {
         key: (writer) => parts.keyKinds.add(writer),
@@ -179,7 +183,7 @@ export class RecordReader {
       ...withValues,
       ...this.#missingParts(decoded),
     ];
-    return { records, rows, actions, bad, keyDefaults: this.#keyDefaults, newFields, withValues };
+    return { records, rows, actions, bad, keyRules: this.#keyRules, newFields, withValues };
   }
 
   /** A text in place of an action says why the record is bad. */

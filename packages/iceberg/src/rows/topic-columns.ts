@@ -89,6 +89,7 @@ export class TopicColumns {
       value: declared.appliedTo(value),
       source: first && carriesSchema(first) ? 'schemas' : shapes.source,
       mayOutliveTombstones: shapes.mayOutliveTombstones,
+      keyEnums: shapes.keyEnums,
       declared,
       isValueBinary: value.type.kind === 'blob',
       hasKeys: records.some((record) => record.hasKey),

@@ -8,7 +8,8 @@ import { integerAt } from '../format/transforms.ts';
 import type { LeafColumn } from '../parquet/layout.ts';
 import type { Leaf } from '../parquet/leaf.ts';
 import type { Rows } from '../parquet/rows.ts';
-import type { KeyDefaults } from '../rows/key-defaults.ts';
+import { type KeyRules, noKeyRules } from '../rows/batch.ts';
+import { withFirstNames } from '../rows/key-synonyms.ts';
 import { recordColumns } from '../rows/names.ts';
 
 export const HASH_WORDS = 4;
@@ -20,7 +21,7 @@ export interface Keys {
   readonly partitions: Int32Array;
   readonly timesMs: Float64Array;
   /** Those with which the hashes were made. */
-  readonly defaults: KeyDefaults;
+  readonly rules: KeyRules;
 }
 
 interface KeyColumns {
@@ -49,9 +50,9 @@ export function isAmong(columns: KeyColumns, { topId }: LeafColumn): boolean {
   return topId === columns.key || topId === columns.partition || topId === columns.time;
 }
 
-export function emptyKeys(count: number, defaults: KeyDefaults = new Map()): Keys {
+export function emptyKeys(count: number, rules = noKeyRules): Keys {
   return {
-    defaults,
+    rules,
     hashes: new Int32Array(HASH_WORDS * count),
     partitions: new Int32Array(count).fill(-1),
     timesMs: new Float64Array(count).fill(-1),
@@ -63,8 +64,11 @@ export function readKeys(rows: Rows, columns: KeyColumns, keys: Keys, first: num
   const hashes = keys.hashes.subarray(HASH_WORDS * first, HASH_WORDS * (first + rows.count));
   for (let at = 0; at < hashes.length; at++) hashes[at] = seeds[at % HASH_WORDS] ?? 0;
   const parts = rows.leaves.filter(({ column }) => column.topId === columns.key);
-  for (const leaf of parts.sort((one, other) => one.column.id - other.column.id))
-    hashLeaf(leaf, rows.count, hashes, keys.defaults.get(leaf.column.id));
+  const { defaults, synonyms } = keys.rules;
+  for (const leaf of parts.sort((one, other) => one.column.id - other.column.id)) {
+    const { id } = leaf.column;
+    hashLeaf(withFirstNames(leaf, synonyms.get(id)), rows.count, hashes, defaults.get(id));
+  }
   for (let at = 0; at < hashes.length; at++) hashes[at] = avalanche(hashes[at] ?? 0);
   for (const [id, numbers, unit] of [
     [columns.partition, keys.partitions, 1],

@@ -8,8 +8,7 @@ import { Content } from '../format/manifests.ts';
 import { currentSchema } from '../format/metadata.ts';
 import { TableFailure } from '../format/table-error.ts';
 import { type Rows, runsOf } from '../parquet/rows.ts';
-import { Action, type Batch } from '../rows/batch.ts';
-import type { KeyDefaults } from '../rows/key-defaults.ts';
+import { Action, type Batch, noKeyRules } from '../rows/batch.ts';
 import { type LiveFile, retainKeys } from '../table/contents.ts';
 import type { Deletes } from '../table/deletes.ts';
 import type { Reached, Truncation } from '../table/progress.ts';
@@ -35,8 +34,8 @@ export class UpsertingWriter implements RowWriter {
   #byteCount = 0;
   #changes = new Changes();
   #truncation: Truncation | undefined;
-  /** A field gets its default with its column, so the hashes of the waiting changes stay right. */
-  #keyDefaults: KeyDefaults = new Map();
+  /** A field gets its default with its column, and a name is known before a row has it, so the hashes of the waiting changes stay right. */
+  #keyRules = noKeyRules;
 
   /** `keys` may come from an earlier writer. */
   constructor(table: Table, deletes: Deletes, bufferBytes: number, keys: Map<string, Keys>) {
@@ -51,10 +50,10 @@ export class UpsertingWriter implements RowWriter {
     return this.#byteCount >= this.#bufferBytes;
   }
 
-  add({ rows, actions, keyDefaults }: Batch): void {
+  add({ rows, actions, keyRules }: Batch): void {
     if (actions.every((action) => action === Action.skip)) return;
-    this.#keyDefaults = keyDefaults;
-    const keys = emptyKeys(rows.count, keyDefaults);
+    this.#keyRules = keyRules;
+    const keys = emptyKeys(rows.count, keyRules);
     readKeys(rows, keyColumnsOf(currentSchema(this.#table.metadata).fields), keys, 0);
     for (let row = 0; row < rows.count; row++) {
       const action = actions[row];
@@ -164,9 +163,9 @@ export class UpsertingWriter implements RowWriter {
 
   async #keysOf(file: LiveFile): Promise<Keys> {
     const known = this.#keys.get(file.path);
-    if (known !== undefined && isDeepStrictEqual(known.defaults, this.#keyDefaults)) return known;
+    if (known !== undefined && isDeepStrictEqual(known.rules, this.#keyRules)) return known;
     const columns = keyColumnsOf(currentSchema(this.#table.metadata).fields);
-    const keys = emptyKeys(file.rowCount, this.#keyDefaults);
+    const keys = emptyKeys(file.rowCount, this.#keyRules);
     let first = 0;
     for await (const rows of this.#table.rowsOf(file, (column) => isAmong(columns, column))) {
       if (rows.layout.columns.some(({ id }) => id < 0))

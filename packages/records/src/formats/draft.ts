@@ -40,11 +40,15 @@ export interface DraftField {
   readonly symbols?: Symbols;
   /** Those that count in place of a writer's own. */
   readonly keptSymbols?: Symbols | undefined;
+  /** What numbers are called in some of the merged schemas, besides their first names. */
+  readonly synonyms?: readonly Synonym[];
   /** Set if the newest of the merged schemas lacks it. */
   readonly isGone?: boolean;
   /** From the oldest of the merged schemas that has it. */
   readonly first?: { readonly name: string; readonly default: FieldDefault | undefined };
 }
+
+type Synonym = readonly [number: number, name: string];
 
 /** What a reader that outlives its sample needs to follow later schemas. Views store it. */
 export interface KnownSchemas {
@@ -209,11 +213,23 @@ function mergedStructs(older: StructDraft, newer: StructDraft, isRow: boolean): 
       first,
       default: fallback,
       isGone: false,
-      ...(field.symbols && { symbols: { ...field.symbols, ...old.symbols } }),
+      ...(field.symbols && mergedSymbols(old, field.symbols)),
     };
   });
   const added = newer.fields.filter((field) => !matches.includes(field));
   return { ...older, ...newer, fields: [...fields, ...added] };
+}
+
+/** A writer whose enum lacks a number gives its digits in place of a name. */
+function mergedSymbols(old: DraftField, newer: Symbols): Pick<DraftField, 'symbols' | 'synonyms'> {
+  const symbols = { ...newer, ...old.symbols };
+  const added = Object.entries(symbols).flatMap(([number, first]) =>
+    [old.symbols ?? newer, newer]
+      .map((each): Synonym => [Number(number), each[Number(number)] ?? number])
+      .filter(([, name]) => name !== first),
+  );
+  const all = new Map([...(old.synonyms ?? []), ...added].map((each) => [String(each), each]));
+  return { symbols, ...(all.size > 0 && { synonyms: [...all.values()] }) };
 }
 
 export function firstOf(field: DraftField): NonNullable<DraftField['first']> {

@@ -124,7 +124,7 @@ function isEnvelope(envelopes: Envelopes, payload: Buffer): boolean {
 }
 
 /** The oldest first. */
-function schemaDrafts({ versions, samples, present }: Evidence): Draft[] {
+export function schemaDrafts({ versions, samples, present }: Evidence): Draft[] {
   const texts = new Set(versions.map(({ text }) => text));
   const writers = new Set(samples.flatMap(({ writer }) => writer ?? []));
   const schemas = [...[...writers].filter(({ text }) => !texts.has(text)), ...versions];

@@ -1,4 +1,5 @@
 /** What the keys and values of a topic are, as one reader sees them. */
+import type { KeyEnum } from '../changes/key-enums.ts';
 import type { Shape } from '../formats/shape.ts';
 
 export interface Shapes {
@@ -7,6 +8,7 @@ export interface Shapes {
   readonly value: PartShape;
   /** Set if records may outlive their tombstones, since compaction takes two forms of a key for two keys. */
   readonly mayOutliveTombstones?: boolean | undefined;
+  readonly keyEnums?: readonly KeyEnum[] | undefined;
   /** Of the columns that are not declared. */
   readonly source: 'schemas' | 'records';
 }

@@ -2,9 +2,11 @@
 import type { RegistryClient } from '@odradek/client/schema-registry';
 import type { ParsedSchema } from '@odradek/schemas';
 import type { RecordView } from '@odradek/wire/records';
+import { changedEnumsOf } from '../changes/key-enums.ts';
 import { hasKeyInSeveralForms, usesSeveralVersions } from '../changes/key-forms.ts';
 import { changedColumns } from '../formats/change-events.ts';
-import { type Evidence, keyShape, type Shape, valueShape } from '../formats/shape.ts';
+import { mergedAll } from '../formats/draft.ts';
+import { type Evidence, keyShape, type Shape, schemaDrafts, valueShape } from '../formats/shape.ts';
 import type { Column } from '../model/types.ts';
 import type { PartShape, Shapes } from '../scan/shapes.ts';
 import type { RecordPart } from '../scan/writers.ts';
@@ -52,6 +54,7 @@ export async function shapesOf(
     // A source of change events may use a later version only for keys that the earlier one cannot hold.
     mayOutliveTombstones:
       isKeyChanged && ((!isCaptured && usesSeveralVersions(keys)) || hasKeyInSeveralForms(keys)),
+    keyEnums: changedEnumsOf(mergedAll(schemaDrafts(keys))),
     value: partShape({ ...foundValue, type: declaredValueType(foundValue, columns) }, values),
     source: hasSchemas(values) ? 'schemas' : 'records',
   };
