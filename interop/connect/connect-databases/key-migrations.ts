@@ -51,6 +51,9 @@ export async function checkKeyMigrations(score: Score): Promise<void> {
       `postgresql: a widened key keeps its bytes in ${format}, and the JDBC sink follows it`,
       () => keepsBytes(scene, `wide_${format}`, converter),
     );
+  await score.check('postgresql: a key that USING has computed is in the status', () =>
+    reportsNewValues(scene),
+  );
   await score.check('postgresql: the advice for a renamed key repairs latest() and a view', () =>
     followsAdvice(scene),
   );
@@ -81,7 +84,34 @@ async function keepsBytes(scene: Scene, table: string, converter: Properties): P
     else if (kept.delete(bytes) && ++tombstones === 2) break;
   }
   assert.equal(kept.size, 2);
-  assert.deepEqual(await problemsOf(scene, table), []);
+  await acknowledgeRewrite(scene, table);
+}
+
+async function reportsNewValues(scene: Scene): Promise<void> {
+  const topic = await startCapture(scene, 'computed_key', {});
+  const hasRows = (count: number) =>
+    eventually(async () => {
+      const text = `SELECT a FROM latest("${topic}")`;
+      assert.equal((await scene.sql.query(text, [], { onWarning: () => undefined })).length, count);
+    });
+  await hasRows(3);
+  await scene.server.sql('ALTER TABLE computed_key ALTER id TYPE bigint USING id + 100');
+  await hasRows(6);
+  await acknowledgeRewrite(scene, 'computed_key');
+}
+
+async function acknowledgeRewrite(scene: Scene, table: string): Promise<void> {
+  const code = 'capture.keys-rewritten';
+  const hasCodes = (codes: readonly string[]) =>
+    eventually(async () =>
+      assert.deepEqual(
+        (await problemsOf(scene, table)).map((each) => each.code),
+        codes,
+      ),
+    );
+  await hasCodes([code]);
+  await askWorker(scene.url, `POST /connectors/${table}/problems/acknowledge`, { body: { code } });
+  await hasCodes([]);
 }
 
 async function followsAdvice(scene: Scene): Promise<void> {

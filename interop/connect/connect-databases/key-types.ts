@@ -41,6 +41,7 @@ export const keyTypeChecks: Checks<SqlServer> = {
     const tombstone = records.find(({ value }) => value === null);
     assert.equal(JSON.stringify(tombstone?.keySchema), JSON.stringify(read?.keySchema));
     assert.equal(records.at(-1)?.keySchema?.fields?.[0]?.schema.type, 'int64');
+    source.problems.delete('capture.keys-rewritten public.wider_key');
     assert.deepEqual([...source.problems], []);
   },
 };

@@ -83,8 +83,12 @@ export class MigrationHistory implements History {
       await this.#compareTables();
       const statuses = await this.#statuses();
       assert.deepEqual(new Set(statuses.map(({ state }) => state)), new Set(['RUNNING']));
+      // PostgreSQL does not tell that a widening has kept the values of a key.
+      const isWidened = this.#migrations.includes('ALTER id TYPE bigint');
       assert.deepEqual(
-        statuses.flatMap(({ problems = [] }) => problems),
+        statuses
+          .flatMap(({ problems = [] }) => problems)
+          .filter(({ code }) => !isWidened || code !== 'capture.keys-rewritten'),
         [],
       );
     };

@@ -4,8 +4,7 @@ import type { CaptureTask } from './change-log.ts';
 import type { HiddenColumns } from './hidden-columns.ts';
 import { reportLosses } from './losses.ts';
 import { reportPlaceholdersOf } from './placeholder.ts';
-import { surplusRows } from './problems.ts';
-import { reportSurplus, type SnapshotRequest } from './remedies.ts';
+import { clearSurplus, reportSurplus, type SnapshotRequest } from './remedies.ts';
 import type { SetAsideTables } from './set-aside.ts';
 import type { Change, Row, TableEvents } from './table-events.ts';
 import type { TableStates } from './table-states.ts';
@@ -91,7 +90,7 @@ export class Feed {
   }
 
   #noteTruncated(table: string, { isSent }: { readonly isSent: boolean }): void {
-    if (isSent) this.#task.setProblem(surplusRows(table), undefined);
+    if (isSent) clearSurplus(this.#task, table);
     else
       reportSurplus(this.#task, table, `${table} was truncated, and skipped.operations hides that`);
   }

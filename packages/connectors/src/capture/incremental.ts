@@ -14,9 +14,8 @@ import {
   signalFailed,
   snapshotNeeded,
   snapshotWaits,
-  surplusRows,
 } from './problems.ts';
-import { reportSurplus, type SnapshotRequest } from './remedies.ts';
+import { clearSurplus, reportSurplus, type SnapshotRequest } from './remedies.ts';
 import type { Scope } from './scope.ts';
 import type { SetAsideTables } from './set-aside.ts';
 
@@ -222,7 +221,7 @@ export class IncrementalSnapshots {
     if (condition === undefined) task.setProblem(snapshotNeeded(table), undefined);
     if (request.isAsked === true) task.setProblem(placeholderSent(table), undefined);
     const records = empties === true ? [...events.changed({ op: 't' }, source)] : [];
-    if (records.length > 0) task.setProblem(surplusRows(table), undefined);
+    if (records.length > 0) clearSurplus(task, table);
     else if (events.hasKeyAmong(newColumns))
       reportSurplus(task, table, `a key column of ${table} was renamed or replaced`);
     else if (!events.hasKey && request.isFirst !== true)

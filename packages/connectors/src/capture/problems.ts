@@ -12,6 +12,16 @@ export const surplusRows = problemKind({
     "For a JDBC sink, delete the rows that odradek connect verify names. For other readers, stop the connector and the topic's sinks, delete the table's topic and create it again, resume them, run odradek connect snapshot for the table, and build views, Iceberg tables and other copies again. Then acknowledge this problem.",
 });
 
+export const keysRewritten = problemKind({
+  code: 'capture.keys-rewritten',
+  severity: 'data-in-doubt',
+  subject: 'table',
+  meaning:
+    'PostgreSQL has rewritten a key column, and does not tell whether its values have changed. If they have, the topic and its copies also have the rows under their former keys. A truncate event of the table ends this problem.',
+  advice:
+    'If the migration has only changed the type, acknowledge this problem. If a USING clause has computed other values, first follow the advice of capture.surplus-rows.',
+});
+
 export const snapshotNeeded = problemKind({
   code: 'capture.snapshot-needed',
   severity: 'data-in-doubt',

@@ -3,6 +3,7 @@ import { isStruct } from '@odradek/connect';
 import type { CaptureTask } from './change-log.ts';
 import { isIncluded } from './filters.ts';
 import {
+  keysRewritten,
   logGap,
   outboxGap,
   repeatedRows,
@@ -141,6 +142,12 @@ export function reportSurplus(
   task.setProblem(surplusRows(table), `${cause}, so copies may have rows that ${table} has not`);
 }
 
+/** After a truncate event, no copy has earlier rows. */
+export function clearSurplus(task: Pick<CaptureTask, 'setProblem'>, table: string): void {
+  task.setProblem(surplusRows(table), undefined);
+  task.setProblem(keysRewritten(table), undefined);
+}
+
 /** For a gap in the log, which a new snapshot of all tables follows. */
 export function reportLostChanges(task: CaptureTask, cause: string): void {
   const effect = isOutbox(task)
@@ -163,7 +170,7 @@ export function watchUsedTopics(task: CaptureTask): void {
 }
 
 /** Its rows are events, which a snapshot would publish again. */
-function isOutbox({ properties }: CaptureTask): boolean {
+export function isOutbox({ properties }: CaptureTask): boolean {
   return Object.values(properties).some((value) => /(^|\.)EventRouter$/.test(value.trim()));
 }
 

@@ -8,6 +8,7 @@ import type { Position } from '@odradek/connect';
 import type { CapturedTable, CaptureTask, ChangeLog, Observation } from './change-log.ts';
 import { tableFilterOf, tableLists } from './filters.ts';
 import { reportGaps } from './gaps.ts';
+import { reportKeyColumns } from './key-columns.ts';
 import { clearUnwantedPlaceholders } from './placeholder.ts';
 import { shortHash, TABLE_HASH_CHARS } from './released-names.ts';
 import { migrateReleased } from './released-state.ts';
@@ -144,6 +145,7 @@ export class Scope {
   #remember(table: string, model: TableModel, { logEnd }: Observation): void {
     const { states } = this.#log;
     const before = states.get(table)?.model;
+    reportKeyColumns(this.#task, table, states.get(table) ?? {}, model);
     const learned = before === undefined && { learnedAt: logEnd };
     states.update(table, { presence: 'present', model: remembered(before, model), ...learned });
   }

@@ -17,6 +17,7 @@ import type { Feed } from './feed.ts';
 import { capture } from './phases.ts';
 import { captureSettings, resolved } from './settings.ts';
 import { type Change, TableEvents } from './table-events.ts';
+import type { ColumnModel, TableModel } from './table-model.ts';
 import { TableStates } from './table-states.ts';
 
 const LONGEST_PAUSE_MS = 600_000;
@@ -29,6 +30,7 @@ class Database {
   readonly log: { table: string; change: Change; version: number }[] = [];
   listed: readonly Table[] = ['db.a', 'db.b'];
   key = ['id'];
+  model: Partial<TableModel> = {};
   version = 0;
   /** The position of the last reader. */
   readCount = 0;
@@ -49,7 +51,8 @@ class Database {
       source: { version: this.version },
       batches: [{ rows }],
     });
-    const modelOf = (id: string) => [id, { id, columns: [], key: this.key }] as const;
+    const modelOf = (id: string) =>
+      [id, { id, columns: [], key: this.key, ...this.model }] as const;
     const log = {
       spaceKind: 'schema',
       states: new TableStates(task),
@@ -121,6 +124,15 @@ class Worker {
         this.#stored.set(partition, offset);
     this.#reached.clear();
     this.#batches = this.#start();
+  }
+
+  /** Leaves the stored states as release 0.4.0 had them. */
+  forgetKeySchemas(): void {
+    for (const [partition, { state, ...rest }] of this.#stored) {
+      if (state === undefined) continue;
+      const earlier = JSON.stringify({ ...JSON.parse(String(state)), keys: undefined });
+      this.#stored.set(partition, { ...rest, state: earlier });
+    }
   }
 
   #start(): AsyncGenerator<readonly SourceRecord[]> {
@@ -229,4 +241,32 @@ test('a table that leaves the lists while it is set aside needs a snapshot', asy
   await worker.restart('whole');
   await worker.poll(5);
   assert.deepEqual([...worker.problems.keys()], ['capture.snapshot-needed db.a']);
+});
+
+test('a change of a key column that may give rows other keys is in the status', async () => {
+  const [rewritten, surplus] = ['capture.keys-rewritten db.a', 'capture.surplus-rows db.a'];
+  const cases: readonly [string, Partial<ColumnModel>, string, string, string][] = [
+    ['id', { version: 'b' }, 'g', rewritten, surplus],
+    ['id', { limits: [19] }, 'f', '', surplus],
+    ['id', { labels: ['new'] }, 'f', '', surplus],
+    ['id', { version: 'b' }, 'f', '', ''],
+    ['id', {}, 'vacuumed', '', ''],
+    ['n', { version: 'b' }, 'g', '', ''],
+  ];
+  const plain = { status: 'logged', type: 'integer', limits: [10], version: 'a' } as const;
+  const before = ['id', 'n'].map((name) => ({ ...plain, id: name, name }));
+  for (const [name, change, file, ...expected] of cases)
+    for (const [index, release] of ['this', 'earlier'].entries()) {
+      const database = new Database();
+      database.listed = ['db.a'];
+      database.model = { file: 'f', columns: before };
+      const worker = new Worker(database);
+      await worker.poll(5);
+      await worker.restart('whole');
+      if (release === 'earlier') worker.forgetKeySchemas();
+      const after = before.map((each) => (each.name === name ? { ...each, ...change } : each));
+      database.model = { file, columns: after };
+      await worker.poll(5);
+      assert.equal([...worker.problems.keys()].join(), expected[index], JSON.stringify(after));
+    }
 });
