@@ -23,6 +23,11 @@ export class PreciseDate extends Date {
     this.#nanos = Number(digits.padEnd(6, '0'));
   }
 
+  /** Whether it has digits below this unit, which is at most a millisecond. */
+  static isFinerThan(value: unknown, unitNanos: number): boolean {
+    return value instanceof PreciseDate && value.#nanos % unitNanos !== 0;
+  }
+
   static nanosOf(date: Date): bigint {
     return BigInt(date.getTime()) * 1_000_000n + BigInt(#nanos in date ? date.#nanos : 0);
   }

@@ -23,6 +23,16 @@ export const replacedUnread = problemKind({
   advice: 'Allow s3:GetObject and s3:ListBucket, so that the sink can check that.',
 });
 
+export const timesCut = problemKind({
+  code: 's3.times-cut',
+  severity: 'data-lost',
+  subject: 'topic',
+  meaning:
+    "Protobuf's timestamps have more digits than the objects keep: microseconds in Parquet, and milliseconds in Avro, JSON and with parquet.time.format=INTEGER.",
+  advice:
+    'If those digits do not matter, acknowledge this problem. Otherwise declare the fields as VARCHAR with CREATE TABLE, copy the topic with CREATE STREAM, and store that stream.',
+});
+
 export const unconditional = problemKind({
   code: 's3.no-conditional-writes',
   severity: 'remark',

@@ -5,6 +5,7 @@ import test, { type TestContext } from 'node:test';
 import { Decimal, type Properties, schemas } from '@odradek/connect';
 import { testSink, testSource } from '@odradek/connect/testing';
 import { eventually } from '@odradek/world/testing';
+import { preciseTimestamp, timestampOf } from '../registry/precise-date.ts';
 import { valuesOf } from '../testing/examples.ts';
 import { mockServer, type Reply } from '../testing/mock-server.ts';
 import { s3Sink } from './sink.ts';
@@ -307,4 +308,25 @@ test('decimals in JSON are in Base64 on request', async (t) => {
     [...objects.values()].map(({ body }) => String(body)),
     ['"AQA="\n'],
   );
+});
+
+test('a timestamp with more digits than its format keeps is reported', async (t) => {
+  const { sink } = await setUp(t);
+  const valueSchema = schemas.struct({ times: { type: 'array', items: preciseTimestamp } });
+  for (const [settings, kept, cut] of [
+    [{ 'format.class': 'ParquetFormat' }, '123456', '123456789'],
+    [{ 'format.class': 'ParquetFormat', 'parquet.time.format': 'INTEGER' }, '123', '123456'],
+    [{ 'format.class': 'AvroFormat' }, '123000', '123456'],
+    [{ 'format.class': 'JsonFormat' }, '123', '123000001'],
+  ] as const) {
+    await using task = await sink(settings);
+    const write = (digits: string) =>
+      task.write([
+        { valueSchema, value: { times: [timestampOf(`2026-03-01T09:30:00.${digits}Z`)] } },
+      ]);
+    await write(kept);
+    assert.doesNotMatch([...task.problems].join(), /times-cut/);
+    await write(cut);
+    assert.match([...task.problems].join(), /s3.times-cut.*such as times/);
+  }
 });

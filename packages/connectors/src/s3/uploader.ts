@@ -15,6 +15,7 @@ import {
 } from '@odradek/connect';
 import { hasContent, type Look, type S3Bucket, StoreError } from '@odradek/object-store/s3';
 import { openBucket } from './bucket.ts';
+import { CutTimes } from './cut-times.ts';
 import type { ObjectFormat, ObjectWriter } from './formats/format.ts';
 import { keyAt, neighboursOf } from './neighbours.ts';
 import { partitioner, timeOf } from './partitioner.ts';
@@ -58,6 +59,7 @@ export class Uploader implements SinkWriter {
   readonly #format: ObjectFormat;
   readonly #bucket: S3Bucket;
   readonly #directoryOf: ReturnType<typeof partitioner>;
+  readonly #cutTimes: CutTimes;
   readonly #pending = new Map<string, Pending>();
   /** The partitions that have passed the objects of earlier runs. */
   readonly #atEnd = new Set<string>();
@@ -66,6 +68,7 @@ export class Uploader implements SinkWriter {
   constructor(task: SinkTask<SinkConfig>, format: ObjectFormat) {
     this.#task = task;
     this.#format = format;
+    this.#cutTimes = new CutTimes(task);
     this.#bucket = openBucket(task);
     this.#directoryOf = partitioner(task.config);
   }
@@ -141,6 +144,7 @@ export class Uploader implements SinkWriter {
     const known = pending.objects.get(directory);
     const object = known ?? this.#newObject(directory, record);
     const bytes = object.writer.add(value) + (known === undefined ? OBJECT_BYTES : RECORD_BYTES);
+    this.#cutTimes.note(record);
     pending.objects.set(directory, object);
     pending.lastOffset = origin.offset;
     pending.count++;
