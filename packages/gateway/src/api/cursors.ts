@@ -77,15 +77,16 @@ export async function beginReading(
     throw new HttpError(codes.forbidden, 'A ticket with keys does not allow the format binary.');
   const given = cursor === '' ? [] : parseCursor(cursor);
   const start = parseStart(from);
+  const keys = key.length > 0 ? key : ticket?.keys;
+  const compares = keys?.some((each) => each.startsWith('{')) ? 'values' : 'texts';
   const feeds = topics.map((topic) =>
     shared.feeds.findOrAdd(
       session,
-      [topic, format],
-      () => new Feed(session, topic, format, shared.pages),
+      [topic, format, compares],
+      () => new Feed(session, topic, { format, compares }, shared.pages),
     ),
   );
   await Promise.all(feeds.map(({ ready }) => ready));
-  const keys = key.length > 0 ? key : ticket?.keys;
   const reading = new Reading(feeds, keys);
   return { reading, keys, ...(await reading.begin(given, start)) };
 }

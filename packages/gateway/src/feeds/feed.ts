@@ -5,6 +5,7 @@
  * It ends on any persistent error. Its readers then resume from their cursors, which repeats all checks.
  */
 import { type Consumer, isBrokerError, SpecialTime, type TopicDescription } from '@odradek/client';
+import type { KeyLookup } from '@odradek/records/key-lookup';
 import { HttpError } from '@odradek/rest';
 import { Limiter } from '@odradek/world';
 import type { Pooled } from '../access/pool.ts';
@@ -17,6 +18,12 @@ import { gapOf, type Page, type PageCache, pageOf } from './pages.ts';
 
 /** Called when there is more, or the feed has ended. All listeners get the same map, to share their work. */
 type Listener = (shared: Map<string, unknown>) => void;
+
+interface FeedOptions {
+  readonly format: Format;
+  /** Comparing `values` decodes each key a second time. */
+  readonly compares: 'texts' | 'values';
+}
 
 const POLL_MS = 1000;
 const CHECK_MS = 5000;
@@ -32,8 +39,10 @@ export class Feed implements Pooled {
   /** By partition, the offset up to which there is something to read. */
   ends: number[] = [];
   failure: HttpError | undefined;
+  /** Set once it is ready, if it compares keys by their values. */
+  keys: KeyLookup | undefined;
   readonly #session: Session;
-  readonly #format: Format;
+  readonly format: Format;
   readonly #cache: PageCache;
   readonly #consumer: Consumer;
   readonly #shelves: Page[][] = [];
@@ -41,17 +50,22 @@ export class Feed implements Pooled {
   readonly #limiter = new Limiter(() => LOADS_AT_ONCE);
   readonly #timer = setInterval(() => void this.check(), CHECK_MS);
 
-  constructor(session: Session, topic: string, format: Format, cache: PageCache) {
+  constructor(
+    session: Session,
+    topic: string,
+    { format, compares }: FeedOptions,
+    cache: PageCache,
+  ) {
     this.topic = topic;
     this.#session = session;
-    this.#format = format;
+    this.format = format;
     this.#cache = cache;
     this.#consumer = session.client.consumer({
       ...sizes,
       isolation: 'read_committed',
       autoOffsetReset: 'none',
     });
-    this.ready = this.#open();
+    this.ready = this.#open(compares);
     this.ready.then(() => this.#follow()).catch((error: unknown) => this.#fail(error));
   }
 
@@ -107,8 +121,9 @@ export class Feed implements Pooled {
     await this.#consumer.close().catch(() => undefined);
   }
 
-  async #open(): Promise<void> {
+  async #open(compares: FeedOptions['compares']): Promise<void> {
     const { topic } = this;
+    if (compares === 'values') this.keys = await this.#session.decoders.keyLookupOf(topic);
     const { id, partitions } = await describeReadable(this.#session, topic);
     checkPartitionCount(partitions.length);
     this.topicId = id;
@@ -128,7 +143,7 @@ export class Feed implements Pooled {
         if (topicId !== this.topicId || block.offset < (this.ends[partition] ?? 0))
           throw changed(topic);
         const from = this.ends[partition] ?? 0;
-        this.#add(partition, await pageOf(block, from, this.#session.decoders, this.#format));
+        this.#add(partition, await pageOf(block, from, this.#session.decoders, this));
         this.ends[partition] = nextOffset;
       }
       if (blocks.length === 0) this.#passMarkers();
@@ -152,7 +167,7 @@ export class Feed implements Pooled {
     const place = { topic: this.topic, partition };
     try {
       const block = await admin.readBlock({ ...place, topicId: this.topicId, offset });
-      this.#add(partition, await pageOf(block, offset, decoders, this.#format));
+      this.#add(partition, await pageOf(block, offset, decoders, this));
     } catch (error) {
       if (!isBrokerError(error, 'OFFSET_OUT_OF_RANGE')) throw error;
       const [start] = await admin.listOffsets([{ ...place, timestamp: SpecialTime.earliest }]);

@@ -1,5 +1,6 @@
 /** Records that were fetched a moment ago, as JSON, for all who read at about the same place. */
 import type { RecordBlock, TopicPartition } from '@odradek/client';
+import type { KeyLookup } from '@odradek/records/key-lookup';
 import { type Decoders, type Format, keyTextOf, membersOf } from '../records/decoders.ts';
 
 export interface Entry {
@@ -7,6 +8,8 @@ export interface Entry {
   readonly type: 'record' | 'gap';
   readonly offset: number;
   readonly key: string | undefined;
+  /** The same for all versions of the key's schema. Only in a feed that compares keys by their values. */
+  readonly identity: string | undefined;
   readonly json: string;
 }
 
@@ -29,7 +32,7 @@ export async function pageOf(
   block: RecordBlock,
   from: number,
   decoders: Decoders,
-  format: Format,
+  { format, keys }: { readonly format: Format; readonly keys: KeyLookup | undefined },
 ): Promise<Page> {
   const entries: Entry[] = [];
   let length = 0;
@@ -39,7 +42,10 @@ export async function pageOf(
     const decoding = decoders.decode(block.topic, record, format);
     const decoded = decoding instanceof Promise ? await decoding : decoding;
     const json = `{${membersOf(block, record, decoded)},"timestamp":${timestamp}}`;
-    entries.push({ type: 'record', offset, key: keyTextOf(decoded.key), json });
+    const hasFields = typeof decoded.key === 'string' && decoded.key.startsWith('{');
+    const finding = hasFields ? keys?.identityOf(record) : undefined;
+    const identity = finding instanceof Promise ? await finding : finding;
+    entries.push({ type: 'record', offset, key: keyTextOf(decoded.key), identity, json });
     length += json.length + ENTRY_OVERHEAD;
   }
   return { from, to: block.nextOffset, entries };
@@ -52,7 +58,7 @@ export function gapOf(
   message: string,
 ): Entry {
   const json = JSON.stringify({ topic, partition, next_offset: nextOffset, message });
-  return { type: 'gap', offset: nextOffset - 1, key: undefined, json };
+  return { type: 'gap', offset: nextOffset - 1, key: undefined, identity: undefined, json };
 }
 
 interface Kept {

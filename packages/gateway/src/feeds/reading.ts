@@ -1,5 +1,6 @@
 /** What one reader wants of some feeds, and its steps through them. A step depends only on a cursor and the pages. */
 import { SpecialTime } from '@odradek/client';
+import type { KeyLookup } from '@odradek/records/key-lookup';
 import { HttpError } from '@odradek/rest';
 import { codes } from '../base/errors.ts';
 import { type Cursor, markOf, type TopicPosition } from './cursor.ts';
@@ -34,10 +35,18 @@ type Take = (entry: Entry, cursor: Cursor) => void;
 
 type Position = TopicPosition & { readonly offsets: number[] };
 
+interface Place {
+  readonly offsets: number[];
+  readonly partition: number;
+  /** Those of the wanted keys in this topic. */
+  readonly identities: ReadonlySet<string> | undefined;
+}
+
 export class Reading {
   /** In the order of the cursor's topics. */
   readonly feeds: readonly Feed[];
   readonly #keys: ReadonlySet<string> | undefined;
+  readonly #identities = new Map<KeyLookup, { revision: number; all: ReadonlySet<string> }>();
 
   constructor(feeds: readonly Feed[], keys: readonly string[] | undefined) {
     checkPartitionCount(feeds.reduce((count, { ends }) => count + ends.length, 0));
@@ -55,6 +64,7 @@ export class Reading {
   async begin(given: Cursor, start: Start): Promise<{ cursor: Cursor; gaps: Entry[] }> {
     const gaps: Entry[] = [];
     const positionOf = async (feed: Feed): Promise<TopicPosition> => {
+      await feed.keys?.prepare([...(this.#keys ?? [])]);
       const known = given.find(({ topic }) => topic === feed.topic);
       const offsets = await (known ? resumed(feed, known, gaps) : offsetsAt(feed, start));
       return { topic: feed.topic, mark: markOf(feed.topicId), offsets };
@@ -77,7 +87,12 @@ export class Reading {
           if (next === 'wait') next = { load: () => feed.load(partition, offset) };
           break;
         }
-        this.#takeFrom(page, offsets, partition, left, takeEntry);
+        this.#takeFrom(
+          page,
+          { offsets, partition, identities: this.#identitiesIn(feed) },
+          left,
+          takeEntry,
+        );
       }
     }
     return { cursor, next };
@@ -97,14 +112,13 @@ export class Reading {
 
   #takeFrom(
     { entries, to }: Page,
-    offsets: number[],
-    partition: number,
+    { offsets, partition, identities }: Place,
     left: { count: number; length: number },
     take: (entry: Entry) => void,
   ): void {
     const from = offsets[partition] ?? 0;
     for (const entry of entries) {
-      if (entry.offset < from || !this.#wants(entry)) continue;
+      if (entry.offset < from || !this.#wants(entry, identities)) continue;
       if (left.count <= 0 || left.length <= 0) return;
       offsets[partition] = entry.offset + 1;
       left.count--;
@@ -114,7 +128,17 @@ export class Reading {
     offsets[partition] = to;
   }
 
-  #wants({ type, key }: Entry): boolean {
+  #identitiesIn({ keys: lookup }: Feed): Place['identities'] {
+    if (lookup === undefined) return undefined;
+    const known = this.#identities.get(lookup);
+    if (known?.revision === lookup.revision) return known.all;
+    const all = lookup.identitiesOf([...(this.#keys ?? [])]);
+    this.#identities.set(lookup, { revision: lookup.revision, all });
+    return all;
+  }
+
+  #wants({ type, key, identity }: Entry, identities: Place['identities']): boolean {
+    if (identity !== undefined && identities?.has(identity)) return true;
     return this.#keys === undefined || type === 'gap' || (key !== undefined && this.#keys.has(key));
   }
 }

@@ -9,6 +9,7 @@ import {
 } from '@odradek/client';
 import { type RegistryClient, RegistryError, RegistrySerde } from '@odradek/client/schema-registry';
 import { type Detected, SchemaDetector } from '@odradek/records/detection';
+import type { KeyLookup } from '@odradek/records/key-lookup';
 import { integerKeyOf } from '@odradek/records/plain-bytes';
 import { HttpError } from '@odradek/rest';
 import { stringifyExactly } from '@odradek/schemas';
@@ -71,6 +72,12 @@ export class Decoders {
     const value = this.#part(record, { topic, part: 'value' }, format);
     if (!(key instanceof Promise || value instanceof Promise)) return { key, value };
     return Promise.all([key, value]).then(([key, value]) => ({ key, value }));
+  }
+
+  /** Only a filter needs its decoders, so they are loaded late. */
+  async keyLookupOf(topic: string): Promise<KeyLookup> {
+    const lookups = await import('@odradek/records/key-lookup');
+    return new lookups.KeyLookup(this.#registry, topic);
   }
 
   #part(record: Stored, where: RecordPart, format: Format): Part | Promise<Part> {

@@ -2,7 +2,6 @@
 
 import { type RegistryClient, RegistryError, schemaIdOf } from '@odradek/client/schema-registry';
 import type { ParsedSchema } from '@odradek/schemas';
-import type { RecordView } from '@odradek/wire/records';
 import { Limiter } from '@odradek/world';
 
 export type RecordPart = 'key' | 'value';
@@ -34,11 +33,11 @@ export function idHeaderOf(part: RecordPart): string {
 }
 
 /** Where the encoded value begins: after the id, unless that is in a header. */
-export function payloadStart(record: RecordView, part: RecordPart): number {
+export function payloadStart(record: Parameters<typeof schemaIdOf>[0], part: RecordPart): number {
   const id = schemaIdOf(record, part);
-  const isInHeader = record.headers.some(
-    ({ key, value }) => key === idHeaderOf(part) && value !== null,
-  );
+  const isInHeader =
+    record.headers.length > 0 &&
+    record.headers.some(({ key, value }) => key === idHeaderOf(part) && value !== null);
   if (id === undefined || isInHeader) return 0;
   return typeof id === 'number' ? ID_BYTES : GUID_BYTES;
 }
