@@ -9,6 +9,7 @@ import { RegistryClient, RegistrySerde } from '@odradek/client/schema-registry';
 import { type Properties, parseConfig } from '@odradek/connect';
 import { testSink } from '@odradek/connect/testing';
 import { startRegistry } from '@odradek/schema-registry/server';
+import { eventually } from '@odradek/world/testing';
 import { registryConverters } from '../registry/converters.ts';
 import { mockServer } from '../testing/mock-server.ts';
 import { OWN_TABLE_COMMENT } from './database.ts';
@@ -210,4 +211,48 @@ test('a timestamp that loses digits in JSON is reported', async (t) => {
   assert.equal([...sink.problems].length, 0);
   await sink.write([await record({ id: 1 }, [schema, { at: ['2026-03-01T09:30:00.123456Z'] }])]);
   assert.match([...sink.problems].join(), /only the milliseconds/);
+});
+
+test('without the versions of a subject, what may be a rename is reported', async (t) => {
+  const { sink, record } = await setUp(t);
+  const elsewhere = async (fields: string, content: object) => {
+    const own = await record({ id: 1 }, [proto(fields), content]);
+    return { ...own, origin: { topic: 'without-subject', partition: 0, offset: 0 } };
+  };
+  await sink.write([await elsewhere('int32 a = 1;', { a: 1 })]);
+  await sink.write([await elsewhere('int32 a = 1; int32 x = 2;', { a: 1 })]);
+  assert.deepEqual([...sink.problems], []);
+  await sink.write([await elsewhere('int32 b = 1; int32 x = 2;', { b: 1 })]);
+  assert.match([...sink.problems].join(), /field-split.*for b from records that lack a\./);
+});
+
+const nested = (name: string) =>
+  proto(`repeated Line lines = 1; message Line { int32 ${name} = 1; int32 unit_price = 2; }`);
+
+test('a renamed field in JSON has its newest name, and older rows are reported until a replay', async (t) => {
+  const { sink, record, rows } = await setUp(t);
+  const older = await record({ id: 1 }, [nested('a'), { lines: [{ a: 1 }] }]);
+  await sink.write([older]);
+  assert.deepEqual([...sink.problems], []);
+  const newer = await record({ id: 2 }, [nested('b'), { lines: [{ b: 2 }] }]);
+  await sink.write([newer]);
+  await eventually(() =>
+    assert.match([...sink.problems].join(), /nested-field-split.*t.lines has a in place of b/),
+  );
+  await sink.restart();
+  await sink.write([older, newer]);
+  assert.deepEqual(
+    rows(),
+    [1, 2].map((n) => ({ id: n, lines: `[{"b":${n},"unit_price":0}]` })),
+  );
+  await eventually(() => assert.deepEqual([...sink.problems], []));
+});
+
+test('a renamed field in the JSON of a key keeps its first name, and so its row', async (t) => {
+  const { sink, record, rows } = await setUp(t);
+  const keyOf = (name: string) => proto(`Part id = 1; message Part { int32 ${name} = 1; }`);
+  await sink.write([await record({ id: { a: 1 } }, [first, { a: 1 }], keyOf('a'))]);
+  await sink.write([await record({ id: { b: 1 } }, [first, { a: 2 }], keyOf('b'))]);
+  assert.deepEqual(rows(), [{ id: '{"a":1}', a: 2 }]);
+  assert.deepEqual([...sink.problems], []);
 });

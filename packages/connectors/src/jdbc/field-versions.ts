@@ -4,8 +4,9 @@
  */
 import { fieldOf, isStruct, type Schema, type SinkTask } from '@odradek/connect';
 import type { FieldHistory } from '@odradek/records/field-history';
-import { historiesOf, isRegistered } from '../registry/histories.ts';
+import { type Histories as Found, historiesOf, isRegistered } from '../registry/histories.ts';
 import { findColumn, type Table, type TableColumn } from './database.ts';
+import { withNestedNames } from './nested-names.ts';
 import { fieldSplit, versionsUnread } from './problems.ts';
 import { isWanted, type RowField, type RowRecord, type RowShape } from './row-shape.ts';
 import type { SinkConfig } from './sink-settings.ts';
@@ -14,7 +15,7 @@ type Histories = readonly FieldHistory[];
 
 interface Subject {
   /** By the schema of the writer. */
-  readonly histories: WeakMap<Schema, Histories>;
+  readonly histories: WeakMap<Schema, Found>;
   /** The table's when the registry was asked. Other ones may be from a version that only another task has met. */
   readonly columns: string;
 }
@@ -39,8 +40,13 @@ export class FieldVersions {
     if (sample.truncates !== undefined) return shape;
     const { config } = this.#task;
     const hasKeyFields = config['pk.mode'] === 'record_key';
-    const ofValue = await this.#historiesOf('value', shape, sample, table);
-    const ofKey = hasKeyFields ? await this.#historiesOf('key', shape, sample, table) : [];
+    const { fields: ofValue, unreadSubject } = await this.#historiesOf(
+      'value',
+      shape,
+      sample,
+      table,
+    );
+    const ofKey = hasKeyFields ? (await this.#historiesOf('key', shape, sample, table)).fields : [];
     if (ofKey.length === 0 && ofValue.length === 0) return shape;
     const keys = shape.keys.map((field) =>
       this.#inItsColumn(
@@ -56,6 +62,8 @@ export class FieldVersions {
     const isFree = (column: TableColumn): boolean =>
       column.generated === undefined &&
       [...keys, ...others].every(({ name }) => findColumn(table.columns, name) !== column);
+    if (unreadSubject !== undefined && config['auto.evolve'])
+      this.#noteUnknownRename({ ...shape, others }, table, unreadSubject, isFree);
     if (config['pk.fields'].length === 0)
       for (const [column, history] of absentFrom(ofKey, table))
         if (column.isPrimary && history.absent !== null && isFree(column))
@@ -65,7 +73,11 @@ export class FieldVersions {
       for (const [column, history] of absentFrom(ofValue, table))
         if (isFree(column) && history.names.every((name) => isWanted(name, sample, config)))
           others.push(constantField(column, history));
-    return { ...shape, keys, others };
+    return {
+      ...shape,
+      keys: keys.map((field) => withNestedNames(field, 'key')),
+      others: others.map((field) => withNestedNames(field, 'value')),
+    };
   }
 
   async #historiesOf(
@@ -73,9 +85,9 @@ export class FieldVersions {
     shape: RowShape,
     { origin: { topic }, keySchema, valueSchema }: RowRecord,
     table: Table,
-  ): Promise<Histories> {
+  ): Promise<Found> {
     const schema = part === 'key' ? keySchema : valueSchema;
-    if (schema === undefined || !isRegistered(schema)) return [];
+    if (schema === undefined || !isRegistered(schema)) return { fields: [] };
     const place = `${shape.table.join('.')} ${topic} ${part} ${schema.name}`;
     const known = this.#subjects.get(place);
     const columns = table.columns.map(({ name }) => name).join();
@@ -91,7 +103,7 @@ export class FieldVersions {
     const isNew = !this.#met.has(schema);
     this.#met.add(schema);
     const kept =
-      known?.columns === columns && !isNew ? known.histories : new WeakMap<Schema, Histories>();
+      known?.columns === columns && !isNew ? known.histories : new WeakMap<Schema, Found>();
     this.#subjects.set(place, { histories: kept.set(schema, histories), columns });
     return histories;
   }
@@ -147,6 +159,25 @@ export class FieldVersions {
       !findColumn([column], field.name) &&
       !isOfAnother(column.name);
     return { ...field, history, name: column.name, newName: isOutdated ? field.name : undefined };
+  }
+
+  /** Without the versions, a new field beside a column that has lost its own may be either. */
+  #noteUnknownRename(
+    shape: RowShape,
+    { columns }: Table,
+    subject: string,
+    isFree: (column: TableColumn) => boolean,
+  ): void {
+    const added = shape.others
+      .filter(({ name }) => !findColumn(columns, name))
+      .map(({ name }) => name);
+    const left = columns.filter((each) => !each.isPrimary && isFree(each)).map(({ name }) => name);
+    if (added.length === 0 || left.length === 0) return;
+    const table = shape.table.join('.');
+    this.#task.setProblem(
+      fieldSplit(`${table}.${added[0]}`),
+      `${table} gets a column for ${added.join(', ')} from records that lack ${left.join(', ')}. That may be a rename, which the sink cannot follow without the versions of ${subject}. If it is, first let the converter's user read that subject, or set the subject name strategy of the producers in the converter`,
+    );
   }
 
   /** Once for each pair, so that the next batch does not undo an acknowledgement. */

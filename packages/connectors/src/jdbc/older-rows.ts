@@ -1,11 +1,14 @@
 /**
  * Columns that the sink has added, and for which the source has a value in every row. The older rows
  * of the copy have null there until a backfill or a snapshot reaches them, which only a query can tell.
+ * The same goes for older rows whose JSON has the former name of a field.
  */
 import type { ProblemReporter } from '@odradek/connect';
+import type { FieldHistory } from '@odradek/records/field-history';
 import type { Database, TableName } from './database.ts';
 import { hasStandInDefault } from './kinds.ts';
-import { olderRowsLackValues } from './problems.ts';
+import { findOutdatedName, outdatedNamesIn } from './nested-names.ts';
+import { nestedFieldSplit, olderRowsLackValues } from './problems.ts';
 import type { RowField, RowShape } from './row-shape.ts';
 import type { Placed } from './table-design.ts';
 
@@ -20,9 +23,21 @@ interface Watched {
   isDue: boolean;
 }
 
+interface WatchedJson {
+  readonly table: TableName;
+  readonly column: string;
+  readonly use: 'key' | 'value';
+  readonly histories: readonly FieldHistory[];
+  /** The outdated ones, as one text. */
+  readonly names: string;
+  state: 'due' | 'found' | 'clean';
+}
+
 export class OlderRows {
   readonly #task: ProblemReporter;
   readonly #watched = new Map<string, Watched>();
+  /** By table and column. */
+  readonly #json = new Map<string, WatchedJson>();
   #dueMs = 0;
 
   constructor(task: ProblemReporter) {
@@ -31,7 +46,9 @@ export class OlderRows {
 
   /** Undefined if there is nothing to check. */
   get untilDueMs(): number | undefined {
-    const isDue = this.#watched.values().some((each) => each.isDue);
+    const isDue =
+      this.#watched.values().some((each) => each.isDue) ||
+      this.#json.values().some(({ state }) => state === 'due');
     return isDue ? Math.max(0, this.#dueMs - performance.now()) : undefined;
   }
 
@@ -53,6 +70,20 @@ export class OlderRows {
         ? suspects.length > 0
         : before.isDue || before.columns.values().some(Boolean);
     this.#watched.set(table.join('.'), { table, columns, isDue });
+  }
+
+  /** Before each write. The query runs once for each rename, and again after writes while it finds a row. */
+  watchNames({ table }: RowShape, placed: readonly Placed[]): void {
+    for (const { field, column, isKey } of placed) {
+      const histories = field.history?.inner;
+      if (histories === undefined || histories.length === 0) continue;
+      const use = isKey ? 'key' : 'value';
+      const names = outdatedNamesIn(histories, use).join();
+      const place = [...table, column.name].join('.');
+      const known = this.#json.get(place);
+      if (names === '' || (known?.names === names && known.state === 'clean')) continue;
+      this.#json.set(place, { table, column: column.name, use, histories, names, state: 'due' });
+    }
   }
 
   noteWrite({ table }: RowShape): void {
@@ -82,8 +113,24 @@ export class OlderRows {
           : `${lacking.join(', ')} was added to ${name}, where older rows have null and differ from the source's`,
       );
     }
+    await this.#checkNames(database);
     const endMs = performance.now();
     this.#dueMs = endMs + Math.max(PAUSE_MS_MIN, PAUSE_FACTOR * (endMs - startMs));
+  }
+
+  async #checkNames(database: Database): Promise<void> {
+    for (const [place, watched] of this.#json) {
+      if (watched.state !== 'due') continue;
+      const { columns = [] } = (await database.describe(watched.table)) ?? {};
+      const found = columns.some(({ name }) => name === watched.column)
+        ? await findOutdatedName(database, watched, watched.histories, watched.use)
+        : undefined;
+      watched.state = found === undefined ? 'clean' : 'found';
+      this.#task.setProblem(
+        nestedFieldSplit(place),
+        found && `the JSON of some rows in ${place} has ${found}`,
+      );
+    }
   }
 }
 

@@ -103,6 +103,16 @@ export const fieldSplit = problemKind({
     'Drop the column with the newer name, and reset the offsets of this connector. If the topic no longer has those records, copy the values into one column instead, and drop the other.',
 });
 
+export const nestedFieldSplit = problemKind({
+  code: 'jdbc.nested-field-split',
+  severity: 'data-in-doubt',
+  subject: 'column',
+  meaning:
+    'A field in a column of JSON was renamed, and some rows have another name for it than the sink now writes. It ends when none has.',
+  advice:
+    'Reset the offsets of this connector. Empty the table first if the column is part of its key, or if the sink only inserts. If the topic no longer has those records, rename the member in the JSON of those rows instead.',
+});
+
 export const versionsUnread = problemKind({
   code: 'jdbc.versions-unread',
   severity: 'remark',

@@ -87,6 +87,7 @@ export class Tables {
       if (added.length > 0 || this.#history.areNewest(shape, records))
         olderRows.watch(shape, layout.placed, follows ? shape.others : added);
     }
+    olderRows.watchNames(shape, layout.placed);
     olderRows.noteWrite(shape);
     if (shape.mode === 'upsert') await this.#checkKeys(shape, layout.placed);
     await this.#checkRules(known, shape);

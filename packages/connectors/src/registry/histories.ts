@@ -26,14 +26,20 @@ export function isRegistered(schema: Schema): boolean {
   return origins.has(schema);
 }
 
-/** Asks the registry. If that refuses the versions, the schema counts as the only one. */
+export interface Histories {
+  readonly fields: readonly FieldHistory[];
+  /** Set if the registry has refused the versions of the subject, or the schema is not among them. It then counts as the only one. */
+  readonly unreadSubject?: string | undefined;
+}
+
+/** Asks the registry. */
 export async function historiesOf(
   schema: Schema,
   topic: string,
   onRefusal: (subject: string, error: Error) => void,
-): Promise<readonly FieldHistory[]> {
+): Promise<Histories> {
   const origin = origins.get(schema);
-  if (origin === undefined) return [];
+  if (origin === undefined) return { fields: [] };
   const { registry, parsed, part, strategy } = origin;
   const { name = '' } = schema;
   const subjects = { topic: `${topic}-${part}`, record: name, 'topic-record': `${topic}-${name}` };
@@ -45,5 +51,10 @@ export async function historiesOf(
     onRefusal(subjects[strategy], error);
     return [];
   });
-  return fieldHistoriesOf(parsed, versions, { part, message: name });
+  return {
+    fields: fieldHistoriesOf(parsed, versions, { part, message: name }),
+    unreadSubject: versions.some(({ text }) => text === parsed.text)
+      ? undefined
+      : subjects[strategy],
+  };
 }

@@ -1,6 +1,12 @@
 /** `@odradek/records/field-history`: what the versions of a subject say about the fields of a record, for a destination that has only names. */
 import type { ParsedSchema } from '@odradek/schemas';
-import { type DraftField, firstOf, mergedAll, withFirstDefaults } from '../formats/draft.ts';
+import {
+  type Draft,
+  type DraftField,
+  firstOf,
+  mergedAll,
+  withFirstDefaults,
+} from '../formats/draft.ts';
 import { draftsOf } from '../formats/schema-drafts.ts';
 
 export { versionsOf } from '../scan/writers.ts';
@@ -16,6 +22,10 @@ export interface FieldHistory {
   readonly isGone: boolean;
   /** Its value in a record that lacks it. Undefined for a default that JSON does not have exactly. */
   readonly absent: string | number | boolean | null | undefined;
+  /** Those of the records in it, also within lists and maps. */
+  readonly inner: readonly FieldHistory[];
+  /** The names that records have had for it, besides the newest. Unlike `names`, it lacks the JSON names of Protobuf. */
+  readonly formerNames: readonly string[];
 }
 
 const plainKinds = ['varchar', 'boolean', 'tinyint', 'smallint', 'integer', 'bigint', 'ubigint'];
@@ -40,9 +50,11 @@ export function fieldHistoriesOf(
   const merged = position < 0 ? own : mergedOf(versions);
   // Later versions add their fields at the end, so a field has the same place in both.
   const atWriter = position < 0 ? own : mergedOf(versions.slice(0, position + 1));
-  const written = atWriter.kind === 'struct' ? atWriter.fields : [];
-  const draft = part === 'key' ? withFirstDefaults(merged) : merged;
-  const fields = draft.kind === 'struct' ? draft.fields : [];
+  return historiesIn(part === 'key' ? withFirstDefaults(merged) : merged, atWriter);
+}
+
+function historiesIn(draft: Draft, atWriter: Draft | undefined): FieldHistory[] {
+  const [fields, written] = [fieldsIn(draft), fieldsIn(atWriter)];
   const present = new Set(fields.map(({ names }) => names[0]));
   return fields.map((field, index) => {
     const then = written[index];
@@ -54,8 +66,24 @@ export function fieldHistoriesOf(
       firstName: firstOf(field).name,
       isGone: field.isGone === true,
       absent: absentOf(field),
+      inner: historiesIn(field.type, then?.type),
+      formerNames: former.filter(
+        (each) => each === firstOf(field).name || !isJsonName(each, field),
+      ),
     };
   });
+}
+
+function fieldsIn(draft: Draft | undefined): readonly DraftField[] {
+  if (draft?.kind === 'list') return fieldsIn(draft.items);
+  if (draft?.kind === 'map') return fieldsIn(draft.values);
+  return draft?.kind === 'struct' ? draft.fields : [];
+}
+
+function isJsonName(name: string, { names }: DraftField): boolean {
+  const inCamelCase = (own: string) =>
+    own.replace(/_+(.?)/g, (_, next: string) => next.toUpperCase());
+  return names.some((each) => each !== name && inCamelCase(each) === name);
 }
 
 function absentOf({ type, default: fallback }: DraftField): FieldHistory['absent'] {
