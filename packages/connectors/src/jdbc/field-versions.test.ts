@@ -256,3 +256,21 @@ test('a renamed field in the JSON of a key keeps its first name, and so its row'
   assert.deepEqual(rows(), [{ id: '{"a":1}', a: 2 }]);
   assert.deepEqual([...sink.problems], []);
 });
+
+test('the nulls of one version are no problem, although another version requires the field', async (t) => {
+  const table = `CREATE TABLE t (/* ${OWN_TABLE_COMMENT} */ id int PRIMARY KEY, a int)`;
+  for (const [required, optional] of [
+    [first, avro({ name: 'a', type: ['null', 'int'] })],
+    [proto('int32 a = 1;'), proto('optional int32 a = 1;')],
+  ] as const) {
+    const { sink, record, rows } = await setUp(t, {}, table);
+    const older = await record({ id: 1 }, [required, { a: 1 }]);
+    const newer = await record({ id: 2 }, [optional, { a: null }]);
+    await sink.write([newer, older].map((each, timestamp) => ({ ...each, timestamp })));
+    assert.deepEqual(rows(), [
+      { id: 1, a: 1 },
+      { id: 2, a: null },
+    ]);
+    assert.deepEqual([...sink.problems], []);
+  }
+});

@@ -61,7 +61,8 @@ export class OlderRows {
       const { schema } = field;
       if (schema === undefined || !column.allowsNull || column.hasDefault) continue;
       if (field.history?.isGone === true) continue;
-      if (schema.optional === true && !hasStandInDefault(schema)) continue;
+      const mayBeNull = schema.optional === true || field.history?.mayBeNull === true;
+      if (mayBeNull && !hasStandInDefault(schema)) continue;
       columns.set(column.name, before?.columns.get(column.name) ?? suspects.includes(field));
     }
     // The first check of a task ends the problem of an earlier one.

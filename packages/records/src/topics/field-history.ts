@@ -1,5 +1,6 @@
 /** `@odradek/records/field-history`: what the versions of a subject say about the fields of a record, for a destination that has only names. */
-import type { ParsedSchema } from '@odradek/schemas';
+import type { ParsedAvroSchema, ParsedSchema } from '@odradek/schemas';
+import { isNullable } from '../formats/avro/draft.ts';
 import {
   type Draft,
   type DraftField,
@@ -22,6 +23,8 @@ export interface FieldHistory {
   readonly isGone: boolean;
   /** Its value in a record that lacks it. Undefined for a default that JSON does not have exactly. */
   readonly absent: string | number | boolean | null | undefined;
+  /** Whether any version lets it be null. Only for the fields of the record itself. */
+  readonly mayBeNull?: boolean;
   /** Those of the records in it, also within lists and maps. */
   readonly inner: readonly FieldHistory[];
   /** The names that records have had for it, besides the newest. Unlike `names`, it lacks the JSON names of Protobuf. */
@@ -50,7 +53,21 @@ export function fieldHistoriesOf(
   const merged = position < 0 ? own : mergedOf(versions);
   // Later versions add their fields at the end, so a field has the same place in both.
   const atWriter = position < 0 ? own : mergedOf(versions.slice(0, position + 1));
-  return historiesIn(part === 'key' ? withFirstDefaults(merged) : merged, atWriter);
+  const nullable = new Set(versions.flatMap((each) => nullableNamesIn(each, messages)));
+  return historiesIn(part === 'key' ? withFirstDefaults(merged) : merged, atWriter).map(
+    (history) => ({ ...history, mayBeNull: history.names.some((name) => nullable.has(name)) }),
+  );
+}
+
+function nullableNamesIn(schema: ParsedSchema, messages: ReadonlySet<string>): string[] {
+  if (schema.type === 'AVRO') {
+    const { root } = (schema as ParsedAvroSchema).avroTree();
+    const fields = root.type === 'record' ? root.fields : [];
+    return fields.filter((field) => isNullable(field.schema)).map(({ name }) => name);
+  }
+  // Protobuf gives a default to each field that cannot be absent.
+  const [draft] = schema.type === 'PROTOBUF' ? draftsOf(schema, messages) : [];
+  return fieldsIn(draft).flatMap((field) => (field.default ? [] : field.names[0]));
 }
 
 function historiesIn(draft: Draft, atWriter: Draft | undefined): FieldHistory[] {

@@ -64,7 +64,7 @@ function scalarDraft(schema: ScalarSchema): Draft {
     : type;
 }
 
-function isNullable(schema: AvroSchema): boolean {
+export function isNullable(schema: AvroSchema): boolean {
   return schema.type === 'union' && schema.branches.some(({ type }) => type === 'null');
 }
 
