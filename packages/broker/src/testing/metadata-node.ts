@@ -205,7 +205,8 @@ export class MetadataNode {
     const quotas = new ClientQuotas(world.clock, config);
     const forwarding = { isElsewhere: false };
     const replicas = { lostLeaders: new LostLeaders(world.clock) };
-    const given = { world, config, metadata, quotas, forwarding, replicas };
+    const health = { standing: 'member' };
+    const given = { world, config, metadata, quotas, forwarding, replicas, health };
     const parts = given as unknown as BrokerParts;
     const context = { apiVersion, listenerName, connection: {} } as unknown as RequestContext;
     return handler.handle(request as never, context, parts);

@@ -146,6 +146,7 @@ export class ReplicaNode {
       replicas,
       quotas,
       contracts,
+      health: { standing: 'member', areFollowersBehind: false },
     } as unknown as BrokerParts;
     const life = { world, config, state, replicas, parts, listeners, applied: 0, brokerEpoch: -1 };
     return life;

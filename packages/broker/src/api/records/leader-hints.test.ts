@@ -29,6 +29,7 @@ function setUp() {
     fetchSessions: new FetchSessions({} as never, 0),
   };
   const broker = {
+    health: { standing: 'member' },
     metadata: { state },
     replicas,
     world: { clock: { monotonicMs: () => 0 } },

@@ -41,6 +41,7 @@ function setUp(acks: number) {
   const partitionData = [{ index: 0, records: Buffer.from(batch.build()) }];
   const request = { acks, topicData: [{ name: 'orders', topicId: NO_TOPIC_ID, partitionData }] };
   const broker = {
+    health: { standing: 'member' },
     contracts: { holds: () => false },
     replicas: { lostLeaders: { isEmpty: true }, refusedBatches, turn, byName: () => replica },
   };
@@ -91,6 +92,7 @@ suite('a produced batch', () => {
     };
     const verified: ((errorOf: () => number) => void)[] = [];
     const broker = {
+      health: { standing: 'member' },
       contracts: { holds: () => false },
       replicas: {
         lostLeaders: { isEmpty: true },
@@ -143,6 +145,7 @@ suite('a produced batch', () => {
       },
     };
     const broker = {
+      health: { standing: 'member' },
       contracts: { holds: () => false },
       replicas: { lostLeaders: { isEmpty: true }, refusedBatches, turn, byName: () => replica },
       verification: {

@@ -41,7 +41,14 @@ export class ApiNode {
       cordonedLogDirs: null,
     });
     // These APIs use only these parts of a broker.
-    const broker = { world, config, metadata, groups, ...transactions };
+    const broker = {
+      world,
+      config,
+      metadata,
+      groups,
+      health: { standing: 'member' },
+      ...transactions,
+    };
     this.#broker = broker as unknown as BrokerParts;
   }
 
