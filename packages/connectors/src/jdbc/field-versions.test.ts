@@ -274,3 +274,28 @@ test('the nulls of one version are no problem, although another version requires
     assert.deepEqual([...sink.problems], []);
   }
 });
+
+test('rows whose key has the former name of an enum value are reported, until they have the new one', async (t) => {
+  const { sink, record, run } = await setUp(t);
+  const keyOf = (names: string) => proto(`Region id = 1; enum Region { NONE = 0; ${names} }`);
+  const write = async (name: string, names: string) =>
+    sink.write([await record({ id: name }, [first, { a: 1 }], keyOf(names))]);
+  await write('EU', 'EU = 1;');
+  await write('US', 'EU = 1; US = 2;');
+  assert.deepEqual([...sink.problems], []);
+  await write('EUROPE', 'EUROPE = 1; US = 2;');
+  await eventually(() => assert.match([...sink.problems].join(), /key-value-renamed.*EU in t.id/));
+  run("DELETE FROM t WHERE id = 'EU'");
+  await write('US', 'EUROPE = 1; US = 2;');
+  await eventually(() => assert.deepEqual([...sink.problems], []));
+});
+
+test('a time of day keeps its digits, and a key that loses them is reported', async (t) => {
+  const { sink, record, rows } = await setUp(t);
+  const timed = (name: string) =>
+    `syntax = "proto3"; import "google/type/timeofday.proto"; message Row { google.type.TimeOfDay ${name} = 1; }`;
+  const time = { hours: 9, nanos: 123_456_000 };
+  await sink.write([await record({ id: time }, [timed('at'), { at: time }], timed('id'))]);
+  assert.match(String(rows()[0]?.['at']), /^09:00:00.123456/);
+  assert.match([...sink.problems].join(), /\bid\b.*only the milliseconds/);
+});

@@ -3,7 +3,7 @@
  * rules. Where none applies, the database stores a value exactly, or refuses it itself.
  */
 import { DataError, Decimal, type Schema } from '@odradek/connect';
-import { hasFinerTime, hasNestedTimestamps } from '../registry/precise-date.ts';
+import { hasFinerTime, hasNestedTimestamps, isPrecise } from '../registry/precise-date.ts';
 import type { TableColumn } from './database.ts';
 import { type FieldKind, fieldKindOf, fieldKindOfValue, isAlsoInteger } from './kinds.ts';
 import { type ColumnKind, isForTimes, type SqlType, scaleOf } from './sql-type.ts';
@@ -202,11 +202,17 @@ export function fitCheckOf(
   };
 }
 
-/** For every database, since it is the sink that writes the JSON. */
-export function jsonCheckOf(schema: Schema | undefined, { kind }: SqlType): FitCheck | undefined {
-  if (schema === undefined || kind === 'array' || !hasNestedTimestamps(schema)) return undefined;
-  return (_bound, read) =>
-    hasFinerTime(read) ? 'has only the milliseconds of the timestamps in its JSON' : undefined;
+/** For every database, since it is the sink that leaves the further digits out of keys and JSON. */
+export function digitsCheckOf(
+  schema: Schema | undefined,
+  { kind }: SqlType,
+  { isKey }: Use,
+): FitCheck | undefined {
+  if (schema === undefined || kind === 'array') return undefined;
+  const isNested = hasNestedTimestamps(schema);
+  if (!isNested && !(isKey && isPrecise(schema))) return undefined;
+  const effect = `has only the milliseconds of the times in ${isNested ? 'its JSON' : 'the key'}`;
+  return (_bound, read) => (hasFinerTime(read) ? effect : undefined);
 }
 
 function checkOf(

@@ -1,14 +1,14 @@
 /**
  * Columns that the sink has added, and for which the source has a value in every row. The older rows
  * of the copy have null there until a backfill or a snapshot reaches them, which only a query can tell.
- * The same goes for older rows whose JSON has the former name of a field.
+ * The same goes for older rows with the former name of a field in their JSON, or of an enum's value in their key.
  */
 import type { ProblemReporter } from '@odradek/connect';
-import type { FieldHistory } from '@odradek/records/field-history';
 import type { Database, TableName } from './database.ts';
 import { hasStandInDefault } from './kinds.ts';
 import { findOutdatedName, outdatedNamesIn } from './nested-names.ts';
-import { nestedFieldSplit, olderRowsLackValues } from './problems.ts';
+import { keyValueRenamed, nestedFieldSplit, olderRowsLackValues } from './problems.ts';
+import { findFormerSymbol, formerSymbolsIn } from './renamed-symbols.ts';
 import type { RowField, RowShape } from './row-shape.ts';
 import type { Placed } from './table-design.ts';
 
@@ -23,21 +23,23 @@ interface Watched {
   isDue: boolean;
 }
 
-interface WatchedJson {
+/** For rows with an outdated name. */
+interface Search {
   readonly table: TableName;
   readonly column: string;
-  readonly use: 'key' | 'value';
-  readonly histories: readonly FieldHistory[];
+  readonly problem: Parameters<ProblemReporter['setProblem']>[0];
   /** The outdated ones, as one text. */
   readonly names: string;
+  /** Returns the problem's message. */
+  readonly find: (database: Database) => Promise<string | undefined>;
   state: 'due' | 'found' | 'clean';
 }
 
 export class OlderRows {
   readonly #task: ProblemReporter;
   readonly #watched = new Map<string, Watched>();
-  /** By table and column. */
-  readonly #json = new Map<string, WatchedJson>();
+  /** By the use of the names, table and column. */
+  readonly #searches = new Map<string, Search>();
   #dueMs = 0;
 
   constructor(task: ProblemReporter) {
@@ -48,7 +50,7 @@ export class OlderRows {
   get untilDueMs(): number | undefined {
     const isDue =
       this.#watched.values().some((each) => each.isDue) ||
-      this.#json.values().some(({ state }) => state === 'due');
+      this.#searches.values().some(({ state }) => state === 'due');
     return isDue ? Math.max(0, this.#dueMs - performance.now()) : undefined;
   }
 
@@ -76,15 +78,38 @@ export class OlderRows {
   /** Before each write. The query runs once for each rename, and again after writes while it finds a row. */
   watchNames({ table }: RowShape, placed: readonly Placed[]): void {
     for (const { field, column, isKey } of placed) {
-      const histories = field.history?.inner;
-      if (histories === undefined || histories.length === 0) continue;
-      const use = isKey ? 'key' : 'value';
-      const names = outdatedNamesIn(histories, use).join();
+      const { history } = field;
+      if (history === undefined) continue;
+      const symbols = isKey ? formerSymbolsIn(history) : [];
+      if (history.inner.length === 0 && symbols.length === 0) continue;
+      const where = { table, column: column.name };
       const place = [...table, column.name].join('.');
-      const known = this.#json.get(place);
-      if (names === '' || (known?.names === names && known.state === 'clean')) continue;
-      this.#json.set(place, { table, column: column.name, use, histories, names, state: 'due' });
+      const use = isKey ? 'key' : 'value';
+      this.#search(`fields ${place}`, {
+        ...where,
+        problem: nestedFieldSplit(place),
+        names: outdatedNamesIn(history.inner, use).join(),
+        find: async (database) => {
+          const found = await findOutdatedName(database, where, history.inner, use);
+          return found && `the JSON of some rows in ${place} has ${found}`;
+        },
+      });
+      this.#search(`symbols ${place}`, {
+        ...where,
+        problem: keyValueRenamed(place),
+        names: symbols.join(),
+        find: async (database) => {
+          const found = await findFormerSymbol(database, where, symbols);
+          return found && `some rows have ${found} in ${place}, and newer keys another name for it`;
+        },
+      });
     }
+  }
+
+  #search(key: string, search: Omit<Search, 'state'>): void {
+    const known = this.#searches.get(key);
+    if (search.names === '' || (known?.names === search.names && known.state === 'clean')) return;
+    this.#searches.set(key, { ...search, state: 'due' });
   }
 
   noteWrite({ table }: RowShape): void {
@@ -120,17 +145,13 @@ export class OlderRows {
   }
 
   async #checkNames(database: Database): Promise<void> {
-    for (const [place, watched] of this.#json) {
-      if (watched.state !== 'due') continue;
-      const { columns = [] } = (await database.describe(watched.table)) ?? {};
-      const found = columns.some(({ name }) => name === watched.column)
-        ? await findOutdatedName(database, watched, watched.histories, watched.use)
-        : undefined;
-      watched.state = found === undefined ? 'clean' : 'found';
-      this.#task.setProblem(
-        nestedFieldSplit(place),
-        found && `the JSON of some rows in ${place} has ${found}`,
-      );
+    for (const search of this.#searches.values()) {
+      if (search.state !== 'due') continue;
+      const { columns = [] } = (await database.describe(search.table)) ?? {};
+      const exists = columns.some(({ name }) => name === search.column);
+      const message = exists ? await search.find(database) : undefined;
+      search.state = message === undefined ? 'clean' : 'found';
+      this.#task.setProblem(search.problem, message);
     }
   }
 }

@@ -113,6 +113,16 @@ export const nestedFieldSplit = problemKind({
     'Reset the offsets of this connector. Empty the table first if the column is part of its key, or if the sink only inserts. If the topic no longer has those records, rename the member in the JSON of those rows instead.',
 });
 
+export const keyValueRenamed = problemKind({
+  code: 'jdbc.key-value-renamed',
+  severity: 'data-in-doubt',
+  subject: 'column',
+  meaning:
+    'A value of a Protobuf enum in the key was renamed, and some rows have its former name. Records with the new name neither update nor delete those rows. It ends when no row has the former name.',
+  advice:
+    'Once all producers use the new name, pause the connector. Delete each row with the former name that also exists with the new one, or whose key was deleted since, and give the others the new name.',
+});
+
 export const versionsUnread = problemKind({
   code: 'jdbc.versions-unread',
   severity: 'remark',

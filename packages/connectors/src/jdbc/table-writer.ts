@@ -3,7 +3,7 @@ import { DataError, PermanentError, type SinkRecord, toJsonText } from '@odradek
 import { FULL_IDENTITY } from '../sql/replica-identity.ts';
 import { type Batch, isLasting } from './batch.ts';
 import { type Database, OWN_TABLE_COMMENT, type Write } from './database.ts';
-import { fitCheckOf, jsonCheckOf } from './fit.ts';
+import { digitsCheckOf, fitCheckOf } from './fit.ts';
 import type { MissingRows } from './missing-rows.ts';
 import { OrderTable } from './order-table.ts';
 import { recordsSkipped } from './problems.ts';
@@ -155,7 +155,7 @@ export class TableWriter implements Disposable {
     const use = { isKey, isOfEvents: this.#config.asDebezium !== undefined };
     const check =
       this.database.keepsAnyValue === true ? undefined : fitCheckOf(schema, column, use);
-    const checkJson = jsonCheckOf(schema, column.type);
+    const checkDigits = digitsCheckOf(schema, column.type, use);
     const ofNull = column.fillsNull === true ? 'may store the current time for nulls' : undefined;
     let isReported = false;
     return (record) => {
@@ -163,7 +163,8 @@ export class TableWriter implements Disposable {
       const value = bind(given);
       if (value === null && isKey)
         throw new DataError(`${name} is part of the primary key, but null`);
-      const effect = value === null ? ofNull : (check?.(value, given) ?? checkJson?.(value, given));
+      const effect =
+        value === null ? ofNull : (check?.(value, given) ?? checkDigits?.(value, given));
       if (effect !== undefined && !isReported) {
         isReported = true;
         this.#history.noteLoss(shape, column, effect);

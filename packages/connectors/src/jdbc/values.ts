@@ -106,7 +106,7 @@ function ofValueType(schema: Schema | undefined, column: Target, zone: TimeZone)
   const dateText = (date: Date): string => {
     if (Number.isNaN(date.getTime())) throw new DataError('a date is out of range');
     // A key with further digits would miss the row that 0.4.0 has written.
-    if (date instanceof PreciseDate && isInstant && column.isKey !== true)
+    if (date instanceof PreciseDate && (isInstant || kind === 'time') && column.isKey !== true)
       return countText(PreciseDate.nanosOf(date));
     const micros = BigInt(date.getTime()) * 1000n;
     return isShifted ? localText(micros) : timeText(micros, kind);

@@ -6,11 +6,26 @@ export const preciseTimestamp: Schema = {
   logicalType: 'google.protobuf.Timestamp',
 };
 
+export const preciseTime: Schema = { ...schemas.time, logicalType: 'google.type.TimeOfDay' };
+
 const MILLIS_END = '0000-00-00T00:00:00.000'.length;
 
 /** From RFC 3339 in UTC. */
 export function timestampOf(text: string): Date {
   return text.length > MILLIS_END + 1 ? new PreciseDate(text) : new Date(text);
+}
+
+/** On the first day of 1970, as Connect has it. */
+export function timeOfDayOf(seconds: number, nanos: number): Date {
+  const date = new Date(1000 * seconds + Math.floor(nanos / 1e6));
+  if (nanos % 1e6 === 0 || Number.isNaN(date.getTime())) return date;
+  return new PreciseDate(
+    date.toISOString().replace('Z', `${String(nanos % 1e6).padStart(6, '0')}Z`),
+  );
+}
+
+export function isPrecise({ logicalType }: Schema): boolean {
+  return logicalType === preciseTimestamp.logicalType || logicalType === preciseTime.logicalType;
 }
 
 export class PreciseDate extends Date {
@@ -35,8 +50,7 @@ export class PreciseDate extends Date {
 
 export function hasNestedTimestamps({ fields = [], items, values }: Schema): boolean {
   return [...fields.map(({ schema }) => schema), items, values].some(
-    (inner) =>
-      inner && (inner.logicalType === preciseTimestamp.logicalType || hasNestedTimestamps(inner)),
+    (inner) => inner && (isPrecise(inner) || hasNestedTimestamps(inner)),
   );
 }
 

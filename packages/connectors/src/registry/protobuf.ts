@@ -27,7 +27,7 @@ import {
   type Reader,
   structReader,
 } from './mapping.ts';
-import { preciseTimestamp, timestampOf } from './precise-date.ts';
+import { preciseTime, preciseTimestamp, timeOfDayOf, timestampOf } from './precise-date.ts';
 import { protobufWriter } from './protobuf-writer.ts';
 
 export const protobuf: Mapping = {
@@ -76,18 +76,11 @@ const temporal = new Map<string, Reader>([
   [
     'google.type.TimeOfDay',
     {
-      schema: schemas.time,
+      schema: preciseTime,
       convert: (json) =>
-        new Date(
-          Date.UTC(
-            1970,
-            0,
-            1,
-            at(json, 'hours'),
-            at(json, 'minutes'),
-            at(json, 'seconds'),
-            at(json, 'nanos') / 1e6,
-          ),
+        timeOfDayOf(
+          3600 * at(json, 'hours') + 60 * at(json, 'minutes') + at(json, 'seconds'),
+          at(json, 'nanos'),
         ),
     },
   ],

@@ -1,6 +1,6 @@
 /** No format of the sink has a timestamp with nanoseconds that all its readers take, so the status names the topics that lose digits. */
 import { fieldOf, isStruct, type Schema, type SinkRecord, type SinkTask } from '@odradek/connect';
-import { PreciseDate, preciseTimestamp } from '../registry/precise-date.ts';
+import { isPrecise, PreciseDate, preciseTimestamp } from '../registry/precise-date.ts';
 import { timesCut } from './problems.ts';
 import type { SinkConfig } from './sink-settings.ts';
 
@@ -31,10 +31,12 @@ export class CutTimes {
 
   /** Null if the schema has no such timestamp. */
   #checkOf(schema: Schema, name: string): Check | null {
-    if (schema.logicalType === preciseTimestamp.logicalType) {
-      const unitNanos = this.#unit === 'microseconds' ? 1e3 : 1e6;
+    if (isPrecise(schema)) {
+      const unit =
+        schema.logicalType === preciseTimestamp.logicalType ? this.#unit : 'milliseconds';
+      const unitNanos = unit === 'microseconds' ? 1e3 : 1e6;
       return (value) => {
-        if (PreciseDate.isFinerThan(value, unitNanos)) this.#report(name);
+        if (PreciseDate.isFinerThan(value, unitNanos)) this.#report(name, unit);
       };
     }
     const inner = schema.items ?? schema.values;
@@ -49,12 +51,12 @@ export class CutTimes {
     };
   }
 
-  #report(field: string): void {
+  #report(field: string, unit: string): void {
     const topic = this.#topic;
     this.#reported.add(topic);
     this.#task.setProblem(
       timesCut(topic),
-      `the objects of ${topic} have only the ${this.#unit} of timestamps with more digits, such as ${field}`,
+      `the objects of ${topic} have only the ${unit} of times with more digits, such as ${field}`,
     );
   }
 }

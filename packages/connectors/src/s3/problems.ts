@@ -28,7 +28,7 @@ export const timesCut = problemKind({
   severity: 'data-lost',
   subject: 'topic',
   meaning:
-    "Protobuf's timestamps have more digits than the objects keep: microseconds in Parquet, and milliseconds in Avro, JSON and with parquet.time.format=INTEGER.",
+    "Protobuf's times have more digits than the objects keep. Parquet keeps the microseconds of timestamps, unless parquet.time.format is INTEGER. All else has milliseconds.",
   advice:
     'If those digits do not matter, acknowledge this problem. Otherwise declare the fields as VARCHAR with CREATE TABLE, copy the topic with CREATE STREAM, and store that stream.',
 });

@@ -5,7 +5,12 @@ import test, { type TestContext } from 'node:test';
 import { Decimal, type Properties, schemas } from '@odradek/connect';
 import { testSink, testSource } from '@odradek/connect/testing';
 import { eventually } from '@odradek/world/testing';
-import { preciseTimestamp, timestampOf } from '../registry/precise-date.ts';
+import {
+  preciseTime,
+  preciseTimestamp,
+  timeOfDayOf,
+  timestampOf,
+} from '../registry/precise-date.ts';
 import { valuesOf } from '../testing/examples.ts';
 import { mockServer, type Reply } from '../testing/mock-server.ts';
 import { s3Sink } from './sink.ts';
@@ -308,6 +313,14 @@ test('decimals in JSON are in Base64 on request', async (t) => {
     [...objects.values()].map(({ body }) => String(body)),
     ['"AQA="\n'],
   );
+});
+
+test('a time of day with more than milliseconds is reported', async (t) => {
+  const { sink } = await setUp(t);
+  await using task = await sink({ 'format.class': 'ParquetFormat' });
+  const valueSchema = schemas.struct({ opens: preciseTime });
+  await task.write([{ valueSchema, value: { opens: timeOfDayOf(60, 1000) } }]);
+  assert.match([...task.problems].join(), /s3.times-cut.*milliseconds.*such as opens/);
 });
 
 test('a timestamp with more digits than its format keeps is reported', async (t) => {

@@ -29,6 +29,8 @@ export interface FieldHistory {
   readonly inner: readonly FieldHistory[];
   /** The names that records have had for it, besides the newest. Unlike `names`, it lacks the JSON names of Protobuf. */
   readonly formerNames: readonly string[];
+  /** The names that values of its enum had before they were renamed. */
+  readonly formerSymbols: readonly string[];
 }
 
 const plainKinds = ['varchar', 'boolean', 'tinyint', 'smallint', 'integer', 'bigint', 'ubigint'];
@@ -54,7 +56,8 @@ export function fieldHistoriesOf(
   // Later versions add their fields at the end, so a field has the same place in both.
   const atWriter = position < 0 ? own : mergedOf(versions.slice(0, position + 1));
   const nullable = new Set(versions.flatMap((each) => nullableNamesIn(each, messages)));
-  return historiesIn(part === 'key' ? withFirstDefaults(merged) : merged, atWriter).map(
+  const newest = new Set(symbolsIn(position < 0 ? own : mergedOf(versions.slice(-1))));
+  return historiesIn(part === 'key' ? withFirstDefaults(merged) : merged, atWriter, newest).map(
     (history) => ({ ...history, mayBeNull: history.names.some((name) => nullable.has(name)) }),
   );
 }
@@ -70,7 +73,11 @@ function nullableNamesIn(schema: ParsedSchema, messages: ReadonlySet<string>): s
   return fieldsIn(draft).flatMap((field) => (field.default ? [] : field.names[0]));
 }
 
-function historiesIn(draft: Draft, atWriter: Draft | undefined): FieldHistory[] {
+function historiesIn(
+  draft: Draft,
+  atWriter: Draft | undefined,
+  newestSymbols: ReadonlySet<string>,
+): FieldHistory[] {
   const [fields, written] = [fieldsIn(draft), fieldsIn(atWriter)];
   const present = new Set(fields.map(({ names }) => names[0]));
   return fields.map((field, index) => {
@@ -83,12 +90,26 @@ function historiesIn(draft: Draft, atWriter: Draft | undefined): FieldHistory[] 
       firstName: firstOf(field).name,
       isGone: field.isGone === true,
       absent: absentOf(field),
-      inner: historiesIn(field.type, then?.type),
+      inner: historiesIn(field.type, then?.type, newestSymbols),
+      formerSymbols: renamedSymbolsOf(field).filter((symbol) => !newestSymbols.has(symbol)),
       formerNames: former.filter(
         (each) => each === firstOf(field).name || !isJsonName(each, field),
       ),
     };
   });
+}
+
+/** All names of the numbers that have had several. A version that lacks a number gives its digits. */
+function renamedSymbolsOf({ symbols = {}, synonyms = [] }: DraftField): string[] {
+  const named = synonyms.filter(([number, name]) => name !== String(number));
+  return [...new Set(named.flatMap(([number, name]) => [symbols[number] ?? name, name]))];
+}
+
+function symbolsIn(draft: Draft): string[] {
+  return fieldsIn(draft).flatMap(({ symbols = {}, type }) => [
+    ...Object.values(symbols),
+    ...symbolsIn(type),
+  ]);
 }
 
 function fieldsIn(draft: Draft | undefined): readonly DraftField[] {
