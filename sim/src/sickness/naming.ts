@@ -9,6 +9,7 @@ import type { Course, Sickness } from './sicknesses.ts';
 
 /** A node that answers nobody cannot be told from a dead one. */
 const SILENT = 'BrokerDown';
+const UNREACHABLE = 'BrokerUnreachable';
 /** A process that stands still for most of the time cannot tell why. */
 const OF_STANDSTILL = [SILENT, 'no-connection'];
 const OF_NETWORK = ['no-connection', 'no-controller', 'slow-network', SILENT];
@@ -16,6 +17,7 @@ const OF_NETWORK = ['no-connection', 'no-controller', 'slow-network', SILENT];
 const causes: Readonly<Record<Sickness, readonly string[]>> = {
   'cut link': ['no-connection', 'no-controller', SILENT],
   'cut port': ['no-connection', 'no-controller'],
+  'cut clients': [UNREACHABLE],
   'lossy link': OF_NETWORK,
   'slow link': OF_NETWORK,
   'slow disk': ['slow-disk', ...OF_STANDSTILL],
@@ -79,6 +81,8 @@ export class Naming {
       ['an alert', alerts],
       ['the doctor', findings.flatMap(namedIn)],
     ] as const) {
+      // No node can see that, so no metric has it.
+      if (sickness === 'cut clients' && all.length === 0 && who === 'an alert') continue;
       const isRight = all.some((each) => isAffected(each) && causes[sickness].includes(each.cause));
       if ((isRight || isHarmless) && all.every(isAffected)) continue;
       const detail = `${JSON.stringify(all)}; the doctor finds ${printedFindings(findings)}`;
@@ -92,7 +96,7 @@ export function printedFindings(findings: readonly Finding[]): string {
 }
 
 function namedIn({ problem, affected }: Finding): Named[] {
-  if (problem !== SILENT && problem !== 'BrokerSick') return [];
+  if (![SILENT, UNREACHABLE, 'BrokerSick'].includes(problem)) return [];
   return affected.map((text) => ({
     broker: Number(/^broker (\d+)/.exec(text)?.[1]),
     cause: /\[([a-z-]+)\]/.exec(text)?.[1] ?? problem,

@@ -7,6 +7,7 @@ import { USUAL } from '../network/fabric.ts';
 export const SICKNESSES = [
   'cut link',
   'cut port',
+  'cut clients',
   'lossy link',
   'slow link',
   'slow disk',
@@ -61,6 +62,8 @@ export function afflict(sickness: Sickness, affliction: Affliction): Course {
       return harmLinks(sickness, affliction);
     case 'cut port':
       return cutPort(affliction);
+    case 'cut clients':
+      return cutClients(affliction);
     case 'slow disk': {
       const ms = Math.round(random.between(150, 1000));
       drive.waitMs = () => random.between(ms, 1.5 * ms);
@@ -128,6 +131,16 @@ function cutPort({ cluster, node, random }: Affliction): Course {
   // Only the active controller is connected to, and only the others connect.
   const isController = node.insides?.metadata.isActiveController === true;
   return { detail, isHarmless: port === CONTROLLER_PORT && (isIncoming || isController) };
+}
+
+function cutClients({ cluster, node, random }: Affliction): Course {
+  const { fabric } = cluster.simulation;
+  const isIncoming = random.chance(0.5);
+  for (const { name } of cluster.clients) {
+    if (isIncoming) fabric.cut(name, node.name);
+    else fabric.cut(node.name, name);
+  }
+  return { detail: `${isIncoming ? 'from' : 'to'} all clients` };
 }
 
 /** A client opens connections and never closes them. */

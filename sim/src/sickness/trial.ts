@@ -139,9 +139,12 @@ export class SickNodeTrial {
     await site.sleep(SERVED_AFTER_MS);
     this.#applications[1].start();
     await site.sleep(WATCHED_MS);
-    this.#checkDelays(this.#applications[0], fromMs);
-    // It may have begun with the address of the sick node.
-    this.#checkDelays(this.#applications[1], site.nowMs - 1500);
+    // The cluster cannot work around what only its clients see.
+    if (sickness !== 'cut clients') {
+      this.#checkDelays(this.#applications[0], fromMs);
+      // It may have begun with the address of the sick node.
+      this.#checkDelays(this.#applications[1], site.nowMs - 1500);
+    }
     await this.#naming.check(node, sickness, course);
     await site.sleep(Math.max(0, fromMs + WATCHED_MS + DIAGNOSIS_MS - site.nowMs));
   }
