@@ -103,4 +103,13 @@ export class Segments {
     if (nowMs - oldest.usedMs < IN_USE_MS || oldest.writtenSize < oldest.size) return;
     oldest.release();
   }
+
+  /** A reader of the whole log would otherwise leave sealed segments open for good. */
+  releaseIdle(nowMs: number): void {
+    for (const segment of this.#list) {
+      if (!segment.isOpen || segment === this.active || segment.writtenSize < segment.size)
+        continue;
+      if (nowMs - segment.usedMs >= IN_USE_MS) segment.release();
+    }
+  }
 }

@@ -6,7 +6,7 @@ import { defaultLogConfig } from '../config.ts';
 import { parseDirectoryName, suffixedDirectoryName } from '../directory-names.ts';
 import { damagedCheckpoints } from '../offset-checkpoints.ts';
 import { compact, compactConfig, keyed, left, put } from '../testing/compacted.ts';
-import { batchOf, produce, type TestWorld, testWorld } from '../testing/fixture.ts';
+import { batchOf, produce, readAll, type TestWorld, testWorld } from '../testing/fixture.ts';
 import {
   LogDirectory,
   LogDirectoryError,
@@ -212,6 +212,22 @@ suite('a directory of logs', () => {
     const again = LogDirectory.open(world, 'data').openLog(compacted);
     assert.deepEqual(left(again), left(anew));
     assert.equal(again.endOffset, 40);
+  });
+
+  test('closes sealed segments that nobody has read for a minute', () => {
+    const world = testWorld();
+    const directory = LogDirectory.open(world, 'data');
+    const log = directory.openLog(options('orders', 0));
+    produce(log, batchOf());
+    log.roll();
+    produce(log, batchOf());
+    const all = readAll(log);
+    directory.closeIdleFiles(60_000);
+    assert.equal(log.segments.first.isOpen, true);
+    world.clock.pass(60_000);
+    directory.closeIdleFiles(60_000);
+    assert.equal(log.segments.first.isOpen, false);
+    assert.deepEqual(readAll(log), all);
   });
 
   test('closes a log whose directory somebody has removed', async () => {

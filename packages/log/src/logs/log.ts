@@ -334,8 +334,9 @@ export class Log {
     return this.#producers.startVerification(producerId, batch, this.#world.clock.nowMs());
   }
 
-  /** Closes the file of a log that nobody has written to or read from for a while. */
+  /** Closes the files that nobody has written to or read from for a while. */
   closeIdleFile(idleMs: number): void {
+    this.#segments.releaseIdle(this.#world.clock.nowMs());
     const { active } = this.#segments;
     if (!this.#queue.isIdle || this.#world.clock.nowMs() - active.usedMs < idleMs) return;
     active.closeFile();
