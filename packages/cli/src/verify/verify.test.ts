@@ -5,9 +5,7 @@ import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { startBroker } from '@odradek/broker';
 import { Client } from '@odradek/client';
-import { BatchBuilder, ControlType, transactionMarkerBatch } from '@odradek/wire/records';
 import { eventually } from '@odradek/world/testing';
-import { compareReplicas } from '../../../operations/src/verify/compare-replicas.ts';
 import { run } from '../testing/stage.ts';
 import { ThreeNodes } from '../testing/three-nodes.ts';
 
@@ -165,84 +163,4 @@ test('a replica that lacks keys does not become the only one', async () => {
     const { error } = await nodes.run('topics alter t --replication-factor 1');
     assert.match(error, /no replica was removed.*broker 1 lacks offset 1/);
   });
-});
-
-/**
- * Each replica is a text with a key for each offset. A space is a gap, and a capital a tombstone. `t` is
- * in a transaction, which `+` commits and `-` aborts. Offsets from 4 on are written during the check.
- */
-async function compared(
-  replicas: readonly string[],
-  { isCompacted = false } = {},
-): Promise<string[]> {
-  const read = async (broker: number, offset: number): Promise<Buffer> =>
-    Buffer.concat(
-      replicas[broker]!.split('')
-        .flatMap((value, baseOffset) => {
-          if (value === ' ' || baseOffset < offset) return [];
-          const producer = { producerId: 7, producerEpoch: 0 };
-          if ('+-'.includes(value)) {
-            const type = value === '+' ? ControlType.commit : ControlType.abort;
-            const place = { baseOffset, leaderEpoch: 0, timestampMs: 1 };
-            return transactionMarkerBatch(place, { ...producer, type, coordinatorEpoch: 0 });
-          }
-          const transaction = value === 't' && {
-            ...producer,
-            baseSequence: 0,
-            isTransactional: true,
-          };
-          const builder = new BatchBuilder({
-            baseOffset,
-            ...(transaction && { producer: transaction }),
-          });
-          const key = Buffer.from(value.toLowerCase());
-          builder.append({ timestamp: 1, key, value: value < 'a' ? null : key });
-          return Buffer.from(builder.build());
-        })
-        .slice(0, broker + 1),
-    );
-  const problems = await compareReplicas({
-    brokers: [...replicas.keys()],
-    fromOffset: 0,
-    toOffset: 4,
-    isCompacted,
-    read,
-    endOffset: async () => replicas[0]!.length,
-  });
-  return problems.map(({ text }) => text);
-}
-
-test('replicas differ by a hole, by content and by their end', async () => {
-  assert.deepEqual(await compared(['abcd', 'abcd', 'abcde']), []);
-  assert.deepEqual(await compared(['a cd', 'abcd', 'abxd', 'abc']), [
-    'broker 0 lacks offset 1, which broker 1 has',
-    'brokers 1 and 2 have different batches at offset 2',
-    'broker 3 has no committed records from offset 3 on',
-  ]);
-});
-
-test('compacted replicas may have different gaps, but not different records', async () => {
-  assert.deepEqual(await compared(['d cd', ' d d', 'ddxd'], { isCompacted: true }), [
-    'brokers 0 and 2 have different batches at offset 2',
-    lacks(1, 2, 0),
-  ]);
-});
-
-function lacks(broker: number, offset: number, holder: number): string {
-  const what = `on broker ${holder} is the last value of its key (keys that differ: 1)`;
-  return `broker ${broker} lacks offset ${offset}, which ${what}`;
-}
-
-test('compacted replicas may lack only what was replaced, deleted or aborted', async () => {
-  for (const [replicas, problems] of [
-    [['abab', '  ab'], []],
-    [['aAbc', '  bc'], []],
-    [['t-bc', '  bc'], []],
-    [['abcda', ' bcda'], []],
-    [['abcd', 'a cd'], [lacks(1, 1, 0)]],
-    [['t+bc', '  bc'], [lacks(1, 0, 0)]],
-    [['a bc', ' Abc'], [lacks(1, 0, 0)]],
-  ] as const) {
-    assert.deepEqual(await compared(replicas, { isCompacted: true }), problems, String(replicas));
-  }
 });

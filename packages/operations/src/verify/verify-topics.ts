@@ -3,14 +3,14 @@
 import {
   type Admin,
   ClientError,
+  isBrokerError,
   type PartitionDescription,
   SpecialTime,
   type TopicDescription,
 } from '@odradek/client/any-world';
+import { compareReplicas, type ReadFault, type ReplicaProblem } from '@odradek/wire/stored-batches';
 import type { ClusterContext } from '../context/context.ts';
 import { Progress } from '../context/progress.ts';
-import { compareReplicas } from './compare-replicas.ts';
-import type { ReplicaProblem } from './problem.ts';
 
 interface Cleanup {
   readonly isCompacted: boolean;
@@ -89,12 +89,11 @@ async function problemsOf(
     });
     return found?.offset ?? 0;
   };
-  const read = async (broker: number, offset: number): Promise<Buffer> => {
-    const batches = await admin.readReplica(
-      { topic, topicId, partition, broker, offset },
-      { signal },
-    );
-    progress.read(batches.length);
+  const read = async (broker: number, offset: number): Promise<Buffer | ReadFault> => {
+    const batches = await admin
+      .readReplica({ topic, topicId, partition, broker, offset }, { signal })
+      .catch(faultOf);
+    if (!('reason' in batches)) progress.read(batches.length);
     return batches;
   };
   try {
@@ -122,4 +121,10 @@ async function problemsOf(
     if (!(error instanceof ClientError) || signal.aborted) throw error;
     return [{ brokers, type: 'not-checked', text: `not checked: ${error.message}` }];
   }
+}
+
+function faultOf(error: unknown): ReadFault {
+  if (!(error instanceof ClientError)) throw error;
+  const type = isBrokerError(error, 'OFFSET_OUT_OF_RANGE') ? 'out-of-range' : 'not-checked';
+  return { type, reason: error.message };
 }

@@ -15,27 +15,35 @@ import {
   type RecordView,
   readRecords,
   readTransactionMarker,
-} from '@odradek/wire/records';
-import type { ReplicaProblem } from './problem.ts';
+} from '../records/index.ts';
 
 /** A record that only some replicas have, and whose key has had no later one so far. */
-interface Suspect {
+export interface Suspect {
   readonly offset: number;
-  readonly holders: readonly number[];
+  holders: readonly number[];
 }
-
-/** Bounds the memory of a comparison; beyond it, the result says that keys were left out. */
-const SUSPECTS_MAX = 4_000_000;
 
 export class LastValues {
   /** By a hash of the key. */
   readonly #suspects = new Map<number, Suspect>();
   /** The suspects of open transactions, by producer id. */
   readonly #open = new Map<number, Map<number, Suspect>>();
-  #fullAt: number | undefined;
+  readonly #suspectsMax: number;
+  #isClosed = false;
+  /** The first offset whose key was left out for lack of room. */
+  fullAt: number | undefined;
+
+  constructor(suspectsMax: number) {
+    this.#suspectsMax = suspectsMax;
+  }
 
   get hasSuspects(): boolean {
     return this.#suspects.size > 0;
+  }
+
+  /** From now on, records only clear suspects. */
+  close(): void {
+    this.#isClosed = true;
   }
 
   /** `versions` are those of the next batch, by broker; `brokerCount` replicas are compared. */
@@ -43,37 +51,24 @@ export class LastValues {
     const [batch, ...others] = versions.values();
     if (batch === undefined) return;
     const isOnAll = versions.size === brokerCount && others.every((other) => other.equals(batch));
-    if (isOnAll && !this.hasSuspects) return;
+    if (isOnAll && !this.hasSuspects) return this.#open.clear();
     const isTransactional =
       batchMagic(batch, 0) === CURRENT_MAGIC && isTransactionalBatch(batch, 0);
     const producerId = isTransactional ? batchProducerId(batch, 0) : undefined;
     for (const { record, holders } of recordsOf(isOnAll ? [[-1, batch]] : versions)) {
       if (producerId !== undefined && isControlBatch(batch, 0)) this.#end(producerId, record);
       else if (record.key === null) continue;
-      else if (isOnAll || holders.length === brokerCount) this.#suspects.delete(hashOf(record.key));
+      else if (isOnAll || holders.length === brokerCount || (this.#isClosed && record.hasValue))
+        this.#suspects.delete(hashOf(record.key));
       else this.#partial(hashOf(record.key), record, holders, producerId);
     }
   }
 
-  /** The first difference of each of these replicas. */
-  problems(brokers: readonly number[]): ReplicaProblem[] {
-    const problems = brokers.flatMap((broker): ReplicaProblem[] => {
-      let first: Suspect | undefined;
-      let count = 0;
-      for (const suspect of this.#suspects.values()) {
-        if (suspect.holders.includes(broker)) continue;
-        count += 1;
-        if (suspect.offset < (first?.offset ?? Infinity)) first = suspect;
-      }
-      if (first === undefined) return [];
-      const text =
-        `broker ${broker} lacks offset ${first.offset}, which on broker ${first.holders[0]} is the ` +
-        `last value of its key (keys that differ: ${count})`;
-      return [{ brokers: [broker], type: 'lacks-records', text }];
-    });
-    if (this.#fullAt === undefined) return problems;
-    const text = `not all keys were compared from offset ${this.#fullAt} on: the replicas are compacted too differently`;
-    return [...problems, { brokers, type: 'not-checked', text }];
+  /** In the order of their offsets. */
+  lackedBy(broker: number): Suspect[] {
+    return [...this.#suspects.values()]
+      .filter(({ holders }) => !holders.includes(broker))
+      .sort((a, b) => a.offset - b.offset);
   }
 
   #partial(hash: number, record: RecordView, holders: number[], producerId?: number): void {
@@ -81,11 +76,13 @@ export class LastValues {
     if (!hasValue) {
       // A replica that has the value and lacks its tombstone keeps a deleted key.
       const before = this.#suspects.get(hash);
-      if (before?.holders.every((each) => holders.includes(each))) this.#suspects.delete(hash);
-    } else if (this.#suspects.size >= SUSPECTS_MAX && !this.#suspects.has(hash)) {
-      this.#fullAt ??= offset;
+      if (before === undefined) return;
+      before.holders = before.holders.filter((each) => !holders.includes(each));
+      if (before.holders.length === 0) this.#suspects.delete(hash);
+    } else if (this.#suspects.size >= this.#suspectsMax && !this.#suspects.has(hash)) {
+      this.fullAt ??= offset;
     } else {
-      const suspect = { offset, holders };
+      const suspect: Suspect = { offset, holders };
       this.#suspects.set(hash, suspect);
       if (producerId === undefined) return;
       const open = this.#open.get(producerId) ?? new Map<number, Suspect>();
