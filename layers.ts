@@ -301,9 +301,9 @@ export const layers: Readonly<Record<string, Layer>> = {
     class: 'deterministic',
   },
   'packages/broker/src/integrity': {
-    purpose: 'Looks for damage in logs, and repairs it from other replicas.',
+    purpose: 'Looks for damage in logs, repairs it from other replicas, and compares replicas.',
     imports: [
-      ...broker('config', 'jobs', 'metadata', 'peers', 'replicas'),
+      ...broker('config', 'jobs', 'metadata', 'net', 'peers', 'replicas'),
       ...packages('client/src/connection.ts', 'log', 'machines', 'wire', 'world'),
     ],
     class: 'deterministic',

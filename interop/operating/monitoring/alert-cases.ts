@@ -111,6 +111,7 @@ const faults: Readonly<Record<string, Series>> = {
     [`${REPLICAS}_underreplicatedpartitions`]: 1,
   },
   LogDamaged: { odradek_log_damaged_replicas: 1 },
+  ReplicasDiffer: { odradek_log_first_differing_offset: 0 },
   GroupStuck: { kafka_consumergroup_current_offset: 7, kafka_consumergroup_group_lag_seconds: 310 },
   GroupKeepsFailing: { odradek_consumergroup_epoch_left_without_commit: '0x12 2 0 4 0 6 0x4' },
   GroupHasNoOffset: { odradek_consumergroup_offsets_without_commit: 2 },

@@ -36,7 +36,7 @@ import { ClientQuotas } from './quotas/client-quotas.ts';
 import { ConnectionRates } from './quotas/connection-rates.ts';
 import { ReplicaSet } from './replicas/replica-set.ts';
 import { healthMetrics } from './report/health-metrics.ts';
-import { integrityMetrics } from './report/integrity-metrics.ts';
+import { comparisonMetrics, integrityMetrics } from './report/integrity-metrics.ts';
 import { LinkHost } from './report/link-host.ts';
 import { linkMetrics } from './report/link-metrics.ts';
 import { configuredRegistry, nodeMetrics } from './report/node-metrics.ts';
@@ -196,7 +196,7 @@ export class NodeParts {
     });
     this.cleanup = new Cleanup(world, { ...parts, membership, replicas, health: this.health });
     this.compactions = new Compactions(world, config, this, options.compactInThread);
-    this.backgroundCheck = new BackgroundCheck(world, config, this.replicas);
+    this.backgroundCheck = new BackgroundCheck(world, parts, this.replicas);
     this.repairs = new Repairs(world, parts);
     this.replicas.onDamage = (replica) => {
       this.repairs.add(replica);
@@ -302,6 +302,7 @@ export class NodeParts {
     this.metrics.addAll(families);
     this.metrics.addAll(integrityMetrics(this.backgroundCheck, this.repairs));
     this.metrics.addAll(healthMetrics(this.health));
+    this.metrics.addAll(comparisonMetrics(this.backgroundCheck.comparisons));
     this.metrics.addAll(tierMetrics(this));
     this.metrics.addAll(linkMetrics(this));
     this.metrics.addAll(this.forwarding.metrics.families());

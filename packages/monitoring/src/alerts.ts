@@ -146,6 +146,12 @@ const alerts: readonly Alert[] = [
     summary: '$value replicas on $instance are damaged',
   },
   {
+    problem: 'ReplicasDiffer',
+    expr: 'min by (job, topic, partition, broker) (odradek_log_first_differing_offset)',
+    for: '0m',
+    summary: 'Partition $partition of $topic differs on broker $broker from offset $value on',
+  },
+  {
     problem: 'GroupStuck',
     expr: exceptViews(`${standsStill} and on (job, consumergroup) kafka_consumergroup_members > 0`),
     for: '1m',

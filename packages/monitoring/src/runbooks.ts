@@ -203,6 +203,16 @@ export const runbooks = {
       'Check the disk of the broker.',
     ],
   },
+  ReplicasDiffer: {
+    severity: 'critical',
+    meaning:
+      'Replicas that are in sync have different records. What consumers get depends on which one leads.',
+    steps: [
+      'Decide which replica is wrong: `odradek cluster verify TOPIC` compares them again, and `odradek log dump FILE --decoder text` shows the records of a segment on each broker. In a compacted topic, a key that only one has may be a deleted one.',
+      "When `odradek cluster can-stop --broker ID` allows it, stop the broker of the wrong one. Move the partition's folder out of its log directory, and start it: it copies the records from the leader.",
+      'Keep that folder until you have sent again the records that only it has. The report ends soon after the replica is back in sync.',
+    ],
+  },
   GroupStuck: {
     severity: 'warning',
     meaning: 'A group has members and records to read, but its offsets do not move.',

@@ -46,6 +46,13 @@ export {
 } from './codec/uuid.ts';
 export { joinChunks, UnencodableValue, UnsupportedField, Writer } from './codec/writer.ts';
 export {
+  type BatchesDigest,
+  batchesDigestIn,
+  batchesDigestTags,
+  comparisonResultIn,
+  comparisonResultTags,
+} from './comparison-tags.ts';
+export {
   type ErrorCode,
   type ErrorName,
   errorCode,

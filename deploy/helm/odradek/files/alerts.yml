@@ -127,6 +127,15 @@ groups:
           summary: "{{ $value }} replicas on {{ $labels.instance }} are damaged"
           description: "A replica has damaged or missing records that are not repaired yet. Its readers stop there."
           runbook: "Start all brokers with a replica of the partition: the records are copied from any that has them. If none has, the broker's log names the offsets and the command that gives them up. Check the disk of the broker."
+      - alert: KafkaReplicasDiffer
+        expr: "min by (job, topic, partition, broker) (odradek_log_first_differing_offset)"
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Partition {{ $labels.partition }} of {{ $labels.topic }} differs on broker {{ $labels.broker }} from offset {{ $value }} on"
+          description: "Replicas that are in sync have different records. What consumers get depends on which one leads."
+          runbook: "Decide which replica is wrong: `odradek cluster verify TOPIC` compares them again, and `odradek log dump FILE --decoder text` shows the records of a segment on each broker. In a compacted topic, a key that only one has may be a deleted one. When `odradek cluster can-stop --broker ID` allows it, stop the broker of the wrong one. Move the partition's folder out of its log directory, and start it: it copies the records from the leader. Keep that folder until you have sent again the records that only it has. The report ends soon after the replica is back in sync."
       - alert: KafkaGroupStuck
         expr: "(max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 300 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) == 0 and ignoring (group) kafka_consumergroup_lag > 1) and on (job, consumergroup) kafka_consumergroup_members > 0) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~\"_sql-view-.+\"}"
         for: 1m

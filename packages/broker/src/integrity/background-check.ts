@@ -1,9 +1,10 @@
-/** Reads all logs of this broker from time to time, slowly, to find damage that no reader meets. */
+/** Reads all logs of this broker from time to time, slowly, to find damage that no reader meets, and replicas that differ. */
 import type { Timer, World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import { every, type Job } from '../jobs/every.ts';
 import type { Replica } from '../replicas/replica.ts';
 import type { ReplicaSet } from '../replicas/replica-set.ts';
+import { Comparisons, type ComparisonsParts } from './comparisons.ts';
 
 /** A broker that has just started has more urgent things to read. */
 const FIRST_CHECK_MS = 600_000;
@@ -11,8 +12,11 @@ const FIRST_CHECK_MS = 600_000;
 const SETTINGS_MS = 5000;
 /** A small file costs about as much as this many bytes of a large one. */
 const STEP_BYTES_MIN = 32 * 1024;
+/** Each read of a comparison may open a file on all replicas, which stays open for a minute. */
+const COMPARISON_STEP_BYTES_MIN = 256 * 1024;
 
 export class BackgroundCheck {
+  readonly comparisons: Comparisons;
   readonly #world: World;
   readonly #config: NodeConfig;
   readonly #replicas: ReplicaSet;
@@ -26,10 +30,11 @@ export class BackgroundCheck {
   /** Complete checks of all logs. */
   passCount = 0;
 
-  constructor(world: World, config: NodeConfig, replicas: ReplicaSet) {
+  constructor(world: World, parts: ComparisonsParts, replicas: ReplicaSet) {
     this.#world = world;
-    this.#config = config;
+    this.#config = parts.config;
     this.#replicas = replicas;
+    this.comparisons = new Comparisons(world, parts);
   }
 
   start(): void {
@@ -78,6 +83,7 @@ export class BackgroundCheck {
       this.#startedMs = startedMs;
       this.passCount++;
     }
+    if (!this.#isWanted) this.comparisons.forget();
     this.#isRunning = false;
   }
 
@@ -89,6 +95,9 @@ export class BackgroundCheck {
     for (const replica of [...all.slice(first), ...all.slice(0, first)]) {
       await this.#checkSuspects();
       await this.#check(replica);
+      // Most differences come from what happens to a disk while its broker is down.
+      if ((replica.isLeader || this.passCount === 0) && this.#isWanted)
+        await this.comparisons.compare(replica, this.#paceComparison);
       if (!(await this.#pace(0))) return false;
     }
     return true;
@@ -96,6 +105,7 @@ export class BackgroundCheck {
 
   async #checkSuspects(): Promise<void> {
     for (const replica of this.#suspects) await this.#check(replica);
+    if (this.#isWanted) await this.comparisons.compareAgain(this.#paceComparison);
   }
 
   async #check(replica: Replica): Promise<void> {
@@ -111,12 +121,14 @@ export class BackgroundCheck {
     this.#current = undefined;
   }
 
+  readonly #paceComparison = (bytes: number): Promise<boolean> =>
+    this.#pace(bytes, COMPARISON_STEP_BYTES_MIN);
+
   /** Pauses after every read. `Throttle` would allow bursts, which delay requests. */
-  async #pace(bytes: number): Promise<boolean> {
+  async #pace(bytes: number, bytesMin = STEP_BYTES_MIN): Promise<boolean> {
     if (!this.#isWanted) return false;
     this.checkedBytes += bytes;
-    const seconds =
-      Math.max(bytes, STEP_BYTES_MIN) / this.#config.get('log.check.max.bytes.per.second');
+    const seconds = Math.max(bytes, bytesMin) / this.#config.get('log.check.max.bytes.per.second');
     await new Promise<void>((end) => {
       this.#pause = { timer: this.#world.clock.after(seconds * 1000, end), end };
     });

@@ -7,7 +7,7 @@
  */
 import { narrowed } from '@odradek/client/connection';
 import { isIntact, lastOffsetOf, leaderEpochOf, type OffsetRange } from '@odradek/log';
-import { unreadableRangesIn } from '@odradek/wire';
+import { type UnknownTag, unreadableRangesIn } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode, errorName } from '@odradek/wire/errors';
 import {
@@ -40,6 +40,13 @@ export type PeerRecords =
   /** It may have the records. */
   | { readonly type: 'unknown'; readonly reason: string };
 
+interface Wanted {
+  readonly offset: number;
+  readonly bytesMax: number;
+  readonly brokerEpoch: number;
+  readonly tags?: readonly UnknownTag[];
+}
+
 type Fetched = wire.FetchResponse['responses'][number]['partitions'][number];
 
 const fetch = narrowed(wire.fetch, { lowest: 11 });
@@ -54,38 +61,43 @@ export async function recordsOf(
   range: OffsetRange,
   brokerEpoch: number,
 ): Promise<PeerRecords> {
-  const { topic, topicId, partition, leaderEpoch: currentLeaderEpoch } = replica;
+  const wanted = { offset: range.fromOffset, bytesMax: FETCH_BYTES, brokerEpoch };
+  const fetched = await fetchFromPeer(peer, replica, wanted);
+  if (typeof fetched === 'string') return { type: 'unknown', reason: fetched };
+  const [lacking] = unreadableRangesIn(fetched.unknownTags);
+  if (lacking !== undefined) return { type: 'lacking', toOffset: lacking.toOffset };
+  if (fetched.errorCode === errorCode.NONE) return verified(fetched, peer, replica, range);
+  return { type: 'unknown', reason: errorName(fetched.errorCode) };
+}
+
+/** The response for the partition, or why there is none. */
+export async function fetchFromPeer(
+  { channel }: Pick<Peer, 'channel'>,
+  { topic, topicId, partition, leaderEpoch: currentLeaderEpoch }: Replica,
+  { offset, bytesMax, brokerEpoch, tags = [] }: Wanted,
+): Promise<Fetched | string> {
   const partitions = [
-    {
-      partition,
-      currentLeaderEpoch,
-      fetchOffset: range.fromOffset,
-      partitionMaxBytes: FETCH_BYTES,
-    },
+    { partition, currentLeaderEpoch, fetchOffset: offset, partitionMaxBytes: bytesMax },
   ];
   const body = {
     maxWaitMs: 0,
     minBytes: 0,
-    maxBytes: FETCH_BYTES,
+    maxBytes: bytesMax,
     topics: [{ topic, topicId, partitions }],
   };
   const replicaState = { replicaId: DEBUGGING_REPLICA, replicaEpoch: brokerEpoch };
   try {
-    const response = await peer.channel.ask(
+    const response = await channel.ask(
       fetch,
       (version) =>
         version >= REPLICA_STATE_SINCE
-          ? { ...body, replicaState }
+          ? { ...body, replicaState, unknownTags: tags }
           : { ...body, replicaId: DEBUGGING_REPLICA },
       { timeoutMs: TIMEOUT_MS },
     );
-    const fetched = response.responses[0]?.partitions[0];
-    const [lacking] = unreadableRangesIn(fetched?.unknownTags);
-    if (lacking !== undefined) return { type: 'lacking', toOffset: lacking.toOffset };
-    if (fetched?.errorCode === errorCode.NONE) return verified(fetched, peer, replica, range);
-    return { type: 'unknown', reason: errorName(fetched?.errorCode ?? response.errorCode) };
+    return response.responses[0]?.partitions[0] ?? errorName(response.errorCode);
   } catch (error) {
-    if (error instanceof PeerUnavailable) return { type: 'unknown', reason: error.message };
+    if (error instanceof PeerUnavailable) return error.message;
     throw error;
   }
 }

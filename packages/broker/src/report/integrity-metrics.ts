@@ -1,5 +1,6 @@
-/** Metrics of the background check and of repairs. */
+/** Metrics of the background check, of repairs, and of the comparison of replicas. */
 import type { BackgroundCheck } from '../integrity/background-check.ts';
+import type { Comparisons } from '../integrity/comparisons.ts';
 import type { Repairs } from '../integrity/repairs.ts';
 import { counter, gauge } from '../metrics/families.ts';
 import type { MetricFamily } from '../metrics/registry.ts';
@@ -26,5 +27,36 @@ export function integrityMetrics(check: BackgroundCheck, repairs: Repairs): Metr
       'Complete background checks of all logs.',
       () => check.passCount,
     ),
+  ];
+}
+
+export function comparisonMetrics(comparisons: Comparisons): MetricFamily[] {
+  return [
+    {
+      name: 'odradek_log_comparisons_total',
+      type: 'counter',
+      help: 'Background comparisons of a partition with its other replicas, by `result`: equal, different or incomplete.',
+      samples: () =>
+        Object.entries(comparisons.counts).map(([result, value]) => ({
+          value,
+          labels: { result },
+        })),
+    },
+    {
+      name: 'odradek_log_first_differing_offset',
+      type: 'gauge',
+      help: 'Where the replica on `broker` differs from those on `others`. There is a sample only while it does.',
+      samples: () =>
+        Array.from(comparisons.differences(), ([{ topic, partition }, difference]) => ({
+          value: difference.offset,
+          labels: {
+            topic,
+            partition: String(partition),
+            type: difference.type,
+            broker: String(difference.broker),
+            others: difference.others.join(),
+          },
+        })),
+    },
   ];
 }

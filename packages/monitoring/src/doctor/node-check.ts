@@ -2,6 +2,7 @@
 
 import { bytesInWords } from '@odradek/machines/balance';
 import type { BrokerGauge, Patient, Symptoms } from './check.ts';
+import { checkRecords } from './record-checks.ts';
 
 const EXPIRY_WARNING_MS = 14 * 86_400_000;
 /** Less is not worth an operator's attention. */
@@ -14,6 +15,7 @@ export function checkNodes({ nowMs }: Patient, gauges: readonly BrokerGauge[]): 
     named(name).find(({ broker }) => broker === id)?.value ?? Number.NaN;
   const place = ({ subject, broker }: BrokerGauge): string => `${subject} on broker ${broker}`;
   return {
+    ...checkRecords(gauges),
     remarks: named('odradek_log_directory_stray_bytes')
       .filter(({ value }) => value >= STRAY_BYTES_MIN)
       .map(

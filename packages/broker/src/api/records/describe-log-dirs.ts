@@ -29,6 +29,7 @@ const healthGauges = new Set([
   'odradek_log_directory_set_aside_bytes',
   'odradek_log_directory_stray_bytes',
   'odradek_reserved_fds',
+  'odradek_log_first_differing_offset',
   'odradek_tls_certificate_expiry_seconds',
   'odradek_tls_keys_refused',
   'process_max_fds',

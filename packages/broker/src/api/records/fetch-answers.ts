@@ -4,10 +4,17 @@
  *
  * `fetch.ts` reads the records.
  */
-import { type Encodable, type UnreadableRange, unreadableRangesTags } from '@odradek/wire';
+import {
+  type BatchesDigest,
+  comparisonResultTags,
+  type Encodable,
+  type UnreadableRange,
+  unreadableRangesTags,
+} from '@odradek/wire';
 import type * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { remotePartTags } from '@odradek/wire/records';
+import { beginsWith, mayBeCompacted } from '../../replicas/batch-digests.ts';
 import type { FetchPartition } from '../../replicas/fetch-session.ts';
 import type { OpenScope } from '../../replicas/fetch-sessions.ts';
 import { endFor, type ReadLimit } from '../../replicas/fetch-wait.ts';
@@ -49,6 +56,8 @@ interface FetchAnswersOptions {
   readonly followerId: number;
   readonly limit: ReadLimit;
   readonly isRepair: boolean;
+  /** Of the batches that the asking broker has. */
+  readonly digest: BatchesDigest | undefined;
 }
 
 export class FetchAnswers {
@@ -66,11 +75,13 @@ export class FetchAnswers {
 
   of(items: readonly FetchItem[]): Encodable<typeof wire.fetch.response> {
     const { session, incremental } = this.#options.scope;
+    const { digest } = this.#options;
     const responses: TopicResponse[] = [];
     for (const item of items) {
       const { wanted } = item;
       const response = this.#partition(item);
-      this.#count(item);
+      if (digest === undefined) this.#count(item);
+      else this.#compare(item, response, digest);
       if (incremental && !hasChanged(item, response)) continue;
       if (session !== undefined) this.#note(item, response);
       const last = responses.at(-1);
@@ -102,6 +113,20 @@ export class FetchAnswers {
     const { leaderQuota } = this.#broker.replicas;
     if (replica === undefined || bytes === 0 || !leaderQuota.isLimited) return;
     if (leaderQuota.isThrottled(replica.topic, replica.partition)) leaderQuota.record(bytes);
+  }
+
+  /** A comparison is no traffic of the topic. */
+  #compare({ replica }: FetchItem, response: PartitionResponse, digest: BatchesDigest): void {
+    const { records } = response;
+    if (replica === undefined || response.errorCode !== 0 || !Buffer.isBuffer(records)) return;
+    try {
+      const isSame = beginsWith(records, digest);
+      const tags = comparisonResultTags({ isSame, isCompacted: mayBeCompacted(replica) });
+      response.unknownTags = [...(response.unknownTags ?? []), ...tags];
+      if (isSame) response.records = noRecords;
+    } catch (error) {
+      replica.diskFailed(error);
+    }
   }
 
   /** Updates the session. Partitions with records are moved to its end. */

@@ -8,7 +8,7 @@
  *   · 18 the follower's high watermark.
  */
 
-import { type Encodable } from '@odradek/wire';
+import { type BatchesDigest, batchesDigestIn, type Encodable } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { noTopic, topicNameOf } from '../../audit/details/topics.ts';
@@ -83,6 +83,8 @@ class Reading {
   readonly #isDebugging: boolean;
   /** Another broker needs records for its damaged log: see `integrity/peer-records.ts`. */
   readonly #isRepair: boolean;
+  /** Or it compares its log with this one: see `integrity/replica-reads.ts`. */
+  readonly #digest: BatchesDigest | undefined;
   #waitMsMax: number;
   #bytesMin: number;
   #scope: OpenScope = {
@@ -112,6 +114,7 @@ class Reading {
     const isStable = request.isolationLevel === READ_COMMITTED;
     this.#isDebugging = request.replicaState.replicaId === DEBUGGING_REPLICA;
     this.#isRepair = this.#isDebugging && request.replicaState.replicaEpoch >= 0;
+    this.#digest = this.#isRepair ? batchesDigestIn(request.unknownTags) : undefined;
     this.#limit = followerId >= 0 || this.#isRepair ? 'written' : isStable ? 'stable' : 'committed';
   }
 
@@ -381,7 +384,8 @@ class Reading {
     let bytesLeft = this.#bytesMax();
     let minOneBatch = true;
     const isFollower = this.#fromFollower();
-    const readOrLend = this.#context.connection.takesFiles === true ? lendRecords : readRecords;
+    const mayLend = this.#context.connection.takesFiles === true && this.#digest === undefined;
+    const readOrLend = mayLend ? lendRecords : readRecords;
     const take = (item: FetchItem, read: RecordsToSend): void => {
       item.read = read;
       if (read.errorCode !== 0) item.errorCode = read.errorCode;
@@ -450,6 +454,7 @@ class Reading {
       followerId: this.#reader.followerId,
       limit: this.#limit,
       isRepair: this.#isRepair,
+      digest: this.#digest,
     });
     const { pool } = this.#broker.replicas;
     const reads: RecordsToSend[] = [];

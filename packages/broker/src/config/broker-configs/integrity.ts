@@ -25,8 +25,8 @@ export const integrityConfigs = {
     internal: true,
     update: 'cluster-wide',
     documentation:
-      'Whether a broker reads its logs in the background to find damage. Damage that readers find is ' +
-      'repaired in any case.',
+      'Whether a broker reads its logs in the background to find damage, and compares them with the ' +
+      'other replicas. Damage that readers find is repaired in any case.',
   }),
   'log.check.interval.ms': long(604_800_000, 'LOW', {
     internal: true,

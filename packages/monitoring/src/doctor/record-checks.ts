@@ -1,0 +1,26 @@
+/** What brokers have noticed about records: replicas that differ. Apache Kafka reports none of it. */
+import type { Affected, BrokerGauge, Symptoms } from './check.ts';
+
+export function checkRecords(gauges: readonly BrokerGauge[]): Symptoms {
+  const differences = gauges
+    .filter(({ name }) => name === 'odradek_log_first_differing_offset')
+    .map(differenceOf);
+  // Several brokers may have found the same one.
+  return { ReplicasDiffer: [...new Map(differences.map((each) => [each.text, each])).values()] };
+}
+
+/** The advice gets no broker's id, since the one that is named first need not be the wrong one. */
+function differenceOf({ subject, value: offset }: BrokerGauge): Affected {
+  const [topic = '', partition, type, broker, ...ids] = subject.split(',');
+  const others = `${ids.length > 1 ? 'brokers' : 'broker'} ${ids.toSorted().join(', ')}`;
+  const what =
+    type === 'lacks-records'
+      ? `lacks records of ${others}`
+      : type === 'damaged'
+        ? `has a damaged batch, unlike ${others}`
+        : `has other records than ${others}`;
+  return {
+    text: `${topic}-${partition}: broker ${broker} ${what}, first at offset ${offset}`,
+    names: { TOPIC: topic },
+  };
+}
