@@ -168,6 +168,9 @@ export class Trial {
     const [error] = this.#cluster.internalErrors;
     if (error !== undefined)
       throw new Violation('requests have no internal errors', printedFields(error));
+    const [difference] = this.#cluster.differences;
+    if (difference !== undefined)
+      throw new Violation('no node reports that replicas differ', printedFields(difference));
     const { unexpectedStop: cause } = this.#cluster;
     if (cause !== undefined)
       throw new Violation('nodes only stop after disk errors', cause.message);

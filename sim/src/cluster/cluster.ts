@@ -38,6 +38,7 @@ const INTERNAL_ERRORS: ReadonlySet<string> = new Set([
   'a request could not be handled',
   'log cannot be compacted',
 ]);
+const REPLICAS_DIFFER = 'the replicas of a partition differ';
 
 const SKEW_MS_MAX = 5000;
 /** 200 ppm, which is more than ten seconds a day, as with bad clocks. */
@@ -66,6 +67,8 @@ export class Cluster {
   readonly store: SimulatedStore;
   /** Internal errors that nodes logged in past lives. */
   readonly internalErrors: ReportedLine[] = [];
+  /** Differences between replicas that nodes reported in past lives. */
+  readonly differences: ReportedLine[] = [];
   /** The first node that stopped by itself although its disk had no error. */
   unexpectedStop: Error | undefined;
   /** Brokers that were not added yet, or were removed. Nothing starts them. */
@@ -220,6 +223,7 @@ export class Cluster {
 
   #heard(lines: readonly ReportedLine[]): void {
     for (const line of lines) if (INTERNAL_ERRORS.has(line.message)) this.internalErrors.push(line);
+    this.differences.push(...lines.filter(({ message }) => message === REPLICAS_DIFFER));
   }
 
   /** Every clock has its own inaccuracy. */

@@ -106,6 +106,11 @@ export class WrittenPartition implements TopicPartition {
     await site.until('all replicas are in sync and can lead', () => this.#replicaProblem());
   }
 
+  /** Whether a limit of the product allows its replicas to differ. */
+  get mayDiffer(): boolean {
+    return false;
+  }
+
   /** Whether a crashed broker can tell that the batch's segment is missing. */
   showsLossOf(_batch: StoredBatch, _disk: DiskImage): boolean {
     return true;

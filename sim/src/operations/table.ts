@@ -23,6 +23,10 @@ export class WrittenTable extends WrittenPartition {
     site.cluster.listen({ onEnd: (node) => this.#noteWarning(node) });
   }
 
+  override get mayDiffer(): boolean {
+    return this.#leaderLacksKeys;
+  }
+
   /** Gaps are legal, so only the file `segment-list` shows it, unless the crash left that outdated. */
   override showsLossOf({ path: lost }: StoredBatch, disk: DiskImage): boolean {
     const files = [...filesOf(disk, this.name)];

@@ -224,6 +224,14 @@ export class OperationsTrial {
     const [error] = this.#cluster.internalErrors;
     if (error !== undefined)
       throw new Violation('requests have no internal errors', JSON.stringify(error.fields));
+    for (const { fields } of this.#cluster.differences) {
+      const name = `${fields['topic']}-${fields['partition']}`;
+      if (this.#partitions.some((each) => each.name === name && each.mayDiffer)) continue;
+      throw new Violation(
+        'no node reports that replicas differ',
+        `${name}: ${JSON.stringify(fields)}`,
+      );
+    }
   }
 
   async #setUp(): Promise<void> {

@@ -1,6 +1,7 @@
 /** All workloads. Each seed runs one of them. */
 import { backupRestore } from './backup/backup-restore.ts';
 import { compact } from './compact.ts';
+import { compactCompared, transactionsTieredCompared } from './compared.ts';
 import { connectWorkers } from './connect-workers.ts';
 import { consumerGroups, consumerGroupsSynced } from './consumer-groups.ts';
 import { groupChurn, groupChurnSynced } from './group-churn.ts';
@@ -45,4 +46,6 @@ export const furtherWorkloads: readonly Workload[] = [
   backupRestore,
   lingeringProduce,
   clusterLinks,
+  compactCompared,
+  transactionsTieredCompared,
 ];
