@@ -136,6 +136,15 @@ groups:
           summary: "Partition {{ $labels.partition }} of {{ $labels.topic }} differs on broker {{ $labels.broker }} from offset {{ $value }} on"
           description: "Replicas that are in sync have different records. What consumers get depends on which one leads."
           runbook: "Decide which replica is wrong: `odradek cluster verify TOPIC` compares them again, and `odradek log dump FILE --decoder text` shows the records of a segment on each broker. In a compacted topic, a key that only one has may be a deleted one. When `odradek cluster can-stop --broker ID` allows it, stop the broker of the wrong one. Move the partition's folder out of its log directory, and start it: it copies the records from the leader. Keep that folder until you have sent again the records that only it has. The report ends soon after the replica is back in sync."
+      - alert: KafkaWritesRefused
+        expr: "sum by (job, instance, reason) (odradek_recently_refused_batches) > 0 or (increase(odradek_refused_batches_total{reason=~\"too-few-replicas|storage|timeout\"}[2m]) > 0 unless on (job) (kafka_server_replicamanager_underminisrpartitioncount > 0 or kafka_log_logmanager_offlinelogdirectorycount > 0 or odradek_log_directory_usable_bytes / odradek_log_directory_total_bytes < 0.1))"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} refuses records: {{ $labels.reason }}"
+          description: "A broker refuses records. They are lost unless their producer handles the error. Reported for ten minutes after the last, if no retry helps."
+          runbook: "The broker's log names the topic, the client and the error, at `records of a producer are refused`. `odradek configs describe topic TOPIC` shows the limits. For `timestamp`, compare the clocks of the producer and the broker, and see `message.timestamp.before.max.ms` and `message.timestamp.after.max.ms`. For `too-large`, raise `max.message.bytes`, or lower the producer's `batch.size`. For `invalid`, correct the producer: its records may lack a key in a compacted topic, or break the topic's schema. For `read-only`, it writes to an internal topic or to the copy of a link. For `too-few-replicas`, `storage` and `timeout`, producers try again for a time: check the followers and the disks."
       - alert: KafkaGroupStuck
         expr: "(max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 300 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) == 0 and ignoring (group) kafka_consumergroup_lag > 1) and on (job, consumergroup) kafka_consumergroup_members > 0) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~\"_sql-view-.+\"}"
         for: 1m

@@ -24,6 +24,7 @@ const connectorProblems = (severity: string) => `odradek_connect_problems{severi
 const stalledBy = (code: string) =>
   `odradek_connect_problems{severity="stalled",connector="c",code="${code}"}`;
 const viewState = (state: string) => `odradek_sql_view_state{state="${state}"}`;
+const refused = (reason: string) => `odradek_refused_batches_total{reason="${reason}"}`;
 const rising = `0+1x${MINUTES}`;
 
 /** Each value is close to its threshold. */
@@ -69,6 +70,9 @@ const healthy: Series = {
   odradek_quorum_absent_voters: 0,
   [FAILED_LOGINS]: `0+3x${MINUTES}`,
   odradek_tls_keys_refused: 0,
+  [refused('not-leader')]: rising,
+  // A broker has restarted.
+  [refused('too-few-replicas')]: '0x17 50 90 90',
   odradek_sql_views_unknown: 0,
   [viewState('running')]: 1,
   // The load has risen once.
@@ -97,7 +101,10 @@ const faults: Readonly<Record<string, Series>> = {
   NoController: { [`${CONTROLLER}_activecontrollercount`]: 0 },
   VoterAbsent: { odradek_quorum_absent_voters: 1 },
   PartitionsOffline: { [`${CONTROLLER}_offlinepartitionscount`]: 1 },
-  TooFewReplicasInSync: { [`${REPLICAS}_underminisrpartitioncount`]: 1 },
+  TooFewReplicasInSync: {
+    [`${REPLICAS}_underminisrpartitioncount`]: 1,
+    [refused('too-few-replicas')]: rising,
+  },
   ReplicasBehind: { [`${REPLICAS}_underreplicatedpartitions`]: 1 },
   InternalTopicBelowFactor: { kafka_topic_partition_replicas: 1 },
   UncleanElection: { kafka_controller_controllerstats_uncleanleaderelections_total: '0x15 1x5' },
@@ -112,6 +119,7 @@ const faults: Readonly<Record<string, Series>> = {
   },
   LogDamaged: { odradek_log_damaged_replicas: 1 },
   ReplicasDiffer: { odradek_log_first_differing_offset: 0 },
+  WritesRefused: { odradek_recently_refused_batches: 1 },
   GroupStuck: { kafka_consumergroup_current_offset: 7, kafka_consumergroup_group_lag_seconds: 310 },
   GroupKeepsFailing: { odradek_consumergroup_epoch_left_without_commit: '0x12 2 0 4 0 6 0x4' },
   GroupHasNoOffset: { odradek_consumergroup_offsets_without_commit: 2 },
@@ -204,6 +212,9 @@ export async function checkAlertRules(
     const failing = { ...faults['TableStalled'], [stalledBy('iceberg.table-not-written')]: 1 };
     await expect({ ...waiting, ...failing }, ['ConnectorHasProblems'], 'connect-c');
   });
+  await score.check('refusals that producers retry raise an alert if they last', () =>
+    expect({ ...healthy, [refused('storage')]: rising }, ['WritesRefused']),
+  );
   await score.check('an unknown lag of a link raises an alert', () =>
     expect({ ...healthy, odradek_link_lag_seconds: 'NaN '.repeat(MINUTES + 1).trim() }, [
       'LinkBehind',

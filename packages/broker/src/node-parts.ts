@@ -41,6 +41,7 @@ import { LinkHost } from './report/link-host.ts';
 import { linkMetrics } from './report/link-metrics.ts';
 import { configuredRegistry, nodeMetrics } from './report/node-metrics.ts';
 import type { ProcessUsage } from './report/process-metrics.ts';
+import { refusalMetrics } from './report/refusal-metrics.ts';
 import { RequestMetrics } from './report/request-metrics.ts';
 import { tierMetrics } from './report/tier-metrics.ts';
 import { type Authorizer, configuredAuthorizer } from './security/authorization.ts';
@@ -303,6 +304,7 @@ export class NodeParts {
     this.metrics.addAll(integrityMetrics(this.backgroundCheck, this.repairs));
     this.metrics.addAll(healthMetrics(this.health));
     this.metrics.addAll(comparisonMetrics(this.backgroundCheck.comparisons));
+    this.metrics.addAll(refusalMetrics(this.replicas.refusedWrites));
     this.metrics.addAll(tierMetrics(this));
     this.metrics.addAll(linkMetrics(this));
     this.metrics.addAll(this.forwarding.metrics.families());

@@ -152,6 +152,16 @@ const alerts: readonly Alert[] = [
     summary: 'Partition $partition of $topic differs on broker $broker from offset $value on',
   },
   {
+    problem: 'WritesRefused',
+    // Producers retry the second kind, so it counts only if it lasts, and has no alert of its own.
+    expr:
+      'sum by (job, instance, reason) (odradek_recently_refused_batches) > 0 or ' +
+      '(increase(odradek_refused_batches_total{reason=~"too-few-replicas|storage|timeout"}[2m]) > 0 ' +
+      `unless on (job) (${REPLICAS}_underminisrpartitioncount > 0 or kafka_log_logmanager_offlinelogdirectorycount > 0 or ${diskAlmostFull}))`,
+    for: '5m',
+    summary: '$instance refuses records: $reason',
+  },
+  {
     problem: 'GroupStuck',
     expr: exceptViews(`${standsStill} and on (job, consumergroup) kafka_consumergroup_members > 0`),
     for: '1m',

@@ -213,6 +213,17 @@ export const runbooks = {
       'Keep that folder until you have sent again the records that only it has. The report ends soon after the replica is back in sync.',
     ],
   },
+  WritesRefused: {
+    severity: 'warning',
+    meaning:
+      'A broker refuses records. They are lost unless their producer handles the error. Reported for ten minutes after the last, if no retry helps.',
+    steps: [
+      "The broker's log names the topic, the client and the error, at `records of a producer are refused`. `odradek configs describe topic TOPIC` shows the limits.",
+      "For `timestamp`, compare the clocks of the producer and the broker, and see `message.timestamp.before.max.ms` and `message.timestamp.after.max.ms`. For `too-large`, raise `max.message.bytes`, or lower the producer's `batch.size`.",
+      "For `invalid`, correct the producer: its records may lack a key in a compacted topic, or break the topic's schema. For `read-only`, it writes to an internal topic or to the copy of a link.",
+      'For `too-few-replicas`, `storage` and `timeout`, producers try again for a time: check the followers and the disks.',
+    ],
+  },
   GroupStuck: {
     severity: 'warning',
     meaning: 'A group has members and records to read, but its offsets do not move.',

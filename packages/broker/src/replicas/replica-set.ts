@@ -27,6 +27,7 @@ import { FetchSessions } from './fetch-sessions.ts';
 import { LostLeaders } from './lost-leaders.ts';
 import { OvertakenReaders } from './overtaken-readers.ts';
 import { RefusedBatches } from './refused-batches.ts';
+import { RefusedWrites } from './refused-writes.ts';
 import type { Replica, ReplicaIdentity } from './replica.ts';
 import { ReplicaAssignments } from './replica-assignments.ts';
 import { ReplicaClaims } from './replica-claims.ts';
@@ -75,6 +76,7 @@ export class ReplicaSet {
   readonly fullReplicas: FullReplicas;
   readonly refusedBatches: RefusedBatches;
   readonly writeTimes: WriteTimes;
+  readonly refusedWrites: RefusedWrites;
   /** Requests that wait for followers. */
   readonly expirations: Expirations;
   /** What followers may fetch in a given time. */
@@ -144,6 +146,7 @@ export class ReplicaSet {
     this.expirations = new Expirations(world.clock);
     this.leaderQuota = new ReplicationQuota(world.clock, config, 'leader');
     this.overtaken = new OvertakenReaders(world);
+    this.refusedWrites = new RefusedWrites(world);
     this.fetchSessions = new FetchSessions(
       world.random,
       parts.config.get('max.incremental.fetch.session.cache.slots'),

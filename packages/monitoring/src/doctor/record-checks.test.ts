@@ -18,3 +18,11 @@ test('a difference that two brokers have found is named once, and no broker is c
   ]);
   assert.match(finding.steps.join(), /cluster verify orders.*can-stop --broker ID/);
 });
+
+test('refused writes are named with their topic, broker and reason', () => {
+  const name = 'odradek_recently_refused_batches';
+  const [finding] = findingsOf(
+    checkRecords([{ broker: 2, name, subject: 'orders,timestamp', value: 5 }]),
+  );
+  assert.deepEqual(finding?.affected, ['orders on broker 2: 5 batches (timestamp)']);
+});

@@ -1,12 +1,24 @@
-/** What brokers have noticed about records: replicas that differ. Apache Kafka reports none of it. */
+/** What brokers have noticed about records: replicas that differ, and writes that they refuse. Apache Kafka reports none of it. */
 import type { Affected, BrokerGauge, Symptoms } from './check.ts';
 
 export function checkRecords(gauges: readonly BrokerGauge[]): Symptoms {
   const differences = gauges
     .filter(({ name }) => name === 'odradek_log_first_differing_offset')
     .map(differenceOf);
-  // Several brokers may have found the same one.
-  return { ReplicasDiffer: [...new Map(differences.map((each) => [each.text, each])).values()] };
+  return {
+    // Several brokers may have found the same one.
+    ReplicasDiffer: [...new Map(differences.map((each) => [each.text, each])).values()],
+    WritesRefused: gauges
+      .filter(({ name }) => name === 'odradek_recently_refused_batches')
+      .map(({ subject, broker, value }) => {
+        const [topic = '', reason] = subject.split(',');
+        const batches = value === 1 ? '1 batch' : `${value} batches`;
+        return {
+          text: `${topic} on broker ${broker}: ${batches} (${reason})`,
+          names: { TOPIC: topic },
+        };
+      }),
+  };
 }
 
 /** The advice gets no broker's id, since the one that is named first need not be the wrong one. */

@@ -30,6 +30,7 @@ const healthGauges = new Set([
   'odradek_log_directory_stray_bytes',
   'odradek_reserved_fds',
   'odradek_log_first_differing_offset',
+  'odradek_recently_refused_batches',
   'odradek_tls_certificate_expiry_seconds',
   'odradek_tls_keys_refused',
   'process_max_fds',

@@ -22,6 +22,7 @@ function setUp() {
   const replicas = {
     lostLeaders: { isEmpty: true },
     refusedBatches: { add: () => undefined },
+    refusedWrites: { note: () => undefined },
     turn: { linger: new AppendLinger(() => 0) },
     byName: () => undefined,
     byId: () => undefined,

@@ -12,6 +12,7 @@ import { TopicTraffic } from '../../replicas/topic-traffic.ts';
 import { produce } from './produce.ts';
 
 const refusedBatches = { add: () => undefined, errorBefore: () => 0 };
+const refusedWrites = { note: () => undefined };
 const turn = { linger: new AppendLinger(() => 0) };
 const appended: AppendResult = {
   errorCode: 0,
@@ -43,7 +44,13 @@ function setUp(acks: number) {
   const broker = {
     health: { standing: 'member' },
     contracts: { holds: () => false },
-    replicas: { lostLeaders: { isEmpty: true }, refusedBatches, turn, byName: () => replica },
+    replicas: {
+      lostLeaders: { isEmpty: true },
+      refusedBatches,
+      refusedWrites,
+      turn,
+      byName: () => replica,
+    },
   };
   const context = { apiVersion: 9, clientId: 'test', refuse: assert.fail, connection: {} };
   const later = produce.handle(request as never, context as never, broker as never);
@@ -97,6 +104,7 @@ suite('a produced batch', () => {
       replicas: {
         lostLeaders: { isEmpty: true },
         refusedBatches,
+        refusedWrites,
         turn,
         byName: () => replica,
         expirations: { add: () => undefined, remove: () => undefined },
@@ -147,7 +155,13 @@ suite('a produced batch', () => {
     const broker = {
       health: { standing: 'member' },
       contracts: { holds: () => false },
-      replicas: { lostLeaders: { isEmpty: true }, refusedBatches, turn, byName: () => replica },
+      replicas: {
+        lostLeaders: { isEmpty: true },
+        refusedBatches,
+        refusedWrites,
+        turn,
+        byName: () => replica,
+      },
       verification: {
         order: new BatchOrder(),
         warnIfMarkerIsLost: () => undefined,

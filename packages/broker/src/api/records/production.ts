@@ -270,12 +270,24 @@ export class Production implements BatchAppender {
   }
 
   #answer(): Answer | undefined {
+    if (this.#failed) this.#noteRefusals();
     if (this.#request.acks !== 0) {
       const isHinted = this.#failed && this.#context.apiVersion >= HINTS_SINCE;
       return isHinted ? this.#withHints() : { responses: this.#responses };
     }
     if (this.#failed) this.#context.refuse('a Produce request with acks=0 failed');
     return undefined;
+  }
+
+  #noteRefusals(): void {
+    const { metadata, replicas } = this.#broker;
+    for (const { name, topicId, partitionResponses } of this.#responses) {
+      for (const response of partitionResponses) {
+        if (response.errorCode === errorCode.NONE) continue;
+        const topic = name || (metadata.state.topicsById.get(topicId)?.name ?? topicId);
+        replicas.refusedWrites.note(topic, this.#context.clientId ?? '', response);
+      }
+    }
   }
 
   /** Adds the new leaders for partitions that this node does not lead. */
