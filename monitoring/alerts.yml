@@ -271,6 +271,15 @@ groups:
           summary: "The connector {{ $labels.connector }} does not do all of its work: {{ $labels.code }}"
           description: "A connector runs, but some of its work waits. Nothing is lost while it does."
           runbook: "`odradek connect status CONNECTOR --url http://WORKER` shows all its problems, with advice. It goes on by itself when their cause is gone."
+      - alert: KafkaSlotKeepsLog
+        expr: "max by (job, connector, slot) (odradek_connect_kept_log_bytes > odradek_connect_kept_log_warning_bytes)"
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The slot {{ $labels.slot }} of the connector {{ $labels.connector }} keeps {{ $value }} bytes of its database's log"
+          description: "The replication slot of a connector keeps more of its database's log than `slot.warning.bytes`, or than half of what the server allows. That can fill the database's disk, or cost the slot."
+          runbook: "`odradek connect status CONNECTOR --url http://WORKER` shows whether it is paused, stopped or failing. Resume or repair it: the log is freed as it catches up. If it runs, it may be taking a snapshot, or a long transaction may be open in the database. If that is usual there, raise `slot.warning.bytes`. If it is not needed, run `odradek connect delete CONNECTOR --url http://WORKER`, and the statements that this prints. Dropping the slot loses the changes that were not read."
       - alert: KafkaTableStalled
         expr: "count by (job, connector, topic, table) ((odradek_iceberg_table_stalled > 0 unless on (job, connector) sum by (job, connector, code) (odradek_connect_problems{severity=\"stalled\",code!~\"iceberg.table-behind|iceberg.retention-near\"}) > 0) or (label_replace(last_over_time(odradek_iceberg_table_stalled[7d]) and on (job, connector) kafka_connect_worker_connector_paused_task_count > 0, \"consumergroup\", \"connect-$1\", \"connector\", \"(.+)\") and on (consumergroup, topic) max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 300 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) == 0 and ignoring (group) kafka_consumergroup_lag > 1)))"
         for: 5m

@@ -29,7 +29,7 @@ const shapesOf18: Readonly<Record<string, string>> = {
     ALTER TABLE ? REPLICA IDENTITY FULL`,
 };
 
-async function ownDatabase(server: SqlServer, name: string) {
+export async function ownDatabase(server: SqlServer, name: string) {
   await server.sql(`CREATE DATABASE ${name}`);
   const {
     'table.include.list': _,

@@ -12,6 +12,7 @@ import { publicationChecks } from './capture-postgresql.ts';
 import { settingChecks } from './capture-settings.ts';
 import { lockChecks, snapshotChecks } from './capture-snapshots.ts';
 import { partitionChecks, tableChecks, toastChecks } from './capture-tables.ts';
+import { traceChecks } from './capture-traces.ts';
 import type { Checks } from './checks.ts';
 import { captureOf, fields, openSource } from './examples.ts';
 import { oddTable } from './odd-types.ts';
@@ -221,6 +222,7 @@ export function captureChecksOf(kind: SqlKind): Checks<SqlServer> {
       ...postgresChecks,
       ...publicationChecks,
       ...harmlessChecks,
+      ...traceChecks,
       ...partitionChecks,
       ...toastChecks,
     };

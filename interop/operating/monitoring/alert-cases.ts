@@ -46,6 +46,8 @@ const healthy: Series = {
   odradek_backup_age_seconds: 2 * DAY_SECONDS - 1,
   odradek_backup_max_age_seconds: 2 * DAY_SECONDS,
   [connectorProblems('remark')]: 1,
+  odradek_connect_kept_log_bytes: 99,
+  odradek_connect_kept_log_warning_bytes: 100,
   odradek_consumer_missed_offsets: 0,
   odradek_sharegroup_progress: rising,
   odradek_consumergroup_epoch_left_without_commit: '0x12 2 0 4 0x6',
@@ -138,6 +140,7 @@ const faults: Readonly<Record<string, Series>> = {
   ConnectorLostData: { [connectorProblems('data-lost')]: 1 },
   ConnectorDataInDoubt: { [connectorProblems('data-in-doubt')]: 1 },
   ConnectorHasProblems: { [connectorProblems('stalled')]: 1 },
+  SlotKeepsLog: { odradek_connect_kept_log_bytes: 101 },
   TableStalled: { odradek_iceberg_table_stalled: 1, [stalledBy('iceberg.table-behind')]: 1 },
   TableRetentionNear: {
     odradek_iceberg_table_retention_near: 1,

@@ -40,6 +40,9 @@ export {
 } from './plugin/block-sink.ts';
 export {
   type ConnectorContext,
+  type KeptLog,
+  type Leftover,
+  type LookContext,
   type PartitionOffset,
   type SinkConnector,
   type SinkTask,

@@ -256,6 +256,12 @@ const alerts: readonly Alert[] = [
     summary: 'The connector $connector does not do all of its work: $code',
   },
   {
+    problem: 'SlotKeepsLog',
+    expr: 'max by (job, connector, slot) (odradek_connect_kept_log_bytes > odradek_connect_kept_log_warning_bytes)',
+    for: '5m',
+    summary: "The slot $slot of the connector $connector keeps $value bytes of its database's log",
+  },
+  {
     problem: 'TableStalled',
     expr:
       `count by (job, connector, topic, table) ((${TABLE}_stalled > 0 unless on (job, connector) ${connectorStalls}) ` +

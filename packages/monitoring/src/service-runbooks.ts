@@ -40,6 +40,16 @@ export const serviceRunbooks = {
       '`odradek connect status CONNECTOR --url http://WORKER` shows all its problems, with advice. It goes on by itself when their cause is gone.',
     ],
   },
+  SlotKeepsLog: {
+    severity: 'critical',
+    meaning:
+      "The replication slot of a connector keeps more of its database's log than `slot.warning.bytes`, or than half of what the server allows. That can fill the database's disk, or cost the slot.",
+    steps: [
+      '`odradek connect status CONNECTOR --url http://WORKER` shows whether it is paused, stopped or failing. Resume or repair it: the log is freed as it catches up.',
+      'If it runs, it may be taking a snapshot, or a long transaction may be open in the database. If that is usual there, raise `slot.warning.bytes`.',
+      'If it is not needed, run `odradek connect delete CONNECTOR --url http://WORKER`, and the statements that this prints. Dropping the slot loses the changes that were not read.',
+    ],
+  },
   TableStalled: {
     severity: 'warning',
     meaning:

@@ -53,6 +53,37 @@ export interface SourceConnector<Own extends Settings = Settings> extends Connec
   readonly hasRawRecords?: boolean;
   /** The next batch is asked for when the producer has room. Clean up in `finally`. */
   read(task: SourceTask<ConfigOf<Own>>): AsyncIterable<readonly SourceRecord[]>;
+  /** What the other system keeps until this source has read it. Asked regularly, also while it does not run. */
+  keptLog?(context: LookContext): Promise<KeptLog | undefined>;
+  /**
+   * What stays in the other system when the connector is deleted, in the order of its removal. Nothing is
+   * removed for the user, since a connector that is created again must go on where this one was.
+   */
+  leftovers?(context: LookContext): Promise<readonly Leftover[]>;
+}
+
+/** For a look at the other system, which changes nothing there. */
+export interface LookContext {
+  readonly properties: Properties;
+  /** Aborted when the time is up. A result that follows at once still counts. */
+  readonly signal: AbortSignal;
+}
+
+export interface KeptLog {
+  /** The name of the replication slot, or of what stands for one. */
+  readonly slot: string;
+  readonly bytes: number;
+  /** More than this is a problem. */
+  readonly bytesMax: number;
+}
+
+export interface Leftover {
+  /** What harm it does, in a sentence. */
+  readonly reason: string;
+  /** In SQL. */
+  readonly statements: readonly string[];
+  /** Something else may need it, so the statements are shown as comments. */
+  readonly mayBeShared?: boolean;
 }
 
 export interface SourceTask<Config> extends ConnectorContext<Config> {

@@ -50,6 +50,11 @@ const configuration = [
     summary: 'Deletes a connector, and keeps its offsets',
     handle: ({ params }, { connectors }) => connectors.delete(params.name),
   }),
+  route('GET /connectors/:name/leftovers', {
+    summary:
+      'Returns what a deletion leaves in the other system, with the statements that remove it',
+    handle: ({ params }, { connectors }) => connectors.leftovers(params.name),
+  }),
   route('GET /connectors/:name/config', {
     summary: 'Returns the configuration',
     handle: ({ params }, { connectors }) => connectors.info(params.name).config,

@@ -67,6 +67,23 @@ export const keysChanged = problemKind({
     'A reader that was behind may get their earlier records last, and one that uses only the former fields may mix up rows: check its copy.',
 });
 
+export const logKept = problemKind({
+  code: 'source.log-kept',
+  severity: 'remark',
+  subject: 'slot',
+  meaning: 'A database keeps its log for a source that is paused, stopped or failing.',
+  advice: 'The log grows until the connector reads again.',
+});
+
+export const tooMuchLogKept = problemKind({
+  code: 'source.too-much-log-kept',
+  severity: 'remark',
+  subject: 'slot',
+  meaning: 'A database keeps more of its log for a source than the limit for a warning.',
+  advice:
+    "This can fill the database's disk. Let the connector catch up, or delete it and run the statements that odradek connect delete prints.",
+});
+
 export const noTopics = problemKind({
   code: 'sink.no-topics',
   severity: 'stalled',

@@ -15,6 +15,7 @@ import type { Status } from '../storage/status-store.ts';
 import { changeCopies } from '../tasks/offset-copies.ts';
 import type { Jobs } from './jobs.ts';
 import { Elsewhere, type Leader, rebalancing, storedConnector } from './leader.ts';
+import { type Leftovers, leftoversOf } from './looks.ts';
 import type { WorkerParts } from './parts.ts';
 
 export interface JobStatus {
@@ -138,9 +139,22 @@ export class Connectors {
     ]);
   }
 
+  /** What a deletion would leave in the other system. A connector that only another worker has is asked there. */
+  leftovers(name: string): Promise<Leftovers> {
+    const { configs, plugins, membership } = this.#parts;
+    const { properties } = storedConnector(configs, name);
+    const url =
+      plugins.connectorOf(properties) === undefined
+        ? membership.workerWith?.(properties['connector.class'] ?? '')
+        : undefined;
+    if (url !== undefined) throw new Elsewhere(url);
+    return leftoversOf(this.#parts, properties);
+  }
+
   async delete(name: string): Promise<void> {
-    const { configs, offsets, statuses } = this.#parts;
+    const { configs, offsets, statuses, report } = this.#parts;
     const jobs = configs.jobsOf(name);
+    const properties = configs.connectors.get(name)?.properties ?? {};
     await this.#leader.change(() => {
       storedConnector(configs, name);
       return configEntries.removal(name);
@@ -151,6 +165,9 @@ export class Connectors {
       if (statuses.get(id)?.state === 'UNASSIGNED') await statuses.put(id, null);
     // A later connector of this name would go on there, long after the group has gone.
     await changeCopies(offsets, name);
+    // Kafka's clients expect a response without a body, so the log is all that can tell them.
+    const { text } = await leftoversOf(this.#parts, properties);
+    if (text !== '') report.warn(text, { connector: name });
   }
 
   async setState(name: string, state: TargetState): Promise<void> {

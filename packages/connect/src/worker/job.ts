@@ -15,6 +15,7 @@ import { Problems } from '../tasks/problems.ts';
 import { Counters } from '../tasks/task.ts';
 import { runAttempt } from './attempt.ts';
 import { detailsOf } from './job-status.ts';
+import { KeptLogWatch } from './kept-log-watch.ts';
 import type { Leader } from './leader.ts';
 import type { WorkerParts } from './parts.ts';
 
@@ -33,6 +34,8 @@ const RECLAIM_EVERY_MS = 5000;
 export class Job {
   readonly order: Order;
   readonly counters: Counters;
+  /** Only a connector has one, since it is there without its tasks too. */
+  readonly keptLog: KeptLogWatch | undefined;
   state: Status['state'] = 'UNASSIGNED';
   readonly #parts: WorkerParts & { readonly leader: Leader };
   readonly #lasting: LastingProblems;
@@ -52,6 +55,9 @@ export class Job {
     this.#parts = { ...parts, leader };
     this.#lasting = new LastingProblems(parts.offsets, order.id);
     this.#problems = new Problems(parts.time, this.#lasting);
+    const { connector, task } = this.#where;
+    this.keptLog = task === undefined ? new KeptLogWatch(parts, connector) : undefined;
+    void this.keptLog?.run(order.stored.properties, this.#stopping.signal);
     this.#running = this.#run(predecessor?.stop());
     parts.time.every(RECLAIM_EVERY_MS, this.#stopping.signal, () => this.#reclaimStatus());
     parts.time.every(PROBLEMS_EVERY_MS, this.#stopping.signal, () => this.#showProblems());
@@ -63,6 +69,7 @@ export class Job {
     const count = this.#parts.configs.connectors.get(connector)?.tasks.length ?? 0;
     return [
       ...(this.state === 'RUNNING' ? this.#problems.passing : []),
+      ...(this.keptLog?.problems ?? []),
       ...this.#lasting.all.filter(({ task }) => own === (task < count ? task : NO_TASK)),
     ];
   }

@@ -71,8 +71,20 @@ export function metricsText({ membership, plugins }: WorkerParts, jobs: Jobs): s
         own.map((job) => [job.counters[counter], labelsOf(job)]),
       );
     }),
+    ...keptLogFamilies([...jobs.all.values()]),
     ...pluginFamilies(tasks),
   ].join('');
+}
+
+function keptLogFamilies(jobs: readonly Job[]): string[] {
+  const samplesOf = (field: 'bytes' | 'bytesMax'): Sample[] =>
+    jobs.flatMap(({ order, keptLog: { last } = {} }) =>
+      last ? [[last[field], { connector: parseJobId(order.id).connector, slot: last.slot }]] : [],
+    );
+  return [
+    family('odradek_connect_kept_log_bytes', 'gauge', samplesOf('bytes')),
+    family('odradek_connect_kept_log_warning_bytes', 'gauge', samplesOf('bytesMax')),
+  ];
 }
 
 function pluginFamilies(tasks: readonly Job[]): string[] {

@@ -28,6 +28,10 @@ export const postgresSettings = {
     'Whether the slot is copied to standbys. It needs PostgreSQL 17.',
     false,
   ),
+  'slot.warning.bytes': setting.long(
+    'The log that the slot may keep without a warning. At most half of `max_slot_wal_keep_size` counts.',
+    1024 ** 3,
+  ),
   'publication.name': setting.string('The publication.', 'dbz_publication'),
   'publication.autocreate.mode': setting.oneOf(
     'all_tables',

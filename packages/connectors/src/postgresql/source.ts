@@ -21,6 +21,7 @@ import { identityFault } from '../sql/server.ts';
 import { PostgresLog } from './change-log.ts';
 import { PostgresConnection } from './connection.ts';
 import { isCaptured, type PostgresConfig, postgresSettings, serverOf } from './settings.ts';
+import { keptLog, leftovers } from './traces.ts';
 
 export const postgresSource = sourceConnector({
   name: 'io.debezium.connector.postgresql.PostgresConnector',
@@ -31,7 +32,7 @@ export const postgresSource = sourceConnector({
     ...unsupportedInCapture,
     'slot.drop.on.stop': only(
       'false',
-      'drop the slot with pg_drop_replication_slot when the connector is deleted',
+      'odradek connect delete prints the statements that drop the slot',
     ),
     'flush.lsn.source': only('true', 'the slot always follows the stored offsets'),
     'replica.identity.autoset.values': 'use ALTER TABLE … REPLICA IDENTITY',
@@ -84,6 +85,8 @@ export const postgresSource = sourceConnector({
   },
 
   read: (task) => markingOutages(read(task)),
+  keptLog,
+  leftovers,
 });
 
 async function* read(given: SourceTask<unknown>): AsyncGenerator<readonly SourceRecord[]> {

@@ -111,6 +111,17 @@ export const connectOperations = {
         : call(session, 'PUT', path`/connectors/${name}/${action}`),
   ),
 
+  /** Counts as a change, because the plugin connects to the other system. Java's workers do not tell. */
+  connectorLeftovers: change({ name }, ({ name }, session) =>
+    call<{ text: string }>(session, 'GET', path`/connectors/${name}/leftovers`).then(
+      ({ text }) => ({ text }),
+      (error: unknown) => {
+        if (error instanceof HttpError && error.status === 404) return { text: '' };
+        throw error;
+      },
+    ),
+  ),
+
   deleteConnector: change({ name }, ({ name }, session) =>
     call(session, 'DELETE', path`/connectors/${name}`),
   ),

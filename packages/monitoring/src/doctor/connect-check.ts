@@ -44,6 +44,8 @@ interface ConnectState {
 
 const BYTES_MAX = 64 << 20;
 const TRACE_LENGTH_MAX = 300;
+const LOG_KEPT = 'source.log-kept';
+const TOO_MUCH_LOG_KEPT = 'source.too-much-log-kept';
 
 export async function checkConnect(patient: Patient): Promise<ConnectState> {
   const groups = (await patient.groups()).filter(({ protocolType }) => protocolType === 'connect');
@@ -66,6 +68,8 @@ export async function checkConnect(patient: Patient): Promise<ConnectState> {
     served.flatMap((job) =>
       job.problems.filter((each) => each.severity === severity).map((each) => affected(job, each)),
     );
+  const remarks = withSeverity('remark');
+  const withCode = (wanted: string) => remarks.filter(({ code }) => code === wanted);
   const stalled = served.filter(({ problems }) =>
     problems.some(({ severity }) => severity === 'stalled'),
   );
@@ -81,8 +85,12 @@ export async function checkConnect(patient: Patient): Promise<ConnectState> {
       ConnectorLostData: withSeverity('data-lost'),
       ConnectorDataInDoubt: withSeverity('data-in-doubt'),
       ConnectorHasProblems: withSeverity('stalled'),
+      SlotKeepsLog: withCode(TOO_MUCH_LOG_KEPT),
       remarks: [
-        ...remarkOn(withSeverity('remark')),
+        ...withCode(LOG_KEPT).map(
+          ({ text }) => `${text}, and more until the connector reads again.`,
+        ),
+        ...remarkOn(remarks.filter(({ code }) => code !== LOG_KEPT && code !== TOO_MUCH_LOG_KEPT)),
         ...remarkOnUnassigned(unassigned),
         ...remarkOnHalted(halted),
       ],

@@ -73,6 +73,20 @@ export async function deleteConnector(ask: AskWorker, name: string): Promise<voi
   await ask(`DELETE /connectors/${encodeURIComponent(name)}`);
 }
 
+/**
+ * What the connector's deletion leaves in the other system, and how to remove that. Ask before deleting.
+ * Empty if nothing stays, or if the worker does not tell, as Java's and those of 0.4.0.
+ */
+export async function connectorLeftovers(ask: AskWorker, name: string): Promise<string> {
+  try {
+    const line = `GET /connectors/${encodeURIComponent(name)}/leftovers`;
+    return (await ask<{ text?: string } | undefined>(line))?.text ?? '';
+  } catch (error) {
+    if (!(error instanceof ClientError) || error.isRetriable) throw error;
+    return '';
+  }
+}
+
 async function validated(ask: AskWorker, config: ConnectorConfig): Promise<readonly Checked[]> {
   const plugin = encodeURIComponent(config['connector.class'] ?? '');
   const { configs } = await ask<{ configs: Checked[] }>(

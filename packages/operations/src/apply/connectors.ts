@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '@odradek/client/any-world';
 import {
   type AskWorker,
+  connectorLeftovers,
   currentConnectors,
   deleteConnector,
   putConnector,
@@ -40,6 +41,12 @@ export async function planConnectors(
     isDeclared: (each) => connectors.some((connector) => connector.config.name === each),
   })) {
     const run = () => deleteConnector(ask, name);
-    plan.deletions.push({ title: `delete connector ${name}`, isRepeatable: true, run });
+    const leftovers = await connectorLeftovers(ask, name);
+    plan.deletions.push({
+      title: `delete connector ${name}`,
+      ...(leftovers !== '' && { warnings: [leftovers] }),
+      isRepeatable: true,
+      run,
+    });
   }
 }

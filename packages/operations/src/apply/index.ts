@@ -2,6 +2,7 @@
 export { type ApplyOptions, type ApplyPlan, checkApply, planApply, runApply } from './apply.ts';
 export {
   type AskWorker,
+  connectorLeftovers,
   currentConnectors,
   deleteConnector,
   putConnector,

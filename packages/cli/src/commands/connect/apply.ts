@@ -1,6 +1,7 @@
 /** Makes the connectors of a cluster what files say. */
 import { isDeepStrictEqual } from 'node:util';
 import {
+  connectorLeftovers,
   currentConnectors,
   deleteConnector,
   putConnector,
@@ -46,12 +47,12 @@ export const connectApply = command({
       const title = `${before === undefined ? 'create' : 'change'} ${config.name}`;
       context.print([title, ...lines].join('\n  '));
     }
-    for (const name of others)
-      context.print(
-        options.prune
-          ? `delete ${name}`
-          : `keep ${name}, which is not in these files (--prune deletes it)`,
-      );
+    for (const name of others) {
+      const lines = options.prune
+        ? [`delete ${name}`, await connectorLeftovers(ask, name)]
+        : [`keep ${name}, which is not in these files (--prune deletes it)`];
+      context.print(lines.filter(Boolean).join('\n  '));
+    }
     if (changed.length + deleted.length === 0) return context.print('Nothing to change.');
     if (options['dry-run']) return context.print('Nothing was changed.');
     for (const name of deleted) await deleteConnector(ask, name);

@@ -1,6 +1,7 @@
 /** Shows and controls the connectors of a cluster of workers. */
 import { connectorPath, isAboutData, problemLine } from '@odradek/connect/remote';
 import type { ConnectorStatus } from '@odradek/connect/worker';
+import { connectorLeftovers } from '@odradek/operations/apply';
 import { shellWord } from '@odradek/world/text';
 import { command, outputOptions } from '../../command-line/command.ts';
 import { remoteOptions, remoteWorker } from '../../connect/remote.ts';
@@ -111,8 +112,10 @@ function action(verb: string, done: string, lineOf: (path: string) => string) {
         throw new UsageMistake('name a connector', 'odradek connect list');
       const ask = remoteWorker(options);
       for (const name of positionals) {
+        const leftovers = verb === 'delete' ? await connectorLeftovers(ask, name) : '';
         await ask(lineOf(connectorPath(name)));
         context.print(`${done} ${name}.`);
+        if (leftovers !== '') context.print(leftovers);
       }
     },
   });

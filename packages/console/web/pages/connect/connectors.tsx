@@ -2,7 +2,7 @@
 
 import { Loaded } from '../../components/facts.tsx';
 import { Action } from '../../components/forms.tsx';
-import { Badge, Empty, Figures, Heading, LinkTo, Tabs } from '../../components/layout.tsx';
+import { Badge, Code, Empty, Figures, Heading, LinkTo, Tabs } from '../../components/layout.tsx';
 import { Filter, Table } from '../../components/table.tsx';
 import { call, type Input, type Output } from '../../state/api.ts';
 import { useQuery, useSession } from '../../state/hooks.ts';
@@ -138,7 +138,9 @@ export function Connector({ name }: { name: string }) {
           submit={() =>
             call('deleteConnector', { name }).then(() => location.assign(link(['connect'])))
           }
-        />
+        >
+          <Leftovers name={name} />
+        </Action>
         {control('Restart', 'restart')}
         {control('Stop', 'stop')}
         {answer.value?.connector.state === 'RUNNING'
@@ -167,6 +169,15 @@ export function Connector({ name }: { name: string }) {
         )}
       </Loaded>
     </>
+  );
+}
+
+/** Shown before the deletion, since nobody can be asked afterwards. */
+function Leftovers({ name }: { name: string }) {
+  return (
+    <Loaded answer={useQuery('connectorLeftovers', { name }, 0)}>
+      {({ text }) => text !== '' && <Code text={text} />}
+    </Loaded>
   );
 }
 
