@@ -173,6 +173,29 @@ export const harmlessChecks: Checks<SqlServer> = {
     assert.deepEqual([await next(source, 1), [...source.problems]], [['r 7'], []]);
   },
 
+  async 'a new table that a migration has locked is named as locked, and captured afterwards'(
+    server,
+  ) {
+    const { config, sql } = await ownDatabase(server, 'migrating');
+    await using source = await openSource(config);
+    await source.take(1);
+    const migration =
+      sql(`BEGIN; CREATE TABLE fresh (id int PRIMARY KEY); INSERT INTO fresh VALUES (7); COMMIT;
+      BEGIN; LOCK fresh IN SHARE MODE; SELECT pg_sleep(600)`).catch(() => []);
+    const first = next(source, 1);
+    await eventually(() =>
+      assert.deepEqual([...source.problems.keys()], ['postgresql.table-locked public.fresh']),
+    );
+    await sql(
+      "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep' AND datname = 'migrating'",
+    );
+    await migration;
+    await sql('INSERT INTO marks VALUES (1)');
+    assert.deepEqual(await first, ['c 1']);
+    await restart(server, source);
+    assert.deepEqual([await next(source, 1), [...source.problems]], [['r 7'], []]);
+  },
+
   async 'a slot that was created before the publication works'(server) {
     const { config, sql } = await ownDatabase(server, 'prepared');
     await sql("SELECT pg_create_logical_replication_slot('prepared', 'pgoutput')");

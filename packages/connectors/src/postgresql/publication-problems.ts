@@ -46,6 +46,16 @@ export const cannotPublish = problemKind({
   advice: "The connector's user must own the table and the publication.",
 });
 
+export const tableLocked = problemKind({
+  code: 'postgresql.table-locked',
+  severity: 'stalled',
+  subject: 'table',
+  meaning:
+    'A table cannot be added to the publication while another session has a lock on it, as a migration does.',
+  advice:
+    'The table is captured about half a minute after the lock has ended. If that lasts, find the session in pg_locks.',
+});
+
 export const viaRootIgnored = problemKind({
   code: 'postgresql.partition-root-ignored',
   severity: 'stalled',

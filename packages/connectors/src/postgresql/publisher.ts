@@ -7,7 +7,7 @@ import { ConfigError, type SourceTask } from '@odradek/connect';
 import type { DatabaseError } from 'pg';
 import { doubleQuoted } from '../sql/columns.ts';
 import type { PostgresConnection } from './connection.ts';
-import { cannotPublish, viaRootIgnored } from './publication-problems.ts';
+import { cannotPublish, tableLocked, viaRootIgnored } from './publication-problems.ts';
 import {
   optionsOf,
   type Place,
@@ -26,6 +26,7 @@ const LOCK_TIMEOUT = '1500ms';
 /** The application's statements queue behind a wait for an exclusive lock. */
 const EXCLUSIVE_LOCK_TIMEOUT = '100ms';
 const LOCK_NOT_AVAILABLE = '55P03';
+const DEADLOCK_DETECTED = '40P01';
 const INSUFFICIENT_PRIVILEGE = '42501';
 
 export class Publisher {
@@ -114,6 +115,7 @@ export class Publisher {
       return hasInserts ? 'inserts' : table.memberOf;
     };
     const failures = new Map<string, string>();
+    const locked = new Map<string, string>();
     for (const table of all) {
       const place = placeOf(table);
       if (place === table.memberOf) continue;
@@ -122,11 +124,14 @@ export class Publisher {
         if (place === undefined)
           log.info('removed a table from the publication', { table: table.name });
       } catch (error) {
-        failures.set(table.name, `cannot publish ${table.name}: ${(error as Error).message}`);
-        if ((error as DatabaseError).code === LOCK_NOT_AVAILABLE) break;
+        const { code, message } = error as DatabaseError;
+        const isLocked = code === LOCK_NOT_AVAILABLE || code === DEADLOCK_DETECTED;
+        (isLocked ? locked : failures).set(table.name, `cannot publish ${table.name}: ${message}`);
+        if (isLocked) break;
       }
     }
     this.#task.setProblems(cannotPublish, failures);
+    this.#task.setProblems(tableLocked, locked);
   }
 
   /** If the table is busy or has another owner, the next update tries again. */
