@@ -151,7 +151,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   },
   'packages/broker/src/metrics': {
     purpose: 'Where the parts of a node say how they can be measured.',
-    imports: ['packages/world/src/text'],
+    imports: ['packages/world', 'packages/world/src/text'],
     class: 'deterministic',
   },
   'packages/broker/src/hosting': {

@@ -155,7 +155,7 @@ export class NodeParts {
     this.world = world;
     this.#options = options;
     this.config = config;
-    this.metrics = configuredRegistry(config);
+    this.metrics = configuredRegistry(world, config);
     this.storage = storage;
     this.security = security;
     this.authorizer = authorizer;

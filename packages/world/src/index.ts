@@ -57,6 +57,7 @@ export type { Random } from './random.ts';
 export { renewKeys } from './renew-keys.ts';
 export { RepeatedWarnings } from './repeated-warnings.ts';
 export type { Report, ReportFields } from './report.ts';
+export { Sampler } from './sampler.ts';
 export type {
   ClientTls,
   ServerTls,

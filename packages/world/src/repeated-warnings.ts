@@ -8,7 +8,7 @@ const PAUSE_MS = 60_000;
 export class RepeatedWarnings {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #report: Pick<Report, 'warn'>;
-  /** Bounded by the subjects that the code names. */
+  /** Bounded by the callers. */
   readonly #subjects = new Map<string, { readonly nextMs: number; omitted: number }>();
 
   constructor(clock: Pick<Clock, 'monotonicMs'>, report: Pick<Report, 'warn'>) {
@@ -16,7 +16,7 @@ export class RepeatedWarnings {
     this.#report = report;
   }
 
-  /** Warnings with the same `subject` count as repetitions. It must not come from outside. */
+  /** Warnings with the same `subject` count as repetitions. There must be few subjects. */
   warn(message: string, fields: ReportFields, subject = message): void {
     const nowMs = this.#clock.monotonicMs();
     const last = this.#subjects.get(subject);

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
+import { strictSampler } from '../testing/strict-sampler.ts';
 import { MetricRegistry } from './registry.ts';
 
 suite('metrics as text', () => {
   test('are headed by their help and type, and name their labels', () => {
-    const metrics = new MetricRegistry();
+    const metrics = new MetricRegistry(strictSampler);
     metrics.add({
       name: 'kafka_things_total',
       type: 'counter',
@@ -21,7 +22,7 @@ suite('metrics as text', () => {
   });
 
   test('take any text in a label, and any number', () => {
-    const metrics = new MetricRegistry();
+    const metrics = new MetricRegistry(strictSampler);
     metrics.add({
       name: 'odd',
       type: 'gauge',
@@ -39,7 +40,7 @@ suite('metrics as text', () => {
   });
 
   test('leave out a family without samples, and one that was taken away', () => {
-    const metrics = new MetricRegistry();
+    const metrics = new MetricRegistry(strictSampler);
     const family = { name: 'a', type: 'gauge', help: '', samples: () => [] } as const;
     metrics.add(family);
     const remove = metrics.add({ ...family, name: 'b', samples: () => [{ value: 1 }] });
@@ -49,7 +50,7 @@ suite('metrics as text', () => {
   });
 
   test('come in pieces', () => {
-    const metrics = new MetricRegistry();
+    const metrics = new MetricRegistry(strictSampler);
     const samples = Array.from({ length: 5000 }, (_, partition) => ({
       value: 1,
       labels: { topic: 'a-topic-with-a-name', partition },
@@ -62,7 +63,7 @@ suite('metrics as text', () => {
   });
 
   test('have one name each', () => {
-    const metrics = new MetricRegistry();
+    const metrics = new MetricRegistry(strictSampler);
     const family = { name: 'a', type: 'gauge', help: '', samples: () => [] } as const;
     metrics.add(family);
     assert.throws(() => metrics.add(family), /already/);
@@ -70,7 +71,10 @@ suite('metrics as text', () => {
 });
 
 test('families are cut at the limit, or left out', () => {
-  const registry = new MetricRegistry({}, () => ({ seriesMax: 1, excludedPrefixes: ['no'] }));
+  const registry = new MetricRegistry(strictSampler, {}, () => ({
+    seriesMax: 1,
+    excludedPrefixes: ['no'],
+  }));
   const samples = () => [1, 2].map((value) => ({ value, labels: { value } }));
   for (const name of ['many', 'noisy']) registry.add({ name, type: 'gauge', help: '', samples });
   const lines = [...registry.text()].join('').match(/^\w.*/gm);

@@ -13,10 +13,11 @@
  * ```
  *
  * `samples` runs when somebody looks, never before, so that counting costs an addition and nothing
- * else. Names are those that the Prometheus exporter for Java (its rules for Kafka 2.0 and newer)
+ * else. If it throws, the family is left out. Names are those that the Prometheus exporter for Java (its rules for Kafka 2.0 and newer)
  * makes of Kafka's own beans, so that dashboards made for Kafka show ours.
  */
 
+import type { Sampler } from '@odradek/world';
 import {
   headerText,
   type Labels,
@@ -33,7 +34,7 @@ export interface MetricFamily {
   readonly type: 'counter' | 'gauge' | 'summary';
   readonly help: string;
   readonly samples: () => Iterable<Sample>;
-  /** Awaited before a scrape, for values that other nodes have. It must not reject. */
+  /** Awaited before a scrape, for values that other nodes have. */
   readonly prepare?: () => Promise<void>;
 }
 
@@ -51,12 +52,14 @@ const PIECE_LENGTH = 32_768;
 export class MetricRegistry {
   readonly #families = new Map<string, MetricFamily>();
   readonly #sources: (() => Iterable<MetricFamily>)[] = [];
+  readonly #sampler: Sampler;
   readonly #labels: Labels;
   readonly #limits: () => MetricLimits;
   #preparing: Promise<unknown> | undefined;
 
   /** `labels` are those of every sample. */
-  constructor(labels: Labels = {}, limits = (): MetricLimits => noLimits) {
+  constructor(sampler: Sampler, labels: Labels = {}, limits = (): MetricLimits => noLimits) {
+    this.#sampler = sampler;
     this.#limits = limits;
     this.#labels = labels;
   }
@@ -88,7 +91,9 @@ export class MetricRegistry {
   /** Call it before `text` or `families`. Scrapes at the same time share the work. */
   async prepare(): Promise<void> {
     this.#preparing ??= Promise.all(
-      [...this.#families.values()].flatMap((family) => family.prepare?.() ?? []),
+      [...this.#families.values()].flatMap(({ name, prepare }) =>
+        prepare === undefined ? [] : this.#sampler.takeLater(name, prepare),
+      ),
     );
     await this.#preparing;
     this.#preparing = undefined;
@@ -133,7 +138,10 @@ export class MetricRegistry {
   }
 
   *#all(): Generator<MetricFamily> {
-    yield* this.#families.values();
-    for (const source of this.#sources) yield* source();
+    const sampler = this.#sampler;
+    const ofSources = this.#sources.map((source) => sampler.takeEach('a list of metrics', source));
+    for (const families of [this.#families.values(), ...ofSources])
+      for (const family of families)
+        yield { ...family, samples: () => sampler.takeEach(family.name, family.samples) };
   }
 }

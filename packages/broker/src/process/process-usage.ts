@@ -10,15 +10,23 @@ const BLOCK_SIZE = 512;
 const DELAY_PERIOD_MS = 100;
 
 export function processUsage(): ProcessUsage {
-  const { rss, heapUsed, heapTotal, external } = process.memoryUsage();
   const { userCPUTime, systemCPUTime, fsRead, fsWrite } = process.resourceUsage();
   const { idle, active } = performance.eventLoopUtilization();
   return {
     cpuSeconds: (userCPUTime + systemCPUTime) / 1e6,
-    residentBytes: rss,
-    heapUsedBytes: heapUsed,
-    heapTotalBytes: heapTotal,
-    externalBytes: external,
+    // These open a file. If that fails, the other values are still there.
+    get residentBytes() {
+      return process.memoryUsage().rss;
+    },
+    get heapUsedBytes() {
+      return process.memoryUsage().heapUsed;
+    },
+    get heapTotalBytes() {
+      return process.memoryUsage().heapTotal;
+    },
+    get externalBytes() {
+      return process.memoryUsage().external;
+    },
     diskReadBytes: fsRead * BLOCK_SIZE,
     diskWriteBytes: fsWrite * BLOCK_SIZE,
     startTimeSeconds: performance.timeOrigin / 1000,

@@ -1,5 +1,5 @@
 /** The metrics of a node, except those that its parts register themselves. */
-import type { World } from '@odradek/world';
+import { Sampler, type World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import { startedProcesses } from '../config/process-count.ts';
 import type { GroupCoordinator } from '../coordination/group-coordinator.ts';
@@ -46,10 +46,11 @@ interface NodeMetricParts {
   readonly processUsage: (() => ProcessUsage) | undefined;
 }
 
-export function configuredRegistry(config: NodeConfig): MetricRegistry {
+export function configuredRegistry({ clock, report }: World, config: NodeConfig): MetricRegistry {
   // Dashboards often show the metrics of several processes together.
   const isOneOfSeveral = startedProcesses(config.static.get('num.processes')) > 1;
-  return new MetricRegistry(isOneOfSeveral ? { node_id: config.nodeId } : {}, () => ({
+  const labels = isOneOfSeveral ? { node_id: config.nodeId } : {};
+  return new MetricRegistry(new Sampler(clock, report), labels, () => ({
     seriesMax: config.get('metrics.series.max'),
     excludedPrefixes: config.get('metrics.excluded.prefixes'),
   }));

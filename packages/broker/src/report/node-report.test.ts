@@ -26,6 +26,16 @@ async function asked(url: string, raw: string): Promise<string> {
 }
 
 suite('the HTTP endpoints of a node', () => {
+  test('leave out what the system does not tell', async (t) => {
+    await using broker = await startBroker({ settings: listener });
+    t.mock.method(process, 'memoryUsage', () => {
+      throw new Error('EMFILE');
+    });
+    const all = await (await fetch(broker.metricsUrl!)).text();
+    assert.equal(valuesOf('process_resident_memory_bytes', all).size, 0);
+    assert.equal(valuesOf('process_cpu_seconds_total', all).size, 1);
+  });
+
   test('have metrics of producers and consumers', async () => {
     await using broker = await startBroker({ settings: listener });
     const kafka = new Kafka({

@@ -4,7 +4,7 @@
  *
  * If the address cannot be used the node starts anyway, because serving clients is more important.
  */
-import type { Address, Report, ServerTls, World } from '@odradek/world';
+import { type Address, type Report, Sampler, type ServerTls, type World } from '@odradek/world';
 import { isLoopbackHost, publicNameRefusal } from '@odradek/world/text';
 import { parseServiceAddress } from '../config/http-listener.ts';
 import type { MetricRegistry } from '../metrics/registry.ts';
@@ -31,8 +31,11 @@ const PROFILE_SECONDS_MAX = 20;
 const PROBES = ['/healthz', '/readyz'];
 const PLAIN = 'text/plain; charset=utf-8';
 const PROMETHEUS_TEXT = 'text/plain; version=0.0.4; charset=utf-8';
+/** It counts as alive, since a supervisor would restart it otherwise. */
+const unknownStatus: NodeStatus = { failure: undefined, notReady: 'its status cannot be read' };
 
 export class NodeReportServer {
+  readonly #sampler: Sampler;
   readonly #report: Report;
   readonly #server: HttpServer;
   readonly #parts: ReportParts;
@@ -42,6 +45,7 @@ export class NodeReportServer {
 
   constructor(world: World, parts: ReportParts) {
     this.#report = world.report;
+    this.#sampler = new Sampler(world.clock, world.report);
     this.#parts = parts;
     this.#server = new HttpServer(world, (request) => this.#answer(request));
   }
@@ -90,7 +94,7 @@ export class NodeReportServer {
     if (refusal !== undefined) return { status: 403, type: PLAIN, body: [`${refusal}\n`] };
     if (!PROBES.includes(request.path) && !admits(request.authorization))
       return { status: 401, type: PLAIN, body: ['send the login of metrics.http.login\n'] };
-    const { failure, notReady } = status();
+    const { failure, notReady } = this.#sampler.take('the status', status) ?? unknownStatus;
     switch (request.path) {
       case '/debug/profile':
         return this.#profile(request);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MetricRegistry } from '../metrics/registry.ts';
 import { HandClock } from '../testing/metadata-node.ts';
+import { strictSampler } from '../testing/strict-sampler.ts';
 import { AuthorizerMetrics } from './authorizer-metrics.ts';
 
 const labels = '{config="authorizer.class.name",class="StandardAuthorizer",role="broker"}';
@@ -10,7 +11,7 @@ function stage() {
   const clock = new HandClock();
   const decisions = { allowedCount: 0, deniedCount: 0, size: 0 };
   const metrics = new AuthorizerMetrics(clock, decisions);
-  const registry = new MetricRegistry();
+  const registry = new MetricRegistry(strictSampler);
   registry.addAll(metrics.families());
   const shown = (name: string): number => {
     const text = [...registry.text()].join('');

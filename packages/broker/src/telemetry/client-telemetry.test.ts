@@ -9,6 +9,7 @@ import { standaloneSettings } from '../config/standalone.ts';
 import type { MetadataChanges } from '../metadata/changes.ts';
 import { MetricRegistry } from '../metrics/registry.ts';
 import { type TestMetric, writeMetrics } from '../testing/otlp-writer.ts';
+import { strictSampler } from '../testing/strict-sampler.ts';
 import { ClientTelemetry, type Push } from './client-telemetry.ts';
 
 function setUp(subscriptions: Record<string, Record<string, string>>) {
@@ -37,7 +38,7 @@ function setUp(subscriptions: Record<string, Record<string, string>>) {
       return () => {};
     },
   } as never);
-  const metrics = new MetricRegistry();
+  const metrics = new MetricRegistry(strictSampler);
   metrics.addSource(() => telemetry.families());
   return {
     telemetry,

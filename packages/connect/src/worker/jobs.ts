@@ -2,6 +2,7 @@
  * Makes what runs on this worker equal to what the configurations and the group say. Whatever has
  * changed, the old job is stopped and a new one started.
  */
+import { Sampler } from '@odradek/world';
 import type { Restart } from '../storage/config-store.ts';
 import { type JobId, jobId, NO_TASK, parseJobId } from '../storage/job-id.ts';
 import { Job, type Order } from './job.ts';
@@ -10,6 +11,8 @@ import type { WorkerParts } from './parts.ts';
 
 export class Jobs {
   readonly all = new Map<JobId, Job>();
+  /** For the gauges of their plugins. */
+  readonly sampler: Sampler;
   readonly #parts: WorkerParts;
   readonly #leader: Leader;
   #isStopped = false;
@@ -17,6 +20,7 @@ export class Jobs {
   constructor(parts: WorkerParts, leader: Leader) {
     this.#parts = parts;
     this.#leader = leader;
+    this.sampler = new Sampler(parts.time.clock, parts.report);
     parts.configs.events.on('change', () => void this.reconcile());
     parts.configs.events.on('restart', (name, restart) => {
       for (const id of this.affectedBy(name, restart)) void this.restart(id);

@@ -1,5 +1,6 @@
 /** A worker's metrics for Prometheus, named as the JMX exporter's rules name those of Java's. */
 
+import type { Sampler } from '@odradek/world';
 import { familyText } from '@odradek/world/text/prometheus';
 import { NO_TASK, parseJobId } from '../storage/job-id.ts';
 import type { Counters } from '../tasks/task.ts';
@@ -72,7 +73,7 @@ export function metricsText({ membership, plugins }: WorkerParts, jobs: Jobs): s
       );
     }),
     ...keptLogFamilies([...jobs.all.values()]),
-    ...pluginFamilies(tasks),
+    ...pluginFamilies(tasks, jobs.sampler),
   ].join('');
 }
 
@@ -87,13 +88,13 @@ function keptLogFamilies(jobs: readonly Job[]): string[] {
   ];
 }
 
-function pluginFamilies(tasks: readonly Job[]): string[] {
-  const all = tasks.flatMap(({ order, counters }) =>
+function pluginFamilies(tasks: readonly Job[], sampler: Sampler): string[] {
+  const gaugesOf = ({ order, counters }: Job) =>
     counters.gauges.map(({ name, value, labels }) => {
       const sample: Sample = [value, { connector: parseJobId(order.id).connector, ...labels }];
       return { name, sample };
-    }),
-  );
+    });
+  const all = tasks.flatMap((job) => sampler.take("a plugin's gauges", () => gaugesOf(job)) ?? []);
   return Array.from(
     Map.groupBy(all, ({ name }) => name),
     ([name, own]) =>

@@ -1,6 +1,8 @@
 /** The work of an engine process: one task after the other, each with a new DuckDB and the login of its user. */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { Sampler } from '@odradek/world';
+import { NodeClock, NodeReport, writeTo } from '@odradek/world/node';
 import { clientOf } from '../model/access.ts';
 import { failureOf } from '../model/failure.ts';
 import { sqlStates } from '../model/sql-error.ts';
@@ -23,6 +25,10 @@ export class Engine {
   readonly #send: (message: FromEngine) => void;
   readonly #onCheck: () => void;
   readonly #readers = new Readers();
+  readonly #sampler = new Sampler(
+    new NodeClock(),
+    new NodeReport({ write: writeTo(process.stderr) }),
+  );
   /** Opened ahead of its task. */
   #database = Database.open();
   #unconfirmedCount = 0;
@@ -39,7 +45,7 @@ export class Engine {
   async run(task: Task): Promise<void> {
     // The last parts of the result before are never confirmed.
     this.#unconfirmedCount = 0;
-    const isSmall = () => process.memoryUsage.rss() < IDLE_BYTES_MAX;
+    const isSmall = () => (this.#residentBytes() ?? Infinity) < IDLE_BYTES_MAX;
     const ending = await this.#execute(task).then(
       (summary): Ending => ({ type: 'done', summary, isReusable: isSmall() }),
       (error: unknown): Ending => {
@@ -96,11 +102,18 @@ export class Engine {
     this.#checkedMs = performance.now();
     this.#onCheck();
     if (progress.totalCount > 0) this.#send({ type: 'progress', ...progress });
-    const fileSize = statSync(join(directory, PARQUET_FILE), { throwIfNoEntry: false })?.size ?? 0;
+    const file = this.#sampler.take('the size of a result', () =>
+      statSync(join(directory, PARQUET_FILE), { throwIfNoEntry: false }),
+    );
     const isOver =
-      process.memoryUsage.rss() > limits.memoryBytesMax + OVERHEAD_BYTES ||
-      fileSize > limits.spillBytesMax;
+      (this.#residentBytes() ?? 0) > limits.memoryBytesMax + OVERHEAD_BYTES ||
+      (file?.size ?? 0) > limits.spillBytesMax;
     if (isOver)
       this.#send({ type: 'failed', failure: failureOf(outOfSpace(limits)), isReusable: false });
+  }
+
+  /** It takes a descriptor, of which a query that spills may have left none. */
+  #residentBytes(): number | undefined {
+    return this.#sampler.take('the memory of a query', () => process.memoryUsage.rss());
   }
 }

@@ -1,7 +1,8 @@
 /** The child process that `launcher.ts` starts. */
 import type { SaslSettings } from '@odradek/client';
 import { serveParent } from '@odradek/rest/child-service';
-import { renewKeys, type TlsOptions } from '@odradek/world';
+import { renewKeys, Sampler, type TlsOptions } from '@odradek/world';
+import { NodeClock } from '@odradek/world/node';
 import type { ViewStatus } from '../model/view-status.ts';
 import type { AuditEvent, SqlOptions } from '../service/options.ts';
 import { SqlService } from '../service/service.ts';
@@ -33,8 +34,11 @@ serveParent<SqlMessages>(({ options, usesTokens }, node) => {
     },
   );
   const port = new SharedPort(service, node);
-  const measure = async (): Promise<void> =>
-    node.tell({ type: 'statuses', views: await service.views().catch(() => undefined) });
+  const sampler = new Sampler(new NodeClock(), node.report);
+  const measure = async (): Promise<void> => {
+    const views = await sampler.takeLater('the states of views', () => service.views());
+    node.tell({ type: 'statuses', views });
+  };
   return {
     accept: (socket) => port.accept(socket),
     update(update) {

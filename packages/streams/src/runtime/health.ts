@@ -2,8 +2,13 @@
  * Finds out whether an instance can work. It has a timer of its own, since the main loop waits during
  * an outage. It counts ticks and not time, so that a process that was busy or frozen raises no alarm.
  */
-import { type Admin, isRetriableError, SpecialTime } from '@odradek/client/any-world';
-import type { Timer, World } from '@odradek/world';
+import {
+  type Admin,
+  isRetriableError,
+  SpecialTime,
+  type TopicPartition,
+} from '@odradek/client/any-world';
+import { Sampler, type Timer, type World } from '@odradek/world';
 import type { Member } from './member.ts';
 
 /** Why an instance cannot work. */
@@ -27,6 +32,7 @@ const FAILURES_MAX = 1;
 export class Health {
   readonly #world: World;
   readonly #host: HealthHost;
+  readonly #sampler: Sampler;
   #timer: Timer | undefined;
   #probe: AbortController | undefined;
   #progress = -1;
@@ -37,13 +43,16 @@ export class Health {
   constructor(world: World, host: HealthHost) {
     this.#world = world;
     this.#host = host;
+    this.#sampler = new Sampler(world.clock, world.report);
   }
 
   start(): void {
     this.#timer = this.#world.clock.after(this.#host.stallTimeoutMs / TICKS, () => {
       this.start();
-      this.#count();
-      this.#set(this.#find());
+      this.#sampler.take('the health of the instance', () => {
+        this.#count();
+        this.#set(this.#find());
+      });
     });
   }
 
@@ -57,7 +66,8 @@ export class Health {
     const ticks = this.#ticks;
     // A new probe asks for the partitions that the instance has by now.
     if (++ticks.unanswered % TICKS === 0) this.#probe?.abort();
-    if (this.#probe === undefined) void this.#ask();
+    if (this.#probe === undefined)
+      void this.#ask(this.#host.member()?.parts.consumer.assignment ?? []);
     const member = this.#host.member();
     if (member === undefined) return;
     const { isWaiting, progress } = member.output;
@@ -110,13 +120,15 @@ export class Health {
   }
 
   /** An idle consumer cannot tell an empty input from an unreachable one, so this asks the leaders. */
-  async #ask(): Promise<void> {
+  async #ask(assignment: readonly TopicPartition[]): Promise<void> {
     const { admin } = this.#host;
     this.#probe = new AbortController();
     const { signal } = this.#probe;
-    const inputs = (this.#host.member()?.parts.consumer.assignment ?? []).map(
-      ({ topic, partition }) => ({ topic, partition, timestamp: SpecialTime.latest }),
-    );
+    const inputs = assignment.map(({ topic, partition }) => ({
+      topic,
+      partition,
+      timestamp: SpecialTime.latest,
+    }));
     try {
       if (inputs.length === 0) await admin.describeCluster({ signal });
       else await admin.listOffsets(inputs, { signal });

@@ -1,5 +1,6 @@
 /** Reads the metrics of an instance from the counters of its parts, and logs inputs that wait or are ahead of the clock. */
 
+import { Sampler } from '@odradek/world';
 import type { StreamsMetric } from '../metrics/metric.ts';
 import { Rates } from '../metrics/rates.ts';
 import { type TaskState } from '../task/task-state.ts';
@@ -27,6 +28,7 @@ export class Monitor {
   readonly #member: Member;
   readonly #clientId: string;
   readonly #rates: Rates;
+  readonly #sampler: Sampler;
   readonly #loggedAhead = new WeakMap<TaskState, string>();
   /** The offsets at which inputs waited for their serdes at the last check. */
   #pending = new Map<object, number>();
@@ -37,12 +39,22 @@ export class Monitor {
   constructor(member: Member, clientId: string) {
     this.#member = member;
     this.#clientId = clientId;
+    const { clock, report } = member.parts.world;
+    this.#sampler = new Sampler(clock, report);
     this.#rates = new Rates(this.#nowMs());
     this.#sampleAtMs = this.#nowMs() + SAMPLE_MS;
   }
 
   /** Must be called often. */
   update(): void {
+    this.#sampler.take('the state of the inputs', this.#update);
+  }
+
+  metrics(state: StreamsState): readonly StreamsMetric[] {
+    return this.#sampler.take('the metrics of the instance', () => this.#metrics(state)) ?? [];
+  }
+
+  readonly #update = (): void => {
     const nowMs = this.#nowMs();
     if (nowMs >= this.#warnAtMs) this.#warnOfFuture();
     if (nowMs >= this.#checkAtMs) this.#warnOfPending(nowMs);
@@ -50,9 +62,9 @@ export class Monitor {
     this.#sampleAtMs = nowMs + SAMPLE_MS;
     this.#rates.startPeriod(this.#read(), nowMs);
     for (const timings of Object.values(this.#member.processing.timings)) timings.startPeriod();
-  }
+  };
 
-  metrics(state: StreamsState): readonly StreamsMetric[] {
+  #metrics(state: StreamsState): readonly StreamsMetric[] {
     const tags = { 'client-id': this.#clientId, 'process-id': this.#member.processId };
     const client = metricsOf(
       'stream',
@@ -90,7 +102,9 @@ export class Monitor {
       recovery: recoveryCount,
     });
     const ofTasks = tasks.all.flatMap((task) => [
-      ...this.#readTask(task, { ...tags, 'task-id': task.id }),
+      ...this.#sampler.takeEach('the metrics of a task', () =>
+        this.#readTask(task, { ...tags, 'task-id': task.id }),
+      ),
     ]);
     return [...timed, ...counted, ...ofTasks];
   }

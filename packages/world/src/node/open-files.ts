@@ -2,11 +2,13 @@
  * Open files and connections of this process: how many there are, how many the system allows, and a
  * word when there is no room for more. Node itself says nothing then: it closes who connects.
  */
-import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs';
+import { closeSync, openSync, readdirSync } from 'node:fs';
 import type { Report } from '../report.ts';
-import { isOutOfDescriptors } from './descriptors.ts';
+import { isOutOfDescriptors, NodeDescriptors } from './descriptors.ts';
 
 const LOOK_MS = 1000;
+
+const descriptors = new NodeDescriptors();
 
 export interface OpenFiles {
   readonly count: number;
@@ -15,13 +17,13 @@ export interface OpenFiles {
 
 /** Undefined where the system does not tell: only Linux does. */
 export function openFiles(): OpenFiles | undefined {
+  const max = descriptors.max();
+  if (max === Infinity) return undefined;
   try {
-    const limits = readFileSync('/proc/self/limits', 'latin1');
-    const max = Number(/^Max open files +(\d+)/m.exec(limits)?.[1]);
     // One of them is the folder that is being read.
     return { count: readdirSync('/proc/self/fd').length - 1, max };
-  } catch {
-    return undefined;
+  } catch (error) {
+    return isOutOfDescriptors(error) ? { count: max, max } : undefined;
   }
 }
 
