@@ -67,5 +67,5 @@ export type {
   TlsVersion,
 } from './tls.ts';
 export { drawUuid } from './uuid.ts';
-export { exponentialMs, sleepOn, withJitter } from './waiting.ts';
+export { exponentialMs, pauseOn, sleepOn, withJitter } from './waiting.ts';
 export type { World } from './world.ts';

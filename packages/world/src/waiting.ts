@@ -14,6 +14,18 @@ export function withJitter(delayMs: number, fraction: number, spread = 0.2): num
   return delayMs * (1 + spread * (2 * fraction - 1));
 }
 
+/** Resolves with true after the delay, or with false as soon as the signal is aborted. */
+export function pauseOn(
+  clock: Pick<Clock, 'sleep'>,
+  delayMs: number,
+  signal: AbortSignalLike,
+): Promise<boolean> {
+  return clock
+    .sleep(delayMs, signal)
+    .then(() => true)
+    .catch(() => false);
+}
+
 /** For implementations of `Clock`. */
 export function sleepOn(
   clock: Pick<Clock, 'after'>,

@@ -1,5 +1,6 @@
 /** Fetches ranges of a topic, and ends when all of them were read. */
 import { type Client, isBrokerError, type RecordBlock } from '@odradek/client';
+import type { Clock } from '@odradek/world';
 import { some } from '@odradek/world/text';
 import type { Range } from './ranges.ts';
 
@@ -7,6 +8,13 @@ interface FetchedBlock {
   /** It may go on after the range. */
   readonly block: RecordBlock;
   readonly range: Range;
+}
+
+interface FetchOptions {
+  readonly partitionBytesMax: number;
+  readonly signal?: AbortSignal | undefined;
+  /** That of the client's world; this machine's by default. */
+  readonly clock?: Pick<Clock, 'monotonicMs'>;
 }
 
 /** The records of a range cannot be read. */
@@ -29,7 +37,7 @@ export async function* blocksOf(
   client: Client,
   topic: string,
   ranges: readonly Range[],
-  { partitionBytesMax, signal }: { partitionBytesMax: number; signal?: AbortSignal | undefined },
+  { partitionBytesMax, signal, clock = { monotonicMs: () => performance.now() } }: FetchOptions,
 ): AsyncGenerator<FetchedBlock, void> {
   await using consumer = client.consumer({
     isolation: 'read_committed',
@@ -47,24 +55,24 @@ export async function* blocksOf(
   await consumer.assign(places, { signal });
   for (const { partition, start } of ranges) consumer.seek(placeOf(partition), start);
 
-  for (let lastBlockMs = performance.now(); open.size > 0; ) {
+  for (let lastBlockMs = clock.monotonicMs(); open.size > 0; ) {
     const blocks = await consumer.poll({ timeoutMs: POLL_MS, signal }).catch((error: unknown) => {
       throw isBrokerError(error, 'OFFSET_OUT_OF_RANGE') ? deleted(topic) : error;
     });
     for (const block of blocks) {
       const range = open.get(block.partition);
       if (range !== undefined) yield { block, range };
-      lastBlockMs = performance.now();
+      lastBlockMs = clock.monotonicMs();
     }
     for (const [partition, range] of open) {
       const position = consumer.position(range) ?? range.start;
-      if (position > range.start) lastBlockMs = performance.now();
+      if (position > range.start) lastBlockMs = clock.monotonicMs();
       range.start = position;
       if (position < range.end) continue;
       consumer.pause([placeOf(partition)]);
       open.delete(partition);
     }
-    if (performance.now() - lastBlockMs > STALL_MS_MAX) throw stalled(topic, [...open.keys()]);
+    if (clock.monotonicMs() - lastBlockMs > STALL_MS_MAX) throw stalled(topic, [...open.keys()]);
   }
 }
 

@@ -5,13 +5,13 @@
  * types are left alone.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { type Admin, Client, isBrokerError, type NodeClientOptions } from '@odradek/client';
+import { type Admin, type Client, isBrokerError, type NodeClientOptions } from '@odradek/client';
 import { CompactedTopic } from '@odradek/client/compacted-topic';
 import { CATALOG_TOPIC, storedKey, storedTable } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
-import { exponentialMs, Limiter, type Report } from '@odradek/world';
-import { NodeClock, pause } from '@odradek/world/node';
+import { exponentialMs, Limiter, pauseOn, type Report } from '@odradek/world';
 import * as z from 'zod/mini';
+import type { Platform } from '../model/platform.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { Column } from '../model/types.ts';
 import type { ViewKind } from '../model/view-status.ts';
@@ -53,6 +53,7 @@ const anyStream = z.object({ kind: z.literal('stream') });
 export class StoredCatalog {
   /** Called when records have been read. */
   onChange: (() => void) | undefined;
+  readonly #platform: Platform;
   readonly #client: Client;
   readonly #report: Report;
   readonly #stopping = new AbortController();
@@ -64,8 +65,9 @@ export class StoredCatalog {
   #topic: Promise<CompactedTopic> | undefined;
   #hasWarned = false;
 
-  constructor(options: NodeClientOptions, report: Report) {
-    this.#client = new Client({
+  constructor(platform: Platform, options: NodeClientOptions, report: Report) {
+    this.#platform = platform;
+    this.#client = platform.openClient({
       callTimeoutMs: TIMEOUT_MS,
       logLevel: 'error',
       ...options,
@@ -116,7 +118,9 @@ export class StoredCatalog {
           if (!isFencing(error)) throw error;
           if (attempt === WRITE_ATTEMPTS_MAX)
             throw new SqlError(sqlStates.tooBusy, 'Many views are being changed. Try again.');
-          await pause(Math.random() * exponentialMs(attempt, 100, 3000), this.#stopping.signal);
+          const { clock, random } = this.#platform;
+          const pauseMs = random.fraction() * exponentialMs(attempt, 100, 3000);
+          await pauseOn(clock, pauseMs, this.#stopping.signal);
         }
       }
     });
@@ -211,7 +215,7 @@ export class StoredCatalog {
 
   async #open(): Promise<CompactedTopic> {
     const topic = new CompactedTopic(this.#client, layout, {
-      clock: new NodeClock(),
+      clock: this.#platform.clock,
       report: this.#report,
       signal: this.#stopping.signal,
       contents: 'the SQL catalog',

@@ -8,6 +8,7 @@ import { findTopic, readableTopics } from '../catalog/topics.ts';
 import type { Output } from '../engine/messages.ts';
 import { clientOf } from '../model/access.ts';
 import { sqlErrorOf } from '../model/failure.ts';
+import { nodePlatform } from '../model/platform.ts';
 import type {
   Description,
   LookUpAnswer,
@@ -45,8 +46,9 @@ export class SqlService implements Sessions {
   constructor(options: SqlOptions, { report, audit, onViews = () => undefined }: Listeners) {
     const total = options.limits.queriesMax;
     this.needsLogin = options.loginMechanisms !== undefined;
-    const catalog = new StoredCatalog(options.client, report);
-    const own = { options, report, catalog, stopping: this.#stopping.signal };
+    const platform = nodePlatform();
+    const catalog = new StoredCatalog(platform, options.client, report);
+    const own = { platform, options, report, catalog, stopping: this.#stopping.signal };
     this.#parts = {
       ...own,
       audit,
@@ -71,7 +73,7 @@ export class SqlService implements Sessions {
   /** All views that the service's own identity may see, for the metrics of its node. */
   async views(): Promise<readonly ViewStatus[]> {
     const { viewStatuses } = await import('./lifecycle/status.ts');
-    return viewStatuses(this.#parts.catalog, this.#parts.catalog.admin, undefined);
+    return viewStatuses(this.#parts, this.#parts.catalog.admin, undefined);
   }
 
   /** After the keys in the options were renewed. */
@@ -153,7 +155,7 @@ class UserSession implements Session {
     const { viewStatuses } = await import('./lifecycle/status.ts');
     const { ownRegistryOf } = await import('./lifecycle/parts.ts');
     const registry = ownRegistryOf(this.#parts);
-    return this.#asUser((admin) => viewStatuses(this.#parts.catalog, admin, registry));
+    return this.#asUser((admin) => viewStatuses(this.#parts, admin, registry));
   }
 
   async lookUp(question: LookUpQuestion): Promise<readonly LookUpAnswer[]> {

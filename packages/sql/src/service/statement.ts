@@ -2,9 +2,8 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Report } from '@odradek/world';
 import { assert } from '@odradek/world/assert';
-import type { CatalogChange, StoredCatalog } from '../catalog/stored-catalog.ts';
+import type { CatalogChange } from '../catalog/stored-catalog.ts';
 import { planOf, type StoredView, shapeOfView, type ViewVersion } from '../catalog/stored-view.ts';
 import { commandOf } from '../engine/commands.ts';
 import type { Output, Task } from '../engine/messages.ts';
@@ -15,24 +14,20 @@ import type { StatementOptions, Summary, Visitor } from '../model/session.ts';
 import { SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
 import type { EnginePool } from './engine-pool.ts';
 import { installEngine } from './installation.ts';
-import { ownAccessOf } from './lifecycle/parts.ts';
+import { type OwnParts, ownAccessOf } from './lifecycle/parts.ts';
 import type { ViewResult } from './lifecycle/statements.ts';
 import type { Logins } from './logins.ts';
-import type { AuditEvent, SqlOptions } from './options.ts';
+import type { AuditEvent } from './options.ts';
 import type { Slots } from './slots.ts';
 import type { SubscriptionSlots } from './subscription-slots.ts';
 import type { WorkerChild } from './worker/worker-child.ts';
 
-export interface ServiceParts {
-  readonly options: SqlOptions;
-  readonly report: Report;
+export interface ServiceParts extends OwnParts {
   readonly logins: Logins;
-  readonly catalog: StoredCatalog;
   readonly slots: Slots;
   readonly subscriptions: SubscriptionSlots;
   readonly engines: EnginePool;
   readonly worker: WorkerChild;
-  readonly stopping: AbortSignal;
   audit(event: AuditEvent): void;
 }
 

@@ -1,6 +1,6 @@
 /** Time of this machine: Node's timers and clocks. The promises are written in `../clock.ts`. */
 import type { AbortSignalLike, Clock, Timer } from '../clock.ts';
-import { sleepOn } from '../waiting.ts';
+import { pauseOn, sleepOn } from '../waiting.ts';
 import { clearTimeout, performance, setImmediate, setTimeout } from './timers.ts';
 
 /** `setTimeout` takes no more; longer waits are made of several. */
@@ -8,8 +8,7 @@ const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 /** Resolves with true after the delay, or with false as soon as the signal is aborted. */
 export function pause(delayMs: number, signal: AbortSignalLike): Promise<boolean> {
-  const slept = new NodeClock().sleep(delayMs, signal);
-  return slept.then(() => true).catch(() => false);
+  return pauseOn(new NodeClock(), delayMs, signal);
 }
 
 /** The signal is aborted with a `TimeoutError` if the work takes longer. */

@@ -1,5 +1,5 @@
 /** `DROP`, and `ALTER … PAUSE | RESUME`. They mark the view in the catalog, which the workers follow. */
-import { pause } from '@odradek/world/node';
+import { pauseOn } from '@odradek/world';
 import { some } from '@odradek/world/text';
 import { nextOf, type StoredView, versionsOf, withVersions } from '../../catalog/stored-view.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
@@ -24,7 +24,7 @@ export async function dropView(
     readers = readersOf(contents, name).map((reader) => reader.name);
     if (readers.length > 0) return now;
     const retired = now.retired.concat(nextOf(now)?.applicationId ?? []);
-    return { ...now, retired, phase: { type: 'dropping', sinceMs: Date.now() } };
+    return { ...now, retired, phase: { type: 'dropping', sinceMs: parts.platform.clock.nowMs() } };
   });
   if (readers.length > 0) {
     const visible = await visibleNames(admin, readers);
@@ -49,11 +49,12 @@ export async function pauseView(
 ): Promise<string[]> {
   await alter(parts, actor, view, (now) => ({ ...now, isPaused: true }));
   const ids = versionsOf(view).map(({ applicationId }) => applicationId);
-  const dueMs = performance.now() + SETTLING_MS_MAX;
+  const { clock } = parts.platform;
+  const dueMs = clock.monotonicMs() + SETTLING_MS_MAX;
   while (!(await areStopped(parts.catalog.admin, ids))) {
-    if (performance.now() > dueMs || parts.stopping.aborted)
+    if (clock.monotonicMs() > dueMs || parts.stopping.aborted)
       return [`A worker has not stopped ${view.name} yet.`];
-    await pause(STOP_POLL_MS, parts.stopping);
+    await pauseOn(clock, STOP_POLL_MS, parts.stopping);
   }
   return [];
 }

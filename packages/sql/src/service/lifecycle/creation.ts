@@ -3,7 +3,6 @@
  * a statement that is interrupted leaves no view, and can be repeated.
  */
 
-import { randomBytes } from 'node:crypto';
 import type { RegistryClient } from '@odradek/client/schema-registry';
 import type { CatalogContents } from '../../catalog/stored-catalog.ts';
 import {
@@ -15,6 +14,7 @@ import {
 } from '../../catalog/stored-view.ts';
 import type { PlannedView } from '../../engine/messages.ts';
 import type { ViewCreation } from '../../engine/view-commands.ts';
+import { randomHex } from '../../model/platform.ts';
 import type { ViewChange } from '../../model/session.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { quotedName } from '../../model/types.ts';
@@ -234,7 +234,7 @@ export class Creation {
     const rejectedTopicId = prepared.rejected
       ? await this.#ensureTopic(prepared.rejected)
       : old?.view.rejectedTopicId;
-    const applicationId = `${APPLICATION_PREFIX}${name}-${randomBytes(6).toString('hex')}`;
+    const applicationId = `${APPLICATION_PREFIX}${name}-${randomHex(this.#parts.platform, 6)}`;
     const version: ViewVersion = { ...draft, schemaIds, applicationId, revision: 0 };
     let replacement: Replacement | undefined;
     await this.#parts.catalog.changeView(name, (now, contents) => {
@@ -266,7 +266,7 @@ export class Creation {
     const { admin } = this.#actor;
     const created = await createTopic(admin, wanted);
     try {
-      await demandWriting(admin, wanted.name, this.#parts.stopping);
+      await demandWriting(this.#parts, admin, wanted.name);
       return created;
     } catch (error) {
       if (error instanceof SqlError) await deleteTopic(this.#parts.catalog.admin, created);

@@ -1,6 +1,6 @@
 /** A worker names itself in its client id, so the group of a view shows who runs it, and where. */
-import { randomBytes } from 'node:crypto';
 import type { GroupDescription } from '@odradek/client';
+import { type Platform, randomHex } from '../../model/platform.ts';
 
 export function addressText({
   host,
@@ -13,8 +13,8 @@ export function addressText({
 }
 
 /** Another one for each process. */
-export function newWorkerId(endpoint: string | undefined): string {
-  return `odradek-sql-worker-${randomBytes(4).toString('hex')}(${endpoint ?? ''})`;
+export function newWorkerId(platform: Platform, endpoint: string | undefined): string {
+  return `odradek-sql-worker-${randomHex(platform, 4)}(${endpoint ?? ''})`;
 }
 
 export function hasWorker(group: GroupDescription | undefined, workerId: string): boolean {

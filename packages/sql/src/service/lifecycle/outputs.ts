@@ -8,12 +8,13 @@ import {
 } from '@odradek/client';
 import { type RegistryClient, RegistryError } from '@odradek/client/schema-registry';
 import { offsetsAt } from '@odradek/records';
-import { pause } from '@odradek/world/node';
+import { pauseOn } from '@odradek/world';
 import { allows, topicNamed } from '../../catalog/topics.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import type { Plan } from '../../views/plan/plan.ts';
 import type { SchemaIds } from '../../views/records/output-encoder.ts';
 import { outputSchemas } from '../../views/records/output-schemas.ts';
+import type { OwnParts } from './parts.ts';
 import { demandCreation, refusal } from './user-rights.ts';
 
 export interface WantedTopic {
@@ -59,10 +60,14 @@ export async function createTopic(admin: Admin, wanted: WantedTopic): Promise<st
 }
 
 /** Waits until the brokers know the new topic, since only then do they tell the rights on it. */
-export async function demandWriting(admin: Admin, name: string, stop: AbortSignal): Promise<void> {
+export async function demandWriting(
+  { platform, stopping }: OwnParts,
+  admin: Admin,
+  name: string,
+): Promise<void> {
   let topic = await topicNamed(admin, name);
   for (let count = 0; topic === 'missing' && count < KNOWN_POLLS_MAX; count++) {
-    await pause(KNOWN_POLL_MS, stop);
+    await pauseOn(platform.clock, KNOWN_POLL_MS, stopping);
     topic = await topicNamed(admin, name);
   }
   if (typeof topic === 'string' || !allows(topic, 'write')) throw refusal(DEED, 'Write', name);

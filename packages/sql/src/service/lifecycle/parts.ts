@@ -1,15 +1,17 @@
 /** The two identities with which views are changed: that of the service, and that of the user who asks. */
 import type { Admin } from '@odradek/client';
-import { RegistryClient } from '@odradek/client/schema-registry';
+import type { RegistryClient } from '@odradek/client/schema-registry';
 import type { Report } from '@odradek/world';
 import type { StoredCatalog } from '../../catalog/stored-catalog.ts';
 import type { ViewVersion } from '../../catalog/stored-view.ts';
 import type { Access } from '../../model/access.ts';
+import type { Platform } from '../../model/platform.ts';
 import { plainSaslOf } from '../logins.ts';
 import type { SqlOptions } from '../options.ts';
 
 /** What both a service and its worker have. */
 export interface OwnParts {
+  readonly platform: Platform;
   readonly options: SqlOptions;
   readonly report: Report;
   readonly catalog: StoredCatalog;
@@ -26,9 +28,15 @@ export interface Actor {
   readonly registry: RegistryClient | undefined;
 }
 
-export function ownRegistryOf({ options, stopping }: OwnParts): RegistryClient | undefined {
+export function ownRegistryOf({
+  platform,
+  options,
+  stopping,
+}: OwnParts): RegistryClient | undefined {
   const { registry } = options;
-  return registry && new RegistryClient({ ...registry, auth: loginOf(options), signal: stopping });
+  return (
+    registry && platform.openRegistry({ ...registry, auth: loginOf(options), signal: stopping })
+  );
 }
 
 export async function ownAccessOf({ options }: OwnParts): Promise<Access> {

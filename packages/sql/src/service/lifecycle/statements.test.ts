@@ -10,6 +10,7 @@ import { eventually } from '@odradek/world/testing';
 import { HIDDEN } from '../../catalog/masks.ts';
 import { StoredCatalog } from '../../catalog/stored-catalog.ts';
 import type { StoredView } from '../../catalog/stored-view.ts';
+import { nodePlatform } from '../../model/platform.ts';
 import { sqlStates } from '../../model/sql-error.ts';
 import { typeText } from '../../model/types.ts';
 import { jsonRecords, resultOf, rowsOf, testCluster } from '../../testing/test-cluster.ts';
@@ -23,6 +24,7 @@ const admin = cluster.client.admin();
 const producer = cluster.client.producer();
 const registry = new RegistryClient({ url: cluster.server.registryUrl });
 const catalog = new StoredCatalog(
+  nodePlatform(),
   { bootstrapServers: cluster.server.bootstrapServers },
   new NodeReport({ level: 'error' }),
 );
@@ -231,7 +233,7 @@ test('changes of the catalog from several services are not lost', async () => {
   await run('ALTER STREAM counted PAUSE');
   const options = { bootstrapServers: cluster.server.bootstrapServers };
   const writers = [1, 2, 3].map(
-    () => new StoredCatalog(options, new NodeReport({ level: 'error' })),
+    () => new StoredCatalog(nodePlatform(), options, new NodeReport({ level: 'error' })),
   );
   const raise = (view: StoredView | undefined) =>
     view && { ...view, partitionCount: view.partitionCount + 1 };

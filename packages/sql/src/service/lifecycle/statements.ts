@@ -63,7 +63,7 @@ export async function runViewCommand(
 ): Promise<ViewResult> {
   const { admin } = actor;
   if (command.type === 'show views')
-    return { rows: (await viewStatuses(parts.catalog, admin, ownRegistryOf(parts))).map(rowOf) };
+    return { rows: (await viewStatuses(parts, admin, ownRegistryOf(parts))).map(rowOf) };
   if ('query' in command) {
     const creation = new Creation(command, parts, actor, planned);
     if (command.type === 'create view') return { warnings: await creation.run() };

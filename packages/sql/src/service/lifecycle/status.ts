@@ -2,7 +2,7 @@
 import type { Admin, GroupDescription } from '@odradek/client';
 import type { RegistryClient } from '@odradek/client/schema-registry';
 import { Limiter } from '@odradek/world';
-import { type StoredCatalog, unreadableView } from '../../catalog/stored-catalog.ts';
+import { unreadableView } from '../../catalog/stored-catalog.ts';
 import {
   nextOf,
   planOf,
@@ -16,6 +16,7 @@ import { type Cause, viewProblemOf } from '../../model/view-problems.ts';
 import type { ViewState, ViewStatus } from '../../model/view-status.ts';
 import { readProgress, type ViewProgress } from '../../views/runtime/progress.ts';
 import { endpointsIn, hasWorker } from './members.ts';
+import type { OwnParts } from './parts.ts';
 import { NewestSchemas, type Warning } from './removed-fields.ts';
 import { visibleNames } from './user-rights.ts';
 
@@ -34,17 +35,18 @@ const NO_WORKER =
 
 /** `userAdmin` decides which views are shown. Without a registry, there are no warnings. */
 export async function viewStatuses(
-  catalog: StoredCatalog,
+  parts: OwnParts,
   userAdmin: Admin,
   registry: RegistryClient | undefined,
 ): Promise<ViewStatus[]> {
+  const { catalog } = parts;
   const { views, unreadableViews } = await catalog.contents();
   const names = await visibleNames(userAdmin, [...views.keys(), ...unreadableViews.keys()]);
   const limiter = new Limiter(() => ASKED_AT_ONCE);
   const schemas = new NewestSchemas(registry, catalog.client, views);
   const statusNamed = async (name: string): Promise<ViewStatus> => {
     const view = views.get(name);
-    if (view !== undefined) return limiter.run(() => statusOf(catalog, view, schemas));
+    if (view !== undefined) return limiter.run(() => statusOf(parts, view, schemas));
     return {
       ...{ name, topic: name, kind: unreadableViews.get(name) ?? 'table' },
       ...{ state: 'failed', error: unreadableView(name).message },
@@ -56,7 +58,7 @@ export async function viewStatuses(
 }
 
 async function statusOf(
-  catalog: StoredCatalog,
+  { catalog, platform }: OwnParts,
   view: StoredView,
   schemas: NewestSchemas,
 ): Promise<ViewStatus> {
@@ -79,7 +81,12 @@ async function statusOf(
           state: 'unknown',
           fault: { code: 'view.state-unknown', message: sqlErrorOf(unanswered.reason).message },
         }
-      : liveHealth(view, group, progress, catalog.changedMsOf(name) ?? 0));
+      : liveHealth(
+          view,
+          group,
+          progress,
+          platform.clock.nowMs() - (catalog.changedMsOf(name) ?? 0),
+        ));
   const warning = warningOf(checked);
   return {
     ...{ name, kind, owner: current.owner, state },
@@ -124,7 +131,7 @@ function liveHealth(
   { kind, phase, current: { problem, revision } }: StoredView,
   group: GroupDescription | undefined,
   progress: ViewProgress | undefined,
-  changedMs: number,
+  unchangedMs: number,
 ): Health {
   const isEmpty = group === undefined || group.members.length === 0;
   const isStable = !isEmpty && group.state.toLowerCase() === 'stable';
@@ -132,7 +139,7 @@ function liveHealth(
   if (problem?.type === 'stalled' && isMember) return { state: 'stalled', fault: problem };
   const fault = problem?.type === 'retrying' ? problem : undefined;
   if (fault !== undefined && (isMember || !isStable)) return { state: 'retrying', fault };
-  if (isEmpty && Date.now() - changedMs > START_MS_MAX)
+  if (isEmpty && unchangedMs > START_MS_MAX)
     return { state: 'waiting', fault: { code: 'view.no-worker', message: NO_WORKER } };
   if (!isStable) return { state: 'starting' };
   const isRewriting = kind === 'table' && (progress?.revision ?? 0) < revision;

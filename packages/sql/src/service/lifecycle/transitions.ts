@@ -4,7 +4,7 @@
  */
 import { type Admin, isBrokerError } from '@odradek/client';
 import { type RegistryClient, RegistryError } from '@odradek/client/schema-registry';
-import { pause } from '@odradek/world/node';
+import { pauseOn } from '@odradek/world';
 import { nextOf, type StoredView, versionIdOf, versionsOf } from '../../catalog/stored-view.ts';
 import type { OwnParts } from './parts.ts';
 
@@ -35,12 +35,13 @@ export async function settle(
   name: string,
   phase: 'switching' | 'dropping',
 ): Promise<boolean> {
-  const dueMs = performance.now() + SETTLING_MS_MAX;
+  const { clock } = parts.platform;
+  const dueMs = clock.monotonicMs() + SETTLING_MS_MAX;
   for (let pauseMs = 0; ; pauseMs = SETTLING_POLL_MS) {
     const view = (await parts.catalog.contents()).views.get(name);
     if (view?.phase.type !== phase) return true;
-    if (performance.now() > dueMs || parts.stopping.aborted) return false;
-    await pause(pauseMs, parts.stopping);
+    if (clock.monotonicMs() > dueMs || parts.stopping.aborted) return false;
+    await pauseOn(clock, pauseMs, parts.stopping);
     await advance(parts, view);
   }
 }
@@ -108,10 +109,10 @@ async function finishDrop(parts: Parts, view: StoredView): Promise<void> {
 }
 
 async function deleteSubjects(
-  { registry, report }: Parts,
+  { platform, registry, report }: Parts,
   { name, phase }: StoredView,
 ): Promise<void> {
-  const isOverdue = 'sinceMs' in phase && Date.now() - phase.sinceMs > SUBJECTS_MS_MAX;
+  const isOverdue = 'sinceMs' in phase && platform.clock.nowMs() - phase.sinceMs > SUBJECTS_MS_MAX;
   for (const subject of [`${name}-key`, `${name}-value`])
     for (const permanent of [false, true])
       await registry?.delete(subject, { permanent }).catch((error: unknown) => {

@@ -2,9 +2,12 @@
 import { setFlagsFromString } from 'node:v8';
 import type { SaslSettings } from '@odradek/client';
 import { serveParent } from '@odradek/rest/child-service';
+import { KafkaStreams } from '@odradek/streams';
 import { renewKeys, type TlsOptions } from '@odradek/world';
 import { type PlainSasl, settingsOf } from '../../model/access.ts';
+import { nodePlatform } from '../../model/platform.ts';
 import type { LookUpAnswer, LookUpQuestion } from '../../model/session.ts';
+import type { WorkerPlatform } from '../../views/runtime/running-view.ts';
 import type { SqlOptions } from '../options.ts';
 import { ViewWorker } from './view-worker.ts';
 
@@ -30,7 +33,11 @@ setFlagsFromString('--external-memory-accounted-in-global-limit');
 serveParent<WorkerMessages>(({ options, renewedLogin, directory }, service) => {
   const sasl = renewedLogin ? askingLogin(renewedLogin, service.ask) : options.client.sasl;
   const client = { ...options.client, sasl };
-  const worker = new ViewWorker({ ...options, client }, directory, service.report);
+  const platform: WorkerPlatform = {
+    ...nodePlatform(),
+    openStreams: (topology, given) => new KafkaStreams(topology, given),
+  };
+  const worker = new ViewWorker(platform, { ...options, client }, directory, service.report);
   return {
     accept: (socket) => void socket.destroy(),
     update(update) {

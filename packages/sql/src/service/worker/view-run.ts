@@ -1,7 +1,6 @@
 /** One version of a view in one worker: it is started, watched and tried again, and its problems go to the catalog. */
 import { type ConsumerOptions, isRetriableError } from '@odradek/client';
-import { exponentialMs } from '@odradek/world';
-import { pause } from '@odradek/world/node';
+import { exponentialMs, pauseOn } from '@odradek/world';
 import {
   type Problem,
   rejectedTopicOf,
@@ -13,7 +12,7 @@ import {
 import { LOOK_UP_ROWS_MAX } from '../../model/limits.ts';
 import type { LookUpAnswer } from '../../model/session.ts';
 import type { Plan } from '../../views/plan/plan.ts';
-import { RunningView } from '../../views/runtime/running-view.ts';
+import { RunningView, type WorkerPlatform } from '../../views/runtime/running-view.ts';
 import { decodeRow, encodeRow } from '../../views/state/row-format.ts';
 import { addressText } from '../lifecycle/members.ts';
 import { type OwnParts, ownRegistryOf } from '../lifecycle/parts.ts';
@@ -22,6 +21,7 @@ import { findingOf } from './failures.ts';
 import { Upstream } from './upstream.ts';
 
 export interface WorkerParts extends OwnParts {
+  readonly platform: WorkerPlatform;
   readonly workerId: string;
   /** The `host:port` of its service. */
   readonly endpoint: string | undefined;
@@ -109,7 +109,11 @@ export class ViewRun {
         code: finding.code,
       });
       await Promise.race([this.#tell(finding), stopped]);
-      await pause(exponentialMs(this.#failureCount++, RETRY_MS, RETRY_MS_MAX), signal);
+      await pauseOn(
+        this.#parts.platform.clock,
+        exponentialMs(this.#failureCount++, RETRY_MS, RETRY_MS_MAX),
+        signal,
+      );
     }
   }
 
@@ -179,6 +183,7 @@ export class ViewRun {
         revision: isBuilding ? undefined : revision,
       },
       {
+        platform: this.#parts.platform,
         registry: ownRegistryOf(this.#parts),
         report,
         heldUp: (topics) => upstream.heldUp(topics),
@@ -198,7 +203,7 @@ export class ViewRun {
   async #watch({ streams }: RunningView, signal: AbortSignal): Promise<Finding | undefined> {
     let healthyTicks = 0;
     for (let tick = 1; ; tick++) {
-      await pause(WATCH_MS, signal);
+      await pauseOn(this.#parts.platform.clock, WATCH_MS, signal);
       if (signal.aborted) return undefined;
       healthyTicks = streams.state === 'running' ? healthyTicks + 1 : 0;
       if (streams.stall !== undefined)
@@ -228,7 +233,7 @@ export class ViewRun {
       for (const partition of skipped.keys()) this.#skipped.delete(partition);
       return undefined;
     }
-    await pause(WATCH_MS, this.#stop.signal);
+    await pauseOn(this.#parts.platform.clock, WATCH_MS, this.#stop.signal);
     return check();
   }
 
@@ -246,9 +251,12 @@ export class ViewRun {
   async #tell(finding: Finding | undefined): Promise<void> {
     const { catalog, report, workerId: worker } = this.#parts;
     const { name } = this.assignment;
-    const problem = finding && { ...finding, worker, atMs: Date.now() };
+    const atMs = this.#parts.platform.clock.nowMs();
+    const problem = finding && { ...finding, worker, atMs };
     const isNews = (version: ViewVersion | undefined) =>
-      version !== undefined && this.#isOwn(version) && replaces(problem, version.problem, worker);
+      version !== undefined &&
+      this.#isOwn(version) &&
+      replaces(problem, version.problem, worker, atMs);
     if (!isNews(this.#stored()?.version)) return;
     try {
       await catalog.changeView(
@@ -269,10 +277,15 @@ function unlessRetriable(error: unknown): undefined {
 }
 
 /** The catalog has one problem for all workers, so they must not take turns at writing theirs. */
-function replaces(own: Problem | undefined, stored: Problem | undefined, worker: string): boolean {
+function replaces(
+  own: Problem | undefined,
+  stored: Problem | undefined,
+  worker: string,
+  nowMs: number,
+): boolean {
   if (stored === undefined) return own !== undefined;
   if (stored.type === 'failed') return false;
-  const ageMs = Date.now() - stored.atMs;
+  const ageMs = nowMs - stored.atMs;
   if (own === undefined) return stored.worker === worker || ageMs > STALE_MS;
   if (own.type === 'failed' || ageMs > REPEAT_MS) return true;
   return stored.worker === worker && own.message !== stored.message;

@@ -1,8 +1,6 @@
 /** Runs what the catalog says: each version of a view that is to run, and the steps that finish a change. */
-import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Report } from '@odradek/world';
-import { pause } from '@odradek/world/node';
+import { type Clock, pauseOn, type Report } from '@odradek/world';
 import { StoredCatalog } from '../../catalog/stored-catalog.ts';
 import {
   APPLICATION_PREFIX,
@@ -14,6 +12,7 @@ import {
 } from '../../catalog/stored-view.ts';
 import type { LookUpAnswer, LookUpQuestion } from '../../model/session.ts';
 import { readProgress } from '../../views/runtime/progress.ts';
+import type { WorkerPlatform } from '../../views/runtime/running-view.ts';
 import { addressText, newWorkerId } from '../lifecycle/members.ts';
 import { ownRegistryOf } from '../lifecycle/parts.ts';
 import { advance, deleteApplication } from '../lifecycle/transitions.ts';
@@ -27,6 +26,7 @@ const DROP_DELAY_MS = 5000;
 const WARNING_PAUSE_MS = 60_000;
 
 export class ViewWorker {
+  readonly #clock: Clock;
   readonly #stopping = new AbortController();
   readonly #own: Omit<WorkerParts, 'directory'>;
   /** Set once the catalog has been read. */
@@ -38,13 +38,14 @@ export class ViewWorker {
   readonly #warnedMs = new Map<string, number>();
   #hasStaleFiles = true;
 
-  constructor(options: SqlOptions, directory: string, report: Report) {
+  constructor(platform: WorkerPlatform, options: SqlOptions, directory: string, report: Report) {
+    this.#clock = platform.clock;
     const endpoint = options.views?.endpoint && addressText(options.views.endpoint);
     this.#own = {
-      ...{ options, report, endpoint },
-      catalog: new StoredCatalog(options.client, report),
+      ...{ platform, options, report, endpoint },
+      catalog: new StoredCatalog(platform, options.client, report),
       stopping: this.#stopping.signal,
-      workerId: newWorkerId(endpoint),
+      workerId: newWorkerId(platform, endpoint),
     };
     void this.#work(directory);
   }
@@ -89,7 +90,7 @@ export class ViewWorker {
       for (const view of catalog.known.views.values())
         await this.#attempt(`finish a change of ${view.name}`, () => this.#advance(view));
       await this.#attempt('delete the files of a view', () => this.#deleteStaleFiles());
-      await pause(TICK_MS, stopping);
+      await pauseOn(this.#clock, TICK_MS, stopping);
     }
   }
 
@@ -124,7 +125,8 @@ export class ViewWorker {
 
   async #advance(view: StoredView): Promise<void> {
     const { phase } = view;
-    if (phase.type === 'dropping' && Math.abs(Date.now() - phase.sinceMs) < DROP_DELAY_MS) return;
+    if (phase.type === 'dropping' && Math.abs(this.#clock.nowMs() - phase.sinceMs) < DROP_DELAY_MS)
+      return;
     await advance({ ...this.#own, registry: ownRegistryOf(this.#own) }, view);
     if (phase.type === 'building' && (await this.#hasCaughtUp(phase.next)))
       await this.#own.catalog.changeView(view.name, (now) =>
@@ -140,24 +142,23 @@ export class ViewWorker {
     const catchUp = this.#catchUps.get(id) ?? new CatchUp();
     this.#catchUps.set(id, catchUp);
     const { offsets } = await readProgress(this.#own.catalog.admin, run.assignment.plan, id);
-    return catchUp.isReached(offsets, performance.now());
+    return catchUp.isReached(offsets, this.#clock.monotonicMs());
   }
 
   async #deleteStaleFiles(): Promise<void> {
     const directory = this.#parts?.directory;
     if (directory === undefined || !this.#hasStaleFiles) return;
     this.#hasStaleFiles = false;
-    const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
-      if (error.code === 'ENOENT') return [];
-      throw error;
-    });
+    const { disk } = this.#own.platform;
+    if (disk.status(directory) === undefined) return;
+    const names = disk.list(directory).map(({ name }) => name);
     const isStale = (name: string) =>
       name.startsWith(APPLICATION_PREFIX) && this.#usedIds()?.has(name) === false;
     if (!names.some(isStale)) return;
     // Another worker on this machine may know of a newer view.
     await this.#own.catalog.contents();
     for (const name of names.filter(isStale))
-      if (!this.#runs.has(name)) await rm(join(directory, name), { recursive: true, force: true });
+      if (!this.#runs.has(name)) await disk.removeDirectoryInBackground(join(directory, name));
   }
 
   /** `undefined` if some view cannot be read. */
@@ -176,11 +177,11 @@ export class ViewWorker {
       this.#warnedMs.delete(what);
     } catch (error) {
       if (stopping.aborted) return;
-      if (performance.now() - (this.#warnedMs.get(what) ?? -Infinity) > WARNING_PAUSE_MS) {
+      if (this.#clock.monotonicMs() - (this.#warnedMs.get(what) ?? -Infinity) > WARNING_PAUSE_MS) {
         report.warn(`the SQL worker cannot ${what}`, { error: String(error) });
-        this.#warnedMs.set(what, performance.now());
+        this.#warnedMs.set(what, this.#clock.monotonicMs());
       }
-      await pause(pauseMs, stopping);
+      await pauseOn(this.#clock, pauseMs, stopping);
     }
   }
 }

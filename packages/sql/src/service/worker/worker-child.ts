@@ -6,10 +6,10 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
 import { ServiceProcess } from '@odradek/rest/service-process';
-import { pause } from '@odradek/world/node';
 import type { LookUpAnswer, LookUpQuestion } from '../../model/session.ts';
 import type { OwnParts } from '../lifecycle/parts.ts';
 import { plainSaslOf } from '../logins.ts';
+import { followCatalog } from './follow-catalog.ts';
 import type { WorkerMessages } from './view-process.ts';
 
 interface Parts extends OwnParts {
@@ -21,8 +21,6 @@ interface Parts extends OwnParts {
 
 /** For committing, saving the stores and leaving the groups. */
 const STOP_MS_MAX = 10_000;
-/** A catalog that does not exist yet cannot be followed. */
-const CATALOG_POLL_MS = 3000;
 /** Rows live until the next commit. With less room for young objects, many would be copied twice. */
 const YOUNG_MIB_MAX = 64;
 /** Below this, a full collection would free little, and come again within seconds. */
@@ -36,7 +34,6 @@ export class WorkerChild {
   readonly #parts: Parts;
   readonly #lookUps = new Map<number, (answers: readonly LookUpAnswer[]) => void>();
   #lookUpCount = 0;
-  #hasViews: boolean | undefined;
   #process: ServiceProcess<WorkerMessages> | undefined;
   #ending: Promise<unknown> | undefined;
   #temporaryDirectory: string | undefined;
@@ -45,7 +42,16 @@ export class WorkerChild {
     const { views, registry } = parts.options;
     this.#parts = parts;
     this.isEnabled = views?.hasWorker !== false && registry !== undefined;
-    void this.#follow();
+    void followCatalog(parts, {
+      onChange: () => {
+        if (this.isEnabled) parts.onCatalogChange();
+      },
+      onViews: (hasViews) => {
+        parts.onViews(hasViews);
+        if (hasViews && this.isEnabled) this.#start();
+        else this.#end();
+      },
+    });
   }
 
   get isRunning(): boolean {
@@ -74,38 +80,6 @@ export class WorkerChild {
     await this.#ending;
     if (this.#temporaryDirectory)
       rmSync(this.#temporaryDirectory, { recursive: true, force: true });
-  }
-
-  async #follow(): Promise<void> {
-    const { catalog, report, stopping } = this.#parts;
-    let hasWarned = false;
-    while (!stopping.aborted) {
-      try {
-        await catalog.contents();
-        // Not earlier, since a part of the catalog may have a view that was dropped later.
-        catalog.onChange = () => this.#adjust();
-        this.#adjust();
-        if (catalog.isOpen) return;
-      } catch (error) {
-        if (!hasWarned && !stopping.aborted)
-          report.warn('cannot read the SQL catalog, so no view runs here yet', {
-            error: String(error),
-          });
-        hasWarned = true;
-      }
-      await pause(CATALOG_POLL_MS, stopping);
-    }
-  }
-
-  #adjust(): void {
-    const { views, unreadableViews } = this.#parts.catalog.known;
-    if (this.isEnabled && !this.#parts.stopping.aborted) this.#parts.onCatalogChange();
-    const hasViews = views.size + unreadableViews.size > 0;
-    if (hasViews === this.#hasViews || this.#parts.stopping.aborted) return;
-    this.#hasViews = hasViews;
-    this.#parts.onViews(hasViews);
-    if (hasViews && this.isEnabled) this.#start();
-    else this.#end();
   }
 
   #start(): void {

@@ -1,12 +1,12 @@
 /** One process's share of a view: an instance of its Streams application, and what that cannot do by itself. */
 
-import { Client, clientOptionNames, type NodeClientOptions } from '@odradek/client';
+import { type Client, clientOptionNames, type NodeClientOptions } from '@odradek/client';
 import type { RegistryClient } from '@odradek/client/schema-registry';
 import { Misfit, MissingField } from '@odradek/records';
-import { type Endpoint, KafkaStreams, type NodeStreamsOptions } from '@odradek/streams';
+import type { Endpoint, KafkaStreams, NodeStreamsOptions, Topology } from '@odradek/streams';
 import type { RecordView } from '@odradek/wire/records';
-import type { Report } from '@odradek/world';
-import { pause } from '@odradek/world/node';
+import { pauseOn, type Report } from '@odradek/world';
+import type { Platform } from '../../model/platform.ts';
 import { SqlError } from '../../model/sql-error.ts';
 import { ViewFailure } from '../../model/view-problems.ts';
 import type { Input, Plan } from '../plan/plan.ts';
@@ -36,7 +36,12 @@ interface ViewJob {
   readonly revision: number | undefined;
 }
 
+export interface WorkerPlatform extends Platform {
+  openStreams(topology: Topology, options: NodeStreamsOptions): KafkaStreams;
+}
+
 interface Parts {
+  readonly platform: WorkerPlatform;
   readonly registry: RegistryClient | undefined;
   readonly report: Report;
   readonly streams: Omit<NodeStreamsOptions, 'applicationId'>;
@@ -78,7 +83,7 @@ export class RunningView {
     this.#parts = parts;
     this.#layout = layoutOf(plan);
     this.#encoder = new OutputEncoder(plan.output, job.schemaIds);
-    this.#client = new Client({
+    this.#client = parts.platform.openClient({
       ...Object.fromEntries(own),
       logLevel: 'error',
     } as NodeClientOptions);
@@ -95,7 +100,7 @@ export class RunningView {
       readerOf: (input) => this.#readerOf(input),
       startOf: (topic, partition) => this.#startsMs.get(`${topic} ${partition}`),
     });
-    this.streams = new KafkaStreams(topology, {
+    this.streams = parts.platform.openStreams(topology, {
       commitIntervalMs: COMMIT_MS,
       // Windows do not close until an added partition is read.
       metadataAgeMsMax: NOTICED_MS,
@@ -187,7 +192,7 @@ export class RunningView {
 
   /** The stages that an added partition sends to have gone on without it, until they learned of it. */
   async #findStart(input: Input, partition: number): Promise<void> {
-    await pause(NOTICED_MS, this.#stopping.signal);
+    await pauseOn(this.#parts.platform.clock, NOTICED_MS, this.#stopping.signal);
     const receivers = await this.#readTasks(({ senders }) =>
       senders.some((each) => each.input === input),
     );
@@ -206,7 +211,7 @@ export class RunningView {
   }
 
   async #watchInputs(): Promise<void> {
-    const nowMs = Date.now();
+    const nowMs = this.#parts.platform.clock.nowMs();
     const timed = this.#job.plan.inputs.filter(({ time }) => time !== undefined);
     // First, since what a writer has caught up with is then in the topic.
     const heldUp = await this.#parts.heldUp(timed.map(({ topic }) => topic));
@@ -222,7 +227,8 @@ export class RunningView {
     // A task that has been closed meanwhile would never take its keys.
     const isOpen = (partition: number) =>
       this.#tasks().get(partition)?.handover === begun.get(partition);
-    await tellKeys(this.#client, this.#job.topic, this.#stopping.signal, {
+    const how = { clock: this.#parts.platform.clock, signal: this.#stopping.signal };
+    await tellKeys(this.#client, this.#job.topic, how, {
       begun,
       isOpen,
       ownerOf: (bytes) => {
@@ -234,7 +240,8 @@ export class RunningView {
 
   async #repeat(what: string, chore: () => Promise<void>): Promise<void> {
     const { signal } = this.#stopping;
-    for (let hasFailed = false; !signal.aborted; await pause(WATCH_MS, signal)) {
+    const { clock } = this.#parts.platform;
+    for (let hasFailed = false; !signal.aborted; await pauseOn(clock, WATCH_MS, signal)) {
       try {
         await chore();
         hasFailed = false;

@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import type { Client } from '@odradek/client';
 import { blocksOf } from '@odradek/records';
-import { pause } from '@odradek/world/node';
+import { type Clock, pauseOn } from '@odradek/world';
 import type { FoundKey, Handover } from './handover.ts';
 import { extentsOf } from './progress.ts';
 
@@ -20,12 +20,12 @@ const FETCH_BYTES = 1024 * 1024;
 export async function tellKeys(
   client: Client,
   topic: string,
-  signal: AbortSignal,
+  { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
   takers: Takers,
 ): Promise<void> {
   // Up to the very end, since the last transaction of the old version may still be open.
   const ranges = (await extentsOf(client.admin(), topic)).filter(({ start, end }) => start < end);
-  const options = { partitionBytesMax: FETCH_BYTES, signal };
+  const options = { partitionBytesMax: FETCH_BYTES, signal, clock };
   for await (const { block } of blocksOf(client, topic, ranges, options)) {
     for (const { key, hasValue } of block) {
       if (key === null || !hasValue) continue;
@@ -36,7 +36,7 @@ export async function tellKeys(
     for (const [partition, handover] of takers.begun)
       while ((handover?.found.length ?? 0) > WAITING_MAX && !signal.aborted) {
         if (!takers.isOpen(partition)) return;
-        await pause(WAIT_MS, signal);
+        await pauseOn(clock, WAIT_MS, signal);
       }
   }
   for (const handover of takers.begun.values()) if (handover) handover.hasAllKeys = true;
