@@ -159,7 +159,7 @@ export class StoredCatalog {
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort();
+    this.#stopping.abort(new SqlError(sqlStates.shutdown, 'The SQL service is stopping.'));
     await this.#client.close({ signal: this.#stopping.signal }).catch(() => undefined);
   }
 
@@ -174,10 +174,13 @@ export class StoredCatalog {
     };
     // A change that is refused, or made already, need not fence anybody.
     if ((await decide()) === undefined) return;
-    await using producer = this.#client.producer({
+    const producer = this.#client.producer({
       transactionalId: CATALOG_TOPIC,
       transactionTimeoutMs: TRANSACTION_MS_MAX,
     });
+    await using stack = new AsyncDisposableStack();
+    // A failed abort would hide why the write has failed. The coordinator aborts by itself in this time.
+    stack.defer(() => producer.close({ timeoutMs: TRANSACTION_MS_MAX }).catch(() => undefined));
     await producer.initTransactions();
     const value = await decide();
     if (value === undefined) return;
