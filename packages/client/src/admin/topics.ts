@@ -58,6 +58,8 @@ export interface DescribeTopicsOptions extends AskOptions {
   /** Creates missing topics, if the broker has auto.create.topics.enable. That takes a moment. */
   readonly createMissing?: boolean;
   readonly includeOperations?: boolean;
+  /** The id of the broker to ask; any by default. Its metadata may lag behind that of others. */
+  readonly broker?: number | undefined;
 }
 
 export interface RecordsToDelete extends TopicPartition {
@@ -89,7 +91,7 @@ export async function describeTopics(
   asked: readonly TopicReference[] | undefined,
   options: DescribeTopicsOptions,
 ): Promise<readonly TopicDescription[]> {
-  const { includeOperations = false, createMissing = false } = options;
+  const { includeOperations = false, createMissing = false, broker } = options;
   const body = {
     topics: asked?.map(toWire) ?? null,
     allowAutoTopicCreation: createMissing,
@@ -98,7 +100,9 @@ export async function describeTopics(
   const hasIds = asked?.some((topic) => typeof topic !== 'string') === true;
   const call = hasIds ? calls.metadataById : wire.metadata;
   const answer = await cluster.retry('describing topics', options, (attempt) =>
-    cluster.any(call, body, attempt),
+    broker === undefined
+      ? cluster.any(call, body, attempt)
+      : cluster.node(broker, call, body, attempt),
   );
   cluster.metadata.apply(answer);
   const failures = failuresOf(

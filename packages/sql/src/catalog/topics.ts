@@ -3,6 +3,7 @@ import {
   type AclOperation,
   type Admin,
   isBrokerError,
+  TimeoutError,
   type TopicDescription,
 } from '@odradek/client';
 import { UnsupportedField } from '@odradek/wire';
@@ -12,6 +13,7 @@ import { quotedName } from '../model/types.ts';
 
 /** Where PostgreSQL's clients expect tables. */
 const DEFAULT_SCHEMA = 'public';
+const BROKER_MS_MAX = 2000;
 
 export async function readableTopics(admin: Admin, signal?: AbortSignal): Promise<string[]> {
   const topics = await withOperations(admin, undefined, signal);
@@ -69,6 +71,27 @@ export async function topicNamed(
     if (isBrokerError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return 'missing';
     throw error;
   }
+}
+
+/**
+ * Asks all brokers, since one that is cut off or hangs answers from old metadata. `undefined` if none
+ * knows the topic by this id. Rejects if most of them do not answer.
+ */
+export async function topicAtAnyBroker(
+  admin: Admin,
+  { name, id }: Pick<TopicDescription, 'name' | 'id'>,
+): Promise<TopicDescription | undefined> {
+  const { brokers } = await admin.describeCluster();
+  const ask = (broker: number) =>
+    admin.describeTopics([name], { broker, timeoutMs: BROKER_MS_MAX }).catch((error: unknown) => {
+      if (isBrokerError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return [];
+      throw error;
+    });
+  const outcomes = await Promise.allSettled(brokers.map((broker) => ask(broker.id)));
+  const answers = outcomes.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
+  const found = answers.flat().find((topic) => topic.id === id);
+  if (found !== undefined || answers.length > brokers.length / 2) return found;
+  throw new TimeoutError(`too few brokers tell whether the topic ${name} exists`);
 }
 
 function withOperations(admin: Admin, names: readonly string[] | undefined, signal?: AbortSignal) {

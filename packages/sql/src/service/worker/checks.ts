@@ -7,7 +7,7 @@ import {
 } from '@odradek/client';
 import { offsetsAt } from '@odradek/records';
 import type { Problem, StoredView, ViewVersion } from '../../catalog/stored-view.ts';
-import { topicNamed } from '../../catalog/topics.ts';
+import { topicAtAnyBroker, topicNamed } from '../../catalog/topics.ts';
 import type { KnownCause } from '../../model/view-problems.ts';
 import { missingRight } from '../lifecycle/owner-rights.ts';
 import type { OwnParts } from '../lifecycle/parts.ts';
@@ -78,6 +78,8 @@ async function checkTopic(
       message: `The user of the SQL service may not use the topic ${name}. It needs an ACL for that.`,
     };
   if (topic !== 'missing' && topic.id === id) return topic;
+  const known = await topicAtAnyBroker(admin, { name, id });
+  if (known !== undefined) return known;
   const what = topic === 'missing' ? 'deleted' : 'deleted and created again';
   return { type: 'failed', code, details, message: `The topic ${name} was ${what}. ${advice}` };
 }
