@@ -716,6 +716,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'streams',
         'connect',
         'schema-registry',
+        'sql',
       ),
     ],
     class: 'deterministic',

@@ -2,6 +2,8 @@
 import type { Part } from './part.ts';
 
 const PROOF_SEED_COUNT = 1000;
+/** Each takes about ten times as long as others. */
+const VIEWS_SEED_COUNT = 100;
 
 const inClusters = (workload: string): string[] => ['--nodes', 'any', '--workload', workload];
 
@@ -31,11 +33,14 @@ export const simulationParts: readonly Part[] = [
 
 export function simulationProofs(seed: number): Part[] {
   const many = [...seeds(seed, seed + PROOF_SEED_COUNT - 1), '--once', '--no-shrink'];
+  const few = [...seeds(seed, seed + VIEWS_SEED_COUNT - 1), '--once', '--no-shrink'];
   return [
     // The 48 fixed seeds and the past failures run twice, and both runs must be the same.
     simulation('fixed-seeds', []),
     simulation('fixed-links', [...inClusters('cluster-links'), ...seeds(1, 8)]),
     ...Object.entries(proofFlags).map(([name, flags]) => simulation(name, [...many, ...flags])),
+    simulation('views', [...few, ...inClusters('sql-views')]),
+    simulation('views-sick', [...few, '--nodes', '3', '--workload', 'sql-views-sick']),
     year('twelve-days', ['--short']),
     year('year', ['--seed', `${seed}`]),
   ];

@@ -15,6 +15,7 @@ import { shareQueue } from './workloads/share-queue.ts';
 import { streamsGroups } from './workloads/streams-groups.ts';
 import { topicLives } from './workloads/topic-lives.ts';
 import { transactions, transactionsSynced } from './workloads/transactions.ts';
+import { sqlViewsSick } from './workloads/views/sql-views.ts';
 
 export const foundCases: readonly FoundCase[] = [
   {
@@ -273,6 +274,12 @@ export const foundCases: readonly FoundCase[] = [
     about: 'a sync that had waited for a lost source set offsets after the failover',
     seed: 360,
     workload: clusterLinks,
+    nodeCount: 3,
+  },
+  {
+    about: 'a view failed for a deleted topic, because a hanging broker had old metadata',
+    seed: 36,
+    workload: sqlViewsSick,
     nodeCount: 3,
   },
   ...foundOperations,

@@ -16,6 +16,7 @@ import { streamsApplication, streamsVersions } from './streams-application.ts';
 import { streamsGroups, streamsGroupsSynced } from './streams-groups.ts';
 import { topicLives } from './topic-lives.ts';
 import { transactions, transactionsSynced, transactionsTiered } from './transactions.ts';
+import { sqlViews, sqlViewsSick } from './views/sql-views.ts';
 import type { Workload } from './workload.ts';
 
 export const workloads: readonly Workload[] = [
@@ -48,4 +49,6 @@ export const furtherWorkloads: readonly Workload[] = [
   clusterLinks,
   compactCompared,
   transactionsTieredCompared,
+  sqlViews,
+  sqlViewsSick,
 ];
