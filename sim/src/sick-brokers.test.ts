@@ -18,9 +18,10 @@ function slowDown({ cluster }: Stage, id: number): void {
 }
 
 function untilState({ site }: Stage, topic: string, leader: number, isr: number[]): Promise<void> {
-  return site.until(`${topic} has the leader ${leader} and [${isr}] in sync`, () => {
+  return site.until(`${topic} has the leader ${leader} and [${isr.join()}] in sync`, () => {
     const state = site.stateOf({ topic, partition: 0 });
-    const isSo = state?.leader === leader && `${state.isr.toSorted()}` === `${isr}`;
+    const isSo =
+      state?.leader === leader && state.isr.toSorted((a, b) => a - b).join() === isr.join();
     return isSo ? undefined : JSON.stringify(state);
   });
 }

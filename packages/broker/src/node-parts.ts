@@ -169,10 +169,8 @@ export class NodeParts {
     this.metadata = new Metadata(world, config, storage, this.peers);
     const ofController = { config, peers: this.peers, metadata: this.metadata };
     this.watch = new BrokerWatch(world, ofController);
-    this.metadata.isAvoided = (id) => this.watch.isAvoided(id);
     this.elections = new PeriodicElections(world, ofController);
     this.#room = new ClusterRoom(world, ofController);
-    this.metadata.lacksRoom = (id) => this.#room.lacksRoom(id);
     this.balancer = new Balancer(world, { ...ofController, room: this.#room });
     this.forwarding = new Forwarding(world, {
       handlers,
@@ -184,25 +182,13 @@ export class NodeParts {
     this.replicas = new ReplicaSet(world, storage.directories, parts);
     const { claims } = this.replicas;
     this.membership = new Membership(world, { ...ofController, watch: this.watch, claims });
-    this.replicas.diskFailures.onDirectoryFailed = (directoryId) =>
-      this.membership.directoryFailed(directoryId);
     const { membership, replicas } = this;
-    this.health = new BrokerHealth(world, {
-      ...parts,
-      clock: opened.clock,
-      membership,
-      replicas,
-      listeners: () => this.listeners,
-      cpuMs: options.cpuMs,
-    });
+    const observed = { clock: opened.clock, listeners: () => this.listeners, cpuMs: options.cpuMs };
+    this.health = new BrokerHealth(world, { ...parts, ...observed, membership, replicas });
     this.cleanup = new Cleanup(world, { ...parts, membership, replicas, health: this.health });
     this.compactions = new Compactions(world, config, this, options.compactInThread);
     this.backgroundCheck = new BackgroundCheck(world, parts, this.replicas);
     this.repairs = new Repairs(world, parts);
-    this.replicas.onDamage = (replica) => {
-      this.repairs.add(replica);
-      this.backgroundCheck.suspect(replica);
-    };
     const ofLogs = { config, metadata: this.metadata, replicas, endOfTurn: this.#turn };
     const { overtaken } = replicas;
     this.shares = new Shares(world, { ...ofLogs, peers: this.peers, overtaken });
@@ -227,6 +213,7 @@ export class NodeParts {
     this.tier = opened.makeTier?.(this);
     this.links = this.#makeLinks();
     this.listeners = this.#makeListeners(opened.secured);
+    this.#connect();
     this.#measure();
   }
 
@@ -238,6 +225,18 @@ export class NodeParts {
     return {
       bootstrapServers: addressText(host, port),
       ...this.security.outgoing.securityFor('broker'),
+    };
+  }
+
+  /** Lets the parts that were made first call those that were made later. */
+  #connect(): void {
+    this.metadata.isAvoided = (id) => this.watch.isAvoided(id);
+    this.metadata.lacksRoom = (id) => this.#room.lacksRoom(id);
+    this.replicas.diskFailures.onDirectoryFailed = (directoryId) =>
+      this.membership.directoryFailed(directoryId);
+    this.replicas.onDamage = (replica) => {
+      this.repairs.add(replica);
+      this.backgroundCheck.suspect(replica);
     };
   }
 

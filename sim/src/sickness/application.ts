@@ -4,7 +4,7 @@ import { Violation } from '../checkers/violation.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { SimulatedWorld } from '../machine/machine.ts';
 
-export interface SentRecord {
+interface SentRecord {
   readonly partition: number;
   readonly sentMs: number;
   acknowledgedMs?: number;

@@ -92,7 +92,10 @@ export class Naming {
 }
 
 export function printedFindings(findings: readonly Finding[]): string {
-  return findings.map(({ problem, affected }) => `${problem}: ${affected}`).join('; ') || 'nothing';
+  return (
+    findings.map(({ problem, affected }) => `${problem}: ${affected.join()}`).join('; ') ||
+    'nothing'
+  );
 }
 
 function namedIn({ problem, affected }: Finding): Named[] {

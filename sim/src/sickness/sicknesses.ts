@@ -21,7 +21,7 @@ export const SICKNESSES = [
 
 export type Sickness = (typeof SICKNESSES)[number];
 
-export interface Affliction {
+interface Affliction {
   readonly cluster: Cluster;
   readonly node: SimulatedNode;
   readonly random: SimulatedRandom;
