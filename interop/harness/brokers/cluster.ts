@@ -11,7 +11,7 @@ import { type Admin, Client, SpecialTime } from '@odradek/client';
 import { temporaryFolder } from '../programs/cache.ts';
 import { freePort } from '../programs/ports.ts';
 import { type Properties, propertiesText } from '../programs/properties.ts';
-import { BrokerNode, type NodeKind, randomClusterId } from './nodes.ts';
+import { BrokerNode, LOOPBACK, type NodeKind, randomClusterId } from './nodes.ts';
 
 export interface ClusterOptions {
   readonly kind: NodeKind;
@@ -26,6 +26,8 @@ export interface ClusterOptions {
   readonly classPath?: string | undefined;
   /** The scripts of another release of Odradek. */
   readonly scripts?: string;
+  /** The address of a node, if that is not the loopback address. */
+  readonly hostOf?: (nodeId: number) => string;
   /** Opens a proxy port for a port of a node. */
   readonly through?: (nodeId: number, port: number) => Promise<number>;
 }
@@ -36,6 +38,7 @@ const POLL_MS = 20;
 const ELECTION_TIMEOUT_MS = 60_000;
 
 interface Place {
+  readonly host: string;
   readonly port: number;
   readonly innerPort: number;
   readonly controllerPort: number;
@@ -53,8 +56,10 @@ export async function formatCluster(options: ClusterOptions): Promise<NodeCluste
       await freePort(),
       await freePort(),
     ];
-    places.push({ port, innerPort, controllerPort });
+    const host = options.hostOf?.(id) ?? LOOPBACK;
+    places.push({ host, port, innerPort, controllerPort });
     seen.push({
+      host,
       port: await through(id, port),
       innerPort: await through(id, innerPort),
       controllerPort: await through(id, controllerPort),
@@ -73,13 +78,21 @@ export async function formatCluster(options: ClusterOptions): Promise<NodeCluste
       configuration,
       propertiesText({ ...own, ...options.properties, ...options.propertiesOf?.(id) }),
     );
-    const { port = 0, controllerPort = 0 } = places[index] ?? {};
+    const { host = LOOPBACK, port = 0, innerPort = 0, controllerPort = 0 } = places[index] ?? {};
     const place = { port, controllerPort, dataDirectory, folder: nodeFolder, configuration };
     const { classPath, scripts } = options;
-    return new BrokerNode(kind, { ...place, javaFlags, formatFlags, classPath, scripts });
+    return new BrokerNode(kind, {
+      ...place,
+      host,
+      innerPort,
+      javaFlags,
+      formatFlags,
+      classPath,
+      scripts,
+    });
   });
   await Promise.all(nodes.map((node) => node.format()));
-  return new NodeCluster(kind, nodes, seen.map(({ port }) => `127.0.0.1:${port}`).join());
+  return new NodeCluster(kind, nodes, seen.map(({ host, port }) => `${host}:${port}`).join());
 }
 
 /** Resolves when all nodes are ready for replicas. */
@@ -250,15 +263,15 @@ function clusterProperties(
 ): Properties {
   const own = places[id - 1];
   const shown = seen[id - 1];
-  const voters = seen.map((place, index) => `${index + 1}@127.0.0.1:${place.controllerPort}`);
+  const voters = seen.map((place, index) => `${index + 1}@${place.host}:${place.controllerPort}`);
   return {
     'process.roles': 'broker,controller',
     'node.id': id,
     'controller.quorum.voters': voters.join(),
     listeners:
-      `CLIENTS://127.0.0.1:${own?.port},PEERS://127.0.0.1:${own?.innerPort},` +
-      `CONTROLLER://127.0.0.1:${own?.controllerPort}`,
-    'advertised.listeners': `CLIENTS://127.0.0.1:${shown?.port},PEERS://127.0.0.1:${shown?.innerPort}`,
+      `CLIENTS://${own?.host}:${own?.port},PEERS://${own?.host}:${own?.innerPort},` +
+      `CONTROLLER://${own?.host}:${own?.controllerPort}`,
+    'advertised.listeners': `CLIENTS://${shown?.host}:${shown?.port},PEERS://${shown?.host}:${shown?.innerPort}`,
     'listener.security.protocol.map': 'CLIENTS:PLAINTEXT,PEERS:PLAINTEXT,CONTROLLER:PLAINTEXT',
     'controller.listener.names': 'CONTROLLER',
     'inter.broker.listener.name': 'PEERS',

@@ -45,6 +45,7 @@ export interface NodeOptions {
 export const scripts: string = resolve(
   process.env['ODRADEK_BIN'] ?? join(import.meta.dirname, '../../../bin'),
 );
+export const LOOPBACK = '127.0.0.1';
 /** Long enough for thousands of partitions after a kill on a busy machine. */
 const START_TIMEOUT_MS = 180_000;
 const STOP_TIMEOUT_MS = 120_000;
@@ -89,7 +90,10 @@ export async function startNode(options: NodeOptions): Promise<BrokerNode> {
 /** A running node; see `startNode`. */
 export class BrokerNode {
   readonly kind: NodeKind;
+  readonly host: string;
   readonly port: number;
+  /** For other brokers. */
+  readonly innerPort: number;
   readonly controllerPort: number;
   readonly bootstrap: string;
   readonly folder: string;
@@ -99,6 +103,8 @@ export class BrokerNode {
   environment: Readonly<Record<string, string>> = {};
   /** The scripts of the release of Odradek that it runs, from its next start on. */
   scripts: string;
+  /** A command that replaces itself with the node, such as `prlimit`, from its next start on. */
+  launcher: readonly string[] = [];
   readonly #configuration: string;
   readonly #javaFlags: readonly string[];
   readonly #formatFlags: readonly string[];
@@ -108,6 +114,8 @@ export class BrokerNode {
   constructor(
     kind: NodeKind,
     at: NodePlace & {
+      readonly host?: string;
+      readonly innerPort?: number;
       readonly folder: string;
       readonly configuration: string;
       readonly javaFlags: readonly string[];
@@ -119,9 +127,11 @@ export class BrokerNode {
     },
   ) {
     this.kind = kind;
+    this.host = at.host ?? LOOPBACK;
     this.port = at.port;
+    this.innerPort = at.innerPort ?? at.port;
     this.controllerPort = at.controllerPort;
-    this.bootstrap = `127.0.0.1:${at.port}`;
+    this.bootstrap = `${this.host}:${at.port}`;
     this.folder = at.folder;
     this.dataDirectory = at.dataDirectory;
     this.logFile = join(at.folder, 'server.log');
@@ -159,10 +169,11 @@ export class BrokerNode {
   /** Starts the process, and waits until it answers. */
   async start(): Promise<void> {
     const { command, args, env } = await this.#startCommand();
-    const child = startInBackground(command, args, { logFile: this.logFile, env });
+    const [program = command, ...rest] = [...this.launcher, command, ...args];
+    const child = startInBackground(program, rest, { logFile: this.logFile, env });
     this.#child = child;
     const giveUpMs = performance.now() + START_TIMEOUT_MS;
-    while (!(await listens(this.port))) {
+    while (!(await listens(this.port, this.host))) {
       const dead = child.exitCode !== null || child.signalCode !== null || child.pid === undefined;
       if (dead || performance.now() > giveUpMs) {
         killGroup(child, 'SIGKILL');
@@ -260,10 +271,10 @@ function withOurNode(): Record<string, string> {
   return { PATH: dirname(process.execPath) + delimiter + (process.env['PATH'] ?? '') };
 }
 
-/** Whether a connection to this port of the loopback address is accepted. */
-export function listens(port: number): Promise<boolean> {
+/** Whether a connection to this port is accepted. */
+export function listens(port: number, host: string = LOOPBACK): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();
-  const socket = connect({ host: '127.0.0.1', port });
+  const socket = connect({ host, port });
   socket.once('connect', () => {
     socket.destroy();
     resolve(true);
