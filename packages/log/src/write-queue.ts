@@ -163,9 +163,11 @@ export class WriteQueue {
   #write(run: Run): void | Promise<void> {
     const file = run.target.file;
     const atOnce = this.isAwaited && run.bytes <= AWAITED_BYTES_MAX;
-    const written = atOnce
-      ? file.writeNow(run.chunks, run.position)
-      : file.write(run.chunks, run.position);
+    // On a slow disk each turn would wait for every log, and the node would hear of nothing else.
+    const later = this.times?.isSlow ? file.writeLater?.(run.chunks, run.position) : undefined;
+    const written =
+      later ??
+      (atOnce ? file.writeNow(run.chunks, run.position) : file.write(run.chunks, run.position));
     this.#unsynced += run.endOffset - this.writtenEndOffset;
     if (this.#unsynced < this.syncEvery) return written ?? undefined;
     this.#unsynced = 0;

@@ -7,6 +7,8 @@ export class WriteTimes {
   slowCount = 0;
   totalMs = 0;
   totalBytes = 0;
+  /** How many of the latest writes were slow in a row. */
+  #slowInRow = 0;
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #slowMs: number;
   /** The start of each write that has not ended, oldest first. A log has at most one. */
@@ -21,6 +23,11 @@ export class WriteTimes {
   get waitingMs(): number {
     const [startMs] = this.#underWay.values();
     return startMs === undefined ? 0 : this.nowMs() - startMs;
+  }
+
+  /** A single slow write may only be a pause of the process. */
+  get isSlow(): boolean {
+    return this.#slowInRow > 1;
   }
 
   nowMs(): number {
@@ -46,6 +53,7 @@ export class WriteTimes {
     this.count++;
     const tookMs = this.nowMs() - startMs;
     if (tookMs >= this.#slowMs) this.slowCount++;
+    this.#slowInRow = tookMs >= this.#slowMs ? this.#slowInRow + 1 : 0;
     this.totalMs += tookMs;
     this.totalBytes += bytes;
   }

@@ -114,6 +114,9 @@ export interface DiskFile {
   /** Like `write`, but always done on return. */
   writeNow(chunks: readonly Uint8Array[], position: number): void;
 
+  /** Like `write`, but never blocks. A disk in memory has no need for it. */
+  writeLater?(chunks: readonly Uint8Array[], position: number): Promise<void>;
+
   /** Fills `target` from `position` on. Answers how many bytes there were: fewer only at the end. */
   read(target: Uint8Array, position: number): number | Promise<number>;
 

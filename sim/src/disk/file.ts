@@ -38,6 +38,12 @@ export class SimulatedFile implements DiskFile {
     this.#parts.transfers.writeNow(this.path, this.#parts.content, chunks, position);
   }
 
+  writeLater(chunks: readonly Uint8Array[], position: number): Promise<void> {
+    this.#checkWritable('write', 'EBADF', position);
+    const { transfers, content } = this.#parts;
+    return transfers.writeLater({ path: this.path, content, chunks, position });
+  }
+
   read(target: Uint8Array, position: number): number | Promise<number> {
     this.#check('read', 'read', position);
     return this.#parts.transfers.read(this.#parts.content, target, position);

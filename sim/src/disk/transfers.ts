@@ -63,7 +63,12 @@ export class Transfers {
   ): void | Promise<void> {
     const delay = this.#delayOf(byteCount(chunks));
     if (delay === undefined) return this.writeNow(path, content, chunks, position);
-    const write: WriteUnderWay = { path, content, chunks, position };
+    return this.writeLater({ path, content, chunks, position }, delay);
+  }
+
+  writeLater(write: WriteUnderWay, delay: DiskDelay = this.#drive.slow ?? USUAL): Promise<void> {
+    if (this.#process === undefined) return Promise.resolve(this.#store(write));
+    const { content } = write;
     this.#underWay.add(write);
     this.#drive.image.opened(content.number);
     return this.#later(delay, 'write', () => {

@@ -5,6 +5,8 @@ import type { ReplicaSet } from '../replicas/replica-set.ts';
 import { every, type Job } from './every.ts';
 
 const INTERVAL_MS = 10_000;
+/** A log may write a file, and a slow disk would block the node for each. The others wait for the next time. */
+const TURN_MS_MAX = 200;
 
 interface InSyncTimesParts {
   readonly metadata: Pick<Metadata, 'nodeId' | 'state' | 'isActiveController' | 'isAlone'>;
@@ -22,8 +24,10 @@ export function recordInSyncTimes(clock: Clock, parts: InSyncTimesParts): Job {
     const isOnlyVoter = metadata.isAlone && metadata.isActiveController;
     contactMs = isOnlyVoter ? clock.nowMs() : membership.unfencedMs;
     if (timeMs === undefined || timeMs === contactMs) return;
+    const untilMs = clock.monotonicMs() + TURN_MS_MAX;
     for (const { log, closed, topicId, partition, highWatermark } of replicas.all()) {
       if (closed || !log.config.cleanupCompact) continue;
+      if (clock.monotonicMs() > untilMs) return;
       const state = metadata.state.topicsById.get(topicId)?.partitions[partition];
       if (state === undefined || state.replicas.length === 1) continue;
       if (state.isr.includes(metadata.nodeId)) log.completeness.confirm(highWatermark, timeMs);

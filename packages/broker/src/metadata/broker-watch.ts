@@ -399,9 +399,11 @@ export class BrokerWatch {
     // Also that of an unregistered broker, for which every controlled shutdown would wait.
     this.#sessions.fenced(brokerId, brokerEpoch);
     if (broker?.epoch !== brokerEpoch || broker.fenced) return;
-    this.#world.report.warn('broker fenced', { broker: brokerId, reason });
     this.recovery.check();
-    await this.#fencings.run(() => this.#submitted({ type: 'fenceBroker', brokerId, brokerEpoch }));
+    const command = { type: 'fenceBroker', brokerId, brokerEpoch } as const;
+    const reply = await this.#fencings.run(() => this.#submitted(command));
+    // A controller that is cut off misses all heartbeats, but cannot commit anything.
+    if (reply !== undefined) this.#world.report.warn('broker fenced', { broker: brokerId, reason });
   }
 
   /** One timer, for the session that expires first. */

@@ -56,7 +56,10 @@ export class NodeDiskFile implements DiskFile {
       if (bytes <= UNTIMED_BYTES_MAX) return this.writeNow(chunks, position);
       if (this.#stalls.runUnlessStalled(() => this.writeNow(chunks, position))) return;
     }
+    return this.writeLater(chunks, position);
+  }
 
+  writeLater(chunks: readonly Uint8Array[], position: number): Promise<void> {
     this.#check('write', position);
     this.#underWay += 1;
     return new Promise((resolve, reject) => {
