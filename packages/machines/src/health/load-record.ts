@@ -47,12 +47,16 @@ const LEVEL_MIN = 0.25;
 export class LoadRecord {
   #last: LoadTotals | undefined;
   #periods: Period[] = [];
+  /** Of the last period with writes, however long ago. */
+  #lastWriteMs = 0;
 
   add(totals: LoadTotals): void {
     const last = this.#last;
     this.#last = totals;
     if (last === undefined || totals.atMs <= last.atMs) return;
-    const periods = [...this.#periods, periodOf(last, totals)];
+    const period = periodOf(last, totals);
+    this.#lastWriteMs = period.meanWriteMs ?? this.#lastWriteMs;
+    const periods = [...this.#periods, period];
     const firstKept = periods.length - PERIODS_MIN;
     this.#periods = periods.filter(
       ({ endMs }, index) => index >= firstKept || totals.atMs - endMs < WINDOW_MS,
@@ -74,8 +78,11 @@ export class LoadRecord {
     const isBusy = this.#median('cpuShare') >= BUSY_CPU_SHARE;
     const level = Math.max(disk, isBusy ? 0 : stalledShare / STALLED_SHARE_MAX);
     if (level < LEVEL_MIN) return undefined;
-    // Most writes are synchronous, so a slow disk stalls the event loop too.
-    const isDisk = disk >= 1 || this.#median('writingShare') >= stalledShare / 2;
+    // Many calls of the disk are synchronous, so a slow one stalls the event loop too.
+    const isDisk =
+      disk >= 1 ||
+      this.#lastWriteMs >= SLOW_WRITE_MS ||
+      this.#median('writingShare') >= stalledShare / 2;
     return { cause: isDisk ? 'slow-disk' : 'slow-processor', peerId: NO_PEER, level };
   }
 
