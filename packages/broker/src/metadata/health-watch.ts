@@ -25,7 +25,6 @@ interface Report {
 }
 
 const JUDGE_EVERY_MS = 250;
-const INHERIT_MS = 3000;
 /** Two heartbeats of the other brokers. */
 const NEWS_MS = 1000;
 /** A sick controller first moves its leaders and tells the brokers, which is faster than an election. */
@@ -36,7 +35,6 @@ export class HealthWatch {
   readonly #world: World;
   readonly #metadata: ControlledCluster;
   readonly #judge: Verdicts;
-  readonly #startMs: number;
   readonly #reports = new Map<number, Report>();
   readonly #judgedMs = new Map<number, number>();
   #verdicts: readonly Verdict[] = [];
@@ -49,7 +47,6 @@ export class HealthWatch {
     this.#world = world;
     this.#metadata = metadata;
     this.#judge = new Verdicts(metadata.nodeId);
-    this.#startMs = world.clock.monotonicMs();
   }
 
   get verdicts(): readonly Verdict[] {
@@ -68,8 +65,8 @@ export class HealthWatch {
 
   heard({ brokerId, symptoms: sent, sickBrokers }: BrokerHeartbeat): void {
     const nowMs = this.#world.clock.monotonicMs();
-    // Verdicts are not in the metadata. A broker that is heard much later may have outdated ones.
-    const isFirst = !this.#reports.has(brokerId) && nowMs - this.#startMs < INHERIT_MS;
+    // Verdicts are not in the metadata. Those of a fenced broker may be outdated.
+    const isFirst = !this.#reports.has(brokerId) && isActive(this.#metadata.state, brokerId);
     if (isFirst) this.#judge.inherit(withKnownCauses(sickBrokers ?? []), nowMs);
     const symptoms = withKnownCauses(sent ?? []);
     this.#reports.set(brokerId, { atMs: nowMs, symptoms });

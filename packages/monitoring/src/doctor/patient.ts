@@ -36,12 +36,14 @@ export async function describePatient(admin: Admin, options: PatientOptions): Pr
   const { clusterId, brokers: all } = await describeBrokers(admin, { signal });
   const brokers = all.filter(({ isFenced }) => !isFenced);
   const fenced = all.filter(({ isFenced }) => isFenced);
-  const [silent, quorum] = await Promise.all([
-    silentBrokers(admin, brokers, options),
+  const [{ silent, fastest }, quorum] = await Promise.all([
+    probeBrokers(admin, brokers, options),
     // It waits for a leader, and would hold up other requests in their lane.
     quorumIfLed(admin, { signal, timeoutMs: PROBE_MS, lane: 'doctor' }).catch(ifClientError),
   ]);
-  const topics = await admin.describeTopics(undefined, { signal, timeoutMs: TIMEOUT_MS });
+  // Any other broker may be one whose network loses packets.
+  const asked = { signal, timeoutMs: TIMEOUT_MS, broker: fastest };
+  const topics = await admin.describeTopics(undefined, asked);
   const [first] = silent.keys();
   const cause =
     quorum === undefined ? 'the quorum has no leader' : `broker ${first} does not respond`;
@@ -101,11 +103,12 @@ export async function describeBrokers(
   });
 }
 
-async function silentBrokers(
+async function probeBrokers(
   admin: Admin,
   brokers: readonly BrokerDescription[],
   options: PatientOptions,
-): Promise<ReadonlyMap<number, string>> {
+): Promise<{ silent: ReadonlyMap<number, string>; fastest: number | undefined }> {
+  let fastest: number | undefined;
   // The timeout does not cover connecting.
   const signal = deadline(options, PROBE_MS + 100, `no response within ${PROBE_MS} ms`);
   const found = await Promise.all(
@@ -122,12 +125,15 @@ async function silentBrokers(
           ] as const,
         ];
       const error = await admin.describeVersions(id, how).catch(ifClientError);
-      if (!(error instanceof ClientError)) return [];
+      if (!(error instanceof ClientError)) {
+        fastest ??= id;
+        return [];
+      }
       const { message } = error.cause instanceof Error ? error.cause : error;
       return [[id, `broker ${id} at ${host}:${port}: ${message}`] as const];
     }),
   );
-  return new Map(found.flat());
+  return { silent: new Map(found.flat()), fastest };
 }
 
 /** A broker refuses to describe the settings of another one. */
