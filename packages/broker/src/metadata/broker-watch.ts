@@ -237,7 +237,9 @@ export class BrokerWatch {
     }
     this.#sessions.heartbeat(brokerId, brokerEpoch, this.#world.clock.monotonicMs());
     if (connection !== undefined) this.#watchConnection(connection, broker);
-    this.#health?.heard(heartbeat);
+    // This node may resign before it answers, and no list would mean that all are cured.
+    const health = this.#health;
+    health?.heard(heartbeat);
     const next = this.#nextState(heartbeat, broker);
     const changes = [this.#step(next, broker), this.#directories(heartbeat, broker)];
     this.recovery.reported(heartbeat);
@@ -254,7 +256,7 @@ export class BrokerWatch {
       isCaughtUp: heartbeat.currentMetadataOffset >= brokerEpoch,
       isFenced: next === 'fenced' || next === 'stopped',
       shouldShutDown: next === 'stopped',
-      sickBrokers: nullIfEmpty(this.#health?.verdicts ?? []),
+      sickBrokers: nullIfEmpty(health?.verdicts ?? []),
     };
   }
 

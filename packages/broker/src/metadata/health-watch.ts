@@ -83,13 +83,15 @@ export class HealthWatch {
     const nowMs = clock.monotonicMs();
     const before = this.#verdicts;
     this.#verdicts = this.#judge.judge(this.#views(nowMs), nowMs);
-    this.#timer?.cancel();
-    this.#timer = this.#judge.hasCases
-      ? clock.after(JUDGE_EVERY_MS, () => this.#judgeAll())
-      : undefined;
     this.#noteChanges(before, nowMs);
     this.#moveLeaders();
-    this.#resignIfSick(nowMs);
+    if (!this.#judge.hasCases) return;
+    this.#timer ??= clock.after(JUDGE_EVERY_MS, () => {
+      this.#timer = undefined;
+      this.#judgeAll();
+      // Not while a heartbeat is handled, which needs an active controller.
+      this.#resignIfSick(clock.monotonicMs());
+    });
   }
 
   #views(nowMs: number): BrokerView[] {
