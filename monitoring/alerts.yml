@@ -137,7 +137,7 @@ groups:
           description: "Replicas that are in sync have different records. What consumers get depends on which one leads."
           runbook: "Decide which replica is wrong: `odradek cluster verify TOPIC` compares them again, and `odradek log dump FILE --decoder text` shows the records of a segment on each broker. In a compacted topic, a key that only one has may be a deleted one. When `odradek cluster can-stop --broker ID` allows it, stop the broker of the wrong one. Move the partition's folder out of its log directory, and start it: it copies the records from the leader. Keep that folder until you have sent again the records that only it has. The report ends soon after the replica is back in sync."
       - alert: KafkaWritesRefused
-        expr: "sum by (job, instance, reason) (odradek_recently_refused_batches) > 0 or (increase(odradek_refused_batches_total{reason=~\"too-few-replicas|storage|timeout\"}[2m]) > 0 unless on (job) (kafka_server_replicamanager_underminisrpartitioncount > 0 or kafka_log_logmanager_offlinelogdirectorycount > 0 or odradek_log_directory_usable_bytes / odradek_log_directory_total_bytes < 0.1))"
+        expr: "sum by (job, instance, reason) (odradek_recently_refused_batches >= 10) or (increase(odradek_refused_batches_total{reason=~\"too-few-replicas|storage|timeout\"}[2m]) > 0 unless on (job) (kafka_server_replicamanager_underminisrpartitioncount > 0 or kafka_log_logmanager_offlinelogdirectorycount > 0 or odradek_log_directory_usable_bytes / odradek_log_directory_total_bytes < 0.1))"
         for: 5m
         labels:
           severity: warning

@@ -121,7 +121,7 @@ const faults: Readonly<Record<string, Series>> = {
   },
   LogDamaged: { odradek_log_damaged_replicas: 1 },
   ReplicasDiffer: { odradek_log_first_differing_offset: 0 },
-  WritesRefused: { odradek_recently_refused_batches: 1 },
+  WritesRefused: { odradek_recently_refused_batches: 10 },
   GroupStuck: { kafka_consumergroup_current_offset: 7, kafka_consumergroup_group_lag_seconds: 310 },
   GroupKeepsFailing: { odradek_consumergroup_epoch_left_without_commit: '0x12 2 0 4 0 6 0x4' },
   GroupHasNoOffset: { odradek_consumergroup_offsets_without_commit: 2 },

@@ -5,6 +5,7 @@
 import { tableProblemCodes } from '@odradek/operations/iceberg';
 import { LINK_LAG_MS_MAX } from '@odradek/operations/links';
 import { VIEW_PREFIX } from '@odradek/operations/topics';
+import { REFUSED_BATCHES_MIN } from './doctor/record-checks.ts';
 import { type Problem, runbooks } from './runbooks.ts';
 
 interface Alert {
@@ -155,7 +156,7 @@ const alerts: readonly Alert[] = [
     problem: 'WritesRefused',
     // Producers retry the second kind, so it counts only if it lasts, and has no alert of its own.
     expr:
-      'sum by (job, instance, reason) (odradek_recently_refused_batches) > 0 or ' +
+      `sum by (job, instance, reason) (odradek_recently_refused_batches >= ${REFUSED_BATCHES_MIN}) or ` +
       '(increase(odradek_refused_batches_total{reason=~"too-few-replicas|storage|timeout"}[2m]) > 0 ' +
       `unless on (job) (${REPLICAS}_underminisrpartitioncount > 0 or kafka_log_logmanager_offlinelogdirectorycount > 0 or ${diskAlmostFull}))`,
     for: '5m',

@@ -22,7 +22,10 @@ test('a difference that two brokers have found is named once, and no broker is c
 test('refused writes are named with their topic, broker and reason', () => {
   const name = 'odradek_recently_refused_batches';
   const [finding] = findingsOf(
-    checkRecords([{ broker: 2, name, subject: 'orders,timestamp', value: 5 }]),
+    checkRecords([
+      { broker: 2, name, subject: 'orders,timestamp', value: 10 },
+      { broker: 2, name, subject: 'users,invalid', value: 9 },
+    ]),
   );
-  assert.deepEqual(finding?.affected, ['orders on broker 2: 5 batches (timestamp)']);
+  assert.deepEqual(finding?.affected, ['orders on broker 2: 10 batches (timestamp)']);
 });

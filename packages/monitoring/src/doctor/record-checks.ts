@@ -1,6 +1,9 @@
 /** What brokers have noticed about records: replicas that differ, and writes that they refuse. Apache Kafka reports none of it. */
 import type { Affected, BrokerGauge, Symptoms } from './check.ts';
 
+/** A single bad record is its producer's business, and only gets a line in the broker's log. */
+export const REFUSED_BATCHES_MIN = 10;
+
 export function checkRecords(gauges: readonly BrokerGauge[]): Symptoms {
   const differences = gauges
     .filter(({ name }) => name === 'odradek_log_first_differing_offset')
@@ -10,11 +13,11 @@ export function checkRecords(gauges: readonly BrokerGauge[]): Symptoms {
     ReplicasDiffer: [...new Map(differences.map((each) => [each.text, each])).values()],
     WritesRefused: gauges
       .filter(({ name }) => name === 'odradek_recently_refused_batches')
+      .filter(({ value }) => value >= REFUSED_BATCHES_MIN)
       .map(({ subject, broker, value }) => {
         const [topic = '', reason] = subject.split(',');
-        const batches = value === 1 ? '1 batch' : `${value} batches`;
         return {
-          text: `${topic} on broker ${broker}: ${batches} (${reason})`,
+          text: `${topic} on broker ${broker}: ${value} batches (${reason})`,
           names: { TOPIC: topic },
         };
       }),
