@@ -136,7 +136,11 @@ export class HealthWatch {
   #resignIfSick(nowMs: number): void {
     const { nodeId } = this.#metadata;
     const own = this.#verdicts.find(({ brokerId }) => brokerId === nodeId);
-    const isSick = own?.isAvoided === true && holdsBackReplication(own.cause);
+    // An election writes a file, and a node that cannot do that stops.
+    const canVote = !this.#reports
+      .get(nodeId)
+      ?.symptoms.some(({ cause }) => cause === 'no-descriptors');
+    const isSick = own?.isAvoided === true && holdsBackReplication(own.cause) && canVote;
     this.#sickSinceMs = isSick ? (this.#sickSinceMs ?? nowMs) : undefined;
     if (nowMs - (this.#sickSinceMs ?? nowMs) >= RESIGN_AFTER_MS) this.#metadata.resign?.();
   }
