@@ -23,6 +23,8 @@ import { type Assignment, ViewRun, type WorkerParts } from './view-run.ts';
 const TICK_MS = 500;
 /** The service that got a `DROP` is left this long to finish it. */
 const DROP_DELAY_MS = 5000;
+/** For a request to create topics that a run has left under way, and for the brokers to learn of them. */
+const LATE_TOPICS_MS = 1000;
 const WARNING_PAUSE_MS = 60_000;
 
 export class ViewWorker {
@@ -36,6 +38,7 @@ export class ViewWorker {
   /** By the application id of the version that is being built. */
   readonly #catchUps = new Map<string, CatchUp>();
   readonly #warnedMs = new Map<string, number>();
+  readonly #forgetting = new Set<Promise<void>>();
   #hasStaleFiles = true;
 
   constructor(platform: WorkerPlatform, options: SqlOptions, directory: string, report: Report) {
@@ -63,6 +66,7 @@ export class ViewWorker {
     await Promise.all(Array.from(this.#runs.values(), (run) => run.stop()));
     // After the last view, no worker runs that could do it later.
     await this.#attempt('delete the files of a view', () => this.#deleteStaleFiles());
+    await Promise.all(this.#forgetting);
     await this.#own.catalog.stop();
   }
 
@@ -109,7 +113,9 @@ export class ViewWorker {
       if (this.#runs.has(id)) continue;
       const run = new ViewRun(assignment, parts);
       this.#runs.set(id, run);
-      void run.ended.then(() => this.#forget(id));
+      const forgetting = run.ended.then(() => this.#forget(id));
+      this.#forgetting.add(forgetting);
+      void forgetting.then(() => this.#forgetting.delete(forgetting));
     }
   }
 
@@ -117,10 +123,13 @@ export class ViewWorker {
     this.#runs.delete(id);
     this.#reconcile();
     // A run that had not joined its group yet may have made its topics after they were deleted.
-    if (this.#usedIds()?.has(id) === false)
+    for (const delayMs of [0, LATE_TOPICS_MS]) {
+      if (this.#usedIds()?.has(id) !== false) return;
+      if (delayMs > 0) await this.#clock.sleep(delayMs);
       await this.#attempt('delete the topics of a view', () =>
         deleteApplication(this.#own.catalog.admin, id),
       );
+    }
   }
 
   async #advance(view: StoredView): Promise<void> {
