@@ -37,6 +37,13 @@ const ofIncidents = new Set([
   'odradek_connect_problems',
   'odradek_consumer_missed_offsets',
   'odradek_sharegroup_progress',
+  // The simulation reads these.
+  'odradek_broker_sick',
+  'odradek_log_first_differing_offset',
+  'odradek_recently_refused_batches',
+  // The suite `connect-databases` scrapes these.
+  'odradek_connect_kept_log_bytes',
+  'odradek_connect_kept_log_warning_bytes',
   // The tests of the command `iceberg` scrape these.
   'odradek_iceberg_table_retention_near',
   'odradek_iceberg_table_stalled',
