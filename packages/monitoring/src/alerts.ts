@@ -5,8 +5,7 @@
 import { tableProblemCodes } from '@odradek/operations/iceberg';
 import { LINK_LAG_MS_MAX } from '@odradek/operations/links';
 import { VIEW_PREFIX } from '@odradek/operations/topics';
-import { REFUSED_BATCHES_MIN } from './doctor/record-checks.ts';
-import { type Problem, runbooks } from './runbooks.ts';
+import { type Problem, REFUSED_BATCHES_MIN, runbooks } from './runbooks.ts';
 
 interface Alert {
   readonly problem: Problem;

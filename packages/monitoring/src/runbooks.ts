@@ -10,6 +10,9 @@ const SKIPPING =
   '`odradek groups reset-offsets GROUP --topic TOPIC:PARTITION --to-offset NEXT` with the offset after it. ' +
   'That also skips what lies between the last commit and the record. `--execute` applies it.';
 
+/** A single bad record is its producer's business, and only gets a line in the broker's log. */
+export const REFUSED_BATCHES_MIN = 10;
+
 export const runbooks = {
   BrokerDown: {
     severity: 'critical',

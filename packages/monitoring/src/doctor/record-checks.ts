@@ -1,8 +1,6 @@
 /** What brokers have noticed about records: replicas that differ, and writes that they refuse. Apache Kafka reports none of it. */
+import { REFUSED_BATCHES_MIN } from '../runbooks.ts';
 import type { Affected, BrokerGauge, Symptoms } from './check.ts';
-
-/** A single bad record is its producer's business, and only gets a line in the broker's log. */
-export const REFUSED_BATCHES_MIN = 10;
 
 export function checkRecords(gauges: readonly BrokerGauge[]): Symptoms {
   const differences = gauges
