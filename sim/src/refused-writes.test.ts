@@ -1,4 +1,4 @@
-/** What a node tells of the records that it refuses. */
+/** What a node reports about the records that it refuses. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Scene } from './scenarios/scene.ts';

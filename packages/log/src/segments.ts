@@ -104,7 +104,7 @@ export class Segments {
     oldest.release();
   }
 
-  /** A reader of the whole log would otherwise leave sealed segments open for good. */
+  /** A reader of the whole log would otherwise leave sealed segments open permanently. */
   releaseIdle(nowMs: number): void {
     for (const segment of this.#list) {
       if (!segment.isOpen || segment === this.active || segment.writtenSize < segment.size)

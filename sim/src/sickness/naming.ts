@@ -10,7 +10,7 @@ import type { Course, Sickness } from './sicknesses.ts';
 /** A node that answers nobody cannot be told from a dead one. */
 const SILENT = 'BrokerDown';
 const UNREACHABLE = 'BrokerUnreachable';
-/** A process that stands still for most of the time cannot tell why. */
+/** A process that is stalled for most of the time cannot tell why. */
 const OF_STANDSTILL = [SILENT, 'no-connection'];
 const OF_NETWORK = ['no-connection', 'no-controller', 'slow-network', SILENT];
 

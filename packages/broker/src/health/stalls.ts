@@ -1,5 +1,5 @@
 /**
- * Measures for how long the event loop stands still, by how late a timer is. The timer is slow, and so
+ * Measures for how long the event loop is stalled, by how late a timer is. The timer is slow, and so
  * costs nothing, until there is a reason to look closely.
  */
 import type { Clock, Timer } from '@odradek/world';

@@ -194,7 +194,7 @@ async function differencesOf(
   wantedOffset: number,
 ): Promise<readonly Difference[] | string> {
   const toOffset = replica.highWatermark;
-  // It begins anew only at a later offset, or once with the rules for compacted logs.
+  // It starts again only at a later offset, or once with the rules for compacted logs.
   for (;;) {
     const fromOffset = Math.max(wantedOffset, reads.startOffset);
     const { isCompacted } = reads;

@@ -80,7 +80,7 @@ export class Verdicts {
     const { brokerId } = suspect;
     const known = this.#sick.get(brokerId);
     if (known !== undefined) {
-      // To the others, a broker that stands still for seconds looks like a bad link.
+      // To the others, a broker that is stalled for seconds looks like a bad link.
       const isEffect = isOwnSlowness(known.suspect.cause) && isOfLink(suspect.cause);
       if (!isEffect) known.suspect = suspect;
       known.lastSuspectedMs = nowMs;
