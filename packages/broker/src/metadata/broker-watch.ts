@@ -263,8 +263,8 @@ export class BrokerWatch {
   #nextState(heartbeat: BrokerHeartbeat, broker: Immutable<Broker>): BrokerControlState {
     if (this.#successors.areMissing(heartbeat, broker)) return 'unfenced';
     const next = this.#sessions.nextState(heartbeat, broker, () => this.#leads(broker.id));
-    // Leaders would take it into their in-sync sets before their next heartbeat tells them.
-    if (next === 'unfenced' && broker.fenced && this.#health?.isNews(broker.id)) return 'fenced';
+    if (next === 'unfenced' && broker.fenced && this.#health?.staysFenced(broker.id))
+      return 'fenced';
     if (!this.#brokerChanges.isFull || stepTo(next, broker) === undefined) return next;
     // A later heartbeat takes the step, so that this one is answered in time.
     if (broker.fenced) return 'fenced';

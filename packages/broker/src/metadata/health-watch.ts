@@ -22,11 +22,15 @@ export type SentSymptom = Omit<Symptom, 'cause'> & { readonly cause: string };
 interface Report {
   readonly atMs: number;
   readonly symptoms: readonly Symptom[];
+  /** It is the first heartbeat after the broker was fenced while it ran. */
+  readonly endsLapse: boolean;
 }
 
 const JUDGE_EVERY_MS = 250;
 /** Two heartbeats of the other brokers. */
 const NEWS_MS = 1000;
+/** For so long, a lapse counts against a broker. */
+const LAPSE_MS = 20_000;
 /** A sick controller first moves its leaders and tells the brokers, which is faster than an election. */
 const RESIGN_AFTER_MS = 1500;
 
@@ -37,6 +41,9 @@ export class HealthWatch {
   readonly #judge: Verdicts;
   readonly #reports = new Map<number, Report>();
   readonly #judgedMs = new Map<number, number>();
+  /** The epochs of the brokers that were active when they were last seen. */
+  readonly #activeEpochs = new Map<number, number>();
+  readonly #lapsedMs = new Map<number, number>();
   #verdicts: readonly Verdict[] = [];
   #timer: Timer | undefined;
   #sickSinceMs: number | undefined;
@@ -47,14 +54,20 @@ export class HealthWatch {
     this.#world = world;
     this.#metadata = metadata;
     this.#judge = new Verdicts(metadata.nodeId);
+    for (const { id, epoch } of metadata.state.brokers.values())
+      if (isActive(metadata.state, id)) this.#activeEpochs.set(id, epoch);
   }
 
   get verdicts(): readonly Verdict[] {
     return this.#verdicts;
   }
 
-  /** Whether the broker was found sick so recently that others may not know yet. */
-  isNews(brokerId: number): boolean {
+  /**
+   * Whether a fenced broker must wait for its next heartbeat, since leaders would take it into their
+   * in-sync sets at once: it may not have noticed its symptoms yet, or the leaders may not know the verdict.
+   */
+  staysFenced(brokerId: number): boolean {
+    if (this.#reports.get(brokerId)?.endsLapse === true) return true;
     const judgedMs = this.#judgedMs.get(brokerId) ?? Number.NEGATIVE_INFINITY;
     return this.#world.clock.monotonicMs() - judgedMs < NEWS_MS;
   }
@@ -63,13 +76,19 @@ export class HealthWatch {
     return this.#verdicts.some(({ brokerId, isAvoided }) => brokerId === id && isAvoided);
   }
 
-  heard({ brokerId, symptoms: sent, sickBrokers }: BrokerHeartbeat): void {
+  heard({ brokerId, brokerEpoch, symptoms: sent, sickBrokers }: BrokerHeartbeat): void {
     const nowMs = this.#world.clock.monotonicMs();
+    const isServing = isActive(this.#metadata.state, brokerId);
+    const isFenced = this.#metadata.state.brokers.get(brokerId)?.fenced === true;
+    const endsLapse = isFenced && this.#activeEpochs.get(brokerId) === brokerEpoch;
+    if (endsLapse) this.#lapsedMs.set(brokerId, nowMs);
+    if (isServing) this.#activeEpochs.set(brokerId, brokerEpoch);
+    else this.#activeEpochs.delete(brokerId);
     // Verdicts are not in the metadata. Those of a fenced broker may be outdated.
-    const isFirst = !this.#reports.has(brokerId) && isActive(this.#metadata.state, brokerId);
+    const isFirst = !this.#reports.has(brokerId) && isServing;
     if (isFirst) this.#judge.inherit(withKnownCauses(sickBrokers ?? []), nowMs);
     const symptoms = withKnownCauses(sent ?? []);
-    this.#reports.set(brokerId, { atMs: nowMs, symptoms });
+    this.#reports.set(brokerId, { atMs: nowMs, symptoms, endsLapse });
     if ((isFirst && this.#judge.hasCases) || symptoms.some(({ level }) => level >= 1))
       this.#judgeAll();
   }
@@ -98,7 +117,8 @@ export class HealthWatch {
     const { state } = this.#metadata;
     return Array.from(state.brokers.keys(), (id) => {
       const { atMs = Number.NEGATIVE_INFINITY, symptoms = [] } = this.#reports.get(id) ?? {};
-      return { id, isActive: isActive(state, id), heardMs: nowMs - atMs, symptoms };
+      const hasLapsed = nowMs - (this.#lapsedMs.get(id) ?? Number.NEGATIVE_INFINITY) < LAPSE_MS;
+      return { id, isActive: isActive(state, id), hasLapsed, heardMs: nowMs - atMs, symptoms };
     });
   }
 

@@ -145,6 +145,9 @@ export async function describeCluster(
     checkCode(said.errorCode, 'describing the cluster', said.errorMessage);
     return said;
   });
+  // A request to one of them should not wait for metadata from another one, which may be sick.
+  for (const { brokerId: id, host, port, rack, isFenced } of answer.brokers)
+    if (!isFenced) cluster.metadata.topology.applyBroker({ id, host, port, rack });
   return {
     clusterId: answer.clusterId,
     controllerId: answer.controllerId,

@@ -146,7 +146,7 @@ export class Cluster {
     options: AskOptions = {},
   ): Promise<Decoded<Response>> {
     const { topology } = this.metadata;
-    if (topology.brokers.size === 0) await this.metadata.refresh();
+    if (topology.clusterId === null) await this.metadata.refresh();
     const { controllerId, brokers } = topology;
     return brokers.has(controllerId)
       ? this.node(controllerId, call, body, options)

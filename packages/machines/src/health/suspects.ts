@@ -14,6 +14,8 @@ export interface BrokerView {
   readonly id: number;
   /** Neither fenced nor shutting down. */
   readonly isActive: boolean;
+  /** It was fenced a moment ago, although its process ran. */
+  readonly hasLapsed?: boolean;
   /** The age of its last heartbeat. */
   readonly heardMs: number;
   /** From that heartbeat. Apache Kafka and older releases have none. */

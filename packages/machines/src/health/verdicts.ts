@@ -14,6 +14,8 @@ export interface Verdict extends Suspect {
 const CONFIRM_MS = 1500;
 /** With a single bad link, a second one may still show which end is sick. */
 const CONFIRM_LINK_MS = 3000;
+/** After a lapse, only the symptoms of that outage itself must have time to end. */
+const CONFIRM_LAPSED_MS = 1000;
 const CURE_MS = 20_000;
 const CURE_MS_MAX = 640_000;
 
@@ -57,9 +59,8 @@ export class Verdicts {
     for (const id of this.#suspectedSinceMs.keys())
       if (!suspected.has(id)) this.#suspectedSinceMs.delete(id);
     for (const suspect of suspects) {
-      const confirmMs = suspect.peerId === NO_PEER ? CONFIRM_MS : CONFIRM_LINK_MS;
-      // Nothing has to move for a fenced broker, and it should not come back for a moment.
-      this.#suspect(suspect, isActive(suspect.brokerId) ? confirmMs : 0, nowMs);
+      const broker = brokers.find(({ id }) => id === suspect.brokerId);
+      this.#suspect(suspect, confirmMsOf(suspect, broker), nowMs);
     }
 
     const isMinority = (): boolean => {
@@ -99,4 +100,11 @@ export class Verdicts {
     this.#sick.delete(brokerId);
     this.#cured.set(brokerId, found);
   }
+}
+
+function confirmMsOf({ peerId }: Suspect, broker: BrokerView | undefined): number {
+  // Nothing has to move for a fenced broker, and it should not come back for a moment.
+  if (broker?.isActive !== true) return 0;
+  if (broker.hasLapsed === true) return CONFIRM_LAPSED_MS;
+  return peerId === NO_PEER ? CONFIRM_MS : CONFIRM_LINK_MS;
 }
