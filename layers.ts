@@ -113,6 +113,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'report',
         'security',
         'shares',
+        'site',
         'storage',
         'telemetry',
         'tier',
@@ -300,6 +301,14 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: [...broker('metadata', 'peers', 'replicas'), ...packages('machines', 'wire', 'world')],
     class: 'deterministic',
   },
+  'packages/broker/src/site': {
+    purpose: 'This cluster as one of a pair of sites: its role, and its recovery points.',
+    imports: [
+      ...broker('config', 'coordination', 'metadata', 'peers', 'replicas'),
+      ...packages('machines', 'wire', 'world'),
+    ],
+    class: 'deterministic',
+  },
   'packages/broker/src/integrity': {
     purpose: 'Looks for damage in logs, repairs it from other replicas, and compares replicas.',
     imports: [
@@ -319,7 +328,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/broker/src/links': {
     purpose: 'Cluster links: copies the partitions that this broker leads from another cluster.',
     imports: [
-      ...broker('config', 'hosting', 'metadata', 'replicas', 'report'),
+      ...broker('config', 'hosting', 'metadata', 'replicas', 'report', 'site'),
       ...packages('client', 'log', 'machines', 'wire', 'world'),
     ],
     class: 'deterministic',
@@ -344,6 +353,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'requests',
         'security',
         'shares',
+        'site',
         'telemetry',
       ),
       ...packages(

@@ -112,6 +112,7 @@ export class Broker {
     return new ServiceHost(world, {
       ...parts,
       offsets: this.#parts,
+      site: this.#parts.site,
       ownClient: () => this.#parts.ownClient,
     });
   }
@@ -124,6 +125,7 @@ export class Broker {
     if (keys !== undefined) parts.security.onRenewal(keys.name, (tls) => this.#report.setTls(tls));
     await this.#startMetadata();
     this.#assertWanted();
+    parts.site.start();
     parts.authorizer?.listenTo(parts.metadata);
     parts.authorizerMetrics?.start();
     if (this.config.static.roles.includes('broker')) await this.#startBroker();
@@ -220,7 +222,9 @@ export class Broker {
     parts.backgroundCheck.start();
     parts.repairs.start();
     parts.tier?.start();
-    if (this.config.static.roles.includes('broker')) parts.links.start();
+    if (!this.config.static.roles.includes('broker')) return;
+    parts.site.asking();
+    parts.links.start();
   }
 
   /** Ends in order. Calling it again waits for the same end. */
@@ -236,6 +240,8 @@ export class Broker {
     parts.health.stop();
     parts.tier?.stop();
     parts.links.stop();
+    parts.site.stop();
+    parts.points.marker.stop();
     parts.security.stop();
     parts.authorizerMetrics?.stop();
     const { ofBrokers } = parts.listeners;

@@ -49,6 +49,8 @@ import { AuthorizerMetrics } from './security/authorizer-metrics.ts';
 import type { OutgoingSecurity } from './security/outgoing.ts';
 import { type ListenerSecurity, Security, type SecurityParts } from './security/security.ts';
 import { Shares } from './shares/shares.ts';
+import { PointTaker } from './site/point-taker.ts';
+import { SiteStanding } from './site/standing.ts';
 import type { NewCluster } from './storage/founding.ts';
 import { openStorage, type Storage } from './storage/open-storage.ts';
 import { ClientTelemetry } from './telemetry/client-telemetry.ts';
@@ -125,6 +127,8 @@ export class NodeParts {
   readonly repairs: Repairs;
   readonly tier: Tier | undefined;
   readonly links: LinkHost;
+  readonly site: SiteStanding;
+  readonly points: PointTaker;
 
   /** Throws `ConfigError` and `StorageError`, before anything is started. */
   static async open(
@@ -211,6 +215,13 @@ export class NodeParts {
       security,
     });
     this.tier = opened.makeTier?.(this);
+    this.site = new SiteStanding(world, this.metadata);
+    this.points = new PointTaker(world, {
+      ...parts,
+      ...this.transactions,
+      replicas,
+      standing: this.site,
+    });
     this.links = this.#makeLinks();
     this.listeners = this.#makeListeners(opened.secured);
     this.#connect();
@@ -234,6 +245,12 @@ export class NodeParts {
     this.metadata.lacksRoom = (id) => this.#room.lacksRoom(id);
     this.replicas.diskFailures.onDirectoryFailed = (directoryId) =>
       this.membership.directoryFailed(directoryId);
+    this.site.onChange(() => {
+      if (!this.site.sendsClientsAway) return;
+      // Their requests must not be acknowledged after the last recovery point.
+      this.listeners.closeWaitingConnections();
+      this.metadata.producerIds.discard();
+    });
     this.replicas.onDamage = (replica) => {
       this.repairs.add(replica);
       this.backgroundCheck.suspect(replica);
@@ -241,9 +258,9 @@ export class NodeParts {
   }
 
   #makeLinks(): LinkHost {
-    const { world, config, metadata, replicas } = this;
+    const { world, config, metadata, replicas, site } = this;
     const { openLinks } = this.#options;
-    const parts = { world, config, metadata, replicas, ownClient: () => this.ownClient };
+    const parts = { world, config, metadata, replicas, site, ownClient: () => this.ownClient };
     const load = openLinks && (async () => (await openLinks()).bind(undefined, parts));
     return new LinkHost(world, metadata, load);
   }
@@ -262,6 +279,8 @@ export class NodeParts {
         replicas: this.replicas,
         tier: this.tier,
         links: this.links,
+        site: this.site,
+        points: this.points,
         contracts: new Contracts(this.world, this.#options.schemas),
         groups: this.groups,
         shares: this.shares,

@@ -17,6 +17,7 @@ import type { Authorizer, Permission } from './security/authorization.ts';
 import type { Login } from './security/direct-login.ts';
 import type { OutgoingSecurity } from './security/outgoing.ts';
 import type { Security } from './security/security.ts';
+import type { SiteStanding } from './site/standing.ts';
 
 interface HostParts {
   readonly config: NodeConfig;
@@ -25,6 +26,7 @@ interface HostParts {
   readonly authorizer: Authorizer | undefined;
   readonly audit: Audit | undefined;
   readonly offsets: OffsetParts;
+  readonly site: SiteStanding;
   readonly ownClient: () => ServiceHost['clientOptions'];
 }
 
@@ -90,6 +92,11 @@ export class ServiceHost {
   /** The settings in force, including those that the cluster stores. */
   get liveSettings(): Pick<NodeConfig, 'get' | 'onChange'> {
     return this.#parts.config;
+  }
+
+  /** The role of this cluster in a pair of sites. */
+  get site(): Pick<SiteStanding, 'sendsClientsAway' | 'explanation' | 'onChange'> {
+    return this.#parts.site;
   }
 
   /** Those that are registered, whether they run or not. */

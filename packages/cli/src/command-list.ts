@@ -211,6 +211,38 @@ export const commands: CommandList = {
     'Deletes a link whose topics are promoted',
     async () => (await import('./commands/links/delete.ts')).linksDelete,
   ],
+  'site pair': [
+    'Makes an empty cluster the standby of another one',
+    async () => (await import('./commands/site/pair.ts')).sitePair,
+  ],
+  'site describe': [
+    'Shows the role of a site; exit status 1 if it has a problem',
+    async () => (await import('./commands/site/describe.ts')).siteDescribe,
+  ],
+  'site drill': [
+    'Tells what a failover would lose or break; exit status 1 if there is a problem',
+    async () => (await import('./commands/site/drill.ts')).siteDrill,
+  ],
+  'site fail-over': [
+    'Makes the standby active, when the other site is lost',
+    async () => (await import('./commands/site/fail-over.ts')).siteFailOver,
+  ],
+  'site switch-over': [
+    'Makes a site active and the other one its standby, and loses nothing',
+    async () => (await import('./commands/site/switch-over.ts')).siteSwitchOver,
+  ],
+  'site rejoin': [
+    'Makes a site that was replaced the standby',
+    async () => (await import('./commands/site/rejoin.ts')).siteRejoin,
+  ],
+  'site go-on': [
+    'Lets the active site run its services while the other one is gone',
+    async () => (await import('./commands/site/go-on.ts')).siteGoOn,
+  ],
+  'site unpair': [
+    'Ends a pair of sites',
+    async () => (await import('./commands/site/unpair.ts')).siteUnpair,
+  ],
   mirror: [
     'Copies one cluster to another, and keeps it up to date',
     async () => (await import('./commands/mirror.ts')).mirror,

@@ -74,6 +74,7 @@ export type {
 } from './admin/reassignments.ts';
 export type { Replica, ReplicaPlace, ReplicaToMove } from './admin/replica-directories.ts';
 export type { ShareGroupOffset } from './admin/share-group-offsets.ts';
+export type { SiteDescription, SiteStatus } from './admin/site.ts';
 export type {
   InternalTopic,
   StreamsMember,

@@ -65,6 +65,8 @@ export class Producers {
   #guards = 0;
   /** The offset up to which batches have been applied. */
   endOffset = 0;
+  /** A failover may have lost the batches that followed those below this offset, so their producers may skip sequences. */
+  gapOffset = 0;
 
   constructor(rules: ProducerRules) {
     this.#rules = rules;
@@ -156,6 +158,7 @@ export class Producers {
   /** For a log that replaces another with the same records. Verifications are in no record. */
   continueVerificationsOf(other: Producers): void {
     this.#guards = other.#guards;
+    this.gapOffset = other.gapOffset;
     for (const [producerId, each] of other.#verifications)
       this.#verifications.set(producerId, each);
   }
@@ -298,6 +301,8 @@ export class Producers {
     }
     // All records of the producer are gone: any sequence is accepted.
     if (state === undefined || state.epoch === -1) return undefined;
+    const isAhead = epoch !== state.epoch || first > state.lastSequence;
+    if (state.hasBatches && state.lastOffset < this.gapOffset && isAhead) return undefined;
     if (epoch !== state.epoch) {
       return first === 0 ? undefined : outOfOrder(producerId, first, 'a new epoch begins with 0');
     }

@@ -7,6 +7,7 @@ import { checkHealth } from './check-health.ts';
 import type { Api } from './codec/api.ts';
 import * as definitions from './definitions/index.ts';
 import { linkApis } from './links/index.ts';
+import { siteApis } from './sites/index.ts';
 
 /** Kafka's, in the order of their keys. */
 export const apis: readonly Api[] = Object.values(definitions)
@@ -14,7 +15,7 @@ export const apis: readonly Api[] = Object.values(definitions)
   .toSorted((a, b) => a.key - b.key);
 
 /** Odradek's own. ApiVersions names them only to Odradek's client and nodes. */
-export const ownApis: readonly Api[] = [...linkApis, checkHealth];
+export const ownApis: readonly Api[] = [...linkApis, checkHealth, ...siteApis];
 
 const byKey: (Api | undefined)[] = [];
 for (const api of [...apis, ...ownApis]) byKey[api.key] = api;

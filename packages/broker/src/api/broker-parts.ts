@@ -22,6 +22,8 @@ import type { TierStatus } from '../report/tier-metrics.ts';
 import type { Authorizer } from '../security/authorization.ts';
 import type { Security } from '../security/security.ts';
 import type { Shares } from '../shares/shares.ts';
+import type { PointTaker } from '../site/point-taker.ts';
+import type { SiteStanding } from '../site/standing.ts';
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts';
 import type { Dispatcher } from './dispatch.ts';
 import type { Forwarding } from './forwarding/forwarding.ts';
@@ -48,6 +50,9 @@ export interface BrokerParts extends TransactionParts {
   /** Tiered storage, if the node has a store. */
   readonly tier?: TierStatus | undefined;
   readonly links: LinkHost;
+  /** The role of this cluster in a pair of sites. */
+  readonly site: SiteStanding;
+  readonly points: PointTaker;
   /** Checks the schemas of produced records, for topics that ask for it. */
   readonly contracts: Contracts;
   readonly groups: GroupCoordinator;

@@ -27,6 +27,7 @@ import { type EnvelopeAnswer, envelopeAnswer } from './forwarding/envelope-answe
 import { ForwardedReply, type ForwardedRequest } from './forwarding/forwarded-request.ts';
 import { ForwardedAnswer } from './forwarding/forwarding.ts';
 import type { Result } from './handler.ts';
+import { admissionOf } from './other-site.ts';
 import { Request } from './request.ts';
 import type { ServedApis } from './served-apis.ts';
 import { unsupportedVersionFrame } from './unsupported-version.ts';
@@ -71,13 +72,14 @@ export class Dispatcher implements RequestProcessor {
       );
       return;
     }
-    const { world, audit, forwarding, quotas } = this.#broker;
+    const { world, audit, forwarding, quotas, site } = this.#broker;
     const request = new Request(handler, head, connection, answer, world.clock);
     try {
       const body = decode(handler.api.request, apiVersion, frame, head.bodyAt);
       request.audited = audit?.begin(apiKey, body);
       request.metrics = this.#metrics.of(apiKey, body);
       const isTimed = request.metrics.began(apiVersion, frame.length);
+      if (site.sendsClientsAway && this.#sendsAway(request, body)) return;
       const result = forwarding.takes(apiKey)
         ? forwarding.forward(frame, body, request)
         : this.#handle(body as never, request);
@@ -104,10 +106,29 @@ export class Dispatcher implements RequestProcessor {
   }
 
   /** The quorum must go on, since the metadata comes through it. */
-  #turnsAway(apiKey: number, { listenerName, isForwarded }: Origin): boolean {
+  #isForController({ listenerName, isForwarded }: Origin): boolean {
     const { controllerListenerNames } = this.#broker.config.static;
-    if (isForwarded === true || controllerListenerNames.includes(listenerName)) return false;
-    return !isAnsweredWhenReplaced(apiKey);
+    return isForwarded === true || controllerListenerNames.includes(listenerName);
+  }
+
+  #turnsAway(apiKey: number, connection: Origin): boolean {
+    return !this.#isForController(connection) && !isAnsweredWhenReplaced(apiKey);
+  }
+
+  /** While this site is not the active one. Returns false for a request that is served all the same. */
+  #sendsAway(request: Request, body: object): boolean {
+    const { site, explanation } = this.#broker.site;
+    if (this.#isForController(request.connection)) return false;
+    const admission = admissionOf(request.apiKey, request.clientId ?? '', site.role);
+    // Without a line in the log, since clients try again and again.
+    if (admission === 'closed') request.refuse('');
+    if (admission !== 'refused') return admission === 'closed';
+    const failure = {
+      errorCode: errorCode.POLICY_VIOLATION,
+      errorMessage: `Refused, because ${explanation}.`,
+    };
+    this.#answer(request, request.handler.failed(body, failure, request.apiVersion));
+    return true;
   }
 
   /** Checks permissions if there is an authorizer, and calls the handler. */

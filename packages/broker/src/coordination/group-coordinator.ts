@@ -6,6 +6,7 @@
  * The rules are in `machines/groups`; encoding, batches and timers in `group-partition-host.ts`.
  * Spec: KIP-62, KIP-345, KIP-394; offsets: KIP-211, KIP-447, KIP-496.
  */
+import { siteOf } from '@odradek/machines/cluster';
 import type {
   CommitRequest,
   DeleteOffsetsRequest,
@@ -317,6 +318,10 @@ export class GroupCoordinator {
       compression: () => compressionOf(config.get('offsets.topic.compression.codec')),
       loadBytesMax: config.get('offsets.load.buffer.size'),
       onEnd,
+      areSessionsOver: () => {
+        const { role, takeover } = siteOf(this.#parts.metadata.state);
+        return role === 'taking-over' && takeover?.isPlanned === false;
+      },
       lookUp: (lookup, done) => this.#lookups.run(lookup, done),
       initializeShares: (initialization) => this.shares.initialize(initialization),
     });

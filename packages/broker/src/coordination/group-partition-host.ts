@@ -36,6 +36,8 @@ interface GroupHostOptions extends Omit<PartitionLogOptions<GroupEntry>, 'codec'
   readonly groups: GroupOptions;
   /** Called once if the host ends because its log failed or the partition has another leader. */
   readonly onEnd: () => void;
+  /** After a failover: members may have died with their site, or have read records that are lost. */
+  readonly areSessionsOver: () => boolean;
   /** Finds the topics that match patterns, and calls `done` now or later. */
   readonly lookUp: (
     lookup: PatternLookup,
@@ -47,6 +49,7 @@ interface GroupHostOptions extends Omit<PartitionLogOptions<GroupEntry>, 'codec'
 
 /** How soon to check again whether enough replicas are in sync. */
 const LACKING_MS = 100;
+const LONGEST_SESSION_MS = 2 ** 31;
 
 export class GroupPartitionHost implements PartitionHost {
   readonly replica: Replica;
@@ -201,7 +204,9 @@ export class GroupPartitionHost implements PartitionHost {
   #loaded(): void {
     if (this.#phase !== 'loading') return;
     this.#phase = 'active';
-    this.run(this.#groups.loaded(this.now));
+    const { wallMs, steadyMs } = this.now;
+    const agoMs = this.#options.areSessionsOver() ? LONGEST_SESSION_MS : 0;
+    this.run(this.#groups.loaded({ wallMs, steadyMs: steadyMs - agoMs }));
   }
 
   #loadFailed(error: unknown): void {

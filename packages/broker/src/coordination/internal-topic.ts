@@ -82,11 +82,11 @@ export class InternalTopic {
     return this.#topic?.partitions[partition]?.leader ?? -1;
   }
 
-  /** The replica of a partition, if this node leads it. */
+  /** The replica of a partition, if this node leads it. That of a standby site is only a copy. */
   led(partition: number): Replica | undefined {
     if (this.leaderOf(partition) !== this.#parts.metadata.nodeId) return undefined;
     const replica = this.#parts.replicas.byName(this.name, partition);
-    return replica?.isLeader === true ? replica : undefined;
+    return replica?.isLeader === true && !replica.isReadOnly ? replica : undefined;
   }
 
   /** The node that coordinates a key. Creates the topic if it does not exist. */

@@ -71,6 +71,9 @@ export class TransactionCoordinator {
   /** The callbacks that wait for the completion of a transaction, by transactional id. */
   readonly #completions = new Map<string, Set<() => void>>();
   #timers: Timer[] = [];
+  /** At most one for each connection. */
+  #heldCommits: (() => void)[] | undefined;
+  #endingCount = 0;
 
   constructor(world: World, parts: TransactionCoordinatorParts) {
     this.#world = world;
@@ -171,17 +174,43 @@ export class TransactionCoordinator {
   }
 
   endTransaction(wanted: Wanted<EndTransaction>, reply: (reply: TransactionReply) => void): void {
+    if (this.#heldCommits !== undefined && wanted.outcome === 'commit') {
+      this.#heldCommits.push(() => this.endTransaction(wanted, reply));
+      return;
+    }
     const host = this.#serving(wanted.transactionalId);
     if (typeof host === 'number') {
       reply(replyOf(host));
       return;
     }
+    this.#endingCount++;
     this.#submit(
       host,
       wanted.transactionalId,
       (freshProducerId) => ({ type: 'endTransaction', ...wanted, freshProducerId }),
-      reply,
+      (answer) => {
+        this.#endingCount--;
+        reply(answer);
+      },
     );
+  }
+
+  /** For a recovery point: no commit is decided until the returned function is called. */
+  holdCommits(): () => void {
+    const held: (() => void)[] = [];
+    this.#heldCommits = held;
+    return () => {
+      this.#heldCommits = undefined;
+      for (const commit of held) commit();
+    };
+  }
+
+  /** Whether a transaction may have its commit marker in only some of its partitions, now or soon. */
+  get isCommitting(): boolean {
+    const hasCommit = ({ refusal, state }: TransactionPartition): boolean =>
+      refusal !== errorCode.NONE ||
+      state.transactions.values().some(({ phase }) => phase === 'PrepareCommit');
+    return this.#endingCount > 0 || this.#hosts.all().some(hasCommit);
   }
 
   /**

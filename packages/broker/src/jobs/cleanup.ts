@@ -38,7 +38,7 @@ export class Cleanup {
       this.#unlessBusy(replica, () => {
         const isDue =
           replica.isLeader &&
-          replica.log.hasExpiredSegments(replica.highWatermark, replica.remote?.retained());
+          replica.log.hasExpiredSegments(replica.expirableOffset, replica.remote?.retained());
         if (isDue && this.#isPaused()) return;
         if (isDue && this.#peers.mayDiffer(replica, CLEANUP_SETTINGS)) due.push(replica);
         else this.#retain(replica);

@@ -139,7 +139,7 @@ export class Compactions implements Job {
     for (const replica of this.#compacted()) {
       this.#guarded(replica, () => {
         const { compactor } = replica.log;
-        const bounds = compactor.bounds(replica.lastStableOffset);
+        const bounds = compactor.bounds(replica.settledOffset);
         this.dirtyRatioMax = Math.max(this.dirtyRatioMax, bounds.dirtyRatio);
         this.overdueMsMax = Math.max(this.overdueMsMax, bounds.overdueMs);
         if (!compactor.isDue(bounds) || !this.#cleanup.mayCompact(replica)) return;
@@ -166,7 +166,7 @@ export class Compactions implements Job {
     const isSmall = bounds.cleanBytes + bounds.dirtyBytes <= BYTES_HERE_MAX;
     try {
       const result = await log.compactor.run({
-        lastStableOffset: replica.lastStableOffset,
+        lastStableOffset: replica.settledOffset,
         dedupeBytesMax: Math.min(dedupeBytes, DEDUPE_BYTES_MAX),
         loadFactor: this.#config.get('log.cleaner.io.buffer.load.factor'),
         chunkBytes: Math.floor(this.#config.get('log.cleaner.io.buffer.size') / threads / 2),

@@ -1,6 +1,7 @@
 /** Decides where copying goes on when the source does not simply show the last local batch again. */
 import { BrokerError, type LedPartition } from '@odradek/client/any-world';
 import { errorCode } from '@odradek/wire/errors';
+import { SITE_LINK } from '@odradek/wire/sites';
 import { lastRecordEpoch } from '../replicas/last-epoch.ts';
 import { readRecords, releaseRecords } from '../replicas/read-records.ts';
 import type { Replica } from '../replicas/replica.ts';
@@ -59,7 +60,9 @@ export async function align(
     };
     return { type: 'diverged', offset: 0, problem, sourceEndOffset };
   }
-  if (isDeleted && own.endOffset > 0) {
+  // A standby needs every gap, to tell which recovery points it has. The next point makes up for one.
+  const isOfSite = context.name === SITE_LINK;
+  if (isDeleted && (own.endOffset > 0 || isOfSite)) {
     const { topic: name, topicId, partition } = replica;
     const partitions = [{ partition, fromOffset: own.endOffset, toOffset: source.startOffset }];
     const { target, signal, world } = context;
@@ -67,7 +70,8 @@ export async function align(
       signal,
     });
     const fields = { link: context.name, topic: name, ...partitions[0] };
-    world.report.warn('the source of a link has deleted records before they were copied', fields);
+    if (!isOfSite)
+      world.report.warn('the source of a link has deleted records before they were copied', fields);
   }
   return { type: 'aligned', offset: Math.max(source.startOffset, own.endOffset), sourceEndOffset };
 }

@@ -5,12 +5,14 @@ import type { World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Metadata } from '../metadata/metadata.ts';
 import type { ReplicaSet } from '../replicas/replica-set.ts';
+import type { SiteStanding } from '../site/standing.ts';
 
 export interface LinksParts {
   readonly world: World;
   readonly config: NodeConfig;
   readonly metadata: Metadata;
   readonly replicas: ReplicaSet;
+  readonly site: SiteStanding;
   /** Connects to this cluster with the node's identity. Throws `ConfigError`. */
   readonly ownClient: () => ClientOptions;
 }
@@ -40,6 +42,12 @@ export interface SyncParts {
   readonly copiedAcls: () => readonly string[];
   /** Whether this link has promoted a topic of that name, which may have been deleted since. */
   readonly wasPromoted: (topic: string) => boolean;
+  /** For the link of a standby site. `ownUsers` are those that this site's nodes need. */
+  readonly pair: () => {
+    readonly pairId: string;
+    readonly term: number;
+    readonly ownUsers: readonly string[];
+  };
 }
 
 /** For the partitions of one link. */

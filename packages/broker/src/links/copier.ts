@@ -88,7 +88,9 @@ export class Copier {
 
   #followDeletions(copy: PartitionCopy): void {
     const { replica } = copy;
-    const offset = Math.min(copy.sourceStartOffset, replica.highWatermark);
+    if (copy.sourceStartOffset <= replica.logStartOffset) return;
+    const kept = replica.recoveryPoint?.().startOffset ?? Infinity;
+    const offset = Math.min(copy.sourceStartOffset, replica.highWatermark, kept);
     if (offset <= replica.logStartOffset) return;
     try {
       replica.log.deleteRecordsBefore(offset);

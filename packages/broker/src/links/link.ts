@@ -1,9 +1,10 @@
 /** One cluster link on one broker, with one version of its settings and promotions: its clients, its copier and its sync. */
-import { Client, SharedTask } from '@odradek/client/any-world';
+import { type Client, SharedTask } from '@odradek/client/any-world';
 import { copiedAclsOf, lastLinkOf, linkCoordinator } from '@odradek/machines/cluster';
 import type { SyncReport } from '@odradek/wire/links';
 import { isTopicConfig, TopicValues } from '../config/topic-values.ts';
 import type { Replica } from '../replicas/replica.ts';
+import { clientsOf, ownUsersOf } from './clients.ts';
 import type { LinkSetup, LinksParts } from './context.ts';
 import { Copier } from './copier.ts';
 
@@ -29,9 +30,7 @@ export class Link {
     this.#parts = parts;
     this.#name = name;
     this.#setup = setup;
-    const shared = { clientId: `link-${name}`, enableMetricsPush: false, callTimeoutMs: 15_000 };
-    const sourceClient = new Client(world, { ...shared, ...setup.source });
-    const targetClient = new Client(world, { ...shared, ...parts.ownClient() });
+    const [sourceClient, targetClient] = clientsOf(parts, name, setup);
     this.#clients = [sourceClient, targetClient];
     const [source, target] = [sourceClient.admin(), targetClient.admin()];
     const { signal } = this.#stopping;
@@ -54,6 +53,7 @@ export class Link {
         const last = lastLinkOf(metadata.state, topic);
         return last?.link === name && last.state === 'stopped';
       },
+      pair: () => ({ ...parts.site.site, ownUsers: ownUsersOf(parts) }),
     });
     this.#syncing = new SharedTask(async () => {
       const beganMs = world.clock.monotonicMs();

@@ -6,14 +6,18 @@ import {
   linkCoordinator,
   linkNames,
   linkSettingsOf,
+  siteOf,
+  siteResourceType,
   topicsOfLink,
 } from '@odradek/machines/cluster';
 import type { CopyProblemCode, LedCopy, SyncReport } from '@odradek/wire/links';
+import { SITE_LINK, servesClients } from '@odradek/wire/sites';
 import type { Timer } from '@odradek/world';
 import type { Replica } from '../replicas/replica.ts';
 import type { RunningLinks } from '../report/link-host.ts';
 import type { LinksParts, SetUpLink } from './context.ts';
 import { failedSync, Link } from './link.ts';
+import { SiteCheck } from './site-check.ts';
 
 export type { LinkSetup, SetUpLink, SyncParts } from './context.ts';
 export type MakeLinks = (parts: LinksParts) => RunningLinks;
@@ -24,6 +28,8 @@ type Entry = { readonly version: string; led: readonly Replica[] } & (
   | { readonly link?: undefined; readonly fault: string; readonly retryMs: number }
 );
 
+/** Among the versions of links. No link can have this name. */
+const SITE_CHECK = 'site check';
 const UPDATE_MS = 200;
 const FAULT_RETRY_MS = 5000;
 
@@ -39,6 +45,7 @@ class Links implements RunningLinks {
   /** By name. A link is restarted when its version changes. */
   #versions: ReadonlyMap<string, string>;
   #timer: Timer | undefined;
+  #siteCheck: { readonly version: string; readonly running: SiteCheck } | undefined;
 
   constructor(parts: LinksParts, setUp: SetUpLink) {
     this.#parts = parts;
@@ -46,7 +53,9 @@ class Links implements RunningLinks {
     const { metadata } = parts;
     this.#versions = versionsOf(metadata.state);
     this.#stopListening = metadata.onChange(({ configs }) => {
-      if (configs.length > 0) this.#versions = versionsOf(metadata.state);
+      // A standby stores a recovery point twice a second.
+      if (configs.some(({ resourceType }) => resourceType !== siteResourceType.point))
+        this.#versions = versionsOf(metadata.state);
       this.#updateIn(0);
     });
     this.#update();
@@ -93,18 +102,36 @@ class Links implements RunningLinks {
       link?.stop();
       this.#entries.delete(name);
     }
-    if (this.#versions.size === 0) return this.#timer?.cancel();
+    this.#updateSiteCheck(this.#versions.get(SITE_CHECK));
+    const links = [...this.#versions].filter(([name]) => name !== SITE_CHECK);
+    if (this.#versions.size === (this.#siteCheck === undefined ? 0 : 1))
+      return this.#timer?.cancel();
     const leaders = this.#parts.replicas
       .all()
       .filter(({ link, isLeader, closed }) => link !== undefined && isLeader && !closed);
     const led = Map.groupBy(leaders, ({ link }) => link?.link);
-    for (const [name, version] of this.#versions) {
+    for (const [name, version] of links) {
       const entry = this.#entryOf(name, version);
       this.#entries.set(name, entry);
       entry.led = led.get(name) ?? [];
       entry.link?.update(entry.led);
     }
     this.#updateIn(UPDATE_MS);
+  }
+
+  /** A key store may be missing on this node, and appear later. */
+  #updateSiteCheck(version: string | undefined): void {
+    if (version === this.#siteCheck?.version) return;
+    const { metadata, site } = this.#parts;
+    this.#siteCheck?.running.stop();
+    this.#siteCheck = undefined;
+    if (version === undefined) return;
+    try {
+      const setup = this.#setUp(SITE_LINK, new Map(linkSettingsOf(metadata.state, SITE_LINK)));
+      this.#siteCheck = { version, running: new SiteCheck(this.#parts, setup) };
+    } catch (error) {
+      site.failed(`broker ${metadata.nodeId} cannot use the settings for the other site: ${error}`);
+    }
   }
 
   #entryOf(name: string, version: string): Entry {
@@ -141,7 +168,12 @@ function versionsOf(state: LinksParts['metadata']['state']): Map<string, string>
     );
     return JSON.stringify([[...(linkSettingsOf(state, name) ?? [])], promoted]);
   };
-  return new Map(linkNames(state).map((name) => [name, versionOf(name)]));
+  const { role, pairId, term } = siteOf(state);
+  const ofSite = JSON.stringify([[...(linkSettingsOf(state, SITE_LINK) ?? [])], pairId, term]);
+  if (role === 'standby') return new Map([[SITE_LINK, ofSite]]);
+  const names = servesClients(role) ? linkNames(state).filter((name) => name !== SITE_LINK) : [];
+  const versions = new Map(names.map((name) => [name, versionOf(name)]));
+  return role === 'unpaired' || role === 'replaced' ? versions : versions.set(SITE_CHECK, ofSite);
 }
 
 function unworked(

@@ -35,6 +35,12 @@ export class ProducerIds {
     return id;
   }
 
+  /** The ids that are left may be among those of the other site of a pair. */
+  discard(): void {
+    this.#next = this.#end;
+    this.#following = undefined;
+  }
+
   #takeFollowing(): void {
     if (this.#following === undefined) return;
     this.#next = this.#following.firstProducerId;

@@ -24,8 +24,8 @@ const TRIAL_MS = 5000;
 const WATCH_MS = 1000;
 
 /** Ours begin like those of Kafka's fetchers and transaction markers. */
-const NODE_CLIENT_ID = /^(broker-\d+-|(AddPartitionsManager|Persister)-client-\d+$)/;
-const OPERATOR_CLIENT_ID = 'odradek-cli';
+export const NODE_CLIENT_ID = /^(broker-\d+-|(AddPartitionsManager|Persister)-client-\d+$)/;
+export const OPERATOR_CLIENT_ID = 'odradek-cli';
 /** In a request's header, behind the API's key and version and the correlation id. */
 const CLIENT_ID_AT = 8;
 const CLIENT_ID_BYTES_READ = 48;

@@ -27,10 +27,12 @@ export async function setDivergedAside(replica: Replica, { report }: World): Pro
   if (link?.cut === undefined || replica.closed) return;
   // Compaction may have dropped older values for the records that go.
   const offset = log.compactor.basisOffset > link.cut.offset ? 0 : link.cut.offset;
-  await replica.truncateTo(offset, (directory) => {
+  const onSetAside = (directory: string): void => {
     const fields = { topic, partition, from: offset, to: endOffset, directory };
     report.warn('records that the source of a link lacks were set aside', fields);
-  });
+  };
+  // Nobody could use the last offsets of groups, which refer to records that are gone.
+  await replica.truncateTo(offset, replica.internal ? undefined : onSetAside);
   if (offset === 0) log.compactor.basis.clear();
 }
 

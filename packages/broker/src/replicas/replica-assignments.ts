@@ -2,6 +2,7 @@
  * Keeps the replicas of this node as the metadata assigns them. It opens and creates their logs, and
  * removes those of deleted topics and of partitions that were reassigned.
  */
+
 import { type Log, NameTakenError } from '@odradek/log';
 import type { Immutable } from '@odradek/machines';
 import { margins } from '@odradek/machines/balance';
@@ -11,10 +12,12 @@ import {
   linkOfPartition,
   NO_LEADER,
   type Partition,
+  pointOfPartition,
   type Topic,
 } from '@odradek/machines/cluster';
 import { applyChange } from '@odradek/machines/replication';
 import { errorCode } from '@odradek/wire/errors';
+import { SITE_LINK } from '@odradek/wire/sites';
 import { DiskError, isShortage, type Timer, type World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { MetadataChanges } from '../metadata/changes.ts';
@@ -27,6 +30,7 @@ import { Replica } from './replica.ts';
 import type { ReplicaDirectory, ReplicaSet } from './replica-set.ts';
 import type { ReplicaTable } from './replica-table.ts';
 import type { RolesParts } from './roles.ts';
+import { continueOtherSite } from './site-replicas.ts';
 
 const OPEN_AGAIN_MS = 1000;
 
@@ -188,6 +192,11 @@ export class ReplicaAssignments {
     const { metadata, config } = this.#parts;
     const { topic: name, topicId: id } = replica;
     replica.link = linkOfPartition(metadata.state, { name, id }, replica.partition);
+    const isOfSite = replica.link?.link === SITE_LINK;
+    replica.recoveryPoint =
+      isOfSite && replica.isReadOnly
+        ? () => pointOfPartition(metadata.state, name, replica.partition)
+        : undefined;
     if (this.#settingAside.has(replica)) return;
     try {
       if (hasDivergedRecords(replica)) return this.#setAside(replica, partition);
@@ -195,7 +204,9 @@ export class ReplicaAssignments {
       this.#set.roles.apply(replica, partition);
       if (replica.link?.state === 'stopped' && replica.isLeader && !wasLeading) {
         const expirationMs = config.get('producer.id.expiration.ms');
-        forgetCopiedProducers(replica, replica.link, this.#world.clock.nowMs(), expirationMs);
+        const nowMs = this.#world.clock.nowMs();
+        if (isOfSite) continueOtherSite(replica, replica.link, metadata.state, nowMs);
+        else forgetCopiedProducers(replica, replica.link, nowMs, expirationMs);
       }
       this.#set.claims.update(replica, partition);
     } catch (error) {

@@ -8,7 +8,7 @@
  */
 
 import type { AppendOptions, AppendResult, CleanupConfig, Log } from '@odradek/log';
-import { isInternalTopic, type PartitionLink } from '@odradek/machines/cluster';
+import { isInternalTopic, type PartitionLink, type PointBounds } from '@odradek/machines/cluster';
 import {
   confirmLog,
   type FollowerFetch,
@@ -54,6 +54,8 @@ export class Replica implements Flushable {
   contract: SchemaContract | undefined;
   /** Set if a cluster link copies the partition, or once did. It only changes with the leader epoch. */
   link: PartitionLink | undefined;
+  /** On a standby site: the bounds to which a takeover would cut the log. */
+  recoveryPoint: (() => PointBounds) | undefined;
   /** Nothing is served any more: the partition is not here, or the log's disk has failed. */
   closed = false;
   /** The error that requests get once it is closed. */
@@ -161,6 +163,11 @@ export class Replica implements Flushable {
   /** Records below belong to no open transaction. */
   get lastStableOffset(): number {
     return this.log.lastStableOffset(this.highWatermark);
+  }
+
+  /** Records below stay as they are, so they may be compacted and uploaded. */
+  get settledOffset(): number {
+    return Math.min(this.lastStableOffset, this.recoveryPoint?.().stableOffset ?? Infinity);
   }
 
   /** Of the whole log, with its remote records. */
@@ -324,13 +331,18 @@ export class Replica implements Flushable {
     if (start > this.logStartOffset) this.log.deleteRecordsBefore(start);
   }
 
+  /** Retention may delete records below. A standby site only deletes what the active one has deleted. */
+  get expirableOffset(): number {
+    return this.recoveryPoint === undefined ? this.highWatermark : this.logStartOffset;
+  }
+
   /**
    * A follower only deletes what its leader has deleted. Its own settings may be outdated or wrong,
    * and once it leads, all replicas take over its log start offset.
    */
   applyRetention(config?: CleanupConfig): void {
     const start = this.logStartOffset;
-    const upTo = this.isLeader ? this.highWatermark : start;
+    const upTo = this.isLeader ? this.expirableOffset : start;
     this.log.applyRetention(upTo, config, this.remote?.retained());
     if (this.logStartOffset > start) this.deletedOffset = this.logStartOffset;
   }

@@ -6,6 +6,7 @@ import {
   topicsOfLink,
 } from '@odradek/machines/cluster';
 import type { LedCopy } from '@odradek/wire/links';
+import { SITE_LINK } from '@odradek/wire/sites';
 import type { Metadata } from '../metadata/metadata.ts';
 import type { MetricFamily } from '../metrics/registry.ts';
 import type { LinkHost } from './link-host.ts';
@@ -21,7 +22,10 @@ interface Parts {
 
 export function linkMetrics(parts: Parts): MetricFamily[] {
   const { links, metadata } = parts;
-  const names = (): string[] => (links.running === undefined ? [] : linkNames(metadata.state));
+  const names = (): string[] =>
+    links.running === undefined
+      ? []
+      : linkNames(metadata.state).filter((name) => name !== SITE_LINK);
   return [...topicMetrics(parts, names), ...wholeLinkMetrics(parts, names)];
 }
 

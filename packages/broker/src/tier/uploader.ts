@@ -66,12 +66,12 @@ export class Uploader {
 
   #plan({ coverage, segments }: Contents): UploadPlan | undefined {
     const { config, world } = this.#context;
-    const { topic, log, lastStableOffset, logStartOffset } = this.#catalog.replica;
+    const { topic, log, settledOffset, logStartOffset } = this.#catalog.replica;
     const localStart = log.logStartOffset;
     // This is not the store of the earlier records, so the history would be split.
     if (logStartOffset < localStart && coverage.at(localStart - 1) === undefined) return undefined;
     const startOffset = coverage.endFrom(localStart);
-    const upTo = Math.min(log.segments.active.baseOffset, lastStableOffset);
+    const upTo = Math.min(log.segments.active.baseOffset, settledOffset);
     if (startOffset >= upTo) return undefined;
     // A log that was once compacted may have a gap here.
     const { records, errorCode: code } = log.read(startOffset, {

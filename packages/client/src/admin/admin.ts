@@ -33,6 +33,7 @@ import * as moves from './reassignments.ts';
 import { type ReplicaPosition, readReplica } from './replica-batches.ts';
 import * as directories from './replica-directories.ts';
 import * as shares from './share-group-offsets.ts';
+import { SiteRequests } from './site.ts';
 import * as changes from './topic-changes.ts';
 import { describeTopicPartitions, type TopicDetails } from './topic-partitions.ts';
 import * as topics from './topics.ts';
@@ -260,6 +261,11 @@ export class Admin {
    */
   readBlock(position: BlockPosition, options: AskOptions = {}): Promise<RecordBlock> {
     return readBlock(this.#cluster, position, options);
+  }
+
+  /** The requests for a pair of sites. */
+  get site(): SiteRequests {
+    return new SiteRequests(this.#cluster);
   }
 
   /** The requests for cluster links. */

@@ -41,7 +41,7 @@ export function applyClientQuota(state: ClusterState, entry: QuotaEntry): void {
 }
 
 /** The key of an entity in `ClusterState.clientQuotas`, whatever the order of its parts. */
-function quotaKey(entity: Entity): string {
+export function quotaKey(entity: Entity): string {
   const parts = entity.map(({ entityType, entityName }) => [entityType, entityName]);
   return JSON.stringify(parts.toSorted(([a], [b]) => ((a ?? '') < (b ?? '') ? -1 : 1)));
 }

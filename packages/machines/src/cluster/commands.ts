@@ -5,7 +5,9 @@
  * The broker's handlers check permissions, and answer duplicates within a request; names are
  * checked here.
  */
+import type { SiteAction } from '@odradek/wire/sites';
 import type { ClusterEntry, ClusterEntryOf } from './entries.ts';
+import type { PointBounds } from './site-state.ts';
 import type { EndPoint, SupportedFeature } from './state.ts';
 
 /** Kafka's error code, 0 for success, and its explanation. */
@@ -52,6 +54,8 @@ interface ClusterCommands {
     reply: { readonly resources: readonly (Outcome & ConfigResource)[] };
   };
   alterLink: { command: AlterLink; reply: Outcome & { readonly changed: readonly string[] } };
+  alterSite: { command: AlterSite; reply: Outcome & { readonly isComplete: boolean } };
+  followSite: { command: FollowSite; reply: Outcome & { readonly isComplete: boolean } };
   alterClientQuotas: {
     command: AlterClientQuotas;
     reply: { readonly entities: readonly (Outcome & { readonly entity: QuotaEntity })[] };
@@ -266,6 +270,40 @@ export interface AlterConfigs {
   readonly validateOnly: boolean;
   /** No broker has looked at it before. */
   readonly isAskedOfController?: boolean | undefined;
+}
+
+export interface AlterSite {
+  readonly action: SiteAction;
+  readonly pairId: string;
+  readonly term: number;
+  readonly settings: AlterLink['entries'];
+  readonly keptUsers: readonly string[];
+  readonly nowMs: number;
+}
+
+export interface DefinedTopic {
+  readonly name: string;
+  readonly topicId: string;
+  readonly partitionCount: number;
+  readonly replicationFactor: number;
+}
+
+/** With `definitions` or with a `point`. */
+export interface FollowSite extends Pick<AlterSite, 'pairId' | 'term' | 'keptUsers' | 'nowMs'> {
+  readonly metadataOffset: number;
+  readonly definitions: {
+    readonly topics: readonly DefinedTopic[];
+    readonly entries: readonly ClusterEntry[];
+  } | null;
+  readonly point: {
+    readonly isCopied: boolean;
+    readonly isFinal: boolean;
+    readonly ageMs: number;
+    readonly topics: readonly {
+      readonly topicId: string;
+      readonly partitions: readonly PointBounds[];
+    }[];
+  } | null;
 }
 
 export interface AlterLink {

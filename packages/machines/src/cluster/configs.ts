@@ -157,7 +157,7 @@ function listOf(text: string): string[] {
 }
 
 /** With another `min.insync.replicas`, the eligible leader replicas no longer hold. */
-function clearedLeaders(
+export function clearedLeaders(
   state: State,
   entries: readonly ConfigEntry[],
 ): ClusterEntryOf<'clearElrRecord'>[] {

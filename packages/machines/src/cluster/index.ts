@@ -46,6 +46,16 @@ export { isBeingReassigned } from './reassignments.ts';
 export { type LogEnd, type Recovery, type ReplicaStanding, recoveryOf } from './recovery.ts';
 export { type ClusterRules, configKey, configResourceType, metadataVersion } from './rules.ts';
 export { scramMechanism } from './scram-credentials.ts';
+export { definedTopicsOf, definitionsOf } from './site-definitions.ts';
+export {
+  isOwnTopicOfSite,
+  type PointBounds,
+  pointOfPartition,
+  pointOfTopic,
+  type Site,
+  siteOf,
+  siteResourceType,
+} from './site-state.ts';
 export { snapshotEntries } from './snapshot.ts';
 export {
   type Broker,

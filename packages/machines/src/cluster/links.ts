@@ -5,9 +5,11 @@
  * Spec: KIP-1279 for the actions and states.
  */
 import { errorCode } from '@odradek/wire/errors';
+import { SITE_LINK, servesClients } from '@odradek/wire/sites';
 import type { Decision, Immutable } from '../machine.ts';
 import type { AlterLink, ClusterReplyOf, Outcome } from './commands.ts';
 import type { ClusterEntry, ClusterEntryOf } from './entries.ts';
+import { linkRecordOf, removalOf } from './link-records.ts';
 import {
   LINK_TOKEN,
   type LinkedPartition,
@@ -25,6 +27,7 @@ import { growthTo } from './more-partitions.ts';
 import { refusal, success } from './outcomes.ts';
 import { nextEpochOf } from './partition-change.ts';
 import { type ClusterRules, configKey } from './rules.ts';
+import { siteOf } from './site-state.ts';
 import type { ClusterState, Topic } from './state.ts';
 import { isInternalTopic } from './topic-names.ts';
 
@@ -56,6 +59,13 @@ export function alterLink(
 
 function changesOf(state: State, rules: ClusterRules, command: AlterLink): Changes | Outcome {
   const { link, action } = command;
+  if (link === SITE_LINK && action !== 'recover' && action !== 'note-missed')
+    return invalid(
+      `The link ${link} belongs to a pair of sites. Use the commands of odradek site.`,
+    );
+  const { role } = siteOf(state);
+  if (link !== SITE_LINK && action !== 'delete' && !servesClients(role))
+    return invalid(`This site has the role ${role}, and runs no links. Use the active site.`);
   if (linkSettingsOf(state, link) === undefined && action !== 'create')
     return refusal(errorCode.RESOURCE_NOT_FOUND, `There is no link ${link}.`);
   switch (action) {
@@ -86,11 +96,14 @@ function creation(state: State, command: AlterLink): Changes | Outcome {
       : made;
   return {
     ...made,
-    entries: [...made.entries, entryOf(linkResourceType.settings, link, LINK_TOKEN, token)],
+    entries: [...made.entries, linkRecordOf(linkResourceType.settings, link, LINK_TOKEN, token)],
   };
 }
 
-function settingsChanges(state: State, command: AlterLink): Changes | Outcome {
+export function settingsChanges(
+  state: State,
+  command: Pick<AlterLink, 'link' | 'entries'>,
+): Changes | Outcome {
   if (command.entries.some(({ name }) => name === LINK_TOKEN))
     return invalid(`${LINK_TOKEN} cannot be set.`);
   const given = command.entries.findLast(({ name }) => name === SOURCE_SETTING);
@@ -100,7 +113,11 @@ function settingsChanges(state: State, command: AlterLink): Changes | Outcome {
   return entryChanges(state, linkResourceType.settings, command);
 }
 
-function entryChanges(state: State, type: number, { link, entries }: AlterLink): Changes | Outcome {
+function entryChanges(
+  state: State,
+  type: number,
+  { link, entries }: Pick<AlterLink, 'link' | 'entries'>,
+): Changes | Outcome {
   const isLong = (text: string | null): boolean => byteLengthOf(text ?? '') > TEXT_LENGTH_MAX;
   const long = entries.find(({ name, value }) => isLong(name) || isLong(value));
   if (long !== undefined)
@@ -111,7 +128,7 @@ function entryChanges(state: State, type: number, { link, entries }: AlterLink):
   const current = state.configs.get(configKey(type, link));
   const changes = entries.filter(({ name, value }) => (current?.get(name) ?? null) !== value);
   return {
-    entries: changes.map(({ name, value }) => entryOf(type, link, name, value)),
+    entries: changes.map(({ name, value }) => linkRecordOf(type, link, name, value)),
     changed: changes.map(({ name }) => name),
   };
 }
@@ -267,26 +284,12 @@ function withNextEpoch(
   return [topicEntry(topic.name, TOPIC_ENTRY, linked), ...ofPartitions];
 }
 
-function topicEntry(
+export function topicEntry(
   topic: string,
   name: string,
   value: LinkedTopic | LinkedPartition,
 ): ConfigEntry {
-  return entryOf(linkResourceType.topic, topic, name, JSON.stringify(value));
-}
-
-function removalOf(state: State, type: number, resource: string): ConfigEntry[] {
-  const names = state.configs.get(configKey(type, resource))?.keys() ?? [];
-  return Array.from(names, (name) => entryOf(type, resource, name, null));
-}
-
-function entryOf(
-  resourceType: number,
-  resourceName: string,
-  name: string,
-  value: string | null,
-): ConfigEntry {
-  return { type: 'configRecord', resourceType, resourceName, name, value };
+  return linkRecordOf(linkResourceType.topic, topic, name, JSON.stringify(value));
 }
 
 /** In UTF-8, or a little more. */

@@ -59,6 +59,8 @@ import {
 } from './registration.ts';
 import type { ClusterRules } from './rules.ts';
 import { alterScramCredentials } from './scram-credentials.ts';
+import { followSite } from './site-following.ts';
+import { alterSite } from './sites.ts';
 import type { ClusterState } from './state.ts';
 import { applyRemoveTopic, applyTopic, createTopics, deleteTopics } from './topics.ts';
 
@@ -93,6 +95,8 @@ const deciders: Deciders = {
   assignReplicasToDirectories,
   alterConfigs: (state, _rules, command) => alterConfigs(state, command),
   alterLink,
+  alterSite: (state, _rules, command) => alterSite(state, command),
+  followSite,
   alterClientQuotas: (state, _rules, command) => alterClientQuotas(state, command),
   alterScramCredentials: (state, _rules, command) => alterScramCredentials(state, command),
   createAcls,

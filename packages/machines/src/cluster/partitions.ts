@@ -3,6 +3,7 @@
  *
  * Spec: KIP-631, KIP-858 (directories), KIP-966 (eligible leaders).
  */
+import { firstEpochOf } from '@odradek/wire/sites';
 import type { Immutable } from '../machine.ts';
 import { defaultDirectory, isActive } from './brokers.ts';
 import { MIGRATING_DIRECTORY } from './directory-ids.ts';
@@ -11,6 +12,7 @@ import { since } from './metadata-versions.ts';
 import { NO_LEADER_CHANGE, NO_RECOVERY_CHANGE } from './partition-change.ts';
 import { NO_REPLICAS, sameReplicas } from './replicas.ts';
 import { metadataVersion } from './rules.ts';
+import { siteOf } from './site-state.ts';
 import { type ClusterState, NO_LEADER, type Partition, RECOVERED, type Topic } from './state.ts';
 
 export function applyPartition(
@@ -110,7 +112,7 @@ export function newPartition(
     removingReplicas: NO_REPLICAS,
     addingReplicas: NO_REPLICAS,
     leader: isr[0] ?? NO_LEADER,
-    leaderEpoch: 0,
+    leaderEpoch: firstEpochOf(siteOf(state).term),
     partitionEpoch: 0,
     leaderRecoveryState: RECOVERED,
     directories: hasDirectories ? replicas.map((id) => defaultDirectory(state, id)) : [],

@@ -4,11 +4,13 @@
  * Spec: KIP-730.
  */
 import { errorCode } from '@odradek/wire/errors';
+import { firstProducerIdOf } from '@odradek/wire/sites';
 import type { Decision, Immutable } from '../machine.ts';
 import type { BrokerStep, ClusterReplyOf } from './commands.ts';
 import type { ClusterEntry, ClusterEntryOf } from './entries.ts';
 import { refusal, success } from './outcomes.ts';
 import { brokerOf } from './registration.ts';
+import { siteOf } from './site-state.ts';
 import type { ClusterState } from './state.ts';
 
 const PRODUCER_ID_BLOCK_SIZE = 1000;
@@ -27,7 +29,11 @@ export function allocateProducerIds(
   const none = { firstProducerId: -1, count: 0 };
   const broker = brokerOf(state, brokerId, brokerEpoch);
   if ('errorCode' in broker) return { entries: [], reply: { ...broker, ...none } };
-  const firstProducerId = Math.max(state.producerIds.nextProducerId, lowestId);
+  const firstProducerId = Math.max(
+    state.producerIds.nextProducerId,
+    lowestId,
+    firstProducerIdOf(siteOf(state).term),
+  );
   const nextProducerId = firstProducerId + PRODUCER_ID_BLOCK_SIZE;
   // Ids are plain numbers here, which are exact up to 2⁵³.
   if (!Number.isSafeInteger(nextProducerId)) {

@@ -71,7 +71,7 @@ function* topicEntries(state: State): Iterable<ClusterEntry> {
   }
 }
 
-function* configEntries(state: State): Iterable<ClusterEntry> {
+export function* configEntries(state: State): Iterable<ClusterEntry> {
   for (const [key, configs] of state.configs) {
     const colon = key.indexOf(':');
     const resourceType = Number(key.slice(0, colon));
@@ -82,7 +82,7 @@ function* configEntries(state: State): Iterable<ClusterEntry> {
   }
 }
 
-function* quotaEntries(state: State): Iterable<ClusterEntry> {
+export function* quotaEntries(state: State): Iterable<ClusterEntry> {
   for (const { entity, values } of state.clientQuotas.values()) {
     for (const [key, value] of values) {
       yield { type: 'clientQuotaRecord', entity, key, value, remove: false };

@@ -57,6 +57,8 @@ export type OperationErrorCode =
   | 'link.not-copying'
   /** A group, a connector or a view of this cluster is in the way of a failback or a recovery. */
   | 'link.group-active'
+  /** The roles of the two sites, or their settings, do not allow the command. Nothing was changed. */
+  | 'site.refused'
   /** The plan has obstacles, and nothing was changed. */
   | 'apply.refused'
   | 'apply.invalid-connector'

@@ -19,7 +19,7 @@ export function deadlineIn({ world }: Context, delayMs: number, advice: string):
 /** Reports each new reason as `waiting`. Rejects with `timed-out` after the deadline. */
 export async function patiently<Result>(
   { world: { clock }, signal, onEvent }: Context,
-  { dueMs, advice }: Deadline,
+  deadline: Deadline,
   attempt: () => Promise<Result>,
 ): Promise<Result> {
   for (let told = ''; ; await clock.sleep(RETRY_MS, signal)) {
@@ -28,6 +28,8 @@ export async function patiently<Result>(
     } catch (error) {
       if (!isTemporary(error) || signal.aborted) throw error;
       const reason = error.message;
+      // An attempt that makes progress may postpone it.
+      const { dueMs, advice } = deadline;
       if (clock.monotonicMs() >= dueMs)
         throw new OperationError('timed-out', reason, `${error.advice} ${advice}`.trim(), error);
       if (reason !== told) onEvent({ type: 'waiting', reason });

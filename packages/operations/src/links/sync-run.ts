@@ -20,6 +20,12 @@ export interface SyncParts {
   readonly copiedAcls: () => readonly string[];
   /** Whether the link has promoted a topic of that name, which may have been deleted since. */
   readonly wasPromoted: (topic: string) => boolean;
+  /** For the link of a standby site. `ownUsers` are those that this site's nodes need. */
+  readonly pair: () => {
+    readonly pairId: string;
+    readonly term: number;
+    readonly ownUsers: readonly string[];
+  };
 }
 
 export interface SyncRun extends SyncParts {
@@ -32,7 +38,7 @@ const ITEMS_AT_ONCE = 500;
 
 /** Undefined if the step fails. */
 export async function attempt<Result>(
-  run: SyncRun,
+  run: Pick<SyncRun, 'problems'>,
   what: string,
   step: () => Promise<Result>,
 ): Promise<Result | undefined> {

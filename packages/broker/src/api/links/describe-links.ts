@@ -15,6 +15,7 @@ import {
 } from '@odradek/machines/cluster';
 import { errorCode } from '@odradek/wire/errors';
 import * as wire from '@odradek/wire/links';
+import { SITE_LINK } from '@odradek/wire/sites';
 import { isSecretSetting } from '@odradek/world/text';
 import { handler } from '../handler.ts';
 
@@ -29,7 +30,7 @@ export const describeLinks = handler(wire.describeLinks, {
     errorMessage: null,
     metadataOffset: appliedOffset,
     links: linkNames(state)
-      .filter((name) => name === (link ?? name))
+      .filter((name) => (link === null ? name !== SITE_LINK : name === link))
       .sort()
       .map((name) => ({
         name,

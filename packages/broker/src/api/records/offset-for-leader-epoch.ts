@@ -7,6 +7,7 @@
 
 import * as wire from '@odradek/wire/definitions';
 import { NO_TOPIC_ID } from '../../replicas/fetch-sessions.ts';
+import { endOfTerm } from '../../replicas/site-replicas.ts';
 import { split, topicCode, whenAnswered } from '../access/refusals.ts';
 import { handler } from '../handler.ts';
 import { checkLeaderEpoch, findReplica } from './find-replica.ts';
@@ -42,6 +43,9 @@ export const offsetForLeaderEpoch = handler(wire.offsetForLeaderEpoch, {
         if (typeof replica === 'number' || code !== 0) {
           return { partition, errorCode: code, leaderEpoch: -1, endOffset: -1 };
         }
+        const termEnd = request.replicaId < 0 ? endOfTerm(replica, leaderEpoch) : undefined;
+        if (termEnd !== undefined)
+          return { partition, errorCode: 0, leaderEpoch, endOffset: termEnd };
         const { epoch, endOffset } = replica.log.offsetForLeaderEpoch(leaderEpoch);
         return { partition, errorCode: 0, leaderEpoch: epoch, endOffset };
       }),

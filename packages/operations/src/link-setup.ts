@@ -1,9 +1,11 @@
 /** `@odradek/operations/link-setup`: what a broker needs to run a link with these settings. */
 import type { ClientOptions } from '@odradek/client/any-world';
+import { SITE_LINK } from '@odradek/wire/sites';
 import { parseConfig } from '@odradek/world/settings';
-import { isChosen, linkSettings } from './settings.ts';
-import { type CopySchemas, linkSync } from './sync.ts';
-import type { SyncParts } from './sync-run.ts';
+import { isChosen, linkSettings } from './links/settings.ts';
+import { type CopySchemas, linkSync } from './links/sync.ts';
+import type { SyncParts } from './links/sync-run.ts';
+import { SiteFollower } from './sites/follower.ts';
 
 interface Connections {
   /** TLS, login and timeouts for the source. */
@@ -27,6 +29,10 @@ export function linkSetupOf(
     partitionBytesMax: config['max.partition.fetch.bytes'],
     syncIntervalMs: config['mirror.metadata.refresh.interval.ms'],
     newSync: (parts: SyncParts) => {
+      if (link === SITE_LINK) {
+        const follower = new SiteFollower(parts);
+        return () => follower.sync();
+      }
       const isWanted = (subject: string): boolean => isChosen(config, 'subjects', subject);
       return linkSync(
         link,

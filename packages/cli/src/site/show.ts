@@ -1,0 +1,70 @@
+/** A pair of sites as tables and sentences. */
+import type { Drill, Loss, RejoinPlan, SiteFinding } from '@odradek/operations/sites';
+import { withCode } from '@odradek/world/problems';
+import { some } from '@odradek/world/text';
+import type { Context } from '../process/context.ts';
+import { tableOf } from '../process/output.ts';
+
+const ROWS_MAX = 30;
+
+/** Returns whether any is more than a remark. */
+export function printFindings(context: Context, findings: readonly SiteFinding[]): boolean {
+  for (const { code, severity, message, advice } of findings)
+    context.printError(
+      `\n${severity === 'remark' ? 'remark' : 'problem'}: ${withCode(message, code)}\n  ${advice}`,
+    );
+  return findings.some(({ severity }) => severity !== 'remark');
+}
+
+export function secondsText(ms: number): string {
+  return `${Math.round(ms / 100) / 10} s`;
+}
+
+/** What a failover would lose. */
+export function printDrill(context: Context, { site, other, losses }: Drill): void {
+  if (typeof other === 'string') context.print(`The other site cannot be asked: ${other}`);
+  if (site.role === 'replaced')
+    context.print(
+      'This site would go on with its own records, and lack all that the other site has taken since it took over.',
+    );
+  if (site.role !== 'standby' || site.pointAgeMs === undefined) return;
+  context.print(
+    `The recovery point is ${secondsText(site.pointAgeMs)} old. A failover loses what the active site has taken since${losses.length > 0 ? ':' : ', which is nothing as far as is known.'}`,
+  );
+  printLosses(context, losses);
+}
+
+export function printRejoin(context: Context, { losses, deletedTopics }: RejoinPlan): void {
+  if (losses === undefined)
+    context.print(
+      'This site compares its logs with those of the active site, and sets aside the records that differ.',
+    );
+  else if (losses.length > 0)
+    context.print(
+      'Only this site has these records. It sets them aside in files on its brokers; until then, odradek consume --partition reads them:',
+    );
+  printLosses(context, losses ?? []);
+  if (deletedTopics.length > 0)
+    context.print(
+      `These topics are deleted here, since the active site lacks them or some of their partitions: ${some(deletedTopics)}`,
+    );
+}
+
+export function printSetAside(context: Context, losses: readonly Loss[]): void {
+  if (losses.length > 0)
+    context.print(
+      'These records were only at this site, and are set aside in files on its brokers:',
+    );
+  printLosses(context, losses);
+}
+
+/** The largest first. */
+export function printLosses(context: Context, losses: readonly Loss[]): void {
+  if (losses.length === 0) return;
+  const rows = losses
+    .toSorted((a, b) => b.count - a.count)
+    .map(({ topic, partition, fromOffset, count }) => [topic, partition, fromOffset, count]);
+  context.print(tableOf(['TOPIC', 'PARTITION', 'FROM OFFSET', 'OFFSETS'], rows.slice(0, ROWS_MAX)));
+  if (rows.length > ROWS_MAX)
+    context.print(`There are ${rows.length - ROWS_MAX} more partitions; --json shows all.`);
+}

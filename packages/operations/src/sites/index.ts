@@ -1,0 +1,15 @@
+/** `@odradek/operations/sites`: a pair of sites, from its pairing to a failover, a switchover and back. */
+export { describeSite, type SiteContext } from './context.ts';
+export { type Drill, drillSites, findingsOfSite, POINT_AGE_MS_MAX } from './drill.ts';
+export type { Loss } from './losses.ts';
+export {
+  goOnAlone,
+  type PairPlan,
+  type PairSettings,
+  pairSites,
+  planPair,
+  unpairSite,
+} from './pair.ts';
+export type { SiteFinding } from './problems.ts';
+export { planRejoin, type RejoinPlan, rejoinSite } from './rejoin.ts';
+export { failOverSite, planFailOver, switchOverSite } from './take-over.ts';

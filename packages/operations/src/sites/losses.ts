@@ -1,0 +1,43 @@
+/** What a site has beyond a recovery point. */
+import { type Admin, type SiteDescription, SpecialTime } from '@odradek/client/any-world';
+import { isOwnTopicOfSite } from '@odradek/machines/cluster';
+
+export interface Loss {
+  readonly topic: string;
+  readonly partition: number;
+  /** The first offset that the point lacks. */
+  readonly fromOffset: number;
+  /** Some of these offsets may be the markers of transactions. */
+  readonly count: number;
+}
+
+/** Leaves out the brokers' own topics, and partitions without a leader. */
+export async function lossesOf(
+  admin: Admin,
+  { topics: point }: SiteDescription,
+  signal: AbortSignal,
+): Promise<Loss[]> {
+  const ends = await endsOf(admin, signal);
+  const byName = new Map(point.map((topic) => [topic.name, topic]));
+  return ends.flatMap(({ topic, topicId, partition, offset }) => {
+    const known = byName.get(topic);
+    const fromOffset = (known?.topicId === topicId ? known?.endOffsets[partition] : undefined) ?? 0;
+    return offset > fromOffset ? { topic, partition, fromOffset, count: offset - fromOffset } : [];
+  });
+}
+
+/** Resolves when each partition that has a leader serves requests. */
+export async function endsOf(admin: Admin, signal: AbortSignal, { withInternal = false } = {}) {
+  const all = await admin.describeTopics(undefined, { signal });
+  const topics = all.filter(
+    ({ name, isInternal }) => (withInternal || !isInternal) && !isOwnTopicOfSite(name),
+  );
+  const ids = new Map(topics.map(({ name, id }) => [name, id]));
+  const questions = topics.flatMap(({ name: topic, partitions }) =>
+    partitions.flatMap(({ partition, leader }) =>
+      (leader ?? -1) < 0 ? [] : { topic, partition, timestamp: SpecialTime.latest },
+    ),
+  );
+  const ends = await admin.listOffsets(questions, { signal });
+  return ends.map((each) => ({ ...each, topicId: ids.get(each.topic) }));
+}
