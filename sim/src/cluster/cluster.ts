@@ -31,6 +31,7 @@ interface ClusterOptions {
   readonly probes: Probes;
   /** The beginning of its machines' names, for a second cluster. */
   readonly site?: string;
+  readonly clusterId?: string | undefined;
 }
 
 /** Log messages about unexpected errors in a request. */
@@ -97,6 +98,7 @@ export class Cluster {
           machine: simulation.machine(name, { skew: this.#skew() }),
           roles,
           members,
+          clusterId: options.clusterId,
           store: this.store,
           settings: {
             ...options.settings,

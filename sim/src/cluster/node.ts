@@ -39,6 +39,7 @@ interface NodeOptions {
   readonly members: readonly Member[];
   readonly store?: SimulatedStore;
   /** Override the settings of a standalone node. */
+  readonly clusterId?: string | undefined;
   readonly settings: Readonly<Record<string, string>>;
   /** Gets the log lines of each life at its end. */
   readonly onEnd: (lines: readonly ReportedLine[]) => void;
@@ -56,6 +57,7 @@ export class SimulatedNode {
   /** For the next start. */
   store: SimulatedStore | undefined;
   #settings: ReadonlyMap<string, string>;
+  readonly #clusterId: string;
   readonly #onEnd: (lines: readonly ReportedLine[]) => void;
   readonly #onFailure: (node: SimulatedNode) => void;
   #state: NodeState = 'off';
@@ -71,6 +73,7 @@ export class SimulatedNode {
     this.id = options.id;
     this.machine = options.machine;
     this.roles = options.roles;
+    this.#clusterId = options.clusterId ?? CLUSTER_ID;
     this.store = options.store;
     this.#onEnd = options.onEnd;
     this.#onFailure = options.onFailure;
@@ -143,7 +146,7 @@ export class SimulatedNode {
     try {
       const broker = await Broker.open(world, this.#settings, {
         hostName: this.name,
-        clusterId: CLUSTER_ID,
+        clusterId: this.#clusterId,
         openLinks: async () =>
           linksWith((link, settings) =>
             linkSetupOf(link, settings, { client: { requestTimeoutMs: 5000 } }),

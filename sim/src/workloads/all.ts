@@ -12,6 +12,7 @@ import { lingeringProduce, plainProduce } from './plain-produce.ts';
 import { produceConsumeOrder } from './produce-consume-order.ts';
 import { schemaRegistries } from './schema-registries.ts';
 import { shareQueue, shareQueueSynced } from './share-queue.ts';
+import { sitePairs } from './sites/site-pairs.ts';
 import { streamsApplication, streamsVersions } from './streams-application.ts';
 import { streamsGroups, streamsGroupsSynced } from './streams-groups.ts';
 import { topicLives } from './topic-lives.ts';
@@ -47,6 +48,7 @@ export const furtherWorkloads: readonly Workload[] = [
   backupRestore,
   lingeringProduce,
   clusterLinks,
+  sitePairs,
   compactCompared,
   transactionsTieredCompared,
   sqlViews,

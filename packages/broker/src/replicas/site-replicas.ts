@@ -1,4 +1,5 @@
 /** What a pair of sites means for a replica. Like the rules of links, these follow from the metadata and the log alone. */
+import type { Log } from '@odradek/log';
 import type { Immutable } from '@odradek/machines';
 import { type ClusterState, type PartitionLink, siteOf } from '@odradek/machines/cluster';
 import { ControlType, transactionMarkerBatch } from '@odradek/wire/records';
@@ -44,6 +45,10 @@ export function continueOtherSite(
 export function endOfTerm({ log, link, leaderEpoch }: Replica, epoch: number): number | undefined {
   const term = termOfEpoch(epoch);
   if (epoch < 0 || term >= termOfEpoch(leaderEpoch)) return undefined;
+  return startOfLaterTerm(log, link, term);
+}
+
+function startOfLaterTerm(log: Log, link: PartitionLink | undefined, term: number): number {
   const { starts } = log.remote.epochs;
   // A standby that was built later has all earlier terms in its first epoch.
   const isTakeover = (start: { readonly epoch: number }, index: number): boolean =>

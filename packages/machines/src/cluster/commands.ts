@@ -286,6 +286,8 @@ export interface DefinedTopic {
   readonly topicId: string;
   readonly partitionCount: number;
   readonly replicationFactor: number;
+  /** The ends of the recovery point at which the active site has taken over, if it had one. */
+  readonly takeoverOffsets: readonly number[] | null;
 }
 
 /** With `definitions` or with a `point`. */

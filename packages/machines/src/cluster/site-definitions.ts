@@ -10,7 +10,7 @@ import { clearedLeaders } from './configs.ts';
 import { scramKey } from './credentials.ts';
 import type { ClusterEntry, ClusterEntryOf } from './entries.ts';
 import { configResourceType } from './rules.ts';
-import { isOwnTopicOfSite } from './site-state.ts';
+import { isOwnTopicOfSite, pointOfTopic, siteOf } from './site-state.ts';
 import { configEntries, quotaEntries } from './snapshot.ts';
 import type { ClusterState } from './state.ts';
 
@@ -29,12 +29,16 @@ const CLUSTER_SETTING =
   /^(log\.(?!cleaner\.(threads|io\.|dedupe\.|backoff\.))|compression\.|internal\.topic\.)|\.has\.|^(message\.max\.bytes|num\.partitions)$/;
 
 export function definedTopicsOf(state: State): DefinedTopic[] {
+  const hasPoint = siteOf(state).takeover?.pointMs !== undefined;
   return [...state.topics.values()]
     .filter(({ name }) => !isOwnTopicOfSite(name))
     .map(({ name, id: topicId, partitions }) => ({
       name,
       topicId,
       partitionCount: partitions.length,
+      takeoverOffsets: hasPoint
+        ? pointOfTopic(state, name).map(({ endOffset }) => endOffset)
+        : null,
       replicationFactor:
         (partitions[0]?.replicas.length ?? 1) - (partitions[0]?.addingReplicas.length ?? 0),
     }));

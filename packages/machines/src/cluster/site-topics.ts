@@ -111,15 +111,20 @@ function followTopic(
   defined: DefinedTopic,
   { term, nowMs: changedMs }: Moment,
 ): ClusterEntry[] | Outcome {
-  const { name, topicId, partitionCount } = defined;
+  const { name, topicId, partitionCount, takeoverOffsets } = defined;
   const topic = state.topicsById.get(topicId);
   const linked = topic && linkOfTopic(state, topic);
   if (topic !== undefined && linked?.link === SITE_LINK && linked.state === 'mirroring')
     return growthTo(state, rules, topic, partitionCount);
+  // Below the cut, the records count as copied. Without one, a comparison must prove each of them.
+  const rejoined = (epoch: number, partition: number): LinkedPartition =>
+    takeoverOffsets === null
+      ? { sinceEpoch: epoch }
+      : { sinceEpoch: 0, cut: { offset: takeoverOffsets[partition] ?? 0, epoch } };
   const made =
     topic === undefined
       ? creationOf(state, rules, defined)
-      : withEpochsOf(state, topic, term, (sinceEpoch) => ({ sinceEpoch }));
+      : withEpochsOf(state, topic, term, rejoined);
   if ('errorCode' in made) return made;
   const copy: LinkedTopic = {
     link: SITE_LINK,

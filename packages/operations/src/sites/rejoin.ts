@@ -64,12 +64,12 @@ export async function planRejoin(context: SiteContext): Promise<RejoinPlan> {
 /** Resolves with what was set aside, when this site can take over again. */
 export async function rejoinSite(context: SiteContext): Promise<readonly Loss[]> {
   const { admin, signal } = context;
-  const { active } = await planRejoin(context);
+  const { active, losses = [] } = await planRejoin(context);
   await admin.site.alter('replace', active, { signal });
-  if ((await describeSite(context)).role !== 'standby')
-    await admin.site.alter('rejoin', active, { signal });
+  const isStandby = (await describeSite(context)).role === 'standby';
+  if (!isStandby) await admin.site.alter('rejoin', active, { signal });
   await untilMetadataIsCurrent(context);
-  const setAside: Loss[] = [];
+  const setAside = isStandby ? [] : [...losses];
   await untilProtected(context, async (link) => {
     const topics = link.topics.filter(({ partitions }) =>
       partitions.some(({ divergedOffset }) => divergedOffset !== undefined),

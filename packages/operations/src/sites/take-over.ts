@@ -102,7 +102,8 @@ async function handOver(context: SiteContext, site: SiteDescription): Promise<vo
   const { other, signal } = context;
   try {
     await other.site.alter('drain', site, { signal });
-    await untilServicesStopped(reversed(context));
+    if ((await other.site.describe({ signal })).role !== 'closed')
+      await untilServicesStopped(reversed(context));
     await other.site.alter('close', site, { signal });
     const closed = await patiently(
       quiet(context),
@@ -125,14 +126,20 @@ async function handOver(context: SiteContext, site: SiteDescription): Promise<vo
   }
 }
 
-/** They commit their offsets when they stop, so sinks write nothing twice. One that hangs is not waited for. */
+/**
+ * They commit their offsets when they stop, so sinks write nothing twice. One that is cut off from its brokers
+ * goes on until its lease ends. Clients are still served meanwhile.
+ */
 async function untilServicesStopped(context: SiteContext): Promise<void> {
-  const { admin, signal } = context;
-  await patiently(context, deadlineIn(context, LEASE_MS + SERVICES_STOP_MS, ''), async () => {
+  const { admin, signal, world, onEvent } = context;
+  onEvent({ type: 'waiting', reason: 'the connectors and views of the other site stop' });
+  await untilMetadataIsCurrent(context);
+  await world.clock.sleep(LEASE_MS, signal);
+  await patiently(quiet(context), deadlineIn(context, SERVICES_STOP_MS, ''), async () => {
     for (const group of await admin.listGroups({ signal })) {
       const isOfService = group.protocolType === 'connect' || group.id.startsWith(VIEW_PREFIX);
       if (isOfService && (await hasMembers(admin, group, signal)))
-        throw notReady('the connectors and views of the other site stop');
+        throw notReady(`${group.id} has members`);
     }
   }).catch(ifClientError);
 }

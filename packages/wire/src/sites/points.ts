@@ -38,6 +38,8 @@ const definitions = struct({
     topicId: uuid(),
     partitionCount: int32(),
     replicationFactor: int16(),
+    /** Up to here, its logs are those that the other site had before the last takeover. Null if that is not known. */
+    takeoverOffsets: nullable(array(int64())),
   }),
   /** As in the metadata log. */
   records: array(bytes()),

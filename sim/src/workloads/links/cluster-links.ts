@@ -13,20 +13,16 @@ import {
   promoteLink,
   recoverLink,
 } from '@odradek/operations/any-world';
-import { Agreement } from '../../checkers/agreement.ts';
 import { Violation } from '../../checkers/violation.ts';
-import { Cluster } from '../../cluster/cluster.ts';
-import { FaultInjector } from '../../faults/fault-injector.ts';
-import { CLUSTER_FAULTS, drawPlan, PROCESS_FAULTS } from '../../faults/faults.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { PROCESS_FAULTS } from '../../faults/faults.ts';
 import type { RunningWorkload, Workload, WorkloadContext } from '../workload.ts';
 import { Applications, EVENTS, STATES, TOPICS, type Write } from './applications.ts';
 import { type Contents, checkEqual, checkWrites, contentsOf } from './contents.ts';
+import { FAULTS_END_MS, OtherSite } from './other-site.ts';
 
 const LINK = 'link';
 const STEP_MS_MAX = 120_000;
-const FAULTS_MS = 25_000;
-const FAULT_MS_MAX = 12_000;
-const WATCH_EVERY_MS = 250;
 const settings = {
   'producer.id.from.clock': 'false',
   'offsets.topic.num.partitions': '2',
@@ -49,31 +45,18 @@ class ClusterLinks implements RunningWorkload {
   readonly #context: WorkloadContext;
   readonly #west: Cluster;
   readonly #east: Cluster;
-  readonly #agreement: Agreement;
-  readonly #faults: FaultInjector;
+  readonly #site: OtherSite;
   readonly #clients: ReadonlyMap<Cluster, Client>;
   readonly #writes: Write[] = [];
   /** Acknowledged writes that east may have taken with it. */
   readonly #mayBeLost = new Set<Write>();
-  #disagreement: unknown;
 
   constructor(context: WorkloadContext) {
-    const { cluster, random, probes, witness } = context;
+    const { cluster, witness } = context;
     this.#context = context;
     this.#west = cluster;
-    this.#east = new Cluster(cluster.simulation, {
-      site: 'east-',
-      nodeCount: random.chance(0.3) ? 1 : 3,
-      settings,
-      probes,
-    });
-    this.#agreement = new Agreement(this.#east.nodes);
-    this.#faults = new FaultInjector(this.#east, {
-      agreement: this.#agreement,
-      probes,
-      preventsLoss: this.#east.isReplicated,
-    });
-    this.#east.listen({ onStop: (node, powerLost) => this.#agreement.beforeStop(node, powerLost) });
+    this.#site = new OtherSite(context, { settings, faults });
+    this.#east = this.#site.cluster;
     this.#clients = new Map(
       [this.#west, this.#east].map((each) => [
         each,
@@ -100,7 +83,7 @@ class ClusterLinks implements RunningWorkload {
   async run(): Promise<void> {
     const { random } = this.#context;
     const [west, east] = [this.#west, this.#east];
-    this.#beginFaults();
+    this.#site.beginFaults();
     const atEast = new Applications(east, random, { name: 'east', firstId: 0 });
     await this.#pause(3000);
     await this.#step('creating the link', west, (context) =>
@@ -110,8 +93,7 @@ class ClusterLinks implements RunningWorkload {
     await (random.chance(0.5) ? this.#move(atEast, east, west) : this.#loseEast(atEast));
     const atWest = new Applications(west, random, { name: 'west', firstId: 1_000_000 });
     await this.#pause(4000);
-    east.held.clear();
-    for (const node of east.nodes) east.keepRunning(node);
+    this.#site.bringBack();
     await this.#pause(4000);
     await this.#step('failing back', east, async (context) => {
       const status = await failBackLink(context, LINK, this.#settingsFor(west), { topics: TOPICS });
@@ -125,7 +107,7 @@ class ClusterLinks implements RunningWorkload {
     await this.#pause(1500);
     await backAtEast.stop();
     this.#writes.push(...backAtEast.writes);
-    this.#endFaults();
+    this.#site.endFaults();
   }
 
   async check(): Promise<void> {
@@ -136,14 +118,7 @@ class ClusterLinks implements RunningWorkload {
         (write) => !this.#mayBeLost.has(write),
       ),
     );
-    if (this.#disagreement !== undefined) throw this.#disagreement;
-    const { unexpectedStop, internalErrors } = this.#east;
-    const [lines] = [this.#east, this.#west]
-      .flatMap(({ nodes }) => nodes.flatMap((node) => node.lines))
-      .filter(({ message }) => message.includes('unexpected error'));
-    const fault = unexpectedStop?.message ?? (internalErrors[0] ?? lines)?.fields;
-    if (fault !== undefined)
-      throw new Violation('nodes have no internal errors', JSON.stringify(fault));
+    this.#site.check();
   }
 
   /** A planned move loses nothing, and the group goes on exactly where it was. */
@@ -177,21 +152,16 @@ class ClusterLinks implements RunningWorkload {
 
   async #loseEast(applications: Applications): Promise<void> {
     const { random, probes } = this.#context;
-    const [west, east] = [this.#west, this.#east];
+    const west = this.#west;
     const seen = await this.#step('describing the link', west, async (context) => {
       const status = await describeLink(context, LINK);
       if (status.topics.length < TOPICS.length)
         throw new ClientError('not all topics are linked yet');
       return status;
     });
-    if (random.chance(0.5)) await this.#separateSites(random.integer(2000));
+    if (random.chance(0.5)) await this.#site.separate(random.integer(2000));
     applications.kill();
-    const losesPower = random.chance(0.3);
-    for (const node of east.nodes) {
-      east.held.add(node);
-      if (losesPower) east.powerOff(node);
-      else east.kill(node);
-    }
+    this.#site.kill({ losesPower: random.chance(0.3) });
     await this.#step('failing over', west, (context) => failOverLink(context, LINK));
     const copy = await this.#settledContents(west);
     const { topics } = await this.#step('describing the link', west, async (context) => {
@@ -216,55 +186,6 @@ class ClusterLinks implements RunningWorkload {
     probes.reached('link failed over');
   }
 
-  #beginFaults(): void {
-    const { random, cluster } = this.#context;
-    const { scheduler } = cluster.simulation;
-    const types = this.#east.isReplicated ? [...faults, ...CLUSTER_FAULTS] : faults;
-    const times = { fromMs: scheduler.nowMs, untilMs: scheduler.nowMs + FAULTS_MS };
-    this.#faults.begin(
-      drawPlan(random, {
-        types,
-        nodeCount: this.#east.nodes.length,
-        count: 1 + random.integer(6),
-        ...times,
-      }),
-    );
-    for (let count = random.integer(3); count > 0; count--)
-      scheduler.after(
-        random.integer(FAULTS_MS),
-        'fault',
-        'separate the sites',
-        () => void this.#separateSites(random.integer(5000)),
-      );
-    scheduler.after(FAULTS_MS + FAULT_MS_MAX, 'fault', 'end at east', () => this.#endFaults());
-    const watch = (): void => {
-      try {
-        this.#agreement.look();
-        scheduler.after(WATCH_EVERY_MS, 'watch', 'look at east', watch);
-      } catch (error) {
-        this.#disagreement = error;
-      }
-    };
-    watch();
-  }
-
-  #endFaults(): void {
-    this.#faults.end();
-    for (const node of this.#east.nodes) this.#east.keepRunning(node);
-  }
-
-  async #separateSites(ms: number): Promise<void> {
-    const { fabric } = this.#west.simulation;
-    for (const { name: here } of this.#west.nodes) {
-      for (const { name: there } of this.#east.nodes) {
-        fabric.cut(here, there);
-        fabric.cut(there, here);
-      }
-    }
-    await this.#context.witness.world.clock.sleep(ms);
-    this.#west.simulation.scheduler.after(100, 'fault', 'heal', () => fabric.healAll());
-  }
-
   #settingsFor({ bootstrapServers }: Cluster): Record<string, string> {
     const isSlow = this.#context.cluster.nodes.length % 2 === 0;
     return {
@@ -283,7 +204,7 @@ class ClusterLinks implements RunningWorkload {
       await check();
     } catch (error) {
       if (!(error instanceof Violation)) throw error;
-      await this.#context.witness.world.clock.sleep(FAULTS_MS + FAULT_MS_MAX);
+      await this.#context.witness.world.clock.sleep(FAULTS_END_MS);
       await check();
     }
   }

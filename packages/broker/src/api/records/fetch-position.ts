@@ -7,6 +7,7 @@
 import { errorCode } from '@odradek/wire/errors';
 import type { FetchPartition } from '../../replicas/fetch-session.ts';
 import type { Replica } from '../../replicas/replica.ts';
+import { endOfTerm } from '../../replicas/site-replicas.ts';
 import { checkLeaderEpoch } from './find-replica.ts';
 
 export interface Reader {
@@ -40,10 +41,15 @@ export function roleRefusal(replica: Replica, wanted: FetchPartition, reader: Re
  * uncommitted offset is valid; there are just no records to read yet.
  */
 export function divergence(
-  { log, logStartOffset }: Replica,
+  replica: Replica,
   { fetchOffset, lastFetchedEpoch }: FetchPartition,
+  reader: Reader,
 ): number | DivergingEpoch | undefined {
-  if (lastFetchedEpoch >= 0) {
+  const { log, logStartOffset } = replica;
+  const termEnd = reader.followerId < 0 ? endOfTerm(replica, lastFetchedEpoch) : undefined;
+  if (termEnd !== undefined) {
+    if (termEnd < fetchOffset) return { epoch: lastFetchedEpoch, endOffset: termEnd };
+  } else if (lastFetchedEpoch >= 0) {
     const { epoch, endOffset } = log.offsetForLeaderEpoch(lastFetchedEpoch);
     if (endOffset < 0 || epoch < 0) return errorCode.OFFSET_OUT_OF_RANGE;
     if (fetchOffset < logStartOffset) return errorCode.OFFSET_OUT_OF_RANGE;

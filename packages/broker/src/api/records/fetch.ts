@@ -213,7 +213,7 @@ class Reading {
   }
 
   #checkOffset(item: FetchItem, replica: Replica): void {
-    const parts = divergence(replica, item.wanted);
+    const parts = divergence(replica, item.wanted, this.#reader);
     if (typeof parts !== 'number') {
       item.divergingEpoch = parts;
       if (parts !== undefined || !replica.isRemote(item.wanted.fetchOffset)) return;
