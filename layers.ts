@@ -205,6 +205,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'quotas',
         'replicas',
         'shares',
+        'site',
       ),
       ...packages('log', 'machines', 'wire', 'world'),
       'packages/world/src/text',

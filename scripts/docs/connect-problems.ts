@@ -7,6 +7,7 @@ import type { ProblemCatalog } from '@odradek/world/problems';
 import { tierProblems } from '../../packages/broker/src/report/tier-problems.ts';
 import { tableProblems } from '../../packages/iceberg/src/format/problems.ts';
 import { linkProblems } from '../../packages/operations/src/links/problems.ts';
+import { siteProblems } from '../../packages/operations/src/sites/problems.ts';
 import { viewProblems } from '../../packages/sql/src/model/view-problems.ts';
 import { root } from '../run.ts';
 
@@ -18,6 +19,7 @@ const FILES = [
 
 const catalogs: readonly ProblemCatalog<string>[] = [
   linkProblems,
+  siteProblems,
   tableProblems,
   tierProblems,
   viewProblems,
@@ -33,6 +35,7 @@ A code never changes, while the wording of a message may. \`odradek doctor\` sho
 |---|---|---|
 | [\`view.*\`](#view) | \`odradek sql "SHOW VIEWS"\` | \`problem\` and \`warningProblem\` in \`GET /views\`, each with its \`details\` |
 | [\`link.*\`](#link) | \`odradek links describe LINK\` | \`troublesOfLink\`; a partition's status has \`problemCode\` and the details |
+| [\`site.*\`](#site) | \`odradek site drill\` | \`drillSites\` |
 | [\`tier.*\`](#tier) | \`odradek doctor\` | \`code\` in \`admin.describeGauges\`, with the details in \`records\` |
 | all others, which are those of connectors | \`odradek connect status NAME\` | [the status and the metrics](README.md#status) |
 

@@ -157,6 +157,8 @@ const faults: Readonly<Record<string, Series>> = {
   LinkMissedRecords: { odradek_link_missed_offsets: 1 },
   LinkCannotSync: { odradek_link_sync_problems: 1 },
   LinkLeftRecordsBehind: { odradek_link_left_behind_records: 1 },
+  SiteWaits: { odradek_site_services_held: 1 },
+  SiteNotProtected: { odradek_site_point_age_seconds: 61 },
   GroupBehind: { kafka_consumergroup_group_lag_seconds: 610 },
   TransactionHangs: { [`${REPLICAS}_partitionswithlatetransactionscount`]: 1 },
   NodeOverloaded: { kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent: 0.09 },

@@ -41,6 +41,9 @@ const ofIncidents = new Set([
   'odradek_broker_sick',
   'odradek_log_first_differing_offset',
   'odradek_recently_refused_batches',
+  // The tests of the command `site` scrape these.
+  'odradek_site_point_age_seconds',
+  'odradek_site_services_held',
   // The suite `connect-databases` scrapes these.
   'odradek_connect_kept_log_bytes',
   'odradek_connect_kept_log_warning_bytes',

@@ -43,6 +43,7 @@ import { configuredRegistry, nodeMetrics } from './report/node-metrics.ts';
 import type { ProcessUsage } from './report/process-metrics.ts';
 import { refusalMetrics } from './report/refusal-metrics.ts';
 import { RequestMetrics } from './report/request-metrics.ts';
+import { siteMetrics } from './report/site-metrics.ts';
 import { tierMetrics } from './report/tier-metrics.ts';
 import { type Authorizer, configuredAuthorizer } from './security/authorization.ts';
 import { AuthorizerMetrics } from './security/authorizer-metrics.ts';
@@ -325,6 +326,7 @@ export class NodeParts {
     this.metrics.addAll(refusalMetrics(this.replicas.refusedWrites));
     this.metrics.addAll(tierMetrics(this));
     this.metrics.addAll(linkMetrics(this));
+    this.metrics.addAll(siteMetrics(this.site, this.config.static.roles.includes('broker')));
     this.metrics.addAll(this.forwarding.metrics.families());
     this.metrics.addAll(this.security.counts.families());
     this.metrics.addAll(this.authorizerMetrics?.families() ?? []);

@@ -4,6 +4,7 @@
  */
 import { tableProblemCodes } from '@odradek/operations/iceberg';
 import { LINK_LAG_MS_MAX } from '@odradek/operations/links';
+import { POINT_AGE_MS_MAX } from '@odradek/operations/sites';
 import { VIEW_PREFIX } from '@odradek/operations/topics';
 import { type Problem, REFUSED_BATCHES_MIN, runbooks } from './runbooks.ts';
 
@@ -43,6 +44,7 @@ const withGroup = (expr: string): string =>
 /** A paused task has no gauges, so its tables are known from earlier samples. */
 const pausedTables = `last_over_time(${TABLE}_stalled[7d]) and on (job, connector) kafka_connect_worker_connector_paused_task_count > 0`;
 const CONNECTORS = 'kafka_connect_worker_connector_count';
+const POINT_AGE = 'odradek_site_point_age_seconds';
 const LINK_LAG = 'odradek_link_lag_seconds';
 /** Views have alerts of their own, which know that one is paused. */
 const exceptViews = (expr: string): string =>
@@ -343,6 +345,18 @@ const alerts: readonly Alert[] = [
     expr: 'sum by (job, link) (odradek_link_left_behind_records) > 0',
     for: '1m',
     summary: 'The source of the link $link has $value offsets that were not copied',
+  },
+  {
+    problem: 'SiteWaits',
+    expr: 'count by (job) (odradek_site_services_held == 1)',
+    for: '1m',
+    summary: 'The connectors, views and tables of this site wait',
+  },
+  {
+    problem: 'SiteNotProtected',
+    expr: `count by (job) (${POINT_AGE} > ${POINT_AGE_MS_MAX / 1000} or ${POINT_AGE} != ${POINT_AGE})`,
+    for: '2m',
+    summary: 'No standby site has a recent recovery point',
   },
   {
     problem: 'GroupBehind',

@@ -380,6 +380,24 @@ export const runbooks = {
       '`odradek links describe LINK --partitions` shows the offsets at which to read them there. The report ends with the link, or with a failback.',
     ],
   },
+  SiteWaits: {
+    severity: 'critical',
+    meaning:
+      'Connectors, views and tables wait, because the active site cannot reach the other one, which may have taken over, or because a takeover is not finished.',
+    steps: [
+      '`odradek site describe` tells the role of this site, and what the other one has answered.',
+      'If you know that the other site has not taken over, `odradek site go-on` lets this one go on. Repeat a command that was interrupted.',
+    ],
+  },
+  SiteNotProtected: {
+    severity: 'warning',
+    meaning:
+      'A failover would lose more than a minute, or would break something, or there is no standby site.',
+    steps: [
+      '`odradek site drill` tells what would be lost or break.',
+      'After a failover, `odradek site rejoin` makes the site that was lost the standby, and `odradek site pair` makes a new cluster the standby.',
+    ],
+  },
   NodeOverloaded: {
     severity: 'warning',
     meaning: "A node's thread is busy more than nine tenths of the time, so requests wait.",

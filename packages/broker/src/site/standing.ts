@@ -14,6 +14,7 @@ import type { Metadata } from '../metadata/metadata.ts';
 
 /** For so long, a broker that starts sends clients away if its question to the other site has no outcome. */
 const FIRST_ANSWER_MS_MAX = 5000;
+const CLOCK_SKEW_MS_MAX = 10_000;
 
 const explanations: Readonly<Record<SiteRole, string>> = {
   unpaired: 'this cluster is not paired',
@@ -73,9 +74,12 @@ export class SiteStanding {
   /** Undefined if no recovery point is known. */
   get pointAgeMs(): number | undefined {
     const { site } = this;
-    if (site.role !== 'standby')
-      return this.#pointMs === undefined ? undefined : Math.ceil(this.#nowMs - this.#pointMs);
-    return site.point && Math.max(0, Math.ceil(this.#world.clock.nowMs() - site.point.takenMs));
+    const ageMs = this.#pointMs === undefined ? undefined : Math.ceil(this.#nowMs - this.#pointMs);
+    if (site.role !== 'standby') return ageMs;
+    if (site.point === undefined) return undefined;
+    // The clocks of nodes differ, but only they can tell the age of a record that this node has read late.
+    const byClockMs = Math.max(0, Math.ceil(this.#world.clock.nowMs() - site.point.takenMs));
+    return ageMs === undefined || byClockMs > ageMs + CLOCK_SKEW_MS_MAX ? byClockMs : ageMs;
   }
 
   /** On the active controller: an earlier one may have given a lease until this one began. */
@@ -150,6 +154,11 @@ export class SiteStanding {
     this.#isAsked ||= !isSamePair;
     const { role, term } = this.site;
     if (term !== before.term || !isSamePair) this.#pointMs = undefined;
+    const [point, last] = [this.#stored, before].map((site) =>
+      site.role === 'standby' ? site.point : undefined,
+    );
+    if (point !== undefined && point.takenMs !== last?.takenMs)
+      this.#pointMs = this.#nowMs - point.ageMs;
     this.sendsClientsAway = !servesClients(role) || !this.#isAsked;
     if (role !== before.role)
       this.#world.report.warn('the role of this site has changed', { role, term });

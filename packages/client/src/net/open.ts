@@ -52,7 +52,7 @@ export async function openConnection(
   } catch (error) {
     connection.destroy();
     if (isSilentEnd(error) && options.tls === undefined) {
-      const message = `${error.message} before any answer, as happens with TLS listeners, and at a broker's limit of connections or open files`;
+      const message = `${error.message} before any answer, as happens with TLS listeners, at a site that is not active, and at a broker's limit of connections or open files`;
       throw new ConnectionError(message, error);
     }
     if (!(error instanceof MalformedMessage)) throw error;

@@ -1,5 +1,7 @@
-/** Cluster links, with the state and lag of their topics. */
+/** The other site of a pair, and cluster links with the state and lag of their topics. */
+import type { Admin } from '@odradek/client';
 import { describeLinks, summaryOfLink, troublesOfLink } from '@odradek/operations/links';
+import { readinessOf } from '@odradek/operations/sites';
 import { query } from './operation.ts';
 import { pageOf, paging } from './paging.ts';
 
@@ -15,6 +17,7 @@ export const linkOperations = {
       })),
     );
     return {
+      site: await siteOf(admin, signal),
       troubles: links.flatMap((link) =>
         troublesOfLink(link).map((trouble) => ({ link: link.name, ...trouble })),
       ),
@@ -22,3 +25,10 @@ export const linkOperations = {
     };
   }),
 };
+
+async function siteOf(admin: Admin, signal: AbortSignal) {
+  if ((await admin.site.status({ signal })).role === 'unpaired') return undefined;
+  const site = await admin.site.describe({ signal });
+  const { role, pointAgeMs, otherServers } = site;
+  return { role, pointAgeMs, otherServers, findings: await readinessOf(admin, site, signal) };
+}

@@ -75,7 +75,7 @@ function withPoint(
     if (hasGap && isCopied) return { entries: [], isComplete: false };
     entries.push(...pointRecordsOf(state, topic.name, partitions));
   }
-  const point = { takenMs, finalOffset: isFinal ? metadataOffset : undefined };
+  const point = { takenMs, ageMs, finalOffset: isFinal ? metadataOffset : undefined };
   return {
     entries: isCopied ? [...entries, siteRecordOf({ ...site, point })] : entries,
     isComplete: true,

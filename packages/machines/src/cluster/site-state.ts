@@ -19,8 +19,10 @@ const SITE_ENTRY = 'site';
 const PARTITIONS_PER_RECORD = 500;
 
 export interface RecoveryPoint {
-  /** By this site's clock, and rather too early. */
+  /** By the clock of this site's controller. */
   readonly takenMs: number;
+  /** How old it was when it was stored. */
+  readonly ageMs: number;
   /** The offset of the other site's metadata, if that site had stopped taking writes. */
   readonly finalOffset?: number | undefined;
 }

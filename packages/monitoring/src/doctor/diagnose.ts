@@ -15,6 +15,7 @@ import { describePatient, outcomeOf, type PatientOptions } from './patient.ts';
 import { checkRoom } from './room-check.ts';
 import { checkInternalTopics, checkRegistry, type Registry } from './service-checks.ts';
 import { checkSickness, withoutSick } from './sickness-check.ts';
+import { withSiteCheck } from './site-check.ts';
 import { checkTables, withoutTables } from './table-check.ts';
 import { checkThrottles } from './throttle-check.ts';
 import { checkTier } from './tier-check.ts';
@@ -74,7 +75,7 @@ export async function examine(
   patient: Patient,
   { watchMs = 0, watch = new GroupWatch({ watchMs }), registry, views }: DiagnoseOptions = {},
 ): Promise<{ readonly diagnosis: Diagnosis; readonly symptoms: Symptoms }> {
-  const checks = startChecks(patient, watch, { registry, views });
+  const checks = withSiteCheck(patient, startChecks(patient, watch, { registry, views }));
   const outcomes = await Promise.all(Object.values(checks).map((each) => outcomeOf(patient, each)));
   const symptoms: Symptoms = {};
   const checked: string[] = [];

@@ -30,6 +30,7 @@ const causes: readonly Problem[] = [
   'RemoteStorageFails',
   'RemoteRecordsUnreadable',
   'RestoreUnfinished',
+  'SiteWaits',
   'TransactionHangs',
   'ThrottleLeftOver',
   'TransactionOpen',

@@ -40,7 +40,7 @@ export async function differencesOf(
   standby: Admin,
   active: Admin | undefined,
   aclCount: number,
-  signal: AbortSignal,
+  signal: AbortSignal | undefined,
 ): Promise<SiteFinding[]> {
   const own = await settingsOf(standby, signal);
   const theirs = active && (await settingsOf(active, signal));
@@ -83,7 +83,7 @@ export async function differencesOf(
   ];
 }
 
-async function settingsOf(admin: Admin, signal: AbortSignal): Promise<Settings> {
+async function settingsOf(admin: Admin, signal: AbortSignal | undefined): Promise<Settings> {
   const { brokers } = await admin.describeCluster({ signal });
   const keys = [...OF_RIGHTS, ...OF_RECORDS, ...SERVICES];
   const described = await admin.describeConfigs(

@@ -55,7 +55,17 @@ export async function drillOf(
 }
 
 /** What one site can tell by itself, in any role. */
-export async function findingsOfSite(
+export async function readinessOf(
+  admin: Admin,
+  site: SiteDescription,
+  signal: AbortSignal | undefined,
+): Promise<SiteFinding[]> {
+  const differences =
+    site.role === 'standby' ? await differencesOf(admin, undefined, site.aclCount, signal) : [];
+  return [...(await findingsOfSite(admin, site, signal)), ...differences];
+}
+
+async function findingsOfSite(
   admin: Admin,
   site: SiteDescription,
   signal: AbortSignal | undefined,

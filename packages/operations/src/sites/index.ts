@@ -1,6 +1,6 @@
 /** `@odradek/operations/sites`: a pair of sites, from its pairing to a failover, a switchover and back. */
 export { describeSite, type SiteContext } from './context.ts';
-export { type Drill, drillSites, findingsOfSite, POINT_AGE_MS_MAX } from './drill.ts';
+export { type Drill, drillSites, POINT_AGE_MS_MAX, readinessOf } from './drill.ts';
 export type { Loss } from './losses.ts';
 export {
   goOnAlone,

@@ -23,6 +23,8 @@ import { checkResults, definitionsOf, type Window } from './results.ts';
 import { Services } from './services.ts';
 
 const STEP_MS_MAX = 150_000;
+/** A point seems younger than it is by the time that its request waits for the controller. */
+const STORING_MS_MAX = 1000;
 const settings = {
   'producer.id.from.clock': 'false',
   'offsets.topic.num.partitions': '2',
@@ -138,7 +140,7 @@ class SitePairs implements RunningWorkload {
       failOverSite(this.#interrupted(context)),
     );
     // Clients that reach east stay there, until it learns that it was replaced.
-    this.#windows.push({ fromMs, untilMs: Infinity });
+    this.#windows.push({ fromMs: fromMs - STORING_MS_MAX, untilMs: Infinity });
     probes.reached('site failed over');
   }
 

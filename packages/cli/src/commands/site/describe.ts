@@ -1,5 +1,5 @@
 /** Shows the role of one site. */
-import { describeSite, findingsOfSite } from '@odradek/operations/sites';
+import { describeSite, readinessOf } from '@odradek/operations/sites';
 import { some } from '@odradek/world/text';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
@@ -13,7 +13,7 @@ export const siteDescribe = command({
     withClient(options, async (client) => {
       const admin = client.admin();
       const site = await describeSite({ admin, signal: context.signal });
-      const findings = await findingsOfSite(admin, site, context.signal);
+      const findings = await readinessOf(admin, site, context.signal);
       const hasProblems = findings.some(({ severity }) => severity !== 'remark');
       if (options.json === true) {
         context.print(JSON.stringify({ ...site, findings }, null, 2));

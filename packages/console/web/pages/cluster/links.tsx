@@ -19,8 +19,21 @@ export function Links() {
     <>
       <Filter label="Filter topics" />
       <Loaded answer={useQuery('links', paging())}>
-        {({ troubles, topics }) => (
+        {({ site, troubles, topics }) => (
           <>
+            {site && (
+              <p class="notice">
+                This site has the role <strong>{site.role}</strong>, and is paired with {site.otherServers}.{' '}
+                {site.pointAgeMs === undefined
+                  ? 'There is no recovery point.'
+                  : `A failover would lose the last ${duration(site.pointAgeMs)}.`}
+              </p>
+            )}
+            {site?.findings.map(({ code, message, advice }) => (
+              <p class="notice warning">
+                Site: {message}. {advice} <code>{code}</code>
+              </p>
+            ))}
             {troubles.map(({ link, code, message, advice }) => (
               <p class="notice warning">
                 Link {link}: {message}. {advice} <code>{code}</code>
