@@ -65,6 +65,8 @@ export interface ControlledCluster {
   readonly decidedState: Immutable<ClusterState>;
   /** The offset of the next entry. */
   readonly endOffset: number;
+  /** The offset after the last committed entry. */
+  readonly appliedOffset?: number;
   readonly isActiveController: boolean;
   readonly isAvoided?: (brokerId: number) => boolean;
   onController(listener: () => void): () => void;

@@ -33,6 +33,7 @@ const NEWS_MS = 1000;
 const LAPSE_MS = 20_000;
 /** A sick controller first moves its leaders and tells the brokers, which is faster than an election. */
 const RESIGN_AFTER_MS = 1500;
+const RESIGN_AFTER_MS_MAX = 6000;
 
 /** Lives as long as this node is the active controller. */
 export class HealthWatch {
@@ -162,6 +163,9 @@ export class HealthWatch {
       ?.symptoms.some(({ cause }) => cause === 'no-descriptors');
     const isSick = own?.isAvoided === true && holdsBackReplication(own.cause) && canVote;
     this.#sickSinceMs = isSick ? (this.#sickSinceMs ?? nowMs) : undefined;
-    if (nowMs - (this.#sickSinceMs ?? nowMs) >= RESIGN_AFTER_MS) this.#metadata.resign?.();
+    // With a longer log than the others, it would be elected again.
+    const { endOffset, appliedOffset = endOffset } = this.#metadata;
+    const dueMs = appliedOffset < endOffset ? RESIGN_AFTER_MS_MAX : RESIGN_AFTER_MS;
+    if (nowMs - (this.#sickSinceMs ?? nowMs) >= dueMs) this.#metadata.resign?.();
   }
 }

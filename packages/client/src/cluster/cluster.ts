@@ -74,8 +74,9 @@ export class Cluster {
     this.silentBrokers = new SilentBrokers(world, {
       pool: this.pool,
       topology: this.metadata.topology,
-      refreshFrom: (nodeId) =>
-        this.metadata.refreshThrough((request) => this.node(nodeId, wire.metadata, request)),
+      bootstrap: settings.metadataRecoveryStrategy === 'none' ? [] : settings.bootstrap,
+      refreshFrom: (address) =>
+        this.metadata.refreshThrough((request) => this.at(address, wire.metadata, request)),
     });
   }
 

@@ -31,7 +31,9 @@ interface Watched {
 interface SilentBrokersParts {
   readonly pool: Pool;
   readonly topology: Topology;
-  refreshFrom(nodeId: number): Promise<void>;
+  /** Empty if the client must not bootstrap again. */
+  readonly bootstrap: readonly Address[];
+  refreshFrom(address: Address): Promise<void>;
 }
 
 const OVERDUE_MS = 1000;
@@ -42,7 +44,7 @@ export class SilentBrokers {
   readonly #parts: SilentBrokersParts;
   readonly #watched = new Set<Watched>();
   /** Brokers with an open request for metadata; they may be silent too. */
-  readonly #asked = new Set<number>();
+  readonly #asked = new Set<string>();
   #timer: Timer | undefined;
   #isClosed = false;
 
@@ -81,18 +83,25 @@ export class SilentBrokers {
     return [...this.#watched].filter(({ overdueMs }) => overdueMs <= nowMs);
   }
 
+  /** The known brokers may be all that a sick controller has left, or those of a site that is lost. */
   #askAnother(): void {
-    const silent = new Set(this.#overdue().map(({ expectation }) => expectation.nodeId));
-    if (silent.size === 0) return;
-    const ids = [...this.#parts.topology.brokers.keys()];
-    const others = ids.filter((id) => !silent.has(id) && !this.#asked.has(id));
+    const { topology, bootstrap } = this.#parts;
+    const overdue = this.#overdue();
+    if (overdue.length === 0) return;
+    const silent = overdue.flatMap(
+      ({ address, expectation }) => address ?? topology.brokers.get(expectation.nodeId) ?? [],
+    );
+    const busy = new Set([...silent.map(textOf), ...this.#asked]);
+    const isFree = (address: Address): boolean => !busy.has(textOf(address));
+    const known = [...topology.brokers.values()].filter(isFree);
+    const others = known.length > 0 ? known : bootstrap.filter(isFree);
     const { random, report } = this.#world;
     const other = others.length > 0 ? others[random.integer(others.length)] : undefined;
     if (other === undefined) return;
-    this.#asked.add(other);
+    this.#asked.add(textOf(other));
     this.#parts
       .refreshFrom(other)
-      .finally(() => this.#asked.delete(other))
+      .finally(() => this.#asked.delete(textOf(other)))
       .then(
         () => this.#leaveReplaced(),
         (error: unknown) => report.debug('cannot refresh metadata', { error: String(error) }),
@@ -104,12 +113,19 @@ export class SilentBrokers {
     for (const { expectation, address } of this.#overdue()) {
       const { nodeId, lane, isReplaced, wake } = expectation;
       wake?.();
-      const isFenced = !topology.brokers.has(nodeId);
-      if (address === undefined || !(isReplaced?.() ?? isFenced)) continue;
+      const broker = topology.brokers.get(nodeId);
+      if (address === undefined) continue;
+      const hasMoved = broker !== undefined && textOf(broker) !== textOf(address);
+      const isFenced = broker === undefined || hasMoved;
+      if (!hasMoved && !(isReplaced?.() ?? isFenced)) continue;
       const error = new ConnectionError(`broker ${nodeId} does not respond, and was replaced`);
       // Requests for metadata and to coordinators may wait for a fenced broker as well.
       if (isFenced) pool.destroyTo(address, error);
       else pool.find(address, lane)?.destroy(error);
     }
   }
+}
+
+function textOf({ host, port }: Address): string {
+  return `${host}:${port}`;
 }
