@@ -14,8 +14,6 @@ import type { Metadata } from '../metadata/metadata.ts';
 
 /** For so long, a broker that starts sends clients away if its question to the other site has no outcome. */
 const FIRST_ANSWER_MS_MAX = 5000;
-const CLOCK_SKEW_MS_MAX = 10_000;
-
 const explanations: Readonly<Record<SiteRole, string>> = {
   unpaired: 'this cluster is not paired',
   active: 'this broker is asking the other site whether that has taken over',
@@ -77,9 +75,8 @@ export class SiteStanding {
     const ageMs = this.#pointMs === undefined ? undefined : Math.ceil(this.#nowMs - this.#pointMs);
     if (site.role !== 'standby') return ageMs;
     if (site.point === undefined) return undefined;
-    // The clocks of nodes differ, but only they can tell the age of a record that this node has read late.
-    const byClockMs = Math.max(0, Math.ceil(this.#world.clock.nowMs() - site.point.takenMs));
-    return ageMs === undefined || byClockMs > ageMs + CLOCK_SKEW_MS_MAX ? byClockMs : ageMs;
+    // The clocks of nodes may differ, and this node may have read the record late, so the higher age counts.
+    return Math.max(ageMs ?? 0, Math.ceil(this.#world.clock.nowMs() - site.point.takenMs));
   }
 
   /** On the active controller: an earlier one may have given a lease until this one began. */

@@ -16,7 +16,7 @@ export const PARTITIONS = [0, 1];
 
 export interface Event {
   readonly id: number;
-  acknowledgedMs?: number;
+  acknowledged?: { readonly partition: number; readonly offset: number; readonly atMs: number };
 }
 
 interface Input {
@@ -106,13 +106,13 @@ export class Applications {
         const event: Event = { id: this.events.length };
         const key = this.#random.integer(KEY_COUNT);
         this.events.push(event);
-        await producer.send({
+        const { partition, offset } = await producer.send({
           topic: EVENTS,
           partition: key % 2,
           key: `key-${key}`,
           value: String(event.id),
         });
-        event.acknowledgedMs = this.#cluster.simulation.scheduler.nowMs;
+        event.acknowledged = { partition, offset, atMs: this.#cluster.simulation.scheduler.nowMs };
       };
       await Promise.all(Array.from({ length: 1 + this.#random.integer(4) }, sendOne));
       await clock.sleep(this.#random.integer(this.#pauseMsMax));

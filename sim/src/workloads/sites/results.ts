@@ -3,9 +3,9 @@ import { type Admin, type Client, ClientError } from '@odradek/client/any-world'
 import { Violation } from '../../checkers/violation.ts';
 import { type Applications, COUNTS, EVENTS } from './applications.ts';
 
-/** When acknowledged records may have been lost. */
+/** Events may be lost from the end of a recovery point on, if they were acknowledged until that time. */
 export interface Window {
-  readonly fromMs: number;
+  readonly endOffsets: readonly number[];
   readonly untilMs: number;
 }
 
@@ -30,12 +30,14 @@ export async function checkResults(
   const ids = new Set(survivors.map(({ value }) => Number(value)));
   if (ids.size < survivors.length)
     throw new Violation('no record is doubled', survivors.map(({ value }) => value).join());
-  const lost = events.filter(
-    ({ id, acknowledgedMs }) => acknowledgedMs !== undefined && !ids.has(id),
+  const lost = events.flatMap(({ id, acknowledged }) =>
+    acknowledged === undefined || ids.has(id) ? [] : { id, ...acknowledged },
   );
   const early = lost.find(
-    ({ acknowledgedMs: ms = 0 }) =>
-      !windows.some(({ fromMs, untilMs }) => ms >= fromMs && ms <= untilMs),
+    ({ partition, offset, atMs }) =>
+      !windows.some(
+        ({ endOffsets, untilMs }) => offset >= (endOffsets[partition] ?? 0) && atMs <= untilMs,
+      ),
   );
   if (early !== undefined)
     throw new Violation(

@@ -23,8 +23,6 @@ import { checkResults, definitionsOf, type Window } from './results.ts';
 import { Services } from './services.ts';
 
 const STEP_MS_MAX = 150_000;
-/** A point seems younger than it is by the time that its request waits for the controller. */
-const STORING_MS_MAX = 1000;
 const settings = {
   'producer.id.from.clock': 'false',
   'offsets.topic.num.partitions': '2',
@@ -126,21 +124,18 @@ class SitePairs implements RunningWorkload {
   }
 
   async #loseEast(): Promise<void> {
-    const { random, probes, cluster } = this.#context;
-    const { scheduler } = cluster.simulation;
+    const { random, probes } = this.#context;
     const isCutOff = random.chance(0.4);
     if (isCutOff) this.#east.cutOff();
     else if (random.chance(0.5)) await this.#east.separate(random.integer(2000));
     if (!isCutOff) this.#east.kill({ losesPower: random.chance(0.3) });
-    const fromMs = await this.#step('describing the standby', this.#west, async (context) => {
-      const askedMs = scheduler.nowMs;
-      return askedMs - ((await describeSite(context)).pointAgeMs ?? Infinity);
-    });
+    const { topics } = await this.#step('describing the standby', this.#west, describeSite);
     await this.#step('failing over', this.#west, (context) =>
       failOverSite(this.#interrupted(context)),
     );
     // Clients that reach east stay there, until it learns that it was replaced.
-    this.#windows.push({ fromMs: fromMs - STORING_MS_MAX, untilMs: Infinity });
+    const endOffsets = topics.find(({ name }) => name === EVENTS)?.endOffsets ?? [];
+    this.#windows.push({ endOffsets, untilMs: Infinity });
     probes.reached('site failed over');
   }
 
