@@ -77,6 +77,16 @@ export async function startReaders(warehouse: string): Promise<Readers> {
   };
 }
 
+/** For suites that need no other reader. */
+export async function startPyiceberg(): Promise<Reader> {
+  const here = (name: string): string => join(import.meta.dirname, name);
+  return new Reader([
+    needed(await pythonWith([here('requirements.txt')])),
+    here('reader.py'),
+    'pyiceberg',
+  ]);
+}
+
 /** Its process starts with the first request. */
 class Reader {
   readonly #command: readonly string[];

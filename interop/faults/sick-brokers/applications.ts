@@ -37,16 +37,16 @@ export async function applicationCommands(): Promise<Commands> {
   };
 }
 
-export class Application {
+export class Application<Name extends string = ClientName> {
   /** Also the name of its topic. */
-  readonly name: ClientName;
+  readonly name: Name;
   /** By value, in the order in which they were sent. */
   readonly journeys: Map<string, Journey> = new Map();
   readonly #folder: string;
   readonly #child: ChildProcess;
 
   constructor(
-    name: ClientName,
+    name: Name,
     [program, ...first]: Commands[ClientName],
     { bootstrap, group }: { readonly bootstrap: string; readonly group: string },
   ) {
@@ -82,6 +82,7 @@ export class Application {
     const journey = this.journeys.get(value);
     if (journey === undefined) return;
     if (event === 'acknowledged') journey.acknowledgedMs = Number(atMs);
+    if (event === 'read' && journey.readMs !== undefined) journey.readAgainMs = Number(atMs);
     if (event === 'read') journey.readMs ??= Number(atMs);
     if (event === 'failed') journey.failure = reason.join(' ');
   }

@@ -6,6 +6,7 @@ export interface Journey {
   readonly dueMs: number;
   acknowledgedMs?: number;
   readMs?: number;
+  readAgainMs?: number;
   failure?: string;
 }
 

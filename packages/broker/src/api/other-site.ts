@@ -6,6 +6,9 @@
 import * as wire from '@odradek/wire/definitions';
 import { SITE_CLIENT_ID, type SiteRole } from '@odradek/wire/sites';
 import { NODE_CLIENT_ID, OPERATOR_CLIENT_ID } from '../net/descriptor-reserve.ts';
+import type { Replica } from '../replicas/replica.ts';
+import type { RequestContext } from '../requests/request-context.ts';
+import type { BrokerParts } from './broker-parts.ts';
 
 const TOOLS: ReadonlySet<string> = new Set([OPERATOR_CLIENT_ID, 'odradek-console', SITE_CLIENT_ID]);
 
@@ -46,4 +49,21 @@ export function admissionOf(
   // A standby has no coordinators, and a tool would look for one until its timeout.
   const isInVain = role === 'standby' && apiKey === wire.findCoordinator.key;
   return writes.has(apiKey) || isInVain ? 'refused' : 'served';
+}
+
+/**
+ * In the last seconds before a switchover, consumers get no records. So they commit all that they have read, and
+ * read nothing twice if they join their groups again at the other site. Services still need their own topics to stop.
+ */
+export function isHeldForSwitchover(
+  { site, config }: BrokerParts,
+  { topic }: Replica,
+  { apiKey, clientId }: RequestContext,
+): boolean {
+  if (!site.isDraining || admissionOf(apiKey, clientId ?? '', 'draining') !== 'closed')
+    return false;
+  return (
+    !topic.startsWith('_') &&
+    !config.get('internal.topic.roles').some((entry) => entry.startsWith(`${topic}:`))
+  );
 }

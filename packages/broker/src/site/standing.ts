@@ -27,6 +27,8 @@ const explanations: Readonly<Record<SiteRole, string>> = {
 export class SiteStanding {
   /** Read for each request. */
   sendsClientsAway = false;
+  /** Read for each partition of a fetch. */
+  isDraining = false;
   /** Why the last question to the other site has failed. */
   contactProblem: string | undefined;
   readonly #world: World;
@@ -156,6 +158,7 @@ export class SiteStanding {
     );
     if (point !== undefined && point.takenMs !== last?.takenMs)
       this.#pointMs = this.#nowMs - point.ageMs;
+    this.isDraining = role === 'draining';
     this.sendsClientsAway = !servesClients(role) || !this.#isAsked;
     if (role !== before.role)
       this.#world.report.warn('the role of this site has changed', { role, term });

@@ -1,4 +1,4 @@
-/** Connect, Streams and views across a link, as docs/operate/lose-a-site.md has it. */
+/** Connect, Streams and views across a link, as docs/operate/fail-over-a-link.md has it. */
 
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';

@@ -128,11 +128,14 @@ async function handOver(context: SiteContext, site: SiteDescription): Promise<vo
 
 /**
  * They commit their offsets when they stop, so sinks write nothing twice. One that is cut off from its brokers
- * goes on until its lease ends. Clients are still served meanwhile.
+ * goes on until its lease ends. Meanwhile consumers get no records, so they commit too.
  */
 async function untilServicesStopped(context: SiteContext): Promise<void> {
   const { admin, signal, world, onEvent } = context;
-  onEvent({ type: 'waiting', reason: 'the connectors and views of the other site stop' });
+  onEvent({
+    type: 'waiting',
+    reason: 'the connectors, views and consumers of the other site finish their work',
+  });
   await untilMetadataIsCurrent(context);
   await world.clock.sleep(LEASE_MS, signal);
   await patiently(quiet(context), deadlineIn(context, SERVICES_STOP_MS, ''), async () => {

@@ -3,7 +3,7 @@
 export const siteRoles = [
   'unpaired',
   'active',
-  /** A switchover has begun: the services stop, and clients are still served. */
+  /** A switchover has begun: the services stop, consumers commit, and producers are still served. */
   'draining',
   /** Clients are sent away, so that the standby can get all records. */
   'closed',

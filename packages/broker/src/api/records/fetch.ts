@@ -35,6 +35,7 @@ import { type RequestContext } from '../../requests/request-context.ts';
 import { type AccessTo } from '../access/access.ts';
 import { type BrokerParts } from '../broker-parts.ts';
 import { handler } from '../handler.ts';
+import { isHeldForSwitchover } from '../other-site.ts';
 import { FetchAnswers, type FetchItem } from './fetch-answers.ts';
 import { divergence, type Reader, roleRefusal } from './fetch-position.ts';
 import { findAnyReplica } from './find-replica.ts';
@@ -282,7 +283,8 @@ class Reading {
   #isThrottled(replica: Replica): boolean {
     const { leaderQuota } = this.#broker.replicas;
     const { followerId } = this.#reader;
-    if (followerId < 0 || !leaderQuota.isExceeded) return false;
+    if (followerId < 0) return isHeldForSwitchover(this.#broker, replica, this.#context);
+    if (!leaderQuota.isExceeded) return false;
     // A follower that compares its last batch may lack nothing, and must not be kept out of sync.
     if (this.#request.maxBytes === 1 && this.#request.maxWaitMs === 0) return false;
     if (!leaderQuota.isThrottled(replica.topic, replica.partition)) return false;

@@ -1,0 +1,135 @@
+/** Java's, librdkafka's, franz-go's and our clients run through a switchover, a failover and a switchover, with their defaults. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { Client } from '@odradek/client';
+import { eventually } from '@odradek/world/testing';
+import { ASSIGNMENTS } from '../../faults/checked-load.ts';
+import { Application, applicationCommands } from '../../faults/sick-brokers/applications.ts';
+import { latencyOf } from '../../faults/sick-brokers/service.ts';
+import { needed } from '../../harness/programs/servers.ts';
+import { goProgram } from '../../harness/programs/toolchains.ts';
+import type { Score } from '../../harness/suite.ts';
+import { type Site, startPair, takeOver, WAIT } from './pair.ts';
+
+type AnyApplication = Application<string>;
+
+export async function followWithClients(score: Score): Promise<void> {
+  const franzGo = needed(
+    await goProgram(join(import.meta.dirname, '../../peers/franz-go'), './application'),
+  );
+  const commands = Object.entries({
+    ...(await applicationCommands()),
+    'franz-go': [franzGo] as const,
+  });
+  await using stack = new AsyncDisposableStack();
+  const { east, west, bootstrap } = await startPair(stack);
+  const client = stack.use(new Client({ bootstrapServers: bootstrap, logLevel: 'error' }));
+  await client
+    .admin()
+    .createTopics(commands.map(([name]) => ({ name, partitions: ASSIGNMENTS.length })));
+  const applications = commands.map(([name, command]) =>
+    stack.use(new Application(name, command, { bootstrap, group: name })),
+  );
+  await Promise.all(applications.map(untilServed));
+
+  const move = async (
+    what: string,
+    site: Site,
+    how: 'fail-over' | 'switch-over',
+    before?: () => Promise<void>,
+  ) => {
+    const fromMs = Date.now();
+    await delay(1000);
+    await before?.();
+    await takeOver(site, how);
+    const checks = applications.map((application) =>
+      score.check(`${application.name} goes on after ${what}`, async () => {
+        const tookMs = await untilServed(application);
+        score.say(`${application.name} is served ${(tookMs / 1000).toFixed(1)} s after ${what}`);
+        await checkRecords(client, application, { fromMs, isPlanned: how === 'switch-over' });
+      }),
+    );
+    await Promise.all(checks);
+  };
+  await move('a switchover', west, 'switch-over');
+  await move('a failover', east, 'fail-over', async () => {
+    // So that west has records which east lacks, and which the consumers have read.
+    west.relay.cut();
+    await delay(2000);
+    await west.node.kill9();
+  });
+  west.relay.heal();
+  await west.node.start();
+  await move('a switchover to the site that was lost', west, 'switch-over');
+}
+
+/** Returns how long it took until each partition had a new record that was acknowledged and read. */
+async function untilServed(application: AnyApplication): Promise<number> {
+  const sinceMs = Date.now();
+  await eventually(() => {
+    application.assertRunning();
+    const isServed = application.partitions.every((all) =>
+      all.some((journey) => journey.dueMs > sinceMs && latencyOf(journey) < Infinity),
+    );
+    assert.ok(isServed, `${application.name} is not served`);
+  }, WAIT);
+  return Date.now() - sinceMs;
+}
+
+async function checkRecords(
+  client: Client,
+  { name, journeys }: AnyApplication,
+  { fromMs, isPlanned }: { readonly fromMs: number; readonly isPlanned: boolean },
+): Promise<void> {
+  const sent = [...journeys].filter(
+    ([, { dueMs, acknowledgedMs, failure }]) =>
+      dueMs >= fromMs && (acknowledgedMs ?? failure) !== undefined,
+  );
+  const stored = Map.groupBy(
+    await Array.fromAsync(client.replay({ topics: [name] }), ({ value }) => String(value)),
+    (value) => value,
+  );
+  const where = (
+    isWrong: (journey: (typeof sent)[number][1], count: number) => boolean,
+  ): string[] =>
+    sent.flatMap(([value, journey]) =>
+      isWrong(journey, stored.get(value)?.length ?? 0) ? `${value} ${journey.failure ?? ''}` : [],
+    );
+  assert.deepEqual(
+    where(({ failure }) => failure !== undefined),
+    [],
+    'these writes have failed',
+  );
+  // By default librdkafka's producer is not idempotent, so a retry may write a record again.
+  if (name !== 'librdkafka')
+    assert.deepEqual(
+      where((_, count) => count > 1),
+      [],
+      'these are stored twice',
+    );
+  await eventually(
+    () =>
+      assert.deepEqual(
+        where(({ readMs }, count) => count > 0 && readMs === undefined),
+        [],
+        'these were skipped',
+      ),
+    { ...WAIT, timeoutMs: 10_000 },
+  );
+  if (!isPlanned)
+    return assert.ok(
+      where((_, count) => count === 0).length > 0,
+      'the failover has lost nothing, so it proves little',
+    );
+  assert.deepEqual(
+    where((_, count) => count === 0),
+    [],
+    'these are lost',
+  );
+  assert.deepEqual(
+    where(({ readAgainMs }, count) => count === 1 && readAgainMs !== undefined),
+    [],
+    'these were read twice',
+  );
+}
