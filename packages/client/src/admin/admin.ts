@@ -34,6 +34,7 @@ import { type ReplicaPosition, readReplica } from './replica-batches.ts';
 import * as directories from './replica-directories.ts';
 import * as shares from './share-group-offsets.ts';
 import { SiteRequests } from './site.ts';
+import { Terms } from './terms.ts';
 import * as changes from './topic-changes.ts';
 import { describeTopicPartitions, type TopicDetails } from './topic-partitions.ts';
 import * as topics from './topics.ts';
@@ -266,6 +267,11 @@ export class Admin {
   /** The requests for a pair of sites. */
   get site(): SiteRequests {
     return new SiteRequests(this.#cluster);
+  }
+
+  /** What a takeover by another site has done to partitions. */
+  get terms(): Terms {
+    return new Terms(this.#cluster);
   }
 
   /** The requests for cluster links. */

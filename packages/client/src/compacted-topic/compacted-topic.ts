@@ -1,6 +1,8 @@
 /**
  * A compacted topic that every instance of a service reads from its beginning. State that changes only
  * through what is read here is the same in all instances. Writing is left to the service's producer.
+ *
+ * It reads within one term. After a takeover by another site, the service needs a new one, and new state.
  */
 
 import type { RecordView } from '@odradek/wire/records';
@@ -38,6 +40,8 @@ const AFTER_LOSS = 'If the topic was deleted or restored, restart every process 
 export class CompactedTopic {
   /** Called when records have been applied. */
   onChange: (() => void) | undefined;
+  /** Called when reading has ended because of a new term. */
+  onOutdated: (() => void) | undefined;
 
   readonly #layout: TopicLayout;
   readonly #parts: CompactedTopicParts;
@@ -49,6 +53,8 @@ export class CompactedTopic {
   /** Resolves after the current poll, with its error if waiting longer would not help. */
   #polled = Promise.withResolvers<unknown>();
   #isReplaying = false;
+  #term: number | undefined;
+  #isOutdated = false;
 
   constructor(
     client: Pick<Client, 'admin' | 'consumer'>,
@@ -66,6 +72,17 @@ export class CompactedTopic {
     });
   }
 
+  /** In which it was started. */
+  get term(): number {
+    return this.#term ?? 0;
+  }
+
+  /** Whether another site has taken over since, so that the topic may lack records that were applied. */
+  get isOutdated(): boolean {
+    this.#isOutdated ||= this.#admin.terms.known(this.#layout.name) > (this.#term ?? Infinity);
+    return this.#isOutdated;
+  }
+
   /** Creates or checks the topic. From then on, `apply` gets the records of each partition in order. */
   async start(apply: Apply): Promise<void> {
     const { name: topic } = this.#layout;
@@ -75,6 +92,7 @@ export class CompactedTopic {
     const partitions = Array.from({ length }, (_, partition) => ({ topic, partition }));
     this.#partitions = partitions.map((each) => ({ ...each, offset: 0 }));
     await this.#consumer.assign(partitions, { signal: this.#parts.signal });
+    this.#term = this.#admin.terms.known(topic);
     void this.#read(apply);
   }
 
@@ -85,7 +103,7 @@ export class CompactedTopic {
 
   /**
    * Resolves when all that was written before the call is applied. Rejects with `TimeoutError`, or
-   * with `ClientError` if the topic is shorter than what was read from it.
+   * with `ClientError` if the topic is shorter than what was read from it, or `isOutdated`.
    */
   async readToEnd(timeoutMs: number): Promise<void> {
     const { clock, signal } = this.#parts;
@@ -94,6 +112,7 @@ export class CompactedTopic {
     const read = this.#partitions.map((each) => ({ ...each, timestamp: SpecialTime.latest }));
     // The end includes open transactions, since committed records may lie behind them.
     const ends = await this.#admin.listOffsets(read, { signal });
+    this.#throwIfOutdated();
     for (const { topic, partition, offset } of ends) {
       const position = read[partition]?.offset ?? 0;
       if (offset < position)
@@ -110,6 +129,7 @@ export class CompactedTopic {
     const dueMs = clock.monotonicMs() + timeoutMs;
     while (ends.some((end) => (this.#partitions[end.partition]?.offset ?? 0) < end.offset)) {
       signal.throwIfAborted();
+      this.#throwIfOutdated();
       if (clock.monotonicMs() > dueMs)
         throw new TimeoutError(`cannot read ${this.#layout.name} to its end in time`);
       const failure = await this.#polled.promise;
@@ -119,24 +139,35 @@ export class CompactedTopic {
 
   async #read(apply: Apply): Promise<void> {
     const { clock, report, signal, contents } = this.#parts;
-    while (!signal.aborted) {
+    while (!signal.aborted && !this.isOutdated) {
       try {
         await this.#poll(apply);
         this.#endPoll(undefined);
       } catch (error) {
-        if (signal.aborted) break;
+        if (signal.aborted || this.isOutdated) break;
         report.warn(`cannot read ${contents}`, { topic: this.#layout.name, error: String(error) });
         this.#endPoll(error instanceof ClientError && error.isRetriable ? undefined : error);
         await clock.sleep(IDLE_POLL_MS, signal).catch(() => undefined);
       }
     }
     this.#endPoll(undefined);
+    if (signal.aborted) return;
+    this.onOutdated?.();
+    await this.#consumer.close().catch(() => undefined);
+  }
+
+  #throwIfOutdated(): void {
+    if (this.isOutdated)
+      throw new ClientError(`another site has taken over, so ${this.#layout.name} is read again`, {
+        isRetriable: true,
+      });
   }
 
   async #poll(apply: Apply): Promise<void> {
     const { report, signal, contents } = this.#parts;
     const timeoutMs = this.#catchUp.isRunning ? BUSY_POLL_MS : IDLE_POLL_MS;
     const blocks = await this.#consumer.poll({ timeoutMs, signal });
+    if (this.isOutdated) return;
     for (const block of blocks) {
       for (const record of block) {
         try {

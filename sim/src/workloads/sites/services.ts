@@ -30,11 +30,8 @@ export class Services {
   async #run({ simulation, bootstrapServers }: Cluster, name: string): Promise<void> {
     const world = simulation.machine(name).boot();
     await using client = new Client(world, { bootstrapServers });
-    const watch = new SiteWatch(client.admin(), {
-      clock: world.clock,
-      signal: this.#stopping.signal,
-    });
-    await watch.whileActive(async (signal) => {
+    using watch = new SiteWatch(client.admin(), world.clock);
+    await watch.whileActive(this.#stopping.signal, async ({ signal }) => {
       const { term } = watch;
       while (!signal.aborted) {
         if (term < this.#latestTerm)
