@@ -12,9 +12,10 @@ import type { Properties } from '../plugin/settings.ts';
 import { connectorRoutes } from '../rest/connector-routes.ts';
 import { workerRoutes } from '../rest/worker-routes.ts';
 import { untilAborted } from '../waiting.ts';
-import { type Api, assemble } from '../worker/assemble.ts';
+import type { Api } from '../worker/assemble.ts';
 import type { ConnectorStatus } from '../worker/connectors.ts';
 import { Loggers } from '../worker/loggers.ts';
+import { Runs } from '../worker/runs.ts';
 
 export { Variables } from '../config/variables.ts';
 export { createInternalTopics, type InternalTopicEvent } from '../storage/internal-topics.ts';
@@ -53,6 +54,7 @@ export interface RunningWorker extends HttpService, AsyncDisposable {
 
 /**
  * Resolves when the worker is ready. With `group.id` it is distributed, and otherwise standalone.
+ * In a pair of sites, it also resolves if its site is not active. `put` and `delete` then wait until it is.
  *
  * ```ts
  * await using worker = await startWorker({ properties: { 'bootstrap.servers': 'localhost:9092' }, plugins });
@@ -74,43 +76,28 @@ export async function startWorker(options: WorkerOptions = {}): Promise<RunningW
     });
 
   await using stack = new AsyncDisposableStack();
-  let router: Router<Api> | undefined;
+  let runs: Runs | undefined;
+  const routers = new WeakMap<Api, Router<Api>>();
   const handle: HttpService['handle'] = async (request, response) => {
+    const router = runs?.api && routers.get(runs.api);
     if (router !== undefined) return router.handle(request, response);
-    const starting = {
-      error_code: 503,
-      status: 'starting',
-      message: 'Worker is still starting up.',
-    };
-    response.writeHead(503, { 'content-type': 'application/json' }).end(JSON.stringify(starting));
+    const body = JSON.stringify(unavailable(runs?.hindrance));
+    response.writeHead(503, { 'content-type': 'application/json' }).end(body);
   };
   const listener = await listen(setup.config, options, report, handle);
   stack.defer(() => listener?.close());
-  const starting = assemble(
-    {
-      ...setup,
-      ...advertised(setup.config, listener?.port),
-      loggers,
-      report,
-      tls,
-      askWorker,
-      onPermanentFailure,
-    },
-    stack,
-  );
-  await Promise.race([starting, ...(options.signal ? [untilAborted(options.signal)] : [])]);
+  const place = advertised(setup.config, listener?.port);
+  const given = { ...setup, ...place, loggers, report, tls, askWorker, onPermanentFailure };
+  const onRunning = (api: Api): void => {
+    const routes = [...workerRoutes, ...connectorRoutes];
+    routers.set(api, new Router({ routes, service: api, report, access: options.access }));
+    const announce = () => options.onConnectors?.([...api.configs.connectors.keys()]);
+    api.configs.events.on('change', announce);
+    announce();
+  };
+  const own = (runs = stack.use(new Runs(given, onRunning)));
+  await Promise.race([own.start(), ...(options.signal ? [untilAborted(options.signal)] : [])]);
   options.signal?.throwIfAborted();
-  const api = await starting;
-  const { configs, connectors, leader } = api;
-  router = new Router({
-    routes: [...workerRoutes, ...connectorRoutes],
-    service: api,
-    report,
-    access: options.access,
-  });
-  const announce = () => options.onConnectors?.([...configs.connectors.keys()]);
-  configs.events.on('change', announce);
-  announce();
 
   const running = stack.move();
   let stopped: Promise<void> | undefined;
@@ -118,13 +105,24 @@ export async function startWorker(options: WorkerOptions = {}): Promise<RunningW
   return {
     url: listener?.url ?? '',
     handle,
-    put: (name, config) =>
-      leader.orAsk(connectors.put(name, config), `PUT ${connectorPath(name)}/config`, config),
-    delete: (name) => leader.orAsk(connectors.delete(name), `DELETE ${connectorPath(name)}`),
-    status: (name) => connectors.status(name),
+    async put(name, config) {
+      const { leader, connectors } = await own.untilRunning();
+      await leader.orAsk(connectors.put(name, config), `PUT ${connectorPath(name)}/config`, config);
+    },
+    async delete(name) {
+      const { leader, connectors } = await own.untilRunning();
+      await leader.orAsk(connectors.delete(name), `DELETE ${connectorPath(name)}`);
+    },
+    status: (name) => own.api?.connectors.status(name),
     stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+function unavailable(hindrance: string | undefined) {
+  return hindrance === undefined
+    ? { error_code: 503, status: 'starting', message: 'Worker is still starting up.' }
+    : { error_code: 503, status: 'unhealthy', message: `The worker waits, because ${hindrance}.` };
 }
 
 async function listen(

@@ -32,6 +32,8 @@ export interface BlockSinkTask<Config> extends ConnectorContext<Config> {
   topics(): Promise<readonly string[]>;
   /** Rejects unless the worker is still in its group. Call it before fencing an earlier task. */
   confirmOwnership(): Promise<void>;
+  /** Throws if the other site of a pair may have taken over. Call it just before a write becomes visible. */
+  demandLease(): void;
   /** For records that were read. Skips the bad ones if errors are tolerated, and rejects otherwise. */
   onRead(partition: TopicPartition, count: number, bad: readonly BadRecord[]): Promise<void>;
   /** Call it before offsets are stored, so that no problem about their records can be forgotten. */

@@ -99,7 +99,10 @@ export interface SourceTask<Config> extends ConnectorContext<Config> {
   advance(partition: Position, offset: Position): void;
   /** Stores the offsets so far, without waiting for the next commit. Only on a worker. */
   storeOffsets?(): Promise<void>;
-  /** Called when a record is in its topic, with its offset there; or without one, if it was dropped. */
+  /**
+   * Called when a record is in its topic, with its offset there; or without one, if it was dropped.
+   * In a pair of sites, this and `onCommitted` wait until the standby has the record too.
+   */
   onWritten(listener: (record: SourceRecord, offset: number | undefined) => void): void;
   /**
    * Called when a record cannot be converted or is too large. If the listener returns true, the source

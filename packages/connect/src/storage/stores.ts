@@ -1,5 +1,6 @@
 /** Opens the three stores of a worker. */
 import type { TopicLayout } from '@odradek/client/compacted-topic';
+import type { Setup } from '../config/setup.ts';
 import type { WorkerConfig } from '../config/worker-settings.ts';
 import { ConfigStore } from './config-store.ts';
 import { LocalLog, type Log } from './log.ts';
@@ -18,12 +19,18 @@ export type Kind = keyof typeof suffixes;
 
 /** They follow their topics until the signal is aborted. */
 export async function openStores(parts: LogParts, signal: AbortSignal): Promise<Stores> {
-  const { config, time } = parts;
-  const logOf = (kind: Kind): Log => {
-    if (config['group.id'] === null)
-      return new LocalLog(kind === 'offset' ? config['offset.storage.file.filename'] : null);
-    return new TopicLog(parts, topicOf(config, kind), signal);
-  };
+  const logOf = (kind: Kind): Log => new TopicLog(parts, topicOf(parts.config, kind), signal);
+  return (await openLocalStores(parts)) ?? startStores(parts, logOf);
+}
+
+/** Undefined unless the worker is standalone. */
+export async function openLocalStores(setup: Setup): Promise<Stores | undefined> {
+  const { 'group.id': groupId, 'offset.storage.file.filename': file } = setup.config;
+  if (groupId !== null) return undefined;
+  return startStores(setup, (kind) => new LocalLog(kind === 'offset' ? file : null));
+}
+
+async function startStores({ time }: Setup, logOf: (kind: Kind) => Log): Promise<Stores> {
   const stores = {
     configs: new ConfigStore(logOf('config')),
     offsets: new OffsetStore(logOf('offset')),

@@ -4,6 +4,7 @@ import type { BlockSinkConnector } from '../plugin/block-sink.ts';
 import { parseConfig } from '../plugin/settings.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { Pipeline } from './pipeline.ts';
+import { demandLease } from './site-lease.ts';
 import { Incoming } from './stages.ts';
 import type { TaskParts } from './task.ts';
 
@@ -28,6 +29,7 @@ export async function runBlockSink(
     client,
     consumerOptions,
     confirmOwnership: parts.confirmOwnership,
+    demandLease: () => demandLease(parts.tenure),
     async topics() {
       const pattern = config['topics.regex'];
       if (pattern === null) return config.topics;

@@ -4,6 +4,7 @@ import { RetriableError } from '../data/errors.ts';
 import { FIRST_RETRY_MS } from './pipeline.ts';
 import { lateWrite, retrying } from './problem-kinds.ts';
 import type { Activity, SessionWatch } from './session-watch.ts';
+import { leaseFault } from './site-lease.ts';
 import type { TaskParts } from './task.ts';
 
 interface CallParts extends TaskParts {
@@ -53,7 +54,8 @@ export class SinkCalls {
 
   /** Returns whether the task may go on. */
   checkSession(): boolean {
-    const cause = this.#parts.session.check(this.#activity);
+    const { session, tenure } = this.#parts;
+    const cause = session.check(this.#activity) ?? leaseFault(tenure, this.#activity);
     if (cause !== undefined) this.dropRecords(cause);
     return cause === undefined;
   }

@@ -17,10 +17,12 @@ import { Positions } from '../plugin/positions.ts';
 import { parseConfig } from '../plugin/settings.ts';
 import type { SourceOffsets } from '../storage/source-offsets.ts';
 import { Serial, untilAborted } from '../waiting.ts';
+import { Confirmations } from './confirmations.ts';
 import { KeyPartitions } from './key-partitions.ts';
 import { Pipeline } from './pipeline.ts';
 import { topicMissing } from './problem-kinds.ts';
 import { withKeyAdvice, withSizeAdvice } from './refusal-advice.ts';
+import { demandLease } from './site-lease.ts';
 import { Outgoing, type Stage, type StageName, sourceStages } from './stages.ts';
 import type { TaskParts } from './task.ts';
 import { createTopic, hasRecords } from './topic-creation.ts';
@@ -42,6 +44,8 @@ const rawConverters = Object.fromEntries(
   ['key', 'value', 'header'].map((part) => [`${part}.converter`, 'ByteArrayConverter']),
 );
 const TOPIC_NAME = /^(?!\.\.?$)[\w.-]{1,249}$/;
+/** About what a record or an offset takes in memory, besides its value. */
+const OVERHEAD_BYTES = 200;
 const reading = { kind: 'TASK_POLL', className: 'Source', setting: 'the source' };
 const producing = { kind: 'KAFKA_PRODUCE', className: 'Producer', setting: 'the producer' };
 
@@ -111,6 +115,8 @@ class SourceLoop {
   readonly #advanced = new Positions();
   /** Tell the source of its written records, when their transaction is committed. */
   readonly #announcements: ((outcome: Outcome) => void)[] = [];
+  /** Apart, so that many records do not push out the offsets. */
+  readonly #held: Readonly<Record<'records' | 'offsets', Confirmations>>;
   /** The batch that is in the pipeline. */
   #converting: readonly Outgoing[] = [];
   #acknowledged: Promise<void> | undefined;
@@ -128,6 +134,9 @@ class SourceLoop {
     this.#producer = producer;
     this.#admin = admin;
     this.#pipeline = new Pipeline(parts, stages, this.#skip);
+    const held = () =>
+      new Confirmations(parts.tenure, parts.setup.time.clock, (error) => this.#failed.abort(error));
+    this.#held = { records: held(), offsets: held() };
   }
 
   async run(connector: SourceConnector): Promise<void> {
@@ -145,6 +154,8 @@ class SourceLoop {
         signal,
         commitBatches,
       );
+    using _records = this.#held.records;
+    using _offsets = this.#held.offsets;
     this.#parts.onRunning();
     try {
       for await (const batch of this.#read(connector, signal, transaction)) {
@@ -273,12 +284,17 @@ class SourceLoop {
     this.#acknowledged = Promise.all([results, before])
       .then(([offsets]) => {
         if (this.#onWritten.length === 0 || this.#failed.signal.aborted) return;
-        const announce = (outcome: Outcome): void => {
+        const tell = (outcome: Outcome): void => {
           for (const listener of this.#onWritten)
             items.forEach(({ source }, index) =>
               listener(source, outcome === 'keep' ? offsets[index] : undefined),
             );
         };
+        const announce = (outcome: Outcome): void =>
+          this.#held.records.add(
+            () => tell(outcome),
+            () => bytesOf(items),
+          );
         if (this.#isInTransaction) this.#announcements.push(announce);
         else announce('keep');
       })
@@ -347,6 +363,7 @@ class SourceLoop {
       }
       if (reached.length > 0) {
         await problems.save();
+        demandLease(this.#parts.tenure);
         this.#begin();
         await offsets.write(reached, transactions && this.#producer);
         counters.commits++;
@@ -355,8 +372,12 @@ class SourceLoop {
       this.#isInTransaction = false;
       await offsets.committed(reached);
       for (const announce of this.#announcements.splice(0)) announce(outcome);
-      for (const listener of this.#onCommitted)
-        for (const { partition, offset } of reached) listener(partition, offset);
+      if (reached.length === 0 || this.#onCommitted.length === 0) return;
+      const tell = (): void => {
+        for (const listener of this.#onCommitted)
+          for (const { partition, offset } of reached) listener(partition, offset);
+      };
+      this.#held.offsets.add(tell, () => OVERHEAD_BYTES * reached.length);
     });
   }
 
@@ -380,4 +401,9 @@ class SourceLoop {
           .catch((error: unknown) => this.#failed.abort(error));
     });
   }
+}
+
+/** The value is there twice: as the source has made it, and converted. */
+function bytesOf(items: readonly Outgoing[]): number {
+  return items.reduce((sum, { value }) => sum + OVERHEAD_BYTES + 2 * (value?.length ?? 0), 0);
 }

@@ -1,4 +1,5 @@
 /** What a running task gets from its worker. */
+import type { Tenure } from '@odradek/client/compacted-topic';
 import type { Setup } from '../config/setup.ts';
 import type { Gauge } from '../plugin/block-sink.ts';
 import type { AnyContext } from '../plugin/configure.ts';
@@ -22,6 +23,7 @@ export class Counters {
 
 export interface TaskParts {
   readonly setup: Setup;
+  readonly tenure: Tenure;
   readonly context: AnyContext;
   readonly taskId: number;
   /** For what the worker notes about a connector's topics. */

@@ -34,7 +34,9 @@ export async function assembleIn(
     loggers: new Loggers(world.report, 'info'),
     report: world.report,
   };
-  return assemble({ ...setup, ...given }, stack);
+  const { signal } = new AbortController();
+  const unpaired = { signal, expired: signal, writableMs: () => Infinity, isAtStandby: () => true };
+  return assemble({ ...setup, ...given, tenure: unpaired }, stack);
 }
 
 export async function answerWorker({ leader }: Worker, line: string, body: unknown): Promise<void> {

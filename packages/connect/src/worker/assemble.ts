@@ -1,9 +1,10 @@
 /** Connects a worker to its cluster, and starts its jobs. */
 import { setMaxListeners } from 'node:events';
+import type { Tenure } from '@odradek/client/compacted-topic';
 import { closeSoon } from '../config/setup.ts';
 import { GroupMembership } from '../group/group-membership.ts';
 import { alone, type Membership } from '../group/membership.ts';
-import { openStores } from '../storage/stores.ts';
+import { openStores, type Stores } from '../storage/stores.ts';
 import { Connectors } from './connectors.ts';
 import { Jobs } from './jobs.ts';
 import { Leader } from './leader.ts';
@@ -15,17 +16,31 @@ export interface Api extends WorkerParts {
   readonly connectors: Connectors;
 }
 
+interface RunParts extends GivenParts {
+  readonly tenure: Tenure;
+  /** Those of a standalone worker, which outlive a run. */
+  readonly localStores?: Stores | undefined;
+}
+
 const KEY_CHECK_MS = 5000;
 
+export function clientIdOf({ properties, workerId }: GivenParts): string {
+  return properties['client.id'] ?? `connect-${workerId}`;
+}
+
 /** The stack stops the parts in reverse order: tasks commit before the worker leaves its group. */
-export async function assemble(given: GivenParts, stack: AsyncDisposableStack): Promise<Api> {
-  const { config, loggers, time } = given;
-  const client = given.clients.open(given.properties['client.id'] ?? `connect-${given.workerId}`);
+export async function assemble(given: RunParts, stack: AsyncDisposableStack): Promise<Api> {
+  const { config, loggers, time, tenure } = given;
+  const client = given.clients.open(clientIdOf(given));
   stack.defer(() => closeSoon(given, client));
+  // Otherwise it would store offsets at the other site, for records that a failover has lost.
+  const { expired } = tenure;
+  expired.addEventListener('abort', () => client.close({ signal: expired }).catch(() => undefined));
   const { signal } = stack.adopt(new AbortController(), (stopping) => stopping.abort());
   setMaxListeners(0, signal);
   const { clusterId } = await client.admin().describeCluster({ signal });
-  const stores = await openStores({ ...given, client }, signal);
+  const stores = given.localStores ?? (await openStores({ ...given, client }, signal));
+  stack.defer(() => void stores.configs.events.removeAllListeners());
   const connected = { ...given, ...stores, client, clusterId };
 
   const groupId = config['group.id'];

@@ -70,6 +70,7 @@ export async function runAttempt(attempt: Attempt): Promise<void> {
   };
   const parts = {
     setup: attempt,
+    tenure: attempt.tenure,
     workerOffsets: attempt.offsets,
     context,
     taskId,

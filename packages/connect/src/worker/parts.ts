@@ -1,5 +1,6 @@
 /** What a worker consists of, besides its jobs. */
 import type { Client } from '@odradek/client';
+import type { Tenure } from '@odradek/client/compacted-topic';
 import type { Report, TlsOptions } from '@odradek/world';
 import type { Setup } from '../config/setup.ts';
 import type { Membership } from '../group/membership.ts';
@@ -20,6 +21,7 @@ export interface GivenParts extends Setup {
 }
 
 export interface WorkerParts extends GivenParts, Stores {
+  readonly tenure: Tenure;
   readonly clusterId: string | null;
   readonly client: Client;
   readonly membership: Membership;
