@@ -58,7 +58,8 @@ export const renameChecks: Checks<SqlServer> = {
     await scene.worker.put('second', scene.config);
     if (server.kind === 'postgresql') {
       await scene.expect('r 1', 'r 2', 'r 2', 'd 1');
-      assert.doesNotMatch(scene.traceOf('second'), /had records already/);
+      // It cannot tell this from a failover, after which the topic lacks deletes that the slot has passed.
+      await eventually(() => assert.match(scene.traceOf('second'), /had records already/));
       return;
     }
     await eventually(() =>

@@ -6,7 +6,7 @@ import type { Batch, CaptureTask, ChangeLog } from './change-log.ts';
 import { HiddenColumns } from './hidden-columns.ts';
 import { reportLosses } from './losses.ts';
 import { snapshotNeeded } from './problems.ts';
-import { reportLostChanges, watchUsedTopics } from './remedies.ts';
+import { affectedTables, reportLostChanges, watchUsedTopics } from './remedies.ts';
 import { Scope } from './scope.ts';
 import { SetAsideTables } from './set-aside.ts';
 import { stream } from './streaming.ts';
@@ -60,12 +60,13 @@ async function* phases(
   const resumed = stored && (await unlessSilent(task, log.resume(stored)));
   const lost = resumed !== undefined && 'lost' in resumed ? resumed.lost : undefined;
   if (lost !== undefined) {
+    const tables = await unlessSilent(task, affectedTables(log));
     if (mode !== 'when_needed' && mode !== 'always') {
       throw new ConfigError(
-        `changes are missing, because ${lost}. Set snapshot.mode=when_needed to take a new snapshot; it will not report rows that were deleted in the meantime`,
+        `changes are missing, because ${lost}.${tables} Set snapshot.mode=when_needed to take a new snapshot; it will not report rows that were deleted in the meantime`,
       );
     }
-    reportLostChanges(task, lost);
+    reportLostChanges(task, lost, tables);
   }
   const usable = resumed !== undefined && 'from' in resumed ? resumed.from : undefined;
   const isDue =
@@ -73,7 +74,8 @@ async function* phases(
     lost !== undefined ||
     (!isComplete && (mode === 'initial' || mode === 'when_needed'));
   const start = isDue || usable === undefined ? await unlessSilent(task, log.begin()) : usable;
-  if (stored === undefined && log.followsEarlierReader !== true) watchUsedTopics(task);
+  // The topics may be copies, which lack the last deletes that an earlier reader of the slot has confirmed.
+  if (stored === undefined && (isDue || log.followsEarlierReader !== true)) watchUsedTopics(task);
   const isKnown = await unlessSilent(task, scope.load(stored ?? {}));
   const interrupted = usable !== undefined && !isComplete ? stored?.['snapshot_id'] : undefined;
   const id = String(interrupted ?? randomUUID());

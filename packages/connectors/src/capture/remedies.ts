@@ -1,6 +1,6 @@
 /** The one answer to each change of a table: a snapshot, and a problem for what no snapshot can mend. */
 import { isStruct } from '@odradek/connect';
-import type { CaptureTask } from './change-log.ts';
+import type { CaptureTask, ChangeLog } from './change-log.ts';
 import { isIncluded } from './filters.ts';
 import {
   keysRewritten,
@@ -38,6 +38,9 @@ interface Effect {
   /** Whether copies may have rows that the table has not: `all` are of another table. */
   readonly surplus?: 'some' | 'all';
 }
+
+/** The message of a problem has room for about so many. */
+const NAMED_MAX = 30;
 
 /** Returns the snapshot that mends the copies, if there is one. */
 export function remedyFor(
@@ -148,12 +151,23 @@ export function clearSurplus(task: Pick<CaptureTask, 'setProblem'>, table: strin
   task.setProblem(keysRewritten(table), undefined);
 }
 
+/** Names the tables that were captured before a gap in the log, as a sentence after a space. */
+export async function affectedTables({ states }: ChangeLog): Promise<string> {
+  await states.load();
+  const names = [...states].flatMap(([name, { presence }]) =>
+    presence === 'dropped' || presence === 'absent' ? [] : name,
+  );
+  if (names.length === 0) return '';
+  const rest = names.length > NAMED_MAX ? `, and ${names.length - NAMED_MAX} more` : '';
+  return ` The gap is in these tables: ${names.sort().slice(0, NAMED_MAX).join(', ')}${rest}.`;
+}
+
 /** For a gap in the log, which a new snapshot of all tables follows. */
-export function reportLostChanges(task: CaptureTask, cause: string): void {
+export function reportLostChanges(task: CaptureTask, cause: string, tables: string): void {
   const effect = isOutbox(task)
     ? 'Events that were deleted from the outbox in the gap are missing, and those still in it are sent again'
     : 'Rows that were deleted in the gap get no event, so copies may keep them';
-  task.setProblem(logGap(), `a new snapshot was started, because ${cause}. ${effect}`);
+  task.setProblem(logGap(), `a new snapshot was started, because ${cause}.${tables} ${effect}`);
 }
 
 /** For a connector without offsets, which may be an earlier one under a new name. */
@@ -164,7 +178,7 @@ export function watchUsedTopics(task: CaptureTask): void {
     if (!isStruct(value) || !('op' in value)) return;
     task.setProblem(
       usedTopic(topic),
-      `the connector began without offsets, and ${topic} had records already. If they are of this table, as after a connector was renamed or its offsets were deleted, the ${missed} in between are missing`,
+      `the connector began without offsets, and ${topic} had records already. If they are of this table, as after a failover, or after a connector was renamed or its offsets were deleted, the ${missed} in between may be missing`,
     );
   });
 }
