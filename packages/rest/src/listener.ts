@@ -30,7 +30,8 @@ export interface SocketServer {
 
 /** For a service that speaks HTTP elsewhere, such as in another process. */
 export interface SocketListenerOptions extends Omit<HttpListenerOptions, 'load'> {
-  loadServer(port: number): Promise<SocketServer>;
+  /** `signal` is aborted when that server is told to stop. */
+  loadServer(port: number, signal: AbortSignal): Promise<SocketServer>;
 }
 
 type Options = HttpListenerOptions | SocketListenerOptions;
@@ -46,6 +47,10 @@ export class HttpListener {
   readonly #listener: Server;
   readonly #sockets = new Set<Socket>();
   #server: Promise<SocketServer> | undefined;
+  #stopping = new AbortController();
+  /** Resolves when the services of earlier times have stopped. */
+  #unloaded: Promise<unknown> = Promise.resolve();
+  #refusal: (() => string) | undefined;
 
   /** Rejects if the address cannot be used. */
   static async open(options: Options): Promise<HttpListener> {
@@ -85,13 +90,42 @@ export class HttpListener {
     await (await this.#httpServer()).service?.();
   }
 
+  /** Stops the service, and responds with 503 and this message until `resume`. */
+  suspend(message: () => string): void {
+    if (this.#refusal === undefined) this.#replaceServer();
+    this.#refusal = message;
+  }
+
+  /** The next request loads the service again. */
+  resume(): void {
+    if (this.#refusal !== undefined) this.#replaceServer();
+    this.#refusal = undefined;
+  }
+
   async close(): Promise<void> {
     this.#listener.close();
     try {
-      await (await this.#server)?.stop();
+      await this.#stopServer();
     } finally {
       for (const socket of this.#sockets) socket.destroy();
+      await this.#unloaded;
     }
+  }
+
+  /** Connections that stayed open would go on talking to the former server. */
+  #replaceServer(): void {
+    const stopped = this.#stopServer().catch((error: unknown) =>
+      this.#options.report.warn('cannot stop a service', { url: this.url, error: String(error) }),
+    );
+    this.#unloaded = Promise.all([this.#unloaded, stopped]).then(() => undefined);
+    this.#server = undefined;
+    this.#stopping = new AbortController();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  async #stopServer(): Promise<void> {
+    this.#stopping.abort();
+    await (await this.#server)?.stop();
   }
 
   async #accept(socket: Socket): Promise<void> {
@@ -102,11 +136,23 @@ export class HttpListener {
   }
 
   #httpServer(): Promise<SocketServer> {
+    const refusal = this.#refusal;
+    return (this.#server ??= refusal ? this.#refusing(refusal) : this.#load(this.#stopping.signal));
+  }
+
+  async #load(signal: AbortSignal): Promise<SocketServer> {
     const options = this.#options;
-    this.#server ??=
-      'loadServer' in options
-        ? options.loadServer(this.port)
-        : import('./http-server.ts').then(({ HttpServer }) => new HttpServer(options, this.port));
-    return this.#server;
+    // The former service may still have its files, and its place in a group.
+    await this.#unloaded;
+    if ('loadServer' in options) return options.loadServer(this.port, signal);
+    const { HttpServer } = await import('./http-server.ts');
+    return new HttpServer(options, this.port);
+  }
+
+  async #refusing(message: () => string): Promise<SocketServer> {
+    const { HttpServer } = await import('./http-server.ts');
+    const { HttpError } = await import('./http-error.ts');
+    const load = () => Promise.reject(new HttpError(503, message()));
+    return new HttpServer({ ...this.#options, load }, this.port);
   }
 }

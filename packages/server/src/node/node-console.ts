@@ -23,6 +23,7 @@ export function nodeConsole(host: ServiceHost, stopping: AbortSignal): SocketSer
   return {
     name: 'console',
     setting: 'console.listener',
+    runsOnStandby: true,
     async loadServer({ urls, ...place }) {
       const { ConsoleLauncher } = await import('@odradek/console/launcher');
       const { userAccessOf } = await import('./user-access.ts');

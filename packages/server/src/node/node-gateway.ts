@@ -5,7 +5,7 @@ import { checkExposure, checkedSecret, gatewaySettings } from '../services/gatew
 import type { SocketService } from '../services/service.ts';
 
 /** Throws `ConfigError`. */
-export function nodeGateway(host: ServiceHost, signal: AbortSignal): SocketService {
+export function nodeGateway(host: ServiceHost): SocketService {
   const { settings, report } = host;
   const config = parseConfig(gatewaySettings, Object.fromEntries(settings.texts));
   const address = parseServiceAddress(settings.get('gateway.listener'));
@@ -15,7 +15,7 @@ export function nodeGateway(host: ServiceHost, signal: AbortSignal): SocketServi
   return {
     name: 'gateway',
     setting: 'gateway.listener',
-    async loadServer({ urls, ...place }) {
+    async loadServer({ urls, signal, ...place }) {
       const { launchGateway } = await import('@odradek/gateway/launcher');
       const { OtherGateways } = await import('./other-gateways.ts');
       const { userAccessOf } = await import('./user-access.ts');

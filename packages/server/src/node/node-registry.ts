@@ -15,6 +15,9 @@ export class NodeRegistry implements Service, SchemaSource {
   readonly setting = 'schema.registry.listener';
   readonly #host: () => Promise<ServiceHost>;
   readonly #stopping = new AbortController();
+  #unloading = new AbortController();
+  /** Above that of the registries which were unloaded. */
+  #firstRevision = 0;
   #serviceToken: string | undefined;
   #starting: Promise<SchemaRegistry> | undefined;
   #registry: SchemaRegistry | undefined;
@@ -26,7 +29,7 @@ export class NodeRegistry implements Service, SchemaSource {
   }
 
   get revision(): number {
-    return this.#registry?.revision ?? 0;
+    return this.#firstRevision + (this.#registry?.revision ?? 0);
   }
 
   /** Lets the SQL service of this node read schemas, widen a view and finish a drop, where the node's identity has no login. */
@@ -48,6 +51,16 @@ export class NodeRegistry implements Service, SchemaSource {
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('the node is stopping'));
     await this.#registry?.stop();
+  }
+
+  /** The next request or question reads the schemas again. */
+  async unload(): Promise<void> {
+    const registry = this.#registry;
+    this.#firstRevision = this.revision + 1;
+    this.#unloading.abort(new Error('this site is no longer active'));
+    this.#unloading = new AbortController();
+    [this.#starting, this.#registry] = [undefined, undefined];
+    await registry?.stop();
   }
 
   async #accessOf(host: ServiceHost): Promise<AccessControl> {
@@ -74,14 +87,16 @@ export class NodeRegistry implements Service, SchemaSource {
   }
 
   #started(): Promise<SchemaRegistry> {
-    this.#starting ??= this.#start().catch((error: unknown) => {
-      this.#starting = undefined;
+    if (this.#starting !== undefined) return this.#starting;
+    const signal = AbortSignal.any([this.#stopping.signal, this.#unloading.signal]);
+    this.#starting = this.#start(signal).catch((error: unknown) => {
+      if (!signal.aborted) this.#starting = undefined;
       throw error;
     });
     return this.#starting;
   }
 
-  async #start(): Promise<SchemaRegistry> {
+  async #start(signal: AbortSignal): Promise<SchemaRegistry> {
     const { SchemaRegistry } = await import('@odradek/schema-registry/server');
     const { compatibilityLevels } = await import('@odradek/schemas');
     const host = await this.#host();
@@ -92,7 +107,7 @@ export class NodeRegistry implements Service, SchemaSource {
       topic: settings.get('schema.registry.topic'),
       replicationFactor: settings.get('schema.registry.topic.replication.factor'),
       compatibilityLevel: compatibilityLevels.find((each) => each === level),
-      signal: this.#stopping.signal,
+      signal,
     });
     return this.#registry;
   }

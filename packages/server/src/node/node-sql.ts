@@ -8,7 +8,6 @@ import type { NodeViewMetrics } from './view-metrics.ts';
 export function nodeSql(
   host: ServiceHost,
   registryToken: () => string,
-  signal: AbortSignal,
   metrics: NodeViewMetrics,
 ): SocketService {
   const hasWork = () =>
@@ -19,7 +18,7 @@ export function nodeSql(
     name: 'SQL service',
     setting: 'sql.listener',
     hasWork,
-    async loadServer({ urls, advertisedHost, ...place }) {
+    async loadServer({ urls, advertisedHost, signal, ...place }) {
       const { launchSql } = await import('@odradek/sql/launcher');
       const { aclRulesOf, sqlOptionsOf, sqlSettings } = await import('../services/sql-settings.ts');
       const { WorkFlag } = await import('../services/work-flag.ts');

@@ -49,15 +49,18 @@ export class NodeWithServices {
       const services = [
         nodeConsole(host, node.#stopping.signal),
         registry,
-        nodeGateway(host, node.#stopping.signal),
+        nodeGateway(host),
         nodeConnect,
-        nodeSql(host, registry.serviceToken, node.#stopping.signal, new NodeViewMetrics(broker)),
+        nodeSql(host, registry.serviceToken, new NodeViewMetrics(broker)),
       ];
       const listeners = await Promise.all(services.map((service) => node.#open(service, host)));
+      host.site.onChange(() => {
+        if (host.site.sendsClientsAway) void registry.unload();
+      });
       // Not earlier, since a service needs the URLs of the others.
       for (const [index, service] of services.entries()) {
         const listener = listeners[index];
-        if (listener !== undefined) node.#loadWithWork(service, host, listener);
+        if (listener !== undefined) node.#follow(service, host, listener);
       }
       const [unusable] = options.needsServices === true ? node.#unusable : [];
       if (unusable !== undefined) throw unusable;
@@ -101,17 +104,25 @@ export class NodeWithServices {
     return this.stop();
   }
 
-  #loadWithWork(service: Service | SocketService, host: ServiceHost, listener: HttpListener): void {
+  /** Loads a service that has work, and unloads any while the site sends clients away. */
+  #follow(service: Service | SocketService, host: ServiceHost, listener: HttpListener): void {
+    const { site } = host;
+    let isLoaded = false;
     const check = (): void => {
-      if (this.#stopping.signal.aborted || service.hasWork?.(host) !== true) return;
-      stopListening();
-      listener
-        .load()
-        .catch((error: unknown) =>
-          host.report.error(`${service.name} cannot start`, { error: String(error) }),
-        );
+      if (this.#stopping.signal.aborted) return;
+      if (site.sendsClientsAway && service.runsOnStandby !== true) {
+        isLoaded = false;
+        return listener.suspend(() => `The service is not available, because ${site.explanation}.`);
+      }
+      listener.resume();
+      if (isLoaded || service.hasWork?.(host) !== true) return;
+      isLoaded = true;
+      listener.load().catch((error: unknown) => {
+        if (isLoaded) host.report.error(`${service.name} cannot start`, { error: String(error) });
+      });
     };
-    const stopListening = host.liveSettings.onChange(check);
+    host.liveSettings.onChange(check);
+    site.onChange(check);
     check();
   }
 
@@ -140,7 +151,10 @@ export class NodeWithServices {
         report,
         ...('load' in service
           ? { load: (opened) => service.load({ ...place, ...opened }) }
-          : { loadServer: (port: number) => service.loadServer({ ...place, ...address, port }) }),
+          : {
+              loadServer: (port: number, signal: AbortSignal) =>
+                service.loadServer({ ...place, ...address, port, signal }),
+            }),
       });
       this.#listeners.push(listener);
       this.urls.set(setting, listener.url);

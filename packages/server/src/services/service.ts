@@ -9,16 +9,19 @@ export interface Service {
   readonly name: string;
   /** The setting that has its address. */
   readonly setting: ServiceListener;
-  /** Whether it is loaded without a request. Asked at the start, and when settings change. */
+  /** Whether it stays while its site is not the active one of a pair. */
+  readonly runsOnStandby?: boolean;
+  /** Whether it is loaded without a request. Asked at the start, and when settings or the site's role change. */
   hasWork?(host: ServiceHost): boolean;
   /** Called with the first request. All that the service needs is imported here, not before. */
   load(place: ServicePlace): Promise<HttpService>;
 }
 
 /** A service that takes over whole connections, so that it can run in another process. */
-export interface SocketService extends Pick<Service, 'name' | 'setting' | 'hasWork'> {
+export interface SocketService
+  extends Pick<Service, 'name' | 'setting' | 'runsOnStandby' | 'hasWork'> {
   loadServer(
-    place: Address & Pick<ServicePlace, 'tls' | 'urls' | 'advertisedHost'>,
+    place: Address & Pick<ServicePlace, 'tls' | 'urls' | 'advertisedHost' | 'signal'>,
   ): Promise<SocketServer>;
 }
 
@@ -30,7 +33,7 @@ export interface ServicePlace {
   readonly tls: (() => ServerTls) | undefined;
   /** The URLs of the services that this node has. */
   readonly urls: ReadonlyMap<ServiceListener, string>;
-  /** Aborted when the node stops. */
+  /** Aborted when the node stops, or unloads the service because its site is not active. */
   readonly signal: AbortSignal;
 }
 
