@@ -471,6 +471,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'client/src/compacted-topic',
       'rest',
       'schemas',
+      'wire',
       'world',
       'world/src/node',
     ),

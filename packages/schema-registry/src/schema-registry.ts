@@ -1,59 +1,22 @@
-/** A registry: its copy of the topic, and the two ways to ask it, over HTTP and from a broker. */
-import { Client, type ClientOptions } from '@odradek/client/any-world';
-import { type AccessControl, forward, type HttpService, Router } from '@odradek/rest';
-import type { CompatibilityLevel } from '@odradek/schemas';
-import type { TlsOptions, World } from '@odradek/world';
-import { withTimeout } from '@odradek/world/node';
-import { Election } from './leader/election.ts';
-import { Writer } from './leader/writer.ts';
-import { moveContextIntoSubject } from './routes/contexts.ts';
-import { routes } from './routes/routes.ts';
-import type { Catalog } from './rules/catalog.ts';
-import { SchemaParser } from './rules/schema-parser.ts';
-import { answerQuestion, type SchemaAnswer, type SchemaQuestion } from './rules/topic-schemas.ts';
-import { SchemaStore } from './store/schema-store.ts';
-import { SchemaWork } from './work/schema-work.ts';
+/** A registry. When another site has taken over, its next request makes it read the topic again. */
+import type { ClientOptions } from '@odradek/client/any-world';
+import type { HttpService } from '@odradek/rest';
+import type { World } from '@odradek/world';
+import { type RegistryOptions, RegistryRun, type ServeOptions } from './registry-run.ts';
+import type { SchemaAnswer, SchemaQuestion } from './rules/topic-schemas.ts';
 
-export interface RegistryOptions {
-  /** `_schemas` by default. */
-  readonly topic?: string | undefined;
-  /** Of the topic, if it has to be created: 3 by default, and at most the number of brokers. */
-  readonly replicationFactor?: number | undefined;
-  /** For subjects whose configs name none; `BACKWARD` by default. */
-  readonly compatibilityLevel?: CompatibilityLevel | undefined;
-  /** Aborts the start. */
-  readonly signal?: AbortSignal | undefined;
-}
+export type { RegistryOptions, ServeOptions };
 
-export interface ServeOptions {
-  /** Where other registries reach this one. */
-  readonly advertisedHost: string;
-  readonly port: number;
-  /** Registries with the same topic must have the same group; `schema-registry` by default. */
-  readonly groupId?: string | undefined;
-  /** True by default. */
-  readonly isLeaderEligible?: boolean | undefined;
-  /** The keys of the listener, if it has TLS. They are also used to forward requests. */
-  readonly tls?: (() => TlsOptions) | undefined;
-  readonly access?: AccessControl | undefined;
-}
-
-const TIMEOUT_MS = 10_000;
-const CLOSE_MS_MAX = 2000;
-const contentTypes = [
-  'application/vnd.schemaregistry.v1+json',
-  'application/vnd.schemaregistry+json',
-  'application/json',
-];
+type Start = (signal: AbortSignal | undefined) => Promise<RegistryRun>;
 
 export class SchemaRegistry {
-  readonly #world: World;
-  readonly #client: Client;
-  readonly #store: SchemaStore;
-  readonly #catalog: Catalog;
-  readonly #work = new SchemaWork({ yields: true });
+  readonly #start: Start;
   readonly #stopping = new AbortController();
-  #clusterId = '';
+  #run: RegistryRun;
+  #renewal: Promise<RegistryRun> | undefined;
+  /** Above that of earlier runs. */
+  #firstRevision = 0;
+  #served: { readonly options: ServeOptions; service: HttpService } | undefined;
 
   /** Resolves when all schemas are loaded. */
   static async start(
@@ -61,87 +24,55 @@ export class SchemaRegistry {
     client: ClientOptions,
     options: RegistryOptions,
   ): Promise<SchemaRegistry> {
-    options.signal?.throwIfAborted();
-    const registry = new SchemaRegistry(world, client, options);
-    const abort = (): void => registry.#stopping.abort(options.signal?.reason);
-    options.signal?.addEventListener('abort', abort);
-    try {
-      const { signal } = registry.#stopping;
-      registry.#clusterId = (await registry.#client.admin().describeCluster({ signal })).clusterId;
-      await registry.#store.start();
-      return registry;
-    } catch (error) {
-      await registry.stop();
-      throw error;
-    } finally {
-      options.signal?.removeEventListener('abort', abort);
-    }
+    const start: Start = (signal) => RegistryRun.start(world, client, { ...options, signal });
+    return new SchemaRegistry(start, await start(options.signal));
   }
 
-  private constructor(world: World, client: ClientOptions, options: RegistryOptions) {
-    const { topic = '_schemas', replicationFactor = 3, compatibilityLevel = 'BACKWARD' } = options;
-    const defaults = {
-      clientId: 'schema-registry',
-      callTimeoutMs: TIMEOUT_MS,
-      enableMetricsPush: false,
-    };
-    this.#world = world;
-    this.#client = new Client(world, { ...defaults, ...client });
-    const storeOptions = { topic, replicationFactor, timeoutMs: TIMEOUT_MS };
-    this.#store = new SchemaStore(world, this.#client, storeOptions, this.#stopping.signal);
-    const { state } = this.#store;
-    this.#catalog = {
-      state,
-      parser: new SchemaParser(state, this.#work),
-      defaultLevel: compatibilityLevel,
-    };
+  private constructor(start: Start, run: RegistryRun) {
+    this.#start = start;
+    this.#run = run;
   }
 
   /** Changes when answers to earlier questions may have become wrong. */
   get revision(): number {
-    return this.#store.state.removalCount;
+    return this.#firstRevision + this.#run.revision;
   }
 
   /** For brokers that check the records of a topic. Rejects if the topic cannot be read. */
   async ask(question: SchemaQuestion): Promise<SchemaAnswer> {
-    const answer = await answerQuestion(this.#catalog, question);
-    if (!('refusal' in answer)) return answer;
-    // The schema may just have been registered elsewhere.
-    await this.#store.catchUp();
-    return answerQuestion(this.#catalog, question);
+    return (this.#run.isOutdated ? await this.#renewed() : this.#run).ask(question);
   }
 
   /** Joins the election, and returns the REST API. */
   serve(options: ServeOptions): HttpService {
-    const { groupId = 'schema-registry', tls, access } = options;
-    const { report } = this.#world;
-    const store = this.#store;
-    const election = new Election(this.#client, report, groupId, {
-      scheme: tls === undefined ? 'http' : 'https',
-      host: options.advertisedHost,
-      port: options.port,
-      master_eligibility: options.isLeaderEligible ?? true,
-    });
-    election.join();
-    const writer = new Writer(this.#world, {
-      store,
-      election,
-      tls,
-      forward,
-      stopped: this.#stopping.signal,
-    });
-    const catchUp = () => store.catchUp();
-    const service = { ...this.#catalog, writer, groupId, clusterId: this.#clusterId, catchUp };
-    const rewrite = moveContextIntoSubject;
-    const { handle } = new Router({ routes, service, report, access, contentTypes, rewrite });
-    return { handle, stop: () => this.stop() };
+    const served = (this.#served = { options, service: this.#run.serve(options) });
+    return {
+      handle: async (request, response) => {
+        if (this.#run.isOutdated) await this.#renewed();
+        await served.service.handle(request, response);
+      },
+      stop: () => this.stop(),
+    };
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('the registry is stopping'));
-    await this.#work.stop();
-    // What is still being written was not acknowledged to anybody.
-    const close = (signal: AbortSignal) => this.#client.close({ signal });
-    await withTimeout(this.#world.clock, CLOSE_MS_MAX, close).catch(() => undefined);
+    await this.#renewal?.catch(() => undefined);
+    await this.#run.stop();
+  }
+
+  #renewed(): Promise<RegistryRun> {
+    return (this.#renewal ??= this.#renew().finally(() => {
+      this.#renewal = undefined;
+    }));
+  }
+
+  async #renew(): Promise<RegistryRun> {
+    await this.#run.stop();
+    const run = await this.#start(this.#stopping.signal);
+    this.#firstRevision = this.revision + 1;
+    this.#run = run;
+    if (this.#served !== undefined) this.#served.service = run.serve(this.#served.options);
+    return run;
   }
 }

@@ -9,6 +9,8 @@ export interface Catalog {
   readonly parser: SchemaParser;
   /** For subjects whose configs name none. */
   readonly defaultLevel: CompatibilityLevel;
+  /** The lowest id for a new schema. A site that was lost may have given out those below. */
+  readonly firstId?: number;
 }
 
 export interface Decision<Result> {

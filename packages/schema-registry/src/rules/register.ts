@@ -126,7 +126,7 @@ async function nextVersion(
   if (faults.length > 0) throw errors.incompatible(subject, faults);
   await pauseIfLarge(candidate);
   const guid = guidOf(candidate);
-  return versionOf(candidate, { version: next, id: idFor(catalog.state, candidate, guid), guid });
+  return versionOf(candidate, { version: next, id: idFor(catalog, candidate, guid), guid });
 }
 
 async function importedVersion(
@@ -179,12 +179,12 @@ async function withText(
 }
 
 /** A schema has one id in all subjects of a context. */
-function idFor(state: RegistryState, candidate: Candidate, guid: string): number {
+function idFor({ state, firstId = 1 }: Catalog, candidate: Candidate, guid: string): number {
   const context = contextOf(candidate.subject);
   const same = state
     .withGuid(guid)
     .find((each) => contextOf(each.subject) === context && isSameSchema(each, candidate));
-  return same?.id ?? (state.highestIds.get(context) ?? 0) + 1;
+  return same?.id ?? Math.max((state.highestIds.get(context) ?? 0) + 1, firstId);
 }
 
 function versionOf(
