@@ -57,12 +57,12 @@ export class StoredCatalog {
   readonly #client: Client;
   readonly #report: Report;
   readonly #stopping = new AbortController();
-  readonly #tables = new Map<string, readonly Column[]>();
-  readonly #views = new Map<string, StoredView>();
-  readonly #unreadableViews = new Map<string, ViewKind>();
-  readonly #changedMs = new Map<string, number>();
+  #entries = new Entries();
   readonly #writers = new Limiter(() => 1);
   #topic: Promise<CompactedTopic> | undefined;
+  /** The one that `#entries` are from. */
+  #followed: CompactedTopic | undefined;
+  readonly #forgotten = new WeakSet<CompactedTopic>();
   #hasWarned = false;
 
   constructor(platform: Platform, options: NodeClientOptions, report: Report) {
@@ -78,16 +78,17 @@ export class StoredCatalog {
 
   /** With all that was declared before the call, by any service. */
   async contents(): Promise<CatalogContents> {
-    if (this.#topic !== undefined || (await this.#exists())) await (await this.#opened()).catchUp();
+    if (this.#topic !== undefined || (await this.#exists())) await this.#catchUp();
     return this.known;
   }
 
   /** What has been read so far. */
   get known(): CatalogContents {
+    const { tables, views, unreadableViews } = this.#entries;
     return {
-      tables: new Map(this.#tables),
-      views: new Map(this.#views),
-      unreadableViews: new Map(this.#unreadableViews),
+      tables: new Map(tables),
+      views: new Map(views),
+      unreadableViews: new Map(unreadableViews),
     };
   }
 
@@ -155,7 +156,7 @@ export class StoredCatalog {
 
   /** When a view was last written, as far as the catalog has been read. */
   changedMsOf(name: string): number | undefined {
-    return this.#changedMs.get(name);
+    return this.#entries.changedMs.get(name);
   }
 
   async stop(): Promise<void> {
@@ -164,11 +165,10 @@ export class StoredCatalog {
   }
 
   async #writeView(name: string, change: ViewChange): Promise<void> {
-    const topic = await this.#opened();
     const decide = async () => {
-      await topic.catchUp();
-      const before = this.#views.get(name);
-      if (this.#unreadableViews.has(name)) throw unreadableView(name);
+      await this.#catchUp();
+      const before = this.#entries.views.get(name);
+      if (this.#entries.unreadableViews.has(name)) throw unreadableView(name);
       const value = valueOf(change(before, this.known));
       return isDeepStrictEqual(before ?? null, JSON.parse(value ?? 'null')) ? undefined : value;
     };
@@ -186,7 +186,18 @@ export class StoredCatalog {
     if (value === undefined) return;
     const key = JSON.stringify({ type: 'view', name });
     await producer.transaction(() => producer.send({ topic: CATALOG_TOPIC, key, value }));
-    await topic.catchUp();
+    await this.#catchUp();
+  }
+
+  async #catchUp(): Promise<void> {
+    const topic = await this.#opened();
+    try {
+      await topic.catchUp();
+    } catch (error) {
+      if (!topic.isOutdated) throw error;
+      this.#forget(topic);
+      await (await this.#opened()).catchUp();
+    }
   }
 
   async #exists(): Promise<boolean> {
@@ -217,37 +228,74 @@ export class StoredCatalog {
   }
 
   async #open(): Promise<CompactedTopic> {
+    const abandoning = new AbortController();
     const topic = new CompactedTopic(this.#client, layout, {
       clock: this.#platform.clock,
       report: this.#report,
-      signal: this.#stopping.signal,
+      signal: AbortSignal.any([this.#stopping.signal, abandoning.signal]),
       contents: 'the SQL catalog',
       isolation: 'read_committed',
       timeoutMs: TIMEOUT_MS,
     });
+    const entries = new Entries();
+    await topic.start((record) => entries.read(record));
+    // A part of the catalog must not replace the whole one of an earlier term.
+    const replaces = this.#followed !== undefined;
+    if (replaces)
+      await topic.catchUp().catch((error: unknown) => {
+        abandoning.abort();
+        throw error;
+      });
+    [this.#entries, this.#followed] = [entries, topic];
     topic.onChange = () => this.onChange?.();
-    await topic.start((record) => this.#read(record));
+    topic.onOutdated = () => void this.#readAgain(topic);
+    if (replaces) this.onChange?.();
     return topic;
   }
 
-  #read({ keyText, valueText, timestamp }: RecordView): void {
+  #forget(topic: CompactedTopic): void {
+    if (this.#forgotten.has(topic)) return;
+    this.#forgotten.add(topic);
+    this.#topic = undefined;
+  }
+
+  /** After another site has taken over, also if nobody asks: the listeners may have views to start. */
+  async #readAgain(outdated: CompactedTopic): Promise<void> {
+    this.#forget(outdated);
+    const { signal } = this.#stopping;
+    for (let retry = 0; this.#followed === outdated && !signal.aborted; retry++)
+      await this.#opened().catch((error: unknown) => {
+        if (retry === 0 && !signal.aborted)
+          this.#report.warn('cannot read the SQL catalog again yet', { error: String(error) });
+        return pauseOn(this.#platform.clock, exponentialMs(retry, 1000, TIMEOUT_MS), signal);
+      });
+  }
+}
+
+class Entries {
+  readonly tables = new Map<string, readonly Column[]>();
+  readonly views = new Map<string, StoredView>();
+  readonly unreadableViews = new Map<string, ViewKind>();
+  readonly changedMs = new Map<string, number>();
+
+  read({ keyText, valueText, timestamp }: RecordView): void {
     const { type, name } = storedKey.parse(JSON.parse(keyText ?? ''));
     if (type === 'view') this.#readView(name, valueText, timestamp);
     if (type !== 'table') return;
-    if (valueText === null) this.#tables.delete(name);
-    else this.#tables.set(name, storedTable.parse(JSON.parse(valueText)).columns);
+    if (valueText === null) this.tables.delete(name);
+    else this.tables.set(name, storedTable.parse(JSON.parse(valueText)).columns);
   }
 
   #readView(name: string, text: string | null, timestamp: number): void {
-    this.#changedMs.delete(name);
-    this.#views.delete(name);
-    this.#unreadableViews.delete(name);
+    this.changedMs.delete(name);
+    this.views.delete(name);
+    this.unreadableViews.delete(name);
     if (text === null) return;
-    this.#changedMs.set(name, timestamp);
+    this.changedMs.set(name, timestamp);
     const json: unknown = JSON.parse(text);
     const view = storedView.safeParse(json).data;
-    if (view !== undefined) this.#views.set(name, view);
-    else this.#unreadableViews.set(name, anyStream.safeParse(json).success ? 'stream' : 'table');
+    if (view !== undefined) this.views.set(name, view);
+    else this.unreadableViews.set(name, anyStream.safeParse(json).success ? 'stream' : 'table');
   }
 }
 

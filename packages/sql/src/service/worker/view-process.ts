@@ -9,7 +9,7 @@ import { nodePlatform } from '../../model/platform.ts';
 import type { LookUpAnswer, LookUpQuestion } from '../../model/session.ts';
 import type { WorkerPlatform } from '../../views/runtime/running-view.ts';
 import type { SqlOptions } from '../options.ts';
-import { ViewWorker } from './view-worker.ts';
+import { SiteWorker } from './site-worker.ts';
 
 type RenewedLogin = 'OAUTHBEARER' | 'AWS_MSK_IAM';
 
@@ -37,7 +37,7 @@ serveParent<WorkerMessages>(({ options, renewedLogin, directory }, service) => {
     ...nodePlatform(),
     openStreams: (topology, given) => new KafkaStreams(topology, given),
   };
-  const worker = new ViewWorker(platform, { ...options, client }, directory, service.report);
+  const worker = new SiteWorker(platform, { ...options, client }, directory, service.report);
   return {
     accept: (socket) => void socket.destroy(),
     update(update) {
