@@ -1,12 +1,14 @@
 /** The tasks of one instance: creates, restores and closes them as its assignment changes. */
-import type {
-  Consumer,
-  RecordBlock,
-  StreamsGroupView,
-  TopicPartition,
+import {
+  ClientError,
+  type Consumer,
+  type RecordBlock,
+  type StreamsGroupView,
+  type TopicPartition,
 } from '@odradek/client/any-world';
 import type { TaskIds } from '@odradek/machines/streams-tasks';
 import { AssignedTask, taskId } from './assigned-task.ts';
+import type { Changelog } from './changelog.ts';
 import { ChangelogReader } from './changelog-reader.ts';
 import { GlobalStores } from './global-stores.ts';
 import { OffsetLookup } from './offset-lookup.ts';
@@ -51,6 +53,16 @@ export class AssignedTasks {
 
   get isRestoring(): boolean {
     return !this.global.isRestored || this.all.some(({ role }) => role === 'restoring');
+  }
+
+  /** Whether another site has taken over since a store was opened, so that it may have lost records. */
+  get hasOutdatedStores(): boolean {
+    const { terms } = this.#parts.admin;
+    const isOutdated = ({ topic, partition, term }: Changelog): boolean =>
+      terms.known(topic, partition) > term;
+    return [this.global, ...this.#tasks.values()].some(({ storage }) =>
+      storage.changelogs.some(isOutdated),
+    );
   }
 
   /** The open tasks, and those with these ids. */
@@ -106,9 +118,15 @@ export class AssignedTasks {
     const hasRead = await this.#reader.read(
       [global, ...all].flatMap(({ storage }) => storage.changelogs),
     );
+    this.demandCurrentStores();
     await global.settle();
     if (global.isRestored) for (const task of all) task.startIfRestored();
     return hasRead;
+  }
+
+  demandCurrentStores(): void {
+    if (this.hasOutdatedStores)
+      throw new ClientError('another site has taken over', { isRetriable: true });
   }
 
   /** Takes all blocks of a poll. Those of a task that was closed during the poll are dropped. */

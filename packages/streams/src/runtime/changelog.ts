@@ -1,6 +1,7 @@
 /** One partition that a store is restored from, and how far the store has come in it. */
 import type { RecordBlock, TopicPartition } from '@odradek/client/any-world';
 import type { InputRecords } from '../task/incoming.ts';
+import type { LogBounds } from './log-bounds.ts';
 import type { RestoreProgress } from './options.ts';
 
 interface Goal {
@@ -16,6 +17,8 @@ export class Changelog implements TopicPartition {
   readonly store: string;
   readonly topic: string;
   readonly partition: number;
+  /** In which the store has read it. */
+  readonly term: number;
   /** The offset of the first record that is not in the store. */
   offset: number;
   endOffset = 0;
@@ -23,10 +26,11 @@ export class Changelog implements TopicPartition {
   #goal: Goal | undefined;
   #hasEnded = false;
 
-  constructor(store: string, { topic, partition }: TopicPartition, offset: number) {
+  constructor(store: string, { topic, partition, term }: LogBounds, offset: number) {
     this.store = store;
     this.topic = topic;
     this.partition = partition;
+    this.term = term;
     this.offset = offset;
   }
 

@@ -5,9 +5,12 @@ import {
   type TopicPartition,
   type WaitOptions,
 } from '@odradek/client/any-world';
+import { termOfEpoch } from '@odradek/wire/sites';
 
 export interface LogBounds extends TopicPartition {
   readonly topicId: string;
+  /** Of the active site. In another term, the same offsets may have other records. */
+  readonly term: number;
   readonly startOffset: number;
   /** The high watermark: committed records may lie behind a transaction that is still open. */
   readonly endOffset: number;
@@ -23,7 +26,12 @@ export async function findBounds(
   const described = await admin.describeTopics([...new Set(topics)], options);
   const partitions = described
     .flatMap(({ name, id, partitions }) =>
-      partitions.map(({ partition }) => ({ topic: name, topicId: id, partition })),
+      partitions.map(({ partition, leaderEpoch }) => ({
+        topic: name,
+        topicId: id,
+        partition,
+        term: termOfEpoch(leaderEpoch),
+      })),
     )
     .filter(isWanted);
   const offsetsAt = async (timestamp: number): Promise<ReadonlyMap<string, number>> => {

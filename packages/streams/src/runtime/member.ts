@@ -1,8 +1,8 @@
 /**
  * The main loop of an instance, as a member of its group: restore, poll, process, commit.
  *
- * There is one way to recover from fencing, timeouts and damaged stores: discard all that is not
- * committed, and start the tasks again as if they had just been assigned.
+ * There is one way to recover from fencing, timeouts, damaged stores and a takeover by another site:
+ * discard all that is not committed, and start the tasks again as if they had just been assigned.
  */
 import {
   type Client,
@@ -225,6 +225,7 @@ export class Member {
     if (blocks === undefined) return;
     this.processing.timings.poll.add(clock.monotonicMs() - startMs);
     if (this.#failure !== undefined) throw this.#failure;
+    this.tasks.demandCurrentStores();
     this.tasks.take(blocks);
     // A new takeover reports the records that were lost with a repartition topic.
     const { deployment } = this.#host;
@@ -320,7 +321,10 @@ export class Member {
     const { world, signal, deadline } = this.parts;
     // After the deadline, everything fails because the client is closed.
     if (deadline.aborted || (signal.aborted && error === signal.reason)) return;
-    const cause = recoverableCause(error);
+    const { hasOutdatedStores } = this.tasks;
+    // Whatever the new site has said to the requests that were meant for the old one.
+    const cause =
+      hasOutdatedStores && error instanceof ClientError ? error : recoverableCause(error);
     if (cause === undefined) throw error;
     this.#warnOfRecovery(cause.message);
     this.recoveryCount++;
@@ -330,7 +334,7 @@ export class Member {
       this.tasks.discardAll();
       world.disk.removeDirectory(cause.directory);
     } else this.tasks.discardActive();
-    if (this.tasks.global.hasFailed) this.tasks.discardAll();
+    if (this.tasks.global.hasFailed || hasOutdatedStores) this.tasks.discardAll();
     this.#failure = undefined;
     this.#mustReconcile = true;
     this.#host.onStep('rebalancing');

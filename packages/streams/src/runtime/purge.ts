@@ -13,12 +13,19 @@ import { nameOf } from './log-bounds.ts';
 
 /** As often as Java does it. */
 const EVERY_MS = 30_000;
+/** Shorter than a failover, so that no retry reaches the other site. */
+const TIMEOUT_MS = 10_000;
+
+interface Processed extends RecordsToDelete {
+  /** After a failover, the same offsets may have records that are not processed. */
+  readonly term: number;
+}
 
 export class Purge {
   readonly #admin: Admin;
   readonly #world: World;
   readonly #topics: ReadonlySet<string>;
-  readonly #processed = new Map<string, RecordsToDelete>();
+  readonly #processed = new Map<string, Processed>();
   #lastMs: number;
 
   constructor(world: World, admin: Admin, topics: Iterable<string>) {
@@ -32,7 +39,8 @@ export class Purge {
   note(offsets: readonly OffsetToCommit[]): void {
     for (const { topic, partition, offset } of offsets) {
       if (!this.#topics.has(topic)) continue;
-      const processed = { topic, partition, beforeOffset: offset };
+      const term = this.#admin.terms.known(topic, partition);
+      const processed = { topic, partition, beforeOffset: offset, term };
       this.#processed.set(nameOf(processed), processed);
     }
   }
@@ -45,9 +53,18 @@ export class Purge {
     const processed = Array.from(this.#processed.values());
     this.#processed.clear();
     if (processed.length === 0) return;
-    this.#admin.deleteRecords(processed).catch((error: unknown) => {
+    this.#delete(processed).catch((error: unknown) => {
       if (error instanceof ClosedError) return;
       this.#world.report.warn('cannot delete processed records', { error: String(error) });
     });
+  }
+
+  async #delete(processed: readonly Processed[]): Promise<void> {
+    const admin = this.#admin;
+    await admin.describeTopics([...new Set(processed.map(({ topic }) => topic))]);
+    const current = processed.flatMap(({ term, ...each }) =>
+      admin.terms.known(each.topic, each.partition) === term ? each : [],
+    );
+    if (current.length > 0) await admin.deleteRecords(current, { timeoutMs: TIMEOUT_MS });
   }
 }

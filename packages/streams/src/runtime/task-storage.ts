@@ -14,6 +14,7 @@ import type { StoreSchemas } from './prepare-serdes.ts';
 const FORMAT_VERSION = 1;
 /** The default of a topic's `delete.retention.ms`. */
 const TOMBSTONES_KEPT_MS = 86_400_000;
+const TERM = 'term ';
 
 export class TaskStorage {
   /** By the name of the store. */
@@ -46,6 +47,7 @@ export class TaskStorage {
       changelog.retentionMs,
       changelog.historyMs,
       ...topicIds,
+      ...termsOf(logs),
       // Files with the view of another schema lack what only the topic still has.
       ...(this.#schemas.get(name) ?? []),
     ].join();
@@ -109,6 +111,12 @@ export class TaskStorage {
   }
 }
 
+/** Term 0 is left out, so that the files of earlier releases stay valid. */
+function termsOf(logs: readonly LogBounds[]): string[] {
+  const term = logs.reduce((max, log) => Math.max(max, log.term), 0);
+  return term === 0 ? [] : [`${TERM}${term}`];
+}
+
 function whyUnusable(
   saved: Checkpoint,
   identity: string,
@@ -126,6 +134,8 @@ function whyUnusable(
   if (logs.length > 0 && before.length === 3) return 'it had no changelog, and now has one';
   if (logs.some(({ topicId }) => !before.includes(topicId)))
     return 'its changelog was recreated, or is another topic';
+  if (termsOf(logs).join() !== before.filter((part) => part.startsWith(TERM)).join())
+    return 'another site has taken over, and its changelog may lack the last records';
   return logs.length === 0 ? 'it no longer has a changelog' : 'the schema of its serde has changed';
 }
 

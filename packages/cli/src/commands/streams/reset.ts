@@ -1,4 +1,6 @@
 /** Deletes what the cluster keeps for a stopped streams application, so that it starts over. */
+import { type Admin, type GroupDescription, SpecialTime } from '@odradek/client';
+import { some } from '@odradek/world/text';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { withClient } from '../../connecting/client.ts';
 import { CommandFailure } from '../../process/failure.ts';
@@ -40,6 +42,13 @@ export const streamsReset = command({
       const own = [...new Set([...internalTopicsOf(group), ...group.otherTopics])].filter(
         (topic) => isOwnTopic(topic, id) && existing.has(topic),
       );
+      const cut = own.some((topic) => topic.endsWith('-changelog'))
+        ? await cutInputsOf(admin, group, existing)
+        : [];
+      if (cut.length > 0)
+        context.printError(
+          `Warning: the first records of ${some(cut)} are gone, so ${id} cannot compute its state again. The changelogs may be the only copy of it. After a failover, the application can go on from them without a reset.`,
+        );
       if (!isExecuted) return own;
       // The version's topic and the group go last: they list the topics, which a second attempt needs.
       for (const topic of own) await admin.deleteTopics([topic]);
@@ -58,3 +67,19 @@ export const streamsReset = command({
     if (!isExecuted) context.printError('Nothing was changed: use --execute to delete them.');
   },
 });
+
+/** The inputs that no longer start at offset 0. */
+async function cutInputsOf(
+  admin: Admin,
+  { topology }: GroupDescription,
+  existing: ReadonlySet<string>,
+): Promise<string[]> {
+  const inputs = new Set(topology?.subtopologies.flatMap(({ sourceTopics }) => sourceTopics));
+  const described = await admin.describeTopics([...inputs].filter((name) => existing.has(name)));
+  const starts = await admin.listOffsets(
+    described.flatMap(({ name: topic, partitions }) =>
+      partitions.map(({ partition }) => ({ topic, partition, timestamp: SpecialTime.earliest })),
+    ),
+  );
+  return [...new Set(starts.flatMap(({ topic, offset }) => (offset > 0 ? topic : [])))];
+}
