@@ -4,7 +4,13 @@
  *
  * It ends on any persistent error. Its readers then resume from their cursors, which repeats all checks.
  */
-import { type Consumer, isBrokerError, SpecialTime, type TopicDescription } from '@odradek/client';
+import {
+  type Consumer,
+  isBrokerError,
+  isRetriableError,
+  SpecialTime,
+  type TopicDescription,
+} from '@odradek/client';
 import type { KeyLookup } from '@odradek/records/key-lookup';
 import { HttpError } from '@odradek/rest';
 import { Limiter } from '@odradek/world';
@@ -14,6 +20,7 @@ import { describeReadable } from '../access/topics.ts';
 import { codes } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { Format } from '../records/decoders.ts';
+import { markOf } from './cursor.ts';
 import { gapOf, type Page, type PageCache, pageOf } from './pages.ts';
 
 /** Called when there is more, or the feed has ended. All listeners get the same map, to share their work. */
@@ -36,6 +43,8 @@ export class Feed implements Pooled {
   readonly ready: Promise<void>;
   readonly listeners = new Set<Listener>();
   topicId = '';
+  /** Its pages are of this term. */
+  term = 0;
   /** By partition, the offset up to which there is something to read. */
   ends: number[] = [];
   failure: HttpError | undefined;
@@ -103,10 +112,42 @@ export class Feed implements Pooled {
     return offsets;
   }
 
+  /** By partition, up to where the topic has the records that were read in an earlier term. */
+  endsOfTerm(term: number): Promise<number[]> {
+    const { topic } = this;
+    const { terms } = this.#session.admin;
+    return Promise.all(this.ends.map((_, partition) => terms.endOf({ topic, partition }, term)));
+  }
+
+  /**
+   * By partition, up to where the topic is a link's copy of the topic with this mark. Undefined if it is none, or
+   * if the user may not see the links.
+   */
+  async endsOfCopy(mark: string): Promise<number[] | undefined> {
+    const { admin } = this.#session;
+    const links = await admin.links.describe().catch((error: unknown) => {
+      if (isRetriableError(error)) throw error;
+      return [];
+    });
+    const copy = links
+      .flatMap(({ topics }) => topics)
+      .find((each) => each.topicId === this.topicId && markOf(each.sourceTopicId) === mark);
+    if (copy === undefined) return undefined;
+    const ends = copy.partitions.map(async ({ topic, partition, sinceEpoch }) => {
+      // After a promotion, the records of this cluster begin with that epoch.
+      const end =
+        copy.state === 'stopped' && sinceEpoch > 0
+          ? await admin.terms.endOfEpoch({ topic, partition }, sinceEpoch - 1)
+          : -1;
+      return end < 0 ? Number.POSITIVE_INFINITY : end;
+    });
+    return Promise.all(ends);
+  }
+
   /** Ends the feed if the topic is no longer as it was, or may no longer be read. */
   async check(): Promise<void> {
     const isSame = ({ id, partitions }: TopicDescription): boolean =>
-      id === this.topicId && partitions.length === this.ends.length;
+      id === this.topicId && partitions.length === this.ends.length && !this.#isOutdated;
     try {
       await this.ready;
       if (!isSame(await describeReadable(this.#session, this.topic)))
@@ -121,12 +162,17 @@ export class Feed implements Pooled {
     await this.#consumer.close().catch(() => undefined);
   }
 
+  get #isOutdated(): boolean {
+    return this.#session.admin.terms.known(this.topic) > this.term;
+  }
+
   async #open(compares: FeedOptions['compares']): Promise<void> {
     const { topic } = this;
     if (compares === 'values') this.keys = await this.#session.decoders.keyLookupOf(topic);
     const { id, partitions } = await describeReadable(this.#session, topic);
     checkPartitionCount(partitions.length);
     this.topicId = id;
+    this.term = this.#session.admin.terms.known(topic);
     this.ends = partitions.map(() => 0);
     this.ends = await this.offsetsAt(SpecialTime.latest);
     const places = this.ends.map((offset, partition) => ({ topic, partition, offset }));
@@ -138,6 +184,7 @@ export class Feed implements Pooled {
     const { topic } = this;
     while (this.failure === undefined) {
       const blocks = await this.#consumer.poll({ timeoutMs: POLL_MS });
+      if (this.#isOutdated) throw changed(topic);
       for (const block of blocks) {
         const { partition, nextOffset, topicId = this.topicId } = block;
         if (topicId !== this.topicId || block.offset < (this.ends[partition] ?? 0))
@@ -167,6 +214,7 @@ export class Feed implements Pooled {
     const place = { topic: this.topic, partition };
     try {
       const block = await admin.readBlock({ ...place, topicId: this.topicId, offset });
+      if (this.#isOutdated) return this.#fail(changed(this.topic));
       this.#add(partition, await pageOf(block, offset, decoders, this));
     } catch (error) {
       if (!isBrokerError(error, 'OFFSET_OUT_OF_RANGE')) throw error;

@@ -67,7 +67,7 @@ export class Reading {
       await feed.keys?.prepare([...(this.#keys ?? [])]);
       const known = given.find(({ topic }) => topic === feed.topic);
       const offsets = await (known ? resumed(feed, known, gaps) : offsetsAt(feed, start));
-      return { topic: feed.topic, mark: markOf(feed.topicId), offsets };
+      return { topic: feed.topic, mark: markOf(feed.topicId), term: feed.term, offsets };
     };
     return { cursor: await Promise.all(this.feeds.map(positionOf)), gaps };
   }
@@ -160,10 +160,8 @@ async function offsetsAt(feed: Feed, start: Start): Promise<number[]> {
 
 async function resumed(feed: Feed, known: TopicPosition, gaps: Entry[]): Promise<number[]> {
   const { topic, ends } = feed;
-  if (known.mark !== markOf(feed.topicId) || known.offsets.length > ends.length) {
-    // It may be this feed that is out of date, and not the cursor.
-    await feed.check();
-    if (feed.failure !== undefined) throw feed.failure;
+  const kept = await keptEnds(feed, known);
+  if (kept === undefined) {
     const starts = await offsetsAt(feed, 'earliest');
     const message = 'The topic is not the one that was read before. It is read from its beginning.';
     gaps.push(...starts.map((start, partition) => gapOf({ topic, partition }, start, message)));
@@ -172,12 +170,33 @@ async function resumed(feed: Feed, known: TopicPosition, gaps: Entry[]): Promise
   // All records of a partition that was added are new to the reader.
   const offsets = ends.map((_, partition) => known.offsets[partition] ?? 0);
   // Another gateway may just have been a moment ahead, so only the brokers can tell.
-  if (offsets.every((offset, partition) => offset <= (ends[partition] ?? 0))) return offsets;
-  const written = await feed.offsetsAt(SpecialTime.latest, 'read_uncommitted');
+  const written = offsets.every((offset, partition) => offset <= (ends[partition] ?? 0))
+    ? ends
+    : await feed.offsetsAt(SpecialTime.latest, 'read_uncommitted');
   return offsets.map((offset, partition) => {
-    const end = written[partition] ?? 0;
+    const end = Math.min(written[partition] ?? 0, kept[partition] ?? Infinity);
     const message = 'The partition has lost records that were read before.';
     if (offset > end) gaps.push(gapOf({ topic, partition }, end, message));
     return Math.min(offset, end);
   });
+}
+
+/**
+ * By partition, where the records end that the topic has in common with the one of the cursor. Empty if it is the
+ * same topic in the same term, and undefined if it is another one.
+ */
+async function keptEnds(feed: Feed, known: TopicPosition): Promise<number[] | undefined> {
+  const isSameTopic = known.mark === markOf(feed.topicId);
+  const fits = known.offsets.length <= feed.ends.length;
+  if (isSameTopic && fits && known.term === feed.term) return [];
+  // It may be this feed that is out of date, and not the cursor.
+  await feed.check();
+  if (feed.failure !== undefined) throw feed.failure;
+  if (!isSameTopic) return fits ? feed.endsOfCopy(known.mark) : undefined;
+  if (known.term > feed.term)
+    throw new HttpError(
+      codes.unavailable,
+      'The cursor is of a site that has taken over from this one. Use a gateway of that site.',
+    );
+  return known.term < feed.term ? feed.endsOfTerm(known.term) : undefined;
 }
