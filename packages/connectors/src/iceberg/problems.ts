@@ -87,3 +87,12 @@ export const tableReplaced = problemKind({
   advice:
     'A new table has only the records that the topic still has. If you did not drop or move the table, check that all workers see the same directory.',
 });
+
+export const tableRewound = problemKind({
+  code: 'iceberg.table-rewound',
+  severity: 'remark',
+  subject,
+  meaning:
+    'A failover has lost records that a table had. The table has returned to its last snapshot without them, and goes on from there. This remark ends when the task restarts.',
+  advice: 'Nothing needs to be done. Earlier snapshots have the lost rows until they expire.',
+});

@@ -23,6 +23,7 @@ const incidents = {
   'records-deleted': problems.recordsMissed,
   'rows-in-doubt': problems.rowsInDoubt,
   'table-replaced': problems.tableReplaced,
+  'table-rewound': problems.tableRewound,
 };
 const troubles = {
   failed: problems.tableFailed,
@@ -110,6 +111,7 @@ function hostOf(task: Task, { topic, table, failure, setGauges }: HostParts): Co
   };
   return {
     confirmOwnership: task.confirmOwnership,
+    demandLease: task.demandLease,
     onRead: (partition, count, bad) =>
       task.onRead(partition, count, bad).then(
         () => true,

@@ -10,6 +10,7 @@ import { type Found, hasChangeEvents, type TopicColumns } from '../rows/topic-co
 import { type Mode, type Progress, progressOf } from '../table/progress.ts';
 import { Table } from '../table/table.ts';
 import type { CopyOptions } from './options.ts';
+import { changeBackTo, findFailover } from './rewind.ts';
 import { startPositions } from './start-positions.ts';
 import { type TopicState, topicSettingsOf } from './topic.ts';
 
@@ -52,29 +53,50 @@ export async function takeTable(
     );
   const table = new Table(catalog, loaded, options.openStore);
   parts.onTable(table);
-  const { progress } = table;
+  table.checkCommit = () => options.host.demandLease?.();
+  await takeAtItsOffsets(options, table, { ...parts, mode });
+  return table;
+}
+
+async function takeAtItsOffsets(
+  options: CopyOptions,
+  table: Table,
+  { topic, first, mode: ofNewTable }: OpeningParts & { readonly mode: Mode },
+): Promise<void> {
+  const failover = await findFailover(options, topic, table);
+  const target = failover?.target;
+  const progress = target?.progress ?? table.progress;
   if (progress !== undefined) demandSameUse(options, progress);
-  mode = progress?.mode ?? mode;
-  const positions = await startPositions(options, topic, { progress, mode, first: parts.first });
+  const mode = progress?.mode ?? ofNewTable;
+  const keptEnds = target === undefined ? failover?.keptEnds : undefined;
+  const positions = await startPositions(options, topic, { progress, mode, first, keptEnds });
   const reached = {
     topic: options.topic,
     topicId: topic.id,
+    term: topic.term,
+    truncation: progress?.truncation,
     writer: options.writer,
     mode,
     positions,
   };
   await options.host.beforeCommit();
   await options.host.confirmOwnership();
-  await table.take(({ metadata }) => {
+  await table.take(async (base) => {
+    const { metadata } = base;
     const existing = {
       fields: currentSchema(metadata).fields,
       specs: metadata['partition-specs'],
       lastPartitionId: metadata['last-partition-id'],
     };
     const partitionFields = options.partitionBy && partitionFieldsOf(options.partitionBy, existing);
-    return { operation: 'append', reached, partitionFields };
+    const rewind = target && (await changeBackTo(table, base, target.snapshot));
+    return { operation: 'append', ...rewind, reached, partitionFields };
   });
-  return table;
+  if (target !== undefined)
+    options.host.onIncident(
+      'table-rewound',
+      `a failover has lost records of ${options.topic} that the table had, so it has returned to its rows of ${new Date(target.progress.timeMs).toISOString()}, and goes on from there`,
+    );
 }
 
 async function modeOf(options: CopyOptions, found: Found): Promise<Mode> {

@@ -38,7 +38,7 @@ export interface CopyOptions {
 }
 
 /** What has happened to the data, and stays so. */
-export type Incident = 'records-deleted' | 'rows-in-doubt' | 'table-replaced';
+export type Incident = 'records-deleted' | 'rows-in-doubt' | 'table-replaced' | 'table-rewound';
 
 /** What does not work for now. */
 export type Trouble = 'failed' | 'waiting' | 'rewriting' | 'unwatched' | 'untidy';
@@ -52,6 +52,8 @@ export interface FailureCause {
 export interface CopyHost {
   /** Rejects if this task may have been replaced. */
   confirmOwnership(): Promise<void>;
+  /** Throws if the other site of a pair may have taken over. */
+  demandLease?(): void;
   /** Resolves with false if the copy must end before these records. It has then aborted the signal. */
   onRead(partition: TopicPartition, count: number, bad: readonly BadRecord[]): Promise<boolean>;
   beforeCommit(): Promise<void>;

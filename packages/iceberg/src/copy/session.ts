@@ -155,7 +155,7 @@ export class Session {
 
   /** Returns whether the session can go on. */
   async #readOnce(consumer: Consumer): Promise<boolean> {
-    const { topic, signal } = this.#options;
+    const { client, topic, signal } = this.#options;
     const untilDueMs = this.#hasUncommitted ? this.#commitDueMs - performance.now() : POLL_MS_MAX;
     const waitMs = this.#isStarting ? Math.min(untilDueMs, 50) : untilDueMs;
     const timeoutMs = this.#housekeeping.isBusy
@@ -164,7 +164,8 @@ export class Session {
     const blocks = await consumer.poll({ timeoutMs, signal }).catch((error: unknown) => {
       if (!signal.aborted && !isBrokerError(error, 'OFFSET_OUT_OF_RANGE')) throw error;
     });
-    if (blocks === undefined) return false;
+    if (blocks === undefined || client.admin().terms.known(topic) > this.#parts.topic.term)
+      return false;
     for (const block of blocks) if (!(await this.#write(block))) return false;
     // The markers of transactions, and aborted records, give no block.
     for (const [partition, position] of this.#positions.entries()) {

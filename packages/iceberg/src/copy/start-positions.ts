@@ -11,6 +11,8 @@ interface Beginning {
   readonly mode: Mode;
   /** The topic when the task began. A new table may have waited for records since. */
   readonly first: TopicState | undefined;
+  /** After a failover: by partition, where the topic's records stop being those of the table. */
+  readonly keptEnds?: readonly number[] | undefined;
 }
 
 type Verdict = 'same' | 'different' | 'unknown';
@@ -18,7 +20,7 @@ type Verdict = 'same' | 'different' | 'unknown';
 export async function startPositions(
   options: CopyOptions,
   topic: TopicState,
-  { progress, mode, first }: Beginning,
+  { progress, mode, first, keptEnds }: Beginning,
 ): Promise<Position[]> {
   const { host, consumerOptions } = options;
   if (progress === undefined) {
@@ -34,7 +36,7 @@ export async function startPositions(
       );
     return topic.ranges.map(({ start }) => ({ next: start }));
   }
-  const stored = await validPositions(options, topic, progress);
+  const stored = await validPositions(options, topic, progress, keptEnds);
   return topic.ranges.map(({ partition, start }) => {
     const position = stored[partition] ?? { next: 0 };
     if (position.next >= start) return position;
@@ -50,6 +52,7 @@ async function validPositions(
   options: CopyOptions,
   topic: TopicState,
   progress: Progress,
+  keptEnds: Beginning['keptEnds'],
 ): Promise<readonly Position[]> {
   const { client, topic: name, reset, host } = options;
   const { positions } = progress;
@@ -61,7 +64,7 @@ async function validPositions(
     'read_uncommitted',
   );
   const isBeyond = ({ next }: Position, partition: number): boolean =>
-    next > (ends.get(partition) ?? 0);
+    next > (keptEnds?.[partition] ?? ends.get(partition) ?? 0);
   const isSameTopic = topic.id === progress.topicId;
   if (isSameTopic && !positions.some(isBeyond)) return positions;
   const verdicts = await verdictsOf(options, topic, positions);

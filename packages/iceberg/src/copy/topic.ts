@@ -2,11 +2,14 @@
 
 import { isBrokerError, SpecialTime } from '@odradek/client';
 import { offsetsAt, type Range } from '@odradek/records';
+import { termOfEpoch } from '@odradek/wire/sites';
 import { TableFailure } from '../format/table-error.ts';
 import type { CopyOptions } from './options.ts';
 
 export interface TopicState {
   readonly id: string;
+  /** Of the active site. In another term, the same offsets may have other records. */
+  readonly term: number;
   /** When the cluster was asked. */
   readonly timeMs: number;
   /** By partition, up to the first open transaction. */
@@ -39,7 +42,12 @@ export async function topicStateOf({
       );
     return { partition, start, end };
   });
-  return { id: description.id, timeMs, ranges };
+  return {
+    id: description.id,
+    term: termOfEpoch(description.partitions[0]?.leaderEpoch ?? 0),
+    timeMs,
+    ranges,
+  };
 }
 
 /** Undefined without the permission to see them. */

@@ -1,6 +1,11 @@
 /** How far the topic is in the table. Every snapshot of the sink has it, so rows and offsets cannot differ. */
 import * as z from 'zod/mini';
-import { ancestorsOf, currentSnapshot, type TableMetadata } from '../format/metadata.ts';
+import {
+  ancestorsOf,
+  currentSnapshot,
+  type Snapshot,
+  type TableMetadata,
+} from '../format/metadata.ts';
 import { TableError } from '../format/table-error.ts';
 
 /** In the summary of a snapshot, and among the table's properties. */
@@ -17,6 +22,8 @@ const stored = z.object({
   version: z.literal(1),
   topic: z.string(),
   topicId: z.string(),
+  /** Of the site whose offsets these are. Earlier releases leave it out. */
+  term: z.optional(z.number()),
   /** A row for each record; for each key; or for each key, from the `after` of change events. */
   mode: z.enum(['append', 'latest', 'changes']),
   /** By partition. */
@@ -38,6 +45,12 @@ export type Mode = Progress['mode'];
 export type Truncation = NonNullable<Progress['truncation']>;
 /** What the writer decides. The commit adds the rest. */
 export type Reached = Omit<Progress, 'version' | 'epoch' | 'sequence' | 'timeMs'>;
+
+/** Undefined for a snapshot of another writer. */
+export function progressIn({ summary }: Snapshot): Progress | undefined {
+  const text = summary?.[PROGRESS];
+  return text === undefined ? undefined : stored.safeParse(JSON.parse(text)).data;
+}
 
 /** It follows a rollback, and outlives the snapshots that others expire. */
 export function progressOf(metadata: TableMetadata): Progress | undefined {

@@ -15,6 +15,8 @@ import type { Contents, LiveFile } from './contents.ts';
 export interface NewFile {
   readonly specId: number;
   readonly file: ContentFile;
+  /** For a file that comes back. It decides which delete files apply to it. */
+  readonly sequence?: number;
 }
 
 interface SnapshotParts extends SnapshotPlace {
@@ -55,9 +57,9 @@ export async function writeSnapshot(
         : { status: Status.existing };
       add(manifest.partition_spec_id, { ...entry, ...change });
     }
-  const numbers = { snapshot_id: id, sequence_number: sequence, file_sequence_number: sequence };
-  for (const { specId, file } of added)
-    add(specId, { status: Status.added, ...numbers, data_file: file });
+  const numbers = { snapshot_id: id, file_sequence_number: sequence };
+  for (const { specId, file, sequence: own = sequence } of added)
+    add(specId, { status: Status.added, ...numbers, sequence_number: own, data_file: file });
   const all: ManifestFile[] = [];
   for (const { specId, entries } of groups.values()) {
     const { bytes, describe } = await writeManifest(entries, specId, parts);
@@ -69,7 +71,8 @@ export async function writeSnapshot(
   const list = await store(await writeList(all, parts));
   contents.rememberList(list, all);
   const live = await contents.filesOf(all);
-  const fresh = live.filter((each) => each.sequence === sequence);
+  const addedPaths = new Set(added.map(({ file }) => file.file_path));
+  const fresh = live.filter(({ path }) => addedPaths.has(path));
   return {
     list,
     summary: {

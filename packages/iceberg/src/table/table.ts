@@ -55,6 +55,8 @@ export interface Change {
 /** Is called again after a conflict. Without a change, nothing is committed. */
 type Prepare = (base: Base) => Change | undefined | Promise<Change | undefined>;
 
+type Taking = Change & { readonly reached: Reached };
+
 export interface Partition {
   readonly specId: number;
   readonly partition: readonly PartitionValue[];
@@ -67,6 +69,8 @@ const ACCESS_AGE_MS_MAX = 5 * 60_000;
 
 export class Table {
   metadata: TableMetadata;
+  /** Called just before each commit, and may throw to prevent it. */
+  checkCommit: (() => void) | undefined;
   readonly files: Files;
   readonly contents: Contents;
   readonly #catalog: Catalog;
@@ -106,7 +110,7 @@ export class Table {
   }
 
   /** From then on, no earlier writer can commit. */
-  async take(prepare: (base: Base) => Change & { readonly reached: Reached }): Promise<void> {
+  async take(prepare: (base: Base) => Taking | Promise<Taking>): Promise<void> {
     await this.commit(prepare);
     this.#isTaken = true;
   }
@@ -118,6 +122,7 @@ export class Table {
       const change = await prepare(base);
       if (change === undefined) return false;
       const { commit, progress } = await this.#write(base, change);
+      this.checkCommit?.();
       const metadata = await this.#catalog.commit(base.metadata, commit);
       if (metadata !== undefined) {
         [this.metadata, this.#progress] = [metadata, progress];
