@@ -41,7 +41,7 @@ export async function findFailover(
   const endsOf = (term: number): Promise<number[]> =>
     Promise.all(
       topic.ranges.map(({ partition }) =>
-        terms.endOf({ topic: name, partition }, term, { signal }),
+        terms.stableEndOf({ topic: name, partition }, term, { signal }),
       ),
     );
   const keptEnds = await endsOf(last.term);
