@@ -1,0 +1,143 @@
+/** Services that run by themselves, with both sites in their bootstrap lists, when a failover loses records. */
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { Client, serdes } from '@odradek/client';
+import { RegistryClient } from '@odradek/client/schema-registry';
+import { KafkaStreams, StreamsBuilder } from '@odradek/streams';
+import { firstSchemaIdOf } from '@odradek/wire/sites';
+import { NodeReport } from '@odradek/world/node';
+import { eventually } from '@odradek/world/testing';
+import { testLake } from '../../../iceberg/src/testing/test-lake.ts';
+import { startRegistry } from '../../../schema-registry/src/server.ts';
+import { StoredCatalog } from '../../../sql/src/catalog/stored-catalog.ts';
+import { nodePlatform } from '../../../sql/src/model/platform.ts';
+import { patience, type Site } from '../testing/site.ts';
+import { SitePair } from '../testing/site-pair.ts';
+
+const stack = new AsyncDisposableStack();
+after(() => stack.disposeAsync());
+const pair = stack.use(await SitePair.start());
+const { bootstrapServers } = pair;
+const texts = { key: serdes.string, value: serdes.string };
+await pair.east.admin.createTopics(
+  ['rows', 'counted', 'open'].map((name) => ({ name, partitions: 1 })),
+);
+
+const builder = new StreamsBuilder();
+builder.globalTable('rows', { ...texts, store: 'latest' });
+const global = stack.use(
+  new KafkaStreams(builder.build(), { applicationId: 'global', bootstrapServers }),
+);
+const counting = new StreamsBuilder();
+counting
+  .stream('rows', texts)
+  .groupByKey()
+  .count({ store: 'counts' })
+  .toStream()
+  .to('counted', { value: serdes.json() });
+const counter = stack.use(
+  new KafkaStreams(counting.build(), {
+    applicationId: 'counter',
+    bootstrapServers,
+    stateDir: pair.path('state'),
+    processingGuarantee: 'exactly_once_v2',
+    checkpointIntervalMs: 10,
+  }),
+);
+const running = Promise.all([global.run(), counter.run()]);
+const lake = stack.adopt(await testLake(), (each) => each.stop());
+const client = stack.use(new Client({ bootstrapServers, logLevel: 'error' }));
+const copy = stack.use(lake.copy('rows', { client, keepsLatest: true }));
+const { url } = stack.use(await startRegistry({ bootstrapServers, replicationFactor: 1 }));
+const report = new NodeReport({ level: 'error' });
+const catalog = new StoredCatalog(nodePlatform(), { bootstrapServers }, report);
+stack.defer(() => catalog.stop());
+
+const until = (check: () => unknown) => Promise.race([eventually(check, patience), running]);
+const write = (site: Site, key: string, n: number) => site.write('rows', `${key}={"n":${n}}`);
+const untilTable = (...expected: number[]) =>
+  until(async () => assert.deepEqual((await lake.column('rows', 'n')).map(Number), expected));
+const untilCounts = (site: Site, expected: Record<string, string>) =>
+  until(async () => {
+    const records = await Array.fromAsync(site.client.replay({ topics: ['counted'], ...texts }));
+    assert.deepEqual(Object.fromEntries(records.map(({ key, value }) => [key, value])), expected);
+  });
+const globalKeys = () =>
+  global.query({ store: 'latest', type: 'range' }).rows.map(({ key }) => key);
+const register = async (subject: string, type: string) =>
+  new RegistryClient({ url }).register(subject, { schema: JSON.stringify(type) });
+const declare = (topic: string) =>
+  catalog.apply({ type: 'declare', topic, columns: [], ifDeclared: 'fail' });
+
+async function read({ server }: Site, query: string) {
+  const response = await fetch(`${server.gatewayUrl}/topics/rows/records?timeout=5000&${query}`);
+  assert.equal(response.status, 200);
+  const body = (await response.json()) as {
+    records: { offset: number }[];
+    gaps: object[];
+    cursor: string;
+  };
+  return { ...body, offsets: body.records.map(({ offset }) => offset) };
+}
+
+await write(pair.east, 'a', 1);
+await write(pair.east, 'b', 2);
+await Promise.all([untilTable(1, 2), untilCounts(pair.east, { a: '1', b: '1' })]);
+await Promise.all([register('kept', 'int'), declare('kept')]);
+const kept = await read(pair.east, 'from=earliest');
+let lost = kept;
+await pair.east.write('open', 'committed');
+const producer = pair.east.client.producer({ transactionalId: 'open' });
+await producer.initTransactions();
+producer.beginTransaction();
+await producer.send({ topic: 'open', value: 'committed too late' });
+await pair.failOver(async () => {
+  await producer.commitTransaction();
+  await write(pair.east, 'a', 3);
+  await write(pair.east, 'lost', 4);
+  await Promise.all([register('lost', 'long'), declare('lost')]);
+  await Promise.all([untilTable(2, 3, 4), untilCounts(pair.east, { a: '2', b: '1', lost: '1' })]);
+  await until(() => assert.deepEqual(globalKeys(), ['a', 'b', 'lost']));
+  lost = await read(pair.east, `cursor=${kept.cursor}`);
+});
+for (const [index, key] of ['b', 'c', 'd'].entries()) await write(pair.west, key, 5 + index);
+
+test('a Streams application counts only the records that have survived', async () => {
+  await write(pair.west, 'a', 8);
+  await untilCounts(pair.west, { a: '2', b: '2', c: '1', d: '1' });
+});
+
+test('a global store forgets the lost records', () =>
+  until(() => assert.deepEqual(globalKeys(), ['a', 'b', 'c', 'd'])));
+
+test('an Iceberg table returns to its last snapshot without lost records', async () => {
+  await untilTable(5, 6, 7, 8);
+  assert.match(copy.incidents.join('\n'), /^table-rewound: [^\n]*$/);
+});
+
+test('the stable end of a term lies before a transaction whose commit was lost', async () => {
+  const { terms } = pair.west.admin;
+  const place = { topic: 'open', partition: 0 };
+  assert.deepEqual([await terms.endOf(place, 0), await terms.stableEndOf(place, 0)], [2, 1]);
+});
+
+test('a cursor has a gap only if it has read lost records', async () => {
+  const [before, beyond] = [
+    await read(pair.west, `cursor=${kept.cursor}`),
+    await read(pair.west, `cursor=${lost.cursor}`),
+  ];
+  assert.deepEqual([before.offsets, before.gaps], [[2, 3, 4, 5], []]);
+  assert.deepEqual(beyond.offsets, [2, 3, 4, 5]);
+  assert.partialDeepStrictEqual(beyond.gaps, [{ next_offset: 2 }]);
+  assert.match(beyond.cursor, /~6~1$/);
+});
+
+test('a registry forgets the lost schemas, and does not reuse their ids', async () => {
+  await until(async () =>
+    assert.deepEqual(await (await fetch(`${url}/subjects`)).json(), ['kept']),
+  );
+  assert.partialDeepStrictEqual(await register('new', 'string'), { id: firstSchemaIdOf(1) });
+});
+
+test('the SQL catalog forgets the lost tables', () =>
+  until(() => assert.deepEqual([...catalog.known.tables.keys()], ['kept'])));

@@ -1,0 +1,89 @@
+/** The services of two nodes, and a worker by itself, when their sites change roles. */
+import assert from 'node:assert/strict';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { sinkConnector } from '@odradek/connect';
+import { startWorker } from '@odradek/connect/worker';
+import { SqlClient } from '@odradek/sql';
+import { eventually } from '@odradek/world/testing';
+import { description, silent } from '../../../connect/src/testing/stage.ts';
+import { patience, type Site } from '../testing/site.ts';
+import { SitePair } from '../testing/site-pair.ts';
+
+const converters = { 'value.converter': 'StringConverter', 'key.converter': 'StringConverter' };
+
+function untilRefusing({ server }: Site): Promise<void> {
+  return eventually(async () => {
+    for (const url of [server.registryUrl, server.connectUrl, server.sqlUrl, server.gatewayUrl]) {
+      const response = await fetch(url);
+      assert.equal(response.status, 503);
+      assert.match(await response.text(), /this site is the standby/);
+    }
+  }, patience);
+}
+
+test('connectors and views move to the other site and back, and write nothing twice', async () => {
+  await using pair = await SitePair.start();
+  const { east, west } = pair;
+  const [input, output] = [pair.path('in'), pair.path('out')];
+  const connectors = [
+    { name: 'in', config: { 'connector.class': 'FileStreamSource', topic: 'orders', file: input } },
+    {
+      name: 'out',
+      config: { 'connector.class': 'FileStreamSink', topics: 'orders', file: output },
+    },
+  ].map(({ name, config }) => ({ name, config: { ...config, ...converters } }));
+  const lines: string[] = [];
+  const addLine = async ({ server }: Site): Promise<void> => {
+    lines.push(`{"k":${lines.length}}\n`);
+    appendFileSync(input, lines.at(-1) ?? '');
+    await eventually(() => assert.equal(readFileSync(output, 'utf8'), lines.join('')), patience);
+    const sql = new SqlClient({ url: server.sqlUrl });
+    if (lines.length === 1)
+      await sql.query('CREATE MATERIALIZED VIEW total AS SELECT count(*) AS n FROM orders');
+    await eventually(
+      async () => assert.equal(Number((await sql.query('FROM total'))[0]?.['n']), lines.length),
+      patience,
+    );
+  };
+  writeFileSync(input, '');
+  writeFileSync(
+    pair.path('all.yaml'),
+    JSON.stringify({ topics: [{ name: 'orders', partitions: 1 }], connectors }),
+  );
+  await east.succeed(`apply ${pair.path('all.yaml')} --url ${east.server.connectUrl}`);
+  await addLine(east);
+  await untilRefusing(west);
+  assert.equal((await fetch(west.server.consoleUrl)).status, 200);
+
+  for (const [to, from] of [
+    [west, east],
+    [east, west],
+  ] as const) {
+    await to.succeed(`site switch-over --other ${from.address} --execute`);
+    await addLine(to);
+    await untilRefusing(from);
+  }
+});
+
+test('a worker that starts at a standby waits, and says why', async () => {
+  await using pair = await SitePair.start();
+  const { east, west } = pair;
+  await east.write('orders', 'a');
+  const written: unknown[] = [];
+  const sink = sinkConnector({
+    ...description,
+    name: 'Sink',
+    open: () => ({ write: (records) => void written.push(...records.map(({ value }) => value)) }),
+  });
+  const properties = { 'bootstrap.servers': west.address, listeners: 'http://127.0.0.1:0' };
+  await using worker = await startWorker({ properties, plugins: [sink], report: silent });
+  const response = await fetch(`${worker.url}/connectors`);
+  assert.equal(response.status, 503);
+  assert.match(await response.text(), /no broker of an active site responds/);
+
+  const put = worker.put('out', { 'connector.class': 'Sink', topics: 'orders', ...converters });
+  await west.succeed(`site switch-over --other ${east.address} --execute`);
+  await put;
+  await eventually(() => assert.deepEqual(written, ['a']), patience);
+});
