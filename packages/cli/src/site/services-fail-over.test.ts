@@ -3,10 +3,13 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { Client, serdes } from '@odradek/client';
 import { RegistryClient } from '@odradek/client/schema-registry';
+import { sourceConnector } from '@odradek/connect';
+import { startWorker } from '@odradek/connect/worker';
 import { KafkaStreams, StreamsBuilder } from '@odradek/streams';
 import { firstSchemaIdOf } from '@odradek/wire/sites';
-import { NodeReport } from '@odradek/world/node';
+import { NodeReport, pause } from '@odradek/world/node';
 import { eventually } from '@odradek/world/testing';
+import { description, silent } from '../../../connect/src/testing/stage.ts';
 import { testLake } from '../../../iceberg/src/testing/test-lake.ts';
 import { startRegistry } from '../../../schema-registry/src/server.ts';
 import { StoredCatalog } from '../../../sql/src/catalog/stored-catalog.ts';
@@ -53,6 +56,31 @@ const report = new NodeReport({ level: 'error' });
 const catalog = new StoredCatalog(nodePlatform(), { bootstrapServers }, report);
 stack.defer(() => catalog.stop());
 
+const queue = { length: 1, confirmed: 0 };
+const source = sourceConnector({
+  ...description,
+  name: 'Queue',
+  async *read(task) {
+    const sourcePartition = { queue: 'only' };
+    task.onCommitted((_, { next }) => void (queue.confirmed = Number(next)));
+    let next = Number((await task.offsetOf(sourcePartition))?.['next'] ?? 0);
+    while (await pause(10, task.signal))
+      if (next < queue.length)
+        yield [
+          { topic: 'queue', value: String(next), sourcePartition, sourceOffset: { next: ++next } },
+        ];
+  },
+});
+const properties = {
+  'bootstrap.servers': bootstrapServers,
+  'group.id': 'workers',
+  'offset.flush.interval.ms': '20',
+  'offset.storage.partitions': '1',
+  'status.storage.partitions': '1',
+};
+const worker = stack.use(await startWorker({ properties, plugins: [source], report: silent }));
+await worker.put('queue', { 'connector.class': 'Queue', 'value.converter': 'StringConverter' });
+
 const until = (check: () => unknown) => Promise.race([eventually(check, patience), running]);
 const write = (site: Site, key: string, n: number) => site.write('rows', `${key}={"n":${n}}`);
 const untilTable = (...expected: number[]) =>
@@ -85,13 +113,19 @@ await write(pair.east, 'b', 2);
 await Promise.all([untilTable(1, 2), untilCounts(pair.east, { a: '1', b: '1' })]);
 await Promise.all([register('kept', 'int'), declare('kept')]);
 const kept = await read(pair.east, 'from=earliest');
+await until(() => assert.equal(queue.confirmed, 1));
 let lost = kept;
+let confirmedAtLoss = 0;
 await pair.east.write('open', 'committed');
 const producer = pair.east.client.producer({ transactionalId: 'open' });
 await producer.initTransactions();
 producer.beginTransaction();
 await producer.send({ topic: 'open', value: 'committed too late' });
 await pair.failOver(async () => {
+  queue.length = 2;
+  await until(async () =>
+    assert.match(String(await pair.east.read('workers-offsets')), /"next":2/),
+  );
   await producer.commitTransaction();
   await write(pair.east, 'a', 3);
   await write(pair.east, 'lost', 4);
@@ -99,12 +133,19 @@ await pair.failOver(async () => {
   await Promise.all([untilTable(2, 3, 4), untilCounts(pair.east, { a: '2', b: '1', lost: '1' })]);
   await until(() => assert.deepEqual(globalKeys(), ['a', 'b', 'lost']));
   lost = await read(pair.east, `cursor=${kept.cursor}`);
+  confirmedAtLoss = queue.confirmed;
 });
 for (const [index, key] of ['b', 'c', 'd'].entries()) await write(pair.west, key, 5 + index);
 
 test('a Streams application counts only the records that have survived', async () => {
   await write(pair.west, 'a', 8);
   await untilCounts(pair.west, { a: '2', b: '2', c: '1', d: '1' });
+});
+
+test('a source confirms nothing that the standby lacks, and sends it again', async () => {
+  assert.equal(confirmedAtLoss, 1);
+  await until(() => assert.equal(queue.confirmed, 2));
+  assert.deepEqual(await pair.west.read('queue'), ['0:0', '1:1']);
 });
 
 test('a global store forgets the lost records', () =>
