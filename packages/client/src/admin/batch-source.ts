@@ -11,7 +11,7 @@ import { BrokerError, checkCode } from '../errors/errors.ts';
 import * as calls from '../net/calls.ts';
 import type { BrokerConnection } from '../net/connection.ts';
 
-/** Requests carry the epoch, so a later leader refuses them. */
+/** Requests carry the epoch, so a later leader refuses them. It is −1 if the source tells no reliable one. */
 export interface LedPartition extends TopicPartition {
   readonly topicId: string;
   readonly leader: number;
@@ -34,6 +34,8 @@ interface FetchLimits {
 
 const LATEST = -1;
 const EARLIEST = -2;
+/** Of Metadata. Kafka before 2.4 tells stale epochs during a reassignment, which its leaders refuse. */
+const RELIABLE_EPOCHS_VERSION = 9;
 
 export class BatchSource {
   readonly #cluster: Cluster;
@@ -45,9 +47,10 @@ export class BatchSource {
   /** The partitions of each topic, by their numbers. The leader is −1 where there is none. */
   async locate(names: readonly string[]): Promise<Map<string, LedPartition[] | BrokerError>> {
     const topics = names.map((name) => ({ name, topicId: ZERO_UUID }));
-    const response = await this.#cluster.any(wire.metadata, {
-      topics,
-      allowAutoTopicCreation: false,
+    let hasEpochs = true;
+    const response = await this.#cluster.any(wire.metadata, (version) => {
+      hasEpochs = version >= RELIABLE_EPOCHS_VERSION;
+      return { topics, allowAutoTopicCreation: false };
     });
     checkCode(response.errorCode, 'finding topics');
     this.#cluster.metadata.apply(response);
@@ -56,7 +59,13 @@ export class BatchSource {
         const topic = name ?? '';
         const places: LedPartition[] = [];
         for (const { partitionIndex: partition, leaderId: leader, leaderEpoch } of partitions)
-          places[partition] = { topic, topicId, partition, leader, leaderEpoch };
+          places[partition] = {
+            topic,
+            topicId,
+            partition,
+            leader,
+            leaderEpoch: hasEpochs ? leaderEpoch : -1,
+          };
         return [topic, code === errorCode.NONE ? places : new BrokerError(code, `topic ${topic}`)];
       }),
     );
