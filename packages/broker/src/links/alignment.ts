@@ -1,7 +1,9 @@
 /** Decides where copying goes on when the source does not simply show the last local batch again. */
 import { BrokerError, type LedPartition } from '@odradek/client/any-world';
 import { errorCode } from '@odradek/wire/errors';
+import { batchLastOffset } from '@odradek/wire/records';
 import { SITE_LINK } from '@odradek/wire/sites';
+import { firstIntactBatch } from '../hosting/first-batch.ts';
 import { lastRecordEpoch } from '../replicas/last-epoch.ts';
 import { readRecords, releaseRecords } from '../replicas/read-records.ts';
 import type { Replica } from '../replicas/replica.ts';
@@ -95,6 +97,21 @@ export function mayLackTombstones({ log }: Replica, { world }: CopyContext): boo
   );
 }
 
+/** Undefined if the local log does not have it, as after retention. */
+export function lastBatchOf({ log }: Replica): Buffer | undefined {
+  const { endOffset } = log;
+  if (endOffset <= log.logStartOffset || log.writtenEndOffset < endOffset) return undefined;
+  const batch = firstIntactBatch(
+    log.read(endOffset - 1, { bytesMax: 1, upTo: endOffset, minOneBatch: true }).records,
+  );
+  return batch !== undefined && batchLastOffset(batch, 0) === endOffset - 1 ? batch : undefined;
+}
+
+/** A standby site is batch for batch the other site, which is Odradek. */
+export function keepsBatches({ name }: CopyContext): boolean {
+  return name === SITE_LINK;
+}
+
 async function comparisonOf(
   context: CopyContext,
   replica: Replica,
@@ -125,6 +142,7 @@ async function comparisonOf(
     own: ownLogOf(context, replica),
     source: { startOffset, endOffset, read },
     isCompacted: log.config.cleanupCompact,
+    keepsBatches: keepsBatches(context),
     isCopy: isEmpty || (lastRecordEpoch(log)?.epoch ?? -1) >= (link?.sinceEpoch ?? 0),
   };
 }

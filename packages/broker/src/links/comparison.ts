@@ -1,10 +1,11 @@
 /**
- * Finds out whether a local log is the beginning of the source's, by the content of their batches. That
+ * Finds out whether a local log is the beginning of the source's, by their batches, or else their records. That
  * needs no trust in epochs or topic ids, which a restored or an old source lacks.
  */
 import { batchBaseOffset, batchLastOffset, batchRecordCount } from '@odradek/wire/records';
 import { batchesIn } from '@odradek/wire/stored-batches';
 import { compareBatches } from '../replicas/last-batch.ts';
+import { compareRecords, recordsWithin } from './other-batches.ts';
 
 /** A log, as far as it can be read. */
 export interface BatchLog {
@@ -18,6 +19,8 @@ export interface Comparison {
   readonly own: BatchLog;
   readonly source: BatchLog;
   readonly isCompacted: boolean;
+  /** Whether equal records in other batches are a difference. */
+  readonly keepsBatches?: boolean;
   /** Whether the link has written the last record, which then counts as the source's until the contrary is seen. */
   readonly isCopy: boolean;
 }
@@ -56,8 +59,12 @@ export async function hasGapsFrom(log: BatchLog, offset: number): Promise<boolea
   const cursor = new BatchCursor(log);
   for (let next = offset; next < log.endOffset; ) {
     const batch = await cursor.from(next);
-    if (batch === undefined || batchRecordCount(batch, 0) <= batchLastOffset(batch, 0) - next)
-      return true;
+    if (batch === undefined) return true;
+    const count =
+      batchBaseOffset(batch, 0) < next
+        ? recordsWithin(batch, next, Infinity).length
+        : batchRecordCount(batch, 0);
+    if (count <= batchLastOffset(batch, 0) - next) return true;
     next = batchLastOffset(batch, 0) + 1;
   }
   return false;
@@ -91,7 +98,7 @@ class LogPair {
 
   /** Passes over the batches that only one log has, since compaction may have removed them from the other. */
   async firstPair(fromOffset: number, toOffset: number): Promise<Pair | undefined> {
-    const { isCompacted: cleanupCompact, source } = this.#comparison;
+    const { isCompacted: cleanupCompact, source, keepsBatches = false } = this.#comparison;
     for (let offset = Math.max(fromOffset, source.startOffset); offset < toOffset; ) {
       const own = await this.#own.from(offset);
       if (own === undefined || batchBaseOffset(own, 0) >= toOffset) return undefined;
@@ -101,12 +108,27 @@ class LogPair {
       offset = batchBaseOffset(theirs, 0);
       if (offset >= endOffset) continue;
       const isAligned = offset === batchBaseOffset(own, 0);
-      return {
-        endOffset,
-        verdict: isAligned ? compareBatches(own, theirs, { cleanupCompact }) : 'different',
-      };
+      const verdict = isAligned ? compareBatches(own, theirs, { cleanupCompact }) : 'different';
+      const isSettled = verdict !== 'different' || keepsBatches;
+      return { endOffset, verdict: isSettled ? verdict : await this.#verdictOnRecords(own) };
     }
     return undefined;
+  }
+
+  /** On the whole batch, since the local log can only be cut between batches. */
+  async #verdictOnRecords(own: Buffer): Promise<Pair['verdict']> {
+    const { isCompacted, source } = this.#comparison;
+    const endOffset = batchLastOffset(own, 0) + 1;
+    if (endOffset > source.endOffset) return 'different';
+    const fromOffset = Math.max(batchBaseOffset(own, 0), source.startOffset);
+    const theirs: Buffer[] = [];
+    for (let next = fromOffset; next < endOffset; ) {
+      const batch = await this.#source.from(next);
+      if (batch === undefined || batchBaseOffset(batch, 0) >= endOffset) break;
+      theirs.push(batch);
+      next = batchLastOffset(batch, 0) + 1;
+    }
+    return compareRecords(own, theirs, { fromOffset, isCompacted });
   }
 
   async hasOwnRecordsFrom(offset: number): Promise<boolean> {

@@ -10,11 +10,10 @@ import {
   type LedPartition,
 } from '@odradek/client/any-world';
 import { isSameTopic, type LedCopy } from '@odradek/wire/links';
-import { batchCrc, batchLastOffset } from '@odradek/wire/records';
+import { batchCrc } from '@odradek/wire/records';
 import { DiskError, exponentialMs, Limiter } from '@odradek/world';
-import { firstIntactBatch } from '../hosting/first-batch.ts';
 import type { Replica } from '../replicas/replica.ts';
-import { align, isCopiedBack, mayLackTombstones } from './alignment.ts';
+import { align, isCopiedBack, lastBatchOf, mayLackTombstones } from './alignment.ts';
 import type { CopyContext } from './context.ts';
 import { DamagedBatch } from './copied-batches.ts';
 import { type CopyProblem, problemOf } from './copy-problem.ts';
@@ -140,10 +139,7 @@ export class Copier {
   ): [[PartitionCopy, LedPartition]] | undefined {
     const { phase, link, replica } = copy;
     const place = found instanceof BrokerError ? undefined : found[replica.partition];
-    if (
-      phase.type === 'fetching' &&
-      (place === undefined || place.leaderEpoch <= phase.place.leaderEpoch)
-    )
+    if (phase.type === 'fetching' && (place === undefined || !isLedAnew(place, phase.place)))
       return undefined;
     if (found instanceof BrokerError) {
       // A broker that has just started may not know a topic yet.
@@ -289,12 +285,8 @@ export class Copier {
   }
 }
 
-/** Undefined if the local log does not have it, as after retention. */
-function lastBatchOf({ log }: Replica): Buffer | undefined {
-  const { endOffset } = log;
-  if (endOffset <= log.logStartOffset || log.writtenEndOffset < endOffset) return undefined;
-  const batch = firstIntactBatch(
-    log.read(endOffset - 1, { bytesMax: 1, upTo: endOffset, minOneBatch: true }).records,
-  );
-  return batch !== undefined && batchLastOffset(batch, 0) === endOffset - 1 ? batch : undefined;
+/** Without epochs, only another leader shows it. */
+function isLedAnew(place: LedPartition, before: LedPartition): boolean {
+  if (place.leaderEpoch >= 0) return place.leaderEpoch > before.leaderEpoch;
+  return place.leader >= 0 && place.leader !== before.leader;
 }

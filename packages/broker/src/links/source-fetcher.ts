@@ -14,9 +14,11 @@ import {
 import { errorCode } from '@odradek/wire/errors';
 import { batchBaseOffset, batchCrc, batchLastOffset, batchSize } from '@odradek/wire/records';
 import type { Replica } from '../replicas/replica.ts';
+import { keepsBatches, lastBatchOf } from './alignment.ts';
 import type { CopyContext } from './context.ts';
 import { continuing, inPlaceOfDeleted, wholeBatches } from './copied-batches.ts';
 import { AppendRefused } from './copy-problem.ts';
+import { batchesFrom } from './other-batches.ts';
 import type { Fetching, PartitionCopy } from './partition-copy.ts';
 import type { Throttle } from './throttle.ts';
 
@@ -133,7 +135,11 @@ export class SourceFetcher {
         return 'realign';
       batches = batches.subarray(batchSize(batches, 0));
     }
-    if (batches.length > 0 && batchBaseOffset(batches, 0) < replica.endOffset) return 'realign';
+    if (batches.length > 0 && batchBaseOffset(batches, 0) < replica.endOffset) {
+      const rest = keepsBatches(this.#context) ? undefined : beyondEndOf(replica, batches);
+      if (rest === undefined) return 'realign';
+      batches = rest;
+    }
     const endBefore = replica.endOffset;
     this.#append(member, batches, highWatermark);
     member.awaitedCrc = undefined;
@@ -202,6 +208,12 @@ export class SourceFetcher {
 
 function isCurrent(member: Fetching): boolean {
   return member.copy.phase === member && member.copy.isCurrent;
+}
+
+function beyondEndOf(replica: Replica, batches: Buffer): Buffer | undefined {
+  const { endOffset, log } = replica;
+  const isCompacted = log.config.cleanupCompact;
+  return batchesFrom(batches, { endOffset, isCompacted, last: lastBatchOf(replica) });
 }
 
 function checkWritable(replica: Replica, bytes: number): void {

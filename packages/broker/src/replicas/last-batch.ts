@@ -78,7 +78,7 @@ function shareLastRecord(own: Buffer, leaders: Buffer): boolean {
   return isSameBytes(twin.key, last.key) && isSameBytes(twin.value, last.value);
 }
 
-function isSameBytes(one: Uint8Array | null, other: Uint8Array | null): boolean {
+export function isSameBytes(one: Uint8Array | null, other: Uint8Array | null): boolean {
   return one === null || other === null ? one === other : Buffer.compare(one, other) === 0;
 }
 
