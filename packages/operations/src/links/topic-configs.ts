@@ -15,6 +15,30 @@ const decisive: ReadonlySet<string> = new Set([
   'retention.ms',
 ]);
 
+/** A century. The greatest number would overflow when a time is added to it. */
+const FOR_EVER_MS = String(100 * 365 * 24 * 60 * 60 * 1000);
+const SEGMENT_BYTES_MIN = 2 ** 20;
+const INT_MAX = 2 ** 31 - 1;
+
+const unlimited = (value: string): string => (Number(value) < 0 ? FOR_EVER_MS : value);
+const within = (least: number, most: number) => (value: string) =>
+  String(Math.min(Math.max(Number(value), least), most));
+
+/**
+ * Values that a source has and this cluster refuses get the one that means the same, or the nearest; null for the
+ * default. Redpanda shows a limit that is turned off as -1, and Kafka before 4.0 allows smaller segments.
+ */
+const translations = new Map<string, (value: string) => string | null>([
+  ['cleanup.policy', (value) => (value === 'none' ? '' : value)],
+  ['compression.type', (value) => (value === 'none' ? 'uncompressed' : value)],
+  ['delete.retention.ms', unlimited],
+  ['max.compaction.lag.ms', unlimited],
+  ['max.message.bytes', within(0, INT_MAX)],
+  ['min.cleanable.dirty.ratio', (value) => (Number(value) < 0 ? null : value)],
+  ['segment.bytes', within(SEGMENT_BYTES_MIN, INT_MAX)],
+  ['segment.ms', unlimited],
+]);
+
 /** By topic, without those whose settings cannot be read. It leaves out settings that only the source has. */
 export async function wantedConfigs(
   run: SyncRun,
@@ -32,7 +56,12 @@ export async function wantedConfigs(
   return new Map(
     described.map(({ name, entries }) => [
       name,
-      Object.fromEntries(entries.filter(isWanted).map((entry) => [entry.name, entry.value ?? ''])),
+      Object.fromEntries(
+        entries
+          .map(translated)
+          .filter(isWanted)
+          .map((entry) => [entry.name, entry.value ?? '']),
+      ),
     ]),
   );
 }
@@ -75,6 +104,13 @@ function describe(run: SyncRun, admin: Admin, topics: readonly string[]) {
   return forAll(run, 'settings', resources, (some) =>
     admin.describeConfigs(some, { signal: run.signal }),
   );
+}
+
+function translated(entry: ConfigEntry): ConfigEntry {
+  const translate = translations.get(entry.name);
+  return translate === undefined || entry.value === null
+    ? entry
+    : { ...entry, value: translate(entry.value) };
 }
 
 function isOwn({ source }: ConfigEntry): boolean {
