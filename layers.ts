@@ -483,6 +483,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'world/src/settings',
       'client',
       'machines',
+      'schemas',
       'wire',
       'world',
       'world/src/text',

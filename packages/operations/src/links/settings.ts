@@ -1,17 +1,10 @@
 /** The settings of a cluster link. Those that KIP-1279 or Kafka's clients have keep their names. */
-import { type ConfigOf, checkConfig, setting, splitList } from '@odradek/world/settings';
+import { type ConfigOf, checkConfig, setting } from '@odradek/world/settings';
 import { nearestName } from '@odradek/world/text';
 import { OperationError } from '../context/errors.ts';
+import { NamePatterns } from './name-patterns.ts';
 
-const patterns = setting.parsed((text) => {
-  const sources = splitList(text).filter((source) => source !== '');
-  const compiled = sources.map((source) => new RegExp(`^(?:${source})$`));
-  return {
-    matches: (name: string): boolean => compiled.some((each) => each.test(name)),
-    isEmpty: sources.length === 0,
-    names: (name: string): boolean => sources.includes(name),
-  };
-}, 'LIST');
+const patterns = setting.parsed((text) => new NamePatterns(text), 'LIST');
 
 const bytesPerSecond = setting.parsed((text) => {
   if (/^[1-9]\d*$/.test(text)) return Number(text);
@@ -25,7 +18,7 @@ export const linkSettings = {
     '.*',
   ),
   'topics.exclude': patterns(
-    'Topics that are not copied. One that is copied already goes on.',
+    'Topics that are not copied. One that is copied already goes on. A value replaces the default, so begin it with `__.*`.',
     '__.*',
   ),
   'topic.properties.exclude': patterns(
@@ -35,10 +28,13 @@ export const linkSettings = {
   'groups.include': patterns('The groups whose offsets are copied.', '.*'),
   'groups.exclude': patterns('Groups whose offsets are not copied.', 'console-consumer-.*'),
   'acls.include': patterns(
-    'The ACLs to copy, matched as `TYPE;NAME;OPERATION;PERMISSION;PRINCIPAL`, such as `topic;orders;read;allow;User:ann`. Empty for none.',
+    'The permissions to copy, matched as `TYPE;NAME;OPERATION;PERMISSION;PRINCIPAL`, such as `topic;orders;read;allow;User:ann`. Denials are always copied. Empty for no ACLs at all.',
     '.*',
   ),
-  'acls.exclude': patterns('ACLs that are not copied.', ''),
+  'acls.exclude': patterns(
+    'ACLs that are not copied. A denial is only left out by a pattern that would not match it as a permission, such as `.*;deny;User:ann`.',
+    '',
+  ),
   'schema.registry.url': setting.string("The source's schema registry.", null),
   'subjects.include': patterns('The subjects whose schemas are copied. Empty for none.', '.*'),
   'subjects.exclude': patterns('Subjects that are not copied.', '_sql-view-.*'),

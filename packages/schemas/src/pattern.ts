@@ -1,0 +1,3 @@
+/** `@odradek/schemas/pattern`: ECMAScript's regular expressions, matched within a number of steps. */
+export { type Pattern, patternFactory } from './json/pattern/pattern.ts';
+export { Budget, LimitError } from './model/limits.ts';
