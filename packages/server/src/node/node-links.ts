@@ -19,7 +19,7 @@ export function nodeLinks(host: ServiceHost, urls: ServicePlace['urls']): MakeLi
       const url = settings.get('schema.registry.url') ?? '';
       const source = new RegistryClient({ url, ...registrySecurity(settings), retries: 2, signal });
       let copy: SchemaCopy | undefined;
-      return async () => {
+      return async (excuses?: (subject: string) => boolean) => {
         const own = userAccessOf(host, urls).addressOf('schema.registry.listener');
         if (own === undefined)
           throw new ClientError('the broker that syncs the link has no schema.registry.listener');
@@ -32,7 +32,7 @@ export function nodeLinks(host: ServiceHost, urls: ServicePlace['urls']): MakeLi
           }),
           isWanted,
         });
-        return copy.run();
+        return copy.run(excuses);
       };
     };
     return linkSetupOf(link, settings, { client, schemas });
