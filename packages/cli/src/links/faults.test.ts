@@ -298,8 +298,10 @@ test('after the move back, a topic that is deleted does not return from its copy
   await east.write('a', 'x');
   await west.linkTo(east);
   await west.succeed('links promote l');
+  // This topic stays in west, so the link back goes on taking new ones.
+  await west.write('stays', 'x');
   await east.succeed(`links fail-back back --from ${west.address}`);
-  await east.succeed('links promote back');
+  await east.succeed('links promote back --topics a');
   await west.succeed('links fail-back l');
   await east.write('new', 'y');
   await west.untilEqualTo(east, 'new');

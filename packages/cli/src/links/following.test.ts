@@ -165,6 +165,39 @@ test('ACLs follow, and only copied ones are deleted', async () => {
   await open.succeed('links alter l --set acls.include=');
 });
 
+test('denials are copied, other ACLs are listed, and a promoted link takes nothing more', async () => {
+  await using east = await Site.start(authorized);
+  await using west = await Site.start(authorized);
+  const all = aclOf('*', 'User:ann');
+  const denial: AclEntry = {
+    ...aclOf('hr.', 'User:ann'),
+    patternType: 'prefixed',
+    permission: 'deny',
+  };
+  await east.write('a', 'x');
+  await east.admin.createAcls([all, denial, aclOf('later', 'User:bob')]);
+  await west.linkTo(east);
+  assert.deepEqual(new Set(await west.admin.describeAcls()), new Set([all, denial]));
+  assert.match(
+    await west.succeed('links describe l'),
+    /cover no linked topic:\n {2}allow User:bob read on topic later/,
+  );
+  const { status, error } = await west.run('links promote l');
+  assert.equal(status, 0, error);
+  assert.match(error, /allow User:bob read on topic later/);
+
+  await west.admin.deleteAcls([all]);
+  await east.write('stray', 'x');
+  await west.admin.links.sync('l');
+  assert.match(await west.succeed('links describe l'), /were promoted.*\n {2}stray$/m);
+  await west.admin.deleteTopics(['a']);
+  await west.admin.links.sync('l');
+  assert.deepEqual(
+    [await west.admin.listTopics(), await west.admin.describeAcls()],
+    [[], [denial]],
+  );
+});
+
 test('schemas keep their ids, with references and deleted versions, and a clash is named', async () => {
   await using east = await Site.start();
   await using west = await Site.start();
@@ -195,12 +228,20 @@ test('schemas keep their ids, with references and deleted versions, and a clash 
   assert.equal((await own.config('a-value')).compatibility, 'NONE');
   assert.equal((await own.version(':.other:c')).id, 1);
 
-  await own.register('own', recordOf('Own'));
+  // The subject of a topic that is not copied may differ.
+  assert.equal((await own.register('view-value', recordOf('Own'))).id, 2001);
+  assert.equal((await own.register(':.other:own', recordOf('Own'))).id, 2001);
+  await theirs.register('view-value', recordOf('View'));
+  await west.admin.links.sync('l');
+  assert.match(await west.succeed('links describe l'), /not copied either:\n {2}view-value$/m);
+  assert.doesNotMatch(String(await own.subjects({ prefix: ':*:', deleted: true })), /reserved/);
+
+  await own.register('new', recordOf('Own'));
   await theirs.register('new', recordOf('New'));
   await west.admin.links.sync('l');
   assert.match(
     await west.fail('links describe l'),
-    /new cannot be copied.*The id 4 belongs to another schema/,
+    /new cannot be copied.*Version 1 of 'new' has another schema/,
   );
   assert.match(await west.fail('links promote l --timeout 1s'), /cannot sync: schemas/);
   assert.equal((await own.register('a-value', recordOf('Next'))).version, 3);
@@ -231,6 +272,27 @@ test('groups get their offsets, but none beyond the copy, and one that has moved
   await west.admin.alterGroupOffsets('g', [{ ...at, offset: 3 }]);
   await west.admin.links.sync('l');
   assert.equal((await west.admin.listGroupOffsets('g'))[0]?.offset, 3);
+});
+
+test('a log goes on from a source that has its records in other batches', async () => {
+  await using east = await Site.start();
+  await using west = await Site.start();
+  const write = async ({ client }: Site, values: string): Promise<void> => {
+    await using producer = client.producer({ idempotent: false, lingerMs: 200 });
+    const at = { topic: 'a', partition: 0, timestamp: 1_700_000_000_000 };
+    await Promise.all(Array.from(values, (value) => producer.send({ ...at, value })));
+  };
+  // As a link translates Redpanda's defaults.
+  const configs = { 'cleanup.policy': '', 'delete.retention.ms': '3153600000000' };
+  await east.admin.createTopics([{ name: 'a', partitions: 1, configs }]);
+  await Promise.all([write(east, 'wxyz'), write(west, 'w').then(() => write(west, 'x'))]);
+  await west.succeed(`links fail-back l --from ${east.address} --topics a`);
+  await west.untilEqualTo(east, 'a');
+  await west.succeed('links pause l');
+  await write(east, '!');
+  await west.succeed('links resume l');
+  await west.untilEqualTo(east, 'a');
+  assert.deepEqual(await ownConfigs(west, 'a'), configs);
 });
 
 test('a throttled link is behind, and says so', async () => {

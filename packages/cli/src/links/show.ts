@@ -1,10 +1,18 @@
 /** Cluster links as tables and sentences. */
 import type { LinkedPartitionStatus, LinkStatus } from '@odradek/client';
-import { type OpenedPartition, summaryOfLink, troublesOfLink } from '@odradek/operations/links';
+import {
+  leftOutOfLink,
+  type OpenedPartition,
+  summaryOfLink,
+  troublesOfLink,
+} from '@odradek/operations/links';
 import { withCode } from '@odradek/world/problems';
 import { some } from '@odradek/world/text';
 import type { Context } from '../process/context.ts';
 import { tableOf } from '../process/output.ts';
+
+/** For each reason. `links describe` has more. */
+const LEFT_OUT_SHOWN = 5;
 
 export const lagTitles = ['STATE', 'LAG', 'SECONDS BEHIND'];
 
@@ -45,7 +53,8 @@ export function printTroubles(context: Context, status: LinkStatus): boolean {
   return troubles.length > 0;
 }
 
-export function printSynced(context: Context, { name, topics, sync }: LinkStatus): void {
+export function printSynced(context: Context, status: LinkStatus): void {
+  const { name, topics, sync } = status;
   const copied = topics.filter(({ state }) => state !== 'stopped');
   context.print(`link ${name} copies ${counted(copied.length, 'topic')}`);
   const occupied = sync?.existing.flatMap((each) => (each.wasPromoted ? [] : each.name)) ?? [];
@@ -55,6 +64,7 @@ export function printSynced(context: Context, { name, topics, sync }: LinkStatus
     context.printError(
       `left out, since they belong to the source's services: ${some(sync.skipped)}`,
     );
+  for (const text of leftOutOfLink(status, LEFT_OUT_SHOWN)) context.printError(text);
 }
 
 /** Returns whether there are any. */

@@ -1,9 +1,10 @@
 /** Plans ACLs, and keeps the caller's permission to change them. */
 
 import type { AclEntry } from '@odradek/client/any-world';
+import { aclText } from '../links/acl-text.ts';
 import { callerOf } from './caller.ts';
 import type { Planning } from './plan.ts';
-import { type AclResource, aclText } from './resources.ts';
+import type { AclResource } from './resources.ts';
 
 const EVERYBODY = 'User:*';
 const OPEN_SETTING = 'allow.everyone.if.no.acl.found';

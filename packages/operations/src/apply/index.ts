@@ -1,4 +1,6 @@
 /** `@odradek/operations/apply`: makes a cluster what is declared. */
+
+export { aclText } from '../links/acl-text.ts';
 export { type ApplyOptions, type ApplyPlan, checkApply, planApply, runApply } from './apply.ts';
 export {
   type AskWorker,
@@ -12,7 +14,6 @@ export type { Obstacle, Step } from './plan.ts';
 export { type PruneScope, pruneKinds } from './pruning.ts';
 export {
   type AclResource,
-  aclText,
   type ConnectorConfig,
   type ConnectorResource,
   DEFAULT_ENTITY,

@@ -85,14 +85,6 @@ export interface LinkResource extends Placed {
 /** Stands for the default of all users, clients or addresses. */
 export const DEFAULT_ENTITY = '<default>';
 
-/** Equal for equal entries only. */
-export function aclText(entry: AclEntry): string {
-  const { permission, principal, host, operation, resourceType, resourceName } = entry;
-  const from = host === '*' ? '' : ` from ${host}`;
-  const prefixed = entry.patternType === 'prefixed' ? 'prefixed ' : '';
-  return `${permission} ${principal}${from} ${operation} on ${prefixed}${resourceType} ${resourceName}`;
-}
-
 /** Equal for equal entities only. */
 export function entityText(entity: QuotaEntity): string {
   return (['user', 'client-id', 'ip'] as const)

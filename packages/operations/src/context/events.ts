@@ -75,5 +75,7 @@ export type WarningCode =
   | 'link.groups-rewound'
   /** A failback has linked its topics, but its link cannot sync all else. */
   | 'link.sync-incomplete'
+  /** A promotion goes ahead without something that the link does not carry over. */
+  | 'link.left-out'
   /** A throttle was set before the moves, or could not be removed after them. */
   | 'moves.throttle-left';

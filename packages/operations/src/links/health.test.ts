@@ -33,6 +33,12 @@ test('partitions share a trouble if they have the same code, whatever their mess
   );
 });
 
+test('a message keeps words that look like a partition', () => {
+  const problem = 'invalid credentials with SASL mechanism SCRAM-SHA-512';
+  const [trouble] = troublesWith({ problemCode: 'link.access-denied', problem });
+  assert.ok(trouble?.message.endsWith(problem));
+});
+
 test('the advice follows the code', () => {
   const adviceFor = (problemCode: string) =>
     troublesWith({ state: 'FAILED', problemCode, problem: 'the same words' })[0]!.advice;

@@ -13,6 +13,7 @@ export {
   summaryOf as summaryOfLink,
   troublesOf as troublesOfLink,
 } from './health.ts';
+export { leftOutOf as leftOutOfLink } from './left-out.ts';
 export { alterLink, createLink, deleteLink, pauseLink, syncLink } from './manage.ts';
 export { failOverLink, type OpenedPartition, type PromoteOptions, promoteLink } from './promote.ts';
 export { linkSettings } from './settings.ts';

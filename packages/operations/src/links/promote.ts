@@ -5,11 +5,12 @@ import type {
   LinkStatus,
 } from '@odradek/client/any-world';
 import { some } from '@odradek/world/text';
-import type { ClusterContext } from '../context/context.ts';
+import { type ClusterContext, warn } from '../context/context.ts';
 import { OperationError } from '../context/errors.ts';
 import { deadlineIn, patiently } from '../context/waiting.ts';
 import { keyOf } from '../partition-key.ts';
 import { changeTopics, chosen, describeLink, type TopicChoice } from './chosen-topics.ts';
+import { leftOutOf } from './left-out.ts';
 import { syncLink } from './manage.ts';
 import type { GroupReason } from './sync-groups.ts';
 
@@ -45,7 +46,7 @@ export async function promoteLink(
   const { clock } = context.world;
   const advice = 'Nothing was promoted. odradek links fail-over does not wait.';
   const deadline = deadlineIn(context, options.timeoutMs ?? 300_000, advice);
-  const topics = await patiently(context, deadline, async () => {
+  const { topics, status } = await patiently(context, deadline, async () => {
     const before = copiedTopics(await describeLink(context, link), options);
     const beganMs = clock.monotonicMs();
     checkComplete(before);
@@ -55,8 +56,10 @@ export async function promoteLink(
     checkComplete(after);
     checkQuiet(before, after, clock.monotonicMs() - beganMs);
     if (after.length > 0) checkSync(status, after, options);
-    return after;
+    return { topics: after, status };
   });
+  // After the promotion, the link no longer compares the ACLs.
+  for (const text of leftOutOf(status)) warn(context, 'link.left-out', text);
   return open(context, link, topics, options);
 }
 

@@ -6,20 +6,29 @@ import {
   SpecialTime,
   type TopicDescription,
 } from '@odradek/client/any-world';
+import { REMOTE_METADATA_TOPIC } from '@odradek/machines/cluster';
 import { ZERO_UUID } from '@odradek/wire';
 import { isSameTopic, type SyncReport } from '@odradek/wire/links';
 import { describeTopicRoles } from '../topics/roles.ts';
 import { VIEW_PREFIX } from '../topics/views.ts';
 import { inPortions } from './chosen-topics.ts';
 import { isChosen } from './settings.ts';
+import { type AclScope, narrowAcls } from './sync-acls.ts';
 import { attempt, forAll, linksAtSource, type SyncRun } from './sync-run.ts';
 import { alignConfigs, wantedConfigs } from './topic-configs.ts';
 
 interface SyncedTopics extends Pick<SyncReport, 'existing' | 'skipped'> {
   /** Those that are copied from the topic that the source has now. */
   readonly followed: readonly LinkedTopicStatus[];
-  readonly promoted: readonly string[];
+  readonly scope: AclScope;
+  /** Those that the link would take if not all its topics were promoted. */
+  readonly late: readonly string[];
   readonly hasRegistry: boolean;
+}
+
+interface NewTopics {
+  readonly unused: readonly Pair[];
+  readonly missing: readonly TopicDescription[];
 }
 
 interface Pair {
@@ -38,7 +47,9 @@ export async function syncTopics(run: SyncRun): Promise<SyncedTopics> {
   const roles = await describeTopicRoles(source, { signal });
   const isOfService = (name: string): boolean =>
     !config['topics.include'].names(name) &&
-    (serviceRoles.test(roles.roleOf(name)) || name.startsWith(VIEW_PREFIX));
+    (serviceRoles.test(roles.roleOf(name)) ||
+      name.startsWith(VIEW_PREFIX) ||
+      name === REMOTE_METADATA_TOPIC);
   const matching = all.filter(
     ({ name, isInternal }) => !isInternal && isChosen(config, 'topics', name),
   );
@@ -46,12 +57,7 @@ export async function syncTopics(run: SyncRun): Promise<SyncedTopics> {
   const here = new Map(
     (await target.describeTopics(undefined, { signal })).map((each) => [each.name, each]),
   );
-  const pairs = all.flatMap((theirs): Pair[] => {
-    const own = here.get(theirs.name);
-    return own === undefined
-      ? []
-      : [{ theirs, own: { ...own, partitionCount: own.partitions.length } }];
-  });
+  const pairs = pairsOf(all, here);
   if (await isItself(run, pairs)) throw new ClientError('the source is this cluster');
   const isFollowed = ({ name, id }: TopicDescription): boolean => {
     const topic = linked.get(name);
@@ -66,18 +72,12 @@ export async function syncTopics(run: SyncRun): Promise<SyncedTopics> {
   const atSource = others.length + missing.length > 0 ? await statusesAtSource(run) : [];
   const { unused, existing } = await sortOut(run, others, atSource);
   const following = pairs.filter(({ theirs }) => isFollowed(theirs));
-  const aligned = await alignConfigs(
-    run,
-    [...following, ...unused].map(({ own }) => own.name),
-  );
   const echoes = copiedFromHere(run, atSource, here);
-  const created = await createTopics(
-    run,
-    missing.filter(({ name }) => !echoes.has(name)),
-  );
-  const added = [...unused.filter((pair) => aligned.has(pair.own.name)), ...created];
-  await link(run, added);
-  await addPartitions(run, [...following, ...added]);
+  const fresh = { unused, missing: missing.filter(({ name }) => !echoes.has(name)) };
+  const freshNames = [...unused.map(({ own }) => own), ...fresh.missing].map(({ name }) => name);
+  const isFinished = isAllPromoted(run, linked, all);
+  const mayAdd = !isFinished && (await areGuarded(run, scopeOf(linked, here), freshNames));
+  const added = await follow(run, following, mayAdd ? fresh : { unused: [], missing: [] });
   const now = added.length > 0 ? await linkedTopicsOf(run) : linked;
   const ids = new Map(all.map(({ name, id }) => [name, id]));
   return {
@@ -85,11 +85,76 @@ export async function syncTopics(run: SyncRun): Promise<SyncedTopics> {
       ({ name, state, sourceTopicId }) =>
         state !== 'stopped' && ids.has(name) && isSameTopic(sourceTopicId, ids.get(name)),
     ),
-    promoted: [...now.values()].flatMap(({ name, state }) => (state === 'stopped' ? name : [])),
+    scope: scopeOf(now, here),
+    late: isFinished ? freshNames : [],
     existing,
     skipped: matching.flatMap(({ name }) => (isOfService(name) ? name : [])),
     hasRegistry: all.some(({ name }) => roles.roleOf(name) === 'schemas'),
   };
+}
+
+function pairsOf(
+  all: readonly TopicDescription[],
+  here: ReadonlyMap<string, TopicDescription>,
+): Pair[] {
+  return all.flatMap((theirs) => {
+    const own = here.get(theirs.name);
+    return own === undefined
+      ? []
+      : { theirs, own: { ...own, partitionCount: own.partitions.length } };
+  });
+}
+
+/** The source then decides nothing here any more, until a failback. The promoted topics may have been deleted. */
+function isAllPromoted(
+  run: SyncRun,
+  linked: ReadonlyMap<string, LinkedTopicStatus>,
+  atSource: readonly TopicDescription[],
+): boolean {
+  if (linked.size === 0) return atSource.some(({ name }) => run.wasPromoted(name));
+  return linked.values().every(({ state }) => state === 'stopped');
+}
+
+/** A copy whose topic is gone from the source still has its records, so it counts as followed. */
+function scopeOf(
+  linked: ReadonlyMap<string, LinkedTopicStatus>,
+  here: ReadonlyMap<string, TopicDescription>,
+): AclScope {
+  const topics = [...linked.values()];
+  return {
+    followed: topics.flatMap(({ name, state }) => (state === 'stopped' ? [] : name)),
+    promoted: topics.flatMap(({ name, state }) => (state === 'stopped' ? name : [])),
+    topicIds: new Set(here.values().map(({ id }) => id)),
+  };
+}
+
+/** New topics wait until the source's denials and revocations are in force here. */
+async function areGuarded(
+  run: SyncRun,
+  scope: AclScope,
+  names: readonly string[],
+): Promise<boolean> {
+  if (names.length === 0) return true;
+  const withNew = { ...scope, followed: [...scope.followed, ...names] };
+  const narrowed = () => narrowAcls(run, withNew).then(() => true);
+  return (await attempt(run, 'new topics wait for their ACLs', narrowed)) ?? false;
+}
+
+/** Returns the topics that it has added to the link. */
+async function follow(
+  run: SyncRun,
+  following: readonly Pair[],
+  { unused, missing }: NewTopics,
+): Promise<Pair[]> {
+  const aligned = await alignConfigs(
+    run,
+    [...following, ...unused].map(({ own }) => own.name),
+  );
+  const created = await createTopics(run, missing);
+  const added = [...unused.filter((pair) => aligned.has(pair.own.name)), ...created];
+  await link(run, added);
+  await addPartitions(run, [...following, ...added]);
+  return added;
 }
 
 /** With less patience than other requests, since somebody may wait to hear that an address is wrong. */

@@ -104,6 +104,8 @@ const sync = struct({
   /** Groups whose offsets are not final here, for one of these reasons: `members-at-source`, `members-here`, or
    * `unfinished`, for a share group that has finished records after one that it has not. */
   activeGroups: array({ id: string(), reason: string(), topics: array(string()) }),
+  /** What is not carried over, and is no problem. `names` has the first of `count`. Release 0.4.0 sends none. */
+  leftOut: array({ reason: string(), count: int32(), names: array(string()) }, { tag: 0 }),
 });
 
 const response = message(
@@ -134,4 +136,8 @@ export type BrokerLinkView = DescribeLinksResponse['links'][number];
 export type LedCopy = Omit<BrokerLinkView['led'][number], 'unknownTags' | 'problemCode'> & {
   readonly problemCode?: string | null;
 };
-export type SyncReport = Omit<NonNullable<BrokerLinkView['sync']>, 'unknownTags'>;
+type DecodedSync = NonNullable<BrokerLinkView['sync']>;
+export type LeftOut = Omit<DecodedSync['leftOut'][number], 'unknownTags'>;
+export type SyncReport = Omit<DecodedSync, 'unknownTags' | 'leftOut'> & {
+  readonly leftOut?: readonly LeftOut[];
+};

@@ -1,5 +1,10 @@
 /** Shows the topics, lag and problems of a cluster link. */
-import { chosenTopics, describeLink, troublesOfLink } from '@odradek/operations/links';
+import {
+  chosenTopics,
+  describeLink,
+  leftOutOfLink,
+  troublesOfLink,
+} from '@odradek/operations/links';
 import { some } from '@odradek/world/text';
 import { command, connectionOptions, outputOptions } from '../../command-line/command.ts';
 import { linkNameOf, topicChoiceOf, topicsOption, withCluster } from '../../links/options.ts';
@@ -37,6 +42,7 @@ export const linksDescribe = command({
       context.print(
         `\nThese groups get no offsets from the source while they have members here: ${some(blocked.map(({ id }) => id))}`,
       );
+    for (const text of leftOutOfLink(status)) context.print(`\n${text}`);
     return Number(printTroubles(context, status));
   },
 });
