@@ -18,7 +18,7 @@ const SITE_ENTRY = 'site';
 /** So that a record stays below the longest string. */
 const PARTITIONS_PER_RECORD = 500;
 
-export interface RecoveryPoint {
+interface RecoveryPoint {
   /** By the clock of this site's controller. */
   readonly takenMs: number;
   /** How old it was when it was stored. */
@@ -27,7 +27,7 @@ export interface RecoveryPoint {
   readonly finalOffset?: number | undefined;
 }
 
-export interface Takeover {
+interface Takeover {
   readonly isPlanned: boolean;
   readonly fromTerm: number;
   /** When its recovery point was taken. Without one, no log is cut. */

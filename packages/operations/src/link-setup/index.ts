@@ -2,10 +2,10 @@
 import type { ClientOptions } from '@odradek/client/any-world';
 import { SITE_LINK } from '@odradek/wire/sites';
 import { parseConfig } from '@odradek/world/settings';
-import { isChosen, linkSettings } from './links/settings.ts';
-import { type CopySchemas, linkSync } from './links/sync.ts';
-import type { SyncParts } from './links/sync-run.ts';
-import { SiteFollower } from './sites/follower.ts';
+import { isChosen, linkSettings } from '../links/settings.ts';
+import { type CopySchemas, linkSync } from '../links/sync.ts';
+import type { SyncParts } from '../links/sync-run.ts';
+import { SiteFollower } from '../sites/follower.ts';
 
 interface Connections {
   /** TLS, login and timeouts for the source. */
