@@ -81,7 +81,9 @@ const properties = {
 const worker = stack.use(await startWorker({ properties, plugins: [source], report: silent }));
 await worker.put('queue', { 'connector.class': 'Queue', 'value.converter': 'StringConverter' });
 
-const until = (check: () => unknown) => Promise.race([eventually(check, patience), running]);
+async function until(check: () => unknown): Promise<void> {
+  await Promise.race([eventually(check, patience), running]);
+}
 const write = (site: Site, key: string, n: number) => site.write('rows', `${key}={"n":${n}}`);
 const untilTable = (...expected: number[]) =>
   until(async () => assert.deepEqual((await lake.column('rows', 'n')).map(Number), expected));
