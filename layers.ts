@@ -724,6 +724,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'broker',
         'broker/src/tier',
         'client',
+        'client/src/compacted-topic',
         'monitoring',
         'operations',
         'streams',

@@ -397,6 +397,24 @@ groups:
           summary: "The source of the link {{ $labels.link }} has {{ $value }} offsets that were not copied"
           description: "The source of a promoted topic has records that were not copied."
           runbook: "If their number grows, a producer still writes to the source: move it. `odradek links describe LINK --partitions` shows the offsets at which to read them there. The report ends with the link, or with a failback."
+      - alert: KafkaSiteWaits
+        expr: "count by (job) (odradek_site_services_held == 1)"
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The connectors, views and tables of this site wait"
+          description: "Connectors, views and tables wait, because the active site cannot reach the other one, which may have taken over, or because a takeover is not finished."
+          runbook: "`odradek site describe` tells the role of this site, and what the other one has answered. If you know that the other site has not taken over, `odradek site go-on` lets this one go on. Repeat a command that was interrupted."
+      - alert: KafkaSiteNotProtected
+        expr: "count by (job) (odradek_site_point_age_seconds > 60 or odradek_site_point_age_seconds != odradek_site_point_age_seconds)"
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No standby site has a recent recovery point"
+          description: "A failover would lose more than a minute, or would break something, or there is no standby site."
+          runbook: "`odradek site drill` tells what would be lost or break. After a failover, `odradek site rejoin` makes the site that was lost the standby, and `odradek site pair` makes a new cluster the standby."
       - alert: KafkaGroupBehind
         expr: "(max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 600 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) > 0) unless on (consumergroup, topic) label_replace(odradek_iceberg_table_stalled, \"consumergroup\", \"connect-$1\", \"connector\", \"(.+)\")) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~\"_sql-view-.+\"}"
         for: 10m

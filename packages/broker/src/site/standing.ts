@@ -71,9 +71,10 @@ export class SiteStanding {
     return site.isAlone ? LEASE_MS : Math.max(0, Math.floor(this.#leaseEndMs - this.#nowMs));
   }
 
-  /** Undefined if no recovery point is known. */
+  /** Undefined if no recovery point is known, or if the site goes on without its standby. */
   get pointAgeMs(): number | undefined {
     const { site } = this;
+    if (site.role === 'active' && site.isAlone) return undefined;
     const ageMs = this.#pointMs === undefined ? undefined : Math.ceil(this.#nowMs - this.#pointMs);
     if (site.role !== 'standby') return ageMs;
     if (site.point === undefined) return undefined;

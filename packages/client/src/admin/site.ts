@@ -44,6 +44,14 @@ export class SiteRequests {
     this.#cluster = cluster;
   }
 
+  /** The brokers of the site that this client talks to, as far as it knows them. */
+  get servers(): string[] {
+    const { brokers } = this.#cluster.metadata.topology;
+    return Array.from(brokers.values(), ({ host, port }) =>
+      host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`,
+    );
+  }
+
   /** False for Apache Kafka and older releases. */
   areSupported(options: AskOptions = {}): Promise<boolean> {
     const cluster = this.#cluster;

@@ -21,7 +21,10 @@ async function stage() {
   const clock = new SleepingClock();
   const broker: { status: SiteStatus | undefined } = { status: active };
   const status = async () => broker.status ?? assert.fail('down');
-  const watch = new SiteWatch({ site: { status } } as unknown as Admin, clock);
+  const watch = new SiteWatch(
+    { site: { status, servers: ['east:9092'] } } as unknown as Admin,
+    clock,
+  );
   const tenures: Tenure[] = [];
   void watch.whileActive(new AbortController().signal, async (tenure) => {
     tenures.push(tenure);
@@ -74,4 +77,12 @@ test('a new term leaves no time to flush, and has no standby to wait for', async
   assert.equal(first.writableMs(), 0);
   await pass(0);
   assert.ok(tenures[1]?.isAtStandby(clock.monotonicMs()));
+});
+
+test('only in a pair are the clients of a service kept at the site that gave the lease', async () => {
+  const { broker, first, pass } = await stage();
+  assert.deepEqual(first.clientOptions(), { bootstrapServers: ['east:9092'] });
+  broker.status = { ...active, role: 'unpaired' };
+  await pass(1000);
+  assert.deepEqual(first.clientOptions(), {});
 });

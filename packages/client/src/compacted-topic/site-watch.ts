@@ -18,6 +18,11 @@ export interface Tenure {
   writableMs(): number;
   /** Whether a failover would keep what was acknowledged at this time of the monotonic clock. True without a standby. */
   isAtStandby(acknowledgedMs: number): boolean;
+  /**
+   * For the service's clients; empty without a pair. With the servers of both sites, they could reach one that was
+   * replaced and does not know it, and work there on the lease of this one.
+   */
+  clientOptions(): { readonly bootstrapServers?: readonly string[] };
 }
 
 const PAIRED_EVERY_MS = 500;
@@ -124,12 +129,20 @@ export class SiteWatch {
         expired: expiring.signal,
         writableMs,
         isAtStandby: (acknowledgedMs) => writableMs() > 0 && acknowledgedMs <= this.#pointMs,
+        clientOptions: () => this.#clientOptions(),
       });
     } finally {
       isOver = true;
       expiry?.cancel();
       ending.abort();
     }
+  }
+
+  #clientOptions(): ReturnType<Tenure['clientOptions']> {
+    const { servers } = this.#admin.site;
+    return this.#status?.role === 'unpaired' || servers.length === 0
+      ? {}
+      : { bootstrapServers: servers };
   }
 
   async #watch(): Promise<void> {

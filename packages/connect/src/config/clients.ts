@@ -33,12 +33,20 @@ export class Clients {
   readonly #config: WorkerConfig;
   readonly #choices: ClientChoices;
   readonly #connect: Connect;
+  #ofSite: () => Partial<NodeClientOptions> = () => ({});
 
   constructor(worker: Properties, config: WorkerConfig, choices: ClientChoices, connect: Connect) {
     this.#worker = worker;
     this.#config = config;
     this.#choices = choices;
     this.#connect = connect;
+  }
+
+  /** With options that replace the worker's, but not those for a role or a connector. */
+  atSite(options: () => Partial<NodeClientOptions>): Clients {
+    const clients = new Clients(this.#worker, this.#config, this.#choices, this.#connect);
+    clients.#ofSite = options;
+    return clients;
   }
 
   /** Without a role, the worker's own. */
@@ -52,6 +60,7 @@ export class Clients {
       ...(role === 'consumer' && { metadataAgeMsMax: 5000 }),
       ...this.#choices.client,
       ...read(clientProperties, given),
+      ...(!('bootstrap.servers' in own) && this.#ofSite()),
       ...securityOf(this.#choices, this.#worker, own),
     });
   }

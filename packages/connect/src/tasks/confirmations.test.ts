@@ -12,6 +12,7 @@ function stage() {
     expired: signal,
     writableMs: () => site.writableMs,
     isAtStandby: (timeMs: number) => timeMs <= site.pointMs,
+    clientOptions: () => ({}),
   };
   const confirmations = new Confirmations(tenure, clock, assert.ifError);
   const confirmed: string[] = [];

@@ -35,7 +35,13 @@ export async function assembleIn(
     report: world.report,
   };
   const { signal } = new AbortController();
-  const unpaired = { signal, expired: signal, writableMs: () => Infinity, isAtStandby: () => true };
+  const unpaired = {
+    signal,
+    expired: signal,
+    writableMs: () => Infinity,
+    isAtStandby: () => true,
+    clientOptions: () => ({}),
+  };
   return assemble({ ...setup, ...given, tenure: unpaired }, stack);
 }
 

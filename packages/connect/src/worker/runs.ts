@@ -99,7 +99,8 @@ export class Runs implements AsyncDisposable {
   async #runOnce(tenure: Tenure, localStores: Stores | undefined): Promise<void> {
     await using stack = new AsyncDisposableStack();
     const ended = untilAborted(tenure.signal);
-    const starting = assemble({ ...this.#given, tenure, localStores }, stack);
+    const clients = this.#given.clients.atSite(tenure.clientOptions);
+    const starting = assemble({ ...this.#given, clients, tenure, localStores }, stack);
     const api = await Promise.race([starting, ended]);
     if (api === undefined) return;
     this.api = api;

@@ -77,21 +77,22 @@ function newPair(): [ExampleCluster, ExampleCluster] {
 
 function apply(site: ExampleCluster, { type, name, number }: Change): void {
   const acl = {
-    resourceType: aclResourceType.topic,
+    resourceType: aclResourceType.TOPIC,
     resourceName: name,
-    patternType: aclPatternType.literal,
+    patternType: aclPatternType.LITERAL,
     principal: `User:${number}`,
     host: '*',
-    operation: aclOperation.read,
+    operation: aclOperation.READ,
   };
   const key = Buffer.alloc(32, number);
   const user = { name, mechanism: 1, salt: key, storedKey: key, serverKey: key, iterations: 4096 };
   const topicId = site.state.topics.get(name)?.id ?? '';
   const entries = [{ name: 'retention.ms', value: number === 1 ? null : String(number) }];
+  const permissionType = type === 'allow' ? aclPermission.ALLOW : aclPermission.DENY;
   if (type === 'allow' || type === 'deny')
-    site.run({ type: 'createAcls', bindings: [{ ...acl, permissionType: aclPermission[type] }] });
+    site.run({ type: 'createAcls', bindings: [{ ...acl, permissionType }] });
   if (type === 'revoke')
-    site.run({ type: 'deleteAcls', filters: [{ ...acl, permissionType: aclPermission.any }] });
+    site.run({ type: 'deleteAcls', filters: [{ ...acl, permissionType: aclPermission.ANY }] });
   if (type === 'password')
     site.run({ type: 'alterScramCredentials', upsertions: [user], deletions: [] });
   if (type === 'remove user' && name !== 'node')

@@ -12,9 +12,9 @@ export const EVENTS = 'events';
 export const STEPS = 'steps';
 export const STATE = 'state';
 export const COUNTS = 'counts';
-export const PARTITIONS = [0, 1];
+const PARTITIONS = [0, 1];
 
-export interface Event {
+interface Event {
   readonly id: number;
   acknowledged?: { readonly partition: number; readonly offset: number; readonly atMs: number };
 }

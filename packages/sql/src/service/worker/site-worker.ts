@@ -39,8 +39,9 @@ export class SiteWorker {
       clientId: 'odradek-sql-catalog',
     });
     using site = new SiteWatch(client.admin(), platform.clock);
-    await site.whileActive(stopping, async ({ signal }) => {
-      const worker = (this.#worker = new ViewWorker(platform, options, directory, report));
+    await site.whileActive(stopping, async ({ signal, clientOptions }) => {
+      const ofSite = { ...options, client: { ...options.client, ...clientOptions() } };
+      const worker = (this.#worker = new ViewWorker(platform, ofSite, directory, report));
       await once(signal, 'abort');
       this.#worker = undefined;
       if (!stopping.aborted)

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@odradek/client';
 import { eventually } from '@odradek/world/testing';
-import { ASSIGNMENTS } from '../../faults/checked-load.ts';
-import { Application, applicationCommands } from '../../faults/sick-brokers/applications.ts';
-import { latencyOf } from '../../faults/sick-brokers/service.ts';
 import { needed } from '../../harness/programs/servers.ts';
 import { goProgram } from '../../harness/programs/toolchains.ts';
 import type { Score } from '../../harness/suite.ts';
+import { ASSIGNMENTS } from '../checked-load.ts';
+import { Application, applicationCommands } from '../sick-brokers/applications.ts';
+import { latencyOf } from '../sick-brokers/service.ts';
 import { type Site, startPair, takeOver, WAIT } from './pair.ts';
 
 type AnyApplication = Application<string>;

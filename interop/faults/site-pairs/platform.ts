@@ -194,10 +194,10 @@ export function startTotals(
   const builder = new StreamsBuilder();
   builder
     .stream(EVENTS, { key: serdes.string, value: serdes.json<Event>() })
-    .groupBy((_, { account }) => account, { key: serdes.string, value: serdes.json<Event>() })
+    .groupBy((event) => event?.account, { key: serdes.string, value: serdes.json<Event>() })
     .aggregate(
       () => 0,
-      (_, { amount }, total) => total + amount,
+      (total, { amount }) => total + amount,
       { store: 'totals', value: serdes.json<number>() },
     )
     .toStream()
@@ -207,6 +207,7 @@ export function startTotals(
     applicationId: name,
     bootstrapServers,
     stateDir,
+    processingGuarantee: 'exactly_once_v2',
     logLevel: 'error',
   });
   // Its results show whether it has failed.

@@ -91,10 +91,8 @@ async function untilAllWork({ database, polled }: Platform, site: Site): Promise
   );
 }
 
-function register({ urls }: Site, name: string): Promise<number> {
+async function register({ urls }: Site, name: string): Promise<number> {
   const schema = JSON.stringify({ type: 'record', name, fields: [] });
-  return eventually(
-    () => new RegistryClient({ url: urls.registry }).register(name, { schema }),
-    WAIT,
-  );
+  const registry = new RegistryClient({ url: urls.registry });
+  return (await eventually(() => registry.register(name, { schema }), WAIT)).id;
 }
