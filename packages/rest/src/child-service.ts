@@ -3,6 +3,7 @@ import { Socket } from 'node:net';
 import { constants, getPriority, setPriority } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import type { Report, ReportFields, ServerTls } from '@odradek/world';
+import { correctTime } from '@odradek/world/node';
 import type { SocketServer } from './listener.ts';
 import type { ChildPlace, FromChild, Messages, ToChild } from './service-process.ts';
 
@@ -70,6 +71,8 @@ class ChildSide<Kinds extends Messages> {
         return this.#questions.get(message.id)?.resolve(message.answer);
       case 'noAnswer':
         return this.#questions.get(message.id)?.reject(new Error(message.reason));
+      case 'time':
+        return correctTime(message.nowMs);
       case 'stop':
         return this.stop();
     }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { until } from '@odradek/world/testing';
+import { eventually, until } from '@odradek/world/testing';
 import { HttpListener } from './listener.ts';
 import { ServiceProcess, type ServiceProcessOptions } from './service-process.ts';
 import type { EchoMessages } from './testing/echo-process.ts';
@@ -60,4 +60,16 @@ test('a failure to start closes the connection, and is reported', async (t) => {
   const { told, ask } = await start(t, { start: () => assert.fail('no keys') });
   assert.deepEqual(await ask(), ['']);
   assert.deepEqual(told, ['cannot accept a connection']);
+});
+
+test('a process has the time of its parent, while the clock of the machine is wrong', async (t) => {
+  const DAY_MS = 86_400_000;
+  let days = 8;
+  const clock = { nowMs: () => Date.now() + days * DAY_MS };
+  const { ask } = await start(t, { start: () => 'time', clock });
+  const daysAhead = async () =>
+    Math.abs(Math.round((Number((await ask())[1]) - Date.now()) / DAY_MS));
+  assert.equal(await daysAhead(), 8);
+  days = 0;
+  await eventually(async () => assert.equal(await daysAhead(), 0));
 });

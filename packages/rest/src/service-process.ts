@@ -6,11 +6,13 @@
 import type { Socket } from 'node:net';
 import {
   type Address,
+  type Clock,
   exponentialMs,
   type Report,
   type ReportFields,
   type ServerTls,
 } from '@odradek/world';
+import { NodeClock, passOnTime } from '@odradek/world/node';
 import { Child } from '@odradek/world/node/children';
 import type { SocketServer } from './listener.ts';
 
@@ -32,6 +34,8 @@ export interface ChildPlace extends Address {
   /** Returns the current keys. */
   readonly tls: (() => ServerTls) | undefined;
   readonly report: Report;
+  /** The child takes its time of day from it. By default that of this process. */
+  readonly clock?: Pick<Clock, 'nowMs'> | undefined;
 }
 
 export interface ServiceProcessOptions<Kinds extends Messages> extends ChildPlace {
@@ -58,6 +62,7 @@ export type ToChild<Kinds extends Messages> =
   | { type: 'update'; update: Kinds['update'] }
   | { type: 'answer'; id: number; answer: Kinds['answer'] }
   | { type: 'noAnswer'; id: number; reason: string }
+  | { type: 'time'; nowMs: number | undefined }
   | { type: 'stop' };
 
 export type FromChild<Kinds extends Messages> =
@@ -171,7 +176,9 @@ export class ServiceProcess<Kinds extends Messages> implements SocketServer {
   }
 
   #sendStart(run: Run<Kinds>): void {
-    const { host, port, tls } = this.#options;
+    const { host, port, tls, clock = new NodeClock() } = this.#options;
+    const telling = passOnTime(clock, (nowMs) => run.child.send({ type: 'time', nowMs }));
+    void run.child.ended.then(() => telling.cancel());
     try {
       run.child.send({ type: 'start', host, port, tls: tls?.(), start: this.#options.start() });
       run.hasStart = true;

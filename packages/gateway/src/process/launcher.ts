@@ -17,12 +17,13 @@ export interface LaunchOptions extends ChildPlace, GatewayParts {
 const STOP_MS_MAX = 10_000;
 
 export function launchGateway(launch: LaunchOptions): SocketServer {
-  const { host, port, tls, report } = launch;
+  const { host, port, tls, report, clock } = launch;
   const child = new ServiceProcess<GatewayMessages>({
     host,
     port,
     tls,
     report,
+    clock,
     name: 'the gateway',
     script: new URL(`./gateway-process${extname(import.meta.url)}`, import.meta.url),
     stopMsMax: STOP_MS_MAX,

@@ -1,4 +1,5 @@
 /** A service for tests. It answers a connection with what its process knows, and is idle at once. */
+import { NodeClock } from '@odradek/world/node';
 import { serveParent } from '../child-service.ts';
 
 export interface EchoMessages {
@@ -13,7 +14,8 @@ serveParent<EchoMessages>((start, parent) => {
   return {
     async accept(socket) {
       const answer = await parent.ask().catch((error: Error) => error.message);
-      socket.resume().end(`${process.pid} ${latest} ${answer}`);
+      const known = latest === 'time' ? new NodeClock().nowMs() : latest;
+      socket.resume().end(`${process.pid} ${known} ${answer}`);
     },
     update(update) {
       latest = update;

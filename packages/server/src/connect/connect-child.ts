@@ -4,6 +4,7 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { extname } from 'node:path';
 import { HttpError, Reply, type RouteRequest } from '@odradek/rest';
+import { passOnTime } from '@odradek/world/node';
 import { Child, Supervisor } from '@odradek/world/node/children';
 import { sendHttp } from '@odradek/world/node/http';
 import type { ServicePlace } from '../services/service.ts';
@@ -122,6 +123,8 @@ export class ConnectChild {
       },
     });
     child.send(order);
+    const telling = passOnTime(host.world.clock, (nowMs) => child.send({ type: 'time', nowMs }));
+    void child.ended.then(() => telling.cancel());
     this.#child = child;
     host.report.info('the Connect worker starts', { pid: child.pid });
     return child;

@@ -26,6 +26,7 @@ export type ToWorker =
       readonly clientTls: TlsOptions | undefined;
       readonly tls: ServerTls | undefined;
     }
+  | { readonly type: 'time'; readonly nowMs: number | undefined }
   | { readonly type: 'token'; readonly token: string | OAuthToken | Error };
 
 export type ToNode =

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { protectPaths, startWorker } from '@odradek/connect/worker';
 import { HttpListener, type HttpService } from '@odradek/rest/listener';
 import { type Report, type ReportFields, renewKeys } from '@odradek/world';
-import { readText } from '@odradek/world/node';
+import { correctTime, readText } from '@odradek/world/node';
 import { parseProperties } from '@odradek/world/text';
 import { SECRET_HEADER, type StartOrder, type ToNode, type ToWorker } from './connect-messages.ts';
 import { workerOptions } from './worker-options.ts';
@@ -19,7 +19,7 @@ export async function runWorkerProcess(): Promise<never> {
   };
   process.once('disconnect', stop).once('SIGTERM', stop);
   if (!process.connected) process.exit(0);
-  process.once('message', followKeys);
+  process.once('message', followNode);
   try {
     const [order] = await once(process, 'message', { signal: stopping.signal });
     await serve(order, stopping.signal);
@@ -31,8 +31,9 @@ export async function runWorkerProcess(): Promise<never> {
   process.exit(0);
 }
 
-function followKeys(order: StartOrder): void {
+function followNode(order: StartOrder): void {
   process.on('message', (message: ToWorker) => {
+    if (message.type === 'time') correctTime(message.nowMs);
     if (message.type !== 'keys') return;
     renewKeys(order.client.tls, message.clientTls);
     renewKeys(order.tls, message.tls);

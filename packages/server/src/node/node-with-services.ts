@@ -153,7 +153,7 @@ export class NodeWithServices {
           ? { load: (opened) => service.load({ ...place, ...opened }) }
           : {
               loadServer: (port: number, signal: AbortSignal) =>
-                service.loadServer({ ...place, ...address, port, signal }),
+                service.loadServer({ ...place, ...address, port, signal, clock: host.world.clock }),
             }),
       });
       this.#listeners.push(listener);

@@ -21,7 +21,9 @@ export interface Service {
 export interface SocketService
   extends Pick<Service, 'name' | 'setting' | 'runsOnStandby' | 'hasWork'> {
   loadServer(
-    place: Address & Pick<ServicePlace, 'tls' | 'urls' | 'advertisedHost' | 'signal'>,
+    place: Address &
+      Pick<ServicePlace, 'tls' | 'urls' | 'advertisedHost' | 'signal'> &
+      Pick<ServiceHost['world'], 'clock'>,
   ): Promise<SocketServer>;
 }
 

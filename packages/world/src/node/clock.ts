@@ -6,6 +6,34 @@ import { clearTimeout, performance, setImmediate, setTimeout } from './timers.ts
 /** `setTimeout` takes no more; longer waits are made of several. */
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
+const TELL_TIME_EVERY_MS = 500;
+const DIFFERENCE_MS_MAX = 10_000;
+
+/** The time of day at the origin of the monotonic clock, while the machine's own is known to be wrong. */
+let originMs: number | undefined;
+
+/** Sets all clocks of this process to what its parent has told. Undefined sets them back to the machine's time. */
+export function correctTime(nowMs: number | undefined): void {
+  originMs = nowMs === undefined ? undefined : nowMs - performance.now();
+}
+
+/** Calls `tell` for a child's `correctTime`, while `clock` differs from the machine's time and once afterwards. */
+export function passOnTime(
+  clock: Pick<Clock, 'nowMs'>,
+  tell: (nowMs: number | undefined) => void,
+): Timer {
+  let wasWrong = false;
+  const check = (): void => {
+    const nowMs = clock.nowMs();
+    const isWrong = Math.abs(nowMs - Date.now()) > DIFFERENCE_MS_MAX;
+    if (isWrong || wasWrong) tell(isWrong ? nowMs : undefined);
+    wasWrong = isWrong;
+  };
+  check();
+  const interval = setInterval(check, TELL_TIME_EVERY_MS).unref();
+  return { cancel: () => clearInterval(interval) };
+}
+
 /** Resolves with true after the delay, or with false as soon as the signal is aborted. */
 export function pause(delayMs: number, signal: AbortSignalLike): Promise<boolean> {
   return pauseOn(new NodeClock(), delayMs, signal);
@@ -34,7 +62,7 @@ export class NodeClock implements Clock {
   readonly #runTasks = (): void => this.#endTurn();
 
   nowMs(): number {
-    return Date.now();
+    return originMs === undefined ? Date.now() : Math.floor(originMs + performance.now());
   }
 
   monotonicMs(): number {
