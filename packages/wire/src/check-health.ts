@@ -3,7 +3,7 @@
  * Does: measures a round trip, and tells the broker's clock and what it knows of the sender.
  */
 import { api } from './codec/api.ts';
-import { bool, type Decoded, int16, int32, int64, message } from './codec/schema.ts';
+import { bool, bytes, type Decoded, int16, int32, int64, message } from './codec/schema.ts';
 
 const request = message(
   'CheckHealthRequest',
@@ -12,6 +12,8 @@ const request = message(
     brokerId: int32(),
     /** Round trips were slow, so the receiver should measure its stalls closely. */
     isSuspicious: bool(),
+    /** Ignored. It finds out whether large packets arrive. */
+    padding: bytes(),
   },
 );
 

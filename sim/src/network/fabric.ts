@@ -15,6 +15,8 @@ export interface LinkSpeed {
   readonly bytesPerMs: number;
   /** The share of packets that are lost, and that TCP sends again. */
   readonly lossShare?: number;
+  /** Larger packets are dropped, as with a wrong MTU. */
+  readonly packetBytesMax?: number;
 }
 
 interface FabricOptions {
@@ -126,6 +128,11 @@ export class Fabric {
     if (!this.isOn(from) || !this.isOn(to)) return false;
     if (this.#cuts.size === 0) return true;
     return !this.#cuts.has(linkOf(from, to)) && !this.#cuts.has(linkOf(from, `${to}:${port}`));
+  }
+
+  fits(from: string, to: string, byteCount: number): boolean {
+    if (this.#speeds.size === 0) return true;
+    return byteCount <= (this.#speeds.get(linkOf(from, to))?.packetBytesMax ?? Infinity);
   }
 
   latencyMs(from: string, to: string, byteCount: number): number {

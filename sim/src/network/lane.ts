@@ -6,6 +6,7 @@ import type { Fabric } from './fabric.ts';
 
 interface Packet {
   readonly what: string;
+  readonly byteCount: number;
   readonly arrive: () => void;
 }
 
@@ -35,7 +36,7 @@ export class Lane {
 
   send(byteCount: number, what: string, arrive: () => void): void {
     const { nowMs } = this.#fabric.scheduler;
-    this.#packets.push({ what, arrive });
+    this.#packets.push({ what, byteCount, arrive });
     const arrivalMs = nowMs + this.#fabric.latencyMs(this.from, this.to, byteCount);
     this.#lastArrivalMs = Math.max(this.#lastArrivalMs, arrivalMs);
     this.#arriveAfter(this.#lastArrivalMs - nowMs);
@@ -61,13 +62,18 @@ export class Lane {
     const { scheduler } = this.#fabric;
     const name = `${this.from}→${this.to}`;
     scheduler.after(delayMs, name, '', () => {
-      if (this.#heldCount > 0 || !this.#fabric.isUp(this.from, this.to, this.port))
-        return this.#hold();
+      if (this.#heldCount > 0 || !this.#passes()) return this.#hold();
       const packet = this.#packets.shift();
       if (packet === undefined) return;
       scheduler.trace.add(scheduler.nowMs, name, packet.what);
       packet.arrive();
     });
+  }
+
+  #passes(): boolean {
+    const { from, to, port } = this;
+    const fabric = this.#fabric;
+    return fabric.isUp(from, to, port) && fabric.fits(from, to, this.#packets[0]?.byteCount ?? 0);
   }
 
   #hold(): void {

@@ -20,6 +20,7 @@ const causes: Readonly<Record<Sickness, readonly string[]>> = {
   'cut clients': [UNREACHABLE],
   'lossy link': OF_NETWORK,
   'slow link': OF_NETWORK,
+  'narrow link': OF_NETWORK,
   'slow disk': ['slow-disk', ...OF_STANDSTILL],
   'hanging disk': [SILENT],
   'hanging syncs': ['slow-disk', SILENT],

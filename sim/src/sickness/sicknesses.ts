@@ -10,6 +10,7 @@ export const SICKNESSES = [
   'cut clients',
   'lossy link',
   'slow link',
+  'narrow link',
   'slow disk',
   'hanging disk',
   'hanging syncs',
@@ -59,6 +60,7 @@ export function afflict(sickness: Sickness, affliction: Affliction): Course {
     case 'cut link':
     case 'lossy link':
     case 'slow link':
+    case 'narrow link':
       return harmLinks(sickness, affliction);
     case 'cut port':
       return cutPort(affliction);
@@ -105,7 +107,9 @@ function harmLinks(sickness: Sickness, { cluster, node, random }: Affliction): C
   const harm =
     sickness === 'lossy link'
       ? { lossShare: random.oneOf([0.25, 0.35, 0.5]) ?? 0 }
-      : { latencyMsMin: latencyMs, latencyMsMax: 1.3 * latencyMs };
+      : sickness === 'narrow link'
+        ? { packetBytesMax: 1400 }
+        : { latencyMsMin: latencyMs, latencyMsMax: 1.3 * latencyMs };
   const apply = (from: string, to: string): void => {
     if (sickness === 'cut link') fabric.cut(from, to);
     else fabric.slow(from, to, { ...USUAL, ...harm });

@@ -8,7 +8,7 @@ import { Agreement } from '../checkers/agreement.ts';
 import { checkCopies } from '../checkers/copies.ts';
 import { Violation } from '../checkers/violation.ts';
 import { Cluster } from '../cluster/cluster.ts';
-import type { SimulatedNode } from '../cluster/node.ts';
+import { CLIENT_PORT, type SimulatedNode } from '../cluster/node.ts';
 import { Probes } from '../cluster/probes.ts';
 import type { SimulatedRandom } from '../engine/random.ts';
 import type { Trace } from '../engine/trace.ts';
@@ -54,6 +54,8 @@ const WATCHED_MS = 6000;
 const DIAGNOSIS_MS = 4000;
 /** Healthy runs stay below a fifth of it. */
 const DELAY_MS_MAX = 100;
+const DELETION_MS_MAX = 5000;
+const PURGED = 'processed';
 const LOOK_EVERY_MS = 250;
 const EVENTS_MAX = 2_000_000;
 
@@ -108,7 +110,10 @@ export class SickNodeTrial {
       configs,
     }));
     const admin = client.admin();
-    await admin.createTopics(topics);
+    await admin.createTopics([...topics, { name: PURGED, assignments: ASSIGNMENTS }]);
+    await client
+      .producer()
+      .sendAll(ASSIGNMENTS.map((_, partition) => ({ topic: PURGED, partition, value: '' })));
     this.#applications[0].start();
     await site.sleep(this.#random.between(2000, 4000));
     if (this.#fault === 'load') await this.#playLoad();
@@ -138,15 +143,36 @@ export class SickNodeTrial {
     admin.alterConfigs([{ type: 'topic', name: 'orders', changes }]).catch(() => undefined);
     await site.sleep(SERVED_AFTER_MS);
     this.#applications[1].start();
+    const deleting = this.#timeDeletion(cluster.node(1 + (node.id % cluster.nodes.length)));
     await site.sleep(WATCHED_MS);
     // The cluster cannot work around what only its clients see.
     if (sickness !== 'cut clients') {
+      if (deleting.tookMs > DELETION_MS_MAX)
+        throw new Violation(
+          'no request waits for a sick replica',
+          `DeleteRecords takes ${deleting.tookMs} ms`,
+        );
       this.#checkDelays(this.#applications[0], fromMs);
       // It may have begun with the address of the sick node.
       this.#checkDelays(this.#applications[1], site.nowMs - 1500);
     }
     await this.#naming.check(node, sickness, course);
     await site.sleep(Math.max(0, fromMs + WATCHED_MS + DIAGNOSIS_MS - site.nowMs));
+  }
+
+  /** Streams applications delete what they have processed, all the time. */
+  #timeDeletion(healthy: SimulatedNode): { tookMs: number } {
+    const site = this.#site;
+    const bootstrapServers = `${healthy.name}:${CLIENT_PORT}`;
+    const admin = new Client(site.cluster.client('purger'), { bootstrapServers }).admin();
+    const outcome = { tookMs: Infinity };
+    const fromMs = site.nowMs;
+    const all = ASSIGNMENTS.map((_, partition) => ({ topic: PURGED, partition, beforeOffset: 1 }));
+    admin.deleteRecords(all).then(
+      () => (outcome.tookMs = site.nowMs - fromMs),
+      () => undefined,
+    );
+    return outcome;
   }
 
   /** All nodes wait for their processors and disks now and then, and sometimes for long. */
@@ -214,7 +240,7 @@ export class SickNodeTrial {
   #checkNothingDeleted(): void {
     for (const { name, insides } of this.#site.cluster.nodes) {
       for (const { topic, partition, logStartOffset } of insides?.replicas.all() ?? []) {
-        if (logStartOffset === 0) continue;
+        if (logStartOffset === 0 || topic === PURGED) continue;
         const detail = `${topic}-${partition} starts at ${logStartOffset} on ${name}`;
         throw new Violation('a wrong clock deletes nothing', detail);
       }

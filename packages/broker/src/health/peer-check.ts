@@ -26,6 +26,10 @@ const SUSPICIOUS_EVERY_MS = 100;
 const TIMEOUT_MS = 3000;
 /** TLS and a login take several round trips. */
 const CONNECT_TIMEOUT_MS = 5000;
+/** With a wrong MTU, small requests pass and records do not. This fills a jumbo frame. */
+const PADDING = new Uint8Array(9216);
+const NO_PADDING = new Uint8Array(0);
+const LARGE_EVERY_MS = 2500;
 
 export class PeerCheck {
   readonly brokerEpoch: number;
@@ -39,6 +43,8 @@ export class PeerCheck {
   #timer: Timer | undefined;
   #answered: Moment;
   #last: CheckHealthResponse | undefined;
+  /** The last large request. After its timeout, the small one that opens the next connection does not end the silence. */
+  #large: { readonly hasFailed: boolean; readonly dueMs: number } = { hasFailed: false, dueMs: 0 };
 
   constructor(peer: { readonly id: number; readonly epoch: number }, parts: PeerCheckParts) {
     this.brokerEpoch = peer.epoch;
@@ -96,30 +102,33 @@ export class PeerCheck {
     const isSuspicious = this.#record.isSuspicious(clock.monotonicMs());
     if (isSuspicious) stalls.lookClosely();
     const sent = channel.isConnected ? this.#now() : undefined;
-    const ended = (note: () => void): void => {
+    const isLarge = sent !== undefined && sent.atMs >= this.#large.dueMs;
+    const ended = (hasFailed: boolean, note: () => void): void => {
       if (this.#channel !== channel) return;
+      if (isLarge)
+        this.#large = { hasFailed, dueMs: hasFailed ? 0 : clock.monotonicMs() + LARGE_EVERY_MS };
       note();
       this.hasOutcome = true;
       this.#timer = clock.after(isSuspicious ? SUSPICIOUS_EVERY_MS : EVERY_MS, () => this.#send());
     };
     channel.request(
       checkHealth,
-      { brokerId: nodeId, isSuspicious },
+      { brokerId: nodeId, isSuspicious, padding: isLarge ? PADDING : NO_PADDING },
       { timeoutMs: sent === undefined ? CONNECT_TIMEOUT_MS : TIMEOUT_MS },
       {
-        receive: (response) => ended(() => this.#received(response, sent)),
-        fail: (error) => ended(() => this.#failed(error, sent)),
+        receive: (response) => ended(false, () => this.#received(response, sent)),
+        fail: (error) => ended(error.why === 'timed out', () => this.#failed(error, sent)),
       },
     );
   }
 
   #received(response: CheckHealthResponse, sent: Moment | undefined): void {
     const last = this.#last;
-    this.#answered = this.#now();
+    if (!this.#large.hasFailed) this.#answered = this.#now();
     this.isRefused = false;
     if (response.errorCode !== errorCode.NONE) return;
     this.#last = response;
-    const { atMs } = this.#answered;
+    const { atMs } = this.#now();
     if (sent === undefined || last === undefined) this.#record.connected();
     else {
       const networkMs = this.#runningMsSince(sent) - (response.stalledMs - last.stalledMs);

@@ -194,3 +194,15 @@ suite('the session of a silent broker', () => {
     assert.match(all.expiryReason(1), /no heartbeat for 60000 ms/);
   });
 });
+
+test('a controller waits for the whole timeout before it leaves its own broker alone', () => {
+  const heard = sessions();
+  heard.start(
+    [own, 1, 2].map((id) => known(id, false)),
+    0,
+  );
+  for (const nowMs of [0, 500, 1000]) for (const id of [1, 2]) heard.heartbeat(id, 10 * id, nowMs);
+  assert.equal(heard.nextEndMs(), 3500);
+  heard.fenced(1, 10);
+  assert.equal(heard.nextEndMs(), 1000 + timeoutMs);
+});

@@ -254,9 +254,18 @@ export class BrokerSessions {
     return !isFenced && brokerId !== this.#ownId;
   }
 
+  /** A controller that misses the heartbeats of all other brokers is more likely sick than they are. */
+  #isOnlyOneLeft(): boolean {
+    if (this.#sessions.size < 3 || !this.#sessions.has(this.#ownId)) return false;
+    let count = 0;
+    for (const [brokerId, session] of this.#sessions)
+      if (this.#mayEnd(brokerId, session) && ++count > 1) return false;
+    return true;
+  }
+
   #endMs({ lastHeartbeatMs, longestIntervalMs, isUnresponsive }: Session): number {
     const configuredMs = this.#timeout.ms;
-    if (this.#timeout.isSet) return lastHeartbeatMs + configuredMs;
+    if (this.#timeout.isSet || this.#isOnlyOneLeft()) return lastHeartbeatMs + configuredMs;
     if (isUnresponsive) return lastHeartbeatMs + Math.min(TIMEOUT_MS_MIN, configuredMs);
     if (longestIntervalMs === undefined) return lastHeartbeatMs + configuredMs;
     return (

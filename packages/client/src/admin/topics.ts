@@ -174,7 +174,8 @@ async function deleteAtLeader(
       })),
       timeoutMs: attempt.timeoutMs ?? cluster.settings.requestTimeoutMs,
     },
-    attempt,
+    // It waits for all replicas, and would hold up the commits behind it.
+    { ...attempt, lane: attempt.lane ?? 'delete-records' },
   );
   return answer.topics.flatMap(({ name: topic, partitions: each }) =>
     each.map(({ partitionIndex: partition, lowWatermark, errorCode: code }) => {

@@ -285,11 +285,12 @@ export class PartitionLeader {
     return this.#pending === proposal;
   }
 
-  /** The low watermark: everything below is deleted on all replicas whose brokers are alive. */
+  /** The low watermark: everything below is deleted on all replicas whose brokers are alive, and not sick and out of sync. */
   lowWatermark(logStartOffset: number): number {
     let lowest = logStartOffset;
     for (const follower of this.#followers) {
       if (follower.logStartOffset >= lowest) continue;
+      if (this.#brokers.isAvoided?.(follower.id) === true && !this.isInSync(follower.id)) continue;
       if (this.#brokers.epochOf(follower.id) >= 0) lowest = follower.logStartOffset;
     }
     return lowest;
