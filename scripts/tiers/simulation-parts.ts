@@ -19,6 +19,7 @@ const proofFlags: Readonly<Record<string, readonly string[]>> = {
   tiered: inClusters('tiered-operations'),
   backup: inClusters('backup-restore'),
   links: inClusters('cluster-links'),
+  sites: [...inClusters('site-pairs'), '--fault-ms', '10000'],
   'sized-disks': ['--workload', 'sized-disks'],
   'sick-node': ['--workload', 'sick-node'],
 };
@@ -28,6 +29,14 @@ export const simulationParts: readonly Part[] = [
   // With a seed for each workload.
   simulation('past-failures', ['--found', '--once']),
   simulation('first-links', [...inClusters('cluster-links'), ...seeds(1, 2), '--once']),
+  simulation('first-sites', [
+    '--workload',
+    'site-pairs',
+    '--fault-ms',
+    '10000',
+    ...seeds(1, 2),
+    '--once',
+  ]),
   simulation('first-sicknesses', ['--workload', 'sick-node', ...seeds(1, 12), '--once']),
 ];
 

@@ -37,7 +37,7 @@ export class Platform {
   readonly #pair: Pair;
   readonly #random: () => number;
   readonly #writing: Promise<unknown>[] = [];
-  #isWriting = true;
+  readonly #ending = new AbortController();
   #isPolling = true;
 
   static async start(
@@ -70,12 +70,12 @@ export class Platform {
   }
 
   async stopWriting(): Promise<void> {
-    this.#isWriting = false;
+    this.#ending.abort();
     await Promise.all(this.#writing);
   }
 
   #stop(): void {
-    this.#isWriting = false;
+    this.#ending.abort();
     this.#isPolling = false;
     for (const writing of this.#writing) writing.catch(() => undefined);
   }
@@ -120,7 +120,7 @@ export class Platform {
   async #produce(): Promise<void> {
     await using producer = this.client.producer({ createTopics: false });
     const sending: Promise<unknown>[] = [];
-    for (let id = 0; this.#isWriting; id++) {
+    for (let id = 0; !this.#ending.signal.aborted; id++) {
       const event: Event = {
         id,
         account: `account-${this.#integer(5)}`,
@@ -144,7 +144,7 @@ export class Platform {
   }
 
   async #changeRows(): Promise<void> {
-    for (let version = 1; this.#isWriting; version++) {
+    for (let version = 1; !this.#ending.signal.aborted; version++) {
       const [changed, deleted] = [this.#integer(ROW_COUNT), this.#integer(ROW_COUNT)];
       // Some rows are written only once, so that no later change would hide their loss.
       await this.database.sql(

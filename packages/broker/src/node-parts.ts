@@ -216,13 +216,8 @@ export class NodeParts {
       security,
     });
     this.tier = opened.makeTier?.(this);
-    this.site = new SiteStanding(world, this.metadata);
-    this.points = new PointTaker(world, {
-      ...parts,
-      ...this.transactions,
-      replicas,
-      standing: this.site,
-    });
+    const standing = (this.site = new SiteStanding(world, this.metadata));
+    this.points = new PointTaker(world, { ...parts, ...this.transactions, replicas, standing });
     this.links = this.#makeLinks();
     this.listeners = this.#makeListeners(opened.secured);
     this.#connect();

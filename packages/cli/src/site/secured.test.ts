@@ -1,3 +1,4 @@
+// Runs in a process of its own, since it mostly waits.
 /** A pair of sites with logins and ACLs: what it refuses, what it reports, and what a failover takes along. */
 import assert from 'node:assert/strict';
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// Runs in a process of its own, since it mostly waits.
 /** Services that run by themselves, with both sites in their bootstrap lists, when a failover loses records. */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';

@@ -1,3 +1,4 @@
+// Runs in a process of its own, since it mostly waits.
 /** The services of two nodes, and a worker by itself, when their sites change roles. */
 import assert from 'node:assert/strict';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';

@@ -35,7 +35,10 @@ export async function assemble(given: RunParts, stack: AsyncDisposableStack): Pr
   stack.defer(() => closeSoon(given, client));
   // Otherwise it would store offsets at the other site, for records that a failover has lost.
   const { expired } = tenure;
-  expired.addEventListener('abort', () => client.close({ signal: expired }).catch(() => undefined));
+  expired.addEventListener(
+    'abort',
+    () => void client.close({ signal: expired }).catch(() => undefined),
+  );
   const { signal } = stack.adopt(new AbortController(), (stopping) => stopping.abort());
   setMaxListeners(0, signal);
   const { clusterId } = await client.admin().describeCluster({ signal });

@@ -59,15 +59,7 @@ async function* phases(
   }
   const resumed = stored && (await unlessSilent(task, log.resume(stored)));
   const lost = resumed !== undefined && 'lost' in resumed ? resumed.lost : undefined;
-  if (lost !== undefined) {
-    const tables = await unlessSilent(task, affectedTables(log));
-    if (mode !== 'when_needed' && mode !== 'always') {
-      throw new ConfigError(
-        `changes are missing, because ${lost}.${tables} Set snapshot.mode=when_needed to take a new snapshot; it will not report rows that were deleted in the meantime`,
-      );
-    }
-    reportLostChanges(task, lost, tables);
-  }
+  if (lost !== undefined) acceptGap(task, lost, await unlessSilent(task, affectedTables(log)));
   const usable = resumed !== undefined && 'from' in resumed ? resumed.from : undefined;
   const isDue =
     mode === 'always' ||
@@ -141,4 +133,15 @@ async function* snapshot(
   }
   if (latest !== undefined) latest.snapshot = 'last';
   yield { records, offset };
+}
+
+/** Throws unless the settings allow a new snapshot. */
+function acceptGap(task: CaptureTask, cause: string, tables: string): void {
+  const mode = task.config['snapshot.mode'];
+  if (mode !== 'when_needed' && mode !== 'always') {
+    throw new ConfigError(
+      `changes are missing, because ${cause}.${tables} Set snapshot.mode=when_needed to take a new snapshot; it will not report rows that were deleted in the meantime`,
+    );
+  }
+  reportLostChanges(task, cause, tables);
 }

@@ -5,7 +5,7 @@
  * The broker's handlers check permissions, and answer duplicates within a request; names are
  * checked here.
  */
-import type { SiteAction } from '@odradek/wire/sites';
+import type { SiteAction } from '@odradek/wire/site-model';
 import type { ClusterEntry, ClusterEntryOf } from './entries.ts';
 import type { PointBounds } from './site-state.ts';
 import type { EndPoint, SupportedFeature } from './state.ts';

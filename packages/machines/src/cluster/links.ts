@@ -5,7 +5,7 @@
  * Spec: KIP-1279 for the actions and states.
  */
 import { errorCode } from '@odradek/wire/errors';
-import { SITE_LINK, servesClients } from '@odradek/wire/sites';
+import { SITE_LINK, servesClients } from '@odradek/wire/site-model';
 import type { Decision, Immutable } from '../machine.ts';
 import type { AlterLink, ClusterReplyOf, Outcome } from './commands.ts';
 import type { ClusterEntry, ClusterEntryOf } from './entries.ts';

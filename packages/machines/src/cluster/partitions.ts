@@ -3,7 +3,7 @@
  *
  * Spec: KIP-631, KIP-858 (directories), KIP-966 (eligible leaders).
  */
-import { firstEpochOf } from '@odradek/wire/sites';
+import { firstEpochOf } from '@odradek/wire/site-model';
 import type { Immutable } from '../machine.ts';
 import { defaultDirectory, isActive } from './brokers.ts';
 import { MIGRATING_DIRECTORY } from './directory-ids.ts';

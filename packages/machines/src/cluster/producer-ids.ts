@@ -4,7 +4,7 @@
  * Spec: KIP-730.
  */
 import { errorCode } from '@odradek/wire/errors';
-import { firstProducerIdOf } from '@odradek/wire/sites';
+import { firstProducerIdOf } from '@odradek/wire/site-model';
 import type { Decision, Immutable } from '../machine.ts';
 import type { BrokerStep, ClusterReplyOf } from './commands.ts';
 import type { ClusterEntry, ClusterEntryOf } from './entries.ts';

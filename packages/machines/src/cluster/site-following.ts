@@ -1,6 +1,6 @@
 /** Stores what a standby site has got from the active one: its definitions, and recovery points. */
 import { errorCode } from '@odradek/wire/errors';
-import { SITE_LINK } from '@odradek/wire/sites';
+import { SITE_LINK } from '@odradek/wire/site-model';
 import type { Decision, Immutable } from '../machine.ts';
 import type { ClusterReplyOf, FollowSite, Outcome } from './commands.ts';
 import type { ClusterEntry } from './entries.ts';

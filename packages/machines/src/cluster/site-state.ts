@@ -2,7 +2,6 @@
  * This cluster as one of a pair of sites (decision 67). Like links, it is kept in configuration records of
  * resource types that Kafka does not have. The format is in docs/internals/formats/cluster-metadata.md.
  */
-import { ZERO_UUID } from '@odradek/wire';
 import type { Immutable } from '../machine.ts';
 import type { ClusterEntryOf } from './entries.ts';
 import { linkRecordOf } from './link-records.ts';
@@ -60,7 +59,8 @@ export interface PointBounds {
 
 type StoredBounds = readonly [start: number, stable: number, end: number];
 
-const UNPAIRED: Site = { role: 'unpaired', pairId: ZERO_UUID, term: 0, keptUsers: [] };
+export const NO_PAIR = 'AAAAAAAAAAAAAAAAAAAAAA';
+const UNPAIRED: Site = { role: 'unpaired', pairId: NO_PAIR, term: 0, keptUsers: [] };
 /** A partition that was created after the point. */
 const NOTHING: StoredBounds = [0, 0, 0];
 

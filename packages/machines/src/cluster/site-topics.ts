@@ -1,6 +1,6 @@
 /** Creates, links, removes and opens the topics of a standby site. They have the ids that the active site has given them. */
 import { errorCode } from '@odradek/wire/errors';
-import { firstEpochOf, SITE_LINK, termOfEpoch } from '@odradek/wire/sites';
+import { firstEpochOf, SITE_LINK, termOfEpoch } from '@odradek/wire/site-model';
 import type { Immutable } from '../machine.ts';
 import { isActive, usableBrokers } from './brokers.ts';
 import type { DefinedTopic, Outcome } from './commands.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { errorCode } from '@odradek/wire/errors';
-import { type SiteAction, termOfEpoch } from '@odradek/wire/sites';
+import { type SiteAction, termOfEpoch } from '@odradek/wire/site-model';
 import fc from 'fast-check';
 import { aclOperation, aclPatternType, aclPermission, aclResourceType } from './acls.ts';
 import type { FollowSite } from './commands.ts';

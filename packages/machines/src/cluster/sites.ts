@@ -1,7 +1,6 @@
 /** Changes the role of this cluster in a pair of sites. Any command may be repeated. */
-import { ZERO_UUID } from '@odradek/wire';
 import { errorCode } from '@odradek/wire/errors';
-import { SITE_LINK, type SiteRole, TERM_MAX } from '@odradek/wire/sites';
+import { SITE_LINK, type SiteRole, TERM_MAX } from '@odradek/wire/site-model';
 import type { Decision, Immutable } from '../machine.ts';
 import type { AlterSite, ClusterReplyOf, Outcome } from './commands.ts';
 import type { ClusterEntry } from './entries.ts';
@@ -11,6 +10,7 @@ import { settingsChanges } from './links.ts';
 import { refusal, success } from './outcomes.ts';
 import {
   isOwnTopicOfSite,
+  NO_PAIR,
   type Site,
   siteOf,
   siteRecordOf,
@@ -87,7 +87,7 @@ function step(state: State, site: Site, { action, nowMs }: AlterSite): Made {
         return invalid('Not all topics are open yet.');
       return from(['taking-over'], { ...common, role: 'active', isAlone: true });
     default:
-      return from(['active'], { ...common, role: 'unpaired', pairId: ZERO_UUID, keptUsers: [] }, [
+      return from(['active'], { ...common, role: 'unpaired', pairId: NO_PAIR, keptUsers: [] }, [
         ...removalOfPoints(state),
         ...removalOf(state, linkResourceType.settings, SITE_LINK),
       ]);

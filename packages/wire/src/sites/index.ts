@@ -8,9 +8,8 @@ import { followSite, markSitePoint, takeSitePoint } from './points.ts';
 export * from './alter-site.ts';
 export * from './check-site.ts';
 export * from './describe-site.ts';
+export * from './model.ts';
 export * from './points.ts';
-export * from './roles.ts';
-export * from './terms.ts';
 
 export const siteApis: readonly Api[] = [
   describeSite,

@@ -23,7 +23,8 @@ export function Links() {
           <>
             {site && (
               <p class="notice">
-                This site has the role <strong>{site.role}</strong>, and is paired with {site.otherServers}.{' '}
+                This site has the role <strong>{site.role}</strong>, and is paired with{' '}
+                {site.otherServers}.{' '}
                 {site.pointAgeMs === undefined
                   ? 'There is no recovery point.'
                   : `A failover would lose the last ${duration(site.pointAgeMs)}.`}
