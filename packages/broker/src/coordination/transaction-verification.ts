@@ -121,6 +121,8 @@ export class TransactionVerification {
     const verifyOnly = producer.supports !== 'adding';
     const { nodeId, remote } = this.#parts;
     const coordinator = this.#transactions.leaderOf(producer.transactionalId);
+    // This creates the topic: a site that has taken over has none, and the producers of the other site would wait for it.
+    if (coordinator < 0) this.#transactions.find(producer.transactionalId).catch(() => undefined);
     const isElsewhere = coordinator >= 0 && coordinator !== nodeId;
     if (isElsewhere) remote.ask(coordinator, { ...producer, partitions, verifyOnly }, done);
     else if (verifyOnly) this.#transactions.verify({ ...producer, partitions }, done);

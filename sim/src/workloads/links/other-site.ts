@@ -21,6 +21,7 @@ export class OtherSite {
   readonly #faults: FaultInjector;
   #disagreement: unknown;
   #isCutOff = false;
+  #isFrozen = false;
 
   constructor(
     context: WorkloadContext,
@@ -121,8 +122,17 @@ export class OtherSite {
     }
   }
 
+  /** Until `bringBack`. Its connections stay open, and it then handles the requests that have waited. */
+  freeze(): void {
+    this.#faults.end();
+    this.#isFrozen = true;
+    for (const { machine } of this.cluster.nodes) machine.pause();
+  }
+
   bringBack(): void {
     const { cluster } = this;
+    if (this.#isFrozen) for (const { machine } of cluster.nodes) machine.resume();
+    this.#isFrozen = false;
     if (this.#isCutOff) cluster.simulation.fabric.healAll();
     this.#isCutOff = false;
     cluster.held.clear();

@@ -2,6 +2,12 @@
 import { type Admin, type Client, ClientError } from '@odradek/client/any-world';
 import { Violation } from '../../checkers/violation.ts';
 import { type Applications, COUNTS, EVENTS } from './applications.ts';
+import { NUMBERED } from './streams.ts';
+
+interface Seen {
+  readonly key: string;
+  readonly value: string;
+}
 
 /** Events may be lost from the end of a recovery point on, if they were acknowledged until that time. */
 export interface Window {
@@ -16,17 +22,15 @@ export async function checkResults(
   windows: readonly Window[],
 ): Promise<number> {
   const records = await Array.fromAsync(
-    client.replay({ topics: [EVENTS, COUNTS] }),
+    client.replay({ topics: [EVENTS, COUNTS, NUMBERED] }),
     ({ topic, key, value }) => ({
       topic,
       key: String(key),
       value: String(value),
     }),
   );
-  const { [EVENTS]: survivors = [], [COUNTS]: counts = [] } = Object.groupBy(
-    records,
-    ({ topic }) => topic,
-  );
+  const byTopic = Object.groupBy(records, ({ topic }) => topic);
+  const survivors = byTopic[EVENTS] ?? [];
   const ids = new Set(survivors.map(({ value }) => Number(value)));
   if (ids.size < survivors.length)
     throw new Violation('no record is doubled', survivors.map(({ value }) => value).join());
@@ -44,6 +48,13 @@ export async function checkResults(
       'only a failover loses records, and none from before its recovery point',
       JSON.stringify({ early, windows }),
     );
+  for (const topic of [COUNTS, NUMBERED]) checkNumbers(topic, byTopic[topic] ?? [], survivors);
+  const skipped = ids.difference(read);
+  if (skipped.size > 0) throw new ClientError(`the group has not read ${[...skipped].join()}`);
+  return lost.length;
+}
+
+function checkNumbers(topic: string, counts: readonly Seen[], survivors: readonly Seen[]): void {
   const found = Map.groupBy(counts, ({ key }) => key);
   const wanted = Map.groupBy(survivors, ({ key }) => key);
   for (const key of new Set([...found.keys(), ...wanted.keys()])) {
@@ -55,14 +66,13 @@ export async function checkResults(
     if (at >= 0)
       throw new Violation(
         'results equal a computation over the records that survived',
-        `${key}: "${actual[at]}" should be "${expected[at]}"`,
+        `${key} in ${topic}: "${actual[at]}" should be "${expected[at]}"`,
       );
     if (actual.length < expected.length)
-      throw new ClientError(`${key} has ${actual.length} of ${expected.length} results`);
+      throw new ClientError(
+        `${key} has ${actual.length} of ${expected.length} results in ${topic}`,
+      );
   }
-  const skipped = ids.difference(read);
-  if (skipped.size > 0) throw new ClientError(`the group has not read ${[...skipped].join()}`);
-  return lost.length;
 }
 
 /** What a standby holds besides records, as text. */

@@ -1,5 +1,5 @@
 /**
- * A second cluster, east, is active, and the trial's, west, is its standby. East is killed or cut off, west takes
+ * A second cluster, east, is active, and the trial's, west, is its standby. East is killed, frozen or cut off, west takes
  * over, and east returns unannounced. Then the sites switch over and back. Both have faults of their own,
  * commands are interrupted, and the clients run all the time.
  */
@@ -21,6 +21,7 @@ import type { RunningWorkload, Workload, WorkloadContext } from '../workload.ts'
 import { Applications, COUNTS, EVENTS, STATE, STEPS } from './applications.ts';
 import { checkResults, definitionsOf, type Window } from './results.ts';
 import { Services } from './services.ts';
+import { NUMBERED, NumberingApplication } from './streams.ts';
 
 const STEP_MS_MAX = 150_000;
 const settings = {
@@ -28,6 +29,7 @@ const settings = {
   'offsets.topic.num.partitions': '2',
   'transaction.state.log.num.partitions': '2',
   'group.initial.rebalance.delay.ms': '0',
+  'group.streams.initial.rebalance.delay.ms': '0',
   'log.cleaner.enable': 'true',
   'log.cleaner.backoff.ms': '1000',
   'log.cleaner.io.buffer.size': '16384',
@@ -72,7 +74,9 @@ class SitePairs implements RunningWorkload {
       partitions: 2,
       configs: { 'internal.segment.bytes': '2000', ...(name === STATE && compacted) },
     }));
-    await this.#step('creating topics', east, ({ admin }) => admin.createTopics(topics));
+    await this.#step('creating topics', east, ({ admin }) =>
+      admin.createTopics([...topics, { name: NUMBERED, partitions: 2 }]),
+    );
     const [toActive, toStandby] = [this.#settingsFor(east), this.#settingsFor(this.#west)];
     await this.#step('pairing', this.#west, (context) =>
       pairSites(context, { toActive, toStandby }),
@@ -84,6 +88,7 @@ class SitePairs implements RunningWorkload {
     const [west, east] = [this.#west, this.#east.cluster];
     const applications = new Applications([west, east], random);
     const services = new Services([west, east]);
+    const streams = new NumberingApplication([west, east], random);
     this.#applications = applications;
     this.#east.beginFaults();
     await this.#work(east, 6000);
@@ -101,13 +106,14 @@ class SitePairs implements RunningWorkload {
     this.#east.endFaults();
     await applications.stopSending();
     await this.#step('catching up', west, async (context, client) => {
+      streams.throwIfFailed();
       const { term } = await describeSite(context);
       if (services.latestTerm < term)
         throw new ClientError('the services of the active site do not run');
       if ((await checkResults(client, applications, this.#windows)) > 0)
         this.#context.probes.reached('failover lost acknowledged records');
     });
-    await Promise.all([applications.stop(), services.stop()]);
+    await Promise.all([applications.stop(), services.stop(), streams.stop()]);
     await this.#step('following the definitions', east, async ({ admin, other }) => {
       const [copy, source] = [await definitionsOf(admin), await definitionsOf(other)];
       if (copy !== source) throw new ClientError(`the standby has\n${copy}\ninstead of\n${source}`);
@@ -128,7 +134,8 @@ class SitePairs implements RunningWorkload {
     const isCutOff = random.chance(0.4);
     if (isCutOff) this.#east.cutOff();
     else if (random.chance(0.5)) await this.#east.separate(random.integer(2000));
-    if (!isCutOff) this.#east.kill({ losesPower: random.chance(0.3) });
+    if (!isCutOff && random.chance(0.5)) this.#east.freeze();
+    else if (!isCutOff) this.#east.kill({ losesPower: random.chance(0.3) });
     const { topics } = await this.#step('describing the standby', this.#west, describeSite);
     await this.#step('failing over', this.#west, (context) =>
       failOverSite(this.#interrupted(context)),
