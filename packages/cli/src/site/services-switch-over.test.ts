@@ -12,6 +12,18 @@ import { patience, type Site } from '../testing/site.ts';
 import { SitePair } from '../testing/site-pair.ts';
 
 const converters = { 'value.converter': 'StringConverter', 'key.converter': 'StringConverter' };
+const sinkConfig = { 'connector.class': 'Sink', topics: 'orders', ...converters };
+
+async function startSinkWorker(servers: string) {
+  const written: unknown[] = [];
+  const sink = sinkConnector({
+    ...description,
+    name: 'Sink',
+    open: () => ({ write: (records) => void written.push(...records.map(({ value }) => value)) }),
+  });
+  const properties = { 'bootstrap.servers': servers, listeners: 'http://127.0.0.1:0' };
+  return { written, worker: await startWorker({ properties, plugins: [sink], report: silent }) };
+}
 
 function untilRefusing({ server }: Site): Promise<void> {
   return eventually(async () => {
@@ -67,24 +79,40 @@ test('connectors and views move to the other site and back, and write nothing tw
   }
 });
 
+test('a worker with the addresses of both sites goes on at the other one', async () => {
+  await using pair = await SitePair.start();
+  const { east, west } = pair;
+  const { worker, written } = await startSinkWorker(pair.bootstrapServers);
+  await using _ = worker;
+  await east.write('orders', 'a');
+  await worker.put('out', sinkConfig);
+  await eventually(() => assert.deepEqual(written, ['a']), patience);
+  await west.succeed(`site switch-over --other ${east.address} --execute`);
+  await west.write('orders', 'b');
+  await eventually(() => assert.deepEqual(written, ['a', 'b']), patience);
+});
+
 test('a worker that starts at a standby waits, and says why', async () => {
   await using pair = await SitePair.start();
   const { east, west } = pair;
   await east.write('orders', 'a');
-  const written: unknown[] = [];
-  const sink = sinkConnector({
-    ...description,
-    name: 'Sink',
-    open: () => ({ write: (records) => void written.push(...records.map(({ value }) => value)) }),
-  });
-  const properties = { 'bootstrap.servers': west.address, listeners: 'http://127.0.0.1:0' };
-  await using worker = await startWorker({ properties, plugins: [sink], report: silent });
+  const { worker, written } = await startSinkWorker(west.address);
+  await using _ = worker;
   const response = await fetch(`${worker.url}/connectors`);
   assert.equal(response.status, 503);
   assert.match(await response.text(), /no broker of an active site responds/);
 
-  const put = worker.put('out', { 'connector.class': 'Sink', topics: 'orders', ...converters });
+  const put = worker.put('out', sinkConfig);
   await west.succeed(`site switch-over --other ${east.address} --execute`);
   await put;
   await eventually(() => assert.deepEqual(written, ['a']), patience);
+});
+
+test('a standby that was dropped does not take over beside the site that goes on', async () => {
+  await using pair = await SitePair.start();
+  const { east, west } = pair;
+  await east.write('orders', 'a');
+  await eventually(async () => assert.match(await west.succeed('topics list'), /orders/), patience);
+  await east.succeed('site unpair');
+  assert.match(await west.fail('site fail-over --execute'), /goes on without this one/);
 });

@@ -1,5 +1,6 @@
 /** Odradek's requests for a pair of sites. `@odradek/operations/sites` has the procedures that use them. */
 import type { Decoded, Encodable, MessageDefinition } from '@odradek/wire';
+import { metadata } from '@odradek/wire/definitions';
 import * as wire from '@odradek/wire/sites';
 import type { AskOptions, Cluster } from '../cluster/cluster.ts';
 import { checkCode, UnsupportedError } from '../errors/errors.ts';
@@ -44,12 +45,11 @@ export class SiteRequests {
     this.#cluster = cluster;
   }
 
-  /** The brokers of the site that this client talks to, as far as it knows them. */
-  get servers(): string[] {
-    const { brokers } = this.#cluster.metadata.topology;
-    return Array.from(brokers.values(), ({ host, port }) =>
-      host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`,
-    );
+  /** The brokers of the site that responds on this lane. The client's metadata may be of the other one. */
+  async servers(options: AskOptions = {}): Promise<string[]> {
+    const body = { topics: [], allowAutoTopicCreation: false };
+    const { brokers } = await this.#cluster.any(metadata, body, options);
+    return brokers.map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`);
   }
 
   /** False for Apache Kafka and older releases. */

@@ -22,7 +22,7 @@ async function stage() {
   const broker: { status: SiteStatus | undefined } = { status: active };
   const status = async () => broker.status ?? assert.fail('down');
   const watch = new SiteWatch(
-    { site: { status, servers: ['east:9092'] } } as unknown as Admin,
+    { site: { status, servers: async () => ['east:9092'] } } as unknown as Admin,
     clock,
   );
   const tenures: Tenure[] = [];

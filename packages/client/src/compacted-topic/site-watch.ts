@@ -37,6 +37,8 @@ export class SiteWatch {
   #leaseEndMs = Number.NEGATIVE_INFINITY;
   /** The standby has all that was acknowledged until then. */
   #pointMs = Number.NEGATIVE_INFINITY;
+  /** Of the site that has given the lease, in a pair. */
+  #servers: readonly string[] = [];
   #failure: string | undefined;
   #leaseEnd: Timer | undefined;
   #changed = Promise.withResolvers<void>();
@@ -129,20 +131,13 @@ export class SiteWatch {
         expired: expiring.signal,
         writableMs,
         isAtStandby: (acknowledgedMs) => writableMs() > 0 && acknowledgedMs <= this.#pointMs,
-        clientOptions: () => this.#clientOptions(),
+        clientOptions: () => (this.#servers.length > 0 ? { bootstrapServers: this.#servers } : {}),
       });
     } finally {
       isOver = true;
       expiry?.cancel();
       ending.abort();
     }
-  }
-
-  #clientOptions(): ReturnType<Tenure['clientOptions']> {
-    const { servers } = this.#admin.site;
-    return this.#status?.role === 'unpaired' || servers.length === 0
-      ? {}
-      : { bootstrapServers: servers };
   }
 
   async #watch(): Promise<void> {
@@ -164,6 +159,8 @@ export class SiteWatch {
     const askedMs = this.#clock.monotonicMs();
     const status = await this.#admin.site.status(options);
     const { role, term, leaseMs, pointAgeMs } = status;
+    if (role === 'unpaired') this.#servers = [];
+    else if (leaseMs > 0) this.#servers = await this.#admin.site.servers(options);
     // A broker without a lease does not take back the one that another broker has passed on.
     const earlierMs = term === this.term ? this.#leaseEndMs : Number.NEGATIVE_INFINITY;
     if (leaseMs > 0) this.#leaseEndMs = Math.max(earlierMs, askedMs + leaseMs);

@@ -13,6 +13,7 @@ export interface SiteContext extends ClusterContext {
   readonly other: Admin;
 }
 
+export const NOT_PAIRED = 'it is not paired with this site';
 /** A site that is lost must not hold up the failover. */
 const OTHER_MS_MAX = 2000;
 
@@ -46,7 +47,7 @@ export async function describeOther(
       signal: AbortSignal.any([signal, late.signal]),
       timeoutMs: OTHER_MS_MAX / 2,
     });
-    return site.pairId === pairId ? site : 'it is not paired with this site';
+    return site.pairId === pairId ? site : NOT_PAIRED;
   } catch (error) {
     if (!(error instanceof ClientError) || signal.aborted) throw error;
     return isBrokerError(error, 'CLUSTER_AUTHORIZATION_FAILED')

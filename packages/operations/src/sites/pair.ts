@@ -26,6 +26,8 @@ export interface PairPlan {
   readonly arePaired: boolean;
   /** Those that the standby's services have created for themselves. */
   readonly deletedTopics: readonly string[];
+  /** The servers of the standby that the active site has had so far. */
+  readonly droppedStandby?: string | undefined;
   readonly findings: readonly SiteFinding[];
 }
 
@@ -52,8 +54,8 @@ export async function planPair(context: SiteContext): Promise<PairPlan> {
     return { arePaired: true, deletedTopics: [], findings };
   if (site.role !== 'unpaired')
     throw refused(
-      'this cluster is paired with another site',
-      'A new standby must be an empty cluster.',
+      'this cluster belongs to another pair of sites, or to one that has ended',
+      'A new standby must be an empty cluster: stop its nodes, and delete their data.',
     );
   if (active.role !== 'unpaired' && active.role !== 'active')
     throw refused(
@@ -62,7 +64,9 @@ export async function planPair(context: SiteContext): Promise<PairPlan> {
     );
   const ofRights = findings.find(({ code }) => code === 'site.rights-differ');
   if (ofRights !== undefined) throw refused(ofRights.message, ofRights.advice);
-  return { arePaired: false, deletedTopics: await topicsOfServices(admin, signal), findings };
+  const deletedTopics = await topicsOfServices(admin, signal);
+  const droppedStandby = active.role === 'active' ? active.otherServers : undefined;
+  return { arePaired: false, deletedTopics, droppedStandby, findings };
 }
 
 /** Resolves when the standby has its first recovery point. An earlier standby of the active site is dropped. */
@@ -91,7 +95,7 @@ export async function pairSites(context: SiteContext, settings: PairSettings): P
   if ((await describeSite(context)).role === 'standby') await untilProtected(context);
 }
 
-/** For the active site. The standby stays as it is, and can still take over. */
+/** For the active site. The standby stays as it is, and can take over only if this site is gone. */
 export async function unpairSite(context: SiteContext): Promise<void> {
   const site = await describeSite(context);
   if (site.role !== 'active')

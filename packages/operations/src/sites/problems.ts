@@ -17,7 +17,8 @@ export const siteProblems = problemCatalog({
   'site.cannot-follow': {
     severity: 'stalled',
     meaning: 'The standby cannot get or store recovery points or definitions.',
-    advice: 'If an address or a password has changed, run odradek site pair again.',
+    advice:
+      'If an address or a password has changed, run odradek site pair again. If the active site has ended the pair, delete the data of this cluster.',
   },
   'site.diverged': {
     severity: 'stalled',

@@ -9,6 +9,7 @@ import { VIEW_PREFIX } from '../topics/views.ts';
 import {
   describeOther,
   describeSite,
+  NOT_PAIRED,
   notReady,
   refused,
   reversed,
@@ -32,6 +33,11 @@ export async function planFailOver(context: SiteContext): Promise<Drill> {
       'this site is handing over to the other one',
       'odradek site go-on makes it serve clients again.',
     );
+  if (other === NOT_PAIRED && site.role !== 'active' && (await haveSameTopics(context)))
+    throw refused(
+      'the other site goes on without this one, whose connectors would write old records beside it',
+      'If the other site is to be given up, stop it first. Otherwise delete the data of this cluster.',
+    );
   const hasAll = site.role !== 'standby' || site.pointAgeMs !== undefined;
   if ((!hasAll || site.role === 'replaced') && typeof other !== 'string' && other.role === 'active')
     throw refused(
@@ -39,6 +45,12 @@ export async function planFailOver(context: SiteContext): Promise<Drill> {
       'odradek site switch-over copies its records first.',
     );
   return drillOf(context, site, other);
+}
+
+/** Not so if a new cluster has the addresses of the site that was lost. */
+async function haveSameTopics({ admin, other, signal }: SiteContext): Promise<boolean> {
+  const own = new Set((await admin.describeTopics(undefined, { signal })).map(({ id }) => id));
+  return (await other.describeTopics(undefined, { signal })).some(({ id }) => own.has(id));
 }
 
 /** Resolves when clients are served here. Whatever came after the recovery point is lost. */

@@ -19,7 +19,11 @@ export const siteFailOver = command({
       const plan = await planFailOver(operation);
       if (plan.site.role === 'active') return context.print('This site is active already.');
       printDrill(context, plan);
-      printFindings(context, plan.findings);
+      // The advice for an interrupted takeover is this command.
+      printFindings(
+        context,
+        plan.findings.filter(({ code }) => code !== 'site.unfinished'),
+      );
       if (typeof plan.other !== 'string' && plan.other.role === 'active')
         context.printError(
           '\nThe other site still serves clients. odradek site switch-over would lose nothing.',
@@ -34,7 +38,7 @@ export const siteFailOver = command({
         );
       printLosses(context, losses);
       context.print(
-        'When the other site is back, odradek site rejoin there lists exactly what was lost, and makes it the standby.',
+        'When the other site is back, odradek site rejoin there lists the records that were lost, and makes it the standby.',
       );
     }),
 });

@@ -36,7 +36,7 @@ export const sitePair = command({
       throw new UsageMistake('no active site given: use --other', 'odradek site pair --help');
     const ofOther = choiceOfOther(options, options.other);
     await withSites(options, context, async (operation) => {
-      const { arePaired, deletedTopics, findings } = await planPair(operation);
+      const { arePaired, deletedTopics, droppedStandby, findings } = await planPair(operation);
       context.print(
         arePaired
           ? 'The sites are paired. They get the addresses, logins and settings of this command.'
@@ -44,6 +44,8 @@ export const sitePair = command({
       );
       if (deletedTopics.length > 0)
         context.print(`These topics of its services are deleted: ${some(deletedTopics)}`);
+      if (droppedStandby !== undefined)
+        context.print(`The standby at ${droppedStandby} is dropped, and gets nothing more.`);
       printFindings(context, findings);
       if (options.execute !== true) return printUnchanged(context);
       const own = keyValues('set', options.set ?? []);

@@ -12,7 +12,7 @@ export const siteUnpair = command({
   run: async ({ options, context }) => {
     await withSites(options, context, unpairSite);
     context.print(
-      'This cluster has no standby any more. Stop the other site, or fail over there to use it as a copy.',
+      'This cluster has no standby any more. Stop the other site, and delete its data.',
     );
   },
 });
