@@ -31,8 +31,9 @@ export class Application {
     this.#partitionCount = partitionCount;
   }
 
-  start(): void {
-    for (const running of [this.#send(), this.#consume()]) running.catch(this.#failed);
+  start({ isTransactional = false } = {}): void {
+    const sending = isTransactional ? this.#transact() : this.#send();
+    for (const running of [sending, this.#consume()]) running.catch(this.#failed);
   }
 
   stopSending(): void {
@@ -58,6 +59,21 @@ export class Application {
 
   #connect(): Client {
     return new Client(this.#world, { bootstrapServers: this.#cluster.bootstrapServers });
+  }
+
+  /** Each round is one transaction. */
+  async #transact(): Promise<void> {
+    const producer = this.#connect().producer({ transactionalId: this.name });
+    while (this.#isSending) {
+      const first = this.records.length;
+      const round = Array.from({ length: this.#partitionCount }, (_, partition) => {
+        this.records.push({ partition, sentMs: this.#nowMs });
+        return { topic: this.name, partition, value: String(first + partition) };
+      });
+      await producer.transaction(() => producer.sendAll(round));
+      for (const record of this.records.slice(first)) record.acknowledgedMs = this.#nowMs;
+      await this.#world.clock.sleep(SEND_EVERY_MS);
+    }
   }
 
   async #send(): Promise<void> {

@@ -37,6 +37,7 @@ interface SickNodeOptions {
 
 const SETTINGS: Readonly<Record<string, string>> = {
   'offsets.topic.num.partitions': '3',
+  'transaction.state.log.num.partitions': '3',
   'group.initial.rebalance.delay.ms': '0',
   // A clock that is days ahead would find expired records.
   'log.retention.check.interval.ms': '1000',
@@ -49,6 +50,8 @@ const ASSIGNMENTS = [
   [3, 1, 2],
 ];
 const SERVED_AFTER_MS = 15_000;
+/** It hears the reports on itself late, and its verdicts need its own links to be committed. */
+const LOSSY_CONTROLLER_MS = 25_000;
 const WATCHED_MS = 6000;
 /** For the diagnosis, which waits for the sick node. */
 const DIAGNOSIS_MS = 4000;
@@ -114,7 +117,7 @@ export class SickNodeTrial {
     await client
       .producer()
       .sendAll(ASSIGNMENTS.map((_, partition) => ({ topic: PURGED, partition, value: '' })));
-    this.#applications[0].start();
+    this.#applications[0].start({ isTransactional: this.#random.chance(0.4) });
     await site.sleep(this.#random.between(2000, 4000));
     if (this.#fault === 'load') await this.#playLoad();
     else await this.#playSickness(this.#fault, admin);
@@ -133,15 +136,17 @@ export class SickNodeTrial {
     const { cluster } = site;
     const random = this.#random;
     const node = cluster.node(1 + random.integer(cluster.nodes.length));
-    const forMs = SERVED_AFTER_MS + WATCHED_MS + DIAGNOSIS_MS;
     const controller = site.controller?.nodeId;
-    const fromMs = site.nowMs + SERVED_AFTER_MS;
+    const isWorst = sickness === 'lossy link' && controller === node.id;
+    const servedAfterMs = isWorst ? LOSSY_CONTROLLER_MS : SERVED_AFTER_MS;
+    const forMs = servedAfterMs + WATCHED_MS + DIAGNOSIS_MS;
+    const fromMs = site.nowMs + servedAfterMs;
     const course = afflict(sickness, { cluster, node, random, forMs });
     site.note(`${sickness} of ${node.name}: ${course.detail}; the controller is ${controller}`);
     // Only a change of the metadata is synced at once. It may time out.
     const changes = [{ name: 'retention.ms', value: '3500000', operation: 'set' }] as const;
     admin.alterConfigs([{ type: 'topic', name: 'orders', changes }]).catch(() => undefined);
-    await site.sleep(SERVED_AFTER_MS);
+    await site.sleep(servedAfterMs);
     this.#applications[1].start();
     const deleting = this.#timeDeletion(cluster.node(1 + (node.id % cluster.nodes.length)));
     await site.sleep(WATCHED_MS);

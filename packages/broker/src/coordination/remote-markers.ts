@@ -10,7 +10,7 @@ import type { Decoded, Encodable } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import type { World } from '@odradek/world';
-import { Batches } from '../peers/batches.ts';
+import { Batches, type Over } from '../peers/batches.ts';
 import type { BrokerPeers } from '../peers/peers.ts';
 import type { Marker } from './marker-writer.ts';
 import type { MarkerTarget } from './transaction-markers.ts';
@@ -41,11 +41,12 @@ export class RemoteMarkers {
     };
   }
 
-  #send(
-    nodeId: number,
-    items: readonly MarkerToWrite[],
-    over: (left: readonly MarkerToWrite[]) => void,
-  ): void {
+  /** To be called when leaders may have changed. */
+  follow(leaderOf: (topic: string, partition: number) => number): void {
+    this.#batches.abandon(({ topic, partition }) => leaderOf(topic, partition));
+  }
+
+  #send(nodeId: number, items: readonly MarkerToWrite[], over: Over<MarkerToWrite>): void {
     const { now, later } = oneOfEachProducer(items);
     this.#peers.broker(nodeId, 'transactions').request(
       wire.writeTxnMarkers,
@@ -54,16 +55,17 @@ export class RemoteMarkers {
       {
         receive: (response) => {
           const errorOf = errorsOf(response);
-          for (const { topic, partition, marker, done } of now) {
-            done(errorOf(marker.producerId, topic, partition));
-          }
-          over(later);
+          over(() => {
+            for (const { topic, partition, marker, done } of now)
+              done(errorOf(marker.producerId, topic, partition));
+          }, later);
         },
         fail: ({ why }) => {
           const isOld = why === 'unsupported';
           const error = isOld ? errorCode.UNSUPPORTED_VERSION : errorCode.NETWORK_EXCEPTION;
-          for (const { done } of now) done(error);
-          over(later);
+          over(() => {
+            for (const { done } of now) done(error);
+          }, later);
         },
       },
     );

@@ -10,7 +10,7 @@ import type { Decoded, Encodable } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import type { World } from '@odradek/world';
-import { Batches } from '../peers/batches.ts';
+import { Batches, type Over } from '../peers/batches.ts';
 import type { BrokerPeers } from '../peers/peers.ts';
 
 interface PartitionsQuestion {
@@ -49,17 +49,22 @@ export class RemoteVerification {
     this.#batches.add(nodeId, { ...question, done });
   }
 
-  #send(nodeId: number, items: readonly Asked[], over: (left: readonly Asked[]) => void): void {
+  /** To be called when coordinators may have changed. */
+  follow(coordinatorOf: (transactionalId: string) => number): void {
+    this.#batches.abandon(({ transactionalId }) => coordinatorOf(transactionalId));
+  }
+
+  #send(nodeId: number, items: readonly Asked[], over: Over<Asked>): void {
     // The response identifies transactions by id only, so a second question about the same one waits.
     const first = new Map<string, Asked>();
     for (const asked of items) {
       if (!first.has(asked.transactionalId)) first.set(asked.transactionalId, asked);
     }
     const later = items.filter((asked) => first.get(asked.transactionalId) !== asked);
-    const tell = (answerOf: (asked: Asked) => PartitionsAnswer): void => {
-      for (const asked of first.values()) asked.done(answerOf(asked));
-      over(later);
-    };
+    const tell = (answerOf: (asked: Asked) => PartitionsAnswer): void =>
+      over(() => {
+        for (const asked of first.values()) asked.done(answerOf(asked));
+      }, later);
     this.#peers.broker(nodeId, 'transactions').request(
       addPartitionsToTxn,
       { transactions: [...first.values()].map(transactionOf) },

@@ -39,5 +39,10 @@ export function makeTransactions(world: World, needs: TransactionPartsNeeds): Tr
   const transactions = new TransactionCoordinator(world, { ...needs, markers });
   const remote = new RemoteVerification(world, peers, timeoutMs);
   const verification = new TransactionVerification(world, { config, nodeId, transactions, remote });
+  metadata.onChange(() => {
+    const { topics } = metadata.state;
+    elsewhere.follow((topic, partition) => topics.get(topic)?.partitions[partition]?.leader ?? -1);
+    remote.follow((transactionalId) => transactions.leaderOf(transactionalId));
+  });
   return { transactions, markers: writer, verification };
 }

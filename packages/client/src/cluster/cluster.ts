@@ -16,7 +16,7 @@ import { firstConnection } from './first-connection.ts';
 import { Metadata } from './metadata.ts';
 import type { ClientSettings } from './options.ts';
 import { retrying } from './retry.ts';
-import { SilentBrokers } from './silent-brokers.ts';
+import { MAIN_LANE, OVERDUE_MS, SilentBrokers } from './silent-brokers.ts';
 
 export interface AskOptions {
   readonly signal?: AbortSignalLike | undefined;
@@ -38,7 +38,7 @@ interface ClusterUser {
   close(options?: { readonly signal?: AbortSignalLike | undefined }): Promise<void>;
 }
 
-const LANE = 'main';
+const ASKED_MAX = 3;
 
 export class Cluster {
   readonly world: World;
@@ -48,6 +48,8 @@ export class Cluster {
   readonly silentBrokers: SilentBrokers;
   /** All that are not closed yet. Closed ones are removed, so that their memory is released. */
   readonly users: Set<ClusterUser> = new Set();
+  /** Those whose response to `quickest` is late. */
+  readonly #overdue = new WeakSet<BrokerConnection>();
   #laneCount = 0;
   #isClosed = false;
 
@@ -68,8 +70,8 @@ export class Cluster {
       settings,
       settings.endpoints === 'controllers'
         ? () => describeControllers(this)
-        : (request) => this.any(wire.metadata, request),
-      (why) => this.pool.destroyAll(why),
+        : (request) => this.quickest(wire.metadata, request),
+      (why, to) => (to === undefined ? this.pool.destroyAll(why) : this.pool.destroyTo(to, why)),
     );
     this.silentBrokers = new SilentBrokers(world, {
       pool: this.pool,
@@ -135,6 +137,38 @@ export class Cluster {
     return this.#askOn(connection, call, body, options);
   }
 
+  /** Like `any`, for a request that may be sent twice. While a broker is silent, another one is asked too. */
+  quickest<Request extends MessageDefinition, Response extends MessageDefinition>(
+    call: Call<Request, Response>,
+    body: BodyOf<Request>,
+    options: AskOptions = {},
+  ): Promise<Decoded<Response>> {
+    const { promise, resolve, reject } = Promise.withResolvers<Decoded<Response>>();
+    const asked = new Set<BrokerConnection>();
+    let isOver = false;
+    const ask = async (): Promise<void> => {
+      const connection = await this.#anyConnection(options);
+      if (isOver || asked.has(connection)) return;
+      asked.add(connection);
+      const timer = this.world.clock.after(OVERDUE_MS, () => {
+        this.#overdue.add(connection);
+        if (!isOver && asked.size < ASKED_MAX) ask().catch(() => undefined);
+      });
+      try {
+        resolve(await this.#askOn(connection, call, body, options));
+        isOver = true;
+        this.#overdue.delete(connection);
+      } finally {
+        timer.cancel();
+      }
+    };
+    ask().catch((error: unknown) => {
+      isOver = true;
+      reject(error);
+    });
+    return promise;
+  }
+
   /** Whether any reachable broker supports this API. */
   async offers(call: Call, options: AskOptions = {}): Promise<boolean> {
     return (await this.#anyConnection(options)).offers(call);
@@ -192,7 +226,7 @@ export class Cluster {
   #connection(address: Address, { lane, signal }: AskOptions): Promise<BrokerConnection> {
     if (this.#isClosed) throw new ClosedError('the client');
     throwIfAborted(signal);
-    return this.pool.connection(address, lane ?? LANE, signal);
+    return this.pool.connection(address, lane ?? MAIN_LANE, signal);
   }
 
   /**
@@ -201,15 +235,21 @@ export class Cluster {
    */
   async #anyConnection(options: AskOptions): Promise<BrokerConnection> {
     if (this.#isClosed) throw new ClosedError('the client');
-    const lane = options.lane ?? LANE;
+    const lane = options.lane ?? MAIN_LANE;
     const known = this.#shuffled([...this.metadata.topology.brokers.values()]);
     const mayBootstrap = known.length === 0 || this.settings.metadataRecoveryStrategy !== 'none';
     const bootstrap = mayBootstrap ? this.#shuffled(this.settings.bootstrap) : [];
-    const candidates: Address[] = [...known, ...bootstrap];
-    for (const address of candidates) {
+    const isOverdue = (address: Address): boolean => {
+      const open = this.pool.find(address, lane);
+      return open !== undefined && this.#overdue.has(open);
+    };
+    const all: Address[] = [...known, ...bootstrap];
+    const prompt = all.filter((address) => !isOverdue(address));
+    for (const address of prompt) {
       const open = this.pool.find(address, lane);
       if (open !== undefined) return open;
     }
+    const candidates = [...prompt, ...all.filter(isOverdue)];
     try {
       return await firstConnection(this.world.clock, candidates, (address) =>
         this.#connection(address, options),

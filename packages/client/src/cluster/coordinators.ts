@@ -9,6 +9,10 @@ import { BrokerError, isRetriableError, UnsupportedError } from '../errors/error
 import type { Call } from '../net/call.ts';
 import { findCoordinator } from '../net/calls.ts';
 import type { AskOptions, BodyOf, Cluster } from './cluster.ts';
+import { MAIN_LANE } from './silent-brokers.ts';
+
+/** Their responses wait for the other members of the group. */
+const WAITING_CALLS: ReadonlySet<string> = new Set(['JoinGroup', 'SyncGroup']);
 
 /** The protocol's key types. */
 const KEY_TYPES = { group: 0, transaction: 1 } as const;
@@ -29,9 +33,15 @@ export class Coordinators {
   /** Makes one attempt to find the coordinator of a group or transactional id. */
   async find(key: string, options: AskOptions = {}): Promise<number> {
     const known = this.#byKey.get(key);
-    if (known !== undefined) return known;
+    return known ?? this.#lookUp(key, options);
+  }
+
+  async #lookUp(key: string, options: AskOptions): Promise<number> {
     const body = { keyType: KEY_TYPES[this.#kind], coordinatorKeys: [key] };
-    const answer = await this.#cluster.any(findCoordinator, body, { ...options, lane: undefined });
+    const answer = await this.#cluster.quickest(findCoordinator, body, {
+      ...options,
+      lane: undefined,
+    });
     const found = answer.coordinators[0];
     const about = this.#about(key);
     if (found === undefined) throw new BrokerError(errorCode.COORDINATOR_NOT_AVAILABLE, about);
@@ -112,14 +122,43 @@ export class Coordinators {
     options: AskOptions & { codeOf: (answer: Decoded<Response>) => number },
   ): Promise<Decoded<Response>> {
     const nodeId = await this.find(key, options);
+    const { promise: replaced, reject } = Promise.withResolvers<never>();
+    const unwatch = WAITING_CALLS.has(call.name)
+      ? undefined
+      : this.#watch(key, nodeId, options, reject);
     try {
-      const answer = await this.#cluster.node(nodeId, call, body, options);
+      const answer = await Promise.race([
+        this.#cluster.node(nodeId, call, body, options),
+        replaced,
+      ]);
       this.noteCode(key, options.codeOf(answer));
       return answer;
     } catch (error) {
       if (isRetriableError(error) && !(error instanceof BrokerError)) this.forget(key);
       throw error;
+    } finally {
+      unwatch?.();
     }
+  }
+
+  /** While a response is overdue, asks the other brokers whether the coordinator has moved. */
+  #watch(
+    key: string,
+    nodeId: number,
+    { lane = MAIN_LANE }: AskOptions,
+    giveUp: (error: Error) => void,
+  ) {
+    /** Undefined during a look-up. */
+    let current: number | undefined = nodeId;
+    const wake = (): void => {
+      if (current !== nodeId) return;
+      current = undefined;
+      void this.#lookUp(key, {})
+        .catch(() => nodeId)
+        .then((found) => (current = found));
+    };
+    const isReplaced = (): boolean => current !== undefined && current !== nodeId;
+    return this.#cluster.silentBrokers.watch({ nodeId, lane, wake, isReplaced, giveUp });
   }
 
   /** Forgets the coordinator if the error code says that it moved. */

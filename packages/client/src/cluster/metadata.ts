@@ -7,7 +7,8 @@
  * a broker requests it, or when no broker has answered for long).
  */
 import { errorCode, type MetadataRequest, type MetadataResponse, ZERO_UUID } from '@odradek/wire';
-import type { AbortSignalLike, World } from '@odradek/world';
+import { termOfEpoch } from '@odradek/wire/site-model';
+import type { AbortSignalLike, Address, World } from '@odradek/world';
 import { BrokerError, ClientError, ConnectionError } from '../errors/errors.ts';
 import { orAborted } from '../waiting/abort.ts';
 import { SharedTask } from '../waiting/shared-task.ts';
@@ -36,7 +37,10 @@ export class Metadata {
   readonly #world: World;
   readonly #settings: ClientSettings;
   readonly #send: SendMetadata;
-  readonly #forgetConnections: (why: Error) => void;
+  readonly #forgetConnections: (why: Error, to?: Address) => void;
+  #latestSite:
+    | (Pick<MetadataResponse, 'clusterId' | 'brokers'> & { readonly term: number })
+    | undefined;
   /** When each topic was last used. */
   readonly #usedMs = new Map<string, number>();
   /** When each topic was last in an answer, the oldest first. */
@@ -60,7 +64,7 @@ export class Metadata {
     world: World,
     settings: ClientSettings,
     ask: SendMetadata,
-    forgetConnections: (why: Error) => void,
+    forgetConnections: (why: Error, to?: Address) => void,
   ) {
     this.#world = world;
     this.#settings = settings;
@@ -235,6 +239,7 @@ export class Metadata {
   /** Takes in an answer, and forgets the topics that have not been seen or used for long. */
   apply(answer: MetadataResponse): void {
     const nowMs = this.#world.clock.monotonicMs();
+    this.#followSite(answer);
     this.topology.apply(answer);
     for (const { name } of answer.topics) {
       if (name === null) continue;
@@ -248,6 +253,35 @@ export class Metadata {
         kept.delete(name);
       this.topology.forget(name);
     }
+  }
+
+  /**
+   * A site that was replaced may not know it yet. Its offsets must not mix with those of the other site, so the
+   * client closes its connections to it, and does not go back.
+   */
+  #followSite({ clusterId, topics, brokers }: MetadataResponse): void {
+    const epoch = topics.reduce(
+      (max, { partitions }) => Math.max(max, partitions[0]?.leaderEpoch ?? -1),
+      -1,
+    );
+    if (epoch < 0) return;
+    const term = termOfEpoch(epoch);
+    const latest = this.#latestSite ?? { clusterId, term, brokers };
+    if (latest.clusterId !== clusterId && term < latest.term) {
+      const error = new ConnectionError(
+        `the cluster ${clusterId} was replaced by ${latest.clusterId}`,
+      );
+      for (const broker of brokers) this.#forgetConnections(error, broker);
+      if (this.topology.clusterId === clusterId) this.topology.forgetBrokers();
+      throw error;
+    }
+    if (latest.clusterId !== clusterId && term > latest.term) {
+      const error = new ConnectionError('the other site has taken over');
+      for (const old of latest.brokers)
+        if (!brokers.some(({ host, port }) => host === old.host && port === old.port))
+          this.#forgetConnections(error, old);
+    }
+    this.#latestSite = { clusterId, term: Math.max(term, latest.term), brokers };
   }
 
   /** Rebootstraps when a broker requests it, or when no broker has answered for long. */
@@ -275,6 +309,7 @@ export class Metadata {
     if (this.#settings.metadataRecoveryStrategy === 'none') return;
     this.#failingSinceMs = undefined;
     this.#world.report.info('rebootstrapping', { why });
+    this.#latestSite = undefined;
     this.topology.clear();
     this.#forgetConnections(new ConnectionError(why));
   }

@@ -20,6 +20,8 @@ interface Expectation {
   readonly isReplaced?: () => boolean;
   /** Called while the response is overdue, since leaders may have changed. */
   readonly wake?: () => void;
+  /** Called when the broker is given up. An attempt to connect has no connection that could be closed. */
+  readonly giveUp?: (error: ConnectionError) => void;
 }
 
 interface Watched {
@@ -36,7 +38,9 @@ interface SilentBrokersParts {
   refreshFrom(address: Address): Promise<void>;
 }
 
-const OVERDUE_MS = 1000;
+export const OVERDUE_MS = 1000;
+/** That of requests which name none. */
+export const MAIN_LANE = 'main';
 const CHECK_MS = 500;
 
 export class SilentBrokers {
@@ -111,7 +115,7 @@ export class SilentBrokers {
   #leaveReplaced(): void {
     const { pool, topology } = this.#parts;
     for (const { expectation, address } of this.#overdue()) {
-      const { nodeId, lane, isReplaced, wake } = expectation;
+      const { nodeId, lane, isReplaced, wake, giveUp } = expectation;
       wake?.();
       const broker = topology.brokers.get(nodeId);
       if (address === undefined) continue;
@@ -122,6 +126,7 @@ export class SilentBrokers {
       // Requests for metadata and to coordinators may wait for a fenced broker as well.
       if (isFenced) pool.destroyTo(address, error);
       else pool.find(address, lane)?.destroy(error);
+      giveUp?.(error);
     }
   }
 }

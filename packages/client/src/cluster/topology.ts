@@ -134,6 +134,11 @@ export class Topology {
     this.#clusterId = null;
   }
 
+  forgetBrokers(): void {
+    this.#version += 1;
+    this.#brokers = new Map();
+  }
+
   apply(answer: MetadataResponse): void {
     this.#version += 1;
     this.#brokers = new Map(

@@ -4,7 +4,6 @@
  * Spec: InitProducerId; KIP-98.
  */
 
-import { exponentialMs } from '@odradek/world';
 import type { Cluster } from '../cluster/cluster.ts';
 import { backoffMs } from '../cluster/retry.ts';
 import { asError, checkCode, isRetriableError } from '../errors/errors.ts';
@@ -12,7 +11,6 @@ import { initProducerId } from '../net/calls.ts';
 import type { ProducerIdentity } from './batch.ts';
 
 const INT32_MAX = 0x7fff_ffff;
-const FIRST_TIMEOUT_MS = 1000;
 
 export class Identity {
   readonly #cluster: Cluster;
@@ -77,13 +75,7 @@ export class Identity {
     const body = { transactionalId: null, transactionTimeoutMs: INT32_MAX };
     for (;;) {
       try {
-        // Any broker will do, so one that is sick is not waited for.
-        const timeoutMs = exponentialMs(
-          this.#attempts,
-          FIRST_TIMEOUT_MS,
-          settings.requestTimeoutMs,
-        );
-        const answer = await cluster.any(initProducerId, body, { lane: this.#lane, timeoutMs });
+        const answer = await cluster.quickest(initProducerId, body, { lane: this.#lane });
         checkCode(answer.errorCode, 'requesting a producer id');
         const { producerId, producerEpoch } = answer;
         this.#current = { producerId, producerEpoch };

@@ -43,6 +43,7 @@ export class Applications {
   readonly #pauseMsMax: number;
   readonly #sending: Promise<void>;
   readonly #running: Promise<unknown>;
+  #failure: unknown;
   #isSending = true;
   #isRunning = true;
 
@@ -66,8 +67,13 @@ export class Applications {
         this.#transact(client, world, STEPS, () => counterOf(client)),
       ),
     ]);
-    // Awaited by `stop`.
-    this.#running.catch(() => undefined);
+    this.#running.catch((error: unknown) => {
+      this.#failure = error;
+    });
+  }
+
+  throwIfFailed(): void {
+    if (this.#failure !== undefined) throw this.#failure;
   }
 
   stopSending(): Promise<void> {

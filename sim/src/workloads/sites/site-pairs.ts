@@ -106,6 +106,7 @@ class SitePairs implements RunningWorkload {
     this.#east.endFaults();
     await applications.stopSending();
     await this.#step('catching up', west, async (context, client) => {
+      applications.throwIfFailed();
       streams.throwIfFailed();
       const { term } = await describeSite(context);
       if (services.latestTerm < term)
