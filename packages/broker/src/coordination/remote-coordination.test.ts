@@ -41,8 +41,24 @@ suite('markers for another node', () => {
       markers.to(7).write(topic, partition, of, (error) => {
         errors.push([`${of.producerId}/${topic}/${partition}`, error]);
       });
-    return { turn, peers, errors, write };
+    return { turn, peers, markers, errors, write };
   };
+
+  test('fail at once when the node no longer leads their partitions, and only once', () => {
+    const { turn, peers, markers, errors, write } = make();
+    write('a', 0, marker(1));
+    write('a', 1, marker(1));
+    turn.end();
+    write('a', 0, marker(2));
+    markers.follow((_, partition) => (partition === 0 ? 8 : 7));
+    assert.deepEqual(errors.splice(0), [['2/a/0', errorCode.NETWORK_EXCEPTION]]);
+    markers.follow(() => 8);
+    peers.next().answer({ markers: [] });
+    assert.deepEqual(errors, [
+      ['1/a/0', errorCode.NETWORK_EXCEPTION],
+      ['1/a/1', errorCode.NETWORK_EXCEPTION],
+    ]);
+  });
 
   test('are sent in one request for each turn, with an outcome for each', () => {
     const { turn, peers, errors, write } = make();
