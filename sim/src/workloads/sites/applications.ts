@@ -149,6 +149,8 @@ export class Applications {
     await using producer = client.producer({
       transactionalId: groupId,
       transactionTimeoutMs: 10_000,
+      // The segments are small.
+      batchBytesMax: 1000,
       createTopics: false,
     });
     await producer.initTransactions();
