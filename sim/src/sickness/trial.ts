@@ -50,8 +50,6 @@ const ASSIGNMENTS = [
   [3, 1, 2],
 ];
 const SERVED_AFTER_MS = 15_000;
-/** It hears the reports on itself late, and its verdicts need its own links to be committed. */
-const LOSSY_CONTROLLER_MS = 25_000;
 const WATCHED_MS = 6000;
 /** For the diagnosis, which waits for the sick node. */
 const DIAGNOSIS_MS = 4000;
@@ -137,16 +135,14 @@ export class SickNodeTrial {
     const random = this.#random;
     const node = cluster.node(1 + random.integer(cluster.nodes.length));
     const controller = site.controller?.nodeId;
-    const isWorst = sickness === 'lossy link' && controller === node.id;
-    const servedAfterMs = isWorst ? LOSSY_CONTROLLER_MS : SERVED_AFTER_MS;
-    const forMs = servedAfterMs + WATCHED_MS + DIAGNOSIS_MS;
-    const fromMs = site.nowMs + servedAfterMs;
+    const forMs = SERVED_AFTER_MS + WATCHED_MS + DIAGNOSIS_MS;
+    const fromMs = site.nowMs + SERVED_AFTER_MS;
     const course = afflict(sickness, { cluster, node, random, forMs });
     site.note(`${sickness} of ${node.name}: ${course.detail}; the controller is ${controller}`);
     // Only a change of the metadata is synced at once. It may time out.
     const changes = [{ name: 'retention.ms', value: '3500000', operation: 'set' }] as const;
     admin.alterConfigs([{ type: 'topic', name: 'orders', changes }]).catch(() => undefined);
-    await site.sleep(servedAfterMs);
+    await site.sleep(SERVED_AFTER_MS);
     this.#applications[1].start();
     const deleting = this.#timeDeletion(cluster.node(1 + (node.id % cluster.nodes.length)));
     await site.sleep(WATCHED_MS);

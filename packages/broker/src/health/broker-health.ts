@@ -190,6 +190,7 @@ export class BrokerHealth {
       contactMs: membership.sickBrokers.heardMs,
       peerCount: this.#checks.count,
       silentCount: this.#checks.silentCount,
+      isAvoided: this.#avoidedFollowers().has(metadata.nodeId),
     });
     if (this.standing === before) return;
     const { report } = this.#world;

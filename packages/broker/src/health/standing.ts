@@ -21,22 +21,35 @@ interface Observations {
   readonly contactMs: number;
   readonly peerCount: number;
   readonly silentCount: number;
+  /** By the controller's last verdict. */
+  readonly isAvoided: boolean;
 }
 
 export class StandingWatch {
   /** The metadata that has replaced this broker, and since when that is known. */
   #awaited: { readonly offset: number; readonly sinceMs: number } | undefined;
+  #isIsolated = false;
 
   heard({ isSenderReplaced, metadataOffset }: CheckHealthResponse, nowMs: number): void {
     if (isSenderReplaced) this.#awaited ??= { offset: metadataOffset, sinceMs: nowMs };
   }
 
-  standing({ nowMs, metadataOffset, contactMs, peerCount, silentCount }: Observations): Standing {
+  standing({
+    nowMs,
+    metadataOffset,
+    contactMs,
+    peerCount,
+    silentCount,
+    isAvoided,
+  }: Observations): Standing {
     if (this.#awaited !== undefined && metadataOffset >= this.#awaited.offset)
       this.#awaited = undefined;
     if (this.#awaited !== undefined && nowMs - this.#awaited.sinceMs >= OUTDATED_MS)
       return 'replaced';
     const areMostSilent = silentCount >= (peerCount + 1) / 2;
-    return areMostSilent && nowMs - contactMs >= NO_CONTACT_MS ? 'isolated' : 'member';
+    // A heartbeat that gets through now and then does not bring the metadata with the new leaders.
+    const lacksContact = nowMs - contactMs >= NO_CONTACT_MS || (this.#isIsolated && isAvoided);
+    this.#isIsolated = areMostSilent && lacksContact;
+    return this.#isIsolated ? 'isolated' : 'member';
   }
 }

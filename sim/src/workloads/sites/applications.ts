@@ -99,7 +99,9 @@ export class Applications {
     });
     while (isWanted()) {
       await task(client, world).catch((error: unknown) => {
-        if (!(error instanceof ClientError)) throw error;
+        // Closing the producer may fail too.
+        const first: unknown = error instanceof SuppressedError ? error.suppressed : error;
+        if (!(first instanceof ClientError)) throw error;
       });
       await world.clock.sleep(500);
     }
