@@ -35,10 +35,19 @@ export function comparisonsOf(
         client.replay({ topics: [TOTALS] }),
         ({ key, value }) => [String(key), Number(String(value))] as const,
       );
-      assert.deepEqual(
-        new Map(records),
-        new Map(byAccount.map(([account, own]) => [account, totalOf(own)])),
-      );
+      const results = Map.groupBy(records, ([account]) => account);
+      for (const [account, own] of byAccount) {
+        const totals = (results.get(account) ?? []).map(([, total]) => total);
+        let total = 0;
+        const at = own.findIndex(({ amount }, index) => totals[index] !== (total += amount));
+        const events = JSON.stringify(own.slice(at, at + 5));
+        assert.equal(
+          at,
+          -1,
+          `${events} should give ${total} and on, but give ${totals.slice(at, at + 5)}`,
+        );
+        assert.equal(totals.length, own.length);
+      }
     },
     'the view': async () => {
       const rows = await new SqlClient({ url: active.urls.sql }).query('FROM balances');
