@@ -22,6 +22,7 @@ function refusalOf(error: Error): string {
   const broker = {
     world: { clock: { monotonicMs: () => 0 }, report: { error: () => undefined } },
     health: { standing: 'member' },
+    site: { sendsClientsAway: false },
     forwarding: { takes: () => false },
     quotas: { request: { isOn: false } },
   } as unknown as BrokerParts;

@@ -30,6 +30,9 @@ const unwritten: ReadonlyMap<string, string> = new Map([
   ['DescribeCluster', 'only shows the controllers to who may change them'],
   ['StreamsGroupHeartbeat', 'makes only topics that a topology needs'],
   ['SyncLink', 'only hastens what a link does anyway, with requests that are audited'],
+  ['CheckSite', 'is what the brokers of two sites ask each other every second'],
+  ['TakeSitePoint', 'changes nothing: Alter lets a standby read the keys of users'],
+  ['FollowSite', 'stores at a standby what was audited at the active site'],
   ['WriteTxnMarkers', 'is what coordinators say to each other; audit.log.sample may ask for it'],
 ]);
 const changes = /^(Create|Delete|Alter|AlterConfigs|CreateTokens) /;

@@ -148,7 +148,9 @@ suite('the controller’s watch on brokers', () => {
     assert.equal(controller.isFenced(2), false);
     await controller.pass(1500, 500);
     assert.equal(controller.isFenced(2), true);
-    // It sends heartbeats again.
+    // It sends heartbeats again. The first may lack its symptoms.
+    await controller.beat(it);
+    assert.equal(controller.isFenced(2), true);
     await controller.beat(it);
     assert.equal(controller.isFenced(2), false);
   });

@@ -147,6 +147,7 @@ export class ReplicaNode {
       quotas,
       contracts,
       health: { standing: 'member', areFollowersBehind: false },
+      site: { isDraining: false },
     } as unknown as BrokerParts;
     const life = { world, config, state, replicas, parts, listeners, applied: 0, brokerEpoch: -1 };
     return life;
