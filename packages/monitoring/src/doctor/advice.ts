@@ -12,7 +12,7 @@ const flagsOf: readonly (readonly [command: RegExp, flags: readonly Flag[]])[] =
   // The cluster is the one in the application's options.
   [/^odradek streams check /, []],
   [
-    /^odradek (cluster|configs|debug bundle|delete-records|doctor|groups|iceberg|links|log dirs|quorum|streams|topics)\b/,
+    /^odradek (cluster|configs|debug bundle|delete-records|doctor|groups|iceberg|links|log dirs|quorum|site|streams|topics)\b/,
     allFlags,
   ],
   [/^odradek (connect|sql) /, ['profile', 'command-config']],
