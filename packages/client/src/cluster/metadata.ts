@@ -267,7 +267,11 @@ export class Metadata {
     if (epoch < 0) return;
     const term = termOfEpoch(epoch);
     const latest = this.#latestSite ?? { clusterId, term, brokers };
-    if (latest.clusterId !== clusterId && term < latest.term) {
+    // An unrelated cluster behind the same name has other topic ids.
+    const isOtherSite =
+      latest.clusterId !== clusterId &&
+      topics.some(({ topicId }) => this.topology.nameOf(topicId) !== undefined);
+    if (isOtherSite && term < latest.term) {
       const error = new ConnectionError(
         `the cluster ${clusterId} was replaced by ${latest.clusterId}`,
       );
@@ -275,13 +279,14 @@ export class Metadata {
       if (this.topology.clusterId === clusterId) this.topology.forgetBrokers();
       throw error;
     }
-    if (latest.clusterId !== clusterId && term > latest.term) {
+    if (isOtherSite && term > latest.term) {
       const error = new ConnectionError('the other site has taken over');
       for (const old of latest.brokers)
         if (!brokers.some(({ host, port }) => host === old.host && port === old.port))
           this.#forgetConnections(error, old);
     }
-    this.#latestSite = { clusterId, term: Math.max(term, latest.term), brokers };
+    const earlier = latest.clusterId === clusterId ? latest.term : 0;
+    this.#latestSite = { clusterId, term: Math.max(term, earlier), brokers };
   }
 
   /** Rebootstraps when a broker requests it, or when no broker has answered for long. */
