@@ -12,14 +12,14 @@ export const siteRejoin = command({
   examples: ['odradek site rejoin --bootstrap-server east:9092 --execute'],
   run: ({ options, context }) =>
     withSites(options, context, async (operation) => {
+      const plan = await planRejoin(operation);
       if (options.json === true) {
         const outcome =
           options.execute === true
-            ? { losses: await rejoinSite(operation) }
-            : await planRejoin(operation);
+            ? { losses: await rejoinSite(operation), deletedTopics: plan.deletedTopics }
+            : plan;
         return context.print(JSON.stringify(outcome, null, 2));
       }
-      const plan = await planRejoin(operation);
       context.print('This site becomes the standby.');
       printRejoin(context, plan);
       if (options.execute !== true) return printUnchanged(context);
