@@ -1,5 +1,5 @@
 /**
- * For sources that return the same records in other batches. WarpStream builds batches anew for each fetch, and
+ * For sources that return the same records in other batches. WarpStream builds new batches for each fetch, and
  * Redpanda's compaction clears the transactional bit of committed ones.
  */
 import {

@@ -46,7 +46,7 @@ export function printRejoin(context: Context, { losses, deletedTopics }: RejoinP
   printLosses(context, losses ?? []);
   if (deletedTopics.length > 0)
     context.print(
-      `These topics are deleted here with all their records, since the active site lacks them or some of their partitions, or has created them anew. Read them first if you need them: ${some(deletedTopics)}`,
+      `These topics are deleted here with all their records, since the active site lacks them or some of their partitions, or has recreated them. Read them first if you need them: ${some(deletedTopics)}`,
     );
 }
 

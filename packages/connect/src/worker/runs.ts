@@ -1,4 +1,4 @@
-/** Keeps a worker running while its site may write, and puts it together anew each time. */
+/** Keeps a worker running while its site may write, and assembles a new one each time. */
 import { SiteWatch, type Tenure } from '@odradek/client/compacted-topic';
 import { messageOf } from '../config/properties.ts';
 import { closeSoon } from '../config/setup.ts';

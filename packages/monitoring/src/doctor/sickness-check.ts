@@ -10,7 +10,7 @@ const ASK_MS = 900;
 
 const adviceByCause: Readonly<Record<Cause, string>> = {
   'no-connection':
-    "Check the firewall, the routes and the MTU between the brokers, in both directions, and the address of the inter-broker listener in this broker's `advertised.listeners`. If they are right, its process stands still for seconds: check its disk and its processor.",
+    "Check the firewall, the routes and the MTU between the brokers, in both directions, and the address of the inter-broker listener in this broker's `advertised.listeners`. If they are right, its process is stalled for seconds: check its disk and its processor.",
   'no-controller':
     "Check the firewall and the routes from this broker to the controllers' listeners. Its log says what it cannot reach.",
   'no-descriptors':
