@@ -230,7 +230,7 @@ suite('a voter that goes', () => {
     bench.ask({ type: 'remove-voter', voter: voterOf(1) });
     bench.step({ type: 'resigning', epoch: 1 });
     bench.clear();
-    bench.wait(3100);
+    bench.wait(7100);
     assert.equal(bench.node.isVoter, false);
     const asked = bench.sent('vote');
     assert(asked.length > 0 && asked.every((send) => send.to.id === 2));

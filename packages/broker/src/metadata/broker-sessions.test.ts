@@ -195,14 +195,16 @@ suite('the session of a silent broker', () => {
   });
 });
 
-test('a controller waits for the whole timeout before it leaves its own broker alone', () => {
+test('a controller waits for the whole timeout if it hears no other broker either', () => {
   const heard = sessions();
   heard.start(
     [own, 1, 2].map((id) => known(id, false)),
     0,
   );
   for (const nowMs of [0, 500, 1000]) for (const id of [1, 2]) heard.heartbeat(id, 10 * id, nowMs);
+  assert.deepEqual(heard.expired(5000), []);
+  for (const nowMs of [1500, 2000, 2500]) heard.heartbeat(2, 20, nowMs);
   assert.equal(heard.nextEndMs(), 3500);
   heard.fenced(1, 10);
-  assert.equal(heard.nextEndMs(), 1000 + timeoutMs);
+  assert.equal(heard.nextEndMs(), 2500 + timeoutMs);
 });

@@ -115,6 +115,12 @@ export class BrokerSessions {
     if (session?.epoch === epoch && !session.isConnected) session.isUnresponsive = true;
   }
 
+  /** Other brokers get no response from the broker either, which is as good as a probe. */
+  missedByPeers(brokerId: number): void {
+    const session = this.#sessions.get(brokerId);
+    if (session !== undefined) session.isUnresponsive = true;
+  }
+
   forget(brokerId: number): void {
     this.#sessions.delete(brokerId);
   }
@@ -152,7 +158,7 @@ export class BrokerSessions {
       return `the broker sent no heartbeat for ${ms} ms (broker.session.timeout.ms)`;
     }
     return session.isUnresponsive
-      ? 'the broker has no heartbeat connection and did not respond to a probe'
+      ? 'the broker sends no heartbeats and did not respond to a probe'
       : 'the broker missed five heartbeats';
   }
 
@@ -255,17 +261,19 @@ export class BrokerSessions {
   }
 
   /** A controller that misses the heartbeats of all other brokers is more likely sick than they are. */
-  #isOnlyOneLeft(): boolean {
+  #hearsNobodyAfter(lastHeartbeatMs: number): boolean {
     if (this.#sessions.size < 3 || !this.#sessions.has(this.#ownId)) return false;
-    let count = 0;
-    for (const [brokerId, session] of this.#sessions)
-      if (this.#mayEnd(brokerId, session) && ++count > 1) return false;
+    for (const [brokerId, other] of this.#sessions) {
+      const isLater = other.lastHeartbeatMs > lastHeartbeatMs + TIMEOUT_MS_MIN / 2;
+      if (isLater && this.#mayEnd(brokerId, other)) return false;
+    }
     return true;
   }
 
   #endMs({ lastHeartbeatMs, longestIntervalMs, isUnresponsive }: Session): number {
     const configuredMs = this.#timeout.ms;
-    if (this.#timeout.isSet || this.#isOnlyOneLeft()) return lastHeartbeatMs + configuredMs;
+    if (this.#timeout.isSet || this.#hearsNobodyAfter(lastHeartbeatMs))
+      return lastHeartbeatMs + configuredMs;
     if (isUnresponsive) return lastHeartbeatMs + Math.min(TIMEOUT_MS_MIN, configuredMs);
     if (longestIntervalMs === undefined) return lastHeartbeatMs + configuredMs;
     return (

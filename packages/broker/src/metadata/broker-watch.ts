@@ -65,8 +65,6 @@ export interface ControlledCluster {
   readonly decidedState: Immutable<ClusterState>;
   /** The offset of the next entry. */
   readonly endOffset: number;
-  /** The offset after the last committed entry. */
-  readonly appliedOffset?: number;
   readonly isActiveController: boolean;
   readonly isAvoided?: (brokerId: number) => boolean;
   onController(listener: () => void): () => void;
@@ -335,7 +333,7 @@ export class BrokerWatch {
     this.#isActive = true;
     this.#activeSinceMs = this.#world.clock.monotonicMs();
     const { metadata } = this.#parts;
-    this.#health = new HealthWatch(this.#world, metadata);
+    this.#health = new HealthWatch(this.#world, metadata, (id) => this.#sessions.missedByPeers(id));
     const brokers = [...metadata.state.brokers.values()];
     this.#sessions.start(brokers, this.#activeSinceMs);
     this.recovery.check();
@@ -427,6 +425,7 @@ export class BrokerWatch {
     for (const { brokerId, brokerEpoch } of this.#sessions.expired(nowMs)) {
       if (this.#fencings.isFull) break;
       void this.#fence(brokerId, brokerEpoch, this.#sessions.expiryReason(brokerId));
+      this.#health?.expired(brokerId);
     }
     this.#watch();
   }

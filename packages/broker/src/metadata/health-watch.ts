@@ -7,8 +7,11 @@ import {
   type BrokerView,
   causeInWords,
   holdsBackReplication,
+  isControllerInDoubt,
+  isReconnecting,
   NO_PEER,
   type Symptom,
+  silentAmong,
   type Verdict,
   Verdicts,
   withKnownCauses,
@@ -33,7 +36,6 @@ const NEWS_MS = 1000;
 const LAPSE_MS = 20_000;
 /** A sick controller first moves its leaders and tells the brokers, which is faster than an election. */
 const RESIGN_AFTER_MS = 1500;
-const RESIGN_AFTER_MS_MAX = 6000;
 
 /** Lives as long as this node is the active controller. */
 export class HealthWatch {
@@ -45,13 +47,17 @@ export class HealthWatch {
   /** The epochs of the brokers that were active when they were last seen. */
   readonly #activeEpochs = new Map<number, number>();
   readonly #lapsedMs = new Map<number, number>();
+  readonly #expiredMs = new Map<number, number>();
+  readonly #onSilent: (brokerId: number) => void;
   #verdicts: readonly Verdict[] = [];
+  #isInDoubt = false;
   #timer: Timer | undefined;
   #sickSinceMs: number | undefined;
   /** No avoided broker could give up a partition at this metadata offset. */
   #movedAtOffset: number | undefined;
 
-  constructor(world: World, metadata: ControlledCluster) {
+  constructor(world: World, metadata: ControlledCluster, onSilent: (brokerId: number) => void) {
+    this.#onSilent = onSilent;
     this.#world = world;
     this.#metadata = metadata;
     this.#judge = new Verdicts(metadata.nodeId);
@@ -70,7 +76,10 @@ export class HealthWatch {
   staysFenced(brokerId: number): boolean {
     if (this.#reports.get(brokerId)?.endsLapse === true) return true;
     const judgedMs = this.#judgedMs.get(brokerId) ?? Number.NEGATIVE_INFINITY;
-    return this.#world.clock.monotonicMs() - judgedMs < NEWS_MS;
+    const nowMs = this.#world.clock.monotonicMs();
+    if (nowMs - judgedMs < NEWS_MS) return true;
+    const isSuspicious = this.#lapsedMs.has(brokerId) && !this.isAvoided(brokerId);
+    return isSuspicious && isReconnecting(this.#views(nowMs), brokerId);
   }
 
   isAvoided(id: number): boolean {
@@ -94,6 +103,12 @@ export class HealthWatch {
       this.#judgeAll();
   }
 
+  /** The broker's session has ended for missing heartbeats. */
+  expired(brokerId: number): void {
+    this.#expiredMs.set(brokerId, this.#world.clock.monotonicMs());
+    this.#judgeAll();
+  }
+
   stop(): void {
     this.#timer?.cancel();
   }
@@ -102,10 +117,13 @@ export class HealthWatch {
     const { clock } = this.#world;
     const nowMs = clock.monotonicMs();
     const before = this.#verdicts;
-    this.#verdicts = this.#judge.judge(this.#views(nowMs), nowMs);
+    const views = this.#views(nowMs);
+    this.#verdicts = this.#judge.judge(views, nowMs);
+    this.#isInDoubt = isControllerInDoubt(views, this.#metadata.nodeId);
+    for (const id of silentAmong(views)) this.#onSilent(id);
     this.#noteChanges(before, nowMs);
     this.#moveLeaders();
-    if (!this.#judge.hasCases) return;
+    if (!this.#judge.hasCases && !this.#isInDoubt) return;
     this.#timer ??= clock.after(JUDGE_EVERY_MS, () => {
       this.#timer = undefined;
       this.#judgeAll();
@@ -116,10 +134,18 @@ export class HealthWatch {
 
   #views(nowMs: number): BrokerView[] {
     const { state } = this.#metadata;
+    const ageIfRecent = (atMs = Number.NEGATIVE_INFINITY): number | undefined =>
+      nowMs - atMs < LAPSE_MS ? nowMs - atMs : undefined;
     return Array.from(state.brokers.keys(), (id) => {
       const { atMs = Number.NEGATIVE_INFINITY, symptoms = [] } = this.#reports.get(id) ?? {};
-      const hasLapsed = nowMs - (this.#lapsedMs.get(id) ?? Number.NEGATIVE_INFINITY) < LAPSE_MS;
-      return { id, isActive: isActive(state, id), hasLapsed, heardMs: nowMs - atMs, symptoms };
+      return {
+        id,
+        isActive: isActive(state, id),
+        backMs: ageIfRecent(this.#lapsedMs.get(id)),
+        hasExpired: ageIfRecent(this.#expiredMs.get(id)) !== undefined,
+        heardMs: nowMs - atMs,
+        symptoms,
+      };
     });
   }
 
@@ -163,9 +189,7 @@ export class HealthWatch {
       ?.symptoms.some(({ cause }) => cause === 'no-descriptors');
     const isSick = own?.isAvoided === true && holdsBackReplication(own.cause) && canVote;
     this.#sickSinceMs = isSick ? (this.#sickSinceMs ?? nowMs) : undefined;
-    // With a longer log than the others, it would be elected again.
-    const { endOffset, appliedOffset = endOffset } = this.#metadata;
-    const dueMs = appliedOffset < endOffset ? RESIGN_AFTER_MS_MAX : RESIGN_AFTER_MS;
-    if (nowMs - (this.#sickSinceMs ?? nowMs) >= dueMs) this.#metadata.resign?.();
+    const isDue = nowMs - (this.#sickSinceMs ?? nowMs) >= RESIGN_AFTER_MS;
+    if (isDue || (this.#isInDoubt && canVote)) this.#metadata.resign?.();
   }
 }

@@ -2,7 +2,14 @@
 export { AgreedTime } from './agreed-time.ts';
 export { LinkRecord } from './link-record.ts';
 export { LoadRecord, type LoadTotals, SLOW_WRITE_MS } from './load-record.ts';
-export { type BrokerView, type Suspect, suspectsAmong } from './suspects.ts';
+export {
+  type BrokerView,
+  isControllerInDoubt,
+  isReconnecting,
+  type Suspect,
+  silentAmong,
+  suspectsAmong,
+} from './suspects.ts';
 export {
   type Cause,
   causeInWords,

@@ -3,6 +3,7 @@ import { SILENT_MS } from './link-record.ts';
 import {
   type Cause,
   holdsBackReplication,
+  isOfLink,
   isOwnSlowness,
   median,
   NO_PEER,
@@ -14,8 +15,10 @@ export interface BrokerView {
   readonly id: number;
   /** Neither fenced nor shutting down. */
   readonly isActive: boolean;
-  /** It was fenced a moment ago, although its process ran. */
-  readonly hasLapsed?: boolean;
+  /** If it was fenced a moment ago although its process ran: for how long it has been heard again. */
+  readonly backMs?: number | undefined;
+  /** This controller has ended its session a moment ago, for missing heartbeats. */
+  readonly hasExpired?: boolean;
   /** The age of its last heartbeat. */
   readonly heardMs: number;
   /** From that heartbeat. Apache Kafka and older releases have none. */
@@ -44,6 +47,8 @@ interface BadLink {
 const OWN_SYMPTOMS_MS_MAX = 10_000;
 /** Heartbeats may come over the slow link itself. */
 const LINK_SYMPTOMS_MS_MAX = 6000;
+/** After an outage, a broker has connected to the others again within this time. */
+const RECONNECT_MS = 6000;
 /** A slow broker is sick only if it is this much slower than the others. */
 const STANDS_OUT_FACTOR = 4;
 
@@ -64,6 +69,46 @@ export function suspectsAmong(all: readonly BrokerView[], preferences: Preferenc
       suspects.push({ brokerId: id, cause: other.cause, peerId: NO_PEER });
   }
   return suspects;
+}
+
+/**
+ * Whether the controller has trouble with most other brokers. It then hears too little to judge them,
+ * and cannot tell a silent broker from its own bad network.
+ */
+export function isControllerInDoubt(all: readonly BrokerView[], controllerId: number): boolean {
+  const own = all.find(({ id }) => id === controllerId);
+  const others = all.filter((each) => each !== own && (each.isActive || each.hasExpired === true));
+  const complains = (observer: BrokerView | undefined, id: number): boolean =>
+    observer !== undefined &&
+    observer.heardMs <= LINK_SYMPTOMS_MS_MAX &&
+    observer.symptoms.some(({ cause, peerId }) => isOfLink(cause) && peerId === id);
+  const troubled = others.filter(
+    (each) => each.hasExpired === true || complains(own, each.id) || complains(each, controllerId),
+  );
+  // If none of them is heard they may be dead, and this controller will be needed when one returns.
+  const isOneAlive = troubled.some(({ heardMs }) => heardMs < SILENT_MS / 2);
+  return isOneAlive && troubled.length >= 2 && troubled.length > others.length / 2;
+}
+
+/** Whether a broker is back at the controller after an outage, but not yet at the other brokers. */
+export function isReconnecting(all: readonly BrokerView[], brokerId: number): boolean {
+  const { backMs = RECONNECT_MS, symptoms = [] } = all.find(({ id }) => id === brokerId) ?? {};
+  const isServing = (peerId: number): boolean =>
+    all.some(({ id, isActive, heardMs }) => id === peerId && isActive && heardMs < SILENT_MS);
+  const isSilent = ({ cause, peerId }: Symptom): boolean =>
+    cause === 'no-connection' && isServing(peerId);
+  return backMs < RECONNECT_MS && symptoms.some(isSilent);
+}
+
+/** The brokers from which neither the controller nor two other brokers hear anything. */
+export function silentAmong(all: readonly BrokerView[]): number[] {
+  const missed = all
+    .filter(({ isActive, heardMs }) => isActive && heardMs < SILENT_MS)
+    .flatMap(({ symptoms }) => symptoms.filter(({ cause }) => cause === 'no-connection'));
+  return all
+    .filter(({ isActive, heardMs }) => isActive && heardMs >= SILENT_MS)
+    .filter(({ id }) => missed.filter(({ peerId }) => peerId === id).length >= 2)
+    .map(({ id }) => id);
 }
 
 function slowBrokers(brokers: readonly BrokerView[]): Suspect[] {
@@ -87,9 +132,10 @@ function badLinks(brokers: readonly BrokerView[]): BadLink[] {
       const peer = alive.find(({ id }) => id === peerId);
       if (peer?.isActive !== true) return [];
       const silentMs = observer.heardMs + level * SILENT_MS;
-      // The silence that a fenced broker reports is that of the outage which has just ended.
-      const wereBothAlive = observer.isActive && peer.heardMs < silentMs - SILENT_MS / 2;
-      if (cause === 'no-connection' && !wereBothAlive) return [];
+      // The silence that a fenced broker reports may be that of the outage which has just ended.
+      const isCurrent = observer.isActive || (observer.backMs ?? 0) >= RECONNECT_MS;
+      const wasPeerAlive = peer.backMs !== undefined || peer.heardMs < silentMs - SILENT_MS / 2;
+      if (cause === 'no-connection' && !(isCurrent && wasPeerAlive)) return [];
       return [{ ends: [observer.id, peerId], cause }];
     }),
   );

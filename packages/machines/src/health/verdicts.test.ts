@@ -78,6 +78,22 @@ test('the wrong end of a link makes way as soon as the other end is found sick',
   assert.equal(named(judged.after(1500, { 1: [link(2), link(3)] })), '1 slow-network');
 });
 
+test('a verdict on a single link is not taken over from the last controller', () => {
+  const judged = new Judged();
+  const verdict = { cause: 'slow-network', isAvoided: true } as const;
+  judged.verdicts.inherit([{ ...verdict, brokerId: 2, peerId: 3 }], 0);
+  assert.equal(named(judged.after(0, {})), '');
+  judged.verdicts.inherit([{ ...verdict, brokerId: 3, peerId: NO_PEER }], 0);
+  assert.equal(named(judged.after(0, {})), '3 slow-network');
+});
+
+test('a broker that returns to the controller but not to the others is sick after a while', () => {
+  const silence = { 3: [link(1, 'no-connection'), link(2, 'no-connection')] };
+  const after = (backMs: number): string =>
+    named(new Judged().after(0, silence, { 3: { isActive: false, backMs } }));
+  assert.deepEqual([after(2000), after(7000)], ['', '3 no-connection']);
+});
+
 test('a sick broker is named but kept while another one is down', () => {
   const down = { 3: { isActive: false, heardMs: 60_000 } };
   const verdicts = new Judged().after(2000, { 2: [own('slow-disk', 3)] }, down);

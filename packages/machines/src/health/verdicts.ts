@@ -41,10 +41,13 @@ export class Verdicts {
     return this.#sick.size > 0 || this.#suspectedSinceMs.size > 0;
   }
 
-  /** Takes over the verdicts of the last controller. Without new symptoms they end as any other. */
+  /**
+   * Takes over the verdicts of the last controller. Without new symptoms they end as any other. A single
+   * bad link is judged anew, since the last controller may have been its sick end.
+   */
   inherit(verdicts: readonly Verdict[], nowMs: number): void {
     for (const { isAvoided: _, ...suspect } of verdicts) {
-      if (!this.#sick.has(suspect.brokerId))
+      if (suspect.peerId === NO_PEER && !this.#sick.has(suspect.brokerId))
         this.#sick.set(suspect.brokerId, { suspect, lastSuspectedMs: nowMs, cureMs: CURE_MS });
     }
   }
@@ -105,6 +108,6 @@ export class Verdicts {
 function confirmMsOf({ peerId }: Suspect, broker: BrokerView | undefined): number {
   // Nothing has to move for a fenced broker, and it should not come back for a moment.
   if (broker?.isActive !== true) return 0;
-  if (broker.hasLapsed === true) return CONFIRM_LAPSED_MS;
+  if (broker.backMs !== undefined) return CONFIRM_LAPSED_MS;
   return peerId === NO_PEER ? CONFIRM_MS : CONFIRM_LINK_MS;
 }

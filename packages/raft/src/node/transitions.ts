@@ -89,7 +89,10 @@ export function nextRole(
       return new Leader(quorum, epoch, nowMs);
     case 'resigned': {
       const successors = from.name === 'leader' ? from.progress.successors : [];
-      return new Resigned(quorum, epoch, successors, nowMs + quorum.randomElectionTimeoutMs());
+      // Over a bad network, the others may only notice by their timeouts that it has resigned.
+      const othersMs = transition.makesWay === true ? 2 * quorum.times.fetchTimeoutMs : 0;
+      const electionMs = nowMs + othersMs + quorum.randomElectionTimeoutMs();
+      return new Resigned(quorum, epoch, successors, electionMs);
     }
   }
 }

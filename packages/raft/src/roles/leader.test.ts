@@ -284,7 +284,7 @@ suite('a leader that goes', () => {
     assert.deepEqual(bench.effectsOf('stopped'), [{ type: 'stopped', isGraceful: false }]);
   });
 
-  test('tells those again that did not answer, and takes part in the next election', () => {
+  test('tells those again that did not answer, and stands for election only after them', () => {
     const bench = Bench.leader({ voters });
     bench.step({ type: 'resigning', epoch: 0 });
     assert.equal(bench.node.role, 'leader', 'another epoch was meant');
@@ -301,6 +301,8 @@ suite('a leader that goes', () => {
       bench.sent('end-quorum-epoch').map((send) => send.to.id),
       [second.to.id],
     );
+    bench.wait(4000);
+    assert.equal(bench.node.role, 'resigned');
     bench.wait(2000);
     assert(bench.node.epoch >= 2);
     assert.notEqual(bench.node.role, 'resigned');

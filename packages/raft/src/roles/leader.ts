@@ -38,7 +38,7 @@ export class Leader implements Role {
   #highWatermark = -1;
   #checkQuorumMs: number;
   #beginEpochMs: number;
-  #mustResign = false;
+  #resignation: Transition | undefined;
 
   constructor(quorum: Quorum, epoch: number, nowMs: number) {
     const isQuiet = !quorum.isLogChanging && !quorum.isLoading;
@@ -93,7 +93,8 @@ export class Leader implements Role {
 
   poll(nowMs: number): Transition | number {
     const quorum = this.#quorum;
-    if (quorum.isStopping || this.#mustResign) return { to: 'resigned' };
+    if (quorum.isStopping) return { to: 'resigned' };
+    if (this.#resignation !== undefined) return this.#resignation;
     // The only voter, unless it was removed from the voters.
     const isAlone = quorum.isOnlyVoter;
     const checkQuorumMs = isAlone ? NEVER : this.#checkQuorumMs;
@@ -112,7 +113,7 @@ export class Leader implements Role {
   }
 
   resign(): void {
-    this.#mustResign = true;
+    this.#resignation = { to: 'resigned', makesWay: true };
   }
 
   /** Records were appended: by the machine, or by an effect of this role. */
@@ -243,7 +244,7 @@ export class Leader implements Role {
     this.changes.committed(offset);
     const votersOffset = quorum.history.votersOffset;
     const isRemoved = !quorum.isVoter && votersOffset !== undefined && votersOffset < offset;
-    if (isRemoved) this.#mustResign = true;
+    if (isRemoved) this.#resignation = { to: 'resigned' };
     this.#complete(() => true, nowMs);
   }
 

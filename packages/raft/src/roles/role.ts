@@ -46,7 +46,8 @@ export type Transition =
   | { readonly to: 'prospective' }
   | { readonly to: 'candidate' }
   | { readonly to: 'leader' }
-  | { readonly to: 'resigned' };
+  /** `makesWay`: another voter should lead next, although this one has the longest log. */
+  | { readonly to: 'resigned'; readonly makesWay?: boolean };
 
 /** Nothing to do before the next event. */
 export const NEVER: number = Number.POSITIVE_INFINITY;
