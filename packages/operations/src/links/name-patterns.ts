@@ -2,9 +2,11 @@
  * A link's lists of regular expressions. They run in the broker's thread on names that the source's users choose, so
  * the built-in engine, which can take exponential time, is out. So is RE2, which lacks the lookaheads that links may have.
  */
-import { Budget, LimitError, type Pattern, patternFactory } from '@odradek/schemas/pattern';
+import { BacktrackingPattern, Budget, LimitError, patternFactory } from '@odradek/schemas/pattern';
 import { splitList } from '@odradek/world/settings';
 import { OperationError } from '../context/errors.ts';
+
+type Pattern = Pick<BacktrackingPattern, 'source' | 'test'>;
 
 /** `.*` takes about five. */
 const STEPS_PER_CHARACTER = 200;
@@ -23,8 +25,12 @@ export class NamePatterns {
   constructor(list: string) {
     this.#sources = new Set(splitList(list));
     const patternOf = patternFactory();
-    this.#patterns = Array.from(this.#sources, (source) => patternOf(`^(?:${source})$`));
-    for (const { fault } of this.#patterns) if (fault !== undefined) throw new Error(fault);
+    this.#patterns = Array.from(this.#sources, (source) => {
+      const pattern = patternOf(`^(?:${source})$`);
+      if (pattern.fault === undefined) return pattern;
+      if (/\\[1-9k]/.test(source)) return new BacktrackingPattern(pattern.source);
+      throw new Error(pattern.fault);
+    });
   }
 
   get isEmpty(): boolean {

@@ -57,10 +57,18 @@ test("new topics only wait for the source's ACLs if some were copied", async () 
 
 test('patterns match as the built-in engine does', () => {
   const names = ['', 'orders', 'orders.eu', 'orders-dlq', '__x', 'a_1', 'größe', 'x'.repeat(249)];
+  names.push('eu.orders.eu', 'eu.orders.us', 'aa', 'abab', 'abba');
   const many = Array.from({ length: 2000 }, (_, at) => `a_${at}`).join('|');
   for (const source of [
     ...['.*', '__.*', '(?!__).*', '(?!.*-dlq$).*', '.*(?<!\\.eu)', 'orders|a_\\d+'],
     ...['[\\w-.]+', 'a\\_1', '(?<name>orders)\\..{2}', '[^.]*', many],
+    ...[
+      '(a)\\1',
+      '(\\w+)\\..*\\.\\1',
+      '(?<site>eu|us)\\.(?!.*\\k<site>$).*',
+      '(.+)\\1',
+      '(a)(b)\\2\\1?',
+    ],
   ]) {
     const [patterns, builtIn] = [new NamePatterns(source), new RegExp(`^(?:${source})$`)];
     for (const name of names)
@@ -72,5 +80,5 @@ test('no pattern takes long', () => {
   const name = 'a'.repeat(249);
   assert.equal(new NamePatterns('(a+)+b,(a|a)*b,(.*)*b').matches(name), false);
   assert.throws(() => new NamePatterns('(.*a){200}b').matches(name), /takes too long/);
-  assert.throws(() => new NamePatterns('(a)\\1'), /backreference/);
+  assert.throws(() => new NamePatterns('(a+)+\\1b').matches(name), /takes too long/);
 });

@@ -1,5 +1,5 @@
 /** Turns the terms of a pattern into a graph of states. */
-import type { Budget } from '../../model/limits.ts';
+import { type Budget, LimitError } from '../../model/limits.ts';
 import type { CharacterSet } from './characters.ts';
 import type { Anchor, Term } from './syntax.ts';
 
@@ -51,6 +51,7 @@ export function programOf(root: Term, budget: Budget): Program {
   }
 
   function build(term: Term, next: State, isBackward: boolean): State {
+    if (term.type === 'group') return build(term.term, next, isBackward);
     budget.spend();
     switch (term.type) {
       case 'character':
@@ -74,6 +75,8 @@ export function programOf(root: Term, budget: Budget): Program {
       }
       case 'repeat':
         return repeat(term, next, isBackward);
+      case 'backreference':
+        throw new LimitError('it has a backreference');
     }
   }
 

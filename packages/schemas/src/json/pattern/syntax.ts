@@ -6,6 +6,9 @@ export type Term =
   | { readonly type: 'character'; readonly set: CharacterSet }
   | { readonly type: 'anchor'; readonly holds: Anchor }
   | { readonly type: 'sequence' | 'choice'; readonly terms: readonly Term[] }
+  /** `names`: its number, and its name if it has one. */
+  | { readonly type: 'group'; readonly term: Term; readonly names: readonly string[] }
+  | { readonly type: 'backreference'; readonly name: string }
   | { readonly type: 'repeat'; readonly term: Term; readonly min: number; readonly max: number }
   | {
       readonly type: 'look';
@@ -37,7 +40,7 @@ const lineAnchors = new Map<string, Anchor>([
 const token = new RegExp(
   [
     /\[(?:\[:\^?[a-z]{1,9}:\]|\\[^]|[^\]\\])*\]?/,
-    /\\Q[^]*?(?:\\E|$)/,
+    /\\Q[^]*?(?:\\E|$)|\\[1-9]\d?|\\k<[^>]{1,99}>/,
     /\\[pPux]\{[^}]{0,99}\}|\\[pPc][a-zA-Z]|\\x[\da-fA-F]{2}|\\0[0-7]{0,2}/,
     /\\u[dD][89abAB][\da-fA-F]{2}\\u[dD][c-fC-F][\da-fA-F]{2}|\\u[\da-fA-F]{4}|\\[^]/,
     /\(\?(?:<?[=!]|P?<[^>]{1,99}>|[ims]*(?:-[ims]+)?[:)])/,
@@ -67,6 +70,7 @@ class Parser {
   readonly #budget: Budget;
   #index = 0;
   #flags = '';
+  #groupCount = 0;
 
   constructor(tokens: readonly string[], sets: Map<string, CharacterSet>, budget: Budget) {
     this.#tokens = tokens;
@@ -110,7 +114,8 @@ class Parser {
   #atom(text: string, depth: number): Term {
     if (text.startsWith('(')) return this.#group(text, depth);
     if (quantifier.test(text)) throw new LimitError(`${text} has nothing to repeat`);
-    if (/^\\[1-9k]$/.test(text)) throw new LimitError('it has a backreference');
+    if (/^\\[1-9k]/.test(text))
+      return { type: 'backreference', name: text.replace(/^\\(?:k<)?|>$/g, '') };
     const holds =
       (this.#flags.includes('m') ? lineAnchors.get(text) : undefined) ?? anchors.get(text);
     if (holds !== undefined) return { type: 'anchor', holds };
@@ -128,9 +133,12 @@ class Parser {
     const [, on = '', off = '', end] = /^\(\?([ims]*)-?([ims]*)([:)])$/.exec(opening) ?? [];
     this.#flags = [...new Set(outer + on)].filter((flag) => !off.includes(flag)).join('');
     if (end === ')') return { type: 'sequence', terms: [] };
+    const [capturing, name] = /^\((?:\?P?<([^=!][^>]*)>)?$/.exec(opening) ?? [];
+    const names = capturing === undefined ? [] : [`${++this.#groupCount}`, ...(name ? [name] : [])];
     const term = this.#choice(depth + 1);
     if (this.#tokens[this.#index++] !== ')') throw new LimitError('a group is not closed');
     this.#flags = outer;
+    if (names.length > 0) return { type: 'group', term, names };
     if (!/[=!]$/.test(opening)) return term;
     return {
       type: 'look',
