@@ -26,6 +26,11 @@ export class Terms {
     this.#cluster = cluster;
   }
 
+  /** The latest of any topic, which is that of the site to which requests go now. */
+  get latest(): number | undefined {
+    return this.#cluster.metadata.term;
+  }
+
   /**
    * By the client's latest metadata, without a request; 0 if it has none. A client gets the records of a
    * term only after metadata with that term.

@@ -8,7 +8,13 @@ import { errorCode, type MetadataResponse, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import type { AskOptions, Cluster } from '../cluster/cluster.ts';
 import { keyOf, type TopicPartition } from '../cluster/topic-partition.ts';
-import { BrokerError, type ClientError, checkCode, throwFailures } from '../errors/errors.ts';
+import {
+  BrokerError,
+  type ClientError,
+  checkCode,
+  throwFailures,
+  UsageError,
+} from '../errors/errors.ts';
 import * as calls from '../net/calls.ts';
 import { type AclOperation, operationsOf } from './acls.ts';
 
@@ -130,7 +136,9 @@ export async function deleteRecords(
 ): Promise<readonly (TopicPartition & { readonly lowWatermark: number })[]> {
   const done = new Map<string, TopicPartition & { lowWatermark: number }>();
   const names = [...new Set(partitions.map(({ topic }) => topic))];
+  let { term } = cluster.metadata;
   await describeTopics(cluster, names, options);
+  term ??= cluster.metadata.term;
   let attempts = 0;
   await cluster.retry('deleting records', options, async (attempt) => {
     const { topology } = cluster.metadata;
@@ -142,6 +150,10 @@ export async function deleteRecords(
       ({ topic, partition }) => topology.partition(topic, partition)?.leader ?? -1,
     );
     for (const [leader, group] of byLeader) {
+      if (cluster.metadata.term !== term)
+        throw new UsageError(
+          'deleting records: another site has taken over, where these offsets may have other records. Check them, and try again',
+        );
       if (leader < 0) {
         const [first] = group;
         const about = `deleting records of ${first?.topic}-${first?.partition}`;

@@ -255,6 +255,11 @@ export class Metadata {
     }
   }
 
+  /** Of the site to which requests go now; undefined before the first metadata with a topic. */
+  get term(): number | undefined {
+    return this.#latestSite?.term;
+  }
+
   /**
    * A site that was replaced may not know it yet. Its offsets must not mix with those of the other site, so the
    * client closes its connections to it, and does not go back.

@@ -139,10 +139,11 @@ export class Processing {
     for (const { task } of running) task.flush();
     if (running.some(({ hasAdvanced }) => hasAdvanced || output.isDirty)) {
       const offsets = running.flatMap((task) => task.offsets);
+      const term = this.#parts.admin.terms.latest;
       await output.commit(offsets, consumer);
       this.failures = undefined;
       for (const each of this.#tasks.all) if (!each.task.isDraining) each.noteCommit(output);
-      this.#purge.note(offsets);
+      this.#purge.note(offsets, term);
       this.#noteCommitTime(this.#nowMs() - startMs);
     }
     for (const each of running) each.holdOutput();

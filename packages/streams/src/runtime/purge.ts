@@ -13,12 +13,10 @@ import { nameOf } from './log-bounds.ts';
 
 /** As often as Java does it. */
 const EVERY_MS = 30_000;
-/** Shorter than a failover, so that no retry reaches the other site. */
-const TIMEOUT_MS = 10_000;
 
 interface Processed extends RecordsToDelete {
   /** After a failover, the same offsets may have records that are not processed. */
-  readonly term: number;
+  readonly term: number | undefined;
 }
 
 export class Purge {
@@ -35,11 +33,10 @@ export class Purge {
     this.#lastMs = world.clock.monotonicMs();
   }
 
-  /** These offsets are committed. */
-  note(offsets: readonly OffsetToCommit[]): void {
+  /** These offsets are committed. `term` is the client's latest one before the commit. */
+  note(offsets: readonly OffsetToCommit[], term: number | undefined): void {
     for (const { topic, partition, offset } of offsets) {
       if (!this.#topics.has(topic)) continue;
-      const term = this.#admin.terms.known(topic, partition);
       const processed = { topic, partition, beforeOffset: offset, term };
       this.#processed.set(nameOf(processed), processed);
     }
@@ -50,21 +47,13 @@ export class Purge {
     const nowMs = this.#world.clock.monotonicMs();
     if (nowMs - this.#lastMs < EVERY_MS) return;
     this.#lastMs = nowMs;
-    const processed = Array.from(this.#processed.values());
+    const { latest } = this.#admin.terms;
+    const processed = Array.from(this.#processed.values()).filter(({ term }) => term === latest);
     this.#processed.clear();
     if (processed.length === 0) return;
-    this.#delete(processed).catch((error: unknown) => {
+    this.#admin.deleteRecords(processed).catch((error: unknown) => {
       if (error instanceof ClosedError) return;
       this.#world.report.warn('cannot delete processed records', { error: String(error) });
     });
-  }
-
-  async #delete(processed: readonly Processed[]): Promise<void> {
-    const admin = this.#admin;
-    await admin.describeTopics([...new Set(processed.map(({ topic }) => topic))]);
-    const current = processed.flatMap(({ term, ...each }) =>
-      admin.terms.known(each.topic, each.partition) === term ? each : [],
-    );
-    if (current.length > 0) await admin.deleteRecords(current, { timeoutMs: TIMEOUT_MS });
   }
 }
