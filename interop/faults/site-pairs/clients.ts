@@ -4,17 +4,50 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@odradek/client';
 import { eventually } from '@odradek/world/testing';
+import { Kafka, logLevel } from 'kafkajs';
+import { startCluster } from '../../harness/brokers/cluster.ts';
 import { needed } from '../../harness/programs/servers.ts';
 import { goProgram } from '../../harness/programs/toolchains.ts';
 import type { Score } from '../../harness/suite.ts';
 import { ASSIGNMENTS } from '../checked-load.ts';
 import { Application, applicationCommands } from '../sick-brokers/applications.ts';
 import { latencyOf } from '../sick-brokers/service.ts';
-import { type Site, startPair, takeOver, WAIT } from './pair.ts';
+import { odradek, type Site, startPair, takeOver, WAIT } from './pair.ts';
 
 type AnyApplication = Application<string>;
 
-export async function followWithClients(score: Score): Promise<void> {
+/** From the end of the command. */
+const LEAVING_MS_MAX = 15_000;
+
+/** A client must notice that none of the brokers it knows will serve it, which is harder with several. */
+export async function leaveSeveralBrokers(score: Score): Promise<void> {
+  await using stack = new AsyncDisposableStack();
+  const east = stack.use(await startCluster({ kind: 'odradek' }));
+  const west = stack.use(await startCluster({ kind: 'odradek' }));
+  await odradek(
+    `site pair --other ${east.bootstrap} --bootstrap-server ${west.bootstrap} --execute`,
+  );
+  const { applications } = await startApplications(stack, `${east.bootstrap},${west.bootstrap}`);
+  for (const [direction, { bootstrap }] of Object.entries({ there: west, back: east })) {
+    await odradek(`site switch-over --execute --bootstrap-server ${bootstrap}`);
+    const checks = applications.map((application) =>
+      score.check(
+        `${application.name} leaves three brokers soon, on the way ${direction}`,
+        async () => {
+          const tookMs = await untilServed(application);
+          score.say(`${application.name} is served after ${(tookMs / 1000).toFixed(1)} s`);
+          assert.ok(tookMs < LEAVING_MS_MAX);
+        },
+      ),
+    );
+    await Promise.all(checks);
+  }
+}
+
+async function startApplications(
+  stack: AsyncDisposableStack,
+  bootstrap: string,
+): Promise<{ client: Client; applications: AnyApplication[] }> {
   const franzGo = needed(
     await goProgram(join(import.meta.dirname, '../../peers/franz-go'), './application'),
   );
@@ -22,8 +55,6 @@ export async function followWithClients(score: Score): Promise<void> {
     ...(await applicationCommands()),
     'franz-go': [franzGo] as const,
   });
-  await using stack = new AsyncDisposableStack();
-  const { east, west, bootstrap } = await startPair(stack);
   const client = stack.use(new Client({ bootstrapServers: bootstrap, logLevel: 'error' }));
   await client
     .admin()
@@ -32,6 +63,23 @@ export async function followWithClients(score: Score): Promise<void> {
     stack.use(new Application(name, command, { bootstrap, group: name })),
   );
   await Promise.all(applications.map(untilServed));
+  return { client, applications };
+}
+
+export async function followWithClients(score: Score): Promise<void> {
+  await using stack = new AsyncDisposableStack();
+  const { east, west, bootstrap } = await startPair(stack);
+  const { client, applications } = await startApplications(stack, bootstrap);
+  await score.check(
+    'KafkaJS finds the active site if the standby is first in its list',
+    async () => {
+      const brokers = [west.node.bootstrap, east.node.bootstrap];
+      const admin = new Kafka({ brokers, logLevel: logLevel.NOTHING }).admin();
+      await admin.connect();
+      const topics = await admin.listTopics().finally(() => admin.disconnect());
+      assert.ok(topics.includes('franz-go'));
+    },
+  );
 
   const move = async (
     what: string,

@@ -1,11 +1,11 @@
 /**
  * The suite "site-pairs": two sites fail over and switch over under load. The part `drill` runs `--actions`
- * seeds from `--seed` on, `clients` runs the clients of others, and `scale` measures a large failover.
+ * seeds from `--seed` on, `clients` and `brokers` run the clients of others, and `scale` measures a large failover.
  */
 import { startPyiceberg } from '../../connect/iceberg/readers.ts';
 import { runParts } from '../../harness/programs/servers.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
-import { followWithClients } from './clients.ts';
+import { followWithClients, leaveSeveralBrokers } from './clients.ts';
 import { runDrill } from './drill.ts';
 import { measureFailover } from './scale.ts';
 
@@ -22,6 +22,7 @@ export const sitePairs: Suite = {
     runParts(score, options.only, {
       drill: () => runDrills(score, options),
       clients: () => followWithClients(score),
+      brokers: () => leaveSeveralBrokers(score),
       scale: () => measureFailover(score),
     }),
 };

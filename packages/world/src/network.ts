@@ -102,6 +102,9 @@ export interface Connection {
 
   /** Closes at once; what is queued is lost. */
   destroy(): void;
+
+  /** As `destroy`, but the other side gets an error instead of the end of the stream. */
+  reset?(): void;
 }
 
 /** A failed network operation. `code` is the system's own, such as ECONNREFUSED. */

@@ -125,9 +125,16 @@ export class SimulatedConnection implements Connection {
   }
 
   destroy(): void {
-    if (this.#state === 'closed') return;
     // Closing a connection with unread data resets it, so that the other side knows about the loss.
-    const isReset = this.#arrived.length > 0;
+    this.#abort({ isReset: this.#arrived.length > 0 });
+  }
+
+  reset(): void {
+    this.#abort({ isReset: true });
+  }
+
+  #abort({ isReset }: { readonly isReset: boolean }): void {
+    if (this.#state === 'closed') return;
     if (isReset || !this.#hasSentEnd) {
       this.#lane.send(0, isReset ? 'reset' : 'end', () => {
         if (isReset) this.#peer?.fail('ECONNRESET');

@@ -28,6 +28,7 @@ import { ForwardedReply, type ForwardedRequest } from './forwarding/forwarded-re
 import { ForwardedAnswer } from './forwarding/forwarding.ts';
 import type { Result } from './handler.ts';
 import { admissionOf } from './other-site.ts';
+import { isJavasGreeting, REDIRECT_DELAY_MS, redirectionOf } from './rebootstrap.ts';
 import { Request } from './request.ts';
 import type { ServedApis } from './served-apis.ts';
 import { unsupportedVersionFrame } from './unsupported-version.ts';
@@ -120,14 +121,28 @@ export class Dispatcher implements RequestProcessor {
     const { site, explanation } = this.#broker.site;
     if (this.#isForController(request.connection)) return false;
     const admission = admissionOf(request.apiKey, request.clientId ?? '', site.role);
-    // Without a line in the log, since clients try again and again.
-    if (admission === 'closed') request.refuse('');
-    if (admission !== 'refused') return admission === 'closed';
+    if (admission === 'served') return false;
+    if (admission === 'closed') return this.#sendsApplicationAway(request, body);
     const failure = {
       errorCode: errorCode.POLICY_VIOLATION,
       errorMessage: `Refused, because ${explanation}.`,
     };
     this.#answer(request, request.handler.failed(body, failure, request.apiVersion));
+    return true;
+  }
+
+  #sendsApplicationAway(request: Request, body: object): boolean {
+    if (isJavasGreeting(request, body)) {
+      request.connection.isForOtherSite = true;
+      return false;
+    }
+    const redirection = redirectionOf(request, body);
+    if (redirection === undefined) request.answer.sendAway();
+    else
+      this.#settle(
+        request,
+        this.#broker.world.clock.sleep(REDIRECT_DELAY_MS).then(() => redirection),
+      );
     return true;
   }
 

@@ -5,6 +5,7 @@ import type { Chunk } from '@odradek/world';
 interface Answering {
   answered(answer: Answer): void;
   refuse(reason: string): void;
+  sendAway(): void;
 }
 
 export class Answer {
@@ -40,5 +41,9 @@ export class Answer {
   /** The request cannot be answered: the connection ends, with one line in the log. */
   refuse(reason: string): void {
     this.#connection.refuse(reason);
+  }
+
+  sendAway(): void {
+    this.#connection.sendAway();
   }
 }

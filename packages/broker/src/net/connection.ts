@@ -47,6 +47,7 @@ export class ClientConnection {
   readonly clientPort: number;
   clientSoftwareName = '';
   clientSoftwareVersion = '';
+  isForOtherSite = false;
   /** Set by the gate. */
   principal: string = ANONYMOUS;
   /** It authenticated with a delegation token, and so may not create another one. */
@@ -159,6 +160,15 @@ export class ClientConnection {
     this.#reason = reason;
     this.#socket.destroy();
     this.#onClose(undefined);
+  }
+
+  /**
+   * For a client that should try its other addresses, which KafkaJS does only after a reset. There is no line in
+   * the log, since clients come again and again.
+   */
+  sendAway(): void {
+    if (!this.closed) this.#socket.reset?.();
+    this.refuse();
   }
 
   /** Sends the answers that are ready, then closes. */

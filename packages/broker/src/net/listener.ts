@@ -181,7 +181,7 @@ export class ClientListener {
     const left = (this.#perAddress.get(host) ?? 1) - 1;
     if (left > 0) this.#perAddress.set(host, left);
     else this.#perAddress.delete(host);
-    if (reason !== undefined && reason !== '') {
+    if (reason !== undefined) {
       this.#world.report.info('connection closed', {
         client: host,
         connection: connection.id,

@@ -264,10 +264,10 @@ export class ReplicaAssignments {
       replica.contract = this.#parts.config.topic(topic.name).contract;
       replica.traffic = this.#set.traffic.of(topic.name);
       replica.onDiskFailed = (error) => this.#set.diskFailures.ofReplica(replica, error);
-      replica.onRewound = () => {
+      replica.onRewound = async () => {
         const logs = this.#set.directoryOf(replica)?.logs;
         logs?.checkpointLogs();
-        return logs?.checkpointCompactions();
+        await Promise.all([logs?.checkpointCompactions(), this.#set.watermarks.writeLowered()]);
       };
       log.integrity.onDamage = () => this.#set.onDamage?.(replica);
       if (log.integrity.damages.length > 0) this.#set.onDamage?.(replica);

@@ -79,7 +79,7 @@ export class Replica implements Flushable {
   /** Called when the log's disk has failed. */
   onDiskFailed: ((error: DiskError) => void) | undefined;
   /**
-   * Writes the checkpoints after a truncation has lowered the log start or the cleaned offset. After a
+   * Writes the checkpoints after a truncation has lowered the log start, the high watermark or the cleaned offset. After a
    * crash, the old ones would apply to new records.
    */
   onRewound: (() => Promise<void> | undefined) | undefined;
@@ -457,9 +457,12 @@ export class Replica implements Flushable {
     assert(isAllowed, 'only the reconciliation or a link truncates a log', phase, offset);
     const { logStartOffset, compactor } = this.log;
     const { cleanedOffset } = compactor;
+    const cutsCommitted = offset < this.highWatermark;
     const durable = truncate()?.then(() => {
       const isLower =
-        this.log.logStartOffset < logStartOffset || compactor.cleanedOffset < cleanedOffset;
+        cutsCommitted ||
+        this.log.logStartOffset < logStartOffset ||
+        compactor.cleanedOffset < cleanedOffset;
       return isLower && !this.closed ? this.onRewound?.() : undefined;
     });
     const role = this.#role;

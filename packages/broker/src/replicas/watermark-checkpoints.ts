@@ -13,7 +13,7 @@ export class WatermarkCheckpoints {
   /** The checkpoints of each directory, while the node starts. */
   #found: Map<ReplicaDirectory, Map<string, number>> | undefined = new Map();
   #writing: Promise<void> | undefined;
-  #isWriteQueued = false;
+  #queued: Promise<void> | undefined;
 
   constructor(
     directories: readonly ReplicaDirectory[],
@@ -31,13 +31,17 @@ export class WatermarkCheckpoints {
   /** A replica is gone. Checkpoints go by name, and another topic may get that. */
   forget(directory: ReplicaDirectory, name: string): void {
     this.#foundIn(directory)?.delete(name);
-    if (this.#isWriteQueued) return;
-    this.#isWriteQueued = true;
-    void Promise.resolve(this.#writing).then(() => {
-      this.#isWriteQueued = false;
+    void this.writeLowered();
+  }
+
+  /** Writes soon, once for many calls. After a crash, a stored value that is too high would apply to other records. */
+  writeLowered(): Promise<void> {
+    this.#queued ??= Promise.resolve(this.#writing).then(() => {
+      this.#queued = undefined;
       // After a failed start, the replicas that were not opened would lose their checkpoints.
       return this.#found === undefined ? this.write() : undefined;
     });
+    return this.#queued;
   }
 
   /** All partitions are open, and the old checkpoints are not needed any more. */

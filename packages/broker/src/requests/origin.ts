@@ -24,4 +24,6 @@ export interface Reply {
   nothing(): void;
   /** The request cannot be answered. */
   refuse(reason: string): void;
+  /** The client should ask elsewhere. */
+  sendAway(): void;
 }

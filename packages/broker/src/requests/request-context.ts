@@ -47,6 +47,8 @@ export interface ConnectionState {
   /** From ApiVersions (KIP-511); empty until then. */
   clientSoftwareName: string;
   clientSoftwareVersion: string;
+  /** The client was let in only to be sent to the active site. */
+  isForOtherSite?: boolean;
   /** Monotonic time of the last Metadata request, or of the opening. */
   metadataMs?: number;
   /** It has asked for a leader or a coordinator while this broker was cut off (`api/cut-off.ts`). */

@@ -327,6 +327,8 @@ export class Authentication implements Gate {
     this.#timer?.cancel();
     this.#timer = this.#clock.after(this.#rules.failureDelayMs(), () => {
       if (connection.closed) return;
+      // The error would end the client, although the active site may know a newer password.
+      if (connection.isForOtherSite) return connection.sendAway();
       if (chunks !== undefined) answer.send(chunks);
       connection.end(`authentication failed: ${reason}`);
     });

@@ -92,6 +92,7 @@ test('services wait without the other site, and a failover takes users and ACLs 
   );
   assert.deepEqual(await readAs('ann', `${west.login},${east.login}`), ['first']);
   assert.match(await west.fail('topics create more'), /this site is the standby/);
+  assert.match(await west.fail(`backup ${join(folder.path, 'backup')}`), /Back up the active site/);
   assert.match(await west.succeed('doctor'), /This site is the standby/);
   assert.match(await west.metrics(), /^odradek_site_point_age_seconds\{role="standby"\} \d/m);
 

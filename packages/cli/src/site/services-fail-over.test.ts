@@ -124,6 +124,10 @@ const producer = pair.east.client.producer({ transactionalId: 'open' });
 await producer.initTransactions();
 producer.beginTransaction();
 await producer.send({ topic: 'open', value: 'committed too late' });
+const purger = stack.use(new Client({ bootstrapServers, logLevel: 'error' })).admin();
+await purger.describeTopics(['rows']);
+const filter = client.producer({ transactionalId: 'filter' });
+await filter.initTransactions();
 await pair.failOver(async () => {
   queue.length = 2;
   await until(async () =>
@@ -143,6 +147,21 @@ for (const [index, key] of ['b', 'c', 'd'].entries()) await write(pair.west, key
 test('a Streams application counts only the records that have survived', async () => {
   await write(pair.west, 'a', 8);
   await untilCounts(pair.west, { a: '2', b: '2', c: '1', d: '1' });
+});
+
+test('offsets from before the failover delete no records', async () => {
+  const stale = [{ topic: 'rows', partition: 0, beforeOffset: 4 }];
+  await assert.rejects(purger.deleteRecords(stale), /another site has taken over/);
+  assert.match(String(await pair.west.read('rows')), /^0:/);
+});
+
+test('a producer of the lost site is fenced, also if it only commits offsets', async () => {
+  filter.beginTransaction();
+  const offsets = [{ topic: 'rows', partition: 0, offset: 1 }];
+  await assert.rejects(
+    filter.sendOffsets(offsets, { groupId: 'filter' }),
+    /INVALID_PRODUCER_EPOCH/,
+  );
 });
 
 test('a source confirms nothing that the standby lacks, and sends it again', async () => {

@@ -1,5 +1,5 @@
 /** A pair of sites as tables and sentences. */
-import type { Drill, Loss, RejoinPlan, SiteFinding } from '@odradek/operations/sites';
+import type { Drill, Loss, Rejoined, RejoinPlan, SiteFinding } from '@odradek/operations/sites';
 import { withCode } from '@odradek/world/problems';
 import { some } from '@odradek/world/text';
 import type { Context } from '../process/context.ts';
@@ -34,7 +34,10 @@ export function printDrill(context: Context, { site, other, losses }: Drill): vo
   printLosses(context, losses);
 }
 
-export function printRejoin(context: Context, { losses, deletedTopics }: RejoinPlan): void {
+export function printRejoin(
+  context: Context,
+  { losses, deletedTopics, tieredTopics }: RejoinPlan,
+): void {
   if (losses === undefined)
     context.print(
       'This site compares its logs with those of the active site, and sets aside the records that differ.',
@@ -44,16 +47,25 @@ export function printRejoin(context: Context, { losses, deletedTopics }: RejoinP
       'Only this site has these records. It sets them aside in files on its brokers; until then, odradek consume --partition reads them:',
     );
   printLosses(context, losses ?? []);
+  if (tieredTopics.length > 0)
+    context.print(
+      `Those of the records that are only in the tier cannot be set aside, and are deleted. Read them first if you need them: ${some(tieredTopics)}`,
+    );
   if (deletedTopics.length > 0)
     context.print(
       `These topics are deleted here with all their records, since the active site lacks them or some of their partitions, or has recreated them. Read them first if you need them: ${some(deletedTopics)}`,
     );
 }
 
-export function printSetAside(context: Context, losses: readonly Loss[]): void {
+export function printRejoined(
+  context: Context,
+  { losses, deletedTopics, tieredTopics }: Rejoined,
+): void {
+  if (deletedTopics.length > 0)
+    context.print(`These topics were deleted at this site: ${some(deletedTopics)}`);
   if (losses.length > 0)
     context.print(
-      'These records were only at this site, and are set aside in files on its brokers:',
+      `These records were only at this site, and are set aside in files on its brokers${tieredTopics.length > 0 ? `, except for those of ${some(tieredTopics)} that were only in the tier` : ''}:`,
     );
   printLosses(context, losses);
 }

@@ -1,5 +1,4 @@
 /** Checks a site of a pair. */
-import { ClientError } from '@odradek/client';
 import { readinessOf, type SiteFinding } from '@odradek/operations/sites';
 import { servesClients } from '@odradek/wire/sites';
 import type { Affected, Patient, Symptoms } from './check.ts';
@@ -19,17 +18,17 @@ const ofActiveSite: ReadonlySet<string> = new Set([
 
 /** Adds the check of the site, and drops those that do not apply in its role. */
 export function withSiteCheck({ admin, how }: Patient, checks: Checks): Checks {
-  const status = admin.site.status(how).catch((error: unknown) => {
-    if (error instanceof ClientError) return undefined;
-    throw error;
-  });
+  const status = admin.site.status(how);
   const ifActive = async (check: Checks[string]): Checks[string] => {
     check.catch(() => undefined);
-    return servesClients((await status)?.role ?? 'active') ? check : undefined;
+    const isActive = await status.then(
+      ({ role }) => servesClients(role),
+      () => true,
+    );
+    return isActive ? check : undefined;
   };
   const site = async (): Checks[string] => {
-    // The check of the brokers names one that does not respond.
-    if (((await status)?.role ?? 'unpaired') === 'unpaired') return undefined;
+    if ((await status).role === 'unpaired') return undefined;
     const described = await admin.site.describe(how);
     return symptomsOf(await readinessOf(admin, described, how.signal), described.role);
   };

@@ -11,5 +11,12 @@ export {
   unpairSite,
 } from './pair.ts';
 export type { SiteFinding } from './problems.ts';
-export { planRejoin, type RejoinPlan, rejoinSite } from './rejoin.ts';
-export { failOverSite, planFailOver, switchOverSite } from './take-over.ts';
+export { planRejoin, type Rejoined, type RejoinPlan, rejoinSite } from './rejoin.ts';
+export {
+  type FailedOver,
+  failOverSite,
+  planFailOver,
+  planSwitchOver,
+  type SwitchOverPlan,
+  switchOverSite,
+} from './take-over.ts';

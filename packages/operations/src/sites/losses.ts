@@ -1,6 +1,7 @@
 /** What a site has beyond a recovery point. */
 import { type Admin, type SiteDescription, SpecialTime } from '@odradek/client/any-world';
 import { isOwnTopicOfSite } from '@odradek/machines/cluster';
+import { keyOf } from '../partition-key.ts';
 
 export interface Loss {
   readonly topic: string;
@@ -24,6 +25,19 @@ export async function lossesOf(
     const fromOffset = (known?.topicId === topicId ? known?.endOffsets[partition] : undefined) ?? 0;
     return offset > fromOffset ? { topic, partition, fromOffset, count: offset - fromOffset } : [];
   });
+}
+
+/** The topics in which some of these records are in the tier. Only local segments can be set aside. */
+export async function tieredAmong(
+  admin: Admin,
+  losses: readonly Loss[],
+  signal: AbortSignal,
+): Promise<string[]> {
+  const from = new Map(losses.map((loss) => [keyOf(loss), loss.fromOffset]));
+  const questions = losses.map((loss) => ({ ...loss, timestamp: SpecialTime.latestTiered }));
+  const found = await admin.listOffsets(questions, { signal });
+  const tiered = found.filter((each) => each.offset >= (from.get(keyOf(each)) ?? Infinity));
+  return [...new Set(tiered.map(({ topic }) => topic))];
 }
 
 /** Resolves when each partition that has a leader serves requests. */

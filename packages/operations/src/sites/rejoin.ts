@@ -6,7 +6,7 @@ import { deadlineIn, patiently } from '../context/waiting.ts';
 import { changeTopics, describeLink } from '../links/chosen-topics.ts';
 import { untilMetadataIsCurrent } from '../moves/current-metadata.ts';
 import { describeOther, describeSite, notReady, refused, type SiteContext } from './context.ts';
-import { type Loss, lossesOf } from './losses.ts';
+import { type Loss, lossesOf, tieredAmong } from './losses.ts';
 
 export interface RejoinPlan {
   readonly active: SiteDescription;
@@ -14,6 +14,13 @@ export interface RejoinPlan {
   readonly losses: readonly Loss[] | undefined;
   /** Those that the active site lacks. They are deleted with their records. */
   readonly deletedTopics: readonly string[];
+  /** Of their losses, those that are only in the tier are not set aside. */
+  readonly tieredTopics: readonly string[];
+}
+
+/** What a rejoin has set aside, and what it has deleted. */
+export interface Rejoined extends Pick<RejoinPlan, 'deletedTopics' | 'tieredTopics'> {
+  readonly losses: readonly Loss[];
 }
 
 /** For so long, the copy may make no progress. */
@@ -34,12 +41,11 @@ export async function planRejoin(context: SiteContext): Promise<RejoinPlan> {
       `the other site has the role ${active.role}`,
       'Run the command against the site that is to follow the active one.',
     );
-  if (site.role === 'standby')
-    return {
-      active,
-      deletedTopics: [],
-      losses: divergedIn(await describeLink(context, SITE_LINK)),
-    };
+  if (site.role === 'standby') {
+    const losses = divergedIn(await describeLink(context, SITE_LINK));
+    const tieredTopics = await tieredAmong(admin, losses, signal);
+    return { active, deletedTopics: [], losses, tieredTopics };
+  }
   const theirs = new Map(
     (await other.describeTopics(undefined, { signal })).map(({ id, partitions }) => [
       id,
@@ -53,18 +59,17 @@ export async function planRejoin(context: SiteContext): Promise<RejoinPlan> {
   );
   const deletedTopics = deleted.map(({ name }) => name);
   const hasPoint = (active.takeover?.pointMs ?? -1) >= 0;
-  const losses = hasPoint ? await lossesOf(admin, active, signal) : undefined;
-  return {
-    active,
-    deletedTopics,
-    losses: losses?.filter(({ topic }) => !deletedTopics.includes(topic)),
-  };
+  // Without a point, any record may turn out to differ.
+  const beyond = await lossesOf(admin, hasPoint ? active : { ...active, topics: [] }, signal);
+  const losses = beyond.filter(({ topic }) => !deletedTopics.includes(topic));
+  const tieredTopics = await tieredAmong(admin, losses, signal);
+  return { active, deletedTopics, losses: hasPoint ? losses : undefined, tieredTopics };
 }
 
-/** Resolves with what was set aside, when this site can take over again. */
-export async function rejoinSite(context: SiteContext): Promise<readonly Loss[]> {
+/** Resolves when this site can take over again. */
+export async function rejoinSite(context: SiteContext): Promise<Rejoined> {
   const { admin, signal } = context;
-  const { active, losses = [] } = await planRejoin(context);
+  const { active, losses = [], ...named } = await planRejoin(context);
   await admin.site.alter('replace', active, { signal });
   const isStandby = (await describeSite(context)).role === 'standby';
   if (!isStandby) await admin.site.alter('rejoin', active, { signal });
@@ -85,7 +90,7 @@ export async function rejoinSite(context: SiteContext): Promise<readonly Loss[]>
     setAside.push(...divergedIn(link));
     await untilMetadataIsCurrent(context);
   });
-  return setAside;
+  return { losses: setAside, ...named };
 }
 
 /** Waits until the standby has a new recovery point, and the active site relies on it. Copying may take any time. */

@@ -5,6 +5,7 @@ import { some } from '@odradek/world/text';
 import { deadlineIn, patiently } from '../context/waiting.ts';
 import { hasMembers, hasOffsets } from '../links/group-offsets.ts';
 import { untilMetadataIsCurrent } from '../moves/current-metadata.ts';
+import { isStreamsTopicOf } from '../topics/roles.ts';
 import { VIEW_PREFIX } from '../topics/views.ts';
 import {
   describeOther,
@@ -15,9 +16,16 @@ import {
   reversed,
   type SiteContext,
 } from './context.ts';
-import { type Drill, drillOf } from './drill.ts';
+import { type Drill, drillOf, drillSites } from './drill.ts';
 import { endsOf, type Loss } from './losses.ts';
-import { rejoinSite, untilProtected } from './rejoin.ts';
+import type { SiteFinding } from './problems.ts';
+import {
+  planRejoin,
+  type Rejoined,
+  type RejoinPlan,
+  rejoinSite,
+  untilProtected,
+} from './rejoin.ts';
 
 const STEP_MS_MAX = 60_000;
 /** For so long, clients wait for the last records to be copied. Then the other site serves them again. */
@@ -53,8 +61,13 @@ async function haveSameTopics({ admin, other, signal }: SiteContext): Promise<bo
   return (await other.describeTopics(undefined, { signal })).some(({ id }) => own.has(id));
 }
 
+export interface FailedOver extends Drill {
+  /** The Streams applications with stores. Those in Java do not notice that their local state has lost records. */
+  readonly applications: readonly string[];
+}
+
 /** Resolves when clients are served here. Whatever came after the recovery point is lost. */
-export async function failOverSite(context: SiteContext, shown?: Drill): Promise<Drill> {
+export async function failOverSite(context: SiteContext, shown?: Drill): Promise<FailedOver> {
   const { admin, signal } = context;
   const plan = shown ?? (await planFailOver(context));
   const { role, pairId, term } = plan.site;
@@ -69,27 +82,49 @@ export async function failOverSite(context: SiteContext, shown?: Drill): Promise
     const count = loss.fromOffset + loss.count - fromOffset;
     return count > 0 ? { ...loss, fromOffset, count } : [];
   });
-  return { ...plan, site, losses };
+  return { ...plan, site, losses, applications: await streamsApplications(context) };
+}
+
+async function streamsApplications({ admin, signal }: SiteContext): Promise<string[]> {
+  const changelogs = (await admin.listTopics({ signal })).filter(({ name }) =>
+    name.endsWith('-changelog'),
+  );
+  const hasStores = (id: string): boolean =>
+    !id.startsWith(VIEW_PREFIX) && changelogs.some(({ name }) => isStreamsTopicOf(id, name));
+  return (await admin.listGroups({ signal })).map(({ id }) => id).filter(hasStores);
+}
+
+export interface SwitchOverPlan {
+  readonly isActive: boolean;
+  /** If this site was replaced, whether or not it knows that yet. */
+  readonly rejoin: RejoinPlan | undefined;
+  readonly findings: readonly SiteFinding[];
+}
+
+export async function planSwitchOver(context: SiteContext): Promise<SwitchOverPlan> {
+  const site = await describeSite(context);
+  const other = await reachOther(context, site);
+  const rejoin = isReplaced(site, other) ? await planRejoin(context) : undefined;
+  const isActive = site.role === 'active' && rejoin === undefined;
+  const { findings = [] } = isActive ? {} : await drillSites(context);
+  const isMended = ({ code }: SiteFinding): boolean =>
+    code === 'site.replaced' || code === 'site.alone';
+  return { isActive, rejoin, findings: findings.filter((each) => !isMended(each)) };
 }
 
 /**
  * Loses nothing of the active site, which becomes the standby. A site that was replaced rejoins first, and
  * the result is what it has set aside for that.
  */
-export async function switchOverSite(context: SiteContext): Promise<readonly Loss[]> {
+export async function switchOverSite(context: SiteContext): Promise<Rejoined> {
   const { admin, signal } = context;
   const before = await describeSite(context);
-  const other = await describeOther(context, before);
-  if (typeof other === 'string')
-    throw refused(
-      `the other site cannot be asked: ${other}`,
-      'If it is lost, odradek site fail-over does without it.',
-    );
   const mustRejoin =
-    other.term > before.term ||
-    before.role === 'replaced' ||
+    isReplaced(before, await reachOther(context, before)) ||
     (before.role === 'standby' && before.pointAgeMs === undefined);
-  const setAside = mustRejoin ? await rejoinSite(context) : [];
+  const rejoined = mustRejoin
+    ? await rejoinSite(context)
+    : { losses: [], deletedTopics: [], tieredTopics: [] };
   const site = await describeSite(context);
   if (site.role === 'draining' || site.role === 'closed')
     throw refused(
@@ -106,7 +141,20 @@ export async function switchOverSite(context: SiteContext): Promise<readonly Los
   // After a failover, the other site keeps its last records until its operator has seen them.
   if ((await describeSite(context)).takeover?.isPlanned === true)
     await rejoinSite(reversed(context));
-  return setAside;
+  return rejoined;
+}
+
+async function reachOther(context: SiteContext, site: SiteDescription): Promise<SiteDescription> {
+  const other = await describeOther(context, site);
+  if (typeof other !== 'string') return other;
+  throw refused(
+    `the other site cannot be asked: ${other}`,
+    'If it is lost, odradek site fail-over does without it.',
+  );
+}
+
+function isReplaced(site: SiteDescription, other: SiteDescription): boolean {
+  return other.term > site.term || site.role === 'replaced';
 }
 
 /** Stops the services and the clients of the other site, and waits until this one has all their records. */

@@ -214,6 +214,12 @@ export class NodeConnection implements Connection {
     if (this.#isGone) queueMicrotask(() => this.#close());
   }
 
+  reset(): void {
+    // Only the socket below TLS can be reset, and the connections of listeners have that.
+    if (this.tls === undefined && !this.#socket.destroyed) this.#socket.resetAndDestroy();
+    this.destroy();
+  }
+
   /** An end in order waits for what is before it, as it does where TLS does not read ahead. */
   #gone(): void {
     const isHeld = this.#paused || this.#held.length > 0;

@@ -201,6 +201,28 @@ test('keys that do not fit open no listener, and replace none', async () => {
   await listener.close();
 });
 
+test('a reset reaches the other side as an error, also under TLS', async () => {
+  const { authority, server: identity } = exampleCertificates;
+  const ignore = (): void => undefined;
+  for (const isSecured of [false, true]) {
+    const network = new NodeNetwork();
+    const tls = isSecured ? ({ identity, clientCertificate: 'none' } as const) : undefined;
+    const listener = await network.listen(
+      { host: '127.0.0.1', port: 0, ...(tls && { tls }) },
+      (each) => each.start({ onData: () => each.reset?.(), onDrain: ignore, onClose: ignore }),
+    );
+    const connection = await network.connect(listener.address, {
+      tls: tls && { trust: [authority] },
+    });
+    const closed = Promise.withResolvers<unknown>();
+    connection.start({ onData: ignore, onDrain: ignore, onClose: closed.resolve });
+    connection.write([Buffer.from('hello')]);
+    const error = await closed.promise;
+    await listener.close();
+    assert.match(String(error), /ECONNRESET/);
+  }
+});
+
 /** One that says nothing (RFC 5737 keeps it for documents), one that refuses, one that is there. */
 const addresses = ['192.0.2.1', '127.0.0.2', '127.0.0.1'];
 

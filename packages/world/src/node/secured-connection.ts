@@ -135,6 +135,11 @@ export class SecuredConnection implements Connection {
     this.#socket.destroy();
   }
 
+  reset(): void {
+    if (!this.#socket.destroyed) this.#socket.resetAndDestroy();
+    this.destroy();
+  }
+
   #close(): void {
     if (this.#state === 'closed') return;
     // Node says why a handshake fails, but for a certificate that it does not trust: then it only

@@ -74,6 +74,10 @@ export class ForwardedReply implements Reply {
   refuse(): void {
     this.#done(undefined);
   }
+
+  sendAway(): void {
+    this.#done(undefined);
+  }
 }
 
 export interface ForwardedRequest {

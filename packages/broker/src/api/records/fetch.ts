@@ -11,6 +11,7 @@
 import { type BatchesDigest, batchesDigestIn, type Encodable } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
+import { SITE_CLIENT_ID } from '@odradek/wire/sites';
 import { noTopic, topicNameOf } from '../../audit/details/topics.ts';
 import { ofPartitions, orWhole } from '../../audit/outcome.ts';
 import { Later } from '../../hosting/later.ts';
@@ -52,7 +53,12 @@ const DEBUGGING_REPLICA = -2;
 const FOLLOWERS_SINCE = 11;
 /** For remote records; less than the timeout of a repair. */
 const COMPARISON_WAIT_MS = 4000;
-const browsers = /^(odradek-console|console-consumer)$/;
+/** A person who browses misses nothing, and a standby site deletes the same records. */
+const unconcerned: ReadonlySet<string> = new Set([
+  'odradek-console',
+  'console-consumer',
+  SITE_CLIENT_ID,
+]);
 
 export const fetch = handler(wire.fetch, {
   permissions: ['Read Topic', 'ClusterAction Cluster'],
@@ -225,8 +231,8 @@ class Reading {
     item.errorCode = parts;
     const { fetchOffset } = item.wanted;
     const clientId = this.#context.clientId ?? '';
-    // Offset 0 is how many programs ask for the beginning, and a person who browses misses nothing.
-    if (this.#fromFollower() || this.#isDebugging || fetchOffset <= 0 || browsers.test(clientId))
+    // Offset 0 is how many programs ask for the beginning.
+    if (this.#fromFollower() || this.#isDebugging || fetchOffset <= 0 || unconcerned.has(clientId))
       return;
     this.#broker.replicas.overtaken.note(`client ${clientId}`, replica, fetchOffset);
   }

@@ -10,6 +10,7 @@ import { type CommitTopic } from '@odradek/machines/groups';
 import { type Encodable } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
+import { firstProducerIdOf } from '@odradek/wire/sites';
 import {
   type ClientSupport,
   type TransactionalProducer,
@@ -64,7 +65,7 @@ export const txnOffsetCommit = handler(wire.txnOffsetCommit, {
 function verified(
   request: wire.TxnOffsetCommitRequest,
   apiVersion: number,
-  { groups, verification }: BrokerParts,
+  { groups, verification, site }: BrokerParts,
   fail: (error: number) => void,
   goOn: (guard: number) => void,
 ): void {
@@ -89,8 +90,11 @@ function verified(
   const { topic, partition } = replica;
   verification.ask(producer, new Map([[topic, [partition]]]), (errorOf) => {
     const error = errorOf(topic, partition);
+    // A takeover has fenced the producer. Java's Streams goes on after that, but not after the other error.
+    const isOfOtherSite = producerId < firstProducerIdOf(site.site.term);
+    const isFenced = isOfOtherSite && error === errorCode.INVALID_PRODUCER_ID_MAPPING;
     if (error === errorCode.NONE) goOn(guard);
-    else fail(error);
+    else fail(isFenced ? errorCode.INVALID_PRODUCER_EPOCH : error);
   });
 }
 

@@ -2,7 +2,7 @@
 import { planRejoin, rejoinSite } from '@odradek/operations/sites';
 import { command, outputOptions } from '../../command-line/command.ts';
 import { executeOption, printUnchanged, siteOptions, withSites } from '../../site/options.ts';
-import { printRejoin, printSetAside } from '../../site/show.ts';
+import { printRejoin, printRejoined } from '../../site/show.ts';
 
 export const siteRejoin = command({
   name: 'site rejoin',
@@ -14,16 +14,13 @@ export const siteRejoin = command({
     withSites(options, context, async (operation) => {
       const plan = await planRejoin(operation);
       if (options.json === true) {
-        const outcome =
-          options.execute === true
-            ? { losses: await rejoinSite(operation), deletedTopics: plan.deletedTopics }
-            : plan;
+        const outcome = options.execute === true ? await rejoinSite(operation) : plan;
         return context.print(JSON.stringify(outcome, null, 2));
       }
       context.print('This site becomes the standby.');
       printRejoin(context, plan);
       if (options.execute !== true) return printUnchanged(context);
-      printSetAside(context, await rejoinSite(operation));
+      printRejoined(context, await rejoinSite(operation));
       context.print('The standby can take over.');
     }),
 });

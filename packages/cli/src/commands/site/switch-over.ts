@@ -1,34 +1,33 @@
 /** Makes a site the active one, and the other its standby. */
-import { describeSite, drillSites, planRejoin, switchOverSite } from '@odradek/operations/sites';
-import { command } from '../../command-line/command.ts';
+import { planSwitchOver, switchOverSite } from '@odradek/operations/sites';
+import { command, outputOptions } from '../../command-line/command.ts';
 import { executeOption, printUnchanged, siteOptions, withSites } from '../../site/options.ts';
-import { printFindings, printRejoin, printSetAside } from '../../site/show.ts';
+import { printFindings, printRejoin, printRejoined } from '../../site/show.ts';
 
 export const siteSwitchOver = command({
   name: 'site switch-over',
   details:
     'Run it against the site that is to become active, while both run. If it is interrupted, repeat it.',
-  options: { ...executeOption, ...siteOptions },
+  options: { ...executeOption, ...siteOptions, ...outputOptions },
   examples: ['odradek site switch-over --bootstrap-server east:9092 --execute'],
   run: ({ options, context }) =>
     withSites(options, context, async (operation) => {
-      const { role } = await describeSite(operation);
-      if (role === 'replaced') printRejoin(context, await planRejoin(operation));
-      if (role === 'active') context.print('This site is active already.');
-      else {
-        context.print(
-          'The other site stops its services and sends its clients away. This site copies its last records and takes over, and the other one becomes the standby.',
+      if (options.json === true) {
+        const outcome = await (options.execute === true ? switchOverSite : planSwitchOver)(
+          operation,
         );
-        const { findings } = await drillSites(operation);
-        printFindings(
-          context,
-          findings.filter(({ code }) => code !== 'site.replaced' && code !== 'site.alone'),
-        );
+        return context.print(JSON.stringify(outcome, null, 2));
       }
+      const { isActive, rejoin, findings } = await planSwitchOver(operation);
+      if (rejoin !== undefined) printRejoin(context, rejoin);
+      context.print(
+        isActive
+          ? 'This site is active already.'
+          : 'The other site stops its services and sends its clients away. This site copies its last records and takes over, and the other one becomes the standby.',
+      );
+      printFindings(context, findings);
       if (options.execute !== true) return printUnchanged(context);
-      const setAside = await switchOverSite(operation);
-      printSetAside(context, setAside);
-      if (role !== 'active')
-        context.print('\nThis site is active, and has all records of the other one.');
+      printRejoined(context, await switchOverSite(operation));
+      if (!isActive) context.print('\nThis site is active, and has all records of the other one.');
     }),
 });

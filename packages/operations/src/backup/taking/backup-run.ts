@@ -47,6 +47,13 @@ export async function takeBackup(
 ): Promise<Manifest> {
   const { admin, archive, ask } = job;
   const { clusterId } = await admin.describeCluster({ signal: ask.signal });
+  const { role } = await admin.site.status({ signal: ask.signal });
+  if (role === 'standby' || role === 'taking-over')
+    throw new OperationError(
+      'site.refused',
+      'this site is the standby, which cannot tell the offsets of groups or the ends of transactions',
+      'Back up the active site.',
+    );
   const previous = await previousBackup(job, clusterId);
   const ids = [...(await archive.ids('backups')), ...(await archive.ids('unfinished'))];
   const id = nextId(job.world, ids.sort().at(-1));
