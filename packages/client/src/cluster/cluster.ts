@@ -239,17 +239,19 @@ export class Cluster {
     const known = this.#shuffled([...this.metadata.topology.brokers.values()]);
     const mayBootstrap = known.length === 0 || this.settings.metadataRecoveryStrategy !== 'none';
     const bootstrap = mayBootstrap ? this.#shuffled(this.settings.bootstrap) : [];
-    const isOverdue = (address: Address): boolean => {
+    const isOneSteady = known.some((address) => !this.pool.hasDropped(address));
+    const isDoubtful = (address: Address): boolean => {
+      if (isOneSteady && this.pool.hasDropped(address)) return true;
       const open = this.pool.find(address, lane);
       return open !== undefined && this.#overdue.has(open);
     };
     const all: Address[] = [...known, ...bootstrap];
-    const prompt = all.filter((address) => !isOverdue(address));
+    const prompt = all.filter((address) => !isDoubtful(address));
     for (const address of prompt) {
       const open = this.pool.find(address, lane);
       if (open !== undefined) return open;
     }
-    const candidates = [...prompt, ...all.filter(isOverdue)];
+    const candidates = [...prompt, ...all.filter(isDoubtful)];
     try {
       return await firstConnection(this.world.clock, candidates, (address) =>
         this.#connection(address, options),

@@ -97,6 +97,8 @@ export class BrokerConnection {
   #sentMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
   #timerDueMs = Number.POSITIVE_INFINITY;
+  /** The broker or the network has ended it. */
+  wasDropped = false;
   #closedBy: Error | undefined;
 
   constructor(world: World, transport: Connection, address: Address, options: ConnectionOptions) {
@@ -304,6 +306,7 @@ export class BrokerConnection {
   }
 
   #onTransportClosed(error: NetworkError | undefined): void {
+    this.wasDropped = this.isOpen;
     const message = `the connection to ${this.#where} ended`;
     this.#end(
       error === undefined

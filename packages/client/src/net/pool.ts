@@ -37,6 +37,7 @@ export interface BrokerCheck {
 
 const RECONNECT_MS = 50;
 const RECONNECT_MS_MAX = 1000;
+const DROPPED_MS = 3000;
 /** With less, a connection could be closed before its first use. */
 const IDLE_MS_MIN = 1000;
 /** Short failures are normal, for example when a broker restarts. */
@@ -51,6 +52,8 @@ export class Pool {
   /** Those of `#opening` that wait for the broker. A frozen one would keep the process alive. */
   readonly #waiting = new Map<string, BrokerConnection>();
   readonly #failures = new Map<string, Failures>();
+  /** When each broker last ended a connection. */
+  readonly #droppedMs = new Map<string, number>();
   /** Measures the traffic of each lane. */
   readonly #traffic = new Map<string, Traffic>();
   readonly #check: BrokerCheck | undefined;
@@ -68,6 +71,12 @@ export class Pool {
   find(address: Address, lane: string): BrokerConnection | undefined {
     const connection = this.#open.get(keyOf(address, lane));
     return connection?.isOpen === true ? connection : undefined;
+  }
+
+  /** Whether the broker has just ended a connection, as one does that is cut off from its cluster. */
+  hasDropped({ host, port }: Address): boolean {
+    const atMs = this.#droppedMs.get(`${host}:${port}`);
+    return atMs !== undefined && this.#world.clock.monotonicMs() - atMs < DROPPED_MS;
   }
 
   /** Starts measuring the traffic of this lane. */
@@ -170,6 +179,7 @@ export class Pool {
     this.#open.set(key, connection);
     connection.onClosed(() => {
       if (this.#open.get(key) === connection) this.#open.delete(key);
+      if (connection.wasDropped) this.#droppedMs.set(where, this.#world.clock.monotonicMs());
     });
     this.#closeWhenIdle(connection, where);
     return connection;

@@ -56,7 +56,7 @@ export function suspectsAmong(all: readonly BrokerView[], preferences: Preferenc
   const brokers = all.filter(({ heardMs }) => heardMs <= OWN_SYMPTOMS_MS_MAX);
   const suspects = slowBrokers(brokers);
   const isSuspect = (id: number): boolean => suspects.some(({ brokerId }) => brokerId === id);
-  let links = badLinks(brokers);
+  let links = badLinks(all);
   for (;;) {
     links = links.filter(({ ends }) => !ends.some(isSuspect));
     const common = commonEnd(links, preferences);
@@ -126,15 +126,20 @@ function slowBrokers(brokers: readonly BrokerView[]): Suspect[] {
 
 /** A broker that has died or frozen is left to its session: a link only counts if both ends are alive. */
 function badLinks(brokers: readonly BrokerView[]): BadLink[] {
-  const alive = brokers.filter(({ heardMs }) => heardMs <= LINK_SYMPTOMS_MS_MAX);
-  return alive.flatMap((observer) =>
+  const heard = brokers.filter(({ heardMs }) => heardMs <= LINK_SYMPTOMS_MS_MAX);
+  // A broker that answers others slowly is alive, even if none of its heartbeats gets through.
+  const answering = heard
+    .flatMap(({ symptoms }) => symptoms)
+    .flatMap(({ cause, peerId }) => (cause === 'slow-network' ? peerId : []));
+  return heard.flatMap((observer) =>
     observer.symptoms.flatMap(({ cause, peerId, level }): BadLink[] => {
-      const peer = alive.find(({ id }) => id === peerId);
+      const peer = brokers.find(({ id }) => id === peerId);
       if (peer?.isActive !== true) return [];
       const silentMs = observer.heardMs + level * SILENT_MS;
       // The silence that a fenced broker reports may be that of the outage which has just ended.
       const isCurrent = observer.isActive || (observer.backMs ?? 0) >= RECONNECT_MS;
-      const wasPeerAlive = peer.backMs !== undefined || peer.heardMs < silentMs - SILENT_MS / 2;
+      const wasHeard = peer.backMs !== undefined || peer.heardMs < silentMs - SILENT_MS / 2;
+      const wasPeerAlive = answering.includes(peerId) || (wasHeard && heard.includes(peer));
       if (cause === 'no-connection' && !(isCurrent && wasPeerAlive)) return [];
       return [{ ends: [observer.id, peerId], cause }];
     }),

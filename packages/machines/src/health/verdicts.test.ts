@@ -68,6 +68,11 @@ test('a broker that has sent no heartbeat during the silence is left to its sess
   const silence = { 1: [link(3, 'no-connection')], 2: [link(3, 'no-connection')] };
   assert.equal(named(new Judged().after(9000, silence, { 3: { heardMs: 3000 } })), '');
   assert.equal(named(new Judged().after(9000, silence)), '3 no-connection');
+  const lossy = { ...silence, 1: [link(3)] };
+  assert.equal(
+    named(new Judged().after(2000, lossy, { 3: { heardMs: Infinity } })),
+    '3 no-connection',
+  );
 });
 
 test('the wrong end of a link makes way as soon as the other end is found sick', () => {
