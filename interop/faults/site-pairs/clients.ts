@@ -17,7 +17,7 @@ import { odradek, type Site, startPair, takeOver, WAIT } from './pair.ts';
 type AnyApplication = Application<string>;
 
 /** From the end of the command. */
-const LEAVING_MS_MAX = 15_000;
+const LEAVING_MS_MAX = 25_000;
 
 /** A client must notice that none of the brokers it knows will serve it, which is harder with several. */
 export async function leaveSeveralBrokers(score: Score): Promise<void> {

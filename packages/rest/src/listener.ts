@@ -151,8 +151,8 @@ export class HttpListener {
 
   async #refusing(message: () => string): Promise<SocketServer> {
     const { HttpServer } = await import('./http-server.ts');
-    const { HttpError } = await import('./http-error.ts');
-    const load = () => Promise.reject(new HttpError(503, message()));
+    const { suspendedService } = await import('./suspended-service.ts');
+    const load = async () => suspendedService(message);
     return new HttpServer({ ...this.#options, load }, this.port);
   }
 }

@@ -32,6 +32,10 @@ function untilRefusing({ server }: Site): Promise<void> {
       assert.equal(response.status, 503);
       assert.match(await response.text(), /this site is the standby/);
     }
+    const headers = { accept: 'text/event-stream' };
+    const events = await fetch(`${server.gatewayUrl}/topics/orders/events`, { headers });
+    assert.equal(events.status, 200);
+    assert.match(await events.text(), /^event: problem\ndata: .*this site is the standby/m);
   }, patience);
 }
 
