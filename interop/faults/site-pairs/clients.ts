@@ -76,8 +76,8 @@ export async function followWithClients(score: Score): Promise<void> {
       const brokers = [west.node.bootstrap, east.node.bootstrap];
       const admin = new Kafka({ brokers, logLevel: logLevel.NOTHING }).admin();
       await admin.connect();
-      const topics = await admin.listTopics().finally(() => admin.disconnect());
-      assert.ok(topics.includes('franz-go'));
+      stack.defer(() => admin.disconnect());
+      assert.ok((await admin.listTopics()).includes('franz-go'));
     },
   );
 

@@ -17,7 +17,7 @@ import {
   type SiteContext,
 } from './context.ts';
 import { type Drill, drillOf, drillSites } from './drill.ts';
-import { endsOf, type Loss } from './losses.ts';
+import { endsOf } from './losses.ts';
 import type { SiteFinding } from './problems.ts';
 import {
   planRejoin,

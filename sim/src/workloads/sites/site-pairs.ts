@@ -156,11 +156,11 @@ class SitePairs implements RunningWorkload {
   }
 
   async #rejoin(site: Cluster): Promise<void> {
-    const setAside = await this.#step('rejoining', site, async (context) => {
+    const { losses } = await this.#step('rejoining', site, async (context) => {
       await this.#closeWindow(context);
       return rejoinSite(this.#interrupted(context));
     });
-    if (setAside.length > 0) this.#context.probes.reached('records set aside at a rejoin');
+    if (losses.length > 0) this.#context.probes.reached('records set aside at a rejoin');
   }
 
   /** Nothing may be lost that is acknowledged after east has learned that it was replaced. */
