@@ -72,6 +72,8 @@ test('connectors and views move to the other site and back, and write nothing tw
   await addLine(east);
   await untilRefusing(west);
   assert.equal((await fetch(west.server.consoleUrl)).status, 200);
+  const plan = await west.succeed(`site switch-over --other ${east.address} --json`);
+  assert.partialDeepStrictEqual(JSON.parse(plan), { isActive: false });
 
   for (const [to, from] of [
     [west, east],

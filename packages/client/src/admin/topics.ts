@@ -138,7 +138,6 @@ export async function deleteRecords(
   const names = [...new Set(partitions.map(({ topic }) => topic))];
   let { term } = cluster.metadata;
   await describeTopics(cluster, names, options);
-  term ??= cluster.metadata.term;
   let attempts = 0;
   await cluster.retry('deleting records', options, async (attempt) => {
     const { topology } = cluster.metadata;
@@ -150,6 +149,7 @@ export async function deleteRecords(
       ({ topic, partition }) => topology.partition(topic, partition)?.leader ?? -1,
     );
     for (const [leader, group] of byLeader) {
+      term ??= cluster.metadata.term;
       if (cluster.metadata.term !== term)
         throw new UsageError(
           'deleting records: another site has taken over, where these offsets may have other records. Check them, and try again',

@@ -34,6 +34,8 @@ const UNSEEN_MS_MAX = 1_800_000;
 
 export class Metadata {
   readonly topology: Topology = new Topology();
+  /** Of the site to which requests go now; undefined before the first metadata with a topic. */
+  term: number | undefined;
   readonly #world: World;
   readonly #settings: ClientSettings;
   readonly #send: SendMetadata;
@@ -255,11 +257,6 @@ export class Metadata {
     }
   }
 
-  /** Of the site to which requests go now; undefined before the first metadata with a topic. */
-  get term(): number | undefined {
-    return this.#latestSite?.term;
-  }
-
   /**
    * A site that was replaced may not know it yet. Its offsets must not mix with those of the other site, so the
    * client closes its connections to it, and does not go back.
@@ -291,7 +288,8 @@ export class Metadata {
           this.#forgetConnections(error, old);
     }
     const earlier = latest.clusterId === clusterId ? latest.term : 0;
-    this.#latestSite = { clusterId, term: Math.max(term, earlier), brokers };
+    this.term = Math.max(term, earlier);
+    this.#latestSite = { clusterId, term: this.term, brokers };
   }
 
   /** Rebootstraps when a broker requests it, or when no broker has answered for long. */
