@@ -47,6 +47,7 @@ export class ApiNode {
       metadata,
       groups,
       health: { standing: 'member' },
+      site: { site: { term: 0 } },
       ...transactions,
     };
     this.#broker = broker as unknown as BrokerParts;
