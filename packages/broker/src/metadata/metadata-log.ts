@@ -173,6 +173,11 @@ export class MetadataLog {
     return undefined;
   }
 
+  /** Small writes are in the system's cache on return, and so survive the end of this process. */
+  flushWrites(): void {
+    this.#log.flushWrites();
+  }
+
   /**
    * Appends batches from the leader of `epoch`, without an incomplete one at the end. The buffer then
    * belongs to the log. Returns a reason if it fails.

@@ -35,6 +35,18 @@ function entriesIn(node: MetadataNode): ClusterEntry[] {
   return entries;
 }
 
+test('an only voter writes a change before anything acts on it', async () => {
+  const node = await MetadataNode.start();
+  const written: (string | undefined)[] = [];
+  const stopListening = node.metadata.onChange(
+    () => void written.push(entriesIn(node).at(-1)?.type),
+  );
+  await node.createTopic('orders');
+  stopListening();
+  assert.deepEqual(written, ['partitionRecord']);
+  await node.stop();
+});
+
 suite('a new node', () => {
   test('writes Kafka’s first records, and is registered and unfenced', async () => {
     const node = await MetadataNode.start();

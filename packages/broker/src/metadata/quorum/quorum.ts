@@ -405,6 +405,8 @@ export class Quorum {
       nowMs: () => this.#world.clock.nowMs(),
       append: (batch) => {
         this.#appendBatch(batch);
+        // An only voter acts on a change at once. What it then writes must not outlive the change in a crash.
+        if (this.isAlone) this.stored.log.flushWrites();
         this.#driver.happened({ type: 'appended', facts: [] });
       },
     });
