@@ -42,8 +42,8 @@ export class Verdicts {
   }
 
   /**
-   * Takes over the verdicts of the last controller. Without new symptoms they end as any other. A single
-   * bad link is judged anew, since the last controller may have been its sick end.
+   * Takes over the verdicts of the last controller, which expire unless their symptoms are reported again.
+   * A verdict on a single link is dropped, since that controller may have caused the fault itself.
    */
   inherit(verdicts: readonly Verdict[], nowMs: number): void {
     for (const { isAvoided: _, ...suspect } of verdicts) {
