@@ -27,6 +27,8 @@ const problem = z.object({
 
 const version = z.object({
   statement: z.string(),
+  /** The name by which the statement may know the database. */
+  database: z.optional(z.string()),
   /** The query, its options and its time zone, which tell whether a statement changes anything. */
   source: z.string(),
   /** From `storedText`. */

@@ -8,11 +8,10 @@ import {
 } from '@odradek/client';
 import { UnsupportedField } from '@odradek/wire';
 import { nearestName } from '@odradek/world/text';
+import { namesOf } from '../model/names.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { quotedName } from '../model/types.ts';
 
-/** Where PostgreSQL's clients expect tables. */
-const DEFAULT_SCHEMA = 'public';
 const BROKER_MS_MAX = 2000;
 
 export async function readableTopics(admin: Admin, signal?: AbortSignal): Promise<string[]> {
@@ -24,9 +23,12 @@ export async function readableTopics(admin: Admin, signal?: AbortSignal): Promis
 }
 
 /** `path` has the parts of a name with dots. The exact name comes before one in another case. */
-export async function findTopic(admin: Admin, path: readonly string[]): Promise<TopicDescription> {
-  const isQualified = path.length > 1 && path[0]?.toLowerCase() === DEFAULT_SCHEMA;
-  const names = [path, ...(isQualified ? [path.slice(1)] : [])].map((each) => each.join('.'));
+export async function findTopic(
+  admin: Admin,
+  path: readonly string[],
+  database?: string,
+): Promise<TopicDescription> {
+  const names = namesOf(path, database);
   for (const name of names) {
     const topic = await describe(admin, name);
     if (topic !== undefined) return readable(topic);

@@ -295,7 +295,7 @@ export class Binder {
     const table =
       this.#tables.get(key) ??
       this.#limiter.run(async () =>
-        describeTable(sources, await findTopic(sources.client.admin(), path)),
+        describeTable(sources, await findTopic(sources.client.admin(), path, this.#task.database)),
       );
     this.#tables.set(key, table);
     return table;

@@ -23,8 +23,9 @@ export async function declaration(
   sources: TableSources,
   binder: Binder,
   { path, columns: written, ifDeclared }: Extract<Command, { type: 'create table' }>,
+  database: string | undefined,
 ): Promise<CheckedChange> {
-  const description = await alterableTopic(sources.client.admin(), path);
+  const description = await alterableTopic(sources.client.admin(), path, database);
   if (sources.views.get(description.name)?.topicId === description.id)
     throw new SqlError(
       sqlStates.duplicateTable,
@@ -48,9 +49,10 @@ export async function declaration(
 export async function removal(
   admin: Admin,
   { path, ifMissing }: Extract<Command, { type: 'drop table' }>,
+  database: string | undefined,
 ): Promise<CheckedChange> {
   try {
-    const { name: topic } = await alterableTopic(admin, path);
+    const { name: topic } = await alterableTopic(admin, path, database);
     return { change: { type: 'drop', topic, ifMissing }, warnings: [] };
   } catch (error) {
     const isMissing = error instanceof SqlError && error.code === sqlStates.unknownTable;
@@ -59,8 +61,12 @@ export async function removal(
   }
 }
 
-async function alterableTopic(admin: Admin, path: readonly string[]): Promise<TopicDescription> {
-  const topic = await findTopic(admin, path);
+async function alterableTopic(
+  admin: Admin,
+  path: readonly string[],
+  database: string | undefined,
+): Promise<TopicDescription> {
+  const topic = await findTopic(admin, path, database);
   if (allows(topic, 'alter_configs')) return topic;
   throw new SqlError(
     sqlStates.notPermitted,

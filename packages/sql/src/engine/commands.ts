@@ -26,7 +26,7 @@ export type Command =
 export const SUPPORTED =
   'The statements are SELECT, DESCRIBE, SUMMARIZE, EXPLAIN, SUBSCRIBE, SHOW TABLES, SHOW VIEWS, CREATE or DROP of a TABLE, MATERIALIZED VIEW or STREAM, and ALTER of the last two.';
 
-export function commandOf(statement: string): Command {
+export function commandOf(statement: string, database?: string): Command {
   const [first, second] = statementsOf(statement);
   if (first === undefined) throw new SqlError(sqlStates.syntaxError, 'The statement is empty.');
   if (second !== undefined)
@@ -36,7 +36,7 @@ export function commandOf(statement: string): Command {
   while (words.take(';'));
   const rest = () => Text.of(statement, words.position, end);
 
-  const view = viewCommandOf(words, statement.slice(0, end));
+  const view = viewCommandOf(words, statement.slice(0, end), database);
   if (view !== undefined) return { type: 'view', view };
   const explain = words.take('explain analyze', 'explain');
   if (explain !== undefined) return { type: explain, query: rest() };

@@ -49,9 +49,9 @@ export class Execution {
   }
 
   async *outputs(): AsyncGenerator<Output, Summary> {
-    const { statement } = this.#task;
+    const { statement, database } = this.#task;
     const { reads } = this.#parts;
-    const command = commandOf(statement);
+    const command = commandOf(statement, database);
     try {
       const summary = await reads.summary(yield* this.#outputsOf(command));
       return { ...summary, warnings: [...this.#warnings, ...summary.warnings] };
@@ -174,8 +174,8 @@ export class Execution {
     this.#parts.onTopic(command.path.join('.'));
     if (this.#task.goal !== 'description') {
       const { change, warnings } = await (isCreating
-        ? declaration(this.#sources, this.#binder, command)
-        : removal(admin, command));
+        ? declaration(this.#sources, this.#binder, command, this.#task.database)
+        : removal(admin, command, this.#task.database));
       this.#warnings.push(...warnings);
       if (change !== undefined) yield { type: 'change', change };
     }

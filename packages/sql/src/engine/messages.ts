@@ -16,6 +16,8 @@ export interface Task {
   readonly timeZone: string;
   readonly badRecords: 'fail' | 'skip';
   readonly user: string;
+  /** The session's name for the database. */
+  readonly database: string | undefined;
   readonly access: Access;
   /** The columns of `CREATE TABLE`, by topic. */
   readonly declared: ReadonlyMap<string, readonly Column[]>;

@@ -57,6 +57,16 @@ test('names may have dots, dashes, another case, and the schema public', async (
   assert.deepEqual((await rows('DESCRIBE mixed'))[0]?.slice(0, 2), ['topic', 'VARCHAR']);
 });
 
+test("a name may begin with the session's database, and with no other", async () => {
+  for (const topic of ['pets', 'db.public.pets']) await cluster.fill(topic, jsonRecords({ topic }));
+  const visitor = { login: undefined, address: '', database: 'db' };
+  const inDb = await cluster.serviceWith().open(visitor);
+  const query = `SELECT "odradek"."public"."pets".topic, a.topic, b.topic, (SELECT count(*) FROM latest(db.public.orders))
+    FROM "odradek"."public"."pets", db.public.pets a, db.public."my-topic" b`;
+  assert.deepEqual(await rowsOf(inDb, query), [['pets', 'db.public.pets', 'my-topic', '1']]);
+  await assert.rejects(rows('FROM shop.public.pets'), /shop.public.pets does not exist/);
+});
+
 test('an error has its place in the statement, also behind parameters and wide characters', async () => {
   const fails = (statement: string, word: string, message: RegExp) =>
     assert.rejects(

@@ -1,5 +1,6 @@
 /** Reads the statements about materialized views and streams. */
 
+import { localName } from '../model/names.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { tokensOf } from '../model/statements.ts';
 import type { TokenReader } from '../model/token-reader.ts';
@@ -68,7 +69,12 @@ const unitsMs: Readonly<Record<string, number>> = {
 };
 
 /** `words` are those of `statement`. They are only passed if it is about a view. */
-export function viewCommandOf(words: TokenReader, statement: string): ViewCommand | undefined {
+export function viewCommandOf(
+  words: TokenReader,
+  statement: string,
+  database: string | undefined,
+): ViewCommand | undefined {
+  const readName = () => localName(words.path(), database);
   if (words.take('show views', 'show materialized views'))
     return ended(words, { type: 'show views' });
   if (words.follows('create view') || words.follows('create or replace view'))
@@ -78,22 +84,28 @@ export function viewCommandOf(words: TokenReader, statement: string): ViewComman
     const kind = plain ?? kindAfter(words, `${type} or replace`);
     if (kind === undefined) continue;
     const ifExists = plain ? (words.take('if not exists') ? 'keep' : 'fail') : 'replace';
-    return { type: `${type} view`, kind, ifExists, ...readCreation(words, statement) };
+    return {
+      type: `${type} view`,
+      kind,
+      ifExists,
+      name: readName(),
+      ...readCreation(words, statement),
+    };
   }
   for (const type of ['show create', 'explain'] as const) {
     const kind = kindAfter(words, type);
-    if (kind) return ended(words, { type: `${type} view`, kind, name: readName(words) });
+    if (kind) return ended(words, { type: `${type} view`, kind, name: readName() });
   }
   const altered = kindAfter(words, 'alter');
   if (altered !== undefined) {
-    const name = readName(words);
+    const name = readName();
     const action = words.expect('pause', 'resume');
     return ended(words, { type: 'alter view', kind: altered, name, action });
   }
   const kind = kindAfter(words, 'drop');
   if (kind === undefined) return undefined;
   const ifMissing = words.take('if exists') ? 'ignore' : 'fail';
-  return ended(words, { type: 'drop view', kind, name: readName(words), ifMissing });
+  return ended(words, { type: 'drop view', kind, name: readName(), ifMissing });
 }
 
 function ended(words: TokenReader, command: ViewCommand): ViewCommand {
@@ -106,13 +118,7 @@ function kindAfter(words: TokenReader, verb: string): ViewKind | undefined {
   return words.take(`${verb} stream`) && 'stream';
 }
 
-function readName(words: TokenReader): string {
-  words.take('public .');
-  return words.path().join('.');
-}
-
 function readCreation(words: TokenReader, statement: string) {
-  const name = readName(words);
   const definition = statement.slice(words.position);
   const given = words.take('with (') ? readOptions(words) : {};
   words.expect('as');
@@ -140,7 +146,6 @@ function readCreation(words: TokenReader, statement: string) {
   };
   const { timeZone, incompleteInputs = [] } = given;
   return {
-    name,
     definition,
     options,
     timeZone,

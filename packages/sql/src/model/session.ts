@@ -13,6 +13,8 @@ export interface Sessions {
 export interface Visitor {
   readonly login: Login | undefined;
   readonly address: string;
+  /** The name with which a client of PostgreSQL has connected. It may stand before `public`. */
+  readonly database?: string | undefined;
 }
 
 /** A session holds no resources between its statements, so it needs no closing. */

@@ -87,7 +87,7 @@ export class PostgresServer {
       return undefined;
     }
     const login = sessions.needsLogin ? await askForLogin(channel, opening, address) : undefined;
-    const session = await sessions.open({ login, address });
+    const session = await sessions.open({ login, address, database: opening.database });
     const { settings } = opening;
     return new Connection(channel, { session, settings }, (error) => this.#explain(error));
   }

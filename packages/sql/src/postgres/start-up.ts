@@ -12,6 +12,7 @@ type Opening =
   | {
       readonly type: 'start';
       readonly user: string;
+      readonly database: string | undefined;
       readonly settings: SettingValues;
       readonly isEncrypted: boolean;
     };
@@ -81,7 +82,7 @@ function readStart(
   channel: Channel,
   version: number,
   reader: Reader,
-): { user: string; settings: SettingValues } {
+): { user: string; database: string | undefined; settings: SettingValues } {
   if (version >>> 16 !== 3) {
     throw new SqlError(
       sqlStates.notSupported,
@@ -89,6 +90,7 @@ function readStart(
     );
   }
   let user = '';
+  let database: string | undefined;
   let settings: SettingValues = new Map();
   const extensions: string[] = [];
   for (let name = reader.string(); name !== ''; name = reader.string()) {
@@ -96,7 +98,8 @@ function readStart(
     if (name === 'user') user = value;
     else if (name.startsWith('_pq_.')) extensions.push(name);
     else if (name === 'options') settings = withOptions(settings, value);
-    else if (name !== 'database') settings = withSetting(settings, name, value);
+    else if (name === 'database') database = value;
+    else settings = withSetting(settings, name, value);
   }
   reader.end();
   if (version !== PROTOCOL_3_0 || extensions.length > 0) {
@@ -105,7 +108,7 @@ function readStart(
     out.end();
   }
   if (user === '') throw new SqlError(sqlStates.loginNotPossible, 'The client has named no user.');
-  return { user, settings };
+  return { user, database, settings };
 }
 
 /** `-c name=value` and `--name=value`. A backslash escapes a space. */

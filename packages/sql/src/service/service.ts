@@ -81,8 +81,9 @@ export class SqlService implements Sessions {
     this.#parts.worker.renewKeys();
   }
 
-  async open({ login, address }: Visitor): Promise<Session> {
-    if (!this.needsLogin) return new UserSession(this.#parts, { login: undefined, address });
+  async open(visitor: Visitor): Promise<Session> {
+    const { login, address } = visitor;
+    if (!this.needsLogin) return new UserSession(this.#parts, { ...visitor, login: undefined });
     if (login === undefined)
       throw new SqlError(
         sqlStates.invalidLogin,
@@ -90,7 +91,7 @@ export class SqlService implements Sessions {
       );
     try {
       await this.#parts.logins.accessOf(login);
-      return new UserSession(this.#parts, { login, address });
+      return new UserSession(this.#parts, visitor);
     } catch (thrown) {
       const error = sqlErrorOf(thrown);
       const outcome = error.code === sqlStates.invalidLogin ? 'denied' : 'failed';

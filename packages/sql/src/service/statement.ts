@@ -82,11 +82,11 @@ export class Statement {
   }
 
   async #start(): Promise<AsyncGenerator<Output, Summary>> {
-    const { goal, statement } = this.#request;
+    const { goal, statement, visitor } = this.#request;
     const { options, slots, subscriptions } = this.#parts;
     try {
       checkText(statement);
-      const command = commandOf(statement);
+      const command = commandOf(statement, visitor.database);
       if (goal === 'parquet' && command.type !== 'query' && command.type !== 'show tables')
         throw new SqlError(
           sqlStates.notSupported,
@@ -142,6 +142,7 @@ export class Statement {
       user: this.#user,
       principal: widened ? widened.principal : principal,
       widened,
+      database: visitor.database,
       admin: client.admin(),
       registry: registryOf(access),
     };
@@ -205,13 +206,14 @@ export class Statement {
         this.#request.onProgress?.({ readCount: 0, totalCount: 0, activity }),
       ),
     ]);
-    const command = commandOf(statement);
+    const { database } = this.#request.visitor;
+    const command = commandOf(statement, database);
     const creation = command.type === 'view' && 'query' in command.view ? command.view : undefined;
     const former = creation && views.get(creation.name);
     const task: Task = {
       formerPlan: former && planOf(former.current),
       timeZone: creation?.timeZone ?? timeZone,
-      ...{ goal, statement, parameters, badRecords, access, declared },
+      ...{ goal, statement, parameters, badRecords, access, declared, database },
       views: new Map(Array.from(views, ([name, view]) => [name, shapeOfView(view, views)])),
       user: this.#user,
       maskRules: [...(options.maskedFields ?? []), ...(this.#request.maskedFields ?? [])],

@@ -39,7 +39,7 @@ export class Widening {
       goal: 'rows',
       statement: current.statement.replace(/^CREATE/, 'CREATE OR REPLACE'),
       timeZone: plan.timeZone,
-      visitor: { login: undefined, address: '' },
+      visitor: { login: undefined, address: '', database: current.database },
       widened: current,
     });
     try {

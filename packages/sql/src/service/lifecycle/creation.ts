@@ -176,12 +176,13 @@ export class Creation {
 
   async #draft(name: string, plan: Plan): Promise<Draft> {
     const { kind, query, options } = this.#command;
-    const { admin, user, principal } = this.#actor;
+    const { admin, user, principal, database } = this.#actor;
     const { columns, key, numbersCopies } = plan.output;
     const topics = plan.inputs.map(({ topic }) => topic).sort();
     const described = topics.length === 0 ? [] : await admin.describeTopics(topics);
     return {
       statement: this.#statementFor(name),
+      database,
       source: JSON.stringify([query.value, options, plan.timeZone]),
       plan: storedText(plan),
       columns: [...columns],

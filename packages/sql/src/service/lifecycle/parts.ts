@@ -24,6 +24,8 @@ export interface Actor {
   readonly principal: string | undefined;
   /** Set if the service acts for the owner of this version. Then only its types may become wider. */
   readonly widened?: ViewVersion | undefined;
+  /** The session's name for the database. */
+  readonly database?: string | undefined;
   readonly admin: Admin;
   readonly registry: RegistryClient | undefined;
 }
