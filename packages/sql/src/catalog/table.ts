@@ -1,13 +1,15 @@
 /** What a topic is as a table: its columns, from a declaration, its schemas or its records. */
 import type { Client, TopicDescription } from '@odradek/client';
 import type { RegistryClient } from '@odradek/client/schema-registry';
-import { extentOf, type PartShape, sampleOf, shapesOf, withOtherNames } from '@odradek/records';
+import { type PartShape, sampleOf, shapesOf, withOtherNames } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
+import type { Snapshot } from '../model/session.ts';
 import type { Column } from '../model/types.ts';
 import type { Table } from '../scan/table.ts';
 import type { Plan } from '../views/plan/plan.ts';
 import { withFormerIdentity, withFormerTypes } from './former-types.ts';
 import { maskedFieldsOf } from './masks.ts';
+import { extentIn } from './snapshot.ts';
 import type { ViewShape } from './stored-view.ts';
 
 export interface TableSources {
@@ -19,6 +21,7 @@ export interface TableSources {
   readonly maskRules: readonly string[];
   /** Of the view that a statement replaces. */
   readonly formerPlan?: Plan | undefined;
+  readonly snapshot?: Snapshot | undefined;
 }
 
 /** The fields of Connect's config topic that hold passwords, and the key with which workers sign requests. */
@@ -27,11 +30,11 @@ const connectSecrets = ['properties', 'key'];
 const noKey: PartShape = { type: { kind: 'blob' }, hasSchemaIds: false };
 
 export async function describeTable(
-  { client, registry, declared, views, maskRules, formerPlan }: TableSources,
+  { client, registry, declared, views, maskRules, formerPlan, snapshot }: TableSources,
   description: TopicDescription,
 ): Promise<Table> {
   const topic = description.name;
-  const extent = await extentOf(client.admin(), description);
+  const extent = await extentIn(snapshot, client.admin(), description);
   const view = views.get(topic);
   if (view?.topicId === description.id)
     return { ...viewParts(view), topic, extent, maskedFields: maskedFieldsOf(topic, maskRules) };

@@ -22,7 +22,12 @@ import { findTopic, readableTopics } from '../catalog/topics.ts';
 import type { Description } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { type Column, columnsText, quotedName, type SqlType } from '../model/types.ts';
-import { installCatalog, isSystemTable, rewriteForEngine } from '../postgres/catalog/index.ts';
+import {
+  checkSearchPath,
+  installCatalog,
+  isSystemTable,
+  rewriteForEngine,
+} from '../postgres/catalog/index.ts';
 import type { Table } from '../scan/table.ts';
 import type { Database } from './database.ts';
 import { checkReferences, checkTimeless, type Defined, lastName } from './guard.ts';
@@ -166,6 +171,7 @@ export class Binder {
     const topics = tables.filter(({ path }) => !isSystemTable(path));
     const named = new Map<string, string>();
     for (const { path, span } of unique(topics, ({ path }) => JSON.stringify(path))) {
+      checkSearchPath(path, this.#task.connection);
       const topic = await this.#topic(path, query.originalIndex(span.start));
       const { table } = topic;
       const view = path.map(quotedName).join('.');

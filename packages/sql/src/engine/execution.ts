@@ -42,10 +42,10 @@ export class Execution {
     const { access, declared, views, maskRules, formerPlan } = task;
     const registry = registryOf(access);
     const sources = { client: parts.client, registry, declared, views, maskRules, formerPlan };
-    this.#sources = sources;
+    this.#sources = { ...sources, snapshot: task.snapshot };
     this.#task = task;
     this.#parts = parts;
-    this.#binder = new Binder(parts.database, sources, task, parts.onTopic);
+    this.#binder = new Binder(parts.database, this.#sources, task, parts.onTopic);
   }
 
   async *outputs(): AsyncGenerator<Output, Summary> {
@@ -88,6 +88,7 @@ export class Execution {
 
   async *#query(text: Text): Outputs {
     const query = await this.#binder.bind(text);
+    if (this.#task.snapshot) yield { type: 'snapshot', snapshot: this.#task.snapshot };
     yield { type: 'head', command: 'SELECT', columns: query.columns, parameters: query.parameters };
     if (this.#task.goal === 'description') return 0;
     for (const { table } of query.topics) {

@@ -3,7 +3,15 @@ import type { CatalogChange } from '../catalog/stored-catalog.ts';
 import type { ViewShape } from '../catalog/stored-view.ts';
 import type { Access } from '../model/access.ts';
 import type { Limits } from '../model/limits.ts';
-import type { Description, Parameter, Progress, Result, Summary } from '../model/session.ts';
+import type {
+  ConnectionFacts,
+  Description,
+  Parameter,
+  Progress,
+  Result,
+  Snapshot,
+  Summary,
+} from '../model/session.ts';
 import type { Failure } from '../model/sql-error.ts';
 import type { Cell, Column } from '../model/types.ts';
 import type { Plan } from '../views/plan/plan.ts';
@@ -16,6 +24,8 @@ export interface Task {
   readonly timeZone: string;
   readonly badRecords: 'fail' | 'skip';
   readonly user: string;
+  readonly snapshot?: Snapshot | undefined;
+  readonly connection?: ConnectionFacts | undefined;
   /** The session's name for the database. */
   readonly database: string | undefined;
   readonly access: Access;
@@ -57,6 +67,7 @@ export type FromEngine =
 
 /** The parts of a result, in this order. */
 export type Output =
+  | { readonly type: 'snapshot'; readonly snapshot: Snapshot }
   | ({ readonly type: 'head'; readonly command: Result['command'] } & Description)
   | { readonly type: 'change'; readonly change: CatalogChange }
   | ({ readonly type: 'plan' } & PlannedView)

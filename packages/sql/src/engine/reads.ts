@@ -61,7 +61,8 @@ export class Reads implements Disposable {
     for (const topic of topics) {
       const own = planned?.filter(({ table }) => table === topic.name) ?? [];
       if (!topic.hasRowsTable) await this.#scan(topic, own, task);
-      else if (!(await this.#lookUp(topic, plan))) {
+      // The workers of a view have only its present rows.
+      else if (task.snapshot || !(await this.#lookUp(topic, plan))) {
         await this.#scan(topic, [], task);
         const rows = presentQuery(topic.table, `${SCHEMA}.${topic.name}`);
         await this.#replace(topic.name + ROWS_SUFFIX, rows);

@@ -36,6 +36,17 @@ test('a topic is a table of its fields and of the columns of its records', async
   assert.deepEqual([result.rowCount, result.recordCount, result.warnings], [3, 3, []]);
 });
 
+test('queries with one snapshot read the same records, or fail', async () => {
+  await cluster.fill('pinned', jsonRecords({ n: 1 }, { n: 2 }));
+  const [count, options] = ['SELECT count(*) FROM pinned', { snapshot: new Map() }];
+  assert.deepEqual(await rows(count, options), [['2']]);
+  await cluster.client.producer().send({ topic: 'pinned', value: '{"n":3}' });
+  assert.deepEqual([await rows(count, options), await rows(count)], [[['2']], [['3']]]);
+  await cluster.client.admin().deleteRecords([{ topic: 'pinned', partition: 0, beforeOffset: 1 }]);
+  await assert.rejects(rows(count, options), { code: sqlStates.recordsDeleted });
+  await cluster.client.admin().deleteTopics(['pinned']);
+});
+
 test('names may have dots, dashes, another case, and the schema public', async () => {
   for (const topic of ['db.public.users', 'my-topic', 'Mixed', 'data.csv'])
     await cluster.fill(topic, jsonRecords({ topic }));

@@ -1,4 +1,5 @@
 /** What the service offers to each of its protocols. Everything rejects with a `SqlError`. */
+import type { Extent } from '@odradek/records';
 import type { Login } from '@odradek/rest';
 import type { Cell, Column, SqlType } from './types.ts';
 import type { ViewStatus } from './view-status.ts';
@@ -62,12 +63,25 @@ export interface StatementOptions {
   readonly maskedFields?: readonly string[] | undefined;
   /** Refuses `CREATE`, `ALTER` and `DROP`. */
   readonly isReadOnly?: boolean | undefined;
+  /** Queries read these offsets of the topics that it has, and add the other topics that they read. */
+  readonly snapshot?: Snapshot | undefined;
+  readonly connection?: ConnectionFacts | undefined;
   /** Cancels the statement, also while its rows are read. */
   readonly signal?: AbortSignal | undefined;
   /** Called a few times each second while topics are read. */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** Gets the warnings of a subscription, which has no summary. It is called while a batch is awaited. */
   readonly onWarning?: ((message: string) => void) | undefined;
+}
+
+/** By the names of the topics. */
+export type Snapshot = Map<string, { readonly topicId: string; readonly extent: Extent }>;
+
+/** What PostgreSQL's functions and system tables tell about a connection of its protocol. */
+export interface ConnectionFacts {
+  readonly processId: number;
+  /** Those that were set, by their names. */
+  readonly settings: ReadonlyMap<string, string>;
 }
 
 /** Without a type, the text is read as whatever its place in the statement needs. */

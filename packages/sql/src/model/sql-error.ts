@@ -29,6 +29,7 @@ export const sqlStates = {
   outOfMemory: '53200',
   tooBusy: '53300',
   limitExceeded: '54000',
+  wrongState: '55000',
   canceled: '57014',
   shutdown: '57P01',
   recordsDeleted: '72000',

@@ -38,6 +38,20 @@ export class TokenReader {
     return this.take(...phrases) ?? this.fail(phrases.join(' or ').toUpperCase());
   }
 
+  takeInteger(): number | undefined {
+    const text = this.#tokens[this.#index]?.text ?? '';
+    if (!/^\d+$/.test(text)) return undefined;
+    this.#index++;
+    return Number(text);
+  }
+
+  /** Passes all that is left, and returns its text. */
+  rest(): string {
+    const start = this.position;
+    this.#index = this.#tokens.length;
+    return this.#text.slice(start);
+  }
+
   /** In lower case unless it is quoted, as in PostgreSQL. */
   name(): string {
     const token = this.#nameToken();

@@ -2,6 +2,7 @@
 
 import { TokenReader } from '../model/token-reader.ts';
 import { type Copy, readCopy } from './copy.ts';
+import { type CursorCommand, readCursorCommand } from './cursor-commands.ts';
 import { isSetting } from './settings.ts';
 
 /** `undefined` gives a setting the value that it had at the start. */
@@ -21,6 +22,7 @@ export type SessionCommand =
 
 export type Command =
   | SessionCommand
+  | CursorCommand
   | { readonly type: 'empty' }
   /** A `declaration` changes the catalog, and returns no rows. */
   | { readonly type: 'query' | 'declaration'; readonly text: string }
@@ -36,7 +38,7 @@ export function commandOf(text: string): Command {
   const words = new TokenReader(text);
   if (words.isAtEnd) return { type: 'empty' };
   if (words.take('create', 'alter', 'drop')) return { type: 'declaration', text };
-  const command = readTransaction(words) ?? readOther(words);
+  const command = readTransaction(words) ?? readOther(words) ?? readCursorCommand(words);
   if (command === undefined) return { type: 'query', text };
   words.end();
   return command;
@@ -94,7 +96,9 @@ function readSet(words: TokenReader): Command {
   }
   if (words.take('transaction'))
     return { ...set, scope: 'local', assignments: readModes(words, '') };
-  const scope = words.take('session', 'local') ?? 'session';
+  const scope = words.follows('session authorization')
+    ? 'session'
+    : (words.take('session', 'local') ?? 'session');
   const name = readSettingName(words);
   words.take('to', '=');
   if (words.take('default', 'local')) return { ...set, scope, assignments: [[name, undefined]] };
@@ -106,6 +110,7 @@ function readSet(words: TokenReader): Command {
 function readSettingName(words: TokenReader): string {
   if (words.take('time zone')) return 'TimeZone';
   if (words.take('transaction isolation level')) return 'transaction_isolation';
+  if (words.take('session authorization')) return 'session_authorization';
   if (words.take('names')) return 'client_encoding';
   if (words.take('schema')) return 'search_path';
   return words.value();

@@ -44,15 +44,19 @@ export class Connection {
 
   constructor(
     channel: Channel,
-    login: { readonly session: Session; readonly settings: SettingValues },
+    login: {
+      readonly session: Session;
+      readonly settings: SettingValues;
+      readonly processId: number;
+    },
     explain: (error: unknown) => SqlError,
   ) {
     const state = new SessionState(login.settings);
     this.#channel = channel;
     this.#state = state;
     this.#explain = explain;
-    const { session } = login;
-    this.#executor = new Executor({ channel, session, state, prepared: this.#prepared });
+    const { session, processId } = login;
+    this.#executor = new Executor({ channel, session, processId, state, prepared: this.#prepared });
   }
 
   cancel(): void {
@@ -104,7 +108,7 @@ export class Connection {
       const { start, script } = this.#source ?? {};
       writeError(this.#channel.out, 'ERROR', movedBy(start, this.#explain(error)), script);
       this.#state.fail();
-      await this.#prepared.closePortals();
+      await this.#executor.closeFailedPortals();
       return 'failed';
     } finally {
       this.#source = undefined;
@@ -141,7 +145,9 @@ export class Connection {
     if (all.length === 0) this.#channel.out.begin('I').end();
     for (const each of all) {
       const statement = this.#statementOf({ ...each, script }, []);
-      const portal = await this.#prepared.addPortal('', { statement, parameters: [], formats: [] });
+      const binding = { statement, parameters: [], epoch: this.#state.epoch };
+      const formats = this.#executor.simpleFormatsOf(statement);
+      const portal = await this.#prepared.addPortal('', { ...binding, formats });
       await this.#executor.describePortal(portal, { noData: 'omitted' });
       await this.#executor.execute(portal, Infinity);
       // Statements that need no engine would keep the other connections waiting.
@@ -191,7 +197,12 @@ export class Connection {
     const parameters = values.map((value, index) =>
       parameterOf(value, statement.parameterTypes[index]),
     );
-    await this.#prepared.addPortal(name, { statement, parameters, formats });
+    await this.#prepared.addPortal(name, {
+      statement,
+      parameters,
+      formats,
+      epoch: this.#state.epoch,
+    });
     this.#channel.out.begin('2').end();
   }
 
@@ -222,7 +233,7 @@ export class Connection {
     const state = this.#state;
     if (state.status === 'idle') {
       state.endLocalSettings();
-      await this.#prepared.closePortals();
+      await this.#prepared.closePortals(({ isHeld }) => !isHeld);
     }
     for (const name of reportedSettings) {
       const value = settingValue(state.settings, name);

@@ -1,11 +1,11 @@
-/** `COPY … TO STDOUT`, in the text and CSV formats. Spec: PostgreSQL's manual, "COPY". */
+/** `COPY … TO STDOUT`, in the text, CSV and binary formats. Spec: PostgreSQL's manual, "COPY". */
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { TokenReader } from '../model/token-reader.ts';
 import { quotedName } from '../model/types.ts';
 import { booleanOf } from './settings.ts';
 
 export interface CopyFormat {
-  readonly name: 'text' | 'csv';
+  readonly name: 'text' | 'csv' | 'binary';
   readonly hasHeader: boolean;
   readonly delimiter: string;
   readonly nullText: string;
@@ -49,6 +49,7 @@ export function linesIn(format: CopyFormat): (values: readonly (string | null)[]
     `${values.map((value) => (value === null ? nullText : field(value))).join(delimiter)}\n`;
 }
 
+const formatNames = ['text', 'csv', 'binary'] as const;
 const letters: Readonly<Record<string, string>> = { '\n': 'n', '\r': 'r', '\t': 't' };
 
 function tableQuery(words: TokenReader): string {
@@ -65,15 +66,20 @@ function readFormat(words: TokenReader): CopyFormat {
   let hasHeader = false;
   const texts: { delimiter?: string; null?: string } = {};
   while (isList ? !words.take(')') : !words.isAtEnd) {
-    const option = words.expect('format', 'csv', 'header', 'delimiter', 'null');
+    const option = words.expect('format', 'csv', 'binary', 'header', 'delimiter', 'null');
     words.take('as');
-    if (option === 'csv') name = 'csv';
+    if (option === 'csv' || option === 'binary') name = option;
     else if (option === 'format') {
-      name = words.expect('csv', 'text', "'csv'", "'text'").includes('csv') ? 'csv' : 'text';
+      const value = words.value();
+      name =
+        formatNames.find((each) => each === value) ?? words.fail('TEXT, CSV or BINARY before it');
     } else if (option === 'header') {
       hasHeader = booleanOf(words.take('true', 'false', 'on', 'off', '1', '0') ?? 'on') === 'on';
     } else texts[option] = words.value();
     words.take(',');
+  }
+  if (name === 'binary' && (hasHeader || Object.keys(texts).length > 0)) {
+    throw new SqlError(sqlStates.syntaxError, 'A binary COPY has no HEADER, DELIMITER or NULL.');
   }
   const { delimiter = name === 'csv' ? ',' : '\t', null: nullText = name === 'csv' ? '' : '\\N' } =
     texts;

@@ -1,11 +1,12 @@
 /** Describes and runs the statements of one connection, by itself or through the engine. */
 import type { Description, Session, StatementOptions } from '../model/session.ts';
-import { SqlError } from '../model/sql-error.ts';
+import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { Column } from '../model/types.ts';
 import { violation } from './bytes.ts';
 import type { Channel } from './channel.ts';
 import type { Command } from './commands.ts';
 import { Cursor, type Sent } from './cursor.ts';
+import type { CursorCommand, Declare, Fetch } from './cursor-commands.ts';
 import type { Portal, Prepared, Statement } from './prepared.ts';
 import { ChangedColumnsError, writeColumns, writeWarning } from './responses.ts';
 import type { SessionState } from './session-state.ts';
@@ -17,6 +18,7 @@ import { postgresTypeOf } from './values/types.ts';
 interface Parts {
   readonly channel: Channel;
   readonly session: Session;
+  readonly processId: number;
   readonly state: SessionState;
   readonly prepared: Prepared;
 }
@@ -41,19 +43,38 @@ export class Executor {
   async describe(statement: Statement): Promise<readonly Column[]> {
     const { command, parameterTypes } = statement;
     if (command.type === 'show') return this.#show(command).columns;
-    if (command.type !== 'query') return [];
+    if (command.type === 'fetch') return (await this.#declared(command)).cursor.columns;
+    if (command.type !== 'query' && command.type !== 'declare') return [];
+    if (command.type === 'declare' && !parameterTypes.includes(undefined)) return [];
+    const [text, start] =
+      command.type === 'declare' ? [command.query, command.start] : [command.text, 0];
     const parameters = parameterTypes.map((type) =>
       parameterOf({ bytes: null, format: 'text' }, type),
     );
     const cancellation = new AbortController();
     const description: Description = await this.#during(cancellation, () =>
-      this.#parts.session.describe(command.text, this.#options({ parameters, cancellation })),
-    );
+      this.#parts.session.describe(text, this.#options({ parameters, cancellation })),
+    ).catch((error: unknown) => {
+      throw movedBy(start, error);
+    });
     statement.parameterTypes = parameterTypes.map((declared, index) => {
       const found = description.parameters[index];
       return declared ?? (found && postgresTypeOf(found));
     });
-    return description.columns;
+    return command.type === 'declare' ? [] : description.columns;
+  }
+
+  /** A simple query has text, unless it fetches from a binary cursor. */
+  simpleFormatsOf({ command }: Statement): readonly Format[] {
+    this.#parts.state.admit(command);
+    return command.type === 'fetch' ? this.#parts.prepared.portal(command.name).formats : [];
+  }
+
+  /** After an error. The others remain, for a rollback to a savepoint or because they are held. */
+  async closeFailedPortals(): Promise<void> {
+    const { prepared } = this.#parts;
+    await prepared.closePortal('');
+    await prepared.closePortals(({ cancellation }) => cancellation.signal.aborted);
   }
 
   /** Starts a query, which saves a second engine and gives exactly the columns of its rows. */
@@ -61,7 +82,7 @@ export class Executor {
     const { statement, formats } = portal;
     const { command } = statement;
     this.#parts.state.admit(command);
-    const hasRows = command.type === 'query' || command.type === 'show';
+    const hasRows = command.type === 'query' || command.type === 'show' || command.type === 'fetch';
     const columns = hasRows ? (await this.#open(portal, command)).columns : [];
     if (columns.length === 0 && noData === 'omitted') return;
     writeColumns(this.#parts.channel.out, columns, hasRows ? formatsFor(formats, columns) : []);
@@ -95,14 +116,14 @@ export class Executor {
     switch (command.type) {
       case 'query':
       case 'declaration':
+      case 'fetch':
       case 'show': {
         const cursor = await this.#open(portal, command);
         const { columns = cursor.columns } = portal.statement;
         if (shapeOf(columns) !== shapeOf(cursor.columns)) throw new ChangedColumnsError();
         const formats = formatsFor(portal.formats, columns);
-        return this.#during(portal.cancellation, () =>
-          cursor.sendRows(channel, formats, rowCountMax),
-        );
+        const { cancellation } = command.type === 'fetch' ? prepared.portal(command.name) : portal;
+        return this.#during(cancellation, () => cursor.sendRows(channel, formats, rowCountMax));
       }
       case 'copy': {
         const cursor = await this.#open(portal, command).catch((error: unknown) => {
@@ -110,6 +131,10 @@ export class Executor {
         });
         return this.#during(portal.cancellation, () => cursor.sendCopy(channel, command.format));
       }
+      case 'declare':
+      case 'move':
+      case 'close':
+        return this.#performOnCursor(portal, command);
       case 'deallocate':
         if (command.name === undefined) {
           prepared.closeStatements();
@@ -130,14 +155,66 @@ export class Executor {
         return complete(command.tag);
       case 'commit':
       case 'rollback':
-        await prepared.closePortals();
+      case 'rollbackTo':
+        await prepared.closePortals(this.#endedBy(command));
         return complete(state.apply(command));
       default:
         return complete(state.apply(command));
     }
   }
 
-  async #open(portal: Portal, command: EngineCommand | ShowCommand): Promise<Cursor> {
+  #endedBy(command: Command): (portal: Portal) => boolean {
+    const { state } = this.#parts;
+    const isCommitted = command.type === 'commit' && state.status !== 'failed';
+    if (isCommitted) return ({ isHeld }) => !isHeld;
+    const first = state.epochOf(command.type === 'rollbackTo' ? command.name : undefined);
+    return ({ epoch }) => epoch >= first;
+  }
+
+  async #performOnCursor(portal: Portal, command: CursorCommand): Promise<Sent> {
+    if (command.type === 'declare') return this.#declare(portal, command);
+    const { prepared } = this.#parts;
+    if (command.type === 'close') {
+      prepared.portal(command.name);
+      await prepared.closePortal(command.name);
+      return complete('CLOSE CURSOR');
+    }
+    const { cursor, cancellation } = await this.#declared(command);
+    return this.#during(cancellation, () => cursor.move(command.direction));
+  }
+
+  /** A cursor is a portal, so the protocol's messages can describe, execute and close it too. */
+  async #declare({ statement, parameters }: Portal, declare: Declare): Promise<Sent> {
+    const { state, prepared } = this.#parts;
+    const { name, isHeld, format } = declare;
+    if (state.status === 'idle' && !isHeld) {
+      throw new SqlError(
+        sqlStates.noTransaction,
+        'A cursor needs a transaction. BEGIN one, or declare the cursor WITH HOLD.',
+      );
+    }
+    const command = { type: 'query', text: declare.query } as const;
+    const portal = await prepared.addPortal(name, {
+      ...{ parameters, isHeld, formats: [format], epoch: state.epoch },
+      statement: { ...statement, command, columns: undefined },
+    });
+    await this.#open(portal, command).catch((error: unknown) => {
+      throw movedBy(declare.start, error);
+    });
+    return complete('DECLARE CURSOR');
+  }
+
+  async #declared({ name }: Fetch): Promise<{ cursor: Cursor; cancellation: AbortController }> {
+    const portal = this.#parts.prepared.portal(name);
+    const { command } = portal.statement;
+    if (command.type === 'query')
+      return { cursor: await this.#open(portal, command), cancellation: portal.cancellation };
+    throw new SqlError(sqlStates.wrongState, `The portal "${name}" is not that of a query.`);
+  }
+
+  async #open(portal: Portal, command: EngineCommand | ShowCommand | Fetch): Promise<Cursor> {
+    if ('direction' in command)
+      return (portal.cursor ??= (await this.#declared(command)).cursor.fetch(command.direction));
     if ('name' in command) return (portal.cursor ??= this.#show(command));
     const text = command.type === 'copy' ? command.query : command.text;
     portal.cursor ??= new Cursor(
@@ -163,7 +240,7 @@ export class Executor {
   }
 
   #options(portal: Pick<Portal, 'parameters' | 'cancellation'>): StatementOptions {
-    const { state, channel } = this.#parts;
+    const { state, channel, processId } = this.#parts;
     const signal = AbortSignal.any([portal.cancellation.signal, channel.closed]);
     const onWarning = (message: string): void => {
       this.#warn(message);
@@ -172,6 +249,8 @@ export class Executor {
     return {
       ...statementOptionsOf(state.settings),
       parameters: portal.parameters,
+      snapshot: state.snapshot,
+      connection: { processId, settings: state.settings },
       signal,
       onWarning,
     };
@@ -181,6 +260,10 @@ export class Executor {
     this.#running = cancellation;
     try {
       return await task();
+    } catch (error) {
+      // This marks its portal for `closeFailedPortals`.
+      cancellation.abort();
+      throw error;
     } finally {
       this.#running = undefined;
     }

@@ -27,6 +27,10 @@ export interface Portal {
   readonly parameters: readonly Parameter[];
   /** None, one for all columns, or one for each. */
   readonly formats: readonly Format[];
+  /** `SessionState.epoch` when it was made. */
+  readonly epoch: number;
+  /** Of a cursor `WITH HOLD`, which a commit does not close. */
+  readonly isHeld?: boolean;
   readonly cancellation: AbortController;
   cursor: Cursor | undefined;
 }
@@ -52,7 +56,7 @@ export class Prepared {
     if (portal !== undefined) return portal;
     throw new SqlError(
       sqlStates.unknownPortal,
-      `There is no portal "${name}". A portal ends with its transaction.`,
+      `There is no cursor or portal "${name}". It ends with its transaction.`,
     );
   }
 
@@ -74,16 +78,19 @@ export class Prepared {
 
   async addPortal(
     name: string,
-    binding: Pick<Portal, 'statement' | 'parameters' | 'formats'>,
+    binding: Pick<Portal, 'statement' | 'parameters' | 'formats' | 'epoch' | 'isHeld'>,
   ): Promise<Portal> {
     if (name === '') await this.closePortal(name);
     if (this.#portals.has(name)) {
-      throw new SqlError(sqlStates.duplicatePortal, `The portal "${name}" exists already.`);
+      throw new SqlError(
+        sqlStates.duplicatePortal,
+        `The cursor or portal "${name}" exists already.`,
+      );
     }
     if (name !== '' && this.#portals.size >= PORTALS_MAX) {
       throw new SqlError(
         sqlStates.limitExceeded,
-        `A connection can have ${PORTALS_MAX} portals. Close some, or end the transaction.`,
+        `A connection can have ${PORTALS_MAX} cursors and portals. Close some, or end the transaction.`,
       );
     }
     const portal = { ...binding, cancellation: new AbortController(), cursor: undefined };
@@ -113,8 +120,9 @@ export class Prepared {
     }
   }
 
-  async closePortals(): Promise<void> {
-    await Promise.all([...this.#portals.keys()].map((name) => this.closePortal(name)));
+  async closePortals(isChosen: (portal: Portal) => boolean = () => true): Promise<void> {
+    const chosen = [...this.#portals].filter(([, portal]) => isChosen(portal));
+    await Promise.all(chosen.map(([name]) => this.closePortal(name)));
   }
 }
 

@@ -100,6 +100,43 @@ test('portals are suspended, and end with their transaction', async (t) => {
   assert.equal(sessions.runningCount, 0);
 });
 
+test('a cursor moves forward, and ends with its transaction unless it is held', async (t) => {
+  const { logIn, sessions } = await start(t);
+  using client = await logIn();
+  await expectAnswers(client, [
+    ['DECLARE c CURSOR FOR rows 1', 'E ERROR 25P01, Z I'],
+    ['BEGIN; DECLARE c NO SCROLL CURSOR FOR rows 2500', 'C BEGIN, C DECLARE CURSOR, Z T'],
+    [[describe('P', 'c')], 'T n:23, Z T'],
+    ['FETCH 2 FROM c; MOVE 997 IN c', 'T n:23, D 0, D 1, C FETCH 2, C MOVE 997, Z T'],
+    [
+      [parse('FETCH 3 c'), bind(), execute('', 2), execute()],
+      '1, 2, D 999, D 1000, s, D 1001, C FETCH 1, Z T',
+    ],
+    ['FETCH ABSOLUTE 2100 c', 'T n:23, D 2099, C FETCH 1, Z T'],
+    ['SAVEPOINT a; DECLARE d CURSOR FOR mistake', 'C SAVEPOINT, E ERROR 42601 35, Z E'],
+    ['ROLLBACK TO a; FETCH RELATIVE 2 c', 'C ROLLBACK, T n:23, D 2101, C FETCH 1, Z T'],
+    ['DECLARE d CURSOR FOR rows 1; ROLLBACK TO a', 'C DECLARE CURSOR, C ROLLBACK, Z T'],
+    ['DECLARE d BINARY CURSOR WITH HOLD FOR rows 3', 'C DECLARE CURSOR, Z T'],
+    ['MOVE ALL c; FETCH c; COMMIT', 'C MOVE 398, T n:23, C FETCH 0, C COMMIT, Z I'],
+    ['FETCH c', 'E ERROR 34000, Z I'],
+    ['FETCH PRIOR d', 'E ERROR 55000, Z I'],
+    ['BEGIN; ROLLBACK; FETCH d', 'C BEGIN, C ROLLBACK, T n:23, D \0\0\0\0, C FETCH 1, Z I'],
+    ['CLOSE d; CLOSE d', 'C CLOSE CURSOR, E ERROR 34000, Z I'],
+    ['DECLARE e SCROLL CURSOR WITH HOLD FOR rows 1', 'E ERROR 0A000, Z I'],
+  ]);
+  assert.equal(sessions.runningCount, 0);
+});
+
+test('the queries of a repeatable read share one snapshot', async (t) => {
+  const { logIn, sessions } = await start(t);
+  using client = await logIn({ client_encoding: "'utf-8'" });
+  await client.ask(
+    query('BEGIN ISOLATION LEVEL REPEATABLE READ; a; b; COMMIT AND CHAIN; c; END; BEGIN; d'),
+  );
+  const [a, b, c, d] = sessions.runs.map(({ snapshot }) => snapshot);
+  assert.ok(a && a === b && c && c !== a && d === undefined);
+});
+
 test('an error skips the messages up to Sync', async (t) => {
   const { logIn, sessions } = await start(t);
   using client = await logIn();
@@ -189,7 +226,7 @@ test('settings take effect, or are refused', async (t) => {
     ['SET TIME ZONE -7', 'C SET, S TimeZone Etc/GMT+7, Z I'],
     ['RESET timezone; SET search_path = x, public', 'C RESET, C SET, S TimeZone Etc/GMT-2, Z I'],
     ...["timezone = 'Mars'", "timezone = '+01:00'", 'statement_timeout = -1', "NAMES 'latin1'"]
-      .concat('search_path = x', 'DateStyle = German', 'server_version = 1')
+      .concat('ROLE admin', 'DateStyle = German', 'server_version = 1')
       .map((text): [string, string] => [`SET ${text}`, 'E ERROR 22023, Z I']),
     ["SET memory_limit = '9GB'", 'E ERROR 42704, Z I'],
     ['SET a =', 'E ERROR 42601 8, Z I'],
@@ -353,9 +390,10 @@ test('the certificates of clients are checked', async (t) => {
 });
 
 const word = fc.constantFrom(
-  ...`BEGIN COMMIT ROLLBACK TO SAVEPOINT RELEASE SET LOCAL RESET SHOW ALL DISCARD DEALLOCATE COPY ( )
+  ...`BEGIN COMMIT ROLLBACK TO SAVEPOINT RELEASE FETCH MOVE CLOSE BINARY SET LOCAL RESET SHOW ALL DISCARD DEALLOCATE COPY ( )
   STDOUT CSV DELIMITER TIME ZONE bad_records = , ; ' " $$ /* - a $1 mistake create`.split(/\s+/),
   'rows 3',
+  'DECLARE a CURSOR WITH HOLD FOR rows 3;',
 );
 const sentence = fc.array(word, { maxLength: 5 }).map((words) => words.join(' '));
 const name = fc.constantFrom('', 'a');

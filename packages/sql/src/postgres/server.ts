@@ -64,13 +64,15 @@ export class PostgresServer {
       const message = `The client has not logged in within ${LOGIN_MS_MAX / 1000} s.`;
       refuse(channel, new SqlError(sqlStates.loginNotPossible, message));
     }, LOGIN_MS_MAX);
-    const connection = await this.#open(channel, address).finally(() => clearTimeout(timer));
+    const [processId, secret] = [randomInt(1, 2 ** 31), randomInt(-(2 ** 31), 2 ** 31)];
+    const connection = await this.#open(channel, address, processId).finally(() =>
+      clearTimeout(timer),
+    );
     if (connection === undefined) return;
     if (this.#connections.size >= SESSIONS_MAX) {
       const message = `The SQL service has ${SESSIONS_MAX} connections already. Close idle ones.`;
       throw new SqlError(sqlStates.tooBusy, message);
     }
-    const [processId, secret] = [randomInt(1, 2 ** 31), randomInt(-(2 ** 31), 2 ** 31)];
     const key = `${processId} ${secret}`;
     channel.out.begin('R').int32(AUTHENTICATION_OK).end();
     channel.out.begin('K').int32(processId).int32(secret).end();
@@ -79,7 +81,11 @@ export class PostgresServer {
   }
 
   /** Returns nothing for a request to cancel, which has no response. */
-  async #open(channel: Channel, address: string): Promise<Connection | undefined> {
+  async #open(
+    channel: Channel,
+    address: string,
+    processId: number,
+  ): Promise<Connection | undefined> {
     const { sessions, tls } = this.#options;
     const opening = await readOpening(channel, tls);
     if (opening.type === 'cancel') {
@@ -88,8 +94,10 @@ export class PostgresServer {
     }
     const login = sessions.needsLogin ? await askForLogin(channel, opening, address) : undefined;
     const session = await sessions.open({ login, address, database: opening.database });
-    const { settings } = opening;
-    return new Connection(channel, { session, settings }, (error) => this.#explain(error));
+    const settings = new Map(opening.settings).set('session_authorization', session.user);
+    return new Connection(channel, { session, settings, processId }, (error) =>
+      this.#explain(error),
+    );
   }
 
   #explain(error: unknown): SqlError {

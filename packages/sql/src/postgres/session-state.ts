@@ -1,7 +1,8 @@
 /**
- * The settings of a session, and its transaction. A transaction isolates nothing, since each query
- * reads up to its own ends. It exists because drivers begin one, and it scopes settings and portals.
+ * The settings of a session, and its transaction. A transaction scopes settings and portals. With
+ * `REPEATABLE READ`, it also keeps the offsets that it has read. Otherwise each query finds its own.
  */
+import type { Snapshot } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { Assignment, Command, SessionCommand } from './commands.ts';
 import { type SettingValues, settingValue, withSetting } from './settings.ts';
@@ -17,6 +18,7 @@ interface Savepoint {
   /** `undefined` for the beginning of the transaction. */
   readonly name: string | undefined;
   readonly values: Values;
+  readonly epoch: number;
 }
 
 const SAVEPOINTS_MAX = 1000;
@@ -27,6 +29,8 @@ export class SessionState {
   #values: Values;
   #savepoints: Savepoint[] = [];
   #status: 'idle' | 'inTransaction' | 'failed' = 'idle';
+  #epoch = 0;
+  #snapshot: Snapshot = new Map();
 
   constructor(initial: SettingValues) {
     this.#initial = initial;
@@ -39,6 +43,22 @@ export class SessionState {
 
   get settings(): SettingValues {
     return this.#values.local;
+  }
+
+  /** Counts transactions and savepoints, so that a rollback can tell the portals that came after them. */
+  get epoch(): number {
+    return this.#epoch;
+  }
+
+  get snapshot(): Snapshot | undefined {
+    const isRepeatable = settingValue(this.settings, 'transaction_isolation') === 'repeatable read';
+    return isRepeatable && this.#status !== 'idle' ? this.#snapshot : undefined;
+  }
+
+  /** The first epoch that a rollback to this savepoint undoes, or one of the whole transaction. */
+  epochOf(savepoint?: string): number {
+    const index = savepoint === undefined ? 0 : this.#indexOf(savepoint);
+    return this.#savepoints[index]?.epoch ?? Infinity;
   }
 
   /** Throws if the command cannot run now. */
@@ -82,8 +102,11 @@ export class SessionState {
         if (isUndone) this.#values = this.#savepoints[0]?.values ?? this.#values;
         this.#status = 'idle';
         this.#savepoints = [];
+        this.#snapshot = new Map();
+        const level = settingValue(this.settings, 'transaction_isolation');
         this.endLocalSettings();
-        if (command.isChained) this.#begin();
+        if (command.isChained)
+          this.apply({ type: 'begin', assignments: [['transaction_isolation', level]] });
         return isUndone ? 'ROLLBACK' : 'COMMIT';
       }
       case 'savepoint':
@@ -116,7 +139,7 @@ export class SessionState {
 
   #begin(): void {
     this.#status = 'inTransaction';
-    this.#savepoints = [{ name: undefined, values: this.#values }];
+    this.#savepoints = [{ name: undefined, values: this.#values, epoch: ++this.#epoch }];
   }
 
   #save(name: string): void {
@@ -129,7 +152,7 @@ export class SessionState {
         `A transaction can have ${SAVEPOINTS_MAX} savepoints, with names of ${NAME_LENGTH_MAX} characters.`,
       );
     }
-    this.#savepoints.push({ name, values: this.#values });
+    this.#savepoints.push({ name, values: this.#values, epoch: ++this.#epoch });
   }
 
   #indexOf(name: string): number {
@@ -142,7 +165,8 @@ export class SessionState {
     let { session, local } = this.#values;
     for (const [name, value = settingValue(this.#initial, name)] of assignments) {
       local = withSetting(local, name, value);
-      if (scope === 'session') session = withSetting(session, name, value);
+      if (scope === 'session' && !/^transaction_(isolation|read_only)$/i.test(name))
+        session = withSetting(session, name, value);
     }
     return { session, local };
   }

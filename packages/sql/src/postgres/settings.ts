@@ -19,7 +19,6 @@ export type SettingValues = ReadonlyMap<string, string>;
 export const SERVER_VERSION = '15.0';
 const VALUE_LENGTH_MAX = 1000;
 const unitsMs = { us: 0.001, ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000 };
-const isolation = /^read (un)?committed$/i;
 
 export const settings: readonly Setting[] = [
   { name: 'TimeZone', initial: 'UTC', allowed: 'a name such as Europe/Prague', parse: timeZoneOf },
@@ -38,14 +37,17 @@ export const settings: readonly Setting[] = [
     parse: booleanOf,
   })),
   // Without a conversion, as SQL_ASCII asks, the text is UTF-8 too.
-  only('client_encoding', 'UTF8', /^(utf-?8|unicode|sql_ascii)$/i),
+  // PostgreSQL ignores all but the letters and digits of the name, and asyncpg sends it in quotes.
+  only('client_encoding', 'UTF8', /^\W*(utf[\W_]*8|unicode|sql[\W_]*ascii)\W*$/i),
   only('DateStyle', 'ISO, MDY', /^iso(, *(mdy|ymd))?$/i),
   only('IntervalStyle', 'postgres', /^postgres$/i),
   only('bytea_output', 'hex', /^hex$/i),
   only('standard_conforming_strings', 'on', /^(on|true)$/i),
-  only('search_path', '"$user", public', /(^|,) *"?public"? *(,|$)/),
-  only('transaction_isolation', 'read committed', isolation),
-  only('default_transaction_isolation', 'read committed', isolation),
+  { name: 'search_path', initial: '"$user", public', allowed: 'a list of schemas', parse: String },
+  ...['transaction_isolation', 'default_transaction_isolation'].map((name) =>
+    oneOf(name, 'read committed', 'read uncommitted', 'repeatable read'),
+  ),
+  only('role', 'none', /^none$/i),
   only('idle_in_transaction_session_timeout', '0', /^0$/),
   only('idle_session_timeout', '0', /^0$/),
   only('transaction_timeout', '0', /^0$/),
@@ -65,7 +67,7 @@ export const settings: readonly Setting[] = [
     integer_datetimes: 'on',
     is_superuser: 'off',
     in_hot_standby: 'off',
-
+    session_authorization: '',
     lc_collate: 'C',
     lc_ctype: 'C',
     max_identifier_length: '255',
@@ -94,13 +96,18 @@ export function settingNamed(name: string): Setting {
 
 export function settingValue(values: SettingValues, name: string): string {
   const setting = settingNamed(name);
-  return values.get(setting.name) ?? setting.initial;
+  return values.get(setting.name) ?? values.get(`default_${setting.name}`) ?? setting.initial;
+}
+
+/** Whether a name without a schema can mean a topic. */
+export function searchesPublic(values: SettingValues): boolean {
+  return /(^|,) *"?public"? *(,|$)/i.test(settingValue(values, 'search_path'));
 }
 
 export function withSetting(values: SettingValues, name: string, text: string): SettingValues {
   const setting = settingNamed(name);
   const value = text.length > VALUE_LENGTH_MAX ? undefined : setting.parse?.(text);
-  if (value !== undefined || text === setting.initial) {
+  if (value !== undefined || text === settingValue(values, name)) {
     return new Map(values).set(setting.name, value ?? text);
   }
   throw new SqlError(

@@ -10,7 +10,7 @@ import type { Output, Task } from '../engine/messages.ts';
 import type { ViewCommand } from '../engine/view-commands.ts';
 import { type Access, clientOf, registryOf } from '../model/access.ts';
 import { sqlErrorOf } from '../model/failure.ts';
-import type { StatementOptions, Summary, Visitor } from '../model/session.ts';
+import type { Snapshot, StatementOptions, Summary, Visitor } from '../model/session.ts';
 import { SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
 import type { EnginePool } from './engine-pool.ts';
 import { installEngine } from './installation.ts';
@@ -66,6 +66,7 @@ export class Statement {
         if (next.value.type === 'rows') rowCount += next.value.rows.length;
         if (next.value.type === 'change') await this.#apply(next.value.change);
         else if (next.value.type === 'warning') this.#request.onWarning?.(next.value.message);
+        else if (next.value.type === 'snapshot') this.#pin(next.value.snapshot);
         else yield next.value;
       }
     } catch (error) {
@@ -164,6 +165,10 @@ export class Statement {
     await this.#parts.catalog.apply(change);
   }
 
+  #pin(snapshot: Snapshot): void {
+    for (const [topic, pinned] of snapshot) this.#request.snapshot?.set(topic, pinned);
+  }
+
   #checkWritable(): void {
     if (this.#request.isReadOnly)
       throw new SqlError(
@@ -216,6 +221,8 @@ export class Statement {
       ...{ goal, statement, parameters, badRecords, access, declared, database },
       views: new Map(Array.from(views, ([name, view]) => [name, shapeOfView(view, views)])),
       user: this.#user,
+      snapshot: command.type === 'subscribe' ? undefined : this.#request.snapshot,
+      connection: this.#request.connection,
       maskRules: [...(options.maskedFields ?? []), ...(this.#request.maskedFields ?? [])],
       limits: options.limits,
       directory: await this.#makeDirectory(),

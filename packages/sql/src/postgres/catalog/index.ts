@@ -1,6 +1,9 @@
 /** PostgreSQL's system catalog, made in the engine for the one statement that asks it. */
 import type { DuckDBConnection } from '@duckdb/node-api';
+import type { ConnectionFacts } from '../../model/session.ts';
+import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { quotedName } from '../../model/types.ts';
+import { searchesPublic } from '../settings.ts';
 import { CatalogContext, type CatalogSource } from './context.ts';
 import { literal, systemFunctions } from './functions.ts';
 import { type Row, type SystemTable, viewNamed } from './tables.ts';
@@ -23,6 +26,15 @@ interface UsedNames {
  */
 export function isSystemTable(path: readonly string[]): boolean {
   return path.length === 1 && viewNamed(path[0] ?? '') !== undefined;
+}
+
+/** Topics are in the schema `public`, which a session may have taken out of its `search_path`. */
+export function checkSearchPath(path: readonly string[], connection?: ConnectionFacts): void {
+  if (connection === undefined || path.length > 1 || searchesPublic(connection.settings)) return;
+  throw new SqlError(
+    sqlStates.unknownTable,
+    `The table ${path[0]} is not in the search_path. Write public.${quotedName(path[0] ?? '')}, or SET search_path = public.`,
+  );
 }
 
 /** With a schema, a call of such a function would be DuckDB's own. */
