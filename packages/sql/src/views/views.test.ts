@@ -42,8 +42,6 @@ test('what cannot be kept equal is refused by its name', async () => {
       /rank\(\) or LIMIT without a limit/,
     ],
     ['FROM orders LIMIT 3', /LIMIT without ORDER BY/],
-    ['SELECT country, count(*) AS n FROM orders GROUP BY ROLLUP (country)', /ROLLUP/],
-    ['SELECT country FROM orders WHERE productId NOT IN (SELECT _key FROM products)', /NOT IN/],
     ['SELECT first(country) AS c FROM orders', /first without ORDER BY/],
     [
       'SELECT (SELECT name FROM products p WHERE p._key = productId) AS n FROM orders',
@@ -51,8 +49,8 @@ test('what cannot be kept equal is refused by its name', async () => {
     ],
     ['SELECT (SELECT name FROM products) AS n FROM orders', /scalar subquery/],
     [
-      'SELECT n FROM (SELECT [quantity] AS l FROM orders) LEFT JOIN unnest(l) u(n) ON true',
-      /LEFT JOIN of unnest/,
+      'SELECT (SELECT max(n) FROM unnest(l) u(n)) AS n FROM (SELECT [quantity] AS l FROM orders)',
+      /refers to an outer list/,
     ],
     [
       'WITH RECURSIVE r(n) AS (SELECT quantity FROM orders UNION SELECT n + 1 FROM r) FROM r',

@@ -17,7 +17,7 @@ export interface BoundOperator {
 
   readonly groups?: readonly BoundExpression[];
   readonly grouping_sets?: readonly (readonly number[])[];
-  readonly grouping_functions?: readonly unknown[];
+  readonly grouping_functions?: readonly (readonly number[])[];
   readonly distinct_type?: string;
   readonly distinct_targets?: readonly BoundExpression[];
 

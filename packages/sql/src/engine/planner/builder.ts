@@ -19,6 +19,7 @@ import {
 import {
   asCall,
   columnsOf,
+  conjunctsOf,
   inlined,
   isEqual,
   readingsOf,
@@ -26,12 +27,6 @@ import {
   sideOf,
   sizeOf,
 } from './terms.ts';
-
-/**
- * Wraps the result of `IN (subquery)`, which is false here where SQL has it unknown. That is the same only
- * for a condition that stands by itself, so the wrapper is removed there, and refused elsewhere.
- */
-export const MEMBERSHIP = 'in a subquery';
 
 /** Merging repeats expressions, so it must end somewhere. */
 const MERGED_SIZE_MAX = 200;
@@ -158,15 +153,6 @@ function added(input: Relation, condition: Expression): Relation {
   return input.op === 'filter'
     ? { ...input, conditions: [...input.conditions, condition] }
     : { op: 'filter', input, conditions: [condition] };
-}
-
-/** Leaves out those that always hold. */
-function conjunctsOf(condition: Expression): Expression[] {
-  const parts = asCall(condition, 'and') ?? asCall(condition, MEMBERSHIP);
-  if (parts !== undefined) return parts.arguments.flatMap(conjunctsOf);
-  const [first, second] = asCall(condition, 'is not distinct from')?.arguments ?? [];
-  if (first !== undefined && second !== undefined && isEqual(first, second)) return [];
-  return condition.op === 'constant' && condition.value === true ? [] : [condition];
 }
 
 function constantAt(relation: Relation, index: number): Expression | undefined {

@@ -9,7 +9,6 @@ import { isAppendOnly, keepsState, waitsForTime } from '../../views/plan/propert
 import { inputsOf, type Relation, relationsIn } from '../../views/plan/relation.ts';
 import { asOutput } from '../../views/runtime/stream-output.ts';
 import { TABLES_MAX, Tables } from '../../views/state/tables.ts';
-import { MEMBERSHIP } from './builder.ts';
 import { refuse } from './refusal.ts';
 
 /** All rows up to the limit are compared after each change. */
@@ -24,11 +23,6 @@ export function checkPlan(plan: Plan, options: PlanOptions): void {
     refuse(
       `a plan of more than ${PLAN_BYTES_MAX / 1024} KiB`,
       'Make a part of it a view of its own.',
-    );
-  if (text.includes(`"name":"${MEMBERSHIP}","arguments"`))
-    refuse(
-      'NOT IN, ANY or ALL with a subquery, or IN with one outside of WHERE',
-      'Use EXISTS or NOT EXISTS.',
     );
   for (const relation of relationsIn(plan.relation))
     if (relation.op === 'rank' && relation.limit > RANK_MAX)

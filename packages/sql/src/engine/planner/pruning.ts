@@ -16,8 +16,10 @@ import {
   type Relation,
   type Session,
   typesOf,
+  type Unnest,
 } from '../../views/plan/relation.ts';
 import type { Builder } from './builder.ts';
+import { renumberedCall } from './terms.ts';
 
 /** `kept` says which column of the former relation each one is. It may have more than were needed. */
 interface Narrowed {
@@ -66,14 +68,8 @@ export class Pruning {
         );
         return { relation: { op: 'filter', input, conditions: moved(conditions, kept) }, kept };
       }
-      case 'unnest': {
-        const { lists } = relation;
-        const { input, kept, width } = this.#input(relation, needed, lists.flatMap(columnsIn));
-        return {
-          relation: { op: 'unnest', input, lists: moved(lists, kept) },
-          kept: [...kept, ...lists.map((_, index) => width + index)],
-        };
-      }
+      case 'unnest':
+        return this.#unnest(relation, needed);
       case 'union': {
         const inputs = relation.inputs.map((input) => this.only(input, needed));
         return { relation: { op: 'union', inputs }, kept: needed };
@@ -105,6 +101,20 @@ export class Pruning {
     return { input: this.only(input, kept), kept, width, placeOf: placesIn(kept) };
   }
 
+  #unnest(relation: Unnest, needed: readonly number[]): Narrowed {
+    const { lists, outerConditions } = relation;
+    const inputWidth = typesOf(relation.input).length;
+    const own = [...lists, ...(outerConditions ?? [])].flatMap(columnsIn);
+    const { input, kept } = this.#input(
+      relation,
+      needed,
+      own.filter((index) => index < inputWidth),
+    );
+    const all = [...kept, ...[...typesOf(relation).keys()].slice(inputWidth)];
+    const outer = outerConditions && { outerConditions: moved(outerConditions, all) };
+    return { relation: { op: 'unnest', input, lists: moved(lists, kept), ...outer }, kept: all };
+  }
+
   #latest(relation: Latest, needed: readonly number[]): Narrowed {
     const { changes, uniqueKey } = relation;
     const own = [...latestColumns.keys(), ...(changes ? [changes.operation] : [])];
@@ -134,17 +144,14 @@ export class Pruning {
       ...call.order.map(({ index }) => index),
     ]);
     const { input, placeOf } = this.#input(relation, keys, own);
-    const calls = used.map((call) => ({
-      ...call,
-      arguments: call.arguments.map(placeOf),
-      filter: call.filter === undefined ? undefined : placeOf(call.filter),
-      order: reordered(call.order, placeOf),
-    }));
+    const calls = used.map((call) => renumberedCall(call, placeOf));
     return { relation: { ...relation, input, calls }, kept: [...keys, ...results] };
   }
 
   #join(relation: Join | AsofJoin, needed: readonly number[]): Narrowed {
     const width = typesOf(relation.left).length;
+    if (relation.kind === 'mark' && !needed.includes(width))
+      return this.#narrowed(relation.left, needed);
     const hasRight = ['inner', 'left', 'full'].includes(relation.kind);
     const pairs = [...relation.keys, ...(relation.op === 'asof' ? [relation.order] : [])];
     const all = sorted([

@@ -2,7 +2,13 @@
  * Subqueries that refer to the rows around them. DuckDB computes one for the distinct values that it refers to,
  * and joins the result. That works here too, but the usual cases need much less state as a direct join or `unnest`.
  */
-import { constant, type Expression } from '../../views/plan/expression.ts';
+import {
+  booleanType,
+  call,
+  column,
+  constant,
+  type Expression,
+} from '../../views/plan/expression.ts';
 import { isUniqueIn } from '../../views/plan/properties.ts';
 import {
   type JoinKind,
@@ -14,7 +20,7 @@ import {
 import type { Builder } from './builder.ts';
 import { withJoinKeys } from './joins.ts';
 import { refuse } from './refusal.ts';
-import { columnsOf, comparisonOf, inlined, shifted } from './terms.ts';
+import { columnsOf, comparisonOf, conjunctsOf, inlined, isEqual, shifted } from './terms.ts';
 
 interface Correlated {
   readonly kind: JoinKind | 'single';
@@ -42,11 +48,13 @@ export function correlatedJoin(builder: Builder, join: Correlated): Relation {
   const plain = { ...join, left: withoutNumbers(builder, left) };
   const direct = kind === 'inner' && forEachRow(builder, plain, trial, placeholder);
   if (direct) return builder.filter(direct, conditions);
+  const outer = kind === 'left' && outerUnnest(builder, plain, flattened(trial), placeholder);
+  if (outer) return outer;
   const tested = kind === 'mark' && directTest(builder, plain, flattened(trial), placeholder);
   if (tested) return tested;
   if (plain.left !== left)
     refuse(
-      'a LEFT JOIN of unnest, or a subquery that groups and refers to an outer list',
+      'a subquery that refers to an outer list, and groups or joins its items',
       'Write FROM t, unnest(t.items), or a join.',
     );
   const input = builder.project(left, references);
@@ -100,7 +108,46 @@ function forEachRow(
   const moved = (all: readonly Expression[]) => all.map((each) => shifted(each, own.length));
   if (right.op === 'project') return builder.project(input, [...own, ...moved(right.columns)]);
   if (right.op === 'filter') return builder.filter(input, moved(right.conditions));
-  return { op: 'unnest', input, lists: moved(right.lists) };
+  const { lists, outerConditions } = right;
+  const outer = outerConditions && { outerConditions: moved(outerConditions) };
+  return { op: 'unnest', input, lists: moved(lists), ...outer };
+}
+
+/** `LEFT JOIN unnest`, which needs no state. */
+function outerUnnest(
+  builder: Builder,
+  { left, references, conditions }: Correlated,
+  flat: Flat,
+  placeholder: Values,
+): Relation | undefined {
+  const [unnest, ...others] = flat.tables;
+  if (unnest?.op !== 'unnest' || unnest.outerConditions || others.length > 0) return undefined;
+  const below = flattened(unnest.input);
+  if (below.tables.length > 1 || below.tables[0] !== placeholder) return undefined;
+  const own = columnsOf(left);
+  const passed = below.columns.map((each) => inlined(each, references));
+  const items = typesOf(unnest)
+    .slice(passed.length)
+    .map((type, index) => column(own.length + index, type));
+  const ofRight = (each: Expression) => inlined(each, [...passed, ...items]);
+  const columns = flat.columns.map(ofRight);
+  const all = [
+    ...below.conditions.map((each) => inlined(each, references)),
+    ...flat.conditions.map(ofRight),
+    ...conditions.map((each) => inlined(each, [...own, ...columns])),
+  ];
+  const outer: Relation = {
+    op: 'unnest',
+    input: left,
+    lists: unnest.lists.map((each) => inlined(each, passed)),
+    outerConditions: all.flatMap(conjunctsOf),
+  };
+  const isMatched = column(own.length + items.length, booleanType);
+  const orNull = (each: Expression) =>
+    items.some((item) => isEqual(item, each))
+      ? each
+      : call('case', each.type, isMatched, each, constant(null, each.type));
+  return builder.project(outer, [...own, ...columns.map(orNull)]);
 }
 
 /** `EXISTS` and `IN`, if only their conditions refer to the left row. */

@@ -1,15 +1,18 @@
 /** Questions about expressions that several steps of the planner ask. */
 import type { SqlType } from '../../model/types.ts';
 import {
+  booleanType,
   type Call,
+  call,
   column,
   columnsIn,
+  constant,
   type Expression,
   renumbered,
   substituted,
 } from '../../views/plan/expression.ts';
 import { storedText } from '../../views/plan/plan.ts';
-import { at, type Relation, typesOf } from '../../views/plan/relation.ts';
+import { type AggregateCall, at, type Relation, typesOf } from '../../views/plan/relation.ts';
 
 export type Side = 'left' | 'right';
 
@@ -37,6 +40,31 @@ export function asCall(expression: Expression, name: string): Call | undefined {
   return expression.op === 'call' && expression.name === name ? expression : undefined;
 }
 
+/** True if `isTrue` is, and otherwise null if `isUnknown` is true. Neither is ever null. */
+export function orUnknown(isTrue: Expression, isUnknown: Expression): Expression {
+  const unknown = call('and', booleanType, isUnknown, constant(null, booleanType));
+  return call('or', booleanType, isTrue, unknown);
+}
+
+/** The conditions that must all hold, without those that always do. */
+export function conjunctsOf(condition: Expression): Expression[] {
+  const parts = asCall(condition, 'and')?.arguments ?? decisivePartsOf(condition);
+  if (parts !== undefined) return parts.flatMap(conjunctsOf);
+  const [first, second] = asCall(condition, 'is not distinct from')?.arguments ?? [];
+  if (first !== undefined && second !== undefined && isEqual(first, second)) return [];
+  return condition.op === 'constant' && condition.value === true ? [] : [condition];
+}
+
+/** Of `orUnknown` or its negation, where null is as good as false. */
+function decisivePartsOf(condition: Expression): Expression[] | undefined {
+  const negated = asCall(condition, 'not')?.arguments[0];
+  const whole = negated ?? condition;
+  const [isTrue, rest] = asCall(whole, 'or')?.arguments ?? [];
+  const isUnknown = rest && asCall(rest, 'and')?.arguments[0];
+  if (!isTrue || !isUnknown || !isEqual(whole, orUnknown(isTrue, isUnknown))) return undefined;
+  return negated ? [isTrue, isUnknown].map((each) => call('not', booleanType, each)) : [isTrue];
+}
+
 export function columnsOf(relation: Relation): Expression[] {
   return typesOf(relation).map((type, index) => column(index, type));
 }
@@ -48,6 +76,18 @@ export function inlined(expression: Expression, columns: readonly Expression[]):
 
 export function shifted(expression: Expression, by: number): Expression {
   return renumbered(expression, (index) => index + by);
+}
+
+export function renumberedCall(
+  aggregate: AggregateCall,
+  placeOf: (index: number) => number,
+): AggregateCall {
+  return {
+    ...aggregate,
+    arguments: aggregate.arguments.map(placeOf),
+    filter: aggregate.filter === undefined ? undefined : placeOf(aggregate.filter),
+    order: aggregate.order.map((key) => ({ ...key, index: placeOf(key.index) })),
+  };
 }
 
 export function sizeOf(expression: Expression): number {

@@ -1,19 +1,21 @@
 /** From DuckDB's plan, as its binder has made it, to our relations. */
 
+import { booleanType, call, constant, type Expression } from '../../views/plan/expression.ts';
 import {
-  booleanType,
-  call,
-  column,
-  constant,
-  type Expression,
-} from '../../views/plan/expression.ts';
-import { at, type JoinKind, type Relation, typesOf } from '../../views/plan/relation.ts';
+  type Aggregate,
+  at,
+  type JoinKind,
+  type Relation,
+  typesOf,
+} from '../../views/plan/relation.ts';
 import type { BoundTopic } from '../binder.ts';
 import { aggregateCallOf } from './bound-aggregate.ts';
 import { type BoundExpression, expressionOf, typeOfBound } from './bound-expression.ts';
 import type { BoundOperator } from './bound-operator.ts';
-import { type Builder, MEMBERSHIP } from './builder.ts';
+import type { Builder } from './builder.ts';
+import { withGroupingSets } from './grouping-sets.ts';
 import { asofJoin, conditionsOf } from './joins.ts';
+import { withMembership } from './membership.ts';
 import { distinct, limited, withWindows } from './ranking.ts';
 import { refuse } from './refusal.ts';
 import { correlatedJoin, refuseSeveralRows, singleJoin } from './subqueries.ts';
@@ -162,8 +164,6 @@ export class Translation {
   }
 
   #aggregate(input: Relation, node: BoundOperator): Relation {
-    if ((node.grouping_sets?.length ?? 0) > 1 || (node.grouping_functions?.length ?? 0) > 0)
-      refuse('GROUPING SETS, ROLLUP or CUBE', 'Join a grouping for each set with UNION ALL.');
     const keys = (node.groups ?? []).map(expressionOf);
     const columns = new Columns(keys);
     const calls = (node.expressions ?? []).map((each) => aggregateCallOf(each, columns.indexOf));
@@ -174,12 +174,15 @@ export class Translation {
       calls[0]?.order.length === 0
     )
       refuseSeveralRows();
-    return {
+    const whole: Aggregate = {
       op: 'aggregate',
       input: this.#builder.project(input, columns.all),
       keyCount: keys.length,
       calls,
     };
+    const { grouping_sets: sets = [], grouping_functions: groupings = [] } = node;
+    if (sets.length <= 1 && groupings.length === 0) return whole;
+    return withGroupingSets(this.#builder, whole, sets, groupings);
   }
 
   /** DuckDB puts a `DISTINCT` above it. */
@@ -201,23 +204,26 @@ export class Translation {
     const kind = joinKinds[node.join_type ?? 'INNER'] ?? refuse(`a ${node.join_type} JOIN`);
     const left = this.relationOf(at(node.children, 0), scope);
     const width = typesOf(left).length;
-    const join = this.#joined(node, kind, left, scope);
+    const conditions = conditionsOf(node, width);
+    const joined = (all: readonly Expression[]) => this.#joined(node, kind, left, all, scope);
+    const join =
+      kind === 'mark' ? withMembership(this.#builder, conditions, joined) : joined(conditions);
     const columns = columnsOf(join);
-    const mayBeUnknown =
-      kind === 'mark' &&
-      node.conditions?.some(({ comparison }) => !comparison.includes('DISTINCT'));
-    const own = mayBeUnknown
-      ? [call(MEMBERSHIP, booleanType, column(width, booleanType))]
-      : picked(columns.slice(width), kind === 'mark' ? [] : node.right_projection_map);
+    const own = picked(columns.slice(width), kind === 'mark' ? [] : node.right_projection_map);
     return this.#builder.project(join, [
       ...picked(columns.slice(0, width), node.left_projection_map),
       ...own,
     ]);
   }
 
-  #joined(node: BoundOperator, kind: JoinKind | 'single', left: Relation, scope: Scope): Relation {
+  #joined(
+    node: BoundOperator,
+    kind: JoinKind | 'single',
+    left: Relation,
+    conditions: readonly Expression[],
+    scope: Scope,
+  ): Relation {
     const builder = this.#builder;
-    const conditions = conditionsOf(node, typesOf(left).length);
     const right = (referenced: Relation | undefined) =>
       this.relationOf(at(node.children, 1), { ...scope, referenced });
     if (node.type === 'LOGICAL_DELIM_JOIN') {

@@ -99,7 +99,7 @@ export function describe(relation: Relation): string {
     case 'filter':
       return `the condition ${relation.conditions.map((each) => textOf(each, names)).join(' AND ')}`;
     case 'unnest':
-      return `the unnest of ${relation.lists.map((each) => textOf(each, names)).join(', ')}`;
+      return `the ${relation.outerConditions ? 'left join with the ' : ''}unnest of ${relation.lists.map((each) => textOf(each, names)).join(', ')}`;
     case 'union':
       return 'the union';
     case 'latest':

@@ -5,7 +5,7 @@
 import { assert } from '@odradek/world/assert';
 import type { SqlType } from '../../model/types.ts';
 import type { Row } from '../values/value.ts';
-import type { Expression, SortKey } from './expression.ts';
+import { booleanType, type Expression, type SortKey } from './expression.ts';
 
 export type Relation =
   | Scan
@@ -62,6 +62,11 @@ export interface Unnest {
   readonly op: 'unnest';
   readonly input: Relation;
   readonly lists: readonly Expression[];
+  /**
+   * Set for a `LEFT JOIN`, over the input's columns and the items. A row for which no items meet them comes once,
+   * with nulls. A last column tells whether a row has items.
+   */
+  readonly outerConditions?: readonly Expression[];
 }
 
 interface Union {
@@ -215,8 +220,14 @@ export function typesOf(relation: Relation): readonly SqlType[] {
     case 'latest':
     case 'close':
       return typesOf(relation.input);
-    case 'unnest':
-      return [...typesOf(relation.input), ...relation.lists.map(({ type }) => itemsOf(type))];
+    case 'unnest': {
+      const items = relation.lists.map(({ type }) => itemsOf(type));
+      return [
+        ...typesOf(relation.input),
+        ...items,
+        ...(relation.outerConditions ? [booleanType] : []),
+      ];
+    }
     case 'union':
       return relation.inputs.slice(0, 1).flatMap(typesOf);
     case 'aggregate': {
@@ -227,10 +238,7 @@ export function typesOf(relation: Relation): readonly SqlType[] {
     case 'asof': {
       const { kind, left, right } = relation;
       if (kind === 'semi' || kind === 'anti') return typesOf(left);
-      return [
-        ...typesOf(left),
-        ...(kind === 'mark' ? [{ kind: 'boolean' } as const] : typesOf(right)),
-      ];
+      return [...typesOf(left), ...(kind === 'mark' ? [booleanType] : typesOf(right))];
     }
     case 'rank':
       return [...typesOf(relation.input), { kind: 'bigint' }];

@@ -100,6 +100,23 @@ const within = (dice: Dice) =>
     'l.ts = r.ts',
   ]);
 
+const sets = (dice: Dice) =>
+  dice.pick([
+    'ROLLUP (i.k, i.s)',
+    'CUBE (i.k, i.s)',
+    'GROUPING SETS ((i.k), (i.s), (i.k))',
+    'GROUPING SETS ((i.k, i.s), (), ())',
+    'i.k, i.s',
+  ]);
+
+function membership(dice: Dice, input: string): string {
+  const where = dice.pick(['', ' WHERE l.k = r.k', ' WHERE r.v > 2', ' WHERE r.d > l.d']);
+  const test = dice.pick(['NOT IN', 'NOT IN', 'IN', '> ALL', '<= ANY', '= ALL']);
+  const name = dice.pick(['v', 'k', 's']);
+  if (dice.oneIn(5)) return `(l.k, l.v) NOT IN (SELECT r.k, r.v FROM (${input}) r)`;
+  return `l.${name} ${test} (SELECT r.${name} FROM (${input}) r${where})`;
+}
+
 /** They keep a time that follows the watermark, or most often do. */
 const timedParts: readonly Part[] = [
   (input, dice) => `SELECT ${ALL} FROM (${input()}) WHERE ${condition(dice)}`,
@@ -180,6 +197,24 @@ const timedParts: readonly Part[] = [
       return `SELECT k, n AS v, s, ts, d, x FROM (SELECT *, ${rank} AS n FROM (${input()}) QUALIFY n ${limit})`;
     return `SELECT k, n AS v, s, ts, d, x FROM (SELECT *, ${rank} AS n FROM (${input()})) WHERE n ${limit}`;
   },
+  (input, dice) => {
+    const list = dice.pick(['[i.k, 1]', 'range(i.k % 3)', 'CASE WHEN v > 1 THEN [k, NULL] END']);
+    const on = dice.pick(['true', 'u.n > 0', 'u.n < i.v', 'i.d > 3']);
+    const items = dice.oneIn(3)
+      ? `LATERAL (SELECT coalesce(unnest(${list}), 7) + 1)`
+      : `unnest(${list})`;
+    return `SELECT u.n::INTEGER AS k, v, s, ts, d, x FROM (${input()}) i LEFT JOIN ${items} u(n) ON ${on}`;
+  },
+  (input, dice) =>
+    grouped(
+      dice,
+      `tumble((${input()}), ts, ${span(dice)}) i`,
+      'coalesce(i.k, -1 - grouping(i.s, i.k))::INTEGER',
+      'window_end',
+      `GROUP BY window_end, ${sets(dice)}`,
+    ),
+  (input, dice) =>
+    `SELECT ${ALL} FROM (${input()}) l WHERE v NOT IN (SELECT r.v FROM (${input()}) r WHERE ${keys(dice)} AND ${within(dice)})`,
   (input) => `SELECT DISTINCT k, v // 4 AS v, 'a' AS s, ts, d * 0 AS d, x FROM (${input()})`,
 ];
 
@@ -205,6 +240,17 @@ const untimedParts: readonly Part[] = [
     `SELECT ${ALL} FROM (${input()}) l WHERE d >= (SELECT ${dice.pick(['min', 'max'])}(r.d) FROM (${input()}) r${dice.pick(['', ' WHERE l.k = r.k'])})`,
   (input) =>
     `SELECT k, (SELECT count(*) FROM (${input()}) r WHERE r.k = l.k) AS v, s, ts, d, x FROM (${input()}) l`,
+  (input, dice) => `SELECT ${ALL} FROM (${input()}) l WHERE ${membership(dice, input())}`,
+  (input, dice) =>
+    `SELECT (${membership(dice, input())})::INTEGER AS k, v, s, ts, d, x FROM (${input()}) l`,
+  (input, dice) =>
+    grouped(
+      dice,
+      `(${input()}) i`,
+      dice.pick(['i.k', 'grouping(i.k, i.s)::INTEGER']),
+      'max(i.ts)',
+      `GROUP BY ${sets(dice)}`,
+    ),
   (input, dice) => `(${input()}) ${dice.pick(['UNION', 'EXCEPT', 'INTERSECT'])} (${input()})`,
   (input, dice) =>
     `SELECT ${ALL} FROM (${input()}) ORDER BY ${order(dice)}, ${ALL} LIMIT 4${dice.pick(['', ' OFFSET 2'])}`,
@@ -221,6 +267,8 @@ export function randomQuery(dice: Dice): TestQuery {
   const source = (): string => {
     if (dice.oneIn(10))
       return `SELECT item AS k, v, s, ts, d, x FROM a, unnest(l) u(item) ${noMarker}`;
+    if (dice.oneIn(20))
+      return `SELECT item AS k, v, s, ts, d, x FROM a LEFT JOIN unnest(l) u(item) ON ${dice.pick(['true', 'item <> k'])} ${noMarker}`;
     const tables =
       mode === 'stream' || (isTimed && !dice.oneIn(5))
         ? []
