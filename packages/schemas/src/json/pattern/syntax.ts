@@ -9,7 +9,13 @@ export type Term =
   /** `names`: its number, and its name if it has one. */
   | { readonly type: 'group'; readonly term: Term; readonly names: readonly string[] }
   | { readonly type: 'backreference'; readonly name: string }
-  | { readonly type: 'repeat'; readonly term: Term; readonly min: number; readonly max: number }
+  | {
+      readonly type: 'repeat';
+      readonly term: Term;
+      readonly min: number;
+      readonly max: number;
+      readonly isLazy: boolean;
+    }
   | {
       readonly type: 'look';
       readonly term: Term;
@@ -99,7 +105,6 @@ class Parser {
     return choices.length === 0 ? last : { type: 'choice', terms: [...choices, last] };
   }
 
-  /** Whether a repetition is lazy makes no difference to whether a text matches. */
   #repeated(term: Term): Term {
     const match = quantifier.exec(this.#peek() ?? '');
     if (match === null) return term;
@@ -108,7 +113,7 @@ class Parser {
     const min = Number(least ?? text[0] === '+');
     const max = text[0] === '?' ? 1 : Number(comma === '' ? least : most || Infinity);
     if (max < min) throw new LimitError(`the counts in ${text} are out of order`);
-    return { type: 'repeat', term, min, max };
+    return { type: 'repeat', term, min, max, isLazy: text.length > 1 && text.endsWith('?') };
   }
 
   #atom(text: string, depth: number): Term {
