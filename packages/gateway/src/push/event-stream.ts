@@ -1,7 +1,14 @@
 /** Responses with server-sent events: their limit, heartbeats and end. Spec: HTML, "Server-sent events". */
 import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
-import { HttpError, Reply, type RouteRequest } from '@odradek/rest';
+import {
+  eventStreamHeaders,
+  eventText,
+  HttpError,
+  Reply,
+  type RouteRequest,
+  retryText,
+} from '@odradek/rest';
 import { expired } from '../access/tickets.ts';
 import { codes, errorJson } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
@@ -18,13 +25,6 @@ const HEARTBEAT_MS = 15_000;
 const RETRY_MS = 1000;
 /** What all streams together may have unsent before those that do not move are disconnected early. */
 const BACKLOG_BYTES_MAX = 256 * 1024 * 1024;
-
-const headers = {
-  'content-type': 'text/event-stream',
-  'cache-control': 'no-store, no-transform',
-  // Keeps nginx from buffering.
-  'x-accel-buffering': 'no',
-};
 
 export class EventStream {
   readonly #response: ServerResponse;
@@ -109,7 +109,7 @@ export class EventStreams {
         codes.tooMany,
         `This gateway has ${limits.eventStreams} viewers, which is its limit. Try again later, or run more gateways.`,
       );
-    if (incoming.method === 'HEAD') return new Reply(200, '', headers);
+    if (incoming.method === 'HEAD') return new Reply(200, '', eventStreamHeaders);
     // The end of the connection ends the body then.
     outgoing.removeHeader('transfer-encoding');
     const open = (response: ServerResponse): void => {
@@ -119,7 +119,7 @@ export class EventStreams {
       response.on('close', () => this.#streams.delete(stream));
       begin(stream);
     };
-    return new Reply(200, open, { ...headers, connection: 'close' });
+    return new Reply(200, open, { ...eventStreamHeaders, connection: 'close' });
   }
 
   cutSlow(stream: EventStream): void {
@@ -144,16 +144,8 @@ export class EventStreams {
   }
 }
 
-/** `data` has no line break. */
-export function eventText(name: string | undefined, data: string, id?: string): string {
-  const head = name === undefined ? '' : `event: ${name}\n`;
-  return `${head}${id === undefined ? '' : `id: ${id}\n`}data: ${data}\n\n`;
-}
-
-/** After any status but 200, a browser would never try again. */
 export function retryReply(error: HttpError): Reply {
-  const retryMs = Math.round(RETRY_MS * (1 + 2 * Math.random()));
-  return new Reply(200, `retry: ${retryMs}\n\n${problemEvent(error)}`, headers);
+  return new Reply(200, retryText(errorJson(error)), eventStreamHeaders);
 }
 
 function problemEvent(error: HttpError): string {

@@ -2,13 +2,13 @@
  * One SQL subscription for all viewers of one user. It keeps the present rows, so a viewer that comes later, or
  * again, begins with all of them, and then gets each change.
  */
-import { HttpError } from '@odradek/rest';
+import { eventText, HttpError } from '@odradek/rest';
 import { type Cell, type Column, jsonTextOf, type Result, uniqueNames } from '@odradek/sql';
 import type { Pooled } from '../access/pool.ts';
 import type { Session } from '../access/session.ts';
 import { codes } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
-import { type EventStream, type EventStreams, eventText } from './event-stream.ts';
+import type { EventStream, EventStreams } from './event-stream.ts';
 
 /** A viewer may be behind by the present rows, and by as many changes again. */
 const BACKLOG_BYTES_MAX = 2 * limits.subscriptionBytes;

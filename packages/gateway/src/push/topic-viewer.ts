@@ -1,8 +1,9 @@
 /** Pushes records to one stream. Each event has the cursor after it as its id, with which a browser reconnects. */
+import { eventText } from '@odradek/rest';
 import { httpErrorOf } from '../base/errors.ts';
 import { type Cursor, cursorText } from '../feeds/cursor.ts';
 import type { Begun, Reading, Step } from '../feeds/reading.ts';
-import { type EventStream, eventText, type Viewer } from './event-stream.ts';
+import type { EventStream, Viewer } from './event-stream.ts';
 
 /** Viewers at the same place and with the same filter share it, so its bytes are made once. */
 interface WrittenStep extends Step {
