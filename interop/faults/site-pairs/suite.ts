@@ -1,12 +1,13 @@
 /**
  * The suite "site-pairs": two sites fail over and switch over under load. The part `drill` runs `--actions`
- * seeds from `--seed` on, `clients` and `brokers` run the clients of others, and `scale` measures a large failover.
+ * seeds from `--seed` on, `clients`, `brokers` and `streams` run the clients of others, and `scale` measures a large failover.
  */
 import { startPyiceberg } from '../../connect/iceberg/readers.ts';
 import { runParts } from '../../harness/programs/servers.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 import { followWithClients, leaveSeveralBrokers } from './clients.ts';
 import { runDrill } from './drill.ts';
+import { failOverJavaStreams } from './java-streams.ts';
 import { measureFailover } from './scale.ts';
 
 const LONG_SEED_COUNT = 30;
@@ -23,6 +24,7 @@ export const sitePairs: Suite = {
       drill: () => runDrills(score, options),
       clients: () => followWithClients(score),
       brokers: () => leaveSeveralBrokers(score),
+      streams: () => failOverJavaStreams(score),
       scale: () => measureFailover(score),
     }),
 };

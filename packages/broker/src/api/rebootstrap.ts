@@ -10,6 +10,7 @@ import { errorCode } from '@odradek/wire/errors';
 import { failureOf } from '../requests/error-answer.ts';
 import type { Request } from './request.ts';
 
+export const JAVA_CLIENT = 'apache-kafka-java';
 /** Java asks again without a backoff, and both sites may send it away for minutes. */
 export const REDIRECT_DELAY_MS = 250;
 /** Before a login, Java gives no name, but uses correlation ids from this one on. */
@@ -20,7 +21,7 @@ function canRebootstrap(client: {
   readonly clientSoftwareVersion: string;
 }): boolean {
   const release = Number.parseInt(client.clientSoftwareVersion, 10);
-  return client.clientSoftwareName === 'apache-kafka-java' && release >= 4;
+  return client.clientSoftwareName === JAVA_CLIENT && release >= 4;
 }
 
 /** Whether to answer this request as usual, so that the client goes on to ask for metadata. */

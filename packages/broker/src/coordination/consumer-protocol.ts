@@ -5,7 +5,12 @@
  * Versions newer than the latest known one begin with the same fields, so they are read as that version.
  * Spec: Kafka's ConsumerProtocolSubscription and ConsumerProtocolAssignment; KIP-429, KIP-881.
  */
-import type { ClassicAssignment, ClassicSubscription, NamedTopic } from '@odradek/machines/groups';
+import type {
+  ClassicAssignment,
+  ClassicSubscription,
+  NamedTopic,
+  StreamsProcess,
+} from '@odradek/machines/groups';
 import { type Decoded, decode, MalformedMessage, type MessageDefinition } from '@odradek/wire';
 import {
   consumerProtocolAssignment,
@@ -26,6 +31,23 @@ export function readSubscription(bytes: Uint8Array): ClassicSubscription | undef
   if (decoded === undefined) return undefined;
   const { topics, ownedPartitions, rackId } = decoded;
   return { topics, ownedPartitions, rackId: rackId === '' ? null : rackId };
+}
+
+/**
+ * The user data of Java's Kafka Streams begin with two versions, the id of the process, its endpoint, and the
+ * offsets of its tasks. Before version 9 the id changes at each start, and so tells nothing of the stores.
+ */
+export function readStreamsProcess(subscription: Uint8Array): StreamsProcess | undefined {
+  const userData = readAs(consumerProtocolSubscription, subscription, 0)?.userData;
+  const bytes = bufferOf(userData ?? new Uint8Array());
+  if (bytes.length < 28 || bytes.readInt32BE(0) < 9) return undefined;
+  const tasksAt = 28 + Math.max(0, bytes.readInt32BE(24));
+  if (bytes.length < tasksAt + 4) return undefined;
+  // As a streams group has it, so that an application can change its protocol.
+  const processId = bytes
+    .toString('hex', 8, 24)
+    .replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+  return { processId, hasStores: bytes.readInt32BE(tasksAt) > 0 };
 }
 
 export function readAssignment(bytes: Uint8Array): ClassicAssignment | undefined {

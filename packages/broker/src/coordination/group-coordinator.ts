@@ -25,7 +25,7 @@ import type {
   SyncReply,
   SyncRequest,
 } from '@odradek/machines/groups';
-import { joinError, syncError } from '@odradek/machines/groups';
+import { joinError, STREAMS_PROTOCOL, syncError } from '@odradek/machines/groups';
 import type { BackupMark } from '@odradek/wire/backup-mark';
 import { errorCode } from '@odradek/wire/errors';
 import { Compression, type CompressionId, isKnownCompression } from '@odradek/wire/records';
@@ -34,6 +34,7 @@ import type { MetadataChanges } from '../metadata/changes.ts';
 import type { Replica } from '../replicas/replica.ts';
 import { ClusterTopics } from './cluster-topics.ts';
 import { ConsumerCoordination } from './consumer-coordination.ts';
+import { readStreamsProcess } from './consumer-protocol.ts';
 import { GroupPartitionHost } from './group-partition-host.ts';
 import { GroupSettings } from './group-settings.ts';
 import { type FoundCoordinator, InternalTopic, type InternalTopicParts } from './internal-topic.ts';
@@ -45,6 +46,7 @@ import type { EndOfTurn, TransactionalAppend } from './partition-log.ts';
 import { PatternLookups } from './pattern-lookups.ts';
 import { ShareCoordination } from './share-coordination.ts';
 import type { ShareStatePersister } from './share-state-persister.ts';
+import { StaleStores } from './stale-stores.ts';
 import { StreamsCoordination } from './streams-coordination.ts';
 import { StreamsTopics } from './streams-topics.ts';
 
@@ -70,6 +72,7 @@ export class GroupCoordinator {
   readonly #topic: InternalTopic;
   readonly #hosts: PartitionHosts<GroupPartitionHost>;
   readonly #lookups: PatternLookups;
+  readonly #staleStores: StaleStores;
   /** The known topics, to tell created topics from changed ones. */
   #topicIds: ReadonlySet<string> = new Set();
   /** Consumer groups with the new protocol (KIP-848). */
@@ -95,7 +98,13 @@ export class GroupCoordinator {
     this.consumers = new ConsumerCoordination(world, this.#settings, hostOf);
     this.shares = new ShareCoordination(parts.shareState, hostOf);
     const streamsTopics = new StreamsTopics(world, parts.metadata);
-    this.streams = new StreamsCoordination(this.#settings, streamsTopics, hostOf);
+    this.#staleStores = new StaleStores(world, parts.metadata);
+    this.streams = new StreamsCoordination(
+      this.#settings,
+      streamsTopics,
+      this.#staleStores,
+      hostOf,
+    );
   }
 
   /**
@@ -139,6 +148,13 @@ export class GroupCoordinator {
       const host = this.#host(groupId);
       if (typeof host === 'number') {
         reply(joinError(host, ''));
+        return;
+      }
+      // A member from before a failover is unknown, and so gives up its tasks before it is judged.
+      const streams =
+        memberId === '' && input.protocols.find(({ name }) => name === STREAMS_PROTOCOL);
+      if (streams && this.#staleStores.refuses(host, input, readStreamsProcess(streams.metadata))) {
+        reply(joinError(errorCode.POLICY_VIOLATION, memberId));
         return;
       }
       const fresh = memberId === '' ? freshMemberId(this.#world, groupInstanceId ?? clientId) : '';
@@ -318,9 +334,9 @@ export class GroupCoordinator {
       compression: () => compressionOf(config.get('offsets.topic.compression.codec')),
       loadBytesMax: config.get('offsets.load.buffer.size'),
       onEnd,
-      areSessionsOver: () => {
-        const { role, takeover } = siteOf(this.#parts.metadata.state);
-        return role === 'taking-over' && takeover?.isPlanned === false;
+      failoverUnderWay: () => {
+        const { role, term, takeover } = siteOf(this.#parts.metadata.state);
+        return role === 'taking-over' && takeover?.isPlanned === false ? term : undefined;
       },
       lookUp: (lookup, done) => this.#lookups.run(lookup, done),
       initializeShares: (initialization) => this.shares.initialize(initialization),

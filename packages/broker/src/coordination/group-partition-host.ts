@@ -22,6 +22,7 @@ import type { Timer, World } from '@odradek/world';
 import { EntriesRefused, MachineLogFailure } from '../hosting/machine-log.ts';
 import { OffsetWaiters } from '../hosting/offset-waiters.ts';
 import type { Replica } from '../replicas/replica.ts';
+import { readStreamsProcess } from './consumer-protocol.ts';
 import { groupRecords } from './group-records.ts';
 import { endOf, type Marker } from './marker-writer.ts';
 import type { PartitionHost } from './partition-hosts.ts';
@@ -36,8 +37,8 @@ interface GroupHostOptions extends Omit<PartitionLogOptions<GroupEntry>, 'codec'
   readonly groups: GroupOptions;
   /** Called once if the host ends because its log failed or the partition has another leader. */
   readonly onEnd: () => void;
-  /** After a failover: members may have died with their site, or have read records that are lost. */
-  readonly areSessionsOver: () => boolean;
+  /** The term of a failover that is under way. Members may have died with their site, or have read records that are lost. */
+  readonly failoverUnderWay: () => number | undefined;
   /** Finds the topics that match patterns, and calls `done` now or later. */
   readonly lookUp: (
     lookup: PatternLookup,
@@ -131,6 +132,11 @@ export class GroupPartitionHost implements PartitionHost {
     this.#arm();
   }
 
+  /** For entries that no answer waits for. */
+  write(entries: readonly GroupEntry[]): void {
+    if (entries.length > 0) this.#appendAndApply(entries);
+  }
+
   /** Like `run`, but also waits for earlier entries, which the answer may depend on. */
   runAndWait(effects: Effects, done: (errorCode: number) => void): void {
     if (effects.appends.length > 0) {
@@ -205,7 +211,17 @@ export class GroupPartitionHost implements PartitionHost {
     if (this.#phase !== 'loading') return;
     this.#phase = 'active';
     const { wallMs, steadyMs } = this.now;
-    const agoMs = this.#options.areSessionsOver() ? LONGEST_SESSION_MS : 0;
+    const term = this.#options.failoverUnderWay();
+    if (term !== undefined) {
+      const topics = this.#options.groups.topics.names();
+      for (const entry of this.#groups.streamsProcesses.failedOver(
+        term,
+        topics,
+        readStreamsProcess,
+      ))
+        this.write([entry]);
+    }
+    const agoMs = term === undefined ? 0 : LONGEST_SESSION_MS;
     this.run(this.#groups.loaded({ wallMs, steadyMs: steadyMs - agoMs }));
   }
 

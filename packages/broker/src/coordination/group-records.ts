@@ -18,6 +18,7 @@ import { decodeConsumer, encodeConsumer } from './consumer-group-records.ts';
 import type { EntryCodec, KeyAndValue } from './entry-codec.ts';
 import { decodeShare, encodeShare } from './share-group-records.ts';
 import { decodeStreams, encodeStreams } from './streams-group-records.ts';
+import { decodeProcess, encodeProcess, STREAMS_PROCESS } from './streams-process-records.ts';
 import { withoutVersion, withPrefix } from './versioned-messages.ts';
 
 const OFFSET_COMMIT = 1;
@@ -41,6 +42,8 @@ export function encodeGroupEntry(entry: GroupEntry): KeyAndValue {
       return encodeCommit(entry);
     case 'group-metadata':
       return encodeMetadata(entry);
+    case 'streams-process':
+      return encodeProcess(entry);
     default:
       return encodeModernEntry(entry);
   }
@@ -91,6 +94,7 @@ export function decodeGroupEntry(key: Buffer | null, value: Buffer | null): Grou
   const type = key.readInt16BE(0);
   if (type === OFFSET_COMMIT || type === OFFSET_COMMIT - 1) return offsetCommit(key, value);
   if (type === GROUP_METADATA) return groupMetadata(key, value);
+  if (type === STREAMS_PROCESS) return decodeProcess(key, value);
   return (
     decodeConsumer(type, key, value) ??
     decodeShare(type, key, value) ??

@@ -18,6 +18,7 @@ import {
 import { errorCode } from '@odradek/wire/errors';
 import type { GroupPartitionHost } from './group-partition-host.ts';
 import type { GroupSettings } from './group-settings.ts';
+import { STALE_STORES, type StaleStores } from './stale-stores.ts';
 import type { StreamsTopics } from './streams-topics.ts';
 
 /** How many failed topics a status names; of the others it gives the number. */
@@ -26,19 +27,25 @@ const FAILURES_TOLD_MAX = 3;
 export class StreamsCoordination {
   readonly #settings: GroupSettings;
   readonly #topics: StreamsTopics;
+  readonly #staleStores: StaleStores;
   readonly #hostOf: (groupId: string) => GroupPartitionHost | number;
 
   constructor(
     settings: GroupSettings,
     topics: StreamsTopics,
+    staleStores: StaleStores,
     hostOf: (groupId: string) => GroupPartitionHost | number,
   ) {
     this.#settings = settings;
     this.#topics = topics;
+    this.#staleStores = staleStores;
     this.#hostOf = hostOf;
   }
 
-  heartbeat(request: StreamsHeartbeat, reply: (reply: StreamsHeartbeatReply) => void): void {
+  heartbeat(
+    request: StreamsHeartbeat & { readonly isJava?: boolean },
+    reply: (reply: StreamsHeartbeatReply) => void,
+  ): void {
     const fault = checkStreamsHeartbeat(request);
     if (fault !== undefined) {
       reply(fault);
@@ -48,6 +55,15 @@ export class StreamsCoordination {
     if (typeof host === 'number') {
       reply(streamsRefusal(host, null));
       return;
+    }
+    const { isJava, memberEpoch, processId, taskOffsets } = request;
+    // Odradek's Streams checks its stores against the term itself.
+    if (isJava === true && memberEpoch === 0 && processId !== null) {
+      const hasStores = taskOffsets !== null && taskOffsets.length > 0;
+      if (this.#staleStores.refuses(host, request, { processId, hasStores })) {
+        reply(streamsRefusal(errorCode.INVALID_REQUEST, STALE_STORES));
+        return;
+      }
     }
     const decided = host.groups.streams.heartbeat(request, host.now);
     host.runAndWait(decided.effects, (error) => {

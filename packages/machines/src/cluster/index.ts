@@ -48,6 +48,7 @@ export { type ClusterRules, configKey, configResourceType, metadataVersion } fro
 export { scramMechanism } from './scram-credentials.ts';
 export { definedTopicsOf, definitionsOf } from './site-definitions.ts';
 export {
+  failoverTermOf,
   isOwnTopicOfSite,
   type PointBounds,
   pointOfPartition,

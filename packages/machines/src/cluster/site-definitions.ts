@@ -10,7 +10,7 @@ import { clearedLeaders } from './configs.ts';
 import { scramKey } from './credentials.ts';
 import type { ClusterEntry, ClusterEntryOf } from './entries.ts';
 import { configResourceType } from './rules.ts';
-import { isOwnTopicOfSite, pointOfTopic, siteOf } from './site-state.ts';
+import { isFailoverRecord, isOwnTopicOfSite, pointOfTopic, siteOf } from './site-state.ts';
 import { configEntries, quotaEntries } from './snapshot.ts';
 import type { ClusterState } from './state.ts';
 
@@ -84,7 +84,7 @@ export function changesToDefinitions(
 function isDefinition(entry: ClusterEntry): entry is Definition {
   switch (entry.type) {
     case 'configRecord':
-      return isCopiedSetting(entry);
+      return isCopiedSetting(entry) || isFailoverRecord(entry);
     case 'clientQuotaRecord':
     case 'accessControlEntryRecord':
     case 'userScramCredentialRecord':

@@ -14,6 +14,7 @@ type State = Immutable<ClusterState>;
 export const siteResourceType = { site: 103, point: 104 } as const;
 export const TRANSACTIONS_TOPIC = '__transaction_state';
 const SITE_ENTRY = 'site';
+const FAILOVER_ENTRY = 'failover';
 /** So that a record stays below the longest string. */
 const PARTITIONS_PER_RECORD = 500;
 
@@ -71,6 +72,19 @@ export function siteOf(state: State): Site {
 
 export function siteRecordOf(site: Site): ClusterEntryOf<'configRecord'> {
   return linkRecordOf(siteResourceType.site, '', SITE_ENTRY, JSON.stringify(site));
+}
+
+/** The term of the last failover at either site, or 0. Records may have been lost before it. */
+export function failoverTermOf(state: State): number {
+  return Number(state.configs.get(configKey(siteResourceType.site, ''))?.get(FAILOVER_ENTRY) ?? 0);
+}
+
+export function failoverRecordOf(term: number): ClusterEntryOf<'configRecord'> {
+  return linkRecordOf(siteResourceType.site, '', FAILOVER_ENTRY, String(term));
+}
+
+export function isFailoverRecord({ resourceType, name }: ClusterEntryOf<'configRecord'>): boolean {
+  return resourceType === siteResourceType.site && name === FAILOVER_ENTRY;
 }
 
 /** Each site has its own. Producers of the other site get an error, since their transactions may lack records. */

@@ -8,7 +8,7 @@ import { aclOperation, aclPatternType, aclPermission, aclResourceType } from './
 import type { FollowSite } from './commands.ts';
 import { linkedPartitionOf } from './link-state.ts';
 import { definedTopicsOf, definitionsOf } from './site-definitions.ts';
-import { siteOf } from './site-state.ts';
+import { failoverTermOf, siteOf } from './site-state.ts';
 import { ExampleCluster } from './testing/example-cluster.ts';
 
 const PAIR = { pairId: 'cGFpcnBhaXJwYWlycGFpcg', keptUsers: ['node'], nowMs: 0 };
@@ -159,6 +159,7 @@ test('a standby has what the active site had at one moment, in both directions',
       follow(standby, active, () => assert.ok(allowed.includes(rightsOf(standby).join())));
       assert.deepEqual(rightsOf(standby), rightsOf(active));
       assert.deepEqual(topicsOf(standby), topicsOf(active));
+      assert.equal(failoverTermOf(standby.state), siteOf(active.state).term);
       assert.equal(standby.state.scramCredentials.get('1:node'), ownPassword);
     }
     assert.equal(new Set(producerIds).size, producerIds.length);

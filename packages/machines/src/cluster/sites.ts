@@ -9,6 +9,7 @@ import { linkNames, linkResourceType } from './link-state.ts';
 import { settingsChanges } from './links.ts';
 import { refusal, success } from './outcomes.ts';
 import {
+  failoverRecordOf,
   isOwnTopicOfSite,
   NO_PAIR,
   type Site,
@@ -133,7 +134,8 @@ function takeover(site: Site, { action, term }: AlterSite): Made {
   if (isPlanned && point?.finalOffset === undefined)
     return invalid('The other site still takes writes, so this one may lack some of them.');
   const begun = { isPlanned, fromTerm: site.term, pointMs: point?.takenMs };
-  return whole([siteRecordOf({ ...commonOf(site), term, role: 'taking-over', takeover: begun })]);
+  const next = siteRecordOf({ ...commonOf(site), term, role: 'taking-over', takeover: begun });
+  return whole(isPlanned ? [next] : [failoverRecordOf(term), next]);
 }
 
 function standbyOf(common: Common): Site {

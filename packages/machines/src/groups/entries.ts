@@ -23,7 +23,15 @@ interface GroupMetadataEntry {
   readonly value: GroupMetadata | null;
 }
 
-export type GroupEntry = OffsetCommitEntry | GroupMetadataEntry | ModernEntry;
+/** Odradek's own: whether a process of Java's Kafka Streams had local stores before the failover of `term`. */
+export interface StreamsProcessEntry {
+  readonly type: 'streams-process';
+  readonly groupId: string;
+  readonly processId: string;
+  readonly value: { readonly term: number; readonly isStale: boolean } | null;
+}
+
+export type GroupEntry = OffsetCommitEntry | GroupMetadataEntry | ModernEntry | StreamsProcessEntry;
 
 export interface CommittedOffset {
   readonly offset: number;

@@ -11,6 +11,7 @@ export type {
   GroupEntry,
   GroupMetadata,
   MemberMetadata,
+  StreamsProcessEntry,
 } from './entries.ts';
 export { NO_TOPIC_ID } from './entries.ts';
 export type { GroupOffset } from './group-offsets.ts';
@@ -83,4 +84,5 @@ export {
 export { type StreamsStatus, streamsStatus } from './streams/status.ts';
 export { listTasks, type OwnedTasks, type TaskIds, toTasks } from './streams/tasks.ts';
 export { type StreamsTopology, toTopology } from './streams/topology.ts';
+export { STREAMS_PROTOCOL, type StreamsProcess } from './streams-processes.ts';
 export type { GroupFilter } from './views.ts';

@@ -62,6 +62,7 @@ import { shareKind } from './share/share-kind.ts';
 import { ShareStates } from './share/share-states.ts';
 import { initialDelayOver } from './streams/initial-delay.ts';
 import { streamsKind } from './streams/streams-kind.ts';
+import { StreamsProcesses } from './streams-processes.ts';
 import { heartbeat, sync } from './sync.ts';
 import type { GroupFilter } from './views.ts';
 import { describeGroup, describeUnknown, listGroup, passes } from './views.ts';
@@ -75,6 +76,7 @@ export class GroupPartition {
   readonly streams: ModernGroups<'streams'>;
   /** Of which partitions share groups have state. */
   readonly shareStates: ShareStates;
+  readonly streamsProcesses: StreamsProcesses;
 
   constructor(options: GroupOptions) {
     this.#state = new PartitionState(options);
@@ -83,10 +85,13 @@ export class GroupPartition {
     this.streams = new ModernGroups(this.#state, streamsKind);
     this.shareStates = new ShareStates(this.#state, this.shares);
     this.offsets = new GroupOffsets(this.#state);
+    this.streamsProcesses = new StreamsProcesses(this.#state.groups);
   }
 
   /** Applies an entry of a log that is being loaded, from start to end. */
   load(entry: GroupEntry, place: { recordOffset: number; producerId: number }): void {
+    if (entry.type === 'offset-commit')
+      this.streamsProcesses.commitLoaded(entry.groupId, { isTransactional: place.producerId >= 0 });
     if (entry.type === 'group-metadata' && entry.value !== null) {
       this.#state.groups.set(ClassicGroup.load(entry.groupId, entry.value));
     } else {
@@ -148,6 +153,9 @@ export class GroupPartition {
         // The entry was made from the group if that exists already.
         else if (groups.classic(entry.groupId) === undefined)
           this.#addClassic(entry.groupId, entry.value);
+        return;
+      case 'streams-process':
+        this.streamsProcesses.apply(entry);
         return;
       default:
         this.#applyModern(entry, wallMs);
@@ -305,6 +313,7 @@ export class GroupPartition {
       if (nothingLeft && group.state === 'Empty') effects.write(...endOf(group));
       effects.appendWritten();
     }
+    for (const tombstone of this.streamsProcesses.tombstones()) effects.append([tombstone]);
     return effects;
   }
 

@@ -13,7 +13,6 @@ export {
 export type { SiteFinding } from './problems.ts';
 export { planRejoin, type Rejoined, type RejoinPlan, rejoinSite } from './rejoin.ts';
 export {
-  type FailedOver,
   failOverSite,
   planFailOver,
   planSwitchOver,

@@ -5,7 +5,6 @@ import { some } from '@odradek/world/text';
 import { deadlineIn, patiently } from '../context/waiting.ts';
 import { hasMembers, hasOffsets } from '../links/group-offsets.ts';
 import { untilMetadataIsCurrent } from '../moves/current-metadata.ts';
-import { isStreamsTopicOf } from '../topics/roles.ts';
 import { VIEW_PREFIX } from '../topics/views.ts';
 import {
   describeOther,
@@ -61,13 +60,8 @@ async function haveSameTopics({ admin, other, signal }: SiteContext): Promise<bo
   return (await other.describeTopics(undefined, { signal })).some(({ id }) => own.has(id));
 }
 
-export interface FailedOver extends Drill {
-  /** The Streams applications with stores. Those in Java do not notice that their local state has lost records. */
-  readonly applications: readonly string[];
-}
-
 /** Resolves when clients are served here. Whatever came after the recovery point is lost. */
-export async function failOverSite(context: SiteContext, shown?: Drill): Promise<FailedOver> {
+export async function failOverSite(context: SiteContext, shown?: Drill): Promise<Drill> {
   const { admin, signal } = context;
   const plan = shown ?? (await planFailOver(context));
   const { role, pairId, term } = plan.site;
@@ -82,16 +76,7 @@ export async function failOverSite(context: SiteContext, shown?: Drill): Promise
     const count = loss.fromOffset + loss.count - fromOffset;
     return count > 0 ? { ...loss, fromOffset, count } : [];
   });
-  return { ...plan, site, losses, applications: await streamsApplications(context) };
-}
-
-async function streamsApplications({ admin, signal }: SiteContext): Promise<string[]> {
-  const changelogs = (await admin.listTopics({ signal })).filter(({ name }) =>
-    name.endsWith('-changelog'),
-  );
-  const hasStores = (id: string): boolean =>
-    !id.startsWith(VIEW_PREFIX) && changelogs.some(({ name }) => isStreamsTopicOf(id, name));
-  return (await admin.listGroups({ signal })).map(({ id }) => id).filter(hasStores);
+  return { ...plan, site, losses };
 }
 
 export interface SwitchOverPlan {

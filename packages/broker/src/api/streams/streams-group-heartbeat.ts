@@ -20,6 +20,7 @@ import { groupRefused, split, topicCode } from '../access/refusals.ts';
 import { type BrokerParts } from '../broker-parts.ts';
 import { servesStreamsGroups } from '../groups/protocols.ts';
 import { handler } from '../handler.ts';
+import { JAVA_CLIENT } from '../rebootstrap.ts';
 import { topicsOf } from './topology-topics.ts';
 
 type Answer = Encodable<typeof wire.streamsGroupHeartbeat.response>;
@@ -43,7 +44,8 @@ export const streamsGroupHeartbeat = handler(wire.streamsGroupHeartbeat, {
     const later = new Later<Answer>();
     // The format of Java, "name/number", which administrative tools display.
     const input = { ...request, clientId: clientId ?? '', clientHost: `/${clientAddress}` };
-    broker.groups.streams.heartbeat(input, (reply) => {
+    const isJava = context.connection.clientSoftwareName === JAVA_CLIENT;
+    broker.groups.streams.heartbeat({ ...input, isJava }, (reply) => {
       // Older clients fail on a status that they do not know.
       const status = reply.status.filter(
         ({ statusCode }) => apiVersion >= 1 || statusCode !== streamsStatus.MISSING_CLIENT_TAGS,

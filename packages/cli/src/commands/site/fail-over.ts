@@ -1,6 +1,5 @@
 /** Makes the standby the active site, without the other one. */
 import { failOverSite, planFailOver } from '@odradek/operations/sites';
-import { some } from '@odradek/world/text';
 import { command, outputOptions } from '../../command-line/command.ts';
 import { executeOption, printUnchanged, siteOptions, withSites } from '../../site/options.ts';
 import { printDrill, printFindings, printLosses } from '../../site/show.ts';
@@ -30,7 +29,7 @@ export const siteFailOver = command({
           '\nThe other site still serves clients. odradek site switch-over would lose nothing.',
         );
       if (options.execute !== true) return printUnchanged(context);
-      const { losses, site, applications } = await failOverSite(operation, plan);
+      const { losses, site } = await failOverSite(operation, plan);
       const pointMs = site.takeover?.pointMs ?? -1;
       context.print('\nThis site is active.');
       if (pointMs >= 0)
@@ -38,9 +37,9 @@ export const siteFailOver = command({
           `It lacks what the other site took after ${new Date(pointMs).toISOString()}${losses.length > 0 ? ', which is at least:' : '.'}`,
         );
       printLosses(context, losses);
-      if (applications.length > 0)
+      if (site.topics.some(({ name }) => name.endsWith('-changelog')))
         context.print(
-          `If one of these applications runs Java's Kafka Streams, its local stores may still have lost records. Stop it, empty its state directories, and start it again: ${some(applications)}`,
+          "Instances of Java's Kafka Streams are refused if their local stores may have lost records. Delete their state directories, and start them again.",
         );
       context.print(
         'When the other site is back, odradek site rejoin there lists the records that were lost, and makes it the standby.',
