@@ -30,7 +30,7 @@ import {
 } from '../postgres/catalog/index.ts';
 import type { Table } from '../scan/table.ts';
 import type { Database } from './database.ts';
-import { checkReferences, checkTimeless, type Defined, lastName } from './guard.ts';
+import { checkReferences, type Defined, lastName } from './guard.ts';
 import type { Task } from './messages.ts';
 import { expectedType, parameterCount, parameterEdits, probeOf } from './parameters.ts';
 import { type Path, type References, referencesOf, type TableCall } from './references.ts';
@@ -94,7 +94,6 @@ export class Binder {
     this.#mode = mode;
     const query = withWindows(written.rewritten(rewriteForEngine(written.value)), mode);
     const found = await referencesOf(this.#database, query);
-    if (mode === 'continuous') checkTimeless(query, found);
     // All topics get their ends now. An error is reported later, with its place.
     for (const path of topicPaths(found)) this.#table(path).catch(() => undefined);
     await this.#database.run(`CREATE SCHEMA ${SCHEMA}`);

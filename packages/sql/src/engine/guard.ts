@@ -52,41 +52,6 @@ export function checkReferences(query: Text, found: References, defined: Defined
   }
 }
 
-/** They read the clock. DuckDB's binder may compute them, so a plan would only have their value of that moment. */
-export const clockFunctions = [
-  'age',
-  'ago',
-  'current_date',
-  'current_localtime',
-  'current_localtimestamp',
-  'get_current_time',
-  'get_current_timestamp',
-  'now',
-  'pg_conf_load_time',
-  'pg_postmaster_start_time',
-  'today',
-  'transaction_timestamp',
-];
-/** The same without parentheses. */
-const clockWords = [
-  'current_date',
-  'current_time',
-  'current_timestamp',
-  'localtime',
-  'localtimestamp',
-];
-
-export function checkTimeless(query: Text, { functions, words }: References): void {
-  const call = functions.find(({ path }) => clockFunctions.includes(lastName(path)));
-  const name = call ? `${lastName(call.path)}()` : words.find((word) => clockWords.includes(word));
-  if (name === undefined) return;
-  throw new SqlError(
-    sqlStates.notSupported,
-    `A continuous query cannot have ${name}, since its rows would change without any record. Group by a window, such as hop(), and use ${name} in the query that reads the view.`,
-    call && query.originalIndex(call.span.start),
-  );
-}
-
 export function lastName(path: Path): string {
   return foldCase(path.at(-1) ?? '');
 }

@@ -16,6 +16,8 @@ export interface References {
   /** Also names without parentheses, since `current_user` is one. */
   readonly functions: { readonly path: Path; readonly span: Span }[];
   readonly words: string[];
+  /** Where each of `words` is. */
+  readonly wordSpans: Span[];
   readonly constants: string[];
   readonly parameters: { readonly number: number; readonly span: Span }[];
 }
@@ -74,6 +76,7 @@ export async function referencesOf(database: Database, query: Text): Promise<Ref
     tableCalls: [],
     functions: [],
     words: [],
+    wordSpans: [],
     constants: [],
     parameters: [],
   };
@@ -119,6 +122,7 @@ function note(node: Node, scope: readonly string[], found: References): void {
     case 'FUNCTION':
       return void found.functions.push({ path, span });
     case 'COLUMN_REF':
+      found.wordSpans.push(span);
       return void found.words.push(foldCase(node.column_names?.at(-1) ?? ''));
     case 'CONSTANT':
       return void found.constants.push(node.literal?.text ?? '');

@@ -9,12 +9,12 @@ import { cellWriter } from './expressions/cells.ts';
 import { planLines, planWarnings } from './plan/explain.ts';
 import { type Plan, parseStored, storedText } from './plan/plan.ts';
 import { waitsForTime } from './plan/properties.ts';
-import { at } from './plan/relation.ts';
+import { at, relationsIn } from './plan/relation.ts';
 import { Dice } from './testing/dice.ts';
 import { Oracle, sortedTexts } from './testing/oracle.ts';
-import { randomQuery, type TestQuery } from './testing/random-query.ts';
+import { randomQuery, referenceOf, type TestQuery } from './testing/random-query.ts';
 import { randomRecords, type TestRecord, TIME_INDEX } from './testing/random-records.ts';
-import { SimulatedView } from './testing/simulated-view.ts';
+import { END_MS, SimulatedView } from './testing/simulated-view.ts';
 
 const firstSeed = Number(process.env['ODRADEK_SEED'] ?? 1);
 const SHORT_CASE_COUNT = 80;
@@ -27,7 +27,7 @@ test(`${caseCount} random views equal their queries`, async (t) => {
   const counts = { withRows: 0, withLate: 0, waiting: 0, forgetting: 0 };
   for (let seed = firstSeed; seed < firstSeed + caseCount; seed++) {
     const dice = new Dice(seed);
-    const query = randomQuery(dice);
+    const query = randomQuery(dice, END_MS);
     const records = randomRecords(dice, dice.pick([0, 20, 60, 60, 120, 120, 120, 160, 160, 300]));
     try {
       for (const kind of await check(oracle, query, records, dice)) counts[kind]++;
@@ -56,7 +56,7 @@ async function check(oracle: Oracle, query: TestQuery, records: readonly TestRec
     assert.equal(late.size, view.rejections.length, 'no record is rejected twice');
     for (const record of produced.filter(isLate)) checkLate(plan, record, produced);
     const expected = await oracle.answer(
-      query.text,
+      referenceOf(query, view.latestMs),
       timeZone,
       produced.filter((each) => !isLate(each)),
     );
@@ -74,12 +74,16 @@ async function check(oracle: Oracle, query: TestQuery, records: readonly TestRec
   }
   view.closeAll();
   await compare(records);
+  if (relationsIn(plan.relation).some(({ op }) => op === 'clock')) {
+    view.settle(dice.pick([10_000, 86_400_000, 89 * 86_400_000]));
+    await compare(records);
+  }
 
   // State that is not named at creation must end. Only a global result and rows without a time stay.
   const isForgetting =
     isWaiting &&
     ![...planWarnings(plan), ...planLines(plan)].some((line) =>
-      /State grows|keeps its result/.test(line),
+      /State grows|keeps its result|clock for/.test(line),
     );
   if (isForgetting) assert.equal(view.operatorEntryCount, 0, planLines(plan).join('\n'));
   const kinds = {
@@ -94,7 +98,8 @@ async function check(oracle: Oracle, query: TestQuery, records: readonly TestRec
 /** As it is stored. A query whose rows are never final is tried as a plain table. */
 async function planOf(oracle: Oracle, { text, options }: TestQuery): Promise<Plan> {
   const plan = await oracle.plan(text, options).catch((error: unknown) => {
-    if (!(error instanceof SqlError && /may change|no window/.test(error.message))) throw error;
+    if (!(error instanceof SqlError && /may change|no window|only once/.test(error.message)))
+      throw error;
     return oracle.plan(text, { ...options, kind: 'table', emitsOnClose: false });
   });
   return parseStored(storedText(plan)) as Plan;

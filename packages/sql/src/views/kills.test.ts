@@ -18,7 +18,7 @@ import { rowsOf, testCluster } from '../testing/test-cluster.ts';
 import { quickGroups } from '../testing/views.ts';
 import { Dice } from './testing/dice.ts';
 import { Oracle, sortedTexts } from './testing/oracle.ts';
-import { randomQuery, type TestQuery } from './testing/random-query.ts';
+import { randomQuery, referenceOf, type TestQuery } from './testing/random-query.ts';
 import {
   columnsOfTopic,
   jsonOf,
@@ -67,7 +67,7 @@ async function round(dice: Dice): Promise<void> {
     );
   const views: View[] = [];
   for (let index = 0; index < viewCount; index++)
-    views.push(await create(session, `view${index}`, randomQuery(dice)));
+    views.push(await create(session, `view${index}`, randomQuery(dice, Date.now())));
 
   const start = (index: number) =>
     cluster.serviceWith({ views: { stateDirectory: join(folder, `${index}`) } });
@@ -107,7 +107,8 @@ async function create(session: Session, name: string, query: TestQuery): Promise
     await rowsOf(session, statement, { timeZone });
     return { ...query, name, columns: /^SELECT (.*?) FROM/.exec(query.text)?.[1] ?? '' };
   } catch (error) {
-    if (!(error instanceof SqlError && /may change|no window/.test(error.message))) throw error;
+    if (!(error instanceof SqlError && /may change|no window|only once/.test(error.message)))
+      throw error;
     return create(session, name, {
       ...query,
       options: { ...query.options, kind: 'table', emitsOnClose: false },
@@ -170,9 +171,11 @@ async function compare(
   const inTime = records.filter(
     ({ topic, partition, offset }) => !late.flat().includes(`${topic} ${partition} ${offset}`),
   );
-  const expected = sortedTexts(await oracle.answer(view.text, timeZone, inTime));
   await eventually(
     async () => {
+      const expected = sortedTexts(
+        await oracle.answer(referenceOf(view, Date.now()), timeZone, inTime),
+      );
       const rows = await rowsOf(session, `SELECT ${view.columns} FROM ${view.name}`, { timeZone });
       assert.deepEqual(sortedTexts(rows), expected, JSON.stringify(view));
     },

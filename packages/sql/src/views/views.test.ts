@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { Client } from '@odradek/client';
 import { eventually } from '@odradek/world/testing';
-import { clockFunctions } from '../engine/guard.ts';
+import { clockFunctions } from '../engine/planner/clock-calls.ts';
 import { statementsOf } from '../model/statements.ts';
 import { jsonRecords, resultOf, rowsOf, testCluster } from '../testing/test-cluster.ts';
 import { quickGroups, untilRows, untilState } from '../testing/views.ts';
@@ -34,8 +34,9 @@ test('the statements of the manual run', async () => {
 test('what cannot be kept equal is refused by its name', async () => {
   const refusals: [string, RegExp][] = [
     ['SELECT now() AS n FROM orders', /now\(\)/],
-    ['FROM orders WHERE _timestamp > now() - INTERVAL 1 HOUR', /now\(\)/],
-    ['FROM orders WHERE _timestamp > current_date - 1', /current_date/],
+    ['SELECT current_date - 1 AS day FROM orders', /now\(\)/],
+    ["FROM orders WHERE date_diff('hour', _timestamp, now()) < 1", /columns on the other side/],
+    ['FROM orders WHERE age(_timestamp) < INTERVAL 1 HOUR', /age\(\)/],
     ['SELECT lag(quantity) OVER (ORDER BY _offset) AS n FROM orders', /window function lag/],
     [
       'SELECT rank() OVER (ORDER BY quantity) AS n FROM orders',
@@ -123,9 +124,31 @@ test('all functions of DuckDB that read the clock are known', async () => {
     found
       .getRows()
       .flat()
-      .filter((name) => !clockFunctions.includes(String(name))),
+      .filter((name) => !clockFunctions.has(String(name))),
     [],
   );
+});
+
+test('rows enter and leave as time passes, without any record', async () => {
+  await cluster.fill('shifts', jsonRecords({ name: 'old', ms: 0 }));
+  await rowsOf(
+    session,
+    `CREATE MATERIALIZED VIEW on_duty AS SELECT name FROM shifts
+     WHERE to_timestamp(ms / 1000) BETWEEN ago('3 seconds') AND current_timestamp OR ms = 0`,
+  );
+  await untilRows(session, 'FROM on_duty', [['old']]);
+  await producer.send({
+    topic: 'shifts',
+    value: JSON.stringify({ name: 'new', ms: Date.now() + 1000 }),
+  });
+  // The topic has each change, however late the test looks.
+  await untilRows(session, 'SELECT _value IS NOT NULL FROM raw(on_duty) ORDER BY _timestamp', [
+    [true],
+    [true],
+    [false],
+  ]);
+  await untilRows(session, 'FROM on_duty', [['old']]);
+  await rowsOf(session, 'DROP MATERIALIZED VIEW on_duty');
 });
 
 test('time waits for a view that is paused, so its records are not late', async () => {

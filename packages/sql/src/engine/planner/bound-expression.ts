@@ -207,6 +207,9 @@ function converted(bound: BoundExpression, scope: Scope): Expression {
       return column((bound['binding'] as { column_index: number }).column_index, type);
     case 'BOUND_CONSTANT':
       return constant(valueOfBound(bound['value'] as BoundValue, type), type);
+    // The query's own parameters are constants by now, so this is the one of `clock-calls.ts`.
+    case 'BOUND_PARAMETER':
+      return call('now', type);
     case 'BOUND_CASE': {
       const checks = bound['case_checks'] as Record<'when_expr' | 'then_expr', BoundExpression>[];
       const parts = checks.flatMap((check) => [check.when_expr, check.then_expr]);

@@ -43,6 +43,7 @@ function compile(plan: Plan): void {
     timeZone: plan.timeZone,
     ownsEmptyKey: false,
     openTable: (name) => tables.open(tableCount++, name),
+    nowMs: () => 0,
     reject: () => undefined,
   };
   const dataflow = new Dataflow(context);
@@ -68,6 +69,11 @@ function checkFinal({ relation, graceMs }: Plan, { kind }: PlanOptions): void {
     throw new SqlError(
       sqlStates.notSupported,
       'The rows of latest() and of materialized views change, and a stream cannot take rows back. Join the row that held at the time, as in ASOF LEFT JOIN customers c ON c._key = o.customer AND c._timestamp <= o._timestamp, with a grace. Or create a materialized view.',
+    );
+  if (cause?.op === 'clock')
+    refuse(
+      'a comparison with now() in rows that are written only once',
+      'Its result changes as time passes. Create a materialized view without EMIT ON WINDOW CLOSE.',
     );
   const other = kind === 'stream' ? 'create a materialized view' : 'leave out EMIT ON WINDOW CLOSE';
   throw new SqlError(sqlStates.notSupported, `${problem} ${advice}, or ${other}.`);

@@ -11,8 +11,8 @@ interface Monotone {
   boundOfArgument?(ofResult: Expression): Expression;
 }
 
-const HOUR_MICROS = 3_600_000_000;
-const DAY_MICROS = 24 * HOUR_MICROS;
+export const HOUR_MICROS = 3_600_000_000;
+export const DAY_MICROS = 24 * HOUR_MICROS;
 
 export function monotoneOf(expression: Expression, timeZone: string): Monotone | undefined {
   if (expression.op !== 'call') return undefined;

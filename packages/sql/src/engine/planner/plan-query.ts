@@ -11,6 +11,8 @@ import { parsePlanJson } from './bound-expression.ts';
 import type { BoundOperator } from './bound-operator.ts';
 import { Builder } from './builder.ts';
 import { checkPlan } from './checks.ts';
+import { withClockAsParameter } from './clock-calls.ts';
+import { Clocks } from './clocks.ts';
 import { withJoinKeys } from './joins.ts';
 import { withOutput } from './output.ts';
 import { Pruning } from './pruning.ts';
@@ -23,17 +25,15 @@ import { Translation } from './translation.ts';
 const DEFAULT_PARTITIONS_MAX = 12;
 
 export async function planQuery(
-  database: Pick<Database, 'serializedText'>,
+  database: Database,
   query: BoundQuery,
   options: PlanOptions,
 ): Promise<Plan> {
   const { timeZone, graceMs, kind } = options;
   const builder = new Builder(timeZone);
   const bound = await boundPlanOf(database, query);
-  const translated = withJoinKeys(
-    builder,
-    new Translation(builder, query.topics).relationOf(bound),
-  );
+  const written = new Translation(builder, query.topics).relationOf(bound);
+  const translated = withJoinKeys(builder, new Clocks(builder, timeZone).added(written));
   let relation = new Pruning(builder).only(translated, [...query.columns.keys()]);
   for (const [index, { name, type }] of query.columns.entries())
     if (typeText(type) !== typeText(at(typesOf(relation), index)))
@@ -61,10 +61,8 @@ export async function planQuery(
   return plan;
 }
 
-async function boundPlanOf(
-  database: Pick<Database, 'serializedText'>,
-  { text }: BoundQuery,
-): Promise<BoundOperator> {
+async function boundPlanOf(database: Database, query: BoundQuery): Promise<BoundOperator> {
+  const text = await withClockAsParameter(database, query);
   const json = await database.serializedText('json_serialize_plan(?, optimize := false)', text);
   const { plans, error_message: problem } = parsePlanJson(json) as {
     plans?: readonly BoundOperator[];

@@ -9,6 +9,7 @@ import {
   type Aggregate,
   type AsofJoin,
   at,
+  type Clock,
   type Join,
   type Latest,
   latestColumns,
@@ -85,6 +86,8 @@ export class Pruning {
         return this.#rank(relation, needed);
       case 'session':
         return this.#session(relation, needed);
+      case 'clock':
+        return this.#clock(relation, needed);
       case 'close':
         return { relation, kept: [...typesOf(relation).keys()] };
     }
@@ -188,6 +191,16 @@ export class Pruning {
     const { input, kept, width, placeOf } = this.#input(relation, needed, own);
     const places = { partition: partition.map(placeOf), order: reordered(order, placeOf) };
     return { relation: { ...relation, input, ...places, isNumbered }, kept: [...kept, width] };
+  }
+
+  #clock(relation: Clock, needed: readonly number[]): Narrowed {
+    if (!needed.includes(typesOf(relation.input).length))
+      return this.#narrowed(relation.input, needed);
+    const { input, kept, width, placeOf } = this.#input(relation, needed, [relation.value]);
+    return {
+      relation: { ...relation, input, value: placeOf(relation.value) },
+      kept: [...kept, width],
+    };
   }
 
   #session(relation: Session, needed: readonly number[]): Narrowed {

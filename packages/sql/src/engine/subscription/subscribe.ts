@@ -70,6 +70,7 @@ class Subscription {
     this.#view = new LocalView(plan, {
       badRecords,
       emit: (row, weight) => this.#changes.add(row, weight),
+      nowMs: () => Date.now(),
       onRejected: (_, message) => this.#skip(() => message),
     });
   }

@@ -11,6 +11,7 @@ import {
 import type { Budget } from '../state/tables.ts';
 import { AggregateOperator, type Takes } from './aggregate.ts';
 import { AsofJoinOperator } from './asof-join.ts';
+import { ClockOperator } from './clock.ts';
 import { closeOperator } from './close.ts';
 import { combineOperator } from './combine.ts';
 import { JoinOperator } from './join.ts';
@@ -54,6 +55,7 @@ export class Dataflow {
     let isComplete = true;
     for (const { operator } of this.#operators) {
       operator.flush?.();
+      operator.tick?.(budget);
       if (isComplete && watermarkMs > -Infinity)
         isComplete = operator.expire?.(watermarkMs, budget) ?? true;
     }
@@ -96,5 +98,7 @@ function operatorOf(
       return new SessionOperator(relation, context, emit);
     case 'close':
       return closeOperator(relation, context, emit);
+    case 'clock':
+      return new ClockOperator(relation, context, emit);
   }
 }

@@ -17,6 +17,8 @@ export interface Operator {
   readonly inputs: readonly Emit[];
   /** Emits and stores the changes that it has collected. */
   flush?(): void;
+  /** Called after `flush`, to follow the wall clock. What the budget leaves undone waits for the next call. */
+  tick?(budget: Budget): void;
   /** Called after `flush`. Returns false if the budget ended before all that has expired was dealt with. */
   expire?(watermarkMs: number, budget: Budget): boolean;
 }
@@ -27,6 +29,8 @@ export interface Context {
   readonly ownsEmptyKey: boolean;
   /** Each call opens the next table, so their order is a stored format. `plans.expected.txt` has it, by these names. */
   openTable(name: string): Table;
+  /** The wall clock, which may go back. */
+  nowMs(): number;
   /** Throws, unless bad rows are skipped. */
   reject(message: string): void;
 }

@@ -5,11 +5,12 @@ import { aggregateFunctionOf } from '../aggregates/functions.ts';
 import { cellWriter } from '../expressions/cells.ts';
 import { type Call, type Constant, columnsIn, type Expression } from './expression.ts';
 import type { Plan } from './plan.ts';
-import { isAppendOnly, keepsState } from './properties.ts';
+import { isAppendOnly, isRecent, keepsState } from './properties.ts';
 import {
   type Aggregate,
   type AggregateCall,
   at,
+  type Clock,
   inputsOf,
   type Relation,
   relationsIn,
@@ -47,13 +48,16 @@ export function planLines(plan: Plan): string[] {
 export function planWarnings(plan: Plan): string[] {
   const { graceMs, inputs, relation, output } = plan;
   const all = relationsIn(relation);
-  const growing = all.filter((each) => keepsState(each) && growthOf(each) !== undefined);
+  const growing = all.filter(
+    (each) => keepsState(each) && growthOf(each) !== undefined && !isRecent(each),
+  );
   const warnings = growing.map(
     (each) => `State grows without bound: ${describe(each)} keeps ${growthOf(each)}.`,
   );
-  if (output.kind === 'table' && all.every((each) => !keepsState(each)))
+  const keepsAll = (each: Relation) => each.op === 'clock' || !keepsState(each);
+  if (output.kind === 'table' && all.every(keepsAll) && !isRecent(relation))
     warnings.push(
-      'State grows without bound: the view keeps each of its rows. CREATE STREAM would keep none.',
+      `State grows without bound: the view keeps each of its rows.${isAppendOnly(relation) ? ' CREATE STREAM would keep none.' : ''}`,
     );
   if (graceMs === undefined && growing.some(mentionsTime))
     warnings.push(
@@ -116,6 +120,8 @@ export function describe(relation: Relation): string {
       return `the top ${relation.limit} of ${topicsOf(relation)}${by('for each', relation.partition)}`;
     case 'session':
       return `the session window of ${topicsOf(relation)}${by('for each', relation.partition)}`;
+    case 'clock':
+      return `the clock for ${comparisonText(relation)}`;
     case 'close':
       return `the wait for ${textOf(relation.expiry.time, names)}`;
   }
@@ -124,6 +130,7 @@ export function describe(relation: Relation): string {
 function stateOf(relation: Relation): string {
   const growth = growthOf(relation);
   if (growth !== undefined) return `keeps ${growth}`;
+  if (relation.op === 'clock') return 'keeps a row until the time has passed it';
   if ('isFinal' in relation && relation.isFinal)
     return 'emits a window when it closes, and forgets it';
   const isSmall = (relation.op === 'aggregate' || relation.op === 'rank') && !relation.expiry;
@@ -157,6 +164,8 @@ function growthOf(relation: Relation): string | undefined {
       return relation.partition.length > 0 ? 'its rows for each key' : undefined;
     case 'session':
       return relation.bound ? undefined : 'all rows';
+    case 'clock':
+      return relation.floor ? undefined : 'all rows, since the result may change again';
     default:
       return undefined;
   }
@@ -190,6 +199,9 @@ function namesOf(relation: Relation): string[] {
   const added = (): string[] => {
     if (relation.op === 'scan') return relation.columns.map(({ name }) => name);
     if (relation.op === 'project') return relation.columns.map((each) => textOf(each, names));
+    if (relation.op === 'join' && relation.kind === 'mark')
+      return [...names.slice(0, width - 1), 'exists'];
+    if (relation.op === 'clock') return [...names, comparisonText(relation)];
     if (relation.op !== 'aggregate') return names;
     const results = relation.calls.map(
       (call) => `${call.name}(${call.arguments.map((index) => names[index]).join(', ')})`,
@@ -198,6 +210,10 @@ function namesOf(relation: Relation): string[] {
   };
   const known = added();
   return Array.from({ length: width }, (_, index) => known[index] ?? relation.op);
+}
+
+function comparisonText({ input, value, comparison, moving }: Clock): string {
+  return `(${namesOf(input)[value]} ${comparison} ${textOf(moving, ['now()'])})`;
 }
 
 function textOf(expression: Expression, names: readonly string[]): string {

@@ -1,4 +1,5 @@
 /** What is known about the rows of a relation, whatever its topics hold. */
+import type { Expression } from './expression.ts';
 import { inputsOf, type Join, type Relation, relationsIn, typesOf } from './relation.ts';
 
 type Key = readonly number[];
@@ -13,6 +14,7 @@ export function isAppendOnly(relation: Relation): boolean {
     case 'latest':
     case 'asof':
     case 'rank':
+    case 'clock':
       return false;
     case 'session':
       return relation.isFinal === true;
@@ -36,6 +38,18 @@ export function waitsForTime(relation: Relation): boolean {
   );
 }
 
+/** Whether each of its rows leaves again as time passes, as with the last five minutes. */
+export function isRecent(relation: Relation): boolean {
+  if (relation.op === 'scan') return false;
+  if (relation.op === 'filter' && relation.input.op === 'clock') {
+    const { comparison, floor, input } = relation.input;
+    const isResult = (each: Expression) =>
+      each.op === 'column' && each.index === typesOf(input).length;
+    if (floor && !comparison.startsWith('<') && relation.conditions.some(isResult)) return true;
+  }
+  return inputsOf(relation).every(isRecent);
+}
+
 /** Sets of columns in which no two rows are equal. The most natural one comes first. */
 export function uniqueKeysOf(relation: Relation): Key[] {
   switch (relation.op) {
@@ -55,6 +69,7 @@ export function uniqueKeysOf(relation: Relation): Key[] {
     }
     case 'filter':
     case 'close':
+    case 'clock':
     case 'session':
       return uniqueKeysOf(relation.input);
     case 'unnest':

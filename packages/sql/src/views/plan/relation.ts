@@ -20,7 +20,8 @@ export type Relation =
   | AsofJoin
   | Rank
   | Session
-  | Close;
+  | Close
+  | Clock;
 
 /**
  * Lets an operator forget rows. `bound` has the view's watermark as its only column. Once the `time` of a row is
@@ -191,6 +192,18 @@ export interface Close {
   readonly expiry: Expiry;
 }
 
+/** Adds the result of `value comparison moving` as a column, and changes it as time passes. */
+export interface Clock {
+  readonly op: 'clock';
+  readonly input: Relation;
+  /** A column. */
+  readonly value: number;
+  readonly comparison: Inequality | '=';
+  /** Both have the present time as their only column. `moving` is never again below `floor`. */
+  readonly moving: Expression;
+  readonly floor?: Expression | undefined;
+}
+
 export function inputsOf(relation: Relation): readonly Relation[] {
   if ('input' in relation) return [relation.input];
   if ('left' in relation) return [relation.left, relation.right];
@@ -242,6 +255,8 @@ export function typesOf(relation: Relation): readonly SqlType[] {
     }
     case 'rank':
       return [...typesOf(relation.input), { kind: 'bigint' }];
+    case 'clock':
+      return [...typesOf(relation.input), booleanType];
     case 'session': {
       const types = typesOf(relation.input);
       const fields = sessionFields.map((name) => ({ name, type: at(types, relation.start) }));

@@ -13,6 +13,7 @@ import { type Wiring, wire } from './wiring.ts';
 interface Parts {
   readonly badRecords: 'fail' | 'skip';
   readonly emit: Emit;
+  nowMs(): number;
   onRejected(reason: 'late' | 'bad', message: string): void;
 }
 
@@ -29,6 +30,7 @@ export class LocalView {
       timeZone: plan.timeZone,
       ownsEmptyKey: true,
       openTable: (name) => tables.open(tableCount++, name),
+      nowMs: () => parts.nowMs(),
       reject: (message) => {
         if (parts.badRecords === 'skip') parts.onRejected('bad', message);
         else throw badRecordError({ reason: 'bad', message, ...this.#place });
@@ -49,6 +51,6 @@ export class LocalView {
 
   /** Emits the changes so far. A row may be added and taken back among them. */
   flush(): void {
-    this.#dataflow.settle(-Infinity, { left: 0 });
+    this.#dataflow.settle(-Infinity, { left: Infinity });
   }
 }

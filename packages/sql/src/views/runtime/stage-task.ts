@@ -86,6 +86,7 @@ export class StageTask {
       timeZone: plan.timeZone,
       ownsEmptyKey: parts.partition === new KeyFormat([], []).partitionOf([], plan.partitionCount),
       openTable: (name) => tables.open(tableCount++, name),
+      nowMs: () => this.#nowMs,
       reject: (message) => this.#reject('bad', message),
     };
     if (stage.input === undefined)

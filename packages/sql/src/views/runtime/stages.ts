@@ -131,10 +131,10 @@ function placeAnew(relation: Relation, placing: Placing): Flow {
       spread: spreadAfter(relation, flows.length === 1 ? flows[0]?.spread : undefined),
     };
   }
-  // Any task may hold a row back, as long as it is the one that the row's removal reaches too.
+  // Any task may keep a row for a time, as long as it is the one that the row's removal reaches too.
   const first = at(flows, 0);
   if (
-    relation.op === 'close' &&
+    (relation.op === 'close' || relation.op === 'clock') &&
     first.stages.length === 1 &&
     first.stages[0]?.input === undefined
   ) {
@@ -168,7 +168,7 @@ function keysOf(relation: Relation): (readonly number[])[] {
     case 'session':
       return [relation.partition];
     default:
-      return [[...typesOf(relation).keys()]];
+      return inputsOf(relation).map((input) => [...typesOf(input).keys()]);
   }
 }
 

@@ -51,6 +51,7 @@ export function changing(...types: SqlType[]): Relation {
 }
 
 export class DrivenOperator {
+  nowMs = 0;
   readonly rejections: string[] = [];
   /** By key, which begins with the number of a table. */
   readonly stored = new Map<string, string>();
@@ -88,8 +89,8 @@ export class DrivenOperator {
   }
 
   /** Returns what was emitted since the last call, in order. */
-  settle(watermarkMs = -Infinity): Change[] {
-    assert.equal(this.#dataflow.settle(watermarkMs, { left: Infinity }), true);
+  settle(watermarkMs = -Infinity, budget = Infinity): Change[] {
+    assert.equal(this.#dataflow.settle(watermarkMs, { left: budget }), true);
     return this.#changes.splice(0);
   }
 
@@ -123,7 +124,12 @@ export class DrivenOperator {
   #start(): [Dataflow, readonly Emit[]] {
     const { ownsEmptyKey = true, takes } = this.#options;
     const reject = (message: string) => void this.rejections.push(message);
-    const dataflow = new Dataflow({ ...contextOn(this.stored), ownsEmptyKey, reject });
+    const dataflow = new Dataflow({
+      ...contextOn(this.stored),
+      ownsEmptyKey,
+      reject,
+      nowMs: () => this.nowMs,
+    });
     return [dataflow, dataflow.add(this.#relation, 1, this.#receive, takes)];
   }
 
@@ -148,6 +154,7 @@ export function contextOn(stored = new Map<string, string>()): Context {
     timeZone: 'UTC',
     ownsEmptyKey: true,
     openTable: (name) => tables.open(tableCount++, name),
+    nowMs: () => 0,
     reject: assert.fail,
   };
 }

@@ -8,10 +8,13 @@ import { MARKER_KEY } from './random-records.ts';
 
 export interface TestQuery {
   readonly text: string;
+  /** For `referenceOf`. */
+  readonly reference: string;
   readonly options: PlanOptions;
 }
 
-type Part = (input: () => string, dice: Dice) => string;
+/** `start` is about the time at which the view starts. */
+type Part = (input: () => string, dice: Dice, start: string) => string;
 
 const ALL = 'k, v, s, ts, d, x';
 const noMarker = `WHERE k IS DISTINCT FROM ${MARKER_KEY}`;
@@ -109,13 +112,49 @@ const sets = (dice: Dice) =>
     'i.k, i.s',
   ]);
 
-function membership(dice: Dice, input: string): string {
-  const where = dice.pick(['', ' WHERE l.k = r.k', ' WHERE r.v > 2', ' WHERE r.d > l.d']);
-  const test = dice.pick(['NOT IN', 'NOT IN', 'IN', '> ALL', '<= ANY', '= ALL']);
-  const name = dice.pick(['v', 'k', 's']);
-  if (dice.oneIn(5)) return `(l.k, l.v) NOT IN (SELECT r.k, r.v FROM (${input}) r)`;
-  return `l.${name} ${test} (SELECT r.${name} FROM (${input}) r${where})`;
+/** Its result changes for some rows in the first minute, and for others within days. */
+function recent(dice: Dice, start: string, of = ''): string {
+  const time = `(${start} + to_seconds(${dice.pick(['@d * 3', '@v % 1000', '@k * 86400'])}))`;
+  return dice
+    .pick([
+      `${time} > now() - INTERVAL 5 SECOND`,
+      `${time} >= now() - INTERVAL 1 DAY`,
+      `${time} BETWEEN now() - INTERVAL 20 SECOND AND now()`,
+      `now() < ${time} OR @s = 'a'`,
+      `now() - ${time} < INTERVAL 10 SECOND`,
+      `NOT epoch_ms(${time}) - epoch_ms(now()) > 3000`,
+      `${time}::DATE ${dice.pick(['=', '<>'])} current_date`,
+      `current_date - ${time}::DATE < 1`,
+      `${time}::TIMESTAMP > now()::TIMESTAMP - INTERVAL 1 MONTH`,
+      '@k = day(now()) % 3',
+    ])
+    .replaceAll('@', of);
 }
+
+/** A part that the query of the view has in one form, and that for DuckDB in another. */
+const either = (inView: string, inReference: string) => `«${inView}»‹${inReference}›`;
+
+/** With a condition on the outer row, DuckDB may find an empty subquery unknown. So it gets SQL's definition instead. */
+function membership(dice: Dice, input: string, where: string | undefined): string {
+  const name = dice.pick(['v', 'k', 's']);
+  const [test, decisive, otherwise] = dice.pick([
+    ['NOT IN', '=', true],
+    ['NOT IN', '=', true],
+    ['IN', '=', false],
+    ['> ALL', '<=', true],
+    ['<= ANY', '<=', false],
+    ['= ALL', '<>', true],
+  ] as const);
+  const start = `l.${name} ${test} (SELECT r.${name}`;
+  if (where === undefined)
+    return dice.oneIn(4)
+      ? `(l.k, l.v) NOT IN (SELECT r.k, r.v FROM (${input}) r)`
+      : `${start} FROM (${input}) r${dice.pick(['', ' WHERE r.v > 2'])})`;
+  const holds = `l.${name} ${decisive} r.${name}`;
+  const defined = `CASE WHEN bool_or(${holds}) THEN ${!otherwise} WHEN count(*) = count(${holds}) THEN ${otherwise} END`;
+  return `${either(start, `(SELECT ${defined}`)} FROM (${input}) r WHERE ${where})`;
+}
+const correlation = (dice: Dice) => dice.pick([undefined, undefined, 'l.k = r.k', 'r.d > l.d']);
 
 /** They keep a time that follows the watermark, or most often do. */
 const timedParts: readonly Part[] = [
@@ -214,11 +253,16 @@ const timedParts: readonly Part[] = [
       `GROUP BY window_end, ${sets(dice)}`,
     ),
   (input, dice) =>
-    `SELECT ${ALL} FROM (${input()}) l WHERE v NOT IN (SELECT r.v FROM (${input()}) r WHERE ${keys(dice)} AND ${within(dice)})`,
+    `SELECT ${ALL} FROM (${input()}) l WHERE ${membership(dice, input(), `${keys(dice)} AND ${within(dice)}`)}`,
   (input) => `SELECT DISTINCT k, v // 4 AS v, 'a' AS s, ts, d * 0 AS d, x FROM (${input()})`,
 ];
 
 const untimedParts: readonly Part[] = [
+  (input, dice, start) => `SELECT ${ALL} FROM (${input()}) WHERE ${recent(dice, start)}`,
+  (input, dice, start) =>
+    dice.oneIn(2)
+      ? `SELECT (${recent(dice, start)})::INTEGER AS k, v, s, ts, d, x FROM (${input()})`
+      : `SELECT ${pair(dice)} FROM (${input()}) l JOIN (${input()}) r ON ${keys(dice)} AND (${recent(dice, start, 'l.')} OR r.v = 1)`,
   (input, dice) => grouped(dice, `(${input()}) i`, 'k', 'max(i.ts)', 'GROUP BY k'),
   (input, dice) =>
     grouped(
@@ -240,9 +284,10 @@ const untimedParts: readonly Part[] = [
     `SELECT ${ALL} FROM (${input()}) l WHERE d >= (SELECT ${dice.pick(['min', 'max'])}(r.d) FROM (${input()}) r${dice.pick(['', ' WHERE l.k = r.k'])})`,
   (input) =>
     `SELECT k, (SELECT count(*) FROM (${input()}) r WHERE r.k = l.k) AS v, s, ts, d, x FROM (${input()}) l`,
-  (input, dice) => `SELECT ${ALL} FROM (${input()}) l WHERE ${membership(dice, input())}`,
   (input, dice) =>
-    `SELECT (${membership(dice, input())})::INTEGER AS k, v, s, ts, d, x FROM (${input()}) l`,
+    `SELECT ${ALL} FROM (${input()}) l WHERE ${membership(dice, input(), correlation(dice))}`,
+  (input, dice) =>
+    `SELECT (${membership(dice, input(), correlation(dice))})::INTEGER AS k, v, s, ts, d, x FROM (${input()}) l`,
   (input, dice) =>
     grouped(
       dice,
@@ -261,7 +306,8 @@ const untimedParts: readonly Part[] = [
     `SELECT k, v, r.s, ts, d, x FROM (${input()}) l LEFT JOIN (VALUES (0, 'zero'), (1, 'one'), (1, 'uno')) r(k, s) USING (k)`,
 ];
 
-export function randomQuery(dice: Dice): TestQuery {
+export function randomQuery(dice: Dice, startMs: number): TestQuery {
+  const start = `TIMESTAMPTZ '${new Date(startMs).toISOString()}'`;
   const mode = dice.pick(['plain', 'plain', 'grace', 'on close', 'stream', 'stream'] as const);
   const isTimed = mode !== 'plain';
   const source = (): string => {
@@ -283,11 +329,14 @@ export function randomQuery(dice: Dice): TestQuery {
     return dice.pick(parts)(
       () => relation(inputCount++ === 0 ? depth - 1 : dice.below(Math.min(2, depth))),
       dice,
+      start,
     );
   };
   const columns = dice.pick([ALL, ALL, 'k, ts', 'k, v, ts', 's']);
+  const both = `SELECT ${columns} FROM (${relation(dice.pick([1, 1, 2, 2, 3]))})`;
   return {
-    text: `SELECT ${columns} FROM (${relation(dice.pick([1, 1, 2, 2, 3]))})`,
+    text: both.replaceAll(/‹.*?›|[«»]/g, ''),
+    reference: both.replaceAll(/«.*?»|[‹›]/g, ''),
     options: {
       kind: mode === 'stream' ? 'stream' : 'table',
       emitsOnClose: mode === 'on close',
@@ -297,4 +346,10 @@ export function randomQuery(dice: Dice): TestQuery {
       timeZone: dice.pick(['UTC', 'Europe/Prague']),
     },
   };
+}
+
+/** The query for which DuckDB gives the view's rows, when the clock shows this time. */
+export function referenceOf({ reference }: TestQuery, nowMs: number): string {
+  const now = `TIMESTAMPTZ '${new Date(nowMs).toISOString()}'`;
+  return reference.replaceAll('current_date', 'now()::DATE').replaceAll('now()', now);
 }

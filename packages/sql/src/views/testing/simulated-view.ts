@@ -30,7 +30,8 @@ interface Run {
   position: number;
 }
 
-const END_MS = Date.parse('2100-01-01');
+/** Where the wall clock starts, after the times of all records. */
+export const END_MS = Date.parse('2100-01-01');
 
 export class SimulatedView {
   readonly rejections: Rejection[] = [];
@@ -38,6 +39,8 @@ export class SimulatedView {
   readonly #dice: Dice;
   readonly #slots: Slot[];
   readonly #written = new Map<string | number, Row>();
+  /** The latest time that the wall clock has shown. */
+  latestMs = END_MS;
   #nowMs = END_MS;
   #quietMs = -Infinity;
   /** Grows with all that is committed. */
@@ -95,14 +98,20 @@ export class SimulatedView {
   step(): void {
     const dice = this.#dice;
     const slot = dice.pick(this.#slots);
+    this.#nowMs += dice.oneIn(20) ? -3000 : 400;
+    this.latestMs = Math.max(this.latestMs, this.#nowMs);
     this.#process(slot, dice.below(6));
     if (dice.oneIn(15)) slot.run = undefined;
     else if (dice.oneIn(2)) this.#commit(slot);
   }
 
-  settle(): void {
-    for (let before = -1; before !== this.#progress; ) {
+  /** Begins with a step of the clock, after which `latestMs` stays. */
+  settle(stepMs = 600): void {
+    this.latestMs += stepMs;
+    for (let before = -1, round = 0; before !== this.#progress; round++) {
       before = this.#progress;
+      // Watermarks are only sent when the clock has moved.
+      this.#nowMs = this.latestMs - 300 * (round % 2);
       for (const slot of this.#slots) {
         this.#process(slot, Infinity);
         this.#commit(slot);
@@ -135,7 +144,6 @@ export class SimulatedView {
   #commit(slot: Slot): void {
     const { run } = slot;
     assert.ok(run);
-    this.#nowMs += 300;
     run.task.flush();
     this.#progress += run.uncommitted.length + run.position - slot.committed.position;
     for (const apply of run.uncommitted.splice(0)) apply();
