@@ -26,6 +26,8 @@ const operators: Readonly<Record<Relation['op'], 'released' | 'not released'>> =
   rank: 'released',
   session: 'released',
   close: 'released',
+  over: 'not released',
+  clock: 'not released',
 };
 
 const STATE_FOLDER = 'data-sql-views';

@@ -83,7 +83,7 @@ async function check(oracle: Oracle, query: TestQuery, records: readonly TestRec
   const isForgetting =
     isWaiting &&
     ![...planWarnings(plan), ...planLines(plan)].some((line) =>
-      /State grows|keeps its result|clock for/.test(line),
+      /State grows|keeps its (result|last)|clock for/.test(line),
     );
   if (isForgetting) assert.equal(view.operatorEntryCount, 0, planLines(plan).join('\n'));
   const kinds = {

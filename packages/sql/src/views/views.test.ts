@@ -37,7 +37,8 @@ test('what cannot be kept equal is refused by its name', async () => {
     ['SELECT current_date - 1 AS day FROM orders', /now\(\)/],
     ["FROM orders WHERE date_diff('hour', _timestamp, now()) < 1", /columns on the other side/],
     ['FROM orders WHERE age(_timestamp) < INTERVAL 1 HOUR', /age\(\)/],
-    ['SELECT lag(quantity) OVER (ORDER BY _offset) AS n FROM orders', /window function lag/],
+    ['SELECT ntile(4) OVER (ORDER BY _offset) AS n FROM orders', /window function ntile/],
+    ['SELECT lag(quantity) OVER () AS n FROM orders', /without ORDER BY/],
     [
       'SELECT rank() OVER (ORDER BY quantity) AS n FROM orders',
       /rank\(\) or LIMIT without a limit/,

@@ -32,10 +32,10 @@ import {
 const MERGED_SIZE_MAX = 200;
 
 export class Builder {
-  readonly #timeZone: string;
+  readonly timeZone: string;
 
   constructor(timeZone: string) {
-    this.#timeZone = timeZone;
+    this.timeZone = timeZone;
   }
 
   project(input: Relation, expressions: readonly Expression[]): Relation {
@@ -70,7 +70,7 @@ export class Builder {
   /** Its keys are taken from the conditions later, when all of those have arrived. */
   join(kind: JoinKind, left: Relation, right: Relation, conditions: readonly Expression[]): Join {
     const width = typesOf(left).length;
-    const all = conditions.flatMap((each) => conjunctsOf(folded(each, this.#timeZone)));
+    const all = conditions.flatMap((each) => conjunctsOf(folded(each, this.timeZone)));
     const placeOf = (condition: Expression) => {
       const side = sideOf(condition, width);
       const mayMove = side === 'left' ? kind === 'inner' || kind === 'semi' : kind !== 'full';
@@ -93,7 +93,7 @@ export class Builder {
   /** `expression` is over the columns of `input`. */
   simplified(expression: Expression, input: Relation): Expression {
     const known = substituted(expression, (each) => constantAt(input, each.index) ?? each);
-    return folded(known, this.#timeZone);
+    return folded(known, this.timeZone);
   }
 
   #where(input: Relation, whole: Expression): Relation {

@@ -17,11 +17,9 @@ const numbers = ['integer', 'bigint', 'hugeint', 'decimal', 'double'];
 
 export class Clocks {
   readonly #builder: Builder;
-  readonly #timeZone: string;
 
-  constructor(builder: Builder, timeZone: string) {
+  constructor(builder: Builder) {
     this.#builder = builder;
-    this.#timeZone = timeZone;
   }
 
   added(whole: Relation): Relation {
@@ -109,7 +107,7 @@ export class Clocks {
     const [months = 0, days = 0, rest = 0] = (limit.value as Row).map(Number);
     const micros = (30 * months + days) * DAY_MICROS + rest;
     // A difference counts local days, some of which are shorter.
-    const hasFixedDays = type.kind === 'timestamp' || this.#timeZone === 'UTC';
+    const hasFixedDays = type.kind === 'timestamp' || this.#builder.timeZone === 'UTC';
     const isExact = hasFixedDays
       ? Number.isSafeInteger(micros)
       : Math.abs(micros) < 22 * HOUR_MICROS;
@@ -123,7 +121,7 @@ export class Clocks {
     const [argument, ...others] = all.filter(({ op }) => op !== 'constant');
     const floor = argument && others.length === 0 ? this.#floorOf(argument) : undefined;
     if (argument === undefined || floor === undefined) return undefined;
-    const monotone = monotoneOf(moving, this.#timeZone);
+    const monotone = monotoneOf(moving, this.#builder.timeZone);
     if (monotone !== undefined) return monotone.boundFrom(floor);
     const same = call(name, type, ...all.map((each) => (each === argument ? floor : each)));
     // A local time goes back when summer time ends.

@@ -13,6 +13,7 @@ import { Builder } from './builder.ts';
 import { checkPlan } from './checks.ts';
 import { withClockAsParameter } from './clock-calls.ts';
 import { Clocks } from './clocks.ts';
+import { withExactCounts } from './estimates.ts';
 import { withJoinKeys } from './joins.ts';
 import { withOutput } from './output.ts';
 import { Pruning } from './pruning.ts';
@@ -33,7 +34,7 @@ export async function planQuery(
   const builder = new Builder(timeZone);
   const bound = await boundPlanOf(database, query);
   const written = new Translation(builder, query.topics).relationOf(bound);
-  const translated = withJoinKeys(builder, new Clocks(builder, timeZone).added(written));
+  const translated = withJoinKeys(builder, new Clocks(builder).added(written));
   let relation = new Pruning(builder).only(translated, [...query.columns.keys()]);
   for (const [index, { name, type }] of query.columns.entries())
     if (typeText(type) !== typeText(at(typesOf(relation), index)))
@@ -47,6 +48,7 @@ export async function planQuery(
     relation = timing.timed(relation);
     if (emitsOnClose) relation = timing.closed(relation);
   }
+  relation = withExactCounts(relation);
   const inputs = untimed.map((input) => ({ ...input, time: bounds.times.get(input.topic) }));
   const largest = Math.max(...inputs.map(({ partitionCount }) => partitionCount));
   const plan: Plan = {

@@ -7,12 +7,15 @@ import {
 } from '../../views/plan/expression.ts';
 import {
   type Aggregate,
+  type AggregateCall,
   type AsofJoin,
   at,
   type Clock,
+  type Edge,
   type Join,
   type Latest,
   latestColumns,
+  type Over,
   type Rank,
   type Relation,
   type Session,
@@ -84,6 +87,8 @@ export class Pruning {
         return this.#join(relation, needed);
       case 'rank':
         return this.#rank(relation, needed);
+      case 'over':
+        return this.#over(relation, needed);
       case 'session':
         return this.#session(relation, needed);
       case 'clock':
@@ -141,12 +146,7 @@ export class Pruning {
     const keys = Array.from({ length: keyCount }, (_, index) => index);
     const results = needed.filter((index) => index >= keyCount);
     const used = results.map((index) => at(relation.calls, index - keyCount));
-    const own = used.flatMap((call) => [
-      ...call.arguments,
-      ...(call.filter === undefined ? [] : [call.filter]),
-      ...call.order.map(({ index }) => index),
-    ]);
-    const { input, placeOf } = this.#input(relation, keys, own);
+    const { input, placeOf } = this.#input(relation, keys, used.flatMap(columnsOfCall));
     const calls = used.map((call) => renumberedCall(call, placeOf));
     return { relation: { ...relation, input, calls }, kept: [...keys, ...results] };
   }
@@ -193,6 +193,32 @@ export class Pruning {
     return { relation: { ...relation, input, ...places, isNumbered }, kept: [...kept, width] };
   }
 
+  #over(relation: Over, needed: readonly number[]): Narrowed {
+    const { partition, order } = relation;
+    const width = typesOf(relation.input).length;
+    const results = needed.filter((index) => index >= width);
+    if (results.length === 0) return this.#narrowed(relation.input, needed);
+    const used = results.map((index) => at(relation.calls, index - width));
+    const edges = used.flatMap(({ start, end }) => [start, end]);
+    const { input, kept, placeOf } = this.#input(relation, needed, [
+      ...partition,
+      ...order.map(({ index }) => index),
+      ...used.flatMap(columnsOfCall),
+      ...edges.flatMap((edge) => (edge.type === 'range' ? [edge.value, edge.reach] : [])),
+    ]);
+    const placed = (edge: Edge): Edge =>
+      edge.type === 'range'
+        ? { ...edge, value: placeOf(edge.value), reach: placeOf(edge.reach) }
+        : edge;
+    const calls = used.map((call) => ({
+      ...renumberedCall(call, placeOf),
+      start: placed(call.start),
+      end: placed(call.end),
+    }));
+    const places = { partition: partition.map(placeOf), order: reordered(order, placeOf) };
+    return { relation: { ...relation, input, ...places, calls }, kept: [...kept, ...results] };
+  }
+
   #clock(relation: Clock, needed: readonly number[]): Narrowed {
     if (!needed.includes(typesOf(relation.input).length))
       return this.#narrowed(relation.input, needed);
@@ -215,6 +241,14 @@ export class Pruning {
     const places = { partition: partition.map(placeOf), start: placeOf(start), end: placeOf(end) };
     return { relation: { ...relation, input, ...places }, kept: [...kept, width] };
   }
+}
+
+function columnsOfCall(call: AggregateCall): number[] {
+  return [
+    ...call.arguments,
+    ...(call.filter === undefined ? [] : [call.filter]),
+    ...call.order.map(({ index }) => index),
+  ];
 }
 
 function sorted(indexes: readonly number[]): number[] {

@@ -11,6 +11,7 @@ import { sortKeysOf } from './bound-aggregate.ts';
 import { type BoundExpression, expressionOf } from './bound-expression.ts';
 import type { BoundLimit, BoundOperator } from './bound-operator.ts';
 import type { Builder } from './builder.ts';
+import { withFrames } from './frames.ts';
 import { refuse } from './refusal.ts';
 import { Columns, columnsOf } from './terms.ts';
 
@@ -27,19 +28,39 @@ export function withWindows(
   input: Relation,
   windows: readonly BoundExpression[],
 ): Relation {
-  const texts = windows.map((window) =>
-    JSON.stringify(window, (key, value: unknown) => {
-      if (key === 'alias' || key.startsWith('query_location')) return undefined;
-      return typeof value === 'bigint' ? String(value) : value;
-    }),
+  const texts = windows.map(textOf);
+  const different = [...new Set(texts)].map((text) => at(windows, texts.indexOf(text)));
+  // Functions of frames that sort alike share an operator, so that they agree on the order of ties.
+  const groups = Map.groupBy(different, (window) =>
+    isOwnOperator(window) ? window : textOf([window['partitions'], window['orders']]),
   );
-  const different = [...new Set(texts)];
-  const all = different.reduce(
-    (relation, text) => withWindow(builder, relation, at(windows, texts.indexOf(text))),
-    input,
-  );
+  const all = groups.values().reduce((relation, group) => {
+    const first = at(group, 0);
+    return isOwnOperator(first)
+      ? withWindow(builder, relation, first)
+      : withFrames(builder, relation, group);
+  }, input);
+  const added = [...groups.values()].flat().map(textOf);
   const own = [...typesOf(input).keys()];
-  return builder.pick(all, [...own, ...texts.map((text) => own.length + different.indexOf(text))]);
+  return builder.pick(all, [...own, ...texts.map((text) => own.length + added.indexOf(text))]);
+}
+
+function textOf(bound: unknown): string {
+  return JSON.stringify(bound, (key, value: unknown) => {
+    if (key === 'alias' || key.startsWith('query_location')) return undefined;
+    return typeof value === 'bigint' ? String(value) : value;
+  });
+}
+
+function isOwnOperator(window: BoundExpression): boolean {
+  return window.type in rankFunctions || spanOf(window) !== undefined;
+}
+
+/** The start and the end of a row's own session, for the window that `session()` has. */
+function spanOf({ children = [] }: BoundExpression): readonly Expression[] | undefined {
+  const [span] = children.map(expressionOf);
+  if (span?.op !== 'call' || span.type.kind !== 'struct') return undefined;
+  return span.type.fields[0]?.name === sessionFields[0] ? span.arguments : undefined;
 }
 
 function withWindow(builder: Builder, input: Relation, window: BoundExpression): Relation {
@@ -51,20 +72,11 @@ function withWindow(builder: Builder, input: Relation, window: BoundExpression):
       refuse(`${name}() with ORDER BY as its argument`);
     return ranked(builder, input, { function: name, partition, orders: window['orders'] });
   }
-  const [span] = (window.children ?? []).map(expressionOf);
-  if (
-    span?.op !== 'call' ||
-    span.type.kind !== 'struct' ||
-    span.type.fields[0]?.name !== sessionFields[0]
-  )
-    refuse(
-      `the window function ${window.qname?.path.at(-1) ?? window.type.replace('WINDOW_', '').toLowerCase()}`,
-      'It can have row_number, rank and dense_rank with a limit, and windows of time with tumble, hop and session.',
-    );
+  const span = spanOf(window) ?? [];
   const session = {
     partition: partition.map(columns.indexOf),
-    start: columns.indexOf(at(span.arguments, 0)),
-    end: columns.indexOf(at(span.arguments, 1)),
+    start: columns.indexOf(at(span, 0)),
+    end: columns.indexOf(at(span, 1)),
   };
   const wider = builder.project(input, columns.all);
   return withLastColumn(builder, input, { op: 'session', input: wider, ...session });

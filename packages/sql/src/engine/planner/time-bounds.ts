@@ -4,10 +4,12 @@
  */
 import { column, columnsIn, type Expression, renumbered } from '../../views/plan/expression.ts';
 import type { Input } from '../../views/plan/plan.ts';
+import { looksBack } from '../../views/plan/properties.ts';
 import {
   type Aggregate,
   at,
   type Join,
+  type Over,
   type Rank,
   type Relation,
   type Scan,
@@ -92,6 +94,8 @@ export class TimeBounds {
           : undefined;
       case 'rank':
         return movesOnlyLater(relation, time) ? this.of(relation.input, time) : undefined;
+      case 'over':
+        return changesOnlyLater(relation, time) ? this.of(relation.input, time) : undefined;
       case 'session':
         return isSessionEnd(time, typesOf(relation.input).length) ? relation.bound : undefined;
       default:
@@ -186,6 +190,11 @@ function movesOnlyLater({ partition, order: [first] }: Rank, time: Expression): 
   if (columnsIn(time).every((index) => partition.includes(index))) return true;
   if (first === undefined || first.isDescending || first.hasNullsFirst) return false;
   return time.op === 'column' && time.index === first.index;
+}
+
+function changesOnlyLater(over: Over, time: Expression): boolean {
+  if (columnsIn(time).every((index) => over.partition.includes(index))) return true;
+  return looksBack(over) && time.op === 'column' && time.index === over.order[0]?.index;
 }
 
 function isSessionEnd(time: Expression, spanIndex: number): boolean {

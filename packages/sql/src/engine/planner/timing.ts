@@ -1,6 +1,6 @@
 /** Gives the operators of a plan with a grace the times at which they forget rows, or emit them as final. */
 import type { Expression } from '../../views/plan/expression.ts';
-import { isAppendOnly, keepsState } from '../../views/plan/properties.ts';
+import { isAppendOnly, keepsState, looksBack } from '../../views/plan/properties.ts';
 import {
   type AsofJoin,
   at,
@@ -33,6 +33,12 @@ export class Timing {
       }
       case 'rank':
         return { ...relation, expiry: this.#expiryBy(relation.input, relation.partition) };
+      case 'over': {
+        const { input, partition, order } = relation;
+        const expiry = this.#expiryBy(input, partition);
+        if (expiry !== undefined || !looksBack(relation)) return { ...relation, expiry };
+        return { ...relation, bound: this.#expiryBy(input, [at(order, 0).index])?.bound };
+      }
       case 'session': {
         const bound = this.#expiryBy(relation.input, [relation.start])?.bound;
         return { ...relation, bound, isFinal: bound && this.#emitsOnClose };

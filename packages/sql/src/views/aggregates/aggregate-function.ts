@@ -5,7 +5,7 @@ import type { Row, Value } from '../values/value.ts';
 /** All of them get whole input rows, and know the columns of their arguments. */
 export type AggregateFunction = Running | Extreme | Collecting;
 
-/** A small state that takes rows in and out in any order, and ends up the same. */
+/** A small state that takes rows in and out in any order, and ends up the same. No item of it is changed in place. */
 export interface Running {
   readonly type: 'running';
   initial(): Value[];
@@ -24,6 +24,8 @@ export interface Extreme {
   readonly result: number;
   /** A row with a null in one of these columns does not count. */
   readonly required: readonly number[];
+  /** With one, the result is a list: that column of so many rows. */
+  readonly count?: number | undefined;
 }
 
 /** Needs all rows of the group for each result. */

@@ -9,7 +9,7 @@ import { comparatorOf } from '../expressions/order.ts';
 import { attempt, FAILS, queryOf } from '../expressions/testing/differences.ts';
 import { isClose, planOf, rowsOf, valueOf } from '../expressions/testing/oracle.ts';
 import type { Expression } from '../plan/expression.ts';
-import type { Row, Value } from '../values/value.ts';
+import { intOf, type Row, type Value } from '../values/value.ts';
 import type { AggregateFunction, Running } from './aggregate-function.ts';
 import { aggregateFunctionOf, supportedAggregates } from './functions.ts';
 
@@ -39,6 +39,9 @@ const cases = [
     '#decimal, 0.9',
   ),
   ...each('quantile_disc quantile', '#count, 0.2', '#varchar, [0, 0.6, 1]', '#date, -0.4::DOUBLE'),
+  ...each('min max', '#bigint, 3', '#varchar, 1'),
+  ...each('arg_min max_by', '#varchar, n, 2'),
+  ...each('histogram', '#varchar', '#count', '#date'),
   ...each(
     'arg_min argmin min_by arg_max argmax max_by arg_min_null arg_max_null',
     '#boolean, CASE WHEN #boolean THEN n END',
@@ -73,8 +76,12 @@ function resultOf(aggregate: AggregateFunction, rows: Row[], types: SqlType[]): 
   });
   if (aggregate.type === 'collecting')
     return aggregate.result(sorted.map((row) => row[aggregate.argument]!));
-  const first = sorted.find((row) => aggregate.required.every((index) => row[index] !== null));
-  return first?.[aggregate.result] ?? null;
+  const values = sorted
+    .filter((row) => aggregate.required.every((index) => row[index] !== null))
+    .map((row) => row[aggregate.result]!);
+  return aggregate.count && values.length > 0
+    ? values.slice(0, aggregate.count)
+    : (values[0] ?? null);
 }
 
 test("each aggregate gives DuckDB's results", async () => {
@@ -114,7 +121,10 @@ test("each aggregate gives DuckDB's results", async () => {
     }
   }
   assert.deepEqual(problems, []);
-  assert.deepEqual([...names].sort(), supportedAggregates());
+  assert.deepEqual(
+    [...names, 'approx_count_distinct', 'approx_quantile'].sort(),
+    supportedAggregates(),
+  );
 });
 
 test('a sum of doubles is exact, whatever was added and taken back', async () => {
@@ -146,12 +156,55 @@ test('a sum fails only while it is out of range', async () => {
   assert.equal(running.result(state), 2n ** 126n);
 });
 
-test('what depends on the order of arrival, or is an estimate, is refused', async () => {
+test('approx_count_distinct is exact up to 500 values, and then has a standard error of 1.6 %', async () => {
+  const running = (await planned("SELECT approx_count_distinct('a')")).aggregate as Running;
+  const sketchOf = (prefix: number, start: number, end: number) => {
+    const state = running.initial();
+    for (let value = start; value < end; value++) running.add(state, [`${prefix}-${value}`], 1);
+    return state;
+  };
+  assert.equal(running.result(sketchOf(0, 0, 500)), 500);
+  for (const count of [501, 5000, 20_000]) {
+    const errors = Array.from(
+      { length: 20 },
+      (_, prefix) => Number(running.result(sketchOf(prefix, 0, count))) / count - 1,
+    );
+    assert.ok(Math.hypot(...errors) / Math.sqrt(errors.length) < 0.021, `${count}: ${errors}`);
+  }
+  for (const [end, start] of [
+    [300, 200],
+    [100, 50],
+    [900, 800],
+  ] as const) {
+    const state = sketchOf(0, 0, end);
+    running.merge(state, sketchOf(0, start, 900));
+    running.merge(state, sketchOf(0, 0, 10));
+    assert.deepEqual(state, sketchOf(0, 0, 900));
+  }
+});
+
+test('approx_quantile is less than 0.8 % from the exact one, also after rows were taken back', async () => {
+  for (const type of ['DOUBLE', 'BIGINT']) {
+    const running = (await planned(`SELECT approx_quantile(1::${type}, [0, 0.1, 0.5, 0.99, 1])`))
+      .aggregate as Running;
+    const values = Array.from({ length: 5000 }, (_, index) =>
+      type === 'DOUBLE' ? (index - 900) ** 3 / 7 : intOf(BigInt(index - 900) ** 5n),
+    );
+    const state = running.initial();
+    for (const value of [...values.toReversed(), 77]) running.add(state, [value], 1);
+    running.add(state, [77], -1);
+    const results = running.result(state) as Row;
+    for (const [index, position] of [0, 499, 2499, 4949, 4999].entries())
+      assert.ok(Math.abs(Number(results[index]) / Number(values[position]) - 1) < 0.008, type);
+  }
+});
+
+test('what depends on the order of arrival, or is a sample, is refused', async () => {
   const refusals = {
     'first(1)': /first without ORDER BY.*Write first\(… ORDER BY …\)/,
     "string_agg('a')": /string_agg without ORDER BY/,
-    'approx_count_distinct(1)': /approx_count_distinct\(INTEGER\).*estimate/,
-    'max(1, 3)': /aggregate max\(INTEGER, /,
+    'reservoir_quantile(1, 0.5)': /reservoir_quantile.*Use approx_quantile/,
+    'max(1, 0)': /the count of max.*at least 1/,
     "avg(INTERVAL '1 day')": /avg\(INTERVAL\)/,
   };
   for (const [text, message] of Object.entries(refusals))

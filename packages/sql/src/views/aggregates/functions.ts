@@ -6,6 +6,7 @@ import type { SortKey } from '../plan/expression.ts';
 import { type AggregateCall, at } from '../plan/relation.ts';
 import type { Row, Value } from '../values/value.ts';
 import type { AggregateFunction, Collecting, Extreme } from './aggregate-function.ts';
+import { distinctSketch } from './distinct-sketch.ts';
 import { quantile } from './quantiles.ts';
 import {
   averageOfDoubles,
@@ -17,6 +18,7 @@ import {
   sumOfIntegers,
   variance,
 } from './running.ts';
+import { histogram, quantileSketch } from './value-counts.ts';
 
 /** A call, with the column and the type of its first argument. */
 interface Use extends AggregateCall {
@@ -25,6 +27,9 @@ interface Use extends AggregateCall {
 }
 
 type Definition = (use: Use) => AggregateFunction | undefined;
+
+/** A change reads the whole list. */
+const COUNT_MAX = 10_000;
 
 /** By the number of arguments, and then by names that mean the same. */
 const definitions: readonly Readonly<Record<string, Definition>>[] = [
@@ -47,8 +52,8 @@ const definitions: readonly Readonly<Record<string, Definition>>[] = [
     var_pop: ({ column }) => variance(column, 'population', Number),
     'stddev_samp stddev': ({ column }) => variance(column, 'sample', Math.sqrt),
     stddev_pop: ({ column }) => variance(column, 'population', Math.sqrt),
-    min: ({ column }) => extreme(column, [ascending(column)], [column]),
-    max: ({ column }) => extreme(column, [descending(column)], [column]),
+    min: (use) => counted(use, extreme(use.column, [ascending(use.column)], [use.column])),
+    max: (use) => counted(use, extreme(use.column, [descending(use.column)], [use.column])),
     'first arbitrary': (use) => extreme(use.column, orderOf(use), []),
     last: (use) => extreme(use.column, orderOf(use).map(reversed), []),
     any_value: (use) => extreme(use.column, orderOf(use), [use.column]),
@@ -67,6 +72,13 @@ const definitions: readonly Readonly<Record<string, Definition>>[] = [
       ),
     quantile_cont: (use) => quantile(use, use.input, 'continuous'),
     quantile_disc: (use) => quantile(use, use.input, 'discrete'),
+    histogram: ({ column, input }) => histogram(column, input),
+    approx_count_distinct: ({ column, input }) => distinctSketch(column, input),
+    // An error that is a share of the value would mean months for a time.
+    approx_quantile: (use) =>
+      isOf(use.input, 'int|decimal|real')
+        ? quantileSketch(use)
+        : quantile(use, use.input, 'discrete'),
   },
   {
     'arg_min argmin min_by': (use) => extremeBy(use, ascending, use.arguments),
@@ -88,10 +100,13 @@ export function aggregateFunctionOf(
     ) ?? [];
   const found = define?.({ ...call, column: call.arguments[0] ?? 0, input: types[0] ?? call.type });
   if (found !== undefined) return found;
-  const advice = /^(approx|reservoir)_/.test(call.name)
-    ? 'An estimate cannot take rows back. Use count(DISTINCT …) or quantile_cont.'
-    : '';
+  const advice = call.name === 'reservoir_quantile' ? 'Use approx_quantile.' : '';
   throw refusal(`The aggregate ${call.name}(${types.map(typeText).join(', ')})`, advice);
+}
+
+/** Equal values do not change a single extreme. */
+export function needsDistinct({ isDistinct }: AggregateCall, kept: AggregateFunction): boolean {
+  return isDistinct && (kept.type !== 'extreme' || kept.count !== undefined);
 }
 
 /** In alphabetical order. */
@@ -125,7 +140,13 @@ function extreme(result: number, order: readonly SortKey[], required: readonly n
 }
 
 function extremeBy(use: Use, keyOf: (index: number) => SortKey, required: readonly number[]) {
-  return extreme(use.column, [keyOf(at(use.arguments, 1)), ...use.order], required);
+  return counted(use, extreme(use.column, [keyOf(at(use.arguments, 1)), ...use.order], required));
+}
+
+function counted({ name, parameters: [count] }: Use, one: Extreme): Extreme {
+  if (typeof count !== 'number') return one;
+  if (count > COUNT_MAX) throw refusal(`${name} with a count of more than ${COUNT_MAX}`);
+  return { ...one, count };
 }
 
 function collecting(use: Use, result: (values: Row) => Value): Collecting {

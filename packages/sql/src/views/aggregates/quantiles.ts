@@ -16,7 +16,7 @@ import type { Collecting } from './aggregate-function.ts';
 import { multiplyAdd } from './exact-sum.ts';
 
 /** A decimal with its scale, or a double. */
-type Fraction = readonly [value: Int, scale: number | null];
+export type Fraction = readonly [value: Int, scale: number | null];
 type Pick = (sorted: Row) => Value;
 
 export function quantile(
@@ -47,16 +47,18 @@ function depthOf(type: SqlType): number {
   return type.kind === 'list' ? 1 + depthOf(type.items) : 0;
 }
 
-function discrete([value, scale]: Fraction): Pick {
+function discrete(fraction: Fraction): Pick {
+  return (sorted) => at(sorted, discreteIndexOf(fraction, sorted.length));
+}
+
+/** Which of so many sorted values is the quantile. */
+export function discreteIndexOf([value, scale]: Fraction, count: number): number {
   const unit = powerOfTen(scale ?? 0);
-  return (sorted) => {
-    const count = sorted.length;
-    const after =
-      scale === null
-        ? Math.floor(count - count * Number(value))
-        : Number(divide(multiply(count, subtract(unit, value)), unit));
-    return at(sorted, Math.max(1, count - after) - 1);
-  };
+  const after =
+    scale === null
+      ? Math.floor(count - count * Number(value))
+      : Number(divide(multiply(count, subtract(unit, value)), unit));
+  return Math.max(1, count - after) - 1;
 }
 
 function continuous([value, scale]: Fraction, input: SqlType): Pick {

@@ -1,7 +1,12 @@
 /** Keeps one aggregate of a group: in a value that is stored with the group, and where needed in entries of a table. */
 import type { SqlType } from '../../model/types.ts';
-import type { Collecting, Extreme, Running } from '../aggregates/aggregate-function.ts';
-import { aggregateFunctionOf } from '../aggregates/functions.ts';
+import type {
+  AggregateFunction,
+  Collecting,
+  Extreme,
+  Running,
+} from '../aggregates/aggregate-function.ts';
+import { aggregateFunctionOf, needsDistinct } from '../aggregates/functions.ts';
 import { hasNativeOrder } from '../expressions/order.ts';
 import { type AggregateCall, at } from '../plan/relation.ts';
 import { Bag } from '../state/bag.ts';
@@ -39,10 +44,8 @@ export function accumulatorsOf(
   const seenByArguments = new Map<string, SeenValues>();
   return calls.map((call) => {
     const kept = aggregateFunctionOf(call, parts.types);
-    if (kept.type === 'extreme')
-      return filtered(call, whenPresent(kept.required, extreme(kept, parts)));
-    const inner = kept.type === 'running' ? running(kept) : collecting(kept, parts);
-    if (!call.isDistinct) return filtered(call, inner);
+    const inner = accumulatorOf(kept, parts);
+    if (!needsDistinct(call, kept)) return filtered(call, inner);
     const format = new KeyFormat(call.arguments, parts.types);
     if (!parts.isAppendOnly)
       return filtered(call, distinct(format, inner, parts.openTable('distinct values')));
@@ -64,6 +67,11 @@ export function adderOf(accumulators: readonly Accumulator[]): Accumulate {
         },
     ),
   );
+}
+
+function accumulatorOf(kept: AggregateFunction, parts: AccumulatorParts): Accumulator {
+  if (kept.type === 'extreme') return whenPresent(kept.required, extreme(kept, parts));
+  return kept.type === 'running' ? running(kept) : collecting(kept, parts);
 }
 
 function filtered({ filter }: AggregateCall, inner: Accumulator): Accumulator {
@@ -91,7 +99,9 @@ function running(kept: Running): Accumulator {
   };
 }
 
-function extreme({ order, result }: Extreme, parts: AccumulatorParts): Accumulator {
+function extreme(kept: Extreme, parts: AccumulatorParts): Accumulator {
+  const { order, result, count } = kept;
+  if (count !== undefined) return firstValues(kept, count, parts);
   const [first] = order;
   const format = new KeyFormat(order, parts.types);
   if (!parts.isAppendOnly) {
@@ -114,6 +124,47 @@ function extreme({ order, result }: Extreme, parts: AccumulatorParts): Accumulat
   };
 }
 
+function firstValues(
+  { order, result }: Extreme,
+  count: number,
+  parts: AccumulatorParts,
+): Accumulator {
+  const format = new KeyFormat(order, parts.types);
+  if (!parts.isAppendOnly) {
+    const bag = new Bag(parts.openTable('ordered values'));
+    return inBag(bag, format, result, (group) => {
+      const values = valuesIn(bag, group, count);
+      return values.length > 0 ? values : null;
+    });
+  }
+  const insert = (best: Keyed[], keyed: Keyed): void => {
+    best.splice(best.findLastIndex((each) => each[0] <= keyed[0]) + 1, 0, keyed);
+    if (best.length > count) best.pop();
+  };
+  return {
+    initial: () => [],
+    add(state, row, weight) {
+      const keyed: Keyed = [format.keyOf(row), row[result] ?? null];
+      for (let copy = Math.min(weight, count); copy > 0; copy--) insert(state as Keyed[], keyed);
+      return state;
+    },
+    result: (state) =>
+      (state as Row).length > 0 ? (state as Keyed[]).map((each) => each[1]) : null,
+    merge(state, other) {
+      for (const keyed of other as Keyed[]) insert(state as Keyed[], keyed);
+      return state;
+    },
+  };
+}
+
+function valuesIn(bag: Bag, group: string, countMax = Infinity): Value[] {
+  const values: Value[] = [];
+  for (const { row, weight } of bag.entries(group, group + AFTER))
+    for (let copy = 0; copy < weight; copy++)
+      if (values.push(row[0] ?? null) === countMax) return values;
+  return values;
+}
+
 function plainExtreme(index: number, isDescending: boolean): Accumulator {
   const merge = (best: Value, value: Value): Value => {
     if (value === null || best === null) return value ?? best;
@@ -129,12 +180,9 @@ function plainExtreme(index: number, isDescending: boolean): Accumulator {
 
 function collecting(kept: Collecting, parts: AccumulatorParts): Accumulator {
   const bag = new Bag(parts.openTable('collected values'));
-  return inBag(bag, new KeyFormat(kept.order, parts.types), kept.argument, (group) => {
-    const values: Value[] = [];
-    for (const { row, weight } of bag.entries(group, group + AFTER))
-      for (let count = 0; count < weight; count++) values.push(row[0] ?? null);
-    return kept.result(values);
-  });
+  return inBag(bag, new KeyFormat(kept.order, parts.types), kept.argument, (group) =>
+    kept.result(valuesIn(bag, group)),
+  );
 }
 
 function inBag(

@@ -3,7 +3,7 @@
  * the key, followed by the change in the number of rows and the states of the aggregates.
  */
 import { AssertionError } from '@odradek/world/assert';
-import { aggregateFunctionOf } from '../aggregates/functions.ts';
+import { aggregateFunctionOf, needsDistinct } from '../aggregates/functions.ts';
 import { isAppendOnly } from '../plan/properties.ts';
 import { type Aggregate, typesOf } from '../plan/relation.ts';
 import { KeyFormat } from '../state/key-format.ts';
@@ -17,8 +17,9 @@ export type Combined = [rowCount: number, states: Value[]];
 /** Whether all of its aggregates do without a table. */
 export function canCombine({ input, calls }: Aggregate): boolean {
   return calls.every((call) => {
-    const { type } = aggregateFunctionOf(call, typesOf(input));
-    return type === 'extreme' ? isAppendOnly(input) : type === 'running' && !call.isDistinct;
+    const kept = aggregateFunctionOf(call, typesOf(input));
+    if (needsDistinct(call, kept)) return false;
+    return kept.type === 'extreme' ? isAppendOnly(input) : kept.type === 'running';
   });
 }
 

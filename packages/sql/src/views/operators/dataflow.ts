@@ -17,6 +17,7 @@ import { combineOperator } from './combine.ts';
 import { JoinOperator } from './join.ts';
 import { LatestOperator } from './latest.ts';
 import type { Context, Emit, Operator } from './operator.ts';
+import { OverOperator } from './over.ts';
 import { rankOperator } from './rank.ts';
 import { SessionOperator } from './session.ts';
 import { filter, project, unnestOperator } from './stateless.ts';
@@ -94,6 +95,8 @@ function operatorOf(
       return new AsofJoinOperator(relation, context, emit);
     case 'rank':
       return rankOperator(relation, context, emit);
+    case 'over':
+      return new OverOperator(relation, context, emit);
     case 'session':
       return new SessionOperator(relation, context, emit);
     case 'close':

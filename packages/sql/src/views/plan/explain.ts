@@ -1,11 +1,11 @@
 /** A plan in words: for `EXPLAIN`, and for what its owner should know when it is created. */
 import { jsonTextOf } from '../../model/cell-json.ts';
 import { typeText } from '../../model/types.ts';
-import { aggregateFunctionOf } from '../aggregates/functions.ts';
+import { aggregateFunctionOf, needsDistinct } from '../aggregates/functions.ts';
 import { cellWriter } from '../expressions/cells.ts';
 import { type Call, type Constant, columnsIn, type Expression } from './expression.ts';
 import type { Plan } from './plan.ts';
-import { isAppendOnly, isRecent, keepsState } from './properties.ts';
+import { isAppendOnly, isRecent, keepsState, looksBack } from './properties.ts';
 import {
   type Aggregate,
   type AggregateCall,
@@ -118,6 +118,8 @@ export function describe(relation: Relation): string {
     }
     case 'rank':
       return `the top ${relation.limit} of ${topicsOf(relation)}${by('for each', relation.partition)}`;
+    case 'over':
+      return `the window functions of ${topicsOf(relation)}${by('for each', relation.partition)}`;
     case 'session':
       return `the session window of ${topicsOf(relation)}${by('for each', relation.partition)}`;
     case 'clock':
@@ -130,6 +132,7 @@ export function describe(relation: Relation): string {
 function stateOf(relation: Relation): string {
   const growth = growthOf(relation);
   if (growth !== undefined) return `keeps ${growth}`;
+  if (relation.op === 'over' && !relation.expiry) return 'keeps its last rows';
   if (relation.op === 'clock') return 'keeps a row until the time has passed it';
   if ('isFinal' in relation && relation.isFinal)
     return 'emits a window when it closes, and forgets it';
@@ -162,6 +165,10 @@ function growthOf(relation: Relation): string | undefined {
       if (relation.expiry !== undefined) return undefined;
       if (!isAppendOnly(relation.input)) return 'all rows, since the first ones may be deleted';
       return relation.partition.length > 0 ? 'its rows for each key' : undefined;
+    case 'over':
+      if (relation.expiry !== undefined) return undefined;
+      if (relation.bound === undefined) return 'all rows';
+      return relation.partition.length > 0 ? 'the last rows of each key' : undefined;
     case 'session':
       return relation.bound ? undefined : 'all rows';
     case 'clock':
@@ -172,14 +179,18 @@ function growthOf(relation: Relation): string | undefined {
 }
 
 function keepsValues(call: AggregateCall, { input }: Aggregate): boolean {
-  const { type } = aggregateFunctionOf(call, typesOf(input));
-  if (type === 'extreme') return !isAppendOnly(input);
-  return type === 'collecting' || call.isDistinct;
+  const kept = aggregateFunctionOf(call, typesOf(input));
+  if (needsDistinct(call, kept) || call.name === 'histogram') return true;
+  return kept.type === 'extreme' ? !isAppendOnly(input) : kept.type === 'collecting';
 }
 
 function mentionsTime(relation: Relation): boolean {
   if (relation.op === 'session' || relation.op === 'asof') return true;
   const types = inputsOf(relation).flatMap(typesOf);
+  if (relation.op === 'over')
+    return (
+      looksBack(relation) && at(types, at(relation.order, 0).index).kind.startsWith('timestamp')
+    );
   const indexes =
     relation.op === 'join'
       ? [...relation.keys.map(({ left }) => left), ...relation.conditions.flatMap(columnsIn)]
@@ -202,11 +213,11 @@ function namesOf(relation: Relation): string[] {
     if (relation.op === 'join' && relation.kind === 'mark')
       return [...names.slice(0, width - 1), 'exists'];
     if (relation.op === 'clock') return [...names, comparisonText(relation)];
-    if (relation.op !== 'aggregate') return names;
+    if (relation.op !== 'aggregate' && relation.op !== 'over') return names;
     const results = relation.calls.map(
       (call) => `${call.name}(${call.arguments.map((index) => names[index]).join(', ')})`,
     );
-    return [...names.slice(0, relation.keyCount), ...results];
+    return [...names.slice(0, width - results.length), ...results];
   };
   const known = added();
   return Array.from({ length: width }, (_, index) => known[index] ?? relation.op);

@@ -1,6 +1,14 @@
 /** What is known about the rows of a relation, whatever its topics hold. */
 import type { Expression } from './expression.ts';
-import { inputsOf, type Join, type Relation, relationsIn, typesOf } from './relation.ts';
+import {
+  type Edge,
+  inputsOf,
+  type Join,
+  type Over,
+  type Relation,
+  relationsIn,
+  typesOf,
+} from './relation.ts';
 
 type Key = readonly number[];
 
@@ -14,6 +22,7 @@ export function isAppendOnly(relation: Relation): boolean {
     case 'latest':
     case 'asof':
     case 'rank':
+    case 'over':
     case 'clock':
       return false;
     case 'session':
@@ -35,6 +44,16 @@ export function keepsState({ op }: Relation): boolean {
 export function waitsForTime(relation: Relation): boolean {
   return relationsIn(relation).some(
     (each) => each.op === 'close' || ('isFinal' in each && each.isFinal),
+  );
+}
+
+/** Whether its order begins with an ascending column, and no row depends on one with a higher value of that. */
+export function looksBack({ order: [first], calls }: Over): boolean {
+  const isAhead = (edge: Edge) =>
+    edge.type === 'rows' ? edge.offset > 0 : edge.type === 'range' && edge.isFollowing;
+  if (first === undefined || first.isDescending || first.hasNullsFirst) return false;
+  return calls.every(
+    ({ start, end }) => end.type !== 'unbounded' && !isAhead(start) && !isAhead(end),
   );
 }
 
@@ -69,6 +88,7 @@ export function uniqueKeysOf(relation: Relation): Key[] {
     }
     case 'filter':
     case 'close':
+    case 'over':
     case 'clock':
     case 'session':
       return uniqueKeysOf(relation.input);

@@ -19,6 +19,7 @@ export type Relation =
   | Join
   | AsofJoin
   | Rank
+  | Over
   | Session
   | Close
   | Clock;
@@ -172,6 +173,44 @@ export interface Rank {
   readonly expiry?: Expiry | undefined;
 }
 
+/** Window functions over the sorted rows of each partition. It adds a column for each call. */
+export interface Over {
+  readonly op: 'over';
+  readonly input: Relation;
+  readonly partition: readonly number[];
+  readonly order: readonly SortKey[];
+  readonly calls: readonly WindowCall[];
+  /** Of whole partitions. */
+  readonly expiry?: Expiry | undefined;
+  /** As in `Expiry`, for the first column of the order. Only set if no frame reaches a later row. */
+  readonly bound?: Expression | undefined;
+}
+
+/**
+ * An aggregate of a frame, or `nth_value` with a position in the frame as its parameter, where -1 is the last.
+ * A second argument of that is its result if the frame has no such row. With a `filter`, only those rows count.
+ */
+export interface WindowCall extends AggregateCall {
+  readonly start: Edge;
+  readonly end: Edge;
+}
+
+/** The first or the last row of a frame. */
+export type Edge =
+  | { readonly type: 'unbounded' | 'peers' }
+  /** Negative for an earlier row. */
+  | { readonly type: 'rows'; readonly offset: number }
+  /**
+   * Both are columns with a value of the order. Months and local days differ in length, so a later row's `value`
+   * may be an earlier one. No later start is before the `reach` of a start, and no earlier end after that of an end.
+   */
+  | {
+      readonly type: 'range';
+      readonly value: number;
+      readonly reach: number;
+      readonly isFollowing: boolean;
+    };
+
 /** Merges the overlapping spans of each partition, and adds the merged start and end as a struct. */
 export interface Session {
   readonly op: 'session';
@@ -255,6 +294,8 @@ export function typesOf(relation: Relation): readonly SqlType[] {
     }
     case 'rank':
       return [...typesOf(relation.input), { kind: 'bigint' }];
+    case 'over':
+      return [...typesOf(relation.input), ...relation.calls.map(({ type }) => type)];
     case 'clock':
       return [...typesOf(relation.input), booleanType];
     case 'session': {

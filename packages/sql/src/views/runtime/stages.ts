@@ -165,6 +165,7 @@ function keysOf(relation: Relation): (readonly number[])[] {
     case 'asof':
       return [relation.keys.map(({ left }) => left), relation.keys.map(({ right }) => right)];
     case 'rank':
+    case 'over':
     case 'session':
       return [relation.partition];
     default:

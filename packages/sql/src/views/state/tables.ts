@@ -64,13 +64,15 @@ export class Table {
     this.#onChange(key, value, sizeOf(key, value) - sizeOf(key, before));
   }
 
-  /** Adds an entry whose key is `place` and a number, after the others that are there. */
-  append(place: string, value: string): void {
+  /** Adds an entry whose key is `place` and a number, after the others that are there. Returns that key. */
+  append(place: string, value: string): string {
     const last = this.last(place, place + AFTER);
     const number = last === undefined ? 0 : Number.parseInt(last.slice(place.length + 1), 36) + 1;
     const digits = number.toString(36);
     // With the length first, the keys sort as the numbers do.
-    this.put(place + String.fromCharCode(digits.length) + digits, value);
+    const key = place + String.fromCharCode(digits.length) + digits;
+    this.put(key, value);
+    return key;
   }
 
   /** The first key from `start` on, if it is below `end`. A table is only sorted once this is asked. */

@@ -51,12 +51,18 @@ function aggregates(dice: Dice): string {
     `count(DISTINCT x) FILTER (${condition(dice)})`,
     'first(v ORDER BY d, v)',
     'len(list(k ORDER BY k))',
+    either('approx_count_distinct(v)', 'count(DISTINCT v)'),
+    // Its sketch has small integers exactly.
+    `${either('approx_quantile', 'quantile_disc')}(v % 200, ${dice.pick([0.5, 0.9])})`,
+    `${dice.pick(['min', 'max'])}(${dice.pick(['', 'DISTINCT '])}v, 3)[-1]`,
   ]);
   const s = dice.pick([
     'min(s)',
     'max(s)',
     "left(string_agg(s, '' ORDER BY s DESC), 9)",
     'arg_max(s, s)',
+    'arg_min(s, s, 2)[-1]',
+    'md5(to_json(map_entries(histogram(s))))',
     "'g'",
   ]);
   const d = dice.pick(['sum(d) % 1000', 'max(d)', 'quantile_disc(d, 0.5)', 'count(*)']);
@@ -154,10 +160,55 @@ function membership(dice: Dice, input: string, where: string | undefined): strin
   const defined = `CASE WHEN bool_or(${holds}) THEN ${!otherwise} WHEN count(*) = count(${holds}) THEN ${otherwise} END`;
   return `${either(start, `(SELECT ${defined}`)} FROM (${input}) r WHERE ${where})`;
 }
-const correlation = (dice: Dice) => dice.pick([undefined, undefined, 'l.k = r.k', 'r.d > l.d']);
+const correlation = (dice: Dice) =>
+  dice.oneIn(2) ? undefined : dice.pick(['l.k = r.k', 'r.d > l.d']);
+
+/** Rows that are equal in all columns may change places, which gives the same result. */
+function framed(dice: Dice, input: string): string {
+  const by = dice.pick([
+    'PARTITION BY k',
+    'PARTITION BY k',
+    '',
+    "PARTITION BY date_trunc('hour', ts)",
+  ]);
+  const total = `ORDER BY ${dice.pick(['ts', 'ts', order(dice)])}, ${ALL}`;
+  const frame = (unit: string, near: string, far: string) =>
+    `${unit} BETWEEN ${dice.pick([
+      'UNBOUNDED PRECEDING AND CURRENT ROW',
+      `UNBOUNDED PRECEDING AND ${near} PRECEDING`,
+      `${far} PRECEDING AND CURRENT ROW`,
+      `${far} PRECEDING AND CURRENT ROW`,
+      `${far} PRECEDING AND ${near} PRECEDING`,
+      `${near} PRECEDING AND ${far} FOLLOWING`,
+      `${near} FOLLOWING AND ${dice.pick([far, 'UNBOUNDED'])} FOLLOWING`,
+    ])}`;
+  const inRows = () => `OVER (${by} ${total} ${frame('ROWS', '1', '3')})`;
+  const inAny = () =>
+    dice.pick([
+      inRows(),
+      `OVER (${by} ORDER BY ts ${dice.pick(['', '', 'DESC'])} ${frame('RANGE', 'INTERVAL 5 SECOND', span(dice))})`,
+      `OVER (${by} ORDER BY ${dice.pick(['d', 'k DESC NULLS FIRST'])} ${frame('RANGE', '1', '2')})`,
+      `OVER (${by} ORDER BY ts)`,
+      `OVER (${by})`,
+    ]);
+  const v = dice.pick([
+    `${dice.pick(['lag(v)', 'lag(v, 2, k)', 'lead(v)', 'lead(v, 3, 0)'])} OVER (${by} ${total})`,
+    `${dice.pick(['first_value', 'last_value'])}(v${dice.pick(['', ' IGNORE NULLS'])}) ${inRows()}`,
+    `nth_value(v, 2) ${inRows()}`,
+    small(`sum(v) ${inAny()}`),
+    `${dice.pick(['count(*)', 'min(v)', 'max(v)', 'count(DISTINCT s)', `count(v) FILTER (${condition(dice)})`])} ${inAny()}`,
+  ]);
+  const d = dice.oneIn(2)
+    ? 'd'
+    : `${dice.pick(['max(d)', 'quantile_disc(d, 0.5)'])} ${inAny().replace(/.*ROWS.*/, `OVER (${by})`)}`;
+  const s = dice.oneIn(3) ? `left(string_agg(s, '') ${inRows()}, 9)` : 's';
+  return `SELECT k, n AS v, t AS s, ts, e AS d, x FROM (SELECT k, ts, x, ${v} AS n, ${s} AS t, ${d} AS e FROM (${input}))`;
+}
 
 /** They keep a time that follows the watermark, or most often do. */
 const timedParts: readonly Part[] = [
+  (input, dice) => framed(dice, input()),
+  (input, dice) => framed(dice, input()),
   (input, dice) => `SELECT ${ALL} FROM (${input()}) WHERE ${condition(dice)}`,
   (input, dice) =>
     `SELECT ${dice.pick(['k % 3', 'k', 'coalesce(k, 0)'])} AS k, ${dice.pick(['v // 2', 'CASE WHEN v > 2 THEN -v END'])} AS v, ${dice.pick(['upper(s)', "s || 'é'"])} AS s, ${dice.pick(['ts', `ts - ${span(dice)}`, "date_trunc('minute', ts)"])} AS ts, d, -x AS x FROM (${input()})`,
