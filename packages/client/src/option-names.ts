@@ -96,6 +96,7 @@ const consumer: OptionShapes<ConsumerOptions & Deserializers<unknown, unknown>> 
   fetchBytesMax: shapes.amount,
   partitionBytesMax: shapes.amount,
   fetchWaitMsMax: shapes.amount,
+  idleFetchWaitMsMax: shapes.amount,
   bufferBytesMax: shapes.amount,
   rack: shapes.text,
   checkCrcs: shapes.flag,

@@ -12,6 +12,7 @@ import { backoffMs } from '../cluster/retry.ts';
 import { BrokerError, ClientError } from '../errors/errors.ts';
 import type { ConsumerCounters } from '../metrics/consumer-counters.ts';
 import { fetch } from '../net/calls.ts';
+import type { BrokerConnection } from '../net/connection.ts';
 import type { Assignment } from './assignment.ts';
 import { RecordBlock } from './block.ts';
 import { FetchSession, type PartitionFetch } from './fetch-session.ts';
@@ -29,6 +30,10 @@ interface Node {
   notBeforeMs: number;
   /** When the last successful fetch was sent. */
   sentMs: number;
+  /** When a partition last got records, was added, or was moved to another offset. */
+  activeMs: number;
+  /** Set during a fetch with the long wait of an idle consumer. Only closing its connection ends that early. */
+  idleConnection: BrokerConnection | undefined;
 }
 
 /** The state of a partition at the time of the request. */
@@ -41,6 +46,9 @@ interface Asked {
 
 /** The limit for each partition, as a multiple of `partitionBytesMax`. */
 const BLOCKS_AHEAD = 4;
+const IDLE_AFTER_MS = 1000;
+
+class IdleFetchEnded extends Error {}
 
 export class Fetcher {
   readonly #cluster: Cluster;
@@ -138,7 +146,19 @@ export class Fetcher {
     else {
       this.#nodeOf.set(partition, node);
       node.session.add(partition);
+      const asked = node.session.asked(partition.key);
+      const isSame =
+        asked?.seekCount === partition.seekCount &&
+        asked.fetch.fetchOffset === partition.fetchOffset;
+      if (before !== node || !isSame) this.#activate(node, nowMs);
     }
+  }
+
+  #activate(node: Node, nowMs: number): void {
+    const connection = node.idleConnection;
+    node.activeMs = nowMs;
+    node.idleConnection = undefined;
+    connection?.destroy(new IdleFetchEnded('the fetch lacks a partition or an offset'));
   }
 
   /** Whether the partition should be fetched and has room in its buffer. */
@@ -181,7 +201,16 @@ export class Fetcher {
     const known = this.#nodes.get(id);
     if (known !== undefined) return known;
     const session = new FetchSession<AssignedPartition, Asked>();
-    const node = { id, session, isBusy: false, attempts: 0, notBeforeMs: 0, sentMs: -Infinity };
+    const node = {
+      id,
+      session,
+      isBusy: false,
+      attempts: 0,
+      notBeforeMs: 0,
+      sentMs: -Infinity,
+      activeMs: -Infinity,
+      idleConnection: undefined,
+    };
     this.#nodes.set(id, node);
     return node;
   }
@@ -219,19 +248,26 @@ export class Fetcher {
 
   #start(node: Node): void {
     node.isBusy = true;
+    const { fetchWaitMsMax, idleFetchWaitMsMax = fetchWaitMsMax } = this.#settings;
+    const waitMsNow = (): number =>
+      this.#world.clock.monotonicMs() - node.activeMs < IDLE_AFTER_MS
+        ? fetchWaitMsMax
+        : idleFetchWaitMsMax;
+    const waitMs = waitMsNow();
     const unwatch = this.#cluster.silentBrokers.watch({
       nodeId: node.id,
       lane: this.#lane,
-      waitMs: this.#settings.fetchWaitMsMax,
+      waitMs,
       wake: () => {
         // The metadata drops topics that were not looked up for a while.
         for (const { topic } of this.#nodeOf.keys()) this.#cluster.metadata.find(topic);
         this.pump();
       },
     });
-    this.#fetch(node)
+    this.#fetch(node, () => Math.min(waitMs, waitMsNow()))
       .catch((error: unknown) => {
         node.session.reset();
+        if (error instanceof IdleFetchEnded) return;
         const pauseMs = backoffMs(this.#world, this.#cluster.settings, node.attempts++);
         node.notBeforeMs = this.#world.clock.monotonicMs() + pauseMs;
         this.#cluster.metadata.refreshSoon();
@@ -241,12 +277,13 @@ export class Fetcher {
       .finally(() => {
         unwatch();
         node.isBusy = false;
+        node.idleConnection = undefined;
         this.#onChange();
         this.pump();
       });
   }
 
-  async #fetch(node: Node): Promise<void> {
+  async #fetch(node: Node, waitMsNow: () => number): Promise<void> {
     const settings = this.#settings;
     const connection = await this.#cluster.connectionTo(node.id, { lane: this.#lane });
     if (this.#isClosed) return;
@@ -255,17 +292,20 @@ export class Fetcher {
     this.#updateNodes(sentMs);
     if (node.session.size === 0) return;
     const session = node.session.next((partition) => this.#asked(partition));
+    const maxWaitMs = waitMsNow();
+    if (maxWaitMs > settings.fetchWaitMsMax) node.idleConnection = connection;
     const body = {
-      maxWaitMs: settings.fetchWaitMsMax,
+      maxWaitMs,
       minBytes: settings.fetchBytesMin,
       maxBytes: this.#bytesMax(),
       isolationLevel: settings.isolationLevel,
       rackId: settings.rack,
       ...session,
     };
-    const timeoutMs = settings.requestTimeoutMs + settings.fetchWaitMsMax;
+    const timeoutMs = settings.requestTimeoutMs + maxWaitMs;
     const version = connection.versionOf(fetch);
     const answer = await connection.ask(fetch, version, body, { timeoutMs });
+    node.idleConnection = undefined;
     node.attempts = 0;
     this.#counters.throttled(answer.throttleTimeMs);
     if (this.#isClosed) return;

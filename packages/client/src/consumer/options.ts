@@ -48,6 +48,11 @@ export interface ConsumerOptions {
   readonly fetchBytesMax?: number;
   readonly partitionBytesMax?: number;
   readonly fetchWaitMsMax?: number;
+  /**
+   * The same once a broker has had no records for a second. A longer wait saves requests and delays no record, but a
+   * broker that hangs is noticed later. By default it is `fetchWaitMsMax`.
+   */
+  readonly idleFetchWaitMsMax?: number;
   /** The maximum size of all records that are fetched ahead. */
   readonly bufferBytesMax?: number;
   /** The rack of this client, so that it can read from the closest replica (KIP-392). */
@@ -78,6 +83,7 @@ export interface ConsumerSettings extends GroupSettings {
   readonly fetchBytesMax: number;
   readonly partitionBytesMax: number;
   readonly fetchWaitMsMax: number;
+  readonly idleFetchWaitMsMax: number | undefined;
   readonly bufferBytesMax: number;
   readonly checkCrcs: boolean;
   readonly createTopics: boolean;
@@ -121,6 +127,7 @@ export function consumerSettings(
     fetchBytesMax: options.fetchBytesMax ?? 50 * 1024 * 1024,
     partitionBytesMax: options.partitionBytesMax ?? 1024 * 1024,
     fetchWaitMsMax: options.fetchWaitMsMax ?? 500,
+    idleFetchWaitMsMax: options.idleFetchWaitMsMax,
     bufferBytesMax: options.bufferBytesMax ?? 64 * 1024 * 1024,
     rack: options.rack ?? '',
     checkCrcs: options.checkCrcs ?? true,
