@@ -8,6 +8,7 @@ import { offsetResetOf, type Subtopology } from './subtopologies.ts';
 
 /** A fetch of idle partitions delays those that get room for records in the meantime. */
 const FETCH_WAIT_MS = 100;
+export const RESTING_FETCH_WAIT_MS = 8000;
 const SESSION_TIMEOUT_MS = 45_000;
 
 export function producerOptions(
@@ -39,7 +40,7 @@ export function inputOptions(
 ): ConsumerOptions {
   return {
     isolation: settings.isExactlyOnce ? 'read_committed' : 'read_uncommitted',
-    fetchWaitMsMax: FETCH_WAIT_MS,
+    ...fetchWaitOf(settings),
     ...settings.consumer,
     groupId: settings.applicationId,
     // For offsets that are out of range; `offset-lookup.ts` handles those that are missing.
@@ -63,10 +64,15 @@ export function classicOptions(
 
 export function changelogOptions(settings: StreamsSettings): ConsumerOptions {
   return {
-    fetchWaitMsMax: FETCH_WAIT_MS,
+    ...fetchWaitOf(settings),
     ...settings.consumer,
     // An earlier run may have used transactions, even if this one does not.
     isolation: 'read_committed',
     autoOffsetReset: 'earliest',
   };
+}
+
+function fetchWaitOf({ restsWhenIdle }: StreamsSettings): ConsumerOptions {
+  const idle = restsWhenIdle && { idleFetchWaitMsMax: RESTING_FETCH_WAIT_MS };
+  return { fetchWaitMsMax: FETCH_WAIT_MS, ...idle };
 }

@@ -168,3 +168,24 @@ test('an instance is stalled while the registry of its input is down', () =>
     isDown = false;
     await app.caughtUp(streams);
   }));
+
+test('an instance that rests takes a record at once, and notices an outage', () =>
+  playApplication(async (app) => {
+    await using streams = await app.start(counting(), {
+      groupProtocol: 'classic',
+      processingGuarantee: 'exactly_once_v2',
+      restsWhenIdle: true,
+    });
+    const states: string[] = [];
+    streams.onStateChange((state) => states.push(state));
+    await app.world.clock.sleep(30_000);
+    await app.write('in', 'a=1');
+    await app.world.clock.sleep(300);
+    assert.deepEqual([await app.read('out'), states], ['a=1', []]);
+    await app.world.clock.sleep(10_000);
+    const back = app.restartBroker(30_000);
+    await app.world.clock.sleep(25_000);
+    assert.equal(streams.stall?.type, 'unreachable');
+    await back;
+    await app.caughtUp(streams);
+  }));

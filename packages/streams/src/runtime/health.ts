@@ -9,6 +9,7 @@ import {
   type TopicPartition,
 } from '@odradek/client/any-world';
 import { Sampler, type Timer, type World } from '@odradek/world';
+import { RESTING_FETCH_WAIT_MS } from './client-options.ts';
 import type { Member } from './member.ts';
 
 /** Why an instance cannot work. */
@@ -66,9 +67,9 @@ export class Health {
     const ticks = this.#ticks;
     // A new probe asks for the partitions that the instance has by now.
     if (++ticks.unanswered % TICKS === 0) this.#probe?.abort();
-    if (this.#probe === undefined)
-      void this.#ask(this.#host.member()?.parts.consumer.assignment ?? []);
     const member = this.#host.member();
+    if (member?.isResting === true && isAnswered(member)) ticks.unanswered = 0;
+    else if (this.#probe === undefined) void this.#ask(member?.parts.consumer.assignment ?? []);
     if (member === undefined) return;
     const { isWaiting, progress } = member.output;
     ticks.writing = isWaiting && progress === this.#progress ? ticks.writing + 1 : 0;
@@ -139,6 +140,13 @@ export class Health {
     }
     this.#probe = undefined;
   }
+}
+
+/** The age of a fetch counts from its sending, and lasts until the next one has its response. */
+function isAnswered({ parts: { consumer } }: Member): boolean {
+  const ageMsMax = 2 * RESTING_FETCH_WAIT_MS + 1000;
+  const ages = consumer.assignment.map((partition) => consumer.lagAgeMs(partition));
+  return Math.max(consumer.sessionAgeMs, ...ages) < ageMsMax;
 }
 
 function outageOf({ tasks }: Member): string | undefined {

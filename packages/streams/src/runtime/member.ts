@@ -44,6 +44,8 @@ interface MemberHost
 
 const POLL_MS = 100;
 const POLL_MS_MIN = 10;
+/** After this time without work, an instance with `restsWhenIdle` looks for other work than records this seldom. */
+const REST_MS = 1000;
 const RECOVERY_PAUSE_MS = 100;
 const SAME_WARNING_EVERY_MS = 10_000;
 /** A classic group has no heartbeat responses, after which the tasks would be looked over. */
@@ -62,6 +64,8 @@ export class Member {
   #mustReconcile = false;
   #isBusy = false;
   #isClosing = false;
+  #workedMs = 0;
+  #commitCount = 0;
   /** Whether this version is recorded as the one that runs. */
   #hasTakenOver = false;
   #assignor: TaskAssignor | undefined;
@@ -129,6 +133,11 @@ export class Member {
     return this.#isRunning() && !hasWork && !this.#output.isDirty;
   }
 
+  get isResting(): boolean {
+    const { settings, world } = this.parts;
+    return settings.restsWhenIdle && world.clock.monotonicMs() - this.#workedMs >= REST_MS;
+  }
+
   /** Works until the signal is aborted. Then it commits, and leaves the group. */
   async run(): Promise<void> {
     const { signal, deadline, consumer } = this.parts;
@@ -169,7 +178,12 @@ export class Member {
     if (tasks.all.some(({ needsFirstCommit }) => needsFirstCommit))
       await processing.commit(this.#output);
     this.parts.directory?.limitBuffers();
-    this.#host.onStep(this.#isRunning() ? 'running' : 'rebalancing');
+    const isRunning = this.#isRunning();
+    this.#host.onStep(isRunning ? 'running' : 'rebalancing');
+    const { commitCount } = processing;
+    if (!isRunning || this.#isBusy || hasRestored || commitCount !== this.#commitCount)
+      this.#workedMs = this.parts.world.clock.monotonicMs();
+    this.#commitCount = commitCount;
     if (this.#isBusy || hasRestored) await processing.endOfTurn();
     await this.#poll(this.#isBusy || hasRestored ? 0 : await this.#idle());
     if (this.parts.signal.aborted) return;
@@ -197,6 +211,7 @@ export class Member {
       return 0;
     }
     if (tasks.isRestoring) return POLL_MS_MIN;
+    if (this.isResting) return REST_MS;
     return Math.min(POLL_MS, Math.max(POLL_MS_MIN, processing.untilCommitMs));
   }
 

@@ -51,6 +51,11 @@ interface DefaultedOptions {
   readonly transactionTimeoutMs: number;
   /** How long the cluster may keep an instance from working until it is `stalled`; 5 seconds by default. */
   readonly stallTimeoutMs: number;
+  /**
+   * For many instances in one process. One without records then takes far less CPU, but runs punctuators by the wall
+   * clock only once a second, and notices an outage up to 20 seconds later.
+   */
+  readonly restsWhenIdle: boolean;
   /** The size of the record cache. By default there is none, so tables emit every update. */
   readonly cacheBytesMax: number;
   /** How long a task waits for records of an empty input before it processes others; -1 for never. */
@@ -131,6 +136,7 @@ const defaults: DefaultedOptions & Required<OptionalOptions> = {
   commitIntervalMs: 30_000,
   transactionTimeoutMs: 10_000,
   stallTimeoutMs: 5000,
+  restsWhenIdle: false,
   // Java has 10 MiB, with which results appear only every 30 seconds.
   cacheBytesMax: 0,
   taskIdleMsMax: 0,

@@ -29,6 +29,7 @@ export class Processing {
   #checkpointAtMs: number;
   #isWoken = false;
   #wake: (() => void) | undefined;
+  commitCount = 0;
   /** How often work was discarded since the last commit, and why. */
   failures: { readonly count: number; readonly last: string } | undefined;
 
@@ -142,6 +143,7 @@ export class Processing {
       const term = this.#parts.admin.terms.latest;
       await output.commit(offsets, consumer);
       this.failures = undefined;
+      this.commitCount++;
       for (const each of this.#tasks.all) if (!each.task.isDraining) each.noteCommit(output);
       this.#purge.note(offsets, term);
       this.#noteCommitTime(this.#nowMs() - startMs);
