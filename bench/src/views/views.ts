@@ -5,6 +5,7 @@ import { type BrokerNode, eventually, freePort, startNode } from '@odradek/inter
 import { SqlClient } from '@odradek/sql';
 import type { BenchRun, Section } from '../measuring/bench-run.ts';
 import { FlinkSide, flinkClassPath } from './flink-side.ts';
+import { IDLE_VIEW_COUNT, idleCost } from './idle.ts';
 import { latencies } from './latency.ts';
 import { fillEvents, nexmarkGenerator, PARTITIONS } from './nexmark-events.ts';
 import { type NexmarkQuery, nexmarkQueries } from './nexmark-queries.ts';
@@ -13,6 +14,7 @@ import { OurSide } from './our-side.ts';
 /** Before they are divided by the run's divisor, which is 2 for a full run. */
 const EVENT_COUNT = 2_000_000;
 const LATENCY_SECONDS = 60;
+const IDLE_SECONDS = 120;
 /** Each side first runs these over a tenth of the events, for its compiler. */
 const WARM_UP = ['q0', 'q4', 'q5', 'q19'];
 
@@ -25,8 +27,8 @@ interface Stage {
 
 export const views: Section = {
   name: 'views',
-  measures: 'Nexmark as views, beside Flink SQL; the latency of a subscription',
-  cases: ['latency', 'nexmark', ...nexmarkQueries.map(({ name }) => name)],
+  measures: 'Nexmark as views, beside Flink SQL; the latency of a subscription; idle views',
+  cases: ['latency', 'idle', 'nexmark', ...nexmarkQueries.map(({ name }) => name)],
   async run(run) {
     const url = `http://127.0.0.1:${await freePort()}`;
     const registryUrl = `http://127.0.0.1:${await freePort()}`;
@@ -39,6 +41,8 @@ export const views: Section = {
     if (isChosen('latency')) await latency(stage);
     const queries = nexmarkQueries.filter(({ name }) => isChosen('nexmark') || isChosen(name));
     if (queries.length > 0) await nexmark(stage, queries);
+    // Last, since its views stay.
+    if (isChosen('idle')) await idle(stage);
   },
 };
 
@@ -49,6 +53,14 @@ async function latency({ run, client, sql }: Stage): Promise<void> {
     const ms = sorted[Math.floor((sorted.length * percent) / 100)] ?? Number.NaN;
     run.measured.add('odradek', { name, unit: 'ms', better: 'lower' }, ms);
   }
+}
+
+async function idle(stage: Stage): Promise<void> {
+  const { run } = stage;
+  const { coreShare, workerMb } = await idleCost(stage, IDLE_SECONDS / run.divisor);
+  const name = `${IDLE_VIEW_COUNT} idle views`;
+  run.measured.add('odradek', { name, unit: '% of a core', better: 'lower' }, 100 * coreShare);
+  run.measured.add('odradek', { name: `${name}, worker`, unit: 'MB', better: 'lower' }, workerMb);
 }
 
 async function nexmark(

@@ -92,6 +92,11 @@ export class StoredCatalog {
     };
   }
 
+  /** Like `known`, without copying all entries. */
+  knownView(name: string): StoredView | undefined {
+    return this.#entries.views.get(name);
+  }
+
   /** Whether the topic exists and is being followed. */
   get isOpen(): boolean {
     return this.#topic !== undefined;

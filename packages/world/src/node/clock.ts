@@ -17,6 +17,17 @@ export function correctTime(nowMs: number | undefined): void {
   originMs = nowMs === undefined ? undefined : nowMs - performance.now();
 }
 
+/** Timers of at least twice this time end at its next multiple. 0 leaves them as they are. */
+let gridMs = 0;
+
+/**
+ * Lets the long timers of this process end together, each up to `stepMs` late. Waking a process, and the one that it
+ * sends to, costs more than a heartbeat itself.
+ */
+export function alignTimers(stepMs: number): void {
+  gridMs = stepMs;
+}
+
 /** Calls `tell` for a child's `correctTime`, while `clock` differs from the machine's time and once afterwards. */
 export function passOnTime(
   clock: Pick<Clock, 'nowMs'>,
@@ -106,8 +117,10 @@ class NodeTimer implements Timer {
 
   constructor(delayMs: number, task: () => void) {
     this.#task = task;
-    this.#dueMs = performance.now() + delayMs;
-    this.#handle = this.#wait(delayMs);
+    const dueMs = performance.now() + delayMs;
+    const isAligned = gridMs > 0 && delayMs >= 2 * gridMs;
+    this.#dueMs = isAligned ? Math.ceil(dueMs / gridMs) * gridMs : dueMs;
+    this.#handle = this.#wait(isAligned ? this.#dueMs - performance.now() : delayMs);
   }
 
   cancel(): void {

@@ -1,4 +1,4 @@
-export { correctTime, NodeClock, passOnTime, pause, withTimeout } from './clock.ts';
+export { alignTimers, correctTime, NodeClock, passOnTime, pause, withTimeout } from './clock.ts';
 export { NodeDescriptors } from './descriptors.ts';
 export { NodeDisk } from './disk.ts';
 export { fetchText } from './fetch-text.ts';

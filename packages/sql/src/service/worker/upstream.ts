@@ -26,10 +26,9 @@ export class Upstream {
 
   /** Those of these topics that are held up. To be called at intervals. */
   async heldUp(topics: readonly string[]): Promise<string[]> {
-    const { views } = this.#catalog.known;
     const now = new Map<string, Watched>();
     const isHeldUp = async (topic: string): Promise<boolean> => {
-      const version = views.get(topic)?.current;
+      const version = this.#catalog.knownView(topic)?.current;
       if (version === undefined) return false;
       const { applicationId: id, inputs } = version;
       const plan = planOf(version);

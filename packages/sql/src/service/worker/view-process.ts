@@ -4,6 +4,7 @@ import type { SaslSettings } from '@odradek/client';
 import { serveParent } from '@odradek/rest/child-service';
 import { KafkaStreams } from '@odradek/streams';
 import { renewKeys, type TlsOptions } from '@odradek/world';
+import { alignTimers } from '@odradek/world/node';
 import { type PlainSasl, settingsOf } from '../../model/access.ts';
 import { nodePlatform } from '../../model/platform.ts';
 import type { LookUpAnswer, LookUpQuestion } from '../../model/session.ts';
@@ -29,6 +30,8 @@ export interface WorkerMessages {
 
 // Otherwise each 64 MB of fetched and produced buffers set off a full collection.
 setFlagsFromString('--external-memory-accounted-in-global-limit');
+// Each view has timers of its own.
+alignTimers(400);
 
 serveParent<WorkerMessages>(({ options, renewedLogin, directory }, service) => {
   const sasl = renewedLogin ? askingLogin(renewedLogin, service.ask) : options.client.sasl;

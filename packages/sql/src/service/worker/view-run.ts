@@ -16,6 +16,7 @@ import { RunningView, type WorkerPlatform } from '../../views/runtime/running-vi
 import { decodeRow, encodeRow } from '../../views/state/row-format.ts';
 import { addressText } from '../lifecycle/members.ts';
 import { type OwnParts, ownRegistryOf } from '../lifecycle/parts.ts';
+import type { CheckRounds } from './check-rounds.ts';
 import { checkView, type Finding, lostOffsets, type Position } from './checks.ts';
 import { findingOf } from './failures.ts';
 import { Upstream } from './upstream.ts';
@@ -26,6 +27,7 @@ export interface WorkerParts extends OwnParts {
   /** The `host:port` of its service. */
   readonly endpoint: string | undefined;
   readonly directory: string;
+  readonly checks: CheckRounds;
 }
 
 export interface Assignment {
@@ -39,7 +41,6 @@ const RETRY_MS = 1000;
 const RETRY_MS_MAX = 30_000;
 const WATCH_MS = 1000;
 /** Counted in `WATCH_MS`. */
-const CHECK_TICKS = 5;
 const HEALTHY_TICKS = 3;
 /** A problem that lasts is told again after this long. One that is much older is of a worker that is gone. */
 const REPEAT_MS = 60_000;
@@ -201,6 +202,8 @@ export class ViewRun {
   }
 
   async #watch({ streams }: RunningView, signal: AbortSignal): Promise<Finding | undefined> {
+    const { checks } = this.#parts;
+    let { round } = checks;
     let healthyTicks = 0;
     for (let tick = 1; ; tick++) {
       await pauseOn(this.#parts.platform.clock, WATCH_MS, signal);
@@ -215,10 +218,17 @@ export class ViewRun {
       else if (healthyTicks >= HEALTHY_TICKS) await this.#tell(undefined);
       if (healthyTicks > 0) await this.#noteFirstCommit().catch(unlessRetriable);
       if (tick * WATCH_MS >= REPEAT_MS) this.#failureCount = 0;
-      if (tick % CHECK_TICKS !== 0 && this.#skipped.size === 0) continue;
-      const finding = await this.#check(async () => []).catch(unlessRetriable);
+      if (round === checks.round && this.#skipped.size === 0) continue;
+      round = checks.round;
+      const finding = await this.#checkRunning().catch(unlessRetriable);
       if (finding) return finding;
     }
+  }
+
+  async #checkRunning(): Promise<Finding | undefined> {
+    const stored = this.#skipped.size === 0 ? this.#stored() : undefined;
+    if (stored && (await this.#parts.checks.isWell(stored.view, stored.version))) return undefined;
+    return this.#check(async () => []);
   }
 
   /** A finding counts if it lasts, since a broker may not know the newest topics and ACLs yet. */
@@ -238,7 +248,7 @@ export class ViewRun {
   }
 
   #stored() {
-    const view = this.#parts.catalog.known.views.get(this.assignment.name);
+    const view = this.#parts.catalog.knownView(this.assignment.name);
     const version = view && versionsOf(view).find((each) => this.#isOwn(each));
     return view && version && { view, version };
   }

@@ -18,6 +18,7 @@ import { ownRegistryOf } from '../lifecycle/parts.ts';
 import { advance, deleteApplication } from '../lifecycle/transitions.ts';
 import type { SqlOptions } from '../options.ts';
 import { CatchUp } from './catch-up.ts';
+import { CheckRounds } from './check-rounds.ts';
 import { type Assignment, ViewRun, type WorkerParts } from './view-run.ts';
 
 const TICK_MS = 500;
@@ -30,7 +31,7 @@ const WARNING_PAUSE_MS = 60_000;
 export class ViewWorker {
   readonly #clock: Clock;
   readonly #stopping = new AbortController();
-  readonly #own: Omit<WorkerParts, 'directory'>;
+  readonly #own: Omit<WorkerParts, 'directory' | 'checks'>;
   /** Set once the catalog has been read. */
   #parts: WorkerParts | undefined;
   /** By application id. A run stays until it has ended, since the next one needs its files. */
@@ -83,6 +84,7 @@ export class ViewWorker {
           ]);
           this.#parts = {
             ...this.#own,
+            checks: new CheckRounds(this.#own),
             directory: join(directory, encodeURIComponent(clusterId ?? '')),
           };
         },

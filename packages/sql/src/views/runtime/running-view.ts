@@ -1,6 +1,11 @@
 /** One process's share of a view: an instance of its Streams application, and what that cannot do by itself. */
 
-import { type Client, clientOptionNames, type NodeClientOptions } from '@odradek/client';
+import {
+  type Admin,
+  type Client,
+  clientOptionNames,
+  type NodeClientOptions,
+} from '@odradek/client';
 import type { RegistryClient } from '@odradek/client/schema-registry';
 import { Misfit, MissingField } from '@odradek/records';
 import type { Endpoint, KafkaStreams, NodeStreamsOptions, Topology } from '@odradek/streams';
@@ -15,7 +20,7 @@ import { OutputEncoder, type SchemaIds } from '../records/output-encoder.ts';
 import { RecordReader } from '../records/record-reader.ts';
 import type { Row } from '../values/value.ts';
 import { InputWatch } from './input-watch.ts';
-import { readTasks } from './progress.ts';
+import { readTasks, type TaskProgress } from './progress.ts';
 import { hasWatermark, type Layout, layoutOf, nameOf, type Stage, tableKeyOf } from './stages.ts';
 import { tellKeys } from './topic-keys.ts';
 import { type StageStore, topologyOf } from './topology.ts';
@@ -59,6 +64,9 @@ const COMMIT_MS = 20;
 /** An entry may hold dozens of rows, and a transaction must end within seconds. */
 const ENTRIES_PER_FLUSH = 5000;
 const WATCH_MS = 1000;
+/** Below the gap that `InputWatch` takes for an outage. */
+const QUIET_WATCH_MS = 3000;
+const QUIET_AFTER_MS = 60_000;
 /** By then, every process has noticed a new partition, and its tasks wait for that. */
 const NOTICED_MS = 5 * WATCH_MS;
 /** A batch of rows, or the state of a key, may be larger than any record of the inputs. */
@@ -71,8 +79,11 @@ export class RunningView {
   readonly #layout: Layout;
   readonly #encoder: OutputEncoder;
   readonly #client: Client;
+  /** It remembers the coordinator. */
+  readonly #admin: Admin;
   readonly #watch: InputWatch;
   readonly #stopping = new AbortController();
+  readonly #startMs: number;
   /** By topic and partition, for those that were added after the view was planned. */
   readonly #startsMs = new Map<string, number>();
 
@@ -81,12 +92,14 @@ export class RunningView {
     const own = Object.entries(parts.streams).filter(([name]) => clientOptionNames.includes(name));
     this.#job = job;
     this.#parts = parts;
+    this.#startMs = parts.platform.clock.nowMs();
     this.#layout = layoutOf(plan);
     this.#encoder = new OutputEncoder(plan.output, job.schemaIds);
     this.#client = parts.platform.openClient({
       ...Object.fromEntries(own),
       logLevel: 'error',
     } as NodeClientOptions);
+    this.#admin = this.#client.admin();
     this.#watch = new InputWatch(plan);
     const mayReject = plan.graceMs !== undefined || job.badRecords === 'skip';
     const topology = topologyOf({
@@ -102,6 +115,7 @@ export class RunningView {
     });
     this.streams = parts.platform.openStreams(topology, {
       commitIntervalMs: COMMIT_MS,
+      restsWhenIdle: true,
       // Windows do not close until an added partition is read.
       metadataAgeMsMax: NOTICED_MS,
       onDeletedChangelog: 'fail',
@@ -202,12 +216,7 @@ export class RunningView {
 
   #readTasks(isWanted: (stage: Stage) => boolean) {
     const { plan, applicationId } = this.#job;
-    return readTasks(
-      this.#client.admin(),
-      this.#layout.stages.filter(isWanted),
-      plan,
-      applicationId,
-    );
+    return readTasks(this.#admin, this.#layout.stages.filter(isWanted), plan, applicationId);
   }
 
   async #watchInputs(): Promise<void> {
@@ -217,6 +226,10 @@ export class RunningView {
     const heldUp = await this.#parts.heldUp(timed.map(({ topic }) => topic));
     const tasks = await this.#readTasks(({ input }) => input?.time !== undefined);
     this.#watch.update(tasks, heldUp, nowMs);
+    const isQuiet = ({ offset, end, marks }: TaskProgress): boolean =>
+      offset >= end && nowMs - (marks.get('arrival') ?? this.#startMs) >= QUIET_AFTER_MS;
+    if (tasks.every(isQuiet))
+      await pauseOn(this.#parts.platform.clock, QUIET_WATCH_MS - WATCH_MS, this.#stopping.signal);
   }
 
   async #handOver(): Promise<void> {
