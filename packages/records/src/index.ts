@@ -39,12 +39,12 @@ export {
   unusedName,
 } from './scan/columns.ts';
 export { MissingSchema } from './scan/part-reader.ts';
-export { type Extent, extentOf, offsetCount, offsetsAt, type Range } from './scan/ranges.ts';
+export { type Extent, extentOf, extentsOf, offsetCount, offsetsAt, type Range } from './scan/ranges.ts';
 export { RowBuilder, unreadFields } from './scan/row-builder.ts';
 export type { PartShape, Shapes } from './scan/shapes.ts';
 export { ID_BYTES, writerSchema } from './scan/writers.ts';
 export { CATALOG_TOPIC, declaredColumnsOf, storedKey, storedTable } from './topics/declarations.ts';
 export { declaredRow } from './topics/declared-columns.ts';
 export { KeyKinds } from './topics/key-kinds.ts';
-export { sampleOf } from './topics/sample.ts';
+export { type Sample, sampleOf, samplesOf } from './topics/sample.ts';
 export { shapesOf } from './topics/shapes.ts';
