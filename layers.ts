@@ -545,6 +545,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'client/src/compacted-topic',
       'client/src/node',
       'client/src/schema-registry',
+      'operations',
       'records',
       'rest',
       'schemas',

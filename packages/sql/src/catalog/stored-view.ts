@@ -93,6 +93,8 @@ export type Problem = z.infer<typeof problem>;
 
 /** What a query needs to read a view. */
 export interface ViewShape extends WrittenView {
+  /** The topics that it reads. */
+  readonly inputs?: readonly string[];
   readonly topicId: string;
   readonly partitionCount: number;
   readonly columns: readonly Column[];
@@ -114,7 +116,9 @@ export function shapeOfView(view: StoredView, all: ReadonlyMap<string, StoredVie
       upstream.add(input);
   const [stoppedAs, ...ofInputs] = Array.from(upstream, stopOf);
   const inputStoppedAs = ofInputs.find((stop) => stop !== undefined);
-  return { kind, topicId, partitionCount, columns, key, isKeyUnique, stoppedAs, inputStoppedAs };
+  const inputs = current.inputs.map(({ topic }) => topic);
+  const shape = { kind, topicId, partitionCount, columns, key, isKeyUnique, inputs };
+  return { ...shape, stoppedAs, inputStoppedAs };
 }
 
 function stopOf({ current, isPaused }: StoredView): Stop | undefined {

@@ -1,7 +1,7 @@
 /** What a topic is as a table: its columns, from a declaration, its schemas or its records. */
 import type { Client, TopicDescription } from '@odradek/client';
 import type { RegistryClient } from '@odradek/client/schema-registry';
-import { type PartShape, sampleOf, shapesOf, withOtherNames } from '@odradek/records';
+import { type Extent, type PartShape, type Sample, sampleOf, shapesOf, withOtherNames } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
 import type { Snapshot } from '../model/session.ts';
 import type { Column } from '../model/types.ts';
@@ -32,13 +32,14 @@ const noKey: PartShape = { type: { kind: 'blob' }, hasSchemaIds: false };
 export async function describeTable(
   { client, registry, declared, views, maskRules, formerPlan, snapshot }: TableSources,
   description: TopicDescription,
+  known?: { readonly extent: Extent; readonly sample: Sample | undefined },
 ): Promise<Table> {
   const topic = description.name;
-  const extent = await extentIn(snapshot, client.admin(), description);
+  const extent = known?.extent ?? (await extentIn(snapshot, client.admin(), description));
   const view = views.get(topic);
   if (view?.topicId === description.id)
     return { ...viewParts(view), topic, extent, maskedFields: maskedFieldsOf(topic, maskRules) };
-  const { records, hasAppendTimes } = await sampleOf(client, topic, extent.ranges);
+  const { records, hasAppendTimes } = known?.sample ?? (await sampleOf(client, topic, extent.ranges));
   const columns = declared.get(topic) ?? [];
   const { key, value, source, mayOutliveTombstones } = await shapesOf(
     {

@@ -14,11 +14,10 @@ import {
   latestQuery,
   rawQuery,
   recordsQuery,
-  tableColumns,
   viewQuery,
 } from '../catalog/relations.ts';
 import { describeTable, type TableSources } from '../catalog/table.ts';
-import { findTopic, readableTopics } from '../catalog/topics.ts';
+import { findTopic } from '../catalog/topics.ts';
 import type { Description } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { type Column, columnsText, quotedName, type SqlType } from '../model/types.ts';
@@ -29,6 +28,7 @@ import {
   rewriteForEngine,
 } from '../postgres/catalog/index.ts';
 import type { Table } from '../scan/table.ts';
+import { catalogSourceOf } from './catalog-source.ts';
 import type { Database } from './database.ts';
 import { checkReferences, type Defined, lastName } from './guard.ts';
 import type { Task } from './messages.ts';
@@ -254,14 +254,9 @@ export class Binder {
   }
 
   async #defineSystemTables(found: References): Promise<void> {
-    const { user, timeZone, parameters } = this.#task;
+    const { parameters } = this.#task;
     const tables = found.tables.map(({ path }) => path).filter(isSystemTable);
-    const source = {
-      user,
-      timeZone,
-      tables: () => readableTopics(this.#sources.client.admin()),
-      columnsOf: (topics: readonly string[]) => this.#columnsOf(topics),
-    };
+    const source = catalogSourceOf(this.#sources, this.#task);
     await installCatalog(this.#database.connection, source, {
       tables,
       functions: [
@@ -271,12 +266,6 @@ export class Binder {
       texts: [...found.constants, ...parameters.flatMap(({ text }) => text ?? [])],
     });
     this.#defined.tables.push(...tables);
-  }
-
-  async #columnsOf(topics: readonly string[]): Promise<Map<string, Column[]>> {
-    const entryOf = async (name: string) =>
-      [name, tableColumns(await this.#table([name]))] as const;
-    return new Map(await Promise.all(topics.map(entryOf)));
   }
 
   async #topic(path: Path, position: number | undefined): Promise<BoundTopic> {

@@ -3,8 +3,8 @@ import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@odradek/client';
 import { assert } from '@odradek/world/assert';
+import { listedTopics } from '../catalog/listed-topics.ts';
 import type { TableSources } from '../catalog/table.ts';
-import { readableTopics } from '../catalog/topics.ts';
 import { registryOf } from '../model/access.ts';
 import type { Summary } from '../model/session.ts';
 import { quotedName, quotedText, type SqlType, typeText } from '../model/types.ts';
@@ -67,7 +67,8 @@ export class Execution {
       case 'subscribe':
         return yield* this.#subscription(command.query);
       case 'show tables': {
-        const names = (await readableTopics(this.#parts.client.admin())).map(quotedText);
+        const isView = (name: string) => this.#task.views.has(name);
+        const names = (await listedTopics(this.#parts.client.admin(), isView)).map(quotedText);
         return yield* this.#query(Text.own(`SELECT unnest([${names.join()}]::VARCHAR[]) AS name`));
       }
       case 'explain':

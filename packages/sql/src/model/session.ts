@@ -28,7 +28,7 @@ export interface Session {
   run(statement: string, options?: StatementOptions): Promise<Result>;
   /** Runs one query, and returns its result as a Parquet file. */
   parquet(statement: string, options?: StatementOptions): AsyncGenerator<Uint8Array, Summary>;
-  /** The topics that the user may read, sorted. */
+  /** The topics that the user may read, sorted, without those of services. */
   tables(signal?: AbortSignal): Promise<readonly string[]>;
   /** The views whose topics the user may read, sorted. */
   views(): Promise<readonly ViewStatus[]>;

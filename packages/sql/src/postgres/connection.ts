@@ -6,6 +6,7 @@ import { statementsOf, tokensOf } from '../model/statements.ts';
 import { Reader, violation } from './bytes.ts';
 import type { Channel } from './channel.ts';
 import { commandOf } from './commands.ts';
+import { inPostgresDialect } from './dialect.ts';
 import { Executor, formatsFor, movedBy } from './executor.ts';
 import { type Portal, Prepared, type Source, type Statement } from './prepared.ts';
 import { writeColumns, writeError } from './responses.ts';
@@ -55,7 +56,8 @@ export class Connection {
     this.#channel = channel;
     this.#state = state;
     this.#explain = explain;
-    const { session, processId } = login;
+    const { processId } = login;
+    const session = inPostgresDialect(login.session);
     this.#executor = new Executor({ channel, session, processId, state, prepared: this.#prepared });
   }
 

@@ -19,6 +19,7 @@ export type Sent =
 
 /** `PGCOPY\n\377\r\n\0`, no flags, and no extension. */
 const BINARY_HEADER = '5047434f50590aff0d0a000000000000000000';
+const ENDING_MS_MAX = 500;
 const noSummary: Summary = { rowCount: 0, recordCount: 0, skippedCount: 0, warnings: [] };
 
 export class Cursor {
@@ -100,9 +101,22 @@ export class Cursor {
     return { type: 'complete', tag: `COPY ${count}`, warnings };
   }
 
-  /** Frees the engine. */
+  /**
+   * Frees the engine, unless it is busy: then the caller must cancel the statement. That ends the
+   * engine's process, so a result whose rows were all sent gets a moment to end by itself. Drivers
+   * close such results all the time, when they have asked for one row.
+   */
   async close(): Promise<void> {
-    await this.#rows.batches.return(noSummary);
+    const { command, batches } = this.#rows;
+    const mayEnd = command === 'SELECT' && this.#position > 0 && this.#index >= this.#batch.length;
+    if (mayEnd && !this.#isComplete) {
+      const late = Promise.withResolvers<'late'>();
+      using _timer = setTimeout(() => late.resolve('late'), ENDING_MS_MAX);
+      // Nobody has asked for the rows in which it may fail.
+      const next = batches.next().catch(() => undefined);
+      if ((await Promise.race([next, late.promise])) === 'late') return;
+    }
+    await batches.return(noSummary);
   }
 
   async #sendBinaryCopy(channel: Channel): Promise<Sent> {

@@ -1,5 +1,5 @@
 /** Describes and runs the statements of one connection, by itself or through the engine. */
-import type { Description, Session, StatementOptions } from '../model/session.ts';
+import type { Description, StatementOptions } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { Column } from '../model/types.ts';
 import { violation } from './bytes.ts';
@@ -7,17 +7,18 @@ import type { Channel } from './channel.ts';
 import type { Command } from './commands.ts';
 import { Cursor, type Sent } from './cursor.ts';
 import type { CursorCommand, Declare, Fetch } from './cursor-commands.ts';
+import type { StatementRunner } from './dialect.ts';
 import type { Portal, Prepared, Statement } from './prepared.ts';
 import { ChangedColumnsError, writeColumns, writeWarning } from './responses.ts';
 import type { SessionState } from './session-state.ts';
-import { settingNamed, settings, settingValue, statementOptionsOf } from './settings.ts';
+import { allSettings, settingNamed, settingValue, statementOptionsOf } from './settings.ts';
 import { parameterOf } from './values/parameters.ts';
 import type { Format } from './values/results.ts';
 import { postgresTypeOf } from './values/types.ts';
 
 interface Parts {
   readonly channel: Channel;
-  readonly session: Session;
+  readonly session: StatementRunner;
   readonly processId: number;
   readonly state: SessionState;
   readonly prepared: Prepared;
@@ -231,7 +232,7 @@ export class Executor {
     if (name !== undefined) {
       return Cursor.showing([column(settingNamed(name).name)], [[settingValue(values, name)]]);
     }
-    const rows = settings.map((each) => [
+    const rows = allSettings().map((each) => [
       each.name,
       settingValue(values, each.name),
       each.allowed ?? null,

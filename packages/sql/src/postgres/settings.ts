@@ -2,6 +2,8 @@
 import { offsetsIn } from '@odradek/world/text/time-zone';
 import type { StatementOptions } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
+import { lazily, type Row, rowsIn } from './reference/rows.ts';
+import { pgSettings } from './reference/settings.ts';
 
 interface Setting {
   readonly name: string;
@@ -10,6 +12,8 @@ interface Setting {
   readonly allowed?: string;
   /** The value as `SHOW` gives it, or `undefined` if it is refused. */
   readonly parse?: (text: string) => string | undefined;
+  /** Its row in PostgreSQL's `pg_settings`. */
+  readonly facts?: Row;
 }
 
 /** By the names of the settings. It lacks those that have their initial values. */
@@ -19,8 +23,20 @@ export type SettingValues = ReadonlyMap<string, string>;
 export const SERVER_VERSION = '15.0';
 const VALUE_LENGTH_MAX = 1000;
 const unitsMs = { us: 0.001, ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000 };
+/** Of the settings that tune PostgreSQL's planner, memory, storage and logs, and never change a result. */
+const tuning =
+  /^(Query Tuning|Resource Usage|Developer|Reporting|Write-Ahead|Statistics|Connections)/;
+const largerUnits: Readonly<Record<string, readonly [unit: string, factor: number]>> = {
+  B: ['kB', 1024],
+  kB: ['MB', 1024],
+  MB: ['GB', 1024],
+  ms: ['s', 1000],
+  s: ['min', 60],
+  min: ['h', 60],
+  h: ['d', 24],
+};
 
-export const settings: readonly Setting[] = [
+const ownSettings: readonly Setting[] = [
   { name: 'TimeZone', initial: 'UTC', allowed: 'a name such as Europe/Prague', parse: timeZoneOf },
   {
     name: 'statement_timeout',
@@ -56,7 +72,8 @@ export const settings: readonly Setting[] = [
     application_name: '',
     extra_float_digits: '1',
     lock_timeout: '0',
-    synchronous_commit: 'on',
+    row_security: 'on',
+    check_function_bodies: 'on',
     jit: 'off',
     geqo: 'off',
   }).map(([name, initial]) => ({ name, initial, allowed: 'a short text', parse: String })),
@@ -70,6 +87,8 @@ export const settings: readonly Setting[] = [
     session_authorization: '',
     lc_collate: 'C',
     lc_ctype: 'C',
+    lc_messages: 'C',
+    max_connections: '500',
     max_identifier_length: '255',
     max_index_keys: '32',
   }).map(([name, initial]) => ({ name, initial })),
@@ -82,14 +101,30 @@ export const reportedSettings: readonly string[] = [
   ...['is_superuser', 'in_hot_standby', 'default_transaction_read_only'],
 ];
 
-const byName = new Map(settings.map((setting) => [setting.name.toLowerCase(), setting]));
+/** Ours, and all others of PostgreSQL with their defaults. */
+const byName = lazily(() => {
+  const all = new Map(
+    rowsIn(pgSettings)
+      .map(settingOf)
+      .map((each) => [each.name.toLowerCase(), each]),
+  );
+  for (const own of ownSettings) {
+    const key = own.name.toLowerCase();
+    all.set(key, { ...own, facts: { ...all.get(key)?.facts, setting: null } });
+  }
+  return all;
+});
+
+export function allSettings(): Setting[] {
+  return [...byName().values()];
+}
 
 export function isSetting(name: string): boolean {
-  return byName.has(name.toLowerCase());
+  return byName().has(name.toLowerCase());
 }
 
 export function settingNamed(name: string): Setting {
-  const setting = byName.get(name.toLowerCase());
+  const setting = byName().get(name.toLowerCase());
   if (setting !== undefined) return setting;
   throw new SqlError(sqlStates.unknownSetting, `There is no setting "${name}". See SHOW ALL.`);
 }
@@ -130,6 +165,29 @@ export function statementOptionsOf(values: SettingValues): StatementOptions {
 export function booleanOf(text: string): 'on' | 'off' | undefined {
   if (/^(on|true|yes|1)$/i.test(text)) return 'on';
   return /^(off|false|no|0)$/i.test(text) ? 'off' : undefined;
+}
+
+function settingOf(facts: Row): Setting {
+  const { name, setting, unit, context, category, vartype } = facts;
+  const fixed = { name: String(name), initial: withUnit(String(setting), unit), facts };
+  if (context === 'user' && tuning.test(String(category))) {
+    return vartype === 'bool'
+      ? { ...fixed, allowed: 'on or off', parse: booleanOf }
+      : { ...fixed, allowed: 'a short text', parse: String };
+  }
+  // Tools set what they rely on, such as `array_nulls = true`.
+  const parse = (text: string) => (booleanOf(text) === setting ? fixed.initial : undefined);
+  return { ...fixed, parse };
+}
+
+/** In the largest unit that gives a whole number, as `SHOW` has it. */
+function withUnit(setting: string, unit: unknown): string {
+  if (typeof unit !== 'string' || Number(setting) <= 0) return setting;
+  if (unit === '8kB') return withUnit(String(Number(setting) * 8), 'kB');
+  const [larger, factor = Number.NaN] = largerUnits[unit] ?? [];
+  return Number(setting) % factor === 0
+    ? withUnit(String(Number(setting) / factor), larger)
+    : setting + unit;
 }
 
 function oneOf(name: string, initial: string, ...others: readonly string[]): Setting {

@@ -2,9 +2,10 @@
 import type { Admin } from '@odradek/client';
 import type { Report } from '@odradek/world';
 import { assert } from '@odradek/world/assert';
+import { listedTopics } from '../catalog/listed-topics.ts';
 import { maskedFieldsOf } from '../catalog/masks.ts';
 import { StoredCatalog } from '../catalog/stored-catalog.ts';
-import { findTopic, readableTopics } from '../catalog/topics.ts';
+import { findTopic } from '../catalog/topics.ts';
 import type { Output } from '../engine/messages.ts';
 import { clientOf } from '../model/access.ts';
 import { sqlErrorOf } from '../model/failure.ts';
@@ -149,7 +150,7 @@ class UserSession implements Session {
   }
 
   tables(signal?: AbortSignal): Promise<readonly string[]> {
-    return this.#asUser((admin) => readableTopics(admin, signal));
+    return this.#asUser((admin) => listedTopics(admin, () => false, signal));
   }
 
   async views(): Promise<readonly ViewStatus[]> {

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { DuckDBInstance } from '@duckdb/node-api';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import fc from 'fast-check';
 import { type Column, quotedText } from '../../model/types.ts';
 import { systemFunctions } from './functions.ts';
 import { installCatalog, isSystemTable, rewriteForEngine } from './index.ts';
-import { systemTables } from './tables.ts';
+import { KEYWORDS, systemTables } from './tables.ts';
 
 const instance = await DuckDBInstance.create(':memory:', { threads: '1' });
 after(() => instance.closeSync());
@@ -48,7 +49,7 @@ async function ask(original: string, change = (statement: string) => statement) 
   const source = {
     user: 'ann',
     timeZone: 'Europe/Prague',
-    tables: async () => [...topics.keys()],
+    relations: async () => [...topics.keys()].map((name) => ({ name, kind: 'table' as const })),
     async columnsOf(names: readonly string[]) {
       sampled.push(...names);
       return topics;
@@ -77,25 +78,32 @@ test('an ordinary statement is unchanged, and installs nothing', async () => {
 });
 
 test('every system table is ours, however it is written', async () => {
-  for (const [schema, tables] of systemTables) {
-    for (const name of tables.keys()) {
-      const { names } = await ask(`SELECT ${name}.* FROM "${schema}" . ${name.toUpperCase()}`);
-      assert.equal(
-        names.length,
-        Object.values(tables.get(name)!.columns).join(' ').split(/\s+/).length,
-      );
-      assert.equal(isSystemTable([schema, name]), false);
-    }
+  for (const { schema, name, columns } of systemTables().values()) {
+    if (name === KEYWORDS || !(isLongRun || /^(pg_[act][a-z]+|columns)$/.test(name))) continue;
+    const { names } = await ask(`SELECT ${name}.* FROM "${schema}" . ${name.toUpperCase()}`);
+    assert.deepEqual(
+      names,
+      columns.map((column) => column.name),
+    );
+    assert.equal(isSystemTable([schema, name]), false);
   }
-  assert.deepEqual((await ask("FROM pg_settings WHERE name LIKE '%director%'")).rows, []);
-  for (const name of ['tables', 'duckdb_views', 'pg_prepared_statements', 'constructor']) {
+  assert.deepEqual((await ask("SELECT catcode FROM pg_get_keywords() WHERE word = 'all'")).rows, [
+    ['R'],
+  ]);
+  assert.deepEqual((await ask("FROM pg_settings WHERE name LIKE 'temp_dir%'")).rows, []);
+  for (const name of ['tables', 'duckdb_views', 'constructor']) {
     assert.equal(isSystemTable([name]), false);
   }
 });
 
 test('every function can be created, also without topics', async () => {
   const connection = await instance.connect();
-  const source = { user: "o'n", timeZone: 'UTC', tables: async () => [], columnsOf: assert.fail };
+  const source = {
+    user: "o'n",
+    timeZone: 'UTC',
+    relations: async () => [],
+    columnsOf: assert.fail,
+  };
   const functions = [...systemFunctions.keys()];
   await installCatalog(connection, source as never, { tables: [], functions, texts: [] });
   const result = await connection.runAndReadAll("SELECT to_regclass('a'), regclass_name(1), user");
@@ -112,7 +120,7 @@ test('functions give the answers of PostgreSQL, and nothing of the engine', asyn
     ...['ann', 'ann', 'public', 'odradek', 'PostgreSQL 15.0 (Odradek SQL)', 'Europe/Prague', null],
     ...[['public', 'a."b'], 20, 'numeric[]', 'numeric(12,2)[]'],
   ]);
-  await assert.rejects(ask("SELECT current_setting('temp_directory')"), /does not have temp_dir/);
+  await assert.rejects(ask("SELECT current_setting('temp_directory')"), /no setting temp_dir/);
   assert.deepEqual(
     (await ask('SELECT quote_ident(table_name) FROM information_schema.tables')).rows.flat(),
     ['"my-topic"', 'my_topic', '"order"', 'orders'],
@@ -183,6 +191,11 @@ test('however a statement is nested, it has the answer that samples of all topic
         ELSE table_name = 'a.order' AND true END`,
       true,
     ],
+    ['SELECT attname FROM pg_type t JOIN pg_attribute a ON a.attrelid = t.typrelid', true],
+    [
+      `${joined} JOIN pg_attribute a ON a.attrelid = c.oid, pg_type t WHERE c.reltype = t.oid`,
+      true,
+    ],
     ['SELECT attname FROM pg_attribute a JOIN pg_index i ON a.attrelid = i.indrelid', true],
     [`${joined}, pg_attribute WHERE relname = 'order'`, false],
     [`${joined} JOIN pg_attribute a ON a.attrelid <> c.oid WHERE relname = 'order'`, false],
@@ -218,6 +231,21 @@ test('however a statement is nested, it has the answer that samples of all topic
     assert.deepEqual(sorted(answer.rows), sorted(whole.rows), statement);
     assert.equal(new Set(answer.sampled).size < topics.size, isNarrowed, statement);
   }
+});
+
+test('a function of a type is both a name and an OID, and so is a table', async () => {
+  const { rows } =
+    await ask(`SELECT typreceive, p.proname, 'pg_class'::regclass, 'order'::regclass::text,
+    CAST(CAST('ord' || 'er' AS REGCLASS) AS OID) = 'order'::regclass
+    FROM odradek.pg_catalog.pg_type t JOIN pg_proc p ON p.oid = t.typreceive WHERE typsend != 0 AND t.oid = 20`);
+  assert.deepEqual(rows, [['int8recv', 'int8recv', '1259', 'order', true]]);
+});
+
+test('an array in the text of PostgreSQL is a list where a cast or ANY says so', async () => {
+  const { rows } =
+    await ask(`SELECT '{1,NULL}'::integer[], '{"a,b",it''s}'::text[], 2 = ANY('{1,2}'),
+    'x' <> ALL ('{a,b}'::text[]), '{}'::text[], '{a}', '{"a":1}'::JSON`);
+  assert.deepEqual(rows, [[[1, null], ['a,b', "it's"], true, true, [], '{a}', '{"a":1}']]);
 });
 
 test('jsonb is JSON, and CAST takes the types of OIDs', async () => {

@@ -1,23 +1,33 @@
 /** What the system tables and functions of one statement are made from. */
 import { crc32 } from 'node:zlib';
+import type { ConnectionFacts } from '../../model/session.ts';
 import type { Column } from '../../model/types.ts';
-import { settings } from '../settings.ts';
+import type { SettingValues } from '../settings.ts';
 
 export interface CatalogSource {
   readonly user: string;
   readonly timeZone: string;
-  tables(): Promise<readonly string[]>;
+  readonly connection?: ConnectionFacts | undefined;
+  /** The topics of services are among them only if `isNamed` holds. */
+  relations(isNamed: (name: string) => boolean): Promise<readonly Relation[]>;
   /** It samples the topics, so it is asked for as few as possible. */
-  columnsOf(tables: readonly string[]): Promise<ReadonlyMap<string, readonly Column[]>>;
+  columnsOf(names: readonly string[]): Promise<ReadonlyMap<string, readonly Column[]>>;
 }
 
-interface Topic {
+export interface Relation {
   readonly name: string;
+  readonly kind: 'table' | 'view' | 'materialized view';
+  /** The query of a view, and the relations that it reads. */
+  readonly definition?: string;
+  readonly inputs?: readonly string[];
+}
+
+export interface NumberedRelation extends Relation {
   readonly oid: number;
 }
 
-export interface TopicColumn extends Column {
-  readonly topic: Topic;
+export interface RelationColumn extends Column {
+  readonly relation: NumberedRelation;
   /** From 1. */
   readonly position: number;
 }
@@ -25,7 +35,6 @@ export interface TopicColumn extends Column {
 /** `named`: the statement asks only about the tables that its constants name. */
 export type Scope = 'all' | 'named';
 
-export const DATABASE = 'odradek';
 export const DATABASE_OID = 5;
 export const USER_OID = 10;
 export const schemaOids = { pg_catalog: 11, public: 2200, information_schema: 13_000 } as const;
@@ -36,10 +45,12 @@ const TOPIC_OID_COUNT = 2 ** 31 - TOPIC_OID_MIN;
 export class CatalogContext {
   readonly #source: CatalogSource;
   readonly #texts: readonly string[];
-  #topics: Promise<readonly Topic[]> | undefined;
+  readonly #readsClasses: boolean;
+  #relations: Promise<readonly NumberedRelation[]> | undefined;
 
   /** `texts` are the constants of the statement. */
-  constructor(source: CatalogSource, texts: readonly string[]) {
+  constructor(source: CatalogSource, { texts, readsClasses }: { texts: readonly string[]; readsClasses: boolean }) {
+    this.#readsClasses = readsClasses;
     this.#source = source;
     this.#texts = texts;
   }
@@ -48,45 +59,64 @@ export class CatalogContext {
     return this.#source.user;
   }
 
-  /** The time zone, and those that are the same in all sessions. The engine knows no others. */
-  get settings(): { name: string; setting: string }[] {
-    const fixed = settings.filter(({ initial, allowed = initial }) => allowed === initial);
-    return [
-      { name: 'TimeZone', setting: this.#source.timeZone },
-      ...fixed.map(({ name, initial }) => ({ name, setting: initial })),
-    ];
+  get processId(): number | undefined {
+    return this.#source.connection?.processId;
   }
 
-  topics(): Promise<readonly Topic[]> {
-    this.#topics ??= this.#source.tables().then(numbered);
-    return this.#topics;
+  get settings(): SettingValues {
+    return new Map(this.#source.connection?.settings).set('TimeZone', this.#source.timeZone);
   }
 
-  async columns(scope: Scope): Promise<TopicColumn[]> {
-    const topics = (await this.topics()).filter(
-      (topic) => scope === 'all' || this.#texts.some((text) => refersTo(text, topic)),
+  /**
+   * PostgreSQL leaves materialized views out of `information_schema`. That would hide them from
+   * tools that ask only there, and those that also read `pg_class` would otherwise get them twice.
+   */
+  isInInformationSchema({ kind }: Relation): boolean {
+    return kind !== 'materialized view' || !this.#readsClasses;
+  }
+
+  relations(): Promise<readonly NumberedRelation[]> {
+    const isNamed = (name: string): boolean =>
+      this.#texts.some((text) => text.includes(name) || Number(text) === firstOidOf(name));
+    this.#relations ??= this.#source.relations(isNamed).then(numbered);
+    return this.#relations;
+  }
+
+  async columns(scope: Scope): Promise<RelationColumn[]> {
+    const relations = (await this.relations()).filter(
+      (relation) => scope === 'all' || this.#texts.some((text) => refersTo(text, relation)),
     );
-    if (topics.length === 0) return [];
-    const columns = await this.#source.columnsOf(topics.map(({ name }) => name));
-    return topics.flatMap((topic) =>
-      (columns.get(topic.name) ?? []).map((column, at) => ({ ...column, topic, position: at + 1 })),
+    if (relations.length === 0) return [];
+    const columns = await this.#source.columnsOf(relations.map(({ name }) => name));
+    return relations.flatMap((relation) =>
+      (columns.get(relation.name) ?? []).map((column, at) => ({
+        ...column,
+        relation,
+        position: at + 1,
+      })),
     );
   }
 }
 
 /** Clients look up an OID in one statement and use it in the next, so it comes from the name. */
-function numbered(names: readonly string[]): Topic[] {
+function firstOidOf(name: string): number {
+  return TOPIC_OID_MIN + (crc32(name) % TOPIC_OID_COUNT);
+}
+
+function numbered(relations: readonly Relation[]): NumberedRelation[] {
   const taken = new Set<number>();
-  return names.toSorted().map((name) => {
-    let index = crc32(name) % TOPIC_OID_COUNT;
-    while (taken.has(index)) index = (index + 1) % TOPIC_OID_COUNT;
-    taken.add(index);
-    return { name, oid: TOPIC_OID_MIN + index };
-  });
+  return relations
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+    .map((relation) => {
+      let oid = firstOidOf(relation.name);
+      while (taken.has(oid)) oid++;
+      taken.add(oid);
+      return { ...relation, oid };
+    });
 }
 
 /** As an OID, a name with or without quotes and schema, or a pattern of LIKE. It may say yes too often. */
-function refersTo(text: string, { name, oid }: Topic): boolean {
+function refersTo(text: string, { name, oid }: NumberedRelation): boolean {
   const pattern = text.toLowerCase().replace(/["\\]/g, '');
   const isInPath = pattern.includes('.') && pattern.includes(name.toLowerCase());
   return Number(text) === oid || isInPath || isLike(name.toLowerCase(), pattern);

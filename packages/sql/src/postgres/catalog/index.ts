@@ -2,13 +2,15 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 import type { ConnectionFacts } from '../../model/session.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
-import { quotedName } from '../../model/types.ts';
+import { quotedName, quotedText } from '../../model/types.ts';
+import type { Row } from '../reference/rows.ts';
 import { searchesPublic } from '../settings.ts';
+import { rowsOf } from './contents.ts';
 import { CatalogContext, type CatalogSource } from './context.ts';
-import { literal, systemFunctions } from './functions.ts';
-import { type Row, type SystemTable, viewNamed } from './tables.ts';
+import { systemFunctions } from './functions.ts';
+import { engineTypeOf, type SystemTable, viewNamed } from './tables.ts';
 
-export type { CatalogSource } from './context.ts';
+export type { CatalogSource, Relation } from './context.ts';
 export { rewriteForEngine } from './rewrite.ts';
 
 /** What a statement names after `rewriteForEngine`. */
@@ -42,13 +44,19 @@ export function isSystemFunction(name: string): boolean {
   return systemFunctions.has(name.toLowerCase());
 }
 
-/** Creates temporary views and macros for the names that are PostgreSQL's, and does nothing without any. */
+/** Creates temporary tables and macros for the names that are PostgreSQL's, and does nothing without any. */
 export async function installCatalog(
   connection: DuckDBConnection,
   source: CatalogSource,
   used: UsedNames,
 ): Promise<void> {
-  const context = new CatalogContext(source, used.texts);
+  const names = new Set(used.tables.filter(isSystemTable).flat());
+  const views = [...names].flatMap((name) => {
+    const view = viewNamed(name);
+    return view === undefined ? [] : [[name, view] as const];
+  });
+  const readsClasses = views.some(([, { table }]) => table.name === 'pg_class');
+  const context = new CatalogContext(source, { texts: used.texts, readsClasses });
   const statements: string[] = [];
   for (const name of new Set(used.functions.map((each) => each.toLowerCase()))) {
     const definition = systemFunctions.get(name);
@@ -56,27 +64,38 @@ export async function installCatalog(
     const text = typeof definition === 'string' ? definition : await definition(context);
     statements.push(`CREATE OR REPLACE TEMP MACRO ${quotedName(name)}${text}`);
   }
-  for (const name of new Set(used.tables.filter(isSystemTable).flat())) {
-    const view = viewNamed(name);
-    if (view === undefined) continue;
-    const query = queryOf(view.table, (await view.table.rows?.(context, view.scope)) ?? []);
-    statements.push(`CREATE OR REPLACE TEMP VIEW ${quotedName(name)} AS ${query}`);
-  }
   if (statements.length > 0) await connection.run(statements.join(';'));
+  for (const [name, { table, scope }] of views)
+    await createTable(connection, name, table, await rowsOf(table, context, scope));
 }
 
-const defaults: Row = { BIGINT: 0, INTEGER: 0, BOOLEAN: false };
+/** The rows are one parameter in JSON, which DuckDB reads much faster than `VALUES`. */
+async function createTable(
+  connection: DuckDBConnection,
+  name: string,
+  table: SystemTable,
+  rows: readonly Row[],
+): Promise<void> {
+  const given = new Set(rows.flatMap(Object.keys));
+  const structure: Record<string, string> = {};
+  const items = table.columns.map((column) => {
+    const [alias, type] = [quotedName(column.name), engineTypeOf(column.type)];
+    if (!given.has(column.name)) return `${fallbackOf(table, type)}::${type} AS ${alias}`;
+    structure[column.name] = type;
+    return `given.${alias} AS ${alias}`;
+  });
+  const create = `CREATE OR REPLACE TEMP TABLE ${quotedName(name)} AS`;
+  if (table.name === 'pg_timezone_names') await connection.run(`${create} FROM system.main.pg_timezone_names()`);
+  else if (rows.length === 0) await connection.run(`${create} SELECT ${items.join()} WHERE false`);
+  else {
+    const list = `from_json($1, ${quotedText(JSON.stringify([structure]))})`;
+    const query = `SELECT ${items.join()} FROM (SELECT unnest(${list}) AS given)`;
+    await connection.run(`${create} ${query}`, [JSON.stringify(rows)]);
+  }
+}
 
-/** All rows have the same keys. */
-function queryOf({ columns }: SystemTable, rows: readonly Row[]): string {
-  const given = Object.keys(rows[0] ?? {});
-  const items = Object.entries(columns).flatMap(([type, names]) =>
-    names.split(/\s+/).map((name) => {
-      const value = given.includes(name) ? `given.${name}` : literal(defaults[type] ?? null);
-      return `${value}::${type} AS "${name}"`;
-    }),
-  );
-  if (rows.length === 0) return `SELECT ${items.join()} WHERE false`;
-  const values = rows.map((row) => `(${given.map((name) => literal(row[name] ?? null)).join()})`);
-  return `SELECT ${items.join()} FROM (VALUES ${values.join()}) given(${given.join()})`;
+/** Flags and references that a row leaves out are off. Statistics are unknown. */
+function fallbackOf({ oid }: SystemTable, type: string): string {
+  if (type === 'BOOLEAN') return 'false';
+  return oid !== 0 && /^(SMALLINT|INTEGER|BIGINT)$/.test(type) ? '0' : 'NULL';
 }

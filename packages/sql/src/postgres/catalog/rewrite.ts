@@ -1,10 +1,11 @@
 /** Turns the syntax with which clients ask PostgreSQL's catalog into DuckDB's. */
 import { nameOf, type Token, tokensOf } from '../../model/statements.ts';
-import { quotedName } from '../../model/types.ts';
+import { quotedName, quotedText } from '../../model/types.ts';
+import { textItems } from '../values/parameters.ts';
 import { scopeOf } from './scope.ts';
-import { systemTables, viewName } from './tables.ts';
+import { functionColumns, KEYWORDS, listsColumns, systemTable, viewName } from './tables.ts';
 
-const mayNeedRewriting = /pg_|information_schema|::\s*reg|regclass|jsonb|json_build_object/i;
+const mayNeedRewriting = /pg_|information_schema|::\s*reg|regclass|jsonb|json_build_object|'\{/i;
 /** What follows a table or a value, and is no alias. */
 const keywords = words(`where join inner left right full cross natural on using group order having
   limit offset union intersect except window fetch for from and or then else end when qualify`);
@@ -13,6 +14,9 @@ const operatorWords = new Map([
   ['~~*', 'ILIKE'],
   ['!~~', 'NOT LIKE'],
 ]);
+const schemas = words('pg_catalog information_schema');
+/** Of one dimension. JSON and DuckDB's structs have colons. */
+const arrayText = /^'\{(?:[^{}":]|"(?:[^"\\]|\\.)*")*\}'$/s;
 const oidTypes = words('regclass regtype regnamespace');
 
 /** A statement that names nothing of PostgreSQL's stays as it is. */
@@ -36,10 +40,12 @@ class Rewriting {
     this.#texts = this.#tokens.map(({ text }) => text);
   }
 
-  /** Without `COLLATE pg_catalog.default`, and with `OPERATOR(pg_catalog.=)` as `=`. */
+  /** Without `COLLATE pg_catalog.default` and databases before system schemas, and with `OPERATOR(pg_catalog.=)` as `=`. */
   withPlainOperators(): string {
     for (const [at, key] of this.#keys.entries()) {
       if (key === 'collate' && this.#key(at + 1) === 'pg_catalog') this.#remove(at, at + 3);
+      if (schemas.has(key) && this.#key(at - 1) === '.' && this.#key(at + 1) === '.')
+        this.#remove(at - 2, at - 1);
       if (key !== 'operator' || this.#key(at + 2) !== 'pg_catalog') continue;
       const end = this.#partnerOf(at + 1);
       const operator = this.#keys.slice(at + 4, end).join('');
@@ -52,11 +58,13 @@ class Rewriting {
   withOurCatalog(): string {
     const readsCatalog = this.#keys.some(
       (key, at) =>
-        systemTables.get('pg_catalog')?.has(key) ||
+        systemTable('pg_catalog', key) !== undefined ||
         (key === 'information_schema' && this.#key(at + 1) === '.'),
     );
     for (const at of this.#keys.keys()) {
+      if (readsCatalog) this.#rewriteFunctionColumn(at);
       if (this.#key(at - 1) === '.') continue;
+      this.#rewriteArray(at, readsCatalog ? 'any' : 'typed');
       this.#rewriteName(at);
       this.#rewriteCast(at);
       this.#rewriteCall(at);
@@ -76,15 +84,16 @@ class Rewriting {
 
   #rewriteName(at: number): void {
     const key = this.#key(at);
-    const isQualified = systemTables.has(key) && this.#key(at + 1) === '.';
+    const isQualified = schemas.has(key) && this.#key(at + 1) === '.';
     const [schema, nameAt] = isQualified ? [key, at + 2] : ['pg_catalog', at];
     const [name, after] = [this.#key(nameAt), this.#key(nameAt + 1)];
-    const table = systemTables.get(schema)?.get(name);
+    const table = systemTable(schema, name);
     if (isQualified && (schema === 'pg_catalog' || table || after === '('))
       this.#remove(at, at + 1);
-    if (table === undefined || after === '.' || !(isQualified || table.listsColumns)) return;
-    const scope = table.listsColumns ? scopeOf(this.#tokens, nameAt) : 'all';
-    const view = quotedName(viewName(schema, name, scope));
+    if (name === KEYWORDS && after === '(') return this.#remove(nameAt + 1, nameAt + 2);
+    if (table === undefined || after === '.' || !(isQualified || listsColumns(table))) return;
+    const scope = listsColumns(table) ? scopeOf(this.#tokens, nameAt) : 'all';
+    const view = quotedName(viewName(table, scope));
     this.#texts[nameAt] = this.#aliasAfter(nameAt) ? view : `${view} AS "${name}"`;
   }
 
@@ -99,11 +108,10 @@ class Rewriting {
     } else if (type === 'jsonb') {
       this.#texts[typeAt] = 'json';
     } else if (oidTypes.has(type)) {
-      const isName = this.#isConstant(at - 1) && this.#tokens[at - 1]?.kind !== 'word';
-      const call = isName ? `to_${type}` : `${type}_name`;
-      this.#edit(this.#operandStart(at - 1), (text) => ` ${call}(${text}`);
+      const calls = this.#callsFor(type, this.#isName(at - 1), this.#castAfter(typeAt));
+      this.#edit(this.#operandStart(at - 1), (text) => ` ${calls.join('(')}(${text}`);
       this.#remove(at, typeAt);
-      this.#texts[typeAt] = ')';
+      this.#texts[typeAt] = ')'.repeat(calls.length);
     }
   }
 
@@ -116,9 +124,61 @@ class Rewriting {
     if (this.#key(typeAt - 1) !== 'as') return;
     if (type === 'jsonb') this.#texts[typeAt] = 'json';
     if (!oidTypes.has(type)) return;
-    const isName = this.#isConstant(at + 2) && this.#tokens[at + 2]?.kind !== 'word';
-    this.#texts[at] = isName ? `to_${type}` : `${type}_name`;
+    const calls = this.#callsFor(type, this.#isName(at + 2), this.#castAfter(typeAt + 1));
+    this.#texts[at] = calls.join('(');
     this.#remove(typeAt - 1, typeAt);
+    this.#texts[typeAt] = ')'.repeat(calls.length - 1);
+  }
+
+  /** A value of these types is both an OID and a name. A cast that follows tells which is wanted. */
+  #callsFor(type: string, isName: boolean, next: string): string[] {
+    if (/^(oid|int)/.test(next)) return [`to_${type}`];
+    if (!isName) return [`${type}_name`];
+    return /^(text|varchar|name)$/.test(next) ? [`${type}_name`, `to_${type}`] : [`to_${type}`];
+  }
+
+  #castAfter(at: number): string {
+    const typeAt = this.#key(at + 1) === 'as' ? at + 2 : at + 3;
+    const isCast =
+      this.#key(at + 1) === ':' || (this.#key(at + 1) === 'as' && this.#key(at + 3) === ')');
+    if (!isCast) return '';
+    return this.#key(this.#key(typeAt) === 'pg_catalog' ? typeAt + 2 : typeAt);
+  }
+
+  #isName(at: number): boolean {
+    return this.#isConstant(at) && this.#tokens[at]?.kind !== 'word';
+  }
+
+  /** A column such as `typreceive` has names, and needs OIDs to be compared with a number or an OID. */
+  #rewriteFunctionColumn(at: number): void {
+    if (!functionColumns().has(this.#key(at))) return;
+    const start = this.#operandStart(at);
+    const after = this.#keys.slice(at + 1, at + 6).join(' ');
+    const before = this.#keys.slice(Math.max(0, start - 3), start).join(' ');
+    const isOid =
+      /^(: : oid|(=|! =|< >) (\d+|(\S+ \. )?oid))( |$)/.test(after) ||
+      /(^| )(\d+|oid) (=|! =|< >)$/.test(before);
+    if (!isOid) return;
+    this.#edit(start, (text) => ` regproc_oid(${text}`);
+    this.#edit(at, (text) => `${text})`);
+  }
+
+  /** `'{1,2}'` is a plain text in DuckDB, unless it is `typed` by a cast to an array, or by ANY or ALL. */
+  #rewriteArray(at: number, which: 'any' | 'typed'): void {
+    const token = this.#tokens[at];
+    if (token?.kind !== 'text' || !arrayText.test(token.text)) return;
+    const after = this.#keys.slice(at + 1, at + 14).join(' ');
+    const isTyped =
+      /^: : (pg_catalog \. )?(\w+ ){1,4}(\( [\d ,]+\) )?\[/.test(after) ||
+      /^(any|all) \($/.test(`${this.#key(at - 2)} ${this.#key(at - 1)}`);
+    if (!isTyped && (which === 'typed' || !/^'\{[\w,]*\}'$/.test(token.text))) return;
+    const items = textItems(token.text.slice(1, -1).replaceAll("''", "'"));
+    // Without a cast, digits can only be compared with numbers if they are numbers.
+    const isNumeric = !after.startsWith(':') && items.every((item) => /^-?\d+$/.test(item ?? '0'));
+    const texts = items.map((item) =>
+      item === null || isNumeric ? String(item) : quotedText(item),
+    );
+    this.#texts[at] = `[${texts.join(', ')}]`;
   }
 
   /** DuckDB has this syntax too, so it keeps its meaning in queries of topics. */
@@ -136,9 +196,6 @@ class Rewriting {
       if (alias === undefined) return;
       this.#edit(at, (text) => `(SELECT ${text}`);
       this.#edit(end, (text) => `${text} AS ${alias})`);
-    } else if (/^'\{[\w,]*\}'$/.test(key)) {
-      // An array, such as '{0}' or '{r,p}'.
-      this.#edit(at, (text) => `[${text.slice(2, -2).replace(/\b\d*[a-z_]\w*/gi, "'$&'")}]`);
     }
   }
 

@@ -29,8 +29,8 @@ const joinWords = /^(left|inner|outer|cross|natural)$/;
 const unusualWords = /^(right|full|asof|positional|semi|anti|(un)?pivot|(table)?sample|with)$/;
 /** A join sees only some of the tables, so there such a name may be that of another table's column. */
 const bareColumn = /(^| )(table_name|attrelid|relname)( |$)/;
-/** Columns of system tables that never have a row. */
-const emptyColumn = /\.(conrelid|indrelid|prrelid)$/;
+/** Columns of system tables that never name a topic. */
+const emptyColumn = /\.(conrelid|indrelid|prrelid|typrelid)$/;
 
 /** `at` is the token that names `pg_attribute` or `information_schema.columns`. */
 export function scopeOf(tokens: readonly Token[], at: number): Scope {
@@ -71,6 +71,9 @@ export function scopeOf(tokens: readonly Token[], at: number): Scope {
     const table = source[0]?.text === 'pg_class' ? aliasOf(source) : undefined;
     const isShadowed = textOf(statement).includes('pg_class as (');
     if (table !== undefined && !isShadowed && partners.includes(`${table}.oid`)) {
+      // Topics have no type for their rows.
+      if (conditions.some((terms) => isJoinedWithType(terms, table, textOf(statement))))
+        return 'named';
       columns.push('relname', `${table}.relname`, `${table}.oid`);
     }
   }
@@ -87,6 +90,13 @@ function choosesTables(terms: readonly Term[], columns: readonly string[]): bool
   }
   const match = comparison.exec(textOf(terms));
   return match !== null && columns.includes(match[1] ?? match[2] ?? '');
+}
+
+function isJoinedWithType(terms: readonly Term[], table: string, statement: string): boolean {
+  const [left, operator, right = ''] = terms.map(({ text }) => text);
+  const type = /^(\w+)\.oid$/.exec(right)?.[1];
+  const isEquality = terms.length === 3 && left === `${table}.reltype` && operator === '=';
+  return isEquality && type !== undefined && new RegExp(` pg_type (as )?${type} `).test(statement);
 }
 
 /** Unless the statement gives the column's name to other values, by an alias or a union. */

@@ -127,7 +127,7 @@ function blobText(hex: string): string {
   return hex.replace(/../g, '\\x$&');
 }
 
-function textItems(text: string): Items {
+export function textItems(text: string): Items {
   const inner = /^\{(.*)\}$/s.exec(text.trim())?.[1];
   if (inner === undefined) throw invalidArray();
   if (inner.trim() === '') return [];

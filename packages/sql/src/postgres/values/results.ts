@@ -1,6 +1,7 @@
 /** Writes the values of a result in PostgreSQL's text and binary formats. */
 import { Buffer } from 'node:buffer';
 import { jsonTextOf } from '../../model/cell-json.ts';
+import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import type { Cell, SqlType } from '../../model/types.ts';
 import type { Writer } from '../bytes.ts';
 import { writeNumeric } from './numeric.ts';
@@ -49,6 +50,13 @@ const binaryFormats: Record<Exclude<ResultTypeName, 'text' | 'json'>, WriteValue
   int2: (out, value) => out.int16(Number(value)),
   int4: (out, value) => out.int32(Number(value)),
   int8: (out, value) => out.int64(BigInt(String(value))),
+  oid(out, value) {
+    if (Number(value) >>> 0 === Number(value)) return out.int32(Number(value));
+    throw new SqlError(
+      sqlStates.dataException,
+      `${String(value)} is no OID. Cast the list to numeric[].`,
+    );
+  },
   numeric: (out, value) => writeNumeric(out, String(value)),
   float4: (out, value) => out.float32(Number(value)),
   float8: (out, value) => out.float64(Number(value)),

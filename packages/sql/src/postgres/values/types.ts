@@ -91,10 +91,13 @@ const namesByKind = {
 } as const satisfies Record<SqlType['kind'], TypeName>;
 
 /** The types that results have. */
-export type ResultTypeName = (typeof namesByKind)[SqlType['kind']];
+export type ResultTypeName = (typeof namesByKind)[SqlType['kind']] | 'oid';
+
+/** This very object stands for `oid`. */
+export const oidType: SqlType = { kind: 'bigint' };
 
 export function resultNameOf(type: SqlType): ResultTypeName {
-  return namesByKind[type.kind];
+  return type === oidType ? 'oid' : namesByKind[type.kind];
 }
 
 export function typeWithOid(oid: number): PostgresType | undefined {
