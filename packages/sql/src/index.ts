@@ -1,6 +1,7 @@
 /** `@odradek/sql`: asks the SQL service of a cluster. It loads neither DuckDB nor the service. */
 export {
   type Change,
+  type Changes,
   type QueryOptions,
   SqlClient,
   type SqlClientOptions,

@@ -20,7 +20,11 @@ export interface SqlClientOptions {
   readonly tls?: TlsOptions | undefined;
 }
 
-export interface QueryOptions extends Omit<StatementOptions, 'parameters' | 'badRecords'> {
+export interface QueryOptions
+  extends Omit<
+    StatementOptions,
+    'parameters' | 'badRecords' | 'resumable' | 'cursor' | 'onCursor'
+  > {
   /**
    * With it, records that do not fit their columns are skipped, where otherwise the query fails.
    * If there were any, it is called after the last row.
@@ -28,13 +32,16 @@ export interface QueryOptions extends Omit<StatementOptions, 'parameters' | 'bad
   readonly onSkipped?: ((summary: Summary) => void) | undefined;
 }
 
-export type SubscribeOptions = Omit<StatementOptions, 'parameters'>;
+export type SubscribeOptions = Omit<StatementOptions, 'parameters' | 'onCursor'>;
 
 /** One copy of a row is added or removed. An update is a removal and then an addition. */
 export interface Change<Shape = Row> {
   readonly diff: 1 | -1;
   readonly row: Shape;
 }
+
+/** With the option `resumable` or `cursor`, it has the cursor from which the next batch follows. */
+export type Changes<Shape = Row> = Change<Shape>[] & { readonly cursor?: string };
 
 type Piece = Extract<QueryEvent, { type: 'columns' | 'rows' | 'parquet' }>;
 
@@ -89,18 +96,21 @@ export class SqlClient {
   }
 
   /**
-   * The first batch has all present rows, and each later one some changes. `statement` is a query,
+   * The first batch has all present rows, or none after a `cursor`, and each later one some changes. `statement` is a query,
    * a name, or a whole `SUBSCRIBE`. It ends only with an error, or when the loop is left.
    */
   async *subscribe<Shape = Row>(
     statement: string,
     parameters: readonly Argument[] = [],
     options: SubscribeOptions = {},
-  ): AsyncGenerator<Change<Shape>[], void> {
+  ): AsyncGenerator<Changes<Shape>, void> {
+    const givesCursors = options.resumable === true || options.cursor !== undefined;
+    const cursors: string[] = [];
     const prefix = isSubscription(statement) ? '' : 'SUBSCRIBE ';
     const running = this.run(prefix + statement, {
       ...options,
       parameters: parameters.map(parameterOf),
+      onCursor: (cursor) => cursors.push(cursor),
     });
     const { columns, batches } = await running.catch((error: unknown) => {
       if (!(error instanceof SqlError) || error.position === undefined) throw error;
@@ -113,8 +123,10 @@ export class SqlClient {
       for (const [diff, ...cells] of batch)
         changes.push({ diff: diff === 1 ? 1 : -1, row: rowOf(cells) as Shape });
       hasPresentRows ||= batch.length === 0;
-      if (!hasPresentRows) continue;
-      yield changes;
+      const cursor = cursors.pop();
+      // A very large batch comes in parts, and only the whole has a cursor.
+      if (!hasPresentRows || (givesCursors && cursor === undefined)) continue;
+      yield cursor === undefined ? changes : Object.assign(changes, { cursor });
       changes = [];
     }
   }
@@ -180,7 +192,7 @@ export class SqlClient {
   async *#pieces(
     statement: string,
     format: 'rows' | 'parquet-base64',
-    { signal, onProgress, onWarning = emitWarning, ...options }: StatementOptions,
+    { signal, onProgress, onCursor, onWarning = emitWarning, ...options }: StatementOptions,
   ): AsyncIterator<Piece, Summary> {
     const body = JSON.stringify({ ...options, statement, format });
     let summary: Summary | undefined;
@@ -189,6 +201,7 @@ export class SqlClient {
       const event = objectIn(line) as QueryEvent | undefined;
       if (event?.type === undefined) throw this.#unexpected();
       if (event.type === 'error') throw new SqlError(event.code, event.message, event.position);
+      if (event.type === 'rows' && event.cursor) onCursor?.(event.cursor);
       if (event.type === 'progress')
         onProgress?.({
           readCount: event.readCount,

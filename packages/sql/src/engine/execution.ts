@@ -107,7 +107,7 @@ export class Execution {
 
   async *#subscription(text: Text): Outputs {
     const { database, client } = this.#parts;
-    const { goal, timeZone, badRecords } = this.#task;
+    const { goal, timeZone, badRecords, resumable, cursor } = this.#task;
     const query = await this.#binder.bind(text, 'continuous');
     const { planQuery } = await import('./planner/plan-query.ts');
     const plan = await planQuery(database, query, {
@@ -123,7 +123,14 @@ export class Execution {
     if (goal === 'description') return 0;
     const { subscribe } = await import('./subscription/subscribe.ts');
     const { registry } = this.#sources;
-    return yield* subscribe(plan, { client, registry, topics: query.topics, badRecords });
+    return yield* subscribe(plan, {
+      client,
+      registry,
+      topics: query.topics,
+      badRecords,
+      resumable,
+      cursor,
+    });
   }
 
   async *#rows(query: BoundQuery): Outputs {

@@ -23,6 +23,8 @@ export interface Task {
   readonly parameters: readonly Parameter[];
   readonly timeZone: string;
   readonly badRecords: 'fail' | 'skip';
+  readonly resumable?: boolean | undefined;
+  readonly cursor?: string | undefined;
   readonly user: string;
   readonly snapshot?: Snapshot | undefined;
   readonly connection?: ConnectionFacts | undefined;
@@ -71,7 +73,11 @@ export type Output =
   | ({ readonly type: 'head'; readonly command: Result['command'] } & Description)
   | { readonly type: 'change'; readonly change: CatalogChange }
   | ({ readonly type: 'plan' } & PlannedView)
-  | { readonly type: 'rows'; readonly rows: readonly (readonly Cell[])[] }
+  | {
+      readonly type: 'rows';
+      readonly rows: readonly (readonly Cell[])[];
+      readonly cursor?: string | undefined;
+    }
   | { readonly type: 'warning'; readonly message: string }
   | { readonly type: 'bytes'; readonly bytes: Uint8Array };
 

@@ -18,6 +18,8 @@ export const queryBody = z.strictObject({
   timeoutMs: z.optional(z.int().check(z.positive())),
   maskedFields: z.optional(z.array(z.string())),
   isReadOnly: z.optional(z.boolean()),
+  resumable: z.optional(z.boolean()),
+  cursor: z.optional(z.string()),
   format: z.optional(z.enum(['rows', 'parquet', 'parquet-base64'])),
 });
 

@@ -118,9 +118,11 @@ async function answer(
     const watched = { ...options, onProgress: sink.onProgress, onWarning: sink.onWarning };
     if (format === 'parquet-base64')
       return sendAll(sink, [], session.parquet(statement, watched), parquetEvent);
-    const { command, columns, batches } = await session.run(statement, watched);
+    const cursors: string[] = [];
+    const onCursor = (cursor: string) => void cursors.push(cursor);
+    const { command, columns, batches } = await session.run(statement, { ...watched, onCursor });
     const first = [{ type: 'columns', command, columns }] as const;
-    return sendAll(sink, first, batches, (rows) => ({ type: 'rows', rows }));
+    return sendAll(sink, first, batches, (rows) => ({ type: 'rows', rows, cursor: cursors.pop() }));
   };
   const lines = await eventStream(work, (error) => failureOf(error, report), signal);
   // The second header asks nginx to pass each line on at once.

@@ -7,7 +7,11 @@ import type { Cell } from './types.ts';
 export type QueryEvent =
   | ({ readonly type: 'columns' } & Pick<Result, 'command' | 'columns'>)
   | ({ readonly type: 'progress' } & Progress)
-  | { readonly type: 'rows'; readonly rows: readonly (readonly Cell[])[] }
+  | {
+      readonly type: 'rows';
+      readonly rows: readonly (readonly Cell[])[];
+      readonly cursor?: string | undefined;
+    }
   | { readonly type: 'warning'; readonly message: string }
   | { readonly type: 'parquet'; readonly base64: string }
   | ({ readonly type: 'summary' } & Summary)

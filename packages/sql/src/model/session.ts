@@ -72,6 +72,12 @@ export interface StatementOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** Gets the warnings of a subscription, which has no summary. It is called while a batch is awaited. */
   readonly onWarning?: ((message: string) => void) | undefined;
+  /** A subscription then gives a cursor with each batch. */
+  readonly resumable?: boolean | undefined;
+  /** A subscription goes on after the batch that had this cursor, and gives further ones. */
+  readonly cursor?: string | undefined;
+  /** Called just before the rows that complete the cursor's batch are returned. */
+  readonly onCursor?: ((cursor: string) => void) | undefined;
 }
 
 /** By the names of the topics. */

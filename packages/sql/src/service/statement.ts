@@ -64,6 +64,8 @@ export class Statement {
       for (let next = await outputs.next(); ; next = await outputs.next()) {
         if (next.done) return (result = next.value);
         if (next.value.type === 'rows') rowCount += next.value.rows.length;
+        if (next.value.type === 'rows' && next.value.cursor)
+          this.#request.onCursor?.(next.value.cursor);
         if (next.value.type === 'change') await this.#apply(next.value.change);
         else if (next.value.type === 'warning') this.#request.onWarning?.(next.value.message);
         else if (next.value.type === 'snapshot') this.#pin(next.value.snapshot);
@@ -93,6 +95,9 @@ export class Statement {
           sqlStates.notSupported,
           'Only the result of a query can be written as Parquet.',
         );
+      const { resumable, cursor } = this.#request;
+      if (command.type !== 'subscribe' && (resumable || cursor !== undefined))
+        throw new SqlError(sqlStates.invalidParameter, 'Only SUBSCRIBE can be resumed.');
       const isEndless = command.type === 'subscribe' && goal === 'rows';
       this.#limitTime(isEndless ? Infinity : options.limits.timeMsMax);
       this.#held.defer(
@@ -223,6 +228,8 @@ export class Statement {
       user: this.#user,
       snapshot: command.type === 'subscribe' ? undefined : this.#request.snapshot,
       connection: this.#request.connection,
+      resumable: this.#request.resumable,
+      cursor: this.#request.cursor,
       maskRules: [...(options.maskedFields ?? []), ...(this.#request.maskedFields ?? [])],
       limits: options.limits,
       directory: await this.#makeDirectory(),

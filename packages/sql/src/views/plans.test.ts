@@ -33,6 +33,10 @@ const queries: readonly (readonly [string, Partial<PlanOptions>?])[] = [
     stream,
   ],
   ['SELECT unnest(l) AS item FROM a UNION SELECT k FROM b'],
+  ['SELECT k FROM a WHERE v IN (SELECT v FROM b) AND k NOT IN (SELECT k FROM b)'],
+  ['SELECT k, s, approx_count_distinct(v) AS n FROM a GROUP BY ROLLUP (k, s)'],
+  ['SELECT k, count(*) AS n FROM a WHERE ts > now() - INTERVAL 5 MINUTE GROUP BY k'],
+  ['SELECT k, v - lag(v) OVER (PARTITION BY k ORDER BY ts) AS step FROM a', stream],
 ];
 
 test('the plans of views have the expected operators, stages and tables', async (t) => {

@@ -131,24 +131,21 @@ test('all functions of DuckDB that read the clock are known', async () => {
 });
 
 test('rows enter and leave as time passes, without any record', async () => {
-  await cluster.fill('shifts', jsonRecords({ name: 'old', ms: 0 }));
+  const never = Date.parse('2100-01-01');
+  await cluster.fill('shifts', jsonRecords({ name: 'always', since: 0, until: never }));
   await rowsOf(
     session,
     `CREATE MATERIALIZED VIEW on_duty AS SELECT name FROM shifts
-     WHERE to_timestamp(ms / 1000) BETWEEN ago('3 seconds') AND current_timestamp OR ms = 0`,
+     WHERE since <= epoch_ms(current_timestamp) AND to_timestamp(until / 1000) > ago('1 second')`,
   );
-  await untilRows(session, 'FROM on_duty', [['old']]);
-  await producer.send({
-    topic: 'shifts',
-    value: JSON.stringify({ name: 'new', ms: Date.now() + 1000 }),
-  });
-  // The topic has each change, however late the test looks.
-  await untilRows(session, 'SELECT _value IS NOT NULL FROM raw(on_duty) ORDER BY _timestamp', [
-    [true],
-    [true],
-    [false],
-  ]);
-  await untilRows(session, 'FROM on_duty', [['old']]);
+  await untilRows(session, 'FROM on_duty', [['always']]);
+  const soon = Date.now() + 1500;
+  const shifts = [
+    { name: 'leaves', since: 0, until: soon },
+    { name: 'enters', since: soon, until: never },
+  ];
+  for (const record of jsonRecords(...shifts)) await producer.send({ topic: 'shifts', ...record });
+  await untilRows(session, 'FROM on_duty ORDER BY name', [['always'], ['enters']]);
   await rowsOf(session, 'DROP MATERIALIZED VIEW on_duty');
 });
 

@@ -28,7 +28,7 @@ export function checkPlan(plan: Plan, options: PlanOptions): void {
     if (relation.op === 'rank' && relation.limit > RANK_MAX)
       refuse(
         `${relation.function}() or LIMIT without a limit of at most ${RANK_MAX} rows`,
-        'Keep the first rows, as in QUALIFY row_number() OVER (…) <= 10.',
+        'Keep the first rows, as in QUALIFY row_number() OVER (…) <= 10. All rows are numbered by count(*) OVER (ORDER BY … ROWS UNBOUNDED PRECEDING).',
       );
   compile(plan);
   if (options.kind === 'stream' || options.emitsOnClose) checkFinal(plan, options);

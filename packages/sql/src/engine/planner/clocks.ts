@@ -1,13 +1,22 @@
 /** Gives each comparison of a row with `now()` an operator that keeps its result current. Any other use of `now()` stays, and is refused. */
 import {
   booleanType,
+  type Call,
+  type Constant,
   call,
   column,
   columnsIn,
   constant,
   type Expression,
 } from '../../views/plan/expression.ts';
-import { at, type Clock, type Relation, typesOf, withInputs } from '../../views/plan/relation.ts';
+import {
+  at,
+  type Clock,
+  type Project,
+  type Relation,
+  typesOf,
+  withInputs,
+} from '../../views/plan/relation.ts';
 import type { Row } from '../../views/values/value.ts';
 import type { Builder } from './builder.ts';
 import { DAY_MICROS, HOUR_MICROS, monotoneOf } from './monotony.ts';
@@ -48,6 +57,7 @@ export class Clocks {
     let input = rows;
     const replaced = (part: Expression): Expression => {
       if (part.op !== 'call' || !readsClock(part)) return part;
+      if (part.name === 'in') return replaced(asEqualities(part));
       const inner = { ...part, arguments: part.arguments.map(replaced) };
       const isNegated = inner.name === '<>';
       const comparison = this.#comparisonOf(isNegated ? { ...inner, name: '=' } : inner);
@@ -97,7 +107,7 @@ export class Clocks {
   }
 
   /** The limit of a difference, as something that can be added to `operand`. */
-  #stepOf({ type }: Expression, limit: Extract<Expression, { op: 'constant' }>) {
+  #stepOf({ type }: Expression, limit: Constant) {
     if (type.kind === 'date')
       return Math.abs(Number(limit.value)) < 2 ** 31
         ? constant(limit.value, { kind: 'integer' })
@@ -131,11 +141,20 @@ export class Clocks {
   }
 }
 
+/** A join with one row that is computed from `now()`, such as `SELECT now() - INTERVAL 1 HOUR`, only adds columns. */
+export function withRowOfClock(
+  builder: Builder,
+  left: Relation,
+  right: Relation,
+): Relation | undefined {
+  if (isRowOfClock(right)) return builder.project(left, [...columnsOf(left), ...right.columns]);
+  return isRowOfClock(left)
+    ? builder.project(right, [...left.columns, ...columnsOf(right)])
+    : undefined;
+}
+
 /** For functions of a date or a number. */
-function keepsOrder(
-  { name, type, arguments: all }: Extract<Expression, { op: 'call' }>,
-  argument: Expression,
-): boolean {
+function keepsOrder({ name, type, arguments: all }: Call, argument: Expression): boolean {
   const isDate = argument.type.kind === 'date';
   if (!isDate && !numbers.includes(argument.type.kind)) return false;
   if (name === 'cast') return isDate ? isTime(type) : numbers.includes(type.kind);
@@ -144,6 +163,17 @@ function keepsOrder(
   const other = at(all, all[0] === argument ? 1 : 0);
   const isPositive = other.op === 'constant' && Number(other.value) > 0;
   return name === '-' || (['*', '/', '//'].includes(name) && isPositive);
+}
+
+function asEqualities({ arguments: all }: Call): Expression {
+  const tests = all.slice(1).map((each) => call('=', booleanType, at(all, 0), each));
+  return call('or', booleanType, ...tests);
+}
+
+function isRowOfClock(relation: Relation): relation is Project {
+  if (relation.op !== 'project' || relation.input.op !== 'values') return false;
+  const { rows, types } = relation.input;
+  return rows.length === 1 && types.length === 0 && relation.columns.some(readsClock);
 }
 
 function readsClock(expression: Expression): boolean {

@@ -71,7 +71,12 @@ async function boundPlanOf(database: Database, query: BoundQuery): Promise<Bound
     error_message?: string;
   };
   if (plans?.[0] !== undefined) return plans[0];
-  throw new SqlError(sqlStates.notSupported, `This query cannot run continuously: ${problem}`);
+  const advice =
+    text.value === query.text.value ? '' : ' A lambda or a constant argument cannot have now().';
+  throw new SqlError(
+    sqlStates.notSupported,
+    `This query cannot run continuously: ${problem}${advice}`,
+  );
 }
 
 function inputsOf(relation: Relation, { topics }: BoundQuery): Input[] {

@@ -31,7 +31,9 @@ export function withWindows(
   const texts = windows.map(textOf);
   const different = [...new Set(texts)].map((text) => at(windows, texts.indexOf(text)));
   // Functions of frames that sort alike share an operator, so that they agree on the order of ties.
-  const groups = Map.groupBy(different, (window) =>
+  // They come first, since the limit of a rank must not cut their rows.
+  const sorted = different.toSorted((a, b) => Number(isOwnOperator(a)) - Number(isOwnOperator(b)));
+  const groups = Map.groupBy(sorted, (window) =>
     isOwnOperator(window) ? window : textOf([window['partitions'], window['orders']]),
   );
   const all = groups.values().reduce((relation, group) => {

@@ -13,6 +13,7 @@ import { aggregateCallOf } from './bound-aggregate.ts';
 import { type BoundExpression, expressionOf, typeOfBound } from './bound-expression.ts';
 import type { BoundOperator } from './bound-operator.ts';
 import type { Builder } from './builder.ts';
+import { withRowOfClock } from './clocks.ts';
 import { withGroupingSets } from './grouping-sets.ts';
 import { asofJoin, conditionsOf } from './joins.ts';
 import { withMembership } from './membership.ts';
@@ -232,9 +233,10 @@ export class Translation {
     }
     if (node.type === 'LOGICAL_ASOF_JOIN')
       return asofJoin(builder, kind, [left, right(scope.referenced)], conditions);
-    return kind === 'single'
-      ? singleJoin(builder, left, right(scope.referenced), conditions)
-      : builder.join(kind, left, right(scope.referenced), conditions);
+    const other = right(scope.referenced);
+    if (kind === 'single') return singleJoin(builder, left, other, conditions);
+    const wider = kind === 'inner' ? withRowOfClock(builder, left, other) : undefined;
+    return wider ? builder.filter(wider, conditions) : builder.join(kind, left, other, conditions);
   }
 
   #values(node: BoundOperator, input: Relation): Relation {

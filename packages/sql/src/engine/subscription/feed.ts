@@ -1,4 +1,4 @@
-/** Fetches the committed records of some topics from their beginning, without an end. */
+/** Fetches the committed records of some topics from the start of their ranges, without an end. */
 import {
   type Client,
   isBrokerError,
@@ -9,7 +9,7 @@ import { some } from '@odradek/world/text';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import type { Table } from '../../scan/table.ts';
 
-type Source = Pick<Table, 'topic' | 'extent'>;
+export type Source = Pick<Table, 'topic' | 'extent'>;
 
 interface Place {
   readonly topic: string;
@@ -61,6 +61,19 @@ export class Feed implements AsyncDisposable {
   /** Whether all records that the topics had at the start have been returned. */
   get hasReachedEnds(): boolean {
     return this.#behind.length === 0;
+  }
+
+  /** As of `start`. */
+  idOf(topic: string): string {
+    return this.#topicIds.get(topic) ?? '';
+  }
+
+  /** By partition, the offset after the records that have been returned. */
+  positionsOf(topic: string): number[] {
+    const positions: number[] = [];
+    for (const place of this.#places)
+      if (place.topic === topic) positions[place.partition] = this.#consumer.position(place) ?? 0;
+    return Array.from(positions, (position = 0) => position);
   }
 
   async start(): Promise<void> {

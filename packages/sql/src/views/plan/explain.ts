@@ -147,8 +147,9 @@ function growthOf(relation: Relation): string | undefined {
       return 'a row for each key, and a note of each deleted one';
     case 'aggregate': {
       if (relation.expiry !== undefined) return undefined;
+      const keys = typesOf(relation).slice(0, relation.keyCount);
       const kept = [
-        ...(relation.keyCount > 0 ? ['a row for each group'] : []),
+        ...(keys.some(({ kind }) => kind !== 'boolean') ? ['a row for each group'] : []),
         ...(relation.calls.some((call) => keepsValues(call, relation))
           ? ['the values of some aggregates']
           : []),
@@ -240,6 +241,8 @@ function callText({ name, arguments: all }: Call, names: readonly string[]): str
   if (bucketed !== undefined && ['+', '-', 'time_bucket'].includes(name)) return bucketed;
   if (name === 'time_bucket') return `${WINDOW}${parts[1]}`;
   if (name === 'cast') return parts.join();
+  // As for a key that some grouping sets lack.
+  if (name === 'case' && parts.length === 3 && parts[2] === 'null') return `${parts[1]} or null`;
   if (name === 'struct_extract' || (name === 'array_extract' && all[0]?.type.kind === 'struct'))
     return `${parts[0]}.${parts[1]?.slice(1, -1)}`;
   const isInfix = parts.length > 1 && /^(\W+|and|or|is not distinct from)$/.test(name);

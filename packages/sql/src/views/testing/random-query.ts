@@ -133,6 +133,8 @@ function recent(dice: Dice, start: string, of = ''): string {
       `current_date - ${time}::DATE < 1`,
       `${time}::TIMESTAMP > now()::TIMESTAMP - INTERVAL 1 MONTH`,
       '@k = day(now()) % 3',
+      `${time}::DATE IN (current_date, current_date - 2)`,
+      `${time} > (SELECT now() - INTERVAL 5 SECOND)`,
     ])
     .replaceAll('@', of);
 }
