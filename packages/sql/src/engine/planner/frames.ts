@@ -70,9 +70,10 @@ function withTotals(
     op: 'aggregate',
     input: builder.project(rows, [...keys, ...columns]),
     keyCount: keys.length,
-    calls: calls.map(({ start: _, end: __, ...own }) =>
-      renumberedCall(own, (index) => index + keys.length),
-    ),
+    calls: calls.map((each) => {
+      const { start: _start, end: _end, ...own } = each;
+      return renumberedCall(own, (index) => index + keys.length);
+    }),
   };
   const conditions = keys.map((key, index) =>
     call(

@@ -70,10 +70,10 @@ export class Feed implements AsyncDisposable {
 
   /** By partition, the offset after the records that have been returned. */
   positionsOf(topic: string): number[] {
-    const positions: number[] = [];
-    for (const place of this.#places)
-      if (place.topic === topic) positions[place.partition] = this.#consumer.position(place) ?? 0;
-    return Array.from(positions, (position = 0) => position);
+    return this.#places
+      .filter((place) => place.topic === topic)
+      .sort((a, b) => a.partition - b.partition)
+      .map((place) => this.#consumer.position(place) ?? 0);
   }
 
   async start(): Promise<void> {

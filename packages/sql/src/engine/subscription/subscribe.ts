@@ -60,7 +60,6 @@ export async function* subscribe(plan: Plan, parts: Parts): AsyncGenerator<Outpu
 }
 
 class Subscription {
-  readonly #plan: Plan;
   readonly #badRecords: Parts['badRecords'];
   readonly #inputs = new Map<string, { readonly table: Table; readonly reader: RecordReader }>();
   readonly #changes: Changes;
@@ -80,7 +79,6 @@ class Subscription {
   #hasReadSinceCursor = false;
 
   constructor(plan: Plan, { registry, topics, badRecords, resumable, cursor }: Parts) {
-    this.#plan = plan;
     this.#isReplaying = cursor !== undefined;
     this.#fingerprint = resumable || this.#isReplaying ? fingerprintOf(plan) : undefined;
     this.#hasState = relationsIn(plan.relation).some(keepsState);

@@ -6,14 +6,14 @@ import { AFTER, KeyFormat } from '../state/key-format.ts';
 import type { Entry, PartitionRows } from './partition-rows.ts';
 
 /** A frame has the keys from `place` of its start up to that of its end. */
-export interface Position {
+interface Position {
   readonly place: string;
   /** Nothing beyond it changes the frame of this row, nor of one that is further from it. */
   readonly reach: string;
 }
 
 /** For one row after the other, without a gap. */
-export type EdgeWalk = (entry: Entry) => Position;
+type EdgeWalk = (entry: Entry) => Position;
 export type OpenEdge = (rows: PartitionRows) => EdgeWalk;
 
 export function edgeOf(

@@ -9,7 +9,7 @@ import type { Row, Value } from '../values/value.ts';
 import type { Entry, PartitionRows } from './partition-rows.ts';
 
 /** The keys from `start` up to `end`. */
-export interface Frame {
+interface Frame {
   readonly start: string;
   readonly end: string;
 }
