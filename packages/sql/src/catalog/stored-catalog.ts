@@ -1,8 +1,8 @@
 /**
  * What users have declared, in a compacted topic that all SQL services of a cluster share. The topic
  * is created by the first declaration. A key is `{"type":"table","name":TOPIC}`, and its value is
- * `{"version":1,"columns":[…]}`. The type `view` has the values of `stored-view.ts`. Keys of other
- * types are left alone.
+ * `{"version":1,"columns":[…]}`. The type `view` has the values of `stored-view.ts`, and `plain view`
+ * those of `plain-views.ts`. Keys of other types are left alone.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { type Admin, type Client, isBrokerError, type NodeClientOptions } from '@odradek/client';
@@ -15,6 +15,7 @@ import type { Platform } from '../model/platform.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { Column } from '../model/types.ts';
 import type { ViewKind } from '../model/view-status.ts';
+import { type PlainView, type PlainViews, storedPlainView, unreadableView } from './plain-views.ts';
 import { type StoredView, storedView } from './stored-view.ts';
 
 /** The engine has checked that the user may make it. The service stores it. */
@@ -32,6 +33,7 @@ export interface CatalogContents {
   readonly views: ReadonlyMap<string, StoredView>;
   /** The views in a format that this release does not know. */
   readonly unreadableViews: ReadonlyMap<string, ViewKind>;
+  readonly plainViews: PlainViews;
 }
 
 /** Returns what the view is to be, which is `undefined` for none. It may be called several times. */
@@ -40,6 +42,15 @@ type ViewChange = (
   contents: CatalogContents,
 ) => StoredView | undefined;
 
+/** Returns the views that change, with `undefined` for one that is dropped. It may be called several times. */
+type PlainViewChange = (contents: CatalogContents) => PlainViews;
+
+interface Write {
+  readonly key: string;
+  readonly value: string | null;
+}
+
+const PLAIN_VIEW = 'plain view';
 const layout = { name: CATALOG_TOPIC, partitions: 'single', replicationFactor: 3 } as const;
 const TIMEOUT_MS = 15_000;
 /** Readers wait this long for a writer that has died. */
@@ -84,11 +95,12 @@ export class StoredCatalog {
 
   /** What has been read so far. */
   get known(): CatalogContents {
-    const { tables, views, unreadableViews } = this.#entries;
+    const { tables, views, unreadableViews, plainViews } = this.#entries;
     return {
       tables: new Map(tables),
       views: new Map(views),
       unreadableViews: new Map(unreadableViews),
+      plainViews: new Map(plainViews),
     };
   }
 
@@ -111,25 +123,22 @@ export class StoredCatalog {
     return this.#client.admin();
   }
 
-  /**
-   * No view changes between the call of `change` and the write. All writers have one transactional id, so each
-   * fences the one before, which then tries again.
-   */
+  /** No view changes between the call of `change` and the write. */
   changeView(name: string, change: ViewChange): Promise<void> {
-    return this.#writers.run(async () => {
-      for (let attempt = 1; ; attempt++) {
-        try {
-          return await this.#writeView(name, change);
-        } catch (error) {
-          if (!isFencing(error)) throw error;
-          if (attempt === WRITE_ATTEMPTS_MAX)
-            throw new SqlError(sqlStates.tooBusy, 'Many views are being changed. Try again.');
-          const { clock, random } = this.#platform;
-          const pauseMs = random.fraction() * exponentialMs(attempt, 100, 3000);
-          await pauseOn(clock, pauseMs, this.#stopping.signal);
-        }
-      }
+    return this.#change(() => {
+      const before = this.#entries.views.get(name);
+      if (this.#entries.unreadableViews.has(name)) throw unreadableView(name);
+      return writesOf({ type: 'view', name }, before, change(before, this.known));
     });
+  }
+
+  /** The same for plain views. All of them change, or none. */
+  changePlainViews(change: PlainViewChange): Promise<void> {
+    return this.#change(() =>
+      [...change(this.known)].flatMap(([name, view]) =>
+        writesOf({ type: PLAIN_VIEW, name }, this.#entries.plainViews.get(name), view),
+      ),
+    );
   }
 
   async apply(change: CatalogChange): Promise<void> {
@@ -169,16 +178,28 @@ export class StoredCatalog {
     await this.#client.close({ signal: this.#stopping.signal }).catch(() => undefined);
   }
 
-  async #writeView(name: string, change: ViewChange): Promise<void> {
-    const decide = async () => {
-      await this.#catchUp();
-      const before = this.#entries.views.get(name);
-      if (this.#entries.unreadableViews.has(name)) throw unreadableView(name);
-      const value = valueOf(change(before, this.known));
-      return isDeepStrictEqual(before ?? null, JSON.parse(value ?? 'null')) ? undefined : value;
-    };
+  /** All writers have one transactional id, so each fences the one before, which then tries again. */
+  #change(decide: () => Write[]): Promise<void> {
+    return this.#writers.run(async () => {
+      for (let attempt = 1; ; attempt++) {
+        try {
+          return await this.#write(decide);
+        } catch (error) {
+          if (!isFencing(error)) throw error;
+          if (attempt === WRITE_ATTEMPTS_MAX)
+            throw new SqlError(sqlStates.tooBusy, 'Many views are being changed. Try again.');
+          const { clock, random } = this.#platform;
+          const pauseMs = random.fraction() * exponentialMs(attempt, 100, 3000);
+          await pauseOn(clock, pauseMs, this.#stopping.signal);
+        }
+      }
+    });
+  }
+
+  async #write(decide: () => Write[]): Promise<void> {
+    await this.#catchUp();
     // A change that is refused, or made already, need not fence anybody.
-    if ((await decide()) === undefined) return;
+    if (decide().length === 0) return;
     const producer = this.#client.producer({
       transactionalId: CATALOG_TOPIC,
       transactionTimeoutMs: TRANSACTION_MS_MAX,
@@ -187,10 +208,12 @@ export class StoredCatalog {
     // A failed abort would hide why the write has failed. The coordinator aborts by itself in this time.
     stack.defer(() => producer.close({ timeoutMs: TRANSACTION_MS_MAX }).catch(() => undefined));
     await producer.initTransactions();
-    const value = await decide();
-    if (value === undefined) return;
-    const key = JSON.stringify({ type: 'view', name });
-    await producer.transaction(() => producer.send({ topic: CATALOG_TOPIC, key, value }));
+    await this.#catchUp();
+    const writes = decide();
+    if (writes.length === 0) return;
+    await producer.transaction(() =>
+      Promise.all(writes.map((write) => producer.send({ topic: CATALOG_TOPIC, ...write }))),
+    );
     await this.#catchUp();
   }
 
@@ -281,14 +304,21 @@ class Entries {
   readonly tables = new Map<string, readonly Column[]>();
   readonly views = new Map<string, StoredView>();
   readonly unreadableViews = new Map<string, ViewKind>();
+  readonly plainViews = new Map<string, PlainView | undefined>();
   readonly changedMs = new Map<string, number>();
 
   read({ keyText, valueText, timestamp }: RecordView): void {
     const { type, name } = storedKey.parse(JSON.parse(keyText ?? ''));
     if (type === 'view') this.#readView(name, valueText, timestamp);
+    if (type === PLAIN_VIEW) this.#readPlainView(name, valueText);
     if (type !== 'table') return;
     if (valueText === null) this.tables.delete(name);
     else this.tables.set(name, storedTable.parse(JSON.parse(valueText)).columns);
+  }
+
+  #readPlainView(name: string, text: string | null): void {
+    if (text === null) this.plainViews.delete(name);
+    else this.plainViews.set(name, storedPlainView.safeParse(JSON.parse(text)).data);
   }
 
   #readView(name: string, text: string | null, timestamp: number): void {
@@ -304,14 +334,17 @@ class Entries {
   }
 }
 
-export function unreadableView(name: string): SqlError {
-  return new SqlError(
-    sqlStates.notSupported,
-    `The view ${name} was stored by a later release of Odradek. Upgrade this SQL service.`,
-  );
+function writesOf(
+  key: z.infer<typeof storedKey>,
+  before: object | undefined,
+  after: object | undefined,
+): Write[] {
+  const value = valueOf(after);
+  const isSame = isDeepStrictEqual(before ?? null, JSON.parse(value ?? 'null'));
+  return isSame ? [] : [{ key: JSON.stringify(key), value }];
 }
 
-function valueOf(view: StoredView | undefined): string | null {
+function valueOf(view: object | undefined): string | null {
   const value = view === undefined ? null : JSON.stringify(view);
   if (Buffer.byteLength(value ?? '') <= VIEW_BYTES_MAX) return value;
   throw new SqlError(

@@ -39,6 +39,8 @@ const version = z.object({
   isKeyUnique: z.boolean(),
   /** A topic with the same name and another id has other records. */
   inputs: z.array(z.object({ topic: z.string(), id: z.string() })),
+  /** The plain views whose queries are part of the plan, also those that only another of them names. */
+  plainViews: z.optional(z.array(z.object({ name: z.string(), digest: z.string() }))),
   /** Only versions of 0.4.0 have it: for each input with a subject, the used fields that its newest schema lacked from the start. */
   absentFields: z.optional(z.array(z.object({ topic: z.string(), fields: z.array(z.string()) }))),
   /** For each input, by partition, the offset at which its state began. Without it, that is 0. */
@@ -102,6 +104,8 @@ export interface ViewShape extends WrittenView {
   readonly stoppedAs: Stop | undefined;
   /** The same for any view that it reads, directly or not. */
   readonly inputStoppedAs: Stop | undefined;
+  /** Those of its newest version. */
+  readonly plainViews?: ViewVersion['plainViews'];
 }
 
 type Stop = 'paused' | Problem['type'];
@@ -118,7 +122,8 @@ export function shapeOfView(view: StoredView, all: ReadonlyMap<string, StoredVie
   const inputStoppedAs = ofInputs.find((stop) => stop !== undefined);
   const inputs = current.inputs.map(({ topic }) => topic);
   const shape = { kind, topicId, partitionCount, columns, key, isKeyUnique, inputs };
-  return { ...shape, stoppedAs, inputStoppedAs };
+  const { plainViews } = nextOf(view) ?? current;
+  return { ...shape, plainViews, stoppedAs, inputStoppedAs };
 }
 
 function stopOf({ current, isPaused }: StoredView): Stop | undefined {

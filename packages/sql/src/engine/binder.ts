@@ -6,6 +6,13 @@
 import { foldCase, scanColumns } from '@odradek/records';
 import { Limiter } from '@odradek/world';
 import {
+  cycleText,
+  definitionOf,
+  findPlainView,
+  type PlainView,
+  plainViewName,
+} from '../catalog/plain-views.ts';
+import {
   AS_OF,
   capturedRow,
   fieldColumns,
@@ -18,6 +25,7 @@ import {
 } from '../catalog/relations.ts';
 import { describeTable, type TableSources } from '../catalog/table.ts';
 import { findTopic } from '../catalog/topics.ts';
+import { namesOf } from '../model/names.ts';
 import type { Description } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { type Column, columnsText, quotedName, type SqlType } from '../model/types.ts';
@@ -31,11 +39,12 @@ import type { Table } from '../scan/table.ts';
 import { catalogSourceOf } from './catalog-source.ts';
 import type { Database } from './database.ts';
 import { checkReferences, type Defined, lastName } from './guard.ts';
-import type { Task } from './messages.ts';
+import type { CheckedView, Task } from './messages.ts';
 import { expectedType, parameterCount, parameterEdits, probeOf } from './parameters.ts';
+import type { PlainViewCreation } from './plain-view-commands.ts';
 import { type Path, type References, referencesOf, type TableCall } from './references.ts';
 import { columnsOf } from './result-types.ts';
-import type { Edit, Text } from './text.ts';
+import { type Edit, Text } from './text.ts';
 import { withWindows } from './windows.ts';
 
 export interface BoundQuery extends Description {
@@ -57,6 +66,15 @@ export interface BoundTopic {
 /** A `continuous` query is planned but never run, and has placeholders for what a view computes by itself. */
 export type Mode = 'once' | 'continuous';
 
+/** Where the text is from whose names are being defined: the statement, or a plain view within it. */
+interface Scope {
+  readonly database: string | undefined;
+  /** The plain views that lead to it, the outermost first. */
+  readonly views: readonly string[];
+  /** Gets the topics and plain views that the text names. */
+  readonly inputs: Set<string>;
+}
+
 /** No topic can have this name. */
 export const SCHEMA = '"odradek sql"';
 /** In a continuous query, the latest rows of a topic are a table whose name ends in this. */
@@ -76,7 +94,14 @@ export class Binder {
   readonly #tables = new Map<string, Promise<Table>>();
   readonly #limiter = new Limiter(() => SAMPLED_AT_ONCE);
   readonly #defined: Defined = { tables: [], macros: [] };
+  /** With their names in DuckDB. */
+  readonly #plainViews = new Map<PlainView, string>();
+  /** By the path that is defined in DuckDB, the topic or plain view that it means. */
+  readonly #named = new Map<string, string>();
+  /** Of all texts so far, since they share PostgreSQL's functions. */
+  readonly #parsed: References[] = [];
   #mode: Mode = 'once';
+  #scope: Scope;
 
   constructor(
     database: Database,
@@ -88,21 +113,12 @@ export class Binder {
     this.#sources = sources;
     this.#task = task;
     this.#onTopic = onTopic;
+    this.#scope = { database: task.database, views: [], inputs: new Set() };
   }
 
   async bind(written: Text, mode: Mode = 'once'): Promise<BoundQuery> {
     this.#mode = mode;
-    const query = withWindows(written.rewritten(rewriteForEngine(written.value)), mode);
-    const found = await referencesOf(this.#database, query);
-    // All topics get their ends now. An error is reported later, with its place.
-    for (const path of topicPaths(found)) this.#table(path).catch(() => undefined);
-    await this.#database.run(`CREATE SCHEMA ${SCHEMA}`);
-    await this.#defineTables(query, found);
-    const edits: Edit[] = [];
-    for (const call of unique(found.tableCalls, ({ span }) => span.start))
-      edits.push(...(await this.#defineCall(query, call)));
-    await this.#defineSystemTables(found);
-
+    const { query, found, edits } = await this.#define(written);
     const expected = await this.#parameterTypes(query, edits, found);
     const constants = parameterEdits(found, this.#task.parameters, expected);
     const text = query.edited([...edits, ...unique(constants, ({ start }) => start)]);
@@ -110,6 +126,36 @@ export class Binder {
       throw this.#withAdvice(error);
     });
     return { text, columns, parameters: expected, topics: [...this.#topics.values()] };
+  }
+
+  /** Those that the bound query reads, directly or not. */
+  get plainViews(): PlainView[] {
+    return [...this.#plainViews.keys()];
+  }
+
+  /** For `CREATE VIEW`. */
+  async checkView({ name, columnNames, query }: PlainViewCreation): Promise<CheckedView> {
+    const scope = { database: this.#task.database, views: [name], inputs: new Set<string>() };
+    const { columns } = await this.#defineView(scope, columnNames, query);
+    return { columns: withNames(columns, columnNames), inputs: [...scope.inputs].sort() };
+  }
+
+  /** Defines all that the text names. It can be bound after `edits`, if it has no parameters. */
+  async #define(written: Text): Promise<{ query: Text; found: References; edits: Edit[] }> {
+    const mode = this.#mode;
+    const query = withWindows(written.rewritten(rewriteForEngine(written.value)), mode);
+    const found = await referencesOf(this.#database, query);
+    // All topics get their ends now. An error is reported later, with its place.
+    for (const path of topicPaths(found))
+      if (!plainViewName(this.#task.plainViews, namesOf(path, this.#scope.database)))
+        this.#table(path).catch(() => undefined);
+    await this.#database.run(`CREATE SCHEMA IF NOT EXISTS ${SCHEMA}`);
+    await this.#defineTables(query, found);
+    const edits: Edit[] = [];
+    for (const call of unique(found.tableCalls, ({ span }) => span.start))
+      edits.push(...(await this.#defineCall(query, call)));
+    await this.#defineSystemTables(found);
+    return { query, found, edits };
   }
 
   /** The one place where a user's query reaches DuckDB's binder. It checks the very text that is bound. */
@@ -168,27 +214,74 @@ export class Binder {
 
   async #defineTables(query: Text, { tables }: References): Promise<void> {
     const topics = tables.filter(({ path }) => !isSystemTable(path));
-    const named = new Map<string, string>();
     for (const { path, span } of unique(topics, ({ path }) => JSON.stringify(path))) {
-      checkSearchPath(path, this.#task.connection);
-      const topic = await this.#topic(path, query.originalIndex(span.start));
-      const { table } = topic;
+      if (this.#scope.views.length === 0) checkSearchPath(path, this.#task.connection);
+      const { name, select } = await this.#relation(path, query.originalIndex(span.start));
       const view = path.map(quotedName).join('.');
-      const earlier = named.get(foldCase(view));
-      if (earlier === table.topic) continue;
+      const earlier = this.#named.get(foldCase(view));
+      if (earlier === name) continue;
       if (earlier !== undefined)
         throw new SqlError(
           sqlStates.notSupported,
-          `One query cannot read both ${earlier} and ${table.topic} as tables, since SQL ignores the case of names.`,
+          `One query cannot read both ${earlier} and ${name} as tables, since SQL ignores the case of names.`,
         );
-      named.set(foldCase(view), table.topic);
+      this.#named.set(foldCase(view), name);
       for (let length = 1; length < path.length; length++)
         await this.#database.run(
           `CREATE SCHEMA IF NOT EXISTS ${path.slice(0, length).map(quotedName).join('.')}`,
         );
-      await this.#database.run(`CREATE VIEW ${view} AS ${await this.#tableQuery(topic)}`);
+      await this.#database.run(`CREATE VIEW ${view} AS ${select}`);
       this.#defined.tables.push(path);
     }
+  }
+
+  async #relation(path: Path, position: number | undefined) {
+    const view = await this.#findView(path, position);
+    if (view === undefined) {
+      const topic = await this.#topic(path, position);
+      return { name: topic.table.topic, select: await this.#tableQuery(topic) };
+    }
+    const { name, database, columnNames, query } = view;
+    const { views, inputs } = this.#scope;
+    this.#onTopic(name);
+    inputs.add(name);
+    if (views.includes(name))
+      throw new SqlError(sqlStates.invalidStatement, cycleText(name), position);
+    if (!this.#plainViews.has(view)) {
+      const scope = { database, views: [...views, name], inputs: new Set<string>() };
+      const { own } = await this.#defineView(scope, columnNames, Text.own(query)).catch(
+        (error: unknown) => {
+          throw placed(error, position, `In the view ${name}: `);
+        },
+      );
+      this.#plainViews.set(view, own);
+    }
+    return { name, select: `FROM ${this.#plainViews.get(view)}` };
+  }
+
+  #findView(path: Path, position: number | undefined): Promise<PlainView | undefined> {
+    const admin = this.#sources.client.admin();
+    return findPlainView(admin, this.#task.plainViews, path, this.#scope.database).catch(
+      (error: unknown) => {
+        throw placed(error, position);
+      },
+    );
+  }
+
+  async #defineView(scope: Scope, columnNames: readonly string[], written: Text) {
+    const outer = this.#scope;
+    this.#scope = scope;
+    const { query, edits } = await this.#define(written);
+    this.#scope = outer;
+    const text = query.edited(edits);
+    const columns = await this.#prepared(text, columnsOf).catch((error: unknown) => {
+      throw this.#withAdvice(error);
+    });
+    // Not in `SCHEMA`, where DuckDB would first look for its names among the scans beneath the masks.
+    const own = quotedName(`view ${this.#plainViews.size}`);
+    const definition = definitionOf({ columnNames: [...columnNames], query: text.value });
+    await this.#database.run(`CREATE VIEW ${own} ${definition}`);
+    return { own, columns };
   }
 
   async #tableQuery(topic: BoundTopic): Promise<string> {
@@ -213,7 +306,15 @@ export class Binder {
         `Write raw(orders), latest(orders) or latest(orders, TIMESTAMPTZ '2026-03-01 12:00'). A name with a dash needs quotes.`,
         query.originalIndex(call.span.start),
       );
-    const topic = await this.#topic(first.path, query.originalIndex(first.span.start));
+    const position = query.originalIndex(first.span.start);
+    const view = await this.#findView(first.path, position);
+    if (view !== undefined)
+      throw new SqlError(
+        sqlStates.notSupported,
+        `${kind}() reads the records of a topic, but ${view.name} is a plain view. Call it in the view's query.`,
+        position,
+      );
+    const topic = await this.#topic(first.path, position);
     const scan = `${SCHEMA}.${topic.name}`;
     const when = time ? 'as of' : 'now';
     if (kind === 'latest') topic.latest.add(when);
@@ -256,6 +357,10 @@ export class Binder {
   async #defineSystemTables(found: References): Promise<void> {
     const { parameters } = this.#task;
     const tables = found.tables.map(({ path }) => path).filter(isSystemTable);
+    if (tables.length > 0 && this.#scope.views.length > 0)
+      throw new SqlError(sqlStates.notSupported, "A view cannot read PostgreSQL's system catalog.");
+    const parsed = this.#parsed;
+    parsed.push(found);
     const source = catalogSourceOf(this.#sources, this.#task);
     await installCatalog(this.#database.connection, source, {
       tables,
@@ -263,7 +368,10 @@ export class Binder {
         ...[...found.functions, ...found.tableCalls].map(({ path }) => lastName(path)),
         ...found.words,
       ],
-      texts: [...found.constants, ...parameters.flatMap(({ text }) => text ?? [])],
+      texts: [
+        ...parsed.flatMap(({ constants }) => constants),
+        ...parameters.flatMap(({ text }) => text ?? []),
+      ],
     });
     this.#defined.tables.push(...tables);
   }
@@ -271,8 +379,9 @@ export class Binder {
   async #topic(path: Path, position: number | undefined): Promise<BoundTopic> {
     const table = await this.#table(path).catch((error: unknown) => {
       this.#onTopic(path.join('.'));
-      throw error instanceof SqlError ? new SqlError(error.code, error.message, position) : error;
+      throw placed(error, position);
     });
+    this.#scope.inputs.add(table.topic);
     const known = this.#topics.get(table.topic);
     if (known !== undefined) return known;
     this.#onTopic(table.topic);
@@ -284,12 +393,13 @@ export class Binder {
   }
 
   #table(path: Path): Promise<Table> {
-    const key = JSON.stringify(path);
+    const { database } = this.#scope;
+    const key = JSON.stringify(namesOf(path, database));
     const sources = this.#sources;
     const table =
       this.#tables.get(key) ??
       this.#limiter.run(async () =>
-        describeTable(sources, await findTopic(sources.client.admin(), path, this.#task.database)),
+        describeTable(sources, await findTopic(sources.client.admin(), path, database)),
       );
     this.#tables.set(key, table);
     return table;
@@ -297,6 +407,24 @@ export class Binder {
 }
 
 type Prepared = Awaited<ReturnType<Database['prepare']>>;
+
+function placed(error: unknown, position: number | undefined, prefix = ''): unknown {
+  return error instanceof SqlError
+    ? new SqlError(error.code, prefix + error.message, position)
+    : error;
+}
+
+/** DuckDB would give another name to the second of two columns that have the same. */
+function withNames(columns: readonly Column[], names: readonly string[]): Column[] {
+  const named = columns.map(({ name, type }, index) => ({ name: names[index] ?? name, type }));
+  const folded = named.map(({ name }) => foldCase(name));
+  const repeated = named.find(({ name }, index) => folded.indexOf(foldCase(name)) < index);
+  if (repeated === undefined) return named;
+  throw new SqlError(
+    sqlStates.invalidStatement,
+    `The view would have two columns named ${repeated.name}. Rename one with AS.`,
+  );
+}
 
 function adviceOnColumns({ table, latest }: BoundTopic): string | undefined {
   if (capturedRow(table) === undefined)

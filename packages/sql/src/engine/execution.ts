@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Client } from '@odradek/client';
 import { assert } from '@odradek/world/assert';
 import { listedTopics } from '../catalog/listed-topics.ts';
+import { outdatedText, usedViewOf } from '../catalog/plain-views.ts';
 import type { TableSources } from '../catalog/table.ts';
 import { registryOf } from '../model/access.ts';
 import type { Summary } from '../model/session.ts';
@@ -81,9 +82,14 @@ export class Execution {
         assert('query' in command.view, 'the service runs the other statements about views');
         const { planView } = await import('./view-planning.ts');
         const parts = { ...this.#parts, binder: this.#binder };
-        yield { type: 'plan', ...(await planView(command.view, this.#task, parts)) };
+        const planned = await planView(command.view, this.#task, parts);
+        yield { type: 'plan', ...planned, plainViews: this.#binder.plainViews.map(usedViewOf) };
         return 0;
       }
+      case 'plain view':
+        assert(command.view.type === 'create', 'the service runs the other statements about views');
+        yield { type: 'checked', ...(await this.#binder.checkView(command.view)) };
+        return 0;
     }
   }
 
@@ -100,6 +106,8 @@ export class Execution {
         this.#warnings.push(
           `The view ${table.topic} ${has} the state ${state}, so its rows may be old. SHOW VIEWS tells more.`,
         );
+      const outdated = outdatedText(table.topic, view?.plainViews, this.#task.plainViews);
+      if (outdated !== undefined) this.#warnings.push(outdated);
     }
     await this.#parts.reads.attach(query, this.#task);
     return yield* this.#task.goal === 'rows' ? this.#rows(query) : this.#parquet(query);

@@ -1,4 +1,5 @@
 /** What the service and an engine process tell each other. An engine works on one task at a time. */
+import type { PlainView, PlainViews, UsedView } from '../catalog/plain-views.ts';
 import type { CatalogChange } from '../catalog/stored-catalog.ts';
 import type { ViewShape } from '../catalog/stored-view.ts';
 import type { Access } from '../model/access.ts';
@@ -34,6 +35,7 @@ export interface Task {
   /** The columns of `CREATE TABLE`, by topic. */
   readonly declared: ReadonlyMap<string, readonly Column[]>;
   readonly views: ReadonlyMap<string, ViewShape>;
+  readonly plainViews: PlainViews;
   /** Of the view that the statement replaces. */
   readonly formerPlan: Plan | undefined;
   readonly maskRules: readonly string[];
@@ -51,7 +53,11 @@ export interface PlannedView {
   /** The inputs of which retention has deleted records. */
   readonly cutTopics: readonly string[];
   readonly warnings: readonly string[];
+  readonly plainViews?: readonly UsedView[];
 }
+
+/** What the service needs to store a plain view. */
+export type CheckedView = Pick<PlainView, 'columns' | 'inputs'>;
 
 /** `more` follows each part of a result that was passed on. `found` answers `look up`. */
 export type ToEngine =
@@ -73,6 +79,7 @@ export type Output =
   | ({ readonly type: 'head'; readonly command: Result['command'] } & Description)
   | { readonly type: 'change'; readonly change: CatalogChange }
   | ({ readonly type: 'plan' } & PlannedView)
+  | ({ readonly type: 'checked' } & CheckedView)
   | {
       readonly type: 'rows';
       readonly rows: readonly (readonly Cell[])[];

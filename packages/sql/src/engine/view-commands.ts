@@ -2,7 +2,7 @@
 
 import { localName } from '../model/names.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
-import { tokensOf } from '../model/statements.ts';
+import { type Token, tokensOf } from '../model/statements.ts';
 import type { TokenReader } from '../model/token-reader.ts';
 import { quotedText } from '../model/types.ts';
 import type { ViewKind } from '../model/view-status.ts';
@@ -10,7 +10,7 @@ import { Text } from './text.ts';
 
 export type ViewCommand =
   | ViewCreation
-  | { readonly type: 'show views' }
+  | { readonly type: 'show views'; readonly hasPlainViews: boolean }
   | ({ readonly type: 'show create view' } & NamedView)
   | ({ readonly type: 'explain view' } & NamedView)
   | ({ readonly type: 'alter view'; readonly action: 'pause' | 'resume' } & NamedView)
@@ -75,10 +75,8 @@ export function viewCommandOf(
   database: string | undefined,
 ): ViewCommand | undefined {
   const readName = () => localName(words.path(), database);
-  if (words.take('show views', 'show materialized views'))
-    return ended(words, { type: 'show views' });
-  if (words.follows('create view') || words.follows('create or replace view'))
-    words.fail('CREATE MATERIALIZED VIEW or CREATE STREAM, since every view is stored');
+  const show = words.take('show views', 'show materialized views');
+  if (show) return ended(words, { type: 'show views', hasPlainViews: show === 'show views' });
   for (const type of ['create', 'explain create'] as const) {
     const plain = kindAfter(words, type);
     const kind = plain ?? kindAfter(words, `${type} or replace`);
@@ -123,14 +121,7 @@ function readCreation(words: TokenReader, statement: string) {
   const given = words.take('with (') ? readOptions(words) : {};
   words.expect('as');
   const start = words.position;
-  const tokens = tokensOf(statement).filter((token) => token.start >= start);
-  const parameter = tokens.find(({ kind }) => kind === 'parameter');
-  if (parameter !== undefined)
-    throw new SqlError(
-      sqlStates.notSupported,
-      'A view cannot have parameters. Write their values into its query.',
-      parameter.start,
-    );
+  const tokens = tokensOfQuery(statement, start);
   const emit = ['emit changes', 'emit on window close'].find((phrase) => {
     const last = tokens.slice(-phrase.split(' ').length);
     return last.map(({ text }) => text.toLowerCase()).join(' ') === phrase;
@@ -152,6 +143,18 @@ function readCreation(words: TokenReader, statement: string) {
     incompleteInputs,
     query: Text.of(statement, start, end),
   };
+}
+
+export function tokensOfQuery(statement: string, start: number): Token[] {
+  const tokens = tokensOf(statement).filter((token) => token.start >= start);
+  const parameter = tokens.find(({ kind }) => kind === 'parameter');
+  if (parameter !== undefined)
+    throw new SqlError(
+      sqlStates.notSupported,
+      'A view cannot have parameters. Write their values into its query.',
+      parameter.start,
+    );
+  return tokens;
 }
 
 function readOptions(words: TokenReader): Given {

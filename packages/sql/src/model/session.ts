@@ -108,7 +108,7 @@ export interface Result {
     | 'SELECT'
     | 'SUBSCRIBE'
     | 'EXPLAIN'
-    | `${'CREATE' | 'DROP'} TABLE`
+    | `${'CREATE' | 'DROP'} ${'TABLE' | 'VIEW'}`
     | `${'CREATE' | 'DROP' | 'ALTER'} ${'MATERIALIZED VIEW' | 'STREAM'}`;
   readonly columns: readonly Column[];
   /** The engine works only as fast as these are read. Read them to the end, or call `return`. */

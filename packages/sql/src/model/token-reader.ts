@@ -65,6 +65,13 @@ export class TokenReader {
     return path;
   }
 
+  /** After an opening parenthesis: names that keep their case, and the closing one. */
+  names(): string[] {
+    const names = [nameOf(this.#nameToken())];
+    while (this.expect(',', ')') === ',') names.push(nameOf(this.#nameToken()));
+    return names;
+  }
+
   /** A quoted text, a name, or a number. */
   value(): string {
     const token = this.#tokens[this.#index];

@@ -7,6 +7,7 @@ import type { CatalogChange } from '../catalog/stored-catalog.ts';
 import { planOf, type StoredView, shapeOfView, type ViewVersion } from '../catalog/stored-view.ts';
 import { commandOf } from '../engine/commands.ts';
 import type { Output, Task } from '../engine/messages.ts';
+import type { PlainViewCommand } from '../engine/plain-view-commands.ts';
 import type { ViewCommand } from '../engine/view-commands.ts';
 import { type Access, clientOf, registryOf } from '../model/access.ts';
 import { sqlErrorOf } from '../model/failure.ts';
@@ -14,7 +15,7 @@ import type { Snapshot, StatementOptions, Summary, Visitor } from '../model/sess
 import { SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
 import type { EnginePool } from './engine-pool.ts';
 import { installEngine } from './installation.ts';
-import { type OwnParts, ownAccessOf } from './lifecycle/parts.ts';
+import { type Actor, type OwnParts, ownAccessOf } from './lifecycle/parts.ts';
 import type { ViewResult } from './lifecycle/statements.ts';
 import type { Logins } from './logins.ts';
 import type { AuditEvent } from './options.ts';
@@ -103,9 +104,12 @@ export class Statement {
       this.#held.defer(
         isEndless ? subscriptions.take() : await slots.take(this.#user, this.#stop.signal),
       );
-      if (command.type !== 'view') return await this.#inEngine(() => this.#held.dispose());
+      if (command.type !== 'view' && command.type !== 'plain view')
+        return await this.#inEngine(() => this.#held.dispose());
       using _held = this.#held;
-      return await this.#aboutViews(command.view);
+      return await (command.type === 'view'
+        ? this.#aboutViews(command.view)
+        : this.#aboutPlainView(command.view));
     } catch (error) {
       this.#held.dispose();
       throw error;
@@ -133,31 +137,49 @@ export class Statement {
   /** Once it has begun to change a view, it is not canceled. */
   async #aboutViews(command: ViewCommand): Promise<AsyncGenerator<Output, Summary>> {
     const { headOf, isChange, runViewCommand } = await import('./lifecycle/statements.ts');
-    const { goal, visitor, parameters = [], widened } = this.#request;
-    const { options } = this.#parts;
     if ('name' in command) this.#topics.add(command.name);
-    if (goal === 'description') return outputsOf(headOf(command), {});
+    if (this.#request.goal === 'description') return outputsOf(headOf(command), {});
     if (isChange(command)) this.#checkWritable();
+    const result = await this.#asActor((actor) =>
+      runViewCommand(command, this.#parts, actor, () => this.#answerOfEngine('plan')),
+    );
+    return outputsOf(headOf(command), result);
+  }
+
+  async #aboutPlainView(command: PlainViewCommand): Promise<AsyncGenerator<Output, Summary>> {
+    const { plainHeadOf, runPlainViewCommand } = await import('./lifecycle/plain-views.ts');
+    this.#topics.add(command.name);
+    if (this.#request.goal === 'description') return outputsOf(plainHeadOf(command), {});
+    if (command.type !== 'show create') this.#checkWritable();
+    const result = await this.#asActor((actor) =>
+      runPlainViewCommand(command, this.#parts, actor, () => this.#answerOfEngine('checked')),
+    );
+    return outputsOf(plainHeadOf(command), result);
+  }
+
+  async #asActor(work: (actor: Actor) => Promise<ViewResult>): Promise<ViewResult> {
+    const { visitor, parameters = [], widened } = this.#request;
+    const { options } = this.#parts;
     if (parameters.length > 0)
       throw new SqlError(sqlStates.invalidParameter, 'This statement takes no parameters.');
     const access = await this.#access();
     await using client = clientOf(access);
     const isService = visitor.login === undefined && options.userClient === undefined;
     const principal = isService ? undefined : `User:${this.#user}`;
-    const actor = {
+    return await work({
       user: this.#user,
       principal: widened ? widened.principal : principal,
       widened,
       database: visitor.database,
       admin: client.admin(),
       registry: registryOf(access),
-    };
-    const result = await runViewCommand(command, this.#parts, actor, async () => {
-      const [planned] = await Array.fromAsync(await this.#inEngine(() => undefined));
-      assert(planned?.type === 'plan', 'the engine answers with a plan');
-      return planned;
     });
-    return outputsOf(headOf(command), result);
+  }
+
+  async #answerOfEngine<Type extends Output['type']>(type: Type) {
+    const [output] = await Array.fromAsync(await this.#inEngine(() => undefined));
+    assert(output?.type === type, 'the engine answers as the statement needs');
+    return output as Extract<Output, { type: Type }>;
   }
 
   #access(): Promise<Access> {
@@ -209,7 +231,7 @@ export class Statement {
       timeZone = 'UTC',
       badRecords = 'fail',
     } = this.#request;
-    const [access, { tables: declared, views }] = await Promise.all([
+    const [access, { tables: declared, views, plainViews }] = await Promise.all([
       this.#access(),
       catalog.contents(),
       installEngine(report, (activity) =>
@@ -223,7 +245,7 @@ export class Statement {
     const task: Task = {
       formerPlan: former && planOf(former.current),
       timeZone: creation?.timeZone ?? timeZone,
-      ...{ goal, statement, parameters, badRecords, access, declared, database },
+      ...{ goal, statement, parameters, badRecords, access, declared, database, plainViews },
       views: new Map(Array.from(views, ([name, view]) => [name, shapeOfView(view, views)])),
       user: this.#user,
       snapshot: command.type === 'subscribe' ? undefined : this.#request.snapshot,

@@ -10,6 +10,8 @@ type Row = Answer['rows'][number];
 const outcomes: Record<Exclude<Answer['command'], 'SELECT' | 'SUBSCRIBE' | 'EXPLAIN'>, string> = {
   'CREATE TABLE': 'The columns are declared.',
   'DROP TABLE': 'The declaration is removed. The topic is unchanged.',
+  'CREATE VIEW': 'The view is defined.',
+  'DROP VIEW': 'The view is dropped.',
   'CREATE MATERIALIZED VIEW': 'The view is defined. SHOW VIEWS tells how far it is.',
   'CREATE STREAM': 'The stream is defined. SHOW VIEWS tells how far it is.',
   'ALTER MATERIALIZED VIEW': 'The view is changed.',

@@ -4,10 +4,10 @@ import { some } from '@odradek/world/text';
 import { nextOf, type StoredView, versionsOf, withVersions } from '../../catalog/stored-view.ts';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { beingDropped } from './creation.ts';
-import { readersOf } from './dependencies.ts';
+import { plainReadersOf, readersOf } from './dependencies.ts';
 import type { Actor, OwnParts } from './parts.ts';
 import { areStopped, SETTLING_MS_MAX, settle } from './transitions.ts';
-import { demand, visibleNames } from './user-rights.ts';
+import { demand, listOf, visibleNames } from './user-rights.ts';
 
 const STOP_POLL_MS = 100;
 
@@ -38,8 +38,13 @@ export async function dropView(
       `Other views read ${name}${which}. Drop those first.${hidden}`,
     );
   }
-  if (await settle({ ...parts, registry }, name, 'dropping')) return [];
-  return [`A worker has not stopped ${name} yet. Its topics are deleted when it has.`];
+  const plain = plainReadersOf(parts.catalog.known, name);
+  const warnings =
+    plain.length === 0
+      ? []
+      : [`Plain views fail until ${name} exists again${await listOf(admin, plain)}`];
+  if (await settle({ ...parts, registry }, name, 'dropping')) return warnings;
+  return [`A worker has not stopped ${name} yet. Its topics are deleted when it has.`, ...warnings];
 }
 
 export async function pauseView(

@@ -4,6 +4,7 @@
  */
 
 import type { RegistryClient } from '@odradek/client/schema-registry';
+import { outdatedText } from '../../catalog/plain-views.ts';
 import type { CatalogContents } from '../../catalog/stored-catalog.ts';
 import {
   APPLICATION_PREFIX,
@@ -143,7 +144,7 @@ export class Creation {
       (topic) => !this.#command.incompleteInputs.includes(topic),
     );
     outputSchemas(name, plan.output);
-    const draft = await this.#draft(name, plan);
+    const draft = await this.#draft(name, planned);
     checkOthers(contents, name, draft, plan);
     const old = view && { view, replacement: replacementOf(view, draft, plan, cutTopics) };
     if (this.#actor.widened) checkOnlyWider(this.#actor.widened, old, plan);
@@ -163,8 +164,10 @@ export class Creation {
     } catch (error) {
       const isUnknown = error instanceof SqlError && error.code === sqlStates.unknownColumn;
       const isRunning = view?.current.problem === undefined && view?.phase.type === 'steady';
-      if (isUnknown && isRunning && view.current.statement === this.#statementFor(view.name))
-        return undefined;
+      if (!isUnknown || !isRunning) throw error;
+      const { statement, plainViews } = view.current;
+      const outdated = outdatedText(view.name, plainViews, this.#parts.catalog.known.plainViews);
+      if (statement === this.#statementFor(view.name) && outdated === undefined) return undefined;
       throw error;
     }
   }
@@ -174,7 +177,7 @@ export class Creation {
     return `CREATE ${kindWords[kind]} ${quotedName(name)} ${definition}`;
   }
 
-  async #draft(name: string, plan: Plan): Promise<Draft> {
+  async #draft(name: string, { plan, plainViews = [] }: PlannedView): Promise<Draft> {
     const { kind, query, options } = this.#command;
     const { admin, user, principal, database } = this.#actor;
     const { columns, key, numbersCopies } = plan.output;
@@ -183,7 +186,8 @@ export class Creation {
     return {
       statement: this.#statementFor(name),
       database,
-      source: JSON.stringify([query.value, options, plan.timeZone]),
+      source: JSON.stringify([query.value, options, plan.timeZone, ...plainViews]),
+      plainViews: plainViews.length > 0 ? [...plainViews] : undefined,
       plan: storedText(plan),
       columns: [...columns],
       key: key.flatMap((index) => columns[index]?.name ?? []),
@@ -276,15 +280,19 @@ export class Creation {
   }
 }
 
-function checkName(name: string): void {
+export function checkName(name: string): void {
   if (/^[A-Za-z\d][\w.-]*$/.test(name) && name.length <= NAME_LENGTH_MAX) return;
   throw new SqlError(
     sqlStates.invalidStatement,
-    `The name of a view is that of its topic: up to ${NAME_LENGTH_MAX} ASCII letters, digits, dots, dashes and underscores, with a letter or digit first.`,
+    `The name of a view is like that of a topic: up to ${NAME_LENGTH_MAX} ASCII letters, digits, dots, dashes and underscores, with a letter or digit first.`,
   );
 }
 
 function checkOthers(contents: CatalogContents, name: string, draft: Draft, plan: Plan): void {
+  if (contents.plainViews.has(name)) throw viewExists(name);
+  const dropped = draft.plainViews?.find((used) => !contents.plainViews.has(used.name));
+  if (dropped !== undefined)
+    throw new SqlError(sqlStates.unknownTable, `The view ${dropped.name} has just been dropped.`);
   checkInputs(contents, name, draft.inputs);
   checkReaders(name, plan, readersOf(contents, name));
 }
@@ -295,7 +303,7 @@ function hasSameStatements(a: StoredView, b: StoredView): boolean {
   return one?.source === other?.source;
 }
 
-function viewExists(name: string): SqlError {
+export function viewExists(name: string): SqlError {
   return new SqlError(
     sqlStates.duplicateTable,
     `The view ${name} exists already. Change it with CREATE OR REPLACE.`,

@@ -11,6 +11,24 @@ export function readersOf({ views }: CatalogContents, name: string): StoredView[
   );
 }
 
+/** The plain views that read a topic or a view, directly or not. */
+export function plainReadersOf({ plainViews }: CatalogContents, name: string): string[] {
+  const names = new Set([name]);
+  // The set grows while it is read.
+  for (const each of names)
+    for (const [reader, view] of plainViews) if (view?.inputs.includes(each)) names.add(reader);
+  return [...names].slice(1);
+}
+
+/** The materialized views and streams that have a plain view in their plans. */
+export function usersOf({ views }: CatalogContents, name: string): StoredView[] {
+  return [...views.values()].filter(
+    (view) =>
+      view.phase.type !== 'dropping' &&
+      versionsOf(view).some(({ plainViews }) => plainViews?.some((used) => used.name === name)),
+  );
+}
+
 /** Refuses inputs through which a view would read its own records, and those that are about to vanish. */
 export function checkInputs(
   { views }: CatalogContents,

@@ -69,6 +69,23 @@ test('creating a view takes the rights of its user', async () => {
   assert.doesNotMatch(JSON.stringify(stored), new RegExp(password));
 });
 
+test('a plain view is seen by the ACLs for its name, and reads with the rights of whoever asks', async () => {
+  const create = 'CREATE OR REPLACE VIEW plain AS SELECT k FROM events';
+  await assert.rejects(run(ann, create), /Create and Describe on the topic plain/);
+  await allow('ann', 'create', 'plain');
+  await allow('ann', 'describe', 'plain');
+  await run(ann, create);
+  assert.deepEqual(await ann.query('FROM plain'), [{ k: 1n }]);
+  await assert.rejects(run(bob, 'FROM plain'), /^SqlError: The topic plain does not exist/);
+  await assert.rejects(run(bob, 'SHOW CREATE VIEW plain'), /does not exist, or you may not/);
+  assert.deepEqual(await bob.query('SHOW VIEWS'), []);
+  await allow('bob', 'describe', 'plain');
+  await assert.rejects(run(bob, 'FROM plain'), /In the view plain: The topic events does not/);
+  await assert.rejects(run(bob, 'DROP VIEW plain'), denied);
+  await assert.rejects(run(bob, 'CREATE OR REPLACE VIEW plain AS SELECT 1'), denied);
+  await run(ann, 'DROP VIEW plain');
+});
+
 test('a worker reads schemas without a login, and a super user needs no ACL', async () => {
   await run(root, 'CREATE MATERIALIZED VIEW total AS SELECT sum(n) AS n FROM counts');
   await eventually(async () => assert.deepEqual(await root.query('FROM total'), [{ n: 1n }]));

@@ -173,7 +173,6 @@ test('a statement that cannot work is refused, and leaves nothing', async () => 
   for (const [statement, message] of [
     ['CREATE STREAM orders AS SELECT shop FROM orders', /its own records/],
     ['CREATE STREAM _refused AS SELECT shop FROM orders', /letter or digit first/],
-    ['CREATE VIEW refused AS FROM orders', /CREATE MATERIALIZED VIEW or/],
     [`${view} AS`, /expected a query/],
     [`${view} AS EMIT CHANGES`, /expected a query/],
     [`${view} AS SELECT shop FROM orders WHERE total = $1`, /cannot have parameters/],

@@ -1,5 +1,6 @@
 /** Runs the statements about views in the service. Only the planning of a query needs an engine. */
 
+import { outdatedText, visiblePlainViews } from '../../catalog/plain-views.ts';
 import {
   nextOf,
   planOf,
@@ -62,8 +63,7 @@ export async function runViewCommand(
   planned: () => Promise<PlannedView>,
 ): Promise<ViewResult> {
   const { admin } = actor;
-  if (command.type === 'show views')
-    return { rows: (await viewStatuses(parts, admin, ownRegistryOf(parts))).map(rowOf) };
+  if (command.type === 'show views') return { rows: await viewRows(command, parts, actor) };
   if ('query' in command) {
     const creation = new Creation(command, parts, actor, planned);
     if (command.type === 'create view') return { warnings: await creation.run() };
@@ -84,6 +84,24 @@ export async function runViewCommand(
   await demand(admin, view.name, 'read', 'see this view');
   if (command.type === 'explain view') return { rows: linesOf(view).map((line) => [line]) };
   return { rows: [[statementOf(nextOf(view) ?? view.current)]] };
+}
+
+async function viewRows(
+  { hasPlainViews }: Extract<ViewCommand, { type: 'show views' }>,
+  parts: OwnParts,
+  { admin }: Actor,
+): Promise<Cell[][]> {
+  const statuses = await viewStatuses(parts, admin, ownRegistryOf(parts));
+  const { views, plainViews } = parts.catalog.known;
+  const rows = statuses.map((status) => {
+    const view = views.get(status.name);
+    const used = view && (nextOf(view) ?? view.current).plainViews;
+    const { warning = outdatedText(status.name, used, plainViews) } = status;
+    return rowOf({ ...status, warning });
+  });
+  for (const { name, owner } of hasPlainViews ? await visiblePlainViews(admin, plainViews) : [])
+    rows.push([name, 'view', owner, ...statusColumns.slice(3).map(() => null)]);
+  return rows;
 }
 
 /** Only a plan with instants depends on its time zone. */

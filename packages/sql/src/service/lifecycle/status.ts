@@ -2,7 +2,7 @@
 import type { Admin, GroupDescription } from '@odradek/client';
 import type { RegistryClient } from '@odradek/client/schema-registry';
 import { Limiter } from '@odradek/world';
-import { unreadableView } from '../../catalog/stored-catalog.ts';
+import { unreadableView } from '../../catalog/plain-views.ts';
 import {
   nextOf,
   planOf,

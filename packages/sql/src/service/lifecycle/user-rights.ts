@@ -1,7 +1,8 @@
 /** What a user may do with a view follows from the user's rights on its topic. The cluster tells those. */
 import { type Admin, isBrokerError } from '@odradek/client';
-import { nearestName } from '@odradek/world/text';
-import { type CatalogContents, unreadableView } from '../../catalog/stored-catalog.ts';
+import { nearestName, some } from '@odradek/world/text';
+import { plainViewName, unreadableView } from '../../catalog/plain-views.ts';
+import type { CatalogContents } from '../../catalog/stored-catalog.ts';
 import type { StoredView } from '../../catalog/stored-view.ts';
 import { allows, topicNamed } from '../../catalog/topics.ts';
 import type { NamedView } from '../../engine/view-commands.ts';
@@ -55,27 +56,43 @@ export function refusal(deed: string, operation: string, topic: string): SqlErro
 /** The exact name comes before one in another case. A view whose topic the user cannot see does not exist. */
 export async function findView(
   admin: Admin,
-  { views, unreadableViews }: CatalogContents,
+  { views, unreadableViews, plainViews }: CatalogContents,
   { name, kind }: NamedView,
 ): Promise<StoredView | undefined> {
   const names = [...views.keys(), ...unreadableViews.keys()];
   const found = names.includes(name)
     ? name
     : names.find((each) => each.toLowerCase() === name.toLowerCase());
-  if (found === undefined || (await topicNamed(admin, found)) === 'hidden') return undefined;
+  if (found === undefined) {
+    const plain = plainViewName(plainViews, [name]);
+    if (plain === undefined || (await topicNamed(admin, plain)) === 'hidden') return undefined;
+    throw otherKind(plain, 'VIEW', kindWords[kind]);
+  }
+  if ((await topicNamed(admin, found)) === 'hidden') return undefined;
   const view = views.get(found);
   if (view === undefined) throw unreadableView(found);
   if (view.kind === kind) return view;
-  const [is, isNot] = [kindWords[view.kind], kindWords[kind]];
-  throw new SqlError(sqlStates.invalidStatement, `${found} is a ${is}, and not a ${isNot}.`);
+  throw otherKind(found, kindWords[view.kind], kindWords[kind]);
+}
+
+export function otherKind(name: string, is: string, isNot: string): SqlError {
+  return new SqlError(sqlStates.invalidStatement, `${name} is a ${is}, and not a ${isNot}.`);
+}
+
+/** Ends a sentence about other views with the names of those that the user may see. */
+export async function listOf(admin: Admin, names: readonly string[]): Promise<string> {
+  const visible = await visibleNames(admin, names);
+  const which = visible.length > 0 ? `: ${some(visible)}` : '';
+  return `${which}${visible.length < names.length ? ' (you may not see all of them)' : ''}.`;
 }
 
 export async function unknownView(
   admin: Admin,
-  { views }: CatalogContents,
+  { views, plainViews }: CatalogContents,
   name: string,
 ): Promise<SqlError> {
-  const similar = nearestName(name, await visibleNames(admin, views.keys()));
+  const names = await visibleNames(admin, [...views.keys(), ...plainViews.keys()]);
+  const similar = nearestName(name, names);
   const advice = similar ? `Did you mean ${quotedName(similar)}?` : 'SHOW VIEWS lists the views.';
   return new SqlError(
     sqlStates.unknownTable,
