@@ -112,6 +112,7 @@ async function runStatement(
   for (const warning of summary.warnings) context.printError(`odradek: ${warning}`);
   const seconds = ((performance.now() - startMs) / 1000).toFixed(2);
   const counts = `${counted(summary.rowCount, 'row')} from ${counted(summary.recordCount, 'record')}`;
+  if (done === 'INSERT') done = `INSERT ${summary.rowCount}`;
   if (context.isTerminal) context.printError(done ?? `(${counts}, ${seconds} s)`);
 }
 

@@ -8,7 +8,7 @@ export type RecordPart = 'key' | 'value';
 export type SchemaId = number | string;
 
 export const ID_BYTES = 5;
-const GUID_BYTES = 17;
+export const GUID_BYTES = 17;
 /** To the registry, at one time. */
 export const REQUESTS_MAX = 8;
 

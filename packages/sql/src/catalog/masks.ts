@@ -21,27 +21,45 @@ export interface Expression {
   readonly type: SqlType;
 }
 
-/** What a user sees of the field `name`. */
-export function masked(name: string, value: Expression, fields: readonly string[]): Expression {
+/** What a user sees of the field `name`. With a `refusal`, a value that would be hidden fails the query with that message. */
+export function masked(
+  name: string,
+  value: Expression,
+  fields: readonly string[],
+  refusal?: string,
+): Expression {
   if (fields.length === 0) return value;
   if (fields.includes(name.toLowerCase()))
-    return { text: quotedText(HIDDEN), type: { kind: 'varchar' } };
-  return maskedWithin(value, fields);
+    return { text: hiddenAs(quotedText(HIDDEN), 'VARCHAR', refusal), type: { kind: 'varchar' } };
+  return maskedWithin(value, fields, refusal);
 }
 
 /** A header is hidden by its name, as a field is. */
-export function maskedHeaders(headers: Expression, fields: readonly string[]): Expression {
+export function maskedHeaders(
+  headers: Expression,
+  fields: readonly string[],
+  refusal?: string,
+): Expression {
   if (fields.length === 0) return headers;
-  const shown = maskedWithin({ text: 'header.value', type: { kind: 'blob' } }, fields);
-  const value = `CASE WHEN ${isAmong('header.key', fields)} THEN encode('${HIDDEN}') ELSE ${shown.text} END`;
+  const shown = maskedWithin({ text: 'header.value', type: { kind: 'blob' } }, fields, refusal);
+  const hidden = hiddenAs(`encode('${HIDDEN}')`, 'BLOB', refusal);
+  const value = `CASE WHEN ${isAmong('header.key', fields)} THEN ${hidden} ELSE ${shown.text} END`;
   const text = `list_transform(${headers.text}, lambda header: {'key': header.key, 'value': ${value}})`;
   return { ...headers, text };
 }
 
-function maskedWithin(value: Expression, fields: readonly string[]): Expression {
+function hiddenAs(replacement: string, type: string, refusal: string | undefined): string {
+  return refusal === undefined ? replacement : `error(${quotedText(refusal)})::${type}`;
+}
+
+function maskedWithin(
+  value: Expression,
+  fields: readonly string[],
+  refusal: string | undefined,
+): Expression {
   const { text, type } = value;
   const unless = (isHidden: string, replacement: string): Expression => ({
-    text: `CASE WHEN ${isHidden} THEN ${replacement} ELSE ${text} END`,
+    text: `CASE WHEN ${isHidden} THEN ${hiddenAs(replacement, typeText(type), refusal)} ELSE ${text} END`,
     type,
   });
   switch (type.kind) {
@@ -55,7 +73,7 @@ function maskedWithin(value: Expression, fields: readonly string[]): Expression 
       return unless(isHidden, `encode('${HIDDEN}')`);
     }
     case 'list': {
-      const item = maskedWithin({ text: 'item', type: type.items }, fields);
+      const item = maskedWithin({ text: 'item', type: type.items }, fields, refusal);
       return {
         text: `list_transform(${text}, lambda item: ${item.text})`,
         type: { kind: 'list', items: item.type },
@@ -63,8 +81,13 @@ function maskedWithin(value: Expression, fields: readonly string[]): Expression 
     }
     case 'map': {
       // The values of a map have one type, so a hidden one is left out.
-      const shown = `list_filter(map_entries(${text}), lambda entry: NOT ${isAmong('entry.key::VARCHAR', fields)})`;
-      const entry = maskedWithin({ text: 'entry.value', type: type.values }, fields);
+      const isHidden = isAmong('entry.key::VARCHAR', fields);
+      const isShown =
+        refusal === undefined
+          ? `NOT ${isHidden}`
+          : `if(${isHidden}, ${hiddenAs('', 'BOOLEAN', refusal)}, true)`;
+      const shown = `list_filter(map_entries(${text}), lambda entry: ${isShown})`;
+      const entry = maskedWithin({ text: 'entry.value', type: type.values }, fields, refusal);
       return {
         text: `map_from_entries(list_transform(${shown}, lambda entry: {'key': entry.key, 'value': ${entry.text}}))`,
         type: { ...type, values: entry.type },
@@ -73,7 +96,7 @@ function maskedWithin(value: Expression, fields: readonly string[]): Expression 
     case 'struct': {
       const parts = type.fields.map(({ name, type: fieldType }) => ({
         name,
-        ...masked(name, { text: `${text}[${quotedText(name)}]`, type: fieldType }, fields),
+        ...masked(name, { text: `${text}[${quotedText(name)}]`, type: fieldType }, fields, refusal),
       }));
       const packed = parts.map((part) => `${quotedName(part.name)} := ${part.text}`).join(', ');
       const shown: SqlType = {

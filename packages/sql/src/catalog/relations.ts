@@ -120,7 +120,7 @@ function latestChanges(table: Table, records: string, row: readonly Column[]): s
 }
 
 function capturedColumns(
-  { maskedFields }: Table,
+  { maskedFields, maskRefusal }: Table,
   row: readonly Column[],
   checked: (value: string, column: Column) => string,
 ): Output[] {
@@ -128,7 +128,12 @@ function capturedColumns(
   return row.map((column, index) => {
     const { name, type } = column;
     const value = { text: checked(`record."row ${index}"`, column), type };
-    const shown = masked(maskedFields.includes('after') ? 'after' : name, value, maskedFields);
+    const shown = masked(
+      maskedFields.includes('after') ? 'after' : name,
+      value,
+      maskedFields,
+      maskRefusal,
+    );
     return { name: unusedName(name, taken), ...shown };
   });
 }
@@ -178,7 +183,10 @@ function valueColumns(table: Table): Output[] {
     .filter(({ source }) => source === 'value' || typeof source === 'object')
     .map((column) => {
       const field = typeof column.source === 'object' ? column.source.field : column.name;
-      return { name: column.name, ...masked(field, expressionOf(column), table.maskedFields) };
+      return {
+        name: column.name,
+        ...masked(field, expressionOf(column), table.maskedFields, table.maskRefusal),
+      };
     });
 }
 
@@ -186,20 +194,23 @@ function valueColumns(table: Table): Output[] {
 function viewColumns(table: Table): Output[] {
   return fieldColumns(table).map((column) => {
     const name = typeof column.source === 'object' ? column.source.field : column.name;
-    return { name, ...masked(name, expressionOf(column), table.maskedFields) };
+    return { name, ...masked(name, expressionOf(column), table.maskedFields, table.maskRefusal) };
   });
 }
 
 function outputs(table: Table, values: readonly Output[]): Output[] {
-  const { maskedFields } = table;
+  const { maskedFields, maskRefusal } = table;
   const own = scanColumns(table)
     .filter(({ name }) => recordColumns.includes(name))
     .sort((a, b) => recordColumns.indexOf(a.name) - recordColumns.indexOf(b.name))
     .map((column) => {
       const { name, source } = column;
       const value = expressionOf(column);
-      if (source === 'headers') return { name, ...maskedHeaders(value, maskedFields) };
-      return { name, ...(source === 'key' ? masked(name, value, maskedFields) : value) };
+      if (source === 'headers') return { name, ...maskedHeaders(value, maskedFields, maskRefusal) };
+      return {
+        name,
+        ...(source === 'key' ? masked(name, value, maskedFields, maskRefusal) : value),
+      };
     });
   return [...values, ...own];
 }

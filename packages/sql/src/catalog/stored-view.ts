@@ -98,6 +98,7 @@ export interface ViewShape extends WrittenView {
   /** The topics that it reads. */
   readonly inputs?: readonly string[];
   readonly topicId: string;
+  readonly rejectedTopicId?: string | undefined;
   readonly partitionCount: number;
   readonly columns: readonly Column[];
   /** Set if it does not follow its inputs, as far as the catalog knows. */
@@ -123,7 +124,7 @@ export function shapeOfView(view: StoredView, all: ReadonlyMap<string, StoredVie
   const inputs = current.inputs.map(({ topic }) => topic);
   const shape = { kind, topicId, partitionCount, columns, key, isKeyUnique, inputs };
   const { plainViews } = nextOf(view) ?? current;
-  return { ...shape, plainViews, stoppedAs, inputStoppedAs };
+  return { ...shape, rejectedTopicId: view.rejectedTopicId, plainViews, stoppedAs, inputStoppedAs };
 }
 
 function stopOf({ current, isPaused }: StoredView): Stop | undefined {

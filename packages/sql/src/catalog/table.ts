@@ -19,6 +19,8 @@ export interface TableSources {
   readonly declared: ReadonlyMap<string, readonly Column[]>;
   readonly views: ReadonlyMap<string, ViewShape>;
   readonly maskRules: readonly string[];
+  /** Set if a masked value must fail the statement, since it would be written. */
+  readonly refusesMasked?: boolean | undefined;
   /** Of the view that a statement replaces. */
   readonly formerPlan?: Plan | undefined;
   readonly snapshot?: Snapshot | undefined;
@@ -30,15 +32,33 @@ const connectSecrets = ['properties', 'key'];
 const noKey: PartShape = { type: { kind: 'blob' }, hasSchemaIds: false };
 
 export async function describeTable(
-  { client, registry, declared, views, maskRules, formerPlan, snapshot }: TableSources,
+  {
+    client,
+    registry,
+    declared,
+    views,
+    maskRules,
+    formerPlan,
+    snapshot,
+    refusesMasked,
+  }: TableSources,
   description: TopicDescription,
   known?: { readonly extent: Extent; readonly sample: Sample | undefined },
 ): Promise<Table> {
   const topic = description.name;
   const extent = known?.extent ?? (await extentIn(snapshot, client.admin(), description));
+  const maskRefusal = refusesMasked
+    ? `INSERT cannot use a value of ${topic} that is masked, so nothing was written. Leave out the columns that have one.`
+    : undefined;
   const view = views.get(topic);
   if (view?.topicId === description.id)
-    return { ...viewParts(view), topic, extent, maskedFields: maskedFieldsOf(topic, maskRules) };
+    return {
+      ...viewParts(view),
+      topic,
+      extent,
+      maskRefusal,
+      maskedFields: maskedFieldsOf(topic, maskRules),
+    };
   const { records, hasAppendTimes } = known?.sample ?? (await sampleOf(client, topic, extent.ranges));
   const columns = declared.get(topic) ?? [];
   const { key, value, source, mayOutliveTombstones } = await shapesOf(
@@ -63,6 +83,7 @@ export async function describeTable(
       ...withOtherNames(maskedFieldsOf(topic, maskRules), hints),
       ...(topic === '_connect-configs' || records.some(isConnectConfig) ? connectSecrets : []),
     ],
+    maskRefusal,
     extent,
     hasAppendTimes,
   };
@@ -86,7 +107,7 @@ function viewParts({ kind, columns, key, isKeyUnique }: ViewShape) {
 }
 
 /** That topic can have any name. */
-function isConnectConfig(record: RecordView): boolean {
+export function isConnectConfig(record: RecordView): boolean {
   if (!/^(?:connector-|task-|session-key$)/.test(record.keyText ?? '')) return false;
   return /^\{"properties":|"creation-timestamp":/.test(record.valueText ?? '');
 }

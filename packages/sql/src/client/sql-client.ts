@@ -64,12 +64,25 @@ export class SqlClient {
     parameters?: readonly Argument[],
     options?: QueryOptions,
   ): Promise<Shape[]> {
-    if (isSubscription(statement))
-      throw new SqlError(
-        sqlStates.notSupported,
-        'A subscription has no last row, so query() would never return. Use subscribe().',
-      );
+    if (isSubscription(statement)) throw endless('query');
     return Array.fromAsync(this.rows<Shape>(statement, parameters, options));
+  }
+
+  /** For a statement that returns no rows. Resolves with the number of rows that an `INSERT` has written. */
+  async execute(
+    statement: string,
+    parameters: readonly Argument[] = [],
+    options: Omit<StatementOptions, 'parameters'> = {},
+  ): Promise<number> {
+    if (isSubscription(statement)) throw endless('execute');
+    const { batches } = await this.run(statement, {
+      ...options,
+      parameters: parameters.map(parameterOf),
+    });
+    let next = await batches.next();
+    while (!next.done) next = await batches.next();
+    for (const warning of next.value.warnings) (options.onWarning ?? emitWarning)(warning);
+    return next.value.rowCount;
   }
 
   /** The query runs only as fast as the rows are read. Leaving the loop cancels it. */
@@ -253,6 +266,13 @@ export class SqlClient {
     const message = `The response of ${this.url} is not that of an SQL service, or it is incomplete.`;
     return new SqlError(sqlStates.protocolViolation, message);
   }
+}
+
+function endless(method: string): SqlError {
+  return new SqlError(
+    sqlStates.notSupported,
+    `A subscription has no last row, so ${method}() would never return. Use subscribe().`,
+  );
 }
 
 function emitWarning(message: string): void {

@@ -2,6 +2,7 @@
 import { SqlError, sqlStates } from '../model/sql-error.ts';
 import { statementsOf } from '../model/statements.ts';
 import { TokenReader } from '../model/token-reader.ts';
+import { type InsertCommand, readInsert } from './insert/command.ts';
 import { type PlainViewCommand, plainViewCommandOf } from './plain-view-commands.ts';
 import { Text } from './text.ts';
 import { type ViewCommand, viewCommandOf } from './view-commands.ts';
@@ -10,6 +11,7 @@ export type Command =
   | { readonly type: 'query' | 'explain' | 'explain analyze'; readonly query: Text }
   | { readonly type: 'subscribe'; readonly query: Text }
   | { readonly type: 'show tables' }
+  | InsertCommand
   | { readonly type: 'view'; readonly view: ViewCommand }
   | { readonly type: 'plain view'; readonly view: PlainViewCommand }
   | {
@@ -26,7 +28,7 @@ export type Command =
     };
 
 export const SUPPORTED =
-  'The statements are SELECT, DESCRIBE, SUMMARIZE, EXPLAIN, SUBSCRIBE, SHOW TABLES, SHOW VIEWS, CREATE or DROP of a TABLE, VIEW, MATERIALIZED VIEW or STREAM, and ALTER of the last two.';
+  'The statements are SELECT, DESCRIBE, SUMMARIZE, EXPLAIN, SUBSCRIBE, INSERT INTO, SHOW TABLES, SHOW VIEWS, CREATE or DROP of a TABLE, VIEW, MATERIALIZED VIEW or STREAM, and ALTER of the last two.';
 
 export function commandOf(statement: string, database?: string): Command {
   const [first, second] = statementsOf(statement);
@@ -42,6 +44,7 @@ export function commandOf(statement: string, database?: string): Command {
   if (view !== undefined) return { type: 'view', view };
   const plain = plainViewCommandOf(words, statement.slice(0, end), database);
   if (plain !== undefined) return { type: 'plain view', view: plain };
+  if (words.take('insert into')) return readInsert(words, statement.slice(0, end));
   const explain = words.take('explain analyze', 'explain');
   if (explain !== undefined) return { type: explain, query: rest() };
   if (words.take('subscribe to', 'subscribe'))

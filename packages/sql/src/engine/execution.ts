@@ -86,6 +86,15 @@ export class Execution {
         yield { type: 'plan', ...planned, plainViews: this.#binder.plainViews.map(usedViewOf) };
         return 0;
       }
+      case 'insert': {
+        const { insert } = await import('./insert/insert.ts');
+        return yield* insert(command, this.#task, {
+          ...this.#parts,
+          sources: this.#sources,
+          attach: (query) => this.#attach(query),
+          warn: (message) => this.#warnings.push(message),
+        });
+      }
       case 'plain view':
         assert(command.view.type === 'create', 'the service runs the other statements about views');
         yield { type: 'checked', ...(await this.#binder.checkView(command.view)) };
@@ -98,6 +107,11 @@ export class Execution {
     if (this.#task.snapshot) yield { type: 'snapshot', snapshot: this.#task.snapshot };
     yield { type: 'head', command: 'SELECT', columns: query.columns, parameters: query.parameters };
     if (this.#task.goal === 'description') return 0;
+    await this.#attach(query);
+    return yield* this.#task.goal === 'rows' ? this.#rows(query) : this.#parquet(query);
+  }
+
+  async #attach(query: BoundQuery): Promise<void> {
     for (const { table } of query.topics) {
       const view = table.view && this.#task.views.get(table.topic);
       const state = view?.stoppedAs ?? view?.inputStoppedAs;
@@ -110,7 +124,6 @@ export class Execution {
       if (outdated !== undefined) this.#warnings.push(outdated);
     }
     await this.#parts.reads.attach(query, this.#task);
-    return yield* this.#task.goal === 'rows' ? this.#rows(query) : this.#parquet(query);
   }
 
   async *#subscription(text: Text): Outputs {

@@ -59,6 +59,13 @@ export interface PlannedView {
 /** What the service needs to store a plain view. */
 export type CheckedView = Pick<PlainView, 'columns' | 'inputs'>;
 
+/** The records of an `INSERT`, in a file of the task's directory. */
+export interface Staged {
+  readonly topic: string;
+  readonly directory: string;
+  readonly byteCount: number;
+}
+
 /** `more` follows each part of a result that was passed on. `found` answers `look up`. */
 export type ToEngine =
   | ({ readonly type: 'task' } & Task)
@@ -79,6 +86,7 @@ export type Output =
   | ({ readonly type: 'head'; readonly command: Result['command'] } & Description)
   | { readonly type: 'change'; readonly change: CatalogChange }
   | ({ readonly type: 'plan' } & PlannedView)
+  | ({ readonly type: 'staged' } & Staged)
   | ({ readonly type: 'checked' } & CheckedView)
   | {
       readonly type: 'rows';

@@ -61,7 +61,7 @@ export interface StatementOptions {
   readonly timeoutMs?: number | undefined;
   /** Rules like those of the service, which hold as well. */
   readonly maskedFields?: readonly string[] | undefined;
-  /** Refuses `CREATE`, `ALTER` and `DROP`. */
+  /** Refuses `INSERT`, `CREATE`, `ALTER` and `DROP`. */
   readonly isReadOnly?: boolean | undefined;
   /** Queries read these offsets of the topics that it has, and add the other topics that they read. */
   readonly snapshot?: Snapshot | undefined;
@@ -108,6 +108,7 @@ export interface Result {
     | 'SELECT'
     | 'SUBSCRIBE'
     | 'EXPLAIN'
+    | 'INSERT'
     | `${'CREATE' | 'DROP'} ${'TABLE' | 'VIEW'}`
     | `${'CREATE' | 'DROP' | 'ALTER'} ${'MATERIALIZED VIEW' | 'STREAM'}`;
   readonly columns: readonly Column[];
@@ -124,6 +125,7 @@ export interface Progress {
 }
 
 export interface Summary {
+  /** For `INSERT`, the rows that were written. */
   readonly rowCount: number;
   readonly recordCount: number;
   readonly skippedCount: number;

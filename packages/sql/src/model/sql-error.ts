@@ -2,6 +2,7 @@
 
 export const sqlStates = {
   connectionFailure: '08006',
+  unknownOutcome: '08007',
   protocolViolation: '08P01',
   notSupported: '0A000',
   dataException: '22000',

@@ -24,8 +24,8 @@ export type Command =
   | SessionCommand
   | CursorCommand
   | { readonly type: 'empty' }
-  /** A `declaration` changes the catalog, and returns no rows. */
-  | { readonly type: 'query' | 'declaration'; readonly text: string }
+  /** A `declaration` changes the catalog, and an `insert` a topic. They return no rows. */
+  | { readonly type: 'query' | 'declaration' | 'insert'; readonly text: string }
   | ({ readonly type: 'copy' } & Copy)
   /** Without a name, all. */
   | { readonly type: 'show' | 'deallocate'; readonly name: string | undefined }
@@ -38,10 +38,16 @@ export function commandOf(text: string): Command {
   const words = new TokenReader(text);
   if (words.isAtEnd) return { type: 'empty' };
   if (words.take('create', 'alter', 'drop')) return { type: 'declaration', text };
+  if (words.take('insert')) return { type: 'insert', text };
   const command = readTransaction(words) ?? readOther(words) ?? readCursorCommand(words);
   if (command === undefined) return { type: 'query', text };
   words.end();
   return command;
+}
+
+/** It takes effect at once, and nothing can undo it. */
+export function isChange({ type }: Command): boolean {
+  return type === 'declaration' || type === 'insert';
 }
 
 function readTransaction(words: TokenReader): Command | undefined {

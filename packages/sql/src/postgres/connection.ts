@@ -234,7 +234,7 @@ export class Connection {
     const { out } = this.#channel;
     const state = this.#state;
     if (state.status === 'idle') {
-      state.endLocalSettings();
+      state.endTransaction();
       await this.#prepared.closePortals(({ isHeld }) => !isHeld);
     }
     for (const name of reportedSettings) {

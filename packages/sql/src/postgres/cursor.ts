@@ -29,6 +29,8 @@ export class Cursor {
   #isComplete = false;
   /** The number of rows that were passed. */
   #position = 0;
+  /** From the summary. */
+  #rowCount = 0;
 
   constructor(rows: Rows) {
     this.#rows = rows;
@@ -57,6 +59,8 @@ export class Cursor {
       out.end();
     });
     if (warnings === undefined) return { type: 'suspended' };
+    if (command === 'INSERT')
+      return { type: 'complete', tag: `INSERT 0 ${this.#rowCount}`, warnings };
     const isCounted = command === 'SELECT' || command === 'FETCH';
     return { type: 'complete', tag: isCounted ? `${command} ${count}` : command, warnings };
   }
@@ -162,7 +166,10 @@ export class Cursor {
   async #readBatch(): Promise<Summary | undefined> {
     const next = await this.#rows.batches.next();
     this.#isComplete = next.done === true;
-    if (next.done) return next.value;
+    if (next.done) {
+      this.#rowCount = next.value.rowCount;
+      return next.value;
+    }
     this.#batch = next.value;
     this.#index = 0;
     return undefined;

@@ -4,7 +4,7 @@ import { SqlError, sqlStates } from '../model/sql-error.ts';
 import type { Column } from '../model/types.ts';
 import { violation } from './bytes.ts';
 import type { Channel } from './channel.ts';
-import type { Command } from './commands.ts';
+import { type Command, isChange } from './commands.ts';
 import { Cursor, type Sent } from './cursor.ts';
 import type { CursorCommand, Declare, Fetch } from './cursor-commands.ts';
 import type { StatementRunner } from './dialect.ts';
@@ -24,7 +24,7 @@ interface Parts {
   readonly prepared: Prepared;
 }
 
-type EngineCommand = Extract<Command, { type: 'query' | 'declaration' | 'copy' }>;
+type EngineCommand = Extract<Command, { type: 'query' | 'declaration' | 'insert' | 'copy' }>;
 type ShowCommand = Extract<Command, { type: 'show' | 'deallocate' }>;
 
 export class Executor {
@@ -45,8 +45,9 @@ export class Executor {
     const { command, parameterTypes } = statement;
     if (command.type === 'show') return this.#show(command).columns;
     if (command.type === 'fetch') return (await this.#declared(command)).cursor.columns;
-    if (command.type !== 'query' && command.type !== 'declare') return [];
-    if (command.type === 'declare' && !parameterTypes.includes(undefined)) return [];
+    if (command.type !== 'query' && command.type !== 'declare' && command.type !== 'insert')
+      return [];
+    if (command.type !== 'query' && !parameterTypes.includes(undefined)) return [];
     const [text, start] =
       command.type === 'declare' ? [command.query, command.start] : [command.text, 0];
     const parameters = parameterTypes.map((type) =>
@@ -74,6 +75,7 @@ export class Executor {
   /** After an error. The others remain, for a rollback to a savepoint or because they are held. */
   async closeFailedPortals(): Promise<void> {
     const { prepared } = this.#parts;
+    this.#warnOfChanges();
     await prepared.closePortal('');
     await prepared.closePortals(({ cancellation }) => cancellation.signal.aborted);
   }
@@ -98,6 +100,7 @@ export class Executor {
     if (command.type === 'empty') return out.begin('I').end();
     const sent = await this.#perform(portal, command, rowCountMax);
     if (sent.type === 'suspended') return out.begin('s').end();
+    if (isChange(command)) state.noteChange();
     for (const warning of sent.warnings) this.#warn(warning);
     out.begin('C').string(sent.tag).end();
   }
@@ -106,6 +109,16 @@ export class Executor {
     const { channel, state } = this.#parts;
     if (settingValue(state.settings, 'client_min_messages') !== 'error')
       writeWarning(channel.out, message);
+  }
+
+  /** PostgreSQL would undo the statements that came in the same message, or before the same Sync. */
+  #warnOfChanges(): void {
+    const count = this.#parts.state.changeCount;
+    if (count > 0)
+      writeWarning(
+        this.#parts.channel.out,
+        `Each INSERT, CREATE, ALTER and DROP is committed by itself. The ${count} that came before in this batch cannot be undone.`,
+      );
   }
 
   async #perform(
@@ -117,6 +130,7 @@ export class Executor {
     switch (command.type) {
       case 'query':
       case 'declaration':
+      case 'insert':
       case 'fetch':
       case 'show': {
         const cursor = await this.#open(portal, command);
@@ -157,6 +171,7 @@ export class Executor {
       case 'commit':
       case 'rollback':
       case 'rollbackTo':
+        if (command.type === 'rollback') this.#warnOfChanges();
         await prepared.closePortals(this.#endedBy(command));
         return complete(state.apply(command));
       default:

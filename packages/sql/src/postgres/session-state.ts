@@ -4,7 +4,7 @@
  */
 import type { Snapshot } from '../model/session.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
-import type { Assignment, Command, SessionCommand } from './commands.ts';
+import { type Assignment, type Command, isChange, type SessionCommand } from './commands.ts';
 import { type SettingValues, settingValue, withSetting } from './settings.ts';
 
 interface Values {
@@ -30,6 +30,7 @@ export class SessionState {
   #savepoints: Savepoint[] = [];
   #status: 'idle' | 'inTransaction' | 'failed' = 'idle';
   #epoch = 0;
+  #changeCount = 0;
   #snapshot: Snapshot = new Map();
 
   constructor(initial: SettingValues) {
@@ -50,6 +51,11 @@ export class SessionState {
     return this.#epoch;
   }
 
+  /** The changes since the last commit, or since the client was last told that the session is idle. */
+  get changeCount(): number {
+    return this.#changeCount;
+  }
+
   get snapshot(): Snapshot | undefined {
     const isRepeatable = settingValue(this.settings, 'transaction_isolation') === 'repeatable read';
     return isRepeatable && this.#status !== 'idle' ? this.#snapshot : undefined;
@@ -62,7 +68,8 @@ export class SessionState {
   }
 
   /** Throws if the command cannot run now. */
-  admit({ type }: Command): void {
+  admit(command: Command): void {
+    const { type } = command;
     if (
       this.#status === 'failed' &&
       !['commit', 'rollback', 'rollbackTo', 'empty'].includes(type)
@@ -72,17 +79,17 @@ export class SessionState {
         'A statement of this transaction has failed. End the transaction with ROLLBACK.',
       );
     }
-    if (this.#status !== 'idle' && (type === 'declaration' || type === 'discardAll')) {
+    if (this.#status !== 'idle' && (isChange(command) || type === 'discardAll')) {
       throw new SqlError(
         sqlStates.inTransaction,
         'This statement cannot be rolled back, so it cannot run in a transaction. Turn on autocommit.',
       );
     }
     const isReadOnly = settingValue(this.settings, 'default_transaction_read_only') === 'on';
-    if (type === 'declaration' && isReadOnly) {
+    if (isChange(command) && isReadOnly) {
       throw new SqlError(
         sqlStates.readOnly,
-        'A read-only session cannot change declarations or views.',
+        'A read-only session cannot write topics, or change declarations or views.',
       );
     }
   }
@@ -104,7 +111,7 @@ export class SessionState {
         this.#savepoints = [];
         this.#snapshot = new Map();
         const level = settingValue(this.settings, 'transaction_isolation');
-        this.endLocalSettings();
+        this.endTransaction();
         if (command.isChained)
           this.apply({ type: 'begin', assignments: [['transaction_isolation', level]] });
         return isUndone ? 'ROLLBACK' : 'COMMIT';
@@ -129,11 +136,17 @@ export class SessionState {
     }
   }
 
+  noteChange(): void {
+    this.#changeCount++;
+  }
+
   fail(): void {
     if (this.#status === 'inTransaction') this.#status = 'failed';
   }
 
-  endLocalSettings(): void {
+  /** Also for the implicit one around a batch of statements. */
+  endTransaction(): void {
+    this.#changeCount = 0;
     this.#values = { session: this.#values.session, local: this.#values.session };
   }
 

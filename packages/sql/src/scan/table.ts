@@ -5,6 +5,8 @@ export interface Table extends Shapes {
   readonly topic: string;
   readonly declaredColumns: readonly string[];
   readonly maskedFields: readonly string[];
+  /** If it is set, a masked value fails the query with this message. */
+  readonly maskRefusal?: string | undefined;
   /** At the start of the query. */
   readonly extent: Extent;
   readonly hasAppendTimes: boolean;

@@ -6,6 +6,7 @@ import { assert } from '@odradek/world/assert';
 import type { CatalogChange } from '../catalog/stored-catalog.ts';
 import { planOf, type StoredView, shapeOfView, type ViewVersion } from '../catalog/stored-view.ts';
 import { commandOf } from '../engine/commands.ts';
+import type { InsertCommand } from '../engine/insert/command.ts';
 import type { Output, Task } from '../engine/messages.ts';
 import type { PlainViewCommand } from '../engine/plain-view-commands.ts';
 import type { ViewCommand } from '../engine/view-commands.ts';
@@ -50,6 +51,8 @@ export class Statement {
   readonly #topics = new Set<string>();
   /** The timer, the slot and the folder. They are freed when the engine is, whatever the reader does. */
   readonly #held = new DisposableStack();
+  /** Set once an `INSERT` is committed, which the audit must say even if nobody reads its result. */
+  #written: Summary | undefined;
 
   constructor(parts: ServiceParts, request: Request) {
     this.#parts = parts;
@@ -81,7 +84,7 @@ export class Statement {
           user: this.#user,
           error: result.message,
         });
-      this.#audit(result, rowCount);
+      this.#audit(this.#written ?? result, rowCount);
     }
   }
 
@@ -104,9 +107,11 @@ export class Statement {
       this.#held.defer(
         isEndless ? subscriptions.take() : await slots.take(this.#user, this.#stop.signal),
       );
-      if (command.type !== 'view' && command.type !== 'plain view')
+      const isWrite = command.type === 'insert' && goal === 'rows';
+      if (command.type !== 'view' && command.type !== 'plain view' && !isWrite)
         return await this.#inEngine(() => this.#held.dispose());
       using _held = this.#held;
+      if (command.type === 'insert') return await this.#insert(command);
       return await (command.type === 'view'
         ? this.#aboutViews(command.view)
         : this.#aboutPlainView(command.view));
@@ -157,6 +162,23 @@ export class Statement {
     return outputsOf(plainHeadOf(command), result);
   }
 
+  /** Its result begins only after the commit, so nobody is told of a success that may yet fail. */
+  async #insert({ path }: InsertCommand): Promise<AsyncGenerator<Output, Summary>> {
+    if (this.#request.isReadOnly) this.#topics.add(path.join('.'));
+    this.#checkWritable();
+    const { sendStaged } = await import('./insertion.ts');
+    const outputs = await this.#inEngine(() => undefined);
+    const [head, staged, end] = [await outputs.next(), await outputs.next(), await outputs.next()];
+    assert(
+      !head.done && !staged.done && staged.value.type === 'staged' && end.done,
+      'the engine stages records',
+    );
+    await using client = clientOf(await this.#access());
+    await sendStaged(client, this.#user, staged.value, this.#stop.signal);
+    this.#written = end.value;
+    return outputsOf(head.value, {}, end.value);
+  }
+
   async #asActor(work: (actor: Actor) => Promise<ViewResult>): Promise<ViewResult> {
     const { visitor, parameters = [], widened } = this.#request;
     const { options } = this.#parts;
@@ -200,7 +222,7 @@ export class Statement {
     if (this.#request.isReadOnly)
       throw new SqlError(
         sqlStates.notPermitted,
-        'This connection is read-only, so it cannot change a table or a view.',
+        'This connection is read-only, so it cannot write a topic, or change a table or a view.',
       );
   }
 
@@ -301,16 +323,19 @@ export class Statement {
 async function* outputsOf(
   head: Output,
   { rows = [], warnings = [], viewChange }: ViewResult,
+  summary?: Summary,
 ): AsyncGenerator<Output, Summary> {
   yield head;
   if (rows.length > 0) yield { type: 'rows', rows };
-  return {
-    rowCount: rows.length,
-    recordCount: 0,
-    skippedCount: 0,
-    warnings,
-    ...(viewChange && { viewChange }),
-  };
+  return (
+    summary ?? {
+      rowCount: rows.length,
+      recordCount: 0,
+      skippedCount: 0,
+      warnings,
+      ...(viewChange && { viewChange }),
+    }
+  );
 }
 
 function checkText(statement: string): void {

@@ -8,6 +8,7 @@ import { AnswerChart } from './chart.tsx';
 type Row = Answer['rows'][number];
 
 const outcomes: Record<Exclude<Answer['command'], 'SELECT' | 'SUBSCRIBE' | 'EXPLAIN'>, string> = {
+  INSERT: 'The rows are written.',
   'CREATE TABLE': 'The columns are declared.',
   'DROP TABLE': 'The declaration is removed. The topic is unchanged.',
   'CREATE VIEW': 'The view is defined.',

@@ -67,7 +67,7 @@ test('what cannot be a view is refused, and an error names the view that has it'
 });
 
 test('a materialized view keeps the query that a plain view had, and says so', async () => {
-  const statement = 'CREATE OR REPLACE MATERIALIZED VIEW sums AS SELECT sum(n) AS n FROM named';
+  const statement = `CREATE OR REPLACE MATERIALIZED VIEW sums WITH (bad_records = 'skip') AS SELECT sum(n) AS n FROM named`;
   await rows(statement);
   await untilRows(session, 'FROM sums', [['5']]);
   assert.match(await warningsOf(statement), /Nothing changes/);
@@ -77,6 +77,9 @@ test('a materialized view keeps the query that a plain view had, and says so', a
   await rows(statement);
   await untilRows(session, 'FROM sums', [['6']]);
   assert.equal(await warningsOf('FROM sums'), '');
+
+  for (const name of ['raw(sums)', '"sums-rejected"', '"_sql-catalog"', 'named'])
+    await assert.rejects(rows(`INSERT INTO ${name} (_key) VALUES ('a')`), /INSERT cannot write/);
 
   await assert.rejects(rows('DROP VIEW large CASCADE'), /Other views read large: sums\./);
   await rows('CREATE VIEW shown AS FROM sums');

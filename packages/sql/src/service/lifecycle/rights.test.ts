@@ -86,6 +86,18 @@ test('a plain view is seen by the ACLs for its name, and reads with the rights o
   await run(ann, 'DROP VIEW plain');
 });
 
+test('INSERT takes the rights of its user, on the topic and for a transaction', async () => {
+  await cluster.fill('notes', []);
+  const insert = () => ann.execute('INSERT INTO notes (n) VALUES ($1), (2)', [1]);
+  await allow('ann', 'read', 'notes');
+  await assert.rejects(insert(), /allows Write on it/);
+  await allow('ann', 'write', 'notes');
+  await assert.rejects(insert(), /transactional ids with the prefix sql-insert-ann-/);
+  const acl = aclOf('ann', 'write', 'sql-insert-ann-');
+  await admin.createAcls([{ ...acl, resourceType: 'transactional_id', patternType: 'prefixed' }]);
+  assert.equal(await insert(), 2);
+});
+
 test('a worker reads schemas without a login, and a super user needs no ACL', async () => {
   await run(root, 'CREATE MATERIALIZED VIEW total AS SELECT sum(n) AS n FROM counts');
   await eventually(async () => assert.deepEqual(await root.query('FROM total'), [{ n: 1n }]));
