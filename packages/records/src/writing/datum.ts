@@ -57,9 +57,8 @@ export function differenceOf(one: Datum | null, other: Datum | null): string[] |
 
 /** As plain JSON has it, for `stringifyExactly`. */
 export function jsonOf(datum: Datum | null): unknown {
-  switch (datum?.kind) {
-    case undefined:
-      return null;
+  if (datum === null) return null;
+  switch (datum.kind) {
     case 'boolean':
       return datum.value;
     case 'number':

@@ -137,7 +137,7 @@ export class Binder {
   async checkView({ name, columnNames, query }: PlainViewCreation): Promise<CheckedView> {
     const scope = { database: this.#task.database, views: [name], inputs: new Set<string>() };
     const { columns } = await this.#defineView(scope, columnNames, query);
-    return { columns: withNames(columns, columnNames), inputs: [...scope.inputs].sort() };
+    return { columns, inputs: [...scope.inputs].sort() };
   }
 
   /** Defines all that the text names. It can be bound after `edits`, if it has no parameters. */
@@ -279,9 +279,19 @@ export class Binder {
     });
     // Not in `SCHEMA`, where DuckDB would first look for its names among the scans beneath the masks.
     const own = quotedName(`view ${this.#plainViews.size}`);
-    const definition = definitionOf({ columnNames: [...columnNames], query: text.value });
+    const named = withNames(columns, columnNames);
+    const body = this.#mode === 'once' ? text : await this.#withClock(text);
+    const definition = definitionOf({
+      columnNames: named.map(({ name }) => name),
+      query: body.value,
+    });
     await this.#database.run(`CREATE VIEW ${own} ${definition}`);
-    return { own, columns };
+    return { own, columns: named };
+  }
+
+  async #withClock(text: Text): Promise<Text> {
+    const { withClockAsCall } = await import('./planner/clock-calls.ts');
+    return withClockAsCall(this.#database, { text, topics: [...this.#topics.values()] });
   }
 
   async #tableQuery(topic: BoundTopic): Promise<string> {
@@ -416,6 +426,11 @@ function placed(error: unknown, position: number | undefined, prefix = ''): unkn
 
 /** DuckDB would give another name to the second of two columns that have the same. */
 function withNames(columns: readonly Column[], names: readonly string[]): Column[] {
+  if (names.length > columns.length)
+    throw new SqlError(
+      sqlStates.invalidStatement,
+      `The view names ${names.length} columns, but its query has ${columns.length}.`,
+    );
   const named = columns.map(({ name, type }, index) => ({ name: names[index] ?? name, type }));
   const folded = named.map(({ name }) => foldCase(name));
   const repeated = named.find(({ name }, index) => folded.indexOf(foldCase(name)) < index);

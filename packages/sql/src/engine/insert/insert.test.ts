@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { SpecialTime } from '@odradek/client';
 import { RegistryClient, RegistrySerde } from '@odradek/client/schema-registry';
 import { jsonRecords, resultOf, rowsOf, testCluster } from '../../testing/test-cluster.ts';
 import { quickGroups } from '../../testing/views.ts';
@@ -14,7 +15,9 @@ const textsOf = async (topic: string, part = '_value') =>
 
 /** Aborted records would count too. */
 async function endOf(topic: string): Promise<number | undefined> {
-  const [end] = await cluster.client.admin().listOffsets([{ topic, partition: 0, time: -1 }]);
+  const [end] = await cluster.client
+    .admin()
+    .listOffsets([{ topic, partition: 0, timestamp: SpecialTime.latest }]);
   return end?.offset;
 }
 

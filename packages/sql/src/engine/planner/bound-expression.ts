@@ -1,4 +1,5 @@
 /** From the expressions in the result of DuckDB's `json_serialize_plan` to ours. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '@odradek/world/assert';
 import type { ScalarKind, SqlType } from '../../model/types.ts';
@@ -12,6 +13,7 @@ import {
 } from '../../views/plan/expression.ts';
 import { at } from '../../views/plan/relation.ts';
 import { type Int, intOf, type Value } from '../../views/values/value.ts';
+import { CLOCK_CALL } from './clock-calls.ts';
 
 export interface BoundExpression {
   readonly expression_class: string;
@@ -224,6 +226,7 @@ function converted(bound: BoundExpression, scope: Scope): Expression {
 }
 
 function callOf(bound: BoundExpression, type: SqlType, scope: Scope): Expression {
+  if (nameOf(bound) === CLOCK_CALL) return call('now', type);
   const children = bound.children ?? [];
   const isOfEntries = nameOf(bound) === 'map_from_entries';
   const inputs = children.map((child) => converted(isOfEntries ? uncast(child) : child, scope));

@@ -3,6 +3,7 @@
  * moment. They become a parameter, which it leaves alone.
  */
 import { Buffer } from 'node:buffer';
+import { DuckDBScalarFunction, type DuckDBScalarMainFunction, TIMESTAMPTZ } from '@duckdb/node-api';
 import { foldCase, scanColumns } from '@odradek/records';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { at } from '../../views/plan/relation.ts';
@@ -40,10 +41,36 @@ const clockWords: ReadonlyMap<string, string | undefined> = new Map([
   ['localtimestamp', LOCAL],
 ]);
 
-export async function withClockAsParameter(
-  database: Database,
-  { text, topics }: BoundQuery,
-): Promise<Text> {
+/** Stands for the parameter within a plain view, since a view of DuckDB can have none. */
+export const CLOCK_CALL = 'the clock';
+const withClockCall = new WeakSet<Database>();
+
+type Query = Pick<BoundQuery, 'text' | 'topics'>;
+
+export async function withClockAsParameter(database: Database, query: Query): Promise<Text> {
+  return query.text.edited(await clockEdits(database, query));
+}
+
+export async function withClockAsCall(database: Database, query: Query): Promise<Text> {
+  const edits = await clockEdits(database, query);
+  if (edits.length > 0 && !withClockCall.has(database)) {
+    withClockCall.add(database);
+    const mainFunction: DuckDBScalarMainFunction = (info) =>
+      info.setError('now() cannot be used in this place.');
+    database.connection.registerScalarFunction(
+      DuckDBScalarFunction.create({
+        name: CLOCK_CALL,
+        returnType: TIMESTAMPTZ,
+        volatile: true,
+        mainFunction,
+      }),
+    );
+  }
+  const call = `"${CLOCK_CALL}"()`;
+  return query.text.edited(edits.map((edit) => ({ ...edit, text: edit.text.replace('$1', call) })));
+}
+
+async function clockEdits(database: Database, { text, topics }: Query): Promise<Edit[]> {
   const { functions, words, wordSpans } = await referencesOf(database, text);
   const written = ({ start, end }: Span) => Buffer.from(text.value).toString('utf8', start, end);
   const columns = topics.flatMap(({ table }) =>
@@ -75,7 +102,7 @@ export async function withClockAsParameter(
   });
   // DuckDB's parser copies some parts of a query.
   const edits = new Map([...ofCalls, ...ofWords].map((edit) => [edit.start, edit]));
-  return text.edited([...edits.values()]);
+  return [...edits.values()];
 }
 
 function refusal(text: Text, name: string, { start }: Span): SqlError {

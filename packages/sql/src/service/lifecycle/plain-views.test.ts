@@ -32,6 +32,17 @@ test('a view is its query, within other views too, and conditions on it narrow t
   for await (const batch of batches) if (batch.some((row) => row.join() === '1,5')) break;
 });
 
+test('now() within a view keeps moving in a continuous query', async () => {
+  const recent = 'SELECT id FROM orders WHERE _timestamp > now() - INTERVAL 5 MINUTE';
+  await rows(`CREATE VIEW recent AS ${recent}`);
+  const planOf = (query: string) =>
+    linesOf(session, `EXPLAIN CREATE MATERIALIZED VIEW m AS ${query}`);
+  assert.equal(await planOf('SELECT id FROM recent'), await planOf(recent));
+  await rows('CREATE OR REPLACE VIEW recent AS SELECT id, current_date AS day FROM orders');
+  await assert.rejects(planOf('FROM recent'), /now\(\)/);
+  await rows('DROP VIEW recent');
+});
+
 test('a view has the masks of whoever asks, and none of its names reaches beneath them', async () => {
   await cluster.fill('topic_1', jsonRecords({ card: 'secret' }));
   await rows('CREATE VIEW cards AS SELECT card FROM topic_1');
