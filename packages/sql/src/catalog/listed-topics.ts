@@ -17,7 +17,7 @@ export async function listedTopics(
 }
 
 /** A request that the user may not make would be a denial in the cluster's audit log. */
-async function rolesOf(admin: Admin, signal: AbortSignal | undefined): Promise<TopicRoles> {
+export async function rolesOf(admin: Admin, signal: AbortSignal | undefined): Promise<TopicRoles> {
   const { operations } = await admin.describeCluster({ includeOperations: true, signal });
   return operations?.includes('describe_configs')
     ? describeDeclaredRoles(admin, { signal })

@@ -1,5 +1,5 @@
 /** The topic that `INSERT` writes, and where in a record each of its columns goes. */
-import type { TopicDescription } from '@odradek/client';
+import type { Admin, TopicDescription } from '@odradek/client';
 import {
   extentOf,
   foldCase,
@@ -10,6 +10,7 @@ import {
   shapesOf,
 } from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
+import { rolesOf } from '../../catalog/listed-topics.ts';
 import { findPlainView } from '../../catalog/plain-views.ts';
 import { isConnectConfig, type TableSources } from '../../catalog/table.ts';
 import { allows, findTopic } from '../../catalog/topics.ts';
@@ -46,7 +47,7 @@ export async function targetOf(
   if (view !== undefined)
     throw notWritable(view.name, 'is a plain view. Name the topic that it reads');
   const description = await findTopic(admin, path, task.database);
-  checkWritable(description, task);
+  await checkWritable(admin, description, task);
   const topic = description.name;
   const { ranges } = await extentOf(admin, description);
   const { records, hasAppendTimes } = await sampleOf(client, topic, ranges);
@@ -110,15 +111,16 @@ function columnsOf(shapes: Pick<Shapes, 'key' | 'value'>): ScanColumn[] {
   ];
 }
 
-function checkWritable(topic: TopicDescription, { views }: Task): void {
+async function checkWritable(
+  admin: Admin,
+  topic: TopicDescription,
+  { views }: Task,
+): Promise<void> {
   const { name, id } = topic;
   if (views.values().some((view) => view.topicId === id || view.rejectedTopicId === id))
     throw notWritable(name, 'is written by a view. Write to the topics that the view reads');
-  if (topic.isInternal || name.startsWith('_'))
-    throw notWritable(
-      name,
-      'has an underscore first, as do the topics in which services keep their state',
-    );
+  const role = (await rolesOf(admin, undefined)).roleOf(name);
+  if (role !== 'data') throw notWritable(name, `belongs to a service (its role is ${role})`);
   if (!allows(topic, 'write'))
     throw new SqlError(
       sqlStates.notPermitted,

@@ -28,6 +28,8 @@ test('a view is its query, within other views too, and conditions on it narrow t
     ['CREATE VIEW "named" ("n", "place") AS SELECT id, _offset FROM public.Large'],
   ]);
   assert.match(await linesOf(session, 'SHOW VIEWS'), /^large,view,ANONYMOUS,.*\nnamed,view/);
+  const listed = `SELECT table_type, column_name FROM information_schema.tables JOIN information_schema.columns USING (table_name) WHERE table_name = 'named' ORDER BY ALL`;
+  assert.equal(await linesOf(session, listed), 'VIEW,n\nVIEW,place');
   const { batches } = await session.run('SUBSCRIBE SELECT sum(n) AS n FROM named');
   for await (const batch of batches) if (batch.some((row) => row.join() === '1,5')) break;
 });
