@@ -127,9 +127,10 @@ test('other users see and change a view by their rights on its topic', async () 
     CREATE.replace('CREATE', 'CREATE OR REPLACE'),
   ])
     await assert.rejects(run(bob, statement), denied);
-  const isInternal = (name: string) => name.startsWith('_sql-view-');
-  assert.ok((await root.tables()).some(isInternal));
-  assert.ok(!(await bob.tables()).some(isInternal));
+  const internal = (await admin.listTopics()).find(({ name }) => name.startsWith('_sql-view-'));
+  const query = `FROM raw("${internal?.name}") LIMIT 0`;
+  assert.deepEqual(await root.query(query), []);
+  await assert.rejects(bob.query(query), /may not read/);
 });
 
 test('a view stops while its owner lacks a right', async () => {
