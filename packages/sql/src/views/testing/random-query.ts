@@ -188,7 +188,7 @@ function framed(dice: Dice, input: string): string {
   const inAny = () =>
     dice.pick([
       inRows(),
-      `OVER (${by} ORDER BY ts ${dice.pick(['', '', 'DESC'])} ${frame('RANGE', 'INTERVAL 5 SECOND', span(dice))})`,
+      `OVER (${by} ORDER BY ts ${dice.pick(['', '', 'DESC'])} ${frame('RANGE', 'INTERVAL 5 SECOND', dice.pick([span(dice), span(dice), 'INTERVAL 1 DAY', 'INTERVAL 1 MONTH']))})`,
       `OVER (${by} ORDER BY ${dice.pick(['d', 'k DESC NULLS FIRST'])} ${frame('RANGE', '1', '2')})`,
       `OVER (${by} ORDER BY ts)`,
       `OVER (${by})`,
