@@ -2,6 +2,7 @@
  * Running views have their stages and the numbers of their tables in what they have stored, so a change of
  * `plans.expected.txt` needs a new `PLAN_VERSION`. `node --test --test-update-snapshots` writes that file.
  */
+import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 import { MemoryByteStores } from '@odradek/streams/operators';
@@ -54,6 +55,7 @@ test('the plans of views have the expected operators, stages and tables', async 
   const texts: string[] = [];
   for (const [query, options] of queries) {
     const plan = await oracle.plan(query, { ...usual, ...options });
+    assert.notEqual(plan.version, 1, 'a worker of 0.4.0 would run it, without knowing all of it');
     texts.push([query, ...planLines(plan), ...stageLines(plan), ''].join('\n'));
   }
   t.assert.fileSnapshot(texts.join('\n'), join(import.meta.dirname, 'plans.expected.txt'), {

@@ -67,6 +67,16 @@ test('while records arrive, it gives each of them exactly once', async (t) => {
   assert.deepEqual(rows.map(String).sort(), once.map(String).sort());
 });
 
+test('a comparison with now() changes without any record', async (t) => {
+  await cluster.fill('leases', jsonRecords({ ms: Date.parse('2100-01-01') }));
+  const { next } = await subscribed(t, 'SELECT ms > epoch_ms(now()) FROM leases');
+  await producer.send({ topic: 'leases', value: `{"ms":${Date.now() + 1000}}` });
+  const changes: string[] = [];
+  while (!changes.includes('1,false')) changes.push(...(await next()).map(String));
+  // On a slow machine, the lease may have ended before its record is read.
+  assert.deepEqual(changes, changes.length === 1 ? ['1,false'] : ['1,true', '-1,true', '1,false']);
+});
+
 test('a bad record ends it, or is skipped with a warning', async (t) => {
   await cluster.fill('notes', jsonRecords({ id: 1 }, { id: 'two' }, { id: 'three' }));
   await rowsOf(session, 'CREATE TABLE notes (id INTEGER)');

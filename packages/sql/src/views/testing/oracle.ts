@@ -103,7 +103,13 @@ export class Oracle implements Disposable {
       views: new Map(),
       maskRules: [],
     };
-    const task = { goal: 'rows', parameters: [], user: 'test', timeZone } as unknown as Task;
+    const task = {
+      goal: 'rows',
+      parameters: [],
+      user: 'test',
+      timeZone,
+      plainViews: new Map(),
+    } as unknown as Task;
     return new Binder(database, sources, task, () => undefined).bind(Text.of(text), mode);
   }
 }
