@@ -42,6 +42,7 @@ import { checkReferences, type Defined, lastName } from './guard.ts';
 import type { CheckedView, Task } from './messages.ts';
 import { expectedType, parameterCount, parameterEdits, probeOf } from './parameters.ts';
 import type { PlainViewCreation } from './plain-view-commands.ts';
+import { withPostgresFunctions } from './postgres-functions.ts';
 import { type Path, type References, referencesOf, type TableCall } from './references.ts';
 import { columnsOf } from './result-types.ts';
 import { type Edit, Text } from './text.ts';
@@ -143,7 +144,8 @@ export class Binder {
   /** Defines all that the text names. It can be bound after `edits`, if it has no parameters. */
   async #define(written: Text): Promise<{ query: Text; found: References; edits: Edit[] }> {
     const mode = this.#mode;
-    const query = withWindows(written.rewritten(rewriteForEngine(written.value)), mode);
+    const called = await withPostgresFunctions(this.#database, written, this.#task.parameters);
+    const query = withWindows(called.rewritten(rewriteForEngine(called.value)), mode);
     const found = await referencesOf(this.#database, query);
     // All topics get their ends now. An error is reported later, with its place.
     for (const path of topicPaths(found))

@@ -11,6 +11,7 @@ import {
   type DuckDBValue,
 } from '@duckdb/node-api';
 import type { Cell, Column, ScalarKind, SqlType } from '../model/types.ts';
+import { withoutMacroNames } from '../postgres/functions/index.ts';
 
 /** Types that we lack become one that holds all their values. */
 const kinds: Partial<Record<DuckDBTypeId, ScalarKind>> = {
@@ -43,7 +44,7 @@ const kinds: Partial<Record<DuckDBTypeId, ScalarKind>> = {
 
 export function columnsOf(statement: DuckDBPreparedStatement): Column[] {
   return Array.from({ length: statement.columnCount }, (_, index) => ({
-    name: statement.columnName(index),
+    name: withoutMacroNames(statement.columnName(index)),
     type: sqlTypeOf(statement.columnType(index)),
   }));
 }

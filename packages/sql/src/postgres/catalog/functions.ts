@@ -60,6 +60,9 @@ const definitions: Record<string, Definition> = {
   pg_advisory_unlock_all: constant("''", 0),
   pg_my_temp_schema: constant('0::BIGINT', 0),
   pg_is_other_temp_schema: constant('false', 1),
+  // DuckDB would answer about itself.
+  ...each('pg_postmaster_start_time pg_conf_load_time', constant('NULL::TIMESTAMPTZ', 0)),
+  txid_current: constant('NULL::BIGINT', 0),
   pg_tablespace_location: constant("''", 1),
   pg_get_userbyid: (context) => constant(quotedText(context.user), 1),
   pg_encoding_to_char: constant("'UTF8'", 1),
@@ -167,10 +170,6 @@ function swapped(pairs: Pairs): Pairs {
   return pairs.map(([first, second]) => [second, first]);
 }
 
-function literal(value: string | number): string {
-  return typeof value === 'string' ? quotedText(value.replaceAll('\0', '\ufffd')) : String(value);
-}
-
 function each(names: string, definition: Definition): Record<string, Definition> {
   return Object.fromEntries(names.split(/\s+/).map((name) => [name, definition]));
 }
@@ -180,9 +179,14 @@ function constant(value: string, ...counts: readonly number[]): string {
   return counts.map((count) => `(${['a', 'b', 'c'].slice(0, count).join()}) AS ${value}`).join();
 }
 
+/** The lists are JSON, since DuckDB is slow to parse and copy long ones. */
 function lookUp(pairs: Pairs, key: string): string {
   if (pairs.length === 0) return 'NULL';
-  const list = (side: 0 | 1): string => `[${pairs.map((pair) => literal(pair[side])).join()}]`;
+  const list = (side: 0 | 1): string => {
+    const items = pairs.map((pair) => pair[side]);
+    const type = typeof items[0] === 'number' ? 'INTEGER' : 'VARCHAR';
+    return `from_json(${quotedText(JSON.stringify(items))}, '["${type}"]')`;
+  };
   return `(${list(1)}[list_position(${list(0)}, ${key})])`;
 }
 

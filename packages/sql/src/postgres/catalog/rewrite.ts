@@ -189,7 +189,7 @@ class Rewriting {
       if (!['escape', ':'].includes(this.#key(at + 2))) {
         this.#edit(at + 1, (text) => `${text} ESCAPE '\\'`);
       }
-    } else if (key === 'string_to_array' && this.#key(at + 1) === '(') {
+    } else if (key.split(' ')[0] === 'string_to_array' && this.#key(at + 1) === '(') {
       // PostgreSQL takes any function as a table. As a value, the subquery means the same.
       const end = this.#partnerOf(at + 1);
       const alias = this.#aliasAfter(end);

@@ -1,0 +1,205 @@
+/**
+ * The functions for which DuckDB has another answer than PostgreSQL, as a differential test has found
+ * them. A call keeps DuckDB's function where both agree, or where its text only makes sense there.
+ */
+import { SqlError, sqlStates } from '../../model/sql-error.ts';
+import { quotedText } from '../../model/types.ts';
+import { type Call, type Definition, integerOf, parametersOf } from './calls.ts';
+import { failure, isText, textOf } from './text.ts';
+
+const typeNames = {
+  VARCHAR: 'text',
+  BLOB: 'bytea',
+  FLOAT: 'real',
+  DOUBLE: 'double precision',
+  TINYINT: 'smallint',
+  '(HUGEINT|UBIGINT|DECIMAL\\(.*\\))': 'numeric',
+  '(TIME|TIMESTAMP)(_NS)?': '\\1 without time zone',
+};
+
+export const corrected: Readonly<Record<string, Definition>> = {
+  array_length: taking(2, 'nullif(array_length(a1, a2), 0)'),
+  array_to_string: (call) =>
+    call.arguments.length === 2 && !isText(call, 1)
+      ? 'CASE WHEN a2 IS NOT NULL THEN array_to_string(a1, a2) END'
+      : undefined,
+  concat: joining,
+  concat_ws: joining,
+  corr: withoutNaN,
+  regr_slope: withoutNaN,
+  date_part: datePart,
+  date_trunc: dateTrunc,
+  generate_series: (call) => (call.isSelectItem ? `unnest(${plain(call)})` : undefined),
+  json_extract_path: jsonPath,
+  json_extract_path_text: jsonPath,
+  make_date: withPositiveYear,
+  make_timestamp: withPositiveYear,
+  make_timestamptz: withPositiveYear,
+  overlay: (call) =>
+    call.arguments.length === 4
+      ? `CASE WHEN a4 < 0 THEN ${failure('overlay needs a length of at least 0.')} ELSE ${plain(call)} END`
+      : undefined,
+  pg_size_pretty: taking(1, sizeText()),
+  pg_typeof: taking(
+    1,
+    `lower(${Object.entries(typeNames).reduce(
+      (text, [own, name]) => `regexp_replace(${text}, '^${own}(\\[\\])?$', '${name}' || CASE WHEN ends_with(typeof(a1), ']') THEN '[]' ELSE '' END)`,
+      'typeof(a1)',
+    )})`,
+  ),
+  regexp_matches(call) {
+    if (!call.isSelectItem) return undefined;
+    throw new SqlError(
+      sqlStates.notSupported,
+      "As a column, regexp_matches would be true or false, and not PostgreSQL's rows. Write regexp_extract_all(…) for the matches, or regexp_matches(…) = true.",
+    );
+  },
+  regexp_replace: (call) => withPattern(call, (rest) => `regexp_replace(${rest})`),
+  regexp_split_to_array: (call) => withPattern(call, splitting),
+  regexp_split_to_table: (call) => withPattern(call, (rest) => `unnest(${splitting(rest)})`),
+  // Doubles round to the even neighbour.
+  round: taking(
+    1,
+    `cast_to_type(round(a1) - CASE WHEN typeof(a1) IN ('DOUBLE', 'FLOAT') AND abs(a1::DOUBLE % 2) = 0.5
+      THEN sign(a1) ELSE 0 END, round(a1))`,
+  ),
+  sha256: () => ({ type: 'BLOB', ofType: 'unhex(sha256(a1))', ofOthers: 'sha256(a1)' }),
+  split_part: (call) =>
+    call.arguments.length === 3 && !call.arguments[1]?.text
+      ? `CASE WHEN a2 = '' THEN left(a1, length(a1) * (abs(a3) = 1)::INTEGER) ELSE ${plain(call)} END`
+      : undefined,
+  string_to_array: taking(
+    2,
+    "CASE WHEN a1 = '' THEN [] WHEN a2 = '' AND a1 IS NOT NULL THEN [a1] ELSE string_to_array(a1, coalesce(a2, '')) END",
+  ),
+  substr: substring,
+  substring,
+  timezone({ arguments: [zone] }) {
+    if (!/^([CEMW]ET|[a-z]*[+-]\d.*)$/i.test(zone?.text ?? '')) return undefined;
+    throw new SqlError(
+      sqlStates.notSupported,
+      `PostgreSQL and DuckDB read the time zone ${zone?.text} differently. Use a name such as Europe/Prague.`,
+    );
+  },
+  to_hex: taking(1, "lower(CASE WHEN typeof(a1) = 'INTEGER' THEN right(to_hex(a1), 8) ELSE to_hex(a1) END)"),
+  to_json: (call) =>
+    call.arguments.length === 1
+      ? `CASE WHEN regexp_full_match(typeof(a1), 'TIMESTAMP[A-Z_ ]*')
+          THEN to_json(regexp_replace(replace(a1::VARCHAR, ' ', 'T'), '(:.*[+-]\\d\\d)$', '\\1:00'))
+        WHEN typeof(a1) = 'INTERVAL' OR (typeof(a1) IN ('DOUBLE', 'FLOAT') AND a1::VARCHAR IN ('nan', 'inf', '-inf'))
+          THEN to_json(${textOf(call, 0)})
+        ELSE to_json(a1) END`
+      : undefined,
+};
+
+function taking(count: number, body: string): Definition {
+  return (call) => (call.arguments.length === count ? body : undefined);
+}
+
+/** DuckDB's own call. */
+function plain(call: Call): string {
+  return `"${call.name}"(${parametersOf(call).join(', ')})`;
+}
+
+function joining(call: Call): string | undefined {
+  if (call.arguments.every((_, index) => isText(call, index))) return undefined;
+  return `${call.name}(${call.arguments.map((_, index) => textOf(call, index)).join(', ')})`;
+}
+
+/** DuckDB allows no `FILTER` after a macro. */
+function withoutNaN(call: Call): string | undefined {
+  return call.hasFilter ? undefined : `nullif(${plain(call)}, 'NaN'::DOUBLE)`;
+}
+
+function datePart({ arguments: [unit, ...others] }: Call): string | undefined {
+  if (unit === undefined || others.length !== 1 || unit.tokens[0]?.text === '[') return undefined;
+  const micros = "date_part('microseconds', a2)::DOUBLE";
+  const units = [
+    [/^(s|secs?|seconds?)$/i, `${micros} / 1000000`],
+    [/^(ms|msecs?|mseconds?|milliseconds?)$/i, `${micros} / 1000`],
+  ] as const;
+  const { text } = unit;
+  if (text !== undefined) return units.find(([names]) => names.test(text))?.[1];
+  const cases = units.map(([names, value]) => `WHEN regexp_matches(a1, '(?i)${names.source}') THEN ${value}`);
+  return `CASE ${cases.join(' ')} ELSE date_part(a1, a2) END`;
+}
+
+/** Centuries begin with the year 1. */
+function dateTrunc({ arguments: [unit, ...others] }: Call): string | undefined {
+  const names = /^(c|cent.*|mils?|millenn?i(um|a)s?)$/i;
+  if (unit === undefined || others.length !== 1 || !names.test(unit.text ?? 'c')) return undefined;
+  const years = `to_years((regexp_matches(a1, '(?i)${names.source}') AND typeof(a2) <> 'INTERVAL')::INTEGER)`;
+  return `date_trunc(a1, a2 - ${years}) + ${years}`;
+}
+
+/** A constant path that begins with `$` or `/` is DuckDB's, and so is a list of paths or an index. */
+function jsonPath({ name, arguments: [, ...keys] }: Call): string | undefined {
+  const [first] = keys;
+  const isOwn = /^[$/]/.test(first?.text ?? '') || first?.tokens[0]?.text === '[' || integerOf(first) !== undefined;
+  if (first === undefined || (keys.length === 1 && isOwn)) return undefined;
+  const refusal = failure(`${name} cannot count from the end of an array. Use -> with a negative number.`);
+  const steps = keys.map(({ text }, index) => {
+    if (text !== undefined && !/^-\d+$/.test(text))
+      return quotedText(`/${text.replaceAll('~', '~0').replaceAll('/', '~1')}`);
+    const key = `a${index + 2}::VARCHAR`;
+    return `CASE WHEN regexp_full_match(${key}, '-\\d+') THEN ${refusal}
+      ELSE '/' || replace(replace(${key}, '~', '~0'), '/', '~1') END`;
+  });
+  return `${name}(a1, ${steps.join(' || ')})`;
+}
+
+/** PostgreSQL has no year 0, so it counts the years before 1 differently. */
+function withPositiveYear(call: Call): string | undefined {
+  if (call.arguments.length < 3 || (integerOf(call.arguments[0]) ?? 0) > 0) return undefined;
+  return `CASE WHEN a1 < 1 THEN ${failure(`${call.name} needs a year of at least 1.`)} ELSE ${plain(call)} END`;
+}
+
+/** A constant start below 1 counts from the end in DuckDB, and would be pointless in PostgreSQL. */
+function substring({ arguments: [, start, length], separators }: Call): string | undefined {
+  const isConstant = integerOf(start) !== undefined || start?.text !== undefined;
+  if (start === undefined || isConstant || separators[0]?.text.toLowerCase() === 'for') return undefined;
+  const first = 'CASE WHEN a2 < 1 THEN 1 ELSE a2 END';
+  if (length === undefined) return `substr(a1, ${first})`;
+  return `substr(a1, ${first}, CASE WHEN a2 >= 1 THEN a3 WHEN a2 + a3 < 1 THEN 0 ELSE a2 + a3 - 1 END)`;
+}
+
+/** PostgreSQL's dot matches a line feed unless a flag says otherwise, and its alternatives take the longest match. */
+function withPattern(call: Call, bodyFor: (list: string) => string): string | undefined {
+  const [, pattern] = call.arguments;
+  if (pattern === undefined) return undefined;
+  const { text } = pattern;
+  const flags = call.arguments[call.name === 'regexp_replace' ? 3 : 2]?.text ?? '';
+  if (/[mnpw]/.test(flags) || (text !== undefined && hasShadowedAlternative(text))) {
+    throw new SqlError(
+      sqlStates.notSupported,
+      `${call.name} would not match as PostgreSQL does. Put the longer of two alternatives first, and write (?m) in place of a flag for lines.`,
+    );
+  }
+  const hasDot = text === undefined || text.replace(/\\./gs, '').includes('.');
+  // The flag l is DuckDB's, for a literal text.
+  if (flags.includes('l') || (!hasDot && call.name === 'regexp_replace')) return undefined;
+  const prefixed = text === undefined ? "'(?s)' || a2" : quotedText(`(?s)${text}`);
+  return bodyFor(parametersOf(call).with(1, hasDot ? prefixed : 'a2').join(', '));
+}
+
+function hasShadowedAlternative(pattern: string): boolean {
+  return Array.from(pattern.matchAll(/(?:^|\()([\w |]+)(?:$|\)$)/g)).some(([, group = '']) =>
+    group.split('|').some((first, at, all) => all.slice(at + 1).some((later) => later !== first && later.startsWith(first))),
+  );
+}
+
+/** PostgreSQL ignores matches without characters. */
+function splitting(list: string): string {
+  const refusal = failure('A pattern to split at must not match the empty text.');
+  return `CASE WHEN a2 <> '' AND regexp_matches('', a2) THEN ${refusal}
+    WHEN a2 IS NOT NULL THEN regexp_split_to_array(${list}) END`;
+}
+
+function sizeText(): string {
+  const units = ['kB', 'MB', 'GB', 'TB', 'PB'].map((unit, index, { length }) => {
+    const halves = `a1::HUGEINT // ${2 ** (10 * index + 9)}`;
+    const condition = index < length - 1 ? `abs(${halves}) < 20479` : 'true';
+    return `WHEN ${condition} THEN (${halves} + sign(a1)) // 2 || ' ${unit}'`;
+  });
+  return `CASE WHEN abs(a1) < 10240 THEN a1 || ' bytes' ${units.join(' ')} END`;
+}
