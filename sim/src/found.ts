@@ -277,6 +277,12 @@ export const foundCases: readonly FoundCase[] = [
     nodeCount: 3,
   },
   {
+    about: 'a link was promoted after a sync that had left out the offsets of its groups',
+    seed: 722,
+    workload: clusterLinks,
+    faultMs: 5000,
+  },
+  {
     about: 'a view failed for a deleted topic, because a hanging broker had old metadata',
     seed: 36,
     workload: sqlViewsSick,

@@ -33,6 +33,7 @@ const OPEN_MS_MAX = 60_000;
 const groupObstacles: Readonly<Record<GroupReason, string>> = {
   'members-at-source': 'these groups have members at the source, which must stop',
   'members-here': 'these groups cannot get their offsets while they have members here',
+  'not-copied': 'the offsets of these groups are not copied yet',
   unfinished:
     'these share groups would get finished records again, unless their members first finish all at the source',
 };

@@ -101,7 +101,7 @@ const sync = struct({
   }),
   /** Topics of the source's services. */
   skipped: array(string()),
-  /** Groups whose offsets are not final here, for one of these reasons: `members-at-source`, `members-here`, or
+  /** Groups whose offsets are not final here, for one of these reasons: `members-at-source`, `members-here`, `not-copied`, or
    * `unfinished`, for a share group that has finished records after one that it has not. */
   activeGroups: array({ id: string(), reason: string(), topics: array(string()) }),
   /** What is not carried over, and is no problem. `names` has the first of `count`. Release 0.4.0 sends none. */
