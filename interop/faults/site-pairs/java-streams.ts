@@ -11,7 +11,7 @@ import { javaArguments } from '../../harness/programs/java.ts';
 import { needed } from '../../harness/programs/servers.ts';
 import { java, javaClasses } from '../../harness/programs/toolchains.ts';
 import type { Score } from '../../harness/suite.ts';
-import { odradek, type Pair, startPair, takeOver, WAIT } from './pair.ts';
+import { odradek, type Pair, startPair, takeOver, untilCopied, WAIT } from './pair.ts';
 
 const INPUT = 'words';
 
@@ -91,7 +91,7 @@ export async function failOverJavaStreams(score: Score): Promise<void> {
   await score.check("Java's Streams keeps its stores at a switchover", () =>
     count(2, [classic, modern, exact]),
   );
-  await untilCopied(pair, Date.now());
+  await untilCopied(east);
   west.relay.cut();
   // The recovery point knows nothing of this one.
   await late.start(pair);
@@ -119,14 +119,4 @@ export async function failOverJavaStreams(score: Score): Promise<void> {
     await late.untilRefused();
     await count(4, [classic, modern, exact]);
   });
-}
-
-async function untilCopied({ east }: Pair, sinceMs: number): Promise<void> {
-  await eventually(async () => {
-    const line = `site describe --json --bootstrap-server ${east.node.bootstrap}`;
-    const askedMs = Date.now();
-    const { pointAgeMs } = JSON.parse(await odradek(line));
-    // A second later, the applications have committed.
-    assert.ok(askedMs - pointAgeMs > sinceMs + 1000);
-  }, WAIT);
 }

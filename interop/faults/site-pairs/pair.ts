@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { eventually } from '@odradek/world/testing';
 import { type BrokerNode, LOOPBACK, scripts, startNode } from '../../harness/brokers/nodes.ts';
 import { run } from '../../harness/programs/command.ts';
 import { freePort } from '../../harness/programs/ports.ts';
@@ -98,6 +99,16 @@ export async function odradek(line: string): Promise<string> {
 
 export function takeOver({ node }: Site, how: 'fail-over' | 'switch-over'): Promise<string> {
   return odradek(`site ${how} --execute --bootstrap-server ${node.bootstrap}`);
+}
+
+/** Until the standby's recovery point is a second from now, by when applications have committed. */
+export async function untilCopied({ node }: Site): Promise<void> {
+  const wantedMs = Date.now() + 1000;
+  await eventually(async () => {
+    const askedMs = Date.now();
+    const described = await odradek(`site describe --json --bootstrap-server ${node.bootstrap}`);
+    assert.ok(askedMs - JSON.parse(described).pointAgeMs > wantedMs);
+  }, WAIT);
 }
 
 export async function addConnector(

@@ -1,6 +1,6 @@
 /**
  * The suite "site-pairs": two sites fail over and switch over under load. The part `drill` runs `--actions`
- * seeds from `--seed` on, `clients`, `brokers` and `streams` run the clients of others, and `scale` measures a large failover.
+ * seeds from `--seed` on, `clients`, `brokers` and `streams` run the clients of others, `subscriptions` resumes one of SQL, and `scale` measures a large failover.
  */
 import { startPyiceberg } from '../../connect/iceberg/readers.ts';
 import { runParts } from '../../harness/programs/servers.ts';
@@ -9,6 +9,7 @@ import { followWithClients, leaveSeveralBrokers } from './clients.ts';
 import { runDrill } from './drill.ts';
 import { failOverJavaStreams } from './java-streams.ts';
 import { measureFailover } from './scale.ts';
+import { failOverSubscriptions } from './subscriptions.ts';
 
 const LONG_SEED_COUNT = 30;
 
@@ -25,6 +26,7 @@ export const sitePairs: Suite = {
       clients: () => followWithClients(score),
       brokers: () => leaveSeveralBrokers(score),
       streams: () => failOverJavaStreams(score),
+      subscriptions: () => failOverSubscriptions(score),
       scale: () => measureFailover(score),
     }),
 };

@@ -4,6 +4,8 @@
  */
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
+import type { Admin } from '@odradek/client';
+import { TERM_MAX } from '@odradek/wire/site-model';
 import * as z from 'zod/mini';
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { type Plan, storedText } from '../../views/plan/plan.ts';
@@ -13,6 +15,8 @@ const cursorSchema = z.strictObject({
   version: z.literal(1),
   /** From `fingerprintOf`. */
   query: z.string(),
+  /** Of the site that was read. After a failover, the same offsets may have other records. */
+  term: count.check(z.lte(TERM_MAX)),
   /** What `now()` was. */
   timeMs: count.check(z.lt(2 ** 43)),
   /** Of the rows that the subscriber has, if the query has state. */
@@ -45,6 +49,20 @@ export function parseCursor(text: string, plan: Plan): Cursor {
 export function fingerprintOf({ timeZone, inputs, relation, output }: Plan): string {
   const text = storedText([timeZone, inputs.map(({ topic }) => topic), relation, output]);
   return createHash('sha256').update(text).digest('base64url').slice(0, 16);
+}
+
+/** Throws if a failover has lost records from before these offsets, which are by partition. */
+export async function checkTerm(
+  { terms }: Admin,
+  { term }: Cursor,
+  topic: string,
+  offsets: readonly number[],
+): Promise<void> {
+  if (terms.known(topic) === term) return;
+  if (terms.known(topic) < term) throw cannotResume('another site has replaced this one');
+  for (const [partition, offset] of offsets.entries())
+    if (offset > (await terms.stableEndOf({ topic, partition }, term)))
+      throw cannotResume(`a failover has lost records of ${topic}-${partition} that it had read`);
 }
 
 export function cannotResume(reason: string): SqlError {

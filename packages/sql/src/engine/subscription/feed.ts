@@ -33,6 +33,8 @@ const SILENT_CHECKS_MAX = 60;
 const BUFFER_BYTES_MAX = 16 * 1024 * 1024;
 
 export class Feed implements AsyncDisposable {
+  /** The term of the site, as of `start`. */
+  term = 0;
   readonly #client: Client;
   readonly #sources: readonly Source[];
   readonly #consumer;
@@ -79,6 +81,7 @@ export class Feed implements AsyncDisposable {
   async start(): Promise<void> {
     // This also loads the leaders. Without them, the first fetch would come only after a back-off.
     for (const { name, id } of await this.#describe()) this.#topicIds.set(name, id);
+    this.term = this.#client.admin().terms.latest ?? 0;
     await this.#add(
       this.#sources.flatMap(({ topic, extent }) =>
         extent.ranges.map((range) => ({ topic, ...range })),

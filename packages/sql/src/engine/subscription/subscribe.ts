@@ -18,7 +18,14 @@ import type { Row } from '../../views/values/value.ts';
 import type { Output } from '../messages.ts';
 import { inMessages } from '../row-messages.ts';
 import { Changes } from './changes.ts';
-import { type Cursor, cannotResume, cursorText, fingerprintOf, parseCursor } from './cursor.ts';
+import {
+  type Cursor,
+  cannotResume,
+  checkTerm,
+  cursorText,
+  fingerprintOf,
+  parseCursor,
+} from './cursor.ts';
 import { Feed, type Source } from './feed.ts';
 
 interface Parts {
@@ -126,7 +133,10 @@ class Subscription {
         }));
         return { topic, extent: { ...extent, ranges } };
       });
-    for (const table of this.tables) checkOffsets(table, offsetsOf(table.topic));
+    for (const table of this.tables) {
+      await checkTerm(client.admin(), cursor, table.topic, offsetsOf(table.topic));
+      checkOffsets(table, offsetsOf(table.topic));
+    }
     this.#timeMs = cursor.timeMs;
     if (this.#hasState) {
       await using feed = new Feed(client, cutAt('end'));
@@ -177,6 +187,7 @@ class Subscription {
     return cursorText({
       version: 1,
       query: this.#fingerprint,
+      term: feed.term,
       timeMs: this.#timeMs,
       checksum: this.#checksum,
       inputs: this.tables.map(({ topic }) => [feed.idOf(topic), feed.positionsOf(topic)]),
