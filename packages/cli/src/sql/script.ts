@@ -162,7 +162,7 @@ async function writeAll(
 
 /** The others return no rows. */
 function isQuery(statement: string): boolean {
-  return !/^(create|alter|drop)\b/i.test(statement);
+  return !/^(create|alter|drop|insert)\b/i.test(statement);
 }
 
 function parameterCountOf(text: string): number {

@@ -52,7 +52,9 @@ export function differenceOf(one: Datum | null, other: Datum | null): string[] |
     const paths = one.items.map((item, index) => differenceOf(item, other.items[index] ?? null));
     return one.items.length === other.items.length ? paths.find(Boolean) : [];
   }
-  return isDeepStrictEqual(comparable(one), comparable(other)) ? undefined : [];
+  const [own, others] = [comparable(one), comparable(other)];
+  const isSame = one?.kind === other?.kind && (own === others || isDeepStrictEqual(own, others));
+  return isSame ? undefined : [];
 }
 
 /** As plain JSON has it, for `stringifyExactly`. */
@@ -171,13 +173,16 @@ export function withoutField(value: Datum | null): undefined {
 }
 
 function numberOf(text: string): unknown {
+  const value = Number(text);
+  if (Number.isFinite(value) && String(value) === text) return value;
   return /^-?(0|[1-9]\d*)(\.\d+)?(e[+-]?\d+)?$/i.test(text) ? parseJsonExactly(text) : text;
 }
 
 function comparable(datum: Datum | null): unknown {
   if (datum?.kind === 'json') return JSON.parse(datum.text);
   if (datum?.kind === 'duration') return [datum.months, nanosOf({ ...datum, months: 0 })];
-  return datum;
+  if (datum?.kind === 'time') return datum.nanos;
+  return datum !== null && 'text' in datum ? datum.text : datum;
 }
 
 function presentReader(builder: Builder, type: SqlType, hints?: Hints): (row: number) => Datum {
@@ -237,6 +242,7 @@ function fixedAt(builder: FixedBuilder, row: number): Datum {
     case 'float':
     case 'double': {
       const value = builder.floatAt(row);
+      if (Object.is(value, -0)) return { kind: 'number', text: '-0.0' };
       const text = type.kind === 'float' ? floatText(value) : String(value);
       // With a point, so that the records still say that the field is no integer.
       return { kind: 'number', text: /^-?\d+$/.test(text) ? `${text}.0` : text };

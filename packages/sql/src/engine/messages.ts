@@ -64,6 +64,8 @@ export interface Staged {
   readonly topic: string;
   readonly directory: string;
   readonly byteCount: number;
+  /** The size of the largest record. */
+  readonly recordBytesMax: number;
 }
 
 /** `more` follows each part of a result that was passed on. `found` answers `look up`. */

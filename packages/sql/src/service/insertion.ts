@@ -11,6 +11,8 @@ const TRANSACTION_MS = 60_000;
 /** The default of the brokers' `transaction.max.timeout.ms`. */
 const TRANSACTION_MS_MAX = 900_000;
 const CLOSE_MS_MAX = 5000;
+/** A producer may refuse a larger one by default, but that is for the topic to decide. */
+const USUAL_RECORD_BYTES_MAX = 1_000_000;
 
 /** Brokers keep each transactional id for days, so a process uses its own again. */
 const instance = randomUUID().slice(0, 8);
@@ -22,7 +24,7 @@ export async function sendStaged(
   staged: Staged,
   signal: AbortSignal,
 ): Promise<void> {
-  const { topic, byteCount } = staged;
+  const { topic, byteCount, recordBytesMax } = staged;
   if (byteCount === 0) return;
   await using stack = new AsyncDisposableStack();
   let number = 0;
@@ -31,6 +33,10 @@ export async function sendStaged(
   stack.defer(() => void takenNumbers.delete(number));
   const prefix = `sql-insert-${user}-`;
   const producer = client.producer({
+    ...(recordBytesMax > USUAL_RECORD_BYTES_MAX && {
+      requestBytesMax: 2 * recordBytesMax,
+      bufferBytesMax: 8 * recordBytesMax,
+    }),
     transactionalId: `${prefix}${instance}-${number}`,
     transactionTimeoutMs: Math.min(
       TRANSACTION_MS_MAX,

@@ -21,6 +21,7 @@ export function carrierOf(type: SqlType): SqlType {
 
 /** The type of a column with only the fields that its value has. A cast would drop the others in silence. */
 export function givenPartOf(type: SqlType, given: SqlType, path: string): SqlType {
+  if (isUntyped(type)) return given;
   if (type.kind === 'list' && given.kind === 'list')
     return { ...type, items: givenPartOf(type.items, given.items, path) };
   if (type.kind === 'map' && given.kind === 'map')
@@ -36,6 +37,11 @@ export function givenPartOf(type: SqlType, given: SqlType, path: string): SqlTyp
       : [];
   });
   return { kind: 'struct', fields };
+}
+
+/** A field that has only been null takes the type of its first value. */
+export function isUntyped(type: SqlType): boolean {
+  return 'isUntyped' in type && type.isUntyped === true;
 }
 
 export function unknownColumn(owner: string, name: string, known: readonly string[]): SqlError {

@@ -92,6 +92,12 @@ test('a record that the broker refuses takes the others with it', async () => {
   assert.deepEqual(await textsOf('keyed'), ['{"n":1}']);
 });
 
+test('a field that has only been null takes any type', async () => {
+  await cluster.fill('sparse', jsonRecords({ n: null }));
+  await rows('INSERT INTO sparse VALUES (-(0::DOUBLE))');
+  assert.equal((await textsOf('sparse'))[1], '{"n":-0.0}');
+});
+
 test('a declared column is written in the form that the records have', async () => {
   const number = Buffer.from([0, 0, 0, 0, 0, 0, 0, 7]);
   await cluster.fill('declared', [{ key: number, value: '{"Time":1000,"price":"0.10x","day":1}' }]);
@@ -258,10 +264,11 @@ test('raw() copies records byte for byte', async () => {
     { key: Buffer.from([0, 200]), value: Buffer.from([0, 0, 0, 0, 9, 255]), headers, timestamp: 5 },
     { key: '', value: null },
   ]);
-  await cluster.fill('replayed', []);
+  await cluster.fill('replayed', [], 1, { 'max.message.bytes': '3000000' });
   const all = 'SELECT * EXCLUDE (_offset) FROM raw';
   await rows(`INSERT INTO raw(replayed) BY NAME ${all}(letters)`);
   assert.deepEqual(await rows(`${all}(replayed)`), await rows(`${all}(letters)`));
+  await rows(`INSERT INTO raw(replayed) VALUES (repeat('x', 2000000))`);
 });
 
 test('a masked value is never written, nor anything that is made of one', async () => {

@@ -8,7 +8,7 @@ import { Binder, type BoundQuery } from '../binder.ts';
 import { type Database, outOfSpace } from '../database.ts';
 import type { Output, Task } from '../messages.ts';
 import { type InsertCommand, type Item, itemsOf } from './command.ts';
-import { carrierOf, givenPartOf } from './conversion.ts';
+import { carrierOf, givenPartOf, isUntyped } from './conversion.ts';
 import { type Encoder, encoderOf } from './encoder.ts';
 import { type StagedRecord, stage } from './staging.ts';
 import { columnsNamed, type Target, targetOf } from './target.ts';
@@ -46,8 +46,8 @@ export async function* insert(
     parts.warn(`${target.topic} has LogAppendTime, so the broker has replaced _timestamp.`);
   const encoder = await encoderOf(target, columns, sources.registry);
   await parts.attach(query);
-  const { rowCount, byteCount } = await staged(query, encoder, target, task, parts.database);
-  yield { type: 'staged', topic: target.topic, directory: task.directory, byteCount };
+  const { rowCount, ...sizes } = await staged(query, encoder, target, task, parts.database);
+  yield { type: 'staged', topic: target.topic, directory: task.directory, ...sizes };
   return rowCount;
 }
 
@@ -65,7 +65,7 @@ async function bound(
     row.flatMap((item, index): (Item & { type: SqlType })[] => {
       const type = columns[index]?.type;
       const isNested = type?.kind === 'struct' || type?.kind === 'list' || type?.kind === 'map';
-      return type === undefined || (isNested && item.parameter === undefined)
+      return type === undefined || isUntyped(type) || (isNested && item.parameter === undefined)
         ? []
         : [{ ...item, type }];
     }),
@@ -124,8 +124,8 @@ async function staged(
   { topic }: Target,
   { directory, limits }: Task,
   database: Database,
-): Promise<{ rowCount: number; byteCount: number }> {
-  let [rowCount, byteCount, heldBytes] = [0, 0, 0];
+): Promise<{ rowCount: number; byteCount: number; recordBytesMax: number }> {
+  let [rowCount, byteCount, heldBytes, recordBytesMax] = [0, 0, 0, 0];
   const held: StagedRecord[] = [];
   const flush = async (): Promise<void> => {
     if (held.length > 0) byteCount += await stage(directory, held.splice(0));
@@ -141,12 +141,21 @@ async function staged(
         throw error instanceof Misfit ? misfitOf(topic, rowCount, error) : error;
       });
       held.push(record);
-      heldBytes += (record.key?.length ?? 0) + (record.value?.length ?? 0);
+      const size = sizeOf(record);
+      heldBytes += size;
+      recordBytesMax = Math.max(recordBytesMax, size);
       if (heldBytes > STAGED_BYTES_MAX) await flush();
     }
     await flush();
   }
-  return { rowCount, byteCount };
+  return { rowCount, byteCount, recordBytesMax };
+}
+
+function sizeOf(record: StagedRecord): number {
+  return [record, ...record.headers].reduce(
+    (sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0),
+    0,
+  );
 }
 
 function misfitOf(topic: string, row: number, { message, found }: Misfit): SqlError {
