@@ -1,0 +1,2 @@
+{{ config(materialized=var('whole', 'view')) }}
+select sum(total) as total from {{ ref('revenue') }}
