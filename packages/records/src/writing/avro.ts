@@ -63,12 +63,10 @@ function unionJson(datum: Datum, schema: UnionSchema): unknown {
   };
   const records = recordsOf(schema);
   if (records.length > 1 && datum.kind === 'struct') {
-    const [[name = '', value = null] = [], other] = datum.entries.filter(
-      ([, each]) => each !== null,
-    );
-    const record = other === undefined ? fieldNamed(records, branchName, name) : undefined;
-    if (record === undefined) throw new Misfit('exactly one record of a union must have a value');
-    return inBranch(value, record);
+    const [only, other] = datum.entries.filter(([, each]) => each !== null);
+    const record = only && !other ? fieldNamed(records, branchName, only[0]) : undefined;
+    if (!only || !record) throw new Misfit('exactly one record of a union must have a value');
+    return inBranch(only[1], record);
   }
   if (branches.length > 1 && datum.kind === 'json') return jsonOf(datum);
   const isFraction = datum.kind === 'number' && datum.text.includes('.');

@@ -27,8 +27,8 @@ export type Datum =
 
 export type Entry = readonly [name: string, value: Datum | null];
 
-export const SECOND_NANOS = 1_000_000_000n;
-export const DAY_NANOS = BigInt(DAY_SECONDS) * SECOND_NANOS;
+const SECOND_NANOS = 1_000_000_000n;
+const DAY_NANOS = BigInt(DAY_SECONDS) * SECOND_NANOS;
 
 type ReadDatum = (row: number) => Datum | null;
 

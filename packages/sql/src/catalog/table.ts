@@ -1,7 +1,14 @@
 /** What a topic is as a table: its columns, from a declaration, its schemas or its records. */
 import type { Client, TopicDescription } from '@odradek/client';
 import type { RegistryClient } from '@odradek/client/schema-registry';
-import { type Extent, type PartShape, type Sample, sampleOf, shapesOf, withOtherNames } from '@odradek/records';
+import {
+  type Extent,
+  type PartShape,
+  type Sample,
+  sampleOf,
+  shapesOf,
+  withOtherNames,
+} from '@odradek/records';
 import type { RecordView } from '@odradek/wire/records';
 import type { Snapshot } from '../model/session.ts';
 import type { Column } from '../model/types.ts';
@@ -59,7 +66,8 @@ export async function describeTable(
       maskRefusal,
       maskedFields: maskedFieldsOf(topic, maskRules),
     };
-  const { records, hasAppendTimes } = known?.sample ?? (await sampleOf(client, topic, extent.ranges));
+  const { records, hasAppendTimes } =
+    known?.sample ?? (await sampleOf(client, topic, extent.ranges));
   const columns = declared.get(topic) ?? [];
   const { key, value, source, mayOutliveTombstones } = await shapesOf(
     {

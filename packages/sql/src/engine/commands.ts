@@ -77,13 +77,17 @@ export function commandOf(statement: string, database?: string): Command {
   if (create === undefined) return { type: 'query', query: rest() };
   const path = words.path();
   const columns = rest();
+  passColumns(words);
+  return { type: 'create table', path, columns, ifDeclared: ifDeclared[create] };
+}
+
+function passColumns(words: TokenReader): void {
   if (words.follows('as') || words.follows('with'))
     words.fail('columns. To keep the result of a query, write CREATE MATERIALIZED VIEW');
   if (!words.take('('))
     words.fail('columns, as in CREATE TABLE "my-topic" (id BIGINT, total DECIMAL(12,2))');
   words.enclosed();
   words.end();
-  return { type: 'create table', path, columns, ifDeclared: ifDeclared[create] };
 }
 
 /** A query, or else what may follow `FROM`, such as a name or `latest(name)`. */

@@ -6,7 +6,7 @@ sources:
         config:
           loaded_at_field: _timestamp
           freshness:
-            error_after: {count: 1, period: day}
+            error_after: { count: 1, period: day }
 models:
   - name: revenue
     columns:
