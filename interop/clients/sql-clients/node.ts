@@ -14,6 +14,12 @@ const user = { name: 'ann', password: 'pass word=1' } as const;
 const ORDER_COUNT = 5000;
 const FIRST_ORDER_MS = Date.UTC(2026, 2, 1);
 
+/** The same tables as `fill` makes. */
+export const ORDERS_IN_POSTGRES = `CREATE TABLE "shop.page-views" AS SELECT 1::bigint AS n;
+  CREATE TABLE orders AS SELECT id, CASE WHEN id % 4 = 0 THEN 'CZ' ELSE 'DE' END AS country,
+    (id + 0.5)::float8 AS total, to_timestamp(${FIRST_ORDER_MS / 1000} + id) AS _timestamp
+  FROM generate_series(0::bigint, ${ORDER_COUNT - 1}) id`;
+
 const EVERY_TYPE = `SELECT true AS boolean, (-128)::TINYINT AS tinyint, 2147483647 AS integer,
   9223372036854775807 AS bigint, 18446744073709551615::UBIGINT AS ubigint,
   -12345678901234567890.0123456789 AS decimal, 0.1::FLOAT AS float, 1e300::DOUBLE AS double,

@@ -3,23 +3,36 @@ import { join } from 'node:path';
 import { scoreCheckLines } from '../../harness/check-list.ts';
 import { run } from '../../harness/programs/command.ts';
 import { quickJava } from '../../harness/programs/java.ts';
+import { runParts } from '../../harness/programs/servers.ts';
 import { type Found, goProgram, jarsOf, pythonWith } from '../../harness/programs/toolchains.ts';
 import type { Suite } from '../../harness/suite.ts';
+import { checkAgainstPostgres } from './against-postgres.ts';
 import { fill, startSqlNode } from './node.ts';
 import { checkNodePostgres } from './node-postgres.ts';
 import { checkPsql } from './psql.ts';
 
 interface Program {
   prepare(): Promise<Found<string>>;
+  readonly isLong?: true;
   command(prepared: string): readonly [string, ...string[]];
 }
 
+const PROGRAM_MS_MAX = 300_000;
 const folder = import.meta.dirname;
 
 const programs: Record<string, Program> = {
   psycopg: {
     prepare: () => pythonWith([join(folder, 'requirements.txt')]),
     command: (python) => [python, '-B', join(folder, 'with_psycopg.py'), ''],
+  },
+  drivers: {
+    prepare: () => pythonWith([join(folder, 'requirements.txt')]),
+    command: (python) => [python, '-B', join(folder, 'with_analysts_drivers.py'), ''],
+  },
+  superset: {
+    isLong: true,
+    prepare: () => pythonWith([join(folder, 'superset-requirements.txt')]),
+    command: (python) => [python, '-B', join(folder, 'with_superset.py'), ''],
   },
   jdbc: {
     prepare: () => jarsOf(join(folder, 'pom.xml'), 'sql-clients'),
@@ -31,17 +44,19 @@ const programs: Record<string, Program> = {
 export const sqlClients: Suite = {
   name: 'sql-clients',
   proves:
-    'psql, four drivers and Grafana’s statements query topics, with TLS and the rights of a user',
+    'psql, eight drivers and postgres_fdw query topics, with TLS and the rights of a user; sessions and functions have the answers of PostgreSQL',
   inputs: ['packages/server', 'interop/peers'],
-  async run(score, { only }) {
+  hasLongRun: true,
+  async run(score, { only, all }) {
     const started = await startSqlNode();
     await using node = started.node;
     const { env } = started;
     await fill(node);
     if (only.has('psql')) await checkPsql(score, env);
     if (only.has('node-postgres')) await checkNodePostgres(score, env);
+    await runParts(score, only, { postgres: () => checkAgainstPostgres(score, env, { all }) });
     for (const [client, program] of Object.entries(programs)) {
-      if (!only.has(client)) continue;
+      if (!only.has(client) || (program.isLong && !all && only.isEmpty)) continue;
       const found = await program.prepare();
       if (!found.ok) {
         score.skip(client, found.missing);
@@ -49,7 +64,8 @@ export const sqlClients: Suite = {
       }
       const [command, ...args] = program.command(found.value);
       const PYTHONPATH = join(folder, '../../peers');
-      scoreCheckLines(score, client, await run(command, args, { env: { ...env, PYTHONPATH } }));
+      const options = { env: { ...env, PYTHONPATH }, timeoutMs: PROGRAM_MS_MAX };
+      scoreCheckLines(score, client, await run(command, args, options));
     }
   },
 };

@@ -18,7 +18,7 @@ export interface Call {
   readonly hasFilter: boolean;
 }
 
-export interface Argument {
+interface Argument {
   readonly tokens: readonly Token[];
   /** Its value, if it is a constant text. */
   readonly text: string | undefined;
@@ -35,7 +35,7 @@ export interface IndexEdit {
 export type Definition = (call: Call) => string | Overloads | undefined;
 
 /** For a result whose type depends on that of the only argument. */
-export interface Overloads {
+interface Overloads {
   readonly type: string;
   readonly ofType: string;
   readonly ofOthers: string;
@@ -97,7 +97,9 @@ function nameBefore(tokens: readonly Token[], at: number): string {
   const token = tokens[at - 1];
   const isOthers = tokens[at - 2]?.text === '.' && !isQualified(tokens, at - 1);
   // A table or an alias may have a list of columns.
-  const isAlias = /^(as|with|recursive|table|view|stream|exists|into)$/i.test(tokens[at - 2]?.text ?? '');
+  const isAlias = /^(as|with|recursive|table|view|stream|exists|into)$/i.test(
+    tokens[at - 2]?.text ?? '',
+  );
   return token?.kind !== 'word' || isOthers || isAlias ? '' : token.text.toLowerCase();
 }
 

@@ -1,6 +1,6 @@
 /** Reads the texts in this folder. That is done on first use, so that other statements do not wait for it. */
 
-export type Value = string | number | boolean | null | readonly (string | number)[];
+type Value = string | number | boolean | null | readonly (string | number)[];
 export type Row = Readonly<Record<string, Value>>;
 
 /** The first line has the names of the columns. */
