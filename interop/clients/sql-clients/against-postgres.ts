@@ -127,7 +127,8 @@ async function compareContinuous({ postgres, ours }: Pair): Promise<void> {
   FROM orders WHERE id = 10`;
   const expected = await textRowsOf(postgres, query);
   await ours.query(`BEGIN; DECLARE changes CURSOR FOR SUBSCRIBE ${query}`);
-  const rows = await textRowsOf(ours, 'FETCH changes').finally(() => ours.query('ROLLBACK'));
+  const rows = await textRowsOf(ours, 'FETCH changes');
+  await ours.query('ROLLBACK');
   assert.deepEqual(
     rows,
     expected.map((row) => ['1', ...row]),
