@@ -39,7 +39,14 @@ export {
   unusedName,
 } from './scan/columns.ts';
 export { MissingSchema } from './scan/part-reader.ts';
-export { type Extent, extentOf, extentsOf, offsetCount, offsetsAt, type Range } from './scan/ranges.ts';
+export {
+  type Extent,
+  extentOf,
+  extentsOf,
+  offsetCount,
+  offsetsAt,
+  type Range,
+} from './scan/ranges.ts';
 export { RowBuilder, unreadFields } from './scan/row-builder.ts';
 export type { PartShape, Shapes } from './scan/shapes.ts';
 export { ID_BYTES, writerSchema } from './scan/writers.ts';

@@ -41,7 +41,11 @@ export function blocksOf(
   ranges: readonly Range[],
   options: FetchOptions,
 ): AsyncGenerator<FetchedBlock, void> {
-  return blocksOfTopics(client, ranges.map((range) => ({ ...range, topic })), options);
+  return blocksOfTopics(
+    client,
+    ranges.map((range) => ({ ...range, topic })),
+    options,
+  );
 }
 
 export async function* blocksOfTopics(

@@ -82,7 +82,10 @@ async function withoutTier(
 /** The first records of each range, by topic. */
 async function read(client: Client, ranges: readonly SampledRange[]): Promise<Map<string, Sample>> {
   const samples = new Map(
-    ranges.map(({ topic }) => [topic, { records: [] as RecordView[], hasAppendTimes: true, byteCount: 0 }]),
+    ranges.map(({ topic }) => [
+      topic,
+      { records: [] as RecordView[], hasAppendTimes: true, byteCount: 0 },
+    ]),
   );
   if (ranges.length === 0) return samples;
   // Compaction may have left few records among many offsets, so these are counted.

@@ -52,7 +52,10 @@ export async function listedColumns(
     const ranges = new Map(sampled.map(({ topic, extent }) => [topic.name, extent.ranges]));
     const samples = await samplesOf(client, ranges, recordsMax);
     const described = batch.map(async ({ topic, extent, basis }) => {
-      const table = await describeTable(sources, topic, { extent, sample: samples.get(topic.name) });
+      const table = await describeTable(sources, topic, {
+        extent,
+        sample: samples.get(topic.name),
+      });
       found.set(topic.name, { basis, columns: tableColumns(table) });
     });
     await Promise.all(described);

@@ -143,7 +143,8 @@ test("a topic's name does not open DuckDB's table or function of that name", asy
   ];
   for (const name of prefixes.flatMap((prefix) => [
     `${prefix}duckdb_databases`,
-    `${prefix}information_schema.check_constraints`,
+    // Without a prefix, that is a table of our own catalog.
+    ...(prefix === '' ? [] : [`${prefix}information_schema.check_constraints`]),
   ])) {
     await cluster.fill(name, jsonRecords({ own: 1 }));
     // A name in one of DuckDB's own catalogs may fail instead.

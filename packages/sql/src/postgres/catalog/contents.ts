@@ -127,7 +127,10 @@ const informationSchema: Readonly<Record<string, Rows>> = {
     ...{ ...inPublic, table_name: name, view_definition: definition },
     ...{ check_option: 'NONE', is_updatable: 'NO', is_insertable_into: 'NO' },
   })),
-  columns: async (context, scope) => (await context.columns(scope)).filter(({ relation }) => context.isInInformationSchema(relation)).map(columnRow),
+  columns: async (context, scope) =>
+    (await context.columns(scope))
+      .filter(({ relation }) => context.isInInformationSchema(relation))
+      .map(columnRow),
 };
 
 export async function rowsOf(

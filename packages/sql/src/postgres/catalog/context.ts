@@ -49,7 +49,10 @@ export class CatalogContext {
   #relations: Promise<readonly NumberedRelation[]> | undefined;
 
   /** `texts` are the constants of the statement. */
-  constructor(source: CatalogSource, { texts, readsClasses }: { texts: readonly string[]; readsClasses: boolean }) {
+  constructor(
+    source: CatalogSource,
+    { texts, readsClasses }: { texts: readonly string[]; readsClasses: boolean },
+  ) {
     this.#readsClasses = readsClasses;
     this.#source = source;
     this.#texts = texts;

@@ -85,7 +85,8 @@ async function createTable(
     return `given.${alias} AS ${alias}`;
   });
   const create = `CREATE OR REPLACE TEMP TABLE ${quotedName(name)} AS`;
-  if (table.name === 'pg_timezone_names') await connection.run(`${create} FROM system.main.pg_timezone_names()`);
+  if (table.name === 'pg_timezone_names')
+    await connection.run(`${create} FROM system.main.pg_timezone_names()`);
   else if (rows.length === 0) await connection.run(`${create} SELECT ${items.join()} WHERE false`);
   else {
     const list = `from_json($1, ${quotedText(JSON.stringify([structure]))})`;

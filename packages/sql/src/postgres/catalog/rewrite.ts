@@ -1,4 +1,5 @@
 /** Turns the syntax with which clients ask PostgreSQL's catalog into DuckDB's. */
+import { DATABASE } from '../../model/names.ts';
 import { nameOf, type Token, tokensOf } from '../../model/statements.ts';
 import { quotedName, quotedText } from '../../model/types.ts';
 import { textItems } from '../values/parameters.ts';
@@ -40,11 +41,11 @@ class Rewriting {
     this.#texts = this.#tokens.map(({ text }) => text);
   }
 
-  /** Without `COLLATE pg_catalog.default` and databases before system schemas, and with `OPERATOR(pg_catalog.=)` as `=`. */
+  /** Without `COLLATE pg_catalog.default` and our database before system schemas, and with `OPERATOR(pg_catalog.=)` as `=`. */
   withPlainOperators(): string {
     for (const [at, key] of this.#keys.entries()) {
       if (key === 'collate' && this.#key(at + 1) === 'pg_catalog') this.#remove(at, at + 3);
-      if (schemas.has(key) && this.#key(at - 1) === '.' && this.#key(at + 1) === '.')
+      if (schemas.has(key) && this.#key(at - 1) === '.' && this.#key(at - 2) === DATABASE)
         this.#remove(at - 2, at - 1);
       if (key !== 'operator' || this.#key(at + 2) !== 'pg_catalog') continue;
       const end = this.#partnerOf(at + 1);

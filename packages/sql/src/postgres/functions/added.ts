@@ -7,8 +7,10 @@ import { format } from './text.ts';
 export const added: Readonly<Record<string, Definition>> = {
   format,
   to_char: (call) => withPattern(call, 'VARCHAR', writing),
-  to_date: (call) => withPattern(call, 'DATE', (pattern) => `${reading(pattern.replace(/TZH.*/i, 'OF'))}::DATE`),
-  to_timestamp: (call) => withPattern(call, 'TIMESTAMPTZ', (pattern) => `${reading(pattern)}::TIMESTAMPTZ`),
+  to_date: (call) =>
+    withPattern(call, 'DATE', (pattern) => `${reading(pattern.replace(/TZH.*/i, 'OF'))}::DATE`),
+  to_timestamp: (call) =>
+    withPattern(call, 'TIMESTAMPTZ', (pattern) => `${reading(pattern)}::TIMESTAMPTZ`),
   encode: (call) =>
     withPattern(call, 'VARCHAR', (name) =>
       byEncoding(name, {
@@ -26,14 +28,24 @@ export const added: Readonly<Record<string, Definition>> = {
 };
 
 /** The second of two arguments decides what is computed, so it must be known when the statement is bound. */
-function withPattern(call: Call, type: string, bodyFor: (pattern: string) => string): string | undefined {
+function withPattern(
+  call: Call,
+  type: string,
+  bodyFor: (pattern: string) => string,
+): string | undefined {
   const [, pattern, ...others] = call.arguments;
   if (pattern === undefined || others.length > 0) return undefined;
   if (pattern.text !== undefined) return bodyFor(pattern.text);
   // A parameter has no value while its statement is described.
   const [first] = pattern.tokens;
-  const isWhole = /^(::(text|varchar))?$/i.test(pattern.tokens.slice(1).map(({ text }) => text).join(''));
-  if (isWhole && (first?.kind === 'parameter' || first?.text.toLowerCase() === 'null')) return `NULL::${type}`;
+  const isWhole = /^(::(text|varchar))?$/i.test(
+    pattern.tokens
+      .slice(1)
+      .map(({ text }) => text)
+      .join(''),
+  );
+  if (isWhole && (first?.kind === 'parameter' || first?.text.toLowerCase() === 'null'))
+    return `NULL::${type}`;
   throw new SqlError(
     sqlStates.notSupported,
     `The second argument of ${call.name} must be a constant text or a parameter.`,

@@ -43,7 +43,8 @@ export const corrected: Readonly<Record<string, Definition>> = {
   pg_typeof: taking(
     1,
     `lower(${Object.entries(typeNames).reduce(
-      (text, [own, name]) => `regexp_replace(${text}, '^${own}(\\[\\])?$', '${name}' || CASE WHEN ends_with(typeof(a1), ']') THEN '[]' ELSE '' END)`,
+      (text, [own, name]) =>
+        `regexp_replace(${text}, '^${own}(\\[\\])?$', '${name}' || CASE WHEN ends_with(typeof(a1), ']') THEN '[]' ELSE '' END)`,
       'typeof(a1)',
     )})`,
   ),
@@ -81,7 +82,10 @@ export const corrected: Readonly<Record<string, Definition>> = {
       `PostgreSQL and DuckDB read the time zone ${zone?.text} differently. Use a name such as Europe/Prague.`,
     );
   },
-  to_hex: taking(1, "lower(CASE WHEN typeof(a1) = 'INTEGER' THEN right(to_hex(a1), 8) ELSE to_hex(a1) END)"),
+  to_hex: taking(
+    1,
+    "lower(CASE WHEN typeof(a1) = 'INTEGER' THEN right(to_hex(a1), 8) ELSE to_hex(a1) END)",
+  ),
   to_json: (call) =>
     call.arguments.length === 1
       ? `CASE WHEN regexp_full_match(typeof(a1), 'TIMESTAMP[A-Z_ ]*')
@@ -120,7 +124,9 @@ function datePart({ arguments: [unit, ...others] }: Call): string | undefined {
   ] as const;
   const { text } = unit;
   if (text !== undefined) return units.find(([names]) => names.test(text))?.[1];
-  const cases = units.map(([names, value]) => `WHEN regexp_matches(a1, '(?i)${names.source}') THEN ${value}`);
+  const cases = units.map(
+    ([names, value]) => `WHEN regexp_matches(a1, '(?i)${names.source}') THEN ${value}`,
+  );
   return `CASE ${cases.join(' ')} ELSE date_part(a1, a2) END`;
 }
 
@@ -135,9 +141,14 @@ function dateTrunc({ arguments: [unit, ...others] }: Call): string | undefined {
 /** A constant path that begins with `$` or `/` is DuckDB's, and so is a list of paths or an index. */
 function jsonPath({ name, arguments: [, ...keys] }: Call): string | undefined {
   const [first] = keys;
-  const isOwn = /^[$/]/.test(first?.text ?? '') || first?.tokens[0]?.text === '[' || integerOf(first) !== undefined;
+  const isOwn =
+    /^[$/]/.test(first?.text ?? '') ||
+    first?.tokens[0]?.text === '[' ||
+    integerOf(first) !== undefined;
   if (first === undefined || (keys.length === 1 && isOwn)) return undefined;
-  const refusal = failure(`${name} cannot count from the end of an array. Use -> with a negative number.`);
+  const refusal = failure(
+    `${name} cannot count from the end of an array. Use -> with a negative number.`,
+  );
   const steps = keys.map(({ text }, index) => {
     if (text !== undefined && !/^-\d+$/.test(text))
       return quotedText(`/${text.replaceAll('~', '~0').replaceAll('/', '~1')}`);
@@ -157,7 +168,8 @@ function withPositiveYear(call: Call): string | undefined {
 /** A constant start below 1 counts from the end in DuckDB, and would be pointless in PostgreSQL. */
 function substring({ arguments: [, start, length], separators }: Call): string | undefined {
   const isConstant = integerOf(start) !== undefined || start?.text !== undefined;
-  if (start === undefined || isConstant || separators[0]?.text.toLowerCase() === 'for') return undefined;
+  if (start === undefined || isConstant || separators[0]?.text.toLowerCase() === 'for')
+    return undefined;
   const first = 'CASE WHEN a2 < 1 THEN 1 ELSE a2 END';
   if (length === undefined) return `substr(a1, ${first})`;
   return `substr(a1, ${first}, CASE WHEN a2 >= 1 THEN a3 WHEN a2 + a3 < 1 THEN 0 ELSE a2 + a3 - 1 END)`;
@@ -179,12 +191,20 @@ function withPattern(call: Call, bodyFor: (list: string) => string): string | un
   // The flag l is DuckDB's, for a literal text.
   if (flags.includes('l') || (!hasDot && call.name === 'regexp_replace')) return undefined;
   const prefixed = text === undefined ? "'(?s)' || a2" : quotedText(`(?s)${text}`);
-  return bodyFor(parametersOf(call).with(1, hasDot ? prefixed : 'a2').join(', '));
+  return bodyFor(
+    parametersOf(call)
+      .with(1, hasDot ? prefixed : 'a2')
+      .join(', '),
+  );
 }
 
 function hasShadowedAlternative(pattern: string): boolean {
   return Array.from(pattern.matchAll(/(?:^|\()([\w |]+)(?:$|\)$)/g)).some(([, group = '']) =>
-    group.split('|').some((first, at, all) => all.slice(at + 1).some((later) => later !== first && later.startsWith(first))),
+    group
+      .split('|')
+      .some((first, at, all) =>
+        all.slice(at + 1).some((later) => later !== first && later.startsWith(first)),
+      ),
   );
 }
 

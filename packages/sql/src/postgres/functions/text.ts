@@ -16,7 +16,8 @@ export function failure(message: string): string {
 export function isText(call: Call, index: number): boolean {
   const { text, tokens = [] } = call.arguments[index] ?? {};
   if (text !== undefined) return true;
-  if (!textFunctions.test(tokens[tokens[0]?.text === 'pg_catalog' ? 2 : 0]?.text ?? '')) return false;
+  if (!textFunctions.test(tokens[tokens[0]?.text === 'pg_catalog' ? 2 : 0]?.text ?? ''))
+    return false;
   let depth = 0;
   const end = tokens.findIndex((token) => {
     if (token.text === '(') depth++;
@@ -58,14 +59,21 @@ export function format(call: Call): string | undefined {
     if (part === '%%') return "'%'";
     if (kind === undefined && !part.includes('%')) return quotedText(part);
     position = given === undefined ? position + 1 : Number(given);
-    if (kind === undefined || position < 1 || position > values.length || Number(width) > WIDTH_MAX) {
+    if (
+      kind === undefined ||
+      position < 1 ||
+      position > values.length ||
+      Number(width) > WIDTH_MAX
+    ) {
       throw new SqlError(
         sqlStates.invalidParameter,
         `The template of format can have %s, %I, %L and %%, and needs a value for each. It fails at "${part.slice(0, 20)}".`,
       );
     }
     const text = specified(kind, textOf(call, position));
-    return width ? `${flag ? 'rpad' : 'lpad'}(${text}, greatest(${width}, length(${text}))::INTEGER, ' ')` : text;
+    return width
+      ? `${flag ? 'rpad' : 'lpad'}(${text}, greatest(${width}, length(${text}))::INTEGER, ' ')`
+      : text;
   });
   return parts.join(' || ');
 }
