@@ -110,7 +110,7 @@ function unknownTopic(name: string, known: readonly string[]): SqlError {
   if (similar === undefined && /^(pg_|information_schema\.)/i.test(name))
     return new SqlError(
       sqlStates.unknownTable,
-      `The table ${name} does not exist: the service has only a part of PostgreSQL's catalog, and you may read no topic of that name.`,
+      `The table ${name} does not exist: the catalog of PostgreSQL 15 has none, and you may read no topic of that name.`,
     );
   const advice =
     similar === undefined
