@@ -10,12 +10,13 @@ export function suspendedService(message: () => string): HttpService {
       if (headers.accept !== 'text/event-stream') throw new HttpError(503, message());
       response.writeHead(200, {
         ...eventStreamHeaders,
-        // The service's allowed origins are not known here, so any page may read this, and gets no reason.
+        // The service's allowed origins are not known here, so any page may read this.
         'access-control-allow-origin': '*',
         // The next attempt may reach another address of the same name.
         connection: 'close',
       });
-      response.end(retryText({ error_code: 503, message: 'The service is not available here.' }));
+      const text = headers.origin === undefined ? message() : 'The service is not available here.';
+      response.end(retryText({ error_code: 503, message: text }));
     },
   };
 }

@@ -82,7 +82,6 @@ test('services wait without the other site, and a failover takes users and ACLs 
   );
   await east.admin.createAcls([readOrders('User:ann'), readOrders('User:bob')]);
   await east.write('shop-totals-changelog', 'a=1');
-  await east.admin.alterGroupOffsets('shop', [{ topic: 'orders', partition: 0, offset: 1 }]);
   const both = `--command-config ${west.config} --other ${east.login} --other-config ${east.config}`;
   const atWest = (line: string): Promise<Outcome> =>
     run(`${line} --bootstrap-server ${west.login} ${both}`);
@@ -115,7 +114,7 @@ test('services wait without the other site, and a failover takes users and ACLs 
 
   const { status, out } = await atWest('site fail-over --execute');
   assert.equal(status, 0);
-  assert.match(out, /empty its state directories, and start it again: shop$/m);
+  assert.match(out, /Java's Kafka Streams are refused .* Delete their state directories/);
   assert.match(await east.fail('site describe'), /role: replaced/);
   assert.match(await east.fail('site go-on'), /the other site is the active one/);
   assert.deepEqual(await readAs('ann', `${east.login},${west.login}`), ['first']);
