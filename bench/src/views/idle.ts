@@ -4,11 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@odradek/client';
 import { type BrokerNode, eventually } from '@odradek/interop';
 import type { SqlClient } from '@odradek/sql';
-import { cpuSecondsOfAll, descendantsOf, residentMb } from '../measuring/process-cost.ts';
+import { cpuSeconds, descendantsOf, residentMb } from '../measuring/process-cost.ts';
 
 export const IDLE_VIEW_COUNT = 100;
 const TOPIC_COUNT = 10;
-/** Until the engines of the statements have ended, and the steps of quiet time have grown. */
+/** Until the inputs count as quiet, and the worker has given back the memory of its start. */
 const SETTLE_MS = 90_000;
 
 const statements: readonly ((name: string, topic: string) => string)[] = [
@@ -49,12 +49,13 @@ export async function idleCost(
   await eventually(areCaughtUp, { timeoutMs: 120_000, pauseMs: 2000 });
   await sleep(SETTLE_MS);
 
-  const grandchildren = descendantsOf(node.pid, 2);
-  const pids = [node.pid, ...descendantsOf(node.pid, 1), ...grandchildren];
-  const before = cpuSecondsOfAll(pids);
+  const processes = (): number[] => [0, 1, 2].flatMap((depth) => descendantsOf(node.pid, depth));
+  const before = new Map(processes().map((pid) => [pid, cpuSeconds(pid)]));
   await sleep(seconds * 1000);
-  const coreShare = (cpuSecondsOfAll(pids) - before) / seconds;
-  const workerMb = Math.max(...grandchildren.map(residentMb));
+  // An idle engine may have ended meanwhile.
+  const used = processes().map((pid) => cpuSeconds(pid) - (before.get(pid) ?? 0));
+  const coreShare = used.reduce((sum, each) => sum + each) / seconds;
+  const workerMb = Math.max(...descendantsOf(node.pid, 2).map(residentMb));
   await areCaughtUp();
   return { coreShare, workerMb };
 }
