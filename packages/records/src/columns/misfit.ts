@@ -11,6 +11,8 @@ export class Misfit extends Error {
   readonly reason: string;
   /** A short quotation of the record. */
   readonly found: string | undefined;
+  /** Whether the value has more digits than fit, so that a writer can advise rounding it. */
+  needsRounding = false;
   /** The type that has too few digits after the point for the value, if that is the reason. */
   tooCoarse: SqlType | undefined;
   /** The type that would hold it, where that depends on the value. */
@@ -24,6 +26,10 @@ export class Misfit extends Error {
       found !== undefined && found.length > FOUND_LENGTH_MAX
         ? `${found.slice(0, FOUND_LENGTH_MAX).toWellFormed()}…`
         : found;
+  }
+
+  static ofPrecision(reason: string, found?: string): Misfit {
+    return Object.assign(new Misfit(reason, found), { needsRounding: true });
   }
 
   /** Prepends a field, or `[]`, while the stack unwinds, so that good records track no path. */
@@ -46,7 +52,7 @@ export function outOfRange(type: SqlType, found: string): Misfit {
 }
 
 export function tooPrecise(type: SqlType, found: string): Misfit {
-  return new Misfit(`the value would have to be rounded to fit ${shortText(type)}`, found);
+  return Misfit.ofPrecision(`the value would have to be rounded to fit ${shortText(type)}`, found);
 }
 
 export function tooFine(type: SqlType, found: string): Misfit {

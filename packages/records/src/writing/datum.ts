@@ -110,7 +110,7 @@ export function countOf(datum: Datum, unitNanos: bigint): unknown {
   if (datum.kind !== 'time' && datum.kind !== 'duration') return asNumber(datum);
   const nanos = datum.kind === 'time' ? datum.nanos : nanosOf(datum);
   if (nanos % unitNanos === 0n) return numberOf(String(nanos / unitNanos));
-  throw new Misfit(
+  throw Misfit.ofPrecision(
     'the topic has a coarser unit for it, so it would have to be rounded',
     textOf(datum),
   );

@@ -154,7 +154,7 @@ function partitionOf(datum: Datum, { partitionCount }: Target): number {
 function timestampOf(datum: Datum): number {
   if (datum.kind === 'time' && datum.nanos >= 0n && datum.nanos % MILLI_NANOS === 0n)
     return Number(datum.nanos / MILLI_NANOS);
-  throw new Misfit(
+  throw Misfit.ofPrecision(
     'a record has whole milliseconds since 1970, so the time would have to be rounded',
   );
 }

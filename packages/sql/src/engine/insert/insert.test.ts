@@ -63,13 +63,14 @@ test('a blank topic gets JSON with the columns of the statement, and then has th
 
 test('what does not fit is an error, and leaves no record, not even an aborted one', async () => {
   await refuses('orders', {
-    "(id) VALUES (1), ('1.5')": /Row 2 does not fit orders.*id: .*rounded/,
+    "(id) VALUES (1), ('1.5')": /Row 2 does not fit orders.*id: .*rounded.*Round it/,
     '(id) SELECT if(range = 5000, 0.5, range) FROM range(6000)': /Row 5001/,
     '(id) VALUES (9223372036854775808)': /out of the range/,
     '(total) VALUES (9007199254740993)': /rounded/,
     [`("at") VALUES ('2026-03-01 10:00:00.0000001Z')`]: /rounded/,
     '(line) VALUES ({n: 1.5})': /line.n: .*rounded/,
     '(line) VALUES ({skus: 1})': /line has no field skus/,
+    '(line) VALUES ({rounded: 1})': /no field rounded(?!.*Round it)/,
     [`(line) VALUES ('{"skus":1}'::JSON)`]: /skus/,
     '(totl) VALUES (1)': /Did you mean "total"/,
     '(id, id) VALUES (1, 1)': /given twice/,
@@ -179,7 +180,7 @@ test('Avro has its logical types and defaults, and a key the schema that produce
   const changed = (change: string) =>
     `BY NAME SELECT * EXCLUDE (_offset) REPLACE (${change}) FROM avro WHERE _offset = 1`;
   await refuses('avro', {
-    [changed('placed + INTERVAL 1 MICROSECOND AS placed')]: /placed: .*rounded/,
+    [changed('placed + INTERVAL 1 MICROSECOND AS placed')]: /placed: .*rounded.*Round it/,
     [changed(`'LOST' AS state`)]: /NEW, PAID/,
     [changed('NULL AS state')]: /state/,
   });

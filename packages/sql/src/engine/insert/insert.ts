@@ -158,10 +158,8 @@ function sizeOf(record: StagedRecord): number {
   );
 }
 
-function misfitOf(topic: string, row: number, { message, found }: Misfit): SqlError {
-  const advice = message.includes('rounded')
-    ? ' Round it in the statement, with round() or date_trunc().'
-    : '';
+function misfitOf(topic: string, row: number, { message, found, needsRounding }: Misfit): SqlError {
+  const advice = needsRounding ? ' Round it in the statement, with round() or date_trunc().' : '';
   return new SqlError(
     sqlStates.dataException,
     `Row ${row} does not fit ${topic}, so nothing was written: ${message}${found === undefined ? '' : ` (${found})`}.${advice}`,
