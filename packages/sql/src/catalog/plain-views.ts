@@ -1,6 +1,6 @@
 /**
  * A plain view is a query with a name. It has no topic, but shares the names of topics, so the
- * ACLs for its name say who sees it. Its rows are read with the rights of whoever asks.
+ * ACLs for its name say who sees it. Its rows are read with the rights of the querying user.
  */
 import { createHash } from 'node:crypto';
 import type { Admin } from '@odradek/client';

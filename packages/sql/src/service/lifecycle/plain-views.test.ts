@@ -45,7 +45,7 @@ test('now() within a view keeps moving in a continuous query', async () => {
   await rows('DROP VIEW recent');
 });
 
-test('a view has the masks of whoever asks, and none of its names reaches beneath them', async () => {
+test('a view has the masks of its reader, and none of its names reaches beneath them', async () => {
   await cluster.fill('topic_1', jsonRecords({ card: 'secret' }));
   await rows('CREATE VIEW cards AS SELECT card FROM topic_1');
   assert.deepEqual(await rows('FROM cards', { maskedFields: ['card'] }), [['••••']]);

@@ -1,4 +1,4 @@
-/** `CREATE VIEW`, `DROP VIEW` and `SHOW CREATE VIEW`. Whoever may create a topic of that name may change the view. */
+/** `CREATE VIEW`, `DROP VIEW` and `SHOW CREATE VIEW`. A user who may create a topic of that name may change the view. */
 import type { Admin } from '@odradek/client';
 import {
   cycleText,

@@ -69,7 +69,7 @@ test('creating a view takes the rights of its user', async () => {
   assert.doesNotMatch(JSON.stringify(stored), new RegExp(password));
 });
 
-test('a plain view is seen by the ACLs for its name, and reads with the rights of whoever asks', async () => {
+test('a plain view is seen by the ACLs for its name, and reads with the rights of its reader', async () => {
   const create = 'CREATE OR REPLACE VIEW plain AS SELECT k FROM events';
   await assert.rejects(run(ann, create), /Create and Describe on the topic plain/);
   await allow('ann', 'create', 'plain');

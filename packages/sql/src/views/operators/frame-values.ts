@@ -120,7 +120,7 @@ function tallyOf(call: WindowCall, types: readonly SqlType[]): OpenTally {
   const inner = plainTallyOf(kept, types);
   if (!needsDistinct(call, kept)) return inner;
   const format = new KeyFormat(call.arguments, types);
-  // Which of equal values is the first matters to a list, so that is made anew for each frame.
+  // A list depends on the order of equal values, so it is rebuilt for each frame.
   return kept.type === 'running' ? distinct(format, inner) : collected(kept, types, format);
 }
 
